@@ -1,10 +1,11 @@
 #include "import_check.h"
 
+#include "import/account.h"
 #include "require.h"
 #include <jansson.h>
 #include <stdlib.h>
 
-static const json_t *import_check_hypotheses(void *context, const char *question) {
+static const json_t *import_check_belief(void *context, const char *question) {
     (void)question;
     return context;
 }
@@ -23,17 +24,22 @@ static void check_lines(const struct upload *upload, size_t bytes) {
 void import_check(import_read *read, const uint8_t *data, size_t bytes) {
     struct upload upload;
     struct blame blame = {.line = 0};
-    json_t *names = json_pack("[ss]", "pass", "fail");
+    json_t *names = json_pack("{s:[sss*]}", "hypotheses", "pass", "fail", bytes % 4 == 0 ? "unknown" : NULL);
     struct upload_reading reading = {.question = "00112233445566778899aabbccddeeff",
                                      .certain = "0.9",
-                                     .hypotheses = import_check_hypotheses,
+                                     .belief = import_check_belief,
                                      .context = names};
     char *text = malloc(bytes + 1);
     if (text == NULL) abort();
     if (bytes > 0) memcpy(text, data, bytes);
     enum status status = read(text, bytes, &reading, &upload, &blame);
     if (status == STATUS_OK) {
+        struct import_account account;
+        uint64_t rows = 0;
         check_lines(&upload, bytes);
+        account_of_evidence(&reading, &account);
+        for (unsigned i = 0; i < ROW_FATES; i++) rows += account.fates[i];
+        require(rows == account.rows);
     } else {
         require(blame.text[0] != '\0' && blame.line <= bytes + 1);
     }

@@ -15,6 +15,7 @@ fuzz_targets = {
   'fuzz_frame': {'sources': [], 'dependencies': [wire_dep]},
   'fuzz_founding': {'sources': [], 'dependencies': [cmd_dep]},
   'fuzz_handover': {'sources': [], 'dependencies': [wire_dep]},
+  'fuzz_guided': {'sources': [], 'dependencies': [import_dep]},
   'fuzz_header': {'sources': [], 'dependencies': [wire_dep]},
   'fuzz_genesis': {'sources': [], 'dependencies': [wire_dep, node_config_dep]},
   'fuzz_http_binary': {'sources': [], 'dependencies': [http_dep]},

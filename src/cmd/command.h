@@ -14,11 +14,12 @@
 enum { COMMAND_DONE = 0, COMMAND_REFUSED = 1, COMMAND_USAGE = 2 };
 
 /* `group new` takes a file and one card per member. */
-enum { COMMAND_OPTIONS_MAX = 32, COMMAND_ARGUMENTS_MAX = 1 + MEMBERS_MAX };
+enum { COMMAND_OPTIONS_MAX = 40, COMMAND_REPEATS_MAX = 64, COMMAND_ARGUMENTS_MAX = 1 + MEMBERS_MAX };
 
 struct option_spec {
-    const char *name;  /* "title": --title */
-    const char *value; /* placeholder in the help, like NAME or "a|b"; NULL for a flag */
+    const char *name; /* "title": --title */
+    const char
+        *value; /* placeholder in the help, like NAME or "a|b"; NULL for a flag. One like "A=B..." may be repeated */
     const char *help;
     char letter; /* 'o': -o as well; 0 for none */
 };
@@ -38,6 +39,11 @@ struct command {
     int (*run)(const struct invocation *invocation);
 };
 
+struct option_repeat {
+    uint32_t option;
+    const char *value;
+};
+
 /* A parsed command line. The strings point into argv. */
 struct invocation {
     const struct command *command;
@@ -48,6 +54,8 @@ struct invocation {
     uint32_t arguments_count;
     const char *arguments[COMMAND_ARGUMENTS_MAX];
     const char *values[COMMAND_OPTIONS_MAX]; /* by the option's place in the table; NULL: not given */
+    uint32_t repeats_count;
+    struct option_repeat repeats[COMMAND_REPEATS_MAX]; /* every use of the options that may be repeated */
 };
 
 /* Every subcommand; ends with NULL. */

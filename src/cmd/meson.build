@@ -25,6 +25,7 @@ cmd_library_sources = files(
   'lists/lookup.c', 'lists/topic.c',
   # Import files, follow feeds, export.
   'import/convert_options.c', 'import/engine.c', 'import/export.c', 'import/feed.c', 'import/import.c',
+  'import/guide_options.c',
   # Fetch certificates and proofs, and verify them offline.
   'verify/certificate.c', 'verify/pinned.c', 'verify/proof.c', 'verify/roster.c', 'verify/signers.c',
   'verify/shown.c', 'verify/verify.c',

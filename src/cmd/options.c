@@ -102,11 +102,15 @@ static enum status options_take_option(struct invocation *invocation, int index,
     if (index == VALUE_URL) invocation->url = optarg;
     if (index == VALUE_TOKEN) invocation->token = optarg;
     if (index >= VALUE_HELP) return STATUS_OK;
-    if (invocation->values[index] != NULL) {
-        (void)snprintf(ret_error, OPTIONS_ERROR_BYTES, "--%s is given twice",
-                       invocation->command->options[index].name);
+    const struct option_spec *spec = &invocation->command->options[index];
+    bool may_repeat = spec->value != NULL && strstr(spec->value, "...") != NULL && strchr(spec->value, '=') != NULL;
+    if (may_repeat ? invocation->repeats_count == COMMAND_REPEATS_MAX : invocation->values[index] != NULL) {
+        (void)snprintf(ret_error, OPTIONS_ERROR_BYTES, "--%s is given %s", spec->name,
+                       may_repeat ? "too often" : "twice");
         return STATUS_USAGE;
     }
+    if (may_repeat)
+        invocation->repeats[invocation->repeats_count++] = (struct option_repeat){(uint32_t)index, optarg};
     invocation->values[index] = optarg != NULL ? optarg : flag_given;
     return STATUS_OK;
 }

@@ -2,7 +2,7 @@
 #include "exchange/csv.h"
 
 struct csv csv_of(char *text, size_t bytes) {
-    struct csv csv = {text, text + bytes, 1, ',', false};
+    struct csv csv = {text, text + bytes, 1, ',', false, false};
     if (bytes >= 3 && memcmp(text, "\xef\xbb\xbf", 3) == 0) csv.at += 3;
     return csv;
 }
@@ -32,10 +32,10 @@ static enum status csv_take_quoted(char **at, char *end, char separator, uint64_
     }
 }
 
-static enum status take_bare(char **at, const char *end, char separator, struct slice *ret_field) {
+static enum status take_bare(const struct csv *csv, char **at, struct slice *ret_field) {
     char *from = *at;
-    while (!at_break(*at, end, separator)) {
-        if (**at == '"') return STATUS_BAD_FORMAT;
+    while (!at_break(*at, csv->end, csv->separator)) {
+        if (**at == '"' && !csv->is_lenient) return STATUS_BAD_FORMAT;
         (*at)++;
     }
     *ret_field = slice_of(from, (size_t)(*at - from));
@@ -69,8 +69,7 @@ enum status csv_next(struct csv *csv, struct csv_record *ret_record) {
         while (csv->is_padded && quote < csv->end && *quote == ' ') quote++;
         bool quoted = quote < csv->end && *quote == '"';
         if (quoted) at = quote + 1;
-        TRY(quoted ? csv_take_quoted(&at, csv->end, csv->separator, &lines, field)
-                   : take_bare(&at, csv->end, csv->separator, field));
+        TRY(quoted ? csv_take_quoted(&at, csv->end, csv->separator, &lines, field) : take_bare(csv, &at, field));
         if (at == csv->end || *at != csv->separator) break;
         at++;
     }

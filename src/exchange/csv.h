@@ -17,9 +17,10 @@ enum { CSV_FIELDS_MAX = 256 };
 struct csv {
     char *at;
     char *end;
-    uint64_t line;  /* of the next record, from 1 */
-    char separator; /* a comma, unless changed before reading */
-    bool is_padded; /* if set, spaces may come before an opening quote */
+    uint64_t line;   /* of the next record, from 1 */
+    char separator;  /* a comma, unless changed before reading */
+    bool is_padded;  /* if set, spaces may come before an opening quote */
+    bool is_lenient; /* if set, a quote inside a bare field is a character like any other */
 };
 
 struct csv_record {

@@ -21,14 +21,18 @@ enum status exchange_read_stix(struct tokens *tokens, struct reports *reports) M
  * sightings: 0 seen, 1 false positive, 2 expiration; any other is refused. */
 enum status exchange_read_misp(struct tokens *tokens, struct reports *reports) MUST_USE;
 
-/* A table from a logger or an indicator list, with the columns subject, source, report, time, count, confidence and
- * id, or their aliases (exchange/table.c). Only a subject or a report column is required. `text` is UTF-8 and is
- * modified. Without a header it is read as a list. */
+/* A table from a logger or an indicator list (docs/tables.md), or else a block list. `text` is UTF-8 and is
+ * modified. */
 enum status exchange_read_table(char *text, size_t bytes, struct reports *reports, struct blame *ret_blame) MUST_USE;
+
+/* The same for JSON, of which the guide names the subject's path (exchange/records.h). */
+enum status exchange_read_json_table(struct slice text, struct reports *reports, struct blame *ret_blame) MUST_USE;
+/* Appends the options with which JSON of an unknown kind could be read. */
+void exchange_advise_json(struct slice text, struct blame *blame);
 
 /* Block lists, as lines and in JSON. These leave the reports unordered, and set `is_list`. */
 enum status exchange_read_list(struct slice text, struct reports *reports, struct blame *ret_blame) MUST_USE;
-enum status exchange_read_json_list(struct tokens *tokens, struct reports *reports) MUST_USE;
+enum status exchange_read_json_list(struct slice text, struct tokens *tokens, struct reports *reports) MUST_USE;
 
 /* Any of the above. `text` may be modified. */
 enum status exchange_read(enum sniffed format, char *text, size_t bytes, struct reports *reports,

@@ -37,20 +37,34 @@ static bool is_name(const char *name) {
     return label > 0 && labels > 1 && has_letter;
 }
 
-/* Converts an internationalised name to ASCII (RFC 5891, with the mapping of Unicode TR 46). */
-static bool to_ascii(struct slice text, char ret_host[HOST_BYTES_MAX + 1]) {
+/* Appends one label in ASCII (RFC 5891, with the mapping of Unicode TR 46). Browsers also resolve symbols, which only
+ * the transitional rules allow. */
+static bool host_put_label(struct writer *host, const char *label) {
     uint8_t *ascii = NULL;
+    bool is_plain = host_is_plain(slice_of_text(label));
+    if (!is_plain &&
+        idn2_lookup_u8((const uint8_t *)label, &ascii, IDN2_NFC_INPUT | IDN2_NONTRANSITIONAL) != IDN2_OK &&
+        idn2_lookup_u8((const uint8_t *)label, &ascii, IDN2_NFC_INPUT | IDN2_TRANSITIONAL) != IDN2_OK)
+        return false;
+    writer_put_text(host, is_plain ? label : (const char *)ascii);
+    idn2_free(ascii);
+    return true;
+}
+
+/* Label by label, so that one such as "r3---sn", which the rules for Unicode refuse, stays as it is. */
+static bool to_ascii(struct slice text, char ret_host[HOST_BYTES_MAX + 1]) {
     char whole[4 * HOST_BYTES_MAX + 1];
+    struct writer host = writer_of(ret_host, HOST_BYTES_MAX);
     if (text.bytes >= sizeof whole) return false;
     memcpy(whole, text.data, text.bytes);
     whole[text.bytes] = '\0';
-    if (idn2_lookup_u8((const uint8_t *)whole, &ascii, IDN2_NFC_INPUT | IDN2_NONTRANSITIONAL) != IDN2_OK)
-        return false;
-    size_t bytes = strlen((const char *)ascii);
-    bool fits = bytes <= HOST_BYTES_MAX;
-    if (fits) memcpy(ret_host, ascii, bytes + 1);
-    idn2_free(ascii);
-    return fits;
+    for (char *rest = whole; rest != NULL;) {
+        if (!host_put_label(&host, strsep(&rest, "."))) return false;
+        if (rest != NULL) writer_put_text(&host, ".");
+    }
+    if (writer_status(&host) != STATUS_OK) return false;
+    ret_host[host.bytes] = '\0';
+    return true;
 }
 
 bool host_domain(struct slice text, char ret_host[HOST_BYTES_MAX + 1]) {

@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "codec/rfc3339.h"
 #include "crypto/sha256.h"
+#include "exchange/marking.h"
 #include "exchange/subject.h"
 #include "exchange/words.h"
 #include "wire/terms.h"
@@ -42,6 +43,7 @@ static struct slice indicator_first_word(struct slice title) {
 /* Returns the text that names the subject. Older imports have no subject, and an id at the start of their titles. */
 static struct slice indicator_subject(const struct indicator_verdict *verdict, struct subject *ret_subject) {
     struct slice name = verdict->subject.bytes > 0 ? verdict->subject : verdict->title;
+    if (verdict->subject.bytes == 0) (void)marking_take_from_title(&name);
     size_t skipped = indicator_first_word(name).bytes + 1;
     subject_of(name, ret_subject);
     if (ret_subject->kind != SUBJECT_TEXT || verdict->subject.bytes > 0 || skipped >= name.bytes) return name;
@@ -157,7 +159,11 @@ json_t *indicator_of(const struct indicator_verdict *verdict, const struct indic
     if (version->is_revoked) indicator_set(object, "revoked", json_true());
     indicator_set(object, "confidence", json_integer((json_int_t)(verdict->posterior[claim.hypothesis] * 100)));
     indicator_set(object, "external_references", indicator_references(verdict));
-    if (verdict->marking != NULL) indicator_set(object, "object_marking_refs", indicator_markings(verdict->marking));
+    struct slice title = verdict->title;
+    enum marking own = marking_take_from_title(&title);
+    if (verdict->marking != NULL || own != MARKING_GREEN)
+        indicator_set(object, "object_marking_refs",
+                      indicator_markings(verdict->marking != NULL ? verdict->marking : marking_names[own]));
     if (types != NULL) indicator_set(object, "indicator_types", types);
     indicator_set(object, "description", indicator_description(verdict, claim.hypothesis));
     return object;

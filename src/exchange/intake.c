@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "exchange/host.h"
+#include "exchange/typed.h"
 #include "wire/field.h"
 
 /* Each exception of addresses is compared with every listed address. Real lists have a handful. */
@@ -35,6 +36,7 @@ static enum line_outcome intake_add(struct intake *list, const struct subject *s
             MUST(json_object_set_new(list->exceptions, subject->text, json_boolean(effect == EFFECT_EXCEPT_BELOW)));
         return LINE_EXCEPTION;
     }
+    list->is_marked_last = false;
     if (entry->marking > list->reports->widest) {
         list->reports->kept_back[entry->marking]++;
         return LINE_LISTED;
@@ -83,7 +85,8 @@ static enum line_outcome intake_add_text(struct intake *list, struct slice text,
     struct subject subject;
     struct address_range range;
     if (text.bytes == 0) return LINE_BAD;
-    if (subject_of_indicator(text, &subject)) return intake_add(list, &subject, effect);
+    if (subject_of_indicator(text, &subject))
+        return typed_is_file(&subject) ? LINE_BAD : intake_add(list, &subject, effect);
     if (range_read(text, &range)) return intake_add_range(list, range, effect);
     if (scan_prefix(&text, "*.") || scan_prefix(&text, ".")) return intake_add_host(list, text, effect);
     if (scan_before(text, SCAN_BLANKS ",;|^$*").bytes < text.bytes) return LINE_BAD;
@@ -95,6 +98,10 @@ static enum line_outcome intake_add_text(struct intake *list, struct slice text,
 
 enum line_outcome intake_add_any(struct intake *list, struct slice text, struct meaning meaning) {
     enum marking marking = list->entry.marking;
+    if (meaning.omission != OMISSION_NONE && !meaning.is_benign && !meaning.is_withdrawn) {
+        list->reports->omitted.counts[meaning.omission]++;
+        return LINE_OMITTED;
+    }
     list->entry.marking = marking_stricter(marking, meaning.marking);
     enum line_outcome outcome =
         intake_add_text(list, text, meaning.is_benign || meaning.is_withdrawn ? EFFECT_EXCEPT : EFFECT_LIST);
@@ -174,13 +181,31 @@ static enum status intake_apply_exceptions(struct intake *list, struct blame *re
         struct slice subject = reports_text(reports, list->entry.subject);
         if (!intake_is_excepted(list, subject) && !intake_cut(list, &holes, subject))
             reports->list[kept++] = list->entry;
+        else
+            reports->merged++;
     }
     reports->count = kept;
     return STATUS_OK;
 }
 
+/* A marking below the last entry is the whole file's. */
+static void intake_apply_footer(struct intake *list) {
+    struct reports *reports = list->reports;
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < reports->count; i++) {
+        enum marking marking = reports->list[i].marking =
+            marking_stricter(reports->list[i].marking, list->entry.marking);
+        if (marking > reports->widest)
+            reports->kept_back[marking]++;
+        else
+            reports->list[kept++] = reports->list[i];
+    }
+    reports->count = kept;
+}
+
 enum status intake_end(struct intake *list, enum status status, struct blame *blame) {
     const uint32_t *lines = list->lines;
+    if (list->is_marked_last) intake_apply_footer(list);
     if (status == STATUS_OK && json_object_size(list->exceptions) > 0) status = intake_apply_exceptions(list, blame);
     json_decref(list->exceptions);
     TRY(status);
@@ -188,8 +213,10 @@ enum status intake_end(struct intake *list, enum status status, struct blame *bl
         return blame_line(blame, list->entry.line, list->status, "too many entries; split the file");
     list->reports->exceptions = lines[LINE_EXCEPTION];
     list->reports->narrower = lines[LINE_NARROWER];
-    TRY(reports_judge_bad(list->reports, lines[LINE_LISTED] + lines[LINE_EXCEPTION] + lines[LINE_NARROWER], blame));
-    if (lines[LINE_LISTED] > 0 || list->reports->count > 0) return STATUS_OK;
+    TRY(reports_judge_bad(list->reports,
+                          lines[LINE_LISTED] + lines[LINE_EXCEPTION] + lines[LINE_NARROWER] + lines[LINE_OMITTED],
+                          blame));
+    if (lines[LINE_LISTED] + lines[LINE_OMITTED] > 0 || list->reports->count > 0) return STATUS_OK;
     return blame_line(blame, 0, STATUS_NOT_FOUND, "the list is empty%s",
                       lines[LINE_NARROWER] > 0 ? ": none of its rules blocks a whole address, domain or URL" : "");
 }

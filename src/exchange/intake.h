@@ -6,8 +6,8 @@
 
 #include <jansson.h>
 
-#include "exchange/meaning.h"
 #include "exchange/range.h"
+#include "exchange/report.h"
 #include "exchange/scan.h"
 
 enum line_outcome {
@@ -16,6 +16,7 @@ enum line_outcome {
     LINE_LISTED,
     LINE_EXCEPTION,
     LINE_NARROWER, /* a valid rule that blocks less than a whole subject */
+    LINE_OMITTED,  /* counted among the reports' omissions */
     LINE_BAD,
     LINE_OUTCOMES,
 };
@@ -30,7 +31,15 @@ struct intake {
     uint32_t lines[LINE_OUTCOMES];
     json_t *exceptions; /* subjects as keys; true if it covers subdomains */
 
+    /* In JSON. */
+    struct names keys;             /* that the reports' notes have */
+    char holder[TOKENS_KEY_BYTES]; /* the key of the array that is being read */
+    struct names paths;            /* of subjects */
+    uint32_t unknown;              /* objects without a subject */
+    bool has_confidence, has_allowed;
+
     /* What earlier lines have said. */
+    bool is_marked_last; /* no entry has followed the newest marking */
     struct slice fields; /* Zeek's names of the columns after the type */
     uint32_t comma_urls; /* lines that are one URL with a comma in it */
     bool is_adblock;

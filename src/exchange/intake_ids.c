@@ -159,7 +159,7 @@ enum line_outcome intake_zeek(struct intake *list, struct slice line) {
     if (!scan_prefix(&type, "Intel::")) return LINE_OTHER;
     if (!scan_is(type, "ADDR SUBNET DOMAIN URL EMAIL FILE_HASH")) return LINE_NARROWER;
     struct slice names = list->fields;
-    (void)meaning_add(&meaning, MEANING_LABELS, line, 0);
+    meaning_add_words(&meaning, reports_meanings(list->reports), line);
     while (line.bytes > 0) {
         bool is_true = scan_is(scan_until(&line, "\t"), "T");
         meaning.is_withdrawn |= scan_is(scan_until(&names, "\t"), "meta.whitelist meta.remove") && is_true;
@@ -168,6 +168,5 @@ enum line_outcome intake_zeek(struct intake *list, struct slice line) {
         return intake_add_any(list, indicator, meaning);
     struct slice host = scan_until(&indicator, "/");
     list->entry.marking = marking_stricter(list->entry.marking, meaning.marking);
-    return intake_add_url(list, host, indicator,
-                          meaning.is_withdrawn || meaning.is_benign ? EFFECT_EXCEPT : EFFECT_LIST);
+    return intake_add_url(list, host, indicator, meaning_excepts(meaning) ? EFFECT_EXCEPT : EFFECT_LIST);
 }

@@ -80,7 +80,8 @@ static enum line_outcome intake_columns(struct intake *list, struct slice line) 
     struct slice gap = slice_of(first.data + first.bytes, (size_t)(remarks.data - first.data) - first.bytes);
     bool is_number = scan_begins(second, SCAN_DIGITS) && scan_only(second, SCAN_DIGITS ".-:TZ");
     if (scan_only(gap, " ") && !is_number) return LINE_BAD;
-    (void)meaning_add(&meaning, MEANING_LABELS, remarks, 0);
+    if (family != SUBJECT_TEXT || scan_has(first, "/") || scan_begins(first, "*."))
+        meaning_add_words(&meaning, reports_meanings(list->reports), remarks);
     return intake_add_any(list, first, meaning);
 }
 
@@ -106,9 +107,9 @@ static bool intake_is_bare(struct slice line) {
 
 /* A marking in a comment holds from there on. */
 static void intake_read_comment(struct intake *list, struct slice comment) {
-    struct meaning meaning = {.marking = list->entry.marking};
-    (void)meaning_add(&meaning, MEANING_LABELS, comment, 0);
-    list->entry.marking = meaning.marking;
+    enum marking marking = marking_in_text(reports_markings(list->reports), comment);
+    list->is_marked_last |= marking > list->entry.marking;
+    list->entry.marking = marking_stricter(list->entry.marking, marking);
 }
 
 static enum line_outcome intake_try_syntaxes(struct intake *list, struct slice line) {
@@ -116,6 +117,7 @@ static enum line_outcome intake_try_syntaxes(struct intake *list, struct slice l
                                               intake_zone,    intake_ipset,   intake_zeek,    intake_netblock,
                                               intake_adblock, intake_dataset, intake_plain};
     enum marking marking = list->entry.marking;
+    bool was_marked_last = list->is_marked_last;
     struct slice text = intake_uncomment(line);
     intake_read_comment(list, slice_of(text.data + text.bytes, line.bytes - text.bytes));
     /* In a rule, the marks of comments mean other things. */
@@ -123,6 +125,9 @@ static enum line_outcome intake_try_syntaxes(struct intake *list, struct slice l
     for (size_t i = 0; i < sizeof syntaxes / sizeof syntaxes[0] && outcome == LINE_OTHER; i++)
         outcome = syntaxes[i](list, text);
     list->entry.marking = marking;
+    list->is_marked_last = was_marked_last && outcome != LINE_LISTED;
+    /* A title such as "TLP:RED" needs no mark of a comment. */
+    if (outcome == LINE_BAD || outcome == LINE_BOILERPLATE) intake_read_comment(list, line);
     return outcome;
 }
 
@@ -161,7 +166,8 @@ enum status exchange_read_list(struct slice text, struct reports *reports, struc
         status =
             blame_line(ret_blame, list.entry.line, STATUS_TRUNCATED, "the file is cut off: a bracket is still open");
     if (list.comma_urls > 1 && list.comma_urls == list.lines[LINE_LISTED])
-        status = blame_line(ret_blame, 0, STATUS_MISSING,
-                            "every URL has a comma, so this looks like a table; add a header such as \"url,note\"");
+        status = blame_line(
+            ret_blame, 0, STATUS_MISSING,
+            "every URL has a comma, so this looks like a table; add a header such as \"url,note\", or --column subject=1");
     return intake_end(&list, status, ret_blame);
 }

@@ -325,20 +325,18 @@ static void misp_expire(struct reports *reports, struct report *attribute) {
 
 /* Events. */
 
-/* A distribution restricts without a tag: 0, "your organisation only", is TLP:AMBER+STRICT, and 4, a sharing group, is
- * a closed circle like TLP:AMBER. */
-static enum marking marking_of(const struct misp_frame *frame) {
+static enum marking marking_of(struct misp *misp, const struct misp_frame *frame) {
     const struct value *distribution = &frame->fields[DISTRIBUTION];
-    if (!is_said(distribution) || distribution->bytes != 1) return frame->marking;
-    if (distribution->text[0] == '0') return marking_stricter(frame->marking, MARKING_AMBER_STRICT);
-    return distribution->text[0] == '4' ? marking_stricter(frame->marking, MARKING_AMBER) : frame->marking;
+    if (!is_said(distribution)) return frame->marking;
+    return marking_stricter(frame->marking,
+                            marking_of_distribution(reports_markings(misp->reports), value_text(distribution)));
 }
 
 /* The marking of an event, object or attribute covers everything in it, and its organisation is the publisher. */
 static enum status misp_hand_down(struct misp *misp, const struct misp_frame *frame) {
     struct reports *reports = misp->reports;
     struct report_text source = {0};
-    enum marking marking = marking_of(frame);
+    enum marking marking = marking_of(misp, frame);
     if (is_said(&frame->organisation)) TRY(keep_field(misp, "Orgc.uuid", "", &frame->organisation, &source));
     for (uint32_t i = frame->reports_from; i < reports->count; i++) {
         struct report *report = &reports->list[i];
@@ -380,16 +378,20 @@ static void open_object(struct misp *misp) {
 }
 
 /* Passes an object's fields up to the enclosing one. */
-static void tell_around(const struct misp_frame *frame, struct misp_frame *around) {
+static void tell_around(struct misp *misp, const struct misp_frame *frame, struct misp_frame *around) {
     if (frame->role == ROLE_ORGANISATION) around->organisation = frame->fields[UUID];
     if (frame->role == ROLE_TAG && is_said(&frame->fields[NAME])) {
-        enum marking marking = marking_find(value_text(&frame->fields[NAME]));
+        enum marking marking = marking_of_label(reports_markings(misp->reports), value_text(&frame->fields[NAME]));
         if (marking > around->marking) around->marking = marking;
     }
+    /* An "EventTag" or "AttributeTag" only holds its tag. */
+    if (stands_under(misp, misp->tokens->depth, "EventTag") ||
+        stands_under(misp, misp->tokens->depth, "AttributeTag"))
+        around->marking = marking_stricter(around->marking, frame->marking);
     /* Search results are inside out: an attribute holds its event and object, a sighting its attribute. */
     bool is_parent = frame->role == ROLE_EVENT || frame->role == ROLE_OBJECT || frame->role == ROLE_ATTRIBUTE;
     if (is_parent && (around->role == ROLE_ATTRIBUTE || around->role == ROLE_SIGHTING))
-        around->marking = marking_stricter(around->marking, marking_of(frame));
+        around->marking = marking_stricter(around->marking, marking_of(misp, frame));
     if (is_parent && (around->role == ROLE_ATTRIBUTE || around->role == ROLE_SIGHTING))
         around->is_withdrawn |= misp_is_withdrawn(frame);
     if (frame->role == ROLE_EVENT && around->role == ROLE_ATTRIBUTE) around->organisation = frame->organisation;
@@ -419,7 +421,7 @@ static enum status misp_judge(struct misp *misp, const struct misp_frame *frame,
 static enum status close_object(struct misp *misp) {
     const struct misp_frame *frame = frame_at(misp, misp->tokens->depth);
     struct misp_frame *around = frame_around(misp, misp->tokens->depth);
-    if (around != NULL) tell_around(frame, around);
+    if (around != NULL) tell_around(misp, frame, around);
     enum status status = misp_judge(misp, frame, around);
     if (status == STATUS_OK) return STATUS_OK;
     misp->reports->count = frame->reports_from;
@@ -434,6 +436,19 @@ static void misp_take_key(struct misp *misp) {
     frame->field = field;
 }
 
+/* People also write markings into titles and comments, and scripts write tags as plain strings. */
+static void misp_take_marking(struct misp *misp) {
+    uint32_t depth = misp->tokens->depth;
+    struct misp_frame *frame = frame_around(misp, depth);
+    struct marking_reader reader = reports_markings(misp->reports);
+    struct slice text = tokens_text(misp->tokens);
+    if (frame == NULL) return;
+    if (stands_under(misp, depth, "info") || stands_under(misp, depth, "comment"))
+        frame->marking = marking_stricter(frame->marking, marking_of_protocols(reader, text));
+    if (stands_under(misp, depth, "Tag") || stands_under(misp, depth, "tags"))
+        frame->marking = marking_stricter(frame->marking, marking_of_label(reader, text));
+}
+
 /* A value that is neither an object nor a list. */
 static enum status misp_take_scalar(struct misp *misp, enum token token) {
     struct tokens *tokens = misp->tokens;
@@ -442,6 +457,7 @@ static enum status misp_take_scalar(struct misp *misp, enum token token) {
                                 tokens_blame(tokens, STATUS_BAD_TYPE, "a sighting, or a list of them, was expected"),
                                 &tokens->blame);
     if (tokens->depth == 0) return tokens_blame(tokens, STATUS_BAD_TYPE, "an object or a list was expected");
+    if (token == TOKEN_TEXT) misp_take_marking(misp);
     if (!tokens->levels[tokens->depth - 1].is_object) return STATUS_OK;
     struct misp_frame *frame = frame_at(misp, tokens->depth - 1);
     return frame->field == NO_FIELD ? STATUS_OK : value_take(tokens, token, &frame->fields[frame->field]);

@@ -3,6 +3,8 @@
 
 #include <stdbool.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
 
 #include "base/decimal.h"
 #include "codec/rfc3339.h"
@@ -41,7 +43,7 @@ struct moment_parts {
     uint32_t minute;
     uint32_t second;
     uint32_t us;
-    int32_t ahead_s; /* of UTC */
+    struct moment_style style;
 };
 
 /* Consumes digits and returns how many. */
@@ -92,16 +94,31 @@ static uint32_t moment_take_month(const char **at) {
     return found != NULL && (found - names) % 3 == 0 ? (uint32_t)(found - names) / 3 + 1 : 0;
 }
 
+/* "March 1, 2026". */
+static enum status moment_take_named_date(const char **at, struct moment_parts *parts) {
+    parts->month = moment_take_month(at);
+    *at += strspn(*at, ". ");
+    if (moment_take_digits(at, &parts->day) == 0) return STATUS_BAD_FORMAT;
+    *at += strspn(*at, ", ");
+    return moment_take_digits(at, &parts->year) == 4 ? STATUS_OK : STATUS_BAD_FORMAT;
+}
+
 /* Year first or day first. With slashes the month may also come first, and only a number above 12 settles which. */
 static enum status moment_take_date(const char **at, struct moment_parts *parts) {
     uint32_t first;
     uint32_t last;
+    if ((**at | 0x20) >= 'a' && (**at | 0x20) <= 'z') return moment_take_named_date(at, parts);
     size_t first_digits = moment_take_digits(at, &first);
     char separator = **at;
     if (first_digits == 0 || separator == '\0' || strchr("-/. ", separator) == NULL) return STATUS_BAD_FORMAT;
     ++*at;
     bool has_name = moment_take_digits(at, &parts->month) == 0;
     if (has_name) parts->month = moment_take_month(at);
+    if (**at == '\0' && first_digits == 4 && separator == '-') { /* a month */
+        parts->year = first;
+        parts->day = 1;
+        return STATUS_OK;
+    }
     if (**at != separator) return STATUS_BAD_FORMAT;
     ++*at;
     size_t last_digits = moment_take_digits(at, &last);
@@ -109,8 +126,11 @@ static enum status moment_take_date(const char **at, struct moment_parts *parts)
     if (!is_year_first && last_digits != 4) return STATUS_BAD_FORMAT;
     parts->year = is_year_first ? first : last;
     parts->day = is_year_first ? last : first;
-    if (is_year_first || separator != '/' || has_name || parts->day > HALF_DAY) return STATUS_OK;
-    if (parts->month <= HALF_DAY && parts->month != parts->day) return STATUS_BAD_VALUE;
+    if (is_year_first || has_name || parts->style.order == MOMENT_DAY_FIRST) return STATUS_OK;
+    if (parts->style.order == MOMENT_EITHER_FIRST) {
+        if (separator != '/' || parts->day > HALF_DAY) return STATUS_OK;
+        if (parts->month <= HALF_DAY && parts->month != parts->day) return STATUS_BAD_VALUE;
+    }
     parts->day = parts->month;
     parts->month = first;
     return STATUS_OK;
@@ -143,10 +163,13 @@ static enum status moment_take_clock(const char **at, struct moment_parts *parts
     return STATUS_OK;
 }
 
-/* "Z", "UTC", "+02:00" or "-0130"; the default is UTC. */
+/* "Z", "UTC", "+02:00" or "-0130". */
 static enum status moment_take_zone(const char **at, struct moment_parts *parts) {
     uint32_t number;
     skip_blanks(at);
+    if (**at == '\0') return STATUS_OK;
+    parts->style.is_local = false;
+    parts->style.ahead_s = 0;
     if ((**at | 0x20) == 'z') ++*at;
     if (strncmp(*at, "UTC", 3) == 0 || strncmp(*at, "GMT", 3) == 0) *at += 3;
     if (**at != '+' && **at != '-') return **at == '\0' ? STATUS_OK : STATUS_BAD_FORMAT;
@@ -161,7 +184,7 @@ static enum status moment_take_zone(const char **at, struct moment_parts *parts)
     }
     if (digits == 0 || digits == 3 || digits > 4 || **at != '\0' || number > 14 || minutes > 59)
         return STATUS_BAD_FORMAT;
-    parts->ahead_s = sign * (int32_t)(number * 60 + minutes) * SECONDS_OF_MINUTE;
+    parts->style.ahead_s = sign * (int32_t)(number * 60 + minutes) * SECONDS_OF_MINUTE;
     return STATUS_OK;
 }
 
@@ -175,25 +198,65 @@ static enum status moment_take_parts(const char *text, struct moment_parts *ret_
     return moment_take_zone(&text, ret_parts);
 }
 
-enum status moment_from_text(struct slice text, uint64_t *ret_us) {
+bool moment_set_zone(struct moment_style *style, const char *name) {
+    char path[256];
+    const char *at = name, *folder = getenv("TZDIR");
+    struct moment_parts parts = {.style = *style};
+    if (*name != '\0' && moment_take_zone(&at, &parts) == STATUS_OK) {
+        *style = parts.style;
+        return true;
+    }
+    /* The C library takes an unknown name for UTC. */
+    (void)snprintf(path, sizeof path, "%s/%s", folder != NULL ? folder : "/usr/share/zoneinfo", name);
+    FILE *file = *name != '/' ? fopen(path, "re") : NULL;
+    style->is_local =
+        file != NULL && fread(path, 4, 1, file) == 1 && memcmp(path, "TZif", 4) == 0 && setenv("TZ", name, 1) == 0;
+    if (file != NULL) (void)fclose(file);
+    tzset();
+    return style->is_local;
+}
+
+static long moment_local_ahead_s(time_t at) {
+    struct tm local;
+    return localtime_r(&at, &local) != NULL ? local.tm_gmtoff : 0;
+}
+
+/* `us` is what the clock showed. Around a change of the clocks, the offset before it, after it, both or neither fits. */
+static enum status moment_to_utc(uint64_t us, struct moment_style style, uint64_t *ret_us) {
+    enum { DAY_S = 86400 };
+    long ahead_s = style.ahead_s;
+    if (style.is_local) {
+        time_t shown = (time_t)(us / MICROSECONDS);
+        long before_s = moment_local_ahead_s(shown - DAY_S), after_s = moment_local_ahead_s(shown + DAY_S);
+        bool is_before = moment_local_ahead_s(shown - before_s) == before_s;
+        bool is_after = before_s != after_s && moment_local_ahead_s(shown - after_s) == after_s;
+        if (is_before == is_after) return STATUS_CONFLICT;
+        ahead_s = is_before ? before_s : after_s;
+    }
+    int64_t utc_us = (int64_t)us - (int64_t)ahead_s * MICROSECONDS;
+    if (utc_us < 0) return STATUS_BAD_VALUE;
+    *ret_us = (uint64_t)utc_us;
+    return STATUS_OK;
+}
+
+enum status moment_in_style(struct slice text, struct moment_style style, uint64_t *ret_us) {
     char whole[TEXT_BYTES_MAX + 1];
     char standard[96];
-    struct moment_parts parts = {0};
+    struct moment_parts parts = {.style = style};
     uint64_t us;
     if (text.bytes == 0 || text.bytes > TEXT_BYTES_MAX || memchr(text.data, '\0', text.bytes) != NULL)
         return STATUS_BAD_FORMAT;
     memcpy(whole, text.data, text.bytes);
     whole[text.bytes] = '\0';
-    if (strspn(whole, "0123456789") == text.bytes && moment_is_compact(text))
-        return moment_from_compact(text, ret_us);
+    if (strspn(whole, "0123456789") == text.bytes && moment_is_compact(text)) {
+        TRY(moment_from_compact(text, &us));
+        return moment_to_utc(us, style, ret_us);
+    }
     if (strspn(whole, "0123456789.") == text.bytes && strchr(whole, '.') == strrchr(whole, '.'))
         return moment_take_unix(whole, ret_us);
     TRY(moment_take_parts(whole, &parts));
     (void)snprintf(standard, sizeof standard, "%04u-%02u-%02uT%02u:%02u:%02u.%06uZ", parts.year, parts.month,
                    parts.day, parts.hour, parts.minute, parts.second, parts.us);
     TRY(rfc3339_read_utc(slice_of_text(standard), &us));
-    int64_t utc_us = (int64_t)us - (int64_t)parts.ahead_s * MICROSECONDS;
-    if (utc_us < 0) return STATUS_BAD_VALUE;
-    *ret_us = (uint64_t)utc_us;
-    return STATUS_OK;
+    return moment_to_utc(us, parts.style, ret_us);
 }

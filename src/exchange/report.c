@@ -1,8 +1,8 @@
 /* Reports (exchange/report.h). */
 #include "exchange/report.h"
 
+#include <stdio.h>
 #include <stdlib.h>
-#include <strings.h>
 
 #include "base/check.h"
 #include "base/num.h"
@@ -29,15 +29,20 @@ enum status report_kind_find(struct slice name, enum report_kind *ret_kind) {
     return STATUS_NOT_FOUND;
 }
 
-enum marking marking_find(struct slice text) {
-    if (text.bytes < 4 || strncasecmp((const char *)text.data, "tlp:", 4) != 0) return MARKING_GREEN;
-    struct slice name = slice_of(text.data + 4, text.bytes - 4);
-    for (unsigned i = MARKING_GREEN; i < MARKINGS; i++) {
-        bool is_it = strlen(marking_names[i]) == name.bytes &&
-                     strncasecmp((const char *)name.data, marking_names[i], name.bytes) == 0;
-        if (is_it) return (enum marking)i;
-    }
-    return MARKING_GREEN;
+void table_notes_add(struct table_notes *notes, struct column column, enum column_role role) {
+    char name[NAMES_ONE_BYTES + 1];
+    size_t used = strlen(notes->columns);
+    struct names cut = {""};
+    if (names_add(&cut, column.name))
+        (void)snprintf(name, sizeof name, "%.*s", NAMES_ONE_BYTES, cut.text);
+    else
+        (void)snprintf(name, sizeof name, "column %u", column.number);
+    if (role == COLUMN_REMARK || role == COLUMN_IGNORE)
+        (void)names_add(&notes->further, slice_of_text(name));
+    else if (used + 2 * sizeof name < sizeof notes->columns)
+        (void)snprintf(notes->columns + used, sizeof notes->columns - used,
+                       strcmp(name, column_role_name(role)) == 0 ? "%s%s" : "%s%s (%s)", used > 0 ? ", " : "",
+                       column_role_name(role), name);
 }
 
 void reports_free(struct reports *reports) {
@@ -105,9 +110,10 @@ void reports_note_bad(struct reports *reports, uint64_t line, struct slice text)
 
 enum status reports_judge_bad(const struct reports *reports, uint32_t good, struct blame *ret_blame) {
     if (reports->bad == 0 || reports->bad < good) return STATUS_OK;
-    return blame_line(ret_blame, reports->bad_lines[0].line, STATUS_MISSING,
-                      "%s; with %u of %u lines like that, this is neither a list nor a table with a subject column",
-                      reports->bad_lines[0].text, reports->bad, reports->bad + good);
+    return blame_line(
+        ret_blame, reports->bad_lines[0].line, STATUS_MISSING,
+        "%s; with %u of %u lines like that, this is a file of an unknown kind: neither a list nor a table with a subject column",
+        reports->bad_lines[0].text, reports->bad, reports->bad + good);
 }
 
 /* Order. */
@@ -160,6 +166,8 @@ static enum status drop_repetitions(struct reports *reports, uint64_t *ret_line)
         } else if (last->version_us == report->version_us && !same_content(reports, last, report)) {
             *ret_line = report->line;
             TRY(reports_tolerate(reports, STATUS_CONFLICT, &conflict));
+        } else {
+            reports->merged++;
         }
     }
     reports->count = kept;

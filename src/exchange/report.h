@@ -7,8 +7,9 @@
 #ifndef EXCHANGE_REPORT_H
 #define EXCHANGE_REPORT_H
 
-#include "exchange/tokens.h"
-#include "wire/terms.h"
+#include <jansson.h>
+
+#include "exchange/meaning.h"
 
 /* Four times the largest public feeds; as much as fits into a file of TOKENS_BYTES_MAX. */
 #define REPORTS_MAX (1u << 20)
@@ -50,10 +51,6 @@ enum { CONFIDENCE_FULL = 100 };
 /* As `until_us`: it has ended, whatever the time is. */
 #define REPORT_ENDED UINT64_C(1)
 
-static inline enum marking marking_stricter(enum marking a, enum marking b) { return a > b ? a : b; }
-/* Of "TLP:RED", "tlp:amber+strict" and the like; MARKING_GREEN for any other text. */
-enum marking marking_find(struct slice text);
-
 /* The prefix of names that are local to one server, such as attribute numbers. */
 #define REPORT_LOCAL "attribute-"
 
@@ -61,7 +58,7 @@ enum marking marking_find(struct slice text);
 #define REPORT_NO_SOURCE "unknown"
 #define REPORT_LISTED    REPORT_NO_SOURCE "/published"
 
-enum { REPORTS_BAD_NAMED = 10, REPORTS_NAMES_BYTES = 256 };
+enum { REPORTS_BAD_NAMED = 10, REPORTS_COLUMNS_BYTES = 512 };
 
 /* A text in the list's own store. */
 struct report_text {
@@ -78,11 +75,12 @@ struct report {
     uint64_t until_us;   /* a publication ends then; 0: never */
     uint64_t line;       /* in the file */
     enum marking marking;
-    bool is_summary;     /* it sums up others, and does not count beside them */
-    bool is_withdrawn;   /* its source has withdrawn it */
-    bool is_unexplained; /* it refers to an unresolved id */
-    bool is_foreign;     /* that id is no indicator's, but that of malware, a report or the like */
-    bool is_void;        /* withdrawn here, and counted as ignored or expired */
+    enum row_omission omission; /* why a row is withdrawn, if its source did not say so */
+    bool is_summary;            /* it sums up others, and does not count beside them */
+    bool is_withdrawn;          /* its source has withdrawn it */
+    bool is_unexplained;        /* it refers to an unresolved id */
+    bool is_foreign;            /* that id is no indicator's, but that of malware, a report or the like */
+    bool is_void;               /* withdrawn here, and counted as ignored or expired */
     /* For the caller's memory (`recall`). */
     bool is_recalled;           /* it is from an earlier file, and enters no count */
     bool is_moved;              /* it only marks a subject that the report has left */
@@ -121,10 +119,25 @@ struct report_subject {
     struct report_traits traits;
 };
 
+/* How a table was read. */
+struct table_notes {
+    uint32_t rows;                       /* a row with several subjects counts for each; 0: it was no table */
+    uint32_t titles;                     /* lines above the header */
+    uint32_t totals;                     /* rows that add up others */
+    char columns[REPORTS_COLUMNS_BYTES]; /* which was taken for what */
+    struct names further;                /* the other columns */
+    struct names rivals;                 /* those of them that hold indicators too */
+};
+
+/* Notes what a column was taken for. */
+void table_notes_add(struct table_notes *notes, struct column column, enum column_role role);
+
 struct reports {
     /* Set before reading. */
-    uint64_t now_us;     /* what was valid until before then has expired; 0: never */
-    enum marking widest; /* the strictest marking that is still shared */
+    uint64_t now_us;           /* what was valid until before then has expired; 0: never */
+    enum marking widest;       /* the strictest marking that is still shared */
+    const struct guide *guide; /* may be NULL */
+    json_t *undefined;         /* NULL, or an object whose keys become the ids of markings that nothing defines */
     /* Resolves an id that the file doesn't define, into SUBJECT_BYTES_MAX + 1 bytes; false if unknown. May be
      * NULL. */
     bool (*explain)(void *context, struct slice id, char *ret_subject, struct report_traits *ret_traits);
@@ -157,12 +170,20 @@ struct reports {
     uint32_t narrower;   /* rules that block less than a whole subject */
     uint32_t bad;        /* lines that were skipped */
     struct blame bad_lines[REPORTS_BAD_NAMED];
-    char found[REPORTS_NAMES_BYTES];   /* the column of subjects, if it was found by its values */
-    char further[REPORTS_NAMES_BYTES]; /* ignored table columns, separated by commas */
+    struct omissions omitted;
+    uint32_t merged; /* reports that repeat another */
+    struct table_notes table;
     char *text;
     uint32_t text_bytes;
     uint32_t text_capacity;
 };
+
+static inline struct meaning_reader reports_meanings(struct reports *reports) {
+    return (struct meaning_reader){reports->guide, reports->now_us, &reports->omitted};
+}
+static inline struct marking_reader reports_markings(struct reports *reports) {
+    return meaning_markings(reports_meanings(reports));
+}
 
 /* All zeros is an empty list. Frees what it holds. */
 void reports_free(struct reports *reports);

@@ -6,14 +6,14 @@
 
 #include "base/check.h"
 #include "base/num.h"
-#include "codec/utf8.h"
 #include "exchange/scan.h"
 #include "exchange/words.h"
 
 enum { HEADER_LINES_MAX = 100, HEADER_BYTES_MAX = 65536, SHOWN_BYTES = 40 };
 
-/* Without spaces and no-break spaces around it. */
-static struct slice sheet_trim(struct slice text) {
+static const char sheet_separators[] = {',', ';', '\t', '|'};
+
+struct slice sheet_trim(struct slice text) {
     for (;;) {
         size_t bytes = text.bytes;
         if (bytes > 0 && (text.data[0] == ' ' || text.data[0] == '\t')) text = slice_of(text.data + 1, bytes - 1);
@@ -27,14 +27,17 @@ static struct slice sheet_trim(struct slice text) {
 
 /* The header. */
 
+/* Lists of indicators have their header in a comment. */
+struct slice sheet_name(struct slice field) {
+    field = sheet_trim(field);
+    return scan_prefix(&field, "#") ? sheet_trim(field) : field;
+}
+
 /* The wanted column with this name, or -1. Case is ignored, and blanks, hyphens and underscores are equivalent.
  * `ret_rank` is the name's index among the column's aliases. */
 static int find_column(const struct sheet *sheet, struct slice name, size_t *ret_rank) {
     char spelled[WORDS_BYTES_MAX + 1];
-    name = sheet_trim(name);
-    /* Lists of indicators have their header in a comment. */
-    if (name.bytes > 0 && name.data[0] == '#') name = sheet_trim(slice_of(name.data + 1, name.bytes - 1));
-    words_spell(name, spelled);
+    words_spell(sheet_name(name), spelled);
     for (char *at = spelled; *at != '\0'; at++)
         if (*at == '-') *at = '_';
     for (uint32_t i = 0; i < sheet->count; i++)
@@ -70,7 +73,7 @@ static uint32_t count_names(const struct sheet *sheet, char separator, char *lin
     csv.is_padded = true;
     if (csv_next(&csv, &record) != STATUS_OK) return 0;
     for (uint32_t i = 0; i < record.count; i++) found += find_column(sheet, record.fields[i], &rank) >= 0;
-    return sheet->judge != NULL ? sheet->judge(&record, found) : found;
+    return sheet->judge != NULL ? sheet->judge(sheet->context, &record) : found;
 }
 
 static bool sheet_is_blank(const char *line, size_t bytes) {
@@ -81,7 +84,6 @@ static bool sheet_is_blank(const char *line, size_t bytes) {
 
 /* The header is the line with the most wanted names. Anything may precede it. */
 static struct sheet_header sheet_find_header(const struct sheet *sheet, const char *text, size_t bytes) {
-    static const char separators[] = {',', ';', '\t', '|'};
     struct sheet_header best = {0};
     const char *end = text + bytes;
     uint32_t titles = 0;
@@ -93,29 +95,16 @@ static struct sheet_header sheet_find_header(const struct sheet *sheet, const ch
         const char *newline = memchr(at, '\n', (size_t)(end - at));
         size_t line_bytes = (size_t)((newline != NULL ? newline : end) - at);
         size_t looked_at = num_min_size(line_bytes, HEADER_BYTES_MAX);
-        for (size_t i = 0; i < sizeof separators; i++) {
+        for (size_t i = 0; i < sizeof sheet_separators; i++) {
             memcpy(copy, at, looked_at);
-            uint32_t found = count_names(sheet, separators[i], copy, looked_at);
-            if (found > best.found) best = (struct sheet_header){separators[i], at, line, titles, found};
+            uint32_t found = count_names(sheet, sheet_separators[i], copy, looked_at);
+            if (found > best.found) best = (struct sheet_header){sheet_separators[i], at, line, titles, found};
         }
         titles += !sheet_is_blank(at, line_bytes);
         at += line_bytes + 1;
     }
     free(copy);
     return best;
-}
-
-void sheet_add_further(struct sheet *sheet, struct slice name) {
-    size_t used = strlen(sheet->further);
-    name = sheet_trim(name);
-    if (name.bytes == 0 || !utf8_valid(name)) return;
-    if (used + name.bytes + 8 > sizeof sheet->further) {
-        if (used > 3 && strcmp(sheet->further + used - 3, "...") != 0)
-            (void)snprintf(sheet->further + used, sizeof sheet->further - used, ", ...");
-        return;
-    }
-    (void)snprintf(sheet->further + used, sizeof sheet->further - used, "%s%.*s", used > 0 ? ", " : "",
-                   (int)name.bytes, (const char *)name.data);
 }
 
 /* If two columns are aliases of each other, the earlier alias wins. */
@@ -134,10 +123,7 @@ static enum status take_header(struct sheet *sheet, const struct csv_record *rec
             return blame_line(ret_blame, record->line, STATUS_BAD_VALUE, "column \"%.*s\" appears twice",
                               (int)num_min_size(name.bytes, SHOWN_BYTES), (const char *)name.data);
         uint32_t loser = is_second && ranks[column] > rank ? places[column] : i;
-        if (column < 0 || is_second) {
-            sheet->place[loser] = -1;
-            sheet_add_further(sheet, record->fields[loser]);
-        }
+        if (is_second) sheet->place[loser] = -1;
         if (column < 0 || (is_second && loser == i)) continue;
         ranks[column] = rank;
         places[column] = i;
@@ -174,26 +160,87 @@ static void end_lines(char *text, size_t bytes) {
     for (char *at = text; (at = memchr(at, '\r', bytes - (size_t)(at - text))) != NULL;) *at = '\n';
 }
 
-enum status sheet_open(char *text, size_t bytes, const struct sheet_column *columns, uint32_t count,
-                       struct sheet *ret_sheet, struct blame *ret_blame) {
-    return sheet_open_judged(text, bytes, columns, count, NULL, ret_sheet, ret_blame);
+enum status sheet_take_header(struct sheet *sheet, struct blame *ret_blame) {
+    enum status status = csv_next(&sheet->csv, &sheet->header);
+    if (status != STATUS_OK) return refuse_record(sheet, status, ret_blame);
+    return take_header(sheet, &sheet->header, ret_blame);
 }
 
-enum status sheet_open_judged(char *text, size_t bytes, const struct sheet_column *columns, uint32_t count,
-                              sheet_judge *judge, struct sheet *ret_sheet, struct blame *ret_blame) {
-    CHECK(count <= SHEET_COLUMNS_MAX);
+static void sheet_begin_at(struct sheet *sheet, char *text, struct sheet_header header) {
+    sheet->titles = header.titles;
+    sheet->csv.separator = header.separator;
+    sheet->csv.at = text + (header.at - text);
+    sheet->csv.is_padded = true;
+    sheet->line = sheet->csv.line = header.line;
+}
+
+static enum status sheet_open_named(char *text, size_t bytes, struct sheet *sheet, struct blame *ret_blame) {
     if (bytes > 0) end_lines(text, bytes);
-    *ret_sheet = (struct sheet){.csv = csv_of(text, bytes), .columns = columns, .count = count, .judge = judge};
-    struct sheet_header header = sheet_find_header(ret_sheet, text, bytes);
-    if (header.found == 0) return refuse_header(ret_sheet, text, bytes, ret_blame);
-    ret_sheet->titles = header.titles;
-    ret_sheet->csv.separator = header.separator;
-    ret_sheet->csv.at = text + (header.at - text);
-    ret_sheet->csv.is_padded = true;
-    ret_sheet->csv.line = header.line;
-    enum status status = csv_next(&ret_sheet->csv, &ret_sheet->header);
-    if (status != STATUS_OK) return refuse_record(ret_sheet, status, ret_blame);
-    return take_header(ret_sheet, &ret_sheet->header, ret_blame);
+    struct sheet_header header = sheet_find_header(sheet, text, bytes);
+    if (header.found == 0) return refuse_header(sheet, text, bytes, ret_blame);
+    sheet_begin_at(sheet, text, header);
+    return sheet_take_header(sheet, ret_blame);
+}
+
+enum status sheet_open(char *text, size_t bytes, const struct sheet_column *columns, uint32_t count,
+                       struct sheet *ret_sheet, struct blame *ret_blame) {
+    CHECK(count <= SHEET_COLUMNS_MAX);
+    *ret_sheet = (struct sheet){.csv = csv_of(text, bytes), .columns = columns, .count = count};
+    return sheet_open_named(text, bytes, ret_sheet, ret_blame);
+}
+
+enum status sheet_open_judged(char *text, size_t bytes, sheet_judge *judge, void *context, struct sheet *ret_sheet,
+                              struct blame *ret_blame) {
+    *ret_sheet = (struct sheet){.csv = csv_of(text, bytes), .judge = judge, .context = context};
+    return sheet_open_named(text, bytes, ret_sheet, ret_blame);
+}
+
+/* Tables without known names. */
+
+/* 0 for a blank line or a comment. */
+static uint32_t sheet_count_fields(struct slice line, char separator) {
+    uint32_t count = 1;
+    bool is_quoted = false;
+    if (sheet_is_blank((const char *)line.data, line.bytes) || scan_begins(line, "#")) return 0;
+    for (size_t i = 0; i < line.bytes; i++) {
+        is_quoted ^= line.data[i] == '"';
+        count += !is_quoted && line.data[i] == (uint8_t)separator;
+    }
+    return count;
+}
+
+/* The first of the lines that have the commonest number of fields above one; `found` is how many there are. */
+static struct sheet_header sheet_find_shape(const char *text, size_t bytes, char separator, uint32_t *ret_width) {
+    struct sheet_header firsts[CSV_FIELDS_MAX + 1] = {0};
+    uint32_t titles = 0, best = 1;
+    uint64_t line = 1;
+    for (const char *at = text, *end; at < text + bytes && titles < HEADER_LINES_MAX; at = end + 1, line++) {
+        end = memchr(at, '\n', bytes - (size_t)(at - text));
+        if (end == NULL) end = text + bytes;
+        uint32_t width = sheet_count_fields(slice_of(at, (size_t)(end - at)), separator);
+        if (width == 0 || width > CSV_FIELDS_MAX) continue;
+        if (firsts[width].found++ == 0) firsts[width] = (struct sheet_header){separator, at, line, titles, 1};
+        if (width > 1 && (best == 1 || firsts[width].found > firsts[best].found)) best = width;
+        titles++;
+    }
+    *ret_width = 2 * firsts[best].found > firsts[1].found ? best : 1;
+    return firsts[*ret_width];
+}
+
+bool sheet_open_plain(char *text, size_t bytes, struct sheet *ret_sheet) {
+    struct sheet_header best = {0};
+    if (bytes > 0) end_lines(text, bytes);
+    *ret_sheet = (struct sheet){.csv = csv_of(text, bytes)};
+    for (size_t i = 0; i < sizeof sheet_separators; i++) {
+        uint32_t width;
+        struct sheet_header shape = sheet_find_shape(text, bytes, sheet_separators[i], &width);
+        if (best.found > 0 && (width == 1 || (ret_sheet->width > 1 && shape.found <= best.found))) continue;
+        best = shape;
+        ret_sheet->width = width;
+    }
+    memset(ret_sheet->place, -1, sizeof ret_sheet->place);
+    if (best.found > 0) sheet_begin_at(ret_sheet, text, best);
+    return best.found > 0;
 }
 
 /* Rows. */
@@ -232,7 +279,8 @@ static bool only_totals_follow(const struct sheet *sheet) {
     return true;
 }
 
-static enum status check_width(const struct sheet *sheet, const struct csv_record *record, struct blame *ret_blame) {
+enum status sheet_check_width(const struct sheet *sheet, struct blame *ret_blame) {
+    const struct csv_record *record = &sheet->record;
     uint32_t count = record->count;
     while (count > sheet->width && sheet_trim(record->fields[count - 1]).bytes == 0) count--;
     if (count == sheet->width) return STATUS_OK;
@@ -242,7 +290,8 @@ static enum status check_width(const struct sheet *sheet, const struct csv_recor
 
 enum status sheet_next(struct sheet *sheet, struct sheet_row *ret_row, struct blame *ret_blame) {
     struct csv_record *record = &sheet->record;
-    for (;;) {
+    for (const char *from = sheet->csv.at;;) {
+        sheet->aside = slice_of(from, (size_t)(sheet->csv.at - from));
         enum status status = csv_next(&sheet->csv, record);
         if (status == STATUS_NOT_FOUND) return status;
         if (status != STATUS_OK) return refuse_record(sheet, status, ret_blame);
@@ -252,7 +301,7 @@ enum status sheet_next(struct sheet *sheet, struct sheet_row *ret_row, struct bl
         if (!is_total_word(first) || !only_totals_follow(sheet)) break;
         sheet->totals++;
     }
-    TRY(check_width(sheet, record, ret_blame));
+    if (!sheet->is_ragged) TRY(sheet_check_width(sheet, ret_blame));
     *ret_row = (struct sheet_row){.line = record->line};
     for (uint32_t i = 0; i < sheet->width; i++)
         if (sheet->place[i] >= 0) ret_row->fields[sheet->place[i]] = sheet_trim(record->fields[i]);

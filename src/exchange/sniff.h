@@ -14,6 +14,7 @@ enum sniffed {
     SNIFFED_HTML,
     SNIFFED_SPREADSHEET, /* XLSX, ODS: an archive */
     SNIFFED_COMPRESSED,
+    SNIFFED_BINARY, /* any other that is no text */
 };
 
 /* How much of a file is looked at. */

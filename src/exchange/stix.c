@@ -16,6 +16,7 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "exchange/array.h"
+#include "exchange/stix_marking.h"
 #include "exchange/subject.h"
 #include "exchange/words.h"
 
@@ -83,8 +84,8 @@ struct stix {
     struct refs objects;  /* object_refs */
     uint32_t unclear;     /* indicators so far that say nothing */
     const char *bad_list; /* too long or not all strings; checked once the type is known */
-    enum marking marking; /* the strictest of object_marking_refs */
-    bool says_benign;     /* the words of indicator_types and labels */
+    struct stix_markings markings;
+    bool says_benign; /* the words of indicator_types and labels */
     bool says_malicious;
     struct value pattern;   /* whether it is there, and where */
     uint32_t pattern_bytes; /* 0: too long to be kept */
@@ -131,36 +132,11 @@ static enum status take_words(struct stix *stix, enum token token,
 static void judge_type(struct stix *stix, struct slice word) {
     stix->says_benign |= words_say_benign(word);
     stix->says_malicious |= words_say_malicious(word);
-    stix->marking = marking_stricter(stix->marking, marking_find(word)); /* MISP exports tags as labels */
+    stix_markings_add_label(&stix->markings, word); /* MISP exports tags as labels */
 }
 
 /* indicator_types (6.9), and labels, which served that purpose in version 2.0. */
 static enum status take_types(struct stix *stix, enum token token) { return take_words(stix, token, judge_type); }
-
-/* TLP marking definitions have fixed ids (7.2.1.4, and the TLP 2.0 extension). The last is OpenCTI's, from before
- * that extension. */
-static void judge_marking(struct stix *stix, struct slice id) {
-    static const struct {
-        const char *id;
-        enum marking marking;
-    } markings[] = {
-        {"marking-definition--f88d31f6-486f-44da-b317-01333bde0b82", MARKING_AMBER},
-        {"marking-definition--5e57c739-391a-4eb3-b6be-7d15ca92d5ed", MARKING_RED},
-        {"marking-definition--55d920b0-5e8b-4f79-9ee9-91f868d9b421", MARKING_AMBER},
-        {"marking-definition--939a9414-2ddd-4d32-a0cd-375ea402b003", MARKING_AMBER_STRICT},
-        {"marking-definition--e828b379-4e03-4974-9ac4-e53a884c97c1", MARKING_RED},
-        {"marking-definition--826578e1-40ad-459f-bc73-ede076f81f37", MARKING_AMBER_STRICT},
-    };
-    for (size_t i = 0; i < sizeof markings / sizeof markings[0]; i++) {
-        bool is_it = slice_equal(id, slice_of_text(markings[i].id));
-        if (is_it && markings[i].marking > stix->marking) stix->marking = markings[i].marking;
-    }
-}
-
-/* object_marking_refs, and granular_markings (7.2.3): a marking on any part counts for the whole object. */
-static enum status take_markings(struct stix *stix, enum token token) {
-    return take_words(stix, token, judge_marking);
-}
 
 static enum status take_pattern(struct stix *stix, enum token token) {
     const struct tokens *tokens = stix->tokens;
@@ -179,8 +155,11 @@ static enum status take_extension(struct stix *stix, enum token token) {
     for (;;) {
         TRY(tokens_next(tokens, &token));
         if (token == TOKEN_OBJECT_END) return STATUS_OK;
+        char key[TOKENS_KEY_BYTES];
+        (void)snprintf(key, sizeof key, "%.*s", (int)sizeof key - 1, (const char *)tokens->text);
         bool is_negative = tokens_text_is(tokens, "negative");
         TRY(tokens_next(tokens, &token));
+        if (token == TOKEN_TEXT) stix_markings_add_field(&stix->markings, slice_of_text(key), tokens_text(tokens));
         if (is_negative && token == TOKEN_TRUE) {
             stix->fields[NEGATIVE] = (struct value){.kind = VALUE_BOOL, .is_true = true, .line = tokens->line};
         }
@@ -205,8 +184,7 @@ static const struct {
 } takers[] = {
     {"where_sighted_refs", take_where}, {"object_refs", take_objects_refs},
     {"indicator_types", take_types},    {"labels", take_types},
-    {"pattern", take_pattern},          {"object_marking_refs", take_markings},
-    {"extensions", take_extensions},    {"granular_markings", take_markings},
+    {"pattern", take_pattern},          {"extensions", take_extensions},
 };
 
 /* The field whose key was read last. */
@@ -215,6 +193,7 @@ static enum status stix_take_field(struct stix *stix) {
     enum token token;
     size_t taker = 0;
     unsigned field = 0;
+    if (stix_markings_want(tokens_text(tokens))) return stix_markings_take(&stix->markings, tokens);
     while (taker < sizeof takers / sizeof takers[0] && !tokens_text_is(tokens, takers[taker].name)) taker++;
     while (field < FIELDS && !tokens_text_is(tokens, names[field])) field++;
     TRY(tokens_next(tokens, &token));
@@ -228,7 +207,6 @@ static void begin_object(struct stix *stix) {
     stix->where.kind = stix->objects.kind = stix->pattern.kind = VALUE_ABSENT;
     stix->where.count = stix->objects.count = 0;
     stix->bad_list = NULL;
-    stix->marking = MARKING_GREEN;
     stix->says_benign = stix->says_malicious = false;
 }
 
@@ -284,7 +262,7 @@ static enum status take_common(struct stix *stix, struct report *report, bool *r
     struct tokens *tokens = stix->tokens;
     uint64_t confidence = CONFIDENCE_FULL;
     const struct value *version = field_of(stix, SPEC_VERSION);
-    *report = (struct report){.count = 1, .line = field_of(stix, TYPE)->line, .marking = stix->marking};
+    *report = (struct report){.count = 1, .line = field_of(stix, TYPE)->line};
     *ret_revoked = false;
     if (!value_is_there(field_of(stix, ID))) return value_missing(tokens, "id");
     TRY(check_id(stix, "id", field_of(stix, ID)));
@@ -334,7 +312,6 @@ static struct slice creator_of(const struct stix *stix) {
 static enum status add_subject(struct stix *stix, struct slice text, uint64_t version_us,
                                struct report_traits traits) {
     struct report_subject row = {.version_us = version_us, .traits = traits};
-    row.traits.marking = stix->marking;
     struct subject *subject = malloc(sizeof *subject);
     CHECK(subject != NULL);
     subject_of(text, subject);
@@ -458,7 +435,7 @@ static enum status judge_opinion(struct stix *stix) {
     return STATUS_OK;
 }
 
-static enum status judge_object(struct stix *stix) {
+static enum status stix_judge_typed(struct stix *stix) {
     static const struct {
         const char *type;
         enum status (*judge)(struct stix *stix);
@@ -474,6 +451,18 @@ static enum status judge_object(struct stix *stix) {
     }
     stix->reports->ignored++;
     return STATUS_OK;
+}
+
+/* Its markings cover whatever it has added. */
+static enum status judge_object(struct stix *stix) {
+    struct stix_span span = {.reports_from = stix->reports->count, .subjects_from = stix->reports->subjects_count};
+    enum status status = stix_judge_typed(stix);
+    span.reports_to = stix->reports->count;
+    span.subjects_to = stix->reports->subjects_count;
+    if (status == STATUS_OK && has_type(stix, "marking-definition") && field_of(stix, ID)->kind == VALUE_TEXT)
+        status = stix_markings_define(&stix->markings, stix->tokens, value_text(field_of(stix, ID)));
+    stix_markings_cover(&stix->markings, span);
+    return status;
 }
 
 /* What is around the objects. */
@@ -527,6 +516,7 @@ static enum status take_root(struct stix *stix) {
         is_empty = false;
         if (tokens_text_is(tokens, "objects")) {
             if (value_is_there(field_of(stix, TYPE))) type = *field_of(stix, TYPE);
+            stix_markings_cover(&stix->markings, STIX_WHOLE_DOCUMENT);
             TRY(take_objects(stix));
             has_objects = true;
             begin_object(stix);
@@ -538,6 +528,7 @@ static enum status take_root(struct stix *stix) {
     }
     if (value_is_there(field_of(stix, TYPE))) type = *field_of(stix, TYPE);
     bool is_bundle = type.kind == VALUE_TEXT && slice_equal(value_text(&type), slice_of_text("bundle"));
+    if (has_objects) stix_markings_cover(&stix->markings, STIX_WHOLE_DOCUMENT);
     if (is_bundle || is_empty || (has_objects && !value_is_there(&type))) return STATUS_OK;
     if (!has_objects && value_is_there(field_of(stix, ID)) && value_is_there(&type)) return judge_object(stix);
     return tokens_blame(tokens, STATUS_BAD_TYPE, "not a STIX bundle: its type is not \"bundle\"");
@@ -557,10 +548,11 @@ enum status exchange_read_stix(struct tokens *tokens, struct reports *reports) {
     uint64_t line = 0;
     CHECK(stix != NULL);
     stix->tokens = tokens;
-    stix->reports = reports;
+    stix->reports = stix->markings.reports = reports;
     tokens->is_lenient = reports->is_page;
     enum status status = take_document(stix);
     bool is_empty = reports->count == stix->unclear;
+    stix_markings_apply(&stix->markings);
     free(stix->where.list);
     free(stix->objects.list);
     free(stix);

@@ -1,145 +1,226 @@
-/* The layout of tables (exchange/table_layout.h). */
+/* The layout of tables (exchange/table_layout.h). A column's role comes from the guide, or else from its values, or else
+ * from its name. */
 #include "exchange/table_layout.h"
 
-#include <stdio.h>
-#include <stdlib.h>
-
-#include "base/check.h"
-#include "base/num.h"
 #include "exchange/scan.h"
+#include "exchange/typed.h"
+#include "exchange/words.h"
 
-enum { LAYOUT_SAMPLE_BYTES = 1 << 18, LAYOUT_SAMPLE_ROWS = 200 };
+enum { LAYOUT_SAMPLE_ROWS = 2000, LAYOUT_NAME_BYTES_MAX = 60 };
 
-static const struct sheet_column columns[COLUMNS] = {
-    [SUBJECT] = {{"subject", "thing", "indicator", "ioc", "value", "domain", "ip", "url", "hash", "ioc_value",
-                  "dst_ip", "dstip", "ip_address", "ipaddress", "cidr", "sha256_hash", "sha256", "sha1", "md5"}},
-    [SOURCE] = {{"source", "sensor", "station", "device", "reporter", "organisation", "organization"}},
-    [REPORT] = {{"report", "kind", "state", "event", "alarm"}},
-    [TIME] = {{"time", "timestamp", "date", "datetime", "observed_at", "first_seen", "dateadded", "date_added"}},
-    [COUNT] = {{"count", "times"}},
-    [CONFIDENCE] = {{"confidence", "confidence_level"}},
-    [OBSERVATION] = {{"observation"}},
-    [ID] = {{"id", "uuid", "ioc_id"}},
+#define LAYOUT_TYPE_NAMES                                                                                            \
+    "type|kind|category|data type|value type|attribute type|indicator type|ioc type|entity type|observable type"
+
+/* Roles that one column has. The earlier name wins. */
+static const struct {
+    enum column_role role;
+    const char *names;
+} layout_names[] = {
+    {COLUMN_SOURCE, "source|sensor|station|device|reporter|organisation|organization"},
+    {COLUMN_REPORT, "report|kind|state|event|alarm"},
+    {COLUMN_TIME, "time|timestamp|date|datetime|observed at|first seen|date added"},
+    {COLUMN_COUNT, "count|times"},
+    {COLUMN_CONFIDENCE, "confidence|confidence level|confidence score|abuse confidence score"},
+    {COLUMN_OBSERVATION, "observation"},
+    {COLUMN_ID, "id|uuid|ioc id"},
+};
+enum { LAYOUT_NAMES = sizeof layout_names / sizeof layout_names[0] };
+
+/* The header. */
+
+struct layout_search {
+    const struct guide *guide;
+    uint32_t rows_with_indicators; /* so far */
 };
 
-bool table_layout_subject(struct slice cell, struct subject *ret_subject) {
-    struct slice value = cell;
-    if (meaning_is_type(scan_until(&value, ":")) && subject_of_indicator(value, ret_subject)) return true;
-    return subject_of_indicator(cell, ret_subject);
+static bool layout_knows(const struct guide *guide, struct slice name) {
+    enum column_role role;
+    if (name.bytes == 0 || name.bytes > LAYOUT_NAME_BYTES_MAX) return false;
+    for (size_t i = 0; i < LAYOUT_NAMES; i++)
+        if (words_are(name, layout_names[i].names)) return true;
+    return table_subject_rank(name) >= 0 || words_are(name, LAYOUT_TYPE_NAMES "|tlp|to ids|classification|verdict") ||
+           (!scan_only(name, SCAN_DIGITS) && guide_role(guide, (struct column){name, 0}, &role));
 }
 
-/* "# URL" heads a section of a list, "domain,a.example" is a row, and "#fields" is Zeek's. */
-static uint32_t layout_judge_header(const struct csv_record *record, uint32_t found) {
+/* "# URL" heads a section of a list, "domain,a.example" is a row, and "#fields" is Zeek's. Below a row with an indicator,
+ * one known name is not enough. */
+static uint32_t layout_judge_header(void *context, const struct csv_record *record) {
+    struct layout_search *search = context;
     struct subject subject;
-    uint32_t indicators = 0;
-    if (record->count == 1) return scan_begins(scan_trim(record->fields[0]), "#") ? 0 : found;
-    if (scan_is(record->fields[0], "#fields")) return 0;
+    uint32_t found = 0, domains = 0, others = 0;
+    bool is_comment = scan_begins(scan_trim(record->fields[0]), "#");
+    if (is_comment && (record->count == 1 || scan_is(record->fields[0], "#fields"))) return 0;
     for (uint32_t i = 0; i < record->count; i++) {
-        struct slice name = scan_trim(record->fields[i]);
-        found += scan_is(name, "type indicator_type ioc_type tlp to_ids classification verdict");
+        struct slice name = sheet_name(record->fields[i]);
+        bool is_known = layout_knows(search->guide, name);
+        found += is_known;
         /* Names such as "source.ip" are spelled like domains. */
-        if (table_layout_subject(name, &subject)) indicators += subject.kind == SUBJECT_DOMAIN ? 1 : CSV_FIELDS_MAX;
+        if (!is_known && typed_guess(name, &subject)) *(subject.kind == SUBJECT_DOMAIN ? &domains : &others) += 1;
     }
-    return indicators == 0 || (found > 1 && indicators < CSV_FIELDS_MAX) ? found : 0;
+    if (found < 2 && search->rows_with_indicators > 0) return 0;
+    if (others == 0 && (domains == 0 || found > 1)) return found;
+    search->rows_with_indicators += !is_comment;
+    return 0;
 }
 
-/* What the first rows hold. */
-struct layout_sample {
-    uint32_t rows;
-    uint32_t misfits; /* rows with fewer fields than the header */
-    uint32_t types;   /* rows whose supposed subject is a word such as "domain" */
-    uint32_t indicators[CSV_FIELDS_MAX];
-};
+/* Roles. */
 
-/* On a copy, because reading unquotes in place. */
-static void layout_take_sample(const struct sheet *sheet, struct layout_sample *sample) {
-    struct csv_record record;
-    struct subject subject;
-    struct csv csv = sheet->csv;
-    size_t bytes = num_min_size((size_t)(csv.end - csv.at), LAYOUT_SAMPLE_BYTES);
-    char *copy = malloc(bytes + 1);
-    CHECK(copy != NULL);
-    csv.at = memcpy(copy, csv.at, bytes);
-    csv.end = copy + bytes;
-    while (sample->rows < LAYOUT_SAMPLE_ROWS && csv_next(&csv, &record) == STATUS_OK) {
-        if (scan_begins(record.fields[0], "#")) continue;
-        sample->rows++;
-        sample->misfits += record.count < sheet->width;
-        for (uint32_t i = 0; i < record.count && i < sheet->width; i++) {
-            sample->indicators[i] += table_layout_subject(record.fields[i], &subject);
-            sample->types += sheet->place[i] == SUBJECT && meaning_is_type(scan_trim(record.fields[i]));
-        }
-    }
-    free(copy);
+static bool layout_is_free(const struct table_layout *layout, uint32_t i) {
+    return layout->roles[i] == COLUMN_REMARK && !layout->is_given[i];
 }
 
-static bool layout_is_most(const struct layout_sample *sample, uint32_t count) { return 2 * count > sample->rows; }
-
-static enum status layout_find_subjects(struct sheet *sheet, const struct layout_sample *sample,
-                                        struct reports *reports, struct blame *ret_blame) {
-    uint32_t count = 0;
-    for (uint32_t i = 0; i < sheet->width; i++) {
-        struct slice name = scan_trim(sheet->header.fields[i]);
-        if (sheet->place[i] == SUBJECT) sheet->place[i] = -1;
-        bool is_remark =
-            scan_has(name, "ref") || scan_has(name, "link") || scan_has(name, "file") || scan_has(name, "contact");
-        if (sheet->place[i] >= 0 || is_remark || !layout_is_most(sample, sample->indicators[i])) continue;
-        sheet->place[i] = SUBJECT;
-        (void)snprintf(reports->found, sizeof reports->found, "%.*s", (int)name.bytes, (const char *)name.data);
-        count++;
+static enum status layout_take_given(struct table_layout *layout, const struct guide *guide,
+                                     struct blame *ret_blame) {
+    TRY(guide_check(guide, layout->columns, layout->width, ret_blame));
+    for (uint32_t i = 0; i < layout->width; i++) {
+        enum column_role role = COLUMN_REMARK;
+        layout->is_given[i] = guide_role(guide, layout->columns[i], &role);
+        if (role >= COLUMN_QUESTION)
+            return blame_line(ret_blame, 0, STATUS_BAD_VALUE,
+                              "--column %s is for evidence, which is imported without --ask or --model",
+                              column_role_name(role));
+        table_layout_set(layout, i, role);
     }
-    sheet->has[SUBJECT] = true;
-    if (count == 1) return STATUS_OK;
-    return blame_line(ret_blame, sheet->line, STATUS_MISSING, "%s",
-                      count == 0 ? "the table needs a subject column or a report column"
-                                 : "several columns hold indicators; name the right one \"subject\"");
-}
-
-/* A logger's "status" or "active" says nothing about threats, so only markings count in every table. */
-static void layout_assign_roles(struct sheet *sheet, const struct layout_sample *sample,
-                                struct table_layout *layout) {
-    bool is_about_threats = false;
-    for (uint32_t i = 0; i < sheet->width; i++) {
-        if (sheet->place[i] != SUBJECT) continue;
-        is_about_threats = sample->indicators[i] > 0 || !sheet->has[REPORT];
-        struct slice name = scan_trim(sheet->header.fields[i]);
-        layout->has_indicators =
-            scan_is(name, "ip dst_ip dstip cidr") ||
-            (layout_is_most(sample, sample->indicators[i]) && !scan_is(name, "subject thing indicator ioc value"));
-    }
-    sheet->further[0] = '\0';
-    for (uint32_t i = 0; i < sheet->width; i++) {
-        enum meaning_role role = meaning_role_of(sheet->header.fields[i]);
-        layout->roles[i] = is_about_threats || role == MEANING_MARKING ? role : MEANING_NONE;
-        if (sheet->place[i] < 0 && layout->roles[i] == MEANING_NONE)
-            sheet_add_further(sheet, sheet->header.fields[i]);
-    }
-}
-
-/* A comment that merely mentions a column, or a heading below the first entries. */
-static bool layout_is_list(const struct sheet *sheet, const struct layout_sample *sample, struct slice text) {
-    struct subject subject;
-    struct slice line = slice_of(NULL, 0);
-    for (uint64_t i = 0; i < sheet->line; i++) {
-        line = scan_line(&text);
-        if (sheet->width == 1 && !scan_begins(line, "#") && subject_of_indicator(line, &subject)) return true;
-    }
-    return scan_begins(line, "#;!") && layout_is_most(sample, sample->misfits);
-}
-
-enum status table_layout_open(char *text, size_t bytes, struct reports *reports, struct sheet *ret_sheet,
-                              struct table_layout *ret_layout, struct blame *ret_blame) {
-    struct layout_sample sample = {0};
-    enum status status = sheet_open_judged(text, bytes, columns, COLUMNS, layout_judge_header, ret_sheet, ret_blame);
-    if (status != STATUS_OK) return status == STATUS_MISSING ? STATUS_NOT_FOUND : status;
-    layout_take_sample(ret_sheet, &sample);
-    if (layout_is_list(ret_sheet, &sample, slice_of(text, bytes))) return STATUS_NOT_FOUND;
-    if (ret_sheet->has[SUBJECT] ? layout_is_most(&sample, sample.types) : !ret_sheet->has[REPORT])
-        TRY(layout_find_subjects(ret_sheet, &sample, reports, ret_blame));
-    struct meaning above = {0};
-    (void)meaning_add(&above, MEANING_LABELS, slice_of(text, (size_t)(ret_sheet->csv.at - text)), 0);
-    ret_layout->marking = above.marking;
-    layout_assign_roles(ret_sheet, &sample, ret_layout);
-    (void)snprintf(reports->further, sizeof reports->further, "%s", ret_sheet->further);
     return STATUS_OK;
+}
+
+/* By its values. A fitting name helps, and so a column of "filename" and "mutex" with a few "ip" is one. */
+static void layout_find_types(struct table_layout *layout) {
+    uint32_t best = 0, best_count = 0;
+    for (uint32_t i = 0; i < layout->width && !layout->has[COLUMN_TYPE]; i++) {
+        const struct column_sample *sample = &layout->sample.columns[i];
+        struct slice name = layout->names[i];
+        bool is_named = words_are(name, LAYOUT_TYPE_NAMES) && !words_are(name, "category");
+        bool is_unnamed = name.bytes == 0 || table_subject_rank(name) >= 0 || words_occur(name, "typ*|tipo|art");
+        bool fits =
+            is_named ? 10 * sample->types > sample->filled : is_unnamed && sample_is_most(sample, sample->types);
+        if (!layout_is_free(layout, i) || !fits || sample->types <= best_count ||
+            words_occur(name, "threat|file|mime|record"))
+            continue;
+        best = i;
+        best_count = sample->types;
+    }
+    if (best_count > 0) table_layout_set(layout, best, COLUMN_TYPE);
+}
+
+static enum status layout_find_named(struct table_layout *layout, size_t entry, uint64_t line,
+                                     struct blame *ret_blame) {
+    int best_rank = -1;
+    uint32_t best = 0;
+    for (uint32_t i = 0; i < layout->width && !layout->has[layout_names[entry].role]; i++) {
+        struct slice name = layout->names[i];
+        int rank = layout_is_free(layout, i) ? words_rank(name, layout_names[entry].names) : -1;
+        if (rank >= 0 && rank == best_rank)
+            return blame_line(ret_blame, line, STATUS_BAD_VALUE,
+                              "column \"%.*s\" appears twice; choose one with --column %s=%u", (int)name.bytes,
+                              (const char *)name.data, column_role_name(layout_names[entry].role), best + 1);
+        if (rank < 0 || (best_rank >= 0 && rank > best_rank)) continue;
+        best_rank = rank;
+        best = i;
+    }
+    if (best_rank >= 0) table_layout_set(layout, best, layout_names[entry].role);
+    return STATUS_OK;
+}
+
+/* A logger's rows differ only in their time, whatever it is called. Beside an indicator, a time may as well be that of its
+ * registration. A day and a clock may stand apart. */
+static void layout_find_time(struct table_layout *layout) {
+    bool has_clock = false, has_day = false;
+    for (uint32_t i = 0; i < layout->width; i++) {
+        const struct column_sample *sample = &layout->sample.columns[i];
+        if (layout->roles[i] == COLUMN_TIME) *(sample_is_most(sample, sample->clocks) ? &has_clock : &has_day) = true;
+    }
+    for (uint32_t i = 0; i < layout->width && !has_day; i++) {
+        const struct column_sample *sample = &layout->sample.columns[i];
+        struct slice name = layout->names[i];
+        bool is_told =
+            name.bytes == 0 || words_occur(name, "first seen|seen|added|observed|reported|detected|date|timestamp");
+        if (!layout_is_free(layout, i) || !sample_is_most(sample, sample->times) ||
+            !(is_told || layout->has[COLUMN_REPORT]) || words_occur(name, "regist*|creation|compil*"))
+            continue;
+        layout->has_guessed_time = !has_clock && !layout->has[COLUMN_REPORT];
+        table_layout_set(layout, i, COLUMN_TIME);
+        has_day = true;
+    }
+    for (uint32_t i = 0; i < layout->width && has_day && !has_clock && layout->has[COLUMN_REPORT]; i++) {
+        const struct column_sample *sample = &layout->sample.columns[i];
+        has_clock = layout_is_free(layout, i) && sample_is_most(sample, sample->clocks) &&
+                    !words_occur(layout->names[i], "duration|uptime|elapsed");
+        if (has_clock) table_layout_set(layout, i, COLUMN_TIME);
+    }
+}
+
+static enum column_role layout_meaning_of(const struct table_layout *layout, uint32_t i) {
+    const struct column_sample *sample = &layout->sample.columns[i];
+    struct slice name = layout->columns[i].name;
+    if (!layout->is_about_threats) return meaning_role_in_log(marking_is_field(name) ? name : layout->names[i]);
+    enum column_role role = meaning_role_of(name);
+    bool is_open = role == COLUMN_REMARK || role == COLUMN_LABELS;
+    if (role == COLUMN_VERDICT && sample_is_most(sample, sample->above_one) && words_are(name, "status"))
+        return COLUMN_REMARK; /* of HTTP */
+    if (role == COLUMN_REVOKED && sample_is_most(sample, sample->times)) return COLUMN_EXPIRY;
+    if (words_are(name, "label|class|threat|target") && sample->truths == sample->filled && sample->filled > 0)
+        return COLUMN_VERDICT;
+    if (is_open && sample->filled > 0 && sample->colours == sample->filled &&
+        !words_occur(name, "colo*|severity|risk|rag"))
+        return COLUMN_MARKING;
+    return role == COLUMN_REMARK && sample_is_most(sample, sample->verdicts) ? COLUMN_VERDICT : role;
+}
+
+enum status table_layout_find(const struct sheet *sheet, const struct slice *names, const struct guide *guide,
+                              struct table_layout *ret_layout, struct blame *ret_blame) {
+    struct table_layout *layout = ret_layout;
+    *layout = (struct table_layout){.width = sheet->width};
+    for (uint32_t i = 0; i < layout->width; i++)
+        layout->columns[i] =
+            (struct column){i < sheet->header.count ? sheet_name(sheet->header.fields[i]) : slice_of_text(""), i + 1};
+    for (uint32_t i = 0; i < layout->width; i++)
+        layout->names[i] = names != NULL ? names[i] : layout->columns[i].name;
+    table_sample_take(sheet, LAYOUT_SAMPLE_ROWS, &layout->sample);
+    TRY(layout_take_given(layout, guide, ret_blame));
+    layout_find_types(layout);
+    for (size_t i = 0; i < LAYOUT_NAMES; i++) TRY(layout_find_named(layout, i, sheet->line, ret_blame));
+    TRY(table_find_subjects(layout, sheet->line, ret_blame));
+    layout->is_about_threats = layout->has[COLUMN_SUBJECT] || !layout->has[COLUMN_REPORT];
+    for (uint32_t i = 0; i < layout->width; i++) {
+        const struct column_sample *sample = &layout->sample.columns[i];
+        layout->is_about_threats |= layout->roles[i] == COLUMN_THING && sample->indicators > 0;
+        layout->has_fractions |=
+            layout->roles[i] == COLUMN_CONFIDENCE && sample->fractions > 0 && sample->above_one == 0;
+    }
+    for (uint32_t i = 0; i < layout->width; i++)
+        if (layout_is_free(layout, i)) table_layout_set(layout, i, layout_meaning_of(layout, i));
+    layout_find_time(layout);
+    return STATUS_OK;
+}
+
+/* Opening. */
+
+enum status table_layout_open_named(char *text, size_t bytes, const struct guide *guide, struct sheet *ret_sheet,
+                                    struct table_layout *ret_layout, struct blame *ret_blame) {
+    struct layout_search search = {.guide = guide};
+    struct slice rest = slice_of(text, bytes), line = slice_of(NULL, 0);
+    enum status status = sheet_open_judged(text, bytes, layout_judge_header, &search, ret_sheet, ret_blame);
+    ret_sheet->context = NULL;
+    if (status != STATUS_OK) return status == STATUS_MISSING ? STATUS_NOT_FOUND : status;
+    status = table_layout_find(ret_sheet, NULL, guide, ret_layout, ret_blame);
+    for (uint64_t i = 0; i < ret_sheet->line; i++) line = scan_line(&rest);
+    /* A comment that merely mentions a column. */
+    return scan_begins(line, "#;!") && 2 * ret_layout->sample.misfits > ret_layout->sample.rows ? STATUS_NOT_FOUND
+                                                                                                : status;
+}
+
+/* A header has neither indicators nor numbers nor times. */
+enum status table_layout_open_plain(char *text, size_t bytes, const struct guide *guide, struct sheet *ret_sheet,
+                                    struct table_layout *ret_layout, struct blame *ret_blame) {
+    uint32_t values = 0;
+    if (!sheet_open_plain(text, bytes, ret_sheet)) return STATUS_NOT_FOUND;
+    table_sample_take(ret_sheet, 1, &ret_layout->sample);
+    for (uint32_t i = 0; i < ret_sheet->width; i++) {
+        const struct column_sample *sample = &ret_layout->sample.columns[i];
+        values += sample->indicators + sample->numbers + sample->times;
+    }
+    ret_sheet->csv.is_lenient = true;
+    if (values == 0) TRY(sheet_take_header(ret_sheet, ret_blame));
+    return table_layout_find(ret_sheet, NULL, guide, ret_layout, ret_blame);
 }

@@ -24,7 +24,7 @@
  * and REPORTS_MAX sightings about as much. */
 #define TOKENS_BYTES_MAX (UINT64_C(256) << 20)
 
-enum { TOKENS_BUFFER_BYTES = 65536, TOKENS_KEY_BYTES = 64, BLAME_PATH_BYTES = 256, BLAME_TEXT_BYTES = 256 };
+enum { TOKENS_BUFFER_BYTES = 65536, TOKENS_KEY_BYTES = 64, BLAME_PATH_BYTES = 256, BLAME_TEXT_BYTES = 640 };
 
 /* Where bytes come from: at most `capacity` of them, 0 at the end. */
 struct byte_source {

@@ -98,6 +98,8 @@ static enum status convert_read_all(struct work *work) {
     work->reports.is_page = convert->is_page && convert->source == NULL;
     work->reports.now_us = (uint64_t)work->now_s * 1000000;
     work->reports.widest = convert->wish.widest;
+    work->reports.guide = &convert->importer->guide;
+    work->reports.undefined = convert->unknown;
     work->reports.explain = past_explain;
     work->reports.explain_context = work->past;
     work->reports.keeps_void = true;
@@ -208,6 +210,11 @@ static void convert_sum_up(struct work *work) {
     struct reports *reports = &work->reports;
     struct tally *tally = &work->telling.tally;
     tally_add_reports(tally, reports);
+    if (!reports->is_page) account_of_reports(reports, work->convert->model, &tally->account);
+    if (reports->is_list && work->convert->source != NULL)
+        account_merge_entries(&tally->account, tally->counts[TALLY_ITEMS] + tally->counts[TALLY_KNOWN]);
+    if (!work->convert->is_page || reports->table.rows > 0)
+        account_print(&tally->account, work->convert->importer, NULL);
     input_print_notes(work->convert->importer, work->convert->file, reports);
     if (work->convert->importer->is_json || work->convert->is_page) return;
     if (reports->has_more)
@@ -274,7 +281,7 @@ static enum status convert_finish(struct work *work) {
         remember_things(work);
     past_keep(work->past);
     telling->tally.counts[TALLY_LATE] += telling->delivery.refused;
-    return telling->is_page ? STATUS_OK : deliver_report(&telling->delivery);
+    return telling->is_page ? STATUS_OK : deliver_report(&telling->delivery, &telling->tally);
 }
 
 /* The member checks the evidence for existing questions before any new question is asked. */

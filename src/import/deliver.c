@@ -3,9 +3,11 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "base/check.h"
 #include "client/submission.h"
 
 enum { TIMEOUT_SECONDS = 300, PAUSE_US = 200000, PAUSES_MAX = 600 };
@@ -58,6 +60,34 @@ enum status deliver_post(struct delivery *delivery, const char *path, struct sli
     }
 }
 
+bool deliver_is_late(const json_t *refusal) {
+    const char *error = reply_text(refusal, "error", "");
+    return strcmp(error, status_name(STATUS_QUESTION_CLOSED)) == 0 || strcmp(error, status_name(STATUS_SEALED)) == 0;
+}
+
+/* A dry run stops at its first refusal, so the lines are tried a few at a time. */
+enum status deliver_drop_late(struct delivery *delivery, struct upload *upload, size_t from, uint64_t *late) {
+    enum { TRIED_LINES = 256 };
+    enum status status = STATUS_OK;
+    bool *is_late = calloc(upload->count + 1, sizeof *is_late);
+    CHECK(is_late != NULL);
+    while (from < upload->count) {
+        struct reply reply;
+        size_t to = upload_chunk(upload, from, DELIVER_BYTES, TRIED_LINES), begin = upload_begin(upload, from);
+        status = deliver_post(delivery, "evidence?dry_run=true",
+                              slice_of(upload->text + begin, upload_begin(upload, to) - begin), &reply);
+        if (status != STATUS_OK) break;
+        size_t bad = from + (size_t)reply_whole(reply.json, "index");
+        bool is_found = bad >= from && bad < to && deliver_is_late(reply.json);
+        if (is_found) *late += is_late[bad] = true;
+        from = is_found ? bad + 1 : deliver_is_taken(&reply) ? to : upload->count;
+        reply_free(&reply);
+    }
+    upload_drop(upload, is_late);
+    free(is_late);
+    return status;
+}
+
 /* An accepted item can still have no effect, if another member's item is executed first. */
 void deliver_count(struct delivery *delivery, const struct reply *reply, size_t bytes) {
     const json_t *first = json_array_get(json_object_get(reply->json, "refusals"), 0);
@@ -68,6 +98,11 @@ void deliver_count(struct delivery *delivery, const struct reply *reply, size_t 
                        reply_text(first, "detail", reply_text(first, "error", "?")));
     }
     delivery->refused += (uint64_t)refused;
+    /* Only the first few are named. If all of those are late, the rest are taken to be. */
+    const json_t *refusals = json_object_get(reply->json, "refusals");
+    size_t late = 0;
+    for (size_t i = 0; i < json_array_size(refusals); i++) late += deliver_is_late(json_array_get(refusals, i));
+    delivery->late += late > 0 && late == json_array_size(refusals) ? (uint64_t)refused : late;
     delivery->duplicates += (uint64_t)reply_whole(reply->json, "duplicates");
     delivery->enough =
         delivery->enough && evidence_ack_reached(reply_text(reply->json, "ack", "local"), delivery->ack);
@@ -101,12 +136,14 @@ const char *deliver_so_far(const struct delivery *delivery) {
                : "part of the file was submitted; import it again for the rest";
 }
 
-enum status deliver_report(const struct delivery *delivery) {
+enum status deliver_report(const struct delivery *delivery, const struct tally *tally) {
     if (delivery->importer->is_json) {
         (void)printf("{\"accepted\": %" PRIu64 ", \"refused\": %" PRIu64 ", \"duplicates\": %" PRIu64
-                     ", \"retracted\": %" PRIu64 ", \"ack\": \"%s\", \"reached\": %s}\n",
+                     ", \"retracted\": %" PRIu64 ", \"ack\": \"%s\", \"reached\": %s",
                      delivery->accepted, delivery->refused, delivery->duplicates, delivery->retracted, delivery->ack,
                      delivery->enough ? "true" : "false");
+        tally_print_fields(tally);
+        (void)puts("}");
     } else {
         (void)printf("%" PRIu64 " item%s accepted: %s\n", delivery->accepted, delivery->accepted == 1 ? "" : "s",
                      evidence_ack_text(delivery->enough ? delivery->ack : "local"));
@@ -120,6 +157,7 @@ enum status deliver_report(const struct delivery *delivery) {
             importer_note(delivery->importer, "stored, but not all %s yet (see: credimus status)", delivery->ack);
         }
     }
-    return delivery->enough && delivery->refused == 0 ? STATUS_OK
-                                                      : importer_fail(delivery->importer, STATUS_NOT_FINAL, "%s", "");
+    return delivery->enough && delivery->refused == delivery->late
+               ? STATUS_OK
+               : importer_fail(delivery->importer, STATUS_NOT_FINAL, "%s", "");
 }

@@ -2,7 +2,7 @@
 #ifndef IMPORT_DELIVER_H
 #define IMPORT_DELIVER_H
 
-#include "import/importer.h"
+#include "import/tally.h"
 
 /* A request that fills batches, yet takes little of the member's memory. */
 enum { DELIVER_BYTES = 4 << 20, DELIVER_LINES = 4096 };
@@ -18,6 +18,7 @@ struct delivery {
     uint64_t accepted;
     uint64_t duplicates; /* told before, in the same words */
     uint64_t refused;    /* accepted, but had no effect when executed */
+    uint64_t late;       /* those of them that a verdict or a seal overtook */
     char why[256];       /* of the first of those */
     bool enough;         /* all items reached `ack` */
 };
@@ -41,9 +42,13 @@ void deliver_count(struct delivery *delivery, const struct reply *reply, size_t 
 enum delivery_kind { DELIVER_EVIDENCE, DELIVER_RETRACTIONS };
 enum status deliver_send(struct delivery *delivery, enum delivery_kind kind, struct slice lines,
                          struct reply *ret_reply);
+/* Drops the lines of evidence that the member says come too late, and counts them. Any other refusal is left for the
+ * delivery to find. */
+enum status deliver_drop_late(struct delivery *delivery, struct upload *upload, size_t from, uint64_t *late);
+bool deliver_is_late(const json_t *refusal);
 /* How a message about a refused request ends. */
 const char *deliver_so_far(const struct delivery *delivery);
 /* Prints the totals. Fails without a sentence if they fall short of what was requested. */
-enum status deliver_report(const struct delivery *delivery);
+enum status deliver_report(const struct delivery *delivery, const struct tally *tally);
 
 #endif

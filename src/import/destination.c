@@ -162,18 +162,18 @@ bool destination_has_terms(const struct destination *destination, const json_t *
             destination_lifetime_s(standing) == destination_wished_lifetime_s(wish));
 }
 
-json_t *destination_ask(const struct destination *destination, struct slice subject) {
+json_t *destination_ask(const struct destination *destination, struct slice subject, enum marking marking) {
     const struct import_wish *wish = destination->wish;
     char rho[32];
     json_t *hypotheses = json_array();
     for (uint32_t i = 0; i < destination->model->hypotheses_count; i++)
         MUST(json_array_append_new(hypotheses, json_string(destination->model->hypotheses[i])));
-    json_t *ask = json_pack("{s:s%,s:o,s:s}", "title", subject.data, subject.bytes, "hypotheses", hypotheses, "mode",
-                            wish->mode);
+    json_t *ask = json_pack("{s:s%+,s:o,s:s}", "title", subject.data, subject.bytes, marking_title_ending(marking),
+                            "hypotheses", hypotheses, "mode", wish->mode);
     (void)snprintf(rho, sizeof rho, "%d.%03d", (int)wish->rho_thousandths / 1000, (int)wish->rho_thousandths % 1000);
     if (destination_is_pool(destination)) evidence_set_text(ask, "rho", rho);
     if (destination->rules < RULES_SUBJECTS) return ask;
-    MUST(json_object_set(ask, "subject", json_object_get(ask, "title")));
+    MUST(json_object_set_new(ask, "subject", json_stringn((const char *)subject.data, subject.bytes)));
     MUST(json_object_set_new(ask, "standing", json_true()));
     if (wish->lifetime_s > 0) MUST(json_object_set_new(ask, "lifetime", json_integer((json_int_t)wish->lifetime_s)));
     if (destination->rules >= RULES_TOPICS && destination_is_default(destination))

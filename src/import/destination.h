@@ -46,6 +46,6 @@ bool destination_has_terms(const struct destination *destination, const json_t *
 /* The strictest marking that the question may take. */
 enum marking destination_marking_of(const struct destination *destination, const json_t *belief);
 /* The request that asks about a subject outside any topic. A new reference. */
-json_t *destination_ask(const struct destination *destination, struct slice subject);
+json_t *destination_ask(const struct destination *destination, struct slice subject, enum marking marking);
 
 #endif

@@ -1,224 +1,445 @@
 /* Rows of evidence (import/evidence_row.h). */
 #include "import/evidence_row.h"
 
-#include <inttypes.h>
-#include <stdarg.h>
-#include <stdio.h>
 #include <stdlib.h>
-#include <strings.h>
 
 #include "base/check.h"
 #include "base/decimal.h"
-#include "base/limits.h"
 #include "base/num.h"
 #include "client/submission.h"
+#include "codec/rfc3339.h"
 #include "codec/utf8.h"
 #include "exchange/amount.h"
-#include "exchange/moment.h"
 #include "exchange/plain.h"
+#include "exchange/scan.h"
+#include "exchange/words.h"
+#include "import/vote.h"
 
-enum { SHOWN_BYTES = 60, PROBABILITY_SCALE = 18, OTHER_BYTES = 32 };
+/* Roles. */
 
-const struct sheet_column row_columns[ROW_FIELDS] = {
-    [ROW_QUESTION] = {{"question"}},
-    [ROW_OBSERVATION] = {{"observation"}},
-    [ROW_LLR] = {{"llr"}},
-    [ROW_LOGLIK] = {{"loglik"}},
-    [ROW_PROBABILITY] = {{"probability"}},
-    [ROW_VOTE] = {{"vote", "verdict"}},
-    [ROW_CONTENT] = {{"content"}},
-    [ROW_CONTENT_BASE64] = {{"content_base64"}},
-    [ROW_OBSERVED_AT] = {{"observed_at"}},
+/* In this order. Those that are `last` are looked for only in a row that has no amount so far. */
+static const struct {
+    const char *names;
+    enum column_role role;
+    bool is_last;
+} row_names[] = {
+    {"question", COLUMN_QUESTION, false},
+    {"observation", COLUMN_OBSERVATION, false},
+    {"llr", COLUMN_LLR, false},
+    {"loglik", COLUMN_LOGLIK, false},
+    {"probability", COLUMN_PROBABILITY, false},
+    {"vote|verdict", COLUMN_VOTE, false},
+    {"value|reading|measurement", COLUMN_VALUE, true},
+    {"decision|judgement|judgment", COLUMN_VOTE, true},
+    {"content", COLUMN_CONTENT, false},
+    {"content base64", COLUMN_CONTENT_BASE64, false},
+    {"observed at|timestamp|datetime|time|date", COLUMN_TIME, false},
+    {"sensor|station|device|judge|rater|reviewer|agent|member|model|source", COLUMN_SOURCE, false},
+    {"confidence", COLUMN_CONFIDENCE, false},
+    {"unit|units", COLUMN_UNIT, false},
 };
+enum { ROW_NAMES = sizeof row_names / sizeof row_names[0] };
 
-static enum status blame_field(const struct evidence_row *row, enum row_field field, struct blame *ret_blame,
-                               enum status status, const char *format, ...) __attribute__((format(printf, 5, 6)));
-static enum status blame_field(const struct evidence_row *row, enum row_field field, struct blame *ret_blame,
-                               enum status status, const char *format, ...) {
-    va_list arguments;
-    struct slice value = row->fields[field];
-    *ret_blame = (struct blame){.line = row->line};
-    (void)snprintf(ret_blame->path, sizeof ret_blame->path, "%s", row_columns[field].names[0]);
-    int bytes = snprintf(ret_blame->text, sizeof ret_blame->text, "\"%.*s\" ",
-                         (int)num_min_size(value.bytes, SHOWN_BYTES), (const char *)value.data);
-    va_start(arguments, format);
-    (void)vsnprintf(ret_blame->text + bytes, sizeof ret_blame->text - (size_t)bytes, format, arguments);
-    va_end(arguments);
-    for (char *at = ret_blame->text; *at != '\0'; at++)
-        if (*at < ' ' || *at > 126) *at = '?';
-    return status;
+bool row_knows(const struct guide *guide, struct slice name) {
+    enum column_role role;
+    for (size_t i = 0; i < ROW_NAMES; i++)
+        if (words_are(name, row_names[i].names)) return true;
+    return !scan_only(name, SCAN_DIGITS) && guide_role(guide, (struct column){name, 0}, &role);
 }
 
-/* Names that look the same are the same (exchange/plain.h). */
-static void set_plain(json_t *json, const char *name, struct slice text) {
-    size_t bytes;
-    char *plain = plain_text(text, &bytes);
-    json_t *value = json_stringn(plain, bytes);
-    MUST(json_object_set_new(json, name, value != NULL ? value : json_string("")));
-    free(plain);
+static bool row_wants(const struct evidence_row *row, size_t entry) {
+    enum column_role role = row_names[entry].role;
+    if (row->has[role] || (row_names[entry].is_last && row_has_amount(row))) return false;
+    if (role == COLUMN_CONFIDENCE) return row->has[COLUMN_VOTE];
+    return role != COLUMN_UNIT || row->has[COLUMN_VALUE];
 }
 
-static enum status evidence_row_spell(const struct evidence_row *row, enum row_field field, struct slice text,
-                                      char ret_number[AMOUNT_BYTES_MAX + 1], struct blame *ret_blame) {
-    enum status status = amount_read(text, row->has_decimal_comma, ret_number);
-    if (status == STATUS_OK) return status;
-    return blame_field(row, field, ret_blame, status,
-                       status == STATUS_BAD_VALUE ? "is ambiguous (decimal or thousands comma): use a decimal point"
-                                                  : "is not a valid number");
-}
-
-static enum status set_number(const struct evidence_row *row, enum row_field field, json_t *json,
-                              struct blame *ret_blame) {
-    char number[AMOUNT_BYTES_MAX + 1];
-    TRY(evidence_row_spell(row, field, row->fields[field], number, ret_blame));
-    evidence_set_text(json, row_columns[field].names[0], number);
+/* The earlier name wins, except that "date" and "time" belong together. */
+static enum status row_find_named(struct evidence_row *row, size_t entry, const bool *is_given,
+                                  struct blame *ret_blame) {
+    const struct named_row *record = row->record;
+    int best_rank = -1;
+    uint32_t best = 0;
+    for (uint32_t i = 0; i < record->count; i++) {
+        struct slice name = record->names[i];
+        int rank = is_given[i] ? -1 : words_rank(name, row_names[entry].names);
+        if (rank >= 0 && rank == best_rank)
+            return blame_line(ret_blame, record->line, STATUS_BAD_VALUE, "column \"%.*s\" appears twice",
+                              (int)name.bytes, (const char *)name.data);
+        if (rank < 0 || (best_rank >= 0 && rank > best_rank)) continue;
+        best_rank = rank;
+        best = i;
+    }
+    if (best_rank < 0) return STATUS_OK;
+    row->has[row->roles[best] = row_names[entry].role] = true;
+    for (uint32_t i = 0; i < record->count && words_are(record->names[best], "time"); i++)
+        if (!is_given[i] && words_are(record->names[i], "date")) row->roles[i] = COLUMN_TIME;
     return STATUS_OK;
 }
 
-static enum status evidence_row_set_loglik(const struct evidence_row *row, json_t *json, struct blame *ret_blame) {
-    struct slice rest = row->fields[ROW_LOGLIK];
-    json_t *list = json_array();
-    MUST(json_object_set_new(json, "loglik", list));
-    for (bool more = true; more;) {
-        char number[AMOUNT_BYTES_MAX + 1];
-        size_t bytes = 0;
-        while (bytes < rest.bytes && rest.data[bytes] != ';' && rest.data[bytes] != '|') bytes++;
-        TRY(evidence_row_spell(row, ROW_LOGLIK, slice_of(rest.data, bytes), number, ret_blame));
-        json_t *value = json_string(number);
-        MUST(json_array_append_new(list, value != NULL ? value : json_string("")));
-        more = bytes < rest.bytes;
-        if (more) rest = slice_of(rest.data + bytes + 1, rest.bytes - bytes - 1);
+enum status row_find_roles(struct evidence_row *row, const struct guide *guide, struct blame *ret_blame) {
+    const struct named_row *record = row->record;
+    bool is_given[CSV_FIELDS_MAX];
+    memset(row->has, 0, sizeof row->has);
+    for (uint32_t i = 0; i < record->count; i++) {
+        row->roles[i] = COLUMN_REMARK;
+        is_given[i] = guide_role(guide, record->columns[i], &row->roles[i]);
+        row->has[row->roles[i]] |= is_given[i];
+    }
+    for (size_t entry = 0; entry < ROW_NAMES; entry++)
+        if (row_wants(row, entry)) TRY(row_find_named(row, entry, is_given, ret_blame));
+    for (uint32_t i = 0; i < record->count; i++)
+        if (!is_given[i] && row->roles[i] == COLUMN_REMARK)
+            row->has[row->roles[i] = meaning_role_in_log(record->names[i])] = true;
+    return STATUS_OK;
+}
+
+/* One row. */
+
+struct row_work {
+    const struct evidence_row *row;
+    struct upload_reading *reading;
+    struct blame *blame;
+    json_t *tell;
+    struct meaning meaning;
+    char joined[2 * OBSERVATION_BYTES_MAX];
+};
+
+static struct meaning_reader row_meanings(const struct row_work *work) {
+    return (struct meaning_reader){work->reading->guide, work->reading->now_us, &work->reading->omitted};
+}
+
+/* After the guide's mapping, and valid until the next call. */
+static struct cell row_cell(struct row_work *work, enum column_role role) {
+    const struct named_row *record = work->row->record;
+    struct cell cell = {.role = role, .line = record->line, .value = slice_of_text("")};
+    for (uint32_t i = 0; work->row->has[role] && i < record->count; i++) {
+        if (work->row->roles[i] != role) continue;
+        struct slice value = record->values[i];
+        if (role < COLUMN_CONTENT) value = guide_map(work->reading->guide, record->columns[i], scan_trim(value));
+        if (cell.value.bytes == 0) cell.column = record->columns[i];
+        cell.value = cell_join(role, cell.value, value, work->joined, sizeof work->joined);
+    }
+    return cell;
+}
+
+/* NULL if it can't be fetched. */
+static const json_t *row_question(const struct row_work *work) {
+    const char *question = json_string_value(json_object_get(work->tell, "question"));
+    return question != NULL && work->reading->belief != NULL ? work->reading->belief(work->reading->context, question)
+                                                             : NULL;
+}
+
+static enum status row_check_texts(const struct row_work *work) {
+    const struct named_row *record = work->row->record;
+    for (uint32_t i = 0; i < record->count; i++) {
+        struct cell cell = {record->columns[i], work->row->roles[i], record->line, record->values[i]};
+        if (cell.role < COLUMN_QUESTION && cell.role != COLUMN_OBSERVATION && cell.role != COLUMN_TIME) continue;
+        if (!utf8_valid(cell.value))
+            return advice_refuse(work->blame, &cell, STATUS_BAD_FORMAT, "is not UTF-8: save the file as UTF-8");
+        if (cell.role != COLUMN_CONTENT && plain_has_controls(cell.value))
+            return advice_refuse(work->blame, &cell, STATUS_BAD_FORMAT, "contains control characters");
     }
     return STATUS_OK;
 }
 
-static enum status set_time(const struct evidence_row *row, json_t *json, struct blame *ret_blame) {
-    uint64_t us;
-    enum status status = moment_from_text(row->fields[ROW_OBSERVED_AT], &us);
-    if (status == STATUS_BAD_VALUE)
-        return blame_field(row, ROW_OBSERVED_AT, ret_blame, status,
-                           "is not a time, or its day and month are ambiguous, or it is a spreadsheet's day number: "
-                           "write it as 2026-03-01T12:00:00Z");
-    if (status != STATUS_OK)
-        return blame_field(row, ROW_OBSERVED_AT, ret_blame, status,
-                           "is not a time: write it as 2026-03-01T12:00:00Z");
-    MUST(json_object_set_new(json, "observed_at", json_integer((json_int_t)us)));
+/* Names that look the same are the same (exchange/plain.h). */
+static void row_set_name(struct row_work *work, enum column_role role) {
+    size_t bytes;
+    struct slice text = row_cell(work, role).value;
+    if (text.bytes == 0) return;
+    char *plain = plain_text(text, &bytes);
+    evidence_set_text(work->tell, column_role_name(role), plain);
+    free(plain);
+}
+
+/* Numbers. */
+
+static enum status row_spell(const struct row_work *work, const struct cell *cell, struct slice text,
+                             char ret_number[AMOUNT_BYTES_MAX + 1]) {
+    enum status status = amount_read(text, work->row->has_decimal_comma, ret_number);
+    if (status == STATUS_OK) return status;
+    return advice_refuse(work->blame, cell, status,
+                         status == STATUS_BAD_VALUE ? "is ambiguous (decimal or thousands comma): use a decimal point"
+                                                    : "is not a valid number");
+}
+
+/* Whether it is a number. Beyond the range or the scale, only its sign and rough size are kept. */
+static bool row_parse(const char *number, int64_t *ret_value) {
+    enum status status = decimal_parse(slice_of_text(number), VOTE_SCALE, ret_value);
+    if (status == STATUS_OK || status == STATUS_NOT_A_NUMBER) return status == STATUS_OK;
+    double value = strtod(number, NULL);
+    *ret_value = value > 9 ? INT64_MAX : value < -9 ? -INT64_MAX : (int64_t)(value * (double)VOTE_ONE) | 1;
+    return true;
+}
+
+/* The cell has a number unless `ret_number` is empty. */
+static enum status row_take_number(struct row_work *work, enum column_role role,
+                                   char ret_number[AMOUNT_BYTES_MAX + 1]) {
+    struct cell cell = row_cell(work, role);
+    ret_number[0] = '\0';
+    if (role == COLUMN_PROBABILITY && words_are(cell.value, "true|false"))
+        cell.value = slice_of_text(meaning_truth(cell.value) == 1 ? "1" : "0");
+    return meaning_abstains(cell.value) ? STATUS_OK : row_spell(work, &cell, cell.value, ret_number);
+}
+
+static enum status row_set_number(struct row_work *work, enum column_role role) {
+    char number[AMOUNT_BYTES_MAX + 1];
+    TRY(row_take_number(work, role, number));
+    if (number[0] != '\0') evidence_set_text(work->tell, column_role_name(role), number);
     return STATUS_OK;
+}
+
+static enum status row_set_loglik(struct row_work *work) {
+    struct cell cell = row_cell(work, COLUMN_LOGLIK);
+    if (meaning_abstains(cell.value)) return STATUS_OK;
+    json_t *list = json_array();
+    MUST(json_object_set_new(work->tell, "loglik", list));
+    struct slice rest = cell.value;
+    for (bool has_more = true; has_more;) {
+        char number[AMOUNT_BYTES_MAX + 1];
+        has_more = scan_has(rest, ";") || scan_has(rest, "|");
+        TRY(row_spell(work, &cell, scan_until(&rest, ";|"), number));
+        json_t *value = json_string(number);
+        MUST(json_array_append_new(list, value != NULL ? value : json_string("")));
+    }
+    return STATUS_OK;
+}
+
+/* A certain vote would be a proof, so it counts as right with a given probability. */
+static void row_set_certain(struct row_work *work, uint32_t hypotheses, uint32_t hypothesis) {
+    int64_t right = 0;
+    MUST(decimal_parse(slice_of_text(work->reading->certain), VOTE_SCALE, &right));
+    work->reading->votes++;
+    vote_weigh(hypotheses, hypothesis, right, work->tell);
+}
+
+static void row_set_probability(struct row_work *work, const char *number) {
+    int64_t value = -1;
+    if (row_parse(number, &value) && (value == 0 || value == VOTE_ONE))
+        row_set_certain(work, 2, value == 0);
+    else if (number[0] != '\0')
+        evidence_set_text(work->tell, "probability", number);
+}
+
+/* The hypothesis that a tell is for; UINT32_MAX if there is no single one. */
+static uint32_t row_favoured(const json_t *tell) {
+    const json_t *list = json_object_get(tell, "loglik");
+    const char *llr = json_string_value(json_object_get(tell, "llr"));
+    const char *single = llr != NULL ? llr : json_string_value(json_object_get(tell, "probability"));
+    double most = single == NULL ? 0 : strtod(single, NULL) - (llr != NULL ? 0 : 0.5);
+    uint32_t favoured = most > 0 ? 0 : most < 0 ? 1 : UINT32_MAX;
+    for (uint32_t h = 0; h < json_array_size(list); h++) {
+        double value = strtod(json_string_value(json_array_get(list, h)), NULL);
+        if (h == 0 || value >= most) favoured = h == 0 || value > most ? h : UINT32_MAX;
+        if (h == 0 || value > most) most = value;
+    }
+    return favoured;
 }
 
 /* Votes. */
 
-/* A certain vote would be a proof, so it is treated as right with a given probability. This writes the probability
- * that is left for the other hypotheses. */
-static void share_rest(const char *certain, uint32_t others, char ret_text[OTHER_BYTES]) {
+static enum status row_contradict(struct row_work *work, enum column_role role) {
+    struct cell cell = row_cell(work, role);
+    return advice_remedy(work->blame, &cell,
+                         advice_refuse(work->blame, &cell, STATUS_CONFLICT, "contradicts the vote beside it"), NULL);
+}
+
+/* Beside a vote, a number says how sure the judge is of it. A confidence may be in percent. */
+static enum status row_weigh_vote(struct row_work *work, const json_t *hypotheses, uint32_t hypothesis) {
+    char number[AMOUNT_BYTES_MAX + 1];
+    uint32_t count = (uint32_t)num_max_u64(json_array_size(hypotheses), 2);
+    enum column_role role =
+        meaning_abstains(row_cell(work, COLUMN_PROBABILITY).value) ? COLUMN_CONFIDENCE : COLUMN_PROBABILITY;
+    int64_t right = VOTE_ONE;
+    TRY(row_take_number(work, role, number));
+    bool is_number = number[0] == '\0' || row_parse(number, &right);
+    if (is_number && right > VOTE_ONE && role == COLUMN_CONFIDENCE)
+        is_number = decimal_parse(slice_of_text(number), VOTE_SCALE - 2, &right) == STATUS_OK;
+    if (!is_number || right < 0 || right > VOTE_ONE) {
+        struct cell cell = row_cell(work, role);
+        return advice_remedy(work->blame, &cell,
+                             advice_refuse(work->blame, &cell, STATUS_BAD_VALUE, "is not a probability"),
+                             "0.8|any other probability");
+    }
+    if (right < VOTE_ONE / count) {
+        if (count > 2 || role == COLUMN_CONFIDENCE || !vote_is_objection(hypotheses, hypothesis))
+            return row_contradict(work, role);
+        right = VOTE_ONE - right;
+    }
+    if (right == VOTE_ONE)
+        row_set_certain(work, count, hypothesis);
+    else
+        vote_weigh(count, hypothesis, right, work->tell);
+    return STATUS_OK;
+}
+
+static void row_abstain(struct row_work *work, struct slice cause) {
+    meaning_omit(&work->meaning, row_meanings(work), OMISSION_SILENT, cause);
+}
+
+/* A name of a hypothesis is a vote, even "unknown". So is "failed" if failing is one of them. */
+static enum status row_set_vote(struct row_work *work, struct cell cell) {
+    char number[AMOUNT_BYTES_MAX + 1];
     int64_t value = 0;
-    struct writer writer = writer_of(ret_text, OTHER_BYTES - 1);
-    MUST(decimal_parse(slice_of_text(certain), PROBABILITY_SCALE, &value));
-    decimal_put(&writer, (INT64_C(1000000000000000000) - value) / others, PROBABILITY_SCALE);
-    ret_text[writer.bytes] = '\0';
-}
-
-/* 0 or 1, however it is written; -1: neither. */
-static int certainty_of(const char *number) {
-    int64_t value;
-    if (decimal_parse(slice_of_text(number), PROBABILITY_SCALE, &value) != STATUS_OK) return -1;
-    return value == 0 ? 0 : value == INT64_C(1000000000000000000) ? 1 : -1;
-}
-
-static enum status set_probability(const struct evidence_row *row, enum row_field field,
-                                   struct upload_reading *reading, json_t *json, struct blame *ret_blame) {
-    char number[AMOUNT_BYTES_MAX + 1];
-    char rest[OTHER_BYTES];
-    TRY(evidence_row_spell(row, field, row->fields[field], number, ret_blame));
-    int certainty = certainty_of(number);
-    if (certainty >= 0) {
-        reading->votes++;
-        share_rest(reading->certain, 1, rest);
+    uint32_t hypothesis;
+    const json_t *hypotheses = json_object_get(row_question(work), "hypotheses");
+    bool has_ratio = json_object_get(work->tell, "llr") != NULL || json_object_get(work->tell, "loglik") != NULL;
+    bool is_number =
+        amount_read(cell.value, work->row->has_decimal_comma, number) == STATUS_OK && row_parse(number, &value);
+    struct cell plain = cell;
+    if (is_number && (value == 0 || value == VOTE_ONE)) plain.value = slice_of_text(value == 0 ? "0" : "1");
+    enum status status = vote_find(hypotheses, &plain, &hypothesis, work->blame);
+    if (status != STATUS_OK && is_number && value > 0 && value < VOTE_ONE) {
+        if (has_ratio) return STATUS_OK;
+        char given[AMOUNT_BYTES_MAX + 1];
+        TRY(row_take_number(work, COLUMN_PROBABILITY, given));
+        row_set_probability(work, given[0] != '\0' ? given : number);
+        return STATUS_OK;
     }
-    evidence_set_text(json, "probability", certainty < 0 ? number : certainty == 1 ? reading->certain : rest);
+    struct slice rest = guide_map_rest(work->reading->guide, cell.column);
+    if (status != STATUS_OK && !meaning_abstains(cell.value) && rest.bytes > 0) {
+        plain.value = rest;
+        status = vote_find(hypotheses, &plain, &hypothesis, work->blame);
+    }
+    if (status != STATUS_OK && meaning_abstains(plain.value)) {
+        row_abstain(work, cell.value);
+        return STATUS_OK;
+    }
+    if (status == STATUS_MISSING && has_ratio) return STATUS_OK;
+    TRY(status);
+    if (!has_ratio) return row_weigh_vote(work, hypotheses, hypothesis);
+    uint32_t favoured = row_favoured(work->tell);
+    if (favoured == hypothesis || favoured == UINT32_MAX) return STATUS_OK;
+    return row_contradict(work, json_object_get(work->tell, "llr") != NULL ? COLUMN_LLR : COLUMN_LOGLIK);
+}
+
+static enum status row_set_amounts(struct row_work *work) {
+    char number[AMOUNT_BYTES_MAX + 1];
+    TRY(row_set_number(work, COLUMN_LLR));
+    TRY(row_set_loglik(work));
+    TRY(row_set_number(work, COLUMN_VALUE));
+    struct cell vote = row_cell(work, COLUMN_VOTE);
+    if (vote.value.bytes > 0) return row_set_vote(work, vote);
+    TRY(row_take_number(work, COLUMN_PROBABILITY, number));
+    row_set_probability(work, number);
     return STATUS_OK;
 }
 
-/* The hypothesis that a word names, or the number of hypotheses if there is none. */
-static uint32_t find_hypothesis(const json_t *names, struct slice word) {
-    uint32_t h = 0;
-    for (; h < json_array_size(names); h++) {
-        const char *name = json_string_value(json_array_get(names, h));
-        if (strlen(name) == word.bytes && strncasecmp(name, (const char *)word.data, word.bytes) == 0) break;
-    }
-    return h;
-}
+/* Whose, of when, and in what. */
 
-/* With two hypotheses the vote is sent as a probability, and the member takes the logarithm. With more it is sent as
- * the log-likelihoods of a judge who is equally likely to pick any wrong one. */
-static enum status set_word(const struct evidence_row *row, struct upload_reading *reading, const char *question,
-                            json_t *json, struct blame *ret_blame) {
-    char rest[OTHER_BYTES];
-    const json_t *names =
-        reading->hypotheses != NULL && question != NULL ? reading->hypotheses(reading->context, question) : NULL;
-    if (names == NULL)
-        return blame_field(row, ROW_VOTE, ret_blame, STATUS_MISSING,
-                           "is a word, but the question's hypotheses could not be fetched");
-    uint32_t count = (uint32_t)json_array_size(names);
-    uint32_t h = find_hypothesis(names, row->fields[ROW_VOTE]);
-    if (h == count)
-        return blame_field(row, ROW_VOTE, ret_blame, STATUS_BAD_VALUE,
-                           "is neither a probability nor one of the hypotheses (such as \"%s\")",
-                           json_string_value(json_array_get(names, 0)));
-    if (count != 2)
-        return blame_field(row, ROW_VOTE, ret_blame, STATUS_BAD_VALUE,
-                           "names only one of %u hypotheses: give a loglik with a number for each", (unsigned)count);
-    reading->votes++;
-    share_rest(reading->certain, 1, rest);
-    evidence_set_text(json, "probability", h == 0 ? reading->certain : rest);
+/* A small number under a name such as "time" is a duration. Without an observation, the time names it. */
+static enum status row_set_time(struct row_work *work) {
+    uint64_t us;
+    struct cell cell = row_cell(work, COLUMN_TIME);
+    bool is_guessed =
+        !words_are(cell.column.name, "observed at") && !guide_assigns(work->reading->guide, COLUMN_TIME);
+    if (meaning_is_blank(cell.value) || (is_guessed && scan_only(cell.value, SCAN_DIGITS ".") &&
+                                         scan_before(cell.value, ".").bytes < strlen("46097")))
+        return STATUS_OK;
+    TRY(advice_take_time(work->reading->guide, &cell, &us, work->blame));
+    MUST(json_object_set_new(work->tell, "observed_at", json_integer((json_int_t)us)));
+    if (work->row->has[COLUMN_OBSERVATION]) return STATUS_OK;
+    char name[RFC3339_BYTES];
+    evidence_set_text(work->tell, "observation",
+                      rfc3339_put(us, us % 1000000 > 0 ? RFC3339_MICROS : RFC3339_SECONDS, name));
     return STATUS_OK;
 }
 
-static enum status set_vote(const struct evidence_row *row, struct upload_reading *reading, const char *question,
-                            json_t *json, struct blame *ret_blame) {
-    char number[AMOUNT_BYTES_MAX + 1];
-    int64_t value;
-    struct slice vote = row->fields[ROW_VOTE];
-    bool is_number = amount_read(vote, row->has_decimal_comma, number) == STATUS_OK &&
-                     decimal_parse(slice_of_text(number), PROBABILITY_SCALE, &value) != STATUS_NOT_A_NUMBER;
-    if (is_number) return set_probability(row, ROW_VOTE, reading, json, ret_blame);
-    return set_word(row, reading, question, json, ret_blame);
+/* All rows become one member's. So two judges can't share an observation, nor two sensors a question about a number. */
+static enum status row_check_source(struct row_work *work) {
+    struct cell cell = row_cell(work, COLUMN_SOURCE);
+    bool is_reading = json_object_get(work->tell, "value") != NULL;
+    if (cell.value.bytes == 0) return STATUS_OK;
+    json_t *names = json_pack("[O?O?]", json_object_get(work->tell, "question"),
+                              is_reading ? NULL : json_object_get(work->tell, "observation"));
+    char *key = json_dumps(names, JSON_COMPACT);
+    CHECK(key != NULL);
+    const json_t *first = json_object_get(work->reading->sources, key);
+    if (first == NULL)
+        MUST(json_object_set_new(work->reading->sources, key,
+                                 json_stringn_nocheck((const char *)cell.value.data, cell.value.bytes)));
+    free(key);
+    json_decref(names);
+    struct slice other = first != NULL ? slice_of(json_string_value(first), json_string_length(first)) : cell.value;
+    if (slice_equal(other, cell.value)) return STATUS_OK;
+    (void)advice_refuse(
+        work->blame, &cell, STATUS_CONFLICT,
+        is_reading ? "is a second source of readings, which would all count as this member's; choose one, as with "
+                   : "is a second source for one observation; choose one, as with ");
+    advice_only(work->blame, cell.column, other);
+    if (is_reading || !work->row->has[COLUMN_OBSERVATION])
+        return advice_remedy(work->blame, &cell, STATUS_CONFLICT, NULL);
+    advice_add(work->blame, ", or count each with ");
+    advice_column(work->blame, COLUMN_OBSERVATION, row_cell(work, COLUMN_OBSERVATION).column);
+    advice_add(work->blame, " ");
+    advice_column(work->blame, COLUMN_OBSERVATION, cell.column);
+    return STATUS_CONFLICT;
 }
 
-static enum status evidence_row_check_texts(const struct evidence_row *row, struct blame *ret_blame) {
-    for (unsigned i = 0; i < ROW_FIELDS; i++) {
-        if (!utf8_valid(row->fields[i]))
-            return blame_field(row, (enum row_field)i, ret_blame, STATUS_BAD_FORMAT,
-                               "is not UTF-8: save the file as UTF-8");
-        if (i != ROW_CONTENT && plain_has_controls(row->fields[i]))
-            return blame_field(row, (enum row_field)i, ret_blame, STATUS_BAD_FORMAT, "contains control characters");
+/* "status: failed" beside the vote "fail" is that vote once more, and not a judge that broke down. */
+static enum status row_take_meaning(struct row_work *work) {
+    const struct named_row *record = work->row->record;
+    for (uint32_t i = 0; i < record->count; i++) {
+        struct cell cell = {record->columns[i], work->row->roles[i], record->line, record->values[i]};
+        if (cell.role == COLUMN_REMARK || cell.role == COLUMN_CONTENT) {
+            work->meaning.marking = marking_stricter(
+                work->meaning.marking, marking_of_protocols(meaning_markings(row_meanings(work)), cell.value));
+        } else if (cell.role != COLUMN_STATUS || !words_are(cell.value, "failed|failure") ||
+                   !words_are(row_cell(work, COLUMN_VOTE).value, "fail*|reject*") ||
+                   !vote_can_fail(json_object_get(row_question(work), "hypotheses"))) {
+            TRY(meaning_add(&work->meaning, row_meanings(work), &cell, work->blame));
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status row_fill(struct row_work *work) {
+    TRY(row_check_texts(work));
+    evidence_set_text(work->tell, "question", work->reading->question);
+    row_set_name(work, COLUMN_QUESTION);
+    row_set_name(work, COLUMN_OBSERVATION);
+    TRY(row_take_meaning(work));
+    if (work->meaning.is_withdrawn) row_abstain(work, slice_of_text("withdrawn"));
+    if (work->meaning.omission != OMISSION_NONE || work->meaning.marking > work->reading->widest) return STATUS_OK;
+    size_t names = json_object_size(work->tell);
+    TRY(row_set_amounts(work));
+    if (json_object_size(work->tell) == names && row_has_amount(work->row)) row_abstain(work, slice_of(NULL, 0));
+    if (work->meaning.omission != OMISSION_NONE) return STATUS_OK;
+    TRY(row_set_time(work));
+    row_set_name(work, COLUMN_UNIT);
+    TRY(row_check_source(work));
+    for (enum column_role role = COLUMN_CONTENT; role <= COLUMN_CONTENT_BASE64; role++) {
+        struct slice content = row_cell(work, role).value;
+        json_t *text = content.bytes > 0 ? json_stringn((const char *)content.data, content.bytes) : NULL;
+        if (text != NULL) MUST(json_object_set_new(work->tell, column_role_name(role), text));
     }
     return STATUS_OK;
 }
 
 enum status row_put(const struct evidence_row *row, struct upload_reading *reading, struct upload *upload,
                     struct blame *ret_blame) {
-    const struct slice *fields = row->fields;
-    TRY(evidence_row_check_texts(row, ret_blame));
-    json_t *json = json_object();
-    enum status status = STATUS_OK;
-    evidence_set_text(json, "question", reading->question);
-    if (fields[ROW_QUESTION].bytes > 0) set_plain(json, "question", fields[ROW_QUESTION]);
-    if (fields[ROW_OBSERVATION].bytes > 0) set_plain(json, "observation", fields[ROW_OBSERVATION]);
-    if (fields[ROW_LLR].bytes > 0) status = set_number(row, ROW_LLR, json, ret_blame);
-    if (status == STATUS_OK && fields[ROW_LOGLIK].bytes > 0) status = evidence_row_set_loglik(row, json, ret_blame);
-    if (status == STATUS_OK && fields[ROW_PROBABILITY].bytes > 0)
-        status = set_probability(row, ROW_PROBABILITY, reading, json, ret_blame);
-    bool has_value = fields[ROW_LLR].bytes + fields[ROW_LOGLIK].bytes + fields[ROW_PROBABILITY].bytes > 0;
-    if (status == STATUS_OK && fields[ROW_VOTE].bytes > 0 && !has_value)
-        status = set_vote(row, reading, json_string_value(json_object_get(json, "question")), json, ret_blame);
-    if (status == STATUS_OK && fields[ROW_OBSERVED_AT].bytes > 0) status = set_time(row, json, ret_blame);
-    for (unsigned field = ROW_CONTENT; field <= ROW_CONTENT_BASE64; field++) {
-        if (fields[field].bytes == 0) continue;
-        json_t *text = json_stringn((const char *)fields[field].data, fields[field].bytes);
-        MUST(json_object_set_new(json, row_columns[field].names[0], text));
+    const struct named_row *record = row->record;
+    reading->notes.rows++;
+    if (!guide_chooses(reading->guide, record->columns, record->values, record->count)) {
+        reading->omitted.counts[OMISSION_UNCHOSEN]++;
+        return STATUS_OK;
     }
-    if (status == STATUS_OK) upload_add(upload, json, row->line);
-    json_decref(json);
+    struct row_work work = {.row = row,
+                            .reading = reading,
+                            .blame = ret_blame,
+                            .tell = json_object(),
+                            .meaning.marking = reading->marking};
+    enum status status = row_fill(&work);
+    if (status == STATUS_OK && work.meaning.marking > reading->widest) {
+        reading->kept_back[work.meaning.marking]++;
+    } else if (status == STATUS_OK && work.meaning.omission != OMISSION_NONE) {
+        reading->omitted.counts[work.meaning.omission]++;
+    } else if (status == STATUS_OK) {
+        uint32_t favoured = row_favoured(work.tell);
+        reading->sides[favoured == 0 ? UPLOAD_FOR : favoured == UINT32_MAX ? UPLOAD_NEITHER : UPLOAD_AGAINST]++;
+        upload_add(upload, work.tell, record->line);
+    }
+    json_decref(work.tell);
     return status;
 }

@@ -6,6 +6,7 @@
 #define IMPORT_IMPORTER_H
 
 #include "client/connection.h"
+#include "exchange/guide.h"
 
 enum { IMPORT_ERROR_NAME_BYTES = 64, IMPORT_SENTENCE_BYTES = 4096 };
 
@@ -31,6 +32,7 @@ struct importer {
     struct client *client; /* NULL: files are only read */
     const char *directory; /* the member's; NULL: it is reached by URL */
     bool is_json;          /* results are JSON, and notes that they hold are left out */
+    struct guide guide;    /* for every file that is read */
     struct import_error error;
 };
 

@@ -94,13 +94,7 @@ enum status input_refuse(struct importer *importer, const char *name, enum statu
                          blame->path[0] != '\0' ? ": " : "", blame->text, ending);
 }
 
-static void input_print_columns(struct importer *importer, const char *what, const char *names) {
-    if (names[0] != '\0' && !importer->is_json) importer_note(importer, "%s: %s", what, names);
-}
-
 void input_print_notes(struct importer *importer, const char *name, const struct reports *reports) {
-    input_print_columns(importer, "subjects were found in the column", reports->found);
-    input_print_columns(importer, "ignored columns", reports->further);
     for (uint32_t i = 0; i < reports->bad && i < REPORTS_BAD_NAMED; i++)
         importer_note(importer, "%s:%" PRIu64 ": %s", name, reports->bad_lines[i].line, reports->bad_lines[i].text);
 }
@@ -111,7 +105,7 @@ enum status input_claims(struct importer *importer, const char *place, struct re
     struct input input;
     struct blame blame;
     struct tally tally = {0};
-    *ret_reports = (struct reports){.now_us = (uint64_t)time(NULL) * 1000000};
+    *ret_reports = (struct reports){.guide = &importer->guide, .now_us = (uint64_t)time(NULL) * 1000000};
     *ret_claims = (struct claims){0};
     if (model.hypotheses_count == 0) model_default(&model);
     enum status code = input_load(importer, place, &input);
@@ -123,6 +117,8 @@ enum status input_claims(struct importer *importer, const char *place, struct re
     if (status == STATUS_OK || status == STATUS_NOT_FOUND)
         status = claims_of(ret_reports, &model, ret_claims, &blame);
     if (status != STATUS_OK) return input_refuse(importer, input.name, status, &blame, "");
+    account_of_reports(ret_reports, &model, &tally.account);
+    if (ret_reports->table.rows > 0) account_print(&tally.account, importer, input.name);
     input_print_notes(importer, input.name, ret_reports);
     tally.counts[TALLY_UNEXPLAINED] = ret_claims->unexplained;
     tally_add_reports(&tally, ret_reports);

@@ -19,7 +19,7 @@ enum status input_load(struct importer *importer, const char *place, struct inpu
 /* Fails with "NAME:LINE: why" and then `ending`. */
 enum status input_refuse(struct importer *importer, const char *name, enum status status, const struct blame *blame,
                          const char *ending);
-/* Names the first bad lines on standard error, and says how a table was read. */
+/* Names the first bad lines. */
 void input_print_notes(struct importer *importer, const char *name, const struct reports *reports);
 
 /* Loads, reads and weighs any file of reports by the default model, and says on standard error what it left out. An

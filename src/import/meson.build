@@ -1,5 +1,6 @@
 import_deps = [base_dep, crypto_dep, codec_dep, wire_dep, machine_dep, exchange_dep, client_dep, jansson, curl, sqlite]
 import_lib = static_library('import',
+  'account.c',
   'convert.c',
   'deliver.c',
   'destination.c',
@@ -23,6 +24,7 @@ import_lib = static_library('import',
   'tally.c',
   'telling.c',
   'upload.c',
+  'vote.c',
   include_directories: source_root, dependencies: import_deps,
   c_args: '-DCREDIMUS_VERSION="' + meson.project_version() + '"')
 import_dep = declare_dependency(link_with: import_lib, include_directories: source_root, dependencies: import_deps)

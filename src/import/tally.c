@@ -17,6 +17,15 @@ static const struct {
     [TALLY_BAD] = {"bad_lines", "bad line", "skipped"},
     [TALLY_EXCEPTIONS] = {"exceptions", "line", "not listed: an exception, switched off or expired"},
     [TALLY_NARROWER] = {"narrower", "rule", "skipped: not about a whole address, domain or URL"},
+    [TALLY_SILENT] = {"abstained", "row", "skipped: empty, unknown or failed"},
+    [TALLY_REMARK] = {"doubted", "row", "skipped: a remark objects; to overrule it, add --column ignore=NAME"},
+    [TALLY_TYPE] =
+        {"other_type", "row",
+         "skipped: no address, domain, URL, email or file hash; if it is, add --map TYPE=domain or the like"},
+    [TALLY_PRIVATE] =
+        {"private", "row",
+         "skipped: a private address among public ones; to count it, name the column with --column subject=NAME"},
+    [TALLY_UNCHOSEN] = {"unchosen", "row", "skipped: not chosen by --only"},
     [TALLY_IGNORED] = {"ignored", "object", "skipped: not evidence"},
     [TALLY_EXPIRED] = {"expired", "indicator", "skipped: expired"},
     [TALLY_SUPERSEDED] = {"superseded", "report", "skipped: a newer version is known"},
@@ -43,6 +52,17 @@ static const struct {
     [TALLY_RETRACTED] = {"taken_back", "earlier report", "retracted or replaced"},
 };
 
+void tally_add_omitted(struct tally *tally, const struct omissions *omitted, const uint32_t kept_back[MARKINGS]) {
+    for (unsigned i = OMISSION_SILENT; i < OMISSIONS; i++) {
+        tally->counts[TALLY_SILENT + i - OMISSION_SILENT] += omitted->counts[i];
+        names_join(&tally->causes[i], &omitted->causes[i]);
+    }
+    tally->counts[TALLY_AMBER] += kept_back[MARKING_AMBER];
+    tally->counts[TALLY_AMBER_STRICT] += kept_back[MARKING_AMBER_STRICT];
+    tally->counts[TALLY_RED] += kept_back[MARKING_RED];
+    if (kept_back[MARKING_RED] > 0) names_join(&tally->restrictions, &omitted->restrictions);
+}
+
 void tally_add_reports(struct tally *tally, const struct reports *reports) {
     struct tally left_out = {.first_invalid = reports->first_invalid};
     left_out.counts[TALLY_INVALID] = reports->invalid;
@@ -60,9 +80,7 @@ void tally_add_reports(struct tally *tally, const struct reports *reports) {
         left_out.counts[TALLY_SHORTENED] += report_is_counted(report) && !report->is_withdrawn &&
                                             subject_is_shortened(reports_text(reports, report->subject));
     }
-    left_out.counts[TALLY_AMBER] = reports->kept_back[MARKING_AMBER];
-    left_out.counts[TALLY_AMBER_STRICT] = reports->kept_back[MARKING_AMBER_STRICT];
-    left_out.counts[TALLY_RED] = reports->kept_back[MARKING_RED];
+    tally_add_omitted(&left_out, &reports->omitted, reports->kept_back);
     tally_add(tally, &left_out);
 }
 
@@ -70,6 +88,8 @@ void tally_add(struct tally *tally, const struct tally *more) {
     if (tally->counts[TALLY_INVALID] == 0) tally->first_invalid = more->first_invalid;
     for (unsigned i = 0; i < TALLY_KINDS; i++) tally->counts[i] += more->counts[i];
     tally->understood += more->understood;
+    for (unsigned i = 0; i < OMISSIONS; i++) names_join(&tally->causes[i], &more->causes[i]);
+    names_join(&tally->restrictions, &more->restrictions);
     tally->claims_digest += more->claims_digest;
 }
 
@@ -81,12 +101,27 @@ void tally_print_notes(const struct tally *tally, struct importer *importer) {
         if (i == TALLY_INVALID)
             (void)snprintf(example, sizeof example, " (the first: %s%s%s)", first->path,
                            first->path[0] != '\0' ? ": " : "", first->text);
+        const char *causes =
+            i >= TALLY_SILENT && i <= TALLY_UNCHOSEN ? tally->causes[OMISSION_SILENT + i - TALLY_SILENT].text : "";
+        if (causes[0] != '\0') (void)snprintf(example, sizeof example, " (%s)", causes);
         importer_note(importer, "%" PRIu64 " %s%s %s%s", tally->counts[i], tally_kinds[i].noun,
                       tally_plural(tally->counts[i]), tally_kinds[i].note, example);
     }
+    if (tally->restrictions.text[0] != '\0')
+        importer_note(
+            importer,
+            "taken for TLP:red, because they look like restrictions and are not understood: %s (if one allows sharing, add --map 'MARKING=green')",
+            tally->restrictions.text);
 }
 
 void tally_print_fields(const struct tally *tally) {
     for (unsigned i = 0; i < TALLY_KINDS; i++)
         (void)printf(", \"%s\": %" PRIu64, tally_kinds[i].field, tally->counts[i]);
+    json_t *restrictions = json_string(tally->restrictions.text);
+    if (json_string_length(restrictions) > 0) {
+        (void)fputs(", \"unknown_markings\": ", stdout);
+        (void)json_dumpf(restrictions, stdout, JSON_ENCODE_ANY);
+    }
+    json_decref(restrictions);
+    account_print_field(&tally->account);
 }

@@ -4,7 +4,7 @@
 #define IMPORT_TALLY_H
 
 #include "exchange/report.h"
-#include "import/importer.h"
+#include "import/account.h"
 
 enum tally_kind {
     TALLY_ITEMS,
@@ -13,6 +13,11 @@ enum tally_kind {
     TALLY_BAD,
     TALLY_EXCEPTIONS,
     TALLY_NARROWER,
+    TALLY_SILENT, /* these five as in enum row_omission */
+    TALLY_REMARK,
+    TALLY_TYPE,
+    TALLY_PRIVATE,
+    TALLY_UNCHOSEN,
     TALLY_IGNORED,
     TALLY_EXPIRED,
     TALLY_SUPERSEDED,
@@ -39,12 +44,16 @@ enum tally_kind {
 struct tally {
     uint64_t counts[TALLY_KINDS];
     struct blame first_invalid;
-    uint64_t understood;    /* reports that were read, whatever became of them */
-    uint64_t claims_digest; /* of all that a source's file claims */
+    uint64_t understood; /* reports that were read, whatever became of them */
+    struct names causes[OMISSIONS];
+    struct names restrictions;
+    struct import_account account; /* of one file; it is not added up */
+    uint64_t claims_digest;        /* of all that a source's file claims */
 };
 
 /* Adds what the reader left out. */
 void tally_add_reports(struct tally *tally, const struct reports *reports);
+void tally_add_omitted(struct tally *tally, const struct omissions *omitted, const uint32_t kept_back[MARKINGS]);
 void tally_add(struct tally *tally, const struct tally *more);
 
 /* One line on standard error for each count that is not zero. */

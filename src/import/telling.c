@@ -618,7 +618,8 @@ static uint32_t fill_asks(const struct telling *telling, uint32_t from, struct u
     *ret_upload = (struct upload){0};
     for (; from < dossiers->count && ret_upload->count < DELIVER_LINES && ret_upload->bytes < DELIVER_BYTES; from++) {
         if (!dossiers->list[from].is_new) continue;
-        json_t *question = destination_ask(dossiers->destination, dossiers->list[from].subject);
+        json_t *question =
+            destination_ask(dossiers->destination, dossiers->list[from].subject, dossiers->list[from].marking);
         upload_add(ret_upload, question, from);
         json_decref(question);
     }

@@ -9,8 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "exchange/sheet.h"
-#include "import/importer.h"
+#include "exchange/report.h"
 
 struct upload_line {
     size_t end;    /* of the line in `text`, newline included */
@@ -26,19 +25,27 @@ struct upload {
     size_t lines_capacity;
 };
 
-/* How to read a file, and what was skipped. */
+enum upload_side { UPLOAD_FOR, UPLOAD_AGAINST, UPLOAD_NEITHER, UPLOAD_SIDES };
+
+/* How to read a file, and how it was read. */
 struct upload_reading {
     const char *question; /* for lines that name none; may be NULL */
     const char *certain;  /* the probability that an all-or-nothing vote is right */
-    /* For votes in words: returns a question's hypotheses, borrowed until the next call, or NULL if they are
-     * unavailable. */
-    const json_t *(*hypotheses)(void *context, const char *question);
+    const struct guide *guide;
+    enum marking widest; /* the strictest marking that is shared */
+    uint64_t now_us;
+    /* Returns a question as the API has it, borrowed, or NULL if it is unavailable. */
+    const json_t *(*belief)(void *context, const char *question);
     void *context;
 
-    uint32_t titles;                 /* rows above the header */
-    uint32_t totals;                 /* rows that add up others */
-    uint32_t votes;                  /* without a doubt */
-    char further[SHEET_NAMES_BYTES]; /* names of ignored columns or fields */
+    struct table_notes notes;
+    struct omissions omitted;
+    uint32_t kept_back[MARKINGS];
+    uint32_t sides[UPLOAD_SIDES]; /* of the first hypothesis */
+    uint32_t votes;               /* without a doubt */
+    /* Private. */
+    enum marking marking; /* of the whole file */
+    json_t *sources;      /* by what they must not share */
 };
 
 /* Both readers take a whole file in UTF-8 and may modify it. On failure `blame` says where and why, and the status is
@@ -53,6 +60,8 @@ enum status upload_from_csv(char *text, size_t bytes, struct upload_reading *rea
 /* Appends one object as a line that stands for the file's line `line`. */
 void upload_add(struct upload *upload, const json_t *object, uint64_t line);
 void upload_free(struct upload *upload);
+/* Removes the lines for which `is_dropped` is set. */
+void upload_drop(struct upload *upload, const bool *is_dropped);
 
 /* Where line `index` begins in the text; `index` may be the count. */
 size_t upload_begin(const struct upload *upload, size_t index);

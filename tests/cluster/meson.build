@@ -25,6 +25,7 @@ foreach name, arguments : {
   'epochs': [],
   'exchange': [],
   'feed': [],
+  'meaning': [],
   'feed_order': [],
   'sources': [],
   'keys': [],

@@ -44,9 +44,16 @@ static int convert_check_source(const struct invocation *invocation, const struc
     return COMMAND_DONE;
 }
 
+int convert_option_marking(const struct invocation *invocation, enum marking *ret_widest) {
+    const char *widest;
+    int code = option_word(invocation, CONVERT_TLP, marking_names, marking_names[0], &widest);
+    for (*ret_widest = MARKING_GREEN; code == COMMAND_DONE && strcmp(widest, marking_names[*ret_widest]) != 0;)
+        ++*ret_widest;
+    return code;
+}
+
 int convert_options_read(struct engine_run *run, const char *list, struct convert *ret_convert) {
     const struct invocation *invocation = run->invocation;
-    const char *widest;
     const char *source = option_text(invocation, CONVERT_SOURCE, list);
     *ret_convert =
         (struct convert){.importer = &run->importer,
@@ -57,9 +64,9 @@ int convert_options_read(struct engine_run *run, const char *list, struct conver
                          .wish.asks = list != NULL || convert_options_ask(invocation),
                          .wish.topic = option_text(invocation, CONVERT_TOPIC, source != NULL ? TOPIC_THREATS : NULL),
                          .is_dry = option_given(invocation, CONVERT_DRY_RUN)};
-    int code = option_word(invocation, CONVERT_TLP, marking_names, marking_names[0], &widest);
+    int code = convert_option_marking(invocation, &ret_convert->wish.widest);
+    if (code == COMMAND_DONE) code = guide_options_read(invocation, CONVERT_GUIDE, &run->importer.guide);
     if (code == COMMAND_DONE) code = convert_check_source(invocation, ret_convert);
     if (code != COMMAND_DONE) return code;
-    while (strcmp(widest, marking_names[ret_convert->wish.widest]) != 0) ret_convert->wish.widest++;
     return convert_read_terms(invocation, &ret_convert->wish);
 }

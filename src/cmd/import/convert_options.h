@@ -3,7 +3,7 @@
 #define CMD_CONVERT_OPTIONS_H
 
 #include "cmd/import/engine.h"
-#include "cmd/options.h"
+#include "cmd/import/guide_options.h"
 #include "import/convert.h"
 
 enum {
@@ -18,7 +18,8 @@ enum {
     CONVERT_MODEL,
     CONVERT_TLP,
     CONVERT_DRY_RUN,
-    CONVERT_OPTIONS
+    CONVERT_GUIDE,
+    CONVERT_OPTIONS = CONVERT_GUIDE + GUIDE_OPTIONS
 };
 
 /* clang-format off */
@@ -33,7 +34,8 @@ enum {
     {"lifetime", "TIME", "with --ask: how long evidence counts; 0 is forever (default 180d; needs rules 3)", 0}, \
     {"model", "FILE", "sensor model that weighs the reports (default: built in)", 0}, \
     {"tlp", "green|amber|amber+strict|red", "strictest TLP marking to share with the group (default green)", 0}, \
-    {"dry-run", NULL, "print the evidence instead of submitting it", 0}
+    {"dry-run", NULL, "print the evidence instead of submitting it", 0}, \
+    GUIDE_OPTION_SPECS
 /* clang-format on */
 
 static inline bool convert_options_ask(const struct invocation *invocation) {
@@ -44,6 +46,9 @@ static inline bool convert_options_ask(const struct invocation *invocation) {
 /* Fills what these options say, and zeroes the rest. Returns COMMAND_DONE, or prints the error and returns
  * COMMAND_USAGE. `list` is NULL, or it implies --replace and is the default of --source. */
 int convert_options_read(struct engine_run *run, const char *list, struct convert *ret_convert);
+
+/* The value of --tlp; returns as above. */
+int convert_option_marking(const struct invocation *invocation, enum marking *ret_widest);
 
 /* A length of time, rounded up to whole seconds; returns as above. */
 int convert_option_seconds(const struct invocation *invocation, uint32_t option, uint64_t otherwise_s,

@@ -124,8 +124,14 @@ static int feed_read_pace(const struct invocation *invocation, struct feed *feed
 static void feed_name_bookmark(const struct invocation *invocation, struct feed *feed) {
     static const uint32_t selecting[] = {FEED_TAXII, FEED_MISP,   FEED_FILTER,   FEED_USER,
                                          FEED_SINCE, CONVERT_ASK, CONVERT_MODEL, CONVERT_TLP};
-    static const uint32_t placing[] = {FEED_LIST,    CONVERT_TOPIC, CONVERT_SOURCE,
-                                       CONVERT_MODE, CONVERT_RHO,   CONVERT_LIFETIME};
+    static const uint32_t placing[] = {FEED_LIST,
+                                       CONVERT_TOPIC,
+                                       CONVERT_SOURCE,
+                                       CONVERT_MODE,
+                                       CONVERT_RHO,
+                                       CONVERT_LIFETIME,
+                                       CONVERT_GUIDE + GUIDE_TIMEZONE,
+                                       CONVERT_GUIDE + GUIDE_DATES};
     struct sha256 sha256;
     struct hash hash;
     sha256_begin(&sha256);
@@ -140,6 +146,8 @@ static void feed_name_bookmark(const struct invocation *invocation, struct feed 
         sha256_add(&sha256, feed_options[placing[i]].name, strlen(feed_options[placing[i]].name) + 1);
         sha256_add(&sha256, value, strlen(value) + 1);
     }
+    for (uint32_t i = 0; i < invocation->repeats_count; i++)
+        sha256_add(&sha256, invocation->repeats[i].value, strlen(invocation->repeats[i].value) + 1);
     sha256_end(&sha256, &hash);
     bytes_to_hex(hash.bytes, HASH_BYTES, feed->key);
 }

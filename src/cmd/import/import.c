@@ -59,7 +59,9 @@ struct import {
     bool is_converted; /* reports, which a model weighs */
     struct upload upload;
     struct engine_run run;
-    json_t *asked; /* the question that was looked up last; may be NULL */
+    json_t *beliefs; /* by question; null for one that could not be fetched */
+    struct tally tally;
+    uint32_t certain_votes;
     struct delivery delivery;
 };
 
@@ -87,7 +89,9 @@ static int import_refuse(struct import *import, const struct reply *reply, size_
                           (unsigned long long)file_line(import, from, line), reply_detail(reply), kept);
 }
 
-static int send_lines(struct import *import, size_t from, size_t to) {
+/* Moves `from` on past the lines that were taken. After a late one, the upload has lost all that are late. */
+static int send_lines(struct import *import, size_t *ret_from, size_t to) {
+    size_t from = *ret_from;
     char path[96];
     struct reply reply;
     size_t begin = upload_begin(&import->upload, from);
@@ -97,11 +101,20 @@ static int send_lines(struct import *import, size_t from, size_t to) {
     int code = engine_exit(
         &import->run, deliver_post(&import->delivery, path, slice_of(import->upload.text + begin, bytes), &reply));
     if (code != COMMAND_DONE) return code;
-    if (deliver_is_taken(&reply)) {
+    bool is_taken = deliver_is_taken(&reply);
+    size_t count = import->upload.count;
+    if (is_taken) {
         deliver_count(&import->delivery, &reply, bytes);
-    } else {
-        code = import_refuse(import, &reply, from);
+        *ret_from = to;
+    } else if (deliver_is_late(reply.json)) {
+        size_t kept = import->atomic ? 0 : (size_t)reply_whole(reply.json, "accepted");
+        *ret_from += kept;
+        code = engine_exit(&import->run, deliver_drop_late(&import->delivery, &import->upload, *ret_from,
+                                                           &import->tally.counts[TALLY_LATE]));
+        if (import->upload.count < count) import->delivery.accepted += kept;
     }
+    if (!is_taken && code == COMMAND_DONE && import->upload.count == count)
+        code = import_refuse(import, &reply, from);
     reply_free(&reply);
     return code;
 }
@@ -120,48 +133,39 @@ static int send_all(struct import *import) {
     deliver_show(&import->delivery, "importing", upload->bytes);
     for (size_t from = 0; from < upload->count;) {
         size_t to = import->atomic ? upload->count : upload_chunk(upload, from, CHUNK_BYTES, CHUNK_LINES);
-        int code = send_lines(import, from, to);
+        int code = send_lines(import, &from, to);
         if (code != COMMAND_DONE) return code;
-        from = to;
     }
     deliver_hide(&import->delivery);
     return COMMAND_DONE;
 }
 
-/* Caches the most recently requested question. */
-static const json_t *find_hypotheses(void *context, const char *question) {
+static const json_t *import_find_belief(void *context, const char *question) {
     struct import *import = context;
+    struct client **client = &import->run.importer.client;
     char path[64];
-    struct reply reply;
+    struct reply reply = {0};
     struct config_detail detail;
-    if (import->asked != NULL && strcmp(reply_text(import->asked, "question", ""), question) == 0)
-        return json_object_get(import->asked, "hypotheses");
-    if (import->run.importer.client == NULL &&
-        client_open_quietly(import->invocation, import->invocation->arguments[0], &import->run.importer.client,
-                            &detail) != STATUS_OK)
-        return NULL;
-    (void)snprintf(path, sizeof path, "/v1/questions/%.32s", question);
-    if (client_call(import->run.importer.client, path, slice_of(NULL, 0), NULL, &reply, &detail) != STATUS_OK)
-        return NULL;
-    json_decref(import->asked);
-    import->asked = json_incref(reply.json);
-    reply_free(&reply);
-    return json_object_get(import->asked, "hypotheses");
+    if (json_object_get(import->beliefs, question) == NULL) {
+        (void)snprintf(path, sizeof path, "/v1/questions/%.32s", question);
+        bool is_there = *client != NULL && strspn(question, "0123456789abcdefABCDEF") == strlen(question) &&
+                        client_call(*client, path, slice_of(NULL, 0), NULL, &reply, &detail) == STATUS_OK;
+        MUST(json_object_set(import->beliefs, question, is_there && reply.json != NULL ? reply.json : json_null()));
+        reply_free(&reply);
+    }
+    return json_object_get(import->beliefs, question);
 }
 
-/* Reports what was skipped, so that a partial import isn't mistaken for a full one. */
-static void say_passed(const struct import *import, struct upload_reading *reading) {
-    if (import->invocation->json) return;
-    if (reading->titles > 0)
-        (void)fprintf(stderr, "credimus import: lines skipped above the header: %u\n", reading->titles);
-    if (reading->totals > 0) (void)fprintf(stderr, "credimus import: rows of totals skipped: %u\n", reading->totals);
-    screen_clean(reading->further);
-    if (reading->further[0] != '\0') (void)fprintf(stderr, "credimus import: ignored fields: %s\n", reading->further);
-    if (reading->votes > 0)
-        (void)fprintf(
-            stderr,
-            "credimus import: %u all-or-nothing votes were weighed as right with probability %s (--certain)\n",
-            reading->votes, reading->certain);
+/* Says how the file was read and what was skipped, so that a part isn't mistaken for the whole. */
+static void import_print_notes(struct import *import) {
+    struct importer *importer = &import->run.importer;
+    import->tally.counts[TALLY_ITEMS] = import->upload.count;
+    if (importer->is_json) return;
+    account_print(&import->tally.account, importer, NULL);
+    tally_print_notes(&import->tally, importer);
+    if (import->certain_votes > 0)
+        importer_note(importer, "%u all-or-nothing votes were weighed as right with probability %s (--certain)",
+                      import->certain_votes, option_text(import->invocation, OPTION_CERTAIN, CERTAIN_DEFAULT));
 }
 
 static int read_lines(struct import *import, const char *format, const char *question) {
@@ -170,23 +174,32 @@ static int read_lines(struct import *import, const char *format, const char *que
     struct blame blame = {.line = 1};
     struct upload_reading reading = {.question = question,
                                      .certain = option_text(import->invocation, OPTION_CERTAIN, CERTAIN_DEFAULT),
-                                     .hypotheses = find_hypotheses,
+                                     .guide = &import->run.importer.guide,
+                                     .now_us = command_wall_us(),
+                                     .belief = import_find_belief,
                                      .context = import};
+    int code = convert_option_marking(import->invocation, &reading.widest);
+    if (code == COMMAND_DONE)
+        code = guide_options_read(import->invocation, CONVERT_GUIDE, &import->run.importer.guide);
+    if (code != COMMAND_DONE) return code;
     /* Far too much is refused unread; the limit is on the lines that are sent. */
     if (import->atomic && !import->is_dry && bytes / 2 > HTTP_BODY_BYTES_MAX) return refuse_size(import, bytes);
     bool is_csv = strcmp(format, "csv") == 0;
     enum status status = is_csv ? upload_from_csv(text, bytes, &reading, &import->upload, &blame)
                                 : upload_from_json(text, bytes, &reading, &import->upload, &blame);
     if (status != STATUS_OK) {
-        const char *colon = blame.path[0] != '\0' ? ": " : "";
-        bool has_other_columns =
-            is_csv && (status == STATUS_MISSING || status == STATUS_BAD_VALUE) && colon[0] == '\0';
-        return command_refuse(import->invocation, status_name(status), "%s:%llu: %s%s%s%s; nothing was submitted",
-                              import->input.name, (unsigned long long)blame.line, blame.path, colon, blame.text,
-                              has_other_columns ? "; a list or a table of reports needs --model or --ask" : "");
+        bool has_other_columns = strstr(blame.text, "unknown kind") != NULL;
+        return engine_exit(
+            &import->run,
+            input_refuse(&import->run.importer, import->input.name, status, &blame,
+                         has_other_columns
+                             ? "; a list or a table of reports needs --model or --ask; nothing was submitted"
+                             : "; nothing was submitted"));
     }
-    say_passed(import, &reading);
-    if (import->upload.count > 0) return COMMAND_DONE;
+    account_of_evidence(&reading, &import->tally.account);
+    tally_add_omitted(&import->tally, &reading.omitted, reading.kept_back);
+    import->certain_votes = reading.votes;
+    if (reading.notes.rows > 0) return COMMAND_DONE;
     return command_refuse(import->invocation, status_name(STATUS_NOT_FOUND), "%s holds no evidence",
                           import->input.name);
 }
@@ -199,6 +212,7 @@ static int judge_lines(const struct import *import) {
     const struct upload *upload = &import->upload;
     struct refusal refusal;
     enum status status = STATUS_OK;
+    if (upload->count == 0) return COMMAND_DONE;
     uint8_t *copy = malloc(upload->bytes + 1);
     CHECK(copy != NULL);
     memcpy(copy, upload->text, upload->bytes);
@@ -214,39 +228,39 @@ static int judge_lines(const struct import *import) {
                           refusal.detail);
 }
 
-static int import_print_dry(const struct import *import) {
+static int import_print_dry(struct import *import) {
+    import_print_notes(import);
     if (import->invocation->json) {
-        (void)printf(
-            "{\"dry_run\": true, \"items\": %zu, \"questions\": 0, \"asked\": 0, \"skipped\": 0, \"ignored\": 0}\n",
-            import->upload.count);
+        (void)printf("{\"dry_run\": true, \"questions\": 0, \"skipped\": 0");
+        tally_print_fields(&import->tally);
+        (void)puts("}");
         return COMMAND_DONE;
     }
-    (void)fwrite(import->upload.text, 1, import->upload.bytes, stdout);
+    if (import->upload.bytes > 0) (void)fwrite(import->upload.text, 1, import->upload.bytes, stdout);
     (void)fflush(stdout);
     (void)fprintf(stderr, "credimus import: dry run: would submit %zu item%s\n", import->upload.count,
                   import->upload.count == 1 ? "" : "s");
     return COMMAND_DONE;
 }
 
-/* Asks the member for a dry run; if it is unreachable, checks only the file. */
-static int run_dry(struct import *import) {
+/* A dry run does without a member that is unreachable, and then checks only the file. */
+static int import_connect(struct import *import) {
     struct config_detail detail;
-    struct reply reply;
-    int code = judge_lines(import);
-    if (code != COMMAND_DONE) return code;
-    enum status opened = client_open_quietly(import->invocation, import->invocation->arguments[0],
-                                             &import->run.importer.client, &detail);
-    bool is_there = opened == STATUS_OK && client_call(import->run.importer.client, "/healthz", slice_of(NULL, 0),
-                                                       NULL, &reply, &detail) == STATUS_OK;
-    if (is_there) {
-        reply_free(&reply);
-        code = engine_connect(&import->run);
-        if (code == COMMAND_DONE) code = send_all(import);
-    } else if (!import->invocation->json) {
-        (void)fprintf(stderr, "credimus import: the member is unreachable, so only the file was checked: %s\n",
+    struct reply reply = {0};
+    struct client *client = NULL;
+    const char *member = import->invocation->arguments[0];
+    if (!import->is_dry) return engine_connect(&import->run);
+    enum status opened = client_is_url(member) ? client_at_url(NULL, member, NULL, &client, &detail)
+                                               : client_open_quietly(import->invocation, member, &client, &detail);
+    bool is_there =
+        opened == STATUS_OK && client_call(client, "/healthz", slice_of(NULL, 0), NULL, &reply, &detail) == STATUS_OK;
+    reply_free(&reply);
+    client_close(client);
+    if (is_there) return engine_connect(&import->run);
+    if (!import->invocation->json)
+        importer_note(&import->run.importer, "the member is unreachable, so only the file was checked: %s",
                       detail.text);
-    }
-    return code == COMMAND_DONE ? import_print_dry(import) : code;
+    return COMMAND_DONE;
 }
 
 /* --- The command --- */
@@ -278,15 +292,17 @@ static int find_format(struct import *import, const char **format) {
     *format = found[sniffed];
     import->sniffed = sniffed;
     import->is_converted =
-        sniffed == SNIFFED_STIX || sniffed == SNIFFED_MISP || (sniffed != SNIFFED_EVIDENCE && wants_reports);
+        sniffed == SNIFFED_STIX || sniffed == SNIFFED_MISP ||
+        (wants_reports && (sniffed != SNIFFED_EVIDENCE ||
+                           (option_given(invocation, CONVERT_GUIDE + GUIDE_COLUMN) && input->bytes > 0)));
     return COMMAND_DONE;
 }
 
 /* Refuses options that don't apply to the format. */
 static int check_options(const struct import *import, const char *format) {
-    static const uint32_t converting[] = {CONVERT_MODEL,       CONVERT_ASK,     CONVERT_MODE,     CONVERT_RHO,
-                                          OPTION_SKIP_UNKNOWN, CONVERT_TLP,     CONVERT_LIFETIME, CONVERT_TOPIC,
-                                          CONVERT_SOURCE,      CONVERT_REPLACE, CONVERT_FORCE};
+    static const uint32_t converting[] = {CONVERT_MODEL,       CONVERT_ASK,      CONVERT_MODE,  CONVERT_RHO,
+                                          OPTION_SKIP_UNKNOWN, CONVERT_LIFETIME, CONVERT_TOPIC, CONVERT_SOURCE,
+                                          CONVERT_REPLACE,     CONVERT_FORCE};
     const struct invocation *invocation = import->invocation;
     int64_t certain = 0;
     if (decimal_parse(slice_of_text(option_text(invocation, OPTION_CERTAIN, CERTAIN_DEFAULT)), CERTAIN_SCALE,
@@ -300,7 +316,8 @@ static int check_options(const struct import *import, const char *format) {
             return command_misuse(
                 invocation,
                 "--%s is for stix, misp and tables of reports (csv with --model or --ask), and this is %s (--format)",
-                options[converting[i]].name, format);
+                options[converting[i]].name,
+                import->sniffed == SNIFFED_EVIDENCE ? "evidence in JSON" : "taken for evidence");
     }
     if (import->is_converted && option_given(invocation, OPTION_NO_ATOMIC))
         return command_misuse(invocation, "--no-atomic is for jsonl and csv: %s is always checked as a whole",
@@ -332,12 +349,15 @@ static int import_convert(struct import *import, const char *question) {
 }
 
 static int tell_lines(struct import *import, const char *format, const char *question) {
-    int code = read_lines(import, format, question);
+    int code = import_connect(import);
+    if (code == COMMAND_DONE) code = read_lines(import, format, question);
+    if (code == COMMAND_DONE && import->is_dry) code = judge_lines(import);
+    if (code == COMMAND_DONE && import->run.importer.client != NULL) code = send_all(import);
     if (code != COMMAND_DONE) return code;
-    if (import->is_dry) return run_dry(import);
-    code = engine_connect(&import->run);
-    if (code == COMMAND_DONE) code = send_all(import);
-    return code == COMMAND_DONE ? engine_exit(&import->run, deliver_report(&import->delivery)) : code;
+    if (import->is_dry) return import_print_dry(import);
+    import->tally.counts[TALLY_LATE] += import->delivery.late;
+    import_print_notes(import);
+    return engine_exit(&import->run, deliver_report(&import->delivery, &import->tally));
 }
 
 static int run_with(struct import *import, const char *format, const char *question) {
@@ -347,7 +367,6 @@ static int run_with(struct import *import, const char *format, const char *quest
     if (code == COMMAND_DONE)
         code = import->is_converted ? import_convert(import, question) : tell_lines(import, format, question);
     client_close(import->run.importer.client);
-    json_decref(import->asked);
     upload_free(&import->upload);
     free(import->input.text);
     return code;
@@ -355,7 +374,7 @@ static int run_with(struct import *import, const char *format, const char *quest
 
 static int import_run(const struct invocation *invocation) {
     static const char *const formats[] = {"jsonl", "csv", "stix", "misp", NULL};
-    struct import import = {.invocation = invocation};
+    struct import import = {.invocation = invocation, .beliefs = json_object()};
     engine_begin(invocation, &import.run);
     char question[QUESTION_TEXT_BYTES];
     const char *format = "";
@@ -365,8 +384,9 @@ static int import_run(const struct invocation *invocation) {
     int code = option_word(invocation, OPTION_FORMAT, formats, formats[0], &format);
     if (code == COMMAND_DONE) code = option_word(invocation, OPTION_ACK, evidence_acks, "local", &import.ack);
     if (code == COMMAND_DONE && asked != NULL) code = question_parse(invocation, asked, question);
-    if (code != COMMAND_DONE) return code;
-    return run_with(&import, format, asked != NULL ? question : NULL);
+    if (code == COMMAND_DONE) code = run_with(&import, format, asked != NULL ? question : NULL);
+    json_decref(import.beliefs);
+    return code;
 }
 
 const struct command command_import = {
@@ -375,10 +395,11 @@ const struct command command_import = {
     .help = "Submit a block list, STIX, MISP, sensor reports or evidence",
     .more =
         "FILE may be gzipped, a URL, or - for standard input.\n"
-        "Evidence is JSON or CSV with an observation and one of llr, loglik, probability or vote; "
+        "Evidence is JSON or CSV with an observation and one of llr, loglik, probability, vote or value; "
         "question, content and observed_at are optional.\n"
         "Reports are STIX 2, MISP or, with --model or --ask, a block list or CSV with subject, source, report and time. "
         "A model weighs each report, which then goes to its subject in the topic.\n"
+        "Columns are found by their names and values, and the reading is shown; --column, --map and --only correct it.\n"
         "Importing again submits only what is new or changed. "
         "If any part of a file is refused, nothing is submitted.",
     .options = options,

@@ -3,6 +3,7 @@
 
 #include "base/check.h"
 #include "cmd/import/engine.h"
+#include "cmd/import/guide_options.h"
 #include "cmd/lists/list_output.h"
 #include "cmd/lists/overlap_view.h"
 #include "cmd/options.h"
@@ -17,8 +18,10 @@ static const struct option_spec options[] = {
     {"output", "FILE", "file to write or replace (default: standard output)", 'o'},
     {"min-support", "N", "the support needed; an entry on N + 1 plain lists has N (default 2)", 0},
     LIST_OUTPUT_OPTIONS,
+    GUIDE_OPTION_SPECS,
     {0},
 };
+enum { OPTION_GUIDE = sizeof options / sizeof options[0] - 1 - GUIDE_OPTIONS };
 
 struct combine {
     struct list_output output;
@@ -39,6 +42,8 @@ static int combine_read(const struct invocation *invocation, struct combine *com
             return command_misuse(invocation, "%s is given twice, and would count as two sources", combine->names[i]);
     struct engine_run run;
     engine_begin(invocation, &run);
+    int code = guide_options_read(invocation, OPTION_GUIDE, &run.importer.guide);
+    if (code != COMMAND_DONE) return code;
     return engine_exit(&run, input_claims(&run.importer, place, &combine->reports[i], &combine->claims[i]));
 }
 

@@ -1,4 +1,4 @@
-foreach name : ['amount', 'blocklist', 'csv', 'indicator', 'intake', 'logarithm', 'misp', 'model', 'moment', 'report', 'sniff', 'stix', 'subject', 'table', 'tokens']
+foreach name : ['amount', 'blocklist', 'csv', 'indicator', 'intake', 'logarithm', 'marking', 'meaning', 'misp', 'model', 'moment', 'report', 'sniff', 'stix', 'subject', 'table', 'tokens']
   test('exchange ' + name,
     executable('test_exchange_' + name, 'test_' + name + '.c',
       c_args: ['-DVECTORS="@0@"'.format(meson.project_source_root() / 'tests' / 'vectors'),

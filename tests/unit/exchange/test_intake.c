@@ -1,42 +1,12 @@
 /* Block lists in the shapes that their publishers give them, with made-up entries. */
 #include <arpa/inet.h>
 
-#include "exchange/claims.h"
-#include "exchange/exchange.h"
 #include "exchange/range.h"
 
-#include "fixture.h"
-
-static struct blame blame;
-static char listed[4096];
-
-/* Fills `listed` with the claims; those for benign begin with a minus. */
-static enum status intake_test_read(const char *text) {
-    static struct model model;
-    struct claims claims;
-    char *copy = strdup(text);
-    assert_non_null(copy);
-    if (model.hypotheses_count == 0) model_default(&model);
-    reports_free(&reports);
-    reports.now_us = UINT64_C(1790925600000000);
-    enum status status = exchange_read(sniff_format(slice_of_text(text)), copy, strlen(text), &reports, &blame);
-    free(copy);
-    TRY(status);
-    assert_int_equal(claims_of(&reports, &model, &claims, &blame), STATUS_OK);
-    struct writer writer = writer_of(listed, sizeof listed - 1);
-    for (uint32_t i = 0; i < claims.count; i++) {
-        if (i > 0) writer_put_text(&writer, " ");
-        if (claims.list[i].llr < 0) writer_put_text(&writer, "-");
-        writer_put(&writer, claims.list[i].subject.data, claims.list[i].subject.bytes);
-        assert_ptr_equal(claims_find(&claims, claims.list[i].subject), &claims.list[i]);
-    }
-    listed[writer.bytes] = '\0';
-    claims_free(&claims);
-    return STATUS_OK;
-}
+#include "listing.h"
 
 static void intake_test_lists(const char *text, const char *expected) {
-    if (intake_test_read(text) != STATUS_OK) fail_msg("%s: %s", text, blame.text);
+    if (listing_read(text) != STATUS_OK) fail_msg("%s: %s", text, blame.text);
     if (reports.bad > 0) fail_msg("%s: %s", text, reports.bad_lines[0].text);
     if (strcmp(listed, expected) != 0) fail_msg("%s lists %s, not %s", text, listed, expected);
 }
@@ -189,7 +159,7 @@ static void a_bad_line_is_named_and_lists_nothing(void **state) {
     (void)state;
     for (size_t i = 0; i < sizeof lines / sizeof lines[0]; i++) {
         (void)snprintf(text, sizeof text, "192.0.2.1\n\n%s\n192.0.2.2\n", lines[i]);
-        assert_int_equal(intake_test_read(text), STATUS_OK);
+        assert_int_equal(listing_read(text), STATUS_OK);
         assert_string_equal(listed, "192.0.2.1 192.0.2.2");
         if (reports.bad != 1 || reports.bad_lines[0].line != 3) fail_msg("%s", lines[i]);
     }
@@ -199,9 +169,9 @@ static void what_is_no_list_is_refused_by_its_cause(void **state) {
     static const char *const rows[][2] = {
         {"<!DOCTYPE html>\n192.0.2.1\n", "HTML"},
         {"Too many requests from\n192.0.2.1\n", "1 of 2"},
-        {"{\"error\":\"quota\"}", "1 of 1"},
+        {"{\"error\":\"quota\"}", "unknown kind"},
         {"{\"error\":\"blocked\",\"ip\":\"192.0.2.1\"}", "1 of 1"},
-        {"{\"name\":\"a warninglist\",\"list\":[\"a.example\"]}", "1 of 1"},
+        {"{\"name\":\"a warninglist\",\"list\":[\"a.example\"]}", "unknown kind"},
         {"[\"192.0.2.1\",", "ends"},
         {"define bad = { 192.0.2.1,\n", "cut off"},
         {"# nothing today\n", "empty"},
@@ -213,7 +183,7 @@ static void what_is_no_list_is_refused_by_its_cause(void **state) {
         {"time,from,to\n1,192.0.2.1,192.0.2.2\n", "several"}};
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++)
-        if (intake_test_read(rows[i][0]) == STATUS_OK || strstr(blame.text, rows[i][1]) == NULL)
+        if (listing_read(rows[i][0]) == STATUS_OK || strstr(blame.text, rows[i][1]) == NULL)
             fail_msg("%s: %s", rows[i][0], blame.text);
 }
 

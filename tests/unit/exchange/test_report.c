@@ -132,16 +132,6 @@ static void unexplained_id_is_asked_for_and_else_stands_for_itself(void **state)
     assert_true(slice_equal(reports_text(&reports, reports.list[1].subject), slice_of_text("shop.example")));
 }
 
-static void markings_are_known_by_their_names(void **state) {
-    (void)state;
-    assert_int_equal(marking_find(slice_of_text("TLP:RED")), MARKING_RED);
-    assert_int_equal(marking_find(slice_of_text("tlp:amber+strict")), MARKING_AMBER_STRICT);
-    assert_int_equal(marking_find(slice_of_text("tlp:Amber")), MARKING_AMBER);
-    assert_int_equal(marking_find(slice_of_text("tlp:clear")), MARKING_GREEN);
-    assert_int_equal(marking_find(slice_of_text("tlp:redder")), MARKING_GREEN);
-    assert_int_equal(marking_find(slice_of_text("red")), MARKING_GREEN);
-}
-
 static void list_and_texts_are_bounded(void **state) {
     static char text[1 << 20];
     struct report report = {.count = 1};
@@ -176,7 +166,6 @@ int main(void) {
         cmocka_unit_test_teardown(one_id_about_two_subjects_is_two_reports, report_test_tear_down),
         cmocka_unit_test_teardown(newest_version_says_what_an_id_stands_for, report_test_tear_down),
         cmocka_unit_test_teardown(unexplained_id_is_asked_for_and_else_stands_for_itself, report_test_tear_down),
-        cmocka_unit_test(markings_are_known_by_their_names),
         cmocka_unit_test_teardown(list_and_texts_are_bounded, report_test_tear_down),
         cmocka_unit_test(kind_is_found_by_its_name_only),
     };

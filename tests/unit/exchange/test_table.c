@@ -76,11 +76,11 @@ static void wrong_rows_are_refused_by_line_and_reason(void **state) {
         uint64_t line;
         const char *path;
     } rows[] = {
-        {"time,sensor,alarm\n1,a,4.2\n", STATUS_BAD_VALUE, 2, "report"},
+        {"time,sensor,alarm\n1,a,4.2\n", STATUS_BAD_VALUE, 2, "alarm"},
         {"time,sensor,alarm\n1/2/2026,a,1\n", STATUS_BAD_VALUE, 2, "time"},
         {"sensor,alarm,count\na,1,0\n", STATUS_BAD_VALUE, 2, "count"},
-        {"sensor,alarm,confidence\na,1,0.5\n", STATUS_BAD_VALUE, 2, "confidence"},
-        {"sensor,alarm\n\xff,1\n", STATUS_BAD_FORMAT, 2, "source"},
+        {"sensor,alarm,confidence\na,1,150\n", STATUS_BAD_VALUE, 2, "confidence"},
+        {"sensor,alarm\n\xff,1\n", STATUS_BAD_FORMAT, 2, "sensor"},
         {"sensor,time\na,1\n", STATUS_MISSING, 1, ""},
         {"a,b\n1,2\n", STATUS_MISSING, 1, ""},
         {"sensor,alarm\n", STATUS_NOT_FOUND, 0, ""},

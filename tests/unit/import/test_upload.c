@@ -12,8 +12,10 @@
 static char sent[2048];
 static struct blame blame;
 static struct upload_reading reading;
+static struct guide guide;
+static const char *hypotheses = "[\"pass\", \"fail\"]";
 
-static const json_t *upload_test_hypotheses(void *context, const char *question) {
+static const json_t *upload_test_belief(void *context, const char *question) {
     return strcmp(question, "q") == 0 ? context : NULL;
 }
 
@@ -21,9 +23,9 @@ static const json_t *upload_test_hypotheses(void *context, const char *question)
 static enum status convert(bool is_csv, const char *text, const char *question) {
     char copy[1024];
     struct upload upload;
-    json_t *names = json_pack("[ss]", "pass", "fail");
+    json_t *names = json_pack("{s:o}", "hypotheses", json_loads(hypotheses, 0, NULL));
     reading = (struct upload_reading){
-        .question = question, .certain = "0.9", .hypotheses = upload_test_hypotheses, .context = names};
+        .question = question, .certain = "0.9", .guide = &guide, .belief = upload_test_belief, .context = names};
     blame = (struct blame){.line = 0};
     (void)snprintf(copy, sizeof copy, "%s", text);
     enum status status = is_csv ? upload_from_csv(copy, strlen(copy), &reading, &upload, &blame)
@@ -71,9 +73,9 @@ static void further_fields_are_named_and_empty_ones_left_out(void **state) {
     json("{\"judge\":\"n\",\"observation\":\"a\",\"llr\":1.85,\"content\":\"\",\"cost\":{\"a\":[1]}}{\"judge\":\"m\","
          "\"observation\":\"b\",\"llr\":-0.4,\"content\":null}",
          A B);
-    assert_string_equal(reading.further, "judge, cost");
+    assert_string_equal(reading.notes.further.text, "cost.a");
     csv("observation,llr,remark\na,1.85,swell\nb,-0.4,\n", A B);
-    assert_string_equal(reading.further, "remark");
+    assert_string_equal(reading.notes.further.text, "remark");
 }
 
 static void tables_come_from_spreadsheets_and_people(void **state) {
@@ -92,8 +94,8 @@ static void tables_come_from_spreadsheets_and_people(void **state) {
         if (plus != NULL) memmove(plus, plus + 1, strlen(plus));
         assert_string_equal(sent, A B);
     }
-    assert_int_equal(reading.titles, 1);
-    assert_int_equal(reading.totals, 2);
+    assert_int_equal(reading.notes.titles, 1);
+    assert_int_equal(reading.notes.totals, 2);
 }
 
 static void rows_become_objects_without_their_empty_fields(void **state) {
@@ -117,8 +119,8 @@ static void times_are_understood(void **state) {
     char text[200];
     (void)state;
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
-        (void)snprintf(text, sizeof text, "llr,observed_at\n1,%s\n", texts[i]);
-        csv(text, "{\"question\":\"q\",\"llr\":\"1\",\"observed_at\":1772366400000000}\n");
+        (void)snprintf(text, sizeof text, "observation,llr,observed_at\na,1,%s\n", texts[i]);
+        csv(text, "{\"question\":\"q\",\"observation\":\"a\",\"llr\":\"1\",\"observed_at\":1772366400000000}\n");
     }
 }
 
@@ -134,6 +136,100 @@ static void votes_without_a_doubt_leave_one(void **state) {
         "{\"question\":\"q\",\"observation\":\"c\",\"probability\":\"0.8\"}\n");
 }
 
+/* Expects the probabilities that are sent or, after "!", a part of the refusal. */
+static void upload_test_votes(const char *names, const char *text, const char *expected) {
+    char got[256] = "";
+    hypotheses = names;
+    enum status status = convert(text[0] != '{', text, "q");
+    hypotheses = "[\"pass\", \"fail\"]";
+    if (status != STATUS_OK) (void)snprintf(got, sizeof got, "!%.250s", blame.text);
+    for (const char *at = sent; status == STATUS_OK && (at = strstr(at, "\"probability\":\"")) != NULL;) {
+        at += strlen("\"probability\":\"");
+        (void)snprintf(got + strlen(got), sizeof got - strlen(got), "%s%.*s", got[0] != '\0' ? " " : "",
+                       (int)strcspn(at, "\""), at);
+    }
+    bool is_right =
+        expected[0] == '!' ? got[0] == '!' && strstr(blame.text, expected + 1) != NULL : strcmp(got, expected) == 0;
+    if (!is_right) fail_msg("%s under %s gives %s, not %s", text, names, got, expected);
+}
+
+#define PASS_FAIL "[\"pass\", \"fail\"]"
+#define FAIL_PASS "[\"fail\", \"pass\"]"
+
+static void votes_count_for_their_side_in_any_spelling_and_order(void **state) {
+    static const char words[] = "vote\nPASS\n**Fail.**\napproved\nrejected\nfailed\n\xe2\x9c\x85\n";
+    (void)state;
+    upload_test_votes(PASS_FAIL, words, "0.9 0.1 0.9 0.1 0.1 0.9");
+    upload_test_votes(FAIL_PASS, words, "0.1 0.9 0.1 0.9 0.9 0.1");
+    upload_test_votes(PASS_FAIL, "vote\nyes\nFALSE\n1\n0.00\n", "0.9 0.1 0.9 0.1");
+    upload_test_votes("[\"no\", \"yes\"]", "vote\ntrue\n0\nY\n", "0.1 0.9 0.1");
+    upload_test_votes("[\"not guilty\", \"guilty\"]", "{\"Verdict\":\"NOT_GUILTY\"}", "0.9");
+    upload_test_votes("[\"benign\", \"malicious\"]", "vote\nclean\nmalware\n", "0.9 0.1");
+    upload_test_votes(FAIL_PASS, "{\"vote\":true}", "!--map vote:true=fail");
+    upload_test_votes(FAIL_PASS, "vote\n1\n", "!either");
+    upload_test_votes("[\"adrift\", \"moored\"]", "vote\nyes\n", "!either");
+    upload_test_votes(PASS_FAIL, "vote\nnot pass\n", "!neither");
+}
+
+static void a_number_beside_a_vote_says_how_sure_it_is(void **state) {
+    (void)state;
+    upload_test_votes(PASS_FAIL, "vote,probability\nfail,0.95\npass,0.95\nfail,0.05\nfail,1\n,0.3\nfail,\n",
+                      "0.05 0.95 0.05 0.1 0.3 0.1");
+    upload_test_votes(FAIL_PASS, "vote,probability\nfail,0.95\npass,0.95\nfail,0.05\n", "0.95 0.05 0.95");
+    upload_test_votes(PASS_FAIL, "vote,confidence\nfail,80\npass,70 %\nfail,0.6\n", "0.2 0.7 0.4");
+    upload_test_votes(PASS_FAIL, "vote,probability\npass,0.2\n", "!contradicts");
+    upload_test_votes(FAIL_PASS, "vote,probability\npass,0.2\n", "!contradicts");
+    upload_test_votes(PASS_FAIL, "vote,confidence\nfail,4\n", "!--column ignore=confidence");
+    upload_test_votes(PASS_FAIL, "vote,llr\nfail,2\n", "!contradicts");
+    upload_test_votes(FAIL_PASS, "vote,loglik\nfail,0;-2\n", "");
+    upload_test_votes("[\"a\", \"b\", \"c\"]", "vote,probability\nb,0.5\n", "");
+    assert_non_null(strstr(sent, "[\"-0.693147181\",\"0\",\"-0.693147181\"]"));
+}
+
+static void empty_unknown_and_failed_votes_abstain(void **state) {
+    (void)state;
+    upload_test_votes(PASS_FAIL, "observation,vote,probability\na,,\nb,unknown,0.9\nc,ERROR,\nd,n/a,\ne,pass,\n",
+                      "0.9");
+    assert_int_equal(reading.omitted.counts[OMISSION_SILENT], 4);
+    assert_int_equal(reading.notes.rows, 5);
+    upload_test_votes(PASS_FAIL,
+                      "{\"vote\":null}{\"vote\":0,\"error\":\"timeout\"}{\"vote\":\"pass\",\"status\":\"failed\"}"
+                      "{\"error\":\"quota\"}{\"vote\":\"fail\",\"status\":\"failed\"}{\"vote\":1,\"error\":null}",
+                      "0.1 0.9");
+    upload_test_votes("[\"adrift\", \"moored\"]", "vote\nfailed\n", "");
+    upload_test_votes("[\"known\", \"unknown\"]", "vote\nunknown\n", "0.1");
+}
+
+static void marked_evidence_is_withheld(void **state) {
+    (void)state;
+    upload_test_votes(PASS_FAIL, "vote,tlp,content\npass,amber,\npass,,TLP:RED: the key leaked\nfail,clear,\n",
+                      "0.1");
+    assert_int_equal(reading.kept_back[MARKING_AMBER] + reading.kept_back[MARKING_RED], 2);
+    upload_test_votes(PASS_FAIL, "vote\npass\n# TLP:AMBER,\n", "");
+}
+
+static void rows_of_several_sources_are_not_mixed(void **state) {
+    (void)state;
+    upload_test_votes(PASS_FAIL, "observation,judge,vote\na,x,pass\na,y,fail\n", "!--only judge=x");
+    upload_test_votes(PASS_FAIL, "time,sensor,value\n1772366400,x,1\n1772366460,y,2\n", "!--only sensor=x");
+    assert_true(guide_add_choice(&guide, "sensor=y"));
+    csv("date,time,sensor,value,unit\n1.3.2026,12:00,x,1,m\n1.3.2026,12:00,y,2.5,m\n",
+        "{\"question\":\"q\",\"value\":\"2.5\",\"observed_at\":1772366400000000,\"observation\":\"2026-03-01T12:00:00Z\",\"unit\":\"m\"}\n");
+    guide = (struct guide){0};
+}
+
+static void votes_are_found_by_their_path(void **state) {
+    (void)state;
+    assert_true(guide_add_column(&guide, "vote=results[].passed"));
+    upload_test_votes(
+        FAIL_PASS,
+        "{\"results\":[{\"passed\":true},{\"passed\":false,\"confidence\":0.7},{\"passed\":false,\"error\":\"x\"}]}",
+        "0.1 0.7");
+    upload_test_votes(FAIL_PASS, "{\"results\":[{\"passed\":true}],\"tlp\":\"red\"}", "");
+    upload_test_votes(FAIL_PASS, "{\"result\":[{\"passed\":true}]}", "!there is no column");
+    guide = (struct guide){0};
+}
+
 static void wrong_files_are_refused_by_line_and_reason(void **state) {
     static const struct {
         bool is_csv;
@@ -143,15 +239,15 @@ static void wrong_files_are_refused_by_line_and_reason(void **state) {
         const char *says;
     } cases[] = {
         {false, "{}\n\n{\"llr\":}\n", STATUS_BAD_FORMAT, 3, "not JSON"},
-        {false, "{}\n[1]\n", STATUS_BAD_TYPE, 2, "evidence must be an object"},
-        {false, "{}\n[[{}]]\n", STATUS_BAD_TYPE, 2, "evidence must be an object"},
+        {false, "{}\n[1]\n", STATUS_BAD_TYPE, 2, "must be an object"},
+        {false, "{}\n[[{}]]\n", STATUS_BAD_TYPE, 2, "must be an object"},
         {false, "{\"llr\":1,\"llr\":2}\n", STATUS_DUPLICATE, 1, "twice"},
-        {false, "{\"llr\":{}}\n", STATUS_BAD_TYPE, 1, "a string or a number"},
+        {false, "{\"llr\":{}}\n", STATUS_BAD_VALUE, 1, "no column is called"},
         {false, "\n{\"vote\":\"maybe\"}\n", STATUS_BAD_VALUE, 2, "nor one of the hypotheses"},
         {false, "{\"question\":\"b\",\"vote\":\"pass\"}\n", STATUS_MISSING, 1, "could not be fetched"},
         {false, "{\"observed_at\":\"1/2/2026\"}\n", STATUS_BAD_VALUE, 1, "day and month"},
         {true, "observation,lrr\n", STATUS_BAD_VALUE, 1, "unknown: lrr"},
-        {true, "name,value\na,1\n", STATUS_MISSING, 1, "no header row"},
+        {true, "name,size\na,1\n", STATUS_MISSING, 1, "no header row"},
         {true, "llr,llr\n", STATUS_BAD_VALUE, 1, "appears twice"},
         {true, "observation,llr\no1,1\no2\n", STATUS_BAD_FORMAT, 3, "1 fields, but the header has 2"},
         {true, "observation,llr\no1,1,2\n", STATUS_BAD_FORMAT, 2, "3 fields"},
@@ -200,6 +296,12 @@ int main(void) {
         cmocka_unit_test(names_that_look_the_same_are_the_same),
         cmocka_unit_test(times_are_understood),
         cmocka_unit_test(votes_without_a_doubt_leave_one),
+        cmocka_unit_test(votes_count_for_their_side_in_any_spelling_and_order),
+        cmocka_unit_test(a_number_beside_a_vote_says_how_sure_it_is),
+        cmocka_unit_test(empty_unknown_and_failed_votes_abstain),
+        cmocka_unit_test(marked_evidence_is_withheld),
+        cmocka_unit_test(rows_of_several_sources_are_not_mixed),
+        cmocka_unit_test(votes_are_found_by_their_path),
         cmocka_unit_test(wrong_files_are_refused_by_line_and_reason),
         cmocka_unit_test(chunks_cover_every_line_and_remember_where_it_stood),
     };

@@ -1,0 +1,38 @@
+/* The options of a guide (cmd/import/guide_options.h). */
+#include "cmd/import/guide_options.h"
+
+static int guide_options_refuse(const struct invocation *invocation, uint32_t option, const char *text) {
+    char roles[512] = "";
+    struct writer writer = writer_of(roles, sizeof roles - 1);
+    const struct option_spec *spec = &invocation->command->options[option];
+    for (enum column_role role = COLUMN_IGNORE; role < COLUMN_ROLES_COUNT && strcmp(spec->name, "column") == 0;
+         role++) {
+        writer_put_text(&writer, role == COLUMN_IGNORE ? "; the roles are " : ", ");
+        writer_put_text(&writer, column_role_name(role));
+    }
+    return command_misuse(invocation, "--%s takes %.*s, not \"%s\"%s", spec->name,
+                          (int)(strlen(spec->value) - strlen("...")), spec->value, text, roles);
+}
+
+int guide_options_read(const struct invocation *invocation, uint32_t first, struct guide *ret_guide) {
+    static bool (*const adders[])(struct guide * guide, const char *text) = {
+        [GUIDE_COLUMN] = guide_add_column, [GUIDE_MAP] = guide_add_map, [GUIDE_ONLY] = guide_add_choice};
+    static const char *const orders[] = {"dmy", "mdy", NULL};
+    const char *order, *zone = option_text(invocation, first + GUIDE_TIMEZONE, NULL);
+    *ret_guide = (struct guide){0};
+    for (uint32_t i = 0; i < invocation->repeats_count; i++) {
+        const struct option_repeat *repeat = &invocation->repeats[i];
+        if (repeat->option >= first && repeat->option <= first + GUIDE_ONLY &&
+            !adders[repeat->option - first](ret_guide, repeat->value))
+            return guide_options_refuse(invocation, repeat->option, repeat->value);
+    }
+    if (zone != NULL && !moment_set_zone(&ret_guide->times, zone))
+        return command_misuse(
+            invocation,
+            "--timezone takes UTC, an offset like +02:00, or a name like Europe/Berlin that this system knows, not \"%s\"",
+            zone);
+    int code = option_word(invocation, first + GUIDE_DATES, orders, orders[0], &order);
+    if (code == COMMAND_DONE && option_given(invocation, first + GUIDE_DATES))
+        ret_guide->times.order = strcmp(order, orders[0]) == 0 ? MOMENT_DAY_FIRST : MOMENT_MONTH_FIRST;
+    return code;
+}

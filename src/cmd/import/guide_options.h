@@ -1,0 +1,22 @@
+/* The options that say how to read a file (exchange/guide.h). They stand together in a command's table. */
+#ifndef CMD_GUIDE_OPTIONS_H
+#define CMD_GUIDE_OPTIONS_H
+
+#include "cmd/options.h"
+#include "exchange/guide.h"
+
+enum { GUIDE_COLUMN, GUIDE_MAP, GUIDE_ONLY, GUIDE_TIMEZONE, GUIDE_DATES, GUIDE_OPTIONS };
+
+/* clang-format off */
+#define GUIDE_OPTION_SPECS \
+    {"column", "ROLE=NAME...", "take a column, by name, number or JSON path, as subject, verdict, vote, time, ignore ...", 0}, \
+    {"map", "[COLUMN:]VALUE=WORD...", "read a value as a known word, such as benign, amber, pass or skip", 0}, \
+    {"only", "COLUMN=VALUE...", "read only the rows with this value", 0}, \
+    {"timezone", "ZONE", "zone of times that name none, like +02:00 or Europe/Berlin (default UTC)", 0}, \
+    {"dates", "dmy|mdy", "whether the day or the month comes first in 1/2/2026", 0}
+/* clang-format on */
+
+/* `first` is their place in the table. Returns COMMAND_DONE, or prints the error and returns COMMAND_USAGE. */
+int guide_options_read(const struct invocation *invocation, uint32_t first, struct guide *ret_guide);
+
+#endif
