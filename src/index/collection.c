@@ -16,6 +16,7 @@ enum {
     COLLECTION_UNMARK,
     COLLECTION_LATEST,
     COLLECTION_NEXT_LIVE,
+    COLLECTION_NEWEST,
     COLLECTION_NEXT_OLD,
     COLLECTION_FORGET
 };
@@ -37,6 +38,7 @@ const struct sidecar_layout collection_layout = {
                  "NOT EXISTS (SELECT 1 FROM object WHERE id = ?1), 1, ?3, ?4, ?5)"),
             [COLLECTION_SUPERSEDE] = "UPDATE object SET is_last = 0 WHERE id = ?1 AND version_us < ?2",
             [COLLECTION_THIN] = "DELETE FROM object WHERE id = ?1 AND version_us < ?2 AND NOT is_first",
+            [COLLECTION_NEWEST] = "SELECT max(added_us) FROM object",
             [COLLECTION_HEIGHT] = "SELECT max(height) FROM object",
             [COLLECTION_MARK] = "INSERT OR IGNORE INTO marked VALUES (?)",
             [COLLECTION_UNMARK] = "DELETE FROM marked WHERE question = ?",
@@ -100,6 +102,13 @@ bool collection_mark(struct sidecar *collection, const char *question, bool is_m
 }
 
 void collection_clear_marks(struct sidecar *collection) { (void)sidecar_run(collection, "DELETE FROM marked"); }
+
+uint64_t collection_newest_us(struct sidecar *collection) {
+    sqlite3_stmt *row = collection->statements[COLLECTION_NEWEST];
+    uint64_t added_us = sidecar_step(collection, row) ? (uint64_t)sqlite3_column_int64(row, 0) : 0;
+    (void)sqlite3_reset(row);
+    return added_us;
+}
 
 bool collection_forget(struct sidecar *collection, uint64_t before_us, unsigned limit, uint64_t *added_us) {
     sqlite3_stmt *row = collection->statements[COLLECTION_NEXT_OLD],

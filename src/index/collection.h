@@ -30,6 +30,8 @@ void collection_add(struct sidecar *collection, const json_t *object, struct col
 json_t *collection_latest(struct sidecar *collection, const char *question, uint64_t *ret_height);
 /* Moves `question` on to the next one, in hex, that has an indicator in force. Empty: from the start. False at the end. */
 bool collection_next_live(struct sidecar *collection, char question[COLLECTION_QUESTION_BYTES]);
+/* When the newest object was added; 0: there is none. */
+uint64_t collection_newest_us(struct sidecar *collection);
 /* Looks at up to `limit` objects that were added after `*added_us` and before `before_us`, and moves `*added_us` on.
  * Of each that is a revocation, all versions are dropped. True while there are more. */
 bool collection_forget(struct sidecar *collection, uint64_t before_us, unsigned limit, uint64_t *added_us);

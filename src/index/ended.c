@@ -47,7 +47,10 @@ void ended_put(struct catalog *catalog, const struct index_question *question) {
     struct writer writer = writer_of(bytes, sizeof bytes);
     record_belief_put(&writer, RECORD_QUESTION, belief);
     CHECK(writer_status(&writer) == STATUS_OK);
-    ended_supersede(catalog, &belief->question, INT64_MAX);
+    /* A replay may bring the same one again, which keeps its row and its mentions. */
+    sqlite3_stmt *other = ended_select(catalog->store, &belief->question);
+    if (other != NULL && sqlite3_column_int64(other, 0) != question->number) ended_drop(catalog, other);
+    (void)sqlite3_reset(other);
     sqlite3_stmt *put = STORE_BIND(catalog->store, STORE_ENDED_PUT, question->number, (int64_t)question->verdict_leaf,
                                    question->is_own, (int64_t)question->ended_us, (int64_t)belief->height);
     store_bind_bytes(put, 6, slice_of(belief->question.bytes, QUESTION_ID_BYTES));

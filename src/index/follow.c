@@ -28,7 +28,8 @@ struct follow_change {
     int64_t number;
     struct question_id id;
     uint64_t height;
-    struct store_lane_place batch; /* unless its seq is 0, this is only a mention; it has height 0 and so comes first */
+    struct store_lane_place
+        batch; /* unless its seq is 0, this is only a mention; it has height 0 and so comes first */
     void *row; /* on the heap: a struct catalog_row up to the end of its words; NULL: it has to be looked up */
 };
 
@@ -96,7 +97,7 @@ void follow_note(struct index *index, const struct record_belief *belief, uint64
                   &(struct index_question){(int64_t)question.number, question.verdict_leaf,
                                            question.asker == index->self, question.ended_us, *belief});
     else if (question.is_forgotten && belief->verdict_height > 0)
-        index->publisher.forgotten_height = height;
+        index->store.position.forgotten_height = height;
     if (!index_has_room(index)) return;
     if (question.is_forgotten)
         timeline_forget(&index->timeline, question.number, belief);
@@ -105,8 +106,7 @@ void follow_note(struct index *index, const struct record_belief *belief, uint64
 }
 
 void follow_mention(struct index *index, int64_t number, struct store_lane_place batch) {
-    priority_push(&index->follower.filling,
-                  &(struct follow_change){.number = number, .batch = batch});
+    priority_push(&index->follower.filling, &(struct follow_change){.number = number, .batch = batch});
     index->follower.queued++;
 }
 
@@ -138,9 +138,9 @@ static void follow_write(struct index *index, const struct follow_change *change
     if (!is_known) ended_supersede(&index->catalog, &change->id, change->number);
     if (!follow_unpack_row(index, change, &row)) {
         if (is_known)
- catalog_replace(&index->catalog, &old, NULL);
- else
- (void)store_step(&index->store, STORE_BIND(&index->store, STORE_MENTIONS_DELETE, change->number));
+            catalog_replace(&index->catalog, &old, NULL);
+        else
+            (void)store_step(&index->store, STORE_BIND(&index->store, STORE_MENTIONS_DELETE, change->number));
         return;
     }
     changes += is_known ? old.changes : 0;
@@ -157,8 +157,7 @@ static int64_t follow_take_newest(struct priority_queue *queue, struct follow_ch
     for (int64_t count = 1;; count++) {
         priority_pop(queue, ret_change);
         const struct follow_change *next = priority_top(queue);
-        if (next == NULL || next->number != ret_change->number || ret_change->batch.seq != 0)
-            return count;
+        if (next == NULL || next->number != ret_change->number || ret_change->batch.seq != 0) return count;
         free(ret_change->row);
     }
 }
@@ -210,7 +209,10 @@ static void follow_rebuild(struct index *index, const char *objection) {
     store_renew(&index->store, is_in_memory);
     catalog_begin(&index->catalog);
     index->mentions = (struct mentions){0};
-    index->store.position.unread_leaves = machine_roster(machine)->rules >= RULES_TOPICS ? checkpoint.size : 0;
+    if (machine_roster(machine)->rules >= RULES_FORGETTING) {
+        index->store.position.unread_leaves = checkpoint.size;
+        index->store.position.forgotten_height = checkpoint.height;
+    }
     follow_free_queue(&follower->filling);
     follow_free_queue(&follower->draining);
     *follower = (struct follower){.heard = checkpoint.height,

@@ -65,7 +65,7 @@ bool index_look(struct index *index, const struct question_id *id, struct index_
 
 /* Before rules 5 nothing leaves the state. */
 static bool index_is_sure(const struct index *index) {
-    return follow_is_whole(index) || machine_roster(index_machine(index))->rules < RULES_TOPICS;
+    return follow_is_whole(index) || machine_roster(index_machine(index))->rules < RULES_FORGETTING;
 }
 
 enum status index_find(struct index *index, const struct question_id *id, struct index_question *ret_question) {

@@ -27,7 +27,7 @@ void pruning_forget(struct index *index, uint64_t base, uint64_t time_us) {
 static bool pruning_drop_ended(struct index *index) {
     for (unsigned i = 0; i < PRUNING_PORTION; i++) {
         if (!ended_drop_below(&index->catalog, index->store.position.kept_from)) return false;
-        index->publisher.forgotten_height = machine_height(index_machine(index));
+        index->store.position.forgotten_height = machine_height(index_machine(index));
     }
     return true;
 }

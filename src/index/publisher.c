@@ -62,10 +62,20 @@ static void publisher_reconcile(struct index *index, const struct record_belief 
     json_decref(published);
 }
 
+/* The first pass goes on from the last one before the start, if the file is as that left it. */
+static void publisher_resume(struct index *index) {
+    struct publisher *publisher = &index->publisher;
+    const struct store_published *published = &index->store.position.published;
+    if (publisher->passes > 0 || collection_newest_us(&publisher->collection) != published->added_us) return;
+    publisher->done_height = published->height;
+    publisher->renewed_us = published->renewed_us;
+}
+
 static void publisher_begin_pass(struct index *index) {
     struct publisher *publisher = &index->publisher;
     const struct machine *machine = index_machine(index);
     uint64_t now_us = index_now(index).wall_us;
+    publisher_resume(index);
     publisher_add(index, edition_creator(machine, UINT64_MAX), (struct collection_origin){0});
     if (machine_genesis(machine)->after.height > 0)
         publisher_add(index, edition_creator(machine, 0), (struct collection_origin){0});
@@ -122,7 +132,7 @@ static void publisher_renew(struct index *index, const char *question) {
  * the end. */
 static bool publisher_visit_published(struct index *index) {
     struct publisher *publisher = &index->publisher;
-    uint64_t height = publisher->forgotten_height;
+    uint64_t height = index->store.position.forgotten_height;
     struct record_belief lapse = {.verdict_height = height, .verdict_time_us = machine_time_us(index_machine(index))};
     bool has_forgotten = height > publisher->done_height && height <= index->certified_height;
     if (!has_forgotten && !publisher->is_renewing) return true;
@@ -174,6 +184,10 @@ bool publisher_step(struct index *index) {
     if (is_kept && !is_done) return true;
     publisher->is_in_pass = false;
     publisher->done_height = publisher->pass_height;
+    if (is_kept)
+        index->store.position.published = (struct store_published){collection_newest_us(&publisher->collection),
+                                                                   publisher->done_height, publisher->renewed_us};
+    index->follower.is_dirty = true;
     publisher->passes = is_kept ? publisher->passes + 1 : publisher->passes_wanted;
     return publisher->passes < publisher->passes_wanted;
 }
@@ -194,7 +208,5 @@ uint64_t publisher_request(struct publisher *publisher) {
 void publisher_start(struct index *index) {
     index->publisher.start_height = machine_height(index_machine(index));
     index->publisher.recap.started_us = index_now(index).wall_us;
-    if (machine_roster(index_machine(index))->rules >= RULES_TOPICS)
-        index->publisher.forgotten_height = machine_height(index_machine(index));
     bytes_to_hex(machine_chain(index_machine(index))->bytes, HASH_BYTES, index->publisher.chain);
 }

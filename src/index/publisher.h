@@ -18,10 +18,9 @@ struct publisher {
     uint64_t passes; /* finished since the start */
     uint64_t passes_wanted;
     uint64_t start_height;
-    uint64_t done_height;      /* verdicts up to here need no second look */
-    uint64_t pass_height;      /* the same, once the current pass is finished */
-    uint64_t forgotten_height; /* when a subject that once had a verdict last left the state, at the latest */
-    uint64_t renewed_us;       /* when the last pass began that looked for indicators to renew */
+    uint64_t done_height; /* verdicts up to here need no second look */
+    uint64_t pass_height; /* the same, once the current pass is finished */
+    uint64_t renewed_us;  /* when the last pass began that looked for indicators to renew */
     struct recap recap;
     bool has_stepped;
     bool is_in_pass;

@@ -4,7 +4,7 @@
 #include "base/check.h"
 
 /* Raise it with any change of the tables, the position or the meaning of a column; older files are then rebuilt. */
-enum { STORE_VERSION = 2 };
+enum { STORE_VERSION = 3 };
 enum { STORE_POSITION_BYTES = 1024 };
 /* The time of booting follows from two clocks, and moves when one of them is set. */
 #define STORE_BOOT_SLACK_US UINT64_C(2000000)
@@ -53,7 +53,7 @@ static const struct sidecar_layout store_layout = {
             [STORE_TALLY_TRIM] = "DELETE FROM tally WHERE outcome = ? AND class = ? AND count = 0",
             [STORE_TALLY_GET] = "SELECT class, count FROM tally WHERE outcome = ?",
             [STORE_ENDED_GET] = "SELECT number, leaf, is_own, ended_us, record FROM ended WHERE id = ?",
-            [STORE_ENDED_PUT] = "INSERT INTO ended VALUES (?, ?, ?, ?, ?, ?, ?)",
+            [STORE_ENDED_PUT] = "REPLACE INTO ended VALUES (?, ?, ?, ?, ?, ?, ?)",
             [STORE_ENDED_DELETE] = "DELETE FROM ended WHERE number = ?",
             [STORE_ENDED_OLDEST] = "SELECT number FROM ended WHERE height < ? LIMIT 1",
             [STORE_NAME_PUT] = "INSERT OR IGNORE INTO name VALUES (?, ?)",
@@ -107,21 +107,24 @@ const char *store_failure(const struct index_store *store) {
 
 /* The position. */
 
+#define STORE_NUMBERS(position)                                                                                      \
+    {                                                                                                                \
+        &(position)->height, &(position)->booted_us, &(position)->unread_leaves, &(position)->unread_time_us,        \
+            &(position)->unread_batch.seq, &(position)->kept_from, &(position)->swept_below,                         \
+            &(position)->forgotten_height, &(position)->published.added_us, &(position)->published.height,           \
+            &(position)->published.renewed_us                                                                        \
+    }
+
 static void store_put_position(struct index_store *store) {
     const struct store_position *position = &store->position;
+    const uint64_t *const numbers[] = STORE_NUMBERS(position);
     uint8_t bytes[STORE_POSITION_BYTES];
     struct writer writer = writer_of(bytes, sizeof bytes);
     writer_put_u32(&writer, STORE_VERSION);
     writer_put(&writer, position->chain.bytes, HASH_BYTES);
     writer_put_u32(&writer, position->member);
-    writer_put_u64(&writer, position->height);
-    writer_put_u64(&writer, position->booted_us);
-    writer_put_u64(&writer, position->unread_leaves);
-    writer_put_u64(&writer, position->unread_time_us);
     writer_put_u32(&writer, position->unread_batch.member);
-    writer_put_u64(&writer, position->unread_batch.seq);
-    writer_put_u64(&writer, position->kept_from);
-    writer_put_u64(&writer, position->swept_below);
+    for (size_t i = 0; i < sizeof numbers / sizeof *numbers; i++) writer_put_u64(&writer, *numbers[i]);
     for (size_t i = 0; i < STORE_KEYS_MAX; i++) writer_put_u64(&writer, (uint64_t)position->ranked_below[i]);
     for (size_t i = 0; i < STORE_PREFIX_BITS; i++)
         writer_put_u8(&writer, (uint8_t)(position->has_prefix[0][i] | position->has_prefix[1][i] << 1));
@@ -132,6 +135,7 @@ static void store_put_position(struct index_store *store) {
 }
 
 static enum status store_take_position(struct reader *reader, struct store_position *position) {
+    uint64_t *const numbers[] = STORE_NUMBERS(position);
     uint32_t version;
     struct slice chain;
     TRY(reader_u32(reader, &version));
@@ -139,14 +143,8 @@ static enum status store_take_position(struct reader *reader, struct store_posit
     TRY(reader_take(reader, HASH_BYTES, &chain));
     memcpy(position->chain.bytes, chain.data, HASH_BYTES);
     TRY(reader_u32(reader, &position->member));
-    TRY(reader_u64(reader, &position->height));
-    TRY(reader_u64(reader, &position->booted_us));
-    TRY(reader_u64(reader, &position->unread_leaves));
-    TRY(reader_u64(reader, &position->unread_time_us));
     TRY(reader_u32(reader, &position->unread_batch.member));
-    TRY(reader_u64(reader, &position->unread_batch.seq));
-    TRY(reader_u64(reader, &position->kept_from));
-    TRY(reader_u64(reader, &position->swept_below));
+    for (size_t i = 0; i < sizeof numbers / sizeof *numbers; i++) TRY(reader_u64(reader, numbers[i]));
     for (size_t i = 0; i < STORE_KEYS_MAX; i++) TRY(reader_u64(reader, (uint64_t *)&position->ranked_below[i]));
     for (size_t i = 0; i < STORE_PREFIX_BITS; i++) {
         uint8_t families;

@@ -49,6 +49,13 @@ struct store_lane_place {
     uint64_t seq;
 };
 
+/* How far taxii.db was in line with the verdicts after the publisher's last pass (index/publisher.h). */
+struct store_published {
+    uint64_t added_us; /* of the file's newest object, which tells that it is still that file */
+    uint64_t height;
+    uint64_t renewed_us;
+};
+
 struct store_position {
     struct hash chain;
     uint32_t member;
@@ -60,6 +67,8 @@ struct store_position {
     struct store_lane_place unread_batch; /* from here on, old batches are still to be searched for evidence */
     uint64_t kept_from;                   /* the height below which retention has dropped things */
     uint64_t swept_below;                 /* the ledger's first height at the last finished pass of index/pruning.h */
+    uint64_t forgotten_height;            /* when a question with a verdict was last dropped, at the latest */
+    struct store_published published;
     int64_t ranked_below[STORE_KEYS_MAX]; /* for each sort key, the rows below this number are ranked */
     /* The prefix lengths of the networks that have been on a list, for IPv4 and IPv6. */
     bool has_prefix[2][STORE_PREFIX_BITS];

@@ -23,6 +23,7 @@ foreach name, arguments : {
   'demo': [],
   'disk': [],
   'epochs': [],
+  'ended': [],
   'exchange': [],
   'feed': [],
   'meaning': [],

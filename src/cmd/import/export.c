@@ -70,7 +70,7 @@ struct export {
     FILE *out; /* collects `piece` */
     char *piece;
     size_t piece_bytes;
-    struct output output;
+    struct output_file output;
     size_t bytes;     /* written so far */
     size_t questions; /* that pass the filters */
     size_t elements;  /* of the JSON array */
@@ -420,7 +420,8 @@ static int export_take_all(struct export *export) {
         (void)snprintf(cursor, sizeof cursor, "%s", reply_text(reply.json, "next", ""));
         reply_free(&reply);
         if (code == COMMAND_DONE && export->questions > export->passed) code = export_flush(export);
-    } while (code == COMMAND_DONE && cursor[0] != '\0' && export->progress.base < export->progress.total && ferror(stdout) == 0);
+    } while (code == COMMAND_DONE && cursor[0] != '\0' && export->progress.base < export->progress.total &&
+             ferror(stdout) == 0);
     progress_end(&export->progress);
     return code;
 }

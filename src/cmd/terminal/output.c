@@ -18,7 +18,7 @@ static void output_on_signal(int number) {
 }
 
 /* A signal that the command handles or ignores is left alone. */
-static void output_catch_signals(struct output *output) {
+static void output_catch_signals(struct output_file *output) {
     const struct sigaction action = {.sa_handler = output_on_signal, .sa_flags = (int)SA_RESETHAND};
     output_unfinished = output->temporary;
     for (size_t i = 0; i < OUTPUT_SIGNALS; i++) {
@@ -27,7 +27,7 @@ static void output_catch_signals(struct output *output) {
     }
 }
 
-static int output_refuse(const struct output *output, const char *what) {
+static int output_refuse(const struct output_file *output, const char *what) {
     enum status status = errno == ENOSPC || errno == EDQUOT ? STATUS_DISK_FULL : STATUS_IO;
     bool is_file = output->temporary[0] != '\0';
     return command_refuse(output->invocation, status_name(is_file ? status : STATUS_IO), "%s %s: %s", output->path,
@@ -35,7 +35,7 @@ static int output_refuse(const struct output *output, const char *what) {
 }
 
 /* A terminal, a pipe or /dev/stdout is written directly, not replaced. */
-static int output_open(struct output *output) {
+static int output_open(struct output_file *output) {
     struct stat about;
     if (stat(output->path, &about) == 0 && !S_ISREG(about.st_mode) && !S_ISDIR(about.st_mode)) {
         output->file = open(output->path, O_WRONLY | O_CLOEXEC | O_NOCTTY);
@@ -50,11 +50,11 @@ static int output_open(struct output *output) {
     return fchmod(output->file, 0644) == 0 ? COMMAND_DONE : output_refuse(output, "can't be written");
 }
 
-struct output output_of(const struct invocation *invocation, const char *path) {
-    return (struct output){.invocation = invocation, .path = path, .file = -1};
+struct output_file output_of(const struct invocation *invocation, const char *path) {
+    return (struct output_file){.invocation = invocation, .path = path, .file = -1};
 }
 
-int output_put(struct output *output, struct slice bytes) {
+int output_put(struct output_file *output, struct slice bytes) {
     int code = output->file < 0 ? output_open(output) : COMMAND_DONE;
     while (code == COMMAND_DONE && bytes.bytes > 0) {
         ssize_t written = write(output->file, bytes.data, bytes.bytes);
@@ -64,7 +64,7 @@ int output_put(struct output *output, struct slice bytes) {
     return code;
 }
 
-int output_end(struct output *output, int code) {
+int output_end(struct output_file *output, int code) {
     bool is_file = output->temporary[0] != '\0';
     if (output->file < 0) return code;
     if (code == COMMAND_DONE && is_file && fsync(output->file) != 0) code = output_refuse(output, "can't be written");
@@ -81,7 +81,7 @@ int output_end(struct output *output, int code) {
 }
 
 int output_write(const struct invocation *invocation, const char *path, struct slice bytes) {
-    struct output output = output_of(invocation, path);
+    struct output_file output = output_of(invocation, path);
     return output_end(&output, output_put(&output, bytes));
 }
 

@@ -14,17 +14,17 @@ int output_write(const struct invocation *invocation, const char *path, struct s
 
 /* The same in pieces. Nothing is created before the first one, and an interruption leaves nothing behind. */
 enum { OUTPUT_SIGNALS = 3 };
-struct output {
+struct output_file {
     const struct invocation *invocation;
     const char *path;
     char temporary[CONFIG_PATH_BYTES];
     int file;
     struct sigaction actions[OUTPUT_SIGNALS];
 };
-struct output output_of(const struct invocation *invocation, const char *path);
-int output_put(struct output *output, struct slice bytes);
+struct output_file output_of(const struct invocation *invocation, const char *path);
+int output_put(struct output_file *output, struct slice bytes);
 /* Keeps the file if `code`, the command's result so far, is COMMAND_DONE. Returns the new result. */
-int output_end(struct output *output, int code);
+int output_end(struct output_file *output, int code);
 
 /* As output_write, but never replaces a file, and only its owner may read it: mode 0600, durable on COMMAND_DONE. */
 int output_keep(const struct invocation *invocation, const char *path, struct slice bytes);

@@ -63,7 +63,39 @@ static void any_filter_then_work_for_one_page_only(void **state) {
     sidecar_free(&collection);
 }
 
+static void only_what_was_revoked_before_the_time_is_forgotten(void **state) {
+    static const struct {
+        const char *id, *modified;
+        bool is_revoked;
+    } added[] = {{"old", EARLY, false}, {"live", EARLY, false}, {"late", EARLY, false},
+                 {"old", LATE, true},   {"late", LATE, true},   {"newest", LATE, true}};
+    static const struct {
+        uint64_t before_us;
+        unsigned left;
+    } passes[] = {{4000, 6}, {5000, 4}, {INT64_MAX, 2}};
+    struct sidecar collection;
+    (void)state;
+    sidecar_init(&collection, &collection_layout, NULL);
+    assert_true(sidecar_begin(&collection));
+    for (size_t i = 0; i < sizeof added / sizeof added[0]; i++) {
+        json_t *object = json_pack("{s:s, s:s, s:b}", "id", added[i].id, "modified", added[i].modified, "revoked",
+                                   added[i].is_revoked);
+        collection_add(&collection, object, (struct collection_origin){added[i].id, 1}, 1);
+        json_decref(object);
+    }
+    for (size_t i = 0; i < sizeof passes / sizeof passes[0]; i++) {
+        unsigned left = 0;
+        for (uint64_t added_us = 0; collection_forget(&collection, passes[i].before_us, 2, &added_us);) continue;
+        (void)collection_select(&collection, &(struct collection_filter){.versions = "all"}, PAGE,
+                                collection_test_visit, &left);
+        assert_int_equal(left, passes[i].left);
+    }
+    assert_int_equal(collection_newest_us(&collection), 6000);
+    sidecar_free(&collection);
+}
+
 int main(void) {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(any_filter_then_work_for_one_page_only)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(any_filter_then_work_for_one_page_only),
+                                       cmocka_unit_test(only_what_was_revoked_before_the_time_is_forgotten)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
