@@ -16,8 +16,9 @@ struct restoring {
     uint64_t bytes; /* of the snapshot that is being read */
     uint64_t heights;
     uint64_t batches;
-    bool mends;     /* a snapshot was damaged */
-    bool is_behind; /* a height is damaged: it and all later ones are refetched */
+    bool mends;          /* a snapshot was damaged */
+    bool has_lost_bytes; /* of the last snapshot that was tried */
+    bool is_behind;      /* a height is damaged: it and all later ones are refetched */
     /* Replay gave a different state from the stored one, which can't be repaired. */
     bool is_another;
 };
@@ -134,7 +135,9 @@ static enum status restore_load_snapshot(struct restoring *restoring, const stru
     restoring->bytes = record->bytes;
     if (record->bytes >= REGION_MUCH_BYTES) region_expect_much(node->memory, node->memory_bytes);
     enum status status = ledger_load_snapshot(node->ledger, record, restore_on_read, restoring, &bytes);
+    restoring->has_lost_bytes = status == STATUS_CORRUPT;
     if (status == STATUS_OK) status = restore_load_state(node, record, slice_of(bytes, record->bytes));
+    restoring->has_lost_bytes |= status == STATUS_BAD_HASH;
     free(bytes);
     if (status != STATUS_OK) return status;
     if (ledger_base(node->ledger) <= 1) replica_restore_past(node->replica);
@@ -178,7 +181,8 @@ static enum status restore_make_replica(struct node *node) {
     return STATUS_OK;
 }
 
-/* The ledger stays, so that the snapshot's arrival carries over what is pending (node/arrival.c). */
+/* This means amnesia, so it is only for damage on the disk: a fault of the program could strike many members at once.
+ * The ledger stays, so that the snapshot's arrival carries over what is pending (node/arrival.c). */
 static enum status restore_without_state(struct restoring *restoring, uint64_t *ret_next) {
     struct node *node = restoring->node;
     ledger_raise_doubt(node->ledger,
@@ -213,8 +217,7 @@ static enum status restore_begin(struct restoring *restoring, uint64_t *ret_next
     if (status == STATUS_NOT_FOUND) status = STATUS_CORRUPT;
     *ret_next = ledger_base(node->ledger);
     bool can_fetch = node->takes_snapshots && node->config->genesis.engine == ENGINE_NATIVE;
-    if (can_fetch && (status == STATUS_CORRUPT || status == STATUS_BAD_HASH))
-        return restore_without_state(restoring, ret_next);
+    if (can_fetch && restoring->has_lost_bytes) return restore_without_state(restoring, ret_next);
     return restore_log_failure(status, "snapshot behind height", ledger_base(node->ledger) - 1);
 }
 

@@ -118,6 +118,9 @@ enum status replica_restore_snapshot(struct replica *r, struct slice bytes, cons
     struct checkpoint checkpoint;
     struct hash block;
     uint64_t view;
+    uint8_t copy[VOTE_CERTIFICATE_BYTES_MAX]; /* it is borrowed from the ledger, which is read again below */
+    if (finalization.bytes > sizeof copy) return STATUS_CORRUPT;
+    if (finalization.bytes > 0) finalization.data = memcpy(copy, finalization.data, finalization.bytes);
     TRY(restore_machine_from_snapshot(r, bytes, certified));
     r->took_up = true;
     machine_block(r->machine, &block, &view);

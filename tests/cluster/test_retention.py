@@ -148,6 +148,7 @@ def main() -> None:
         first.post("/v1/close?ack=committed", {"question": ended})
         kept = moves_to_rules_5(cluster, chance)
         survives_kills(cluster, chance, kept)
+        assert not any("skipping the snapshot" in log_of(member) for member in cluster.members)
         cluster.damages = any("restarting from it" in log_of(member) for member in cluster.members)
         is_quiet(cluster, kept)
         names_what_it_dropped(cluster, ended)

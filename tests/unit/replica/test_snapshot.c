@@ -353,6 +353,15 @@ static void newcomer_from_a_snapshot_of_a_later_epoch_then_one_of_the_others(voi
     join(true);
 }
 
+/* Stands for a ledger's buffer, which any later read overwrites. */
+static uint8_t joiner_borrowed[VOTE_CERTIFICATE_BYTES_MAX];
+
+static enum status joiner_read_epoch_over(void *context, uint64_t epoch, uint32_t position, struct slice *ret_bytes,
+                                          struct slice *ret_finalization) {
+    memset(joiner_borrowed, 0, sizeof joiner_borrowed);
+    return memory_ledger_read_epoch(context, epoch, position, ret_bytes, ret_finalization);
+}
+
 static enum status restore_status(struct test_cluster *cluster, struct slice bytes,
                                   const struct record_snapshot *record, struct slice finalization) {
     struct cluster_node *node = &cluster->nodes[NEWCOMER];
@@ -362,11 +371,29 @@ static enum status restore_status(struct test_cluster *cluster, struct slice byt
     assert_non_null(memory);
     config.self = NEWCOMER;
     config.secret = node->secret;
+    ports.storage.read_epoch = joiner_read_epoch_over;
     struct replica *replica = replica_init(memory, cluster->replica_bytes, &config, &ports);
     machine_snapshot_every(replica_machine(replica), INTERVAL);
     enum status status = replica_restore_snapshot(replica, bytes, record, finalization);
     region_give(memory, cluster->replica_bytes);
     return status;
+}
+
+static void a_finalization_borrowed_from_the_ledger_outlasts_the_reading_of_handovers(void **state) {
+    (void)state;
+    struct question_id question;
+    struct slice block, finalization;
+    uint32_t told = 0;
+    struct test_cluster *cluster = cluster_with_snapshot(&question, &told, true);
+    joiner_certify(cluster);
+    assert_int_equal(memory_ledger_read_height(cluster->nodes[0].ledger, certified.height, &block, &finalization),
+                     STATUS_OK);
+    assert_true(finalization.bytes > 0);
+    finalization.data = memcpy(joiner_borrowed, finalization.data, finalization.bytes);
+    assert_int_equal(restore_status(cluster, slice_of(saved.bytes, saved.count), &certified, finalization),
+                     STATUS_OK);
+    cluster_free(cluster);
+    free_store();
 }
 
 static void snapshot_that_is_not_the_certified_one_then_refused(void **state) {
@@ -396,6 +423,7 @@ static void snapshot_that_is_not_the_certified_one_then_refused(void **state) {
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(newcomer_from_a_snapshot_then_one_of_the_others),
+        cmocka_unit_test(a_finalization_borrowed_from_the_ledger_outlasts_the_reading_of_handovers),
         cmocka_unit_test(newcomer_from_a_snapshot_of_a_later_epoch_then_one_of_the_others),
         cmocka_unit_test(snapshot_that_is_not_the_certified_one_then_refused),
     };
