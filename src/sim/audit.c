@@ -168,11 +168,21 @@ const struct hash *sim_said_batch(const struct sim *sim, uint32_t member, uint64
 
 /* --- what honest members hear of liars --- */
 
-static void expect_proof(struct sim_member *body, uint32_t guilty, const char *of) {
-    if (body->proven[guilty]) return;
+static bool audit_holds_proof(const struct sim_member *body, uint32_t guilty) {
     struct replica_peer peer;
     replica_peer(body->replica, guilty, &peer);
-    if (peer.proofs > 0) return;
+    return body->proven[guilty] || peer.proofs > 0;
+}
+
+/* Seq 0 of `batches` marks that a proof is due. One that was restored from the ledger meets that at once: it may be
+ * dropped with its key before the next frame. */
+static void audit_owe_proof(struct sim_member *body, uint32_t guilty) {
+    static const struct hash due = {{1}};
+    if (!audit_holds_proof(body, guilty)) audit_contradicts(&body->heard_since[guilty].batches, 0, &due);
+}
+
+static void expect_proof(struct sim_member *body, uint32_t guilty, const char *of) {
+    if (audit_holds_proof(body, guilty)) return;
     sim_violation(body->sim, "a contradiction that an honest member saw is no proof", "member %u about %u: %s",
                   body->number, guilty, of);
 }
@@ -190,8 +200,7 @@ static void heard_vote(struct sim_member *body, const struct vote *vote) {
     if (vote_verify(vote, &sim->chain, &keyring) != STATUS_OK) return;
     struct said *heard = &body->heard_since[vote->member];
     if (is_set(&heard->batches, 0)) expect_proof(body, vote->member, "votes");
-    static const struct hash due = {{1}};
-    if (vote_contradicts(heard, vote)) audit_contradicts(&heard->batches, 0, &due);
+    if (vote_contradicts(heard, vote)) audit_owe_proof(body, vote->member);
 }
 
 /* A position voided by a lane restart: no version counts, and members no longer compare them. */
@@ -203,7 +212,7 @@ static bool audit_is_void(const struct sim_member *body, const struct header *he
            replica_batch(body->replica, header->member, header->seq, &batch) == STATUS_NOT_FOUND;
 }
 
-/* Detects a rival of a stored batch. Seq 0 of `batches` marks that a proof is due. */
+/* Detects a rival of a stored batch. */
 static void heard_batch(struct sim_member *body, const struct header *header, const struct hash *hash,
                         const struct frame *frame) {
     struct sim *sim = body->sim;
@@ -221,9 +230,8 @@ static void heard_batch(struct sim_member *body, const struct header *header, co
         items_expect_within(frame->batch.body, header->count, BATCH_CHANGES_MAX, &header->root) == STATUS_OK &&
         header_valid(header) == STATUS_OK && cose_algorithm_fits(header->algorithm, rules) &&
         items_fit(frame->batch.body, header->count, rules);
-    static const struct hash due = {{1}};
     if (whole && frame_contents_check(frame->batch.contents, frame->batch.body, header->count) == STATUS_OK)
-        audit_contradicts(&heard->batches, 0, &due);
+        audit_owe_proof(body, header->member);
 }
 
 void sim_audit_heard(struct sim_member *body, uint32_t from, struct slice bytes) {
