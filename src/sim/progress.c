@@ -214,8 +214,17 @@ bool sim_settle(struct sim *sim, uint64_t limit_us) {
     uint64_t until_us = sim->now_us + (live ? limit_us : num_min_u64(limit_us, 10000000));
     uint64_t view = sim_newest_view(sim);
     uint32_t member;
+    bool was_live = true;
     while (sim->now_us < until_us) {
         if (!sim_run_until(sim, sim->now_us + STEP_US)) return false;
+        /* While liars and amnesia together are beyond the bound, the liars set the pace. The limits count from then. */
+        bool is_live_now = is_live(sim);
+        if (live && !was_live && is_live_now) {
+            sim_trace(sim, "enough members vote again");
+            until_us = sim->now_us + limit_us;
+            view = sim_newest_view(sim);
+        }
+        was_live = is_live_now;
         if (!all_done(sim, &duty) || !sim_evidence_is_whole(sim, &member)) continue;
         progress_check_evidence(sim, &duty);
         if (live && !sim->config.is_external) check_views(sim, view); /* only the native engine has views */
