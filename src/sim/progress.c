@@ -219,11 +219,8 @@ bool sim_settle(struct sim *sim, uint64_t limit_us) {
         if (!sim_run_until(sim, sim->now_us + STEP_US)) return false;
         /* While liars and amnesia together are beyond the bound, the liars set the pace. The limits count from then. */
         bool is_live_now = is_live(sim);
-        if (live && !was_live && is_live_now) {
-            sim_trace(sim, "enough members vote again");
-            until_us = sim->now_us + limit_us;
-            view = sim_newest_view(sim);
-        }
+        if (!was_live) view = sim_newest_view(sim);
+        if (live && !was_live && is_live_now) until_us = sim->now_us + limit_us;
         was_live = is_live_now;
         if (!all_done(sim, &duty) || !sim_evidence_is_whole(sim, &member)) continue;
         progress_check_evidence(sim, &duty);
