@@ -7,13 +7,14 @@ Three of four members run. One reports on every subject; the figures are those o
 
 import os
 import pathlib
+import random
 import signal
 import statistics
 import subprocess
 import sys
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 
 from groups import Cluster, Member, cpu_milliseconds, cpu_seconds
 
@@ -26,7 +27,12 @@ def subject(number: int) -> str:
     return f"h{number * 2654435761 % 2**32:08x}.portal.example"
 
 
-def report(cluster: Cluster, numbers: range, observation: str = "list") -> None:
+def await_page(member: Member, path: str = "/v1/questions?limit=1") -> None:
+    """Until the member's index has caught up."""
+    member.cluster.wait_until(lambda: member.get(path), "the member lists its questions", 600)
+
+
+def report(cluster: Cluster, numbers: Sequence[int], observation: str = "list") -> None:
     for first in range(0, len(numbers), PORTION):
         tells = [
             {"topic": "threats", "subject": subject(n), "observation": observation, "llr": "2"}
@@ -34,14 +40,14 @@ def report(cluster: Cluster, numbers: range, observation: str = "list") -> None:
         ]
         cluster.members[0].tell_lines(tells, "committed")
     cluster.settle()
-    cluster.members[1].get("/v1/questions?limit=1")  # so that its index has caught up
+    await_page(cluster.members[1])
 
 
 class Prober(threading.Thread):
     """The most CPU time that the member spends between two answers to health checks."""
 
     def __init__(self, member: Member) -> None:
-        super().__init__()
+        super().__init__(daemon=True)
         self.member, self.longest, self.is_ending = member, 0.0, False
         self.start()
 
@@ -76,11 +82,19 @@ def resident_megabytes(pid: int) -> float:
     return int(pathlib.Path(f"/proc/{pid}/statm").read_text().split()[1]) * os.sysconf("SC_PAGE_SIZE") / 1e6
 
 
-def measure_restart(cluster: Cluster, member: Member) -> None:
+def measure_restart(member: Member) -> None:
     member.kill(signal.SIGTERM)
     member.start()
-    cluster.wait_until(lambda: member.get("/v1/questions?limit=1"), "the member lists its questions", 600)
+    await_page(member)
     show(cpu_seconds([member.process.pid]), "s", "restart, until the first page")
+
+
+def measure_rebuild(member: Member) -> None:
+    member.kill(signal.SIGTERM)
+    pathlib.Path(member.directory, "index.db").unlink()
+    member.start()
+    await_page(member)
+    show(cpu_seconds([member.process.pid]), "s", "restart without index.db, until the first page")
 
 
 def measure_export(cluster: Cluster, member: Member) -> None:
@@ -96,8 +110,9 @@ def measure(cluster: Cluster, known: int, count: int) -> None:
     report(cluster, range(known, count - SAMPLE))
     print(f"{count} subjects")
     measure_work(member, "a report on a new subject", SAMPLE, lambda: report(cluster, range(count - SAMPLE, count)))
-    scattered = range(0, count, count // SAMPLE)
-    measure_work(member, "a report on a known one", SAMPLE, lambda: report(cluster, scattered, str(count)))
+    measure_work(member, "a list again, in its order", SAMPLE, lambda: report(cluster, range(SAMPLE), f"list {count}"))
+    drawn = random.Random(1).sample(range(count), SAMPLE)
+    measure_work(member, "a report on a random subject", SAMPLE, lambda: report(cluster, drawn, str(count)))
     show(resident_megabytes(member.process.pid), "MB", "memory")
     for file in sorted(pathlib.Path(member.directory).glob("*.db")):
         show(file.stat().st_size / 1e6, "MB", file.name)
@@ -108,7 +123,7 @@ def measure(cluster: Cluster, known: int, count: int) -> None:
     measure_read(member, f"/v1/questions/{found}/evidence")
     for query in ("order=newest", f"cursor={middle}", "status=undecided", f"text={subject(7)}"):
         measure_read(member, f"/v1/questions?{query}")
-    measure_restart(cluster, member)
+    measure_restart(member)
 
 
 def main(counts: list[int]) -> None:
@@ -118,9 +133,10 @@ def main(counts: list[int]) -> None:
         for known, count in zip([0, *counts], counts, strict=False):
             measure(cluster, known, count)
         member, path = cluster.members[1], "/v1/questions?order=title"
-        measure_work(member, "the first page by title, for each subject", counts[-1], lambda: member.get(path))
+        measure_work(member, "ranking by title, for each subject", counts[-1], lambda: await_page(member, path))
         measure_read(member, path)
         measure_export(cluster, member)
+        measure_rebuild(member)
 
 
 main([int(count) for count in sys.argv[1:]] or [100000, 1000000])

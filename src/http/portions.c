@@ -47,6 +47,8 @@ bool portions_run(struct request *request, bool (*portion)(struct request *reque
     if (waiting_add(request, PORTIONS_WAIT_MS))
         (void)uv_idle_start(&http->idle, portions_on_idle);
     else
-        answer_sentence(request, STATUS_BUSY, "too many requests are waiting; try again in a moment");
+        answer_sentence(request, STATUS_BUSY,
+                        request->is_late ? "this read needs more time; try again in a moment"
+                                         : "too many requests are waiting; try again in a moment");
     return false;
 }

@@ -161,7 +161,7 @@ bool questions_find(struct request *request, struct index_question *ret_question
 void questions_handle_history(struct request *request) {
     struct index_question question;
     struct text text = {0};
-    if (!questions_find(request, &question)) return;
+    if (!questions_run(request, questions_reach_portion) || !questions_find(request, &question)) return;
     text_put_text(&text, "{\"question\": ");
     text_put_hex(&text, request->id.bytes, QUESTION_ID_BYTES);
     text_put_text(&text, ", \"points\": ");

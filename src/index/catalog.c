@@ -255,7 +255,7 @@ bool catalog_next_named(struct catalog *catalog, struct slice subject, int64_t n
     return catalog_get(catalog, number, ret_row);
 }
 
-/* `name` puts or deletes. A question's names never change. */
+/* `name` puts or deletes. A question's names change only when it moves into a topic. */
 static void catalog_write_names(struct catalog *catalog, enum store_statement name, const struct catalog_row *row) {
     for (uint32_t i = 0; i < row->names_count; i++)
         (void)store_step(catalog->store, STORE_BIND(catalog->store, name, row->names[i], row->number));
@@ -287,14 +287,15 @@ void catalog_replace(struct catalog *catalog, const struct catalog_row *old, con
         if (old != NULL) catalog_write_rank(catalog, STORE_RANK_DELETE, old, key);
         if (row != NULL) catalog_write_rank(catalog, STORE_RANK_PUT, row, key);
     }
+    bool has_same_names = old != NULL && row != NULL && old->names_count == row->names_count;
+    if (old != NULL && !has_same_names) catalog_write_names(catalog, STORE_NAME_DELETE, old);
     if (old != NULL) catalog_tally_row(catalog, old, -1);
     if (row == NULL) {
         (void)store_step(store, STORE_BIND(store, STORE_ROW_DELETE, number));
         (void)store_step(store, STORE_BIND(store, STORE_MENTIONS_DELETE, number));
-        catalog_write_names(catalog, STORE_NAME_DELETE, old);
         return;
     }
-    if (old == NULL) catalog_write_names(catalog, STORE_NAME_PUT, row);
+    if (!has_same_names) catalog_write_names(catalog, STORE_NAME_PUT, row);
     catalog_tally_row(catalog, row, 1);
     catalog_put_row(catalog, row);
 }

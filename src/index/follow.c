@@ -14,23 +14,34 @@
 
 /* Questions in one portion: a few milliseconds. Under load a portion grows with what came since the last one, and in
  * the end with the queue, which bounds that. */
-enum { FOLLOW_PORTION = 512, FOLLOW_PORTION_BUSY = 8192, FOLLOW_QUEUE_SHARE = 64 };
-/* Unless a reader waits, changes are collected for this long, or until there are this many. */
-enum { FOLLOW_EVERY_US = 1000000, FOLLOW_COLLECTED_MAX = 4096 };
+enum { FOLLOW_PORTION = 512, FOLLOW_PORTION_BUSY = 4096, FOLLOW_QUEUE_SHARE = 64 };
+/* Unless a reader waits, changes are collected for this long, or until there are this many. The more there are, the more
+ * of them share a page of the file. */
+enum { FOLLOW_EVERY_US = 4000000, FOLLOW_COLLECTED_MAX = 1 << 17 };
+enum { FOLLOW_COMMIT_EVERY_US = 900000 };
 /* Rows of all tables in one transaction, which bounds the pause of its commit. */
-enum { FOLLOW_COMMIT_CHANGES = 16384 };
+enum { FOLLOW_COMMIT_CHANGES = 8192 };
 /* A small index is rebuilt before the first request. */
 enum { FOLLOW_PORTIONS_AT_START = 16 };
 /* Questions that are known from the log alone are numbered by their leaves, before all others. */
 #define FOLLOW_FIRST_FROM_LOG (-(INT64_C(1) << 46))
 
+/* What a block made of a question. */
+struct follow_news {
+    uint64_t time_us;
+    bool is_own;
+    bool is_forgotten;
+    uint32_t bytes;
+    uint8_t record[];
+};
+
 struct follow_change {
     int64_t number;
     struct question_id id;
     uint64_t height;
-    struct store_lane_place
-        batch; /* unless its seq is 0, this is only a mention; it has height 0 and so comes first */
-    void *row; /* on the heap: a struct catalog_row up to the end of its words; NULL: it has to be looked up */
+    struct follow_news *news; /* owned; NULL: the belief has to be looked up */
+    /* Unless its seq is 0, this is only a mention, which has height 0 and so comes first. */
+    struct store_lane_place batch;
 };
 
 /* Rows are written in the order of the file. */
@@ -39,21 +50,21 @@ static bool follow_is_earlier(const void *first, const void *second) {
     return a->number != b->number ? a->number < b->number : a->height < b->height;
 }
 
-static size_t follow_row_bytes(const struct catalog_row *row) {
-    return offsetof(struct catalog_row, words) + row->words_bytes + 1;
-}
-
-static void *follow_pack_row(const struct record_belief *belief, bool is_own) {
-    struct catalog_row row;
-    catalog_describe(belief, is_own, &row);
-    void *packed = malloc(follow_row_bytes(&row));
-    CHECK(packed != NULL);
-    return memcpy(packed, &row, follow_row_bytes(&row));
+static struct follow_news *follow_make_news(const struct record_belief *belief, struct follow_news head) {
+    uint8_t record[RECORD_BELIEF_BYTES_MAX];
+    struct writer writer = writer_of(record, sizeof record);
+    record_belief_put(&writer, RECORD_QUESTION, belief);
+    struct follow_news *news = malloc(sizeof *news + writer.bytes);
+    CHECK(news != NULL);
+    *news = head;
+    news->bytes = (uint32_t)writer.bytes;
+    memcpy(news->record, record, writer.bytes);
+    return news;
 }
 
 static void follow_free_queue(struct priority_queue *queue) {
     const struct follow_change *changes = priority_top(queue);
-    for (size_t i = 0; i < queue->count; i++) free(changes[i].row);
+    for (size_t i = 0; i < queue->count; i++) free(changes[i].news);
     priority_free(queue);
 }
 
@@ -86,9 +97,11 @@ void follow_note(struct index *index, const struct record_belief *belief, uint64
     if (!follow_hears(index, height)) return;
     MUST(machine_find_question(machine, &belief->question, &at));
     struct machine_question question = machine_question(machine, at);
-    void *row = question.is_forgotten ? NULL : follow_pack_row(belief, question.asker == index->self);
+    struct follow_news *news = follow_make_news(belief, (struct follow_news){.time_us = machine_time_us(machine),
+                                                                             .is_own = question.asker == index->self,
+                                                                             .is_forgotten = question.is_forgotten});
     priority_push(&index->follower.filling,
-                  &(struct follow_change){(int64_t)question.number, belief->question, height, .row = row});
+                  &(struct follow_change){(int64_t)question.number, belief->question, height, .news = news});
     index->follower.queued++;
     follow_note_prefix(index, belief);
     if (question.is_forgotten) follow_note_family(index, belief->family);
@@ -98,11 +111,6 @@ void follow_note(struct index *index, const struct record_belief *belief, uint64
                                            question.asker == index->self, question.ended_us, *belief});
     else if (question.is_forgotten && belief->verdict_height > 0)
         index->store.position.forgotten_height = height;
-    if (!index_has_room(index)) return;
-    if (question.is_forgotten)
-        timeline_forget(&index->timeline, question.number, belief);
-    else
-        timeline_add(&index->timeline, question.number, belief, machine_time_us(machine));
 }
 
 void follow_mention(struct index *index, int64_t number, struct store_lane_place batch) {
@@ -118,12 +126,12 @@ void follow_executed(struct index *index, uint64_t height) {
 
 /* Writing rows. */
 
-/* False if the question is gone. */
-static bool follow_unpack_row(struct index *index, const struct follow_change *change, struct catalog_row *ret_row) {
+/* `belief` is NULL if it has to be looked up. False if the question is gone. */
+static bool follow_describe(struct index *index, const struct follow_change *change,
+                            const struct record_belief *belief, struct catalog_row *ret_row) {
     struct index_question question;
-    if (change->row != NULL) {
-        memcpy(ret_row, change->row, offsetof(struct catalog_row, words));
-        memcpy(ret_row, change->row, follow_row_bytes(ret_row));
+    if (belief != NULL) {
+        catalog_describe(belief, change->news->is_own, ret_row);
         return true;
     }
     if (!index_look(index, &change->id, &question) || question.number != change->number) return false;
@@ -132,34 +140,44 @@ static bool follow_unpack_row(struct index *index, const struct follow_change *c
     return true;
 }
 
-static void follow_write(struct index *index, const struct follow_change *change, int64_t changes) {
+/* `points` were added to the question's history since its row was last written. */
+static void follow_write(struct index *index, const struct follow_change *change, const struct record_belief *belief,
+                         int64_t points) {
     struct catalog_row old, row;
     bool is_known = catalog_get(&index->catalog, change->number, &old);
     if (!is_known) ended_supersede(&index->catalog, &change->id, change->number);
-    if (!follow_unpack_row(index, change, &row)) {
+    if (!follow_describe(index, change, belief, &row)) {
         if (is_known)
             catalog_replace(&index->catalog, &old, NULL);
         else
             (void)store_step(&index->store, STORE_BIND(&index->store, STORE_MENTIONS_DELETE, change->number));
         return;
     }
-    changes += is_known ? old.changes : 0;
+    points += is_known ? old.changes : 0;
     row.number = change->number;
-    row.changes = changes % TIMELINE_THIN_EVERY;
+    row.changes = points % TIMELINE_THIN_EVERY;
     catalog_replace(&index->catalog, is_known ? &old : NULL, &row);
-    if (changes >= TIMELINE_THIN_EVERY && index_has_room(index))
-        timeline_thin(&index->timeline, (uint64_t)row.number,
-                      &(struct record_belief){.question = row.id, .height = (uint64_t)row.height});
+    if (points >= TIMELINE_THIN_EVERY && belief != NULL && index->follower.has_room)
+        timeline_thin(&index->timeline, (uint64_t)row.number, belief);
 }
 
-/* Takes all changes of the first question, and returns their number. */
-static int64_t follow_take_newest(struct priority_queue *queue, struct follow_change *ret_change) {
-    for (int64_t count = 1;; count++) {
-        priority_pop(queue, ret_change);
-        const struct follow_change *next = priority_top(queue);
-        if (next == NULL || next->number != ret_change->number || ret_change->batch.seq != 0) return count;
-        free(ret_change->row);
-    }
+/* Every change is a point of history, but only a question's last one in the queue is written to its row. */
+static void follow_apply(struct index *index, const struct follow_change *change) {
+    struct follower *follower = &index->follower;
+    const struct follow_change *next = priority_top(&follower->draining);
+    const struct follow_news *news = change->news;
+    struct record_belief belief;
+    enum record_kind kind;
+    bool has_belief =
+        news != NULL && record_belief_read(slice_of(news->record, news->bytes), &kind, &belief) == STATUS_OK;
+    bool stays = has_belief && !news->is_forgotten;
+    if (stays && follower->has_room) timeline_add(&index->timeline, (uint64_t)change->number, &belief, news->time_us);
+    if (has_belief && !stays && follower->has_room)
+        timeline_forget(&index->timeline, (uint64_t)change->number, &belief);
+    follower->points++;
+    if (next != NULL && next->number == change->number) return;
+    follow_write(index, change, stays ? &belief : NULL, follower->points);
+    follower->points = 0;
 }
 
 static void follow_begin_drain(struct index *index) {
@@ -180,13 +198,12 @@ static void follow_drain(struct index *index) {
     follower->queued = 0;
     for (; portion > 0 && queue->count > 0; portion--) {
         struct follow_change change;
-        int64_t changes = follow_take_newest(queue, &change);
-        if (change.batch.seq == 0) {
-            follow_write(index, &change, changes);
-        } else {
+        priority_pop(queue, &change);
+        if (change.batch.seq != 0)
             mentions_put(&index->store, change.number, change.batch);
-        }
-        free(change.row);
+        else
+            follow_apply(index, &change);
+        free(change.news);
     }
     if (queue->count > 0) return;
     priority_free(queue);
@@ -250,7 +267,7 @@ static void follow_load(struct index *index) {
         follower->is_loading = follow_load_next(index, &at);
         if (!follower->is_loading || machine_belief_at(machine, at, &belief) != STATUS_OK) continue;
         priority_push(&follower->draining, &(struct follow_change){(int64_t)machine_question(machine, at).number,
-                                                                   belief.question, .row = NULL});
+                                                                   belief.question, .news = NULL});
     }
 }
 
@@ -281,7 +298,7 @@ static bool follow_read_leaf(struct index *index, uint64_t leaf) {
     }
     if (!ended_is_final(&ended.belief) || index_look(index, &ended.belief.question, &known)) return true;
     ended_put(&index->catalog, &ended);
-    follow_write(index, &(struct follow_change){ended.number, ended.belief.question, .row = NULL}, 0);
+    follow_write(index, &(struct follow_change){ended.number, ended.belief.question, .news = NULL}, NULL, 0);
     return true;
 }
 
@@ -349,6 +366,7 @@ void follow_step(struct index *index) {
 static void follow_commit_now(struct index *index) {
     struct follower *follower = &index->follower;
     if (machine_height(index_machine(index)) > index->durable_height || !index_has_room(index)) return;
+    timeline_flush(&index->timeline);
     catalog_settle(&index->catalog);
     store_commit(&index->store);
     follower->is_dirty = false;
@@ -365,7 +383,7 @@ void follow_commit(struct index *index) {
     bool is_first = follower->committed_height == STORE_NO_HEIGHT && height != STORE_NO_HEIGHT;
     if (changes >= FOLLOW_COMMIT_CHANGES || is_first ||
         (follower->committed_height < snapshot && snapshot <= height) ||
-        index_now(index).mono_us - follower->committed_us >= FOLLOW_EVERY_US)
+        index_now(index).mono_us - follower->committed_us >= FOLLOW_COMMIT_EVERY_US)
         follow_commit_now(index);
 }
 

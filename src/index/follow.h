@@ -18,6 +18,7 @@ struct follower {
     uint64_t draining_height;
     bool is_draining;
     uint64_t drained_us; /* when that last began */
+    int64_t points;      /* of the question that is being drained */
     size_t queued;       /* since the last portion */
 
     const char *objection; /* against the file that was found at the start */

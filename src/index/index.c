@@ -148,6 +148,8 @@ struct index *index_open(const struct index_source *source, const char *director
     return index;
 }
 
+uint64_t index_height(const struct index *index) { return index->follower.heard; }
+
 static void index_note_durable(struct index *index) {
     struct replica_status status;
     replica_status(index_replica(index), &status);

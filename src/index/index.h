@@ -84,6 +84,8 @@ struct index {
 /* Call before the replica is restored, and pass it the events of the replay. `directory` is for the files of
  * index/sidecar.h; NULL: they are kept in memory. */
 struct index *index_open(const struct index_source *source, const char *directory);
+/* The block after which the replay must begin at the latest; UINT64_MAX if the index will be rebuilt anyway. */
+uint64_t index_height(const struct index *index);
 /* The replica is restored. Only events may come before this. */
 void index_start(struct index *index);
 /* NULL is ignored. */

@@ -1,7 +1,6 @@
 /* Timeline: how each belief has moved, one point for each block that changed it, in the sidecar history.db.
  *
- * It is for charts and proves nothing. It lacks the blocks that this member did not execute itself, and a crash
- * loses the points since the last timeline_flush. */
+ * It is for charts and proves nothing. It lacks the blocks that this member did not execute itself. */
 #ifndef INDEX_TIMELINE_H
 #define INDEX_TIMELINE_H
 

@@ -194,11 +194,22 @@ static enum status restore_without_state(struct restoring *restoring, uint64_t *
     return STATUS_OK;
 }
 
+/* A crash may leave the index just behind the newest snapshot. One more interval of replay is less work than rebuilding it. */
+static uint64_t restore_snapshots_below(struct node *node) {
+    struct record_snapshot newest, previous;
+    uint64_t indexed = index_height(node->index);
+    bool goes_back = ledger_start_snapshot(node->ledger, UINT64_MAX, &newest) == STATUS_OK &&
+                     indexed < newest.height &&
+                     ledger_start_snapshot(node->ledger, newest.height, &previous) == STATUS_OK &&
+                     previous.height <= indexed && newest.height - previous.height <= SNAPSHOT_INTERVAL;
+    return goes_back ? newest.height : UINT64_MAX;
+}
+
 /* Starts from the newest intact certified snapshot; failing that, from the full history, the base snapshot or,
  * at last, the others. */
 static enum status restore_begin(struct restoring *restoring, uint64_t *ret_next) {
     struct node *node = restoring->node;
-    struct record_snapshot record = {.height = UINT64_MAX};
+    struct record_snapshot record = {.height = restore_snapshots_below(node)};
     TRY(restore_make_replica(node));
     while (ledger_start_snapshot(node->ledger, record.height, &record) == STATUS_OK) {
         *ret_next = record.height + 1;

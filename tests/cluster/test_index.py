@@ -202,8 +202,15 @@ def check_snapshot_and_pruning(story: Story, member: Member) -> None:
     others[0].process.send_signal(signal.SIGHUP)
     story.ids.append(others[0].ask(title="long", hypotheses=["yes", "no"], mode="pool", cap=1000, decide_at=10000))
     long = story.ids[-1]
+    file, copy = (pathlib.Path(others[1].directory, name) for name in ("index.db", "between the snapshots"))
 
     def outlive_retention() -> None:
+        until_height(story.cluster, others, long, INTERVAL + 10)
+        story.agree(others)
+        others[1].kill(signal.SIGTERM)
+        copy.write_bytes(file.read_bytes())
+        others[1].start()
+        story.agree(others)
         until_height(story.cluster, others, long, 2 * INTERVAL + 10)
         for other in others:
             wait_for_log(other, "pruned the blocks below")
@@ -217,6 +224,13 @@ def check_snapshot_and_pruning(story: Story, member: Member) -> None:
     assert first_height(others[1]) < INTERVAL, "retention by blocks has dropped history"
     check(story, others[0])
     restart(story, member, signal.SIGKILL, lambda: None, None)
+    others[1].kill(signal.SIGTERM)
+    copy.replace(file)
+    others[1].start()
+    story.agree(story.cluster.members)
+    check(story, others[1])
+    assert log_of(others[1]).count(f"started from the snapshot of height {INTERVAL}") == 2
+    assert "rebuilding" not in log_of(others[1])
 
 
 with Cluster(4) as group:
