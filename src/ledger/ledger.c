@@ -243,7 +243,6 @@ enum status ledger_open(const char *path, const struct hash *chain, uint32_t mem
     if (ledger == NULL) return detail_explain(&detail, STATUS_IO, "opening the ledger", "out of memory");
     ledger->chain = *chain;
     ledger->member = member;
-    ledger->tidy.is_due = ledger->tidy.has_bodies_gone = true; /* the last run may have been cut short */
     ledger->file = ledger->segment.file = -1;
     enum status status = create_file(path, &detail);
     if (status == STATUS_OK) status = open_lock(ledger, path, &detail);
@@ -258,6 +257,8 @@ enum status ledger_open(const char *path, const struct hash *chain, uint32_t mem
         ledger_close(ledger);
         return status;
     }
+    /* The last run may have been cut short. */
+    ledger->tidy = (struct tidy){.is_due = true, .has_bodies_gone = ledger->now.base > 1};
     mend_keep_doubt(ledger);
     *ret_ledger = ledger;
     return STATUS_OK;

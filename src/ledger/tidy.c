@@ -18,6 +18,7 @@ static enum status tidy_run(struct ledger *ledger, enum statement which, uint64_
 /* The first three columns of a query with one parameter. STATUS_NOT_FOUND. */
 static enum status tidy_find(struct ledger *ledger, enum statement which, uint64_t parameter, uint64_t ret_row[3]) {
     sqlite3_stmt *statement = ledger->statements[which];
+    ledger_release(ledger);
     database_bind_number(statement, 1, parameter);
     TRY(ledger_row(ledger, which));
     for (int i = 0; i < 3; i++) ret_row[i] = column_number(statement, i);

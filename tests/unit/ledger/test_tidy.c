@@ -58,6 +58,8 @@ static void tidy_test_commit(struct ledger_bench *bench) {
     file_fill_disk(false);
     assert_true(status == STATUS_DISK_FULL || status == STATUS_OK);
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
+    struct slice genesis; /* a member reads between two steps */
+    assert_int_equal(ledger_read_leaf(bench->ledger, 0, &genesis), STATUS_OK);
 }
 
 /* Bit i says whether the leaves with i as their remainder are needed. */
