@@ -71,6 +71,13 @@ static void meaning_mark(struct meaning *meaning, enum marking marking) {
     meaning->marking = marking_stricter(meaning->marking, marking);
 }
 
+void meaning_join(struct meaning *meaning, struct meaning more) {
+    meaning_mark(meaning, more.marking);
+    meaning->is_benign |= more.is_benign;
+    meaning->is_withdrawn |= more.is_withdrawn;
+    if (more.omission > meaning->omission) meaning->omission = more.omission;
+}
+
 /* Whether the word has an effect. */
 static bool meaning_add_label(struct meaning *meaning, struct meaning_reader reader, struct slice label) {
     bool is_benign = words_say_benign(label) ||
@@ -95,6 +102,7 @@ static void meaning_add_remark(struct meaning *meaning, struct meaning_reader re
         "posing|poses|masquerad*|impersonat*|mimic*|spoof*|disguis*|fake|typosquat*|look*|imitat*|"
         "pretend*|trojani*|not legit*|not benign|not a false|as a legit*|as legit*|as the legit*";
     char cause[NAMES_ONE_BYTES + 1];
+    if (remark.bytes < strlen("tlp") || scan_only(remark, SCAN_DIGITS " .,:-")) return;
     meaning_mark(meaning, marking_in_text(meaning_markings(reader), remark));
     struct slice objection =
         words_are(remark, "clean|safe|harmless|goodware|victim") ? remark : words_find(remark, objections);
@@ -118,6 +126,7 @@ static void meaning_add_labels(struct meaning *meaning, struct meaning_reader re
 }
 
 void meaning_add_words(struct meaning *meaning, struct meaning_reader reader, struct slice words) {
+    if (scan_only(words, SCAN_DIGITS " \t.,:-")) return;
     meaning_add_labels(meaning, reader, (struct column){0}, words);
     while (words.bytes > 0) {
         struct slice word = scan_until(&words, ",;|\t\"#\n");

@@ -40,6 +40,8 @@ struct meaning {
     enum row_omission omission;
 };
 
+void meaning_join(struct meaning *meaning, struct meaning more);
+
 /* In a block list, whatever doesn't count for a subject is an exception. */
 static inline bool meaning_excepts(struct meaning meaning) {
     return meaning.is_benign || meaning.is_withdrawn || meaning.omission != OMISSION_NONE;

@@ -30,6 +30,11 @@ struct report_table {
     uint64_t line;
     struct slice values[CSV_FIELDS_MAX];
     char joined[JOINED_BYTES];
+    /* What each column said last, since most repeat themselves. */
+    struct {
+        struct slice value;
+        struct meaning meaning;
+    } last[CSV_FIELDS_MAX];
 };
 
 /* Cells. */
@@ -229,18 +234,27 @@ static void table_apply_meaning(const struct report_table *table, struct meaning
 
 /* Rows. */
 
+static enum status table_take_meaning(struct report_table *table, uint32_t column, struct meaning *meaning) {
+    struct cell cell = table_cell_at(table, column);
+    struct meaning *own = &table->last[column].meaning;
+    if (cell.value.bytes == 0) return STATUS_OK;
+    if (!slice_equal(cell.value, table->last[column].value)) {
+        table->last[column].value = cell.value;
+        *own = (struct meaning){0};
+        /* What a logger remarks is not about a threat. */
+        if (cell.role == COLUMN_REMARK && !table->layout->is_about_threats)
+            own->marking = marking_of_protocols(reports_markings(table->reports), cell.value);
+        else
+            TRY(meaning_add(own, reports_meanings(table->reports), &cell, table->blame));
+    }
+    meaning_join(meaning, *own);
+    return STATUS_OK;
+}
+
 static enum status table_add_report(struct report_table *table, struct slice subject) {
     struct report report = {.line = table->line};
     struct meaning meaning = {.marking = table->marking};
-    for (uint32_t i = 0; i < table->layout->width; i++) {
-        struct cell cell = table_cell_at(table, i);
-        /* What a logger remarks is not about a threat. */
-        if (cell.role == COLUMN_REMARK && !table->layout->is_about_threats)
-            meaning.marking =
-                marking_stricter(meaning.marking, marking_of_protocols(reports_markings(table->reports), cell.value));
-        else
-            TRY(meaning_add(&meaning, reports_meanings(table->reports), &cell, table->blame));
-    }
+    for (uint32_t i = 0; i < table->layout->width; i++) TRY(table_take_meaning(table, i, &meaning));
     TRY(table_take_kind(table, &meaning, &report.kind));
     TRY(table_take_time(table, &report.at_us));
     TRY(table_take_count(table, &report.count));
@@ -334,7 +348,7 @@ static enum status table_take_values(struct report_table *table) {
     return STATUS_OK;
 }
 
-/* A comment, a rule of dashes, or a marking on a line of its own. */
+/* A comment, a rule or fence as in Markdown, or a marking on a line of its own. */
 static bool table_passes_over(struct report_table *table) {
     const struct csv_record *record = &table->sheet->record;
     struct subject subject;
@@ -344,7 +358,7 @@ static bool table_passes_over(struct report_table *table) {
     for (uint32_t i = 0; i < record->count; i++) {
         struct slice cell = sheet_trim(record->fields[i]);
         if (cell.bytes > 0 && filled++ == 0) only = cell;
-        is_rule &= cell.bytes == 0 || (cell.bytes > 2 && scan_only(cell, "-=:"));
+        is_rule &= cell.bytes == 0 || (cell.bytes > 2 && scan_only(cell, "-=:`"));
     }
     bool is_comment = table->layout->has[COLUMN_SUBJECT] && scan_begins(record->fields[0], "#");
     if (filled != 1 || typed_guess(only, &subject) ||
@@ -386,7 +400,7 @@ static void table_apply_revocations(struct reports *reports) {
             revocation != NULL &&
             slice_equal(reports_text(reports, report->subject), reports_text(reports, revocation->subject)) &&
             slice_equal(reports_text(reports, report->source), reports_text(reports, revocation->source));
-        if (!applies && report->kind == REPORT_REVOKED) revocation = report;
+        if (!applies && report->kind == REPORT_REVOKED && !report->is_void) revocation = report;
         if (applies && report->kind == REPORT_PUBLISHED &&
             (revocation->at_us == 0 || report->at_us <= revocation->at_us))
             report->is_withdrawn = true;
@@ -408,7 +422,7 @@ static void table_take_notes(const struct report_table *table) {
     for (uint32_t i = 0; i < reports->count; i++) {
         const struct report *report = &reports->list[i];
         if (report->omission != OMISSION_NONE) reports->omitted.counts[report->omission]++;
-        reports->exceptions += report->is_withdrawn && report->omission == OMISSION_NONE;
+        reports->exceptions += report_is_counted(report) && report->is_withdrawn && report->omission == OMISSION_NONE;
     }
 }
 

@@ -36,7 +36,7 @@ bool typed_is_file(const struct subject *subject) {
     char ending[8];
     const char *dot = subject->kind == SUBJECT_DOMAIN ? strrchr(subject->text, '.') : NULL;
     size_t bytes = dot != NULL ? strlen(dot) : sizeof ending;
-    if (bytes + 2 > sizeof ending) return false;
+    if (bytes + 2 > sizeof ending || strcmp(dot, ".com") == 0) return false;
     memcpy(ending, dot, bytes);
     memcpy(ending + bytes, ".", 2);
     return strstr(endings, ending) != NULL;

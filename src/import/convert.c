@@ -92,6 +92,14 @@ static void convert_attach_mirror(struct work *work) {
     mirror_attach(&work->mirror, &work->reports);
 }
 
+/* A row may have entered the topic before it was marked. It stays among the reports, void, so that it leaves again. */
+static bool convert_withhold_row(void *context, const struct reports *reports, struct report *report) {
+    (void)context, (void)reports;
+    report->is_withdrawn = report->is_void = true;
+    report->omission = OMISSION_NONE;
+    return report->subject.bytes > 0;
+}
+
 static enum status convert_read_all(struct work *work) {
     const struct convert *convert = work->convert;
     struct blame blame = {0};
@@ -103,7 +111,11 @@ static enum status convert_read_all(struct work *work) {
     work->reports.explain = past_explain;
     work->reports.explain_context = work->past;
     work->reports.keeps_void = true;
-    if (convert_is_mirrored(convert)) convert_attach_mirror(work);
+    if (convert_is_mirrored(convert))
+        convert_attach_mirror(work);
+    else if (convert->question == NULL && convert->destination.topic != NULL &&
+             convert->destination.marking <= convert->wish.widest)
+        work->reports.withhold = convert_withhold_row;
     enum status status = exchange_read(convert->format, convert->text, convert->bytes, &work->reports, &blame);
     if (status == STATUS_NOT_FOUND && convert->replaces) return STATUS_OK;
     if (status == STATUS_OK && work->reports.is_list && convert->source == NULL)

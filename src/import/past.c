@@ -157,7 +157,7 @@ sqlite3_stmt *past_bind(struct past *past, const char *sql, const struct past_va
 }
 
 bool past_step(const struct past *past, sqlite3_stmt *statement) {
-    enum status code = sqlite3_step(statement);
+    int code = sqlite3_step(statement);
     past_check_sqlite(past, code);
     return code == SQLITE_ROW;
 }
@@ -210,8 +210,8 @@ static bool give_to_owner(const char *path) {
 }
 
 static enum status open_file(struct past *past, const char *path) {
-    enum status code = sqlite3_open_v2(path, &past->database,
-                                       SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX, NULL);
+    int code = sqlite3_open_v2(path, &past->database,
+                               SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX, NULL);
     if (code != SQLITE_OK || sqlite3_db_readonly(past->database, "main") != 0 || !give_to_owner(path))
         return SQLITE_CANTOPEN;
     (void)sqlite3_busy_timeout(past->database, BUSY_TIMEOUT_MS);

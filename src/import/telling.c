@@ -268,7 +268,8 @@ static void telling_plan_leavers(struct telling *telling, uint32_t dossier_index
         const struct report *report = &telling->reports->list[r];
         struct slice id = reports_text(telling->reports, report->id);
         struct past_report there;
-        if (report->is_moved && !telling->is_free) continue;
+        /* A withheld row only leaves the topic: where else it stands, it was shared on purpose. */
+        if ((report->is_moved && !telling->is_free) || report->marking > telling->reports->widest) continue;
         if (telling_is_rows(telling) && report->kind == REPORT_REVOKED)
             telling_revoke_rows(telling, dossier, question, *report);
         if (!telling_speaks(telling, report)) {

@@ -57,6 +57,14 @@ def the_rows_add_up_once_the_printed_option_is_given(cluster: Cluster) -> None:
     assert counts(cluster, doubted, *options)["retracted"] == 1
 
 
+def a_row_that_is_marked_later_leaves_the_topic(cluster: Cluster) -> None:
+    table = "domain,tlp\nlater.mark.example,{}\nshared.mark.example,amber\n"
+    assert counts(cluster, table.format("clear"), "--ask", "--tlp", "amber")["accepted"] == 2
+    said = counts(cluster, table.format("red"), "--ask")
+    assert (said["accepted"], said["retracted"], said["reading"]["withheld"]) == (0, 1, 2), said
+    assert not any(Reader(cluster).held("mark.example").values())
+
+
 def late_votes_are_skipped_and_counted(cluster: Cluster) -> None:
     terms = ("--hypotheses", "pass,fail", "--evidence", "own")
     decided, first, second = (ask(cluster, title, *terms) for title in ("Decided?", "First?", "Second?"))
@@ -117,6 +125,7 @@ def main() -> None:
     with Cluster(4) as cluster:
         for case in (
             the_rows_add_up_once_the_printed_option_is_given,
+            a_row_that_is_marked_later_leaves_the_topic,
             late_votes_are_skipped_and_counted,
             readings_are_imported_in_their_zone,
             a_feed_looks_up_the_markings_that_a_page_lacks,

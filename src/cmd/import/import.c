@@ -278,7 +278,7 @@ static int find_format(struct import *import, const char **format) {
     bool wants_reports = option_given(invocation, CONVERT_MODEL) || option_given(invocation, CONVERT_REPLACE) ||
                          convert_options_ask(invocation);
     if (input->bytes == 0 && !option_given(invocation, OPTION_FORMAT) && !option_given(invocation, CONVERT_FORCE) &&
-        convert_options_ask(invocation))
+        (convert_options_ask(invocation) || (dot != NULL && strcmp(dot, ".csv") == 0)))
         return command_refuse(invocation, status_name(STATUS_TRUNCATED), "%s is empty", input->name);
     enum sniffed sniffed = sniff_format(slice_of(input->text, input->bytes));
     if (sniff_refusal(sniffed) != NULL)
