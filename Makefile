@@ -89,7 +89,8 @@ conformance: all ## test with third-party TAXII clients and servers, COSE and Op
 	@test -x $(BUILD)/conformance/bin/pip || python3 -m venv $(BUILD)/conformance
 	@$(BUILD)/conformance/bin/pip install --quiet -r tests/conformance/requirements.txt
 	@for test in tests/conformance/test_*.py; do \
-	    CREDIMUS=$(BUILD)/credimus PYTHONPATH=tests/cluster $(BUILD)/conformance/bin/python $$test || exit; done
+	    CREDIMUS=$(BUILD)/credimus PYTHONPATH=tests/cluster $(BUILD)/conformance/bin/python $$test || failed="$$failed $$test"; \
+	    done; test -z "$$failed" || { echo "failed:$$failed"; exit 1; }
 
 demo: all ## run a demo on this machine: eight members, two liars, a partition, a certified block list
 	@$(BUILD)/credimus demo
