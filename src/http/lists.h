@@ -40,6 +40,7 @@ struct lists {
         uint64_t height;
         uint64_t fresh_until_us;
     } objectors;
+    struct stances_count *count; /* of the next objectors; NULL: none is under way */
 };
 
 extern const struct argument_kind list_file_format, list_file_type, list_file_support, list_file_disputed;
@@ -47,8 +48,10 @@ void list_file_handle(struct request *request);
 void list_file_free(struct lists *lists);
 
 void stances_handle_overlap(struct request *request);
-/* The members whose objections hold back more than a twentieth of a list; for long lists, as of a few seconds ago. */
+/* The members whose objections hold back more than a twentieth of a list; for long lists, as of the last finished count. */
 const struct objectors *stances_objectors(struct http *http);
+/* Goes on counting them. True while there is more. */
+bool stances_step(struct http *http);
 /* Adds them to a situation. Readiness leaves them out, because they are no fault of this member. */
 void stances_look(struct http *http, struct situation *situation);
 void stances_free(struct lists *lists);

@@ -194,6 +194,7 @@ static void server_on_pulse(uv_timer_t *timer) {
     }
     uint64_t passes = http->index->publisher.passes;
     bool is_more = index_step(http->index);
+    is_more |= stances_step(http);
     bool is_whole = follow_is_whole(http->index);
     if (http->index->publisher.passes != passes || (is_whole && http->awaits_index))
         http->has_news = http->has_news_for_reads = true;

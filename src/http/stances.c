@@ -89,48 +89,105 @@ void stances_handle_overlap(struct request *request) {
     answer_json(request, MHD_HTTP_OK, &text);
 }
 
-/* Objections. */
+/* Objections. A short list is counted at once, and a long one in portions, by going through the subjects. */
 
 struct stances_count {
     const struct machine *machine;
+    struct objectors found;
+    char after[TOPIC_NAME_BYTES_MAX + 1]; /* the last topic that is done */
+    char topic[TOPIC_NAME_BYTES_MAX + 1];
     uint32_t hypotheses;
+    struct question_id last;
+    bool has_last;
     uint64_t held[MEMBERS_MAX];
+    uint64_t work;
 };
 
-static void stances_count_entry(void *context, const struct list_entry *entry, const struct question_id *id) {
-    struct stances_count *count = context;
-    uint64_t index;
-    if (!entry->is_disputed) return;
-    MUST(machine_find_question(count->machine, id, &index));
+static void stances_count_subject(struct stances_count *count, uint64_t index) {
     struct member_set who = stances_of(count->machine, index, count->hypotheses).objecting;
     for (uint32_t m = member_set_next(&who, 0); m < MEMBERS_MAX; m = member_set_next(&who, m + 1)) count->held[m]++;
 }
 
-static void stances_find_objectors(struct objectors *found, const struct machine *machine,
-                                   const struct machine_topic *topic) {
-    uint64_t entries = topic->listed + topic->disputed;
+static void stances_count_entry(void *context, const struct list_entry *entry, const struct question_id *id) {
+    struct stances_count *count = context;
+    uint64_t index;
+    count->work++;
+    if (!entry->is_disputed) return;
+    MUST(machine_find_question(count->machine, id, &index));
+    stances_count_subject(count, index);
+}
+
+/* False if the portion ends first. */
+static bool stances_count_topic(struct stances_count *count, const struct machine_topic *topic, uint64_t work_max) {
+    struct record_belief belief;
     /* Usually all objections together are too few, and the list is not read. */
-    if (topic->disputed * OBJECTIONS_SHARE <= entries) return;
-    struct stances_count count = {.machine = machine, .hypotheses = topic->record.terms.hypotheses_count};
-    MUST(machine_list_each(machine, topic->record.name, stances_count_entry, &count));
-    found->fresh_until_us += topic->record.entries * OBJECTIONS_FRESH_US_PER_ENTRY;
+    if (topic->disputed * OBJECTIONS_SHARE <= topic->listed + topic->disputed) return true;
+    if (!count->has_last && topic->record.entries <= STANCES_PER_PORTION) {
+        MUST(machine_list_each(count->machine, topic->record.name, stances_count_entry, count));
+        return true;
+    }
+    for (uint64_t index; count->work < work_max; count->work++) {
+        if (!machine_subject_next(count->machine, count->has_last ? &count->last : NULL, &index)) return true;
+        MUST(machine_belief_at(count->machine, index, &belief));
+        count->last = belief.question;
+        count->has_last = true;
+        if (belief.is_disputed && slice_equal(belief.topic, topic->record.name)) stances_count_subject(count, index);
+    }
+    return false;
+}
+
+static void stances_begin_topic(struct stances_count *count, const struct machine_topic *topic) {
+    memset(count->topic, 0, sizeof count->topic);
+    memcpy(count->topic, topic->record.name.data, topic->record.name.bytes);
+    memset(count->held, 0, sizeof count->held);
+    count->hypotheses = topic->record.terms.hypotheses_count;
+    count->has_last = false;
+}
+
+static void stances_end_topic(struct stances_count *count, uint64_t entries) {
+    struct objectors *found = &count->found;
+    memcpy(count->after, count->topic, sizeof count->after);
     for (uint32_t m = 0; m < MEMBERS_MAX; m++) {
-        if (count.held[m] * OBJECTIONS_SHARE <= entries) continue;
-        struct objector objector = {.member = m, .held = count.held[m], .entries = entries};
-        memcpy(objector.topic, topic->record.name.data, topic->record.name.bytes);
+        if (count->held[m] * OBJECTIONS_SHARE <= entries) continue;
+        struct objector objector = {.member = m, .held = count->held[m], .entries = entries};
+        memcpy(objector.topic, count->topic, sizeof objector.topic);
         found->at = array_extended(found->at, found->count, sizeof objector);
         found->at[found->count++] = objector;
     }
 }
 
+bool stances_step(struct http *http) {
+    struct lists *lists = http_lists(http);
+    struct stances_count *count = lists->count;
+    struct machine_topic topic;
+    if (count == NULL) return false;
+    count->machine = http_machine(http);
+    uint64_t work_max = count->work + STANCES_PER_PORTION;
+    while (machine_topic_next(count->machine, slice_of_text(count->after), &topic)) {
+        bool is_begun = slice_equal(topic.record.name, slice_of_text(count->topic)) &&
+                        topic.record.terms.hypotheses_count == count->hypotheses;
+        if (!is_begun) stances_begin_topic(count, &topic);
+        if (count->work >= work_max || !stances_count_topic(count, &topic, work_max)) return true;
+        stances_end_topic(count, topic.listed + topic.disputed);
+    }
+    free(lists->objectors.at);
+    lists->objectors = count->found;
+    lists->objectors.fresh_until_us = http_now(http).mono_us + count->work * OBJECTIONS_FRESH_US_PER_ENTRY;
+    free(count);
+    lists->count = NULL;
+    return false;
+}
+
 const struct objectors *stances_objectors(struct http *http) {
-    const struct machine *machine = http_machine(http);
-    struct objectors *found = &http_lists(http)->objectors;
-    struct machine_topic topic = {0};
-    uint64_t now_us = http_now(http).mono_us;
-    if (found->height == machine_height(machine) || now_us < found->fresh_until_us) return found;
-    *found = (struct objectors){.at = found->at, .height = machine_height(machine), .fresh_until_us = now_us};
-    while (machine_topic_next(machine, topic.record.name, &topic)) stances_find_objectors(found, machine, &topic);
+    struct lists *lists = http_lists(http);
+    const struct objectors *found = &lists->objectors;
+    uint64_t height = machine_height(http_machine(http));
+    if (lists->count != NULL || found->height == height || http_now(http).mono_us < found->fresh_until_us)
+        return found;
+    lists->count = calloc(1, sizeof *lists->count);
+    CHECK(lists->count != NULL);
+    lists->count->found.height = height;
+    (void)stances_step(http);
     return found;
 }
 
@@ -149,4 +206,6 @@ void stances_look(struct http *http, struct situation *situation) {
 void stances_free(struct lists *lists) {
     free(lists->scan);
     free(lists->objectors.at);
+    if (lists->count != NULL) free(lists->count->found.at);
+    free(lists->count);
 }

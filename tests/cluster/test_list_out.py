@@ -148,6 +148,15 @@ class ListOut(ListCase):
         self.report(hosts[:3], [3], "1")
         cluster.wait_until(lambda: not first.status()["causes"], "the objector is no longer named")
 
+    def test_the_objector_to_a_long_list_is_counted_in_portions(self) -> None:
+        hosts = [f"10.0.{i >> 8}.{i & 255}" for i in range(9000)]
+        self.report(hosts)
+        self.report(hosts[::10], [3], "-2")
+        ratio = f'credimus_topic_held_back_ratio{{topic="{self.topic}",member="3",name="m3"}} 0.1\n'
+        cluster.wait_until(lambda: ratio in fetch("/metrics")[2], "the objector is named")
+        self.report(hosts[::10], [3], "1")
+        cluster.wait_until(lambda: not first.status()["causes"], "the objector is no longer named")
+
     def test_an_export_is_marked_and_survives_a_subject_that_vanishes(self) -> None:
         self.report(["stays.example"])
         self.report(["goes.example"], [0])

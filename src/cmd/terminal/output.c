@@ -10,7 +10,7 @@
 #include "node/keys.h"
 
 static const int output_signals[OUTPUT_SIGNALS] = {SIGHUP, SIGINT, SIGTERM};
-static const char *volatile output_unfinished;
+static char output_unfinished[CONFIG_PATH_BYTES];
 
 static void output_on_signal(int number) {
     (void)unlink(output_unfinished);
@@ -20,7 +20,7 @@ static void output_on_signal(int number) {
 /* A signal that the command handles or ignores is left alone. */
 static void output_catch_signals(struct output_file *output) {
     const struct sigaction action = {.sa_handler = output_on_signal, .sa_flags = (int)SA_RESETHAND};
-    output_unfinished = output->temporary;
+    memcpy(output_unfinished, output->temporary, sizeof output_unfinished);
     for (size_t i = 0; i < OUTPUT_SIGNALS; i++) {
         (void)sigaction(output_signals[i], NULL, &output->actions[i]);
         if (output->actions[i].sa_handler == SIG_DFL) (void)sigaction(output_signals[i], &action, NULL);
@@ -76,7 +76,6 @@ int output_end(struct output_file *output, int code) {
         code = output_refuse(output, "can't be written");
     if (code != COMMAND_DONE) (void)unlink(output->temporary);
     for (size_t i = 0; i < OUTPUT_SIGNALS; i++) (void)sigaction(output_signals[i], &output->actions[i], NULL);
-    output_unfinished = NULL;
     return code;
 }
 
