@@ -31,6 +31,8 @@ def main() -> None:
     with Cluster(4, vacant=1, engine="cometbft") as cluster:
         cluster.damages = True
         first, question = cluster.members[0], open_question(cluster)
+        first.tell_lines([{"topic": "threats", "subject": f"s{i}.example", "observation": "list", "llr": "1"}
+                          for i in range(3000)])  # several pages
         while first.status()["height"] < INTERVAL + 5:
             tell(first, question, "local")
             time.sleep(0.03)
@@ -41,6 +43,7 @@ def main() -> None:
         fifth.start()
         cluster.wait_until(lambda: "Snapshot restored" in fifth.node.said(), "the snapshot arrives")
         one_root(cluster)
+        assert fifth.get("/v1/topics/threats")["subjects"] == 3000
         assert fifth.status()["kept_from"] > INTERVAL // 2
         assert int(fifth.node.call("status")["sync_info"]["earliest_block_height"]) > INTERVAL
         fifth.kill()

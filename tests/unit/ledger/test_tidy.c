@@ -108,6 +108,7 @@ static void the_log_keeps_exactly_the_needed_leaves_and_proves_them(void **state
         if (height == 1) continue;
         ledger_prune(bench->ledger, height);
         ledger_forget_snapshots(bench->ledger, 0, height);
+        while (round % 2 == 1 && ledger_tidy(bench->ledger, NULL, NULL)) tidy_test_commit(bench);
         while (ledger_tidy(bench->ledger, tidy_test_needs, &needed)) tidy_test_commit(bench);
         assert_int_equal(tidy_test_kill_and_check(bench), STATUS_OK);
         assert_int_equal(ledger_read_checkpoint(bench->ledger, height, &base, &time_us), STATUS_OK);
