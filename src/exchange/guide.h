@@ -14,6 +14,7 @@
     X(IGNORE, "ignore")                                                                                              \
     X(SUBJECT, "subject")                                                                                            \
     X(THING, "thing") /* a subject that may be any text */                                                           \
+    X(PART, "part")   /* completes the subject: a netmask, the end of a range, or a path */                          \
     X(TYPE, "type")                                                                                                  \
     X(REPORT, "report")                                                                                              \
     X(SOURCE, "source")                                                                                              \

@@ -30,7 +30,8 @@ void intake_count(struct intake *list, enum line_outcome outcome, struct slice l
 static enum line_outcome intake_add(struct intake *list, const struct subject *subject, enum line_effect effect) {
     struct report *entry = &list->entry;
     if (list->status != STATUS_OK || !field_text_valid(subject_text(subject), SUBJECT_BYTES_MAX)) return LINE_BAD;
-    if (effect != EFFECT_LIST) {
+    list->has_allowed_some |= list->is_allowing;
+    if (effect != EFFECT_LIST || list->is_allowing) {
         if (json_object_size(list->exceptions) == REPORTS_MAX) list->status = STATUS_TOO_MANY;
         if (!json_is_true(json_object_get(list->exceptions, subject->text)))
             MUST(json_object_set_new(list->exceptions, subject->text, json_boolean(effect == EFFECT_EXCEPT_BELOW)));
@@ -205,6 +206,7 @@ static void intake_apply_footer(struct intake *list) {
 
 enum status intake_end(struct intake *list, enum status status, struct blame *blame) {
     const uint32_t *lines = list->lines;
+    list->is_allowing = false;
     if (list->is_marked_last) intake_apply_footer(list);
     if (status == STATUS_OK && json_object_size(list->exceptions) > 0) status = intake_apply_exceptions(list, blame);
     json_decref(list->exceptions);

@@ -39,9 +39,10 @@ struct intake {
     bool has_confidence, has_allowed;
 
     /* What earlier lines have said. */
-    bool is_marked_last; /* no entry has followed the newest marking */
-    struct slice fields; /* Zeek's names of the columns after the type */
-    uint32_t comma_urls; /* lines that are one URL with a comma in it */
+    bool is_marked_last;                /* no entry has followed the newest marking */
+    struct slice fields;                /* Zeek's names of the columns after the type */
+    uint32_t comma_urls;                /* lines that are one URL with a comma in it */
+    bool is_allowing, has_allowed_some; /* under a heading such as "# whitelist" */
     bool is_adblock;
     bool has_other_origin;
     bool is_in_soa;

@@ -3,6 +3,7 @@
 
 #include "exchange/exchange.h"
 #include "exchange/intake.h"
+#include "exchange/words.h"
 
 #define INTAKE_SEPARATORS ",;|#" SCAN_BLANKS
 
@@ -131,16 +132,30 @@ static enum line_outcome intake_try_syntaxes(struct intake *list, struct slice l
     return outcome;
 }
 
+/* A heading such as "# whitelist" holds until the next one below its entries. */
+static void intake_read_heading(struct intake *list, struct slice line) {
+    struct subject subject;
+    while (scan_begins(line, "#;!/-=*[ ")) line = slice_of(line.data + 1, line.bytes - 1);
+    line = scan_before(line, ":#]=*");
+    bool allows = words_are(line, "white list|allow list|whitelisted|allowlisted|false positives");
+    bool is_heading = line.bytes > 0 && list->has_allowed_some && !subject_of_indicator(line, &subject);
+    if (!allows && !is_heading && !words_are(line, "black list|block list|deny list")) return;
+    list->is_allowing = allows;
+    list->has_allowed_some = false;
+}
+
 static enum line_outcome intake_line(struct intake *list, struct slice line) {
     if (line.bytes == 0) return LINE_BOILERPLATE;
     if (intake_is_comment(line)) {
         intake_read_comment(list, line);
+        if (!list->is_adblock) intake_read_heading(list, line);
         if (scan_prefix(&line, "#fields\tindicator\tindicator_type\t")) list->fields = line;
         return LINE_BOILERPLATE;
     }
     if (line.data[0] == 'l' && scan_is(line, "localhost localhost.localdomain")) return LINE_BOILERPLATE;
     bool is_alone = !list->is_adblock && list->braces == 0 && !list->is_in_soa && intake_is_bare(line);
-    if (is_alone && intake_add_any(list, line, (struct meaning){0}) == LINE_LISTED) return LINE_LISTED;
+    if (is_alone && !list->is_allowing && intake_add_any(list, line, (struct meaning){0}) == LINE_LISTED)
+        return LINE_LISTED;
     return scan_only(line, ",;\t -=*") ? LINE_BOILERPLATE : intake_try_syntaxes(list, line);
 }
 

@@ -21,12 +21,13 @@ enum column_role meaning_role_of(struct slice name) {
          "to ids|is active|is enabled|is malicious|is phish*|is malware|is threat|is valid"},
         {COLUMN_REVOKED, "revoked|deleted|expired|removed|disabled|retracted|benign|legitimate|fp|allowed|simulated",
          "false positive|whitelist*|allowlist*|is revoked|is deleted|is expired|is benign|is legit*|is safe"},
-        {COLUMN_EXPIRY, "revoked at|deleted at|removed at|delisted at",
+        {COLUMN_EXPIRY, "revoked at|deleted at|removed at|delisted at|end date|ends at|valid till|blocked until",
          "valid until|valid to|expires|expiry|expire|expiration*"},
         {COLUMN_VERDICT, "action|result|status|assessment|decision|judgement|judgment|conclusion",
          "classification|verdict|disposition|reputation|recommended action|ioc status|indicator status"},
         {COLUMN_LABELS, "category|categories|class|label|threat|type", "tag|tags|labels|threat type|family"},
-        {COLUMN_SCORE, "score|positives|detections", "risk score|threat score|vt score|vt detections|vt malicious"},
+        {COLUMN_SCORE, "score|positives|detections|severity|risk|threat level",
+         "risk score|threat score|vt score|vt detections|vt malicious"},
     };
     if (marking_is_field(name)) return COLUMN_MARKING;
     while (scan_has(name, ".")) (void)scan_until(&name, ".");
@@ -97,15 +98,15 @@ static void meaning_add_remark(struct meaning *meaning, struct meaning_reader re
                                struct slice remark) {
     static const char objections[] =
         "do not block|don t block|do not blanket block|not be blocked|not malicious|non malicious|not inherently malicious|"
-        "not attacker|victim ip|victim address|false positive|benign|legitimate|legit|known good|whitelisted|allowlisted";
+        "not attacker|victim ip|victim address|false positive|benign|legitimate|legit|known good|whitelisted|allowlisted|delisted";
     static const char pretences[] =
         "posing|poses|masquerad*|impersonat*|mimic*|spoof*|disguis*|fake|typosquat*|look*|imitat*|"
         "pretend*|trojani*|not legit*|not benign|not a false|as a legit*|as legit*|as the legit*";
     char cause[NAMES_ONE_BYTES + 1];
-    if (remark.bytes < strlen("tlp") || scan_only(remark, SCAN_DIGITS " .,:-")) return;
+    if (remark.bytes < 2 || scan_only(remark, SCAN_DIGITS " .,:-")) return;
     meaning_mark(meaning, marking_in_text(meaning_markings(reader), remark));
     struct slice objection =
-        words_are(remark, "clean|safe|harmless|goodware|victim") ? remark : words_find(remark, objections);
+        words_are(remark, "clean|safe|harmless|goodware|victim|fp|removed") ? remark : words_find(remark, objections);
     if (objection.bytes == 0 || (scan_has(remark, "://") && !scan_has(remark, " "))) return;
     if (words_occur(remark, pretences) && !words_occur(remark, "do not block|not malicious|not attacker")) return;
     struct slice name = column.name.bytes > 0 ? column.name : slice_of_text("a remark");
@@ -226,8 +227,10 @@ static bool meaning_add_value(struct meaning *meaning, struct meaning_reader rea
     case COLUMN_ACTIVE:
     case COLUMN_REVOKED: return meaning_add_switch(meaning, reader, cell);
     case COLUMN_SCORE:
-        if (scan_only(scan_before(cell->value, "/%"), "0.") || words_are(cell->value, "skip"))
+        if (scan_only(scan_before(cell->value, "/%"), "0.") ||
+            words_are(cell->value, "skip|none|clean|safe|benign|no risk"))
             meaning_omit(meaning, reader, OMISSION_SILENT, slice_of_text("a score of 0"));
+        meaning_mark(meaning, marking_of_protocols(meaning_markings(reader), cell->value));
         return !scan_begins(cell->value, "-");
     case COLUMN_STATUS:
     case COLUMN_ERROR:
@@ -245,7 +248,8 @@ enum status meaning_add(struct meaning *meaning, struct meaning_reader reader, c
     if (cell->role == COLUMN_REMARK) meaning_add_remark(meaning, reader, cell->column, scan_trim(cell->value));
     if (cell->role < COLUMN_MARKING || cell->role > COLUMN_ERROR) return STATUS_OK;
     meant.value = guide_map(reader.guide, cell->column, scan_trim(cell->value));
-    if (meaning_is_blank(meant.value)) return STATUS_OK;
+    if (meaning_is_blank(meant.value) && !(cell->role == COLUMN_SCORE && words_are(meant.value, "none")))
+        return STATUS_OK;
     /* A "classification" may be one of secrecy. */
     if (marking_is_colour(meant.value) && marking_restricts(cell->value)) meant.role = COLUMN_MARKING;
     if (cell->role == COLUMN_EXPIRY) return meaning_add_expiry(meaning, reader, &meant, ret_blame);

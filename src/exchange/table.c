@@ -12,6 +12,7 @@
 #include "exchange/amount.h"
 #include "exchange/exchange.h"
 #include "exchange/plain.h"
+#include "exchange/range.h"
 #include "exchange/scan.h"
 #include "exchange/table_layout.h"
 #include "exchange/typed.h"
@@ -275,10 +276,40 @@ static void table_omit(struct report_table *table, enum row_omission omission, s
     (void)names_add(&table->reports->omitted.causes[omission], cause);
 }
 
+/* The value with the part that stands after it, in `room`. */
+static struct slice table_complete(const struct report_table *table, uint32_t column,
+                                   char room[2 * SUBJECT_BYTES_MAX]) {
+    struct subject subject;
+    struct slice value = table->values[column];
+    if (column + 1 == table->layout->width || table->layout->roles[column + 1] != COLUMN_PART ||
+        meaning_is_blank(table->values[column + 1]))
+        return value;
+    struct slice part = table->values[column + 1];
+    struct writer writer = writer_of(room, 2 * SUBJECT_BYTES_MAX);
+    writer_put(&writer, value.data, value.bytes);
+    if (!scan_begins(part, "/"))
+        writer_put_text(&writer, subject_read(SUBJECT_ADDRESS, part, &subject) &&
+                                         !words_occur(table->layout->names[column + 1], "netmask|mask")
+                                     ? "-"
+                                     : "/");
+    writer_put(&writer, part.data, part.bytes);
+    return writer_status(&writer) == STATUS_OK ? writer_slice(&writer) : part;
+}
+
+/* As the fewest networks, each of which counts as a row. */
+static enum status table_take_range(struct report_table *table, struct address_range range) {
+    table->reports->table.rows--;
+    for (struct subject subject; range_next(&range, &subject); table->reports->table.rows++)
+        TRY(table_add_report(table, subject_text(&subject)));
+    return STATUS_OK;
+}
+
 /* A comma too many may as well be part of a URL. */
 static enum status table_take_subject(struct report_table *table, uint32_t column) {
     const struct column_sample *sample = &table->layout->sample.columns[column];
-    struct slice value = table->values[column];
+    char room[2 * SUBJECT_BYTES_MAX];
+    struct address_range range;
+    struct slice value = table_complete(table, column, room);
     bool is_thing = table->layout->roles[column] == COLUMN_THING;
     struct subject subject;
     struct cell type = table_cell(table, COLUMN_TYPE);
@@ -287,6 +318,7 @@ static enum status table_take_subject(struct report_table *table, uint32_t colum
     enum typed_outcome outcome = typed_read(type.value, value, &subject);
     struct slice rest = guide_map_rest(table->reports->guide, type.column);
     if (outcome == TYPED_OTHER && rest.bytes > 0) outcome = typed_read(rest, value, &subject);
+    if (outcome == TYPED_BAD && !is_thing && range_read(value, &range)) return table_take_range(table, range);
     if (outcome == TYPED_OTHER) {
         table_omit(table, OMISSION_TYPE, type.value);
     } else if (outcome == TYPED_BAD && !is_thing) {

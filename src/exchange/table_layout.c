@@ -150,6 +150,40 @@ static void layout_find_time(struct table_layout *layout) {
     }
 }
 
+/* "start,end", "ip,netmask" and "host,path" are one subject. */
+static void layout_find_part(struct table_layout *layout) {
+    for (uint32_t i = 1; i < layout->width && !layout->has[COLUMN_PART] && !layout->has[COLUMN_TYPE]; i++) {
+        const struct column_sample *before = &layout->sample.columns[i - 1], *sample = &layout->sample.columns[i];
+        struct slice name = layout->names[i];
+        bool is_address = sample_is_most(before, before->kinds[SUBJECT_ADDRESS]);
+        bool is_end = words_occur(layout->names[i - 1], "start|first|begin") && words_occur(name, "end|last") &&
+                      sample_is_most(sample, sample->kinds[SUBJECT_ADDRESS]);
+        bool is_mask = words_are(name, "netmask|mask|subnet mask|prefix|prefix length|cidr|bits") &&
+                       sample->kinds[SUBJECT_NETWORK] == 0;
+        bool is_path = words_are(name, "path|uri|url path") && sample_is_most(sample, sample->paths);
+        if (layout_is_free(layout, i) &&
+            (is_address ? is_end || is_mask || is_path
+                        : is_path && sample_is_most(before, before->kinds[SUBJECT_DOMAIN])))
+            table_layout_set(layout, i, COLUMN_PART);
+    }
+}
+
+/* One column of yes and no that is named after a threat says whether the row is one. Several are categories. */
+static void layout_find_switch(struct table_layout *layout) {
+    uint32_t found = 0, count = 0;
+    for (uint32_t i = 0; i < layout->width; i++) {
+        const struct column_sample *sample = &layout->sample.columns[i];
+        if (!layout_is_free(layout, i) || sample->filled == 0 || sample->truths < sample->filled ||
+            !words_occur(layout->names[i],
+                         "bad|phish*|spam|malware|blocklisted|blacklisted|listed|banned|flagged|detected"))
+            continue;
+        found = i;
+        count++;
+    }
+    if (count == 1 && layout->is_about_threats && !layout->has[COLUMN_ACTIVE])
+        table_layout_set(layout, found, COLUMN_ACTIVE);
+}
+
 static enum column_role layout_meaning_of(const struct table_layout *layout, uint32_t i) {
     const struct column_sample *sample = &layout->sample.columns[i];
     struct slice name = layout->columns[i].name;
@@ -179,6 +213,7 @@ enum status table_layout_find(const struct sheet *sheet, const struct slice *nam
     table_sample_take(sheet, LAYOUT_SAMPLE_ROWS, &layout->sample);
     TRY(layout_take_given(layout, guide, ret_blame));
     layout_find_types(layout);
+    layout_find_part(layout);
     for (size_t i = 0; i < LAYOUT_NAMES; i++) TRY(layout_find_named(layout, i, sheet->line, ret_blame));
     TRY(table_find_subjects(layout, sheet->line, ret_blame));
     layout->is_about_threats = layout->has[COLUMN_SUBJECT] || !layout->has[COLUMN_REPORT];
@@ -190,6 +225,7 @@ enum status table_layout_find(const struct sheet *sheet, const struct slice *nam
     }
     for (uint32_t i = 0; i < layout->width; i++)
         if (layout_is_free(layout, i)) table_layout_set(layout, i, layout_meaning_of(layout, i));
+    layout_find_switch(layout);
     layout_find_time(layout);
     return STATUS_OK;
 }

@@ -21,6 +21,7 @@ struct column_sample {
     uint32_t truths;
     uint32_t times;
     uint32_t clocks;
+    uint32_t paths;
     uint32_t colours;
     uint32_t verdicts; /* "benign", "malicious" */
     uint32_t hosts;    /* of a URL in the same row */

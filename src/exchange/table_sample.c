@@ -5,6 +5,7 @@
 #include "base/decimal.h"
 #include "base/num.h"
 #include "exchange/amount.h"
+#include "exchange/range.h"
 #include "exchange/scan.h"
 #include "exchange/table_layout.h"
 #include "exchange/typed.h"
@@ -34,8 +35,10 @@ static void sample_add_word(struct column_sample *sample, struct slice cell) {
     sample->subject_types += names_subject;
     sample->types += names_subject || (cell.bytes <= TYPE_BYTES_MAX && typed_names_other(cell));
     sample->truths += meaning_truth(cell) >= 0 || scan_is(cell, "-1");
+    sample->paths += scan_begins(cell, "/");
     sample->colours += marking_is_colour(cell);
-    sample->verdicts += words_say_benign(cell) || scan_is(cell, "malicious suspicious");
+    sample->verdicts += words_say_benign(cell) ||
+                        scan_is(cell, "malicious suspicious allow allowed deny block blacklist blocklist good bad");
     sample->clocks += scan_has(cell, ":") && scan_only(cell, SCAN_DIGITS ":., APMapm");
     enum status status = moment_in_style(cell, (struct moment_style){.order = MOMENT_DAY_FIRST}, &at_us);
     if (status != STATUS_OK) status = moment_from_text(cell, &at_us);
@@ -55,7 +58,9 @@ static void sample_add_cell(struct column_sample *sample, const struct csv_recor
     struct subject subject;
     if (meaning_is_blank(cell)) return;
     sample->filled++;
-    if (!typed_guess(cell, &subject)) {
+    struct address_range range;
+    if (!typed_guess(cell, &subject) &&
+        !(scan_has(cell, ".") && range_read(cell, &range) && range_next(&range, &subject))) {
         sample_add_word(sample, cell);
         return;
     }

@@ -209,7 +209,7 @@ static bool give_to_owner(const char *path) {
            (stat(folder, &about) == 0 && chown(path, about.st_uid, about.st_gid) == 0);
 }
 
-static enum status open_file(struct past *past, const char *path) {
+static int open_file(struct past *past, const char *path) {
     int code = sqlite3_open_v2(path, &past->database,
                                SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX, NULL);
     if (code != SQLITE_OK || sqlite3_db_readonly(past->database, "main") != 0 || !give_to_owner(path))
@@ -246,7 +246,7 @@ static void begin_chain(struct past *past, const struct hash *chain) {
 struct past *past_open(const char *path, const struct hash *chain, bool *ret_is_kept) {
     struct past *past = calloc(1, sizeof *past);
     CHECK(past != NULL);
-    enum status code = open_file(past, path);
+    int code = open_file(past, path);
     if (code == SQLITE_BUSY) {
         past_close(past);
         return NULL;

@@ -36,6 +36,15 @@ static void the_subjects_column_is_the_one_that_holds_subjects(void **state) {
     assert_string_equal(reports.table.columns, "subject (URL)");
 }
 
+static void a_subject_may_stand_in_two_columns(void **state) {
+    (void)state;
+    listing_expect("start_ip,end_ip,source\n192.0.2.0,192.0.2.4,x\n", "192.0.2.0/30 192.0.2.4");
+    assert_int_equal(reports.table.rows, 2);
+    listing_expect("ip,netmask\n192.0.2.0,24\n198.51.100.0,255.255.255.128\n", "192.0.2.0/24 198.51.100.0/25");
+    listing_expect("domain,path\nsites.example,/x\nb.example,\n", "b.example http://sites.example/x");
+    listing_expect("type,value\nrange,192.0.2.2-192.0.2.3\n", "192.0.2.2/31");
+}
+
 static void a_type_says_what_a_value_is(void **state) {
     (void)state;
     listing_expect("type,value,context\nfilename,setup.sh,x\nimphash," OTHER_MD5 ",x\nfile," MD5 ",x\nfile,b.zip,x\n"
@@ -56,10 +65,10 @@ static void a_remark_that_objects_keeps_the_row_from_counting(void **state) {
     (void)state;
     listing_expect(
         "ip,context\n192.0.2.1,shared CDN address; do not block\n192.0.2.2,Fake sign-in - NOT attacker infrastructure\n"
-        "192.0.2.3,Legitimate relay\n192.0.2.4,mimics a legitimate bank\n192.0.2.5,Panel (Town, Country) \"x\"\n"
+        "192.0.2.3,Legitimate relay\n192.0.2.8,FP\n192.0.2.4,mimics a legitimate bank\n192.0.2.5,Panel (Town, Country) \"x\"\n"
         "192.0.2.6\n10.1.2.3,the desk's computer\n192.0.2.7,hosted (Town, benign)\n",
         "192.0.2.4 192.0.2.5 192.0.2.6");
-    assert_int_equal(reports.omitted.counts[OMISSION_REMARK], 4);
+    assert_int_equal(reports.omitted.counts[OMISSION_REMARK], 5);
     assert_int_equal(reports.omitted.counts[OMISSION_PRIVATE], 1);
     listing_expect("ip\n10.0.0.1\n10.0.0.2\n", "10.0.0.1 10.0.0.2");
     listing_expect("ip,report,note\n192.0.2.1,false-positive,a false positive\n", "-192.0.2.1");
@@ -75,6 +84,12 @@ static void columns_that_change_the_meaning_are_honoured(void **state) {
         "b.example -c.example");
     listing_expect("domain,malicious,score\na.example,0,0\nb.example,12,7\nc.example,err,1\nd.example,1,0/70\n",
                    "b.example");
+    listing_expect("domain,is_bad\na.example,false\nb.example,true\n", "b.example");
+    listing_expect("domain,spam,phishing\na.example,0,1\n", "a.example");
+    listing_expect("domain,list\na.example,allow\nb.example,deny\n", "-a.example b.example");
+    listing_expect("domain,severity,end_date\na.example,none,\nb.example,high,\nc.example,high,2020-01-01\n",
+                   "b.example");
+    listing_expect("# Whitelist\n# by hand\na.example\n#c.example\nd.example\n## Trackers\nb.example\n", "b.example");
     listing_expect("Name;Urteil\na.example;benign\nb.example;malicious\n", "-a.example b.example");
     listing_expect("ip,expiration\n192.0.2.1,3h59m\n192.0.2.2,-5m3s\n", "192.0.2.1");
     listing_expect("domain,confidence\na.example,high\na.example,low\nb.example,90 %\nc.example,none\n",
@@ -170,6 +185,7 @@ static void two_spellings_of_a_name_are_one_subject(void **state) {
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_teardown(the_subjects_column_is_the_one_that_holds_subjects, listing_tear_down),
+        cmocka_unit_test_teardown(a_subject_may_stand_in_two_columns, listing_tear_down),
         cmocka_unit_test_teardown(a_type_says_what_a_value_is, listing_tear_down),
         cmocka_unit_test_teardown(a_remark_that_objects_keeps_the_row_from_counting, listing_tear_down),
         cmocka_unit_test_teardown(columns_that_change_the_meaning_are_honoured, listing_tear_down),
