@@ -1,4 +1,4 @@
-"""One member's CPU time and longest pause for pages of questions and of TAXII objects, among many verdicts.
+"""One member's CPU time and longest pause for pages of TAXII objects, among many verdicts.
 
 usage: python3 bench/lists.py [QUESTIONS]      (default: 100000)
 """
@@ -33,8 +33,6 @@ def measure(member: Member, path: str) -> None:
 
 
 def main(count: int) -> None:
-    queries = ["order=newest", "text=HOST77", "order=surest&status=decided", "order=title", "limit=1000"]
-    queries += [f"order={order}&offset={count // 2}" for order in ("newest", "title")]
     with Cluster(4, rules=3) as cluster:
         member = cluster.members[0]
         fill(cluster, count)
@@ -42,8 +40,6 @@ def main(count: int) -> None:
         cluster.wait_until(lambda: member.get(OBJECTS), "the collection is published", 600)
         print(f"{time.monotonic() - began:8.1f} s   first TAXII request")
         measure(member, "/healthz")
-        for query in queries:
-            measure(member, f"/v1/questions?{query}")
         version = member.get(OBJECTS)["objects"][-1]["modified"]
         for query in ("limit=1000", "limit=100", "match[type]=identity", f"limit=100&match[version]={version}"):
             measure(member, f"{OBJECTS}?{query}")
