@@ -379,11 +379,13 @@ static enum status open_all(struct node *node) {
     TRY(node_found(node));
     node_index_open(node);
     TRY(open_replica(node));
-    node_index_prune(node);
-    index_start(node->index);
     TRY(node_open_transport(node));
     TRY(bridge_attach(node->bridge, node));
-    return open_http(node);
+    TRY(open_http(node));
+    /* Last, so that a start that fails creates no side files. */
+    node_index_prune(node);
+    index_start(node->index);
+    return STATUS_OK;
 }
 
 static enum status node_start(struct node *node, bool recover) {
