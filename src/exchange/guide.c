@@ -103,7 +103,7 @@ struct slice guide_map(const struct guide *guide, struct column column, struct s
 
 struct slice guide_map_rest(const struct guide *guide, struct column column) {
     const struct guide_pair *pair = guide_find_map(guide, column, slice_of_text("*"));
-    return pair != NULL ? pair->right : slice_of(NULL, 0);
+    return pair != NULL ? pair->right : slice_of_text("");
 }
 
 static uint32_t guide_find_column(const struct column *columns, uint32_t count, struct slice given) {
