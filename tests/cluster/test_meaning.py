@@ -118,6 +118,13 @@ def a_marking_leaves_with_the_verdict(cluster: Cluster) -> None:
     (exported,) = [thing for thing in objects if "amber.out" in thing.get("pattern", "")]
     assert exported["object_marking_refs"] == [AMBER], exported
     assert "amber.out.example (TLP:AMBER)" in cluster.run("export", cluster.members[0].directory, "--format", "csv")
+
+    def served() -> list[Json]:
+        page = cluster.members[0].get("/taxii2/root/collections/verdicts/objects/")
+        return [thing for thing in page.get("objects", []) if "amber.out" in thing.get("pattern", "")]
+
+    cluster.wait_until(served, "the verdict over TAXII", 20)
+    assert served()[0]["object_marking_refs"] == [AMBER], served()
     assert counts(cluster, json.dumps([exported]), "--ask")["tlp_amber"] == 1
 
 
