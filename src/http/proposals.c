@@ -14,7 +14,7 @@ static enum status proposals_check_budget(const struct machine *machine, uint64_
     if (budget <= machine_room(machine, 0).budget) return STATUS_OK;
     if (allowed > 0 && allowed < memory) memory = allowed;
     if (memory > 0 && budget > memory)
-        return refusal_say(ret_refusal, STATUS_BAD_VALUE,
+        return refusal_say(ret_refusal, STATUS_CONFLICT,
                            "budget: a full state would take %" PRIu64 " MiB, and this member has %" PRIu64
                            " MiB of memory",
                            budget >> 20, memory >> 20);
@@ -23,7 +23,7 @@ static enum status proposals_check_budget(const struct machine *machine, uint64_
     region_give(region, bytes);
     if (region != NULL) return STATUS_OK;
     return refusal_say(
-        ret_refusal, STATUS_BAD_VALUE,
+        ret_refusal, STATUS_CONFLICT,
         "budget: this member can't reserve %zu GiB more of address space (mostly never used): raise the limit (ulimit -v)",
         bytes >> 30);
 }
