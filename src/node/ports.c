@@ -154,7 +154,7 @@ struct replica_ports node_ports(struct node *node) {
                                   .context = node,
                                   .send = outbox_put,
                                   .event = on_event,
-.replayed = ports_on_replayed,
+                                  .replayed = ports_on_replayed,
                                   .executed = ports_on_executed,
                                   .trace = node_trace};
     if (node->takes_snapshots && node->config->genesis.engine == ENGINE_NATIVE) {
