@@ -60,7 +60,7 @@ static void check_arguments(const char *value) {
         for (const struct route_argument *argument = route->arguments; argument->name != NULL; argument++) {
             request.limit = 1;
             if (argument->kind->read(&request, value) == STATUS_OK)
-                require(request.limit >= 1 && request.limit <= CATALOG_PAGE_MAX);
+                require(request.limit >= 1 && request.limit <= SEARCH_PAGE_MAX);
         }
     }
 }
