@@ -311,7 +311,7 @@ const struct command command_member_list = {
 const struct command command_member_propose = {
     .name = "member propose",
     .arguments = "MEMBER_DIR VERB WHAT [KEY]",
-    .help = "Propose adding or removing a member, or changing a key, the threshold, the rules or the budget",
+    .help = "Propose a change of members, keys, threshold, rules or budget",
     .more =
         "The change is one of `add CARD`, `remove NAME`, `replace-key CARD`, `threshold FRACTION`, `rules NUMBER` or `budget SIZE`. "
         "CARD is the line printed by `credimus member new`; NAME KEY also works.\n"
