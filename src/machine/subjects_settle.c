@@ -224,11 +224,11 @@ void subjects_settle(struct machine *machine, const struct machine_ports *ports)
     subjects_seal(machine);
 }
 
-/* Even an idle group needs the first block of an epoch that brings topics, or that may change a list. */
+/* Even an idle group needs the first block of an epoch that brings topics or a budget, or that may change a list. */
 static bool subjects_await_epoch(const struct machine *machine) {
     const struct roster *next = machine_next_roster(machine);
     return next != NULL && next->rules >= RULES_TOPICS &&
-           (machine->topics.used == 0 || machine->subjects.trie.count > 0);
+           (machine->topics.used == 0 || machine->subjects.trie.count > 0 || machine->next_budget != 0);
 }
 
 uint64_t subjects_next_due_us(const struct machine *machine) {

@@ -329,6 +329,7 @@ static void deadlines_that_fall_together_end_in_steps(void **state) {
     (void)state;
     struct stage stage = stage_new(4);
     room_vote(&stage, room_change((struct reconfigure){.change = CHANGE_BUDGET, .budget = 64 << 20}));
+    assert_int_equal(machine_next_due_us(machine_of(&stage)), machine_time_us(machine_of(&stage)) + 1);
     stage_wait(&stage, 1);
     for (uint32_t i = 0; i < SETTLE_STEP + 7; i++) {
         struct item ask = make_ask(room_name("q", i), 2, MODE_POOL);
