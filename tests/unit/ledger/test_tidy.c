@@ -96,7 +96,8 @@ static uint64_t tidy_test_count(struct ledger_bench *bench, const char *query) {
 static void the_log_keeps_exactly_the_needed_leaves_and_proves_them(void **state) {
     struct ledger_bench *bench = *state;
     struct prng prng = seeded_prng();
-    uint64_t needed = prng_next(&prng) | prng_next(&prng), time_us;
+    uint64_t needed = prng_next(&prng), time_us;
+    needed |= prng_next(&prng);
     struct checkpoint base;
     sample_persist_genesis(&bench->sample, &bench->storage);
     for (uint32_t round = 0; round < 8; round++, needed &= round < 7 ? prng_next(&prng) : 0) {
