@@ -171,13 +171,16 @@ static void server_on_connection(void *context, struct MHD_Connection *connectio
 /* The interval of background work when idle, and when more is pending. */
 enum { PULSE_MS = 1000, PULSE_SOON_MS = 1 };
 
-/* An import leaves megabytes of freed buffers between lasting ones, which glibc would keep. Under load they are
+/* An import leaves full page caches, and megabytes of freed buffers that glibc would keep. Under load they are
  * better reused, so this waits for a pulse without a block. */
 static void server_trim_heap(struct http *http) {
     bool is_quiet = http->pulse_height == http->durable_height;
+    if (is_quiet && !http->was_quiet) {
+        index_drop_caches(http->index);
 #ifdef __GLIBC__
-    if (is_quiet && !http->was_quiet) (void)malloc_trim(0);
+        (void)malloc_trim(0);
 #endif
+    }
     http->was_quiet = is_quiet;
     http->pulse_height = http->durable_height;
 }

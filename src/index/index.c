@@ -181,6 +181,13 @@ void index_close(struct index *index) {
     free(index);
 }
 
+void index_drop_caches(struct index *index) {
+    sidecar_drop_cache(&index->store.file);
+    sidecar_drop_cache(&index->timeline);
+    sidecar_drop_cache(&index->publisher.collection);
+    if (index->source.drop_cache != NULL) index->source.drop_cache(index->source.context);
+}
+
 /* Events and background work. */
 
 /* Refusals in replayed blocks are in the ledger's notes already. */

@@ -67,6 +67,10 @@ void sidecar_close(struct sidecar *sidecar) {
     *sidecar = (struct sidecar){.layout = sidecar->layout, .path = sidecar->path};
 }
 
+void sidecar_drop_cache(struct sidecar *sidecar) {
+    if (sidecar->db != NULL) (void)sqlite3_db_release_memory(sidecar->db);
+}
+
 /* SQLite itself discards a write-ahead log that it finds beside an empty file. */
 void sidecar_remove(struct sidecar *sidecar) {
     sidecar_close(sidecar);

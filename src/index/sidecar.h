@@ -39,6 +39,8 @@ bool sidecar_begin(struct sidecar *sidecar);
 bool sidecar_commit(struct sidecar *sidecar);
 /* Drops what is not committed and forgets the failure. The next sidecar_begin starts afresh. */
 void sidecar_close(struct sidecar *sidecar);
+/* Frees the pages that can be read again. */
+void sidecar_drop_cache(struct sidecar *sidecar);
 /* Closes and deletes it. */
 void sidecar_remove(struct sidecar *sidecar);
 

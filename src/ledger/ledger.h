@@ -33,6 +33,8 @@ enum status ledger_open(const char *path, const struct hash *chain, uint32_t mem
                         char *ret_detail, size_t detail_bytes) MUST_USE;
 /* Writes since the last commit are dropped. NULL is ignored. */
 void ledger_close(struct ledger *ledger);
+/* Frees the pages of the database that can be read again. */
+void ledger_drop_cache(struct ledger *ledger);
 /* Whether ledger_open created the file. For a member that has run before, that means amnesia. */
 bool ledger_is_new(const struct ledger *ledger);
 
