@@ -197,13 +197,18 @@ const BELIEF_PLAIN = {
   safe: interval, threshold, height: uint, commitment: hash,
   opening: orNull(number(-1n, 63n)), family: orNull(shown(64)) };
 const amount = number(-VALUE_MAX, VALUE_MAX);
+/** A tuple whose last field is left out when it says nothing. */
+const ending = (fields, last) => (value, name) =>
+  tuple(value?.length > Object.keys(fields).length ? { ...fields, ...last } : fields)(value, name);
+const MEASURE = { unit: orNull(shown(32)), decimals: upTo(15n) };
 const ABOUT = tuple({
   subject: orNull(shown(400)),
   standing: orNull(tuple({ lifetime: number(1n, UINT_MAX), closed: upTo(1n), since: uint, sinceUs: uint })),
-  number: orNull(tuple({ unit: orNull(shown(32)), decimals: upTo(15n), tolerance: number(1n, INT_MAX), value: amount, verdict: amount })) });
-const TERMS = tuple({
+  number: orNull(ending({ ...MEASURE, tolerance: number(1n, INT_MAX), value: amount, verdict: amount }, { observedUs: number(1n, UINT_MAX) })) });
+const TERMS = ending({
   prior: listOf(int, 0, 64), cap: number(1n, INT_MAX), rho: upTo(1000n), decideAt: number(1n, INT_MAX), minMargin: upTo(256n),
-  minSupport: upTo(256n), minContributors: upTo(256n), windowUs: uint, deadlineUs: uint });
+  minSupport: upTo(256n), minContributors: upTo(256n), windowUs: uint, deadlineUs: uint },
+{ trackRecord: tuple({ verdicts: number(1n, 1000000n), right: upTo(1000000n) }) });
 const topicName = (value, name) => {
   insist(typeof value === 'string' && /^[a-z][a-z0-9-]{0,31}$/.test(value), `${name} is not a valid topic name`);
   return value;
@@ -214,9 +219,14 @@ const BELIEF = (value, name) => value.length > 20 ? BELIEF_WITH_TERMS(value, nam
   : tuple(value.length === 20 ? { ...BELIEF_PLAIN, about: ABOUT } : BELIEF_PLAIN)(value, name); // what says nothing is not written
 
 const MARKINGS = ['green', 'amber', 'amber+strict', 'red'];
+const SHARED = { hypotheses: listOf(shown(128), 0, 64), mode: upTo(2n), lifetime: uint, marking: upTo(3n), terms: TERMS };
+const SHARED_BY_MODE = [
+  { ...SHARED, jury: tuple({ secret: upTo(1n), strengths: listOf(tuple({ name: properName, strength: uint }), 0, MEMBERS_MAX) }) },
+  SHARED,
+  { ...SHARED, series: tuple({ ...MEASURE, period: number(1n, 366n * 86400n), relative: upTo(1000000n) }) }];
 const TOPIC = growing({
   kind: only(23n), name: topicName,
-  shared: tuple({ hypotheses: listOf(shown(128), 0, 64), mode: upTo(2n), lifetime: uint, marking: upTo(3n), terms: TERMS }),
+  shared: (value, name) => tuple(SHARED_BY_MODE[Number(value?.[1])] ?? SHARED)(value, name),
   height: uint, list: hash, count: uint });
 
 const PARAMETERS = tuple({
@@ -262,6 +272,8 @@ function checkAbout({ about, status, height, terms }) {
   insist(terms || subject !== null || standing !== null || its !== null, 'the belief has an empty description');
   insist(standing === null || status !== (standing.closed ? 0n : 2n), 'the belief is marked both open and closed');
   insist(standing === null || standing.since <= height, 'the verdict is newer than the belief');
+  insist(terms || !its?.observedUs, 'a belief without terms has no time of measurement');
+  insist(!terms?.trackRecord || terms.trackRecord.right <= terms.trackRecord.verdicts, 'more verdicts are right than were counted');
   insist(its === null || status === 1n || its.verdict === 0n, 'the belief has a verdict but is not decided');
 }
 
@@ -893,6 +905,7 @@ async function stepTopic(found) {
   const { shared, ...topic } = file.topic ? TOPIC(cborDecode(file.topic), 'the topic') : { shared: null, name: null };
   insist(!belief || belief.topic === topic.name, 'the belief does not come with its own topic');
   if (!shared) return 'it belongs to no topic';
+  insist(belief || shared.mode === 1n, 'a jury or a series has no list');
   await insistInTrie(await sha256(encoder.encode(topic.name)), file.topic, file.topicPath, state.topics, 'the topic');
   found.topic = { ...topic, ...shared, marking: MARKINGS[shared.marking] };
   return `the topic ${topic.name} and its terms are in the signed state`;
@@ -936,8 +949,10 @@ const STEPS = [
 
 /** The time up to which the claim is known to hold. An ended subject can come back under the same id. */
 function asOfUs({ file, state, belief }) {
-  if (file.claim !== 'leaf' || belief.kind !== 12n) return state.settledUs < state.timeUs ? state.settledUs : state.timeUs;
-  return belief.kind === 12n && belief.topic && belief.standing ? belief.standing.sinceUs : state.timeUs;
+  const earlier = (one, other) => (other < one ? other : one);
+  const measured = (timeUs) => earlier(timeUs, belief?.number?.observedUs);
+  if (file.claim !== 'leaf' || belief.kind !== 12n) return measured(earlier(state.timeUs, state.settledUs));
+  return measured(belief.topic && belief.standing ? belief.standing.sinceUs : state.timeUs);
 }
 
 function resultOf(found) {

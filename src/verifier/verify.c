@@ -226,9 +226,10 @@ static enum status step_current(struct inquiry *inquiry) {
     result->as_of_us = result->state.time_us;
     if (result->state.has_topics && !result->is_verdict)
         result->as_of_us = num_min_u64(result->as_of_us, result->state.settled_us);
-    if (!result->is_verdict || belief->about.lifetime_us == 0) return STATUS_OK;
-    if (belief->topic.bytes > 0) result->as_of_us = belief->verdict_time_us;
-    return belief->is_closed ? STATUS_OK : STATUS_STALE;
+    bool was_standing = result->is_verdict && belief->about.lifetime_us > 0;
+    if (was_standing && belief->topic.bytes > 0) result->as_of_us = belief->verdict_time_us;
+    if (belief->observed_us > 0) result->as_of_us = num_min_u64(result->as_of_us, belief->observed_us);
+    return !was_standing || belief->is_closed ? STATUS_OK : STATUS_STALE;
 }
 
 /* A subject comes with the record of its own topic, so that the marking can't be taken off. */
@@ -242,6 +243,8 @@ static enum status step_topic(struct inquiry *inquiry) {
     result->topic_name = result->has_topic ? result->topic.name : result->belief.topic;
     result->subject = result->claim == CLAIM_ABSENCE ? tries->absent : result->belief.about.subject;
     if (!result->has_topic) return STATUS_OK;
+    /* The verdicts of a jury or a series are in no list, so its empty one proves nothing. */
+    if (result->claim != CLAIM_SUBJECT && !topic_is_list(&result->topic.terms)) return STATUS_BAD_TYPE;
     const struct hash key = topic_key_of_text(result->topic.name);
     return trie_check_presence(&result->state.topics, &key, tries->topic, &tries->topic_path);
 }

@@ -57,6 +57,7 @@ static bool record_opening_valid(const struct record_belief *belief) {
 static bool value_valid(int64_t value) { return value >= -VALUE_MAX && value <= VALUE_MAX; }
 
 static bool number_valid(const struct record_belief *belief) {
+    if (belief->observed_us > 0 && !(belief->about.is_number && belief->has_terms)) return false;
     if (!belief->about.is_number) return belief->tolerance == 0 && belief->value == 0 && belief->verdict == 0;
     if (belief->status != QUESTION_DECIDED && belief->verdict != 0) return false;
     return belief->tolerance > 0 && value_valid(belief->value) && value_valid(belief->verdict);
@@ -141,11 +142,12 @@ static void record_put_about(struct writer *writer, const struct record_belief *
         cbor_put_null(writer);
         return;
     }
-    cbor_put_array(writer, NUMBER_FIELDS);
+    cbor_put_array(writer, NUMBER_FIELDS + (belief->observed_us > 0));
     about_put_measure(writer, &belief->about);
     cbor_put_int(writer, belief->tolerance);
     cbor_put_int(writer, belief->value);
     cbor_put_int(writer, belief->verdict);
+    if (belief->observed_us > 0) cbor_put_uint(writer, belief->observed_us);
 }
 
 static void record_put_terms(struct writer *writer, const struct record_belief *belief) {
@@ -261,12 +263,17 @@ static enum status record_take_standing(struct reader *reader, struct record_bel
 }
 
 static enum status record_take_number(struct reader *reader, struct record_belief *ret_belief) {
+    uint64_t fields;
     if (cbor_next_is_null(reader)) return cbor_take_null(reader);
-    TRY(cbor_take_array_exactly(reader, NUMBER_FIELDS));
+    TRY(cbor_take_array(reader, &fields));
+    if (fields != NUMBER_FIELDS && fields != NUMBER_FIELDS + 1) return STATUS_BAD_VALUE;
     TRY(about_take_measure(reader, &ret_belief->about));
     TRY(cbor_take_int(reader, &ret_belief->tolerance));
     TRY(cbor_take_int(reader, &ret_belief->value));
-    return cbor_take_int(reader, &ret_belief->verdict);
+    TRY(cbor_take_int(reader, &ret_belief->verdict));
+    if (fields == NUMBER_FIELDS) return STATUS_OK;
+    TRY(cbor_take_uint(reader, &ret_belief->observed_us));
+    return ret_belief->observed_us > 0 ? STATUS_OK : STATUS_NOT_CANONICAL;
 }
 
 static enum status record_take_about(struct reader *reader, struct record_belief *ret_belief) {

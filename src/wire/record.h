@@ -9,7 +9,7 @@
  *                flip_margin, margin_exact (0 or 1), [members, low, high] live, [members, low, high] safe,
  *                [numerator, denominator], height, commitment, opening, family, and optionally (wire/about.h):
  *                [subject or null, [lifetime_us, is_closed (0 or 1), height, time_us] or null,
- *                 [unit or null, decimals, tolerance, value, verdict] or null]]
+ *                 [unit or null, decimals, tolerance, value, verdict, and observed_us unless it is 0] or null]]
  *               from rules 5 on always with that, and then: terms (wire/terms.h), support, topic or null,
  *               is_disputed (0 or 1), later fields (wire/later.h)
  *     roster    [20, ...]                      last but one of the last block of an epoch (wire/roster.h)
@@ -95,6 +95,7 @@ struct record_belief {
     int64_t verdict;
     /* The rest is zero in a record that was last evaluated before rules 5. */
     bool has_terms;
+    uint64_t observed_us; /* when a number's value was measured; 0: unknown */
     struct terms terms;
     uint32_t support;   /* the fewest members without whose reports the lead would not suffice */
     struct slice topic; /* empty: none */
@@ -105,6 +106,11 @@ struct record_belief {
 /* Whether it takes evidence. */
 static inline bool record_belief_is_open(const struct record_belief *belief) {
     return belief->about.lifetime_us > 0 ? !belief->is_closed : belief->status == QUESTION_OPEN;
+}
+
+/* Whether it is a subject of a jury or a series (wire/round.h). */
+static inline bool record_belief_is_round(const struct record_belief *belief) {
+    return belief->topic.bytes > 0 && belief->mode != MODE_POOL;
 }
 
 /* The outcome for display: a hypothesis borrowed from the belief, or a number formatted into `value`. Uses the

@@ -1,8 +1,12 @@
 #include "wire/terms.h"
 
+#include "base/num.h"
 #include "wire/field.h"
 
-enum { TERMS_FIELDS = 9, TOPIC_TERMS_FIELDS = 5 };
+enum { TERMS_FIELDS = 9, TOPIC_TERMS_FIELDS = 5, JURY_TERMS_FIELDS = 2, SERIES_TERMS_FIELDS = 4 };
+
+_Static_assert(JURY_STRENGTHS_BYTES_MAX + 16 <= (HYPOTHESES_MAX - JURY_HYPOTHESES_MAX) * (HYPOTHESIS_BYTES_MAX + 2),
+               "a jury's terms are no longer than a list's");
 
 const char *const marking_names[MARKINGS + 1] = {"green", "amber", "amber+strict", "red", NULL};
 
@@ -15,11 +19,13 @@ enum status terms_valid(const struct terms *terms, uint32_t hypotheses_count) {
         if (!terms_amount_valid(terms->prior[i], -PARAMETER_LIMIT_QUANTA)) return STATUS_BAD_VALUE;
     if (!terms_amount_valid(terms->cap, 1) || !terms_amount_valid(terms->decide_at, 1)) return STATUS_BAD_VALUE;
     if (terms->min_margin > MEMBERS_MAX || terms->min_support > MEMBERS_MAX) return STATUS_BAD_VALUE;
+    if (terms->track_record.verdicts > TRACK_RECORD_MAX || terms->track_record.right > terms->track_record.verdicts)
+        return STATUS_BAD_VALUE;
     return terms->rho_thousandths <= 1000 && terms->min_contributors <= MEMBERS_MAX ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
 void terms_put(struct writer *writer, const struct terms *terms, uint32_t hypotheses_count) {
-    cbor_put_array(writer, TERMS_FIELDS);
+    cbor_put_array(writer, TERMS_FIELDS + (terms->track_record.verdicts > 0));
     cbor_put_array(writer, hypotheses_count);
     for (uint32_t i = 0; i < hypotheses_count; i++) cbor_put_int(writer, terms->prior[i]);
     cbor_put_int(writer, terms->cap);
@@ -30,11 +36,24 @@ void terms_put(struct writer *writer, const struct terms *terms, uint32_t hypoth
     cbor_put_uint(writer, terms->min_contributors);
     cbor_put_uint(writer, terms->window_us);
     cbor_put_uint(writer, terms->deadline_us);
+    if (terms->track_record.verdicts == 0) return;
+    cbor_put_array(writer, 2);
+    cbor_put_uint(writer, terms->track_record.verdicts);
+    cbor_put_uint(writer, terms->track_record.right);
+}
+
+static enum status terms_take_track_record(struct reader *reader, struct track_record *ret_record) {
+    TRY(cbor_take_array_exactly(reader, 2));
+    TRY(field_take_u32(reader, UINT32_MAX, &ret_record->verdicts));
+    TRY(field_take_u32(reader, UINT32_MAX, &ret_record->right));
+    return ret_record->verdicts > 0 ? STATUS_OK : STATUS_NOT_CANONICAL;
 }
 
 enum status terms_take(struct reader *reader, uint32_t hypotheses_count, struct terms *ret_terms) {
-    memset(ret_terms->prior, 0, sizeof ret_terms->prior);
-    TRY(cbor_take_array_exactly(reader, TERMS_FIELDS));
+    uint64_t fields;
+    *ret_terms = (struct terms){.cap = 0};
+    TRY(cbor_take_array(reader, &fields));
+    if (fields != TERMS_FIELDS && fields != TERMS_FIELDS + 1) return STATUS_BAD_VALUE;
     TRY(cbor_take_array_exactly(reader, hypotheses_count));
     for (uint32_t i = 0; i < hypotheses_count; i++) TRY(cbor_take_int(reader, &ret_terms->prior[i]));
     TRY(cbor_take_int(reader, &ret_terms->cap));
@@ -45,7 +64,93 @@ enum status terms_take(struct reader *reader, uint32_t hypotheses_count, struct 
     TRY(field_take_u32(reader, UINT32_MAX, &ret_terms->min_contributors));
     TRY(cbor_take_uint(reader, &ret_terms->window_us));
     TRY(cbor_take_uint(reader, &ret_terms->deadline_us));
+    if (fields > TERMS_FIELDS) TRY(terms_take_track_record(reader, &ret_terms->track_record));
     return terms_valid(ret_terms, hypotheses_count);
+}
+
+/* Juries. */
+
+void jury_strength_put(struct writer *writer, struct slice name, int64_t strength) {
+    cbor_put_array(writer, 2);
+    cbor_put_text(writer, name);
+    cbor_put_int(writer, strength);
+}
+
+enum status jury_strength_take(struct reader *reader, struct slice *ret_name, int64_t *ret_strength) {
+    TRY(cbor_take_array_exactly(reader, 2));
+    TRY(field_take_text(reader, ret_name));
+    return cbor_take_int(reader, ret_strength);
+}
+
+bool jury_name_precedes(struct slice first, struct slice second) {
+    size_t bytes = num_min_size(first.bytes, second.bytes);
+    int order = bytes > 0 ? memcmp(first.data, second.data, bytes) : 0;
+    return order != 0 ? order < 0 : first.bytes < second.bytes;
+}
+
+static enum status jury_terms_valid(const struct jury_terms *jury, uint32_t hypotheses_count) {
+    struct reader reader = reader_of(jury->strengths);
+    struct slice before = slice_of(NULL, 0), name;
+    int64_t strength;
+    if (hypotheses_count > JURY_HYPOTHESES_MAX || jury->strengths_count > MEMBERS_MAX) return STATUS_TOO_MANY;
+    if (jury->strengths.bytes > JURY_STRENGTHS_BYTES_MAX) return STATUS_TOO_LARGE;
+    for (uint32_t i = 0; i < jury->strengths_count; i++, before = name) {
+        TRY(jury_strength_take(&reader, &name, &strength));
+        if (!field_name_valid(name)) return STATUS_BAD_FORMAT;
+        if (!jury_name_precedes(before, name)) return STATUS_NOT_CANONICAL;
+        if (strength < 0 || strength > ITEM_LIMIT_QUANTA) return STATUS_BAD_VALUE;
+    }
+    return reader_end(&reader);
+}
+
+static void jury_terms_put(struct writer *writer, const struct jury_terms *jury) {
+    cbor_put_array(writer, JURY_TERMS_FIELDS);
+    cbor_put_uint(writer, jury->is_secret);
+    cbor_put_array(writer, jury->strengths_count);
+    if (jury->strengths.bytes > 0) writer_put(writer, jury->strengths.data, jury->strengths.bytes);
+}
+
+static enum status jury_terms_take(struct reader *reader, struct jury_terms *ret_jury) {
+    struct slice name;
+    int64_t strength;
+    uint32_t is_secret;
+    TRY(cbor_take_array_exactly(reader, JURY_TERMS_FIELDS));
+    TRY(field_take_u32(reader, 1, &is_secret));
+    TRY(field_take_count(reader, MEMBERS_MAX, &ret_jury->strengths_count));
+    const uint8_t *first = reader->data;
+    for (uint32_t i = 0; i < ret_jury->strengths_count; i++) TRY(jury_strength_take(reader, &name, &strength));
+    ret_jury->is_secret = is_secret == 1;
+    ret_jury->strengths = slice_of(first, (size_t)(reader->data - first));
+    return STATUS_OK;
+}
+
+/* Series. */
+
+static enum status series_terms_valid(const struct series_terms *series) {
+    TRY(about_valid(&series->measure));
+    if (!series->measure.is_number || series->relative > SERIES_RELATIVE_ONE) return STATUS_BAD_VALUE;
+    return series->period_s >= 1 && series->period_s <= SERIES_PERIOD_MAX_S ? STATUS_OK : STATUS_BAD_VALUE;
+}
+
+static void series_terms_put(struct writer *writer, const struct series_terms *series) {
+    cbor_put_array(writer, SERIES_TERMS_FIELDS);
+    about_put_measure(writer, &series->measure);
+    cbor_put_uint(writer, series->period_s);
+    cbor_put_uint(writer, series->relative);
+}
+
+static enum status series_terms_take(struct reader *reader, struct series_terms *ret_series) {
+    TRY(cbor_take_array_exactly(reader, SERIES_TERMS_FIELDS));
+    TRY(about_take_measure(reader, &ret_series->measure));
+    TRY(field_take_u32(reader, UINT32_MAX, &ret_series->period_s));
+    return field_take_u32(reader, UINT32_MAX, &ret_series->relative);
+}
+
+/* Topics. */
+
+const char *topic_kind_name(enum question_mode mode) {
+    static const char *const names[] = {[MODE_PANEL] = "jury", [MODE_POOL] = "list", [MODE_NUMBER] = "series"};
+    return names[mode];
 }
 
 enum status topic_terms_valid(const struct topic_terms *terms) {
@@ -55,22 +160,30 @@ enum status topic_terms_valid(const struct topic_terms *terms) {
     if (count > HYPOTHESES_MAX) return STATUS_TOO_MANY;
     for (uint32_t i = 0; i < count; i++)
         if (!field_text_valid(terms->hypotheses[i], HYPOTHESIS_BYTES_MAX)) return STATUS_BAD_FORMAT;
+    if (topic_is_jury(terms)) TRY(jury_terms_valid(&terms->jury, count));
+    if (topic_is_series(terms)) TRY(series_terms_valid(&terms->series));
     return field_texts_distinct(terms->hypotheses, count) ? terms_valid(&terms->terms, count) : STATUS_DUPLICATE;
 }
 
 void topic_terms_put(struct writer *writer, const struct topic_terms *terms) {
-    cbor_put_array(writer, TOPIC_TERMS_FIELDS);
+    cbor_put_array(writer, TOPIC_TERMS_FIELDS + !topic_is_list(terms));
     cbor_put_array(writer, terms->hypotheses_count);
     for (uint32_t i = 0; i < terms->hypotheses_count; i++) cbor_put_text(writer, terms->hypotheses[i]);
     cbor_put_uint(writer, terms->mode);
     cbor_put_uint(writer, terms->lifetime_us);
     cbor_put_uint(writer, terms->marking);
     terms_put(writer, &terms->terms, terms->hypotheses_count);
+    if (topic_is_jury(terms)) jury_terms_put(writer, &terms->jury);
+    if (topic_is_series(terms)) series_terms_put(writer, &terms->series);
 }
 
 enum status topic_terms_take(struct reader *reader, struct topic_terms *ret_terms) {
     uint32_t mode, marking;
-    TRY(cbor_take_array_exactly(reader, TOPIC_TERMS_FIELDS));
+    uint64_t fields;
+    ret_terms->jury = (struct jury_terms){.is_secret = false};
+    ret_terms->series = (struct series_terms){.period_s = 0};
+    TRY(cbor_take_array(reader, &fields));
+    if (fields < TOPIC_TERMS_FIELDS) return STATUS_BAD_VALUE;
     TRY(field_take_count(reader, HYPOTHESES_MAX, &ret_terms->hypotheses_count));
     for (uint32_t i = 0; i < ret_terms->hypotheses_count; i++)
         TRY(field_take_text(reader, &ret_terms->hypotheses[i]));
@@ -79,7 +192,10 @@ enum status topic_terms_take(struct reader *reader, struct topic_terms *ret_term
     TRY(field_take_u32(reader, MARKINGS - 1, &marking));
     ret_terms->mode = (enum question_mode)mode;
     ret_terms->marking = (enum marking)marking;
+    if (fields - TOPIC_TERMS_FIELDS != !topic_is_list(ret_terms)) return STATUS_BAD_VALUE;
     TRY(terms_take(reader, ret_terms->hypotheses_count, &ret_terms->terms));
+    if (topic_is_jury(ret_terms)) TRY(jury_terms_take(reader, &ret_terms->jury));
+    if (topic_is_series(ret_terms)) TRY(series_terms_take(reader, &ret_terms->series));
     return topic_terms_valid(ret_terms);
 }
 
@@ -107,4 +223,35 @@ void topic_terms_threats(struct topic_terms *ret_terms) {
                   .min_support = 2,
                   .min_contributors = 1},
     };
+}
+
+/* An unmeasured judge is taken to be right four times in five, and to err with the others as real ones do. A lead of 3 to 1
+ * then takes about three votes in four, and one vote alone never has it. */
+static void topic_terms_jury(struct topic_terms *ret_terms) {
+    *ret_terms = (struct topic_terms){
+        .hypotheses_count = 2,
+        .hypotheses = {slice_of_text("pass"), slice_of_text("fail")},
+        .mode = MODE_PANEL,
+        .lifetime_us = UINT64_C(30) * 86400 * 1000000,
+        .terms = {.cap = INT64_C(1386294361),
+                  .decide_at = INT64_C(1098612289),
+                  .rho_thousandths = 350,
+                  .min_support = 1,
+                  .window_us = UINT64_C(600) * 1000000},
+    };
+}
+
+static void topic_terms_series(struct topic_terms *ret_terms) {
+    *ret_terms = (struct topic_terms){
+        .mode = MODE_NUMBER,
+        .lifetime_us = UINT64_C(7) * 86400 * 1000000,
+        .terms = {.cap = 1, .decide_at = 1, .window_us = UINT64_C(30) * 1000000},
+        .series = {.measure = {.is_number = true, .decimals = 3}, .period_s = 60},
+    };
+}
+
+void topic_terms_default(enum question_mode mode, struct topic_terms *ret_terms) {
+    static void (*const fill[])(struct topic_terms *) = {
+        [MODE_PANEL] = topic_terms_jury, [MODE_POOL] = topic_terms_threats, [MODE_NUMBER] = topic_terms_series};
+    fill[mode](ret_terms);
 }

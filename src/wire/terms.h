@@ -1,13 +1,17 @@
 /* Terms: what decides a question besides its evidence (docs/formats.md, "Terms and topics").
  *
  *     terms        [[prior ...], cap, rho, decide_at, min_margin, min_support, min_contributors, window_us, deadline_us]
- *     topic terms  [[hypothesis ...], mode, lifetime_us, marking, terms] */
+ *                  and last, if there is a track record: [verdicts, right]
+ *     topic terms  [[hypothesis ...], mode, lifetime_us, marking, terms]
+ *                  and last, for a jury: [is_secret (0 or 1), [[member's name, strength] ...]]
+ *                  or for a series: [unit or null, decimals, period_s, relative tolerance] */
 #ifndef WIRE_TERMS_H
 #define WIRE_TERMS_H
 
 #include "base/bytes.h"
 #include "base/limits.h"
 #include "base/status.h"
+#include "wire/about.h"
 
 enum question_mode { MODE_PANEL = 0, MODE_POOL = 1, MODE_NUMBER = 2 };
 
@@ -16,6 +20,13 @@ enum question_mode { MODE_PANEL = 0, MODE_POOL = 1, MODE_NUMBER = 2 };
 enum marking { MARKING_GREEN, MARKING_AMBER, MARKING_AMBER_STRICT, MARKING_RED, MARKINGS };
 /* "green", "amber", "amber+strict", "red". */
 extern const char *const marking_names[MARKINGS + 1];
+
+/* How verdicts under some terms fared on known answers that were not used to choose the terms. All zeros: unmeasured. */
+struct track_record {
+    uint32_t verdicts; /* up to TRACK_RECORD_MAX */
+    uint32_t right;
+};
+enum { TRACK_RECORD_MAX = 1000000 };
 
 /* Units and ranges are those of an ask (wire/item.h). */
 struct terms {
@@ -28,16 +39,44 @@ struct terms {
     uint32_t min_contributors; /* 0: a quorum. Only a topic can ask for another number. */
     uint64_t window_us;
     uint64_t deadline_us;
+    struct track_record track_record; /* only a jury has one */
 };
 
-#define TERMS_BYTES_MAX (9 * HYPOTHESES_MAX + 64)
+#define TERMS_BYTES_MAX (9 * HYPOTHESES_MAX + 80)
 
 enum status terms_valid(const struct terms *terms, uint32_t hypotheses_count) MUST_USE;
 void terms_put(struct writer *writer, const struct terms *terms, uint32_t hypotheses_count);
 /* `ret_terms` is undefined on failure. */
 enum status terms_take(struct reader *reader, uint32_t hypotheses_count, struct terms *ret_terms) MUST_USE;
 
-/* All that the subjects of a topic share. Its list is of the first hypothesis. */
+/* A jury's strengths take the room of the hypotheses that it can't have. */
+enum { JURY_HYPOTHESES_MAX = 16, JURY_STRENGTHS_BYTES_MAX = 6144 };
+
+struct jury_terms {
+    bool is_secret;
+    /* What the votes of some members are worth, in quanta from 0 to ITEM_LIMIT_QUANTA; any other member's is worth the cap.
+     * These are the encoded pairs, ascending by name. Names outlast keys, and don't pass to a place's next holder. */
+    uint32_t strengths_count;
+    struct slice strengths;
+};
+
+void jury_strength_put(struct writer *writer, struct slice name, int64_t strength);
+/* Takes the next pair off a reader of `strengths`. The name is borrowed. */
+enum status jury_strength_take(struct reader *reader, struct slice *ret_name, int64_t *ret_strength) MUST_USE;
+/* The order of their names. */
+bool jury_name_precedes(struct slice first, struct slice second);
+
+enum { SERIES_PERIOD_MAX_S = 366 * 86400, SERIES_RELATIVE_ONE = 1000000, SERIES_RELATIVE_DECIMALS = 6 };
+
+struct series_terms {
+    struct about measure; /* its unit and decimals */
+    uint32_t period_s;    /* rounds begin at its multiples, counted from the Unix epoch */
+    /* The tolerance is this share of a round's median, in SERIES_RELATIVE_ONE, if that is more than decide_at. */
+    uint32_t relative;
+};
+
+/* All that the subjects of a topic share. The mode says its kind: a pool is a list, of the first hypothesis; a panel is a
+ * jury; a number is a series. */
 struct topic_terms {
     uint32_t hypotheses_count;
     struct slice hypotheses[HYPOTHESES_MAX];
@@ -45,7 +84,15 @@ struct topic_terms {
     uint64_t lifetime_us;
     enum marking marking;
     struct terms terms;
+    struct jury_terms jury;     /* zeros unless it is one */
+    struct series_terms series; /* likewise */
 };
+
+static inline bool topic_is_list(const struct topic_terms *terms) { return terms->mode == MODE_POOL; }
+static inline bool topic_is_jury(const struct topic_terms *terms) { return terms->mode == MODE_PANEL; }
+static inline bool topic_is_series(const struct topic_terms *terms) { return terms->mode == MODE_NUMBER; }
+/* "list", "jury" or "series". */
+const char *topic_kind_name(enum question_mode mode);
 
 #define TOPIC_TERMS_BYTES_MAX (HYPOTHESES_MAX * (HYPOTHESIS_BYTES_MAX + 2) + TERMS_BYTES_MAX + 32)
 
@@ -60,5 +107,7 @@ bool topic_name_valid(struct slice name);
 /* The topic that every group has, and the terms that it begins with. */
 #define TOPIC_THREATS "threats"
 void topic_terms_threats(struct topic_terms *ret_terms);
+/* The terms of a new topic of that kind, as far as its proposal is silent. A series still needs its tolerance. */
+void topic_terms_default(enum question_mode mode, struct topic_terms *ret_terms);
 
 #endif

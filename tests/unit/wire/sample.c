@@ -220,7 +220,14 @@ static void sample_reconfigure(struct prng *prng, struct sample_texts *texts, st
 
 static void sample_topic(struct prng *prng, struct item_topic *ret_topic) {
     *ret_topic = (struct item_topic){.name = slice_of_text("a-topic-1"), .is_end = prng_chance(prng, 1, 4)};
-    topic_terms_threats(&ret_topic->terms);
+    static const uint8_t strengths[] = {0x82, 0x61, 'a', 0x00, 0x82, 0x61, 'b', 0x18, 0x64};
+    struct topic_terms *terms = &ret_topic->terms;
+    topic_terms_default((enum question_mode)prng_below(prng, MODE_NUMBER + 1), terms);
+    if (topic_is_jury(terms)) {
+        terms->jury = (struct jury_terms){prng_chance(prng, 1, 2), 2, slice_of(strengths, sizeof strengths)};
+        if (prng_chance(prng, 1, 2)) terms->terms.track_record = (struct track_record){140, 124};
+    }
+    if (topic_is_series(terms)) terms->series.relative = (uint32_t)prng_below(prng, SERIES_RELATIVE_ONE);
     ret_topic->terms.marking = (enum marking)prng_below(prng, MARKINGS);
     ret_topic->terms.terms.prior[1] = sample_quanta(prng, -PARAMETER_LIMIT_QUANTA, PARAMETER_LIMIT_QUANTA);
     ret_topic->terms.terms.min_contributors = (uint32_t)prng_between(prng, 0, MEMBERS_MAX);
