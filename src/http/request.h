@@ -36,8 +36,12 @@ struct submission {
     uint32_t first_index;
     uint32_t index;
     bool is_ask;
-    bool may_lack_room; /* so the answer waits for execution, whatever was requested */
-    bool is_void;       /* the lane restarted before they were executed */
+    bool may_lack_room;             /* so the answer waits for execution, whatever was requested */
+    bool is_adrift;                 /* the lane has restarted, and its items may still move */
+    bool is_void;                   /* the last of them is in an abandoned batch */
+    struct replica_place old_first; /* while adrift: where they were */
+    struct replica_place old_last;
+    uint64_t awaited_seq; /* a later batch than `seq` that may hold some of them, or 0 */
     bool is_executed;
     uint64_t height; /* of the block that executed the last of them, when is_executed */
     uint64_t refused_count;

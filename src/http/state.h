@@ -52,12 +52,10 @@ struct http {
     uint64_t available_seq;
     uint64_t durable_height; /* executed and committed to the ledger */
     uint64_t executed_seq;
-    /* Batches abandoned when this member's lane restarted. Their items are resubmitted in batches up to `until`. */
     struct {
         uint64_t first;
         uint64_t last;
-        uint64_t until; /* UINT64_MAX: not known yet */
-    } again;
+    } abandoned; /* the batches that this member's lane left behind when it restarted */
 
     struct {
         uint64_t available_seq;
@@ -105,7 +103,16 @@ bool writes_admit(struct request *request);
 /* Answers a waiting write if it has reached its acknowledgement or timed out. */
 void writes_resume(struct request *request);
 
+/* carry.c */
+/* The lane or the epoch has changed, or items have moved. */
+void carry_on_event(struct http *http, const struct replica_event *event);
+/* The request repeats an item of this batch. */
+void carry_repeated(struct request *request, uint64_t seq);
+/* Ends `is_adrift` once everything is resubmitted. If `is_void` remains, the items were lost on the way. */
+void carry_settle(struct request *request);
+
 /* waiting.c */
+void waiting_note_refusal(struct submission *submission, const struct replica_event *event);
 void waiting_remove(struct request *request);
 /* Resumes an answered request; the daemon has to run afterwards. */
 void waiting_release(struct request *request);

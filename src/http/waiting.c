@@ -87,6 +87,15 @@ void waiting_end(struct http *http) {
     CHECK(http->waiting_count == 0);
 }
 
+void waiting_note_refusal(struct submission *s, const struct replica_event *event) {
+    if (s->refused_count < REFUSALS_NAMED) {
+        s->refused[s->refused_count].seq = event->seq;
+        s->refused[s->refused_count].index = event->item;
+        s->refused[s->refused_count].why = event->status;
+    }
+    s->refused_count++;
+}
+
 /* Events are only noted: what an answer says, and whether it may be given yet, depends on all that one step did. */
 static void note_refused(struct http *http, const struct replica_event *event) {
     for (struct request *request = http->waiting; request != NULL; request = request->next) {
@@ -94,12 +103,7 @@ static void note_refused(struct http *http, const struct replica_event *event) {
         if (!s->is_placed || event->seq < s->first_seq || event->seq > s->seq) continue;
         if (event->seq == s->first_seq && event->item < s->first_index) continue;
         if (event->seq == s->seq && event->item > s->index) continue;
-        if (s->refused_count < REFUSALS_NAMED) {
-            s->refused[s->refused_count].seq = event->seq;
-            s->refused[s->refused_count].index = event->item;
-            s->refused[s->refused_count].why = event->status;
-        }
-        s->refused_count++;
+        waiting_note_refusal(s, event);
     }
 }
 
@@ -108,24 +112,10 @@ static void note_executed(struct http *http, const struct replica_event *event) 
     if (event->seq > http->executed_seq) http->executed_seq = event->seq;
     for (struct request *request = http->waiting; request != NULL; request = request->next) {
         struct submission *s = &request->submission;
-        if (!s->is_placed || s->is_executed || event->seq < s->seq) continue;
+        if (!s->is_placed || s->is_executed || s->is_adrift || s->is_void) continue;
+        if (event->seq < s->seq || event->seq < s->awaited_seq) continue;
         s->is_executed = true;
         s->height = event->height;
-    }
-}
-
-/* When the lane restarts or the key changes, the old lane ends at its last executed batch. Requests waiting for later
- * ones are told to retry, because their items are resubmitted at new positions. */
-static void note_lane(struct http *http) {
-    struct replica_lane lane;
-    replica_lane(http_replica(http), http->self, &lane);
-    if (lane.begun <= http->durable.seq) return;
-    http->again.first = http->executed_seq + 1;
-    http->again.last = lane.begun;
-    http->again.until = UINT64_MAX;
-    for (struct request *request = http->waiting; request != NULL; request = request->next) {
-        struct submission *s = &request->submission;
-        s->is_void = s->is_placed && !s->is_executed && s->seq <= http->again.last;
     }
 }
 
@@ -142,7 +132,9 @@ void http_on_event(struct http *http, const struct replica_event *event) {
         note_refused(http, event);
         break;
     case EVENT_EPOCH:
-    case EVENT_LANE: note_lane(http); break;
+    case EVENT_LANE:
+    case EVENT_QUEUE_MOVED:
+    case EVENT_ITEM_MOVED: carry_on_event(http, event); break;
     default: return;
     }
     http->has_news = true;
@@ -155,7 +147,6 @@ void http_committed(struct http *http, struct replica_place own) {
         http->durable = own;
         http->has_news = true;
     }
-    if (http->again.until == UINT64_MAX && own.seq >= http->again.last) http->again.until = own.seq;
     if (status.checkpoint.height > http->durable_height) {
         http->durable_height = status.checkpoint.height;
         http->has_news = true;

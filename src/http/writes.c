@@ -156,13 +156,6 @@ static bool may_be_repeated(enum status why) {
            why == STATUS_QUESTION_CLOSED || why == STATUS_SEALED;
 }
 
-/* Whether the batch was abandoned and its replacement is not executed yet. */
-static bool is_said_again(const struct http *http, uint64_t seq) {
-    struct replica_lane lane;
-    replica_lane(http_replica(http), http->self, &lane);
-    return seq >= http->again.first && seq <= http->again.last && lane.committed_seq < http->again.until;
-}
-
 /* Even a timely report is void if too few others reported. */
 static void note_void(struct request *request, const struct draft *draft, enum status why) {
     const struct machine *machine = http_machine(request->http);
@@ -206,10 +199,7 @@ static enum status judge_repeated(struct request *request, const struct draft *d
     const struct hashed_item hashed = writes_hash(request->http, draft, &writer);
     switch (dedup_find(&request->http->index->dedup, &hashed, &place)) {
     case DEDUP_SAME:
-        if (is_said_again(request->http, place.seq))
-            return refusal_say(
-                ret_refusal, STATUS_BUSY,
-                "this member's lane has restarted and the item is being resubmitted; try again in a moment");
+        carry_repeated(request, place.seq);
         s->duplicates++;
         note_place(s, place);
         note_void(request, draft, why);
@@ -387,7 +377,7 @@ static void writes_await(struct request *request) {
     struct replica_lane lane;
     struct submission *s = &request->submission;
     replica_lane(http_replica(request->http), request->http->self, &lane);
-    if (s->accepted == 0 && s->seq <= lane.committed_seq) {
+    if (s->accepted == 0 && !s->is_adrift && s->seq <= lane.committed_seq) {
         /* At this height or before. */
         s->is_executed = true;
         s->height = machine_height(http_machine(request->http));
@@ -419,6 +409,7 @@ static void submit_list(struct request *request, struct form_list list) {
     struct submission *s = &request->submission;
     struct replica *replica = http_replica(request->http);
     struct replica_mark mark = replica_mark(replica);
+    recall_queue(request->http->index);
     dedup_mark(&request->http->index->dedup);
     enum status ended = submit_all(request, &list, &s->refusal);
     if (ended != STATUS_NOT_FOUND || (!s->is_placed && s->asked.bytes == 0)) {
@@ -627,7 +618,8 @@ static enum ack writes_ack_reached(const struct request *request) {
     if (s->is_executed && s->height <= http->durable_height)
         return http->certified_height >= s->height ? ACK_FINAL : ACK_COMMITTED;
     if (!s->is_placed) return ACK_NONE;
-    return http->available_seq >= s->seq ? ACK_AVAILABLE : ACK_LOCAL;
+    bool is_available = !s->is_adrift && http->available_seq >= s->seq && http->available_seq >= s->awaited_seq;
+    return is_available ? ACK_AVAILABLE : ACK_LOCAL;
 }
 
 static void put_ack(struct text *text, enum ack ack) {
@@ -750,8 +742,9 @@ static bool writes_have_quorum(const struct http *http) {
 
 void writes_resume(struct request *request) {
     struct submission *s = &request->submission;
+    carry_settle(request);
     if (s->existed && !s->is_executed) (void)writes_find_question(request);
-    if (s->is_void) {
+    if (s->is_void && !s->is_adrift) {
         answer_sentence(request, STATUS_UNAVAILABLE, "this member's lane has restarted, so send the request again");
         return;
     }

@@ -101,6 +101,15 @@ void dedup_add(struct dedup *dedup, const struct hashed_item *hashed, struct ded
     dedup_journal_key(dedup, key);
 }
 
+void dedup_remove(struct dedup *dedup, const struct hashed_item *hashed) {
+    struct dedup_table *tables[] = {&dedup->young, &dedup->old};
+    uint64_t key = dedup_key_of(hashed);
+    for (size_t i = 0; key != 0 && i < 2; i++) {
+        const struct dedup_entry *entry = dedup_find_entry(tables[i], key);
+        if (entry != NULL && entry->digest == hashed_item_digest(hashed)) dedup_erase_key(tables[i], key);
+    }
+}
+
 void dedup_mark(struct dedup *dedup) {
     dedup->journal_count = 0;
     if (dedup->young.count >= DEDUP_GENERATION) grow_old(dedup);

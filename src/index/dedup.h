@@ -56,6 +56,8 @@ struct dedup {
 bool dedup_remembers(enum item_kind kind);
 /* Records an item's position. Ignores other kinds. */
 void dedup_add(struct dedup *dedup, const struct hashed_item *hashed, struct dedup_place place);
+/* The item, in these words, will never be executed. */
+void dedup_remove(struct dedup *dedup, const struct hashed_item *hashed);
 /* Sets the point to rewind to. */
 void dedup_mark(struct dedup *dedup);
 void dedup_rewind(struct dedup *dedup);

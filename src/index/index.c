@@ -200,6 +200,7 @@ void index_on_event(struct index *index, const struct replica_event *event) {
     if (!index->is_started) return;
     if (event->kind == EVENT_EXECUTED) remember_executed(index, event->height);
     if (event->kind == EVENT_REFUSED && event->member == index->self) remember_refused(index, event);
+    recall_on_event(index, event);
     if (event->kind == EVENT_CERTIFIED) index_note_certified(index);
 }
 

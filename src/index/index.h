@@ -80,6 +80,7 @@ struct index {
         uint64_t seq;
         struct item_cursor cursor;
         uint32_t index;
+        bool has_queue_moved;
     } recall;
 };
 
@@ -141,6 +142,9 @@ void recall_submitted(struct index *index, const struct hashed_item *hashed, str
 void recall_executed(struct index *index, uint64_t seq, const struct item *items, uint32_t count);
 /* True while there is more. */
 bool recall_step(struct index *index);
+/* Follows items to their new positions. Those of a queue that has moved are right only after recall_queue. */
+void recall_on_event(struct index *index, const struct replica_event *event);
+void recall_queue(struct index *index);
 bool recall_is_whole(const struct index *index);
 void recall_free(struct index *index);
 

@@ -39,6 +39,34 @@ void recall_start(struct index *index) {
     replica_each_waiting(index_replica(index), recall_waiting, index);
 }
 
+static void recall_requeued(void *context, struct replica_place place, struct slice bytes) {
+    struct reader reader = reader_of(bytes);
+    struct item item;
+    MUST(item_take(&reader, &item, NULL));
+    const struct hashed_item hashed = hashed_item_of(&item, bytes);
+    dedup_add(&((struct index *)context)->dedup, &hashed, (struct dedup_place){place.seq, place.index});
+}
+
+void recall_queue(struct index *index) {
+    if (index->recall.has_queue_moved) replica_each_waiting(index_replica(index), recall_requeued, index);
+    index->recall.has_queue_moved = false;
+}
+
+void recall_on_event(struct index *index, const struct replica_event *event) {
+    if (event->kind == EVENT_QUEUE_MOVED) {
+        index->recall.has_queue_moved = true;
+        /* What has taken its place was returned by others, and must be read back. */
+        if (index->recall.said_from >= event->seq && index->recall.said_from != UINT64_MAX)
+            index->recall.said_from = event->to_seq;
+    }
+    if (event->kind == EVENT_QUEUE_LEAVES) recall_queue(index);
+    if (event->kind != EVENT_ITEM_MOVED || replica_was_said(event->status)) return;
+    if (event->status == STATUS_OK)
+        dedup_add(&index->dedup, event->moved, (struct dedup_place){event->to_seq, event->to_item});
+    else
+        dedup_remove(&index->dedup, event->moved);
+}
+
 bool recall_is_whole(const struct index *index) {
     const struct recall *recall = &index->recall;
     return !recall->is_seeking && recall->done >= recall->last;

@@ -130,6 +130,9 @@ static void on_event(void *context, const struct replica_event *event) {
         node->lane_moved = true;
         break;
     case EVENT_SNAPSHOT: node->arrival.is_whole = true; break;
+    case EVENT_QUEUE_MOVED:
+    case EVENT_QUEUE_LEAVES:
+    case EVENT_ITEM_MOVED:
     case EVENT_BATCH_AVAILABLE:
     case EVENT_BATCH_EXECUTED:
     case EVENT_BELIEF: break;

@@ -200,6 +200,6 @@ void replica_end_epoch(struct replica *r, const struct queued_block *last, bool 
     take_signatures(r, height);
     r->lanes_moved = true;
     r->retry = true;
-    replica_resubmit(r);
     replica_event(r, &(struct replica_event){.kind = EVENT_EPOCH, .height = height});
+    replica_resubmit(r);
 }

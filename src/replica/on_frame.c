@@ -25,6 +25,7 @@ void replica_send_frame(struct replica *r, uint32_t to, const struct frame *fram
 void replica_event(struct replica *r, const struct replica_event *event) {
     if (r->restoring && r->ports.replayed != NULL) r->ports.replayed(r->ports.context, event);
     if (r->restoring) return;
+    replica_follow_queue(r);
     replica_defer_event(r, event->kind);
     r->ports.event(r->ports.context, event);
 }
@@ -299,6 +300,7 @@ void replica_settle(struct replica *r) {
     }
     if (r->diverged) return;
     replica_recover_settle(r);
+    replica_follow_queue(r);
     look_for_available(r);
     replica_ask_range(r);
 }

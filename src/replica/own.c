@@ -261,8 +261,12 @@ void own_each(const struct own *own, own_visit *visit, void *context) {
     }
 }
 
-uint64_t own_sift(struct own *own, own_judge *is_new, const void *context) {
-    struct replica_mark kept = {0};
+static struct replica_place own_last_place(const struct replica_mark *filled) {
+    return (struct replica_place){filled->batches - 1, filled->last_items - 1};
+}
+
+uint64_t own_sift(struct own *own, own_judge *judge, own_moved *moved, void *context) {
+    struct replica_mark all = {0}, kept = {0};
     uint32_t byte = 0, content = 0, items = own->filled.items;
     for (uint32_t i = 0; i < items; i++) {
         struct own_item entry = own->items[i];
@@ -270,11 +274,18 @@ uint64_t own_sift(struct own *own, own_judge *is_new, const void *context) {
         struct reader reader = reader_of(bytes);
         struct item item;
         MUST(item_take(&reader, &item, NULL));
-        if (is_new(context, &item, bytes)) {
+        const struct hashed_item hashed = hashed_item_of(&item, bytes);
+        enum status verdict = judge(context, &hashed);
+        struct replica_mark next = kept;
+        own_count_item(&all, &entry);
+        own_count_item(&next, &entry);
+        if (verdict != STATUS_OK || next.items < all.items)
+            moved(context, &hashed, own_last_place(&all), own_last_place(&next), verdict);
+        if (verdict == STATUS_OK) {
             memmove(own->body + kept.bytes, own->body + byte, entry.bytes);
             memmove(own->contents + kept.content_bytes, own->contents + content, entry.content_bytes);
             own->items[kept.items] = entry;
-            own_count_item(&kept, &entry);
+            kept = next;
         } else {
             own_remove_key(own, entry.key);
         }

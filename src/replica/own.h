@@ -68,10 +68,13 @@ void own_keep(struct own *own, const struct replica_storage *storage);
  * STATUS_CORRUPT. */
 enum status own_restore(struct own *own, uint64_t number, const struct item *item, struct slice bytes,
                         struct slice content) MUST_USE;
-/* Removes the items that `is_new` rejects and closes the gaps. The ledger can drop items below the number
- * returned. */
-typedef bool own_judge(const void *context, const struct item *item, struct slice bytes);
-uint64_t own_sift(struct own *own, own_judge *is_new, const void *context);
+/* Removes the items that `judge` refuses and closes the gaps. `moved` learns of each item from the first gap on, with
+ * seqs that count batches from 0; for a removed one, `to` is the next free position. The ledger can drop items below
+ * the number returned. */
+typedef enum status own_judge(const void *context, const struct hashed_item *item);
+typedef void own_moved(void *context, const struct hashed_item *item, struct replica_place from,
+                       struct replica_place to, enum status verdict);
+uint64_t own_sift(struct own *own, own_judge *judge, own_moved *moved, void *context);
 /* Visits the queue in order; `batch` and `index` as in own_append. */
 typedef void own_visit(void *context, uint32_t batch, uint32_t index, struct slice bytes);
 void own_each(const struct own *own, own_visit *visit, void *context);

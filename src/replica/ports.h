@@ -12,6 +12,7 @@
 #include "crypto/merkle.h"
 #include "wire/block.h"
 #include "wire/checkpoint.h"
+#include "wire/hashed_item.h"
 #include "wire/header.h"
 #include "wire/record.h"
 #include "wire/vote.h"
@@ -38,6 +39,12 @@ enum replica_event_kind {
     /* Our lane was closed or renewed (see replica_status). With `status` STATUS_CLOCK_AHEAD, it is about to be
      * renewed because the clock was fast. */
     EVENT_LANE,
+    /* The queued items, promised for own batches from `seq` on, will be in those from `to_seq` on. */
+    EVENT_QUEUE_MOVED,
+    EVENT_QUEUE_LEAVES, /* a queue that has moved is about to be sent, at its present positions */
+    /* Item `item` of own batch `seq`, which is abandoned or still queued, is now at `to_seq` and `to_item`. If `status`
+     * is not STATUS_OK it was left out for that reason, and the position is that of whatever comes next. */
+    EVENT_ITEM_MOVED,
     EVENT_SNAPSHOT, /* the snapshot of `height` has arrived, ready to restart from */
     EVENT_DIVERGED, /* an honest majority has another root at `height`: this member has stopped */
 };
@@ -48,6 +55,9 @@ struct replica_event {
     uint64_t seq;
     uint64_t height;
     uint32_t item;
+    uint64_t to_seq;
+    uint32_t to_item;
+    const struct hashed_item *moved;
     enum status status;
     enum level level;
     const struct record_belief *belief;

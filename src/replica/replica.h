@@ -148,6 +148,13 @@ static inline bool place_is_behind(struct replica_place place, struct replica_pl
     return place.seq != other.seq ? place.seq > other.seq : place.index > other.index;
 }
 struct replica_place replica_kept(const struct replica *replica);
+/* Whether abandoned batches still wait to be resubmitted. */
+bool replica_is_resubmitting(const struct replica *replica);
+/* Whether an item was left out (EVENT_ITEM_MOVED) only because this member had said it before. */
+static inline bool replica_was_said(enum status why) {
+    return why == STATUS_DUPLICATE || why == STATUS_DUPLICATE_OBSERVATION || why == STATUS_UNKNOWN_OBSERVATION ||
+           why == STATUS_QUESTION_EXISTS;
+}
 /* Visits queued items in order. Slices are valid during the call. */
 typedef void replica_visit_waiting(void *context, struct replica_place place, struct slice item);
 void replica_each_waiting(const struct replica *replica, replica_visit_waiting *visit, void *context);

@@ -26,10 +26,10 @@ void replica_resubmit_collect(struct replica *r) {
 enum { HEIGHTS_ON_THE_WAY = 2 };
 
 /* Levels, answers and proposals are out of date. An unknown question may itself be in flight. */
-static bool is_worth_saying(struct replica *r, const struct item *item, struct slice bytes) {
-    if (item->kind == ITEM_LEVEL || item->kind == ITEM_ANSWER || item->kind == ITEM_RECONFIGURE) return false;
+static enum status resubmit_judge(struct replica *r, const struct item *item, struct slice bytes) {
+    if (item->kind == ITEM_LEVEL || item->kind == ITEM_ANSWER || item->kind == ITEM_RECONFIGURE) return STATUS_STALE;
     enum status status = replica_check_own(r, item, bytes);
-    return status == STATUS_OK || status == STATUS_UNKNOWN_QUESTION;
+    return status == STATUS_UNKNOWN_QUESTION ? STATUS_OK : status;
 }
 
 /* An array whose head is written last, once the count is known. */
@@ -78,9 +78,18 @@ static void say_again(struct replica *r, struct slice header_bytes, struct slice
     if (items_open(body, r->header->count, &cursor) != STATUS_OK) return;
     bool has_next = frame_contents_open(encoded, &contents) == STATUS_OK &&
                     frame_contents_next(&contents, &next, &content) == STATUS_OK;
+    struct replica_event moved = {
+        .kind = EVENT_ITEM_MOVED, .seq = r->header->seq, .to_seq = lanes_tip(&r->lanes, r->self).seq + 1};
+    r->is_saying_again = true;
     for (uint32_t i = 0; items_next(&cursor, &item, &bytes) == STATUS_OK; i++) {
         struct slice own = resubmit_content_of(&contents, i, &has_next, &next, &content);
-        if (!is_worth_saying(r, &item, bytes)) continue;
+        const struct hashed_item hashed = hashed_item_of(&item, bytes);
+        moved.item = i;
+        moved.to_item = items.count;
+        moved.moved = &hashed;
+        moved.status = resubmit_judge(r, &item, bytes);
+        replica_event(r, &moved);
+        if (moved.status != STATUS_OK) continue;
         own_remember(&r->own, &item, bytes);
         if (own.bytes > 0) {
             frame_content_put(&kept.items, items.count, own);
@@ -89,6 +98,7 @@ static void say_again(struct replica *r, struct slice header_bytes, struct slice
         writer_put(&items.items, bytes.data, bytes.bytes);
         items.count++;
     }
+    r->is_saying_again = false;
     if (items.count > 0) replica_emit_batch(r, list_end(&items), items.count, list_end(&kept));
 }
 
@@ -100,6 +110,8 @@ static bool is_up_to_date(const struct replica *r) {
         ahead += m != r->self && r->known[m].height > height + HEIGHTS_ON_THE_WAY;
     return r->queue_count == 0 && ahead <= r->heads - r->quorum;
 }
+
+bool replica_is_resubmitting(const struct replica *r) { return r->abandoned.count > 0; }
 
 void replica_resubmit(struct replica *r) {
     struct abandoned *abandoned = &r->abandoned;

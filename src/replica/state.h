@@ -255,8 +255,11 @@ struct replica {
     struct acks acks;
     bool lanes_moved; /* recheck whether there is work */
 
-    struct own own; /* our queued and in-flight items */
-    bool own_lost;  /* one of our stored batches could not be restored */
+    struct own own;        /* our queued and in-flight items */
+    bool own_lost;         /* one of our stored batches could not be restored */
+    uint64_t promised_seq; /* of the first queued batch, as observers know it; 0: they know of none */
+    bool has_queue_moved;
+    bool is_saying_again; /* a batch of resubmitted items is being built, and goes before the queue */
     uint64_t available_seq;
     uint64_t tick_batch_us; /* when the last empty batch was written, monotonic */
 
@@ -359,6 +362,8 @@ enum status replica_check_own(const struct replica *r, const struct item *item, 
 /* The lane has restarted past everything signed in it. Queued items stay, at new positions. Items resubmitted from
  * abandoned batches are older, so they are emitted first. */
 void replica_lane_began(struct replica *r);
+/* Tells observers if batches have come in ahead of the queue. Otherwise they would take those for the queued ones. */
+void replica_follow_queue(struct replica *r);
 /* Whether this member may sign the next position of its lane. It may not if it doesn't know what it signed before, if
  * nobody follows the lane any more, or if a batch for that position is on hold. */
 bool replica_may_write(const struct replica *r);

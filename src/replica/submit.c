@@ -70,30 +70,49 @@ enum status replica_check_own(const struct replica *r, const struct item *item, 
     return own_knows(&r->own, item, bytes) ? STATUS_DUPLICATE : STATUS_OK;
 }
 
-static bool submit_is_new(const void *context, const struct item *item, struct slice bytes) {
-    const struct hashed_item hashed = hashed_item_of(item, bytes);
-    enum status status = check_item(context, &hashed);
-    return status == STATUS_OK || status == STATUS_UNKNOWN_QUESTION;
-}
-
-/* A truncated ledger may still queue items that were batched and sent long ago. */
-static void sift_waiting(struct replica *r) {
-    uint64_t forget = own_sift(&r->own, submit_is_new, r);
-    if (r->own.kept > 1) r->ports.storage.forget_waiting(r->ports.storage.context, forget);
-}
-
-void replica_lane_began(struct replica *r) {
-    own_forget_emitted(&r->own);
-    if (r->lane_closed) sift_waiting(r);
-}
-
 /* The seq of the first queued batch: after everything signed, including batches on hold. */
 static uint64_t next_seq(const struct replica *r) {
     const struct hold *hold = &r->holds[r->self];
     uint64_t seq = lanes_tip(&r->lanes, r->self).seq;
     for (uint32_t i = 0; i < HELD_LANE_MAX && hold->count > 0; i++)
         if (hold->places[i].header != NULL) seq = num_max_u64(seq, hold->places[i].header->seq);
-    return seq + 1;
+    return seq + 1 + r->is_saying_again;
+}
+
+void replica_follow_queue(struct replica *r) {
+    uint64_t from = r->promised_seq;
+    r->promised_seq = r->own.filled.items > 0 ? next_seq(r) : 0;
+    if (from == 0 || r->promised_seq == 0 || r->promised_seq == from) return;
+    r->has_queue_moved = true;
+    replica_event(r, &(struct replica_event){.kind = EVENT_QUEUE_MOVED, .seq = from, .to_seq = r->promised_seq});
+}
+
+static enum status submit_judge(const void *context, const struct hashed_item *item) {
+    enum status status = check_item(context, item);
+    return status == STATUS_UNKNOWN_QUESTION ? STATUS_OK : status;
+}
+
+static void submit_sifted(void *context, const struct hashed_item *item, struct replica_place from,
+                          struct replica_place to, enum status verdict) {
+    struct replica *r = context;
+    replica_event(r, &(struct replica_event){.kind = EVENT_ITEM_MOVED,
+                                             .seq = next_seq(r) + from.seq,
+                                             .item = from.index,
+                                             .to_seq = next_seq(r) + to.seq,
+                                             .to_item = to.index,
+                                             .moved = item,
+                                             .status = verdict});
+}
+
+/* A truncated ledger may still queue items that were batched and sent long ago. */
+static void sift_waiting(struct replica *r) {
+    uint64_t forget = own_sift(&r->own, submit_judge, submit_sifted, r);
+    if (r->own.kept > 1) r->ports.storage.forget_waiting(r->ports.storage.context, forget);
+}
+
+void replica_lane_began(struct replica *r) {
+    own_forget_emitted(&r->own);
+    if (r->lane_closed) sift_waiting(r);
 }
 
 enum status replica_restore_waiting(struct replica *r, uint64_t number, const struct hash *hash, struct slice bytes,
@@ -142,9 +161,11 @@ enum status replica_submit_hashed(struct replica *r, struct replica_time now, co
     TRY(check_item(r, hashed));
     TRY(submit_check_rules(r, item));
     if (r->own.keys_count == 0) r->own.promised_bytes = 0;
+    replica_follow_queue(r);
     TRY(own_append(&r->own, item->kind, key, hashed->bytes, content, &batch, ret_index));
     r->own.promised_bytes += machine_price(r->machine, item);
-    *ret_seq = next_seq(r) + batch;
+    r->promised_seq = next_seq(r);
+    *ret_seq = r->promised_seq + batch;
     return STATUS_OK;
 }
 
@@ -216,9 +237,14 @@ static void submit_emit_first(struct replica *r) {
     struct writer body = writer_of(r->scratch, BATCH_BYTES_MAX);
     struct writer contents = writer_of(r->scratch + BATCH_BYTES_MAX, BATCH_CONTENT_BYTES_MAX);
     uint64_t forget;
+    replica_follow_queue(r);
+    if (r->has_queue_moved) replica_event(r, &(struct replica_event){.kind = EVENT_QUEUE_LEAVES});
+    r->has_queue_moved = false;
+    r->promised_seq = 0;
     uint32_t count = own_take_batch(&r->own, &body, &contents, &forget);
     CHECK(count > 0 && writer_status(&body) == STATUS_OK && writer_status(&contents) == STATUS_OK);
     replica_emit_batch(r, writer_slice(&body), count, writer_slice(&contents));
+    r->promised_seq = next_seq(r);
     if (forget > 0) r->ports.storage.forget_waiting(r->ports.storage.context, forget);
 }
 

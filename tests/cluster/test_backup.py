@@ -1,17 +1,20 @@
 """A backup of a running member under load, what is refused when it is put back, a restored member that asks the others before it votes and
 tells at places that it never signed, and content that is erased from the files of every member while everything signed still verifies."""
 import base64
+import concurrent.futures
 import glob
 import json
 import os
+import signal
 import subprocess
 import threading
 import time
 
-from cluster import Cluster, listing
+from cluster import Cluster, Refused, listing
 
 CONTENT = b"the bytes that somebody wants to be gone: " + os.urandom(24).hex().encode() * 40
 AT_ONCE = {"observation": "told at once", "llr": "0.5"}
+LAST_WORD = {"observation": "told after the backup", "llr": "0.5"}
 SMALL = b"a small one, inside its row: " + os.urandom(12).hex().encode()
 
 
@@ -132,7 +135,37 @@ def is_reminded(cluster, member, question):
     return False
 
 
-def restore(cluster, member, question, path):
+def writes_wait_through_the_renewal(cluster, member, question, closed):
+    """The others are paused, so these are promised positions that the member's forgotten batches will take."""
+    def tell(item):
+        try:
+            answer = member.post("/v1/evidence?ack=committed", item)
+        except Refused as refusal:
+            return json.loads(refusal.body)
+        return answer | {"is_executed": committed_seq_of(member) >= answer["seq"]}
+    others = [other for other in cluster.members if other is not member]
+    for other in others:
+        other.process.send_signal(signal.SIGSTOP)
+    member.start()
+    cluster.wait_until(lambda: cluster.answers(member), "the restored member answers")
+    items = [{"question": closed, **AT_ONCE}, {"question": question, **LAST_WORD}, {"question": question, **AT_ONCE}]
+    with concurrent.futures.ThreadPoolExecutor(4) as pool:
+        calls = []
+        for item in items:
+            calls.append(pool.submit(tell, item))
+            cluster.wait_until(lambda: member.status()["waiting_items"] >= len(calls), "the item is queued")
+        calls.append(pool.submit(tell, items[-1]))
+        for other in others:
+            other.process.send_signal(signal.SIGCONT)
+        late, forgotten, new, repeated = (call.result() for call in calls)
+    assert late.get("error") == "QUESTION_CLOSED", late
+    assert forgotten.get("duplicate") and forgotten["ack"] in ("committed", "final"), forgotten
+    assert (new.get("accepted"), new.get("refused"), new.get("is_executed")) == (1, 0, True), new
+    assert repeated.get("duplicate") and (repeated["seq"], repeated["index"]) == (new["seq"], new["index"]), (new, repeated)
+    assert new["seq"] > 512, "its position is in the old life of the lane"
+
+
+def restore(cluster, member, question, closed, path):
     """The ledger is lost and comes back older than what was signed."""
     lost = member.status()
     said = cluster.run("restore", path, member.directory, expect=1)
@@ -155,9 +188,7 @@ def restore(cluster, member, question, path):
     assert os.stat(os.path.join(member.directory, "ledger.db")).st_mode & 0o777 == 0o600
     cluster.run("log", member.directory, "--check")
     refused(cluster, member.directory, "already exists", "restore", path, member.directory)
-    member.start()
-    cluster.wait_until(lambda: cluster.answers(member), "the restored member answers")
-    member.post("/v1/evidence", {"question": question, **AT_ONCE})
+    writes_wait_through_the_renewal(cluster, member, question, closed)
     cluster.settle()
     cluster.wait_until(lambda: is_reminded(cluster, member, question), "the others told it")
     cluster.settle()
@@ -167,6 +198,10 @@ def restore(cluster, member, question, path):
 
 def seq_of(status, member):
     return next(lane["seq"] for lane in status["lanes"] if lane["member"] == member.number)
+
+
+def committed_seq_of(member):
+    return next(lane["committed_seq"] for lane in member.status()["lanes"] if lane["member"] == member.number)
 
 
 def lane_has_begun_again(cluster, member, question, signed):
@@ -276,9 +311,13 @@ def main():
         for name, content in (("big", CONTENT), ("small", SMALL), ("bare", None)):
             item = {"question": question, "observation": name, "llr": "0.25"}
             teller.post("/v1/evidence?ack=committed", item if content is None else item | {"content": content.decode()})
-        path = backups_under_load(cluster, victim, question)
+        closed = asker.ask(title="Too late?", hypotheses=["yes", "no"], mode="pool", cap=10000, decide_at=40000)
         cluster.settle()
-        signed = restore(cluster, victim, question, path)
+        path = backups_under_load(cluster, victim, question)
+        asker.post("/v1/close?ack=committed", {"question": closed})
+        victim.post("/v1/evidence?ack=committed", {"question": question, **LAST_WORD})
+        cluster.settle()
+        signed = restore(cluster, victim, question, closed, path)
         lane_has_begun_again(cluster, victim, question, signed)
         votes_again(cluster, victim, question)
         nobody_looks_guilty(cluster)

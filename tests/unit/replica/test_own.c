@@ -251,10 +251,17 @@ static void put_back_then_as_it_was_and_what_is_in_a_batch_is_passed_over(void *
     assert_int_equal(forget, 23);
 }
 
-static bool is_no_b(const void *context, const struct item *item, struct slice bytes) {
+static enum status refuse_b(const void *context, const struct hashed_item *hashed) {
     (void)context;
-    (void)bytes;
-    return item->tell.observation.data[0] != 'b';
+    return hashed->item->tell.observation.data[0] == 'b' ? STATUS_SEALED : STATUS_OK;
+}
+
+/* Spells each move as the old index, the new one, and whether the item stays. */
+static void spell_move(void *context, const struct hashed_item *hashed, struct replica_place from,
+                       struct replica_place to, enum status verdict) {
+    const uint8_t move[] = {(uint8_t)('0' + from.index), (uint8_t)('0' + to.index), verdict == STATUS_OK ? '+' : '-'};
+    (void)hashed;
+    writer_put(context, move, sizeof move);
 }
 
 static void sifted_then_the_others_follow_each_other(void **state) {
@@ -275,7 +282,10 @@ static void sifted_then_the_others_follow_each_other(void **state) {
                          STATUS_OK);
     }
     own_keep(&own, &storage);
-    assert_int_equal(own_sift(&own, is_no_b, NULL), kept.numbers[1]);
+    uint8_t moves[16] = {0};
+    struct writer spelt = writer_of(moves, sizeof moves - 1);
+    assert_int_equal(own_sift(&own, refuse_b, spell_move, &spelt), kept.numbers[1]);
+    assert_string_equal(moves, "00-10+21-31+");
     assert_true(own_knows(&own, &item, slice_of(NULL, 0)));
     item = tell_of("b 1");
     assert_false(own_knows(&own, &item, slice_of(NULL, 0)));
