@@ -118,11 +118,13 @@ enum status advice_take_time(const struct guide *guide, const struct cell *cell,
     enum status status = moment_in_style(cell->value, style, ret_us);
     if (status == STATUS_OK) return status;
     uint64_t us;
-    style.order = MOMENT_DAY_FIRST;
+    bool has_order = false;
+    for (style.order = MOMENT_DAY_FIRST; style.order <= MOMENT_YEAR_FIRST && !has_order; style.order++)
+        has_order = moment_in_style(cell->value, style, &us) == STATUS_OK;
     const char *why = "is not a time, or it is a spreadsheet's day number: write it as 2026-03-01T12:00:00Z";
     if (status == STATUS_CONFLICT)
         why = "is skipped or repeated when the clocks change: give its offset, as in --timezone +01:00";
-    else if (moment_in_style(cell->value, style, &us) == STATUS_OK)
-        why = "has an ambiguous day and month: add --dates dmy or --dates mdy";
+    else if (has_order)
+        why = "has an ambiguous day and month: add --dates dmy or --dates mdy (or ymd)";
     return advice_remedy(ret_blame, cell, advice_refuse(ret_blame, cell, status, why), NULL);
 }

@@ -37,6 +37,7 @@
     X(LOGLIK, "loglik")                                                                                              \
     X(PROBABILITY, "probability")                                                                                    \
     X(VOTE, "vote")                                                                                                  \
+    X(TRUTH, "truth") /* the known answer */                                                                         \
     X(VALUE, "value")                                                                                                \
     X(UNIT, "unit")                                                                                                  \
     X(CONTENT, "content")                                                                                            \

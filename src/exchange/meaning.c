@@ -55,7 +55,7 @@ bool meaning_abstains(struct slice value) {
            words_are(value,
                      "skip|unknown|abstain*|abstention|unsure|not sure|uncertain|unclear|undecided|undetermined|"
                      "inconclusive|pending|tie|no vote|no answer|no data|no opinion|not applicable|unavailable|"
-                     "unrated|refused|" MEANING_FAILURES);
+                     "unrated|refused|partial|" MEANING_FAILURES);
 }
 
 int meaning_truth(struct slice value) {

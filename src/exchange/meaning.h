@@ -12,6 +12,7 @@ enum row_omission {
     OMISSION_REMARK,   /* a remark objects to it */
     OMISSION_TYPE,     /* it is about something that is no subject, such as a file's name */
     OMISSION_PRIVATE,  /* a private address among public ones, which in a report on an incident is the victim's */
+    OMISSION_UNIT,     /* a reading in another unit */
     OMISSION_UNCHOSEN, /* by the guide */
     OMISSIONS,
 };

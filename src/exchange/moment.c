@@ -122,9 +122,11 @@ static enum status moment_take_date(const char **at, struct moment_parts *parts)
     if (**at != separator) return STATUS_BAD_FORMAT;
     ++*at;
     size_t last_digits = moment_take_digits(at, &last);
-    bool is_year_first = first_digits == 4;
-    if (!is_year_first && last_digits != 4) return STATUS_BAD_FORMAT;
-    parts->year = is_year_first ? first : last;
+    bool is_year_first = first_digits == 4 || parts->style.order == MOMENT_YEAR_FIRST;
+    size_t year_digits = is_year_first ? first_digits : last_digits;
+    bool is_short = year_digits == 2 && parts->style.order != MOMENT_EITHER_FIRST;
+    if (year_digits != 4 && !is_short) return STATUS_BAD_FORMAT;
+    parts->year = (is_year_first ? first : last) + (is_short ? 2000 : 0);
     parts->day = is_year_first ? last : first;
     if (is_year_first || has_name || parts->style.order == MOMENT_DAY_FIRST) return STATUS_OK;
     if (parts->style.order == MOMENT_EITHER_FIRST) {
@@ -201,6 +203,7 @@ static enum status moment_take_parts(const char *text, struct moment_parts *ret_
 bool moment_set_zone(struct moment_style *style, const char *name) {
     char path[256];
     const char *at = name, *folder = getenv("TZDIR");
+    style->is_zoned = true;
     struct moment_parts parts = {.style = *style};
     if (*name != '\0' && moment_take_zone(&at, &parts) == STATUS_OK) {
         *style = parts.style;

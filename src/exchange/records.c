@@ -56,6 +56,15 @@ static void records_append(struct records_buffer *buffer, const void *data, size
     buffer->bytes += bytes;
 }
 
+void named_row_add(struct named_row *record, struct slice name, struct slice value, enum column_role role) {
+    if (record->count == CSV_FIELDS_MAX) return;
+    uint32_t at = record->count++;
+    record->columns[at] = (struct column){name, 0};
+    record->names[at] = name;
+    record->values[at] = value;
+    record->roles[at] = role;
+}
+
 /* The tree. */
 
 static struct records_node *records_node(const struct records *records, uint32_t index) {
@@ -270,12 +279,14 @@ static enum status records_descend(struct records *records, const struct records
 static enum status records_take_all(struct records *records) {
     static const struct records_place root = {0};
     struct tokens *tokens = &records->tokens;
-    for (bool is_in_array = false;;) {
+    uint32_t depth = 0, deepest = 1;
+    for (uint64_t count = 0;; count++) {
         enum token token;
         TRY(tokens_next(tokens, &token));
         if (token == TOKEN_END) return STATUS_OK;
-        if (token == (is_in_array ? TOKEN_ARRAY_END : TOKEN_ARRAY)) {
-            is_in_array = !is_in_array;
+        if (count == 1 && depth == 1 && token == TOKEN_ARRAY && records->anchor.bytes == 0) deepest = 2;
+        if (token == TOKEN_ARRAY_END || (token == TOKEN_ARRAY && depth < deepest)) {
+            depth = token == TOKEN_ARRAY ? depth + 1 : depth - 1;
             continue;
         }
         if (token != TOKEN_OBJECT && records->anchor.bytes == 0)

@@ -122,11 +122,13 @@ struct report_subject {
 /* How a table was read. */
 struct table_notes {
     uint32_t rows;                       /* a row with several subjects counts for each; 0: it was no table */
+    const char *form;                    /* the format's name, if it is more than a table; may be NULL */
     uint32_t titles;                     /* lines above the header */
     uint32_t totals;                     /* rows that add up others */
     char columns[REPORTS_COLUMNS_BYTES]; /* which was taken for what */
     struct names further;                /* the other columns */
     struct names rivals;                 /* those of them that hold indicators too */
+    bool lacks_zone;                     /* a logger's times were taken for UTC */
 };
 
 /* Notes what a column was taken for. */

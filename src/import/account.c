@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "base/check.h"
+#include "import/evidence_row.h"
 
 static const char *const account_fates[ROW_FATES] = {"for",      "against", "neither", "withdrawn",
                                                      "withheld", "merged",  "skipped"};
@@ -53,12 +54,15 @@ void account_of_reports(const struct reports *reports, const struct model *model
 }
 
 void account_of_evidence(const struct upload_reading *reading, struct import_account *ret_account) {
-    *ret_account = (struct import_account){
-        .noun = "rows",
-        .hypothesis = "the first hypothesis",
-        .rows = reading->notes.rows,
-        .notes = reading->notes,
-        .fates = {reading->sides[UPLOAD_FOR], reading->sides[UPLOAD_AGAINST], reading->sides[UPLOAD_NEITHER]}};
+    const char *first = json_string_value(json_array_get(evidence_terms_of(reading, NULL).hypotheses, 0));
+    *ret_account = (struct import_account){.noun = reading->readings > 0    ? "readings"
+                                                   : reading->topic != NULL ? "votes"
+                                                                            : "rows",
+                                           .hypothesis = first != NULL ? first : "the first hypothesis",
+                                           .rows = reading->notes.rows,
+                                           .notes = reading->notes,
+                                           .fates = {reading->sides[UPLOAD_FOR], reading->sides[UPLOAD_AGAINST],
+                                                     reading->sides[UPLOAD_NEITHER], [ROW_MERGED] = reading->merged}};
     account_add_omitted(ret_account, &reading->omitted, reading->kept_back);
 }
 
@@ -73,12 +77,15 @@ void account_merge_entries(struct import_account *account, uint64_t distinct) {
 static void account_print_fates(const struct import_account *account, const struct importer *importer,
                                 const char *before) {
     char text[512] = "";
+    const char *neither = strcmp(account->noun, "readings") == 0 ? "taken"
+                          : strcmp(account->noun, "votes") == 0  ? "abstaining"
+                                                                 : "for no side";
     size_t used = 0;
     for (unsigned i = 0; i < ROW_FATES && used < sizeof text; i++) {
         if (account->fates[i] == 0) continue;
         bool is_named = i == ROW_FOR || (i == ROW_AGAINST && account->fates[ROW_FOR] == 0);
         used += (size_t)snprintf(text + used, sizeof text - used, "%s %" PRIu64 " %s%s%.100s", used > 0 ? "," : ":",
-                                 account->fates[i], i == ROW_NEITHER ? "for no side" : account_fates[i],
+                                 account->fates[i], i == ROW_NEITHER ? neither : account_fates[i],
                                  is_named ? " " : "", is_named ? account->hypothesis : "");
     }
     bool is_entries = strcmp(account->noun, "entries") == 0;
@@ -92,6 +99,7 @@ void account_print(const struct import_account *account, const struct importer *
     const struct table_notes *notes = &account->notes;
     if (account->noun == NULL || importer->is_json) return;
     if (file != NULL) (void)snprintf(before, sizeof before, "%s: ", file);
+    if (notes->form != NULL) importer_note(importer, "%sformat: %s", before, notes->form);
     if (notes->columns[0] != '\0') importer_note(importer, "%scolumns: %s", before, notes->columns);
     if (notes->further.text[0] != '\0') importer_note(importer, "%signored columns: %s", before, notes->further.text);
     if (notes->rivals.text[0] != '\0')
@@ -99,6 +107,8 @@ void account_print(const struct import_account *account, const struct importer *
             importer,
             "%snot imported, but with indicators too: %s (name all that you want, each with --column subject=NAME)",
             before, notes->rivals.text);
+    if (notes->lacks_zone)
+        importer_note(importer, "%sthe times name no zone, and were taken for UTC (--timezone)", before);
     if (notes->titles > 0) importer_note(importer, "%slines skipped above the header: %u", before, notes->titles);
     if (notes->totals > 0) importer_note(importer, "%srows of totals skipped: %u", before, notes->totals);
     account_print_fates(account, importer, before);
@@ -110,6 +120,7 @@ void account_print_field(const struct import_account *account) {
     json_t *json = json_pack("{s:I,s:s,s:s,s:s}", "rows", (json_int_t)account->rows, "columns", notes->columns,
                              "ignored_columns", notes->further.text, "other_indicators", notes->rivals.text);
     CHECK(json != NULL);
+    if (notes->form != NULL) MUST(json_object_set_new(json, "format", json_string(notes->form)));
     for (unsigned i = 0; i < ROW_FATES; i++)
         MUST(json_object_set_new(json, account_fates[i], json_integer((json_int_t)account->fates[i])));
     (void)fputs(", \"reading\": ", stdout);

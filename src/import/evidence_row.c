@@ -1,100 +1,24 @@
 /* Rows of evidence (import/evidence_row.h). */
 #include "import/evidence_row.h"
 
+#include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "base/check.h"
 #include "base/decimal.h"
+#include "base/limits.h"
 #include "base/num.h"
 #include "client/submission.h"
 #include "codec/rfc3339.h"
 #include "codec/utf8.h"
 #include "exchange/amount.h"
+#include "exchange/logs.h"
 #include "exchange/plain.h"
 #include "exchange/scan.h"
+#include "exchange/unit.h"
 #include "exchange/words.h"
 #include "import/vote.h"
-
-/* Roles. */
-
-/* In this order. Those that are `last` are looked for only in a row that has no amount so far. */
-static const struct {
-    const char *names;
-    enum column_role role;
-    bool is_last;
-} row_names[] = {
-    {"question", COLUMN_QUESTION, false},
-    {"observation", COLUMN_OBSERVATION, false},
-    {"llr", COLUMN_LLR, false},
-    {"loglik", COLUMN_LOGLIK, false},
-    {"probability", COLUMN_PROBABILITY, false},
-    {"vote|verdict", COLUMN_VOTE, false},
-    {"value|reading|measurement", COLUMN_VALUE, true},
-    {"decision|judgement|judgment", COLUMN_VOTE, true},
-    {"content", COLUMN_CONTENT, false},
-    {"content base64", COLUMN_CONTENT_BASE64, false},
-    {"observed at|timestamp|datetime|time|date", COLUMN_TIME, false},
-    {"sensor|station|device|judge|rater|reviewer|agent|member|model|source", COLUMN_SOURCE, false},
-    {"confidence", COLUMN_CONFIDENCE, false},
-    {"unit|units", COLUMN_UNIT, false},
-};
-enum { ROW_NAMES = sizeof row_names / sizeof row_names[0] };
-
-bool row_knows(const struct guide *guide, struct slice name) {
-    enum column_role role;
-    for (size_t i = 0; i < ROW_NAMES; i++)
-        if (words_are(name, row_names[i].names)) return true;
-    return !scan_only(name, SCAN_DIGITS) && guide_role(guide, (struct column){name, 0}, &role);
-}
-
-static bool row_wants(const struct evidence_row *row, size_t entry) {
-    enum column_role role = row_names[entry].role;
-    if (row->has[role] || (row_names[entry].is_last && row_has_amount(row))) return false;
-    if (role == COLUMN_CONFIDENCE) return row->has[COLUMN_VOTE];
-    return role != COLUMN_UNIT || row->has[COLUMN_VALUE];
-}
-
-/* The earlier name wins, except that "date" and "time" belong together. */
-static enum status row_find_named(struct evidence_row *row, size_t entry, const bool *is_given,
-                                  struct blame *ret_blame) {
-    const struct named_row *record = row->record;
-    int best_rank = -1;
-    uint32_t best = 0;
-    for (uint32_t i = 0; i < record->count; i++) {
-        struct slice name = record->names[i];
-        int rank = is_given[i] ? -1 : words_rank(name, row_names[entry].names);
-        if (rank >= 0 && rank == best_rank)
-            return blame_line(ret_blame, record->line, STATUS_BAD_VALUE, "column \"%.*s\" appears twice",
-                              (int)name.bytes, (const char *)name.data);
-        if (rank < 0 || (best_rank >= 0 && rank > best_rank)) continue;
-        best_rank = rank;
-        best = i;
-    }
-    if (best_rank < 0) return STATUS_OK;
-    row->has[row->roles[best] = row_names[entry].role] = true;
-    for (uint32_t i = 0; i < record->count && words_are(record->names[best], "time"); i++)
-        if (!is_given[i] && words_are(record->names[i], "date")) row->roles[i] = COLUMN_TIME;
-    return STATUS_OK;
-}
-
-enum status row_find_roles(struct evidence_row *row, const struct guide *guide, struct blame *ret_blame) {
-    const struct named_row *record = row->record;
-    bool is_given[CSV_FIELDS_MAX];
-    memset(row->has, 0, sizeof row->has);
-    for (uint32_t i = 0; i < record->count; i++) {
-        row->roles[i] = COLUMN_REMARK;
-        is_given[i] = guide_role(guide, record->columns[i], &row->roles[i]);
-        row->has[row->roles[i]] |= is_given[i];
-    }
-    for (size_t entry = 0; entry < ROW_NAMES; entry++)
-        if (row_wants(row, entry)) TRY(row_find_named(row, entry, is_given, ret_blame));
-    for (uint32_t i = 0; i < record->count; i++)
-        if (!is_given[i] && row->roles[i] == COLUMN_REMARK)
-            row->has[row->roles[i] = meaning_role_in_log(record->names[i])] = true;
-    return STATUS_OK;
-}
-
-/* One row. */
 
 struct row_work {
     const struct evidence_row *row;
@@ -102,7 +26,11 @@ struct row_work {
     struct blame *blame;
     json_t *tell;
     struct meaning meaning;
-    char joined[2 * OBSERVATION_BYTES_MAX];
+    uint32_t spread; /* the one of several votes or values that is read now; CSV_FIELDS_MAX: none */
+    bool abstains;   /* unlike a vote that is pending, or that the user skips */
+    bool is_rounded;
+    bool has_unit; /* the terms', and it says so */
+    char joined[2 * SUBJECT_BYTES_MAX];
 };
 
 static struct meaning_reader row_meanings(const struct row_work *work) {
@@ -114,7 +42,7 @@ static struct cell row_cell(struct row_work *work, enum column_role role) {
     const struct named_row *record = work->row->record;
     struct cell cell = {.role = role, .line = record->line, .value = slice_of_text("")};
     for (uint32_t i = 0; work->row->has[role] && i < record->count; i++) {
-        if (work->row->roles[i] != role) continue;
+        if (work->row->roles[i] != role || (work->row->is_spread[i] && i != work->spread)) continue;
         struct slice value = record->values[i];
         if (role < COLUMN_CONTENT) value = guide_map(work->reading->guide, record->columns[i], scan_trim(value));
         if (cell.value.bytes == 0) cell.column = record->columns[i];
@@ -123,18 +51,16 @@ static struct cell row_cell(struct row_work *work, enum column_role role) {
     return cell;
 }
 
-/* NULL if it can't be fetched. */
-static const json_t *row_question(const struct row_work *work) {
-    const char *question = json_string_value(json_object_get(work->tell, "question"));
-    return question != NULL && work->reading->belief != NULL ? work->reading->belief(work->reading->context, question)
-                                                             : NULL;
+static struct evidence_terms row_terms(const struct row_work *work) {
+    return evidence_terms_of(work->reading, json_string_value(json_object_get(work->tell, "question")));
 }
 
 static enum status row_check_texts(const struct row_work *work) {
     const struct named_row *record = work->row->record;
     for (uint32_t i = 0; i < record->count; i++) {
         struct cell cell = {record->columns[i], work->row->roles[i], record->line, record->values[i]};
-        if (cell.role < COLUMN_QUESTION && cell.role != COLUMN_OBSERVATION && cell.role != COLUMN_TIME) continue;
+        bool is_name = cell.role == COLUMN_OBSERVATION || cell.role == COLUMN_SUBJECT || cell.role == COLUMN_TIME;
+        if ((cell.role < COLUMN_QUESTION && !is_name) || (work->row->is_spread[i] && i != work->spread)) continue;
         if (!utf8_valid(cell.value))
             return advice_refuse(work->blame, &cell, STATUS_BAD_FORMAT, "is not UTF-8: save the file as UTF-8");
         if (cell.role != COLUMN_CONTENT && plain_has_controls(cell.value))
@@ -187,6 +113,49 @@ static enum status row_set_number(struct row_work *work, enum column_role role) 
     char number[AMOUNT_BYTES_MAX + 1];
     TRY(row_take_number(work, role, number));
     if (number[0] != '\0') evidence_set_text(work->tell, column_role_name(role), number);
+    return STATUS_OK;
+}
+
+/* A value that the user has mapped is taken at its word. Percent stays percent where that is the unit. */
+static enum status row_set_value(struct row_work *work) {
+    char number[AMOUNT_BYTES_MAX + 1];
+    const struct named_row *record = work->row->record;
+    struct evidence_terms terms = row_terms(work);
+    struct slice unit = row_cell(work, COLUMN_UNIT).value;
+    struct cell cell = row_cell(work, COLUMN_VALUE);
+    bool is_mapped = true;
+    for (uint32_t i = 0; i < record->count; i++) {
+        if (work->row->roles[i] != COLUMN_VALUE || (work->row->is_spread[i] && i != work->spread)) continue;
+        is_mapped = cell.value.data != scan_trim(record->values[i]).data;
+        if (unit.bytes == 0) unit = guide_map(work->reading->guide, cell.column, record->units[i]);
+    }
+    if (meaning_abstains(cell.value) ||
+        (!is_mapped && (amount_is_marker(cell.value) || logger_lacks(record, cell.value)))) {
+        if (!row_has_belief(work->row)) meaning_omit(&work->meaning, row_meanings(work), OMISSION_SILENT, cell.value);
+        return STATUS_OK;
+    }
+    struct slice bare = cell.value, own = unit_take_from_value(&bare, terms.unit);
+    if (own.bytes > 0 && (terms.unit.bytes > 0 || !scan_is(own, "%")))
+        unit = guide_map(work->reading->guide, cell.column, own);
+    else
+        bare = cell.value;
+    if (unit.bytes > 0 && terms.unit.bytes > 0 && !unit_same(unit, terms.unit)) {
+        meaning_omit(&work->meaning, row_meanings(work), OMISSION_UNIT, utf8_valid(unit) ? unit : cell.column.name);
+        return STATUS_OK;
+    }
+    TRY(row_spell(work, &cell, bare, number));
+    int64_t unused;
+    if (terms.kind == EVIDENCE_READINGS && !row_parse(number, &unused))
+        return advice_remedy(work->blame, &cell,
+                             advice_refuse(work->blame, &cell, STATUS_BAD_VALUE, "is not a number"), "skip");
+    work->is_rounded = terms.has_decimals && amount_round(number, terms.decimals);
+    work->has_unit = unit.bytes > 0 && terms.unit.bytes > 0;
+    evidence_set_text(work->tell, "value", number);
+    if (work->has_unit) unit = terms.unit;
+    json_t *text = unit.bytes > 0 && (work->has_unit || !terms.has_decimals)
+                       ? json_stringn((const char *)unit.data, unit.bytes)
+                       : NULL;
+    if (text != NULL) MUST(json_object_set_new(work->tell, "unit", text));
     return STATUS_OK;
 }
 
@@ -275,7 +244,16 @@ static enum status row_weigh_vote(struct row_work *work, const json_t *hypothese
 }
 
 static void row_abstain(struct row_work *work, struct slice cause) {
+    work->abstains = !words_are(cause, LOGS_PENDING "|skip|withdrawn");
     meaning_omit(&work->meaning, row_meanings(work), OMISSION_SILENT, cause);
+}
+
+/* Where -1 is a vote, 0 may as well be a tie as "false". */
+static bool row_is_unclear_zero(const struct row_work *work, const struct cell *cell) {
+    struct slice minus = slice_of_text("-1"), zero = slice_of_text("0");
+    struct slice meant = guide_map(work->reading->guide, cell->column, minus);
+    return scan_is(cell->value, "0") && meant.data != minus.data && !meaning_abstains(meant) &&
+           guide_map(work->reading->guide, cell->column, zero).data == zero.data;
 }
 
 /* A name of a hypothesis is a vote, even "unknown". So is "failed" if failing is one of them. */
@@ -283,12 +261,16 @@ static enum status row_set_vote(struct row_work *work, struct cell cell) {
     char number[AMOUNT_BYTES_MAX + 1];
     int64_t value = 0;
     uint32_t hypothesis;
-    const json_t *hypotheses = json_object_get(row_question(work), "hypotheses");
+    const json_t *hypotheses = row_terms(work).hypotheses;
     bool has_ratio = json_object_get(work->tell, "llr") != NULL || json_object_get(work->tell, "loglik") != NULL;
     bool is_number =
         amount_read(cell.value, work->row->has_decimal_comma, number) == STATUS_OK && row_parse(number, &value);
     struct cell plain = cell;
     if (is_number && (value == 0 || value == VOTE_ONE)) plain.value = slice_of_text(value == 0 ? "0" : "1");
+    if (row_is_unclear_zero(work, &cell))
+        return advice_remedy(work->blame, &cell,
+                             advice_refuse(work->blame, &cell, STATUS_BAD_VALUE, "may be a tie, since -1 is a vote"),
+                             "skip|a hypothesis");
     enum status status = vote_find(hypotheses, &plain, &hypothesis, work->blame);
     if (status != STATUS_OK && is_number && value > 0 && value < VOTE_ONE) {
         if (has_ratio) return STATUS_OK;
@@ -302,7 +284,7 @@ static enum status row_set_vote(struct row_work *work, struct cell cell) {
         plain.value = rest;
         status = vote_find(hypotheses, &plain, &hypothesis, work->blame);
     }
-    if (status != STATUS_OK && meaning_abstains(plain.value)) {
+    if (status != STATUS_OK && vote_abstains(hypotheses, plain.value)) {
         row_abstain(work, cell.value);
         return STATUS_OK;
     }
@@ -318,7 +300,7 @@ static enum status row_set_amounts(struct row_work *work) {
     char number[AMOUNT_BYTES_MAX + 1];
     TRY(row_set_number(work, COLUMN_LLR));
     TRY(row_set_loglik(work));
-    TRY(row_set_number(work, COLUMN_VALUE));
+    if (work->row->has[COLUMN_VALUE]) TRY(row_set_value(work));
     struct cell vote = row_cell(work, COLUMN_VOTE);
     if (vote.value.bytes > 0) return row_set_vote(work, vote);
     TRY(row_take_number(work, COLUMN_PROBABILITY, number));
@@ -326,49 +308,126 @@ static enum status row_set_amounts(struct row_work *work) {
     return STATUS_OK;
 }
 
-/* Whose, of when, and in what. */
+/* Of when. */
 
 /* A small number under a name such as "time" is a duration. Without an observation, the time names it. */
 static enum status row_set_time(struct row_work *work) {
-    uint64_t us;
+    struct upload_reading *reading = work->reading;
+    uint64_t us = reading->now_us + reading->notes.rows;
     struct cell cell = row_cell(work, COLUMN_TIME);
-    bool is_guessed =
-        !words_are(cell.column.name, "observed at") && !guide_assigns(work->reading->guide, COLUMN_TIME);
-    if (meaning_is_blank(cell.value) || (is_guessed && scan_only(cell.value, SCAN_DIGITS ".") &&
-                                         scan_before(cell.value, ".").bytes < strlen("46097")))
+    bool is_guessed = !words_are(cell.column.name, "observed at") && !guide_assigns(reading->guide, COLUMN_TIME);
+    bool is_reading = json_object_get(work->tell, "value") != NULL;
+    bool is_duration =
+        is_guessed && scan_only(cell.value, SCAN_DIGITS ".") && scan_before(cell.value, ".").bytes < strlen("46097");
+    if (!is_duration && !meaning_is_blank(cell.value))
+        TRY(advice_take_time(work->row->timing, &cell, &us, work->blame));
+    else if (!is_reading || !reading->is_live)
         return STATUS_OK;
-    TRY(advice_take_time(work->reading->guide, &cell, &us, work->blame));
     MUST(json_object_set_new(work->tell, "observed_at", json_integer((json_int_t)us)));
-    if (work->row->has[COLUMN_OBSERVATION]) return STATUS_OK;
+    if (work->row->has[COLUMN_OBSERVATION] || json_object_get(work->tell, "observation") != NULL) return STATUS_OK;
     char name[RFC3339_BYTES];
     evidence_set_text(work->tell, "observation",
                       rfc3339_put(us, us % 1000000 > 0 ? RFC3339_MICROS : RFC3339_SECONDS, name));
     return STATUS_OK;
 }
 
-/* All rows become one member's. So two judges can't share an observation, nor two sensors a question about a number. */
-static enum status row_check_source(struct row_work *work) {
-    struct cell cell = row_cell(work, COLUMN_SOURCE);
-    bool is_reading = json_object_get(work->tell, "value") != NULL;
-    if (cell.value.bytes == 0) return STATUS_OK;
-    json_t *names = json_pack("[O?O?]", json_object_get(work->tell, "question"),
-                              is_reading ? NULL : json_object_get(work->tell, "observation"));
-    char *key = json_dumps(names, JSON_COMPACT);
-    CHECK(key != NULL);
-    const json_t *first = json_object_get(work->reading->sources, key);
+/* Whose, and about what. */
+
+/* The name of a column of votes is its judge's, unless the rows name one. That of a column of readings is its quantity,
+ * unless the sensors of one subject are compared. */
+static enum column_role row_spread_role(const struct row_work *work) {
+    const struct evidence_row *row = work->row;
+    if (work->spread == CSV_FIELDS_MAX) return COLUMN_IGNORE;
+    if (row->roles[work->spread] == COLUMN_VOTE)
+        return !row->has[COLUMN_SOURCE] ? COLUMN_SOURCE : row->spreads > 1 ? COLUMN_SUBJECT : COLUMN_IGNORE;
+    bool are_sensors = work->reading->take != NULL && work->reading->subject != NULL && !row->has[COLUMN_SOURCE];
+    return are_sensors ? COLUMN_SOURCE : COLUMN_SUBJECT;
+}
+
+/* Like row_cell, with the name of the column that is read now. The cell's role is that column's, if it has a part. */
+static struct cell row_name(struct row_work *work, enum column_role role) {
+    struct cell cell = row_cell(work, role);
+    if (row_spread_role(work) != role) return cell;
+    struct column column = work->row->record->columns[work->spread];
+    struct slice name = work->row->record->names[work->spread];
+    cell.value =
+        cell_join(role, cell.value, name.bytes > 0 ? name : slice_of_text("?"), work->joined, sizeof work->joined);
+    return (struct cell){column, work->row->roles[work->spread], cell.line, cell.value};
+}
+
+/* The first row under `key`, which is taken over, sets the value. Returns what it set if this one differs, or NULL. */
+static const json_t *row_disagrees(struct row_work *work, json_t *key, const struct cell *cell) {
+    char *text = json_dumps(key, JSON_COMPACT);
+    CHECK(text != NULL);
+    const json_t *first = json_object_get(work->reading->agreed, text);
     if (first == NULL)
-        MUST(json_object_set_new(work->reading->sources, key,
-                                 json_stringn_nocheck((const char *)cell.value.data, cell.value.bytes)));
-    free(key);
-    json_decref(names);
-    struct slice other = first != NULL ? slice_of(json_string_value(first), json_string_length(first)) : cell.value;
-    if (slice_equal(other, cell.value)) return STATUS_OK;
+        MUST(json_object_set_new(work->reading->agreed, text,
+                                 json_stringn_nocheck((const char *)cell->value.data, cell->value.bytes)));
+    free(text);
+    json_decref(key);
+    return first == NULL || slice_equal(slice_of(json_string_value(first), json_string_length(first)), cell->value)
+               ? NULL
+               : first;
+}
+
+/* Ends a refusal of a second judge, sensor or quantity. */
+static enum status row_advise_choice(struct row_work *work, const struct cell *cell, const json_t *first) {
+    const struct evidence_row *row = work->row;
+    struct slice other = slice_of(json_string_value(first), json_string_length(first));
+    if (cell->role != COLUMN_VOTE && cell->role != COLUMN_VALUE) {
+        advice_only(work->blame, cell->column, other);
+        return STATUS_CONFLICT;
+    }
+    struct names names = {""};
+    for (uint32_t i = 0; i < row->record->count; i++)
+        if (row->is_spread[i]) (void)names_add(&names, row->record->columns[i].name);
+    advice_column(work->blame, cell->role, cell->column);
+    if (row->spreads > 1) advice_add(work->blame, " (of: %s)", names.text);
+    for (uint32_t i = 0; i < row->record->count && row->spreads == 1; i++) {
+        if (row->roles[i] != COLUMN_SUBJECT) continue;
+        advice_add(work->blame, " ");
+        advice_only(work->blame, row->record->columns[i], row->record->values[i]);
+    }
+    return STATUS_CONFLICT;
+}
+
+/* Several quantities are several subjects only if each is known to belong: by its unit, or because it was asked for. */
+static enum status row_check_subject(struct row_work *work) {
+    const struct upload_reading *reading = work->reading;
+    struct cell cell = row_name(work, COLUMN_SUBJECT);
+    bool is_reading = json_object_get(work->tell, "value") != NULL;
+    bool is_chosen = guide_has_columns(reading->guide) &&
+                     (guide_assigns(reading->guide, cell.role) || reading->guide->choices.count > 0);
+    bool may_differ = reading->topic == NULL
+                          ? !is_reading
+                          : reading->subject == NULL && (!is_reading || work->has_unit || is_chosen ||
+                                                         words_are(cell.column.name, "subject"));
+    if (cell.value.bytes == 0 || may_differ) return STATUS_OK;
+    const json_t *first = row_disagrees(work, json_pack("[O?]", json_object_get(work->tell, "question")), &cell);
+    if (first == NULL) return STATUS_OK;
+    (void)advice_refuse(work->blame, &cell, STATUS_CONFLICT,
+                        is_reading ? "is a second quantity; choose, as with "
+                                   : "is a second subject; leave out --subject, or choose one, as with ");
+    return row_advise_choice(work, &cell, first);
+}
+
+/* All rows become one member's. So two judges can't share an observation, nor two sensors a number. */
+static enum status row_check_source(struct row_work *work) {
+    struct cell cell = row_name(work, COLUMN_SOURCE);
+    bool is_reading = json_object_get(work->tell, "value") != NULL, is_topic = work->reading->topic != NULL;
+    if (cell.value.bytes == 0 || work->reading->take != NULL) return STATUS_OK;
+    json_t *key = json_pack("[O?O?]", json_object_get(work->tell, is_topic ? "subject" : "question"),
+                            is_reading || is_topic ? NULL : json_object_get(work->tell, "observation"));
+    const json_t *first = row_disagrees(work, key, &cell);
+    if (first == NULL) return STATUS_OK;
     (void)advice_refuse(
         work->blame, &cell, STATUS_CONFLICT,
         is_reading ? "is a second source of readings, which would all count as this member's; choose one, as with "
-                   : "is a second source for one observation; choose one, as with ");
-    advice_only(work->blame, cell.column, other);
-    if (is_reading || !work->row->has[COLUMN_OBSERVATION])
+        : is_topic || cell.role == COLUMN_VOTE ? "is a second judge, but a member has one vote; choose one, as with "
+                                               : "is a second source for one observation; choose one, as with ");
+    (void)row_advise_choice(work, &cell, first);
+    if (cell.role == COLUMN_VOTE) return STATUS_CONFLICT;
+    if (is_reading || is_topic || !work->row->has[COLUMN_OBSERVATION])
         return advice_remedy(work->blame, &cell, STATUS_CONFLICT, NULL);
     advice_add(work->blame, ", or count each with ");
     advice_column(work->blame, COLUMN_OBSERVATION, row_cell(work, COLUMN_OBSERVATION).column);
@@ -376,6 +435,102 @@ static enum status row_check_source(struct row_work *work) {
     advice_column(work->blame, COLUMN_OBSERVATION, cell.column);
     return STATUS_CONFLICT;
 }
+
+/* For a plain question, what is judged is the observation. Where judges are compared, a row's place will do. */
+static enum status row_set_subject(struct row_work *work) {
+    const struct upload_reading *reading = work->reading;
+    char place[32];
+    size_t bytes;
+    struct slice name =
+        reading->subject != NULL ? slice_of_text(reading->subject) : row_name(work, COLUMN_SUBJECT).value;
+    bool is_reading = work->row->has[COLUMN_VALUE];
+    if (reading->topic == NULL && (is_reading || work->row->has[COLUMN_OBSERVATION])) return STATUS_OK;
+    (void)snprintf(place, sizeof place, "row %" PRIu64, work->row->number);
+    if (name.bytes == 0 && reading->take != NULL && !work->row->has[COLUMN_SUBJECT] &&
+        (is_reading || !work->row->has[COLUMN_SOURCE]))
+        name = slice_of_text(is_reading ? "value" : place);
+    char *plain = plain_text(name, &bytes);
+    if (bytes > 0) evidence_set_text(work->tell, reading->topic != NULL ? "subject" : "observation", plain);
+    free(plain);
+    if (reading->topic == NULL || json_is_string(json_object_get(work->tell, "subject"))) return STATUS_OK;
+    return blame_line(work->blame, work->row->record->line, STATUS_MISSING,
+                      "this row names no subject; add --subject NAME, or --column subject=COLUMN");
+}
+
+/* Topics. */
+
+static enum status row_take_truth(struct row_work *work, uint32_t *ret_truth) {
+    const json_t *hypotheses = row_terms(work).hypotheses;
+    struct cell cell = row_cell(work, COLUMN_TRUTH);
+    *ret_truth = PLAIN_NO_VOTE;
+    if (cell.value.bytes == 0 || work->reading->take == NULL) return STATUS_OK;
+    enum status status = vote_find(hypotheses, &cell, ret_truth, work->blame);
+    return vote_abstains(hypotheses, cell.value) ? STATUS_OK : status;
+}
+
+/* STATUS_DUPLICATE: it repeats the judge's vote. */
+static enum status row_check_vote(struct row_work *work, const struct plain_row *plain) {
+    struct cell vote = {.value = slice_of(&plain->vote, sizeof plain->vote)};
+    size_t before = json_object_size(work->reading->agreed);
+    if (row_disagrees(work, json_pack("[ssn]", plain->subject, plain->source), &vote) == NULL)
+        return json_object_size(work->reading->agreed) > before ? STATUS_OK : STATUS_DUPLICATE;
+    struct cell cell = row_cell(work, COLUMN_SUBJECT);
+    cell.value = slice_of_text(plain->subject);
+    return advice_refuse(
+        work->blame, &cell, STATUS_CONFLICT,
+        "has a second, different vote of one judge; name what tells them apart, with --column source=NAME or more than one --column subject=NAME");
+}
+
+static void row_add_plain(const struct row_work *work, const struct plain_row *plain, struct upload *upload) {
+    json_t *line =
+        json_pack("{s:O?,s:s}", "topic", json_object_get(work->reading->topic, "topic"), "subject", plain->subject);
+    json_t *vote = json_array_get(row_terms(work).hypotheses, plain->vote);
+    if (plain->value == NULL)
+        MUST(json_object_set(line, "vote", vote != NULL ? vote : json_null()));
+    else
+        MUST(json_object_update_new(
+            line, json_pack("{s:s,s:I}", "value", plain->value, "observed_at", (json_int_t)plain->at_us)));
+    upload_add(upload, line, plain->line);
+    json_decref(line);
+}
+
+/* A jury takes only the side, however sure the judge is. */
+static enum status row_put_plain(struct row_work *work, struct upload *upload) {
+    const struct upload_reading *reading = work->reading;
+    const json_t *tell = work->tell;
+    size_t bytes;
+    struct plain_row plain = {.line = work->row->record->line,
+                              .subject = json_string_value(json_object_get(tell, "subject")),
+                              .is_pending = work->meaning.omission != OMISSION_NONE && !work->abstains,
+                              .vote = row_favoured(tell),
+                              .value = json_string_value(json_object_get(tell, "value")),
+                              .unit = json_string_value(json_object_get(tell, "unit")),
+                              .at_us = (uint64_t)json_integer_value(json_object_get(tell, "observed_at"))};
+    if ((plain.value != NULL) != (row_terms(work).kind == EVIDENCE_READINGS))
+        return blame_line(work->blame, plain.line, STATUS_BAD_VALUE,
+                          plain.value != NULL ? "this is a reading, but a jury takes votes"
+                                              : "this is a vote, but a series takes readings");
+    if (plain.vote != PLAIN_NO_VOTE && plain.vote >= json_array_size(row_terms(work).hypotheses))
+        return blame_line(work->blame, plain.line, STATUS_WRONG_HYPOTHESES,
+                          "loglik has more parts than there are hypotheses");
+    if (plain.value != NULL && plain.at_us == 0)
+        return blame_line(work->blame, plain.line, STATUS_MISSING,
+                          "this reading has no time; name its column with --column time=NAME");
+    TRY(row_take_truth(work, &plain.truth));
+    char *source = plain_text(row_name(work, COLUMN_SOURCE).value, &bytes);
+    plain.source = source;
+    enum status status =
+        !utf8_valid(slice_of(source, bytes))
+            ? blame_line(work->blame, plain.line, STATUS_BAD_FORMAT, "a name is not UTF-8: save the file as UTF-8")
+        : plain.value != NULL || plain.is_pending ? STATUS_OK
+                                                  : row_check_vote(work, &plain);
+    if (status == STATUS_OK && reading->take != NULL) status = reading->take(reading->context, &plain, work->blame);
+    if (status == STATUS_OK && reading->take == NULL && !plain.is_pending) row_add_plain(work, &plain, upload);
+    free(source);
+    return status;
+}
+
+/* The whole row. */
 
 /* "status: failed" beside the vote "fail" is that vote once more, and not a judge that broke down. */
 static enum status row_take_meaning(struct row_work *work) {
@@ -387,11 +542,19 @@ static enum status row_take_meaning(struct row_work *work) {
                 work->meaning.marking, marking_of_protocols(meaning_markings(row_meanings(work)), cell.value));
         } else if (cell.role != COLUMN_STATUS || !words_are(cell.value, "failed|failure") ||
                    !words_are(row_cell(work, COLUMN_VOTE).value, "fail*|reject*") ||
-                   !vote_can_fail(json_object_get(row_question(work), "hypotheses"))) {
+                   !vote_can_fail(row_terms(work).hypotheses)) {
             TRY(meaning_add(&work->meaning, row_meanings(work), &cell, work->blame));
         }
     }
     return STATUS_OK;
+}
+
+/* Of the rows that count for nothing, a jury still hears those of a judge that gave no answer. */
+static bool row_goes_on(const struct row_work *work) {
+    return work->meaning.marking <= work->reading->widest &&
+           (work->meaning.omission == OMISSION_NONE ||
+            (work->reading->topic != NULL && row_terms(work).kind == EVIDENCE_VOTES &&
+             (work->abstains || work->reading->take != NULL)));
 }
 
 static enum status row_fill(struct row_work *work) {
@@ -400,14 +563,16 @@ static enum status row_fill(struct row_work *work) {
     row_set_name(work, COLUMN_QUESTION);
     row_set_name(work, COLUMN_OBSERVATION);
     TRY(row_take_meaning(work));
+    work->abstains = work->meaning.omission == OMISSION_SILENT;
     if (work->meaning.is_withdrawn) row_abstain(work, slice_of_text("withdrawn"));
-    if (work->meaning.omission != OMISSION_NONE || work->meaning.marking > work->reading->widest) return STATUS_OK;
     size_t names = json_object_size(work->tell);
-    TRY(row_set_amounts(work));
-    if (json_object_size(work->tell) == names && row_has_amount(work->row)) row_abstain(work, slice_of(NULL, 0));
-    if (work->meaning.omission != OMISSION_NONE) return STATUS_OK;
-    TRY(row_set_time(work));
-    row_set_name(work, COLUMN_UNIT);
+    if (work->meaning.omission == OMISSION_NONE && row_goes_on(work)) TRY(row_set_amounts(work));
+    if (json_object_size(work->tell) == names && row_has_amount(work->row) && work->meaning.omission == OMISSION_NONE)
+        row_abstain(work, slice_of(NULL, 0));
+    if (!row_goes_on(work)) return STATUS_OK;
+    TRY(row_check_subject(work));
+    TRY(row_set_subject(work));
+    if (work->reading->topic == NULL || work->row->has[COLUMN_VALUE]) TRY(row_set_time(work));
     TRY(row_check_source(work));
     for (enum column_role role = COLUMN_CONTENT; role <= COLUMN_CONTENT_BASE64; role++) {
         struct slice content = row_cell(work, role).value;
@@ -417,8 +582,22 @@ static enum status row_fill(struct row_work *work) {
     return STATUS_OK;
 }
 
-enum status row_put(const struct evidence_row *row, struct upload_reading *reading, struct upload *upload,
-                    struct blame *ret_blame) {
+static void row_count(const struct row_work *work) {
+    struct upload_reading *reading = work->reading;
+    uint32_t favoured = row_favoured(work->tell);
+    if (work->meaning.marking > reading->widest) {
+        reading->kept_back[work->meaning.marking]++;
+    } else if (work->meaning.omission != OMISSION_NONE && !(work->abstains && row_goes_on(work))) {
+        reading->omitted.counts[work->meaning.omission]++;
+    } else {
+        reading->sides[favoured == 0 ? UPLOAD_FOR : favoured == UINT32_MAX ? UPLOAD_NEITHER : UPLOAD_AGAINST]++;
+        reading->readings += json_object_get(work->tell, "value") != NULL;
+        reading->rounded += work->is_rounded;
+    }
+}
+
+static enum status row_put_one(const struct evidence_row *row, uint32_t spread, struct upload_reading *reading,
+                               struct upload *upload, struct blame *ret_blame) {
     const struct named_row *record = row->record;
     reading->notes.rows++;
     if (!guide_chooses(reading->guide, record->columns, record->values, record->count)) {
@@ -429,17 +608,22 @@ enum status row_put(const struct evidence_row *row, struct upload_reading *readi
                             .reading = reading,
                             .blame = ret_blame,
                             .tell = json_object(),
-                            .meaning.marking = reading->marking};
+                            .meaning.marking = reading->marking,
+                            .spread = spread};
     enum status status = row_fill(&work);
-    if (status == STATUS_OK && work.meaning.marking > reading->widest) {
-        reading->kept_back[work.meaning.marking]++;
-    } else if (status == STATUS_OK && work.meaning.omission != OMISSION_NONE) {
-        reading->omitted.counts[work.meaning.omission]++;
-    } else if (status == STATUS_OK) {
-        uint32_t favoured = row_favoured(work.tell);
-        reading->sides[favoured == 0 ? UPLOAD_FOR : favoured == UINT32_MAX ? UPLOAD_NEITHER : UPLOAD_AGAINST]++;
+    if (status == STATUS_OK && row_goes_on(&work) && reading->topic != NULL) status = row_put_plain(&work, upload);
+    if (status == STATUS_OK && row_goes_on(&work) && reading->topic == NULL)
         upload_add(upload, work.tell, record->line);
-    }
+    if (status == STATUS_OK) row_count(&work);
+    reading->merged += status == STATUS_DUPLICATE;
     json_decref(work.tell);
-    return status;
+    return status == STATUS_DUPLICATE ? STATUS_OK : status;
+}
+
+enum status row_put(const struct evidence_row *row, struct upload_reading *reading, struct upload *upload,
+                    struct blame *ret_blame) {
+    if (row->spreads == 0) return row_put_one(row, CSV_FIELDS_MAX, reading, upload, ret_blame);
+    for (uint32_t i = 0; i < row->record->count; i++)
+        if (row->is_spread[i]) TRY(row_put_one(row, i, reading, upload, ret_blame));
+    return STATUS_OK;
 }

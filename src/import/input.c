@@ -125,3 +125,24 @@ enum status input_claims(struct importer *importer, const char *place, struct re
     tally_print_notes(&tally, importer);
     return STATUS_OK;
 }
+
+enum status input_plain_rows(struct importer *importer, struct input *input, struct upload_reading *reading) {
+    struct upload upload;
+    struct blame blame = {0};
+    struct tally tally = {0};
+    enum sniffed format = sniff_format(slice_of(input->text, input->bytes));
+    if (sniff_refusal(format) != NULL)
+        return importer_fail(importer, STATUS_BAD_FORMAT, "%s: %s", input->name, sniff_refusal(format));
+    reading->guide = &importer->guide;
+    reading->certain = UPLOAD_CERTAIN_DEFAULT;
+    reading->now_us = (uint64_t)time(NULL) * 1000000;
+    enum status status = format == SNIFFED_TABLE
+                             ? upload_from_csv(input->text, input->bytes, reading, &upload, &blame)
+                             : upload_from_json(input->text, input->bytes, reading, &upload, &blame);
+    upload_free(&upload);
+    if (status != STATUS_OK) return input_refuse(importer, input->name, status, &blame, "");
+    tally_add_evidence(&tally, reading);
+    account_print(&tally.account, importer, input->name);
+    if (!importer->is_json) tally_print_notes(&tally, importer);
+    return STATUS_OK;
+}

@@ -6,6 +6,7 @@
 
 #include "exchange/claims.h"
 #include "import/importer.h"
+#include "import/upload.h"
 
 struct input {
     char name[PATH_MAX]; /* for messages: a URL loses its query, which may hold a key */
@@ -26,5 +27,8 @@ void input_print_notes(struct importer *importer, const char *name, const struct
  * empty list has no claims. Always call claims_free and reports_free. */
 enum status input_claims(struct importer *importer, const char *place, struct reports *ret_reports,
                          struct claims *ret_claims);
+/* Hands the votes or readings of a loaded file to `reading->take`, and says on standard error what it left out. The caller
+ * sets only the topic, the subject and the receiver. */
+enum status input_plain_rows(struct importer *importer, struct input *input, struct upload_reading *reading);
 
 #endif

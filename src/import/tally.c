@@ -25,6 +25,7 @@ static const struct {
     [TALLY_PRIVATE] =
         {"private", "row",
          "skipped: a private address among public ones; to count it, name the column with --column subject=NAME"},
+    [TALLY_UNIT] = {"other_unit", "reading", "skipped: in another unit"},
     [TALLY_UNCHOSEN] = {"unchosen", "row", "skipped: not chosen by --only"},
     [TALLY_IGNORED] = {"ignored", "object", "skipped: not evidence"},
     [TALLY_EXPIRED] = {"expired", "indicator", "skipped: expired"},
@@ -45,6 +46,7 @@ static const struct {
     [TALLY_SHORTENED] = {"shortened", "report",
                          "on a subject that is too long: it is shortened, so lists and TAXII can't serve it"},
     [TALLY_VANISHED] = {"vanished", "report", "no longer on the server"},
+    [TALLY_ROUNDED] = {"rounded", "reading", "rounded to the decimals that the group keeps"},
     [TALLY_RENEWED] = {"renewed", "earlier report", "renewed"},
     [TALLY_KNOWN] = {"known", "report", "unchanged since an earlier import"},
     [TALLY_LATE] = {"late", "report", "too late: the observation is sealed or the question is decided"},
@@ -52,7 +54,8 @@ static const struct {
     [TALLY_RETRACTED] = {"taken_back", "earlier report", "retracted or replaced"},
 };
 
-void tally_add_omitted(struct tally *tally, const struct omissions *omitted, const uint32_t kept_back[MARKINGS]) {
+static void tally_add_omitted(struct tally *tally, const struct omissions *omitted,
+                              const uint32_t kept_back[MARKINGS]) {
     for (unsigned i = OMISSION_SILENT; i < OMISSIONS; i++) {
         tally->counts[TALLY_SILENT + i - OMISSION_SILENT] += omitted->counts[i];
         names_join(&tally->causes[i], &omitted->causes[i]);
@@ -61,6 +64,12 @@ void tally_add_omitted(struct tally *tally, const struct omissions *omitted, con
     tally->counts[TALLY_AMBER_STRICT] += kept_back[MARKING_AMBER_STRICT];
     tally->counts[TALLY_RED] += kept_back[MARKING_RED];
     if (kept_back[MARKING_RED] > 0) names_join(&tally->restrictions, &omitted->restrictions);
+}
+
+void tally_add_evidence(struct tally *tally, const struct upload_reading *reading) {
+    account_of_evidence(reading, &tally->account);
+    tally_add_omitted(tally, &reading->omitted, reading->kept_back);
+    tally->counts[TALLY_ROUNDED] += reading->rounded;
 }
 
 void tally_add_reports(struct tally *tally, const struct reports *reports) {

@@ -13,10 +13,11 @@ enum tally_kind {
     TALLY_BAD,
     TALLY_EXCEPTIONS,
     TALLY_NARROWER,
-    TALLY_SILENT, /* these five as in enum row_omission */
+    TALLY_SILENT, /* these six as in enum row_omission */
     TALLY_REMARK,
     TALLY_TYPE,
     TALLY_PRIVATE,
+    TALLY_UNIT,
     TALLY_UNCHOSEN,
     TALLY_IGNORED,
     TALLY_EXPIRED,
@@ -34,6 +35,7 @@ enum tally_kind {
     TALLY_SHORTENED,
     TALLY_VANISHED,
     TALLY_KNOWN,
+    TALLY_ROUNDED,
     TALLY_RENEWED,
     TALLY_LATE,
     TALLY_REPLACED,
@@ -53,7 +55,8 @@ struct tally {
 
 /* Adds what the reader left out. */
 void tally_add_reports(struct tally *tally, const struct reports *reports);
-void tally_add_omitted(struct tally *tally, const struct omissions *omitted, const uint32_t kept_back[MARKINGS]);
+/* The same for evidence, whose account becomes the tally's. */
+void tally_add_evidence(struct tally *tally, const struct upload_reading *reading);
 void tally_add(struct tally *tally, const struct tally *more);
 
 /* One line on standard error for each count that is not zero. */

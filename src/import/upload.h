@@ -27,10 +27,35 @@ struct upload {
 
 enum upload_side { UPLOAD_FOR, UPLOAD_AGAINST, UPLOAD_NEITHER, UPLOAD_SIDES };
 
+#define PLAIN_NO_VOTE UINT32_MAX
+
+/* A vote or a reading, in whatever form it came. Its texts last as long as the call that it is passed to. */
+struct plain_row {
+    uint64_t line;
+    const char *source;  /* the judge or sensor; empty if the file names none */
+    const char *subject; /* what is judged or measured */
+    bool is_pending;     /* the judge has not voted yet, which is no abstention */
+    uint32_t vote;       /* a hypothesis, or PLAIN_NO_VOTE */
+    uint32_t truth;      /* the known answer, likewise */
+    const char *value;   /* a plain decimal; NULL for a vote */
+    const char *unit;    /* may be NULL */
+    uint64_t at_us;      /* of a reading */
+};
+
+/* Even a judge who has no doubts is seldom right more often than this. */
+#define UPLOAD_CERTAIN_DEFAULT "0.9"
+
 /* How to read a file, and how it was read. */
 struct upload_reading {
     const char *question; /* for lines that name none; may be NULL */
-    const char *certain;  /* the probability that an all-or-nothing vote is right */
+    /* Instead of questions: a jury or series as the API has it, or just its "hypotheses" or "number". */
+    const json_t *topic;
+    const char *subject; /* for a file that names none; may be NULL */
+    /* With a topic, gets the rows of all judges or sensors, and the upload stays empty. May be NULL. */
+    enum status (*take)(void *context, const struct plain_row *row, struct blame *ret_blame);
+    bool wants_answers;  /* a column of known answers will do for votes */
+    bool is_live;        /* a reading without a time is from now */
+    const char *certain; /* the probability that an all-or-nothing vote is right */
     const struct guide *guide;
     enum marking widest; /* the strictest marking that is shared */
     uint64_t now_us;
@@ -43,20 +68,28 @@ struct upload_reading {
     uint32_t kept_back[MARKINGS];
     uint32_t sides[UPLOAD_SIDES]; /* of the first hypothesis */
     uint32_t votes;               /* without a doubt */
+    uint32_t readings;            /* those of the sides that are numbers */
+    uint32_t merged;              /* repeated votes */
+    uint32_t rounded;
+    uint64_t first_line; /* of a table's rows */
+    /* What rows must agree on. If the caller sets it to an object, that lasts from one text to the next. */
+    json_t *agreed;
     /* Private. */
     enum marking marking; /* of the whole file */
-    json_t *sources;      /* by what they must not share */
 };
 
 /* Both readers take a whole file in UTF-8 and may modify it. On failure `blame` says where and why, and the status is
  * STATUS_BAD_VALUE, STATUS_BAD_TYPE, or one from tokens_next or sheet_next. Always call upload_free.
  *
- * JSON: objects with the fields of a tell, as JSON Lines or in arrays. */
+ * JSON: objects with the fields of a tell, as JSON Lines or in arrays, and the formats of exchange/logs.h. */
 enum status upload_from_json(const char *text, size_t bytes, struct upload_reading *reading,
                              struct upload *ret_upload, struct blame *ret_blame) MUST_USE;
-/* Tables with a header: the same names, and "vote". The parts of a loglik are separated by ';' or '|'. */
+/* Any other text: lines of readings, or a table with the same names. The parts of a loglik are separated by ';' or '|'. */
 enum status upload_from_csv(char *text, size_t bytes, struct upload_reading *reading, struct upload *ret_upload,
                             struct blame *ret_blame) MUST_USE;
+/* What a file holds, as far as it shows: an object with "hypotheses", or one with "number", which may have a "unit". NULL if
+ * it has neither votes nor readings, or lists indicators. With `wants_votes`, only votes are looked for. */
+json_t *upload_guess_topic(struct slice text, const struct guide *guide, bool wants_votes);
 /* Appends one object as a line that stands for the file's line `line`. */
 void upload_add(struct upload *upload, const json_t *object, uint64_t line);
 void upload_free(struct upload *upload);

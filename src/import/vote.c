@@ -1,8 +1,11 @@
 /* Votes (import/vote.h). */
 #include "import/vote.h"
 
+#include <stdlib.h>
+
 #include "base/check.h"
 #include "base/decimal.h"
+#include "base/limits.h"
 #include "exchange/logarithm.h"
 #include "exchange/meaning.h"
 #include "exchange/scan.h"
@@ -14,9 +17,9 @@ enum vote_side { SIDE_PASS, SIDE_FAIL, SIDE_YES, SIDE_NO, SIDE_THREAT, SIDE_HARM
 static enum vote_side vote_side_of(struct slice word) {
     static const char *const sides[SIDE_NONE] = {
         [SIDE_PASS] =
-            "pass|passed|passes|passing|approve|approved|accept|accepted|ok|okay|lgtm|success|\xe2\x9c\x85|\xe2\x9c\x93|\xe2\x9c\x94",
+            "pass|passed|passes|passing|approve|approved|accept|accepted|ok|okay|lgtm|success|correct|\xe2\x9c\x85|\xe2\x9c\x93|\xe2\x9c\x94",
         [SIDE_FAIL] =
-            "fail|failed|fails|failing|failure|reject|rejected|request changes|changes requested|not ok|nok|\xe2\x9d\x8c|\xe2\x9c\x97",
+            "fail|failed|fails|failing|failure|reject|rejected|request changes|changes requested|not ok|nok|incorrect|\xe2\x9d\x8c|\xe2\x9c\x97",
         [SIDE_YES] = "yes|y|true|t",
         [SIDE_NO] = "no|n|false|f",
         [SIDE_THREAT] = "malicious|malware|hostile",
@@ -84,6 +87,15 @@ static uint32_t vote_find_affirmed(const json_t *hypotheses, const struct cell *
                : 2;
 }
 
+/* Beside the hypotheses 1 and 2, or 1 and -1, a 0 is not "false". */
+static bool vote_is_numbered(const json_t *hypotheses) {
+    for (uint32_t h = 0; h < json_array_size(hypotheses); h++)
+        if (scan_only(vote_hypothesis(hypotheses, h), SCAN_DIGITS "-") &&
+            meaning_truth(vote_hypothesis(hypotheses, h)) < 0)
+            return true;
+    return false;
+}
+
 static enum status vote_refuse(const json_t *hypotheses, const struct cell *cell, bool is_truth,
                                struct blame *ret_blame) {
     char words[BLAME_TEXT_BYTES / 4];
@@ -112,7 +124,7 @@ enum status vote_find(const json_t *hypotheses, const struct cell *cell, uint32_
         return advice_refuse(ret_blame, cell, STATUS_MISSING,
                              "is a word, but the question's hypotheses could not be fetched");
     uint32_t h = vote_find_word(hypotheses, cell->value);
-    if (h == count && count == 2 && truth >= 0) {
+    if (h == count && count == 2 && truth >= 0 && !vote_is_numbered(hypotheses)) {
         h = vote_find_affirmed(hypotheses, cell);
         if (h < 2 && truth == 0) h = 1 - h;
     }
@@ -128,6 +140,40 @@ bool vote_is_objection(const json_t *hypotheses, uint32_t hypothesis) {
 
 bool vote_can_fail(const json_t *hypotheses) {
     return vote_find_side(hypotheses, SIDE_FAIL) < json_array_size(hypotheses);
+}
+
+bool vote_abstains(const json_t *hypotheses, struct slice word) {
+    bool is_signed = vote_find_name(hypotheses, slice_of_text("-1")) < json_array_size(hypotheses);
+    return meaning_abstains(word) || (is_signed && scan_is(word, "0"));
+}
+
+static int vote_compare_words(const void *a, const void *b) {
+    const char *left = *(const char *const *)a, *right = *(const char *const *)b;
+    return (*left == '-') != (*right == '-') ? (*left == '-') - (*right == '-') : strcmp(left, right);
+}
+
+json_t *vote_hypotheses_of(const json_t *words) {
+    static const char *const pairs[][2] = {{"pass", "fail"}, {"yes", "no"}, {"malicious", "benign"}};
+    const char *sorted[HYPOTHESES_MAX];
+    size_t count = 0;
+    unsigned used = 0;
+    bool is_plain = true, is_signed = false;
+    for (uint32_t i = 0; i < json_array_size(words); i++) is_signed |= scan_is(vote_hypothesis(words, i), "-1");
+    for (uint32_t i = 0; i < json_array_size(words) && count < HYPOTHESES_MAX; i++) {
+        struct slice word = vote_hypothesis(words, i);
+        enum vote_side side = vote_side_of(vote_bare(word));
+        if (is_signed && scan_is(word, "0")) continue;
+        sorted[count++] = (const char *)word.data;
+        used |= side != SIDE_NONE ? 1u << (side / 2) : 0;
+        is_plain &= side != SIDE_NONE || meaning_truth(word) >= 0;
+    }
+    const char *const *pair = pairs[used & 1 ? 0 : used & 4 ? 2 : 1];
+    if (count > 0 && is_plain) return json_pack("[ss]", pair[0], pair[1]);
+    if (count < 2) return NULL;
+    json_t *hypotheses = json_array();
+    qsort(sorted, count, sizeof sorted[0], vote_compare_words);
+    for (size_t i = 0; i < count; i++) MUST(json_array_append_new(hypotheses, json_string(sorted[i])));
+    return hypotheses;
 }
 
 static json_t *vote_decimal(int64_t value, uint32_t scale) {

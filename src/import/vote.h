@@ -22,6 +22,11 @@ enum status vote_find(const json_t *hypotheses, const struct cell *cell, uint32_
 bool vote_is_objection(const json_t *hypotheses, uint32_t hypothesis);
 /* Whether "failed" is a vote here, and not a judge's failure. */
 bool vote_can_fail(const json_t *hypotheses);
+/* Whether a word that is no hypothesis is an abstention. Between 1 and -1, so is 0. */
+bool vote_abstains(const json_t *hypotheses, struct slice word);
+/* The hypotheses that these distinct words, an array, are votes on: a usual pair such as pass and fail, or else the words
+ * themselves. NULL if there are too few. */
+json_t *vote_hypotheses_of(const json_t *words);
 /* Sets the evidence of a vote that is right with probability `right`, which is between 0 and VOTE_ONE. */
 void vote_weigh(uint32_t hypotheses, uint32_t hypothesis, int64_t right, json_t *tell);
 

@@ -17,7 +17,7 @@ static int guide_options_refuse(const struct invocation *invocation, uint32_t op
 int guide_options_read(const struct invocation *invocation, uint32_t first, struct guide *ret_guide) {
     static bool (*const adders[])(struct guide * guide, const char *text) = {
         [GUIDE_COLUMN] = guide_add_column, [GUIDE_MAP] = guide_add_map, [GUIDE_ONLY] = guide_add_choice};
-    static const char *const orders[] = {"dmy", "mdy", NULL};
+    static const char *const orders[] = {"dmy", "mdy", "ymd", NULL};
     const char *order, *zone = option_text(invocation, first + GUIDE_TIMEZONE, NULL);
     *ret_guide = (struct guide){0};
     for (uint32_t i = 0; i < invocation->repeats_count; i++) {
@@ -33,6 +33,8 @@ int guide_options_read(const struct invocation *invocation, uint32_t first, stru
             zone);
     int code = option_word(invocation, first + GUIDE_DATES, orders, orders[0], &order);
     if (code == COMMAND_DONE && option_given(invocation, first + GUIDE_DATES))
-        ret_guide->times.order = strcmp(order, orders[0]) == 0 ? MOMENT_DAY_FIRST : MOMENT_MONTH_FIRST;
+        ret_guide->times.order = order[0] == 'd'   ? MOMENT_DAY_FIRST
+                                 : order[0] == 'm' ? MOMENT_MONTH_FIRST
+                                                   : MOMENT_YEAR_FIRST;
     return code;
 }

@@ -34,8 +34,6 @@ enum {
     CHUNK_LINES = 8192,
 };
 
-/* Even a judge who has no doubts is seldom right more often than this. */
-#define CERTAIN_DEFAULT "0.9"
 enum { CERTAIN_SCALE = 9, CERTAIN_ONE = 1000000000 };
 
 static const struct option_spec options[] = {
@@ -81,7 +79,7 @@ static int import_refuse(struct import *import, const struct reply *reply, size_
         (void)snprintf(kept, sizeof kept, "; earlier lines that were accepted and kept: %llu",
                        (unsigned long long)accepted);
     }
-    if (line <= 0) {
+    if (line <= 0 || file_line(import, from, line) == 0) {
         return command_refuse(import->invocation, reply_error(reply), "%s: %s%s", import->input.name,
                               reply_detail(reply), kept);
     }
@@ -165,7 +163,7 @@ static void import_print_notes(struct import *import) {
     tally_print_notes(&import->tally, importer);
     if (import->certain_votes > 0)
         importer_note(importer, "%u all-or-nothing votes were weighed as right with probability %s (--certain)",
-                      import->certain_votes, option_text(import->invocation, OPTION_CERTAIN, CERTAIN_DEFAULT));
+                      import->certain_votes, option_text(import->invocation, OPTION_CERTAIN, UPLOAD_CERTAIN_DEFAULT));
 }
 
 static int read_lines(struct import *import, const char *format, const char *question) {
@@ -173,7 +171,8 @@ static int read_lines(struct import *import, const char *format, const char *que
     size_t bytes = import->input.bytes;
     struct blame blame = {.line = 1};
     struct upload_reading reading = {.question = question,
-                                     .certain = option_text(import->invocation, OPTION_CERTAIN, CERTAIN_DEFAULT),
+                                     .certain =
+                                         option_text(import->invocation, OPTION_CERTAIN, UPLOAD_CERTAIN_DEFAULT),
                                      .guide = &import->run.importer.guide,
                                      .now_us = command_wall_us(),
                                      .belief = import_find_belief,
@@ -196,8 +195,7 @@ static int read_lines(struct import *import, const char *format, const char *que
                              ? "; a list or a table of reports needs --model or --ask; nothing was submitted"
                              : "; nothing was submitted"));
     }
-    account_of_evidence(&reading, &import->tally.account);
-    tally_add_omitted(&import->tally, &reading.omitted, reading.kept_back);
+    tally_add_evidence(&import->tally, &reading);
     import->certain_votes = reading.votes;
     if (reading.notes.rows > 0) return COMMAND_DONE;
     return command_refuse(import->invocation, status_name(STATUS_NOT_FOUND), "%s holds no evidence",
@@ -305,7 +303,7 @@ static int check_options(const struct import *import, const char *format) {
                                           CONVERT_REPLACE,     CONVERT_FORCE};
     const struct invocation *invocation = import->invocation;
     int64_t certain = 0;
-    if (decimal_parse(slice_of_text(option_text(invocation, OPTION_CERTAIN, CERTAIN_DEFAULT)), CERTAIN_SCALE,
+    if (decimal_parse(slice_of_text(option_text(invocation, OPTION_CERTAIN, UPLOAD_CERTAIN_DEFAULT)), CERTAIN_SCALE,
                       &certain) != STATUS_OK ||
         certain <= CERTAIN_ONE / 2 || certain >= CERTAIN_ONE)
         return command_misuse(invocation, "--certain must be a probability above 0.5 and below 1");

@@ -214,7 +214,7 @@ static void rows_of_several_sources_are_not_mixed(void **state) {
     upload_test_votes(PASS_FAIL, "time,sensor,value\n1772366400,x,1\n1772366460,y,2\n", "!--only sensor=x");
     assert_true(guide_add_choice(&guide, "sensor=y"));
     csv("date,time,sensor,value,unit\n1.3.2026,12:00,x,1,m\n1.3.2026,12:00,y,2.5,m\n",
-        "{\"question\":\"q\",\"value\":\"2.5\",\"observed_at\":1772366400000000,\"observation\":\"2026-03-01T12:00:00Z\",\"unit\":\"m\"}\n");
+        "{\"question\":\"q\",\"value\":\"2.5\",\"unit\":\"m\",\"observed_at\":1772366400000000,\"observation\":\"2026-03-01T12:00:00Z\"}\n");
     guide = (struct guide){0};
 }
 
