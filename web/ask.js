@@ -24,10 +24,11 @@ function askAnswers({ kind, answers, mode, tolerance, unit }) {
 
 /** @param {Values} values */
 async function submitAsk(values) {
-  const { title, subject, standing, lifetime, deadline, margin, support } = values;
+  const { title, subject, standing, lifetime, deadline, margin, support, wait } = values;
   if (!title) throw new Error('The question cannot be blank');
   const options = {
     subject, standing: Boolean(standing), lifetime: Number(lifetime), deadline: Number(deadline), min_margin: Number(margin), min_support: Number(support),
+    wait_for_all: Boolean(wait),
   };
   const chosen = Object.fromEntries(Object.entries(options).filter(([, value]) => value));
   const { question, exists, ack } = readAsked(await post('/v1/questions', { title, ...askAnswers(values), ...chosen }));
@@ -42,6 +43,7 @@ const askOptions = () => folded('More options',
   field('Subject', input('subject', { maxlength: 400 }), 'A domain, address or other thing. Members who ask the same about it share one question.'),
   choice({ type: 'checkbox', name: 'standing' }, 'Keep it open after a verdict', 'The verdict then follows new evidence.'),
   onlyIf('standing', 'on', field('Evidence expires after', select('lifetime', { 0: 'Never', ...PERIODS }))),
+  choice({ type: 'checkbox', name: 'wait' }, 'Wait for all members', 'At the deadline, by default in an hour, a quorum is enough.'),
   field('Deadline', select('deadline', { 0: 'None', ...PERIODS })),
   field('Required margin', input('margin', { type: 'number', min: 1, max: 256, placeholder: 'The group’s default' }),
     'No verdict until it would take at least this many liars to change it.'),

@@ -78,7 +78,7 @@ export function posteriorBars(question) {
 /** The value is in the middle and the band is its tolerance. Readings that are far off sit at the edge.
  *  @type {(question: Question, readings: Question['readings']) => import('./dom.js').Child} */
 export function numberScale(question, readings) {
-  const { value, tolerance, ranges } = question.number;
+  const { value, tolerance, ranges, observed_us: observedUs } = question.number;
   if (value === null) return null;
   const { low, high } = ranges.live;
   const distance = (reading) => (Number(reading) - Number(value)) / Number(tolerance);
@@ -86,6 +86,7 @@ export function numberScale(question, readings) {
   const kindOf = (reading) => (Math.abs(distance(reading)) > 1 + 1e-9 ? 'outlier' : null);
   return [
     question.outcome && question.outcome !== value && html('p', {}, 'The latest readings give ', amount(question, value), '.'),
+    observedUs && hint('Observed ', timeOf(observedUs / 1000), '.'),
     svg('svg', { class: 'scale', 'aria-hidden': 'true' }, svg('rect', { class: 'track', x: '38%', width: '24%', height: 26, rx: 3 }),
       svg('line', { class: 'grid', x2: '100%', y1: 13, y2: 13 }), whisker([at(low ?? -Infinity), at(high ?? Infinity)], 33),
       readings.map((one) => svg('circle', { class: kindOf(one.value), cx: `${100 * at(one.value)}%`, cy: 13, r: 5 }))),

@@ -64,7 +64,7 @@ const belief = object({
   family: maybe(text), canary: maybe(text), topic: maybe(topicName), terms: maybe(terms), support: maybe(count), disputed: isTrue,
   calibrated: maybe(object({ label: text, probability: share, decided: isTrue, version: count })),
   standing: maybe(object({ closed: isTrue, lifetime: maybe(number), since_us: count })),
-  number: maybe(object({ unit: maybe(text), tolerance: decimal, value: maybe(decimal), ranges: maybe(object({ live: range, safe: range })) })),
+  number: maybe(object({ unit: maybe(text), tolerance: decimal, observed_us: maybe(count), value: maybe(decimal), ranges: maybe(object({ live: range, safe: range })) })),
   readings: maybe(perMember({ value: decimal })),
   hypotheses: listOf(text, HYPOTHESES_MAX), posterior, log_odds_quanta: logs, flip_margin: count,
   intervals: object({ live: interval, safe: interval }), contributors: count, items: count, height: count, threshold: text,

@@ -4,6 +4,8 @@ import { durationOf, figure, odds, plural, probability } from './format.js';
 
 /** @import { Question, Terms } from './model.js' */
 
+const WHO_REPORTS = { 0: 'A quorum', 256: 'All members, or a quorum by the deadline' };
+
 /** @type {(terms: Terms, about: {hypotheses: string[], mode: string, lifetime?: number, number?: Question['number']}) => HTMLElement} */
 export function termsFacts(terms, { hypotheses, mode, lifetime, number }) {
   const size = (value) => (number ? theirs(`${value} ${number.unit ?? ''}`.trim()) : odds(value));
@@ -14,7 +16,7 @@ export function termsFacts(terms, { hypotheses, mode, lifetime, number }) {
     'Assumed correlation': mode === 'pool' && `${terms.rho}`,
     'Required support': terms.min_support > 0 && figure(terms.min_support),
     'Required margin': terms.min_margin > 0 && figure(terms.min_margin),
-    'Must report': terms.min_contributors > 0 ? plural(terms.min_contributors, 'member') : 'A quorum',
+    'Must report': WHO_REPORTS[terms.min_contributors] ?? plural(terms.min_contributors, 'member'),
     'Evidence counts for': lifetime > 0 && durationOf(lifetime),
     Window: mode !== 'pool' && terms.window > 0 && durationOf(terms.window),
     Deadline: terms.deadline > 0 && `After ${durationOf(terms.deadline)}`,

@@ -98,7 +98,7 @@ function numberOf({ number, contributors, live, safe }) {
   const write = (value) => written(value, Number(number.decimals));
   const range = ({ members, low, high }) => ({ members: Number(members), low: write(low), high: write(high) });
   const [value, ranges] = contributors > 0n ? [write(number.value), { live: range(live), safe: range(safe) }] : [null, null];
-  return { unit: number.unit, tolerance: write(number.tolerance), value, ranges };
+  return { unit: number.unit, tolerance: write(number.tolerance), observed_us: number.observedUs ? Number(number.observedUs) : null, value, ranges };
 }
 
 const FOR_EVER = 10000n * 366n * 86400n * 1000000n;

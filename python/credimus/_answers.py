@@ -37,6 +37,7 @@ class Number(Struct, frozen=True):
     decimals: int
     tolerance: Decimal
     ranges: Ranges[Decimal] | None
+    observed_us: int | None = None
 
 
 class Reading(Struct, frozen=True):

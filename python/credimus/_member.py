@@ -69,6 +69,7 @@ class Member:
         decide_at: Amount | None = None,
         min_margin: int | None = None,
         min_support: int | None = None,
+        wait_for_all: bool = False,
         window: Duration | None = None,
         deadline: Duration | None = None,
         family: str | None = None,
@@ -95,6 +96,7 @@ class Member:
             decide_at: The lead that decides, in nats. Default: 99 to 1.
             min_margin: How many liars a decision must withstand.
             min_support: How many members' reports would have to be thrown out to undo a decision.
+            wait_for_all: Decide only when every member has reported, or with a quorum at the deadline (default: 1 h).
             window: How long an observation waits for the other members' reports.
             deadline: How long until the question closes, decided or not.
             family: The family of questions from which the members' skill is learnt.
@@ -117,6 +119,7 @@ class Member:
             "decide_at": nats(decide_at),
             "min_margin": min_margin,
             "min_support": min_support,
+            "wait_for_all": wait_for_all or None,
             "family": family,
             "canary": canary,
         } | {name: exact(seconds(duration)) for name, duration in durations.items() if duration is not None}

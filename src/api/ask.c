@@ -99,6 +99,10 @@ static enum status ask_form_take_standing(struct json *json, void *form) {
     return json_take_bool(json, &((struct ask_form *)form)->is_standing);
 }
 
+static enum status ask_form_take_wait_for_all(struct json *json, void *form) {
+    return json_take_bool(json, &ask_form_item(form)->waits_for_all);
+}
+
 static enum status take_rho(struct json *json, void *form) {
     int64_t thousandths;
     enum status status = number_take(json, 3, 0, 1000, &thousandths);
@@ -169,6 +173,7 @@ enum {
     DECIDE_AT,
     MIN_MARGIN,
     MIN_SUPPORT,
+    WAIT_FOR_ALL,
     WINDOW,
     DEADLINE,
     CANARY,
@@ -194,6 +199,7 @@ static const struct json_field ask_fields[ASK_FIELDS] = {
     [DECIDE_AT] = {"decide_at", take_decide_at, false, "expected nats above 0, up to 50000"},
     [MIN_MARGIN] = {"min_margin", take_min_margin, false, "expected a whole number from 0 to 256"},
     [MIN_SUPPORT] = {"min_support", ask_form_take_min_support, false, "expected a whole number from 0 to 256"},
+    [WAIT_FOR_ALL] = {"wait_for_all", ask_form_take_wait_for_all, false, "expected true or false"},
     [WINDOW] = {"window", take_window, false, "expected seconds above 0, with at most 6 decimals"},
     [DEADLINE] = {"deadline", take_deadline, false, "expected seconds, or 0 for none"},
     [CANARY] = {"canary", take_canary, false, NULL},
@@ -235,11 +241,11 @@ static enum status check_ask(const struct draft *draft, uint32_t present, uint32
     if (has_both) return refusal_say(ret_refusal, STATUS_DUPLICATE, "give either prior or prior_quanta, not both");
     if (has_prior && prior_count != draft->item.ask.hypotheses_count)
         return refusal_say(ret_refusal, STATUS_WRONG_HYPOTHESES, "prior: expected one number for each hypothesis");
-    if (draft->item.ask.min_support > 0 && draft->rules < RULES_TERMS)
-        return refusal_say(
-            ret_refusal, STATUS_OLDER_RULES,
-            "min_support: the group has to move to rules %d first (credimus member propose DIR rules %d)",
-            RULES_TERMS, RULES_TERMS);
+    if (item_rules(&draft->item) == RULES_TERMS && draft->rules < RULES_TERMS)
+        return refusal_say(ret_refusal, STATUS_OLDER_RULES,
+                           "%s: the group has to move to rules %d first (credimus member propose DIR rules %d)",
+                           ask_fields[draft->item.ask.waits_for_all ? WAIT_FOR_ALL : MIN_SUPPORT].name, RULES_TERMS,
+                           RULES_TERMS);
     enum status status = item_valid(&draft->item);
     if (status == STATUS_OK && has_blank(&draft->item.ask))
         return refusal_say(ret_refusal, STATUS_BAD_FORMAT, "the title, a hypothesis or the family is blank");
@@ -300,6 +306,16 @@ static enum status settle_standing(const struct ask_form *form, uint32_t present
     return STATUS_OK;
 }
 
+/* Without a deadline, one silent member would hold the verdict back for good. */
+static enum status settle_waiting(struct item_ask *ask, uint32_t present, struct refusal *ret_refusal) {
+    if (!ask->waits_for_all) return STATUS_OK;
+    if (ask->about.lifetime_us > 0)
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE,
+                           "wait_for_all: a standing question has no last report to wait for");
+    if (!ask_form_has_field(present, DEADLINE)) ask->deadline_us = QUESTION_WINDOW_DEFAULT_US;
+    return STATUS_OK;
+}
+
 static enum status settle_subject(struct draft *draft, const struct ask_form *form, struct refusal *ret_refusal) {
     struct slice *subject = &draft->item.ask.about.subject;
     *subject = form->subject;
@@ -327,6 +343,7 @@ enum status form_take_ask(struct json *json, struct draft *draft, struct refusal
         TRY(settle_amount(form.cap, ask->about.is_number ? ask->about.decimals : NATS_SCALE, "cap", &ask->cap,
                           ret_refusal));
     TRY(settle_standing(&form, present, ret_refusal));
+    TRY(settle_waiting(ask, present, ret_refusal));
     if (ask_form_has_field(present, SUBJECT)) TRY(settle_subject(draft, &form, ret_refusal));
     TRY(check_ask(draft, present, form.prior_count, ret_refusal));
     if (!ask_form_has_field(present, CANARY)) return STATUS_OK;

@@ -39,6 +39,8 @@ enum status late_explain(const struct machine *machine, const struct question_id
                            "too late: the observation is void, because fewer than %" PRIu32
                            " members had reported on it when its window ended",
                            late_quorum(machine));
+    if (why == STATUS_SEALED && is_known && is_retract && belief.observed_us > 0)
+        return refusal_say(ret_refusal, why, "too late: the reading has its quorum, or its window has ended");
     if (why == STATUS_SEALED)
         return refusal_say(
             ret_refusal, why,

@@ -2,12 +2,18 @@
 #include "api/notes.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 
 #include "api/late.h"
 #include "api/render.h"
+#include "base/check.h"
+#include "codec/rfc3339.h"
+#include "crypto/sha256.h"
 
 /* The most observations listed for a question. */
 enum { NOTES_NAMED = 4 };
+/* Room for members' names in a sentence. */
+enum { NOTES_NAMES_BYTES = 100 };
 
 struct note_list {
     struct text *text;
@@ -29,6 +35,10 @@ static void put_note(struct note_list *list, const char *kind, struct slice obse
     text_put_text(text, "}");
 }
 
+static bool notes_counts_at_quorum(const struct record_belief *belief) {
+    return belief->about.is_number && belief->about.lifetime_us > 0 && belief->has_terms;
+}
+
 /* Explains why a question has evidence but no contributors. */
 static void put_uncounted(struct note_list *list, const struct machine *machine, const struct record_belief *belief) {
     struct refusal sentence;
@@ -40,8 +50,10 @@ static void put_uncounted(struct note_list *list, const struct machine *machine,
     } else if (record_belief_is_open(belief)) {
         (void)refusal_say(&sentence, STATUS_SEALED,
                           "none of it counts so far: an observation counts once %" PRIu32 " of %" PRIu32
-                          " members have reported on it, and is void if its window ends first",
-                          quorum, heads);
+                          " members have reported on it%s",
+                          quorum, heads,
+                          notes_counts_at_quorum(belief) ? " within the lifetime of evidence"
+                                                         : " and its window has ended, or once all have");
     } else {
         (void)refusal_say(&sentence, STATUS_SEALED,
                           "none of it counted: there was no observation on which %" PRIu32 " of %" PRIu32
@@ -58,26 +70,64 @@ static enum status notes_standing_of(const struct machine *machine, const struct
     return machine_check_item(machine, member, &retract, slice_of(NULL, 0));
 }
 
-static uint32_t count_reports(const struct machine *machine, const struct question_id *id, struct slice observation) {
-    uint32_t reports = 0;
-    for (uint32_t m = 0; m < machine_members(machine); m++)
-        reports += machine_weight(machine, m) > 0 && notes_standing_of(machine, id, m, observation) == STATUS_OK;
-    return reports;
+/* The members with weight who have no report on an observation. */
+struct note_missing {
+    uint32_t reports;
+    uint32_t count;
+    char names[NOTES_NAMES_BYTES]; /* of the first few */
+};
+
+static struct note_missing notes_find_missing(const struct machine *machine, const struct question_id *id,
+                                              struct slice observation) {
+    struct note_missing missing = {0};
+    uint32_t named = 0;
+    for (uint32_t m = 0; m < machine_members(machine); m++) {
+        if (machine_weight(machine, m) == 0) continue;
+        if (notes_standing_of(machine, id, m, observation) == STATUS_OK) {
+            missing.reports++;
+            continue;
+        }
+        const char *name = machine_roster(machine)->names[m];
+        size_t used = strlen(missing.names);
+        if (missing.count++ > named ||
+            used + strlen(name) + sizeof ", " + sizeof " and others" > sizeof missing.names)
+            continue;
+        (void)snprintf(missing.names + used, sizeof missing.names - used, "%s%s", named++ > 0 ? ", " : "", name);
+    }
+    size_t used = strlen(missing.names);
+    if (named < missing.count) (void)snprintf(missing.names + used, sizeof missing.names - used, " and others");
+    return missing;
+}
+
+static uint64_t notes_window_end_us(const struct machine *machine, const struct question_id *id,
+                                    struct slice observation) {
+    struct hash name;
+    uint64_t index;
+    MUST(machine_find_question(machine, id, &index));
+    sha256_of(observation, &name);
+    return question_window_end_us(machine_question(machine, index).evidence, &name);
 }
 
 static void put_waiting(struct note_list *list, const struct machine *machine, const struct record_belief *belief,
                         struct slice observation) {
+    char time[RFC3339_BYTES];
     struct refusal sentence;
-    uint32_t reports = count_reports(machine, &belief->question, observation), quorum = late_quorum(machine);
-    if (reports < quorum) {
+    struct note_missing missing = notes_find_missing(machine, &belief->question, observation);
+    uint32_t quorum = late_quorum(machine);
+    rfc3339_put(notes_window_end_us(machine, &belief->question, observation), RFC3339_SECONDS, time);
+    if (missing.reports < quorum) {
         (void)refusal_say(&sentence, STATUS_SEALED,
-                          "%" PRIu32 " of %" PRIu32 " members have reported, and the quorum is %" PRIu32, reports,
-                          machine_heads(machine), quorum);
+                          "%" PRIu32 " of %" PRIu32 " members have reported, and the quorum is %" PRIu32
+                          "; it waits for %s until %s",
+                          missing.reports, machine_heads(machine), quorum, missing.names, time);
+    } else if (notes_counts_at_quorum(belief)) {
+        (void)refusal_say(&sentence, STATUS_SEALED, "it does not count, because it is older than evidence may be");
     } else {
-        (void)refusal_say(&sentence, STATUS_SEALED,
-                          "%" PRIu32 " of %" PRIu32
-                          " members have reported: it counts once the rest have, or when its window ends",
-                          reports, machine_heads(machine));
+        (void)refusal_say(
+            &sentence, STATUS_SEALED,
+            "%" PRIu32 " of %" PRIu32
+            " members have reported: it counts once the rest have, or when its window ends; it waits for %s until %s",
+            missing.reports, machine_heads(machine), missing.names, time);
     }
     put_note(list, "waiting", observation, NULL, sentence.detail);
 }
@@ -109,8 +159,8 @@ static void put_own(struct note_list *list, const struct notes *notes, const str
             put_waiting(list, machine, belief, observation);
         } else if (standing == STATUS_SEALED && !is_weightless && !is_ignored(ignored, observation)) {
             (void)refusal_say(&why, standing,
-                              "void, because fewer than %" PRIu32 " members had reported when its window ended",
-                              late_quorum(machine));
+                              "void, because fewer than %" PRIu32 " members had reported when its window ended%s",
+                              late_quorum(machine), notes_counts_at_quorum(belief) ? ", or it is too old" : "");
             put_note(list, "void", observation, status_name(standing), why.detail);
         }
     }

@@ -26,6 +26,8 @@ enum {
     RULES_TERMS = 5,         /* records carry their terms and their support, and questions can decide by support */
     RULES_REPORTS_LEAD = 5,  /* an asker's prior can't decide against the reports */
     RULES_FEW_PENALTIES = 5, /* all penalties without proof fall on fewer than a third, and leave each a fifth */
+    RULES_READINGS = 5,      /* a number's readings go by their time, and its margin is that of the published value */
+    RULES_WAITING = 5,       /* a question can wait for all members */
     RULES_TOPICS = 5,        /* terms that a quorum adopts, with their subjects and lists under tries */
 
     RULES_LATEST_DATE = 5, /* block time is the latest date in the block, which one member cannot hold back */

@@ -132,8 +132,22 @@ uint32_t question_margin_wanted(const struct question_parameters *parameters, ui
     return parameters->mode == QUESTION_POOL ? heads / 6 + 1 : heads / 3 + 1;
 }
 
-uint32_t question_contributors_wanted(const struct question_parameters *parameters, uint32_t quorum) {
-    return parameters->min_contributors > 0 ? parameters->min_contributors : quorum;
+uint32_t question_contributors_wanted(const struct question *question, const struct question_context *context) {
+    const struct question_parameters *parameters = &question->parameters;
+    uint32_t all = 0;
+    if (parameters->min_contributors > 0) return parameters->min_contributors;
+    if (!parameters->waits_for_all || question->now_us >= question->deadline_us) return context->quorum;
+    for (uint32_t m = 0; m < context->members; m++) all += context->weights[m] > 0;
+    return all > context->quorum ? all : context->quorum;
+}
+
+static bool decision_is_reached(const struct question *question, const struct question_context *context,
+                                const struct question_result *result) {
+    const struct question_parameters *parameters = &question->parameters;
+    bool leads = question_is_number(parameters) || result->lead >= lead_wanted(question);
+    return leads && result->contributors >= question_contributors_wanted(question, context) &&
+           result->support >= parameters->min_support &&
+           result->flip_margin >= question_margin_wanted(parameters, context->heads);
 }
 
 void question_evaluate(const struct question *question, const struct question_context *context,
@@ -154,10 +168,13 @@ void question_evaluate(const struct question *question, const struct question_co
         capped_evaluate(question, context, ret_result);
     else
         evaluate_locations(question, context, ret_result);
-    bool leads = question_is_number(parameters) || ret_result->lead >= lead_wanted(question);
-    ret_result->decided = leads && ret_result->contributors >= question_contributors_wanted(parameters, q) &&
-                          ret_result->support >= parameters->min_support &&
-                          ret_result->flip_margin >= question_margin_wanted(parameters, n);
+    ret_result->decided = decision_is_reached(question, context, ret_result);
+}
+
+void question_evaluate_around(const struct question *question, const struct question_context *context, int64_t value,
+                              struct question_result *result) {
+    reading_measure(question, context, value, result);
+    result->decided = decision_is_reached(question, context, result);
 }
 
 /* Whether half of the lead is owed neither to a few members nor, where that is ruled out, to the prior. */

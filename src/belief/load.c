@@ -22,7 +22,8 @@ static enum status load_parameters(struct reader *reader, struct question_parame
     TRY(reader_u8(reader, &mode));
     if (hypotheses > HYPOTHESES_MAX) return STATUS_BAD_VALUE;
     p.hypotheses = hypotheses;
-    p.mode = mode & ~(uint32_t)(SAVED_STANDING | SAVED_SUPPORT);
+    p.mode = mode & ~(uint32_t)(SAVED_STANDING | SAVED_SUPPORT | SAVED_WAITING);
+    p.waits_for_all = (mode & SAVED_WAITING) != 0;
     p.tracks_support = (mode & SAVED_SUPPORT) != 0;
     TRY(reader_i64s(reader, INT64_MIN, INT64_MAX, p.prior, hypotheses));
     TRY(reader_i64s(reader, INT64_MIN, INT64_MAX, &p.cap, 1));
@@ -81,7 +82,7 @@ static enum status load_reports(const struct load *load, struct observation *obs
     TRY(load_member_set(load->reader, load->members, &spoken));
     TRY(reader_u32(load->reader, &capacity));
     TRY(reader_u32_to(load->reader, load->members, &count));
-    if (!is_capacity(capacity, count, load->members)) return STATUS_BAD_VALUE;
+    if (!is_capacity(capacity, count, load->members) || count > member_set_count(&spoken)) return STATUS_BAD_VALUE;
     struct panel_reports *reports =
         holder_take(load->holder, reports_bytes(load->question->parameters.hypotheses, capacity));
     if (reports == NULL) return STATUS_STATE_FULL;
@@ -89,7 +90,7 @@ static enum status load_reports(const struct load *load, struct observation *obs
     observation->reports = reports;
     for (; reports->count < count; reports->count++) {
         struct panel_report *report = report_at(load->question, reports, reports->count);
-        TRY(load_report(load, observation->entry.state == OBSERVATION_KEPT, report));
+        TRY(load_report(load, observation->entry.state != OBSERVATION_OPEN, report));
         if (report->member == PANEL_NOBODY) continue;
         if (member_set_has(&live, report->member) || !member_set_has(&spoken, report->member))
             return STATUS_BAD_VALUE;
@@ -110,12 +111,20 @@ static enum status load_wait(const struct load *load, struct expiry_queue *queue
     return STATUS_OK;
 }
 
-/* Open ones are listed in the order in which they were opened, which is that of their numbers; their windows end in
- * that order too. */
+/* A number has one reading that counts. */
+static enum status load_held(const struct load *load, uint32_t number) {
+    struct question *question = load->question;
+    if (!observation_is_held(observation_at(question, number))) return STATUS_OK;
+    if (question_is_number(&question->parameters) && question->panel.answer != TABLE_NONE) return STATUS_DUPLICATE;
+    return panel_load_kept(question, number);
+}
+
+/* Open ones are listed in the order in which their windows end. */
 static enum status load_open(const struct load *load, uint32_t number) {
     TRY(load_wait(load, &load->question->panel.open, number, load->question->parameters.window_us));
     load->question->counts.open++;
-    return load_reports(load, observation_at(load->question, number));
+    TRY(load_reports(load, observation_at(load->question, number)));
+    return load_held(load, number);
 }
 
 /* Prefetch distance in entries. It assumes fixed-size entries, which most are; otherwise the prefetch is merely
@@ -140,8 +149,7 @@ static enum status load_settled(const struct load *load, uint32_t number) {
     TRY(load_wait(load, &question->counting, number, 0));
     if (observation->entry.state != OBSERVATION_KEPT) return STATUS_OK;
     TRY(load_reports(load, observation));
-    if (question_is_number(&question->parameters) && question->panel.answer != TABLE_NONE) return STATUS_DUPLICATE;
-    return panel_load_kept(question, number);
+    return load_held(load, number);
 }
 
 static enum status load_observation(const struct load *load) {
@@ -150,13 +158,15 @@ static enum status load_observation(const struct load *load) {
     uint8_t state;
     TRY(reader_hash(load->reader, &id));
     TRY(reader_u8(load->reader, &state));
-    if (state > (question_is_queued(question) ? OBSERVATION_KEPT : OBSERVATION_VOID)) return STATUS_BAD_VALUE;
+    uint8_t last = question_is_queued(question) ? OBSERVATION_KEPT : OBSERVATION_VOID;
+    if (question_is_number(&question->parameters) && question_is_standing(question)) last = OBSERVATION_PASSED;
+    if (state > last) return STATUS_BAD_VALUE;
     if (table_find(&question->table, &id, 0) != TABLE_NONE) return STATUS_DUPLICATE;
     TRY(table_reserve(&question->table, load->holder));
     uint32_t number = table_add(&question->table, &id, 0);
     observation_at(question, number)->entry.state = state;
     if (state == OBSERVATION_VOID) question->counts.voided++;
-    if (state == OBSERVATION_OPEN) return load_open(load, number);
+    if (observation_is_open(observation_at(question, number))) return load_open(load, number);
     if (question_is_queued(question)) return load_settled(load, number);
     if (state == OBSERVATION_SEALED) question->counts.sealed++;
     return STATUS_OK;

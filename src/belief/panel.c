@@ -2,7 +2,7 @@
  * observations add up (docs/belief.md, "Mode panel").
  *
  * Invariants: an observation is open, sealed or void, and leaves `open` once; only open or kept ones hold reports; open
- * ones are listed in the order in which their windows end, which is the order of their first reports, because all
+ * ones are listed in the order in which their windows end, which is the order in which they began, because all
  * windows are equally long and time never goes backwards. */
 #include "belief/panel.h"
 
@@ -269,7 +269,7 @@ static void panel_keep_sealed(const struct question_context *context, const stru
     }
 }
 
-static void collect_kept(const struct question *question, struct panel_reports *reports, struct voices *ret_voices) {
+void panel_collect_kept(const struct question *question, struct panel_reports *reports, struct voices *ret_voices) {
     ret_voices->count = 0;
     for (uint32_t i = 0; i < reports->count; i++) {
         const struct panel_report *report = report_at(question, reports, i);
@@ -290,47 +290,71 @@ static void forget_teller(struct question *question, const struct panel_report *
     member_set_remove(&panel->tellers, report->member);
 }
 
-/* Stops counting the observation but keeps its entry. */
-static void let_go(struct question *question, struct holder holder, uint32_t number) {
-    struct observation *observation = observation_at(question, number);
+static void panel_take_from_sums(struct question *question, struct observation *observation) {
     struct voices voices;
-    if (observation->entry.state != OBSERVATION_KEPT) return;
-    collect_kept(question, observation->reports, &voices);
+    panel_collect_kept(question, observation->reports, &voices);
     panel_subtract(question, &voices);
     for (uint32_t i = 0; i < voices.count; i++) forget_teller(question, voices.report[i]);
     question->counts.sealed--;
+}
+
+/* Stops counting the observation but keeps its entry. */
+static void let_go(struct question *question, struct holder holder, uint32_t number) {
+    struct observation *observation = observation_at(question, number);
+    if (!observation_is_held(observation)) return;
+    panel_take_from_sums(question, observation);
+    if (question->panel.answer == number) question->panel.answer = TABLE_NONE;
+    if (observation_is_open(observation)) {
+        observation->entry.state = OBSERVATION_PASSED;
+        return;
+    }
     question->counts.retracted += observation->reports->count;
     observation->entry.state = OBSERVATION_SEALED;
     give_reports(question, holder, observation);
-    if (question->panel.answer == number) question->panel.answer = TABLE_NONE;
 }
 
 enum status panel_load_kept(struct question *question, uint32_t number) {
     int64_t location[HYPOTHESES_MAX];
     struct voices voices;
-    collect_kept(question, observation_at(question, number)->reports, &voices);
+    panel_collect_kept(question, observation_at(question, number)->reports, &voices);
     if (voices.count == 0) return STATUS_BAD_VALUE;
     panel_add_to_sums(question, &voices, location);
     if (question_is_number(&question->parameters)) question->panel.answer = number;
     return STATUS_OK;
 }
 
-/* For a number, only the most recently opened reading counts. If this is it, drops the previous one and returns
- * true. */
-static bool is_newest(struct question *question, struct holder holder, uint32_t number) {
+static bool panel_dates_readings(const struct question *question, const struct question_context *context) {
+    return context->dates_readings && question_is_number(&question->parameters);
+}
+
+/* Whether a reading is older than the one that counts, or than evidence may be. */
+static bool panel_is_outdated(const struct question *question, const struct voices *reading) {
+    uint64_t time_us = reading_time_us(question, reading);
+    struct voices answer;
+    if (question_is_standing(question) && question->now_us - time_us > question->parameters.lifetime_us) return true;
+    if (question->panel.answer == TABLE_NONE) return false;
+    panel_collect_kept(question, observation_at(question, question->panel.answer)->reports, &answer);
+    return time_us < reading_time_us(question, &answer);
+}
+
+/* For a number, only the newest reading counts. If this is it, drops the previous one and returns true. */
+static bool is_newest(struct question *question, struct holder holder, const struct question_context *context,
+                      uint32_t number, const struct voices *voices) {
     struct panel *panel = &question->panel;
     uint64_t end_us = observation_at(question, number)->wait.until_us;
     if (!question_is_number(&question->parameters)) return true;
-    if (end_us < panel->answer_us) return false;
+    if (context->dates_readings ? panel_is_outdated(question, voices) : end_us < panel->answer_us) return false;
     if (panel->answer != TABLE_NONE) let_go(question, holder, panel->answer);
     panel->answer = number;
-    panel->answer_us = end_us;
+    panel->answer_us = context->dates_readings ? question->now_us : end_us;
     return true;
 }
 
 /* A settled observation is remembered for its lifetime, to refuse further reports. */
 static void panel_retire_observation(struct question *question, struct holder holder, uint32_t number) {
     struct observation *observation = observation_at(question, number);
+    queue_take(&question->panel.open, &question->table, number);
+    question->counts.open--;
     if (observation->entry.state != OBSERVATION_KEPT) {
         if (panel_lets_go(question)) question->counts.retracted += observation->reports->count;
         give_reports(question, holder, observation);
@@ -345,16 +369,19 @@ static void panel_seal_or_void(struct question *question, struct holder holder,
     struct observation *observation = observation_at(question, number);
     struct voices voices;
     int64_t location[HYPOTHESES_MAX];
+    if (observation->entry.state != OBSERVATION_OPEN) {
+        observation->entry.state = observation_is_held(observation) ? OBSERVATION_KEPT : OBSERVATION_SEALED;
+        panel_retire_observation(question, holder, number);
+        return;
+    }
     collect_voices(question, context, observation->reports, &voices);
     bool seals = voices.count > 0 && voices.count >= context->quorum;
-    bool counts = seals && is_newest(question, holder, number);
+    bool counts = seals && is_newest(question, holder, context, number, &voices);
     if (counts) panel_add_to_sums(question, &voices, location);
     if (!seals) question->counts.voided++;
     for (uint32_t i = 0; i < voices.count && !seals && panel_hears_few(question); i++)
         keep_told(question, voices.report[i]);
     observation->entry.state = seals ? OBSERVATION_SEALED : OBSERVATION_VOID;
-    queue_take(&question->panel.open, &question->table, number);
-    question->counts.open--;
     panel_notify_observer(question, context, observation, counts ? location : NULL);
     if (counts && panel_lets_go(question)) panel_keep_sealed(context, question, observation);
     panel_retire_observation(question, holder, number);
@@ -436,22 +463,28 @@ static enum status widen_reports(struct question *question, struct holder holder
 }
 
 /* The open observation that `member` may report on: TABLE_NONE when it is to be opened first. */
-static enum status find_for_tell(const struct question *question, uint32_t member, const struct hash *observation_id,
-                                 uint32_t *ret_number) {
+static enum status find_for_tell(const struct question *question, const struct question_context *context,
+                                 uint32_t member, const struct hash *observation_id, uint32_t *ret_number) {
     uint32_t number = table_find(&question->table, observation_id, 0);
     if (number == TABLE_NONE && room_taken(question) >= panel_observations_max(question))
         return STATUS_OVER_TOTAL_LIMIT;
     struct observation *observation = number == TABLE_NONE ? NULL : observation_at(question, number);
-    if (observation != NULL && observation->entry.state != OBSERVATION_OPEN) return STATUS_SEALED;
+    if (observation != NULL && observation->entry.state == OBSERVATION_VOID &&
+        panel_dates_readings(question, context)) {
+        *ret_number = TABLE_NONE;
+        return STATUS_OK;
+    }
+    if (observation != NULL && !observation_is_open(observation)) return STATUS_SEALED;
     if (observation != NULL && member_set_has(&observation->reports->spoken, member))
         return STATUS_DUPLICATE_OBSERVATION;
     *ret_number = number;
     return STATUS_OK;
 }
 
-enum status panel_check_tell(const struct question *question, uint32_t member, const struct hash *observation_id) {
+enum status panel_check_tell(const struct question *question, const struct question_context *context, uint32_t member,
+                             const struct hash *observation_id) {
     uint32_t number;
-    return find_for_tell(question, member, observation_id, &number);
+    return find_for_tell(question, context, member, observation_id, &number);
 }
 
 /* The member whose vector or content this report repeats. The reporter's lane must have seen the original; otherwise
@@ -470,22 +503,56 @@ static uint32_t copied_from(const struct question *question, const struct questi
     return QUESTION_ORIGINAL;
 }
 
+/* Call when a report has been added to a dated reading. Each reading is compared with the answer once, when it has its
+ * quorum, so that a late report can't bring an old one back. */
+static void panel_weigh_reading(struct question *question, struct holder holder,
+                                const struct question_context *context, uint32_t number) {
+    struct observation *observation = observation_at(question, number);
+    struct voices voices;
+    int64_t location[HYPOTHESES_MAX];
+    if (observation->entry.state == OBSERVATION_ANSWERING) MUST(panel_load_kept(question, number));
+    if (observation->entry.state != OBSERVATION_OPEN) return;
+    collect_voices(question, context, observation->reports, &voices);
+    if (voices.count < context->quorum) {
+        queue_take(&question->panel.open, &question->table, number);
+        queue_push(&question->panel.open, &question->table, number,
+                   question->now_us + question->parameters.window_us);
+        return;
+    }
+    if (!question_is_standing(question)) return;
+    bool counts = is_newest(question, holder, context, number, &voices);
+    if (counts) panel_add_to_sums(question, &voices, location);
+    panel_keep_sealed(context, question, observation);
+    observation->entry.state = counts ? OBSERVATION_ANSWERING : OBSERVATION_PASSED;
+}
+
 enum status panel_tell(struct question *question, struct holder holder, const struct question_context *context,
                        const struct question_evidence *evidence, const int64_t *y) {
     uint32_t number;
-    TRY(find_for_tell(question, evidence->member, evidence->observation, &number));
+    bool is_dated = panel_dates_readings(question, context);
+    TRY(find_for_tell(question, context, evidence->member, evidence->observation, &number));
     if (number == TABLE_NONE) {
+        uint32_t voided = is_dated ? table_find(&question->table, evidence->observation, 0) : TABLE_NONE;
+        if (voided != TABLE_NONE) panel_forget(question, holder, voided);
         TRY(open_observation(question, holder, context, evidence->observation, &number));
     } else {
         TRY(widen_reports(question, holder, observation_at(question, number)));
     }
-    struct panel_reports *reports = observation_at(question, number)->reports;
-    uint32_t copied = copied_from(question, context, reports, evidence, y);
+    struct observation *observation = observation_at(question, number);
+    struct panel_reports *reports = observation->reports;
+    is_dated = is_dated || observation->entry.state != OBSERVATION_OPEN;
+    if (observation_is_held(observation)) panel_take_from_sums(question, observation);
+    uint32_t copied = is_dated ? QUESTION_ORIGINAL : copied_from(question, context, reports, evidence, y);
     struct panel_report *report = report_at(question, reports, reports->count++);
     *report = (struct panel_report){evidence->seq, evidence->clock_us, evidence->content, evidence->member, copied};
     memcpy(report->y, y, question->parameters.hypotheses * sizeof *y);
     member_set_add(&reports->spoken, evidence->member);
     question->counts.told++;
+    if (is_dated) {
+        report->clock_us = num_min_u64(report->clock_us, question->now_us);
+        report->content = panel_weight_of(context, report->member);
+        panel_weigh_reading(question, holder, context, number);
+    }
     if (is_complete(question, context, reports)) panel_seal_or_void(question, holder, context, number);
     return STATUS_OK;
 }
@@ -497,7 +564,7 @@ static enum status panel_find_for_retract(const struct question *question, uint3
     uint32_t number = table_find(&question->table, observation_id, 0);
     if (number == TABLE_NONE) return STATUS_UNKNOWN_OBSERVATION;
     const struct observation *observation = observation_at(question, number);
-    if (observation->entry.state != OBSERVATION_OPEN) return STATUS_SEALED;
+    if (!observation_is_open(observation) || observation_is_held(observation)) return STATUS_SEALED;
     for (uint32_t i = 0; i < observation->reports->count; i++) {
         struct panel_report *report = report_at(question, observation->reports, i);
         if (report->member != member) continue;
@@ -512,6 +579,13 @@ enum status panel_check_retract(const struct question *question, uint32_t member
     struct panel_reports *reports;
     struct panel_report *report;
     return panel_find_for_retract(question, member, observation_id, &reports, &report);
+}
+
+uint64_t question_window_end_us(const struct question *question, const struct hash *observation) {
+    uint32_t number =
+        question_is_panel(&question->parameters) ? table_find(&question->table, observation, 0) : TABLE_NONE;
+    if (number == TABLE_NONE || !observation_is_open(observation_at(question, number))) return 0;
+    return observation_at(question, number)->wait.until_us;
 }
 
 /* The order of the rows means nothing, so the last one fills the gap. */
@@ -537,21 +611,25 @@ static void depart_from(struct question *question, struct panel_reports *reports
     }
 }
 
-/* Kept reports still count, but lose their author. */
+/* Held reports still count, but lose their author. Its place stays spoken for, so that they never outnumber the places. */
+static void panel_disown(struct question *question, struct panel_reports *reports, uint32_t member) {
+    for (uint32_t r = 0; reports != NULL && r < reports->count; r++)
+        if (report_at(question, reports, r)->member == member) report_at(question, reports, r)->member = PANEL_NOBODY;
+}
+
 static void disown_kept(struct question *question, uint32_t member) {
-    for (uint32_t i = question->counting.oldest; i != TABLE_NONE; i = observation_at(question, i)->wait.newer) {
-        struct panel_reports *reports = observation_at(question, i)->reports;
-        for (uint32_t r = 0; reports != NULL && r < reports->count; r++)
-            if (report_at(question, reports, r)->member == member)
-                report_at(question, reports, r)->member = PANEL_NOBODY;
-    }
+    for (uint32_t i = question->counting.oldest; i != TABLE_NONE; i = observation_at(question, i)->wait.newer)
+        panel_disown(question, observation_at(question, i)->reports, member);
     if (member < question->panel.members) question->panel.heard[member] = 0;
 }
 
 void panel_depart(struct question *question, uint32_t member) {
     struct panel *panel = &question->panel;
-    for (uint32_t i = panel->open.oldest; i != TABLE_NONE; i = observation_at(question, i)->wait.newer)
-        depart_from(question, observation_at(question, i)->reports, member);
+    for (uint32_t i = panel->open.oldest; i != TABLE_NONE; i = observation_at(question, i)->wait.newer) {
+        struct observation *observation = observation_at(question, i);
+        (observation->entry.state == OBSERVATION_OPEN ? depart_from : panel_disown)(question, observation->reports,
+                                                                                    member);
+    }
     if (panel_lets_go(question)) disown_kept(question, member);
     member_set_remove(&panel->contributors, member);
     member_set_remove(&panel->tellers, member);

@@ -4,12 +4,17 @@
 
 #include "belief/state.h"
 
-/* KEPT means sealed, with the reports retained so that they can be subtracted later (panel_lets_go). */
+/* KEPT means sealed, with the reports retained so that they can be subtracted later (panel_lets_go).
+ *
+ * The last two are readings that have had a quorum and still take the other members' reports. An ANSWERING one counts,
+ * and holds its weights as a kept one does. A PASSED one is older than another, and will never count. */
 enum {
     OBSERVATION_OPEN = 0,
     OBSERVATION_SEALED = 1,
     OBSERVATION_VOID = 2,
     OBSERVATION_KEPT = 3,
+    OBSERVATION_ANSWERING = 4,
+    OBSERVATION_PASSED = 5,
     REPORTS_FIRST = 4,
 };
 
@@ -50,6 +55,15 @@ struct voices {
 
 static inline struct observation *observation_at(const struct question *question, uint32_t number) {
     return (struct observation *)(void *)table_entry(&question->table, number);
+}
+
+static inline bool observation_is_open(const struct observation *observation) {
+    return observation->entry.state == OBSERVATION_OPEN || observation->entry.state > OBSERVATION_KEPT;
+}
+
+/* Whether it is in the sums, and can be taken out again. */
+static inline bool observation_is_held(const struct observation *observation) {
+    return observation->entry.state == OBSERVATION_KEPT || observation->entry.state == OBSERVATION_ANSWERING;
 }
 
 static inline size_t report_bytes(uint32_t hypotheses) {
@@ -99,7 +113,13 @@ void panel_add(struct question *question, const struct voices *voices, int64_t *
 /* Exactly undoes panel_add, given the same reports and weights. */
 void panel_subtract(struct question *question, const struct voices *voices);
 
-/* Adds a kept observation whose reports are loaded. STATUS_BAD_VALUE if none has weight. */
+/* reading.c. The time of a reading: the lower median of its reports' times, which a minority can't move beyond those of
+ * the others. */
+uint64_t reading_time_us(const struct question *question, const struct voices *voices);
+/* The reports that had weight when they were added. */
+void panel_collect_kept(const struct question *question, struct panel_reports *reports, struct voices *ret_voices);
+
+/* Adds a held observation whose reports are loaded. STATUS_BAD_VALUE if none has weight. */
 enum status panel_load_kept(struct question *question, uint32_t number) MUST_USE;
 /* Whether the sums are safe from overflow. */
 bool panel_is_bounded(const struct question *question);

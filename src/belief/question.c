@@ -29,6 +29,7 @@ enum status question_parameters_check(const struct question_parameters *paramete
     if (p->decide_at < 1 || p->decide_at > PARAMETER_LIMIT_QUANTA) return STATUS_BAD_VALUE;
     if (p->min_margin > MEMBERS_MAX || p->rho_thousandths > 1000) return STATUS_BAD_VALUE;
     if (p->min_support > MEMBERS_MAX || p->min_contributors > MEMBERS_MAX) return STATUS_BAD_VALUE;
+    if (p->waits_for_all && (!p->tracks_support || p->lifetime_us > 0)) return STATUS_BAD_VALUE;
     if (question_is_panel(p) && p->window_us == 0) return STATUS_BAD_VALUE;
     bool is_brief = p->window_us <= QUESTION_DURATION_MAX_US && p->deadline_us <= QUESTION_DURATION_MAX_US &&
                     p->lifetime_us <= QUESTION_DURATION_MAX_US;
@@ -201,7 +202,7 @@ enum status question_check_tell(const struct question *question, const struct qu
     if (member >= context->members) return STATUS_UNKNOWN_MEMBER;
     TRY(question_normalise_report(question, loglik, y));
     bool is_panel = question_is_panel(&question->parameters);
-    return is_panel ? panel_check_tell(question, member, observation)
+    return is_panel ? panel_check_tell(question, context, member, observation)
                     : pooling_check_tell(question, member, observation, y);
 }
 

@@ -13,8 +13,8 @@
  * where T_j is the Huber location of the members' y_j, an exact fraction that is rounded once, to nearest with ties
  * to even. Pools use capped sums (belief/capped.c), or a location under rules 1 (belief/pooling.c).
  *
- * Numbers. A numeric question is a panel in which y_0 is the reported value and only the newest sealed observation
- * counts (belief/reading.c).
+ * Numbers. A numeric question is a panel in which y_0 is the reported value and only the newest observation with a
+ * quorum counts (belief/reading.c).
  *
  * Standing questions. Evidence expires one lifetime after it was submitted or its observation was sealed, and can
  * then be submitted again. In a pool, a new report on an observation replaces the member's old one at any time.
@@ -70,6 +70,8 @@ struct question_parameters {
     uint32_t min_contributors; /* only in a topic; 0: a quorum */
     /* A panel keeps the sums that its support is read from. Without them, its flip margin stands in for it. */
     bool tracks_support;
+    /* Until the deadline, a verdict needs a report from every member with weight. Only with tracks_support. */
+    bool waits_for_all;
 };
 
 static inline bool question_is_number(const struct question_parameters *parameters) {
@@ -89,16 +91,13 @@ enum status question_parameters_check(const struct question_parameters *paramete
 /* The flip margin that a verdict needs in a group of `heads` members. */
 uint32_t question_margin_wanted(const struct question_parameters *parameters, uint32_t heads);
 
-/* The contributors that it needs. */
-uint32_t question_contributors_wanted(const struct question_parameters *parameters, uint32_t quorum);
-
 /* A member's report on an observation, and its position in the lane. */
 struct question_evidence {
     uint32_t member;
     const struct hash *observation; /* the hash of its id */
     const int64_t *loglik;          /* k values in quanta, or a number's one value */
     uint64_t seq;                   /* of its batch */
-    uint64_t clock_us;              /* that batch's own clock */
+    uint64_t clock_us;              /* that batch's own clock; of a dated reading, when it was observed */
     uint64_t content;               /* the first bytes of the hash of the content; 0: none */
 };
 
@@ -142,6 +141,10 @@ struct question_context {
     bool reports_must_lead;
     /* A number remembers the names of this many settled readings, to refuse late reports on them; 0: of all. */
     uint32_t readings_max;
+    /* A number's readings go by their times, not by the order in which they were opened. In a standing question, one
+     * counts as soon as it has a quorum. Until then each report restarts its window, and a void one can be begun again,
+     * so that nobody can use up a name by reporting early. */
+    bool dates_readings;
 };
 
 struct question;
@@ -175,7 +178,7 @@ enum status question_tell(struct question *question, struct pool *pool, const st
  * - STATUS_QUESTION_CLOSED;
  * - STATUS_UNKNOWN_MEMBER;
  * - STATUS_UNKNOWN_OBSERVATION: never reported, or already retracted;
- * - STATUS_SEALED;
+ * - STATUS_SEALED, also for a reading that counts;
  * - STATUS_OVER_TOTAL_LIMIT: pool, what remains would pass TOTAL_LIMIT_QUANTA. */
 enum status question_retract(struct question *question, struct pool *pool, const struct question_context *context,
                              uint32_t member, const struct hash *observation, uint64_t now_us) MUST_USE;
@@ -208,6 +211,8 @@ void question_conclude(struct question *question, struct pool *pool, const struc
 /* The next window end, evidence expiry or deadline; UINT64_MAX if there is none or the question is closed. The
  * machine handles the deadline, by evaluating and then closing. */
 uint64_t question_next_due_us(const struct question *question);
+/* When the window of an open observation ends; 0 for any other. */
+uint64_t question_window_end_us(const struct question *question, const struct hash *observation);
 /* Creation plus the relative deadline; UINT64_MAX: none. */
 uint64_t question_deadline_us(const struct question *question);
 
@@ -295,7 +300,12 @@ struct question_result {
     /* For a number, which has no posterior. The intervals bound this value, and margin and support refer to moving it by
      * more than the tolerance. */
     int64_t value;
+    uint64_t observed_us; /* with dates_readings, the time of its reading; otherwise 0 */
+    uint64_t counted_us;  /* and the block time at which that began to count */
 };
+
+/* The contributors that a verdict needs now. */
+uint32_t question_contributors_wanted(const struct question *question, const struct question_context *context);
 
 /* The belief now, with the members and weights of `context`. Panel: O(k log n). Pool: O(k n log n), and a margin with
  * k > 2 or unequal weights a factor of log n and a few rounds more. */
@@ -307,6 +317,10 @@ void question_evaluate(const struct question *question, const struct question_co
  * have this support. */
 bool question_keeps(const struct question *question, const struct question_context *context,
                     const struct question_result *result, uint32_t top, int64_t value);
+
+/* Makes a number's margin, support and `decided` refer to `value`, which is within the tolerance of the result's. */
+void question_evaluate_around(const struct question *question, const struct question_context *context, int64_t value,
+                              struct question_result *result);
 
 /* (L_hypothesis - L_top) / k in quanta, to nearest with ties to even; 0 for the top, else negative or 0. Saturates at
  * the ends of int64. */

@@ -10,7 +10,7 @@ void question_terms(const struct question_parameters *parameters, struct terms *
         .rho_thousandths = parameters->rho_thousandths,
         .min_margin = parameters->min_margin,
         .min_support = parameters->min_support,
-        .min_contributors = parameters->min_contributors,
+        .min_contributors = parameters->waits_for_all ? TERMS_ALL_MEMBERS : parameters->min_contributors,
         .window_us = parameters->window_us,
         .deadline_us = parameters->deadline_us,
     };

@@ -27,7 +27,7 @@ struct panel {
     uint32_t *unbounded; /* by level */
     uint32_t *heard;     /* by member */
     uint32_t answer;     /* for a number: the observation that counts, or TABLE_NONE */
-    /* The scheduled end of its window, so that an older reading can't replace it. */
+    /* When it began to count. Without dates_readings: the end of its window, so that an older one can't replace it. */
     uint64_t answer_us;
     /* If tracks_support: without[((m - 1) * k + j) * 2] is the lowest sum when up to m reports are left out of each
      * observation, for m from 1 to `members`. The highest one follows it. */
@@ -87,7 +87,7 @@ enum status panel_retract(struct question *question, uint32_t member, const stru
 void panel_depart(struct question *question, uint32_t member);
 void panel_restart(struct question *question);
 /* Dry runs of panel_tell and panel_retract, ignoring memory limits. */
-enum status panel_check_tell(const struct question *question, uint32_t member,
+enum status panel_check_tell(const struct question *question, const struct question_context *context, uint32_t member,
                              const struct hash *observation) MUST_USE;
 enum status panel_check_retract(const struct question *question, uint32_t member,
                                 const struct hash *observation) MUST_USE;
@@ -162,6 +162,9 @@ void reading_evaluate(const struct question *question, const struct question_con
                       struct question_result *result);
 /* The fewest members without whom the number could be further than the tolerance from `value`. */
 uint32_t reading_support(const struct question *question, int64_t value);
+/* Fills the margin and the support that `value` has. */
+void reading_measure(const struct question *question, const struct question_context *context, int64_t value,
+                     struct question_result *result);
 
 /* capped.c: fills everything but `decided`; the caller sets the coalition sizes. */
 void capped_evaluate(const struct question *question, const struct question_context *context,

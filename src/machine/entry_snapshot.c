@@ -125,6 +125,7 @@ static struct question_id entry_first_round_of(const struct question_entry *entr
     ask.decide_at = parameters->decide_at;
     ask.min_margin = parameters->min_margin;
     ask.min_support = parameters->min_support;
+    ask.waits_for_all = parameters->waits_for_all;
     ask.window_us = parameters->window_us;
     ask.deadline_us = parameters->deadline_us;
     return entry_first_round(&entry->id, &ask);

@@ -45,6 +45,7 @@ void epoch_resume(struct machine *machine) {
     machine->setting.context.heads = roster_heads(roster);
     machine->setting.context.quorum = quorum_size(roster_heads(roster), roster->threshold);
     machine->setting.context.readings_max = epoch_readings_max(&machine->setting);
+    machine->setting.context.dates_readings = roster->rules >= RULES_READINGS;
     standing_begin_epoch(machine->standing, roster->rules);
 }
 

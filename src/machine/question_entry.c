@@ -44,6 +44,7 @@ static struct question_parameters parameters_of(const struct setting *setting, c
         .lifetime_us = ask->about.lifetime_us,
         .min_support = ask->min_support,
         .tracks_support = entry_has_terms(setting),
+        .waits_for_all = ask->waits_for_all,
     };
     memcpy(parameters.prior, ask->prior, ask->hypotheses_count * sizeof ask->prior[0]);
     return parameters;
@@ -60,6 +61,7 @@ enum status entry_check_ask(const struct setting *setting, uint32_t member, cons
     struct question_parameters parameters = parameters_of(setting, ask);
     if (setting->rules < 3 && !about_is_plain(&ask->about)) return STATUS_OLDER_RULES;
     if (!entry_has_terms(setting) && ask->min_support > 0) return STATUS_OLDER_RULES;
+    if (setting->rules < RULES_WAITING && ask->waits_for_all) return STATUS_OLDER_RULES;
     TRY(question_parameters_check(&parameters));
     return accounts_check(setting, member, entry_ask_price(setting, ask) + more_bytes);
 }
@@ -229,12 +231,13 @@ static uint64_t content_tag(const struct item_tell *tell) {
 static enum status apply_tell(struct setting *setting, struct question *question, const struct machine_origin *origin,
                               const struct item_tell *tell, const struct hash *observation) {
     int64_t ratio[2];
+    bool is_dated = tell->is_value && tell->observed_us > 0 && setting->rules >= RULES_READINGS;
     struct question_evidence evidence = {
         .member = origin->member,
         .observation = observation,
         .loglik = logliks_of(question, tell, ratio),
         .seq = origin->seq,
-        .clock_us = origin->wall_us,
+        .clock_us = is_dated ? tell->observed_us : origin->wall_us,
         .content = content_tag(tell),
     };
     return question_tell(question, setting->pool, &setting->context, &evidence, setting->now_us);
@@ -318,6 +321,7 @@ void entry_fill_numbers(const struct setting *setting, const struct question *qu
     belief->has_terms = true;
     question_terms(question_parameters(question), &belief->terms);
     belief->support = result->support;
+    belief->observed_us = result->observed_us;
 }
 
 /* Closed by its asker, or with its family, or past its deadline. */
@@ -340,12 +344,28 @@ static bool entry_verdict_stands(const struct setting *setting, const struct que
     return question_keeps(entry->question, &context, result, before->top, before->verdict);
 }
 
+/* Whether a number that could be kept is, and if so gives it its own margin and support. It yields to a value that is
+ * decided where it would not be, and to the later reports on the reading that it came from. */
+static bool entry_keep_number(const struct setting *setting, const struct question_entry *entry,
+                              const struct question_result *result, const struct record_belief *before,
+                              struct record_belief *belief) {
+    struct question_result kept = *result;
+    if (before->verdict_time_us >= result->counted_us && result->contributors > before->contributors) return false;
+    question_evaluate_around(entry->question, &setting->context, before->verdict, &kept);
+    if (result->decided && !kept.decided) return false;
+    belief->flip_margin = kept.flip_margin;
+    belief->support = kept.support;
+    return true;
+}
+
 /* While a verdict holds, its number is kept, so readers see no flicker. */
 static void fill_verdict(const struct setting *setting, const struct question_entry *entry,
                          const struct question_result *result, struct record_belief *belief) {
     struct record_belief before;
     entry_belief(entry, &before);
     bool is_ending = entry_is_over(setting, entry), is_kept = entry_verdict_stands(setting, entry, result, &before);
+    if (is_kept && before.about.is_number && setting->rules >= RULES_READINGS)
+        is_kept = entry_keep_number(setting, entry, result, &before, belief);
     belief->status = is_ending ? QUESTION_UNDECIDED : QUESTION_OPEN;
     if (result->decided || is_kept) belief->status = QUESTION_DECIDED;
     belief->verdict = 0;

@@ -194,7 +194,7 @@ struct machine_question machine_question(const struct machine *machine, uint64_t
         machine_is_subject(index) ? subjects_question_at(machine, index) : machine_asked_question(machine, index);
     if (question.evidence == NULL) return question;
     const struct question_parameters *parameters = question_parameters(question.evidence);
-    question.contributors_wanted = question_contributors_wanted(parameters, context->quorum);
+    question.contributors_wanted = question_contributors_wanted(question.evidence, context);
     question.margin_wanted = question_margin_wanted(parameters, context->heads);
     return question;
 }

@@ -79,6 +79,7 @@ enum status sim_ask(struct sim *sim, uint32_t member, const char *title, uint64_
     draw_purpose(sim, member, &item.ask, family, sizeof family);
     choose_kind(sim, &item.ask);
     if (sim->config.has_topics) item.ask.min_support = (uint32_t)prng_below(&sim->workload, 3);
+    item.ask.waits_for_all = item.ask.min_support == 2 && item.ask.about.lifetime_us == 0;
     enum status status = sim_submit(sim, member, &item);
     sim->members[member].secret.is_kept = status == STATUS_OK;
     if (status == STATUS_OK) sim->members[member].secret.question = sim->questions[(sim->questions_count - 1) % 64];

@@ -39,7 +39,7 @@ static const uint8_t fields_by_kind[] = {
     [ITEM_CLOSE_FAMILY] = CLOSE_FAMILY_FIELDS,
     [ITEM_TOPIC] = TOPIC_FIELDS,
 };
-static const uint8_t optional_by_kind[sizeof fields_by_kind] = {[ITEM_ASK] = 2, [ITEM_TELL] = 1, [ITEM_RETRACT] = 1};
+static const uint8_t optional_by_kind[sizeof fields_by_kind] = {[ITEM_ASK] = 3, [ITEM_TELL] = 1, [ITEM_RETRACT] = 1};
 
 const char *question_mode_name(enum question_mode mode) {
     static const char *const names[] = {[MODE_PANEL] = "panel", [MODE_POOL] = "pool", [MODE_NUMBER] = "number"};
@@ -67,6 +67,7 @@ static enum status item_purpose_valid(const struct item_ask *ask) {
     TRY(about_valid(&ask->about));
     if ((ask->mode == MODE_NUMBER) != ask->about.is_number) return STATUS_BAD_VALUE;
     if (ask->round > 0 && ask->about.subject.bytes == 0) return STATUS_BAD_VALUE;
+    if (ask->waits_for_all && ask->about.lifetime_us > 0) return STATUS_BAD_VALUE;
     bool has_labels = !ask->about.is_number && ask->about.lifetime_us == 0;
     return has_labels || ask->family.bytes == 0 ? STATUS_OK : STATUS_BAD_VALUE;
 }
@@ -194,6 +195,7 @@ static void item_put_about(struct writer *writer, const struct item_ask *ask) {
 }
 
 static uint32_t ask_optional_fields(const struct item_ask *ask) {
+    if (ask->waits_for_all) return 3;
     return ask->min_support > 0 ? 2 : !about_is_plain(&ask->about);
 }
 
@@ -213,7 +215,8 @@ static void ask_put(struct writer *writer, const struct item_ask *ask, struct sl
     field_put_hash(writer, commitment);
     field_put_optional_text(writer, ask->family);
     if (ask_optional_fields(ask) > 0) item_put_about(writer, ask);
-    if (ask->min_support > 0) cbor_put_uint(writer, ask->min_support);
+    if (ask_optional_fields(ask) > 1) cbor_put_uint(writer, ask->min_support);
+    if (ask->waits_for_all) cbor_put_uint(writer, 1);
 }
 
 static void item_put_subject(struct writer *writer, const struct item_subject *subject) {
@@ -365,7 +368,11 @@ static enum status ask_take(struct reader *reader, uint64_t optional, struct ite
     ret_ask->about = (struct about){.lifetime_us = 0};
     ret_ask->round = ret_ask->min_support = 0;
     if (optional > 0) TRY(item_take_about(reader, ret_ask));
-    return optional > 1 ? field_take_u32(reader, UINT32_MAX, &ret_ask->min_support) : STATUS_OK;
+    uint32_t waits = 0;
+    if (optional > 1) TRY(field_take_u32(reader, UINT32_MAX, &ret_ask->min_support));
+    if (optional > 2) TRY(field_take_u32(reader, 1, &waits));
+    ret_ask->waits_for_all = waits == 1;
+    return STATUS_OK;
 }
 
 static enum status item_take_subject(struct reader *reader, uint64_t optional, struct item_subject *ret_subject) {
@@ -650,6 +657,7 @@ enum status items_expect_within(struct slice body, uint32_t count, uint32_t chan
 }
 
 uint32_t item_rules(const struct item *item) {
+    if (item->kind == ITEM_ASK && item->ask.waits_for_all) return RULES_WAITING;
     if (item->kind == ITEM_ASK && item->ask.min_support > 0) return RULES_TERMS;
     if (item->kind == ITEM_ASK) return about_is_plain(&item->ask.about) ? RULES_FIRST : RULES_SUBJECTS;
     if (item->kind == ITEM_RECONFIGURE && item->reconfigure.change == CHANGE_BUDGET) return RULES_SHARES;

@@ -3,7 +3,7 @@
  *               deadline_us, commitment, family or null]
  *              plus, from rules 3 on, an optional field:
  *               [[subject, round] or null, lifetime_us, [unit or null, decimals] or null]
- *              and after that, from rules 5 on, min_support unless it is 0
+ *              and after that, from rules 5 on, min_support unless it is 0 and last, and 1 if it waits for all
  *     tell     [2, question, observation, [log-likelihood ...] or value, content hash or null, observed_us]
  *     retract  [3, question, observation]
  *              from rules 5 on, both may end with [topic, subject]
@@ -75,6 +75,7 @@ struct item_ask {
     int64_t decide_at;        /* range and unit as for cap; for a number, the tolerance */
     uint32_t min_margin;      /* members; 0: over a third, or in a pool over a sixth */
     uint32_t min_support;     /* members; 0: the margin decides */
+    bool waits_for_all;       /* members, before a verdict; from the deadline on, a quorum is enough */
     uint64_t window_us;       /* panel: how long an observation stays open, >= 1 */
     uint64_t deadline_us;     /* after the block time of the ask; 0: none */
     struct hash commitment;   /* see commitment_of */

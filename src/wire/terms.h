@@ -36,11 +36,14 @@ struct terms {
     uint32_t rho_thousandths;
     uint32_t min_margin;
     uint32_t min_support;
-    uint32_t min_contributors; /* 0: a quorum. Only a topic can ask for another number. */
+    uint32_t min_contributors; /* 0: a quorum. Outside topics, that or TERMS_ALL_MEMBERS. */
     uint64_t window_us;
     uint64_t deadline_us;
     struct track_record track_record; /* only a jury has one */
 };
+
+/* As min_contributors of a question: all members with weight, and from its deadline on a quorum. */
+#define TERMS_ALL_MEMBERS MEMBERS_MAX
 
 #define TERMS_BYTES_MAX (9 * HYPOTHESES_MAX + 80)
 

@@ -19,6 +19,7 @@ enum {
     OPTION_DECIDE_AT,
     OPTION_MIN_MARGIN,
     OPTION_MIN_SUPPORT,
+    OPTION_WAIT_FOR_ALL,
     OPTION_WINDOW,
     OPTION_DEADLINE,
     OPTION_CANARY,
@@ -47,6 +48,8 @@ static const struct option_spec options[] = {
     {"min-support", "N",
      "decide once the answer holds without the reports of any N - 1 members; the default margin then does not apply",
      0},
+    {"wait-for-all", NULL,
+     "decide only when every member has reported, or with a quorum at the deadline, which then defaults to 1h", 0},
     {"window", "TIME", "with the same evidence: how long an observation stays open (default 1h)", 0},
     {"deadline", "TIME", "close the question after this long, decided or not, like 2h (default: never)", 0},
     {"canary", "HYPOTHESIS", "test the members: the answer you know to be true, kept secret until `credimus reveal`",
@@ -107,6 +110,8 @@ static json_t *question_of(const struct invocation *invocation) {
     evidence_set_duration(question, "deadline", option_text(invocation, OPTION_DEADLINE, NULL));
     evidence_set_duration(question, "lifetime", option_text(invocation, OPTION_LIFETIME, NULL));
     if (option_given(invocation, OPTION_STANDING)) MUST(json_object_set_new(question, "standing", json_true()));
+    if (option_given(invocation, OPTION_WAIT_FOR_ALL))
+        MUST(json_object_set_new(question, "wait_for_all", json_true()));
     set_decimals(invocation, question);
     json_t *hypotheses = evidence_list(option_text(invocation, OPTION_HYPOTHESES, NULL), ',');
     json_t *prior = evidence_list(option_text(invocation, OPTION_PRIOR, NULL), ',');

@@ -85,12 +85,22 @@ void number_view_print(const json_t *belief, unsigned members) {
         (void)printf("  No number yet.\n\n");
         return;
     }
-    (void)printf("  %s\n\n", number_view_amount(belief, value, text));
+    (void)printf("  %s\n\n", number_view_amount(belief, reply_text(belief, "outcome", value), text));
     (void)printf("  %lld of %u members would have to lie to move this by more than %s.\n",
                  reply_whole(belief, "flip_margin"), members,
                  number_view_amount(belief, reply_text(number_view_json(belief), "tolerance", "?"), tolerance));
     print_ranges(belief);
     print_far(belief);
+}
+
+void number_view_print_reading(const json_t *belief) {
+    char text[TEXT_BYTES];
+    const char *value = reply_text(number_view_json(belief), "value", NULL);
+    if (value == NULL) return;
+    long long observed_us = reply_whole(number_view_json(belief), "observed_us");
+    (void)printf("  The newest reading is %s", number_view_amount(belief, value, text));
+    if (observed_us > 0) (void)printf(", from %s", rfc3339_put((uint64_t)observed_us, RFC3339_MICROS, text));
+    (void)printf(".\n");
 }
 
 void number_view_print_duration(double seconds) {

@@ -16,5 +16,7 @@ void number_view_print(const json_t *belief, unsigned members);
 void number_view_print_life(const json_t *belief);
 /* Uses the largest unit that is exact: "30 days", "90 seconds". */
 void number_view_print_duration(double seconds);
+/* The newest reading and its time, if there is one. */
+void number_view_print_reading(const json_t *belief);
 
 #endif

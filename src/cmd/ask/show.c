@@ -228,6 +228,7 @@ static void show_print_belief(const json_t *belief, uint32_t members) {
     (void)putchar('\n');
     show_print_answer(belief, members);
     number_view_print_life(belief);
+    number_view_print_reading(belief);
     show_print_support(belief);
     show_print_evidence(belief, members);
     show_print_notes(belief);

@@ -5,6 +5,7 @@
 
 #include "cmd/ask/number_view.h"
 #include "cmd/client/client.h"
+#include "wire/terms.h"
 
 static double terms_view_value(const json_t *terms, const char *name) {
     return json_number_value(json_object_get(terms, name));
@@ -48,7 +49,11 @@ void terms_view_print(const json_t *owner) {
     if (margin <= 0 && support <= 0) (void)printf(", default min-margin");
     terms_view_print_amount("min-margin", margin);
     terms_view_print_amount("min-support", support);
-    terms_view_print_amount("min-contributors", terms_view_value(terms, "min_contributors"));
+    double contributors = terms_view_value(terms, "min_contributors");
+    if (contributors >= TERMS_ALL_MEMBERS)
+        (void)printf(", wait-for-all");
+    else
+        terms_view_print_amount("min-contributors", contributors);
     if (!is_pool) terms_view_print_time("window", terms_view_value(terms, "window"));
     terms_view_print_time("deadline", terms_view_value(terms, "deadline"));
     (void)printf(".\n");

@@ -254,18 +254,27 @@ static void put_cell(FILE *out, const char *text) {
 
 static void put_row(FILE *out, const json_t *belief, size_t h) {
     static const char *const texts[] = {"title", "mode", "status", "outcome", "finality"};
+    bool is_number = json_is_object(json_object_get(belief, "number"));
     (void)fputs(reply_text(belief, "question", ""), out);
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
         (void)fputc(',', out);
-        put_cell(out, reply_text(belief, texts[i], ""));
+        const char *text = reply_text(belief, texts[i], "");
+        /* A number below zero is no formula. */
+        if (is_number && strcmp(texts[i], "outcome") == 0 && strspn(text, "-.0123456789") == strlen(text))
+            (void)fputs(text, out);
+        else
+            put_cell(out, text);
     }
     const char *name = json_string_value(json_array_get(json_object_get(belief, "hypotheses"), h));
     const json_t *odds = json_array_get(json_object_get(belief, "log_odds_quanta"), h);
     (void)fprintf(out, ",%lld,", reply_whole(belief, "height"));
     put_cell(out, name != NULL ? name : "");
-    (void)fprintf(out, ",%.17g,%lld,%lld,%lld,%lld,%s\r\n",
-                  json_number_value(json_array_get(json_object_get(belief, "posterior"), h)),
-                  (long long)json_integer_value(odds), reply_whole(belief, "flip_margin"),
+    if (name != NULL)
+        (void)fprintf(out, ",%.17g,%lld", json_number_value(json_array_get(json_object_get(belief, "posterior"), h)),
+                      (long long)json_integer_value(odds));
+    else
+        (void)fputs(",,", out);
+    (void)fprintf(out, ",%lld,%lld,%lld,%s\r\n", reply_whole(belief, "flip_margin"),
                   reply_whole(belief, "contributors"), reply_whole(belief, "items"),
                   reply_text(belief, "certificate_sha256", ""));
 }
@@ -276,8 +285,9 @@ static void export_begin_csv(struct export *export) {
                 export->out);
 }
 
+/* A row for each hypothesis, or one for a number. */
 static bool export_put_csv(struct export *export, const json_t *belief) {
-    for (size_t h = 0; h < json_array_size(json_object_get(belief, "hypotheses")); h++)
+    for (size_t h = 0; h == 0 || h < json_array_size(json_object_get(belief, "hypotheses")); h++)
         put_row(export->out, belief, h);
     return true;
 }

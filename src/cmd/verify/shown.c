@@ -76,7 +76,7 @@ static void shown_print_claim(const struct verify_result *result) {
                      result->has_topic ? ", " : "",
                      result->has_topic ? blocklist_marking(result->topic.terms.marking) : "");
     shown_print_terms(result);
-    if (result->as_of_us < result->state.time_us)
+    if (result->as_of_us < result->state.time_us && result->as_of_us != result->belief.observed_us)
         (void)printf("  known to hold only up to %s\n", rfc3339_put(result->as_of_us, RFC3339_MICROS, time));
 }
 
@@ -111,8 +111,10 @@ static void print_calibration_json(const struct verify_result *result) {
 
 /* Adds the fields of a numeric verdict, whose probability is given as 0. */
 static void verify_add_number(json_t *json, const struct record_belief *belief) {
-    char unit[UNIT_BYTES_MAX + 1];
+    char unit[UNIT_BYTES_MAX + 1], time[RFC3339_BYTES];
     if (!belief->about.is_number) return;
+    rfc3339_put(belief->observed_us, RFC3339_MICROS, time);
+    MUST(json_object_set_new(json, "observed_at", belief->observed_us > 0 ? json_string(time) : json_null()));
     MUST(json_object_del(json, "probability"));
     MUST(json_object_set_new(json, "unit", json_string(shown_text(belief->about.unit, unit, sizeof unit))));
 }
@@ -167,11 +169,14 @@ static void print_amount(const struct record_belief *belief, int64_t amount) {
 }
 
 static void print_number(const struct record_belief *belief) {
+    char time[RFC3339_BYTES];
     (void)printf("  %s: ", render_status_name(belief->status));
     print_amount(belief, belief->status == QUESTION_DECIDED ? belief->verdict : belief->value);
     (void)printf(", within ");
     print_amount(belief, belief->tolerance);
     (void)putchar('\n');
+    if (belief->observed_us > 0)
+        (void)printf("  the reading is from %s\n", rfc3339_put(belief->observed_us, RFC3339_MICROS, time));
 }
 
 static void print_leading(const struct record_belief *belief) {

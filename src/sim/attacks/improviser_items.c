@@ -88,6 +88,7 @@ static void improvise_ask(struct improviser *x, struct item_ask *ask) {
         ask->mode = MODE_PANEL;
         ask->family = improvise_family(x);
     }
+    ask->waits_for_all = improvise_is_odd(x);
 }
 
 static struct record_belief improvise_question(struct improviser *x) {
@@ -123,7 +124,7 @@ static void improvise_tell(struct improviser *x, struct item_tell *tell) {
     if (improvise_below(x, 2) == 0) improvise_subject(x, &tell->subject, &belief);
     tell->question = belief.question;
     tell->observation = improvise_name(x, "seen at ", improvise_number(x, x->sim->now_us / SIM_SHARED_SIGHT_US));
-    tell->observed_us = improvise_number(x, 0);
+    tell->observed_us = improvise_number(x, belief.observed_us);
     tell->has_content = improvise_is_odd(x);
     tell->is_value = improvise_number(x, belief.about.is_number) == 1;
     tell->loglik_count = (uint32_t)num_min_u64(

@@ -59,8 +59,8 @@ static void notes_test_expect(const struct teller *teller, const char *expected)
     "{\"kind\": \"" kind "\", \"observation\": " observation ", \"error\": " error ", \"text\": \"" text "\"}"
 #define NONE_SO_FAR                                                                                                  \
     NOTE("uncounted", "null", "null",                                                                                \
-         "none of it counts so far: an observation counts once 4 of 5 members have reported on it, and is void if "  \
-         "its window ends first")
+         "none of it counts so far: an observation counts once 4 of 5 members have reported on it and its window "   \
+         "has ended, or once all have")
 
 static void panel_waits_for_reports_then_how_many_it_takes(void **state) {
     (void)state;
@@ -70,15 +70,17 @@ static void panel_waits_for_reports_then_how_many_it_takes(void **state) {
     notes_test_expect(teller, ", \"notes\": [" NONE_SO_FAR "], \"in_vain\": 0");
     notes_test_tell(teller, SELF, "a");
     notes_test_tell(teller, 2, "a");
-    notes_test_expect(teller, ", \"notes\": [" NONE_SO_FAR
-                              ", " NOTE("waiting", "\"a\"", "null",
-                                        "3 of 5 members have reported, and the quorum is 4") "], \"in_vain\": 0");
+    notes_test_expect(
+        teller,
+        ", \"notes\": [" NONE_SO_FAR ", " NOTE(
+            "waiting", "\"a\"", "null",
+            "3 of 5 members have reported, and the quorum is 4; it waits for member-3, member-4 until 1970-01-01T00:00:00Z") "], \"in_vain\": 0");
     notes_test_tell(teller, 3, "a");
     notes_test_expect(
         teller,
         ", \"notes\": [" NONE_SO_FAR ", " NOTE(
             "waiting", "\"a\"", "null",
-            "4 of 5 members have reported: it counts once the rest have, or when its window ends") "], \"in_vain\": 0");
+            "4 of 5 members have reported: it counts once the rest have, or when its window ends; it waits for member-4 until 1970-01-01T00:00:00Z") "], \"in_vain\": 0");
     notes_test_tell(teller, 4, "a");
     notes_test_expect(teller, ", \"notes\": [], \"in_vain\": 0");
     notes_test_end(teller);

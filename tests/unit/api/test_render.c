@@ -81,7 +81,7 @@ static void number_that_stays_open_then_its_values_as_text(void **state) {
                            "\"since_height\": 6, \"since_us\": 1700000000000000}"));
     assert_non_null(strstr(text.data,
                            "\"number\": {\"unit\": \"°C\", \"decimals\": 2, \"tolerance\": \"0.50\", "
-                           "\"value\": \"21.30\", \"ranges\": {\"live\": {\"members\": 1, \"low\": \"21.00\", "
+                           "\"observed_us\": null, \"value\": \"21.30\", \"ranges\": {\"live\": {\"members\": 1, \"low\": \"21.00\", "
                            "\"high\": \"21.50\"}, \"safe\": {\"members\": 1, \"low\": null, \"high\": null}}}}"));
     text_free(&text);
 }

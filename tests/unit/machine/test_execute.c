@@ -614,7 +614,7 @@ static void fixed_script_then_the_pinned_root_of_each_rules(void **state) {
         [2] = "93766df7db7087ee65265dcd923a90f7d0e1a35e7654ae0f046cf1d06f5f803a",
         [3] = "b4bbe8f2c679ec202d9070a547bdca7fb1533a897e315ef4bb2a26754a4d4719",
         [4] = "f07466719500b09ffeafcac236493f138333de5be0350cebfc23f4aa3b9e3b9f",
-        [5] = "d88e2eff4cc28d2afa2c5f74dd06abed966d5b8757389f605181f3099f5cd306",
+        [5] = "0f53d8c154461fd64f8f8ad4c3a1762942e30994a8071adbe4cbf6f2170e3584",
     };
     for (uint32_t rules = RULES_FIRST; rules <= RULES_NEWEST; rules++) {
         char root[2 * HASH_BYTES + 1];

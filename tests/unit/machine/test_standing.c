@@ -7,6 +7,7 @@
 
 #include <cmocka.h>
 
+#include "base/rules.h"
 #include "belief/question.h"
 
 #define NAT QUANTA_PER_NAT
@@ -171,7 +172,7 @@ static void numbers_told_then_the_answer_and_what_is_no_number_refused(void **st
 
 static void standing_number_then_said_anew_when_it_left_the_tolerance(void **state) {
     (void)state;
-    struct stage stage = stage_new(4);
+    struct stage stage = stage_under(RULES_READINGS - 1, 4);
     struct record_belief last;
     struct question_id id;
     assert_int_equal(stage_say(&stage, 0, make_number("How warm is it?", LIFETIME_US), &id), STATUS_OK);

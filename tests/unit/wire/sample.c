@@ -234,7 +234,10 @@ static void sample_topic(struct prng *prng, struct item_topic *ret_topic) {
 }
 
 static void sample_optional_fields(struct prng *prng, struct sample_texts *texts, struct item *item) {
-    if (item->kind == ITEM_ASK) item->ask.min_support = (uint32_t)prng_between(prng, 1, MEMBERS_MAX);
+    if (item->kind == ITEM_ASK) {
+        item->ask.waits_for_all = item->ask.about.lifetime_us == 0 && prng_chance(prng, 1, 2);
+        item->ask.min_support = (uint32_t)prng_between(prng, !item->ask.waits_for_all, MEMBERS_MAX);
+    }
     if (item->kind != ITEM_TELL && item->kind != ITEM_RETRACT) return;
     struct item_subject *subject = item->kind == ITEM_TELL ? &item->tell.subject : &item->retract.subject;
     *subject =
