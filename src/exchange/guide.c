@@ -106,6 +106,27 @@ struct slice guide_map_rest(const struct guide *guide, struct column column) {
     return pair != NULL ? pair->right : slice_of_text("");
 }
 
+static bool guide_contains(struct slice text, struct slice pattern) {
+    if (!scan_prefix(&pattern, "*") || !scan_suffix(&pattern, "*")) return false;
+    for (size_t at = 0; pattern.bytes > 0 && at + pattern.bytes <= text.bytes; at++)
+        if (guide_same(slice_of(text.data + at, pattern.bytes), pattern)) return true;
+    return false;
+}
+
+struct slice guide_map_remark(const struct guide *guide, struct column column, struct slice remark) {
+    const struct guide_pair *exact = guide_find_map(guide, column, remark);
+    struct slice word = slice_of_text("");
+    if (exact != NULL) return exact->right;
+    for (uint32_t i = 0; guide != NULL && i < guide->maps.count; i++) {
+        const struct guide_pair *pair = &guide->maps.list[i];
+        struct slice pattern = pair->left;
+        bool is_own = column_is(column, scan_until(&pattern, ":")) && pattern.bytes > 0;
+        if (guide_contains(remark, is_own ? scan_trim(pattern) : pair->left)) return pair->right;
+        if (is_own && scan_is(pattern, "*")) word = pair->right;
+    }
+    return word;
+}
+
 static uint32_t guide_find_column(const struct column *columns, uint32_t count, struct slice given) {
     uint32_t at = 0;
     while (at < count && !column_is(columns[at], given)) at++;

@@ -92,6 +92,8 @@ bool guide_assigns(const struct guide *guide, enum column_role role);
 struct slice guide_map(const struct guide *guide, struct column column, struct slice value);
 /* The word for all of the column's values that are not understood, by "*"; empty if there is none. */
 struct slice guide_map_rest(const struct guide *guide, struct column column);
+/* The word for a remark: by the whole text, by "*WORDS*" that it contains, or by "COLUMN:*". Empty if there is none. */
+struct slice guide_map_remark(const struct guide *guide, struct column column, struct slice remark);
 /* Whether a row with these fields is among the chosen ones. Of several values for one column, any will do. */
 bool guide_chooses(const struct guide *guide, const struct column *columns, const struct slice *values,
                    uint32_t count);

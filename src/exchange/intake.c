@@ -37,6 +37,12 @@ static enum line_outcome intake_add(struct intake *list, const struct subject *s
             MUST(json_object_set_new(list->exceptions, subject->text, json_boolean(effect == EFFECT_EXCEPT_BELOW)));
         return LINE_EXCEPTION;
     }
+    struct meaning comment = list->comment;
+    meaning_settle(&comment, reports_meanings(list->reports), subject_text(subject));
+    if (meaning_excepts(comment)) {
+        list->reports->omitted.counts[OMISSION_REMARK]++;
+        return LINE_OMITTED;
+    }
     list->is_marked_last = false;
     if (entry->marking > list->reports->widest) {
         list->reports->kept_back[entry->marking]++;
@@ -99,6 +105,7 @@ static enum line_outcome intake_add_text(struct intake *list, struct slice text,
 
 enum line_outcome intake_add_any(struct intake *list, struct slice text, struct meaning meaning) {
     enum marking marking = list->entry.marking;
+    meaning_settle(&meaning, reports_meanings(list->reports), text);
     if (meaning.omission != OMISSION_NONE && !meaning.is_benign && !meaning.is_withdrawn) {
         list->reports->omitted.counts[meaning.omission]++;
         return LINE_OMITTED;

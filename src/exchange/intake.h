@@ -26,8 +26,9 @@ enum line_effect { EFFECT_LIST, EFFECT_EXCEPT, EFFECT_EXCEPT_BELOW /* subdomains
 
 struct intake {
     struct reports *reports;
-    struct report entry; /* what all entries share, and the current line and marking */
-    enum status status;  /* once the reports are full */
+    struct report entry;    /* what all entries share, and the current line and marking */
+    struct meaning comment; /* what the comment at the end of the line says */
+    enum status status;     /* once the reports are full */
     uint32_t lines[LINE_OUTCOMES];
     json_t *exceptions; /* subjects as keys; true if it covers subdomains */
 

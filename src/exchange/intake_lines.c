@@ -1,6 +1,7 @@
 /* Block lists as lines of text. Each line finds its own syntax, because published lists are often joined from several. */
 #include <stdio.h>
 
+#include "base/check.h"
 #include "exchange/exchange.h"
 #include "exchange/intake.h"
 #include "exchange/words.h"
@@ -120,11 +121,16 @@ static enum line_outcome intake_try_syntaxes(struct intake *list, struct slice l
     enum marking marking = list->entry.marking;
     bool was_marked_last = list->is_marked_last;
     struct slice text = intake_uncomment(line);
-    intake_read_comment(list, slice_of(text.data + text.bytes, line.bytes - text.bytes));
+    struct cell comment = {.value = scan_trim(slice_of(text.data + text.bytes, line.bytes - text.bytes))};
+    intake_read_comment(list, comment.value);
     /* In a rule, the marks of comments mean other things. */
     enum line_outcome outcome = intake_rule(list, line);
+    while (scan_begins(comment.value, "#;!/"))
+        comment.value = slice_of(comment.value.data + 1, comment.value.bytes - 1);
+    if (outcome == LINE_OTHER) MUST(meaning_add(&list->comment, reports_meanings(list->reports), &comment, NULL));
     for (size_t i = 0; i < sizeof syntaxes / sizeof syntaxes[0] && outcome == LINE_OTHER; i++)
         outcome = syntaxes[i](list, text);
+    list->comment = (struct meaning){0};
     list->entry.marking = marking;
     list->is_marked_last = was_marked_last && outcome != LINE_LISTED;
     /* A title such as "TLP:RED" needs no mark of a comment. */

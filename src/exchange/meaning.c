@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "exchange/scan.h"
+#include "exchange/subject.h"
 #include "exchange/words.h"
 
 #define MEANING_FAILURES                                                                                             \
@@ -76,7 +77,19 @@ void meaning_join(struct meaning *meaning, struct meaning more) {
     meaning_mark(meaning, more.marking);
     meaning->is_benign |= more.is_benign;
     meaning->is_withdrawn |= more.is_withdrawn;
+    meaning->spares_address |= more.spares_address;
+    meaning->spares_host |= more.spares_host;
     if (more.omission > meaning->omission) meaning->omission = more.omission;
+}
+
+void meaning_settle(struct meaning *meaning, struct meaning_reader reader, struct slice text) {
+    struct subject subject;
+    if (!meaning->spares_address && !meaning->spares_host) return;
+    subject_of(text, &subject);
+    if (meaning->spares_address && (subject.kind == SUBJECT_ADDRESS || subject.kind == SUBJECT_NETWORK))
+        meaning_omit(meaning, reader, OMISSION_REMARK, slice_of_text("a remark says that others use the address"));
+    else if (meaning->spares_host && subject.kind != SUBJECT_URL)
+        meaning_omit(meaning, reader, OMISSION_REMARK, slice_of_text("a remark says that the host is legitimate"));
 }
 
 /* Whether the word has an effect. */
@@ -93,26 +106,61 @@ static bool meaning_add_label(struct meaning *meaning, struct meaning_reader rea
     return is_benign || is_withdrawn || is_skipped;
 }
 
-/* A remark never counts against a subject, since it may be about something else. It only keeps the row from counting. */
-static void meaning_add_remark(struct meaning *meaning, struct meaning_reader reader, struct column column,
-                               struct slice remark) {
+/* The words with which a remark objects; empty if it doesn't, or only says what a threat pretends to be. */
+static struct slice meaning_find_objection(struct slice remark) {
     static const char objections[] =
         "do not block|don t block|do not blanket block|not be blocked|not malicious|non malicious|not inherently malicious|"
-        "not attacker|victim ip|victim address|false positive|benign|legitimate|legit|known good|whitelisted|allowlisted|delisted";
+        "not attacker|victim ip|victim address|false positive|benign|legitimate|legit|known good|whitelisted|allowlisted|delisted|"
+        "correlate only|correlation only|context only|hunting only|hunt only|informational only|not for blocking|"
+        "fehlalarm|nicht blockieren|nicht sperren|faux positif|ne pas bloquer|falso positivo|no bloquear|n\xc3\xa3o bloquear|"
+        "non bloccare|niet blokkeren";
     static const char pretences[] =
         "posing|poses|masquerad*|impersonat*|mimic*|spoof*|disguis*|fake|typosquat*|look*|imitat*|"
         "pretend*|trojani*|not legit*|not benign|not a false|as a legit*|as legit*|as the legit*";
-    char cause[NAMES_ONE_BYTES + 1];
-    if (remark.bytes < 2 || scan_only(remark, SCAN_DIGITS " .,:-")) return;
-    meaning_mark(meaning, marking_in_text(meaning_markings(reader), remark));
     struct slice objection =
         words_are(remark, "clean|safe|harmless|goodware|victim|fp|removed") ? remark : words_find(remark, objections);
-    if (objection.bytes == 0 || (scan_has(remark, "://") && !scan_has(remark, " "))) return;
-    if (words_occur(remark, pretences) && !words_occur(remark, "do not block|not malicious|not attacker")) return;
-    struct slice name = column.name.bytes > 0 ? column.name : slice_of_text("a remark");
-    (void)snprintf(cause, sizeof cause, "%.*s says %.*s", (int)name.bytes, (const char *)name.data,
-                   (int)objection.bytes, (const char *)objection.data);
-    meaning_omit(meaning, reader, OMISSION_REMARK, slice_of_text(cause));
+    if (objection.bytes == 0 || (scan_has(remark, "://") && !scan_has(remark, " "))) return slice_of(NULL, 0);
+    bool is_pretence =
+        words_are(
+            objection,
+            "benign|legit*|known good|false positive|whitelisted|allowlisted|delisted|victim *|non malicious") &&
+        words_occur(remark, pretences) && !words_occur(remark, "do not block|not malicious|not attacker");
+    return is_pretence ? slice_of(NULL, 0) : objection;
+}
+
+/* A remark never counts against a subject, since it may be about something else. It only keeps the row from counting,
+ * unless the user says what it means. */
+static void meaning_add_remark(struct meaning *meaning, struct meaning_reader reader, struct column column,
+                               struct slice remark) {
+    static const char shared[] =
+        "cdn edge|cdn ip|cdn address|cdn node|cloudflare edge|cloudflare ip|cloudflare proxy|cloudflare cdn|akamai edge|"
+        "fastly edge|cloudfront edge|be shared|shared host*|shared ip|shared address|shared infra*|public dns|public resolver|"
+        "parking ip|parking page|cgnat|carrier grade nat";
+    char cause[NAMES_ONE_BYTES + 1];
+    enum column_role role;
+    if (remark.bytes < 2 || scan_only(remark, SCAN_DIGITS " .,:-")) return;
+    meaning_mark(meaning, marking_in_text(meaning_markings(reader), remark));
+    struct slice word = guide_map_remark(reader.guide, column, remark);
+    if (word.bytes > 0) {
+        (void)meaning_add_label(meaning, reader, word);
+        return;
+    }
+    struct slice objection = meaning_find_objection(remark);
+    if (words_are(objection, "legit*") && !words_occur(remark, "block*|not malicious|false positive") &&
+        words_occur(
+            remark,
+            "hosted by a legit*|hosted on a legit*|hosted on legit*|legitimate service|legitimate platform")) {
+        meaning->spares_host = true;
+    } else if (objection.bytes > 0) {
+        struct slice name = column.name.bytes > 0 ? column.name : slice_of_text("a remark");
+        (void)snprintf(cause, sizeof cause, "%.*s says %.*s", (int)name.bytes, (const char *)name.data,
+                       (int)objection.bytes, (const char *)objection.data);
+        meaning_omit(meaning, reader, OMISSION_REMARK, slice_of_text(cause));
+    } else if (words_occur(remark, shared) && !words_occur(remark, "behind|origin")) {
+        meaning->spares_address = true;
+    } else if (reader.remarks != NULL && !guide_role(reader.guide, column, &role)) {
+        meaning->remark = remarks_add(reader.remarks, column, remark);
+    }
 }
 
 static void meaning_add_labels(struct meaning *meaning, struct meaning_reader reader, struct column column,

@@ -4,6 +4,7 @@
 
 #include "exchange/advice.h"
 #include "exchange/marking.h"
+#include "exchange/remarks.h"
 
 /* Why a row counts neither for nor against, the gravest last. */
 enum row_omission {
@@ -27,6 +28,7 @@ struct meaning_reader {
     const struct guide *guide;
     uint64_t now_us;
     struct omissions *omissions;
+    struct remarks *remarks; /* may be NULL */
 };
 
 static inline struct marking_reader meaning_markings(struct meaning_reader reader) {
@@ -39,9 +41,15 @@ struct meaning {
     bool is_benign;
     bool is_withdrawn;
     enum row_omission omission;
+    /* Remarks that object only to some kinds of subject; see meaning_settle. */
+    bool spares_address;   /* others use it too */
+    bool spares_host;      /* it is abused, at one URL */
+    struct remark *remark; /* the last that was not understood */
 };
 
 void meaning_join(struct meaning *meaning, struct meaning more);
+/* Call once the row's subject is known. */
+void meaning_settle(struct meaning *meaning, struct meaning_reader reader, struct slice subject);
 
 /* In a block list, whatever doesn't count for a subject is an exception. */
 static inline bool meaning_excepts(struct meaning meaning) {

@@ -3,7 +3,7 @@ exchange_lib = static_library('exchange', 'amount.c', 'csv.c', 'envelope.c', 'gr
   'claims.c', 'exchange.c', 'intake.c', 'intake_adblock.c', 'intake_dns.c', 'intake_firewall.c', 'intake_ids.c',
   'intake_json.c', 'intake_lines.c', 'manifest.c', 'meaning.c', 'range.c', 'scan.c', 'table_layout.c', 'unpack.c',
   'advice.c', 'guide.c', 'marking.c', 'names.c', 'records.c', 'table_json.c', 'table_sample.c', 'table_subjects.c',
-  'influx.c', 'judged.c', 'logger.c', 'senml.c', 'unit.c',
+  'influx.c', 'judged.c', 'logger.c', 'remarks.c', 'senml.c', 'unit.c',
   'stix_marking.c', 'typed.c',
   'subject.c', 'table.c', 'title.c', 'tokens.c', 'url.c', 'value.c', 'words.c',
   'allowlist.c', 'blocklist.c', 'blocklist_syntax.c', 'merge.c', 'overlap.c', 'prefix.c',

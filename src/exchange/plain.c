@@ -59,7 +59,9 @@ static char *plain_to_nfc(struct slice text, size_t *ret_bytes) {
 char *plain_composed(struct slice text, size_t *ret_bytes) {
     char *result;
     size_t bytes = text.bytes;
-    if (bytes > 0 && utf8_valid(text)) {
+    uint8_t bits = 0;
+    for (size_t i = 0; i < bytes; i++) bits |= text.data[i];
+    if (bits >= 0x80 && utf8_valid(text)) {
         result = plain_to_nfc(text, &bytes);
     } else {
         result = malloc(bytes + 1);

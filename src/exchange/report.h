@@ -85,7 +85,7 @@ struct report {
     bool is_recalled;           /* it is from an earlier file, and enters no count */
     bool is_moved;              /* it only marks a subject that the report has left */
     bool is_doubted;            /* an import that was cut short may have changed it */
-    bool is_held;               /* the group is known to have it */
+    bool is_held;               /* the group has it as it is, and nothing about its subject has changed */
     struct report_text object;  /* the start of `id` that names an object with versions; empty in tables and lists */
     struct report_text id;      /* what becomes the observation: 1 .. OBSERVATION_BYTES_MAX bytes, printable */
     struct report_text about;   /* the file's own name for the subject; may be empty if `subject` is set */
@@ -173,6 +173,7 @@ struct reports {
     uint32_t bad;        /* lines that were skipped */
     struct blame bad_lines[REPORTS_BAD_NAMED];
     struct omissions omitted;
+    struct remarks remarks;
     uint32_t merged; /* reports that repeat another */
     struct table_notes table;
     char *text;
@@ -181,7 +182,7 @@ struct reports {
 };
 
 static inline struct meaning_reader reports_meanings(struct reports *reports) {
-    return (struct meaning_reader){reports->guide, reports->now_us, &reports->omitted};
+    return (struct meaning_reader){reports->guide, reports->now_us, &reports->omitted, &reports->remarks};
 }
 static inline struct marking_reader reports_markings(struct reports *reports) {
     return meaning_markings(reports_meanings(reports));

@@ -51,9 +51,13 @@ bool subject_is_shortened(struct slice text) {
 
 static bool read_url(struct slice text, struct subject *ret_subject) {
     if (text.bytes == 0 || memchr(text.data, ':', text.bytes) == NULL) return false;
-    struct writer writer = writer_of(malloc(url_room(text)), url_room(text));
+    size_t room = url_room(text);
+    struct writer writer = writer_of(malloc(room + text.bytes), room);
     CHECK(writer.data != NULL);
-    bool is_url = url_put(&writer, text);
+    /* The scheme may be all that is defanged. */
+    uint8_t *copy = memcpy(writer.data + room, text.data, text.bytes);
+    if (text.bytes > 4 && strncasecmp((const char *)copy, "hxxp", 4) == 0) copy[1] = copy[2] = 't';
+    bool is_url = url_put(&writer, slice_of(copy, text.bytes));
     if (is_url) subject_set(SUBJECT_URL, writer_slice(&writer), ret_subject);
     free(writer.data);
     return is_url;

@@ -247,6 +247,8 @@ static enum status table_take_meaning(struct report_table *table, uint32_t colum
             own->marking = marking_of_protocols(reports_markings(table->reports), cell.value);
         else
             TRY(meaning_add(own, reports_meanings(table->reports), &cell, table->blame));
+    } else if (own->remark != NULL) {
+        own->remark->count++;
     }
     meaning_join(meaning, *own);
     return STATUS_OK;
@@ -256,6 +258,7 @@ static enum status table_add_report(struct report_table *table, struct slice sub
     struct report report = {.line = table->line};
     struct meaning meaning = {.marking = table->marking};
     for (uint32_t i = 0; i < table->layout->width; i++) TRY(table_take_meaning(table, i, &meaning));
+    meaning_settle(&meaning, reports_meanings(table->reports), subject);
     TRY(table_take_kind(table, &meaning, &report.kind));
     TRY(table_take_time(table, &report.at_us));
     TRY(table_take_count(table, &report.count));

@@ -36,6 +36,7 @@ bool typed_is_file(const struct subject *subject) {
     char ending[8];
     const char *dot = subject->kind == SUBJECT_DOMAIN ? strrchr(subject->text, '.') : NULL;
     size_t bytes = dot != NULL ? strlen(dot) : sizeof ending;
+    if (dot != NULL && dot[bytes - 1] == '-') return true;
     if (bytes + 2 > sizeof ending || strcmp(dot, ".com") == 0) return false;
     memcpy(ending, dot, bytes);
     memcpy(ending + bytes, ".", 2);
@@ -71,6 +72,10 @@ static bool typed_is_bare_url(struct slice text, struct subject *ret_subject) {
 bool typed_guess(struct slice cell, struct subject *ret_subject) {
     struct slice value = cell = scan_trim(cell);
     if (cell.bytes == 0) return false;
+    /* A link in Markdown, "[a.example](https://...)", shows the indicator and leads to a report on it. */
+    const uint8_t *link = scan_begins(cell, "[") ? memmem(cell.data, cell.bytes, "](http", 6) : NULL;
+    if (link != NULL && memchr(link, ')', cell.bytes - (size_t)(link - cell.data)) == cell.data + cell.bytes - 1)
+        value = cell = slice_of(cell.data + 1, (size_t)(link - cell.data) - 1);
     struct slice type = scan_until(&value, ":");
     if (value.bytes > 0 && !scan_begins(value, "/") && typed_names_subject(type) &&
         typed_is_plain(value, ret_subject))

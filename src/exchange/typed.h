@@ -10,7 +10,7 @@ bool typed_names_subject(struct slice type);
 /* Whether it names something else that may be spelled like a subject, as "filename" and "imphash" do. */
 bool typed_names_other(struct slice type);
 
-/* Whether a domain is rather a file's name, because it ends like one and like no top-level domain. */
+/* Whether a domain is rather a file's name or a slip, because it ends like no top-level domain. */
 bool typed_is_file(const struct subject *subject);
 
 /* Whether it is an IPv4 address of RFC 1918. */

@@ -1,6 +1,7 @@
 /* Words (exchange/words.h). */
 #include "exchange/words.h"
 
+#include "base/check.h"
 #include "exchange/scan.h"
 
 void words_spell(struct slice word, char ret_word[WORDS_BYTES_MAX + 1]) {
@@ -32,8 +33,8 @@ static bool words_break_at(struct slice text, size_t at) {
 }
 
 /* Where the phrase ends if it begins at `at`; 0 if it doesn't. */
-static size_t words_match(struct slice text, size_t at, const char *phrase, const char *end) {
-    for (; phrase < end; phrase++) {
+static size_t words_match(struct slice text, size_t at, const char *phrase) {
+    for (; *phrase != '|' && *phrase != '\0'; phrase++) {
         if (*phrase == ' ' || *phrase == '*') {
             while (at < text.bytes && words_is_part(text.data[at]) == (*phrase == '*')) at++;
         } else if (at == text.bytes || words_lower(text.data[at++]) != (uint8_t)*phrase) {
@@ -43,35 +44,63 @@ static size_t words_match(struct slice text, size_t at, const char *phrase, cons
     return words_break_at(text, at) ? at : 0;
 }
 
-/* Every cell of a table comes here, so the beginnings of words are found once for all phrases. */
+/* Every cell of a table meets many lists of phrases, so each list is sorted by initial once, and found again by its address. */
+
+enum { WORDS_LISTS_MAX = 512, WORDS_PHRASES_MAX = 127, WORDS_INITIALS = 64 };
+
+/* Phrases are numbered from 1, and 0 is none. */
+struct words_index {
+    const char *phrases;
+    uint8_t first[WORDS_INITIALS];
+    uint8_t next[WORDS_PHRASES_MAX + 1];
+    uint16_t at[WORDS_PHRASES_MAX + 1];
+};
+
+static const struct words_index *words_index_of(const char *phrases) {
+    static struct words_index indexes[WORDS_LISTS_MAX];
+    size_t slot = (size_t)((uintptr_t)phrases * UINT64_C(0x9e3779b97f4a7c15) >> 32) % WORDS_LISTS_MAX, tries = 0;
+    while (indexes[slot].phrases != phrases && indexes[slot].phrases != NULL) {
+        slot = (slot + 1) % WORDS_LISTS_MAX;
+        tries++;
+        CHECK(tries < WORDS_LISTS_MAX);
+    }
+    struct words_index *index = &indexes[slot];
+    if (index->phrases != NULL) return index;
+    uint8_t count = 0;
+    index->phrases = phrases;
+    for (size_t at = 0; phrases[at] != '\0'; at++) {
+        if (at > 0 && phrases[at - 1] != '|') continue;
+        CHECK(count < WORDS_PHRASES_MAX && at <= UINT16_MAX);
+        index->at[++count] = (uint16_t)at;
+    }
+    for (; count > 0; count--) {
+        uint8_t *first = &index->first[(uint8_t)phrases[index->at[count]] % WORDS_INITIALS];
+        index->next[count] = *first;
+        *first = count;
+    }
+    return index;
+}
+
 struct slice words_find(struct slice text, const char *phrases) {
-    enum { STARTS_MAX = 64 };
-    size_t starts[STARTS_MAX];
-    for (size_t at = 0; at < text.bytes;) {
-        size_t count = 0, found = 0;
-        for (; at < text.bytes && count < STARTS_MAX; at++)
-            if (words_is_part(text.data[at]) && words_break_at(text, at)) starts[count++] = at;
-        for (const char *phrase = phrases, *end; count > 0 && *phrase != '\0'; phrase = end + (*end == '|')) {
-            end = strchrnul(phrase, '|');
-            for (size_t i = 0; i < count; i++) {
-                size_t to = words_match(text, starts[i], phrase, end);
-                if (to == 0) continue;
-                found = to;
-                count = i;
-            }
+    const struct words_index *index = words_index_of(phrases);
+    for (size_t at = 0; at < text.bytes; at++) {
+        uint8_t phrase = index->first[words_lower(text.data[at]) % WORDS_INITIALS];
+        if (phrase == 0 || !words_is_part(text.data[at]) || !words_break_at(text, at)) continue;
+        for (; phrase > 0; phrase = index->next[phrase]) {
+            size_t to = words_match(text, at, phrases + index->at[phrase]);
+            if (to > 0) return slice_of(text.data + at, to - at);
         }
-        if (found > 0) return slice_of(text.data + starts[count], found - starts[count]);
     }
     return slice_of(NULL, 0);
 }
 
 int words_rank(struct slice text, const char *phrases) {
     text = scan_trim(text);
-    for (int rank = 0; text.bytes > 0 && *phrases != '\0'; rank++) {
-        const char *end = strchrnul(phrases, '|');
-        if (words_match(text, 0, phrases, end) == text.bytes) return rank;
-        phrases = end + (*end == '|');
-    }
+    if (text.bytes == 0) return -1;
+    const struct words_index *index = words_index_of(phrases);
+    for (uint8_t phrase = index->first[words_lower(text.data[0]) % WORDS_INITIALS]; phrase > 0;
+         phrase = index->next[phrase])
+        if (words_match(text, 0, phrases + index->at[phrase]) == text.bytes) return phrase - 1;
     return -1;
 }
 

@@ -10,8 +10,8 @@ enum { WORDS_BYTES_MAX = 64 };
 
 /* Lower-cases, with hyphens for blanks and underscores; empty if too long. */
 void words_spell(struct slice word, char ret_word[WORDS_BYTES_MAX + 1]);
-/* `phrases` are in lower case, with bars between them. A blank in one stands for any punctuation or none, so that
- * "valid until" is also valid_until and validUntil, and a final '*' for the rest of a word. */
+/* `phrases` are a constant, which only one thread uses. They are in lower case, with bars between them. A blank in one stands for any punctuation or none, so that
+ * "valid until" is also valid_until and validUntil, and a final '*' for the rest of a word. None begins with either. */
 /* The first place where one of them stands as whole words; empty if there is none. */
 struct slice words_find(struct slice text, const char *phrases);
 static inline bool words_occur(struct slice text, const char *phrases) { return words_find(text, phrases).bytes > 0; }

@@ -39,6 +39,7 @@ void account_of_reports(const struct reports *reports, const struct model *model
                                      .rows = reports->table.rows,
                                      .notes = reports->table};
     uint64_t *fates = account.fates;
+    remarks_view(&reports->remarks, &account.remarks);
     if (reports->is_list && reports->count > 0)
         fates[account_weigh(reports, model, reports->list[0])] = reports->count;
     for (uint32_t i = 0; i < reports->count && !reports->is_list; i++)
@@ -94,6 +95,23 @@ static void account_print_fates(const struct import_account *account, const stru
                   account->rows == 1 && is_entries ? "entry" : account->noun, text);
 }
 
+static void account_print_remarks(const struct remarks_view *view, const struct importer *importer,
+                                  const char *before) {
+    char rarest[REMARKS_SHOWN * (REMARK_BYTES + 32)] = "";
+    size_t used = 0;
+    bool is_named = view->columns.text[0] != '\0';
+    for (size_t i = 0; i < REMARKS_SHOWN && view->rarest[i].count > 0; i++)
+        used += (size_t)snprintf(rarest + used, sizeof rarest - used, "%s\"%s\" (%u)", i > 0 ? ", " : "",
+                                 view->rarest[i].text, view->rarest[i].count);
+    importer_note(
+        importer,
+        "%sfree text%s%s was searched for objections, but is not understood; the rarest of %s%u remark%s: %s", before,
+        is_named ? " in " : "", view->columns.text, view->has_more ? "more than " : "", view->distinct,
+        view->distinct == 1 ? "" : "s", rarest);
+    importer_note(importer, "%sif one of them objects, add --map '*WORDS*=skip'%s", before,
+                  is_named ? "; if none does, --column remark=NAME" : "");
+}
+
 void account_print(const struct import_account *account, const struct importer *importer, const char *file) {
     char before[PATH_MAX + 3] = "";
     const struct table_notes *notes = &account->notes;
@@ -107,6 +125,7 @@ void account_print(const struct import_account *account, const struct importer *
             importer,
             "%snot imported, but with indicators too: %s (name all that you want, each with --column subject=NAME)",
             before, notes->rivals.text);
+    if (account->remarks.distinct > 0) account_print_remarks(&account->remarks, importer, before);
     if (notes->lacks_zone)
         importer_note(importer, "%sthe times name no zone, and were taken for UTC (--timezone)", before);
     if (notes->titles > 0) importer_note(importer, "%slines skipped above the header: %u", before, notes->titles);
@@ -120,6 +139,12 @@ void account_print_field(const struct import_account *account) {
     json_t *json = json_pack("{s:I,s:s,s:s,s:s}", "rows", (json_int_t)account->rows, "columns", notes->columns,
                              "ignored_columns", notes->further.text, "other_indicators", notes->rivals.text);
     CHECK(json != NULL);
+    json_t *remarks = json_array();
+    for (const struct remark *remark = account->remarks.rarest;
+         remark < account->remarks.rarest + REMARKS_SHOWN && remark->count > 0; remark++)
+        (void)json_array_append_new(remarks,
+                                    json_pack("{s:s,s:I}", "text", remark->text, "rows", (json_int_t)remark->count));
+    MUST(json_object_set_new(json, "rarest_remarks", remarks));
     if (notes->form != NULL) MUST(json_object_set_new(json, "format", json_string(notes->form)));
     for (unsigned i = 0; i < ROW_FATES; i++)
         MUST(json_object_set_new(json, account_fates[i], json_integer((json_int_t)account->fates[i])));

@@ -17,6 +17,7 @@ struct import_account {
     uint64_t rows;
     uint64_t fates[ROW_FATES];
     struct table_notes notes;
+    struct remarks_view remarks;
 };
 
 void account_of_reports(const struct reports *reports, const struct model *model, struct import_account *ret_account);

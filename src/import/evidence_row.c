@@ -34,7 +34,7 @@ struct row_work {
 };
 
 static struct meaning_reader row_meanings(const struct row_work *work) {
-    return (struct meaning_reader){work->reading->guide, work->reading->now_us, &work->reading->omitted};
+    return (struct meaning_reader){work->reading->guide, work->reading->now_us, &work->reading->omitted, NULL};
 }
 
 /* After the guide's mapping, and valid until the next call. */

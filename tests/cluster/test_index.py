@@ -131,6 +131,11 @@ def check_lookup(member: Member, scan: list[Belief]) -> None:
         found += page["questions"]
         cursor = page["next"]
     assert found == scan
+    try:
+        refusal = member.post("/v1/lookup?cursor=2.0.0", "köln.example".encode(), kind="text/plain")
+    except Refused as error:
+        refusal = str(error)
+    assert "cursor: expected" in refusal, refusal
 
 
 def check(story: Story, member: Member) -> None:

@@ -74,6 +74,56 @@ static void a_remark_that_objects_keeps_the_row_from_counting(void **state) {
     listing_expect("ip,report,note\n192.0.2.1,false-positive,a false positive\n", "-192.0.2.1");
 }
 
+static void a_remark_on_what_others_use_spares_only_that(void **state) {
+    (void)state;
+    listing_expect(
+        "ioc,note\n192.0.2.1,Cloudflare edge\n192.0.2.2,\"VPN exit, may be shared\"\na.example,on shared hosting\n"
+        "192.0.2.3,origin behind the Cloudflare proxy\n192.0.2.4,low confidence; correlate only\n"
+        "https://b.example/x,C2 (hosted by a legitimate service)\nc.example,C2 (hosted by a legitimate service)\n",
+        "192.0.2.3 a.example https://b.example/x");
+    assert_int_equal(reports.omitted.counts[OMISSION_REMARK], 4);
+    listing_expect(
+        "192.0.2.1 # Cloudflare edge\n192.0.2.2 ; Fehlalarm\n0.0.0.0 a.example # false positive\n192.0.2.3 # SBL1\n",
+        "192.0.2.3");
+    listing_expect("[{\"ip\":\"192.0.2.1\",\"note\":\"CDN edge\"},{\"ip\":\"192.0.2.2\"}]", "192.0.2.2");
+}
+
+static void free_text_is_shown_from_the_rarest_and_can_be_settled(void **state) {
+    static const char text[] = "ip,country,note\n192.0.2.1,DEU,Loader C2 no. 1\n192.0.2.2,FRA,Loader C2 no. 1\n"
+                               "192.0.2.3,DEU,das ist unser Proxy\n192.0.2.4,DEU,loader C2 no. 22\n192.0.2.5,DEU,\n";
+    struct remarks_view view;
+    (void)state;
+    listing_expect(text, "192.0.2.1 192.0.2.2 192.0.2.3 192.0.2.4 192.0.2.5");
+    remarks_view(&reports.remarks, &view);
+    assert_string_equal(view.columns.text, "note");
+    assert_int_equal(view.distinct, 2);
+    assert_string_equal(view.rarest[0].text, "das ist unser Proxy");
+    assert_int_equal(view.rarest[1].count, 3);
+    assert_true(guide_add_map(&guide, "*UNSER proxy*=skip"));
+    listing_expect(text, "192.0.2.1 192.0.2.2 192.0.2.4 192.0.2.5");
+    listing_expect("192.0.2.1 # unser Proxy\n192.0.2.2 # scanner\n", "192.0.2.2");
+    assert_string_equal(reports.remarks.list[0].text, "scanner");
+    guide = (struct guide){0};
+    assert_true(guide_add_map(&guide, "note:*=skip") && guide_add_map(&guide, "note:*loader*=malicious"));
+    listing_expect(text, "192.0.2.1 192.0.2.2 192.0.2.4 192.0.2.5");
+    assert_int_equal(reports.remarks.count, 0);
+    guide = (struct guide){0};
+    assert_true(guide_add_column(&guide, "remark=note"));
+    listing_expect("ip,note\n192.0.2.1,a scanner\n192.0.2.2,do not block\n", "192.0.2.1");
+    assert_int_equal(reports.remarks.count, 0);
+}
+
+static void a_link_is_its_text_and_a_slip_is_no_domain(void **state) {
+    (void)state;
+    listing_expect("| IP |\n| --- |\n| [192.0.2.1](https://reports.example/ip/192.0.2.1) |\n| 192.0.2.2 |\n",
+                   "192.0.2.1 192.0.2.2");
+    listing_expect("a[.]example|redirector\na[.]example-|redirector\nb[.]example|redirector\n",
+                   "a.example b.example");
+    assert_int_equal(reports.bad, 1);
+    listing_expect("type,value\nurl,hxxp://a.example:80/x\nurl,HXXPS://b.example/\n",
+                   "http://a.example/x https://b.example/");
+}
+
 static void columns_that_change_the_meaning_are_honoured(void **state) {
     (void)state;
     listing_expect("IndicatorType,IndicatorValue,ExpirationTime,Action\nDomainName,a.example,,Allowed\n"
@@ -188,6 +238,9 @@ int main(void) {
         cmocka_unit_test_teardown(a_subject_may_stand_in_two_columns, listing_tear_down),
         cmocka_unit_test_teardown(a_type_says_what_a_value_is, listing_tear_down),
         cmocka_unit_test_teardown(a_remark_that_objects_keeps_the_row_from_counting, listing_tear_down),
+        cmocka_unit_test_teardown(a_remark_on_what_others_use_spares_only_that, listing_tear_down),
+        cmocka_unit_test_teardown(free_text_is_shown_from_the_rarest_and_can_be_settled, listing_tear_down),
+        cmocka_unit_test_teardown(a_link_is_its_text_and_a_slip_is_no_domain, listing_tear_down),
         cmocka_unit_test_teardown(columns_that_change_the_meaning_are_honoured, listing_tear_down),
         cmocka_unit_test_teardown(a_refusal_prints_an_option_that_works, listing_tear_down),
         cmocka_unit_test_teardown(a_guide_chooses_columns_rows_and_meanings, listing_tear_down),
