@@ -1,6 +1,6 @@
 """A large feed, read by `credimus feed` and as a file by `credimus import`, each twice: time, CPU and memory.
 
-usage: bench/feed.py [INDICATORS]
+usage: bench/feed.py [INDICATORS [RULES]]
 """
 
 import json
@@ -47,7 +47,7 @@ def main() -> None:
     objects = [indicator(f"host{i}.example") for i in range(int(sys.argv[1]) if sys.argv[1:] else 100_000)]
     server = Taxii()
     server.add(*objects)
-    with Cluster(4, rules=3) as cluster:
+    with Cluster(4, rules=int(sys.argv[2]) if sys.argv[2:] else 3) as cluster:
         first, second = (member.directory for member in cluster.members[:2])
         file = pathlib.Path(cluster.directory, "bundle.json")
         file.write_text(json.dumps({"type": "bundle", "objects": objects}))

@@ -209,6 +209,10 @@ static enum status argument_take_own(struct request *request, const char *value)
     return argument_take_bool(value, &request->questions.is_own);
 }
 
+static enum status argument_take_closed(struct request *request, const char *value) {
+    return argument_take_bool(value, &request->questions.is_closed);
+}
+
 static enum status argument_take_topics(struct request *request, const char *value) {
     bool has_topics;
     TRY(argument_take_bool(value, &has_topics));
@@ -235,6 +239,7 @@ const struct argument_kind argument_ack = {argument_take_ack, "local, available,
 const struct argument_kind argument_algorithm = {argument_take_algorithm, "-19 or -8"};
 const struct argument_kind argument_atomic = {argument_take_atomic, "true or false"};
 const struct argument_kind argument_batches = {argument_take_batches, "a whole number from 1 to 64"};
+const struct argument_kind argument_closed = {argument_take_closed, "true or false"};
 const struct argument_kind argument_cursor = {argument_take_cursor, "the \"next\" of the previous page"};
 const struct argument_kind argument_dry_run = {argument_take_dry_run, "true or false"};
 const struct argument_kind argument_epoch = {argument_take_first_epoch, "a whole number, 0 or more"};

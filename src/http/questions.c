@@ -77,6 +77,7 @@ static void questions_put_found(struct questions_found *found, const struct ques
     struct notes notes = http_notes(http);
     struct index_question question;
     if (!index_look(http_index(http), id, &question)) return;
+    if (found->request->questions.is_closed && !question.belief.is_closed) return;
     if (found->count++ > 0) text_put_text(&found->text, ", ");
     render_belief(&found->text, &notes, &question.belief,
                   render_finality(&question.belief, false, http_certified_height(http)));
@@ -131,6 +132,13 @@ static bool questions_reach_portion(struct request *request) {
 
 void questions_handle_lookup(struct request *request) {
     struct questions_found found = {.request = request, .at = request->from};
+    uint64_t from = request->from.major;
+    if (from > 0 && from < request->body_bytes && request->body[from - 1] != '\n' &&
+        request->body[from - 1] != '\r') {
+        answer_sentence(request, STATUS_BAD_VALUE,
+                        "cursor: expected the \"next\" of the previous page, with the same body");
+        return;
+    }
     if (!questions_run(request, questions_reach_portion)) return;
     text_put_text(&found.text, "{\"questions\": [");
     bool is_valid = questions_put_lines(&found);

@@ -88,6 +88,7 @@ static void convert_attach_mirror(struct work *work) {
         .scope = convert_scope(convert),
         .now_s = work->now_s,
         .lifetime_s = destination->topic != NULL ? destination->lifetime_s : (int64_t)convert->wish.lifetime_s,
+        .topic_height = destination->topic != NULL ? destination->height : -1,
         .place = convert->place};
     mirror_attach(&work->mirror, &work->reports);
 }
@@ -117,6 +118,7 @@ static enum status convert_read_all(struct work *work) {
              convert->destination.marking <= convert->wish.widest)
         work->reports.withhold = convert_withhold_row;
     enum status status = exchange_read(convert->format, convert->text, convert->bytes, &work->reports, &blame);
+    if (convert->input != NULL) input_free(convert->input);
     if (status == STATUS_NOT_FOUND && convert->replaces) return STATUS_OK;
     if (status == STATUS_OK && work->reports.is_list && convert->source == NULL)
         status = reports_order(&work->reports, &blame.line);
@@ -141,6 +143,7 @@ static void remember_things(struct work *work) {
 static enum status find_questions(struct work *work) {
     if (work->convert->question != NULL) return dossiers_use_question(&work->dossiers, work->convert->question);
     enum status code = dossiers_use_model(&work->dossiers);
+    if (code == STATUS_OK) dossiers_drop_held(&work->dossiers, &work->telling.tally.counts[TALLY_KNOWN]);
     if (code == STATUS_OK && work->convert->destination.topic != NULL) code = dossiers_use_topic(&work->dossiers);
     return code == STATUS_OK && work->convert->wish.topic == NULL ? dossiers_use_titles(&work->dossiers) : code;
 }
@@ -225,7 +228,7 @@ static void convert_sum_up(struct work *work) {
     if (!reports->is_page) account_of_reports(reports, work->convert->model, &tally->account);
     if (reports->is_list && work->convert->source != NULL)
         account_merge_entries(&tally->account, tally->counts[TALLY_ITEMS] + tally->counts[TALLY_KNOWN]);
-    if (!work->convert->is_page || reports->table.rows > 0)
+    if (!work->convert->is_page || reports->table.rows > 0 || reports->remarks.count > 0)
         account_print(&tally->account, work->convert->importer, NULL);
     input_print_notes(work->convert->importer, work->convert->file, reports);
     if (work->convert->importer->is_json || work->convert->is_page) return;

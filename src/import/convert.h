@@ -9,6 +9,7 @@
 #include "exchange/report.h"
 #include "exchange/sniff.h"
 #include "import/dossiers.h"
+#include "import/input.h"
 #include "import/served.h"
 #include "import/tally.h"
 
@@ -17,6 +18,7 @@ struct convert {
     const char *file;
     char *text; /* of the file; reading may modify it */
     size_t bytes;
+    struct input *input; /* NULL, or what holds the text and is freed once that is read */
     enum sniffed format;
     const char *model_file; /* NULL: the default model */
     const char *question;   /* for everything in the file; NULL: by subject */

@@ -177,17 +177,20 @@ static void dossiers_consider(const struct dossiers *dossiers, struct dossier *d
     dossier->has_other_terms = !has_terms && destination->wish->asks && dossier->question[0] != '\0';
 }
 
-static void dossiers_use_listed(const struct dossiers *dossiers, const json_t *belief) {
+typedef void dossiers_visit(const struct dossiers *dossiers, struct dossier *dossier, const json_t *belief);
+
+static void dossiers_visit_named(const struct dossiers *dossiers, const json_t *belief, dossiers_visit *visit) {
     struct subject names[TITLE_NAMES_MAX];
     struct dossier *dossier = NULL;
     uint32_t count = title_names(slice_of_text(reply_text(belief, "title", "")),
                                  slice_of_text(reply_text(belief, "subject", "")), names);
     for (uint32_t i = 0; i < count && dossier == NULL; i++)
         dossier = dossiers_find(dossiers, subject_text(&names[i]));
-    for (; dossier != NULL; dossier = dossiers_next(dossiers, dossier)) dossiers_consider(dossiers, dossier, belief);
+    for (; dossier != NULL; dossier = dossiers_next(dossiers, dossier)) visit(dossiers, dossier, belief);
 }
 
 struct dossiers_page {
+    dossiers_visit *visit;
     char next[64]; /* empty: there is none */
     uint64_t matched;
 };
@@ -204,25 +207,28 @@ static enum status dossiers_read_page(const struct dossiers *dossiers, const cha
                         &reply));
     const json_t *questions = json_object_get(reply.json, "questions");
     for (size_t i = 0; i < json_array_size(questions); i++)
-        dossiers_use_listed(dossiers, json_array_get(questions, i));
+        dossiers_visit_named(dossiers, json_array_get(questions, i), page->visit);
     (void)snprintf(page->next, sizeof page->next, "%s", reply_text(reply.json, "next", ""));
     page->matched = (uint64_t)reply_whole(reply.json, "matched");
     reply_free(&reply);
     return STATUS_OK;
 }
 
-static enum status dossiers_look_up_all(const struct dossiers *dossiers) {
+/* Looks up the dossiers that have no question, and are held or not. */
+static enum status dossiers_look_up_all(const struct dossiers *dossiers, const char *query, bool is_held,
+                                        dossiers_visit *visit) {
     static uint8_t lines[DOSSIERS_LINES_BYTES];
     for (uint32_t i = 0; i < dossiers->count;) {
         struct writer body = writer_of(lines, sizeof lines);
-        struct dossiers_page page = {.next = ""};
+        struct dossiers_page page = {.visit = visit};
         for (; i < dossiers->count && body.bytes + SUBJECT_BYTES_MAX < sizeof lines; i++) {
-            if (dossiers->list[i].question[0] != '\0') continue;
+            if (dossiers->list[i].question[0] != '\0' || dossiers->list[i].is_held != is_held) continue;
             writer_put(&body, dossiers->list[i].subject.data, dossiers->list[i].subject.bytes);
             writer_put_text(&body, "\n");
         }
+        if (body.bytes == 0) break;
         do {
-            TRY(dossiers_read_page(dossiers, "/v1/lookup?limit=1000", writer_slice(&body), &page));
+            TRY(dossiers_read_page(dossiers, query, writer_slice(&body), &page));
         } while (page.next[0] != '\0');
     }
     return STATUS_OK;
@@ -231,19 +237,49 @@ static enum status dossiers_look_up_all(const struct dossiers *dossiers) {
 /* Reads the group's questions or looks the subjects up, whichever is less work. An older member can only list them. */
 enum status dossiers_use_titles(struct dossiers *dossiers) {
     struct importer *importer = dossiers->destination->importer;
-    struct dossiers_page page = {.next = ""};
+    struct dossiers_page page = {.visit = dossiers_consider};
     uint64_t wanted = 0;
     for (uint32_t i = 0; i < dossiers->count; i++) wanted += dossiers->list[i].question[0] == '\0';
     if (wanted == 0) return STATUS_OK;
     TRY(dossiers_read_page(dossiers, "/v1/questions?limit=50", slice_of(NULL, 0), &page));
     if (page.next[0] != '\0' && page.matched * DOSSIERS_LOOKUPS_PER_QUESTION > wanted) {
-        enum status status = dossiers_look_up_all(dossiers);
+        enum status status = dossiers_look_up_all(dossiers, "/v1/lookup?limit=1000", false, dossiers_consider);
         if (status == STATUS_OK || strcmp(importer->error.name, status_name(STATUS_NOT_FOUND)) != 0) return status;
         importer->error = (struct import_error){0};
     }
     while (page.next[0] != '\0')
         TRY(dossiers_read_page(dossiers, "/v1/questions?limit=1000", slice_of(NULL, 0), &page));
     return STATUS_OK;
+}
+
+/* What is held. */
+
+static void dossiers_release(const struct dossiers *dossiers, struct dossier *dossier, const json_t *belief) {
+    (void)dossiers, (void)belief;
+    dossier->is_held = false;
+}
+
+/* The oldest open question wins, so the one that has the reports stays the right one until it is closed. If the member can't
+ * say which are, all take the long way, which will also meet any real fault again. */
+void dossiers_drop_held(struct dossiers *dossiers, uint64_t *known) {
+    uint32_t kept = 0;
+    for (struct dossier *dossier = dossiers->list; dossier < dossiers->list + dossiers->count; dossier++) {
+        dossier->is_held = dossier->question[0] == '\0' && !dossier->is_closed;
+        for (uint32_t i = dossier->from; i < dossier->to; i++)
+            dossier->is_held &= dossiers->reports->list[i].is_held && !dossiers->reports->list[i].is_withdrawn;
+    }
+    bool is_sure =
+        dossiers->destination->topic != NULL ||
+        dossiers_look_up_all(dossiers, "/v1/lookup?limit=1000&closed=true", true, dossiers_release) == STATUS_OK;
+    if (!is_sure) dossiers->destination->importer->error = (struct import_error){0};
+    for (struct dossier *dossier = dossiers->list; dossier < dossiers->list + dossiers->count; dossier++) {
+        dossier->is_held &= is_sure;
+        if (dossier->is_held)
+            *known += dossier->to - dossier->from;
+        else
+            dossiers->list[kept++] = *dossier;
+    }
+    dossiers->count = kept;
 }
 
 void dossiers_settle(const struct dossiers *dossiers, struct dossier *dossier) {

@@ -21,6 +21,7 @@ struct dossier {
     bool is_in_topic;
     bool is_unheard_of;   /* the topic has no such subject yet */
     bool has_other_terms; /* than --ask would give it; this member asked it */
+    bool is_held;
     bool is_skipped;
     bool is_new;        /* to be asked by this import */
     bool replaces;      /* a new report replaces the earlier one */
@@ -48,6 +49,8 @@ void dossiers_split(struct dossiers *dossiers);
 enum status dossiers_use_question(struct dossiers *dossiers, const char *question);
 /* Those that the model names, by the subject in any spelling, or by the file's own id for it. */
 enum status dossiers_use_model(struct dossiers *dossiers);
+/* Drops the dossiers that the group holds as they are, unless their question was closed, and counts their reports. */
+void dossiers_drop_held(struct dossiers *dossiers, uint64_t *known);
 /* Uses the subjects of the destination's topic; without --ask, only those that exist. */
 enum status dossiers_use_topic(struct dossiers *dossiers);
 /* Uses open questions whose titles name the subject, if they have the import's terms or this member asked them. The

@@ -80,10 +80,14 @@ static enum status input_download(struct importer *importer, const char *url, st
 enum status input_load(struct importer *importer, const char *place, struct input *ret_input) {
     *ret_input = (struct input){.text = NULL};
     enum status code = (client_is_url(place) ? input_download : input_read)(importer, place, ret_input);
-    if (code == STATUS_OK) return code;
-    free(ret_input->text);
-    ret_input->text = NULL;
+    if (code != STATUS_OK) input_free(ret_input);
     return code;
+}
+
+void input_free(struct input *input) {
+    free(input->text);
+    input->text = NULL;
+    input->bytes = 0;
 }
 
 enum status input_refuse(struct importer *importer, const char *name, enum status status, const struct blame *blame,
@@ -118,7 +122,8 @@ enum status input_claims(struct importer *importer, const char *place, struct re
         status = claims_of(ret_reports, &model, ret_claims, &blame);
     if (status != STATUS_OK) return input_refuse(importer, input.name, status, &blame, "");
     account_of_reports(ret_reports, &model, &tally.account);
-    if (ret_reports->table.rows > 0) account_print(&tally.account, importer, input.name);
+    if (ret_reports->table.rows > 0 || ret_reports->remarks.count > 0)
+        account_print(&tally.account, importer, input.name);
     input_print_notes(importer, input.name, ret_reports);
     tally.counts[TALLY_UNEXPLAINED] = ret_claims->unexplained;
     tally_add_reports(&tally, ret_reports);

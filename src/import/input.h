@@ -16,6 +16,7 @@ struct input {
 
 /* On failure there is no text. */
 enum status input_load(struct importer *importer, const char *place, struct input *ret_input);
+void input_free(struct input *input);
 
 /* Fails with "NAME:LINE: why" and then `ending`. */
 enum status input_refuse(struct importer *importer, const char *name, enum status status, const struct blame *blame,

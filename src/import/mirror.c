@@ -75,7 +75,9 @@ static enum status mirror_merge_thing(const struct import_mirror *mirror, struct
     bool is_changed = moves || !mirror_same_traits(old.traits, row->traits);
     if (is_changed || old.version_us != row->version_us || row->version_us == 0)
         past_set_thing(mirror->past, id, subject, row->traits, mirror_version(mirror, row->version_us));
-    if (!is_changed) return STATUS_OK;
+    if (!is_changed ||
+        !past_step(mirror->past, PAST_QUERY(mirror->past, "SELECT 1 FROM said WHERE about = ?1", PAST_TEXT(id))))
+        return STATUS_OK;
     mirror_unsettle_about(mirror->past, id);
     if (moves) {
         PAST_RUN(mirror->past, "UPDATE said SET subject = ?2 WHERE about = ?1", PAST_TEXT(id), PAST_TEXT(subject));
@@ -142,56 +144,101 @@ static struct slice mirror_subject_of(const struct import_mirror *mirror, const 
     return past_thing(mirror->past, about, room) ? slice_of_text(room->subject) : about;
 }
 
-/* Both take the values of mirror_write. */
+/* These take the values of mirror_bind. */
 static const char mirror_replace[] =
     "REPLACE INTO said VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16, ?17, ?18,"
     " iif(?15 >= ?19, ?15, NULL))";
-static const char mirror_touch[] =
-    "UPDATE said SET turn = ?17, kept = ?18 WHERE id = ?1 AND scope = ?14 AND"
+/* A row if the report is unchanged. It says whether only this scope has the report, and has told it where it belongs, and
+ * not so long ago that it needs renewing. Outside topics, only a question with a lifetime is known to stand. */
+static const char mirror_compare[] =
+    "SELECT NOT EXISTS (SELECT 1 FROM said WHERE id = ?1 AND scope <> ?14) AND EXISTS (SELECT 1 FROM report r WHERE"
+    " id = ?1 AND told AND again > ?19 / 1000000 AND (?20 >= 0 OR again < 1 << 62) AND"
+    " coalesce((SELECT height FROM compared WHERE question = r.question), -1) = ?20)"
+    " FROM said WHERE id = ?1 AND scope = ?14 AND"
     " (about, subject, source, kind, count, confidence, at, version, marking, summary, withdrawn, until) ="
     " (?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?15) AND (due IS NULL OR due >= ?19)";
 
-/* Returns whether the statement found a row to write. */
-static bool mirror_write(const struct import_mirror *mirror, const struct reports *reports,
-                         const struct report *report, const char *sql) {
-    struct past_thing room;
-    struct past_value subject = PAST_TEXT(mirror_subject_of(mirror, reports, report, &room));
-    sqlite3_stmt *statement =
-        PAST_QUERY(mirror->past, sql, PAST_TEXT(reports_text(reports, report->id)),
-                   PAST_TEXT(reports_text(reports, report->object)), PAST_TEXT(reports_text(reports, report->about)),
-                   subject, PAST_TEXT(reports_text(reports, report->source)), PAST_NUMBER(report->kind),
-                   PAST_NUMBER(report->count), PAST_NUMBER(report->confidence), PAST_NUMBER(report->at_us),
-                   PAST_NUMBER(mirror_version(mirror, report->version_us)), PAST_NUMBER(report->marking),
-                   PAST_NUMBER(report->is_summary), PAST_NUMBER(report->is_withdrawn), PAST_NUMBER(mirror->scope),
-                   PAST_NUMBER(report->until_us), PAST_NUMBER(reports->widest), PAST_NUMBER(mirror->turn),
-                   PAST_NUMBER(mirror->lifetime_s > 0 ? mirror->now_s + mirror->lifetime_s : PAST_NEVER),
-                   PAST_NUMBER(mirror_now_us(mirror)));
-    (void)past_step(mirror->past, statement);
-    if (sqlite3_changes(sqlite3_db_handle(statement)) == 0) return false;
-    PAST_RUN(mirror->past, "INSERT OR IGNORE INTO unsettled VALUES (?1, ?2, '', 0)", PAST_NUMBER(mirror->scope),
-             subject);
-    return true;
+static uint64_t mirror_kept_s(const struct import_mirror *mirror) {
+    return (uint64_t)(mirror->lifetime_s > 0 ? mirror->now_s + mirror->lifetime_s : PAST_NEVER);
 }
 
-/* The reports of one object are adjacent. Most are unchanged, which one statement shows unless there may be several. */
+static sqlite3_stmt *mirror_bind(const struct import_mirror *mirror, const struct reports *reports,
+                                 const struct report *report, struct slice subject, const char *sql) {
+    const struct past_value values[] = {PAST_TEXT(reports_text(reports, report->id)),
+                                        PAST_TEXT(reports_text(reports, report->object)),
+                                        PAST_TEXT(reports_text(reports, report->about)),
+                                        PAST_TEXT(subject),
+                                        PAST_TEXT(reports_text(reports, report->source)),
+                                        PAST_NUMBER(report->kind),
+                                        PAST_NUMBER(report->count),
+                                        PAST_NUMBER(report->confidence),
+                                        PAST_NUMBER(report->at_us),
+                                        PAST_NUMBER(mirror_version(mirror, report->version_us)),
+                                        PAST_NUMBER(report->marking),
+                                        PAST_NUMBER(report->is_summary),
+                                        PAST_NUMBER(report->is_withdrawn),
+                                        PAST_NUMBER(mirror->scope),
+                                        PAST_NUMBER(report->until_us),
+                                        PAST_NUMBER(reports->widest),
+                                        PAST_NUMBER(mirror->turn),
+                                        PAST_NUMBER(mirror_kept_s(mirror)),
+                                        PAST_NUMBER(mirror_now_us(mirror)),
+                                        PAST_NUMBER(mirror->topic_height)};
+    return past_bind(mirror->past, sql, values, sizeof values / sizeof values[0] - (sql == mirror_replace));
+}
+
+static void mirror_unsettle(const struct import_mirror *mirror, struct slice subject) {
+    PAST_RUN(mirror->past, "INSERT OR IGNORE INTO unsettled VALUES (?1, ?2, '', 0)", PAST_NUMBER(mirror->scope),
+             PAST_TEXT(subject));
+}
+
+/* Marks an unchanged report as one of this import's, so that it is not recalled as well. */
+static void mirror_touch(const struct import_mirror *mirror, struct slice id) {
+    PAST_RUN(mirror->past, "UPDATE said SET turn = ?3, kept = ?4 WHERE id = ?1 AND scope = ?2", PAST_TEXT(id),
+             PAST_NUMBER(mirror->scope), PAST_NUMBER(mirror->turn), PAST_NUMBER(mirror_kept_s(mirror)));
+}
+
+/* The reports of one object are adjacent. Most are unchanged, which one statement shows unless there may be several. For
+ * those that the group holds, nothing is written. */
 static void mirror_merge_reports(const struct import_mirror *mirror, struct reports *reports) {
     uint32_t kept = 0;
     struct slice object = slice_of_text("");
     bool is_admitted = false;
     for (uint32_t i = 0; i < reports->count; i++) {
-        const struct report *report = &reports->list[i];
-        bool is_unchanged = report_kind_channel(report->kind) != CHANNEL_OPINION &&
-                            mirror_write(mirror, reports, report, mirror_touch);
+        struct report *report = &reports->list[i];
+        struct past_thing room;
+        struct slice id = reports_text(reports, report->id),
+                     subject = mirror_subject_of(mirror, reports, report, &room);
+        sqlite3_stmt *row = mirror_bind(mirror, reports, report, subject, mirror_compare);
+        bool is_unchanged = report_kind_channel(report->kind) != CHANNEL_OPINION && past_step(mirror->past, row);
+        report->is_held = is_unchanged && past_number_at(row, 0) != 0;
+        if (is_unchanged && !report->is_held) mirror_touch(mirror, id);
         if (!slice_equal(object, reports_text(reports, report->object)))
             is_admitted = is_unchanged || mirror_admit(mirror, reports, report);
         object = reports_text(reports, report->object);
-        served_note(mirror->past, &mirror->place, reports_text(reports, report->id), mirror->now_s);
+        served_note(mirror->past, &mirror->place, id, mirror->now_s);
         reports->superseded += !is_admitted && report_is_counted(report);
         if (!is_admitted) continue;
-        if (!is_unchanged) (void)mirror_write(mirror, reports, report, mirror_replace);
+        if (!is_unchanged)
+            (void)past_step(mirror->past, mirror_bind(mirror, reports, report, subject, mirror_replace));
+        if (!report->is_held) mirror_unsettle(mirror, subject);
         reports->list[kept++] = *report;
     }
     reports->count = kept;
+}
+
+/* A change to one report may change what the others on its subject weigh. */
+static void mirror_wake_neighbours(const struct import_mirror *mirror, struct reports *reports) {
+    for (uint32_t i = 0; i < reports->count; i++) {
+        struct report *report = &reports->list[i];
+        struct past_thing room;
+        if (!report->is_held) continue;
+        report->is_held = !past_step(
+            mirror->past,
+            PAST_QUERY(mirror->past, "SELECT 1 FROM unsettled WHERE scope = ?1 AND subject = ?2",
+                       PAST_NUMBER(mirror->scope), PAST_TEXT(mirror_subject_of(mirror, reports, report, &room))));
+        if (!report->is_held) mirror_touch(mirror, reports_text(reports, report->id));
+    }
 }
 
 /* Recalling. */
@@ -247,6 +294,7 @@ static enum status mirror_recall(void *context, struct reports *reports) {
         TRY(mirror_merge_thing(mirror, reports, &reports->subjects[i]));
     mirror_merge_reports(mirror, reports);
     mirror_expire(mirror);
+    mirror_wake_neighbours(mirror, reports);
     sqlite3_stmt *row = PAST_QUERY(past,
                                    "SELECT * FROM said WHERE scope = ?1 AND turn <> ?2 AND subject IN"
                                    " (SELECT subject FROM unsettled WHERE scope = ?1)",

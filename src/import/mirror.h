@@ -18,7 +18,8 @@ struct import_mirror {
     struct past *past;
     uint64_t scope;
     int64_t now_s;
-    int64_t lifetime_s; /* how long a report is kept that is neither evidence nor sent again; 0: for good */
+    int64_t lifetime_s;   /* how long a report is kept that is neither evidence nor sent again; 0: for good */
+    int64_t topic_height; /* of the destination's terms; -1: it is no topic */
     struct served_place place;
     /* From mirror_attach on. */
     uint64_t turn;   /* marks the rows of this import */

@@ -30,6 +30,7 @@ struct search_query {
     enum question_status status;
     bool is_own;
     bool skips_topics;
+    bool is_closed; /* only for look-ups by subject */
     enum search_order order;
 };
 

@@ -100,6 +100,19 @@ def indicator_moves_away_from_a_closed_question(reader: Reader) -> None:
     assert (reader.evidence("second.example"), reader.evidence("third.example")) == ([PUBLISHED], [])
 
 
+def unchanged_report_follows_to_the_question_after_a_closed_one(reader: Reader) -> None:
+    server = Taxii()
+    server.add(indicator("again.example"), indicator("stays.example"))
+    reader.run(*server.options, items=2)
+    reader.run(*server.options, "--rescan", "0", items=0, known=2)
+    reader.cluster.run("close", reader.member.directory, "again.example")
+    reader.cluster.settle()
+    reader.run(*server.options, "--rescan", "0", items=0, known=1, closed=1)
+    successor = {"title": "again.example", "hypotheses": ["malicious", "benign"], "mode": "pool"}
+    reader.member.post("/v1/questions?ack=final", successor)
+    reader.run(*server.options, "--rescan", "0", items=1, known=1)
+
+
 def plain_list_counts_every_line(reader: Reader) -> None:
     path = pathlib.Path(reader.cluster.directory, "list.txt")
     domains = [f"h{i}.list.example" for i in range(3)]
@@ -271,6 +284,7 @@ def main() -> None:
             meaning_survives_page_breaks,
             ageing_evidence_is_renewed_at_its_weight,
             indicator_moves_away_from_a_closed_question,
+            unchanged_report_follows_to_the_question_after_a_closed_one,
             plain_list_counts_every_line,
             broken_page_submits_nothing_and_is_resumed,
             busy_server_is_tried_again,

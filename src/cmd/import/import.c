@@ -336,6 +336,7 @@ static int import_convert(struct import *import, const char *question) {
     convert.file = import->input.name;
     convert.text = import->input.text;
     convert.bytes = import->input.bytes;
+    convert.input = &import->input;
     convert.format = import->sniffed;
     convert.question = question;
     convert.ack = import->ack;
