@@ -118,9 +118,8 @@ export function whatIsMissing({ lacks, status }) {
 /** What a closed family makes of the question. @param {Question} question */
 export function calibratedLabel({ calibrated }) {
   if (!calibrated) return null;
-  const { label, probability: share, decided, version } = calibrated;
-  const worth = version > 1 ? 'decided (right about 95 times in 100)' : 'decided';
-  return ['Calibrated label: ', html('strong', {}, theirs(label)), `, ${probability(share)}, ${decided ? worth : 'undecided'}.`];
+  const { label, probability: share, decided } = calibrated;
+  return ['Calibrated label: ', html('strong', {}, theirs(label)), `, ${probability(share)}, ${decided ? 'decided' : 'undecided'}.`];
 }
 
 /** How much evidence there is and, for a standing question, how long it lasts. @param {Question} question */

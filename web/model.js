@@ -53,9 +53,13 @@ const decimal = like(/^-?\d{1,20}(\.\d{1,15})?$/);
 const range = object({ members: count, low: maybe(decimal), high: maybe(decimal) });
 
 const topicName = like(/^[a-z][a-z0-9-]{0,31}$/);
+const trackRecord = (value, field) => {
+  const record = object({ verdicts: count, right: count })(value, field);
+  return record.verdicts >= Math.max(1, record.right) && record.verdicts <= 1e6 ? record : fail(field);
+};
 const terms = object({
   prior: posterior, prior_quanta: logs, cap: number, rho: share, decide_at: number, min_margin: count, min_support: count, min_contributors: count,
-  window: number, deadline: number,
+  window: number, deadline: number, track_record: maybe(trackRecord),
 });
 
 const belief = object({

@@ -10,7 +10,7 @@ import { readHistory, readQuestion } from './model.js';
 import { readJson } from './net.js';
 import { Reports } from './reports.js';
 import { tellCard } from './tell.js';
-import { supportOf, termsFacts, termsOrigin, topicLink } from './terms.js';
+import { accuracyNote, supportOf, termsFacts, termsOrigin, topicLink } from './terms.js';
 
 /** @import { Point, Question } from './model.js' */
 
@@ -34,7 +34,7 @@ const answerCard = (question, reports) => card('belief', 'The group’s answer',
   html('p', { class: 'headline' }, html('span', {}, answerOf(question)),
     hasLeader(question) && html('small', {}, `${probability(question.posterior[question.top])} likely`)),
   question.number ? numberScale(question, reports.readings(question)) : posteriorBars(question),
-  supportOf(question), flipMargin(question), html('p', { class: 'notice' }, calibratedLabel(question)),
+  accuracyNote(question), supportOf(question), flipMargin(question), html('p', { class: 'notice' }, calibratedLabel(question)),
   whatIsMissing(question), uncounted(question), basisOf(question));
 
 /** @param {Question} question */

@@ -1,6 +1,7 @@
 // The terms of a question or topic, and a verdict's support, in words.
 import { facts, hint, html, theirs } from './dom.js';
 import { durationOf, figure, odds, plural, probability } from './format.js';
+import { accuracyOf } from './verify.js';
 
 /** @import { Question, Terms } from './model.js' */
 
@@ -29,6 +30,16 @@ export function supportOf({ support, disputed }) {
   if (!support) return null;
   const whose = support > 2 ? `${support - 1} members’` : 'one member’s';
   return html('p', {}, html('strong', {}, `Support ${support}. `), `This ${support > 1 ? 'holds even if any' : 'may not hold if'} ${whose} reports are thrown out.`);
+}
+
+/** What the probability is worth. A track record counts verdicts, and says nothing without one. @param {Question} question */
+export function accuracyNote({ terms, status, number, contributors }) {
+  const record = status === 'decided' && terms?.track_record;
+  if (number || contributors === 0) return null;
+  if (!record) return hint('Not measured: the probability takes the members’ word and assumes independence.');
+  const bound = (Math.floor(Math.round(accuracyOf(record) * 1e6) / 1000) / 10).toFixed(1);
+  return html('p', {}, html('strong', {}, 'Track record. '),
+    `Of ${figure(record.verdicts)} such verdicts, ${figure(record.right)} were right: at least ${bound} %, with 95 % confidence.`);
 }
 
 /** @param {string} topic */

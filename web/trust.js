@@ -134,6 +134,7 @@ function contradictions(shown, certified) {
     status: [shown.status, status],
     outcome: [shown.outcome, status === 'decided' ? top : null],
     'flip margin': [shown.flip_margin, Number(certified.flipMargin)],
+    'track record': [shown.terms?.track_record, certified.terms?.trackRecord].map((one) => `${one?.right} of ${one?.verdicts}`),
     support: [`${shown.support}`, `${certified.support}`],
     terms: [hasSameTerms(shown, certified), true],
     topic: [shown.topic, certified.topic],

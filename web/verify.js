@@ -970,17 +970,51 @@ function resultOf(found) {
 
 const namesOf = ({ belief, topic, subject }) => ({ topic: topic?.name ?? belief.topic, subject, question: belief && toHex(belief.question) });
 const supportOf = ({ belief }) => (belief?.status === 1n ? Number(belief.support) : 0);
+const MILLION = 1000000n;
+
+/** Whether so many right verdicts, or more, come up at most one time in twenty at an accuracy of `p` millionths. It rounds as
+ *  src/verifier/accuracy.c does. @type {(verdicts: bigint, right: bigint, p: bigint) => boolean} */
+function isAccuracyShown(verdicts, right, p) {
+  const one = 1n << 60n;
+  let [term, tail, head, i] = [one, one, 0n, right];
+  for (; i < verdicts && term >= 4096n; i++) {
+    const below = (i + 1n) * (MILLION - p);
+    term = (term * (verdicts - i) * p + below - 1n) / below;
+    tail += term;
+  }
+  const wanted = 19n * (tail + term * (verdicts - i));
+  for ([term, i] = [one, right]; i > 0n && term > 0n && head < wanted; i--) {
+    term = (term * i * (MILLION - p)) / ((verdicts - i + 1n) * p);
+    head += term;
+  }
+  return head >= wanted;
+}
+
+/** The one-sided 95 % Clopper-Pearson bound of a track record, rounded down to millionths.
+ *  @param {{verdicts: bigint | number, right: bigint | number}} record */
+export function accuracyOf(record) {
+  const [verdicts, right] = [BigInt(record.verdicts), BigInt(record.right)];
+  let [low, beyond] = [0n, (right * MILLION) / verdicts];
+  while (low + 1n < beyond) {
+    const middle = (low + beyond) / 2n;
+    [low, beyond] = isAccuracyShown(verdicts, right, middle) ? [middle, beyond] : [low, middle];
+  }
+  return Number(low) / 1e6;
+}
+
+const verdictAccuracy = ({ belief }) => (belief?.status === 1n && belief.terms?.trackRecord ? accuracyOf(belief.terms.trackRecord) : 0);
 // What holds where a demand is silent. No subject is empty, so an absence needs one named.
 const PINS = { belief: {}, list: { topic: 'threats' }, absence: { topic: 'threats', subject: '' } };
 
 /** Why a valid certificate is not the one that was asked for; null if it is. A list or an absence passes only if it is named.
  *  @param {any} result
- *  @param {{claim?: string, topic?: string, subject?: string, question?: string, minSupport?: number, notBeforeUs?: number}} demand */
-export function shortfallOf(result, { claim = 'belief', minSupport = 0, notBeforeUs = 0, ...pins }) {
+ *  @param {{claim?: string, topic?: string, subject?: string, question?: string, minSupport?: number, minAccuracy?: number, notBeforeUs?: number}} demand */
+export function shortfallOf(result, { claim = 'belief', minSupport = 0, minAccuracy = 0, notBeforeUs = 0, ...pins }) {
   if (result.claim !== claim || result.isCalibration) return 'for something else';
   for (const [what, name] of Object.entries(namesOf(result)))
     if ((pins[what] ?? PINS[claim][what] ?? name) !== name) return `for a different ${what}`;
   if (supportOf(result) < minSupport) return 'not for a verdict with enough support';
+  if (verdictAccuracy(result) < minAccuracy) return 'not for a verdict with enough measured accuracy';
   return result.asOfUs < notBeforeUs ? 'too old' : null;
 }
 

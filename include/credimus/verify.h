@@ -134,6 +134,8 @@ struct credimus_demand {
     uint64_t not_before_us;  /* the least as_of_us */
     uint32_t kind;           /* CREDIMUS_BELIEF, CREDIMUS_ABSENCE or CREDIMUS_LIST */
     uint32_t min_support;    /* above 0, only a decided question passes */
+    /* The least `accuracy` of the claim, as a decimal from 0 to 1 with at most 6 places; or NULL. */
+    const char *min_accuracy;
 };
 
 /* What decides a question besides its evidence. Amounts are in 1e-9 nat or, for a number, in its last decimal. */
@@ -148,6 +150,9 @@ struct credimus_terms {
     uint32_t min_margin;
     uint32_t min_support;
     uint32_t min_contributors; /* 0: a quorum */
+    /* The track record: verdicts on known answers that the terms were not fitted to, and how many were right. */
+    uint32_t track_verdicts;
+    uint32_t track_right;
 };
 
 /* A position in a verified list. It points into the certificate, which must stay as it is. */
@@ -166,6 +171,9 @@ struct credimus_claim {
     uint32_t has_terms;        /* 0: the record is from before rules 5, and has neither terms nor support */
     uint32_t support;          /* the fewest members without whose reports the lead would not suffice */
     uint32_t is_disputed;      /* it would be listed without the members who object */
+    /* In millionths, the track record's one-sided 95 % lower bound (Clopper-Pearson). 0 without a record or a verdict: the
+     * probabilities then take the members' word and assume independence. */
+    uint32_t accuracy;
     char topic[CREDIMUS_TOPIC_SIZE];
 };
 

@@ -4,7 +4,21 @@
 """
 
 from ._amounts import Amount, Duration
-from ._answers import Ack, Belief, Note, Number, Range, Ranges, Reading, Said, Standing, Status, Terms, Written
+from ._answers import (
+    Ack,
+    Belief,
+    Note,
+    Number,
+    Range,
+    Ranges,
+    Reading,
+    Said,
+    Standing,
+    Status,
+    Terms,
+    TrackRecord,
+    Written,
+)
 from ._errors import (
     BadAnswer,
     Error,
@@ -37,6 +51,6 @@ __all__ = [
     "Ack", "Amount", "BadAnswer", "Belief", "CertifiedEntry", "CertifiedList", "CertifiedTerms", "CertifiedTopic",
     "Duration", "Error", "Event", "Events", "Evidence", "Found", "InvalidCertificate", "InvalidReceipt", "Member",
     "NotChecked", "Note", "Number", "Overlap", "Pending", "Proposal", "Range", "Ranges", "Reading", "Refused", "Said",
-    "Signer", "Source", "Standing", "Status", "Terms", "Topic", "UnexpectedVerdict", "Unreachable", "Verdict",
-    "Written", "verify", "verify_absence", "verify_list", "verify_receipt",
+    "Signer", "Source", "Standing", "Status", "Terms", "Topic", "TrackRecord", "UnexpectedVerdict", "Unreachable",
+    "Verdict", "Written", "verify", "verify_absence", "verify_list", "verify_receipt",
 ]  # fmt: skip

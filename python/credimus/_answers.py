@@ -66,6 +66,13 @@ class Note(Struct, frozen=True):
     text: str
 
 
+class TrackRecord(Struct, frozen=True):
+    """How verdicts under some terms fared on known answers that the terms were not fitted to."""
+
+    verdicts: int
+    right: int
+
+
 class Terms(Struct, frozen=True):
     """What decides a question besides evidence, as in `Member.ask`. A `min_contributors` of 0 means a quorum."""
 
@@ -78,6 +85,7 @@ class Terms(Struct, frozen=True):
     min_contributors: int
     window: float
     deadline: float
+    track_record: TrackRecord | None = None
 
 
 class Belief(Struct, frozen=True):

@@ -65,6 +65,7 @@ class Demand(Structure):
         *((name, c_char_p) for name in ("topic", "subject", "question")),
         ("not_before_us", c_uint64),
         *((name, c_uint32) for name in ("kind", "min_support")),
+        ("min_accuracy", c_char_p),
     ]
 
 
@@ -76,6 +77,7 @@ class Terms(Structure):
         *((name, c_int64) for name in ("cap", "decide_at")),
         *((name, c_uint64) for name in ("window_us", "deadline_us", "lifetime_us")),
         *((name, c_uint32) for name in ("rho_thousandths", "min_margin", "min_support", "min_contributors")),
+        *((name, c_uint32) for name in ("track_verdicts", "track_right")),
     ]
 
 
@@ -94,7 +96,7 @@ class Claim(Structure):
         ("list", List),
         ("marking", c_char_p),
         ("as_of_us", c_uint64),
-        *((name, c_uint32) for name in ("has_terms", "support", "is_disputed")),
+        *((name, c_uint32) for name in ("has_terms", "support", "is_disputed", "accuracy")),
         ("topic", c_char * 33),
     ]
 

@@ -14,7 +14,7 @@ from msgspec.structs import asdict
 
 from . import _library
 from ._amounts import Amount, Duration, seconds
-from ._answers import Status
+from ._answers import Status, TrackRecord
 from ._connection import FilePath
 from ._errors import InvalidCertificate, InvalidReceipt, NotChecked, UnexpectedVerdict
 from ._library import library
@@ -51,6 +51,7 @@ class CertifiedTerms(Struct, frozen=True):
     window: Decimal
     deadline: Decimal
     lifetime: Decimal
+    track_record: TrackRecord | None = None
 
 
 class Verdict(Struct, frozen=True):
@@ -68,6 +69,8 @@ class Verdict(Struct, frozen=True):
         support: The fewest members without whose reports the lead would not suffice. Like `terms`, None before rules 5.
         marking: The topic's TLP level, such as "green".
         disputed: The subject would be listed without the members who object.
+        accuracy: The one-sided 95 % lower bound of the terms' track record. None without a record or a verdict: the
+            probabilities then take the members' word and assume independence.
     """
 
     question: str
@@ -92,6 +95,7 @@ class Verdict(Struct, frozen=True):
     topic: str | None = None
     marking: str | None = None
     disputed: bool = False
+    accuracy: Decimal | None = None
 
 
 class CertifiedTopic(Struct, frozen=True):
@@ -151,6 +155,7 @@ def verify(
     min_probability: Amount | None = None,
     min_margin: int = 0,
     min_support: int = 0,
+    min_accuracy: Amount | None = None,
     threshold: Fraction | str | None = None,
     max_age: Duration | None = None,
     roster: bytes | FilePath | None = None,
@@ -168,6 +173,7 @@ def verify(
         min_probability: The least probability of the leading hypothesis.
         min_margin: The least flip margin.
         min_support: The least support. Above 0, it must also be decided.
+        min_accuracy: The least `accuracy`, with at most six decimals. Above 0, it takes a verdict and a track record.
         threshold: The share of members that must have signed, such as "9/10"; above 2/3.
         max_age: How old the certificate may be, by this machine's clock.
         roster: A file from `credimus roster save`, to trust its members instead of the founders.
@@ -180,6 +186,8 @@ def verify(
     """
     policy = _policy(expect, min_probability, min_margin, threshold)
     demand = _demand(_library.BELIEF, policy, topic, subject, min_support)
+    if min_accuracy is not None:
+        demand.min_accuracy = str(min_accuracy).replace("\0", "?").encode()  # ctypes would cut it there
     verdict = _verdict(_judge(_contents(certificate, CERTIFICATE_BYTES_MAX), genesis, roster, demand, max_age))
     if title not in (None, verdict.title) or (question is not None and question.lower() != verdict.question):
         raise UnexpectedVerdict(f"the certificate is valid, but about {verdict.title!r} ({verdict.question})")
@@ -332,6 +340,7 @@ def _terms(claim: _library.Claim) -> CertifiedTerms:
         window=Decimal(terms.window_us) / 10**6,
         deadline=Decimal(terms.deadline_us) / 10**6,
         lifetime=Decimal(terms.lifetime_us) / 10**6,
+        track_record=TrackRecord(terms.track_verdicts, terms.track_right) if terms.track_verdicts else None,
     )
 
 
@@ -379,4 +388,5 @@ def _verdict(claim: _library.Claim) -> Verdict:
         topic=claim.topic.decode() or None,
         marking=claim.marking and claim.marking.decode(),
         disputed=bool(claim.is_disputed),
+        accuracy=Decimal(claim.accuracy) / 10**6 if outcome and claim.terms.track_verdicts else None,
     )

@@ -3,6 +3,7 @@
 
 #include "base/check.h"
 #include "base/decimal.h"
+#include "verifier/accuracy.h"
 #include "verifier/probability.h"
 #include "verifier/verify.h"
 #include "wire/roster_file.h"
@@ -88,6 +89,8 @@ static void library_fill_terms(struct credimus_terms *to, const struct terms *te
         .min_margin = terms->min_margin,
         .min_support = terms->min_support,
         .min_contributors = terms->min_contributors,
+        .track_verdicts = terms->track_record.verdicts,
+        .track_right = terms->track_record.right,
     };
     memcpy(to->prior, terms->prior, sizeof to->prior);
 }
@@ -102,6 +105,7 @@ static void library_fill_claim(struct credimus_claim *claim, const struct judgin
         .has_terms = result->has_topic || result->belief.has_terms,
         .support = result->belief.support,
         .is_disputed = result->belief.is_disputed,
+        .accuracy = accuracy_bound(verify_track_record(&result->belief)),
     };
     verify_fill_belief(&claim->belief, judging);
     library_copy_text(claim->topic, sizeof claim->topic, result->topic_name);
@@ -166,6 +170,9 @@ static enum status library_verify(struct judging *judging, struct slice certific
     judging->step = "the policy asks for what can be";
     judging->fault = "a probability must be from 0 to 1, and a threshold above 2/3 and at most 1";
     TRY(library_take_policy(&demand.policy, &judging->policy));
+    judging->fault = "an accuracy must be from 0 to 1, with at most 6 decimals";
+    if (demand.min_accuracy != NULL)
+        TRY(accuracy_parse(slice_of_text(demand.min_accuracy), &judging->policy.min_accuracy));
     judging->fault = "ask for a belief, a list, or the absence of a subject that you name";
     TRY(library_take_demand(&demand, &judging->policy));
     if (roster.data != NULL) {

@@ -9,6 +9,7 @@
 #include "base/decimal.h"
 #include "base/num.h"
 #include "codec/note.h"
+#include "verifier/accuracy.h"
 #include "verifier/probability.h"
 
 /* State shared by the steps. */
@@ -352,6 +353,12 @@ static enum status step_support(struct inquiry *inquiry) {
     return support >= inquiry->policy->min_support ? STATUS_OK : STATUS_WRONG_OUTCOME;
 }
 
+static enum status step_accuracy(struct inquiry *inquiry) {
+    uint32_t least = inquiry->policy->min_accuracy;
+    bool is_enough = least == 0 || accuracy_bound(verify_track_record(&inquiry->result.belief)) >= least;
+    return is_enough ? STATUS_OK : STATUS_WRONG_OUTCOME;
+}
+
 static enum status step_age(struct inquiry *inquiry) {
     return inquiry->result.as_of_us >= inquiry->policy->not_before_us ? STATUS_OK : STATUS_STALE;
 }
@@ -386,6 +393,7 @@ static enum status (*const steps[VERIFY_DONE])(struct inquiry *inquiry) = {
     [VERIFY_MARGIN] = step_margin,
     [VERIFY_PROBABILITY] = step_probability,
     [VERIFY_SUPPORT] = step_support,
+    [VERIFY_ACCURACY] = step_accuracy,
     [VERIFY_AGE] = step_age,
 };
 /* clang-format on */

@@ -54,6 +54,8 @@
     X(PROBABILITY, "the outcome is as probable as was asked for", "it does not show the probability you asked for")  \
     X(SUPPORT, "the verdict has the support that was asked for",                                                     \
       "it does not show a verdict with the support you asked for")                                                   \
+    X(ACCURACY, "the verdict's terms have a track record as good as was asked for",                                  \
+      "it does not show a verdict with the measured accuracy you asked for")                                         \
     X(AGE, "it is as recent as was asked for", "it is older than you allow")
 
 enum verify_step {
@@ -97,6 +99,7 @@ struct verify_policy {
     struct slice subject;
     struct slice question;  /* its id */
     uint32_t min_support;   /* above 0, only a decided question passes */
+    uint32_t min_accuracy;  /* the least bound of its track record (verifier/accuracy.h); likewise */
     uint64_t not_before_us; /* the least as_of_us */
 };
 
@@ -132,6 +135,11 @@ static inline bool verify_has_belief(const struct verify_result *result) {
     return claim_has_belief(result->claim) && !result->is_calibration;
 }
 
+/* A track record counts verdicts, so it says nothing about a belief that has none. */
+static inline struct track_record verify_track_record(const struct record_belief *belief) {
+    return belief->status == QUESTION_DECIDED ? belief->terms.track_record : (struct track_record){0};
+}
+
 /* Verifies a certificate file. `genesis` must have passed genesis_read or genesis_valid. `scratch` is that of
  * certificate_read. It and the file must outlive the texts in the result.
  *
@@ -139,7 +147,7 @@ static inline bool verify_has_belief(const struct verify_result *result) {
  * - those of certificate_read (FORM) and checkpoint_note_read (NOTE); STATUS_WRONG_EPOCH (also PINNED);
  * - STATUS_BELOW_THRESHOLD (BASE, HEADS, LEVELS, MORE_HEADS), STATUS_BELOW_WEIGHT;
  * - STATUS_BAD_PROOF if a record is not under its root, STATUS_CONFLICT if two parts disagree;
- * - STATUS_BAD_TYPE for the wrong kind of claim (BELIEF, CLAIM), STATUS_WRONG_OUTCOME (SAME_TOPIC to SUPPORT);
+ * - STATUS_BAD_TYPE for the wrong kind of claim (BELIEF, CLAIM), STATUS_WRONG_OUTCOME (SAME_TOPIC to ACCURACY);
  * - STATUS_VERSION (VERSION), STATUS_MISSING (REACH), STATUS_STALE (CURRENT, AGE);
  * - STATUS_BAD_VALUE for an invalid threshold in the policy (MORE_HEADS). */
 enum status verify_certificate(struct slice file, const struct genesis *genesis, const struct verify_policy *policy,

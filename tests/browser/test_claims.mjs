@@ -7,11 +7,11 @@ import { readGenesis, readRoster, shortfallOf, verifyCertificate } from '../../w
 const claims = JSON.parse(readFileSync(process.env.CLAIMS));
 const genesis = await readGenesis(claims.genesis);
 
-async function judge({ file, roster, demand: { min_support: minSupport, not_before_us: notBeforeUs, ...pins } }) {
+async function judge({ file, roster, demand: { min_support: minSupport, min_accuracy: minAccuracy, not_before_us: notBeforeUs, ...pins } }) {
   const trusted = roster ? await readRoster(roster, genesis) : genesis.roster;
   const { ok, isChecked, result } = await verifyCertificate(new TextEncoder().encode(file), genesis, trusted);
   if (!ok) return [isChecked ? 'invalid' : 'not checked', []];
-  if (shortfallOf(result, { minSupport, notBeforeUs, ...pins })) return ['unexpected', []];
+  if (shortfallOf(result, { minSupport, minAccuracy, notBeforeUs, ...pins })) return ['unexpected', []];
   return ['holds', (result.entries ?? []).map(Object.values)];
 }
 

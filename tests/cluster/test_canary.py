@@ -114,7 +114,7 @@ def close_family(cluster, questions):
     refused(cluster, "the family is open", "certificate", m0, "--family", FAMILY, "-o", os.path.join(cluster.directory, "no.cert"))
     assert "open: nothing is learnt" in cluster.run("family", m1, FAMILY)
     shown = cluster.run("family", m0, FAMILY, "--close")
-    assert "SKILL" in shown and "canary: bunting" in shown and "right about 95 times in 100" in shown, shown
+    assert "SKILL" in shown and "canary: bunting" in shown and "Not measured" in shown, shown
     refused(cluster, "already closed", "family", m0, FAMILY, "--close")
     more = ["--title", "One more", "--hypotheses", "bunting,grosbeak", "--mode", "panel", "--family", FAMILY]
     refused(cluster, "already closed: choose another name", "ask", m0, *more)

@@ -82,7 +82,7 @@ def check_panel(cluster: Cluster) -> None:
     said = cluster.run("show", second.directory, question)
     assert "2 pieces of evidence; none of it counts so far: an observation counts once 3 of 4 members" in said, said
     own = second.show(question)["notes"][1]
-    assert own["kind"] == "void" or own["text"].startswith("2 of 4 members have reported, and the quorum is 3; it waits"), own
+    assert own["kind"] == "void" or "2 of 4 members have reported, and the quorum is 3; it" in own["text"], own
     cluster.wait_until(lambda: first.show(question)["notes"][1]["kind"] == "void", "the observation is void")
     cluster.settle()
     late = refusal_of(lambda: tell(third, question, "the alarm of 3:15"))

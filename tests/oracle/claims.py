@@ -4,7 +4,9 @@ all give.
 usage: claims.py OUTPUT.json
 """
 
+import bisect
 import json
+import math
 import re
 import sys
 from collections.abc import Iterator
@@ -105,6 +107,32 @@ def logged() -> Iterator[Case]:
     yield case("an ended subject as a fresh one", UNEXPECTED, file("threats", 1), not_before_us=TIME_US - DAY_US)
 
 
+def bound(verdicts: int, right: int) -> int:
+    """The Clopper-Pearson bound in millionths, rounded down, from the binomial distribution in whole numbers."""
+
+    def is_too_high(p: int) -> bool:
+        tail = sum(math.comb(verdicts, i) * p**i * (10**6 - p) ** (verdicts - i) for i in range(right, verdicts + 1))
+        return 20 * tail > 10 ** (6 * verdicts)
+
+    return bisect.bisect_left(range(10**6), True, key=is_too_high) - 1
+
+
+def track_records() -> Iterator[Case]:
+    def file(record: list[int] | None, state: str = "decided") -> str:
+        fields = belief(None, f"{GOOD}\t0\t2\t{state}", 12, 1)
+        fields[5], fields[20] = 1 if state == "decided" else 2, fields[20] + ([] if record is None else [record])
+        return replace(GROUP, logged=fields).of_logged()
+
+    for verdicts, right in (140, 124), (1, 1), (59, 59), (30, 2), (319, 273):
+        least, about, measured = bound(verdicts, right), f"{right} right of {verdicts}", file([verdicts, right])
+        yield case(about, HOLDS, measured, min_accuracy=least / 10**6)
+        yield case(f"{about}, and a millionth more", UNEXPECTED, measured, min_accuracy=(least + 1) / 10**6)
+    yield case("an accuracy that was never measured", UNEXPECTED, file(None), min_accuracy=0.001)
+    yield case("a track record without a verdict", UNEXPECTED, file([140, 124], "undecided"), min_accuracy=0.001)
+    yield case("more right verdicts than verdicts", INVALID, file([140, 141]))
+    yield case("a track record of no verdicts", INVALID, file([0, 0]))
+
+
 def absences() -> Iterator[Case]:
     for topic in ("spam", "empty"):
         yield case(f"an absence from {topic}", HOLDS, GROUP.of_absence(UNKNOWN, topic), topic=topic, **AS_ABSENCE)
@@ -162,5 +190,5 @@ def epochs() -> Iterator[Case]:
 
 
 if __name__ == "__main__":
-    cases = [*lists(), *subjects(), *logged(), *absences(), *every_claim(), *epochs()]
+    cases = [*lists(), *subjects(), *logged(), *track_records(), *absences(), *every_claim(), *epochs()]
     Path(sys.argv[1]).write_text(json.dumps({"genesis": GROUP.genesis, "cases": cases}), encoding="utf-8")

@@ -36,6 +36,12 @@ class Claims(unittest.TestCase):
                 got = [[one.subject, one.outcome == "benign", one.support, one.disputed] for one in entries]
                 self.assertEqual(got, case["entries"])
 
+    def test_a_verdict_has_an_accuracy_only_if_it_was_measured(self) -> None:
+        measured = verify(FILES["124 right of 140"], GENESIS)
+        self.assertEqual((round(measured.accuracy, 3), measured.terms.track_record.right), (Decimal("0.832"), 124))
+        self.assertIsNone(verify(FILES["an accuracy that was never measured"], GENESIS).accuracy)
+        self.assertIsNone(verify(FILES["a track record without a verdict"], GENESIS).accuracy)
+
     def test_disputed_and_benign_subjects_are_not_listed(self) -> None:
         got = verify_list(FILES["the list of threats"], GENESIS)
         self.assertEqual(got.listed()[:-1], ["192.0.2.1", "192.0.2.10", "bad.example"])

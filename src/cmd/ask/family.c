@@ -8,6 +8,7 @@
 #include "cmd/command.h"
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
+#include "verifier/accuracy.h"
 
 enum { OPTION_CLOSE };
 
@@ -31,12 +32,6 @@ static void family_print_rival(const json_t *family) {
     }
 }
 
-/* Version 1 made no such promise. */
-static void family_print_meaning(const json_t *family) {
-    if (reply_whole(family, "version") < 2) return;
-    (void)printf("  Decided labels are right about 95 times in 100; SURE says how often similar labels are right.\n");
-}
-
 static void family_print_head(const json_t *family) {
     char text[512];
     (void)printf("%s\n", screen_cleaned(reply_text(family, "family", "?"), text, sizeof text));
@@ -47,7 +42,7 @@ static void family_print_head(const json_t *family) {
     if (!is_closed(family)) return;
     (void)printf("  %lld answers, %lld questions decided, %lld canaries revealed in time\n",
                  reply_whole(family, "answers"), reply_whole(family, "decided"), reply_whole(family, "canaries"));
-    family_print_meaning(family);
+    (void)printf("  " ACCURACY_OF_FAMILIES "\n");
     family_print_rival(family);
     if (json_is_true(json_object_get(family, "leak")))
         (void)printf("  LEAK: members behave differently on canaries, so the canaries were not used.\n");

@@ -13,6 +13,7 @@
 #include "cmd/command.h"
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
+#include "verifier/accuracy.h"
 #include "verifier/support.h"
 
 enum {
@@ -151,7 +152,6 @@ static void show_print_family(const json_t *belief) {
         (void)printf(", which says %s:", screen_cleaned(reply_text(calibrated, "label", "?"), text, sizeof text));
         screen_print_percent(stdout, json_number_value(json_object_get(calibrated, "probability")));
         (void)printf(", %s", is_decided ? "decided" : "undecided");
-        if (is_decided && reply_whole(calibrated, "version") > 1) (void)printf(" (right about 95 times in 100)");
     }
     (void)printf(".\n");
 }
@@ -210,6 +210,14 @@ static void show_print_support(const json_t *belief) {
         (void)printf("  Support %lld. %s\n", support, support_sentence((uint32_t)support, sentence));
 }
 
+static void show_print_accuracy(const json_t *belief) {
+    char sentence[ACCURACY_SENTENCE_BYTES];
+    struct track_record record = {0};
+    if (number_view_is(belief) || reply_whole(belief, "contributors") == 0) return;
+    if (strcmp(reply_text(belief, "status", ""), "decided") == 0) record = terms_view_track_record(belief);
+    (void)printf("  %s\n", accuracy_sentence(record, sentence));
+}
+
 static void show_print_subject(const json_t *belief) {
     char text[1024];
     const char *subject = reply_text(belief, "subject", NULL), *topic = reply_text(belief, "topic", NULL);
@@ -235,6 +243,7 @@ static void show_print_belief(const json_t *belief, uint32_t members) {
     show_print_family(belief);
     show_print_opening(belief);
     terms_view_print(belief);
+    show_print_accuracy(belief);
     (void)printf("  %s at threshold %s, height %lld.\n", finality_text(reply_text(belief, "finality", "?")),
                  reply_text(belief, "threshold", "?"), reply_whole(belief, "height"));
 }

@@ -5,7 +5,6 @@
 
 #include "cmd/ask/number_view.h"
 #include "cmd/client/client.h"
-#include "wire/terms.h"
 
 static double terms_view_value(const json_t *terms, const char *name) {
     return json_number_value(json_object_get(terms, name));
@@ -29,6 +28,13 @@ static void terms_view_print_time(const char *label, double seconds) {
     if (seconds <= 0) return;
     (void)printf(", %s ", label);
     number_view_print_duration(seconds);
+}
+
+struct track_record terms_view_track_record(const json_t *owner) {
+    const json_t *record = json_object_get(json_object_get(owner, "terms"), "track_record");
+    long long verdicts = reply_whole(record, "verdicts"), right = reply_whole(record, "right");
+    if (right < 0 || right > verdicts || verdicts > TRACK_RECORD_MAX) return (struct track_record){0};
+    return (struct track_record){(uint32_t)verdicts, (uint32_t)right};
 }
 
 void terms_view_print(const json_t *owner) {

@@ -13,6 +13,7 @@
 #include "cmd/verify/signers.h"
 #include "codec/rfc3339.h"
 #include "exchange/blocklist.h"
+#include "verifier/accuracy.h"
 #include "verifier/support.h"
 
 /* 1 with 12 fractional bits (wire/calibrated.h). */
@@ -119,6 +120,10 @@ static void verify_add_number(json_t *json, const struct record_belief *belief) 
     MUST(json_object_set_new(json, "unit", json_string(shown_text(belief->about.unit, unit, sizeof unit))));
 }
 
+static json_t *shown_accuracy(struct track_record record) {
+    return record.verdicts > 0 ? json_real((double)accuracy_bound(record) / ACCURACY_ONE) : json_null();
+}
+
 static void verify_print_json(const struct verify_result *result) {
     const struct record_belief *belief = &result->belief;
     char question[2 * QUESTION_ID_BYTES + 1];
@@ -134,6 +139,7 @@ static void verify_print_json(const struct verify_result *result) {
                   belief->about.is_number ? 0 : shown_probability(belief), "flip_margin", (int)belief->flip_margin);
     verify_add_number(json, belief);
     MUST(json_object_set_new(json, "support", belief->has_terms ? json_integer(belief->support) : json_null()));
+    MUST(json_object_set_new(json, "accuracy", shown_accuracy(verify_track_record(belief))));
     MUST(json_object_set_new(json, "disputed", json_boolean(belief->is_disputed)));
     shown_add_claim(json, result);
     signers_add(json, result);
@@ -146,16 +152,15 @@ static void print_calibration_report(const struct verify_result *result) {
     char results[2 * HASH_BYTES + 1];
     bytes_to_hex(calibration->results.bytes, HASH_BYTES, results);
     (void)printf("OK  the calibration of the family %s\n", shown_text(calibration->family, text, sizeof text));
-    (void)printf("  %u of %u questions decided%s, %u canaries%s%s\n", calibration->decided, calibration->questions,
-                 calibration->version > 1 ? " (right about 95 times in 100)" : "", calibration->canaries,
-                 calibration->leak ? ", LEAK" : "", calibration->alarm ? ", ALARM" : "");
+    (void)printf("  %u of %u questions decided, %u canaries%s%s\n", calibration->decided, calibration->questions,
+                 calibration->canaries, calibration->leak ? ", LEAK" : "", calibration->alarm ? ", ALARM" : "");
     (void)printf("  skill:");
     for (uint32_t m = 0; m < calibration->members; m++) {
         if (!roster_has(&result->roster, m)) continue;
         (void)printf(" %s %+.2f", screen_name(result->roster.names[m]),
                      (double)calibration->skills[m].skill / Q12_ONE);
     }
-    (void)printf("\n  labels under the root %s\n", results);
+    (void)printf("\n  labels under the root %s\n  " ACCURACY_OF_FAMILIES "\n", results);
     signers_print(result);
 }
 
@@ -209,7 +214,7 @@ static void shown_print_support(const struct record_belief *belief) {
 
 static void print_report(const struct verify_result *result) {
     const struct record_belief *belief = &result->belief;
-    char text[TITLE_BYTES_MAX + 1];
+    char text[TITLE_BYTES_MAX + 1], sentence[ACCURACY_SENTENCE_BYTES];
     (void)printf("OK  %s\n", shown_text(belief->title, text, sizeof text));
     if (belief->about.is_number)
         print_number(belief);
@@ -220,6 +225,7 @@ static void print_report(const struct verify_result *result) {
     shown_print_support(belief);
     print_standing(belief);
     shown_print_claim(result);
+    if (!belief->about.is_number) (void)printf("  %s\n", accuracy_sentence(verify_track_record(belief), sentence));
     signers_print(result);
 }
 

@@ -18,6 +18,7 @@
 #include "exchange/subject.h"
 #include "node/config.h"
 #include "node/keys.h"
+#include "verifier/accuracy.h"
 #include "verifier/probability.h"
 #include "verifier/verify.h"
 
@@ -34,6 +35,7 @@ enum {
     OPTION_ROSTER,
     OPTION_MAX_AGE,
     OPTION_MIN_SUPPORT,
+    OPTION_MIN_ACCURACY,
     OPTION_QUESTION,
     OPTION_TOPIC,
     OPTION_SUBJECT,
@@ -51,12 +53,14 @@ static const struct option_spec options[] = {
     {"expect", "HYPOTHESIS", "require a decision for this hypothesis or number", 0},
     {"threshold", "FRACTION", "require signatures from at least this share of the members, like 9/10", 0},
     {"min-margin", "M", "require that at least this many members would have had to lie to change it", 0},
-    {"min-probability", "P", "require at least this probability, like 0.9", 0},
+    {"min-probability", "P", "require at least this claimed probability, like 0.9; see --min-accuracy", 0},
     {"title", "TEXT", "require exactly this title, so that a certificate for another question can't pass", 0},
     PINNED_OPTION,
     {"max-age", "TIME", "require a certificate no older than this, like 90s, 2h or 7d; a standing verdict can change",
      0},
     {"min-support", "N", "require a verdict with at least this support; with --format, leave out entries with less",
+     0},
+    {"min-accuracy", "P", "require a verdict whose terms have a track record of at least this, with 95 % confidence",
      0},
     {"question", "ID", "require the question with this id", 0},
     {"topic", "NAME", "require this topic, and so the terms that the group adopted for it", 0},
@@ -115,6 +119,19 @@ static void verify_put_claim(const struct verify_result *result, char *ret_text,
                        topic, shown_text(result->belief.title, text, sizeof text));
 }
 
+static void verify_put_accuracy(const struct record_belief *belief, const char *asked, char *ret_text, size_t bytes) {
+    struct track_record record = verify_track_record(belief);
+    if (belief->status != QUESTION_DECIDED)
+        (void)snprintf(ret_text, bytes, "the question is %s, and only a verdict has an accuracy",
+                       render_status_name(belief->status));
+    else if (record.verdicts == 0)
+        (void)snprintf(ret_text, bytes, "its terms have no track record; `credimus fit` measures one");
+    else
+        (void)snprintf(ret_text, bytes,
+                       "its track record of %u right in %u shows an accuracy of at least %.6f and you asked for %s",
+                       record.right, record.verdicts, (double)accuracy_bound(record) / ACCURACY_ONE, asked);
+}
+
 /* What a valid certificate says, next to what was asked of it. */
 static void verify_put_shortfall(const struct invocation *invocation, const struct verify_result *result,
                                  enum verify_step step, char *ret_text, size_t bytes) {
@@ -141,6 +158,8 @@ static void verify_put_shortfall(const struct invocation *invocation, const stru
         (void)snprintf(ret_text, bytes, "the verdict is \"%s\" and you expected \"%s\"",
                        shown_text(record_outcome(belief, value), outcome, sizeof outcome),
                        option_text(invocation, OPTION_EXPECT, ""));
+    else if (step == VERIFY_ACCURACY)
+        verify_put_accuracy(belief, option_text(invocation, OPTION_MIN_ACCURACY, ""), ret_text, bytes);
     else if (step == VERIFY_MARGIN)
         (void)snprintf(ret_text, bytes, "its margin is %u and you asked for %s", belief->flip_margin,
                        option_text(invocation, OPTION_MIN_MARGIN, ""));
@@ -250,6 +269,13 @@ static int verify_take_probability(const struct invocation *invocation, int64_t 
                           text, PROBABILITY_SCALE);
 }
 
+static int verify_take_accuracy(const struct invocation *invocation, uint32_t *ret_accuracy) {
+    const char *text = option_text(invocation, OPTION_MIN_ACCURACY, "0");
+    if (accuracy_parse(slice_of_text(text), ret_accuracy) == STATUS_OK) return COMMAND_DONE;
+    return command_misuse(invocation, "--min-accuracy %s: expected a decimal from 0 to 1 with at most %d places",
+                          text, ACCURACY_SCALE);
+}
+
 /* Uses this machine's clock; a certificate dated in the future counts as fresh. */
 static int verify_take_age(const struct invocation *invocation, uint64_t *ret_not_before_us) {
     struct timespec now;
@@ -273,7 +299,7 @@ static int verify_take_wanted(const struct invocation *invocation, enum verify_w
         {OPTION_EXPECT, WANTED_BELIEF},      {OPTION_TITLE, WANTED_BELIEF},
         {OPTION_MIN_MARGIN, WANTED_BELIEF},  {OPTION_MIN_PROBABILITY, WANTED_BELIEF},
         {OPTION_MIN_SUPPORT, WANTED_BELIEF}, {OPTION_QUESTION, WANTED_BELIEF},
-        {OPTION_SUBJECT, WANTED_BELIEF},
+        {OPTION_SUBJECT, WANTED_BELIEF},     {OPTION_MIN_ACCURACY, WANTED_BELIEF},
     };
     const char *before = NULL;
     *ret_wanted = WANTED_ANY;
@@ -328,6 +354,7 @@ static int verify_take_policy(const struct invocation *invocation, struct verify
     if (code == COMMAND_DONE) code = option_number(invocation, OPTION_MIN_MARGIN, 0, MEMBERS_MAX, 0, &margin);
     if (code == COMMAND_DONE) code = verify_take_probability(invocation, &policy->min_probability);
     if (code == COMMAND_DONE) code = option_number(invocation, OPTION_MIN_SUPPORT, 0, MEMBERS_MAX, 0, &support);
+    if (code == COMMAND_DONE) code = verify_take_accuracy(invocation, &policy->min_accuracy);
     if (code == COMMAND_DONE) code = verify_take_age(invocation, &policy->not_before_us);
     if (code == COMMAND_DONE) code = verify_take_wanted(invocation, &policy->wanted);
     policy->min_margin = (uint32_t)margin;

@@ -24,7 +24,10 @@ static int claims_judge(const json_t *one, struct credimus_claim *ret_claim) {
     const char *file = claims_text(one, "file"), *roster = claims_text(one, "roster");
     const char *kind = claims_text(json, "claim"), *question = claims_text(json, "question");
     uint8_t id[16];
+    char accuracy[16];
+    (void)snprintf(accuracy, sizeof accuracy, "%.6f", json_number_value(json_object_get(json, "min_accuracy")));
     struct credimus_demand demand = {
+        .min_accuracy = accuracy,
         .topic = claims_text(json, "topic"),
         .subject = claims_text(json, "subject"),
         .question = question != NULL ? id : NULL,
@@ -87,6 +90,8 @@ static void a_list_meets_no_demand_on_a_belief(void **state) {
         {{.kind = CREDIMUS_LIST, .policy.min_probability = "0.1"}, CREDIMUS_UNEXPECTED},
         {{.kind = CREDIMUS_LIST, .policy.min_margin = 1}, CREDIMUS_UNEXPECTED},
         {{.kind = CREDIMUS_LIST, .min_support = 1}, CREDIMUS_UNEXPECTED},
+        {{.kind = CREDIMUS_LIST, .min_accuracy = "0.1"}, CREDIMUS_UNEXPECTED},
+        {{.kind = CREDIMUS_LIST, .min_accuracy = "85"}, CREDIMUS_MISUSE},
         {{.kind = CREDIMUS_LIST, .subject = ""}, CREDIMUS_UNEXPECTED},
         {{.kind = CREDIMUS_LIST, .question = zeros}, CREDIMUS_UNEXPECTED},
         {{.kind = CREDIMUS_LIST + 1}, CREDIMUS_MISUSE},

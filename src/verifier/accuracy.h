@@ -1,0 +1,24 @@
+/* What a track record says about accuracy: the one-sided 95 % lower bound of Clopper and Pearson (1934). It is the
+ * accuracy at which so many right verdicts, or more, would come up one time in twenty. A gate must not depend on
+ * floating-point rounding, so this uses integers and rounds against the record. */
+#ifndef VERIFIER_ACCURACY_H
+#define VERIFIER_ACCURACY_H
+
+#include "wire/terms.h"
+
+/* Accuracies are in millionths. */
+enum { ACCURACY_ONE = 1000000, ACCURACY_SCALE = 6 };
+
+/* The bound, rounded down; 0 without a record. The record must be valid (terms_valid). */
+uint32_t accuracy_bound(struct track_record record);
+/* Parses a decimal from 0 to 1 with at most ACCURACY_SCALE places. */
+enum status accuracy_parse(struct slice text, uint32_t *ret_accuracy) MUST_USE;
+
+/* What a probability under terms with this record is worth, as whole sentences. Returns static text or `buffer`. */
+enum { ACCURACY_SENTENCE_BYTES = 160 };
+const char *accuracy_sentence(struct track_record record, char buffer[ACCURACY_SENTENCE_BYTES]);
+/* The same for a family's labels, which have no track record. */
+#define ACCURACY_OF_FAMILIES                                                                                         \
+    "Not measured: probabilities come from how members agree, and are too high if most of them err together."
+
+#endif
