@@ -39,6 +39,7 @@ void *pool_take_raw(struct pool *pool, size_t bytes) {
     void *piece = pool->free[class];
     if (piece != NULL) {
         memcpy(&pool->free[class], piece, sizeof(void *));
+        __builtin_prefetch(pool->free[class]);
     } else {
         if (size > pool->capacity - pool->used) return NULL;
         piece = pool->region + pool->used;

@@ -5,6 +5,7 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "crypto/sha256.h"
+#include "crypto/sha256_pair.h"
 
 struct trie_node {
     struct trie_head head;
@@ -165,39 +166,89 @@ struct trie_leaf *trie_next(const struct trie *trie, const struct hash *after) {
     return (struct trie_leaf *)head;
 }
 
-void trie_each(const struct trie *trie, uint64_t due_us, trie_visit *visit, void *context) {
-    struct trie_head *stack[TRIE_KEY_BITS + 1];
-    uint32_t count = 0;
-    if (trie->top != NULL) stack[count++] = trie->top;
-    while (count > 0) {
-        struct trie_head *head = stack[--count];
-        if (!head->is_stale && head->due_us > due_us) continue;
-        if (trie_is_leaf(head)) {
-            if (!visit(context, (struct trie_leaf *)head)) return;
-            continue;
-        }
-        trie_prefetch(trie_children(head)[0]);
-        trie_prefetch(trie_children(head)[1]);
-        stack[count++] = trie_children(head)[1];
-        stack[count++] = trie_children(head)[0];
+/* Subtrees in key order, which are walked level by level so that their cache misses overlap. */
+struct trie_front {
+    struct trie_head *heads[TRIE_FORESEE_MAX];
+    size_t count;
+};
+
+static void trie_prefetch_children(const struct trie_front *front) {
+    for (size_t i = 0; i < front->count; i++) {
+        if (trie_is_leaf(front->heads[i])) continue;
+        trie_prefetch(trie_children(front->heads[i])[0]);
+        trie_prefetch(trie_children(front->heads[i])[1]);
     }
 }
 
+static void trie_add_if_due(struct trie_front *front, struct trie_head *head, uint64_t due_us) {
+    if (head->is_stale || head->due_us <= due_us) front->heads[front->count++] = head;
+}
+
+/* A leaf waits in the front until those before it have been visited. */
 // NOLINTNEXTLINE(misc-no-recursion): at most TRIE_KEY_BITS deep.
-static void trie_seal_below(struct trie_head *head) {
-    if (!head->is_stale) return;
-    struct trie_head *left = trie_children(head)[0], *right = trie_children(head)[1];
-    trie_prefetch(left);
-    trie_prefetch(right);
-    trie_seal_below(left);
-    trie_seal_below(right);
-    trie_hash_node(head->bit, &left->hash, &right->hash, &head->hash);
-    head->due_us = num_min_u64(left->due_us, right->due_us);
-    head->is_stale = false;
+static bool trie_each_below(const struct trie_front *front, uint64_t due_us, trie_visit *visit, void *context) {
+    struct trie_front next = {.count = 0};
+    trie_prefetch_children(front);
+    for (size_t i = 0; i < front->count; i++) {
+        struct trie_head *head = front->heads[i];
+        if (!trie_is_leaf(head)) {
+            trie_add_if_due(&next, trie_children(head)[0], due_us);
+            trie_add_if_due(&next, trie_children(head)[1], due_us);
+        } else if (next.count > 0) {
+            next.heads[next.count++] = head;
+        } else if (!visit(context, (struct trie_leaf *)head)) {
+            return false;
+        }
+        if (next.count + 2 <= TRIE_FORESEE_MAX && i + 1 < front->count) continue;
+        if (!trie_each_below(&next, due_us, visit, context)) return false;
+        next.count = 0;
+    }
+    return true;
+}
+
+void trie_each(const struct trie *trie, uint64_t due_us, trie_visit *visit, void *context) {
+    struct trie_front front = {.count = 0};
+    if (trie->top != NULL) trie_add_if_due(&front, trie->top, due_us);
+    (void)trie_each_below(&front, due_us, visit, context);
+}
+
+/* Their children are sealed. */
+static void trie_seal_nodes(const struct trie_front *front) {
+    uint8_t bytes[2][TRIE_NODE_HASHED_BYTES];
+    struct hash hashes[2];
+    for (size_t i = 0; i < front->count; i++) {
+        struct trie_head *head = front->heads[i], *left = trie_children(head)[0], *right = trie_children(head)[1];
+        head->due_us = num_min_u64(left->due_us, right->due_us);
+        head->is_stale = false;
+        trie_spell_node(head->bit, &left->hash, &right->hash, bytes[i % 2]);
+        if (i % 2 == 1) {
+            const struct slice both[2] = {slice_of(bytes[0], sizeof bytes[0]), slice_of(bytes[1], sizeof bytes[1])};
+            sha256_pair(SHA256_NO_PREFIX, both, hashes);
+            front->heads[i - 1]->hash = hashes[0];
+            head->hash = hashes[1];
+        } else if (i + 1 == front->count) {
+            sha256_of(slice_of(bytes[0], sizeof bytes[0]), &head->hash);
+        }
+    }
+}
+
+/* All in the front are stale. */
+// NOLINTNEXTLINE(misc-no-recursion): at most TRIE_KEY_BITS deep.
+static void trie_seal_below(const struct trie_front *front) {
+    struct trie_front next = {.count = 0};
+    trie_prefetch_children(front);
+    for (size_t i = 0; i < 2 * front->count; i++) {
+        struct trie_head *child = trie_children(front->heads[i / 2])[i % 2];
+        if (child->is_stale) next.heads[next.count++] = child;
+        if (next.count < TRIE_FORESEE_MAX && i + 1 < 2 * front->count) continue;
+        trie_seal_below(&next);
+        next.count = 0;
+    }
+    trie_seal_nodes(front);
 }
 
 void trie_seal(struct trie *trie) {
-    if (trie->top != NULL) trie_seal_below(trie->top);
+    if (trie->top != NULL && trie->top->is_stale) trie_seal_below(&(struct trie_front){{trie->top}, 1});
 }
 
 static struct trie_head trie_sealed_top(const struct trie *trie) {

@@ -20,10 +20,17 @@ void trie_hash_leaf(const struct hash *key, const struct hash *value, struct has
     sha256_of(slice_of(bytes, sizeof bytes), ret_hash);
 }
 
+void trie_spell_node(uint32_t bit, const struct hash *left, const struct hash *right,
+                     uint8_t ret_bytes[TRIE_NODE_HASHED_BYTES]) {
+    ret_bytes[0] = TRIE_NODE_PREFIX;
+    ret_bytes[1] = (uint8_t)bit;
+    memcpy(ret_bytes + 2, left->bytes, HASH_BYTES);
+    memcpy(ret_bytes + 2 + HASH_BYTES, right->bytes, HASH_BYTES);
+}
+
 void trie_hash_node(uint32_t bit, const struct hash *left, const struct hash *right, struct hash *ret_hash) {
-    uint8_t bytes[2 + 2 * HASH_BYTES] = {TRIE_NODE_PREFIX, (uint8_t)bit};
-    memcpy(bytes + 2, left->bytes, HASH_BYTES);
-    memcpy(bytes + 2 + HASH_BYTES, right->bytes, HASH_BYTES);
+    uint8_t bytes[TRIE_NODE_HASHED_BYTES];
+    trie_spell_node(bit, left, right, bytes);
     sha256_of(slice_of(bytes, sizeof bytes), ret_hash);
 }
 

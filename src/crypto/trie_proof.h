@@ -23,6 +23,10 @@ uint32_t trie_first_difference(const struct hash *a, const struct hash *b);
 void trie_hash_leaf(const struct hash *key, const struct hash *value, struct hash *ret_hash);
 /* The result may overlap the children. */
 void trie_hash_node(uint32_t bit, const struct hash *left, const struct hash *right, struct hash *ret_hash);
+/* The bytes that it hashes. */
+enum { TRIE_NODE_HASHED_BYTES = 2 + 2 * HASH_BYTES };
+void trie_spell_node(uint32_t bit, const struct hash *left, const struct hash *right,
+                     uint8_t ret_bytes[TRIE_NODE_HASHED_BYTES]);
 
 struct trie_step {
     uint8_t bit;

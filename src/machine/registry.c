@@ -49,6 +49,7 @@ static uint64_t registry_slot(const struct registry *registry, const struct ques
 
 static bool registry_search(const struct registry *registry, bool is_round, const struct question_id *id,
                             uint32_t *ret_index) {
+    if (registry->count == 0) return false; /* a group with only subjects need not touch the tables */
     struct probe_table table = is_round ? registry->rounds : registry->ids;
     uint64_t hash = registry_slot(registry, id, 0) >> 32, slot;
     for (size_t at = hash; (slot = *probe_slot(table, at)) != 0; at++) {
