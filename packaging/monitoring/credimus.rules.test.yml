@@ -299,6 +299,21 @@ tests:
             exp_annotations:
               summary: "b is paused: its disk is full"
               description: "It resumes as soon as space is freed. Do not delete its ledger."
+  - name: a node that stays away is an alert; one that restarts is not
+    interval: 1m
+    input_series:
+      - series: 'credimus_engine_down{instance="a", job="credimus"}'
+        values: "1x5"
+      - series: 'credimus_engine_down{instance="b", job="credimus"}'
+        values: "0 0 0 1 0 0"
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: CredimusEngineDown
+        exp_alerts:
+          - exp_labels: {severity: "critical", instance: "a", job: "credimus"}
+            exp_annotations:
+              summary: "a gets no blocks from its CometBFT node"
+              description: "It does not vote, and its answers grow old."
   - name: frames that are refused all the time; a single one is nothing
     interval: 1m
     input_series:

@@ -131,6 +131,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is paused: its disk is full"
           description: It resumes as soon as space is freed. Do not delete its ledger.
+      - alert: CredimusEngineDown
+        expr: credimus_engine_down == 1
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} gets no blocks from its CometBFT node"
+          description: It does not vote, and its answers grow old.
       - alert: CredimusFramesRefused
         expr: rate(credimus_frames_refused_total[5m]) > 1
         for: 10m

@@ -140,7 +140,9 @@ static enum status abci_connection_answer(struct abci_connection *connection, st
     if (request.method == ABCI_ECHO) protobuf_put_bytes(&draft, 1, request.echo);
     enum abci_outcome outcome = own ? ABCI_ANSWERED : host->request(host->context, &request, &draft);
     TRY(writer_status(&draft));
-    connection->postponed = outcome == ABCI_POSTPONED;
+    for (uint32_t i = 0; outcome == ABCI_HUNG_UP && i < connection->server->count; i++)
+        abci_connection_close(connection->server->connections[i]);
+    connection->postponed = outcome == ABCI_POSTPONED || outcome == ABCI_HUNG_UP;
     /* Responses are numbered as their requests are, moved up by one to make room for the exception. */
     uint32_t number = outcome == ABCI_REFUSED ? ABCI_EXCEPTION : (uint32_t)request.method + 1;
     if (!connection->postponed) abci_connection_respond(connection, number, writer_slice(&draft), own);

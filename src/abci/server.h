@@ -19,6 +19,7 @@ enum abci_outcome {
     ABCI_ANSWERED, /* `response` holds the fields of abci/response.h */
     /* `response` holds a sentence. The node prints it and stops; the rest of this connection is ignored. */
     ABCI_REFUSED,
+    ABCI_HUNG_UP,   /* all connections are closed, so that the node exits */
     ABCI_POSTPONED, /* this connection waits, and abci_server_resume presents the request again */
 };
 

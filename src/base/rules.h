@@ -33,6 +33,8 @@ enum {
     RULES_LATEST_DATE = 5, /* block time is the latest date in the block, which one member cannot hold back */
     RULES_SHARED_WORK = 5, /* each member has a share of the families, and of a block's work */
 
+    RULES_FINE_POWER = 5, /* CometBFT's validators have a power that survives rounding */
+
     RULES_ENDLESS_KEYS = 5, /* the oldest retired key is forgotten to make room for a new one */
     RULES_SHARES = 5,       /* and of the state's budget, which a quorum can change */
     RULES_FORGETTING = 5,   /* spent questions, closed families and old readings leave the state */

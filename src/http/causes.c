@@ -12,6 +12,8 @@
 #define WAITING_LONG_US UINT64_C(10000000)
 /* It is normally acknowledged in under a second. */
 #define CLOCK_WAITING_US UINT64_C(1000000)
+/* A node that has just started needs a few seconds to find its peers. */
+#define ENGINE_QUIET_LONG_US UINT64_C(20000000)
 /* A busy group advances several heights between heartbeats. */
 enum { HEIGHTS_BEHIND = 10 };
 
@@ -94,6 +96,25 @@ static bool causes_is_behind(const struct situation *s, struct cause *ret_cause)
     return others > s->height + HEIGHTS_BEHIND &&
            causes_describe(ret_cause, "it is at height %" PRIu64 " and the others at %" PRIu64 ": it is catching up",
                            s->height, others);
+}
+
+static bool causes_engine_is_stuck(const struct situation *s, struct cause *ret_cause) {
+    struct cause behind;
+    return s->engine_quiet_us >= ENGINE_QUIET_LONG_US && causes_is_behind(s, &behind) &&
+           causes_describe(ret_cause,
+                           "it is at height %" PRIu64 " and the others at %" PRIu64
+                           ", but its consensus node has brought no block for %" PRIu64 " s",
+                           s->height, s->height_of_others, s->engine_quiet_us / 1000000);
+}
+
+static bool causes_is_catching_up(const struct situation *s, struct cause *ret_cause) {
+    struct cause stuck;
+    return !causes_engine_is_stuck(s, &stuck) && causes_is_behind(s, ret_cause);
+}
+
+bool causes_engine_is_down(const struct situation *situation) {
+    struct cause cause;
+    return situation->lacks_engine || causes_engine_is_stuck(situation, &cause);
 }
 
 /* A member that is behind can't check the answers yet. */
@@ -218,6 +239,7 @@ static const struct {
     {"disk_full", is_disk_full, true},
     {"disk_low", is_disk_low, false},
     {"no_engine", is_without_engine, false},
+    {"engine_stuck", causes_engine_is_stuck, false},
     {"key_copied", is_copied, false},
     {"memory_lost", is_memory_lost, false},
     {"recovering", is_recovering, false},
@@ -228,7 +250,7 @@ static const struct {
     {"clock_ahead", is_clock_ahead, false},
     {"lane_waiting", is_lane_waiting, false},
     {"not_ordered", is_not_ordered, false},
-    {"behind", causes_is_behind, false},
+    {"behind", causes_is_catching_up, false},
     {"state_full", causes_state_is_full, false},
     {"state_low", causes_state_is_low, false},
     {"objections", causes_has_objections, false},

@@ -7,6 +7,7 @@
  *     disk_full     only reads go on until there is room
  *     disk_low      no evidence is taken
  *     no_engine     the process that orders its blocks is not connected
+ *     engine_stuck  it is, but does not bring the blocks that the others have
  *     key_copied    somebody else signs with its key
  *     memory_lost   more members forgot what they signed than may at one time; `members`: who, this one left out
  *     recovering    it forgot what it signed and asks the others; `members`: whose answers are not there
@@ -38,6 +39,7 @@ struct situation {
     struct replica_time now;
     enum http_disk disk;
     bool lacks_engine;
+    uint64_t engine_quiet_us; /* as in struct http_backend */
     struct member_set unheard;
     struct member_set forgetful;  /* others that ask what they have signed */
     struct member_set unreminded; /* peers that have not yet told this member what it signed */
@@ -58,7 +60,7 @@ struct situation {
     } objections;
 };
 
-enum { CAUSES_MAX = 20, CAUSE_DETAIL_BYTES = 160 };
+enum { CAUSES_MAX = 21, CAUSE_DETAIL_BYTES = 160 };
 
 struct cause {
     const char *name; /* static */
@@ -71,6 +73,8 @@ unsigned causes_judge(const struct situation *situation, struct cause ret_causes
 
 /* Whether the member knows that its state is not the group's current one. */
 bool causes_state_is_old(const struct situation *situation);
+/* `no_engine` or `engine_stuck`. */
+bool causes_engine_is_down(const struct situation *situation);
 
 /* , "causes": [{"cause", "detail", "members": [{"member", "name"} ...]} ...]. Names are left out without a token. */
 void causes_put(struct text *text, const struct situation *situation, bool has_names);

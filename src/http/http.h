@@ -127,6 +127,8 @@ struct http_backend {
     enum http_disk (*disk)(void *context);
     /* Whether a process that orders the blocks should be connected and is not. NULL: never. */
     bool (*lacks_engine)(void *context);
+    /* How long an external engine has brought nothing; 0 without one. May be NULL. */
+    uint64_t (*engine_quiet_us)(void *context);
     /* Makes the commitment that hides `hypothesis`: a canary's true answer, or OPENING_ORDINARY. The same question
      * always gets the same one. */
     void (*commit)(void *context, const struct item_ask *ask, uint32_t hypothesis, struct hash *ret_commitment);

@@ -148,6 +148,8 @@ static void metrics_put_http(struct text *text, const struct metrics_http *http)
          http->disk != HTTP_DISK_ROOM},
         {"disk_full", "gauge", "1 while the member waits for disk space and only serves reads.",
          http->disk == HTTP_DISK_FULL},
+        {"engine_down", "gauge", "1 while the member's CometBFT node is not connected, or gets no blocks.",
+         http->is_engine_down},
     };
     metrics_put_all(text, metrics, sizeof metrics / sizeof metrics[0]);
     metrics_put_head(text, "http_answers_total", "counter", "Answers by the first digit of their code.");

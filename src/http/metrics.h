@@ -21,6 +21,7 @@ struct metrics_http {
     uint64_t streams_dropped;
     uint64_t body_bytes;
     enum http_disk disk;
+    bool is_engine_down;
     uint64_t started_us;    /* monotonic time of startup */
     uint64_t lane_waits_us; /* http_lane_waits_us */
 };

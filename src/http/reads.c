@@ -47,7 +47,7 @@ void reads_handle_ready(struct request *request) {
     struct refusal refusal;
     enum status why;
     http_look(request->http, &situation);
-    if (reads_is_ready(request, &why)) {
+    if (reads_is_ready(request, &why) && !causes_engine_is_down(&situation)) {
         text_put_text(&text, "{\"ready\": true");
         causes_put(&text, &situation, false);
         text_put_text(&text, "}\n");

@@ -1,6 +1,7 @@
 /* What resources may ask of the server. */
 #include "http/resource.h"
 
+#include "http/causes.h"
 #include "http/state.h"
 
 const struct http_backend *http_backend(const struct http *http) { return &http->backend; }
@@ -45,6 +46,9 @@ struct notes http_notes(const struct http *http) {
 }
 
 const struct metrics_http *http_metrics(struct http *http) {
+    struct situation situation;
+    http_look(http, &situation);
+    http->metrics.is_engine_down = causes_engine_is_down(&situation);
     http->metrics.waiting = http->waiting_count;
     http->metrics.body_bytes = http->bodies_bytes;
     http->metrics.disk = http_disk(http);

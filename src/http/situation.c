@@ -77,6 +77,7 @@ void http_look(struct http *http, struct situation *ret_situation) {
     replica_reach(replica, &reach);
     const struct http_backend *backend = http_backend(http);
     s.lacks_engine = backend->lacks_engine != NULL && backend->lacks_engine(backend->context);
+    s.engine_quiet_us = backend->engine_quiet_us != NULL ? backend->engine_quiet_us(backend->context) : 0;
     s.unheard = reach.unreachable;
     s.knows_clocks = reach.knows_clocks;
     s.clock_ahead_us = reach.clock_ahead_us;

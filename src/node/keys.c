@@ -72,6 +72,17 @@ enum status file_create(const char *path, unsigned mode, struct slice bytes, str
     return status;
 }
 
+enum status file_replace(const char *path, unsigned mode, struct slice bytes, struct config_detail *ret_detail) {
+    char draft[2 * CONFIG_PATH_BYTES];
+    CHECK(strlen(path) + sizeof ".part" <= sizeof draft);
+    (void)snprintf(draft, sizeof draft, "%s.part", path);
+    (void)unlink(draft);
+    TRY(file_create(draft, mode, bytes, ret_detail));
+    if (rename(draft, path) == 0 && file_sync_name(path) == STATUS_OK) return STATUS_OK;
+    config_detail_set(ret_detail, "%s cannot be replaced: %s", path, strerror(errno));
+    return STATUS_IO;
+}
+
 /* Reads to the end; STATUS_TOO_LARGE when there is more than fits. */
 static enum status keys_read_all(int file, void *data, size_t capacity, size_t *ret_bytes) {
     size_t bytes = 0;

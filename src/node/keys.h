@@ -39,6 +39,9 @@ enum status token_load(const char *path, char ret_token[CONFIG_TOKEN_CHARACTERS 
  * STATUS_CONFLICT. */
 enum status file_create(const char *path, unsigned mode, struct slice bytes,
                         struct config_detail *ret_detail) MUST_USE;
+/* The same in place of any file of that name, which is whole at every moment. STATUS_IO. */
+enum status file_replace(const char *path, unsigned mode, struct slice bytes,
+                         struct config_detail *ret_detail) MUST_USE;
 /* Syncs the file's directory, making a link or unlink durable. STATUS_TOO_LARGE, STATUS_IO. */
 enum status file_sync_name(const char *path) MUST_USE;
 /* Opens a file for reading. With `secret`, refuses one that group or others can access. STATUS_NOT_FOUND, STATUS_IO,

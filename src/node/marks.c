@@ -138,6 +138,7 @@ enum status node_look_for_amnesia(struct node *node, bool recover, enum replica_
     bool lost = ledger_is_new(node->ledger) && mark_exists(node, STARTED_FILE);
     bool lane_closed = key_mark_exists(node, LANE_CLOSED_FILE);
     node->forgetful = key_mark_exists(node, FORGETFUL_FILE) || recover || lost || is_in_doubt(node, read, &kept);
+    TRY(bridge_look_for_amnesia(node->bridge, mark_exists(node, STARTED_FILE), recover));
     TRY(leave_mark(node, STARTED_FILE, "this member has signed; its ledger must not be lost\n"));
     *ret_memory = node->forgetful ? MEMORY_LOST : lane_closed ? MEMORY_LANE_LOST : MEMORY_WHOLE;
     if (*ret_memory != MEMORY_WHOLE) TRY(leave_amnesia_marks(node));

@@ -5,6 +5,7 @@ node_log_dep = declare_dependency(link_with: node_log_lib, include_directories: 
   dependencies: [base_dep, codec_dep])
 # Configuration and keys stand alone: the client commands need them, and not the rest of a running member.
 node_config_lib = static_library('node_config', 'config.c', 'directory.c', 'genesis_json.c', 'group_file.c', 'keys.c', 'salts.c',
+  'signing_record.c',
   include_directories: source_root, dependencies: [node_log_dep, base_dep, crypto_dep, wire_dep, abci_dep, jansson, sodium, sqlite])
 node_config_dep = declare_dependency(link_with: node_config_lib, include_directories: source_root,
   dependencies: [node_log_dep, base_dep, crypto_dep, wire_dep, abci_dep, jansson, sodium])
@@ -24,7 +25,8 @@ node_witness_lib = static_library('node_witness', 'witness.c', include_directori
 node_witness_dep = declare_dependency(link_with: node_witness_lib, include_directories: source_root,
   dependencies: [node_config_dep, crypto_dep, ledger_dep])
 node_lib = static_library('node', 'peer_info.c', 'arrival.c', 'certificate.c', 'founding.c', 'health.c', 'indexing.c', 'list_copies.c', 'marks.c', 'members.c', 'node.c', 'old_key.c', 'scrub.c', 'ports.c', 'receipt.c', 'reload.c', 'restore.c', 'service.c', 'snapshots.c', 'trace.c',
-  'cometbft/bridge.c', 'cometbft/consensus.c', 'cometbft/handshake.c', 'cometbft/state_sync.c', 'cometbft/validators.c',
+  'cometbft/bridge.c', 'cometbft/consensus.c', 'cometbft/handshake.c', 'cometbft/muting.c',
+  'cometbft/state_sync.c', 'cometbft/validators.c',
   c_args: '-DCREDIMUS_VERSION="' + meson.project_version() + '"',
   include_directories: source_root, dependencies: [node_config_dep, node_commitment_dep, node_turn_dep, node_witness_dep, ledger_dep, transport_dep, http_dep, replica_dep, verifier_dep, exchange_dep, libuv])
 node_dep = declare_dependency(link_with: node_lib, include_directories: source_root,

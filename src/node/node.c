@@ -210,6 +210,11 @@ enum http_disk node_disk(void *context) {
     return node->disk_low ? HTTP_DISK_LOW : HTTP_DISK_ROOM;
 }
 
+static uint64_t backend_engine_quiet_us(void *context) {
+    struct node *node = context;
+    return node->bridge->connections > 0 ? node_now(node).mono_us - node->bridge->moved_us : 0;
+}
+
 static bool backend_lacks_engine(void *context) {
     const struct bridge *bridge = ((struct node *)context)->bridge;
     return bridge->server != NULL && bridge->connections == 0;
@@ -338,6 +343,7 @@ static enum status open_http(struct node *node) {
                                          .accepting = backend_accepting,
                                          .disk = node_disk,
                                          .lacks_engine = backend_lacks_engine,
+                                         .engine_quiet_us = backend_engine_quiet_us,
                                          .commit = backend_commit,
                                          .open = backend_open,
                                          .certificate = node_certificate,

@@ -21,6 +21,10 @@ struct transactions {
     enum status (*each)(const void *context, transaction_visit *visit, struct replica *replica);
 };
 
+/* Whether the engine still knows its own votes; until this is called, it does not. If so, a member with amnesia answers
+ * the others that have it too: replies then only serve to bring batches back, and lanes are safe without them. */
+void replica_engine_remembers(struct replica *replica, bool remembers);
+
 /* --- The mempool --- */
 /* Whether the engine should be handed a transaction now, so that it makes a block. Ask after each commit. */
 bool replica_next_transaction(struct replica *replica, struct replica_time now, struct slice *ret_transaction);

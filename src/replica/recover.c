@@ -142,7 +142,7 @@ static void note_question(struct replica *r, uint32_t from) {
 
 enum status replica_on_recover(struct replica *r, uint32_t from, uint64_t nonce) {
     note_question(r, from);
-    if (r->forgot) return STATUS_BUSY; /* we have amnesia ourselves */
+    if (r->forgot && !r->engine_remembers) return STATUS_BUSY; /* we have amnesia ourselves */
     struct peer_state *peer = &r->peers[from];
     if (peer->recover_answered_us != 0 && r->now.mono_us < peer->recover_answered_us + RECOVER_US / 2)
         return STATUS_BUSY;

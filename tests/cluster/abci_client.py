@@ -75,6 +75,10 @@ class Client:
         self.send(method, request)
         return self.receive(method + 1)
 
+    def has_ended(self) -> bool:
+        with self.stream:
+            return self.stream.read(1) == b""
+
     def refusal(self, method: Method, request: Message) -> str:
         """The exception that the request is answered with, which ends the connection."""
         with self.stream:

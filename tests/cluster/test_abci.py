@@ -4,12 +4,14 @@ import hashlib
 import json
 import os
 import re
+import shutil
 from pathlib import Path
 
 from abci_client import Client, Message, Method, decode
-from cluster import Cluster, Member
+from cluster import Cluster, Member, Refused
 
 ACCEPT, REJECT, REJECT_OFFER, REJECT_SNAPSHOT = [1], [2], [3], [5]
+NEVER = 2**63 - 1
 SNAPSHOT_HEIGHT = 1024
 QUESTION = {"title": "q", "hypotheses": ["yes", "no"], "mode": "pool"}
 
@@ -40,9 +42,9 @@ class Chain:
     def height_of(self, number: int) -> int:
         return sum(self.clients[number].call(Method.INFO, {4: b"2.0.0"})[4])
 
-    def restart(self, member: Member) -> Client:
+    def restart(self, member: Member, *options: str) -> Client:
         member.kill()
-        member.start()
+        member.start(*options)
         self.cluster.wait_until(lambda: self.cluster.answers(member), "the member is back")
         self.clients[member.number] = Client(member.directory)
         return self.clients[member.number]
@@ -60,9 +62,16 @@ def tell(member: Member, question: str, observation: str) -> None:
                       for i in range(64))
 
 
+def is_ready(member: Member) -> bool:
+    try:
+        return member.get("/readyz")["ready"]
+    except Refused:
+        return False
+
+
 def refuses_other_nodes(chain: Chain) -> None:
     status = chain.first.status()
-    validators = [{1: {1: key}, 2: 1} for key in chain.keys]
+    validators = [{1: {1: key}, 2: 1000} for key in chain.keys]
     parameters = {1: {1: 1 << 23}, 5: {1: 1}}
     genesis = {2: b"credimus-" + status["chain"][:32].encode(), 3: parameters, 4: validators, 6: 1}
     chain.refuses("needs CometBFT 0.38", Method.INFO, {1: b"0.37.4", 4: b"1.0.0"})
@@ -70,7 +79,7 @@ def refuses_other_nodes(chain: Chain) -> None:
         'another chain: "other?"': {2: b"other\n"},
         "is not a member": {4: [*validators, {1: {1: bytes(32)}, 2: 1}]},
         "m0 is not a validator": {4: validators[1:]},
-        "m0 must have the power 1": {4: [validators[0] | {2: 10}, *validators[1:]]},
+        "m0 must have the power 1000": {4: [validators[0] | {2: 10}, *validators[1:]]},
         "initial_height": {6: 2},
         "vote_extensions_enable_height": {3: parameters | {5: {}}},
         "block.max_bytes": {3: parameters | {1: {1: 1 << 20}}},
@@ -125,6 +134,61 @@ def convicts_and_removes(chain: Chain) -> None:
     chain.cluster.members[4].kill()
 
 
+def mutes_a_node_in_doubt(chain: Chain) -> None:
+    """Its record is lost with the ledger; later the whole directory is said to be an old copy."""
+    member = chain.cluster.members[2]
+    record = Path(member.directory, "cometbft/data/priv_validator_state.json")
+
+    def signs_from() -> int:
+        return int(json.loads(record.read_text())["height"])
+
+    def is_hung_up_on() -> None:
+        chain.clients[2].send(Method.INFO, {4: b"2.0.0"})
+        assert chain.clients[2].has_ended()
+        chain.clients[2] = Client(member.directory)
+
+    def renews() -> None:
+        chain.cluster.wait_until(chain.propose, "the renewal is proposed")
+        assert signs_from() == NEVER
+        chain.decide()
+        chain.cluster.wait_until(lambda: signs_from() == len(chain.blocks) + 1, "it may sign above the renewal")
+        is_hung_up_on()
+
+    while chain.propose():
+        chain.decide()
+    assert signs_from() == 0
+    member.kill()
+    shutil.rmtree(record.parents[1])
+    for path in Path(member.directory).glob("ledger.db*"):
+        path.unlink()
+    chain.cluster.run("cometbft", "init", member.directory)
+    assert not record.exists()
+    client = chain.restart(member)
+    for block in chain.blocks:
+        assert signs_from() == NEVER
+        client.call(Method.FINALIZE, block)
+    renews()
+    chain.restart(member, "--recover")
+    is_hung_up_on()
+    renews()
+
+
+def raises_the_power_with_the_rules() -> None:
+    cluster = Cluster(4, engine="cometbft", rules=4)
+    for member in cluster.members:
+        member.node = None
+    with cluster:
+        chain = Chain(cluster)
+        for member in cluster.members[:3]:
+            member.post("/v1/proposals?ack=available", {"change": "rules", "rules": 5})
+        while not (response := chain.decide())[3]:
+            chain.first.post("/v1/questions?ack=available", QUESTION | {"title": str(len(chain.blocks))})
+            assert len(chain.blocks) < 100
+        assert chain.first.status()["rules"] == 5
+        assert [decode(update) for update in response[3]] == [{1: [b"\x0a\x20" + key], 2: [1000]} for key in chain.keys]
+        replays_the_newest_block(chain, response)
+
+
 def syncs_state(chain: Chain, question: str) -> None:
     source, member = chain.clients[0], chain.cluster.members[3]
     chain.clients.pop()
@@ -170,17 +234,22 @@ def main() -> None:
     with cluster:
         first = cluster.members[0]
         assert "no_engine" in str(first.status()["causes"])
+        assert b"credimus_engine_down 1" in first.get("/metrics")
+        asked = first.post("/v1/questions?ack=available", QUESTION)
+        assert not is_ready(first)
         chain = Chain(cluster)
         refuses_other_nodes(chain)
-        assert "no_engine" not in str(first.status()["causes"])
-        asked = first.post("/v1/questions?ack=available", QUESTION)
+        assert "no_engine" not in str(first.status()["causes"]) and b"engine_down 0" in first.get("/metrics")
+        cluster.wait_until(lambda: is_ready(first), "it is ready with a node")
         refuses_strangers_and_garbage(chain)
         replays_the_newest_block(chain, chain.decide())
+        mutes_a_node_in_doubt(chain)
         convicts_and_removes(chain)
         syncs_state(chain, asked["question"])
         first.process.terminate()
         assert first.process.wait() == 0
         assert cluster.run("log", first.directory, "--check").startswith("all good")
+    raises_the_power_with_the_rules()
 
 
 if __name__ == "__main__":

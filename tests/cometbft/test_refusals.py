@@ -44,7 +44,7 @@ def wrong_geneses(member: Member) -> None:
         "another chain": lambda genesis: genesis.update(chain_id="other"),
         "is not a member": lambda genesis: genesis["validators"][1]["pub_key"].update(value=stranger),
         "m3 is not a validator": lambda genesis: genesis["validators"].pop(),
-        "must have the power 1": lambda genesis: genesis["validators"][0].update(power="10"),
+        "must have the power 1000": lambda genesis: genesis["validators"][0].update(power="10"),
         "vote_extensions_enable_height": lambda genesis: genesis["consensus_params"].pop("abci"),
     }.items():
         turned_away(member, blank_home(member, change), words)

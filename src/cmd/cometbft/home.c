@@ -1,9 +1,7 @@
 #include "cmd/cometbft/home.h"
 
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/check.h"
@@ -14,6 +12,7 @@
 #include "node/cometbft_terms.h"
 #include "node/group_file.h"
 #include "node/keys.h"
+#include "node/signing_record.h"
 
 enum { HOME_FILE_BYTES_MAX = 1 << 20, HOME_KEY_FILE_BYTES = 512 };
 
@@ -27,28 +26,6 @@ static struct home_path home_path_of(const struct node_config *config, const cha
     return path;
 }
 
-static enum status home_make_directories(const struct node_config *config, struct config_detail *ret_detail) {
-    static const char *const names[] = {"", "/config", "/data"};
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
-        struct home_path path = home_path_of(config, names[i]);
-        if (mkdir(path.text, 0700) == 0 || errno == EEXIST) continue;
-        config_detail_set(ret_detail, "%s cannot be created: %s", path.text, strerror(errno));
-        return STATUS_IO;
-    }
-    return STATUS_OK;
-}
-
-/* The file is whole at any moment. */
-static enum status home_replace(const struct node_config *config, const char *path, struct slice text,
-                                struct config_detail *ret_detail) {
-    struct home_path draft = home_path_of(config, "/config/draft");
-    (void)unlink(draft.text);
-    TRY(file_create(draft.text, 0600, text, ret_detail));
-    if (rename(draft.text, path) == 0 && file_sync_name(path) == STATUS_OK) return STATUS_OK;
-    config_detail_set(ret_detail, "%s cannot be replaced: %s", path, strerror(errno));
-    return STATUS_IO;
-}
-
 static json_t *home_validators(const struct genesis *genesis) {
     json_t *validators = json_array();
     struct roster roster;
@@ -59,8 +36,8 @@ static json_t *home_validators(const struct genesis *genesis) {
         base64_encode(slice_of(roster.keys[i], KEY_BYTES), key);
         int failed =
             json_array_append_new(validators, json_pack("{s:s, s:o, s:{s:s, s:s}}", "name", roster.names[i], "power",
-                                                        json_sprintf("%d", COMETBFT_POWER), "pub_key", "type",
-                                                        "tendermint/PubKeyEd25519", "value", key));
+                                                        json_sprintf("%u", cometbft_power(genesis->rules)), "pub_key",
+                                                        "type", "tendermint/PubKeyEd25519", "value", key));
         CHECK(failed == 0);
     }
     return validators;
@@ -75,20 +52,17 @@ static const char home_parameters[] =
     " \"validator\": {\"pub_key_types\": [\"ed25519\"]}, \"version\": {\"app\": \"1\"},"
     " \"abci\": {\"vote_extensions_enable_height\": \"1\"}}";
 
-/* The signing record is created with the genesis only: a node that has lost it must not start as if it had never voted. */
 static enum status home_found(const struct node_config *config, const char *path, const char *chain_id,
                               struct config_detail *ret_detail) {
     char created[RFC3339_BYTES];
-    struct home_path record = home_path_of(config, "/data/priv_validator_state.json");
-    struct slice unsigned_yet = slice_of_text("{\"height\": \"0\", \"round\": 0, \"step\": 0}\n");
-    if (access(record.text, F_OK) != 0) TRY(home_replace(config, record.text, unsigned_yet, ret_detail));
+    TRY(signing_record_found(config->directory, ret_detail));
     rfc3339_put(config->genesis.created_us, RFC3339_MICROS, created);
     json_t *genesis = json_pack("{s:s, s:s, s:s, s:o, s:o}", "genesis_time", created, "chain_id", chain_id,
                                 "initial_height", "1", "consensus_params", json_loads(home_parameters, 0, NULL),
                                 "validators", home_validators(&config->genesis));
     char *text = json_dumps(genesis, JSON_INDENT(2));
     CHECK(text != NULL);
-    enum status status = home_replace(config, path, slice_of_text(text), ret_detail);
+    enum status status = file_replace(path, 0600, slice_of_text(text), ret_detail);
     free(text);
     json_decref(genesis);
     return status;
@@ -123,7 +97,7 @@ static enum status home_write_key(const struct node_config *config, const char *
     enum status status = file_read(path.text, true, found, sizeof found, &bytes, ret_detail);
     if (status != STATUS_OK || !slice_equal(slice_of(found, bytes), writer_slice(&text))) {
         status = secret_destroy(path.text, ret_detail);
-        if (status == STATUS_OK) status = home_replace(config, path.text, writer_slice(&text), ret_detail);
+        if (status == STATUS_OK) status = file_replace(path.text, 0600, writer_slice(&text), ret_detail);
     }
     crypto_wipe(wanted, sizeof wanted);
     crypto_wipe(found, sizeof found);
@@ -145,11 +119,10 @@ static enum status home_write_settings(const struct node_config *config, char *r
     TRY(writer_status(&after));
     return slice_equal(before, writer_slice(&after))
                ? STATUS_OK
-               : home_replace(config, path.text, writer_slice(&after), ret_detail);
+               : file_replace(path.text, 0600, writer_slice(&after), ret_detail);
 }
 
 enum status cometbft_home_write(const struct node_config *config, struct config_detail *ret_detail) {
-    TRY(home_make_directories(config, ret_detail));
     TRY(home_write_genesis(config, ret_detail));
     TRY(home_write_key(config, "/config/priv_validator_key.json", ret_detail));
     TRY(home_write_key(config, "/config/node_key.json", ret_detail));

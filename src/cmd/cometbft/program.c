@@ -36,7 +36,7 @@ int cometbft_program_find(const struct invocation *invocation, char ret_path[PAT
     bool is_named = named != NULL && *named != '\0';
     if (is_named ? program_is_at(slice_of_text(named), "", ret_path) : program_search(ret_path)) return COMMAND_DONE;
     return command_refuse(invocation, status_name(STATUS_NOT_FOUND),
-                          "%s; install it with: go install github.com/cometbft/cometbft/cmd/cometbft@v0.38.17",
+                          "%s; install it with: go install github.com/cometbft/cometbft/cmd/cometbft@v0.38.27",
                           is_named ? "$COMETBFT is not the path of the program cometbft"
                                    : "cometbft is not on the PATH");
 }

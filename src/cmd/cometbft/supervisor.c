@@ -14,6 +14,7 @@
 #include "crypto/secret.h"
 #include "node/directory.h"
 #include "node/keys.h"
+#include "node/signing_record.h"
 
 enum {
     SUPERVISOR_ROUND_MS = 500,
@@ -184,6 +185,10 @@ static int supervisor_run_node(struct supervisor *supervisor) {
         return command_refuse(supervisor->invocation, status_name(STATUS_UNAVAILABLE),
                               "the node failed to start %d times in a row; its messages above say why",
                               SUPERVISOR_FAILURES_MAX);
+    }
+    if (signing_record_look(supervisor->config.directory) == SIGNING_RECORD_LOST) {
+        return command_refuse(supervisor->invocation, status_name(STATUS_NOT_FOUND),
+                              "the node's record of its votes is lost; restart the member, which replaces it safely");
     }
     if (!processes_spawn(&supervisor->processes, 0, &plan)) {
         return command_refuse(supervisor->invocation, status_name(STATUS_IO), "%s cannot be started: %s",

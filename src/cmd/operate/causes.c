@@ -31,6 +31,10 @@ static const struct {
     {"disk_low", "DISK NEARLY FULL", "Free some space and it will accept evidence again.", NULL},
     {"no_engine", "NO COMETBFT NODE",
      "Start it (credimus cometbft start). If it exits, its log and the member's say why.", NULL},
+    {"engine_stuck", "COMETBFT NODE GETS NO BLOCKS",
+     "Check that the node runs and reaches the others' nodes. "
+     "If they have pruned the blocks that it needs, rebuild the member and the node with state sync (docs/cometbft.md).",
+     NULL},
     {"key_copied", "KEY IN USE ELSEWHERE",
      "Look for a second process running from a copy of its directory, and stop one of them. "
      "If you have none, the key has been stolen: replace it (credimus key next).",

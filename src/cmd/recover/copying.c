@@ -7,6 +7,7 @@
 
 #include "cmd/terminal/interrupt.h"
 #include "cmd/terminal/progress.h"
+#include "node/cometbft_terms.h"
 #include "node/directory.h"
 
 struct copying_run {
@@ -61,6 +62,18 @@ int copying_refuse_leftovers(const struct invocation *invocation, const char *le
                                   path);
     }
     return COMMAND_DONE;
+}
+
+int copying_refuse_empty_node(const struct invocation *invocation, const struct node_config *config) {
+    char path[CONFIG_PATH_BYTES + 64];
+    struct stat found;
+    (void)snprintf(path, sizeof path, "%s/" COMETBFT_HOME "/data/blockstore.db", config->directory);
+    if (config->genesis.engine != ENGINE_COMETBFT || stat(path, &found) == 0) return COMMAND_DONE;
+    return command_refuse(invocation, status_name(STATUS_CONFLICT),
+                          "%s is missing, and a CometBFT node can't start behind its member's ledger. "
+                          "Start both without a ledger, with a file named " STARTED_FILE
+                          " in %s: the node fetches everything from the others",
+                          path, config->directory);
 }
 
 void copying_remove_leftovers(const char *ledger_path) {

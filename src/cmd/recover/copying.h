@@ -21,6 +21,8 @@ int copying_run(struct copying *copying, struct ledger_copied *ret_copied);
 /* Refuses a path that has a ledger or the remains of one: an orphaned write-ahead log would be applied to the new
  * ledger. Returns as above. */
 int copying_refuse_leftovers(const struct invocation *invocation, const char *ledger_path);
+/* Refuses a member whose CometBFT node has no blocks: a node can't start behind its member. Returns as above. */
+int copying_refuse_empty_node(const struct invocation *invocation, const struct node_config *config);
 /* Removes an abandoned ledger and SQLite's auxiliary files. */
 void copying_remove_leftovers(const char *ledger_path);
 

@@ -64,6 +64,7 @@ static int restore_run_with_config(struct restore_job *restoring) {
     int code = copying_hold(invocation, invocation->arguments[1], &restoring->config, &hold);
     if (code != COMMAND_DONE) return code;
     code = copying_refuse_leftovers(invocation, restoring->config.ledger_path);
+    if (code == COMMAND_DONE) code = copying_refuse_empty_node(invocation, &restoring->config);
     if (code == COMMAND_DONE) code = copy_in(restoring);
     directory_release(hold);
     return code;

@@ -226,6 +226,7 @@ static int snapshot_restore_ledger(struct snapshot_restore_job *restoring) {
     const struct invocation *invocation = restoring->invocation;
     restoring->judged->genesis = restoring->config.genesis;
     int code = copying_refuse_leftovers(invocation, restoring->config.ledger_path);
+    if (code == COMMAND_DONE) code = copying_refuse_empty_node(invocation, &restoring->config);
     if (code == COMMAND_DONE)
         code = pinned_load(invocation, OPTION_ROSTER, &restoring->config.genesis, &restoring->judged->pinned);
     if (code == COMMAND_DONE) code = snapshot_case_read(invocation, invocation->arguments[0], restoring->judged);

@@ -40,8 +40,15 @@ enum abci_outcome bridge_refuse(struct writer *response, const char *format, ...
 
 static enum abci_outcome bridge_on_request(void *context, const struct abci_request *request,
                                            struct writer *response) {
-    struct node *node = ((struct bridge *)context)->node;
+    struct bridge *bridge = context;
+    struct node *node = bridge->node;
     if (node == NULL || node->arrival.is_whole || !turn_is_open(&node->turn)) return ABCI_POSTPONED;
+    if (bridge->is_outdated) {
+        bridge->is_outdated = false;
+        return ABCI_HUNG_UP;
+    }
+    if (request->method == ABCI_FINALIZE_BLOCK || request->method == ABCI_APPLY_SNAPSHOT_CHUNK)
+        bridge->moved_us = node_now(node).mono_us;
     turn_touched(&node->turn);
     return bridge_methods[request->method](node, request, response);
 }
@@ -62,6 +69,7 @@ static void bridge_on_connections(void *context, uint32_t count, enum status cau
     struct bridge *bridge = context;
     if (cause != STATUS_OK) node_log(LOG_ERROR, "refused an ABCI request: %s", status_text(cause));
     if (bridge->connections == 0) node_log(LOG_INFO, "the CometBFT node has connected");
+    if (bridge->connections == 0 && bridge->node != NULL) bridge->moved_us = node_now(bridge->node).mono_us;
     if (count == 0) bridge_note_disconnect(bridge);
     bridge->connections = count;
     bridge->committed = 0;
@@ -110,6 +118,7 @@ void bridge_release(struct bridge *bridge) {
     struct slice transaction;
     if (node == NULL) return;
     abci_server_release(bridge->server);
+    muting_follow(bridge);
     if (bridge->connections == 0 || !abci_rpc_is_idle(bridge->rpc)) return;
     if (!replica_next_transaction(node->replica, node_now(node), &transaction)) return;
     enum status status = abci_rpc_broadcast(bridge->rpc, transaction);

@@ -17,7 +17,10 @@ struct bridge {
     struct abci_server *server;
     struct abci_rpc *rpc;
     bool is_rpc_failing;
+    bool is_muted;    /* the node's record keeps it from signing */
+    bool is_outdated; /* a node may be running with a record that has been replaced since */
     uint32_t connections;
+    uint64_t moved_us; /* when the node connected, or last brought a block or a part of a snapshot */
     /* CometBFT's heights, since the node connected; 0: none. */
     uint64_t announced; /* in answer to Info */
     uint64_t finalized;
@@ -30,6 +33,9 @@ struct bridge {
 
 /* Logs the cause of a failure. */
 enum status bridge_attach(struct bridge *bridge, struct node *node) MUST_USE;
+/* At a start, before the markers are written. If the node's record of its votes can't be trusted, mutes the node and
+ * sets `forgetful` in the member. Logs the cause of a failure. */
+enum status bridge_look_for_amnesia(struct bridge *bridge, bool has_started, bool is_old_copy) MUST_USE;
 /* Before the end of a turn: presents the requests that had to wait. */
 void bridge_resume(struct bridge *bridge);
 /* The turn is durable. */

@@ -72,9 +72,9 @@ static enum abci_outcome handshake_check_validators(const struct genesis *genesi
         if (validator.key.bytes == KEY_BYTES) bytes_to_hex(validator.key.data, KEY_BYTES, key);
         if (member == MEMBERS_MAX)
             return bridge_refuse(response, "the validator with the key %s is not a member of the group", key);
-        if (validator.power != COMETBFT_POWER || !member_set_add(&seen, member))
-            return bridge_refuse(response, "the validator %s must have the power %d", genesis->member_names[member],
-                                 COMETBFT_POWER);
+        if (validator.power != cometbft_power(genesis->rules) || !member_set_add(&seen, member))
+            return bridge_refuse(response, "the validator %s must have the power %" PRIu32,
+                                 genesis->member_names[member], cometbft_power(genesis->rules));
     }
     for (uint32_t m = 0; m < genesis->members; m++)
         if (genesis_has(genesis, m) && !member_set_has(&seen, m))

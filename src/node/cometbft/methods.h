@@ -18,6 +18,9 @@ enum abci_outcome bridge_refuse(struct writer *response, const char *format, ...
 /* handshake.c */
 bridge_method handshake_info, handshake_init_chain;
 
+/* muting.c: after each durable turn. */
+void muting_follow(struct bridge *bridge);
+
 /* consensus.c */
 bridge_method consensus_check_tx, consensus_prepare, consensus_process, consensus_extend, consensus_verify,
     consensus_finalize, consensus_commit;
@@ -26,7 +29,7 @@ bridge_method consensus_check_tx, consensus_prepare, consensus_process, consensu
 bridge_method validators_filter_peer;
 /* The member whose key has this address; MEMBERS_MAX if there is none. */
 uint32_t validators_find(const struct roster *roster, struct slice address);
-/* The changes that the newest executed block made, if it ended an epoch. */
+/* The changes that the newest executed block made. */
 void validators_put_updates(const struct machine *machine, struct writer *response);
 
 /* state_sync.c */

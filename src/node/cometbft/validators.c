@@ -22,11 +22,17 @@ static void validators_put_difference(const struct roster *roster, const struct 
     }
 }
 
+/* A group that was founded with another power changes it in the first block of an epoch, not in the last one before:
+ * a release that does not know the new rules still executes that one. */
 void validators_put_updates(const struct machine *machine, struct writer *response) {
-    const struct roster *next = machine_next_roster(machine);
-    if (next == NULL) return;
-    validators_put_difference(machine_roster(machine), next, 0, response);
-    validators_put_difference(next, machine_roster(machine), COMETBFT_POWER, response);
+    static const struct roster nobody = {.members = 0};
+    const struct roster *roster = machine_roster(machine), *next = machine_next_roster(machine);
+    uint32_t power = cometbft_power(roster->rules);
+    bool sets_all =
+        power != cometbft_power(machine_genesis(machine)->rules) && machine_height(machine) == roster->height + 1;
+    if (next == NULL) next = roster;
+    validators_put_difference(roster, next, 0, response);
+    validators_put_difference(next, sets_all ? &nobody : roster, power, response);
 }
 
 /* Admits peers allowed to connect, and members that just left, whose votes count for one more height. */

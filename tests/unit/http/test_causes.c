@@ -89,6 +89,19 @@ static void fewer_heard_than_a_quorum_then_named(void **state) {
     causes_test_expect(s, "no_quorum");
 }
 
+static void a_quiet_engine_is_stuck_only_while_the_others_are_ahead(void **state) {
+    (void)state;
+    struct situation s = well();
+    s.engine_quiet_us = 20 * SECOND_US;
+    causes_test_expect(s, "");
+    assert_false(causes_engine_is_down(&s));
+    s.height_of_others = s.height + 1000;
+    causes_test_expect(s, "engine_stuck");
+    assert_true(causes_engine_is_down(&s));
+    s.engine_quiet_us--;
+    causes_test_expect(s, "behind");
+}
+
 static bool lists_nobody(const struct situation *situation, unsigned number) {
     struct cause causes[CAUSES_MAX];
     assert_true(causes_judge(situation, causes) > number);
@@ -229,6 +242,7 @@ static void causes_told_then_with_names_or_without(void **state) {
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(all_is_well_then_no_cause),
+        cmocka_unit_test(a_quiet_engine_is_stuck_only_while_the_others_are_ahead),
         cmocka_unit_test(disk_or_another_state_then_named),
         cmocka_unit_test(rules_that_it_does_not_know_then_named_before_and_after),
         cmocka_unit_test(fewer_heard_than_a_quorum_then_named),
