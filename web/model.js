@@ -59,7 +59,7 @@ const trackRecord = (value, field) => {
 };
 const terms = object({
   prior: posterior, prior_quanta: logs, cap: number, rho: share, decide_at: number, min_margin: count, min_support: count, min_contributors: count,
-  window: number, deadline: number, track_record: maybe(trackRecord),
+  window: number, deadline: number, track_record: maybe(trackRecord), compat: maybe(text),
 });
 
 const belief = object({

@@ -15,6 +15,7 @@ export function termsFacts(terms, { hypotheses, mode, lifetime, number }) {
     [number ? 'Tolerance' : 'Lead that decides']: size(terms.decide_at),
     'Cap on one member': size(terms.cap),
     'Assumed correlation': mode === 'pool' && `${terms.rho}`,
+    Arithmetic: terms.compat && 'That of release 0.1, whose margin ignores silence',
     'Required support': terms.min_support > 0 && figure(terms.min_support),
     'Required margin': terms.min_margin > 0 && figure(terms.min_margin),
     'Must report': WHO_REPORTS[terms.min_contributors] ?? plural(terms.min_contributors, 'member'),

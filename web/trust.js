@@ -115,7 +115,7 @@ function hasSameTerms({ terms: shown }, { terms, number }) {
   return shown.prior.length === prior.length && prior.every((share, i) => Math.abs(share - shown.prior[i]) < 1e-7) && Object.entries({
     prior_quanta: terms.prior, cap: scaled(terms.cap, decimals), rho: scaled(terms.rho, 3), decide_at: scaled(terms.decideAt, decimals),
     min_margin: terms.minMargin, min_support: terms.minSupport, min_contributors: terms.minContributors,
-    window: scaled(terms.windowUs, 6), deadline: scaled(terms.deadlineUs, 6),
+    window: scaled(terms.windowUs, 6), deadline: scaled(terms.deadlineUs, 6), compat: terms.compat ?? null,
   }).every(([name, value]) => `${shown[name]}` === `${value}`);
 }
 

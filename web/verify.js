@@ -205,10 +205,12 @@ const ABOUT = tuple({
   subject: orNull(shown(400)),
   standing: orNull(tuple({ lifetime: number(1n, UINT_MAX), closed: upTo(1n), since: uint, sinceUs: uint })),
   number: orNull(ending({ ...MEASURE, tolerance: number(1n, INT_MAX), value: amount, verdict: amount }, { observedUs: number(1n, UINT_MAX) })) });
-const TERMS = ending({
+const TERMS_WITH_TRACK = ending({
   prior: listOf(int, 0, 64), cap: number(1n, INT_MAX), rho: upTo(1000n), decideAt: number(1n, INT_MAX), minMargin: upTo(256n),
   minSupport: upTo(256n), minContributors: upTo(256n), windowUs: uint, deadlineUs: uint },
 { trackRecord: tuple({ verdicts: number(1n, 1000000n), right: upTo(1000000n) }) });
+const TERMS = (value, name) => (value?.length === 10 && value[9] === 1n
+  ? { ...TERMS_WITH_TRACK(value.slice(0, 9), name), compat: '0.1' } : TERMS_WITH_TRACK(value, name));
 const topicName = (value, name) => {
   insist(typeof value === 'string' && /^[a-z][a-z0-9-]{0,31}$/.test(value), `${name} is not a valid topic name`);
   return value;

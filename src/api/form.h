@@ -20,11 +20,13 @@
  * takes the member's key to make it. */
 struct draft {
     struct item item;
-    uint32_t opening;     /* for an ask, the value to hide: a canary's true hypothesis, or OPENING_ORDINARY */
-    struct slice encoded; /* the item as it arrived in CBOR; stays empty for JSON */
-    struct slice content; /* the item's attachment; may be empty */
-    uint8_t *scratch;     /* CONTENT_BYTES_MAX bytes, set by the caller */
-    uint32_t rules;       /* the rules that will execute an ask, set by the caller */
+    uint32_t opening;      /* for an ask, the value to hide: a canary's true hypothesis, or OPENING_ORDINARY */
+    struct slice encoded;  /* the item as it arrived in CBOR; stays empty for JSON */
+    struct slice content;  /* the item's attachment; may be empty */
+    uint8_t *scratch;      /* CONTENT_BYTES_MAX bytes, set by the caller */
+    uint32_t rules;        /* the rules that will execute an ask, set by the caller */
+    bool asks_first_pools; /* as if every ask had the field `compat`; set by the caller */
+    int64_t first_cap;     /* the cap that this pool would have got under rules 1; 0 for any other ask */
     /* Normalises a question's subject. Set by the caller; NULL leaves subjects unchanged. */
     size_t (*spell)(struct slice text, char ret_subject[SUBJECT_BYTES_MAX]);
     char subject[SUBJECT_BYTES_MAX];

@@ -58,6 +58,7 @@ void terms_render(struct text *text, const struct terms *terms, uint32_t hypothe
     if (terms->track_record.verdicts > 0)
         text_format(text, ", \"track_record\": {\"verdicts\": %" PRIu32 ", \"right\": %" PRIu32 "}",
                     terms->track_record.verdicts, terms->track_record.right);
+    if (terms->is_first_pool) text_put_text(text, ", \"compat\": \"" COMPAT_FIRST "\"");
     text_put_text(text, "}");
 }
 
@@ -141,7 +142,8 @@ static const char *terms_without_effect(const struct item_ask *ask) {
 }
 
 bool terms_warning_of_ask(const struct item_ask *ask, uint32_t rules, uint32_t heads, struct refusal *ret_warning) {
-    struct reach_setting setting = {ask->hypotheses_count, heads, ask->mode == MODE_POOL && rules > RULES_FIRST,
+    struct reach_setting setting = {ask->hypotheses_count, heads,
+                                    ask->mode == MODE_POOL && rules > RULES_FIRST && !ask->is_first_pool,
                                     rules >= RULES_REPORTS_LEAD};
     struct terms terms = {.cap = ask->cap,
                           .decide_at = ask->decide_at,

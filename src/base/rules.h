@@ -33,13 +33,18 @@ enum {
     RULES_LATEST_DATE = 5, /* block time is the latest date in the block, which one member cannot hold back */
     RULES_SHARED_WORK = 5, /* each member has a share of the families, and of a block's work */
 
-    RULES_FINE_POWER = 5, /* CometBFT's validators have a power that survives rounding */
+    RULES_FIRST_POOLS = 5, /* an ask can choose the arithmetic that pools had under rules 1 */
+    RULES_FINE_POWER = 5,  /* CometBFT's validators have a power that survives rounding */
 
     RULES_ENDLESS_KEYS = 5, /* the oldest retired key is forgotten to make room for a new one */
     RULES_SHARES = 5,       /* and of the state's budget, which a quorum can change */
     RULES_FORGETTING = 5,   /* spent questions, closed families and old readings leave the state */
     RULES_STEPS = 5,        /* expiry, and changes of members, weights and terms, are settled in bounded steps */
 };
+
+/* The release with only the first rules, as the field `compat` and this variable of the environment name it. */
+#define COMPAT_FIRST    "0.1"
+#define COMPAT_VARIABLE "CREDIMUS_COMPAT"
 
 /* Whether this release supports them. */
 static inline bool rules_known(uint32_t rules) { return rules >= RULES_FIRST && rules <= RULES_NEWEST; }

@@ -13,6 +13,7 @@ void question_terms(const struct question_parameters *parameters, struct terms *
         .min_contributors = parameters->waits_for_all ? TERMS_ALL_MEMBERS : parameters->min_contributors,
         .window_us = parameters->window_us,
         .deadline_us = parameters->deadline_us,
+        .is_first_pool = parameters->mode == QUESTION_POOL_1,
     };
     memcpy(ret_terms->prior, parameters->prior, parameters->hypotheses * sizeof parameters->prior[0]);
 }

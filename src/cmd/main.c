@@ -8,6 +8,7 @@
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
 #include "cmd/typo.h"
+#include "node/config.h"
 
 /* How many arguments make up the command's name: 1 or 2, or 0 if they don't match. */
 static int words_matched(const struct command *command, int count, char **arguments) {
@@ -44,6 +45,8 @@ static int main_run_command(const struct command *command, int count, char **arg
         options_print_help(stdout, command);
         return COMMAND_DONE;
     }
+    if (config_compat() == CONFIG_COMPAT_UNKNOWN)
+        return command_misuse(&invocation, COMPAT_VARIABLE " can only be " COMPAT_FIRST);
     return command->run(&invocation);
 }
 

@@ -177,6 +177,7 @@ struct http_config {
     const struct http_backend *backend; /* copied */
     struct index *index;                /* borrowed until http_close returns */
     enum http_readers readers;
+    bool asks_first_pools; /* as if every ask had the field `compat` */
     size_t body_bytes_max; /* 0: HTTP_BODY_BYTES_MAX */
     /* Per address, with bursts of twice that; 0: 5000, and unlimited for this machine. */
     uint32_t requests_per_second;

@@ -25,6 +25,7 @@ struct http {
     struct index *index;
     struct hash tokens[ROLE_ADMIN + 1]; /* SHA-256 of each, so that comparing doesn't reveal lengths */
     enum http_readers readers;
+    bool asks_first_pools;
     bool has_token[ROLE_ADMIN + 1];
     size_t body_bytes_max;
     uint16_t port;

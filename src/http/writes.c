@@ -74,8 +74,10 @@ static size_t writes_spell(struct slice text, char ret_subject[SUBJECT_BYTES_MAX
 }
 
 static struct draft new_draft(const struct request *request, uint8_t *scratch) {
-    return (struct draft){
-        .scratch = scratch, .rules = replica_roster(http_replica(request->http))->rules, .spell = writes_spell};
+    return (struct draft){.scratch = scratch,
+                          .rules = replica_roster(http_replica(request->http))->rules,
+                          .asks_first_pools = request->http->asks_first_pools,
+                          .spell = writes_spell};
 }
 
 static void note_place(struct submission *s, struct dedup_place place) {
@@ -264,12 +266,32 @@ static bool find_open_question(struct request *request, struct item *item) {
     }
 }
 
+/* A pool that was asked under rules 1 had another default cap, and needed no mark for its arithmetic. Of one that has
+ * ended the arithmetic is not known any more. */
+static bool writes_find_first_pool(struct request *request, const struct draft *draft) {
+    struct submission *s = &request->submission;
+    const struct machine *machine = http_machine(request->http);
+    const struct question_id asked = s->question;
+    struct item item = draft->item;
+    uint64_t index;
+    if (draft->first_cap == 0 || machine_genesis(machine)->rules != RULES_FIRST) return false;
+    item.ask.cap = draft->first_cap;
+    item.ask.is_first_pool = false;
+    if (find_open_question(request, &item) && machine_find_question(machine, &s->question, &index) == STATUS_OK) {
+        const struct question *open = machine_question(machine, index).evidence;
+        if (open == NULL || question_parameters(open)->mode == QUESTION_POOL_1) return true;
+    }
+    s->question = asked;
+    s->is_executed = false;
+    return false;
+}
+
 /* Submits the question, unless it already exists. */
 static enum status submit_ask(struct request *request, struct draft *draft) {
     struct submission *s = &request->submission;
     struct item_ask *ask = &draft->item.ask;
     request->http->backend.commit(request->http->backend.context, ask, draft->opening, &ask->commitment);
-    s->existed = find_open_question(request, &draft->item);
+    s->existed = find_open_question(request, &draft->item) || writes_find_first_pool(request, draft);
     if (machine_ask_is_subject(http_machine(request->http), ask)) {
         if (draft->opening != OPENING_ORDINARY) return STATUS_CONFLICT;
         (void)refusal_say(&s->ignored, STATUS_CONFLICT,

@@ -27,7 +27,7 @@ uint32_t entry_record_capacity(const struct item_ask *ask, bool has_terms) {
 static uint32_t entry_mode_of(const struct setting *setting, const struct item_ask *ask) {
     bool is_panel = ask->mode == MODE_PANEL;
     if (ask->mode == MODE_NUMBER) return QUESTION_NUMBER;
-    if (setting->rules >= 2) return is_panel ? QUESTION_PANEL : QUESTION_POOL;
+    if (setting->rules >= 2 && !ask->is_first_pool) return is_panel ? QUESTION_PANEL : QUESTION_POOL;
     return is_panel ? QUESTION_PANEL_1 : QUESTION_POOL_1;
 }
 
@@ -62,6 +62,7 @@ enum status entry_check_ask(const struct setting *setting, uint32_t member, cons
     if (setting->rules < 3 && !about_is_plain(&ask->about)) return STATUS_OLDER_RULES;
     if (!entry_has_terms(setting) && ask->min_support > 0) return STATUS_OLDER_RULES;
     if (setting->rules < RULES_WAITING && ask->waits_for_all) return STATUS_OLDER_RULES;
+    if (setting->rules < RULES_FIRST_POOLS && ask->is_first_pool) return STATUS_OLDER_RULES;
     TRY(question_parameters_check(&parameters));
     return accounts_check(setting, member, entry_ask_price(setting, ask) + more_bytes);
 }

@@ -645,3 +645,9 @@ enum status node_config_write(const struct node_config *config, struct config_de
     free(text);
     return status;
 }
+
+enum config_compat config_compat(void) {
+    const char *release = getenv(COMPAT_VARIABLE);
+    if (release == NULL || release[0] == '\0') return CONFIG_COMPAT_NONE;
+    return strcmp(release, COMPAT_FIRST) == 0 ? CONFIG_COMPAT_FIRST : CONFIG_COMPAT_UNKNOWN;
+}

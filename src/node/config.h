@@ -187,4 +187,8 @@ void config_socket_resolve(const struct node_config *config, const char *address
 /* directory/name. STATUS_TOO_LARGE when it is longer than `path_bytes`. */
 enum status config_path(const char *directory, const char *name, char *ret_path, size_t path_bytes) MUST_USE;
 
+/* What COMPAT_VARIABLE says. Empty counts as unset. */
+enum config_compat { CONFIG_COMPAT_NONE, CONFIG_COMPAT_FIRST, CONFIG_COMPAT_UNKNOWN };
+enum config_compat config_compat(void);
+
 #endif

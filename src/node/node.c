@@ -361,6 +361,7 @@ static enum status open_http(struct node *node) {
                                        .token_read = node->config->token_read,
                                        .backend = &backend,
                                        .index = node->index,
+                                       .asks_first_pools = config_compat() == CONFIG_COMPAT_FIRST,
                                        .readers = (enum http_readers)node->config->readers,
                                        .requests_per_second = node->config->requests_per_second};
     enum status status = http_open(&config, &node->http, detail, sizeof detail);

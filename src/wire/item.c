@@ -15,6 +15,7 @@
 
 enum {
     ASK_FIELDS = 13,
+    ASK_MODE_FIRST_POOL = 3,
     ABOUT_FIELDS = 3, /* in the ask's optional field */
     TELL_FIELDS = 6,
     RETRACT_FIELDS = 3,
@@ -72,10 +73,15 @@ static enum status item_purpose_valid(const struct item_ask *ask) {
     return has_labels || ask->family.bytes == 0 ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
+bool item_ask_may_be_first_pool(const struct item_ask *ask) {
+    return ask->mode == MODE_POOL && about_is_plain(&ask->about) && ask->min_support == 0 && !ask->waits_for_all;
+}
+
 static enum status ask_valid(const struct item_ask *ask) {
     if (!field_text_valid(ask->title, TITLE_BYTES_MAX)) return STATUS_BAD_FORMAT;
     if (ask->family.bytes > 0 && !field_text_valid(ask->family, FAMILY_BYTES_MAX)) return STATUS_BAD_FORMAT;
     if (ask->mode > MODE_NUMBER) return STATUS_BAD_VALUE;
+    if (ask->is_first_pool && !item_ask_may_be_first_pool(ask)) return STATUS_BAD_VALUE;
     TRY(item_purpose_valid(ask));
     TRY(hypotheses_valid(ask));
     if (!item_in_range(ask->cap, 1, PARAMETER_LIMIT_QUANTA)) return STATUS_BAD_VALUE;
@@ -204,7 +210,7 @@ static void ask_put(struct writer *writer, const struct item_ask *ask, struct sl
     cbor_put_text(writer, title);
     cbor_put_array(writer, ask->hypotheses_count);
     for (uint32_t i = 0; i < ask->hypotheses_count; i++) cbor_put_text(writer, ask->hypotheses[i]);
-    cbor_put_uint(writer, ask->mode);
+    cbor_put_uint(writer, ask->is_first_pool ? ASK_MODE_FIRST_POOL : (uint64_t)ask->mode);
     item_put_ints(writer, ask->prior, ask->hypotheses_count);
     cbor_put_int(writer, ask->cap);
     cbor_put_uint(writer, ask->rho_thousandths);
@@ -322,10 +328,11 @@ static enum status item_take_ints(struct reader *reader, uint32_t count, int64_t
     return STATUS_OK;
 }
 
-static enum status item_take_mode(struct reader *reader, enum question_mode *ret_mode) {
+static enum status item_take_mode(struct reader *reader, struct item_ask *ret_ask) {
     uint32_t mode;
-    TRY(field_take_u32(reader, MODE_NUMBER, &mode));
-    *ret_mode = (enum question_mode)mode;
+    TRY(field_take_u32(reader, ASK_MODE_FIRST_POOL, &mode));
+    ret_ask->is_first_pool = mode == ASK_MODE_FIRST_POOL;
+    ret_ask->mode = ret_ask->is_first_pool ? MODE_POOL : (enum question_mode)mode;
     return STATUS_OK;
 }
 
@@ -354,7 +361,7 @@ static enum status ask_take(struct reader *reader, uint64_t optional, struct ite
     TRY(field_take_text(reader, &ret_ask->title));
     TRY(field_take_count(reader, HYPOTHESES_MAX, &ret_ask->hypotheses_count));
     for (uint32_t i = 0; i < ret_ask->hypotheses_count; i++) TRY(field_take_text(reader, &ret_ask->hypotheses[i]));
-    TRY(item_take_mode(reader, &ret_ask->mode));
+    TRY(item_take_mode(reader, ret_ask));
     TRY(cbor_take_array_exactly(reader, ret_ask->hypotheses_count));
     TRY(item_take_ints(reader, ret_ask->hypotheses_count, ret_ask->prior));
     TRY(cbor_take_int(reader, &ret_ask->cap));
@@ -658,6 +665,7 @@ enum status items_expect_within(struct slice body, uint32_t count, uint32_t chan
 
 uint32_t item_rules(const struct item *item) {
     if (item->kind == ITEM_ASK && item->ask.waits_for_all) return RULES_WAITING;
+    if (item->kind == ITEM_ASK && item->ask.is_first_pool) return RULES_FIRST_POOLS;
     if (item->kind == ITEM_ASK && item->ask.min_support > 0) return RULES_TERMS;
     if (item->kind == ITEM_ASK) return about_is_plain(&item->ask.about) ? RULES_FIRST : RULES_SUBJECTS;
     if (item->kind == ITEM_RECONFIGURE && item->reconfigure.change == CHANGE_BUDGET) return RULES_SHARES;

@@ -67,6 +67,7 @@ struct item_ask {
     uint32_t hypotheses_count;               /* 0 for a number, which has no prior either */
     struct slice hypotheses[HYPOTHESES_MAX]; /* UTF-8, distinct, 1 .. HYPOTHESIS_BYTES_MAX, no control characters */
     enum question_mode mode;
+    bool is_first_pool; /* it has the arithmetic of rules 1; only a plain pool without min_support can */
     /* log-probabilities, quanta; |.| <= PARAMETER_LIMIT_QUANTA; only differences matter. */
     int64_t prior[HYPOTHESES_MAX];
     /* 1 .. PARAMETER_LIMIT_QUANTA: quanta of a binary log-likelihood ratio, or units of a number's last decimal. */
@@ -83,6 +84,9 @@ struct item_ask {
     struct about about;
     uint32_t round; /* counts earlier, ended questions like this on the subject */
 };
+
+/* Whether it asks for nothing that pools lacked under rules 1. */
+bool item_ask_may_be_first_pool(const struct item_ask *ask);
 
 /* Names the subject that an item's question id stands for. A tell with it needs no ask before it. */
 struct item_subject {

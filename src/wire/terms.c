@@ -25,7 +25,8 @@ enum status terms_valid(const struct terms *terms, uint32_t hypotheses_count) {
 }
 
 void terms_put(struct writer *writer, const struct terms *terms, uint32_t hypotheses_count) {
-    cbor_put_array(writer, TERMS_FIELDS + (terms->track_record.verdicts > 0));
+    bool has_last = terms->track_record.verdicts > 0 || terms->is_first_pool;
+    cbor_put_array(writer, has_last ? TERMS_FIELDS + 1 : TERMS_FIELDS);
     cbor_put_array(writer, hypotheses_count);
     for (uint32_t i = 0; i < hypotheses_count; i++) cbor_put_int(writer, terms->prior[i]);
     cbor_put_int(writer, terms->cap);
@@ -36,7 +37,8 @@ void terms_put(struct writer *writer, const struct terms *terms, uint32_t hypoth
     cbor_put_uint(writer, terms->min_contributors);
     cbor_put_uint(writer, terms->window_us);
     cbor_put_uint(writer, terms->deadline_us);
-    if (terms->track_record.verdicts == 0) return;
+    if (terms->is_first_pool) cbor_put_uint(writer, 1);
+    if (terms->is_first_pool || terms->track_record.verdicts == 0) return;
     cbor_put_array(writer, 2);
     cbor_put_uint(writer, terms->track_record.verdicts);
     cbor_put_uint(writer, terms->track_record.right);
@@ -47,6 +49,14 @@ static enum status terms_take_track_record(struct reader *reader, struct track_r
     TRY(field_take_u32(reader, UINT32_MAX, &ret_record->verdicts));
     TRY(field_take_u32(reader, UINT32_MAX, &ret_record->right));
     return ret_record->verdicts > 0 ? STATUS_OK : STATUS_NOT_CANONICAL;
+}
+
+static enum status terms_take_last(struct reader *reader, struct terms *ret_terms) {
+    uint64_t mark;
+    if (cbor_next_is_array(reader)) return terms_take_track_record(reader, &ret_terms->track_record);
+    TRY(cbor_take_uint(reader, &mark));
+    ret_terms->is_first_pool = true;
+    return mark == 1 ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
 enum status terms_take(struct reader *reader, uint32_t hypotheses_count, struct terms *ret_terms) {
@@ -64,7 +74,7 @@ enum status terms_take(struct reader *reader, uint32_t hypotheses_count, struct 
     TRY(field_take_u32(reader, UINT32_MAX, &ret_terms->min_contributors));
     TRY(cbor_take_uint(reader, &ret_terms->window_us));
     TRY(cbor_take_uint(reader, &ret_terms->deadline_us));
-    if (fields > TERMS_FIELDS) TRY(terms_take_track_record(reader, &ret_terms->track_record));
+    if (fields > TERMS_FIELDS) TRY(terms_take_last(reader, ret_terms));
     return terms_valid(ret_terms, hypotheses_count);
 }
 
@@ -155,7 +165,8 @@ const char *topic_kind_name(enum question_mode mode) {
 
 enum status topic_terms_valid(const struct topic_terms *terms) {
     uint32_t count = terms->hypotheses_count;
-    if (terms->mode > MODE_NUMBER || terms->marking >= MARKINGS) return STATUS_BAD_VALUE;
+    if (terms->mode > MODE_NUMBER || terms->marking >= MARKINGS || terms->terms.is_first_pool)
+        return STATUS_BAD_VALUE;
     if (terms->mode == MODE_NUMBER ? count > 0 : count < HYPOTHESES_MIN) return STATUS_BAD_VALUE;
     if (count > HYPOTHESES_MAX) return STATUS_TOO_MANY;
     for (uint32_t i = 0; i < count; i++)

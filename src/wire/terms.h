@@ -2,6 +2,7 @@
  *
  *     terms        [[prior ...], cap, rho, decide_at, min_margin, min_support, min_contributors, window_us, deadline_us]
  *                  and last, if there is a track record: [verdicts, right]
+ *                  or for a pool with the arithmetic of rules 1: 1
  *     topic terms  [[hypothesis ...], mode, lifetime_us, marking, terms]
  *                  and last, for a jury: [is_secret (0 or 1), [[member's name, strength] ...]]
  *                  or for a series: [unit or null, decimals, period_s, relative tolerance] */
@@ -40,6 +41,7 @@ struct terms {
     uint64_t window_us;
     uint64_t deadline_us;
     struct track_record track_record; /* only a jury has one */
+    bool is_first_pool;               /* as in an ask; never with a track record, or in a topic */
 };
 
 /* As min_contributors of a question: all members with weight, and from its deadline on a quorum. */

@@ -59,3 +59,24 @@ void rules_print(const json_t *group, const json_t *members) {
     }
     (void)putchar('\n');
 }
+
+/* Only what changes an answer or a script; docs/protocol.md has all. */
+static const char *const rules_changes[RULES_NEWEST + 1] = {
+    [2] = "new pools add up capped evidence and have other defaults (see " COMPAT_VARIABLE
+          "); new families are calibrated differently",
+    [3] = "standing questions, numbers and subjects can be asked; receipts name another COSE algorithm",
+    [4] = "the log's leaves for batches omit the signature, so one member can no longer split the log",
+    [5] =
+        "questions that imports asked become subjects of the topic threats; each member has a share of the state, and ended questions leave it",
+};
+
+void rules_print_move(const json_t *group, json_int_t rules) {
+    json_int_t now = rules_in(group, "rules");
+    if (now < RULES_FIRST || rules <= now) return;
+    (void)printf("\nMoving from rules %lld to %lld can't be undone. It changes:\n", (long long)now, (long long)rules);
+    for (json_int_t next = now + 1; next <= rules && next <= RULES_NEWEST; next++)
+        (void)printf("  %lld: %s\n", (long long)next, rules_changes[next]);
+    (void)printf(
+        "Upgrade whatever verifies this group's certificates first: a release without rules %lld refuses the new ones.\n",
+        (long long)rules);
+}

@@ -11,4 +11,7 @@ json_int_t rules_known_of(const json_t *member);
  * "rules_known". */
 void rules_print(const json_t *group, const json_t *members);
 
+/* Prints what a move from the rules of `group` to `rules` changes for users, if anything. */
+void rules_print_move(const json_t *group, json_int_t rules);
+
 #endif

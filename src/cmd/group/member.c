@@ -274,10 +274,17 @@ static int member_propose(const struct invocation *invocation, struct client *cl
     reply_free(&reply);
     MUST(json_object_set_new(request, "epoch", json_integer(epoch)));
     (void)snprintf(path, sizeof path, "%s?ack=%s", proposals_path, ack);
-    code = evidence_post(client, path, request, &reply);
+    struct reply before = {0};
+    const json_t *rules = invocation->json ? NULL : json_object_get(request, "rules");
+    if (rules != NULL) code = member_get(client, "/v1/members", &before);
     if (code != COMMAND_DONE) return code;
-    code = show_outcome(invocation, client, reply.json, epoch);
-    reply_free(&reply);
+    code = evidence_post(client, path, request, &reply);
+    if (code == COMMAND_DONE) {
+        code = show_outcome(invocation, client, reply.json, epoch);
+        reply_free(&reply);
+        if (rules != NULL) rules_print_move(before.json, json_integer_value(rules));
+    }
+    reply_free(&before);
     return code;
 }
 
