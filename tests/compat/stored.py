@@ -1,7 +1,7 @@
 """A group of four as a released version left it, run by today's program: what the tests of compatibility share.
 
-An archive has the members' directories under v1/net, and beside them a backup, certificates, and what the version said
-of itself."""
+An archive has the members' directories under NAME/net, and beside them a backup, certificates, and what the version
+said of itself."""
 
 import contextlib
 import json
@@ -28,7 +28,7 @@ class Stored(Cluster):
         self.directory = tempfile.mkdtemp(prefix="credimus-compat-")
         with tarfile.open(archive) as tar:
             tar.extractall(self.directory, filter="data")
-        self.said = os.path.join(self.directory, "v1")
+        self.said = os.path.join(self.directory, os.listdir(self.directory)[0])
         for number in range(MEMBERS):
             shutil.move(os.path.join(self.said, "net", f"m{number}"), os.path.join(self.directory, f"m{number}"))
         self.genesis = os.path.join(self.said, "net", "genesis.json")
@@ -47,6 +47,19 @@ class Stored(Cluster):
     def json(self, name: str) -> dict:
         with open(self.file(name), encoding="utf-8") as file:
             return json.load(file)
+
+
+def keeps_every_verdict(cluster: Stored, member: Member) -> None:
+    """Each is shown as the release showed it, and certified anew."""
+    decided = [one for one in cluster.json("show.json") if one["status"] == "decided"]
+    path = os.path.join(cluster.directory, "kept.cert")
+    assert decided
+    for before in decided:
+        now = member.show(before["question"])
+        assert (now["status"], now["outcome"]) == ("decided", before["outcome"]), (before, now)
+        cluster.run("certificate", member.directory, before["question"], "-o", path)
+        proven = json.loads(cluster.run("verify", path, "--genesis", cluster.genesis, "--json"))
+        assert (proven["question"], proven["outcome"]) == (before["question"], before["outcome"]), proven
 
 
 def rows(path: str) -> dict[str, set[tuple]]:

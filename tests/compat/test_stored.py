@@ -9,7 +9,7 @@ import pathlib
 import signal
 import sys
 
-from stored import Stored, lacks, rows
+from stored import Stored, keeps_every_verdict, lacks, rows
 
 # isort: split
 from cluster import Member
@@ -136,6 +136,7 @@ def main() -> None:
         )
         cluster.wait_until(lambda: not back.status()["lane_closed"], "its lane has begun again")
         goes_on(cluster, question, "by-the-new-rules")
+        keeps_every_verdict(cluster, cluster.members[2])
         first = cluster.members[0]
         first.kill(signal.SIGTERM)
         first.start()

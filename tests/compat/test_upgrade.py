@@ -1,13 +1,18 @@
 """A group of a released version is upgraded one member at a time, under load: old and new members stand together,
-nobody is convicted or cut off, every lane moves, and the group goes on by newer rules once all are new.
+nobody is convicted or cut off, every lane moves, one member takes the way back, and the group goes on by the newest
+rules once all are new. Nothing that was acknowledged is lost.
 
 CREDIMUS_OLD names the released program (docs/TESTING.md says how to make it); without it there is nothing to test."""
 
+import http.client
 import os
+import shutil
 import signal
+import subprocess
 import sys
 import threading
 import time
+from pathlib import Path
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "cluster"))
@@ -20,7 +25,8 @@ OLD, NEW = os.environ.get("CREDIMUS_OLD", ""), os.environ.get("CREDIMUS", "build
 class Mixed(Cluster):
     def __init__(self, members: int) -> None:
         self.new = set()
-        super().__init__(members, binary=NEW, rules=1)
+        super().__init__(members, binary=OLD)
+        self.binary = NEW
 
     def command(self, member: Member, *options: str) -> list[str]:
         return [NEW if member.number in self.new else OLD, "start", member.directory, *options]
@@ -38,12 +44,12 @@ class Load(threading.Thread):
             observation = {
                 "question": self.question,
                 "observation": f"m{self.member.number} {self.ordered}",
-                "llr": "0.25",
+                "llr": "0.001",
             }
             try:
                 self.member.post("/v1/evidence?ack=committed", observation)
                 self.ordered += 1
-            except (OSError, Refused, ValueError):
+            except (OSError, Refused, ValueError, http.client.HTTPException):
                 time.sleep(0.05)  # it is being replaced
 
 
@@ -72,6 +78,23 @@ def replace(cluster: Mixed, member: Member, loads: list[Load], number: int) -> N
     )
 
 
+def goes_back(cluster: Mixed, member: Member) -> None:
+    """As docs/operations.md says, with a snapshot and a large batch in the ledger. The old release restores it into
+    a copy, since under rules 1 the member's lane would stay closed."""
+    question = member.ask(title="Large?", hypotheses=["a", "b"], mode="pool", cap=1000, decide_at=10000)
+    reports = 3000 if member.status()["rules"] > 1 else 700
+    member.tell_lines(({"question": question, "observation": f"{i:0100}", "llr": "0"} for i in range(reports)), "final")
+    height = member.status()["height"]
+    cluster.wait_until(lambda: member.status()["snapshot_height"] > height, "there is a snapshot", 600)
+    backup, copy = Path(cluster.directory, "backup"), Path(cluster.directory, "copy")
+    cluster.run("backup", member.directory, backup)
+    copy.mkdir(0o700)
+    for name in ("config.json", "genesis.json", "key", "token"):
+        shutil.copy(Path(member.directory, name), copy)
+    subprocess.run([OLD, "restore", backup, copy], check=True)
+    subprocess.run([OLD, "log", "--check", copy], check=True)
+
+
 def main() -> None:
     if not os.access(OLD, os.X_OK):
         print("skipped: CREDIMUS_OLD names no released program")
@@ -86,14 +109,18 @@ def main() -> None:
             load.start()
         for number, member in enumerate(reversed(cluster.members)):
             replace(cluster, member, loads, number)
+        goes_back(cluster, cluster.members[1])
+        newest = str(cluster.members[0].status()["rules_known"])
         for member in cluster.members[:3]:
-            cluster.run("member", "propose", member.directory, "rules", "2", "--ack", "local")
+            cluster.run("member", "propose", member.directory, "rules", newest, "--ack", "local")
         in_epoch(cluster, cluster.members, 1)
         lanes_move(loads, cluster.members)
         for load in loads:
             load.has_ended = True
             load.join()
         settled(cluster, cluster.members)
+        for member in cluster.members:
+            assert member.show(question)["items"] >= sum(load.ordered for load in loads), "an observation is lost"
         for member in cluster.members:
             assert "proof of misbehaviour" not in log_of(member), f"m{member.number} accuses somebody"
             member.kill(signal.SIGTERM)
