@@ -6,7 +6,6 @@
 #include "http/http.h"
 
 #include <limits.h>
-#include <malloc.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/resource.h>
@@ -171,20 +170,6 @@ static void server_on_connection(void *context, struct MHD_Connection *connectio
 /* The interval of background work when idle, and when more is pending. */
 enum { PULSE_MS = 1000, PULSE_SOON_MS = 1 };
 
-/* An import leaves full page caches, and megabytes of freed buffers that glibc would keep. Under load they are
- * better reused, so this waits for a pulse without a block. */
-static void server_trim_heap(struct http *http) {
-    bool is_quiet = http->pulse_height == http->durable_height;
-    if (is_quiet && !http->was_quiet) {
-        index_drop_caches(http->index);
-#ifdef __GLIBC__
-        (void)malloc_trim(0);
-#endif
-    }
-    http->was_quiet = is_quiet;
-    http->pulse_height = http->durable_height;
-}
-
 static void server_on_pulse(uv_timer_t *timer) {
     struct http *http = timer->data;
     uint64_t now_ms = uv_now(http->loop);
@@ -193,7 +178,6 @@ static void server_on_pulse(uv_timer_t *timer) {
         guard_sweep(&http->guard, now_ms);
         (void)http_lane_waits_us(http);
         stream_sweep(http, now_ms);
-        server_trim_heap(http);
     }
     uint64_t passes = http->index->publisher.passes;
     bool is_more = index_step(http->index);

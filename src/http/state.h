@@ -69,8 +69,6 @@ struct http {
     size_t bodies_bytes; /* capacity of all bodies */
     struct metrics_http metrics;
     struct guard guard;
-    uint64_t pulse_height; /* at the last pulse */
-    bool was_quiet;        /* no block came before it */
     uint64_t swept_ms;
     struct events events;
     struct streams streams;

@@ -185,7 +185,11 @@ void index_drop_caches(struct index *index) {
     sidecar_drop_cache(&index->store.file);
     sidecar_drop_cache(&index->timeline);
     sidecar_drop_cache(&index->publisher.collection);
-    if (index->source.drop_cache != NULL) index->source.drop_cache(index->source.context);
+}
+
+uint64_t index_used_bytes(struct index *index) {
+    return sidecar_used_bytes(&index->store.file) + sidecar_used_bytes(&index->timeline) +
+           sidecar_used_bytes(&index->publisher.collection);
 }
 
 /* Events and background work. */

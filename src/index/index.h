@@ -35,8 +35,6 @@ struct index_source {
     void (*keep_note)(void *context, uint32_t number, struct slice bytes);
     /* Visits all notes, in any order, during index_start. May be NULL. */
     void (*each_note)(void *context, void (*note)(void *user, uint32_t number, struct slice bytes), void *user);
-    /* Frees what the ledger can read again. May be NULL. */
-    void (*drop_cache)(void *context);
     /* May be NULL. */
     void (*log)(void *context, enum index_log_level level, const char *message);
 };
@@ -105,8 +103,10 @@ void index_committed(struct index *index);
 bool index_is_due(const struct index *index);
 /* Does a portion of the background work. True while there is more. */
 bool index_step(struct index *index);
-/* For an idle member: frees the cached pages of the index and its source. */
+/* For an idle member: frees the cached pages. */
 void index_drop_caches(struct index *index);
+/* Of its three files, without the space that they can reuse. */
+uint64_t index_used_bytes(struct index *index);
 
 /* A question of the state, or an ended one that has left it; its texts are valid until the next call or execution. STATUS_UNKNOWN_QUESTION, or STATUS_BUSY if that can't be
  * told before the index is rebuilt. */

@@ -3,6 +3,7 @@
 
 #include <fcntl.h>
 #include <stddef.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/check.h"
@@ -69,6 +70,20 @@ void sidecar_close(struct sidecar *sidecar) {
 
 void sidecar_drop_cache(struct sidecar *sidecar) {
     if (sidecar->db != NULL) (void)sqlite3_db_release_memory(sidecar->db);
+}
+
+uint64_t sidecar_used_bytes(struct sidecar *sidecar) {
+    static const char USED[] =
+        "SELECT (page_count - freelist_count) * page_size FROM pragma_page_count, pragma_freelist_count, pragma_page_size";
+    sqlite3_stmt *statement = NULL;
+    struct stat file;
+    if (sidecar->path == NULL) return 0;
+    if (sidecar->db == NULL) return stat(sidecar->path, &file) == 0 ? (uint64_t)file.st_size : 0;
+    bool is_known = sqlite3_prepare_v2(sidecar->db, USED, -1, &statement, NULL) == SQLITE_OK &&
+                    sqlite3_step(statement) == SQLITE_ROW;
+    uint64_t bytes = is_known ? (uint64_t)sqlite3_column_int64(statement, 0) : 0;
+    (void)sqlite3_finalize(statement);
+    return bytes;
 }
 
 /* SQLite itself discards a write-ahead log that it finds beside an empty file. */

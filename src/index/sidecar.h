@@ -5,6 +5,7 @@
 
 #include <sqlite3.h>
 #include <stdbool.h>
+#include <stdint.h>
 
 #include "index/page_sums.h"
 
@@ -41,6 +42,8 @@ bool sidecar_commit(struct sidecar *sidecar);
 void sidecar_close(struct sidecar *sidecar);
 /* Frees the pages that can be read again. */
 void sidecar_drop_cache(struct sidecar *sidecar);
+/* Without its free pages. A file that is not open counts whole. */
+uint64_t sidecar_used_bytes(struct sidecar *sidecar);
 /* Closes and deletes it. */
 void sidecar_remove(struct sidecar *sidecar);
 

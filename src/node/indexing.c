@@ -4,8 +4,6 @@
 
 static bool indexing_has_room(void *context) { return node_disk(context) == HTTP_DISK_ROOM; }
 
-static void indexing_drop_cache(void *context) { ledger_drop_cache(((struct node *)context)->ledger); }
-
 static enum status indexing_leaf(void *context, uint64_t index, struct slice *ret_bytes) {
     return ledger_read_leaf(((struct node *)context)->ledger, index, ret_bytes);
 }
@@ -34,7 +32,6 @@ void node_index_open(struct node *node) {
                                         .leaf = indexing_leaf,
                                         .keep_note = indexing_keep_note,
                                         .each_note = indexing_each_note,
-                                        .drop_cache = indexing_drop_cache,
                                         .log = indexing_log};
     node->index = index_open(&source, node->config->directory);
 }

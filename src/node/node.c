@@ -83,6 +83,7 @@ static void node_on_durable(void *context) {
     bridge_release(node->bridge);
     note_certified(node);
     index_committed(node->index);
+    node_await_idle(node);
     http_committed(node->http, replica_kept(node->replica));
     if (node->forgetful) node_look_for_reminded(node);
 }
@@ -267,6 +268,7 @@ static void node_stop(struct node *node, int exit_status) {
     node_close_handle((uv_handle_t *)&node->timer);
     node_close_handle((uv_handle_t *)&node->scrub);
     node_close_handle((uv_handle_t *)&node->tidy);
+    node_close_handle((uv_handle_t *)&node->idle);
     node_close_handle((uv_handle_t *)&node->prepare);
     node_close_handle((uv_handle_t *)&node->interrupted);
     node_close_handle((uv_handle_t *)&node->terminated);
@@ -372,10 +374,12 @@ static enum status open_http(struct node *node) {
 static void node_open_handles(struct node *node) {
     MUST(uv_timer_init(node->loop, &node->timer));
     MUST(uv_timer_init(node->loop, &node->tidy));
+    MUST(uv_timer_init(node->loop, &node->idle));
     MUST(uv_prepare_init(node->loop, &node->prepare));
     MUST(uv_signal_init(node->loop, &node->interrupted));
     MUST(uv_signal_init(node->loop, &node->terminated));
-    node->timer.data = node->tidy.data = node->prepare.data = node->interrupted.data = node->terminated.data = node;
+    node->timer.data = node->tidy.data = node->idle.data = node->prepare.data = node->interrupted.data =
+        node->terminated.data = node;
     node_scrub_open(node);
     node_service_open(node);
 }
@@ -411,6 +415,7 @@ static enum status node_start(struct node *node, bool recover) {
              node_member_name(node, node->config->member), node->config->member,
              roster_heads(replica_roster(node->replica)), node->config->listen, node->config->api);
     node_tell_membership(node);
+    node_tell_replaced(node);
     node_scrub_begin(node);
     node_tidy_soon(node);
     node_service_ready(node);

@@ -56,6 +56,8 @@ struct node {
     uv_signal_t hangup; /* service.c */
     uv_timer_t tell;    /* service.c */
     uv_timer_t tidy;
+    uv_timer_t idle; /* idle.c */
+    uint64_t idle_height;
     uv_timer_t scrub; /* scrub.c */
     int hold;         /* of its directory: node/directory.h */
     struct ledger *ledger;
@@ -167,6 +169,14 @@ void node_lane_follow(struct node *node);
 void node_service_open(struct node *node);
 void node_service_ready(struct node *node);
 void node_service_close(struct node *node);
+
+/* idle.c: after each commit. */
+void node_await_idle(struct node *node);
+
+/* replaced.c: the files `ledger.db.until-*`. */
+uint64_t node_replaced_bytes(const struct node *node);
+void node_tell_replaced(const struct node *node);
+void node_remove_replaced(const struct node *node);
 
 /* scrub.c: before anything can fail; when everything is open. */
 void node_scrub_open(struct node *node);

@@ -7,6 +7,7 @@ import contextlib
 import http.client
 import json
 import os
+import pathlib
 import random
 import signal
 import sqlite3
@@ -18,6 +19,7 @@ from roster import log_of, propose, wait_for_log
 
 ROUNDS = int(sys.argv[2]) if len(sys.argv) > 2 else 5
 RETAIN = [0, "1s", "5MB", 0]
+REPLACED = "ledger.db.until-0"
 POOL = {"hypotheses": ["yes", "no"], "mode": "pool", "cap": 1000, "decide_at": 10000}
 
 
@@ -103,6 +105,8 @@ def names_what_it_dropped(cluster: Cluster, ended: str) -> None:
     for member in cluster.members:
         cluster.run("certificate", member.directory, ended, "-o", path)
         cluster.run("verify", path, "--genesis", cluster.genesis)
+    assert all("3 kB of older history" in log_of(member) for member in cluster.members)
+    assert [os.path.exists(os.path.join(m.directory, REPLACED)) for m in cluster.members] == [not one for one in RETAIN]
     cluster.members[0].get("/v1/receipts/batches/0/1")
     try:
         cluster.members[1].get("/v1/receipts/batches/0/1")
@@ -142,6 +146,7 @@ def main() -> None:
     cluster = Cluster(4, rules=4)
     for member, retain in zip(cluster.members, RETAIN, strict=True):
         member.configure(retain=retain)
+        pathlib.Path(member.directory, REPLACED).write_bytes(bytes(3000))
     with cluster:
         first = cluster.members[0]
         ended = first.ask(title="early", **POOL)
