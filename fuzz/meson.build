@@ -30,6 +30,7 @@ fuzz_targets = {
   'fuzz_item': {'sources': [], 'dependencies': [wire_dep]},
   'fuzz_labels': {'sources': [], 'dependencies': [cmd_dep]},
   'fuzz_library': {'sources': [], 'dependencies': [library_dep, node_config_dep]},
+  'fuzz_logs': {'sources': [], 'dependencies': [import_dep]},
   'fuzz_manifest': {'sources': [], 'dependencies': [exchange_dep]},
   'fuzz_misp': {'sources': [], 'dependencies': [exchange_dep]},
   'fuzz_model': {'sources': [], 'dependencies': [exchange_dep]},

@@ -9,6 +9,7 @@
 
 #include "base/check.h"
 #include "exchange/logs.h"
+#include "exchange/meaning.h"
 #include "exchange/scan.h"
 
 enum { INFLUX_LINE_BYTES_MAX = 65536, INFLUX_MICROSECOND_DIGITS_MAX = 17 };
@@ -119,7 +120,8 @@ static enum status influx_take_line(struct influx *influx, struct slice line, bo
         bool is_topic = influx->topic.bytes == 0 ||
                         (!influx_is_number(influx->topic) &&
                          scan_before(influx->topic, ",;=").bytes == influx->topic.bytes && !scan_has(line, "\t"));
-        if (!is_topic || is_quad || scan_has(payload, " ") || (is_first && !influx_is_number(payload)))
+        if (!is_topic || is_quad || scan_has(payload, " ") ||
+            (is_first && !influx_is_number(payload) && !(scan_has(influx->topic, "/") && meaning_abstains(payload))))
             return STATUS_NOT_FOUND;
         record->count = 0;
         record->form = influx->topic.bytes > 0 ? "MQTT messages" : "numbers";

@@ -112,11 +112,9 @@ static void account_print_remarks(const struct remarks_view *view, const struct 
                   is_named ? "; if none does, --column remark=NAME" : "");
 }
 
-void account_print(const struct import_account *account, const struct importer *importer, const char *file) {
-    char before[PATH_MAX + 3] = "";
+void account_print_columns(const struct import_account *account, const struct importer *importer,
+                           const char *before) {
     const struct table_notes *notes = &account->notes;
-    if (account->noun == NULL || importer->is_json) return;
-    if (file != NULL) (void)snprintf(before, sizeof before, "%s: ", file);
     if (notes->form != NULL) importer_note(importer, "%sformat: %s", before, notes->form);
     if (notes->columns[0] != '\0') importer_note(importer, "%scolumns: %s", before, notes->columns);
     if (notes->further.text[0] != '\0') importer_note(importer, "%signored columns: %s", before, notes->further.text);
@@ -130,6 +128,13 @@ void account_print(const struct import_account *account, const struct importer *
         importer_note(importer, "%sthe times name no zone, and were taken for UTC (--timezone)", before);
     if (notes->titles > 0) importer_note(importer, "%slines skipped above the header: %u", before, notes->titles);
     if (notes->totals > 0) importer_note(importer, "%srows of totals skipped: %u", before, notes->totals);
+}
+
+void account_print(const struct import_account *account, const struct importer *importer, const char *file) {
+    char before[PATH_MAX + 3] = "";
+    if (account->noun == NULL || importer->is_json) return;
+    if (file != NULL) (void)snprintf(before, sizeof before, "%s: ", file);
+    account_print_columns(account, importer, before);
     account_print_fates(account, importer, before);
 }
 

@@ -27,6 +27,8 @@ void account_merge_entries(struct import_account *account, uint64_t distinct);
 
 /* A few notes. `file` may be NULL. */
 void account_print(const struct import_account *account, const struct importer *importer, const char *file);
+/* Those of them that say how it is read, each after `before`. */
+void account_print_columns(const struct import_account *account, const struct importer *importer, const char *before);
 /* On standard output, as a further field of a JSON object. */
 void account_print_field(const struct import_account *account);
 

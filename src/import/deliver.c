@@ -103,6 +103,7 @@ void deliver_count(struct delivery *delivery, const struct reply *reply, size_t 
     size_t late = 0;
     for (size_t i = 0; i < json_array_size(refusals); i++) late += deliver_is_late(json_array_get(refusals, i));
     delivery->late += late > 0 && late == json_array_size(refusals) ? (uint64_t)refused : late;
+    delivery->skipped += (uint64_t)reply_whole(reply->json, "late");
     delivery->duplicates += (uint64_t)reply_whole(reply->json, "duplicates");
     delivery->enough =
         delivery->enough && evidence_ack_reached(reply_text(reply->json, "ack", "local"), delivery->ack);
@@ -148,7 +149,9 @@ enum status deliver_report(const struct delivery *delivery, const struct tally *
         (void)printf("%" PRIu64 " item%s accepted: %s\n", delivery->accepted, delivery->accepted == 1 ? "" : "s",
                      evidence_ack_text(delivery->enough ? delivery->ack : "local"));
         if (delivery->duplicates > 0)
-            importer_note(delivery->importer, "%" PRIu64 " already submitted, unchanged", delivery->duplicates);
+            importer_note(delivery->importer, "%" PRIu64 " %s", delivery->duplicates,
+                          delivery->is_series ? "in rounds for which this member has a reading already"
+                                              : "already submitted, unchanged");
         if (delivery->refused > 0) {
             importer_note(delivery->importer, "%" PRIu64 " of them had no effect: %s", delivery->refused,
                           delivery->why);

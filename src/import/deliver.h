@@ -12,11 +12,13 @@ struct delivery {
     const char *ack; /* how safe everything is to be */
     /* Each request waits until it is committed, whatever `ack` is, for as long as the group keeps up. */
     bool is_paced;
+    bool is_series;   /* where only a member's first reading in a round counts */
     const char *task; /* whose progress is shown */
     size_t done, total;
     uint64_t retracted;
     uint64_t accepted;
     uint64_t duplicates; /* told before, in the same words */
+    uint64_t skipped;    /* by the member, because their round had closed */
     uint64_t refused;    /* accepted, but had no effect when executed */
     uint64_t late;       /* those of them that a verdict or a seal overtook */
     char why[256];       /* of the first of those */

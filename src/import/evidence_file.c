@@ -10,7 +10,7 @@
 #include "import/evidence_survey.h"
 #include "import/upload.h"
 
-enum { EVIDENCE_SURVEY_BYTES = 1 << 20 };
+enum { EVIDENCE_SURVEY_BYTES = 1 << 20, EVIDENCE_AGREED_MAX = 100000 };
 
 struct evidence_file {
     struct upload_reading *reading;
@@ -18,6 +18,7 @@ struct evidence_file {
     struct evidence_terms terms;
     struct survey survey;
     struct guide timing;
+    json_t *agreed;
     struct evidence_row row;
     struct named_row record; /* of a table */
     bool is_table;
@@ -83,7 +84,7 @@ static enum status evidence_take_row(void *context, const struct named_row *reco
     if (!file->is_table) TRY(evidence_find_roles(file, record, ret_blame));
     if (file->upload == NULL) {
         survey_add(&file->survey, &file->row, reading->guide);
-        return file->survey.rows < SURVEY_ROWS ? STATUS_OK : STATUS_TOO_MANY;
+        return file->survey.rows % SURVEY_ROWS > 0 ? STATUS_OK : STATUS_TOO_MANY;
     }
     size_t count = file->upload->count;
     file->row.number++;
@@ -121,6 +122,7 @@ static struct slice evidence_anchor(const struct guide *guide) {
 static enum status evidence_read_json(struct evidence_file *file, struct slice text, struct blame *ret_blame) {
     struct logs_reader reader = {evidence_take_row, file, file->reading->now_us, ret_blame};
     struct slice anchor = evidence_anchor(file->reading->guide);
+    file->is_table = false;
     enum status status = anchor.bytes > 0 ? STATUS_NOT_FOUND : logs_read_senml(text, reader);
     if (status == STATUS_NOT_FOUND && anchor.bytes == 0) status = logs_read_judged(text, reader);
     return status != STATUS_NOT_FOUND ? status : records_read(text, anchor, evidence_take_row, file, ret_blame);
@@ -220,6 +222,8 @@ static enum status evidence_read_text(struct evidence_file *file, char *text, si
     file->is_table = false;
     enum status status = is_numbered ? STATUS_NOT_FOUND : logs_read_lines(slice_of(text, bytes), reader);
     if (status != STATUS_NOT_FOUND) return status;
+    if (file->reading->lacks_header)
+        return blame_line(ret_blame, 1, STATUS_BAD_FORMAT, "this is neither JSON, nor a number, nor line protocol");
     file->is_table = true;
     TRY(evidence_open_table(file, text, bytes, &sheet, ret_blame));
     logger_take_columns(slice_of(text, bytes), &sheet, &file->record);
@@ -239,12 +243,14 @@ static struct evidence_file *evidence_file_open(struct upload_reading *reading) 
     file->terms = evidence_terms_of(reading, reading->question);
     file->timing.times = guide_times(reading->guide);
     file->row.timing = &file->timing;
+    file->agreed = json_object();
     return file;
 }
 
 static void evidence_file_close(struct evidence_file *file) {
     for (uint32_t i = 0; i < file->count; i++) free((void *)(uintptr_t)file->columns[i].name.data);
     survey_free(&file->survey);
+    json_decref(file->agreed);
     free(file);
 }
 
@@ -253,6 +259,7 @@ static void evidence_survey(struct evidence_file *file, struct slice text, bool 
     struct upload_reading *reading = file->reading, scratch = *reading;
     struct blame unused;
     file->reading = &scratch;
+    file->upload = NULL;
     if (is_json) {
         (void)evidence_read_json(file, text, &unused);
     } else if (text.bytes > 0) {
@@ -264,6 +271,7 @@ static void evidence_survey(struct evidence_file *file, struct slice text, bool 
         free(copy);
     }
     file->reading = reading;
+    reading->surveyed = file->survey.rows;
     survey_settle_order(&file->survey, &file->timing.times);
 }
 
@@ -272,8 +280,9 @@ static enum status evidence_conclude(const struct evidence_file *file, struct bl
     const struct upload_reading *reading = file->reading;
     uint32_t taken = reading->sides[UPLOAD_FOR] + reading->sides[UPLOAD_AGAINST] + reading->sides[UPLOAD_NEITHER];
     bool is_among_others = reading->topic != NULL || reading->notes.form != NULL;
-    if (reading->is_live && is_among_others) return STATUS_OK;
-    if (!file->is_table && !reading->is_live) TRY(guide_check(reading->guide, file->columns, file->count, ret_blame));
+    if (reading->memory != NULL && is_among_others) return STATUS_OK;
+    if (!file->is_table && reading->memory == NULL)
+        TRY(guide_check(reading->guide, file->columns, file->count, ret_blame));
     if (file->lack.text[0] != '\0' && (taken == 0 || !is_among_others)) {
         *ret_blame = file->lack;
         return STATUS_BAD_VALUE;
@@ -288,19 +297,27 @@ static enum status evidence_conclude(const struct evidence_file *file, struct bl
 
 static enum status evidence_read(char *table, struct slice text, struct upload_reading *reading,
                                  struct upload *ret_upload, struct blame *ret_blame) {
-    struct evidence_file *file = evidence_file_open(reading);
-    json_t *lasting = reading->agreed;
+    struct evidence_file *file = reading->memory != NULL ? reading->memory : evidence_file_open(reading);
     *ret_upload = (struct upload){0};
     evidence_survey(file, text, table == NULL);
     file->upload = ret_upload;
-    if (lasting == NULL) reading->agreed = json_object();
+    file->lack.text[0] = '\0';
+    /* A pipe may bring votes for ever. The member still refuses a second one. */
+    if (json_object_size(file->agreed) > EVIDENCE_AGREED_MAX) MUST(json_object_clear(file->agreed));
+    reading->agreed = file->agreed;
     enum status status = table != NULL ? evidence_read_text(file, table, text.bytes, ret_blame)
                                        : evidence_read_json(file, text, ret_blame);
     if (status == STATUS_OK) status = evidence_conclude(file, ret_blame);
-    if (lasting == NULL) json_decref(reading->agreed);
-    reading->agreed = lasting;
-    evidence_file_close(file);
+    reading->agreed = NULL;
+    if (reading->memory == NULL) evidence_file_close(file);
     return status;
+}
+
+void upload_remember(struct upload_reading *reading) { reading->memory = evidence_file_open(reading); }
+
+void upload_forget(struct upload_reading *reading) {
+    evidence_file_close(reading->memory);
+    reading->memory = NULL;
 }
 
 enum status upload_from_json(const char *text, size_t bytes, struct upload_reading *reading,

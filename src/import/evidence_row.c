@@ -313,7 +313,7 @@ static enum status row_set_amounts(struct row_work *work) {
 /* A small number under a name such as "time" is a duration. Without an observation, the time names it. */
 static enum status row_set_time(struct row_work *work) {
     struct upload_reading *reading = work->reading;
-    uint64_t us = reading->now_us + reading->notes.rows;
+    uint64_t us = reading->now_us;
     struct cell cell = row_cell(work, COLUMN_TIME);
     bool is_guessed = !words_are(cell.column.name, "observed at") && !guide_assigns(reading->guide, COLUMN_TIME);
     bool is_reading = json_object_get(work->tell, "value") != NULL;
@@ -321,7 +321,7 @@ static enum status row_set_time(struct row_work *work) {
         is_guessed && scan_only(cell.value, SCAN_DIGITS ".") && scan_before(cell.value, ".").bytes < strlen("46097");
     if (!is_duration && !meaning_is_blank(cell.value))
         TRY(advice_take_time(work->row->timing, &cell, &us, work->blame));
-    else if (!is_reading || !reading->is_live)
+    else if (!is_reading || !reading->is_fresh)
         return STATUS_OK;
     MUST(json_object_set_new(work->tell, "observed_at", json_integer((json_int_t)us)));
     if (work->row->has[COLUMN_OBSERVATION] || json_object_get(work->tell, "observation") != NULL) return STATUS_OK;

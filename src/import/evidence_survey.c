@@ -77,6 +77,7 @@ void survey_add(struct survey *survey, const struct evidence_row *row, const str
     char joined[2 * WORDS_BYTES_MAX];
     struct slice time = slice_of_text("");
     survey->rows++;
+    survey->is_judged = false;
     survey->form = record->form;
     for (uint32_t i = 0; i < record->count; i++) {
         struct survey_column *column = survey_find(survey, record->columns[i], i);
@@ -174,16 +175,17 @@ static void survey_judge(struct survey *survey, struct evidence_terms terms) {
         struct survey_column *column = &survey->columns[i];
         bool is_quantity =
             terms.kind == EVIDENCE_READINGS && survey_is_free(column) && 2 * column->numbers > column->filled;
-        column->finding = are_judges[i] || is_quantity ? SURVEY_SPREAD : SURVEY_OTHER;
+        column->is_spread = are_judges[i] || is_quantity;
     }
 }
 
 void survey_spread(struct survey *survey, struct evidence_terms terms, struct evidence_row *row) {
-    if (row_has_amount(row) || survey->count == 0) return;
-    if (survey->columns[0].finding == SURVEY_UNJUDGED) survey_judge(survey, terms);
+    if (row_has_amount(row)) return;
+    if (!survey->is_judged) survey_judge(survey, terms);
+    survey->is_judged = true;
     for (uint32_t i = 0; i < row->record->count; i++) {
         const struct survey_column *column = survey_find(survey, row->record->columns[i], i);
-        if (row->roles[i] == COLUMN_REMARK && column != NULL && column->finding == SURVEY_SPREAD)
+        if (row->roles[i] == COLUMN_REMARK && column != NULL && column->is_spread)
             row_spread(row, i, terms.kind == EVIDENCE_VOTES ? COLUMN_VOTE : COLUMN_VALUE);
     }
     for (uint32_t i = 0; i < row->record->count && row->spreads > 1 && !row->has[COLUMN_TRUTH]; i++) {

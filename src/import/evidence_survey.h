@@ -14,7 +14,7 @@ struct survey_column {
     uint32_t numbers;
     uint32_t indicators;
     json_t *words; /* the first few distinct values, and how often each came */
-    enum { SURVEY_UNJUDGED, SURVEY_OTHER, SURVEY_SPREAD } finding;
+    bool is_spread;
 };
 
 /* All zeros is empty. */
@@ -22,6 +22,7 @@ struct survey {
     uint32_t rows;
     uint32_t count;
     struct survey_column columns[CSV_FIELDS_MAX];
+    bool is_judged; /* since the last row, whether columns are spread */
     const char *form;
     json_t *unit; /* the first */
     /* Under each order of day, month and year. */

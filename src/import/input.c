@@ -21,7 +21,7 @@ enum { INPUT_FIRST_BYTES = 65536, INPUT_TIMEOUT_S = 300 };
 /* Returns 0 or an errno. */
 static int input_drain(int descriptor, struct input *input) {
     struct stat about;
-    size_t capacity = 0;
+    size_t capacity = input->bytes;
     if (fstat(descriptor, &about) != 0) return errno;
     while ((uint64_t)about.st_size <= TOKENS_BYTES_MAX && input->bytes <= TOKENS_BYTES_MAX) {
         if (input->bytes == capacity) {
@@ -41,7 +41,7 @@ static int input_drain(int descriptor, struct input *input) {
 static enum status input_read(struct importer *importer, const char *path, struct input *input) {
     bool is_standard = strcmp(path, "-") == 0;
     struct blame blame;
-    (void)snprintf(input->name, sizeof input->name, "%s", is_standard ? "standard input" : path);
+    (void)snprintf(input->name, sizeof input->name, "%s", is_standard ? INPUT_STANDARD : path);
     int descriptor = is_standard ? STDIN_FILENO : open(path, O_RDONLY | O_CLOEXEC);
     int error = descriptor < 0 ? errno : input_drain(descriptor, input);
     if (descriptor >= 0 && !is_standard) (void)close(descriptor);
@@ -82,6 +82,10 @@ enum status input_load(struct importer *importer, const char *place, struct inpu
     enum status code = (client_is_url(place) ? input_download : input_read)(importer, place, ret_input);
     if (code != STATUS_OK) input_free(ret_input);
     return code;
+}
+
+enum status input_load_rest(struct importer *importer, struct input *input) {
+    return input_read(importer, "-", input);
 }
 
 void input_free(struct input *input) {

@@ -8,6 +8,8 @@
 #include "import/importer.h"
 #include "import/upload.h"
 
+#define INPUT_STANDARD "standard input"
+
 struct input {
     char name[PATH_MAX]; /* for messages: a URL loses its query, which may hold a key */
     char *text;          /* whole and unpacked (exchange/unpack.h); the caller frees it */
@@ -16,6 +18,8 @@ struct input {
 
 /* On failure there is no text. */
 enum status input_load(struct importer *importer, const char *place, struct input *ret_input);
+/* The same for standard input, of which `input` has the name and the beginning. */
+enum status input_load_rest(struct importer *importer, struct input *input);
 void input_free(struct input *input);
 
 /* Fails with "NAME:LINE: why" and then `ending`. */

@@ -18,7 +18,6 @@ static void upload_append(struct upload *upload, const void *data, size_t bytes)
 }
 
 static void end_line(struct upload *upload, uint64_t line) {
-    upload_append(upload, "\n", 1);
     if (upload->count == upload->lines_capacity) {
         upload->lines_capacity = 2 * upload->lines_capacity + 64;
         upload->lines = realloc(upload->lines, upload->lines_capacity * sizeof *upload->lines);
@@ -31,7 +30,13 @@ void upload_add(struct upload *upload, const json_t *object, uint64_t line) {
     char *text = json_dumps(object, JSON_COMPACT);
     CHECK(text != NULL);
     upload_append(upload, text, strlen(text));
+    upload_append(upload, "\n", 1);
     free(text);
+    end_line(upload, line);
+}
+
+void upload_add_line(struct upload *upload, struct slice text, uint64_t line) {
+    upload_append(upload, text.data, text.bytes);
     end_line(upload, line);
 }
 
@@ -43,6 +48,11 @@ void upload_free(struct upload *upload) {
 
 size_t upload_begin(const struct upload *upload, size_t index) {
     return index == 0 ? 0 : upload->lines[index - 1].end;
+}
+
+struct slice upload_line_at(const struct upload *upload, size_t index) {
+    size_t begin = upload_begin(upload, index);
+    return slice_of(upload->text + begin, upload->lines[index].end - begin);
 }
 
 size_t upload_chunk(const struct upload *upload, size_t from, size_t bytes, size_t count) {
@@ -64,4 +74,12 @@ void upload_drop(struct upload *upload, const bool *is_dropped) {
         }
         begin = line.end;
     }
+}
+
+void upload_drop_first(struct upload *upload, size_t count) {
+    bool *is_dropped = calloc(upload->count + 1, sizeof *is_dropped);
+    CHECK(is_dropped != NULL);
+    memset(is_dropped, true, count * sizeof *is_dropped);
+    upload_drop(upload, is_dropped);
+    free(is_dropped);
 }

@@ -54,7 +54,8 @@ struct upload_reading {
     /* With a topic, gets the rows of all judges or sensors, and the upload stays empty. May be NULL. */
     enum status (*take)(void *context, const struct plain_row *row, struct blame *ret_blame);
     bool wants_answers;  /* a column of known answers will do for votes */
-    bool is_live;        /* a reading without a time is from now */
+    bool is_fresh;       /* a reading without a time is from now */
+    bool lacks_header;   /* each line stands alone */
     const char *certain; /* the probability that an all-or-nothing vote is right */
     const struct guide *guide;
     enum marking widest; /* the strictest marking that is shared */
@@ -72,10 +73,11 @@ struct upload_reading {
     uint32_t merged;              /* repeated votes */
     uint32_t rounded;
     uint64_t first_line; /* of a table's rows */
-    /* What rows must agree on. If the caller sets it to an object, that lasts from one text to the next. */
-    json_t *agreed;
+    uint32_t surveyed;   /* rows that were looked at, even if the file is refused */
     /* Private. */
-    enum marking marking; /* of the whole file */
+    struct evidence_file *memory; /* of earlier texts */
+    json_t *agreed;               /* what rows must agree on */
+    enum marking marking;         /* of the whole file */
 };
 
 /* Both readers take a whole file in UTF-8 and may modify it. On failure `blame` says where and why, and the status is
@@ -87,17 +89,25 @@ enum status upload_from_json(const char *text, size_t bytes, struct upload_readi
 /* Any other text: lines of readings, or a table with the same names. The parts of a loglik are separated by ';' or '|'. */
 enum status upload_from_csv(char *text, size_t bytes, struct upload_reading *reading, struct upload *ret_upload,
                             struct blame *ret_blame) MUST_USE;
+/* Between these two, the texts that are read are pieces of one file, which must agree with each other. */
+void upload_remember(struct upload_reading *reading);
+void upload_forget(struct upload_reading *reading);
+
 /* What a file holds, as far as it shows: an object with "hypotheses", or one with "number", which may have a "unit". NULL if
  * it has neither votes nor readings, or lists indicators. With `wants_votes`, only votes are looked for. */
 json_t *upload_guess_topic(struct slice text, const struct guide *guide, bool wants_votes);
 /* Appends one object as a line that stands for the file's line `line`. */
 void upload_add(struct upload *upload, const json_t *object, uint64_t line);
+/* The same for a line that is written already, with its newline. */
+void upload_add_line(struct upload *upload, struct slice text, uint64_t line);
 void upload_free(struct upload *upload);
 /* Removes the lines for which `is_dropped` is set. */
 void upload_drop(struct upload *upload, const bool *is_dropped);
+void upload_drop_first(struct upload *upload, size_t count);
 
 /* Where line `index` begins in the text; `index` may be the count. */
 size_t upload_begin(const struct upload *upload, size_t index);
+struct slice upload_line_at(const struct upload *upload, size_t index);
 /* The end of the longest run of lines from `from` of at most `bytes` bytes and `count` lines, at least one line. */
 size_t upload_chunk(const struct upload *upload, size_t from, size_t bytes, size_t count);
 

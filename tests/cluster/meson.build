@@ -36,6 +36,7 @@ foreach name, arguments : {
   'notify': [],
   'operations': [],
   'partition': [],
+  'pipe': [],
   'prune': [],
   'refound': [],
   'retention': [],

@@ -11,17 +11,20 @@
 #include "cmd/command.h"
 #include "cmd/import/convert_options.h"
 #include "cmd/options.h"
+#include "cmd/terminal/interrupt.h"
 #include "cmd/terminal/screen.h"
+#include "exchange/scan.h"
 #include "exchange/sniff.h"
 #include "http/http.h"
 #include "import/deliver.h"
-#include "import/input.h"
+#include "import/pipe.h"
 #include "import/upload.h"
 #include "node/keys.h"
 
 enum {
     OPTION_FORMAT = CONVERT_OPTIONS,
     OPTION_QUESTION,
+    OPTION_SUBJECT,
     OPTION_SKIP_UNKNOWN,
     OPTION_CERTAIN,
     OPTION_NO_ATOMIC,
@@ -40,6 +43,7 @@ static const struct option_spec options[] = {
     CONVERT_OPTION_SPECS,
     {"format", "jsonl|csv|stix|misp", "format of the file (default: detected)", 0},
     {"question", "ID", "question for all reports, or for evidence that names none", 0},
+    {"subject", "NAME", "with a jury or series as --topic: the subject, for a file that names none", 0},
     {"skip-unknown", NULL, "skip subjects without a question instead of refusing the file", 0},
     {"certain", "P", "how often a 0/1 or pass/fail vote is right (default 0.9)", 0},
     {"no-atomic", NULL, "send evidence in pieces, and keep the lines before a refused one", 0},
@@ -54,6 +58,8 @@ struct import {
     const char *ack;
     bool atomic;
     bool is_dry;
+    bool is_followed;  /* a pipe that is still open */
+    json_t *topic;     /* a jury or series; NULL for anything else */
     bool is_converted; /* reports, which a model weighs */
     struct upload upload;
     struct engine_run run;
@@ -124,10 +130,15 @@ static int refuse_size(const struct import *import, size_t bytes) {
                           import->input.name, bytes, HTTP_BODY_BYTES_MAX);
 }
 
+static void import_begin_delivery(struct import *import) {
+    import->delivery = deliver_begin(&import->run.importer, import->ack);
+    import->delivery.is_series = strcmp(reply_text(import->topic, "kind", ""), "series") == 0;
+}
+
 static int send_all(struct import *import) {
     const struct upload *upload = &import->upload;
     if (import->atomic && upload->bytes > HTTP_BODY_BYTES_MAX) return refuse_size(import, upload->bytes);
-    import->delivery = deliver_begin(&import->run.importer, import->ack);
+    import_begin_delivery(import);
     deliver_show(&import->delivery, "importing", upload->bytes);
     for (size_t from = 0; from < upload->count;) {
         size_t to = import->atomic ? upload->count : upload_chunk(upload, from, CHUNK_BYTES, CHUNK_LINES);
@@ -157,37 +168,50 @@ static const json_t *import_find_belief(void *context, const char *question) {
 /* Says how the file was read and what was skipped, so that a part isn't mistaken for the whole. */
 static void import_print_notes(struct import *import) {
     struct importer *importer = &import->run.importer;
-    import->tally.counts[TALLY_ITEMS] = import->upload.count;
+    import->tally.counts[TALLY_ITEMS] += import->upload.count;
     if (importer->is_json) return;
     account_print(&import->tally.account, importer, NULL);
     tally_print_notes(&import->tally, importer);
-    if (import->certain_votes > 0)
+    if (import->certain_votes > 0 && import->topic == NULL)
         importer_note(importer, "%u all-or-nothing votes were weighed as right with probability %s (--certain)",
                       import->certain_votes, option_text(import->invocation, OPTION_CERTAIN, UPLOAD_CERTAIN_DEFAULT));
 }
 
-static int read_lines(struct import *import, const char *format, const char *question) {
+static int import_prepare_reading(struct import *import, const char *question, struct upload_reading *ret_reading) {
+    const struct invocation *invocation = import->invocation;
+    struct slice text = scan_trim(slice_of(import->input.text, import->input.bytes));
+    *ret_reading = (struct upload_reading){.question = question,
+                                           .topic = import->topic,
+                                           .subject = option_text(invocation, OPTION_SUBJECT, NULL),
+                                           .is_fresh = strcmp(invocation->arguments[1], "-") == 0 &&
+                                                       scan_before(text, "\n").bytes == text.bytes,
+                                           .certain = option_text(invocation, OPTION_CERTAIN, UPLOAD_CERTAIN_DEFAULT),
+                                           .guide = &import->run.importer.guide,
+                                           .now_us = command_wall_us(),
+                                           .belief = import_find_belief,
+                                           .context = import};
+    int code = convert_option_marking(invocation, &ret_reading->widest);
+    if (code == COMMAND_DONE) code = guide_options_read(invocation, CONVERT_GUIDE, &import->run.importer.guide);
+    enum marking marking = MARKING_RED;
+    while (import->topic != NULL && marking > MARKING_GREEN &&
+           strcmp(reply_text(import->topic, "marking", ""), marking_names[marking]) != 0)
+        marking--;
+    if (code != COMMAND_DONE || ret_reading->widest <= marking) return code;
+    return command_refuse(invocation, status_name(STATUS_CONFLICT),
+                          "the topic has a weaker marking than --tlp; nothing was submitted");
+}
+
+static int read_lines(struct import *import, const char *format, struct upload_reading reading) {
     char *text = import->input.text;
     size_t bytes = import->input.bytes;
     struct blame blame = {.line = 1};
-    struct upload_reading reading = {.question = question,
-                                     .certain =
-                                         option_text(import->invocation, OPTION_CERTAIN, UPLOAD_CERTAIN_DEFAULT),
-                                     .guide = &import->run.importer.guide,
-                                     .now_us = command_wall_us(),
-                                     .belief = import_find_belief,
-                                     .context = import};
-    int code = convert_option_marking(import->invocation, &reading.widest);
-    if (code == COMMAND_DONE)
-        code = guide_options_read(import->invocation, CONVERT_GUIDE, &import->run.importer.guide);
-    if (code != COMMAND_DONE) return code;
     /* Far too much is refused unread; the limit is on the lines that are sent. */
     if (import->atomic && !import->is_dry && bytes / 2 > HTTP_BODY_BYTES_MAX) return refuse_size(import, bytes);
     bool is_csv = strcmp(format, "csv") == 0;
     enum status status = is_csv ? upload_from_csv(text, bytes, &reading, &import->upload, &blame)
                                 : upload_from_json(text, bytes, &reading, &import->upload, &blame);
     if (status != STATUS_OK) {
-        bool has_other_columns = strstr(blame.text, "unknown kind") != NULL;
+        bool has_other_columns = import->topic == NULL && strstr(blame.text, "unknown kind") != NULL;
         return engine_exit(
             &import->run,
             input_refuse(&import->run.importer, import->input.name, status, &blame,
@@ -236,8 +260,8 @@ static int import_print_dry(struct import *import) {
     }
     if (import->upload.bytes > 0) (void)fwrite(import->upload.text, 1, import->upload.bytes, stdout);
     (void)fflush(stdout);
-    (void)fprintf(stderr, "credimus import: dry run: would submit %zu item%s\n", import->upload.count,
-                  import->upload.count == 1 ? "" : "s");
+    (void)fprintf(stderr, "credimus import: dry run: would submit %" PRIu64 " item%s\n",
+                  import->tally.counts[TALLY_ITEMS], tally_plural(import->tally.counts[TALLY_ITEMS]));
     return COMMAND_DONE;
 }
 
@@ -247,6 +271,7 @@ static int import_connect(struct import *import) {
     struct reply reply = {0};
     struct client *client = NULL;
     const char *member = import->invocation->arguments[0];
+    if (import->run.importer.client != NULL) return COMMAND_DONE;
     if (!import->is_dry) return engine_connect(&import->run);
     enum status opened = client_is_url(member) ? client_at_url(NULL, member, NULL, &client, &detail)
                                                : client_open_quietly(import->invocation, member, &client, &detail);
@@ -263,6 +288,38 @@ static int import_connect(struct import *import) {
 
 /* --- The command --- */
 
+/* The kind of the topic decides what the file is taken for. What else is wrong with it, the import of reports says. */
+static int import_find_topic(struct import *import) {
+    const char *name = option_text(import->invocation, CONVERT_TOPIC, NULL);
+    struct reply reply;
+    int code = name != NULL ? engine_connect(&import->run) : COMMAND_DONE;
+    if (name == NULL || code != COMMAND_DONE ||
+        importer_get(&import->run.importer, "/v1/topics", &reply) != STATUS_OK)
+        return code;
+    const json_t *topics = json_object_get(reply.json, "topics");
+    for (size_t i = 0; i < json_array_size(topics); i++) {
+        json_t *topic = json_array_get(topics, i);
+        if (strcmp(reply_text(topic, "topic", ""), name) == 0 &&
+            strcmp(reply_text(topic, "kind", "list"), "list") != 0)
+            import->topic = json_incref(topic);
+    }
+    reply_free(&reply);
+    return COMMAND_DONE;
+}
+
+static bool import_wants_reports(const struct import *import) {
+    const struct invocation *invocation = import->invocation;
+    return import->topic == NULL && (option_given(invocation, CONVERT_MODEL) ||
+                                     option_given(invocation, CONVERT_REPLACE) || convert_options_ask(invocation));
+}
+
+static int import_load(struct import *import) {
+    const char *place = import->invocation->arguments[1];
+    if (strcmp(place, "-") != 0 || import_wants_reports(import))
+        return engine_load(import->invocation, place, &import->input);
+    return engine_exit(&import->run, pipe_load(&import->run.importer, &import->input, &import->is_followed));
+}
+
 /* Takes the format from --format or the file's content. For an unsupported file, says how to convert it. */
 static int find_format(struct import *import, const char **format) {
     static const char *const found[] = {[SNIFFED_EVIDENCE] = "jsonl",
@@ -273,8 +330,7 @@ static int find_format(struct import *import, const char **format) {
     const struct invocation *invocation = import->invocation;
     const struct input *input = &import->input;
     const char *dot = strrchr(input->name, '.');
-    bool wants_reports = option_given(invocation, CONVERT_MODEL) || option_given(invocation, CONVERT_REPLACE) ||
-                         convert_options_ask(invocation);
+    bool wants_reports = import_wants_reports(import);
     if (input->bytes == 0 && !option_given(invocation, OPTION_FORMAT) && !option_given(invocation, CONVERT_FORCE) &&
         (convert_options_ask(invocation) || (dot != NULL && strcmp(dot, ".csv") == 0)))
         return command_refuse(invocation, status_name(STATUS_TRUNCATED), "%s is empty", input->name);
@@ -307,10 +363,16 @@ static int check_options(const struct import *import, const char *format) {
                       &certain) != STATUS_OK ||
         certain <= CERTAIN_ONE / 2 || certain >= CERTAIN_ONE)
         return command_misuse(invocation, "--certain must be a probability above 0.5 and below 1");
+    if (import->topic != NULL && (import->is_converted || option_given(invocation, OPTION_CERTAIN)))
+        return command_misuse(
+            invocation, "the topic is a %s, which takes %s", screen_name(reply_text(import->topic, "kind", "")),
+            import->is_converted ? "no reports on threats" : "no --certain: its terms say what a vote is worth");
+    if (import->topic == NULL && option_given(invocation, OPTION_SUBJECT))
+        return command_misuse(invocation, "--subject needs a jury or a series as --topic (see: credimus topic list)");
     if (import->is_converted && option_given(invocation, OPTION_CERTAIN))
         return command_misuse(invocation, "--certain is for jsonl and csv: %s is weighed by a --model", format);
     for (size_t i = 0; i < sizeof converting / sizeof converting[0] && !import->is_converted; i++) {
-        if (option_given(invocation, converting[i]))
+        if (option_given(invocation, converting[i]) && (converting[i] != CONVERT_TOPIC || import->topic == NULL))
             return command_misuse(
                 invocation,
                 "--%s is for stix, misp and tables of reports (csv with --model or --ask), and this is %s (--format)",
@@ -347,27 +409,49 @@ static int import_convert(struct import *import, const char *question) {
     return engine_exit(&import->run, status);
 }
 
-static int tell_lines(struct import *import, const char *format, const char *question) {
-    int code = import_connect(import);
-    if (code == COMMAND_DONE) code = read_lines(import, format, question);
+static int import_send_file(struct import *import, const char *format, const struct upload_reading *reading) {
+    int code = read_lines(import, format, *reading);
     if (code == COMMAND_DONE && import->is_dry) code = judge_lines(import);
-    if (code == COMMAND_DONE && import->run.importer.client != NULL) code = send_all(import);
+    return code == COMMAND_DONE && import->run.importer.client != NULL ? send_all(import) : code;
+}
+
+static int import_follow(struct import *import, struct upload_reading *reading) {
+    interrupt_catch();
+    if (!import->is_dry) import_begin_delivery(import);
+    enum status status = pipe_follow(&import->run.importer, &import->input, reading,
+                                     import->is_dry ? NULL : &import->delivery, &import->tally);
+    import->certain_votes = reading->votes;
+    return engine_exit(&import->run, status);
+}
+
+static int tell_lines(struct import *import, const char *format, const char *question) {
+    struct upload_reading reading;
+    int code = import_connect(import);
+    if (code == COMMAND_DONE) code = import_prepare_reading(import, question, &reading);
+    if (code == COMMAND_DONE)
+        code = import->is_followed ? import_follow(import, &reading) : import_send_file(import, format, &reading);
     if (code != COMMAND_DONE) return code;
-    if (import->is_dry) return import_print_dry(import);
-    import->tally.counts[TALLY_LATE] += import->delivery.late;
-    import_print_notes(import);
-    return engine_exit(&import->run, deliver_report(&import->delivery, &import->tally));
+    import->tally.counts[TALLY_LATE] += import->delivery.skipped + (import->is_dry ? 0 : import->delivery.late);
+    if (import->is_dry) {
+        code = import_print_dry(import);
+    } else {
+        import_print_notes(import);
+        code = engine_exit(&import->run, deliver_report(&import->delivery, &import->tally));
+    }
+    return code == COMMAND_DONE && import->tally.counts[TALLY_BAD] > 0 ? COMMAND_REFUSED : code;
 }
 
 static int run_with(struct import *import, const char *format, const char *question) {
-    int code = engine_load(import->invocation, import->invocation->arguments[1], &import->input);
+    int code = import_find_topic(import);
+    if (code == COMMAND_DONE) code = import_load(import);
     if (code == COMMAND_DONE) code = find_format(import, &format);
     if (code == COMMAND_DONE) code = check_options(import, format);
     if (code == COMMAND_DONE)
         code = import->is_converted ? import_convert(import, question) : tell_lines(import, format, question);
     client_close(import->run.importer.client);
     upload_free(&import->upload);
-    free(import->input.text);
+    input_free(&import->input);
+    json_decref(import->topic);
     return code;
 }
 
@@ -391,11 +475,13 @@ static int import_run(const struct invocation *invocation) {
 const struct command command_import = {
     .name = "import",
     .arguments = "MEMBER_DIR FILE",
-    .help = "Submit a block list, STIX, MISP, sensor reports or evidence",
+    .help = "Submit a block list, STIX, MISP, votes, readings or evidence",
     .more =
         "FILE may be gzipped, a URL, or - for standard input.\n"
         "Evidence is JSON or CSV with an observation and one of llr, loglik, probability, vote or value; "
         "question, content and observed_at are optional.\n"
+        "A jury or series as --topic takes votes or readings: also from promptfoo, inspect_ai, Label Studio, loggers' tables, line protocol and SenML. "
+        "A pipe of evidence that stays open is followed line by line.\n"
         "Reports are STIX 2, MISP or, with --model or --ask, a block list or CSV with subject, source, report and time. "
         "A model weighs each report, which then goes to its subject in the topic.\n"
         "Columns are found by their names and values, and the reading is shown; --column, --map and --only correct it.\n"

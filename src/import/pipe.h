@@ -1,0 +1,19 @@
+/* Follows a pipe of evidence line by line, for as long as it stays open (docs/votes-and-readings.md, "Pipes").
+ *
+ * Invariant: no line ends the run once the first ones were understood. A bad one is named, counted and skipped. */
+#ifndef IMPORT_PIPE_H
+#define IMPORT_PIPE_H
+
+#include "import/deliver.h"
+#include "import/input.h"
+
+/* Reads standard input. If it is a pipe that is still open a moment after its first line, and what it has brought can be
+ * read by lines, returns with that much and sets `ret_is_open`. Otherwise it does as input_load does. */
+enum status pipe_load(struct importer *importer, struct input *ret_input, bool *ret_is_open);
+
+/* Goes on from what pipe_load has brought, until the pipe ends or the importer is interrupted, and fills the tally. A dry
+ * run prints the evidence, and has no delivery. */
+enum status pipe_follow(struct importer *importer, struct input *input, struct upload_reading *reading,
+                        struct delivery *delivery, struct tally *tally);
+
+#endif
