@@ -14,6 +14,7 @@ module.exports = [
     files: ['web/*.js'],
     languageOptions: { globals: globals.browser },
     rules: {
+      semi: 'error',
       complexity: ['error', 16],
       'max-lines-per-function': ['error', 45],
       'no-restricted-properties': ['error', ...['innerHTML', 'outerHTML', 'insertAdjacentHTML'].map((property) => ({ property }))],
