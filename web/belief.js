@@ -92,7 +92,7 @@ export function numberScale(question, readings) {
       readings.map((one) => svg('circle', { class: kindOf(one.value), cx: `${100 * at(one.value)}%`, cy: 13, r: 5 }))),
     html('ul', { class: 'readings', 'aria-label': 'Readings' },
       readings.map((one) => html('li', { class: kindOf(one.value) }, theirs(nameOf(one)), ' ', html('b', {}, one.value)))),
-    html('p', { class: 'hint key' }, ifLying(ranges.live),
+    html('p', { class: 'hint key' }, question.topic ? `Without any ${ranges.live.members} of the readings, ` : ifLying(ranges.live),
       low === null || high === null ? 'it could be anything' : [`it would stay between ${low} and `, amount(question, high)], '.'),
   ];
 }
@@ -123,9 +123,9 @@ export function calibratedLabel({ calibrated }) {
 }
 
 /** How much evidence there is and, for a standing question, how long it lasts. @param {Question} question */
-export function basisOf({ contributors, items, standing, status }) {
+export function basisOf({ contributors, items, standing, status, topic, mode }) {
   const basis = contributors > 0 && `${contributors} of ${group.members.length} members contributed, with ${plural(items, 'report')} in all. `;
-  if (!standing) return hint(basis);
+  if (!standing || (topic && mode !== 'pool')) return hint(basis);
   const since = timeOf(standing.since_us / 1000);
   let life = standing.since_us > 0 ? `The last verdict lapsed at ${since}.` : 'This question will stay open after its verdict.';
   if (status === 'decided') life = `This verdict has stood since ${since}, and new evidence can change it.`;

@@ -1,9 +1,9 @@
-// The belief over time: a step chart, and the same figures as a table.
+// A belief or a series over time: a chart, and the same figures as a table.
 import { amount } from './belief.js';
 import { card, folded, hint, html, svg, table, theirs } from './dom.js';
 import { probability, timeOf } from './format.js';
 
-/** @import { Point, Question } from './model.js' */
+/** @import { Point, Question, Rounds } from './model.js' */
 /** @typedef {object} Plot
  *  @property {string[]} ticks labels of the vertical axis, top first
  *  @property {{name: import('./dom.js').Child, levels: (number | null)[], labels: string[]}[]} lines levels run from 0 to 1 */
@@ -40,6 +40,12 @@ const stepPath = (xs, ys) => ys.map((y, i) =>
 /** @param {Point} point */
 const pointTime = ({ time_us: us }) => (us === null ? 'Latest' : timeOf(us / 1000));
 
+/** @type {(ticks: string[], drawn: import('./dom.js').Child, times: string[]) => HTMLElement} */
+const chartFrame = (ticks, drawn, times) => html('div', { class: 'chart', role: 'img', 'aria-label': 'Chart of the figures in the table below' },
+  html('div', { class: 'ticks' }, ticks.map((tick) => html('span', {}, tick))),
+  svg('svg', {}, ['0%', '50%', '100%'].map((y) => svg('line', { class: 'grid', x2: '100%', y1: y, y2: y })), drawn),
+  html('div', { class: 'spread' }, times.map((time) => html('span', {}, time))));
+
 /** @type {(plot: Plot, points: Point[]) => HTMLElement} */
 function historyChart({ ticks, lines }, points) {
   const times = points.map((point) => point.time_us ?? 1000 * Date.now());
@@ -51,10 +57,7 @@ function historyChart({ ticks, lines }, points) {
       ys.map((y, i) => y !== null && svg('circle', { cx: `${xs[i]}%`, cy: `${y}%`, r: points.length > 60 ? 1 : 3 },
         svg('title', {}, `${pointTime(points[i])}: ${labels[i]}`))));
   });
-  return html('div', { class: 'chart', role: 'img', 'aria-label': 'Chart of the figures in the table below' },
-    html('div', { class: 'ticks' }, ticks.map((tick) => html('span', {}, tick))),
-    svg('svg', {}, ['0%', '50%', '100%'].map((y) => svg('line', { class: 'grid', x2: '100%', y1: y, y2: y })), drawn.reverse()),
-    html('div', { class: 'spread' }, [points[0], points.at(-1)].map((point) => html('span', {}, pointTime(point)))));
+  return chartFrame(ticks, drawn.reverse(), [points[0], points.at(-1)].map(pointTime));
 }
 
 /** Shows nothing until some evidence has counted. @type {(question: Question, points: Point[]) => HTMLElement | null} */
@@ -66,3 +69,30 @@ export function historyCard(question, points) {
     hint(plot.lines.map(({ name }, line) => html('span', { class: `key line-${line}` }, name))), historyChart(plot, points),
     folded('Show as a table', table(['When', question.number ? 'Value' : 'Current leader', 'Contributors', 'Liars to flip', 'Status'], rows.reverse())));
 }
+
+export const ROUND_COLUMNS = ['Round', 'Value', 'Range', 'Status'];
+
+/** @param {Rounds[0]} round */
+export const roundRow = ({ question, time, value, low, high, status }) =>
+  [html('a', { href: `#/questions/${question}` }, timeOf(Date.parse(time))), value, low === null ? '–' : `${low} to ${high}`, status];
+
+/** Each round is a bar from low to high, with a dot if it is decided. Wild ranges are cut at the edge. @type {(rounds: Rounds, period: number) => HTMLElement} */
+function seriesChart(rounds, period) {
+  const decided = rounds.filter(({ status }) => status === 'decided');
+  const ends = (decided.length > 0 ? decided : rounds).flatMap(({ value, tolerance }) => [Number(value) - Number(tolerance), Number(value) + Number(tolerance)]);
+  const [least, most] = [Math.min(...ends), Math.max(...ends)];
+  const times = rounds.map(({ time }) => Date.parse(time));
+  const width = (100000 * period) / (times.at(-1) - times[0] + 1000 * period);
+  const y = (value) => Math.min(100, Math.max(0, (100 * (most - value)) / (most - least)));
+  return chartFrame([most, (most + least) / 2, least].map((tick) => tick.toFixed(rounds[0].value.split('.')[1]?.length)), rounds.map(({ value, low, high, status }, i) => {
+    const x = (width * (times[i] - times[0])) / (1000 * period);
+    const top = y(high ?? most);
+    return svg('g', { class: `line-0 ${status}` }, svg('rect', { x: `${x}%`, width: `${width}%`, y: `${top}%`, height: `${Math.max(1, y(low ?? least) - top)}%` }),
+      status === 'decided' && svg('circle', { cx: `${x + width / 2}%`, cy: `${y(value)}%`, r: 2 }));
+  }), [times[0], times.at(-1)].map(timeOf));
+}
+
+/** @type {(title: string, newestFirst: Rounds, period: number) => HTMLElement} */
+export const seriesCard = (title, newestFirst, period) => card('series', 'Latest rounds',
+  hint(theirs(title), '. A bar holds the value of the honest members alone; one without a dot is undecided.'),
+  seriesChart([...newestFirst].reverse(), period), folded('Show as a table', table(ROUND_COLUMNS, newestFirst.map(roundRow))));

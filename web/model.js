@@ -69,7 +69,7 @@ const belief = object({
   calibrated: maybe(object({ label: text, probability: share, decided: isTrue, version: count })),
   standing: maybe(object({ closed: isTrue, lifetime: maybe(number), since_us: count })),
   number: maybe(object({ unit: maybe(text), tolerance: decimal, observed_us: maybe(count), value: maybe(decimal), ranges: maybe(object({ live: range, safe: range })) })),
-  readings: maybe(perMember({ value: decimal })),
+  readings: maybe(perMember({ value: decimal })), round: maybe(object({ step: text, until_us: maybe(count), awaited: perMember({}) })),
   hypotheses: listOf(text, HYPOTHESES_MAX), posterior, log_odds_quanta: logs, flip_margin: count,
   intervals: object({ live: interval, safe: interval }), contributors: count, items: count, height: count, threshold: text,
   lacks: listOf(object({ detail: text }), NOTES_MAX),
@@ -92,7 +92,8 @@ export const readQuestions = object({
 
 const topicFields = {
   topic: topicName, hypotheses: listOf(text, HYPOTHESES_MAX), mode: text, lifetime: number, terms, warning: maybe(text),
-  marking: oneOf('green', 'amber', 'amber+strict', 'red'),
+  marking: oneOf('green', 'amber', 'amber+strict', 'red'), kind: oneOf('list', 'jury', 'series'),
+  secret: isTrue, unit: maybe(text), period: maybe(count), relative_tolerance: maybe(share),
 };
 /** `wanted` is null for a proposal to end the topic. @param {any} value */
 const proposal = (value) => ({
@@ -102,6 +103,13 @@ const proposal = (value) => ({
 
 export const readTopics = object({
   topics: listOf(object({ ...topicFields, subjects: count, listed: count, disputed: count }), PAGE_MAX), proposals: listOf(proposal, PROPOSALS_MAX),
+});
+
+export const readRounds = object({
+  unit: maybe(text),
+  rounds: listOf(object({
+    question: questionId, subject: text, time: like(/^[\d-]{10}T[\d:]{8}Z$/), status, value: decimal, low: maybe(decimal), high: maybe(decimal), tolerance: decimal,
+  }), PAGE_MAX),
 });
 
 const foundFields = {
@@ -117,7 +125,7 @@ export const readOverlap = object({
 export const readEvidence = object({
   evidence: listOf(object({
     member: count, name: text, kind: oneOf('tell', 'retract'), observation: text, executed: isTrue, wall_us: number,
-    llr: maybe(number), loglik: maybe(logs), value: maybe(decimal),
+    llr: maybe(number), loglik: maybe(logs), value: maybe(decimal), vote: maybe(text),
   })),
   counted: maybe(perMember({ loglik: logs })), next: maybe(text),
 });
@@ -173,5 +181,6 @@ export function readBatches(value) {
 /** @typedef {ReturnType<typeof readProofs>['proofs'][0]} Proof */
 /** @typedef {ReturnType<typeof batch>} Batch */
 /** @typedef {ReturnType<typeof terms>} Terms */
+/** @typedef {ReturnType<typeof readRounds>['rounds']} Rounds */
 /** @typedef {ReturnType<typeof readTopics>['topics'][0]} Topic */
 /** @typedef {ReturnType<typeof proposal>} Proposal */

@@ -1,8 +1,8 @@
 // One question's page.
 import { answerOf, basisOf, calibratedLabel, flipMargin, hasLeader, numberScale, posteriorBars, statusChip, uncounted, whatIsMissing } from './belief.js';
 import { certificateCard, forgeryWarning } from './certificate.js';
-import { card, facts, hint, html, render, theirs } from './dom.js';
-import { figure, probability } from './format.js';
+import { card, facts, hint, html, render, theirList, theirs } from './dom.js';
+import { figure, probability, timeOf } from './format.js';
 import { logVerdict } from './group.js';
 import { historyCard } from './history.js';
 import { backToList } from './list.js';
@@ -29,13 +29,17 @@ const questionHead = (question) => [
 const questionNotFound = () => html('div', { class: 'empty' }, html('h1', {}, 'Question not found'),
   hint('The link may belong to another group, or to a subject that nobody reports on any more. A question that was just asked appears here once the group accepts it.'));
 
+/** @param {Question} question */
+const roundWait = ({ round }) => round && html('p', { class: 'notice' }, `Waiting for ${round.step === 'opening' ? 'the opened ballots of ' : ''}`,
+  theirList(round.awaited.map(({ name }) => name)), round.until_us ? `, until ${timeOf(round.until_us / 1000)}.` : '.');
+
 /** @type {(question: Question, reports: Reports) => HTMLElement} */
 const answerCard = (question, reports) => card('belief', 'The group’s answer',
   html('p', { class: 'headline' }, html('span', {}, answerOf(question)),
     hasLeader(question) && html('small', {}, `${probability(question.posterior[question.top])} likely`)),
   question.number ? numberScale(question, reports.readings(question)) : posteriorBars(question),
   accuracyNote(question), supportOf(question), flipMargin(question), html('p', { class: 'notice' }, calibratedLabel(question)),
-  whatIsMissing(question), uncounted(question), basisOf(question));
+  roundWait(question), whatIsMissing(question), uncounted(question), basisOf(question));
 
 /** @param {Question} question */
 const detailsCard = ({ question, mode, family, canary, threshold, height }) => card('details', 'Details', facts({
@@ -87,7 +91,7 @@ export function questionView(id) {
       render(certificate, certificateCard(question));
       render(record, historyCard(question, points), reports.card(question));
       render(details, question.terms && card('terms', 'Terms', termsFacts(question.terms, question), termsOrigin(question)), detailsCard(question));
-      tell.draw(question, reports.all);
+      tell.draw({ ...question, isOpen: question.isOpen && !(question.topic && question.mode !== 'pool') }, reports.all);
     },
   };
 }

@@ -14,9 +14,10 @@ const PAGES_MAX = 256;
 const REST_MS = 1000; // Between two searches, so that a busy question does not keep the member searching.
 
 /** @type {(question: Question, said: Partial<Report>) => import('./dom.js').Child} */
-function claimOf(question, { kind, value, llr, loglik }) {
+function claimOf(question, { kind, observation, value, vote, llr, loglik }) {
   if (kind === 'retract') return 'Withdrew its report';
   if (question.number) return amount(question, value ?? '–');
+  if (loglik === null && llr === null) return theirs(vote ?? (observation === 'commitment' ? 'A secret ballot' : 'Abstains'));
   const logs = loglik ?? [llr, 0];
   const best = Math.max(...logs);
   const others = logs.filter((log) => log < best);

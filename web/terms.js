@@ -7,7 +7,7 @@ import { accuracyOf } from './verify.js';
 
 const WHO_REPORTS = { 0: 'A quorum', 256: 'All members, or a quorum by the deadline' };
 
-/** @type {(terms: Terms, about: {hypotheses: string[], mode: string, lifetime?: number, number?: Question['number']}) => HTMLElement} */
+/** @type {(terms: Terms, about: {hypotheses: string[], mode: string, lifetime?: number, number?: {unit: string}}) => HTMLElement} */
 export function termsFacts(terms, { hypotheses, mode, lifetime, number }) {
   const size = (value) => (number ? theirs(`${value} ${number.unit ?? ''}`.trim()) : odds(value));
   return facts({

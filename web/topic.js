@@ -4,7 +4,8 @@ import { button, card, download, facts, folded, hint, html, render, table, their
 import { choice, field, form, input, select } from './form.js';
 import { figure, plural, probability, sentence, timeOf } from './format.js';
 import { want } from './group.js';
-import { readLookup, readOverlap } from './model.js';
+import { ROUND_COLUMNS, roundRow, seriesCard } from './history.js';
+import { readLookup, readOverlap, readRounds } from './model.js';
 import { readBytes, readJson } from './net.js';
 import { tellCard } from './tell.js';
 import { loadTopics, markingChip, proposalCard, topicTerms } from './topics.js';
@@ -15,6 +16,7 @@ import { checkList, trust } from './trust.js';
 /** @import { Check } from './trust.js' */
 
 const ENTRIES_SHOWN = 25;
+const ROUNDS_SHOWN = 240;
 const FORMATS = { list: 'Plain list', hosts: 'Hosts file', nft: 'nftables sets', rpz: 'Response policy zone', suricata: 'Suricata dataset' };
 const TYPES = { '': 'The format’s default', ip: 'Addresses', domain: 'Domains', url: 'URLs', hash: 'Hashes', email: 'Email addresses', text: 'Other text' };
 const STANDINGS = { listed: 'Listed', disputed: 'Disputed', cleared: 'Cleared', open: 'Not listed', unknown: 'No reports' };
@@ -100,10 +102,29 @@ function listCertificate(name) {
   };
 }
 
+/** The current value of each series, and the chart of one. @param {string} name */
+function seriesCards(name) {
+  const element = html('div', { class: 'stack' });
+  let chosen = null;
+  const choose = (subject) => html('button', { type: 'button', onclick: () => {
+    chosen = subject;
+    want('refresh');
+  } }, theirs(subject));
+  /** @param {number} period */
+  async function load(period) {
+    const { unit, rounds: current } = readRounds(await readJson(`/v1/topics/${name}/current`));
+    const subject = chosen ?? current[0]?.subject;
+    const { rounds } = subject ? readRounds(await readJson(`/v1/topics/${name}/rounds?order=newest&limit=${ROUNDS_SHOWN}&subject=${encodeURIComponent(subject)}`)) : { rounds: [] };
+    render(element, rounds.length > 0 && seriesCard(unit ? `${subject}, in ${unit}` : subject, rounds, period),
+      card('current', 'Current values', subject ? table(['Series', ...ROUND_COLUMNS], current.map((one) => [choose(one.subject), ...roundRow(one)])) : hint('No round is sealed yet.')));
+  }
+  return { element, load };
+}
+
 /** @type {(topic: Topic) => Child} */
 const topicHead = (topic) => [
   html('div', { class: 'actions' }, html('h1', {}, topic.topic), markingChip(topic)),
-  html('div', { class: 'card figures', id: 'counts' }, facts({ Listed: figure(topic.listed), Disputed: figure(topic.disputed), Reported: figure(topic.subjects) })),
+  topic.kind === 'list' && html('div', { class: 'card figures', id: 'counts' }, facts({ Listed: figure(topic.listed), Disputed: figure(topic.disputed), Reported: figure(topic.subjects) })),
 ];
 
 /** @param {string} name @returns {import('./app.js').View} */
@@ -114,20 +135,28 @@ export function topicView(name) {
   const [head, terms, certificate] = ['head', 'later', ''].map((kind) => html('div', { class: `stack ${kind}` }));
   const columns = html('div', { class: 'columns' }, html('div', { class: 'stack' }, lookup.element, terms, overlapCard(name)),
     html('div', { class: 'stack' }, downloadCard(name), certificate, tell.element));
+  const [series, rounds] = [seriesCards(name), html('div', { class: 'stack' })];
   const isOwn = ({ topic }) => topic === name;
   return {
-    element: html('div', { class: 'stack' }, head, columns),
+    element: html('div', { class: 'stack' }, head, columns, rounds),
     title: () => name,
     async load() {
       shown = await loadTopics();
-      if (shown.topics.some(isOwn)) await lookup.load();
+      const topic = shown.topics.find(isOwn);
+      if (topic) await (topic.period ? series.load(topic.period) : lookup.load());
     },
     draw() {
       const topic = shown.topics.find(isOwn);
-      columns.hidden = !topic;
+      columns.hidden = topic?.kind !== 'list';
+      rounds.hidden = !topic || !columns.hidden;
       render(head, topic ? topicHead(topic) : html('div', { class: 'empty' }, html('h1', {}, 'Topic not found'), html('a', { href: '#/topics' }, 'See all topics')));
       if (!topic) return;
-      render(terms, card('terms', 'Terms', topicTerms(topic)), shown.proposals.filter(isOwn).map(proposalCard));
+      const cards = [card('terms', 'Terms', topicTerms(topic)), shown.proposals.filter(isOwn).map(proposalCard)];
+      if (columns.hidden) {
+        render(rounds, topic.period ? series.element : hint('Its subjects are among the ', html('a', { href: '#/' }, 'questions'), '.'), cards);
+        return;
+      }
+      render(terms, cards);
       render(certificate, certificateOf());
       tell.draw({ ...topic, isOpen: true }, []);
     },

@@ -74,6 +74,16 @@ static enum status evidence_form_take_value(struct json *json, void *form) {
     return STATUS_OK;
 }
 
+static enum status evidence_form_take_vote(struct json *json, void *form) {
+    struct draft *draft = form;
+    draft->vote = (struct slice){NULL, 0};
+    TRY(json_peek(json) == 'n' ? json_take_null(json) : json_take_string(json, &draft->vote));
+    draft->item.tell.loglik[0] = 0;
+    draft->item.tell.loglik_count = 1;
+    draft->item.tell.is_value = true;
+    return STATUS_OK;
+}
+
 static enum status evidence_form_take_unit(struct json *json, void *form) {
     TRY(json_take_string(json, &((struct draft *)form)->unit));
     return ((struct draft *)form)->unit.bytes <= UNIT_BYTES_MAX ? STATUS_OK : STATUS_TOO_LARGE;
@@ -143,12 +153,13 @@ enum {
     OBSERVED_AT,
     TOPIC,
     SUBJECT,
+    VOTE,
     TELL_FIELDS
 };
 
 static const struct json_field tell_fields[TELL_FIELDS] = {
     [QUESTION] = {"question", evidence_form_take_question, false, "expected 32 hexadecimal digits"},
-    [OBSERVATION] = {"observation", evidence_form_take_observation, true, "expected text of 1 to 128 bytes"},
+    [OBSERVATION] = {"observation", evidence_form_take_observation, false, "expected text of 1 to 128 bytes"},
     [LLR] = {"llr", evidence_form_take_llr, false, NULL},
     [LOGLIK] = {"loglik", evidence_form_take_loglik, false, "expected a list with one number for each hypothesis"},
     [PROBABILITY] = {"probability", evidence_form_take_probability, false, "expected a number above 0 and below 1"},
@@ -161,6 +172,7 @@ static const struct json_field tell_fields[TELL_FIELDS] = {
                      "expected an RFC 3339 time, or microseconds since 1970"},
     [TOPIC] = {"topic", evidence_form_take_topic, false, "expected the name of a topic"},
     [SUBJECT] = {"subject", evidence_form_take_subject, false, "expected text that is not blank"},
+    [VOTE] = {"vote", evidence_form_take_vote, false, "expected a hypothesis, or null to abstain"},
 };
 
 /* How many of the fields in `mask` are there. */
@@ -177,7 +189,7 @@ static enum status evidence_check_item(const struct item *item, struct refusal *
 }
 
 static enum status evidence_form_check_tell(struct draft *draft, uint32_t present, struct refusal *ret_refusal) {
-    unsigned values = count_of(present, 1u << LLR | 1u << LOGLIK | 1u << PROBABILITY | 1u << VALUE);
+    unsigned values = count_of(present, 1u << LLR | 1u << LOGLIK | 1u << PROBABILITY | 1u << VALUE | 1u << VOTE);
     if (values == 0)
         return refusal_say(
             ret_refusal, STATUS_MISSING,
@@ -191,6 +203,17 @@ static enum status evidence_form_check_tell(struct draft *draft, uint32_t presen
     return evidence_check_item(&draft->item, ret_refusal);
 }
 
+enum status form_settle_listed(const struct draft *draft, struct refusal *ret_refusal) {
+    if (draft->item.kind != ITEM_TELL || draft->encoded.bytes > 0) return STATUS_OK;
+    if (draft->has_vote)
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE, "vote: only a jury takes one, with its topic and subject");
+    if (draft->item.tell.is_value && draft->item.tell.subject.topic.bytes > 0)
+        return refusal_say(ret_refusal, STATUS_WANTS_HYPOTHESES,
+                           "value: this topic is a list, which takes llr, loglik or probability");
+    return draft->has_observation ? STATUS_OK
+                                  : refusal_say(ret_refusal, STATUS_MISSING, "observation: the field is missing");
+}
+
 enum status form_take_tell(struct json *json, struct draft *draft, struct refusal *ret_refusal) {
     struct item_tell *tell = &draft->item.tell;
     uint32_t present;
@@ -200,8 +223,12 @@ enum status form_take_tell(struct json *json, struct draft *draft, struct refusa
     tell->question = (struct question_id){{0}};
     tell->observed_us = 0;
     tell->is_value = false;
+    tell->observation = slice_of_text("none");
     TRY(json_take_object(json, tell_fields, TELL_FIELDS, draft, &present, ret_refusal));
     TRY(evidence_form_check_target(draft, present >> QUESTION & 1, ret_refusal));
+    draft->has_observation = present >> OBSERVATION & 1;
+    draft->has_vote = present >> VOTE & 1;
+    if (present >> QUESTION & 1) TRY(form_settle_listed(draft, ret_refusal));
     tell->has_content = draft->content.bytes > 0;
     tell->content = (struct hash){{0}};
     TRY(evidence_form_check_tell(draft, present, ret_refusal));

@@ -7,7 +7,8 @@
  *     retract  {question, observation}
  *     close    {question}
  *
- * A tell or retract may have {topic, subject} in place of its question, whose id is then left at zeros.
+ * A tell or retract may have {topic, subject} in place of its question, whose id is then left at zeros. Such a tell may
+ * have a vote, and may lack its observation, until api/round.h or form_settle_listed has judged it.
  * Amounts are in nats, durations in seconds. Invariant: a draft that comes back with STATUS_OK satisfies item_valid;
  * the replica does the checks that need the state, such as whether the question exists. */
 #ifndef API_FORM_H
@@ -33,6 +34,9 @@ struct draft {
     /* The value as written. Its decimals and unit depend on the question (form_settle_value). */
     struct slice value;
     struct slice unit; /* empty: not said */
+    bool has_observation;
+    bool has_vote;
+    struct slice vote; /* a hypothesis; with NULL data, an abstention */
 };
 
 /* Each takes one object; the refusal names the field. */
@@ -42,6 +46,8 @@ enum status form_take_tell(struct json *json, struct draft *draft, struct refusa
 /* Converts the value to the question's scale. STATUS_TOO_FINE, STATUS_NOT_A_NUMBER, STATUS_OVER_ITEM_LIMIT, or
  * STATUS_BAD_VALUE for the wrong unit. */
 enum status form_settle_value(struct draft *draft, const struct about *about, struct refusal *ret_refusal) MUST_USE;
+/* Refuses a tell that is made for a jury or a series. */
+enum status form_settle_listed(const struct draft *draft, struct refusal *ret_refusal) MUST_USE;
 enum status form_take_retract(struct json *json, struct draft *draft, struct refusal *ret_refusal) MUST_USE;
 enum status form_take_close(struct json *json, struct draft *draft, struct refusal *ret_refusal) MUST_USE;
 

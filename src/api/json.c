@@ -196,6 +196,13 @@ enum status json_take_bool(struct json *json, bool *ret_value) {
     return STATUS_OK;
 }
 
+enum status json_take_null(struct json *json) {
+    (void)json_peek(json);
+    if (json->end - json->at < 4 || memcmp(json->at, "null", 4) != 0) return other_kind(json);
+    json->at += 4;
+    return STATUS_OK;
+}
+
 /* Arrays and objects. */
 
 enum status json_open_array(struct json *json) {

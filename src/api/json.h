@@ -36,6 +36,7 @@ enum status json_take_string(struct json *json, struct slice *ret_text) MUST_USE
  * for NaN and the infinities, which JSON does not have. */
 enum status json_take_number(struct json *json, struct slice *ret_text) MUST_USE;
 enum status json_take_bool(struct json *json, bool *ret_value) MUST_USE;
+enum status json_take_null(struct json *json) MUST_USE;
 
 /* To read an array, call json_open_array, then take one value each time json_next_element reports more. */
 enum status json_open_array(struct json *json) MUST_USE;

@@ -16,6 +16,7 @@ static bool is_family_closed(const struct machine *machine, const struct record_
 
 /* Follows "the question is already closed", which scripts match. */
 static const char *why_closed(const struct machine *machine, const struct record_belief *belief) {
+    if (record_belief_is_round(belief)) return belief->is_closed ? "its round is sealed" : "voting has ended";
     if (record_belief_is_open(belief)) return "its deadline has passed";
     if (belief->about.lifetime_us > 0) return "it was a standing question and has ended";
     if (belief->status == QUESTION_DECIDED) return "it was decided";

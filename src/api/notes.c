@@ -43,7 +43,7 @@ static bool notes_counts_at_quorum(const struct record_belief *belief) {
 static void put_uncounted(struct note_list *list, const struct machine *machine, const struct record_belief *belief) {
     struct refusal sentence;
     uint32_t heads = machine_heads(machine), quorum = late_quorum(machine);
-    if (belief->contributors > 0 || belief->items == 0) return;
+    if (belief->contributors > 0 || belief->items == 0 || record_belief_is_round(belief)) return;
     if (belief->mode == MODE_POOL) {
         (void)refusal_say(&sentence, STATUS_NOT_ALLOWED,
                           "none of it counts: the members who reported it have no weight");

@@ -20,14 +20,14 @@ void purpose_put_outcome(struct text *text, const struct record_belief *belief) 
         text_put_text(text, "null");
 }
 
-static void purpose_put_string_or_null(struct text *text, struct slice string) {
+void purpose_put_string_or_null(struct text *text, struct slice string) {
     if (string.bytes > 0)
         text_put_string(text, string);
     else
         text_put_text(text, "null");
 }
 
-static void purpose_put_end(struct text *text, const struct record_belief *belief, int64_t value) {
+void purpose_put_end(struct text *text, const struct record_belief *belief, int64_t value) {
     if (value == INT64_MIN || value == INT64_MAX)
         text_put_text(text, "null");
     else

@@ -7,6 +7,9 @@
 
 /* Writes a value with all its decimals, as a string, so that readers don't parse it as floating point. */
 void purpose_put_value(struct text *text, const struct about *about, int64_t value);
+/* The same for an end of a range; null if it is unbounded. */
+void purpose_put_end(struct text *text, const struct record_belief *belief, int64_t value);
+void purpose_put_string_or_null(struct text *text, struct slice string);
 /* The outcome: a hypothesis, or the number, as a string; null without a verdict. */
 void purpose_put_outcome(struct text *text, const struct record_belief *belief);
 /* Further fields: topic, disputed, subject, standing, number; null where there is none. */

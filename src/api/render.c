@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "api/purpose.h"
+#include "api/round.h"
 #include "api/shortfall.h"
 #include "api/terms.h"
 #include "base/check.h"
@@ -193,6 +194,7 @@ void render_belief(struct text *text, const struct notes *notes, const struct re
     if (notes != NULL) {
         render_asker_and_shortfall(text, notes->machine, belief);
         purpose_put_readings(text, notes->machine, belief, finality == FINALITY_LOCAL);
+        round_put(text, notes->machine, belief);
         notes_put(text, notes, belief);
     }
     text_put_text(text, "}");

@@ -21,7 +21,7 @@ static struct terms_decimal terms_decimal_of(int64_t value, uint32_t decimals) {
     return decimal;
 }
 
-static void terms_render_amount(struct text *text, const char *name, int64_t value, uint32_t decimals) {
+void terms_render_amount(struct text *text, const char *name, int64_t value, uint32_t decimals) {
     struct terms_decimal decimal = terms_decimal_of(value, decimals);
     text_format(text, ", \"%s\": %s", name, decimal.text);
 }

@@ -9,6 +9,9 @@
  * "deadline"}, in the units of an ask. `about` matters only for a number, and may be NULL. */
 void terms_render(struct text *text, const struct terms *terms, uint32_t hypotheses_count, const struct about *about);
 
+/* A further field with an exact decimal. */
+void terms_render_amount(struct text *text, const char *name, int64_t value, uint32_t decimals);
+
 /* True if no evidence from `heads` members can reach a verdict under these valid terms. The warning's detail then
  * says what would work. */
 bool terms_warning(const struct terms *terms, uint32_t hypotheses_count, enum question_mode mode, uint32_t heads,

@@ -1,23 +1,27 @@
 /* Topics and proposals about them, as JSON (docs/topics.md). A proposal is one of
  *
- *     {hypotheses, prior | prior_quanta, cap, rho, decide_at, min_margin, min_support, min_contributors, lifetime, marking}
+ *     {kind, and any of that kind's terms}
  *     {proposal: the id of one that waits}    {end: true}    {withdraw: true}
  *
- * Terms that are left out stay as they are; a new topic takes those that TOPIC_THREATS began with. */
+ * Terms that are left out stay as they are; a new topic takes those of topic_terms_default. */
 #ifndef API_TOPIC_H
 #define API_TOPIC_H
 
 #include "api/json.h"
 #include "machine/topic_reads.h"
 
-/* Makes a valid item, which borrows from `name`, the JSON text and the machine. */
+/* Makes a valid item, which borrows from `name`, the JSON text, `scratch` and the machine. */
 enum status topic_form_take(struct json *json, const struct machine *machine, struct slice name,
-                            struct item *ret_item, struct refusal *ret_refusal) MUST_USE;
+                            uint8_t scratch[JURY_STRENGTHS_BYTES_MAX], struct item *ret_item,
+                            struct refusal *ret_refusal) MUST_USE;
 /* A sentence for a status that a topic's name or a proposal got from the machine. Returns `status`. */
 enum status topic_explain(struct slice name, enum status status, struct refusal *ret_refusal);
 
 /* The first bytes of the SHA-256 of a proposal's encoding. */
 struct question_id topic_proposal_id(const struct item *item);
+
+/* As terms_warning, for any kind. */
+bool topic_warning(const struct machine *machine, const struct topic_terms *terms, struct refusal *ret_warning);
 
 void topic_render(struct text *text, const struct machine *machine, const struct machine_topic *topic);
 /* An array of the distinct proposals that wait, each with its voters. */

@@ -1,18 +1,31 @@
-/* Reads proposals about topics (api/topic.h). */
+/* Reads proposals about topics (api/topic.h). The terms that are given are read first, because only the whole object says
+ * which kind's defaults they go over. */
 #include "api/topic.h"
+
+#include <stddef.h>
+#include <stdlib.h>
 
 #include "api/form.h"
 #include "api/number.h"
+#include "base/decimal.h"
+#include "belief/series.h"
 #include "codec/utf8.h"
 #include "crypto/sha256.h"
 
-struct topic_form {
-    struct topic_terms *topic;
-    uint32_t prior_count;
-    struct question_id proposal;
+struct topic_strength {
+    struct slice name;
+    int64_t strength;
 };
 
-static struct topic_terms *topic_form_topic(void *form) { return ((struct topic_form *)form)->topic; }
+struct topic_form {
+    struct topic_terms given;
+    uint32_t prior_count;
+    struct question_id proposal;
+    struct slice tolerance; /* as written; its scale is the series' */
+    struct topic_strength strengths[MEMBERS_MAX];
+};
+
+static struct topic_terms *topic_form_topic(void *form) { return &((struct topic_form *)form)->given; }
 static struct terms *topic_form_terms(void *form) { return &topic_form_topic(form)->terms; }
 
 static enum status topic_take_hypotheses(struct json *json, void *form) {
@@ -78,6 +91,82 @@ static enum status topic_take_marking(struct json *json, void *form) {
     return STATUS_BAD_VALUE;
 }
 
+static enum status topic_take_kind(struct json *json, void *form) {
+    struct slice text;
+    TRY(json_take_string(json, &text));
+    for (enum question_mode mode = MODE_PANEL; mode <= MODE_NUMBER; mode++) {
+        topic_form_topic(form)->mode = mode;
+        if (slice_equal(text, slice_of_text(topic_kind_name(mode)))) return STATUS_OK;
+    }
+    return STATUS_BAD_VALUE;
+}
+
+static enum status topic_take_window(struct json *json, void *form) {
+    return form_take_seconds(json, 1, &topic_form_terms(form)->window_us);
+}
+
+static enum status topic_take_secret(struct json *json, void *form) {
+    return json_take_bool(json, &topic_form_topic(form)->jury.is_secret);
+}
+
+static enum status topic_take_strengths(struct json *json, void *form) {
+    uint32_t *count = &topic_form_topic(form)->jury.strengths_count;
+    if (json_peek(json) != '{') return STATUS_BAD_TYPE;
+    TRY(json_take_mark(json, '{'));
+    while (json_peek(json) != '}') {
+        if (*count == MEMBERS_MAX) return STATUS_TOO_MANY;
+        if (*count > 0) TRY(json_take_mark(json, ','));
+        struct topic_strength *next = &((struct topic_form *)form)->strengths[(*count)++];
+        TRY(json_take_string(json, &next->name));
+        TRY(json_take_mark(json, ':'));
+        TRY(number_take(json, 9, 0, ITEM_LIMIT_QUANTA, &next->strength));
+    }
+    return json_take_mark(json, '}');
+}
+
+static enum status topic_take_verdicts(struct json *json, void *record) {
+    return topic_take_count(json, 0, TRACK_RECORD_MAX, &((struct track_record *)record)->verdicts);
+}
+
+static enum status topic_take_right(struct json *json, void *record) {
+    return topic_take_count(json, 0, TRACK_RECORD_MAX, &((struct track_record *)record)->right);
+}
+
+static enum status topic_take_track_record(struct json *json, void *form) {
+    static const struct json_field fields[] = {{"verdicts", topic_take_verdicts, true, NULL},
+                                               {"right", topic_take_right, true, NULL}};
+    struct track_record *record = &topic_form_terms(form)->track_record;
+    struct refusal refusal;
+    uint32_t present;
+    TRY(json_take_object(json, fields, sizeof fields / sizeof *fields, record, &present, &refusal));
+    return record->right <= record->verdicts ? STATUS_OK : STATUS_BAD_VALUE;
+}
+
+static enum status topic_take_unit(struct json *json, void *form) {
+    struct about *measure = &topic_form_topic(form)->series.measure;
+    TRY(json_take_string(json, &measure->unit));
+    return about_valid(&(struct about){.is_number = true, .unit = measure->unit});
+}
+
+static enum status topic_take_decimals(struct json *json, void *form) {
+    return topic_take_count(json, 0, DECIMALS_MAX, &topic_form_topic(form)->series.measure.decimals);
+}
+
+static enum status topic_take_period(struct json *json, void *form) {
+    uint32_t *period_s = &topic_form_topic(form)->series.period_s;
+    TRY(topic_take_count(json, 0, SERIES_PERIOD_MAX_S, period_s));
+    return *period_s > 0 ? STATUS_OK : STATUS_BAD_VALUE;
+}
+
+static enum status topic_take_tolerance(struct json *json, void *form) {
+    return json_take_number(json, &((struct topic_form *)form)->tolerance);
+}
+
+static enum status topic_take_relative(struct json *json, void *form) {
+    return topic_take_count(json, SERIES_RELATIVE_DECIMALS, SERIES_RELATIVE_ONE,
+                            &topic_form_topic(form)->series.relative);
+}
+
 static enum status topic_take_proposal(struct json *json, void *form) {
     struct slice text;
     TRY(json_take_string(json, &text));
@@ -92,24 +181,84 @@ static enum status topic_take_true(struct json *json, void *form) {
 }
 
 /* The bits of the first fields. */
-enum { TOPIC_HAS_PROPOSAL = 1, TOPIC_HAS_END = 2, TOPIC_HAS_WITHDRAW = 4, TOPIC_HAS_PRIORS = 8 | 16 };
-
-static const struct json_field topic_fields[] = {
-    {"proposal", topic_take_proposal, false, "expected 32 hexadecimal digits"},
-    {"end", topic_take_true, false, "expected true"},
-    {"withdraw", topic_take_true, false, "expected true"},
-    {"prior", topic_take_prior, false, "expected a list of probabilities above 0 that add up to 1"},
-    {"prior_quanta", topic_take_prior_quanta, false, NULL},
-    {"hypotheses", topic_take_hypotheses, false, "expected 2 to 64 texts of up to 128 bytes, none of which is blank"},
-    {"cap", topic_take_cap, false, "expected nats above 0, up to 50000"},
-    {"decide_at", topic_take_decide_at, false, "expected nats above 0, up to 50000"},
-    {"rho", topic_take_rho, false, "expected a number from 0 to 1, with at most 3 decimals"},
-    {"min_margin", topic_take_min_margin, false, "expected a whole number from 0 to 256"},
-    {"min_support", topic_take_min_support, false, "expected a whole number from 0 to 256"},
-    {"min_contributors", topic_take_min_contributors, false, "expected a whole number from 0 to 256"},
-    {"lifetime", topic_take_lifetime, false, "expected seconds above 0, with at most 6 decimals"},
-    {"marking", topic_take_marking, false, "expected green, amber, amber+strict or red"},
+enum {
+    TOPIC_HAS_PROPOSAL = 1,
+    TOPIC_HAS_END = 2,
+    TOPIC_HAS_WITHDRAW = 4,
+    TOPIC_HAS_PRIORS = 8 | 16,
+    TOPIC_HAS_KIND = 32,
+    TOPIC_HAS_HYPOTHESES = 64,
+    TOPIC_HAS_STRENGTHS = 128,
+    TOPIC_HAS_TOLERANCE = 256,
+    TOPIC_HAS_RELATIVE = 512,
+    TOPIC_HAS_TRACK_RECORD = 1024,
 };
+
+/* The kinds that have a term, and whether a track record is void once the term is set. */
+enum {
+    TOPIC_OF_JURY = 1 << MODE_PANEL,
+    TOPIC_OF_LIST = 1 << MODE_POOL,
+    TOPIC_OF_SERIES = 1 << MODE_NUMBER,
+    TOPIC_OF_ALL = 7,
+    TOPIC_DECIDES = 8,
+    TOPIC_OF_ODDS = TOPIC_OF_JURY | TOPIC_OF_LIST | TOPIC_DECIDES,
+};
+
+#define TOPIC_AT(field) offsetof(struct topic_terms, field), sizeof((struct topic_terms *)NULL)->field
+
+/* Name, reader, kinds, its place in the terms if it has just one, and hint. */
+#define TOPIC_TABLE(X)                                                                                               \
+    X("proposal", topic_take_proposal, 0, 0, 0, "expected 32 hexadecimal digits")                                    \
+    X("end", topic_take_true, 0, 0, 0, "expected true")                                                              \
+    X("withdraw", topic_take_true, 0, 0, 0, "expected true")                                                         \
+    X("prior", topic_take_prior, TOPIC_OF_ODDS, TOPIC_AT(terms.prior),                                               \
+      "expected a list of probabilities above 0 that add up to 1")                                                   \
+    X("prior_quanta", topic_take_prior_quanta, TOPIC_OF_ODDS, TOPIC_AT(terms.prior), NULL)                           \
+    X("kind", topic_take_kind, TOPIC_OF_ALL, 0, 0, "expected list, jury or series")                                  \
+    X("hypotheses", topic_take_hypotheses, TOPIC_OF_JURY | TOPIC_OF_LIST, TOPIC_AT(hypotheses),                      \
+      "expected 2 to 64 texts of up to 128 bytes, none of which is blank")                                           \
+    X("strengths", topic_take_strengths, TOPIC_OF_JURY | TOPIC_DECIDES, 0, 0,                                        \
+      "expected an object with nats from 0 to 50 for members' names")                                                \
+    X("tolerance", topic_take_tolerance, TOPIC_OF_SERIES, 0, 0, "expected a number above 0")                         \
+    X("relative_tolerance", topic_take_relative, TOPIC_OF_SERIES, TOPIC_AT(series.relative),                         \
+      "expected a number from 0 to 1, with at most 6 decimals")                                                      \
+    X("track_record", topic_take_track_record, TOPIC_OF_JURY, TOPIC_AT(terms.track_record),                          \
+      "expected an object with the counts verdicts and right")                                                       \
+    X("cap", topic_take_cap, TOPIC_OF_ODDS, TOPIC_AT(terms.cap), "expected nats above 0, up to 50000")               \
+    X("decide_at", topic_take_decide_at, TOPIC_OF_ODDS, TOPIC_AT(terms.decide_at),                                   \
+      "expected nats above 0, up to 50000")                                                                          \
+    X("rho", topic_take_rho, TOPIC_OF_ODDS, TOPIC_AT(terms.rho_thousandths),                                         \
+      "expected a number from 0 to 1, with at most 3 decimals")                                                      \
+    X("min_margin", topic_take_min_margin, TOPIC_OF_ALL | TOPIC_DECIDES, TOPIC_AT(terms.min_margin),                 \
+      "expected a whole number from 0 to 256")                                                                       \
+    X("min_support", topic_take_min_support, TOPIC_OF_ALL | TOPIC_DECIDES, TOPIC_AT(terms.min_support),              \
+      "expected a whole number from 0 to 256")                                                                       \
+    X("min_contributors", topic_take_min_contributors, TOPIC_OF_ALL | TOPIC_DECIDES,                                 \
+      TOPIC_AT(terms.min_contributors), "expected a whole number from 0 to 256")                                     \
+    X("lifetime", topic_take_lifetime, TOPIC_OF_ALL, TOPIC_AT(lifetime_us),                                          \
+      "expected seconds above 0, with at most 6 decimals")                                                           \
+    X("marking", topic_take_marking, TOPIC_OF_ALL, TOPIC_AT(marking), "expected green, amber, amber+strict or red")  \
+    X("window", topic_take_window, TOPIC_OF_JURY | TOPIC_OF_SERIES, TOPIC_AT(terms.window_us),                       \
+      "expected seconds above 0, with at most 6 decimals")                                                           \
+    X("secret", topic_take_secret, TOPIC_OF_JURY, TOPIC_AT(jury.is_secret), "expected true or false")                \
+    X("unit", topic_take_unit, TOPIC_OF_SERIES, TOPIC_AT(series.measure.unit), "expected text of up to 32 bytes")    \
+    X("decimals", topic_take_decimals, TOPIC_OF_SERIES, TOPIC_AT(series.measure.decimals),                           \
+      "expected a whole number from 0 to 15")                                                                        \
+    X("period", topic_take_period, TOPIC_OF_SERIES, TOPIC_AT(series.period_s),                                       \
+      "expected whole seconds, from 1 to a year")
+
+#define TOPIC_FIELD(name, take, ...)        {name, take, false, TOPIC_HINT(__VA_ARGS__)},
+#define TOPIC_HINT(kinds, at, bytes, hint)  hint
+#define TOPIC_PLACE(name, take, ...)        {TOPIC_WHERE(__VA_ARGS__)},
+#define TOPIC_WHERE(kinds, at, bytes, hint) kinds, at, bytes
+
+static const struct json_field topic_fields[] = {TOPIC_TABLE(TOPIC_FIELD)};
+static const struct {
+    unsigned kinds;
+    size_t at, bytes;
+} topic_places[] = {TOPIC_TABLE(TOPIC_PLACE)};
+
+enum { TOPIC_FIELDS_COUNT = sizeof topic_fields / sizeof *topic_fields };
 
 struct question_id topic_proposal_id(const struct item *item) {
     uint8_t bytes[ITEM_BYTES_MAX];
@@ -138,34 +287,122 @@ static enum status topic_find_proposal(const struct machine *machine, const stru
     return refusal_say(ret_refusal, STATUS_NOT_FOUND, "proposal: none with this id waits for this topic");
 }
 
-static enum status topic_check_terms(const struct topic_form *form, uint32_t present, struct refusal *ret_refusal) {
-    if (present & (TOPIC_HAS_PROPOSAL | TOPIC_HAS_END | TOPIC_HAS_WITHDRAW))
-        return refusal_say(ret_refusal, STATUS_BAD_VALUE,
-                           "proposal, end and withdraw take no other field beside them");
+static int topic_strengths_compare(const void *first, const void *second) {
+    struct slice a = ((const struct topic_strength *)first)->name, b = ((const struct topic_strength *)second)->name;
+    return slice_precedes(b, a) - slice_precedes(a, b);
+}
+
+static bool topic_is_member(const struct roster *roster, struct slice name) {
+    for (uint32_t m = 0; m < roster->members; m++)
+        if (roster_has(roster, m) && slice_equal(slice_of_text(roster->names[m]), name)) return true;
+    return false;
+}
+
+/* A misspelt name would leave its member at the cap. */
+static enum status topic_set_strengths(struct topic_form *form, const struct roster *roster,
+                                       uint8_t scratch[JURY_STRENGTHS_BYTES_MAX], struct jury_terms *ret_jury,
+                                       struct refusal *ret_refusal) {
+    struct writer writer = writer_of(scratch, JURY_STRENGTHS_BYTES_MAX);
+    uint32_t count = form->given.jury.strengths_count;
+    qsort(form->strengths, count, sizeof *form->strengths, topic_strengths_compare);
+    for (uint32_t i = 0; i < count; i++) {
+        struct slice name = form->strengths[i].name;
+        if (!topic_is_member(roster, name))
+            return refusal_say(ret_refusal, STATUS_BAD_VALUE, "strengths: no member is called \"%.*s\"",
+                               (int)num_min_size(name.bytes, MEMBER_NAME_BYTES_MAX), (const char *)name.data);
+        if (i > 0 && slice_equal(name, form->strengths[i - 1].name))
+            return refusal_say(ret_refusal, STATUS_DUPLICATE, "strengths: a member is named twice");
+        jury_strength_put(&writer, name, form->strengths[i].strength);
+    }
+    if (writer_status(&writer) != STATUS_OK)
+        return refusal_say(ret_refusal, STATUS_TOO_LARGE,
+                           "strengths: they take more than %d bytes; leave some members at the cap",
+                           JURY_STRENGTHS_BYTES_MAX);
+    ret_jury->strengths_count = count;
+    ret_jury->strengths = writer_slice(&writer);
+    return STATUS_OK;
+}
+
+static enum status topic_set_tolerance(struct slice text, struct topic_terms *terms, struct refusal *ret_refusal) {
+    int64_t tolerance;
+    uint32_t decimals = terms->series.measure.decimals;
+    if (decimal_parse(text, decimals, &tolerance) != STATUS_OK || tolerance < 1 || tolerance > PARAMETER_LIMIT_QUANTA)
+        return refusal_say(
+            ret_refusal, STATUS_BAD_VALUE,
+            "tolerance: expected a number above 0 with at most %u decimals, and at most 13 digits with them",
+            decimals);
+    terms->terms.decide_at = tolerance;
+    terms->terms.cap = series_cap(tolerance);
+    return STATUS_OK;
+}
+
+/* A track record is of the terms that it was counted under, so it goes when one of those is set. */
+static enum status topic_overlay(const struct topic_form *form, uint32_t present, struct topic_terms *terms,
+                                 struct refusal *ret_refusal) {
+    for (uint32_t i = 0; i < TOPIC_FIELDS_COUNT; i++) {
+        if (!(present >> i & 1)) continue;
+        if (!(topic_places[i].kinds >> terms->mode & 1))
+            return refusal_say(ret_refusal, STATUS_BAD_VALUE, "%s: a %s has no such term", topic_fields[i].name,
+                               topic_kind_name(terms->mode));
+        if (topic_places[i].kinds & TOPIC_DECIDES && !(present & TOPIC_HAS_TRACK_RECORD))
+            terms->terms.track_record = (struct track_record){0};
+        memcpy((uint8_t *)terms + topic_places[i].at, (const uint8_t *)&form->given + topic_places[i].at,
+               topic_places[i].bytes);
+    }
+    if (present & TOPIC_HAS_HYPOTHESES) terms->hypotheses_count = form->given.hypotheses_count;
+    return present & TOPIC_HAS_TOLERANCE ? topic_set_tolerance(form->tolerance, terms, ret_refusal) : STATUS_OK;
+}
+
+static enum status topic_check_terms(const struct topic_form *form, uint32_t present, const struct topic_terms *terms,
+                                     struct refusal *ret_refusal) {
     if ((present & TOPIC_HAS_PRIORS) == TOPIC_HAS_PRIORS)
         return refusal_say(ret_refusal, STATUS_DUPLICATE, "give either prior or prior_quanta, not both");
-    if ((present & TOPIC_HAS_PRIORS) != 0 && form->prior_count != form->topic->hypotheses_count)
+    if ((present & TOPIC_HAS_PRIORS) != 0 && form->prior_count != terms->hypotheses_count)
         return refusal_say(ret_refusal, STATUS_WRONG_HYPOTHESES, "prior: expected one number for each hypothesis");
-    enum status status = topic_terms_valid(form->topic);
+    if (topic_is_jury(terms) && terms->hypotheses_count > JURY_HYPOTHESES_MAX)
+        return refusal_say(ret_refusal, STATUS_TOO_MANY, "hypotheses: a jury has at most %d", JURY_HYPOTHESES_MAX);
+    if (topic_is_jury(terms) && terms->terms.cap > ITEM_LIMIT_QUANTA)
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE, "cap: a vote is worth at most 50 nats");
+    enum status status = topic_terms_valid(terms);
     if (status == STATUS_DUPLICATE) return refusal_say(ret_refusal, status, "hypotheses: two of them are the same");
     return status == STATUS_OK ? STATUS_OK : refusal_of(ret_refusal, status, "hypotheses or prior");
 }
 
+/* `topic` comes in as what holds now. */
+static enum status topic_set_terms(struct topic_form *form, uint32_t present, const struct roster *roster,
+                                   uint8_t scratch[JURY_STRENGTHS_BYTES_MAX], struct item_topic *topic,
+                                   struct refusal *ret_refusal) {
+    struct topic_terms *terms = &topic->terms;
+    if (present & (TOPIC_HAS_PROPOSAL | TOPIC_HAS_END | TOPIC_HAS_WITHDRAW))
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE,
+                           "proposal, end and withdraw take no other field beside them");
+    if (topic->is_end) topic_terms_default(present & TOPIC_HAS_KIND ? form->given.mode : MODE_POOL, terms);
+    if (present & TOPIC_HAS_KIND && form->given.mode != terms->mode)
+        return topic_explain(topic->name, STATUS_CONFLICT, ret_refusal);
+    if (topic->is_end && topic_is_series(terms) && !(present & (TOPIC_HAS_TOLERANCE | TOPIC_HAS_RELATIVE)))
+        return refusal_say(ret_refusal, STATUS_MISSING,
+                           "a new series needs a tolerance: how far honest readings may be apart");
+    topic->is_end = false;
+    TRY(topic_overlay(form, present, terms, ret_refusal));
+    if (present & TOPIC_HAS_STRENGTHS) TRY(topic_set_strengths(form, roster, scratch, &terms->jury, ret_refusal));
+    return topic_check_terms(form, present, terms, ret_refusal);
+}
+
 enum status topic_form_take(struct json *json, const struct machine *machine, struct slice name,
-                            struct item *ret_item, struct refusal *ret_refusal) {
-    struct topic_form form = {.topic = &ret_item->topic.terms};
-    struct machine_topic now;
+                            uint8_t scratch[JURY_STRENGTHS_BYTES_MAX], struct item *ret_item,
+                            struct refusal *ret_refusal) {
+    struct topic_form form = {.prior_count = 0};
+    struct machine_topic now = {.subjects = 0};
     uint32_t present;
     enum status found = machine_find_topic(machine, name, &now);
-    if (found != STATUS_OK) topic_terms_threats(&now.record.terms);
     *ret_item = (struct item){.kind = ITEM_TOPIC, .topic = {name, found != STATUS_OK, now.record.terms}};
-    TRY(json_take_object(json, topic_fields, sizeof topic_fields / sizeof topic_fields[0], &form, &present,
-                         ret_refusal));
+    TRY(json_take_object(json, topic_fields, TOPIC_FIELDS_COUNT, &form, &present, ret_refusal));
     if (json_end(json) != STATUS_OK) return refusal_of(ret_refusal, STATUS_TRAILING_BYTES, "after the object");
     if (present == TOPIC_HAS_WITHDRAW) return STATUS_OK;
     if (present == TOPIC_HAS_PROPOSAL) return topic_find_proposal(machine, &form.proposal, ret_item, ret_refusal);
-    ret_item->topic.is_end = present == TOPIC_HAS_END;
-    if (!ret_item->topic.is_end) return topic_check_terms(&form, present, ret_refusal);
+    if (present != TOPIC_HAS_END)
+        return topic_set_terms(&form, present, machine_roster(machine), scratch, &ret_item->topic, ret_refusal);
+    ret_item->topic.is_end = true;
     return found == STATUS_OK ? STATUS_OK : topic_explain(name, found, ret_refusal);
 }
 
@@ -185,6 +422,10 @@ enum status topic_explain(struct slice name, enum status status, struct refusal 
     case STATUS_WRONG_HYPOTHESES:
         return refusal_say(ret_refusal, status,
                            "a topic keeps its hypotheses, since its reports stay: propose a new topic");
+    case STATUS_CONFLICT:
+        return refusal_say(
+            ret_refusal, status,
+            "a topic keeps its kind, secrecy, unit, decimals and period, since its reports stay: propose a new topic");
     case STATUS_NOT_ALLOWED:
         return refusal_say(ret_refusal, status,
                            "a topic's marking can't be weakened, and \"" TOPIC_THREATS "\" can't be ended");

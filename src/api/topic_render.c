@@ -4,26 +4,94 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "api/late.h"
+#include "api/purpose.h"
 #include "api/render.h"
 #include "api/terms.h"
 #include "base/check.h"
 #include "base/decimal.h"
+#include "belief/huber.h"
+#include "belief/jury.h"
+
+/* Whether all members at full weight would decide for some hypothesis by voting for it. */
+static bool topic_jury_can_decide(const struct machine *machine, const struct topic_terms *terms) {
+    const struct roster *roster = machine_roster(machine);
+    uint32_t weights[MEMBERS_MAX];
+    int64_t strengths[MEMBERS_MAX], votes[MEMBERS_MAX];
+    const struct question_context context = {.members = roster->members,
+                                             .heads = roster_heads(roster),
+                                             .quorum = late_quorum(machine),
+                                             .weights = weights};
+    struct question_result result = {.decided = false};
+    for (uint32_t j = 0; j < terms->hypotheses_count && !result.decided; j++) {
+        for (uint32_t m = 0; m < roster->members; m++) {
+            weights[m] = roster_has(roster, m) ? HUBER_WEIGHT_ONE : 0;
+            strengths[m] = jury_strength_of(terms, slice_of_text(roster->names[m]));
+            votes[m] = j;
+        }
+        jury_evaluate(terms, &context, strengths, votes, &result);
+    }
+    return result.decided;
+}
+
+bool topic_warning(const struct machine *machine, const struct topic_terms *terms, struct refusal *ret_warning) {
+    uint32_t heads = machine_heads(machine);
+    if (!topic_is_jury(terms))
+        return terms_warning(&terms->terms, terms->hypotheses_count, terms->mode, heads, ret_warning);
+    if (topic_jury_can_decide(machine, terms)) return false;
+    (void)refusal_say(ret_warning, STATUS_BAD_VALUE,
+                      "nothing can ever be decided under these terms, even if all %" PRIu32
+                      " members vote alike; lower decide-at, or the counts of members that they ask for",
+                      heads);
+    return true;
+}
+
+static void topic_render_jury(struct text *text, const struct jury_terms *jury) {
+    struct reader reader = reader_of(jury->strengths);
+    text_format(text, ", \"secret\": %s, \"strengths\": {", jury->is_secret ? "true" : "false");
+    for (uint32_t i = 0; i < jury->strengths_count; i++) {
+        uint8_t nats[ABOUT_VALUE_BYTES_MAX];
+        struct writer writer = writer_of(nats, sizeof nats);
+        struct slice name;
+        int64_t strength;
+        MUST(jury_strength_take(&reader, &name, &strength));
+        decimal_put(&writer, strength, 9);
+        if (i > 0) text_put_text(text, ", ");
+        text_put_string(text, name);
+        text_format(text, ": %.*s", (int)writer.bytes, (const char *)nats);
+    }
+    text_put_text(text, "}");
+}
+
+static void topic_render_series(struct text *text, const struct topic_terms *terms) {
+    const struct series_terms *series = &terms->series;
+    text_put_text(text, ", \"unit\": ");
+    purpose_put_string_or_null(text, series->measure.unit);
+    terms_render_amount(text, "decimals", series->measure.decimals, 0);
+    terms_render_amount(text, "period", series->period_s, 0);
+    terms_render_amount(text, "tolerance", terms->terms.decide_at, series->measure.decimals);
+    terms_render_amount(text, "relative_tolerance", series->relative, SERIES_RELATIVE_DECIMALS);
+}
 
 static void topic_render_terms(struct text *text, const struct machine *machine, const struct topic_terms *terms) {
     uint8_t seconds[ABOUT_VALUE_BYTES_MAX];
     struct writer writer = writer_of(seconds, sizeof seconds);
     struct refusal warning;
+    render_word(text, "kind", topic_kind_name(terms->mode));
+    text_put_text(text, ", \"hypotheses\": [");
     for (uint32_t j = 0; j < terms->hypotheses_count; j++) {
-        text_put_text(text, j > 0 ? ", " : ", \"hypotheses\": [");
+        if (j > 0) text_put_text(text, ", ");
         text_put_string(text, terms->hypotheses[j]);
     }
     decimal_put(&writer, (int64_t)terms->lifetime_us, 6);
     text_format(text, "], \"lifetime\": %.*s", (int)writer.bytes, (const char *)seconds);
     render_word(text, "mode", question_mode_name(terms->mode));
     render_word(text, "marking", marking_names[terms->marking]);
+    if (topic_is_jury(terms)) topic_render_jury(text, &terms->jury);
+    if (topic_is_series(terms)) topic_render_series(text, terms);
     text_put_text(text, ", \"terms\": ");
-    terms_render(text, &terms->terms, terms->hypotheses_count, NULL);
-    if (!terms_warning(&terms->terms, terms->hypotheses_count, terms->mode, machine_heads(machine), &warning)) return;
+    terms_render(text, &terms->terms, terms->hypotheses_count, &terms->series.measure);
+    if (!topic_warning(machine, terms, &warning)) return;
     text_put_text(text, ", \"warning\": ");
     text_put_string(text, slice_of_text(warning.detail));
 }

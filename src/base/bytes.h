@@ -32,6 +32,13 @@ static inline bool slice_equal(struct slice a, struct slice b) {
     return a.bytes == b.bytes && (a.bytes == 0 || memcmp(a.data, b.data, a.bytes) == 0);
 }
 
+/* By their bytes; a prefix comes first. */
+static inline bool slice_precedes(struct slice a, struct slice b) {
+    size_t bytes = a.bytes < b.bytes ? a.bytes : b.bytes;
+    int order = bytes > 0 ? memcmp(a.data, b.data, bytes) : 0;
+    return order != 0 ? order < 0 : a.bytes < b.bytes;
+}
+
 static inline bool hash_equal(const struct hash *a, const struct hash *b) {
     return memcmp(a->bytes, b->bytes, HASH_BYTES) == 0;
 }

@@ -29,6 +29,7 @@ enum {
     RULES_READINGS = 5,      /* a number's readings go by their time, and its margin is that of the published value */
     RULES_WAITING = 5,       /* a question can wait for all members */
     RULES_TOPICS = 5,        /* terms that a quorum adopts, with their subjects and lists under tries */
+    RULES_ROUNDS = 5,        /* topics can be juries or series, whose subjects are sealed once */
 
     RULES_LATEST_DATE = 5, /* block time is the latest date in the block, which one member cannot hold back */
     RULES_SHARED_WORK = 5, /* each member has a share of the families, and of a block's work */

@@ -86,7 +86,8 @@
     X(OLDER_RULES, "this needs newer rules than the group uses: its members can vote to raise them")                 \
     X(WANTS_NUMBER, "this question takes a number, not evidence for a hypothesis")                                   \
     X(WANTS_HYPOTHESES, "this question takes evidence for a hypothesis, not a number")                               \
-    X(UNKNOWN_TOPIC, "no such topic")
+    X(UNKNOWN_TOPIC, "no such topic")                                                                                \
+    X(WANTS_VOTE, "this topic is a jury: it takes a vote for one of its hypotheses, or an abstention")
 
 enum status {
 #define STATUS_ENUM(code, text) STATUS_##code,

@@ -1,7 +1,7 @@
 belief_lib = static_library('belief',
   'capped.c', 'decision.c', 'fusion.c', 'huber.c', 'listing.c', 'load.c', 'margin.c', 'panel.c', 'pooling.c', 'question.c', 'queue.c', 'reach.c', 'reading.c',
-  'save.c', 'table.c',
+  'jury.c', 'save.c', 'series.c', 'table.c',
   include_directories: source_root,
-  dependencies: [base_dep, crypto_dep, quorum_dep])
+  dependencies: [base_dep, crypto_dep, quorum_dep, wire_dep])
 belief_dep = declare_dependency(link_with: belief_lib, include_directories: source_root,
-  dependencies: [base_dep, crypto_dep, quorum_dep])
+  dependencies: [base_dep, crypto_dep, quorum_dep, wire_dep])

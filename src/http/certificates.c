@@ -113,7 +113,13 @@ void certificates_handle_topic(struct request *request) {
     struct http_claim claim = {.name.topic = slice_of_text(request->topic)};
     struct machine_topic topic;
     struct subject subject;
-    if (!topics_find_named(request, &topic)) return;
+    if (!(request->subject == NULL ? topics_find_kind(request, MODE_POOL, &topic)
+                                   : topics_find_named(request, &topic)))
+        return;
+    if (!topic_is_list(&topic.record.terms) || request->rounds.has_time) {
+        if (rounds_find(request, &topic)) certificates_handle_question(request);
+        return;
+    }
     if (request->subject == NULL) {
         certificates_answer_claim(request, claim, CERTIFICATES_LIST_WAIT_MS);
         return;

@@ -8,6 +8,7 @@
 
 #include "api/purpose.h"
 #include "api/render.h"
+#include "api/round.h"
 #include "base/check.h"
 #include "base/num.h"
 #include "http/resource.h"
@@ -24,7 +25,7 @@ enum { HISTORY_PORTION = 64 * 1024, HISTORY_LOOKUP_WORK = 4096 };
 struct history_portion {
     struct request *request;
     struct history_page *page;
-    struct about about; /* of the question */
+    const struct record_belief *belief;
     int64_t number;
     uint64_t work;
     uint64_t wall_us; /* of the batch that is read */
@@ -46,10 +47,14 @@ static void put_nats(struct text *text, int64_t quanta) {
     text_format(text, ".%0*" PRIu64, digits, fraction);
 }
 
-static void put_said(struct text *text, const struct about *about, const struct item_tell *tell) {
+static void put_said(struct text *text, const struct record_belief *belief, const struct item_tell *tell) {
+    if (tell->is_value && record_belief_is_round(belief) && !belief->about.is_number) {
+        round_put_vote(text, belief, tell->loglik[0]);
+        return;
+    }
     if (tell->is_value) {
         text_put_text(text, ", \"value\": ");
-        purpose_put_value(text, about, tell->loglik[0]);
+        purpose_put_value(text, &belief->about, tell->loglik[0]);
         return;
     }
     if (tell->loglik_count == 1) {
@@ -65,8 +70,8 @@ static void put_said(struct text *text, const struct about *about, const struct 
     text_put_text(text, "]");
 }
 
-static void put_tell(struct text *text, const struct about *about, const struct item_tell *tell) {
-    put_said(text, about, tell);
+static void put_tell(struct text *text, const struct record_belief *belief, const struct item_tell *tell) {
+    put_said(text, belief, tell);
     text_put_text(text, ", \"content\": ");
     if (tell->has_content) {
         text_put_hex(text, tell->content.bytes, HASH_BYTES);
@@ -91,7 +96,7 @@ static void history_put_item(const struct history_portion *portion, const struct
                 page->at.minor, page->at.least, portion->wall_us, portion->is_executed ? "true" : "false");
     text_format(text, ", \"kind\": \"%s\", \"observation\": ", is_tell ? "tell" : "retract");
     text_put_string(text, is_tell ? item->tell.observation : item->retract.observation);
-    if (is_tell) put_tell(text, &portion->about, &item->tell);
+    if (is_tell) put_tell(text, portion->belief, &item->tell);
     text_put_text(text, "}");
 }
 
@@ -223,7 +228,7 @@ static bool history_put_portion(struct request *request) {
     if (!request->has_begun) history_begin_page(request);
     if (follow_is_whole(index) && !follow_reach(index, request->asked_height, CATALOG_BY_NUMBER)) return false;
     struct history_portion portion = {
-        .request = request, .page = &request->evidence, .about = question.belief.about, .number = question.number};
+        .request = request, .page = &request->evidence, .belief = &question.belief, .number = question.number};
     while (portion.work < HISTORY_PORTION)
         if (!history_advance(&portion)) return true;
     return false;

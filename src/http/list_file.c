@@ -190,7 +190,7 @@ void list_file_handle(struct request *request) {
             answer_refusal(request, &refusal);
             return;
         }
-        if (!topics_find_named(request, &topic)) return;
+        if (!topics_find_kind(request, MODE_POOL, &topic)) return;
         struct list_file wanted = list_file_wanted(request, &topic.record);
         if (list_file_answer_kept(request, &wanted)) return;
     }

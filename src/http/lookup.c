@@ -141,7 +141,7 @@ void lookup_handle(struct request *request) {
     struct lookup_run *run = &request->lookup;
     struct machine_topic topic;
     bool is_first = !request->is_long_read;
-    if (!topics_find_named(request, &topic) || (is_first && !lookup_begin(request))) return;
+    if (!topics_find_kind(request, MODE_POOL, &topic) || (is_first && !lookup_begin(request))) return;
     if (!(is_first && lookup_portion(request)) && !portions_run(request, lookup_portion)) return;
     if (run->count == 0 && !request->route->has_body) {
         answer_sentence(request, STATUS_BAD_FORMAT, "subject: give the subject to look up");

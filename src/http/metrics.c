@@ -13,7 +13,7 @@ struct metric {
     uint64_t value;
 };
 
-static void metrics_put_head(struct text *text, const char *name, const char *type, const char *help) {
+void metrics_put_head(struct text *text, const char *name, const char *type, const char *help) {
     text_format(text, "# HELP credimus_%s %s\n# TYPE credimus_%s %s\n", name, help, name, type);
 }
 
@@ -233,7 +233,7 @@ static const struct {
 };
 
 /* Quotes, backslashes and line breaks are the only characters to escape, and names have none of the last. */
-static void metrics_put_label(struct text *text, const char *name) {
+void metrics_put_label(struct text *text, const char *name) {
     for (; *name != '\0'; name++) {
         if (*name == '"' || *name == '\\') text_put_text(text, "\\");
         text_put(text, name, 1);

@@ -30,4 +30,8 @@ void metrics_put(struct text *text, struct replica *replica, struct replica_time
                  const struct http_kept *kept);
 void metrics_put_topics(struct text *text, struct replica *replica, const struct objectors *objectors);
 
+/* For metrics that other files write: the lines before a family, and the escaped value of a label. */
+void metrics_put_head(struct text *text, const char *name, const char *type, const char *help);
+void metrics_put_label(struct text *text, const char *name);
+
 #endif

@@ -76,7 +76,7 @@ static bool own_reports_begin(struct request *request, struct own_reports *ret_p
     *ret_page = (struct own_reports){.machine = http_machine(request->http),
                                      .self = http_self(request->http),
                                      .now_us = http_now(request->http).wall_us};
-    if (!topics_find_named(request, &ret_page->topic)) return false;
+    if (!topics_find_kind(request, MODE_POOL, &ret_page->topic)) return false;
     text_put_text(&ret_page->text, "{\"subjects\": [");
     return true;
 }

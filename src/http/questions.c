@@ -90,7 +90,8 @@ static void questions_put_in_topics(struct questions_found *found, struct slice 
         struct question_id id;
         uint64_t at;
         MUST(machine_subject_id(machine, &(struct item_subject){topic.record.name, subject}, &id));
-        if (machine_find_question(machine, &id, &at) == STATUS_OK && machine_is_subject(at))
+        if (topic_is_jury(&topic.record.terms) ||
+            (machine_find_question(machine, &id, &at) == STATUS_OK && machine_is_subject(at)))
             questions_put_found(found, &id);
     }
 }

@@ -30,6 +30,7 @@ enum { ANSWER_HEADERS_MAX = 3, ANSWER_HEADER_BYTES = 48 };
 struct submission {
     uint64_t accepted;
     uint64_t duplicates; /* said before, word for word */
+    uint64_t late;       /* votes and readings that were skipped, because their rounds had closed */
     bool is_placed;      /* there is at least one item, so the positions below are valid */
     uint64_t first_seq;
     uint64_t seq;
@@ -71,6 +72,15 @@ struct history_page {
     bool is_damaged; /* the next batch is being refetched, so the page ends before it */
 };
 
+/* Which rounds of a series. */
+struct rounds_wanted {
+    bool has_time;
+    uint64_t at_us; /* of one round, or the last of many */
+    uint64_t since_us;
+    bool is_back;
+    const char *after; /* the name of a series; NULL: from the first */
+};
+
 /* http/ready.h says what it may refer to. */
 struct request {
     struct http *http;
@@ -93,6 +103,7 @@ struct request {
     struct receipts_wanted receipt; /* of the route of receipts */
     struct snapshots_wanted chunk;  /* of the route of chunks */
     struct lists_wanted list;       /* of the route of lists */
+    struct rounds_wanted rounds;
     bool is_taxii;
     struct taxii_wanted taxii;
     enum ack ack;

@@ -68,8 +68,20 @@ void questions_handle_history(struct request *request);
 /* topics.c, lookup.c */
 /* The topic that the path names. False: there is none, and the request is answered. */
 bool topics_find_named(struct request *request, struct machine_topic *ret_topic);
+/* The same, but it also refuses a topic of another kind. */
+bool topics_find_kind(struct request *request, enum question_mode mode, struct machine_topic *ret_topic);
 void topics_handle_list(struct request *request);
 void topics_handle_one(struct request *request);
+
+/* rounds.c */
+extern const struct argument_kind rounds_at, rounds_since, rounds_order, rounds_after;
+/* Sets the request's id to that of its subject or, in a series, of the round that it asks for or else the latest sealed one.
+ * False: as in questions_find. */
+bool rounds_find(struct request *request, const struct machine_topic *topic);
+void rounds_handle_one(struct request *request);
+void rounds_handle_series(struct request *request);
+void rounds_handle_current(struct request *request);
+void rounds_put_metrics(struct text *text, struct http *http);
 void lookup_handle(struct request *request);
 
 /* reads.c */

@@ -64,6 +64,14 @@ const struct route routes[] = {
         .keys = {key_topic}, .arguments = {{"subject", &argument_subject, NULL}}},
     {"POST", "/v1/topics/{topic}/lookup", ROLE_READ, .handle = lookup_handle, .has_body = true, .is_volatile = true,
         .keys = {key_topic}},
+    {"GET", "/v1/topics/{topic}/question", ROLE_READ, .handle = rounds_handle_one, .keys = {key_topic},
+        .arguments = {{"subject", &argument_subject, NULL}, {"at", &rounds_at, NULL},
+                      {"read", &argument_read, "committed"}}},
+    {"GET", "/v1/topics/{topic}/rounds", ROLE_READ, .handle = rounds_handle_series, .keys = {key_topic},
+        .arguments = {{"subject", &argument_subject, NULL}, {"since", &rounds_since, NULL}, {"until", &rounds_at, NULL},
+                      {"order", &rounds_order, "oldest"}, {"limit", &argument_limit, "1000"}}},
+    {"GET", "/v1/topics/{topic}/current", ROLE_READ, .handle = rounds_handle_current, .keys = {key_topic},
+        .arguments = {{"after", &rounds_after, NULL}, {"limit", &argument_limit, "1000"}}},
 
     /* What can be verified offline. */
     {"GET", "/v1/certificates", ROLE_READ, .handle = certificates_handle_list, .arguments = {ROUTE_PAGED("100")}},
@@ -72,7 +80,7 @@ const struct route routes[] = {
     {"GET", "/v1/certificates/families/{+family}", ROLE_READ, .handle = certificates_handle_family,
         .keys = {key_family}, .arguments = {ROUTE_FIRST_EPOCH}},
     {"GET", "/v1/topics/{topic}/certificate", ROLE_READ, .handle = certificates_handle_topic,
-        .keys = {key_topic}, .arguments = {{"subject", &argument_subject, NULL}, ROUTE_FIRST_EPOCH}},
+        .keys = {key_topic}, .arguments = {{"subject", &argument_subject, NULL}, {"at", &rounds_at, NULL}, ROUTE_FIRST_EPOCH}},
     {"GET", "/v1/receipts/{+entry}", ROLE_READ, .handle = receipts_handle,
         .keys = {key_receipt}, .arguments = {{"alg", &argument_algorithm, NULL}}},
     {"GET", "/v1/proofs", ROLE_READ, .handle = proofs_handle_list, .arguments = {ROUTE_PAGED("1000")}},

@@ -79,7 +79,7 @@ void stances_handle_overlap(struct request *request) {
     const char *names[MEMBERS_MAX] = {0};
     struct machine_topic topic;
     struct text text = {0};
-    if (!topics_find_named(request, &topic) || !portions_run(request, stances_portion)) return;
+    if (!topics_find_kind(request, MODE_POOL, &topic) || !portions_run(request, stances_portion)) return;
     for (uint32_t m = 0; m < roster->members; m++)
         if (roster_has(roster, m)) names[m] = roster->names[m];
     json_t *json = overlap_json(&http_lists(request->http)->scan->overlap, names);

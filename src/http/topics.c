@@ -12,6 +12,16 @@ bool topics_find_named(struct request *request, struct machine_topic *ret_topic)
     return false;
 }
 
+bool topics_find_kind(struct request *request, enum question_mode mode, struct machine_topic *ret_topic) {
+    struct refusal refusal;
+    if (!topics_find_named(request, ret_topic)) return false;
+    if (ret_topic->record.terms.mode == mode) return true;
+    (void)refusal_say(&refusal, STATUS_CONFLICT, "the topic \"%s\" is a %s, not a %s", request->topic,
+                      topic_kind_name(ret_topic->record.terms.mode), topic_kind_name(mode));
+    answer_refusal(request, &refusal);
+    return false;
+}
+
 void topics_handle_list(struct request *request) {
     const struct machine *machine = http_machine(request->http);
     struct machine_topic topic;

@@ -7,6 +7,7 @@
 #include "api/late.h"
 #include "api/proposal.h"
 #include "api/room.h"
+#include "api/round.h"
 #include "api/terms.h"
 #include "api/topic.h"
 #include "base/check.h"
@@ -25,6 +26,7 @@ static enum status refuse_item(const struct request *request, enum item_kind kin
         const char *sentence;
     } sentences[] = {
         {ITEM_TELL, STATUS_BAD_HASH, "content: it does not match the SHA-256 in the item before it"},
+        {ITEM_RETRACT, STATUS_NOT_ALLOWED, "a vote or a reading of a series can't be retracted"},
         {ITEM_ASK, STATUS_NOT_ALLOWED,
          "the family belongs to the member that asked its first question: choose another name"},
         {ITEM_ASK, STATUS_CONFLICT,
@@ -331,11 +333,14 @@ static enum status settle_tell(const struct request *request, uint64_t wall_us, 
     struct record_belief belief;
     bool may_be_early = tell->observed_us > wall_us + FUTURE_US;
     bool is_value_text = tell->is_value && draft->encoded.bytes == 0;
-    if (!is_value_text && !may_be_early) return STATUS_OK;
+    if (!tell->is_value && !may_be_early) return STATUS_OK;
     if (tell->subject.topic.bytes > 0)
         belief.about = (struct about){.subject = tell->subject.text};
     else if (!find_belief(request, &tell->question, &belief))
         return STATUS_OK; /* and so it will be refused */
+    else if (record_belief_is_round(&belief))
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE,
+                           "question: in a jury or a series, give the topic and the subject instead");
     if (may_be_early && !about_is_plain(&belief.about))
         return refusal_say(ret_refusal, STATUS_BAD_VALUE,
                            "observed_at: this is in the future by this member's clock");
@@ -343,18 +348,86 @@ static enum status settle_tell(const struct request *request, uint64_t wall_us, 
 }
 
 /* Gives the id to an item that names its subject, whatever id and spelling an encoded one came with. */
-static enum status settle_subject_id(const struct request *request, struct draft *draft,
-                                     struct refusal *ret_refusal) {
+static enum status settle_named_subject(const struct request *request, uint64_t wall_us, struct draft *draft,
+                                        struct machine_topic *ret_topic, struct refusal *ret_refusal) {
+    const struct machine *machine = http_machine(request->http);
+    const struct topic_terms *terms = &ret_topic->record.terms;
     struct item *item = &draft->item;
     bool is_tell = item->kind == ITEM_TELL;
     struct item_subject *subject = is_tell ? &item->tell.subject : &item->retract.subject;
     if (draft->encoded.bytes > 0)
         subject->text = slice_of(draft->subject, writes_spell(subject->text, draft->subject));
-    draft->encoded = slice_of(NULL, 0);
     if (item_valid(item) != STATUS_OK) return refusal_of(ret_refusal, STATUS_BAD_VALUE, "subject");
-    enum status status = machine_subject_id(http_machine(request->http), subject,
-                                            is_tell ? &item->tell.question : &item->retract.question);
-    return status == STATUS_OK ? STATUS_OK : topic_explain(subject->topic, status, ret_refusal);
+    enum status status = machine_find_topic(machine, subject->topic, ret_topic);
+    if (status != STATUS_OK) return topic_explain(subject->topic, status, ret_refusal);
+    TRY(topic_is_list(terms) ? form_settle_listed(draft, ret_refusal)
+                             : round_form_settle(draft, terms, wall_us, ret_refusal));
+    draft->encoded = slice_of(NULL, 0);
+    MUST(machine_subject_id(machine, subject, is_tell ? &item->tell.question : &item->retract.question));
+    return STATUS_OK;
+}
+
+/* Rounds. */
+
+/* The state forgets a sealed round, so only the members keep it from being judged again. */
+static enum status submit_unless_sealed(struct request *request, struct replica_time now, const struct draft *draft) {
+    struct index_question question;
+    enum status status = index_find(request->http->index, &draft->item.tell.question, &question);
+    if (status == STATUS_OK && record_belief_is_round(&question.belief) && question.belief.is_closed)
+        return STATUS_QUESTION_CLOSED;
+    return status == STATUS_BUSY ? STATUS_UNAVAILABLE : submit_item(request, now, draft);
+}
+
+/* A sensor goes on measuring, and a file has old rows: a further reading in a round is a duplicate, and a late one is
+ * skipped. So is a late vote in a request that may be partial. */
+static enum status submit_in_round(struct request *request, struct replica_time now, const struct topic_terms *terms,
+                                   struct draft *draft, struct refusal *ret_refusal) {
+    struct submission *s = &request->submission;
+    uint8_t bytes[ITEM_BYTES_MAX];
+    struct writer writer = writer_of(bytes, sizeof bytes);
+    struct dedup_place place;
+    enum status status =
+        terms->jury.is_secret ? replica_hide_vote(http_replica(request->http), &draft->item.tell) : STATUS_OK;
+    if (status == STATUS_OK) status = submit_unless_sealed(request, now, draft);
+    if (status == STATUS_UNAVAILABLE)
+        return refusal_say(ret_refusal, STATUS_BUSY, "the member is rebuilding its index; try again in a moment");
+    if (status != STATUS_QUESTION_CLOSED && status != STATUS_DUPLICATE_OBSERVATION)
+        return status == STATUS_OK ? STATUS_OK : refuse_draft(request, draft, status, ret_refusal);
+    const struct hashed_item hashed = writes_hash(request->http, draft, &writer);
+    enum dedup_answer before = dedup_find(&request->http->index->dedup, &hashed, &place);
+    bool is_second = before != DEDUP_UNKNOWN || status == STATUS_DUPLICATE_OBSERVATION;
+    if (before == DEDUP_SAME || (is_second && topic_is_series(terms))) {
+        s->duplicates++;
+        if (before != DEDUP_UNKNOWN) note_place(s, place);
+        return STATUS_OK;
+    }
+    if (is_second)
+        return refusal_say(ret_refusal, STATUS_DUPLICATE_OBSERVATION,
+                           "this member has voted on this subject already, and a vote can't be changed");
+    if (topic_is_jury(terms) && !request->may_be_partial)
+        return refusal_say(ret_refusal, STATUS_QUESTION_CLOSED, "too late: voting on this subject has ended");
+    s->late++;
+    if (s->ignored.status == STATUS_OK)
+        (void)refusal_say(&s->ignored, STATUS_QUESTION_CLOSED,
+                          "too late: the round had closed, so what was said in it was skipped");
+    return STATUS_OK;
+}
+
+/* Lists of items. */
+
+static enum status submit_draft(struct request *request, struct replica_time now, struct draft *draft,
+                                struct refusal *ret_refusal) {
+    struct machine_topic topic;
+    bool is_ask = draft->item.kind == ITEM_ASK;
+    if (item_subject_of(&draft->item) != NULL) {
+        TRY(settle_named_subject(request, now.wall_us, draft, &topic, ret_refusal));
+        if (!topic_is_list(&topic.record.terms))
+            return submit_in_round(request, now, &topic.record.terms, draft, ret_refusal);
+    }
+    if (draft->item.kind == ITEM_TELL) TRY(settle_tell(request, now.wall_us, draft, ret_refusal));
+    enum status status = is_ask ? submit_listed_ask(request, draft) : submit_item(request, now, draft);
+    if (!is_ask && may_be_repeated(status)) return judge_repeated(request, draft, status, ret_refusal);
+    return status == STATUS_OK ? STATUS_OK : refuse_draft(request, draft, status, ret_refusal);
 }
 
 /* Until the end of the list (STATUS_NOT_FOUND) or the first item that is refused. */
@@ -363,15 +436,7 @@ static enum status submit_all(struct request *request, struct form_list *list, s
     struct draft draft = new_draft(request, request->http->content);
     for (;;) {
         TRY(form_list_next(list, &draft, ret_refusal));
-        bool is_ask = draft.item.kind == ITEM_ASK;
-        if (item_subject_of(&draft.item) != NULL) TRY(settle_subject_id(request, &draft, ret_refusal));
-        if (draft.item.kind == ITEM_TELL) TRY(settle_tell(request, now.wall_us, &draft, ret_refusal));
-        enum status status = is_ask ? submit_listed_ask(request, &draft) : submit_item(request, now, &draft);
-        if (!is_ask && may_be_repeated(status)) {
-            TRY(judge_repeated(request, &draft, status, ret_refusal));
-        } else if (status != STATUS_OK) {
-            return refuse_draft(request, &draft, status, ret_refusal);
-        }
+        TRY(submit_draft(request, now, &draft, ret_refusal));
     }
 }
 
@@ -434,7 +499,7 @@ static void submit_list(struct request *request, struct form_list list) {
     recall_queue(request->http->index);
     dedup_mark(&request->http->index->dedup);
     enum status ended = submit_all(request, &list, &s->refusal);
-    if (ended != STATUS_NOT_FOUND || (!s->is_placed && s->asked.bytes == 0)) {
+    if (ended != STATUS_NOT_FOUND || (!s->is_placed && s->asked.bytes == 0 && s->duplicates + s->late == 0)) {
         if (ended == STATUS_NOT_FOUND)
             (void)refusal_say(&s->refusal, STATUS_BAD_FORMAT, "the body contains no %s",
                               list.take != NULL ? "JSON object" : "item");
@@ -574,12 +639,10 @@ static enum status submit_topic(struct request *request, struct refusal *ret_ref
     struct slice name = slice_of_text(request->topic);
     struct draft draft = {.scratch = NULL};
     const struct topic_terms *terms = &draft.item.topic.terms;
-    TRY(topic_form_take(&json, machine, name, &draft.item, ret_refusal));
+    TRY(topic_form_take(&json, machine, name, request->http->content, &draft.item, ret_refusal));
     enum status status = machine_check_item(machine, request->http->self, &draft.item, slice_of(NULL, 0));
     if (status != STATUS_OK) return topic_explain(name, status, ret_refusal);
-    if (!draft.item.topic.is_end)
-        (void)terms_warning(&terms->terms, terms->hypotheses_count, terms->mode, machine_heads(machine),
-                            &request->submission.ignored);
+    if (!draft.item.topic.is_end) (void)topic_warning(machine, terms, &request->submission.ignored);
     status = submit_item(request, http_now(request->http), &draft);
     if (status == STATUS_DUPLICATE)
         return refusal_say(ret_refusal, STATUS_BUSY, "the same proposal is on its way; try again in a moment");
@@ -700,9 +763,10 @@ static void answer_list(struct request *request, enum ack ack) {
         text_put_text(&text, "{");
     }
     text_format(&text, "\"accepted\": %" PRIu64 ", \"duplicates\": %" PRIu64 ", \"duplicate\": %s", s->accepted,
-                s->duplicates, s->accepted == 0 ? "true" : "false");
+                s->duplicates, s->accepted + s->late == 0 ? "true" : "false");
     text_format(&text, ", \"seq\": %" PRIu64 ", \"index\": %" PRIu32, s->seq, s->index);
     text_format(&text, ", \"first_seq\": %" PRIu64 ", \"first_index\": %" PRIu32, s->first_seq, s->first_index);
+    if (s->late > 0) text_format(&text, ", \"late\": %" PRIu64, s->late);
     put_ack(&text, ack);
     if (s->asked.bytes > 0) {
         text_put_text(&text, ", \"questions\": [");

@@ -30,7 +30,7 @@ static struct indicator_verdict edition_describe(const struct record_belief *bel
 }
 
 bool edition_is_threat(const struct record_belief *belief) {
-    if (belief->status != QUESTION_DECIDED) return false;
+    if (belief->status != QUESTION_DECIDED || record_belief_is_round(belief)) return false;
     struct indicator_verdict verdict = edition_describe(belief);
     return indicator_judge(&verdict, &edition_options) == INDICATOR_FITS;
 }

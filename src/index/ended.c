@@ -2,10 +2,11 @@
 #include "index/ended.h"
 
 #include "base/check.h"
+#include "index/series.h"
 #include "wire/calibrated.h"
 
 bool ended_is_final(const struct record_belief *belief) {
-    return belief->topic.bytes == 0 && !record_belief_is_open(belief);
+    return (belief->topic.bytes == 0 || record_belief_is_round(belief)) && !record_belief_is_open(belief);
 }
 
 static sqlite3_stmt *ended_select(struct index_store *store, const struct question_id *id) {
@@ -23,12 +24,13 @@ static void ended_drop(struct catalog *catalog, sqlite3_stmt *result) {
     if (catalog_get(catalog, number, &row)) catalog_replace(catalog, &row, NULL);
 }
 
-void ended_supersede(struct catalog *catalog, const struct question_id *id, int64_t number) {
-    sqlite3_stmt *result = ended_select(catalog->store, id);
-    if (result != NULL && sqlite3_column_int64(result, 0) < number)
-        ended_drop(catalog, result);
-    else
-        (void)sqlite3_reset(result);
+void ended_supersede(struct catalog *catalog, const struct question_id *id, int64_t number, bool is_listed) {
+    uint8_t buffer[RECORD_BELIEF_BYTES_MAX];
+    struct index_question ended;
+    if (!ended_get(catalog->store, id, buffer, &ended) || ended.number >= number) return;
+    sqlite3_stmt *result =
+        is_listed || !record_belief_is_round(&ended.belief) ? ended_select(catalog->store, id) : NULL;
+    if (result != NULL) ended_drop(catalog, result);
 }
 
 bool ended_drop_below(struct catalog *catalog, uint64_t height) {
@@ -55,25 +57,34 @@ void ended_put(struct catalog *catalog, const struct index_question *question) {
                                    question->is_own, (int64_t)question->ended_us, (int64_t)belief->height);
     store_bind_bytes(put, 6, slice_of(belief->question.bytes, QUESTION_ID_BYTES));
     store_bind_bytes(put, 7, writer_slice(&writer));
+    const struct series_key key = series_key_of(belief->topic, belief->about.subject);
+    (void)sqlite3_bind_null(put, 8);
+    if (belief->topic.bytes > 0 && belief->about.is_number) store_bind_bytes(put, 8, slice_of(key.data, key.bytes));
+    (void)sqlite3_bind_int64(put, 9, (int64_t)belief->observed_us);
     (void)store_step(catalog->store, put);
+}
+
+bool ended_take_record(struct index_store *store, sqlite3_stmt *result, int column,
+                       uint8_t buffer[RECORD_BELIEF_BYTES_MAX], struct record_belief *ret_belief) {
+    struct writer writer = writer_of(buffer, RECORD_BELIEF_BYTES_MAX);
+    struct slice record = store_column_bytes(result, column);
+    enum record_kind kind;
+    writer_put(&writer, record.data, record.bytes);
+    (void)sqlite3_reset(result);
+    if (record_belief_read(writer_slice(&writer), &kind, ret_belief) == STATUS_OK) return true;
+    store_fail(store);
+    return false;
 }
 
 bool ended_get(struct index_store *store, const struct question_id *id, uint8_t buffer[RECORD_BELIEF_BYTES_MAX],
                struct index_question *ret_question) {
     sqlite3_stmt *result = ended_select(store, id);
-    struct writer writer = writer_of(buffer, RECORD_BELIEF_BYTES_MAX);
-    enum record_kind kind;
     if (result == NULL) return false;
     ret_question->number = sqlite3_column_int64(result, 0);
     ret_question->verdict_leaf = (uint64_t)sqlite3_column_int64(result, 1);
     ret_question->is_own = sqlite3_column_int(result, 2) != 0;
     ret_question->ended_us = (uint64_t)sqlite3_column_int64(result, 3);
-    struct slice record = store_column_bytes(result, 4);
-    writer_put(&writer, record.data, record.bytes);
-    (void)sqlite3_reset(result);
-    if (record_belief_read(writer_slice(&writer), &kind, &ret_question->belief) == STATUS_OK) return true;
-    store_fail(store);
-    return false;
+    return ended_take_record(store, result, 4, buffer, &ret_question->belief);
 }
 
 bool ended_get_family(struct index_store *store, struct slice name, uint64_t *ret_leaf) {

@@ -14,15 +14,19 @@ struct index_question {
     struct record_belief belief;
 };
 
-/* Whether this is the final belief of an asked question. */
+/* Whether this is the final belief of an asked question or a round. */
 bool ended_is_final(const struct record_belief *belief);
 /* Replaces an earlier one with the same id. The caller writes its row in the catalog. */
 void ended_put(struct catalog *catalog, const struct index_question *question);
 /* The belief's texts are in `buffer`. */
 bool ended_get(struct index_store *store, const struct question_id *id, uint8_t buffer[RECORD_BELIEF_BYTES_MAX],
                struct index_question *ret_question);
-/* Drops one that had this id before the question with this number. */
-void ended_supersede(struct catalog *catalog, const struct question_id *id, int64_t number);
+/* The same for a column of a result, which it resets. */
+bool ended_take_record(struct index_store *store, sqlite3_stmt *result, int column,
+                       uint8_t buffer[RECORD_BELIEF_BYTES_MAX], struct record_belief *ret_belief);
+/* Drops one that had this id before the question with this number. A round gives way only to a list's subject,
+ * in a later topic of the same name. */
+void ended_supersede(struct catalog *catalog, const struct question_id *id, int64_t number, bool is_listed);
 /* Keeps a calibration record, unless a later one of that name is kept. Any other bytes are ignored. */
 void ended_put_family(struct index_store *store, uint64_t leaf, struct slice record);
 bool ended_get_family(struct index_store *store, struct slice name, uint64_t *ret_leaf);

@@ -91,24 +91,38 @@ static void follow_note_family(struct index *index, struct slice name) {
     ended_put_family(&index->store, family.leaf, family.record);
 }
 
+static void follow_keep_ended(struct index *index, const struct machine_question *question,
+                              const struct record_belief *belief) {
+    ended_put(&index->catalog, &(struct index_question){(int64_t)question->number, question->verdict_leaf,
+                                                        question->asker == index->self, question->ended_us, *belief});
+}
+
+/* An open round with the id of a sealed one. It gets no row. */
+static bool follow_is_hidden(struct index *index, const struct record_belief *belief) {
+    struct index_question sealed;
+    return record_belief_is_round(belief) && !belief->is_closed &&
+           ended_get(&index->store, &belief->question, index->record, &sealed);
+}
+
+/* A round is kept as soon as it is sealed, so that a series has all of its own in one place. */
 void follow_note(struct index *index, const struct record_belief *belief, uint64_t height) {
     const struct machine *machine = index_machine(index);
     uint64_t at;
     if (!follow_hears(index, height)) return;
     MUST(machine_find_question(machine, &belief->question, &at));
     struct machine_question question = machine_question(machine, at);
+    bool is_gone = question.is_forgotten || follow_is_hidden(index, belief);
     struct follow_news *news = follow_make_news(belief, (struct follow_news){.time_us = machine_time_us(machine),
                                                                              .is_own = question.asker == index->self,
-                                                                             .is_forgotten = question.is_forgotten});
+                                                                             .is_forgotten = is_gone});
     priority_push(&index->follower.filling,
                   &(struct follow_change){(int64_t)question.number, belief->question, height, .news = news});
     index->follower.queued++;
     follow_note_prefix(index, belief);
     if (question.is_forgotten) follow_note_family(index, belief->family);
-    if (question.is_forgotten && ended_is_final(belief) && question.verdict_leaf > 0)
-        ended_put(&index->catalog,
-                  &(struct index_question){(int64_t)question.number, question.verdict_leaf,
-                                           question.asker == index->self, question.ended_us, *belief});
+    if ((question.is_forgotten || record_belief_is_round(belief)) && ended_is_final(belief) &&
+        question.verdict_leaf > 0)
+        follow_keep_ended(index, &question, belief);
     else if (question.is_forgotten && belief->verdict_height > 0)
         index->store.position.forgotten_height = height;
 }
@@ -145,7 +159,8 @@ static void follow_write(struct index *index, const struct follow_change *change
                          int64_t points) {
     struct catalog_row old, row;
     bool is_known = catalog_get(&index->catalog, change->number, &old);
-    if (!is_known) ended_supersede(&index->catalog, &change->id, change->number);
+    if (!is_known)
+        ended_supersede(&index->catalog, &change->id, change->number, belief != NULL && belief->mode == MODE_POOL);
     if (!follow_describe(index, change, belief, &row)) {
         if (is_known)
             catalog_replace(&index->catalog, &old, NULL);
@@ -266,8 +281,10 @@ static void follow_load(struct index *index) {
     for (unsigned i = 0; i < 2 * FOLLOW_PORTION && follower->is_loading; i++) {
         follower->is_loading = follow_load_next(index, &at);
         if (!follower->is_loading || machine_belief_at(machine, at, &belief) != STATUS_OK) continue;
-        priority_push(&follower->draining, &(struct follow_change){(int64_t)machine_question(machine, at).number,
-                                                                   belief.question, .news = NULL});
+        struct machine_question question = machine_question(machine, at);
+        if (record_belief_is_round(&belief) && belief.is_closed) follow_keep_ended(index, &question, &belief);
+        priority_push(&follower->draining,
+                      &(struct follow_change){(int64_t)question.number, belief.question, .news = NULL});
     }
 }
 
@@ -296,7 +313,10 @@ static bool follow_read_leaf(struct index *index, uint64_t leaf) {
         ended_put_family(&index->store, leaf, bytes);
         return true;
     }
-    if (!ended_is_final(&ended.belief) || index_look(index, &ended.belief.question, &known)) return true;
+    if (!ended_is_final(&ended.belief)) return true;
+    if (index_look(index, &ended.belief.question, &known) &&
+        (!record_belief_is_round(&known.belief) || known.belief.is_closed))
+        return true;
     ended_put(&index->catalog, &ended);
     follow_write(index, &(struct follow_change){ended.number, ended.belief.question, .news = NULL}, NULL, 0);
     return true;

@@ -4,7 +4,7 @@
 #include "base/check.h"
 
 /* Raise it with any change of the tables, the position or the meaning of a column; older files are then rebuilt. */
-enum { STORE_VERSION = 3 };
+enum { STORE_VERSION = 4 };
 enum { STORE_POSITION_BYTES = 1024 };
 /* The time of booting follows from two clocks, and moves when one of them is set. */
 #define STORE_BOOT_SLACK_US UINT64_C(2000000)
@@ -35,7 +35,8 @@ static const struct sidecar_layout store_layout = {
         " WITHOUT ROWID;"
         "CREATE TABLE IF NOT EXISTS tally (outcome, class, count, PRIMARY KEY (outcome, class)) WITHOUT ROWID;"
         "CREATE TABLE IF NOT EXISTS ended (number INTEGER PRIMARY KEY, leaf, is_own, ended_us, height,"
-        " id UNIQUE, record);"
+        " id UNIQUE, record, series, round_us);"
+        "CREATE INDEX IF NOT EXISTS ended_round ON ended (series, round_us) WHERE series IS NOT NULL;"
         "CREATE INDEX IF NOT EXISTS ended_height ON ended (height)",
     .statements =
         {
@@ -53,9 +54,14 @@ static const struct sidecar_layout store_layout = {
             [STORE_TALLY_TRIM] = "DELETE FROM tally WHERE outcome = ? AND class = ? AND count = 0",
             [STORE_TALLY_GET] = "SELECT class, count FROM tally WHERE outcome = ?",
             [STORE_ENDED_GET] = "SELECT number, leaf, is_own, ended_us, record FROM ended WHERE id = ?",
-            [STORE_ENDED_PUT] = "REPLACE INTO ended VALUES (?, ?, ?, ?, ?, ?, ?)",
+            [STORE_ENDED_PUT] = "REPLACE INTO ended VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)",
             [STORE_ENDED_DELETE] = "DELETE FROM ended WHERE number = ?",
             [STORE_ENDED_OLDEST] = "SELECT number FROM ended WHERE height < ? LIMIT 1",
+            [STORE_SERIES_NEXT] = "SELECT series FROM ended WHERE series > ? ORDER BY series LIMIT 1",
+            [STORE_ROUND_AFTER] =
+                "SELECT record FROM ended WHERE series = ?2 AND round_us >= ?1 ORDER BY round_us LIMIT 1",
+            [STORE_ROUND_BEFORE] =
+                "SELECT record FROM ended WHERE series = ?2 AND round_us <= ?1 ORDER BY round_us DESC LIMIT 1",
             [STORE_NAME_PUT] = "INSERT OR IGNORE INTO name VALUES (?, ?)",
             [STORE_NAME_DELETE] = "DELETE FROM name WHERE hash = ? AND number = ?",
             [STORE_NAME_NEXT] = "SELECT number FROM name WHERE hash = ? AND number >= ? ORDER BY number LIMIT 1",

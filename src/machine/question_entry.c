@@ -302,22 +302,27 @@ static struct record_interval entry_interval_of(const struct question_interval *
     return record;
 }
 
-void entry_fill_numbers(const struct setting *setting, const struct question *question,
-                        const struct question_result *result, struct record_belief *belief) {
+void entry_fill_result(const struct setting *setting, const struct question_result *result,
+                       struct record_belief *belief) {
     uint32_t heads = setting->context.heads;
-    struct question_counts counts = question_counts(question);
     uint32_t scale = belief->about.is_number ? 1 : result->hypotheses;
     belief->top = result->top;
     belief->value = result->value;
     for (uint32_t j = 0; j < belief->hypotheses_count; j++) belief->log_odds[j] = question_log_odds(result, j);
     belief->contributors = result->contributors;
-    belief->items = counts.told - counts.retracted;
     /* If the prior outweighs everyone, the record gives the member count as a lower bound. */
     bool is_beyond = result->flip_margin > heads;
     belief->flip_margin = is_beyond ? heads : result->flip_margin;
     belief->margin_exact = result->margin_is_exact && !is_beyond;
     belief->live = entry_interval_of(&result->live, scale);
     belief->safe = entry_interval_of(&result->safe, scale);
+}
+
+void entry_fill_numbers(const struct setting *setting, const struct question *question,
+                        const struct question_result *result, struct record_belief *belief) {
+    struct question_counts counts = question_counts(question);
+    entry_fill_result(setting, result, belief);
+    belief->items = counts.told - counts.retracted;
     if (!entry_has_terms(setting)) return;
     belief->has_terms = true;
     question_terms(question_parameters(question), &belief->terms);

@@ -104,6 +104,9 @@ enum status entry_apply(struct setting *setting, struct question_entry *entry, c
  * margin and intervals, and from RULES_TERMS on its terms and support. */
 void entry_fill_numbers(const struct setting *setting, const struct question *question,
                         const struct question_result *result, struct record_belief *belief);
+/* The part of that which every rules have, and which needs no question. */
+void entry_fill_result(const struct setting *setting, const struct question_result *result,
+                       struct record_belief *belief);
 /* Settles a touched question at the end of a block: seals what is due, evaluates it, sets any verdict and writes the
  * record. Frees the evidence if the question ends. `ret_belief` borrows its texts from the entry. */
 void entry_settle(struct setting *setting, struct question_entry *entry, struct record_belief *ret_belief);

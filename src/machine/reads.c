@@ -200,6 +200,11 @@ struct machine_question machine_question(const struct machine *machine, uint64_t
 }
 
 bool machine_reading(const struct machine *machine, uint64_t question, uint32_t member, int64_t *ret_value) {
+    struct machine_round round;
+    if (machine_round(machine, question, &round) && member_set_has(&round.heard, member)) {
+        *ret_value = round.values[member];
+        return true;
+    }
     if (question >= machine->registry.count) return false;
     const struct question *open = machine->registry.entries[question].question;
     if (open == NULL || !question_is_number(question_parameters(open))) return false;

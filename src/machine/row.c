@@ -1,9 +1,10 @@
-/* A report is its member in one byte, its tag, and its time and ratios in eight bytes each, big-endian. The belief is a
+/* A report is its member in one byte, its tag, and its words in eight bytes each, big-endian. The belief is a
  * sequence of CBOR integers. Both are the same in memory and in snapshots. */
 #include "machine/row.h"
 
 #include "base/check.h"
 #include "wire/field.h"
+#include "wire/round.h"
 
 enum { ROW_KEY_BYTES = 1 + OBSERVATION_TAG_BYTES, ROW_BELIEF_BYTES_MAX = 9 * (HYPOTHESES_MAX + 24) };
 
@@ -11,15 +12,15 @@ _Static_assert(MEMBERS_MAX <= 256 && TOPICS_MAX <= 256 && HYPOTHESES_MAX < 256, 
 
 /* Memory. */
 
-size_t row_report_bytes(uint32_t hypotheses) { return ROW_KEY_BYTES + 8 * (size_t)hypotheses; }
+size_t row_report_bytes(uint32_t words) { return ROW_KEY_BYTES + 8 * (size_t)words; }
 
-uint64_t row_charge(uint32_t hypotheses, size_t subject_bytes, uint32_t reports) {
-    return ROW_CHARGE + 8 * (uint64_t)hypotheses + subject_bytes + reports * (uint64_t)row_report_bytes(hypotheses);
+uint64_t row_charge(uint32_t words, size_t subject_bytes, uint32_t reports) {
+    return ROW_CHARGE + 8 * (uint64_t)words + subject_bytes + reports * (uint64_t)row_report_bytes(words);
 }
 
 /* Within the data. The belief follows the last report. */
 static size_t row_offset(const struct row *row, uint32_t report) {
-    return row->subject_bytes + report * row_report_bytes(row->hypotheses);
+    return row->subject_bytes + report * row_report_bytes(row->words);
 }
 
 static size_t row_bytes(const struct row *row) {
@@ -50,7 +51,7 @@ static struct row *row_splice(struct row_home home, struct row *row, size_t at, 
 /* Replaces the reports from `first` up to `end`. */
 static struct row *row_replace(struct row_home home, struct row *row, uint32_t first, uint32_t end,
                                struct slice reports) {
-    size_t each = row_report_bytes(row->hypotheses), removed = (end - first) * each;
+    size_t each = row_report_bytes(row->words), removed = (end - first) * each;
     if (removed == 0 && reports.bytes == 0) return row;
     row = row_splice(home, row, row_offset(row, first), removed, reports);
     row->reports = row->reports - (end - first) + (uint32_t)(reports.bytes / each);
@@ -59,18 +60,18 @@ static struct row *row_replace(struct row_home home, struct row *row, uint32_t f
     return row;
 }
 
-struct row *row_create(struct row_home home, const struct question_id *id, uint32_t topic, uint32_t hypotheses,
+struct row *row_create(struct row_home home, const struct question_id *id, uint32_t topic, uint32_t words,
                        struct slice subject) {
     struct hash key = topic_key_of_question(id);
     const struct row head = {.leaf = trie_leaf_new(&key),
                              .subject_bytes = (uint16_t)subject.bytes,
-                             .hypotheses = (uint8_t)hypotheses,
+                             .words = (uint8_t)words,
                              .topic = (uint8_t)topic,
                              .flags = ROW_CHANGED};
     struct row *row = row_copy(home, &head, offsetof(struct row, data), row_bytes(&head));
     memcpy(row->data, subject.data, subject.bytes);
     extents_add(home.extents, row);
-    *home.charged += row_charge(hypotheses, subject.bytes, 0);
+    *home.charged += row_charge(words, subject.bytes, 0);
     return row;
 }
 
@@ -80,7 +81,7 @@ struct row *row_clone(struct row_home home, const struct row *row) {
 
 void row_delete(struct row_home home, struct row *row) {
     CHECK(row->reports == 0);
-    *home.charged -= row_charge(row->hypotheses, row->subject_bytes, 0);
+    *home.charged -= row_charge(row->words, row->subject_bytes, 0);
     extents_remove(home.extents, row);
     trie_remove(home.trie, home.pool, &row->leaf.key);
     pool_give(home.pool, row, row_bytes(row));
@@ -107,7 +108,7 @@ void row_report(const struct row *row, uint32_t i, struct machine_report *ret_re
     ret_report->member = key[0];
     memcpy(ret_report->tag, key + 1, OBSERVATION_TAG_BYTES);
     ret_report->told_us = row_word(row, i, 0);
-    for (uint32_t j = 1; j < row->hypotheses; j++) ret_report->ratios[j - 1] = (int64_t)row_word(row, i, j);
+    for (uint32_t j = 1; j < row->words; j++) ret_report->ratios[j - 1] = (int64_t)row_word(row, i, j);
 }
 
 static int row_compare(const struct row *row, uint32_t report, uint32_t member, const uint8_t *tag) {
@@ -139,7 +140,7 @@ static uint32_t row_count_of(const struct row *row, uint32_t member) {
 }
 
 static uint64_t row_bill(const struct row *row, uint32_t reports) {
-    return reports > 0 ? row_charge(row->hypotheses, row->subject_bytes, reports) : 0;
+    return reports > 0 ? row_charge(row->words, row->subject_bytes, reports) : 0;
 }
 
 /* For a change in the number of the member's reports. */
@@ -163,10 +164,16 @@ bool row_has_report(const struct row *row, uint32_t member, const uint8_t tag[OB
     return at < row->reports && row_compare(row, at, member, tag) == 0;
 }
 
+bool row_first_report(const struct row *row, uint32_t member, struct machine_report *ret_report) {
+    if (row_count_of(row, member) == 0) return false;
+    row_report(row, row_first_of(row, member), ret_report);
+    return true;
+}
+
 /* The largest difference between two of the report's log-likelihoods. */
 static uint64_t row_strength(const struct row *row, uint32_t report) {
     int64_t least = 0, most = 0;
-    for (uint32_t j = 1; j < row->hypotheses; j++) {
+    for (uint32_t j = 1; j < row->words; j++) {
         int64_t ratio = (int64_t)row_word(row, report, j);
         if (ratio < least) least = ratio;
         if (ratio > most) most = ratio;
@@ -174,7 +181,7 @@ static uint64_t row_strength(const struct row *row, uint32_t report) {
     return (uint64_t)most - (uint64_t)least;
 }
 
-static uint32_t row_reports_max(const struct row *row) { return SUBJECT_VALUES_MAX / (row->hypotheses - 1u); }
+static uint32_t row_reports_max(const struct row *row) { return SUBJECT_VALUES_MAX / (row->words - 1u); }
 
 /* Among equally weak reports, the oldest goes. */
 static struct row *row_make_room(struct row_home home, struct row *row, uint32_t member) {
@@ -196,7 +203,7 @@ struct row *row_tell(struct row_home home, struct row *row, const struct machine
     writer_put_u8(&writer, (uint8_t)report->member);
     writer_put(&writer, report->tag, OBSERVATION_TAG_BYTES);
     writer_put_u64(&writer, report->told_us);
-    for (uint32_t j = 1; j < row->hypotheses; j++) writer_put_u64(&writer, (uint64_t)report->ratios[j - 1]);
+    for (uint32_t j = 1; j < row->words; j++) writer_put_u64(&writer, (uint64_t)report->ratios[j - 1]);
     bool is_known = row_has_report(row, report->member, report->tag);
     if (!is_known) {
         uint32_t count = row_count_of(row, report->member);
@@ -227,8 +234,7 @@ struct row *row_expire(struct row_home home, struct row *row, uint64_t before_us
     row_rebill_all(home, row, false);
     for (uint32_t i = kept + 1; i < row->reports; i++) {
         if (row_has_expired(row, i, before_us, absent)) continue;
-        memcpy(row->data + row_offset(row, kept++), row->data + row_offset(row, i),
-               row_report_bytes(row->hypotheses));
+        memcpy(row->data + row_offset(row, kept++), row->data + row_offset(row, i), row_report_bytes(row->words));
     }
     row = row_replace(home, row, kept, row->reports, slice_of(NULL, 0));
     row_rebill_all(home, row, true);
@@ -244,6 +250,34 @@ uint64_t row_oldest_us(const struct row *row) {
 /* The belief. */
 
 enum { ROW_OPEN, ROW_DECIDED, ROW_DISPUTED };
+enum { ROW_HEIGHT_FIELD = 3 };
+
+/* A sealed round has no reports to count. */
+static void row_pack_round(struct writer *writer, const struct record_belief *belief, const struct row_extra *extra) {
+    cbor_put_uint(writer, extra->closed_height);
+    cbor_put_uint(writer, extra->until_us);
+    cbor_put_uint(writer, belief->items);
+    cbor_put_uint(writer, belief->is_closed);
+    if (belief->mode != MODE_NUMBER) return;
+    cbor_put_int(writer, belief->tolerance);
+    cbor_put_int(writer, belief->value);
+}
+
+static enum status row_unpack_round(struct reader *reader, struct record_belief *belief, struct row_extra *extra) {
+    uint32_t is_closed;
+    TRY(cbor_take_uint(reader, &extra->closed_height));
+    TRY(cbor_take_uint(reader, &extra->until_us));
+    TRY(cbor_take_uint(reader, &belief->items));
+    TRY(field_take_u32(reader, 1, &is_closed));
+    belief->is_closed = is_closed == 1;
+    if (belief->is_disputed || (belief->status == QUESTION_DECIDED && !belief->is_closed)) return STATUS_BAD_VALUE;
+    if (belief->is_closed && belief->status == QUESTION_OPEN) belief->status = QUESTION_UNDECIDED;
+    if (belief->mode != MODE_NUMBER) return STATUS_OK;
+    TRY(cbor_take_int(reader, &belief->tolerance));
+    TRY(cbor_take_int(reader, &belief->value));
+    belief->verdict = belief->status == QUESTION_DECIDED ? belief->value : 0;
+    return STATUS_OK;
+}
 
 static struct slice row_pack(const struct record_belief *belief, const struct row_extra *extra,
                              uint8_t bytes[ROW_BELIEF_BYTES_MAX]) {
@@ -269,6 +303,7 @@ static struct slice row_pack(const struct record_belief *belief, const struct ro
     for (size_t i = 0; i < sizeof ends / sizeof *ends; i++) cbor_put_int(&writer, ends[i]);
     for (uint32_t j = 0; j < belief->hypotheses_count; j++) cbor_put_int(&writer, belief->log_odds[j]);
     field_put_threshold(&writer, belief->threshold);
+    if (belief->mode != MODE_POOL) row_pack_round(&writer, belief, extra);
     CHECK(writer_status(&writer) == STATUS_OK);
     return writer_slice(&writer);
 }
@@ -286,7 +321,7 @@ static enum status row_unpack(struct slice bytes, struct record_belief *belief, 
     for (size_t i = 0; i < sizeof counts / sizeof *counts; i++) TRY(field_take_u32(&reader, MEMBERS_MAX, counts[i]));
     TRY(field_take_u32(&reader, 1, &is_exact));
     TRY(field_take_u32(&reader, ROW_DISPUTED, &state));
-    TRY(field_take_u32(&reader, belief->hypotheses_count - 1, &belief->top));
+    TRY(field_take_u32(&reader, belief->hypotheses_count - (belief->hypotheses_count > 0), &belief->top));
     for (size_t i = 0; i < sizeof ends / sizeof *ends; i++) TRY(cbor_take_int(&reader, ends[i]));
     for (uint32_t j = 0; j < belief->hypotheses_count; j++) {
         TRY(cbor_take_int(&reader, &belief->log_odds[j]));
@@ -296,6 +331,7 @@ static enum status row_unpack(struct slice bytes, struct record_belief *belief, 
     belief->margin_exact = is_exact == 1;
     belief->status = state == ROW_DECIDED ? QUESTION_DECIDED : QUESTION_OPEN;
     belief->is_disputed = state == ROW_DISPUTED;
+    if (belief->mode != MODE_POOL) TRY(row_unpack_round(&reader, belief, extra));
     if (belief->live.low > belief->live.high || belief->safe.low > belief->safe.high) return STATUS_BAD_VALUE;
     return belief->verdict_height <= belief->height ? reader_end(&reader) : STATUS_BAD_VALUE;
 }
@@ -310,6 +346,12 @@ static struct row *row_set_packed(struct row_home home, struct row *row, struct 
     return row;
 }
 
+/* The title of a series' round is its name and its time. */
+void row_point_texts(const struct row *row, struct record_belief *belief) {
+    belief->title = belief->about.subject = row_subject(row);
+    if (belief->observed_us > 0) belief->about.subject.bytes -= ROUND_TIME_BYTES;
+}
+
 void row_belief(const struct row *row, const struct record_topic *topic, struct record_belief *ret_belief,
                 struct row_extra *ret_extra) {
     const struct topic_terms *terms = &topic->terms;
@@ -317,7 +359,12 @@ void row_belief(const struct row *row, const struct record_topic *topic, struct 
     *ret_belief = (struct record_belief){
         .hypotheses_count = terms->hypotheses_count, .mode = terms->mode, .opening = OPENING_NONE, .has_terms = true};
     ret_belief->question = row_id(row);
-    ret_belief->title = ret_belief->about.subject = row_subject(row);
+    if (topic_is_series(terms)) {
+        ret_belief->about = terms->series.measure;
+        MUST(round_subject_read(&terms->series, row_subject(row), &ret_belief->about.subject,
+                                &ret_belief->observed_us));
+    }
+    row_point_texts(row, ret_belief);
     ret_belief->about.lifetime_us = terms->lifetime_us;
     ret_belief->items = row->reports;
     ret_belief->terms = terms->terms;
@@ -327,10 +374,10 @@ void row_belief(const struct row *row, const struct record_topic *topic, struct 
 }
 
 uint64_t row_height(const struct row *row) {
-    struct record_belief belief = {.hypotheses_count = row->hypotheses};
-    struct row_extra extra;
-    if (row->belief_bytes > 0) MUST(row_unpack(row_packed(row), &belief, &extra));
-    return belief.height;
+    struct reader reader = reader_of(row_packed(row));
+    uint64_t height = 0;
+    for (int i = 0; i <= ROW_HEIGHT_FIELD && row->belief_bytes > 0; i++) MUST(cbor_take_uint(&reader, &height));
+    return height;
 }
 
 bool row_belief_differs(const struct row *row, const struct record_belief *belief, const struct row_extra *extra) {
@@ -342,51 +389,52 @@ struct row *row_set_belief(struct row_home home, struct row *row, struct record_
                            const struct row_extra *extra) {
     uint8_t bytes[ROW_BELIEF_BYTES_MAX];
     row = row_set_packed(home, row, row_pack(belief, extra, bytes));
-    belief->title = belief->about.subject = row_subject(row);
+    row_point_texts(row, belief);
     return row;
 }
 
 /* Snapshots. */
 
 size_t row_saved_bytes(const struct row *row) {
-    return 4 + 2 + row->reports * row_report_bytes(row->hypotheses) + row->belief_bytes;
+    return 4 + 2 + row->reports * row_report_bytes(row->words) + row->belief_bytes;
 }
 
 void row_save(const struct row *row, struct outlet *outlet) {
     outlet_put_u32(outlet, row->reports);
     outlet_put_u16(outlet, row->belief_bytes);
     outlet_put(outlet, row->data + row->subject_bytes,
-               row->reports * row_report_bytes(row->hypotheses) + row->belief_bytes);
+               row->reports * row_report_bytes(row->words) + row->belief_bytes);
 }
 
-static enum status row_check_reports(const struct row *row, const struct roster *roster, uint64_t now_us) {
+static enum status row_check_reports(const struct row *row, bool has_ratios, const struct roster *roster,
+                                     uint64_t now_us) {
     uint32_t most = row_reports_max(row);
     for (uint32_t i = 0; i < row->reports; i++) {
         const uint8_t *key = row->data + row_offset(row, i);
         if (i > 0 && row_compare(row, i - 1, key[0], key + 1) >= 0) return STATUS_NOT_CANONICAL;
         if (i >= most && row->data[row_offset(row, i - most)] == key[0]) return STATUS_OVER_TOTAL_LIMIT;
         if (key[0] >= roster->members || row_word(row, i, 0) > now_us) return STATUS_BAD_VALUE;
-        if (row_strength(row, i) > (uint64_t)ITEM_LIMIT_QUANTA) return STATUS_BAD_VALUE;
+        if (has_ratios && row_strength(row, i) > (uint64_t)ITEM_LIMIT_QUANTA) return STATUS_BAD_VALUE;
     }
     return STATUS_OK;
 }
 
-enum status row_load(struct row_home home, struct row **row, const struct roster *roster, uint64_t now_us,
-                     uint64_t room_bytes, struct reader *reader) {
-    struct record_belief belief = {.hypotheses_count = (*row)->hypotheses};
+enum status row_load(struct row_home home, struct row **row, const struct topic_terms *terms,
+                     const struct roster *roster, uint64_t now_us, uint64_t room_bytes, struct reader *reader) {
+    struct record_belief belief = {.hypotheses_count = terms->hypotheses_count, .mode = terms->mode};
     struct row_extra extra;
     struct slice reports, packed;
     uint32_t count;
     uint16_t belief_bytes;
     TRY(reader_u32_to(reader, roster->members * row_reports_max(*row), &count));
     TRY(reader_u16(reader, &belief_bytes));
-    TRY(reader_take(reader, count * row_report_bytes((*row)->hypotheses), &reports));
+    TRY(reader_take(reader, count * row_report_bytes((*row)->words), &reports));
     TRY(reader_take(reader, belief_bytes, &packed));
     TRY(row_unpack(packed, &belief, &extra));
     if (reports.bytes > room_bytes) return STATUS_STATE_FULL;
     *row = row_set_packed(home, row_replace(home, *row, 0, 0, reports), packed);
     (*row)->flags = 0;
-    TRY(row_check_reports(*row, roster, now_us));
+    TRY(row_check_reports(*row, topic_is_list(terms), roster, now_us));
     row_rebill_all(home, *row, true);
     return STATUS_OK;
 }

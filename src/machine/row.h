@@ -29,8 +29,8 @@ struct row {
     uint32_t reports;
     uint16_t subject_bytes;
     uint16_t belief_bytes; /* 0 before its first evaluation */
-    uint8_t hypotheses;
-    uint8_t topic; /* its slot */
+    uint8_t words;         /* of each report: in a list, its time and k - 1 ratios; otherwise see machine/rounds.h */
+    uint8_t topic;         /* its slot */
     uint8_t flags;
     uint8_t data[]; /* subject, reports, belief */
 };
@@ -45,10 +45,10 @@ struct row_home {
     struct accounts *accounts; /* each reporter's holds the row as if nobody else reported on it */
 };
 
-uint64_t row_charge(uint32_t hypotheses, size_t subject_bytes, uint32_t reports);
-size_t row_report_bytes(uint32_t hypotheses);
+uint64_t row_charge(uint32_t words, size_t subject_bytes, uint32_t reports);
+size_t row_report_bytes(uint32_t words);
 
-struct row *row_create(struct row_home home, const struct question_id *id, uint32_t topic, uint32_t hypotheses,
+struct row *row_create(struct row_home home, const struct question_id *id, uint32_t topic, uint32_t words,
                        struct slice subject);
 /* Into another home, which has been charged for it. */
 struct row *row_clone(struct row_home home, const struct row *row);
@@ -59,6 +59,8 @@ static inline struct slice row_subject(const struct row *row) { return slice_of(
 
 void row_report(const struct row *row, uint32_t i, struct machine_report *ret_report);
 bool row_has_report(const struct row *row, uint32_t member, const uint8_t tag[OBSERVATION_TAG_BYTES]);
+/* False if the member has none. */
+bool row_first_report(const struct row *row, uint32_t member, struct machine_report *ret_report);
 /* Replaces the member's report with that tag or, if it has all that it may have, its weakest. */
 struct row *row_tell(struct row_home home, struct row *row, const struct machine_report *report);
 /* The report must be there (checked). */
@@ -75,11 +77,15 @@ struct row_extra {
     uint64_t verdict_leaf;  /* likewise */
     uint64_t kept_until_us; /* while it has no reports */
     uint32_t list_support;  /* as in struct list_entry */
+    uint64_t closed_height; /* of an open round whose secret ballots are being opened; otherwise 0 */
+    uint64_t until_us;      /* as in struct machine_round */
 };
 
 /* Texts are borrowed from the row and the topic. */
 void row_belief(const struct row *row, const struct record_topic *topic, struct record_belief *ret_belief,
                 struct row_extra *ret_extra);
+/* Points the belief's texts at the row, which may have moved. */
+void row_point_texts(const struct row *row, struct record_belief *belief);
 /* That of its last change; 0 before its first evaluation. */
 uint64_t row_height(const struct row *row);
 /* Whether row_set_belief would change anything. */
@@ -92,7 +98,8 @@ struct row *row_set_belief(struct row_home home, struct row *row, struct record_
  * than the roster's or from after `now_us`, and more of them than `room_bytes`. */
 size_t row_saved_bytes(const struct row *row);
 void row_save(const struct row *row, struct outlet *outlet);
-enum status row_load(struct row_home home, struct row **row, const struct roster *roster, uint64_t now_us,
-                     uint64_t room_bytes, struct reader *reader) MUST_USE;
+enum status row_load(struct row_home home, struct row **row, const struct topic_terms *terms,
+                     const struct roster *roster, uint64_t now_us, uint64_t room_bytes,
+                     struct reader *reader) MUST_USE;
 
 #endif

@@ -109,9 +109,13 @@ bool machine_ask_is_subject(const struct machine *machine, const struct item_ask
 
 struct subjects_target {
     uint32_t topic;
-    uint32_t hypotheses;
+    const struct record_topic *record;
     struct slice subject;
 };
+
+uint32_t subjects_words(const struct topic_terms *terms) {
+    return topic_is_list(terms) ? terms->hypotheses_count : rounds_words(terms);
+}
 
 static enum status subjects_target_of(const struct machine *machine, const struct row *row, const struct item *item,
                                       struct subjects_target *ret_target) {
@@ -129,7 +133,7 @@ static enum status subjects_target_of(const struct machine *machine, const struc
     }
     const struct topic_slot *topic = &machine->topics.slots[target.topic];
     if (topic->is_ending) return STATUS_UNKNOWN_TOPIC;
-    target.hypotheses = topic->shown.record.terms.hypotheses_count;
+    target.record = &topic->shown.record;
     *ret_target = target;
     return STATUS_OK;
 }
@@ -144,7 +148,7 @@ static bool subjects_id_fits(const struct machine *machine, const struct row *ro
 }
 
 static uint64_t subjects_price_of(const struct subjects_target *target) {
-    return row_charge(target->hypotheses, target->subject.bytes, 1);
+    return row_charge(subjects_words(&target->record->terms), target->subject.bytes, 1);
 }
 
 uint64_t subjects_price(const struct machine *machine, const struct row *row, const struct item *item) {
@@ -165,26 +169,37 @@ enum status subjects_check(const struct machine *machine, const struct row *row,
     TRY(subjects_target_of(machine, row, item, &target));
     if (!subjects_id_fits(machine, row, id, &target)) return STATUS_BAD_HASH;
     uint64_t price = subjects_price_of(&target);
+    if (!topic_is_list(&target.record->terms)) {
+        struct machine_report own;
+        TRY(rounds_check(target.record, row, target.subject, member, item));
+        return row != NULL && row_first_report(row, member, &own) ? STATUS_OK
+                                                                  : accounts_check(&machine->setting, member, price);
+    }
     bool is_known = row != NULL && row_has_report(row, member, hashed->observation.bytes);
     switch (item->kind) {
     /* An empty row is in no account, so it needs common room. */
     case ITEM_ASK:
         return row != NULL ? STATUS_QUESTION_EXISTS : accounts_check(&machine->setting, ACCOUNT_NOBODY, price);
     case ITEM_TELL:
-        TRY(subjects_check_values(&item->tell, target.hypotheses));
+        TRY(subjects_check_values(&item->tell, target.record->terms.hypotheses_count));
         return is_known ? STATUS_OK : accounts_check(&machine->setting, member, price);
     case ITEM_RETRACT: return is_known ? STATUS_OK : STATUS_UNKNOWN_OBSERVATION;
     default: return STATUS_NOT_ALLOWED;
     }
 }
 
-static struct row *subjects_tell(struct row_home home, struct row *row, uint32_t member, uint64_t now_us,
-                                 const struct hashed_item *hashed) {
+static struct row *subjects_tell(const struct machine *machine, struct row_home home, struct row *row,
+                                 uint32_t member, const struct hashed_item *hashed) {
+    const struct topic_terms *terms = &subjects_topic(machine, row)->terms;
     const struct item_tell *tell = &hashed->item->tell;
-    struct machine_report report = {.member = member, .told_us = now_us};
-    int64_t last = tell->loglik_count > 1 ? tell->loglik[tell->loglik_count - 1] : 0;
-    memcpy(report.tag, hashed->observation.bytes, OBSERVATION_TAG_BYTES);
-    for (uint32_t j = 0; j + 1 < row->hypotheses; j++) report.ratios[j] = tell->loglik[j] - last;
+    struct machine_report report = {.member = member, .told_us = machine->setting.now_us};
+    if (topic_is_list(terms)) {
+        int64_t last = tell->loglik_count > 1 ? tell->loglik[tell->loglik_count - 1] : 0;
+        memcpy(report.tag, hashed->observation.bytes, OBSERVATION_TAG_BYTES);
+        for (uint32_t j = 0; j + 1 < row->words; j++) report.ratios[j] = tell->loglik[j] - last;
+    } else {
+        rounds_fill_report(terms, tell, &report);
+    }
     return row_tell(home, row, &report);
 }
 
@@ -194,9 +209,9 @@ struct row *subjects_apply(const struct machine *machine, struct row_home home, 
     if (row == NULL) {
         struct subjects_target target;
         MUST(subjects_target_of(machine, NULL, item, &target));
-        row = row_create(home, id, target.topic, target.hypotheses, target.subject);
+        row = row_create(home, id, target.topic, subjects_words(&target.record->terms), target.subject);
     }
-    if (item->kind == ITEM_TELL) return subjects_tell(home, row, member, machine->setting.now_us, hashed);
+    if (item->kind == ITEM_TELL) return subjects_tell(machine, home, row, member, hashed);
     bool is_tight = machine->setting.charged > accounts_tight(machine->setting.budget);
     if (item_subject_of(item) == NULL && (item->kind == ITEM_ASK || !is_tight)) row->flags |= ROW_KEPT;
     return item->kind == ITEM_RETRACT ? row_retract(home, row, member, hashed->observation.bytes) : row;
@@ -205,7 +220,13 @@ struct row *subjects_apply(const struct machine *machine, struct row_home home, 
 enum status subjects_execute(struct machine *machine, const struct question_id *id, uint32_t member,
                              const struct hashed_item *hashed) {
     struct row *row = subjects_find(machine, id);
+    struct subjects_target target;
     TRY(subjects_check(machine, row, id, member, hashed));
+    if (row == NULL && hashed->item->kind == ITEM_TELL && hashed->item->tell.is_value) {
+        MUST(subjects_target_of(machine, NULL, hashed->item, &target));
+        if (rounds_is_early(&target.record->terms, target.subject, machine->setting.now_us))
+            return STATUS_CLOCK_AHEAD;
+    }
     subjects_touch(machine, subjects_apply(machine, subjects_home(machine), row, id, member, hashed));
     return STATUS_OK;
 }

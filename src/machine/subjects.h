@@ -6,7 +6,7 @@
 #define MACHINE_SUBJECTS_H
 
 #include "belief/listing.h"
-#include "machine/row.h"
+#include "machine/rounds.h"
 #include "machine/topics.h"
 
 /* How long an empty row waits for a client that knows only its id, unless room is tight. */
@@ -17,6 +17,7 @@
 struct subjects {
     struct trie trie;
     struct trie empty;           /* the rows without reports, oldest first; never hashed */
+    struct trie opening;         /* the rounds whose secret ballots are being opened; likewise */
     uint64_t due_us;             /* the trie's, after the last block */
     struct question_id *touched; /* by the block that is being executed, in order */
     uint64_t touched_count;
@@ -24,7 +25,13 @@ struct subjects {
     struct listing *listing; /* scratch, also for reads */
 };
 
+static inline uint64_t subjects_after(uint64_t time_us, uint64_t duration_us) {
+    return time_us + num_min_u64(duration_us, UINT64_MAX - time_us);
+}
+
 /* subjects.c: items. */
+/* Those of a report in such a topic. */
+uint32_t subjects_words(const struct topic_terms *terms);
 uint64_t subjects_capacity(uint64_t budget);
 size_t subjects_bytes(uint64_t budget);
 /* The same again for a larger budget, between blocks. */
@@ -41,7 +48,7 @@ bool subjects_need_ended(const struct machine *machine, const struct record_beli
 /* Has the row settled at the end of the block. */
 void subjects_touch(struct machine *machine, struct row *row);
 /* For an ask that stands for a subject, or an item about one. `row` is that of `id`, or NULL. The refusals are those
- * of an asked question, those of topic_table_find, and STATUS_BAD_HASH if the id is not the named subject's. */
+ * of an asked question, those of topic_table_find and rounds_check, and STATUS_BAD_HASH if the id is not the named subject's. */
 enum status subjects_check(const struct machine *machine, const struct row *row, const struct question_id *id,
                            uint32_t member, const struct hashed_item *hashed) MUST_USE;
 /* The most that such an item can add to its member's account; 0 if it would be refused. */
@@ -49,7 +56,7 @@ uint64_t subjects_price(const struct machine *machine, const struct row *row, co
 /* Applies an item that passed the check, in the state or in a preview. */
 struct row *subjects_apply(const struct machine *machine, struct row_home home, struct row *row,
                            const struct question_id *id, uint32_t member, const struct hashed_item *hashed);
-/* Both, in the state. */
+/* Both, in the state. Only here is the time known, so only this gives STATUS_CLOCK_AHEAD for a round in the future. */
 enum status subjects_execute(struct machine *machine, const struct question_id *id, uint32_t member,
                              const struct hashed_item *hashed) MUST_USE;
 /* Drops these members' reports at once, without waiting for a sweep. O(rows). */
@@ -59,7 +66,7 @@ void subjects_depart(struct machine *machine, const struct member_set *absent);
 const struct record_topic *subjects_topic(const struct machine *machine, const struct row *row);
 /* The same, or its former terms if the row's belief still goes by them. */
 const struct record_topic *subjects_topic_of_belief(const struct machine *machine, const struct row *row);
-/* The row's reports, in the scratch. */
+/* The reports of a list's row, in the scratch. */
 const struct listing *subjects_unpack(const struct machine *machine, const struct row *row);
 /* Brings the row's belief up to date with its reports. False if it was, and nothing else about the row has changed. */
 bool subjects_evaluate(const struct machine *machine, const struct row *row, struct record_belief *belief,
@@ -67,6 +74,8 @@ bool subjects_evaluate(const struct machine *machine, const struct row *row, str
 /* Enters a row that came with its belief, as row_belief gives it, into the trie and the list. */
 void subjects_admit(struct machine *machine, struct row *row, const struct record_belief *belief,
                     const struct row_extra *extra);
+/* The row after `place` in `empty` or `opening`; zeros come before the first. False after the last. */
+bool subjects_queue_next(const struct trie *queue, struct hash *place, struct question_id *ret_id);
 /* Settles the touched rows, and a step of those that are due. Without ports, nothing is logged. */
 void subjects_settle(struct machine *machine, const struct machine_ports *ports);
 void subjects_seal(struct machine *machine);

@@ -38,30 +38,43 @@ static uint32_t subjects_verdict(const struct record_belief *belief) {
     return belief->status == QUESTION_DECIDED ? belief->top : HYPOTHESES_MAX;
 }
 
-bool subjects_evaluate(const struct machine *machine, const struct row *row, struct record_belief *belief,
-                       struct row_extra *extra) {
-    const struct setting *setting = &machine->setting;
+static void subjects_weigh_listing(const struct machine *machine, const struct row *row, struct record_belief *belief,
+                                   struct row_extra *extra) {
     const struct listing *listing = subjects_unpack(machine, row);
     struct listing_result result;
-    uint32_t verdict = subjects_verdict(belief);
-    listing_evaluate(listing, &setting->context, &result);
-    entry_fill_numbers(setting, listing_question(listing), &result.belief, belief);
+    listing_evaluate(listing, &machine->setting.context, &result);
+    entry_fill_numbers(&machine->setting, listing_question(listing), &result.belief, belief);
     belief->status = result.belief.decided ? QUESTION_DECIDED : QUESTION_OPEN;
     belief->is_disputed = result.is_disputed;
     extra->list_support = result.support;
+}
+
+/* False if nothing about the row has changed. */
+static bool subjects_date(const struct setting *setting, const struct row *row, bool has_new_verdict,
+                          struct record_belief *belief, const struct row_extra *extra) {
     if (!(row->flags & ROW_CHANGED) && !row_belief_differs(row, belief, extra)) return false;
     belief->threshold = setting->threshold;
     belief->height = setting->height;
-    if (subjects_verdict(belief) == verdict) return true;
+    if (!has_new_verdict) return true;
     belief->verdict_height = setting->height;
     belief->verdict_time_us = setting->now_us;
     return true;
 }
 
+bool subjects_evaluate(const struct machine *machine, const struct row *row, struct record_belief *belief,
+                       struct row_extra *extra) {
+    uint32_t verdict = subjects_verdict(belief);
+    if (record_belief_is_round(belief))
+        (void)rounds_evaluate(machine, row, extra, belief);
+    else
+        subjects_weigh_listing(machine, row, belief, extra);
+    return subjects_date(&machine->setting, row, subjects_verdict(belief) != verdict, belief, extra);
+}
+
 /* Fills and returns `ret_entry`, or returns NULL if the list has no entry for such a belief. */
 static const struct list_entry *subjects_entry(const struct record_belief *belief, const struct row_extra *extra,
                                                struct list_entry *ret_entry) {
-    if (belief->status != QUESTION_DECIDED && !belief->is_disputed) return NULL;
+    if (belief->mode != MODE_POOL || (belief->status != QUESTION_DECIDED && !belief->is_disputed)) return NULL;
     *ret_entry = (struct list_entry){.subject = belief->about.subject,
                                      .outcome = belief->is_disputed ? 0 : belief->top,
                                      .support = extra->list_support,
@@ -69,43 +82,56 @@ static const struct list_entry *subjects_entry(const struct record_belief *belie
     return ret_entry;
 }
 
-static uint64_t subjects_after(uint64_t time_us, uint64_t duration_us) {
-    return time_us + num_min_u64(duration_us, UINT64_MAX - time_us);
+/* Ballots no longer expire once they are being opened. */
+static uint64_t subjects_due_us(const struct row *row, const struct record_belief *belief,
+                                const struct row_extra *extra) {
+    if (row->reports == 0) return extra->kept_until_us;
+    if (extra->closed_height > 0) return extra->until_us;
+    uint64_t expiry_us = subjects_after(row_oldest_us(row), belief->about.lifetime_us);
+    return extra->until_us > 0 ? num_min_u64(expiry_us, extra->until_us) : expiry_us;
 }
 
 static void subjects_update_leaf(struct machine *machine, struct row *row, const struct record_belief *belief,
                                  const struct row_extra *extra) {
     struct writer writer = writer_of(machine->scratch, SCRATCH_BYTES);
-    uint64_t expiry_us = subjects_after(row_oldest_us(row), belief->about.lifetime_us);
     record_belief_put(&writer, RECORD_QUESTION, belief);
-    trie_leaf_set(&row->leaf, writer_slice(&writer), row->reports > 0 ? expiry_us : extra->kept_until_us);
+    trie_leaf_set(&row->leaf, writer_slice(&writer), subjects_due_us(row, belief, extra));
     trie_put(&machine->subjects.trie, &machine->pool, &row->leaf);
 }
 
-/* The key is the time until which the row is kept, then its id. */
-static struct hash subjects_empty_key(const struct row *row, uint64_t kept_until_us) {
+/* The key is a time or a height, then the row's id. */
+static struct hash subjects_queue_key(const struct row *row, uint64_t rank) {
     struct hash key = {{0}};
     struct writer writer = writer_of(key.bytes, sizeof key.bytes);
-    writer_put_u64(&writer, kept_until_us);
+    writer_put_u64(&writer, rank);
     writer_put(&writer, row_id(row).bytes, QUESTION_ID_BYTES);
     return key;
 }
 
-/* 0 stands for a row that is not kept. */
-static void subjects_requeue(struct machine *machine, const struct row *row, uint64_t before_us, uint64_t after_us) {
-    struct trie *empty = &machine->subjects.empty;
-    if (before_us > 0) {
-        struct hash key = subjects_empty_key(row, before_us);
-        struct trie_leaf *leaf = trie_find(empty, &key);
-        trie_remove(empty, &machine->pool, &key);
+/* Moves the row within `empty` or `opening`. 0 stands for not being in it. */
+static void subjects_requeue(struct machine *machine, struct trie *queue, const struct row *row, uint64_t before,
+                             uint64_t after) {
+    if (before == after) return;
+    if (before > 0) {
+        struct hash key = subjects_queue_key(row, before);
+        struct trie_leaf *leaf = trie_find(queue, &key);
+        trie_remove(queue, &machine->pool, &key);
         pool_give(&machine->pool, leaf, sizeof *leaf);
     }
-    if (after_us == 0) return;
-    struct hash key = subjects_empty_key(row, after_us);
+    if (after == 0) return;
+    struct hash key = subjects_queue_key(row, after);
     struct trie_leaf *leaf = pool_take_raw(&machine->pool, sizeof *leaf);
     CHECK(leaf != NULL);
     *leaf = trie_leaf_new(&key);
-    trie_put(empty, &machine->pool, leaf);
+    trie_put(queue, &machine->pool, leaf);
+}
+
+bool subjects_queue_next(const struct trie *queue, struct hash *place, struct question_id *ret_id) {
+    const struct trie_leaf *leaf = trie_next(queue, place);
+    if (leaf == NULL) return false;
+    *place = leaf->key;
+    memcpy(ret_id->bytes, leaf->key.bytes + sizeof(uint64_t), QUESTION_ID_BYTES);
+    return true;
 }
 
 void subjects_admit(struct machine *machine, struct row *row, const struct record_belief *belief,
@@ -114,17 +140,20 @@ void subjects_admit(struct machine *machine, struct row *row, const struct recor
     struct list_entry entry;
     subjects_update_leaf(machine, row, belief, extra);
     topic_relist(topic, &machine->pool, &belief->question, NULL, subjects_entry(belief, extra, &entry));
-    subjects_requeue(machine, row, 0, extra->kept_until_us);
+    subjects_requeue(machine, &machine->subjects.empty, row, 0, extra->kept_until_us);
+    subjects_requeue(machine, &machine->subjects.opening, row, 0, extra->closed_height);
     topic->shown.subjects++;
 }
 
-static struct row *subjects_expire(struct machine *machine, const struct topic_slot *topic, struct row *row) {
+static const struct member_set subjects_everybody = {{UINT64_MAX, UINT64_MAX, UINT64_MAX, UINT64_MAX}};
+_Static_assert(MEMBER_SET_WORDS == 4, "that is everybody");
+
+static struct row *subjects_expire(struct machine *machine, const struct topic_slot *topic, struct row *row,
+                                   bool may_age) {
     uint64_t now_us = machine->setting.now_us, lifetime_us = topic->shown.record.terms.lifetime_us;
-    uint64_t before_us = now_us >= lifetime_us ? now_us - lifetime_us + 1 : 0;
-    const struct member_set everybody = {{UINT64_MAX, UINT64_MAX, UINT64_MAX, UINT64_MAX}};
-    _Static_assert(MEMBER_SET_WORDS == 4, "that is everybody");
+    uint64_t before_us = may_age && now_us >= lifetime_us ? now_us - lifetime_us + 1 : 0;
     return row_expire(subjects_home(machine), row, before_us,
-                      topic->is_ending ? &everybody : &machine->membership.roster.absent);
+                      topic->is_ending ? &subjects_everybody : &machine->membership.roster.absent);
 }
 
 /* 0 if the row has reports, or is to be forgotten. */
@@ -155,25 +184,88 @@ static void subjects_store(struct machine *machine, struct row *row, struct reco
     topic->subjects--;
 }
 
-static void subjects_settle_row(struct machine *machine, struct row *row, const struct machine_ports *ports) {
-    struct topic_slot *topic = &machine->topics.slots[row->topic];
+static void subjects_settle_listed(struct machine *machine, struct topic_slot *topic, struct row *row,
+                                   const struct machine_ports *ports) {
     struct record_belief belief;
     struct row_extra extra;
     struct list_entry entries[2];
-    bool is_unrevised = subjects_is_unrevised(topic, row);
-    if (is_unrevised || topic->is_ending) row->flags |= ROW_CHANGED;
-    topic->unrevised -= is_unrevised;
-    row = subjects_expire(machine, topic, row);
+    row = subjects_expire(machine, topic, row, true);
     row_belief(row, &topic->shown.record, &belief, &extra);
     const struct list_entry *before = subjects_entry(&belief, &extra, &entries[0]);
     uint64_t kept_until_us = subjects_kept_until_us(machine, row, extra.kept_until_us);
-    subjects_requeue(machine, row, extra.kept_until_us, kept_until_us);
+    subjects_requeue(machine, &machine->subjects.empty, row, extra.kept_until_us, kept_until_us);
     extra.kept_until_us = kept_until_us;
     bool has_changed = subjects_evaluate(machine, row, &belief, &extra);
     row->flags = 0;
     if (!has_changed) return;
     topic_relist(topic, &machine->pool, &belief.question, before, subjects_entry(&belief, &extra, &entries[1]));
     subjects_store(machine, row, &belief, &extra, ports);
+}
+
+static struct row *subjects_seal_round(struct machine *machine, struct row *row, bool is_decided,
+                                       struct record_belief *belief, struct row_extra *extra) {
+    belief->is_closed = true;
+    belief->status = is_decided ? QUESTION_DECIDED : QUESTION_UNDECIDED;
+    belief->verdict = is_decided ? belief->value : 0;
+    extra->until_us = 0;
+    extra->kept_until_us =
+        subjects_after(machine->setting.now_us, belief->about.is_number ? ROUND_KEPT_US : belief->about.lifetime_us);
+    subjects_requeue(machine, &machine->subjects.empty, row, 0, extra->kept_until_us);
+    return row_expire(subjects_home(machine), row, 0, &subjects_everybody);
+}
+
+/* A round that loses all its reports leaves without a verdict. Without a log, none is sealed. */
+static void subjects_settle_round(struct machine *machine, const struct topic_slot *topic, struct row *row,
+                                  const struct machine_ports *ports) {
+    struct record_belief belief;
+    struct row_extra extra;
+    row_belief(row, &topic->shown.record, &belief, &extra);
+    uint64_t closed_height = extra.closed_height;
+    row = subjects_expire(machine, topic, row, closed_height == 0);
+    bool is_decided = rounds_evaluate(machine, row, &extra, &belief);
+    bool is_sealed = ports != NULL && row->reports > 0 && rounds_advance(machine, row, &belief, &extra);
+    if (is_sealed) row = subjects_seal_round(machine, row, is_decided, &belief, &extra);
+    if (row->reports == 0) extra.closed_height = 0;
+    subjects_requeue(machine, &machine->subjects.opening, row, closed_height, extra.closed_height);
+    row_point_texts(row, &belief);
+    bool has_changed = subjects_date(&machine->setting, row, is_sealed, &belief, &extra);
+    row->flags = 0;
+    if (has_changed) subjects_store(machine, row, &belief, &extra, ports);
+}
+
+/* A sealed round never changes. Under new terms its record would, so then it leaves too. */
+static void subjects_settle_sealed(struct machine *machine, const struct record_topic *topic, struct row *row,
+                                   const struct machine_ports *ports) {
+    struct record_belief belief;
+    struct row_extra extra;
+    row_belief(row, topic, &belief, &extra);
+    bool stays = !(row->flags & (ROW_CHANGED | ROW_EVICTED)) && extra.kept_until_us > machine->setting.now_us;
+    row->flags = 0;
+    if (stays) return;
+    subjects_requeue(machine, &machine->subjects.empty, row, extra.kept_until_us, 0);
+    extra.kept_until_us = 0;
+    subjects_store(machine, row, &belief, &extra, ports);
+}
+
+static bool subjects_is_sealed(const struct record_topic *topic, const struct row *row) {
+    struct record_belief belief;
+    struct row_extra extra;
+    if (row->reports > 0) return false;
+    row_belief(row, topic, &belief, &extra);
+    return belief.is_closed;
+}
+
+static void subjects_settle_row(struct machine *machine, struct row *row, const struct machine_ports *ports) {
+    struct topic_slot *topic = &machine->topics.slots[row->topic];
+    bool is_unrevised = subjects_is_unrevised(topic, row);
+    if (is_unrevised || topic->is_ending) row->flags |= ROW_CHANGED;
+    topic->unrevised -= is_unrevised;
+    if (topic_is_list(&topic->shown.record.terms))
+        subjects_settle_listed(machine, topic, row, ports);
+    else if (subjects_is_sealed(&topic->shown.record, row))
+        subjects_settle_sealed(machine, is_unrevised ? &topic->former : &topic->shown.record, row, ports);
+    else
+        subjects_settle_round(machine, topic, row, ports);
 }
 
 /* Which rows. */
@@ -193,10 +285,8 @@ static void subjects_touch_evicted(struct machine *machine) {
     const struct trie *empty = &machine->subjects.empty;
     uint64_t tight = accounts_tight(machine->setting.budget), charged = machine->setting.charged;
     uint64_t count = num_min_u64(SETTLE_STEP, (charged - num_min_u64(charged, tight)) / ROW_CHARGE);
-    for (const struct trie_leaf *leaf = NULL; count > 0; count--) {
-        struct question_id id;
-        if ((leaf = trie_next(empty, leaf != NULL ? &leaf->key : NULL)) == NULL) return;
-        memcpy(id.bytes, leaf->key.bytes + sizeof(uint64_t), QUESTION_ID_BYTES);
+    struct hash place = {{0}};
+    for (struct question_id id; count > 0 && subjects_queue_next(empty, &place, &id); count--) {
         struct row *row = subjects_find(machine, &id);
         row->flags |= ROW_EVICTED;
         subjects_touch(machine, row);

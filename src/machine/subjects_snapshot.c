@@ -1,8 +1,9 @@
 /* Topics and subjects in a snapshot (docs/formats.md). Ids, lists and hashes are derived, and are computed again. */
 #include "machine/state.h"
 #include "wire/field.h"
+#include "wire/round.h"
 
-OUTLET_COVERS(struct subjects, 2 * sizeof(struct trie) + 40);
+OUTLET_COVERS(struct subjects, 3 * sizeof(struct trie) + 40);
 
 size_t subjects_saved_bytes(const struct row *row) { return 1 + 2 + row->subject_bytes + row_saved_bytes(row); }
 
@@ -42,6 +43,8 @@ static enum status subjects_admit_loaded(struct machine *machine, struct row *ro
     if (belief.height > machine->setting.height || extra.verdict_leaf >= machine->log.count) return STATUS_BAD_VALUE;
     if ((row->reports == 0) != (extra.kept_until_us > 0)) return STATUS_BAD_VALUE;
     if (extra.number >= machine->registry.next_number) return STATUS_BAD_VALUE;
+    if (record_belief_is_round(&belief))
+        TRY(rounds_check_loaded(&subjects_topic(machine, row)->terms, row, &belief, &extra));
     subjects_admit(machine, row, &belief, &extra);
     return STATUS_OK;
 }
@@ -50,8 +53,8 @@ enum status subjects_load_row(struct machine *machine, struct reader *reader) {
     const struct setting *setting = &machine->setting;
     uint64_t charged_max = accounts_ceiling(machine->accounts.budget_most);
     struct question_id id;
-    struct slice subject;
-    uint64_t index;
+    struct slice subject, name;
+    uint64_t index, start_us;
     uint16_t subject_bytes;
     uint8_t topic;
     TRY(reader_u8(reader, &topic));
@@ -62,10 +65,11 @@ enum status subjects_load_row(struct machine *machine, struct reader *reader) {
     if (machine->subjects.touched_count == machine->subjects.capacity) return STATUS_STATE_FULL;
     subjects_id(machine, topic, subject, &id);
     if (machine_find_question(machine, &id, &index) == STATUS_OK) return STATUS_DUPLICATE;
-    uint32_t hypotheses = machine->topics.slots[topic].shown.record.terms.hypotheses_count;
-    struct row *row = row_create(subjects_home(machine), &id, topic, hypotheses, subject);
+    const struct topic_terms *terms = &machine->topics.slots[topic].shown.record.terms;
+    if (topic_is_series(terms)) TRY(round_subject_read(&terms->series, subject, &name, &start_us));
+    struct row *row = row_create(subjects_home(machine), &id, topic, subjects_words(terms), subject);
     if (setting->charged > charged_max) return STATUS_STATE_FULL;
-    TRY(row_load(subjects_home(machine), &row, machine_roster(machine), setting->now_us,
+    TRY(row_load(subjects_home(machine), &row, terms, machine_roster(machine), setting->now_us,
                  charged_max - setting->charged, reader));
     TRY(subjects_admit_loaded(machine, row));
     subjects_pending(machine)[machine->subjects.touched_count++] = trie_pending_of(&row->leaf);

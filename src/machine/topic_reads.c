@@ -6,19 +6,13 @@
 
 /* Topics. */
 
-static bool topic_name_precedes(struct slice a, struct slice b) {
-    size_t bytes = num_min_size(a.bytes, b.bytes);
-    int order = bytes > 0 ? memcmp(a.data, b.data, bytes) : 0;
-    return order != 0 ? order < 0 : a.bytes < b.bytes;
-}
-
 bool machine_topic_next(const struct machine *machine, struct slice after, struct machine_topic *ret_topic) {
     const struct machine_topic *next = NULL;
     for (uint32_t slot = 0; slot < TOPICS_MAX; slot++) {
         const struct machine_topic *topic = &machine->topics.slots[slot].shown;
         if (!topic_table_has(&machine->topics, slot) || machine->topics.slots[slot].is_ending) continue;
-        if (!topic_name_precedes(after, topic->record.name)) continue;
-        if (next == NULL || topic_name_precedes(topic->record.name, next->record.name)) next = topic;
+        if (!slice_precedes(after, topic->record.name)) continue;
+        if (next == NULL || slice_precedes(topic->record.name, next->record.name)) next = topic;
     }
     if (next != NULL) *ret_topic = *next;
     return next != NULL;
@@ -64,11 +58,13 @@ struct machine_question subjects_question_at(const struct machine *machine, uint
     struct record_belief belief;
     struct row_extra extra;
     row_belief(row, subjects_topic(machine, row), &belief, &extra);
-    return (struct machine_question){.number = extra.number,
-                                     .is_forgotten = row->reports == 0 && extra.kept_until_us == 0,
-                                     .asker = MEMBERS_MAX,
-                                     .evidence = listing_question(subjects_unpack(machine, row)),
-                                     .verdict_leaf = extra.verdict_leaf};
+    return (struct machine_question){
+        .number = extra.number,
+        .is_forgotten = row->reports == 0 && extra.kept_until_us == 0,
+        .asker = MEMBERS_MAX,
+        .evidence = record_belief_is_round(&belief) ? NULL : listing_question(subjects_unpack(machine, row)),
+        .verdict_leaf = extra.verdict_leaf,
+        .ended_us = belief.is_closed ? belief.verdict_time_us : 0};
 }
 
 enum status machine_subject_id(const struct machine *machine, const struct item_subject *subject,
@@ -98,6 +94,21 @@ void machine_subject_report(const struct machine *machine, uint64_t index, uint3
                             struct machine_report *ret_report) {
     (void)machine;
     row_report(subjects_row_at(index), i, ret_report);
+}
+
+bool machine_round(const struct machine *machine, uint64_t index, struct machine_round *ret_round) {
+    struct record_belief belief;
+    struct row_extra extra;
+    if (!machine_is_subject(index)) return false;
+    const struct row *row = subjects_row_at(index);
+    row_belief(row, subjects_topic(machine, row), &belief, &extra);
+    if (!record_belief_is_round(&belief) || belief.is_closed) return false;
+    rounds_read(machine, row, &extra, ret_round);
+    return true;
+}
+
+bool machine_opening_next(const struct machine *machine, struct hash *place, struct question_id *ret_id) {
+    return subjects_queue_next(&machine->subjects.opening, place, ret_id);
 }
 
 /* Lists. */

@@ -8,6 +8,7 @@
 
 #include "crypto/trie_proof.h"
 #include "machine/machine.h"
+#include "quorum/tally.h"
 #include "wire/topic.h"
 
 struct machine_topic {
@@ -49,11 +50,28 @@ struct machine_report {
     uint32_t member;
     uint8_t tag[OBSERVATION_TAG_BYTES];
     uint64_t told_us;                   /* block time; it expires one lifetime later */
-    int64_t ratios[HYPOTHESES_MAX - 1]; /* k - 1 log-likelihood ratios against the last hypothesis */
+    int64_t ratios[HYPOTHESES_MAX - 1]; /* in a list, k - 1 log-likelihood ratios against the last hypothesis */
 };
 /* Ascending by member, then by tag. */
 void machine_subject_report(const struct machine *machine, uint64_t index, uint32_t i,
                             struct machine_report *ret_report);
+
+/* An open subject of a jury or a series. */
+struct machine_round {
+    bool is_opening;   /* voting has closed, and secret ballots are being opened */
+    uint64_t until_us; /* the block time at which this step ends at the latest; 0 while too few have reported */
+    uint32_t wanted;   /* members who have to report */
+    struct member_set heard;
+    struct member_set hidden;    /* those of them whose ballots are not opened */
+    int64_t values[MEMBERS_MAX]; /* readings or votes (wire/round.h); BALLOT_ABSTAINS where there is none */
+};
+/* False if the question is something else, or sealed. */
+bool machine_round(const struct machine *machine, uint64_t index, struct machine_round *ret_round);
+/* Whether its present step waits for the member. */
+bool machine_round_awaits(const struct machine *machine, const struct machine_round *round, uint32_t member);
+/* Goes through the rounds that wait for openings, in the order in which they closed. `place` is zeros before the first.
+ * It stays valid, so one who keeps it sees each round once. False after the last. */
+bool machine_opening_next(const struct machine *machine, struct hash *place, struct question_id *ret_id);
 
 /* Visits a topic's list in the order of its keys. */
 typedef void machine_list_visit(void *context, const struct list_entry *entry, const struct question_id *id);

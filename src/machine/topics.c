@@ -1,7 +1,9 @@
 #include "machine/topics.h"
 
 #include "base/check.h"
+#include "belief/jury.h"
 #include "belief/listing.h"
+#include "belief/series.h"
 #include "crypto/sha256.h"
 
 size_t topic_table_bytes(uint32_t members) {
@@ -73,8 +75,21 @@ enum status topic_table_find(const struct topic_table *table, struct slice name,
 
 /* Proposals. */
 
+static enum status topic_check_kind(const struct topic_terms *terms) {
+    return topic_is_jury(terms)     ? jury_check(terms)
+           : topic_is_series(terms) ? series_check(terms)
+                                    : listing_check(terms);
+}
+
+static bool topic_measures_alike(const struct series_terms *a, const struct series_terms *b) {
+    return a->period_s == b->period_s && a->measure.decimals == b->measure.decimals &&
+           slice_equal(a->measure.unit, b->measure.unit);
+}
+
 /* Reports stay, so they must keep their meaning and their audience. */
 static enum status topic_check_change(const struct topic_terms *before, const struct topic_terms *after) {
+    if (before->mode != after->mode || before->jury.is_secret != after->jury.is_secret) return STATUS_CONFLICT;
+    if (!topic_measures_alike(&before->series, &after->series)) return STATUS_CONFLICT;
     if (before->hypotheses_count != after->hypotheses_count) return STATUS_WRONG_HYPOTHESES;
     for (uint32_t j = 0; j < before->hypotheses_count; j++)
         if (!slice_equal(before->hypotheses[j], after->hypotheses[j])) return STATUS_WRONG_HYPOTHESES;
@@ -86,7 +101,7 @@ enum status topic_table_check(const struct topic_table *table, const struct item
     enum status found = topic_table_search(table, proposal->name, &slot);
     if (found == STATUS_OLDER_RULES) return found;
     if (proposal->is_end) return found == STATUS_OK && slot == 0 ? STATUS_NOT_ALLOWED : STATUS_OK;
-    TRY(listing_check(&proposal->terms));
+    TRY(topic_check_kind(&proposal->terms));
     if (found != STATUS_OK) return table->used == UINT64_MAX ? STATUS_TOO_MANY : STATUS_OK;
     const struct topic_slot *topic = &table->slots[slot];
     if (topic->is_ending || topic->unrevised > 0) return STATUS_BUSY;
@@ -282,7 +297,7 @@ void topic_table_save(const struct topic_table *table, struct outlet *outlet) {
 static enum status topic_load_item(struct reader *reader, struct item *ret_item, struct slice *ret_bytes) {
     TRY(item_take(reader, ret_item, ret_bytes));
     if (ret_item->kind != ITEM_TOPIC) return STATUS_BAD_VALUE;
-    return ret_item->topic.is_end ? STATUS_OK : listing_check(&ret_item->topic.terms);
+    return ret_item->topic.is_end ? STATUS_OK : topic_check_kind(&ret_item->topic.terms);
 }
 
 static enum status topic_load_former(struct topic_slot *topic, struct reader *reader) {
@@ -304,6 +319,7 @@ static enum status topic_load(struct topic_table *table, uint32_t slot, uint64_t
     TRY(topic_load_item(reader, &item, &bytes));
     if (item.topic.is_end || (slot == 0) != slice_equal(item.topic.name, slice_of_text(TOPIC_THREATS)))
         return STATUS_BAD_VALUE;
+    if (slot == 0 && !topic_is_list(&item.topic.terms)) return STATUS_BAD_VALUE;
     if (topic_table_search(table, item.topic.name, &other) == STATUS_OK) return STATUS_DUPLICATE;
     topic_adopt(table, slot, bytes, height);
     TRY(reader_flag(reader, &table->slots[slot].is_ending));

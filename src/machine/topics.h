@@ -1,6 +1,6 @@
 /* The topics that a quorum has adopted, each with its list, and the proposals that wait for one (docs/protocol.md 5).
  *
- * Invariants: from rules 5 on, slot 0 holds TOPIC_THREATS. A topic keeps its hypotheses, and its marking never gets
+ * Invariants: from rules 5 on, slot 0 holds TOPIC_THREATS. A topic keeps what gives its reports their meaning, and its marking never gets
  * weaker. Topics and proposals have memory of their own, so a full group can still vote. */
 #ifndef MACHINE_TOPICS_H
 #define MACHINE_TOPICS_H
@@ -73,8 +73,8 @@ void topic_table_adopt_threats(struct topic_table *table, uint64_t height);
 /* STATUS_OLDER_RULES, STATUS_UNKNOWN_TOPIC. */
 enum status topic_table_find(const struct topic_table *table, struct slice name, uint32_t *ret_slot) MUST_USE;
 
-/* STATUS_OLDER_RULES; STATUS_BAD_VALUE for terms that no list can have; STATUS_TOO_MANY topics;
- * STATUS_WRONG_HYPOTHESES; STATUS_NOT_ALLOWED to weaken a marking or to end TOPIC_THREATS; STATUS_BUSY until
+/* STATUS_OLDER_RULES; STATUS_BAD_VALUE for terms that its kind can't have; STATUS_TOO_MANY topics;
+ * STATUS_WRONG_HYPOTHESES; STATUS_CONFLICT for another kind, secrecy, measure or period; STATUS_NOT_ALLOWED to weaken a marking or to end TOPIC_THREATS; STATUS_BUSY until
  * the topic's last change, or its end, has reached all its subjects. */
 enum status topic_table_check(const struct topic_table *table, const struct item_topic *proposal) MUST_USE;
 /* With the same refusals. It replaces the member's proposal about that name; proposing what holds already only

@@ -197,6 +197,7 @@ void replica_start(struct replica *r, struct replica_time now, enum replica_memo
 
 void replica_flush(struct replica *r, struct replica_time now) {
     r->now = now;
+    replica_open_ballots(r);
     replica_emit_due(r);
     own_keep(&r->own, &r->ports.storage);
     if (r->diverged) return;

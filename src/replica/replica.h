@@ -113,6 +113,9 @@ enum status replica_submit(struct replica *replica, struct replica_time now, str
 /* The same for a caller that has the item both decoded and encoded. */
 enum status replica_submit_hashed(struct replica *replica, struct replica_time now, const struct hashed_item *hashed,
                                   struct slice content, uint64_t *ret_seq, uint32_t *ret_index) MUST_USE;
+/* Turns a vote (wire/round.h) into its commitment, which this member opens by itself once voting has closed.
+ * STATUS_NOT_ALLOWED without a key in the roster. */
+enum status replica_hide_vote(const struct replica *r, struct item_tell *tell) MUST_USE;
 /* Members not known to support these rules. The first release refuses a batch that proposes rules, and everything
  * that depends on it, so nobody may propose them until all members are ready. */
 struct member_set replica_unready(const struct replica *replica, uint32_t rules);

@@ -206,6 +206,7 @@ struct replica {
     bool has_old_secret;
     /* Secret of our key in the roster; NULL if we are not in it and cannot sign. */
     const uint8_t *signer;
+    struct hash opened;     /* the last place of machine_opening_next that is dealt with */
     struct roster roster;   /* current epoch */
     struct roster previous; /* previous epoch; in epoch 0, the same */
     uint32_t heads;         /* members in the roster */
@@ -375,6 +376,8 @@ void replica_emit_due(struct replica *r);
 /* Submits and emits an automatic item (a level or an answer), if up to date and able to write. */
 void replica_say(struct replica *r, const struct item *item);
 void replica_answer_challenge(struct replica *r);
+/* ballots.c: queues the openings that this member owes. */
+void replica_open_ballots(struct replica *r);
 void replica_tell_time(struct replica *r);
 
 /* epoch.c */

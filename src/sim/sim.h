@@ -113,6 +113,7 @@ struct sim_report {
     uint64_t settled_views; /* views needed to settle after healing */
     uint64_t certificates;  /* certificate files of honest members that were verified offline */
     uint64_t listed;        /* entries of lists that were checked, over all members and heights */
+    uint64_t rounds;        /* likewise, decided rounds of juries and series */
     struct hash root;       /* of the highest height: the fingerprint of the run */
 };
 

@@ -17,8 +17,7 @@ struct item_subject sim_subject(uint64_t topic, uint64_t subject) {
                                  slice_of_text(subjects[subject % SIM_SUBJECTS])};
 }
 
-/* Refusals are expected: a topic may have ended, or a report expired. */
-static void topics_submit(struct sim *sim, uint32_t member, const struct item *item) {
+void sim_topics_submit(struct sim *sim, uint32_t member, const struct item *item) {
     enum status status = sim_submit(sim, member, item);
     (void)status;
 }
@@ -35,7 +34,7 @@ static void topics_vote(struct sim *sim) {
     }
     if (prng_chance(&sim->workload, 1, 4)) terms->hypotheses[terms->hypotheses_count++] = slice_of_text("unknown");
     for (uint32_t m = 0; m < sim->config.members; m++)
-        if (!sim->liar[m]) topics_submit(sim, m, &item);
+        if (!sim->liar[m]) sim_topics_submit(sim, m, &item);
 }
 
 /* As clients did before there were topics; the move to their rules converts the question. */
@@ -54,7 +53,7 @@ static void topics_import(struct sim *sim, uint32_t member, struct item_tell *te
                                       .about = {.subject = tell->subject.text, .lifetime_us = threats.lifetime_us}}};
     item_shared_id(&item.ask, &tell->question);
     tell->subject = (struct item_subject){0};
-    topics_submit(sim, member, &item);
+    sim_topics_submit(sim, member, &item);
 }
 
 static void topics_report(struct sim *sim, uint32_t member, struct item_subject subject) {
@@ -72,11 +71,12 @@ static void topics_report(struct sim *sim, uint32_t member, struct item_subject 
     if (prng_chance(&sim->workload, 1, 8))
         item = (struct item){.kind = ITEM_RETRACT,
                              .retract = {item.tell.question, item.tell.observation, item.tell.subject}};
-    topics_submit(sim, member, &item);
+    sim_topics_submit(sim, member, &item);
 }
 
 void sim_topics_act(struct sim *sim) {
     if (!prng_chance(&sim->workload, 2, sim->config.members)) return;
+    if (prng_chance(&sim->workload, 1, 2)) sim_rounds_act(sim);
     if (prng_chance(&sim->workload, 1, 4)) topics_vote(sim);
     uint64_t topic = prng_next(&sim->workload);
     const struct item_subject subject = sim_subject(topic, prng_below(&sim->workload, HONEST_SUBJECTS));
@@ -111,4 +111,5 @@ void sim_check_topics(struct sim_member *body) {
     const struct machine *machine = replica_machine(body->replica);
     for (struct machine_topic topic = {0}; machine_topic_next(machine, topic.record.name, &topic);)
         MUST(machine_list_each(machine, topic.record.name, topics_check_entry, body));
+    sim_check_rounds(body);
 }

@@ -6,6 +6,7 @@
 #include "belief/question.h"
 #include "crypto/sha256.h"
 #include "sim/world.h"
+#include "wire/round.h"
 
 /* A tell's content is its observation. */
 enum status sim_submit(struct sim *sim, uint32_t number, const struct item *item) {
@@ -17,8 +18,9 @@ enum status sim_submit(struct sim *sim, uint32_t number, const struct item *item
     CHECK(writer_status(&writer) == STATUS_OK);
     uint64_t seq;
     uint32_t index;
-    const struct slice content =
-        item->kind == ITEM_TELL && item->tell.has_content ? item->tell.observation : slice_of(NULL, 0);
+    bool has_content = item->kind == ITEM_TELL && item->tell.has_content;
+    bool is_commitment = has_content && slice_equal(item->tell.observation, slice_of_text(ROUND_COMMITMENT));
+    const struct slice content = has_content && !is_commitment ? item->tell.observation : slice_of(NULL, 0);
     TRY(replica_submit(body->replica, sim_time(body), writer_slice(&writer), content, &seq, &index));
     if (item->kind == ITEM_ASK) {
         sim->asks_number[sim->questions_count % 64] = item->ask.about.is_number;

@@ -13,7 +13,7 @@
 /* How long an observation is shared. */
 #define SIM_SHARED_SIGHT_US UINT64_C(5000000)
 /* Subjects are named s0, s1 and so on. */
-enum { SIM_SUBJECTS = 8, SIM_TOPICS = 3 };
+enum { SIM_SUBJECTS = 8, SIM_TOPICS = 3, SIM_ROUND_TOPICS = 3, SIM_ROUND_BYTES = 48 };
 
 enum event_kind {
     ON_TIMER,
@@ -386,6 +386,13 @@ void sim_on_round(struct sim *sim);
 struct item_subject sim_subject(uint64_t topic, uint64_t subject);
 void sim_topics_act(struct sim *sim);
 void sim_check_topics(struct sim_member *body);
+/* Refusals are expected: a topic may have ended, or a report expired. */
+void sim_topics_submit(struct sim *sim, uint32_t member, const struct item *item);
+
+/* rounds.c: the same for juries and series. */
+struct item_subject sim_round_subject(uint64_t topic, uint64_t time_us, uint8_t ret_text[SIM_ROUND_BYTES]);
+void sim_rounds_act(struct sim *sim);
+void sim_check_rounds(struct sim_member *body);
 
 /* workload.c */
 enum status sim_submit(struct sim *sim, uint32_t number, const struct item *item) MUST_USE;

@@ -669,6 +669,7 @@ uint32_t item_rules(const struct item *item) {
     if (item->kind == ITEM_ASK && item->ask.min_support > 0) return RULES_TERMS;
     if (item->kind == ITEM_ASK) return about_is_plain(&item->ask.about) ? RULES_FIRST : RULES_SUBJECTS;
     if (item->kind == ITEM_RECONFIGURE && item->reconfigure.change == CHANGE_BUDGET) return RULES_SHARES;
+    if (item->kind == ITEM_TOPIC && !item->topic.is_end && !topic_is_list(&item->topic.terms)) return RULES_ROUNDS;
     if (item->kind == ITEM_TOPIC || item_subject_of(item) != NULL) return RULES_TOPICS;
     return item->kind == ITEM_TELL && item->tell.is_value ? RULES_SUBJECTS : RULES_FIRST;
 }

@@ -1,6 +1,5 @@
 #include "wire/terms.h"
 
-#include "base/num.h"
 #include "wire/field.h"
 
 enum { TERMS_FIELDS = 9, TOPIC_TERMS_FIELDS = 5, JURY_TERMS_FIELDS = 2, SERIES_TERMS_FIELDS = 4 };
@@ -92,12 +91,6 @@ enum status jury_strength_take(struct reader *reader, struct slice *ret_name, in
     return cbor_take_int(reader, ret_strength);
 }
 
-bool jury_name_precedes(struct slice first, struct slice second) {
-    size_t bytes = num_min_size(first.bytes, second.bytes);
-    int order = bytes > 0 ? memcmp(first.data, second.data, bytes) : 0;
-    return order != 0 ? order < 0 : first.bytes < second.bytes;
-}
-
 static enum status jury_terms_valid(const struct jury_terms *jury, uint32_t hypotheses_count) {
     struct reader reader = reader_of(jury->strengths);
     struct slice before = slice_of(NULL, 0), name;
@@ -107,7 +100,7 @@ static enum status jury_terms_valid(const struct jury_terms *jury, uint32_t hypo
     for (uint32_t i = 0; i < jury->strengths_count; i++, before = name) {
         TRY(jury_strength_take(&reader, &name, &strength));
         if (!field_name_valid(name)) return STATUS_BAD_FORMAT;
-        if (!jury_name_precedes(before, name)) return STATUS_NOT_CANONICAL;
+        if (!slice_precedes(before, name)) return STATUS_NOT_CANONICAL;
         if (strength < 0 || strength > ITEM_LIMIT_QUANTA) return STATUS_BAD_VALUE;
     }
     return reader_end(&reader);

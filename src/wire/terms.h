@@ -49,6 +49,10 @@ struct terms {
 
 #define TERMS_BYTES_MAX (9 * HYPOTHESES_MAX + 80)
 
+static inline uint32_t terms_contributors_wanted(const struct terms *terms, uint32_t quorum) {
+    return terms->min_contributors > 0 ? terms->min_contributors : quorum;
+}
+
 enum status terms_valid(const struct terms *terms, uint32_t hypotheses_count) MUST_USE;
 void terms_put(struct writer *writer, const struct terms *terms, uint32_t hypotheses_count);
 /* `ret_terms` is undefined on failure. */
@@ -68,8 +72,6 @@ struct jury_terms {
 void jury_strength_put(struct writer *writer, struct slice name, int64_t strength);
 /* Takes the next pair off a reader of `strengths`. The name is borrowed. */
 enum status jury_strength_take(struct reader *reader, struct slice *ret_name, int64_t *ret_strength) MUST_USE;
-/* The order of their names. */
-bool jury_name_precedes(struct slice first, struct slice second);
 
 enum { SERIES_PERIOD_MAX_S = 366 * 86400, SERIES_RELATIVE_ONE = 1000000, SERIES_RELATIVE_DECIMALS = 6 };
 

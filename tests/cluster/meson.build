@@ -29,6 +29,7 @@ foreach name, arguments : {
   'meaning': [],
   'feed_order': [],
   'sources': [],
+  'jury_series': [],
   'keys': [],
   'members': [],
   'mistakes': [],

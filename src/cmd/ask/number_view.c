@@ -39,9 +39,13 @@ static void print_range(const json_t *belief, const char *name) {
     long long members = reply_whole(range, "members");
     const char *least = reply_text(range, "low", NULL), *most = reply_text(range, "high", NULL);
     if (members == 0) return;
-    (void)printf("  Whatever any %lld member%s, ", members, members == 1 ? " says" : "s say");
+    bool is_round = reply_text(belief, "topic", NULL) != NULL;
+    if (is_round)
+        (void)printf("  Without any %lld of the readings, ", members);
+    else
+        (void)printf("  Whatever any %lld member%s, ", members, members == 1 ? " says" : "s say");
     if (least == NULL || most == NULL)
-        (void)printf("it could be anything: that is half of those who reported.\n");
+        (void)printf("it could be anything%s.\n", is_round ? "" : ": that is half of those who reported");
     else
         (void)printf("it stays between %s and %s.\n", number_view_amount(belief, least, low),
                      number_view_amount(belief, most, high));

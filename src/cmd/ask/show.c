@@ -12,6 +12,7 @@
 #include "cmd/client/client.h"
 #include "cmd/command.h"
 #include "cmd/options.h"
+#include "cmd/rounds/round_view.h"
 #include "cmd/terminal/screen.h"
 #include "verifier/accuracy.h"
 #include "verifier/support.h"
@@ -25,7 +26,9 @@ enum {
     OPTION_TEXT,
     OPTION_LIMIT,
     OPTION_SORT,
-    OPTION_IDS
+    OPTION_IDS,
+    OPTION_TOPIC,
+    OPTION_AT
 };
 
 enum { BAR_COLUMNS = 20, NAME_COLUMNS_MAX = 32, LIMIT_MAX = 1000000 };
@@ -40,6 +43,8 @@ static const struct option_spec options[] = {
     {"limit", "N", "list only the newest N, or the first N with --sort", 0},
     {"sort", "newest|changed|surest|unsurest|margin|title", "the order of the list (default: oldest first)", 0},
     {"ids", NULL, "print only ids and titles, separated by a tab, for scripts", 0},
+    {"topic", "NAME", "QUESTION is a subject of this topic", 0},
+    {"at", "TIME", "in a series: the round that has this time, or was this long ago (default: the latest)", 0},
     {0},
 };
 
@@ -235,7 +240,7 @@ static void show_print_belief(const json_t *belief, uint32_t members) {
     show_print_subject(belief);
     (void)putchar('\n');
     show_print_answer(belief, members);
-    number_view_print_life(belief);
+    (round_view_is(belief) ? round_view_print : number_view_print_life)(belief);
     number_view_print_reading(belief);
     show_print_support(belief);
     show_print_evidence(belief, members);
@@ -281,15 +286,12 @@ static int explain_refusal(const struct invocation *invocation, const struct rep
     return client_refuse(invocation, reply);
 }
 
-static int show_one_question(const struct invocation *invocation, struct client *client, const char *question,
-                             const char *how) {
-    char path[128];
+static int show_one_question(const struct invocation *invocation, struct client *client, const char *path) {
     struct reply reply;
     struct config_detail detail;
     uint32_t members = 0;
     int code = questions_count_members(client, &members);
     if (code != COMMAND_DONE) return code;
-    (void)snprintf(path, sizeof path, "/v1/questions/%s?read=%s", question, how);
     enum status status = client_call(client, path, slice_of(NULL, 0), NULL, &reply, &detail);
     if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
     if (reply.status < 200 || reply.status > 299) {
@@ -330,9 +332,21 @@ static bool has_filter(const struct invocation *invocation) {
     return false;
 }
 
+static int show_aim(const struct invocation *invocation, const char *how, char ret_path[ROUND_PATH_BYTES]) {
+    const char *topic = option_text(invocation, OPTION_TOPIC, NULL);
+    char question[QUESTION_TEXT_BYTES];
+    int code = topic != NULL ? round_path(invocation, topic, "question", invocation->arguments[1], ret_path)
+                             : question_parse(invocation, invocation->arguments[1], question);
+    if (code != COMMAND_DONE) return code;
+    if (topic == NULL) (void)snprintf(ret_path, ROUND_PATH_BYTES, "/v1/questions/%s", question);
+    size_t at = strlen(ret_path);
+    (void)snprintf(ret_path + at, ROUND_PATH_BYTES - at, "%cread=%s", topic != NULL ? '&' : '?', how);
+    return round_path_add_time(invocation, OPTION_AT, ret_path);
+}
+
 static int show_run(const struct invocation *invocation) {
     static const char *const reads[] = {"local", "committed", "final", NULL};
-    char question[QUESTION_TEXT_BYTES];
+    char path[ROUND_PATH_BYTES];
     const char *how;
     struct client *client;
     struct questions_filter filter = {0};
@@ -343,12 +357,16 @@ static int show_run(const struct invocation *invocation) {
         code = command_misuse(
             invocation,
             "filters such as --open, --mine and --text apply to the list; leave out QUESTION to use them");
-    if (code == COMMAND_DONE && one) code = question_parse(invocation, invocation->arguments[1], question);
+    if (code == COMMAND_DONE && option_given(invocation, OPTION_AT) && !option_given(invocation, OPTION_TOPIC))
+        code = command_misuse(invocation, "--at needs --topic NAME");
+    if (code == COMMAND_DONE && !one && option_given(invocation, OPTION_TOPIC))
+        code = command_misuse(invocation, "--topic needs a subject in place of QUESTION");
+    if (code == COMMAND_DONE && one) code = show_aim(invocation, how, path);
     if (code == COMMAND_DONE && !one && option_given(invocation, OPTION_READ))
         code = command_misuse(invocation, "--read needs a QUESTION; the list always shows what is committed");
     if (code == COMMAND_DONE) code = client_open(invocation, invocation->arguments[0], false, &client);
     if (code != COMMAND_DONE) return code;
-    code = one ? show_one_question(invocation, client, question, how) : questions_show(invocation, client, &filter);
+    code = one ? show_one_question(invocation, client, path) : questions_show(invocation, client, &filter);
     client_close(client);
     return code;
 }

@@ -30,7 +30,8 @@ static const struct option_spec options[] = {
     {"content", "FILE", "a supporting file, at most 64 KiB; its hash is kept forever", 0},
     {"observed-at", "TIME", "like 2026-01-02T03:04:05Z", 0},
     {"ack", "local|available|committed|final", "the acknowledgement to wait for (default local)", 0},
-    {"topic", "NAME", "QUESTION is a subject of this topic, such as an address in threats", 0},
+    {"topic", "NAME", "QUESTION is a subject of this topic, such as an address in threats or the name of a series",
+     0},
     {0},
 };
 
@@ -54,7 +55,7 @@ static int name_reading(struct client *client, json_t *tell) {
     struct reply reply;
     time_t now = time(NULL);
     struct tm parts;
-    if (json_object_get(tell, "observation") != NULL) return COMMAND_DONE;
+    if (json_object_get(tell, "observation") != NULL || json_object_get(tell, "topic") != NULL) return COMMAND_DONE;
     (void)snprintf(path, sizeof path, "/v1/questions/%s?read=local", reply_text(tell, "question", ""));
     int code = client_get(client, path, &reply);
     if (code != COMMAND_DONE) return code;
@@ -92,8 +93,6 @@ static int tell_check_options(const struct invocation *invocation) {
         return command_misuse(invocation, "missing option: --observation, a name for what you observed");
     if (option_given(invocation, OPTION_UNIT) && !option_given(invocation, OPTION_VALUE))
         return command_misuse(invocation, "--unit can only be used with --value");
-    if (option_given(invocation, OPTION_TOPIC) && option_given(invocation, OPTION_VALUE))
-        return command_misuse(invocation, "a topic takes --llr, --loglik or --probability, not --value");
     return COMMAND_DONE;
 }
 

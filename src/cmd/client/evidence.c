@@ -48,8 +48,9 @@ enum status evidence_set_content(json_t *object, const char *path, struct config
     return STATUS_OK;
 }
 
+/* With 15 digits, a number that came from a file is sent as it was written. */
 int evidence_post(struct client *client, const char *path, const json_t *object, struct reply *ret_reply) {
-    char *text = json_dumps(object, JSON_COMPACT);
+    char *text = json_dumps(object, JSON_COMPACT | JSON_REAL_PRECISION(15));
     CHECK(text != NULL);
     int code = client_demand(client, path, slice_of_text(text), "application/json", ret_reply);
     free(text);
@@ -61,6 +62,10 @@ int evidence_print_accepted(const struct invocation *invocation, const struct re
     bool enough = evidence_ack_reached(reached, wanted);
     if (invocation->json) {
         reply_print(reply->json);
+    } else if (reply_whole(reply->json, "late") > 0) {
+        (void)printf("skipped\n");
+    } else if (reply_whole(reply->json, "seq") == 0) {
+        (void)printf("accepted before\n");
     } else {
         (void)printf("accepted: %s, batch %lld item %lld\n", evidence_ack_text(reached),
                      reply_whole(reply->json, "seq"), reply_whole(reply->json, "index"));

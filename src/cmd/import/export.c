@@ -241,17 +241,6 @@ static void export_begin_json(struct export *export) {
 
 /* CSV (RFC 4180). */
 
-/* Titles are untrusted, so text that a spreadsheet would run as a formula gets a leading apostrophe. */
-static void put_cell(FILE *out, const char *text) {
-    (void)fputc('"', out);
-    if (text[0] != '\0' && strchr("=+-@", text[0]) != NULL) (void)fputc('\'', out);
-    for (; *text != '\0'; text++) {
-        if (*text == '"') (void)fputc('"', out);
-        (void)fputc(*text, out);
-    }
-    (void)fputc('"', out);
-}
-
 static void put_row(FILE *out, const json_t *belief, size_t h) {
     static const char *const texts[] = {"title", "mode", "status", "outcome", "finality"};
     bool is_number = json_is_object(json_object_get(belief, "number"));
@@ -263,12 +252,12 @@ static void put_row(FILE *out, const json_t *belief, size_t h) {
         if (is_number && strcmp(texts[i], "outcome") == 0 && strspn(text, "-.0123456789") == strlen(text))
             (void)fputs(text, out);
         else
-            put_cell(out, text);
+            output_put_cell(out, text);
     }
     const char *name = json_string_value(json_array_get(json_object_get(belief, "hypotheses"), h));
     const json_t *odds = json_array_get(json_object_get(belief, "log_odds_quanta"), h);
     (void)fprintf(out, ",%lld,", reply_whole(belief, "height"));
-    put_cell(out, name != NULL ? name : "");
+    output_put_cell(out, name != NULL ? name : "");
     if (name != NULL)
         (void)fprintf(out, ",%.17g,%lld", json_number_value(json_array_get(json_object_get(belief, "posterior"), h)),
                       (long long)json_integer_value(odds));

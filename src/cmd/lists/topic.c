@@ -2,10 +2,12 @@
 #include <stdio.h>
 
 #include "base/check.h"
+#include "base/decimal.h"
 #include "cmd/ask/number_view.h"
 #include "cmd/ask/terms_view.h"
 #include "cmd/client/evidence.h"
 #include "cmd/options.h"
+#include "cmd/rounds/round_view.h"
 #include "cmd/terminal/screen.h"
 
 /* Showing. */
@@ -20,20 +22,28 @@ static void topic_print_names(const json_t *names, const char *separator) {
 
 static void topic_print_terms(const json_t *topic) {
     char warning[512];
-    (void)printf("  ");
+    const char *kind = reply_text(topic, "kind", "list");
+    bool is_list = strcmp(kind, "list") == 0;
+    (void)printf("  %s", strcmp(kind, "series") == 0 ? "numbers" : "");
     topic_print_names(json_object_get(topic, "hypotheses"), " or ");
-    (void)printf("; TLP %s; a report counts for ", screen_name(reply_text(topic, "marking", "?")));
+    (void)printf("; TLP %s; a report %s for ", screen_name(reply_text(topic, "marking", "?")),
+                 is_list ? "counts" : "waits for the others");
     number_view_print_duration(json_number_value(json_object_get(topic, "lifetime")));
     (void)printf(".\n");
+    if (!is_list) round_view_print_topic(topic);
     terms_view_print(topic);
     if (screen_cleaned(reply_text(topic, "warning", ""), warning, sizeof warning)[0] != '\0')
         (void)printf("  Warning: %s.\n", warning);
 }
 
 static void topic_print_adopted(const json_t *topic) {
-    (void)printf("%s: %lld listed and %lld disputed, of %lld with reports\n",
-                 screen_name(reply_text(topic, "topic", "?")), reply_whole(topic, "listed"),
-                 reply_whole(topic, "disputed"), reply_whole(topic, "subjects"));
+    const char *kind = reply_text(topic, "kind", "list");
+    (void)printf("%s: ", screen_name(reply_text(topic, "topic", "?")));
+    if (strcmp(kind, "list") == 0)
+        (void)printf("%lld listed and %lld disputed, of %lld with reports\n", reply_whole(topic, "listed"),
+                     reply_whole(topic, "disputed"), reply_whole(topic, "subjects"));
+    else
+        (void)printf("a %s, with %lld open or recent rounds\n", screen_name(kind), reply_whole(topic, "subjects"));
     topic_print_terms(topic);
 }
 
@@ -118,35 +128,100 @@ static int topic_send(const struct invocation *invocation, json_t *proposal) {
     return code;
 }
 
-enum { OPTION_HYPOTHESES, OPTION_PRIOR, OPTION_LIFETIME, OPTION_FIRST_PLAIN };
+enum {
+    OPTION_TERMS,
+    OPTION_SECRET,
+    OPTION_TOLERANCE,
+    OPTION_HYPOTHESES,
+    OPTION_PRIOR,
+    OPTION_LIFETIME,
+    OPTION_WINDOW,
+    OPTION_PERIOD,
+    OPTION_FIRST_PLAIN
+};
 
 static const struct option_spec topic_options[] = {
-    {"hypotheses", "A,B,...", "of a new topic; its list is of the first (malicious,benign)", 0},
+    {"terms", "FILE", "terms in JSON, as `credimus fit` writes them; other options go over them", 0},
+    {"secret", NULL, "of a new jury: ballots stay secret until voting has closed", 0},
+    {"tolerance", "NUMBER|PERCENT", "of a series: how far honest readings may be apart, like 0.5 or 2%", 0},
+    {"hypotheses", "A,B,...", "of a new list or jury (malicious,benign; pass,fail)", 0},
     {"prior", "P,...", "their probabilities before any report (equal)", 0},
-    {"lifetime", "TIME", "how long a report counts (180d)", 0},
-    {"cap", "NATS", "the most that one member's reports can count (2.298)", 0},
-    {"rho", "SHARE", "how much the members' sources overlap, 0 to 1 (0.2)", 0},
-    {"decide-at", "NATS", "the lead needed for a verdict (1.946, or 7 to 1)", 0},
-    {"min-support", "N", "a verdict must hold without the reports of any N - 1 members (2)", 0},
+    {"lifetime", "TIME", "how long a report counts, or waits for the others (180d; 30d; 7d)", 0},
+    {"window", "TIME", "how long a jury or a series waits for the rest, after a quorum (10m; 30s)", 0},
+    {"period", "TIME", "of a new series: the length of a round (1m)", 0},
+    {"kind", "list|jury|series", "of a new topic (list)", 0},
+    {"unit", "UNIT", "of a new series (none)", 0},
+    {"decimals", "N", "of a new series (3)", 0},
+    {"cap", "NATS", "the most that one member's reports can count, or the worth of a vote (2.298; 1.386)", 0},
+    {"rho", "SHARE", "how much the members' sources overlap, 0 to 1 (0.2; 0.35)", 0},
+    {"decide-at", "NATS", "the lead needed for a verdict (1.946, or 7 to 1; 1.099, or 3 to 1)", 0},
+    {"min-support", "N", "a verdict must hold without the reports of any N - 1 members (2; 1; more than may lie)", 0},
     {"min-margin", "M", "the flip margin needed for a verdict (none)", 0},
-    {"min-contributors", "N", "how many members must have reported; 0 for a quorum (1)", 0},
+    {"min-contributors", "N", "how many members must have reported; 0 for a quorum (1; 0; 0)", 0},
     {"tlp", "green|amber|amber+strict|red", "the marking of its outputs; it can only be made stricter (green)", 0},
     {0},
 };
 
+/* What the member can't read is passed on, for it to explain. */
+static void topic_add_tolerance(json_t *proposal, const char *text) {
+    char share[32] = "";
+    struct writer writer = writer_of(share, sizeof share - 1);
+    int64_t millionths;
+    size_t bytes = text != NULL ? strlen(text) : 0;
+    if (bytes == 0 || text[bytes - 1] != '%') {
+        evidence_set_text(proposal, "tolerance", text);
+        return;
+    }
+    bool is_share = decimal_parse(slice_of(text, bytes - 1), SERIES_RELATIVE_DECIMALS - 2, &millionths) == STATUS_OK;
+    if (is_share) decimal_put(&writer, millionths, SERIES_RELATIVE_DECIMALS);
+    evidence_set_text(proposal, "relative_tolerance", is_share ? share : text);
+}
+
+static int topic_load_terms(const struct invocation *invocation, json_t **ret_proposal) {
+    const char *path = option_text(invocation, OPTION_TERMS, NULL);
+    json_error_t error;
+    *ret_proposal = path != NULL ? json_load_file(path, JSON_REJECT_DUPLICATES, &error) : json_object();
+    if (json_is_object(*ret_proposal)) return COMMAND_DONE;
+    if (*ret_proposal == NULL) screen_clean(error.text);
+    int code = command_refuse(invocation, status_name(STATUS_BAD_FORMAT), "%s has no terms: %s", path,
+                              *ret_proposal == NULL ? error.text : "expected a JSON object");
+    json_decref(*ret_proposal);
+    return code;
+}
+
+/* A file's track record is of the file's terms. */
+static bool topic_overrules_file(const struct invocation *invocation) {
+    static const char *const deciding[] = {"prior",           "cap", "rho", "decide-at", "min-support", "min-margin",
+                                           "min-contributors"};
+    for (uint32_t option = 0; topic_options[option].name != NULL; option++)
+        for (size_t i = 0; i < sizeof deciding / sizeof *deciding; i++)
+            if (option_given(invocation, option) && strcmp(topic_options[option].name, deciding[i]) == 0) return true;
+    return false;
+}
+
 static int topic_run_propose(const struct invocation *invocation) {
-    static const char *const plain[] = {"cap",    "rho", "decide_at", "min_support", "min_margin", "min_contributors",
-                                        "marking"};
-    const char *lifetime = option_text(invocation, OPTION_LIFETIME, NULL);
-    uint64_t lifetime_us;
-    if (lifetime != NULL && options_duration(lifetime, &lifetime_us) != STATUS_OK)
-        return command_misuse(invocation, OPTIONS_DURATION_REFUSAL, "lifetime", lifetime);
-    json_t *proposal = json_object();
+    static const char *const plain[] = {"kind",        "unit",       "decimals",         "cap",    "rho", "decide_at",
+                                        "min_support", "min_margin", "min_contributors", "marking"};
+    json_t *proposal;
+    uint64_t duration_us;
+    for (uint32_t option = OPTION_LIFETIME; option <= OPTION_PERIOD; option++)
+        if (option_given(invocation, option) &&
+            options_duration(invocation->values[option], &duration_us) != STATUS_OK)
+            return command_misuse(invocation, OPTIONS_DURATION_REFUSAL, topic_options[option].name,
+                                  invocation->values[option]);
+    int code = topic_load_terms(invocation, &proposal);
+    if (code != COMMAND_DONE) return code;
+    if (topic_overrules_file(invocation) && json_object_del(proposal, "track_record") == 0)
+        (void)fprintf(stderr,
+                      "credimus topic propose: the file's track record is left out, since these are other terms\n");
+    if (option_given(invocation, OPTION_SECRET)) MUST(json_object_set_new(proposal, "secret", json_true()));
+    topic_add_tolerance(proposal, option_text(invocation, OPTION_TOLERANCE, NULL));
     for (uint32_t option = OPTION_HYPOTHESES; option <= OPTION_PRIOR; option++) {
         json_t *list = evidence_list(option_text(invocation, option, NULL), ',');
         if (list != NULL) MUST(json_object_set_new(proposal, topic_options[option].name, list));
     }
-    evidence_set_duration(proposal, "lifetime", lifetime);
+    for (uint32_t option = OPTION_LIFETIME; option <= OPTION_PERIOD; option++)
+        evidence_set_duration(proposal, topic_options[option].name, option_text(invocation, option, NULL));
     for (uint32_t i = 0; i < sizeof plain / sizeof plain[0]; i++)
         evidence_set_text(proposal, plain[i], option_text(invocation, OPTION_FIRST_PLAIN + i, NULL));
     return topic_send(invocation, proposal);
@@ -179,8 +254,9 @@ const struct command command_topic_propose = {
     .name = "topic propose",
     .arguments = "MEMBER_DIR NAME",
     .help = "Vote for a new topic, or for new terms of one",
-    .more = "It takes effect once a quorum has proposed the same. Reports stay, and are evaluated again.\n"
-            "Terms that you leave out stay as they are. For a new topic, they are those in parentheses.",
+    .more =
+        "It takes effect once a quorum has proposed the same. Reports stay, and are evaluated again.\n"
+        "Terms that you leave out stay as they are. For a new topic, they are those in parentheses: of a list; a jury; a series.",
     .options = topic_options,
     .arguments_min = 2,
     .arguments_max = 2,

@@ -111,3 +111,13 @@ int output_keep(const struct invocation *invocation, const char *path, struct sl
     if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
     return output_name(invocation, temporary, path);
 }
+
+void output_put_cell(FILE *out, const char *text) {
+    (void)fputc('"', out);
+    if (text[0] != '\0' && strchr("=+-@", text[0]) != NULL) (void)fputc('\'', out);
+    for (; *text != '\0'; text++) {
+        if (*text == '"') (void)fputc('"', out);
+        (void)fputc(*text, out);
+    }
+    (void)fputc('"', out);
+}

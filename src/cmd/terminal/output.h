@@ -3,6 +3,7 @@
 #define CMD_OUTPUT_H
 
 #include <signal.h>
+#include <stdio.h>
 
 #include "base/bytes.h"
 #include "cmd/command.h"
@@ -31,5 +32,8 @@ int output_keep(const struct invocation *invocation, const char *path, struct sl
 /* Moves a complete, durable file to a name that must be free. The temporary name is removed even on failure. Returns
  * as above. */
 int output_name(const struct invocation *invocation, const char *temporary, const char *path);
+
+/* Titles are untrusted, so text that a spreadsheet would run as a formula gets a leading apostrophe. */
+void output_put_cell(FILE *out, const char *text);
 
 #endif

@@ -7,16 +7,18 @@
 #include "cmd/client/client.h"
 #include "cmd/command.h"
 #include "cmd/options.h"
+#include "cmd/rounds/round_view.h"
 #include "cmd/terminal/output.h"
 #include "exchange/subject.h"
 
-enum { OPTION_OUTPUT, OPTION_FAMILY, OPTION_TOPIC, OPTION_FIRST_EPOCH };
+enum { OPTION_OUTPUT, OPTION_FAMILY, OPTION_TOPIC, OPTION_FIRST_EPOCH, OPTION_AT };
 
 static const struct option_spec options[] = {
     {"output", "FILE", "the file to write; an existing one is replaced", 'o'},
     {"family", "NAME", "certify this family's calibration instead of a question", 0},
     {"topic", "NAME", "certify this topic's complete list or, with a SUBJECT, its verdict or that it has none", 0},
     {"first-epoch", "N", "leave out earlier handovers, for a verifier with the roster of epoch N or later", 0},
+    {"at", "TIME", "in a series: the round that has this time, or was this long ago (default: the latest)", 0},
     {0},
 };
 
@@ -25,7 +27,7 @@ struct certificate_target {
     const char *name;
     struct subject subject; /* empty: none */
     char question[QUESTION_TEXT_BYTES];
-    char path[3 * SUBJECT_BYTES_MAX + TOPIC_NAME_BYTES_MAX + 128];
+    char path[ROUND_PATH_BYTES];
 };
 
 static int certificate_aim_at_topic(const struct invocation *invocation, struct certificate_target *target) {
@@ -42,7 +44,7 @@ static int certificate_aim_at_topic(const struct invocation *invocation, struct 
     if (target->subject.bytes == 0)
         return command_misuse(invocation, "the subject is blank; leave it out for the whole list");
     path_escape(target->subject.text, target->path + at);
-    return COMMAND_DONE;
+    return round_path_add_time(invocation, OPTION_AT, target->path);
 }
 
 static int certificate_aim(const struct invocation *invocation, struct certificate_target *target) {
@@ -51,6 +53,8 @@ static int certificate_aim(const struct invocation *invocation, struct certifica
     bool has_topic = option_given(invocation, OPTION_TOPIC);
     if ((family != NULL) == (has_topic || invocation->arguments_count > 1))
         return command_misuse(invocation, "give either a question or --family NAME or --topic NAME");
+    if (option_given(invocation, OPTION_AT) && !(has_topic && invocation->arguments_count > 1))
+        return command_misuse(invocation, "--at needs --topic NAME and a SUBJECT");
     if (has_topic) return certificate_aim_at_topic(invocation, target);
     int code = family != NULL ? family_parse(invocation, family, escaped)
                               : question_parse(invocation, invocation->arguments[1], target->question);

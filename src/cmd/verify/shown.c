@@ -184,6 +184,22 @@ static void print_number(const struct record_belief *belief) {
         (void)printf("  the reading is from %s\n", rfc3339_put(belief->observed_us, RFC3339_MICROS, time));
 }
 
+/* Its live interval, unlike a plain number's, leaves members out. */
+static void shown_print_round(const struct record_belief *belief) {
+    if (!record_belief_is_round(belief)) return;
+    if (!belief->is_closed) (void)printf("  the round is still open, and has no verdict yet\n");
+    if (!belief->about.is_number) {
+        (void)printf("  %u votes counted, of %" PRIu64 " ballots cast\n", belief->contributors, belief->items);
+    } else if (belief->live.low != INT64_MIN) {
+        (void)printf("  without any %u of the %u readings, it is between ", belief->live.members,
+                     belief->contributors);
+        print_amount(belief, belief->live.low);
+        (void)printf(" and ");
+        print_amount(belief, belief->live.high);
+        (void)putchar('\n');
+    }
+}
+
 static void print_leading(const struct record_belief *belief) {
     char text[HYPOTHESIS_BYTES_MAX + 1];
     double probability = shown_probability(belief);
@@ -195,7 +211,7 @@ static void print_leading(const struct record_belief *belief) {
 /* Warns that the verdict may have changed since. */
 static void print_standing(const struct record_belief *belief) {
     char time[RFC3339_BYTES];
-    if (belief->about.lifetime_us == 0 || belief->is_closed) return;
+    if (belief->about.lifetime_us == 0 || belief->is_closed || record_belief_is_round(belief)) return;
     rfc3339_put(belief->verdict_time_us, RFC3339_MICROS, time);
     if (belief->verdict_height > 0)
         (void)printf("  the question stays open: this verdict has stood since %s, height %llu, and may change\n",
@@ -222,6 +238,7 @@ static void print_report(const struct verify_result *result) {
         print_leading(belief);
     (void)printf("  %u of %u members would have had to lie to change this\n", belief->flip_margin,
                  roster_heads(&result->roster));
+    shown_print_round(belief);
     shown_print_support(belief);
     print_standing(belief);
     shown_print_claim(result);

@@ -1,5 +1,7 @@
 /* credimus verify: checks a certificate offline, using only the genesis. For scripts, the exit status distinguishes
  * an invalid certificate from a valid one that fails the requirements. */
+#include "cmd/verify/verify.h"
+
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -237,21 +239,26 @@ static int verify_read(const struct invocation *invocation, struct verify_case *
     return status == STATUS_OK ? COMMAND_DONE : command_refuse(invocation, status_name(status), "%s", detail.text);
 }
 
-static int verify_check_file(const struct invocation *invocation, struct verify_case *file) {
+static int verify_load_trust(const struct invocation *invocation, struct verify_case *file) {
     struct config_detail detail;
-    struct slice certificate = {0};
-    enum verify_step step;
     enum status status = genesis_load(option_text(invocation, OPTION_GENESIS, ""), &file->genesis, &detail);
     if (status != STATUS_OK) {
         (void)command_refuse(invocation, status_name(status), "%s", detail.text);
         return COMMAND_USAGE;
     }
     int code = pinned_load(invocation, OPTION_ROSTER, &file->genesis, &file->pinned);
-    if (code != COMMAND_DONE) return code;
     file->policy.pinned = file->pinned.trusted;
-    code = verify_read(invocation, file, &certificate);
+    return code;
+}
+
+/* Without `given`, it reads the file. */
+static int verify_check_file(const struct invocation *invocation, struct verify_case *file,
+                             const struct slice *given) {
+    struct slice certificate = given != NULL ? *given : slice_of(NULL, 0);
+    enum verify_step step;
+    int code = given != NULL ? COMMAND_DONE : verify_read(invocation, file, &certificate);
     if (code != COMMAND_DONE) return code;
-    status = verify_judge(invocation, file, certificate, &step);
+    enum status status = verify_judge(invocation, file, certificate, &step);
     if (status != STATUS_OK) return verify_refuse(invocation, file, certificate, step, status);
     code = check_title(invocation, file);
     if (code != COMMAND_DONE) return code;
@@ -362,7 +369,7 @@ static int verify_take_policy(const struct invocation *invocation, struct verify
     return code;
 }
 
-static int verify_run(const struct invocation *invocation) {
+static int verify_run_case(const struct invocation *invocation, bool is_dry, const struct slice *given) {
     if (!option_given(invocation, OPTION_GENESIS))
         return command_misuse(invocation, "missing option: --genesis FILE, the group's genesis.json");
     struct verify_case *file = calloc(1, sizeof *file);
@@ -370,12 +377,21 @@ static int verify_run(const struct invocation *invocation) {
     int code = verify_take_policy(invocation, &file->policy);
     if (code == COMMAND_DONE) code = verify_take_pins(invocation, file);
     if (code == COMMAND_DONE) code = verify_take_output(invocation, &file->output);
-    if (code == COMMAND_DONE) code = verify_check_file(invocation, file);
+    if (code == COMMAND_DONE) code = verify_load_trust(invocation, file);
+    if (code == COMMAND_DONE && !is_dry) code = verify_check_file(invocation, file, given);
     list_output_close(&file->output);
     free(file->bytes);
     free(file);
     return code;
 }
+
+int verify_run_on(const struct invocation *invocation, struct slice certificate) {
+    return verify_run_case(invocation, false, &certificate);
+}
+
+int verify_check_options(const struct invocation *invocation) { return verify_run_case(invocation, true, NULL); }
+
+static int verify_run(const struct invocation *invocation) { return verify_run_case(invocation, false, NULL); }
 
 const struct command command_verify = {
     .name = "verify",

@@ -8,6 +8,7 @@
 #include "belief/question.h"
 #include "codec/cbor.h"
 #include "machine/topic_reads.h"
+#include "wire/round.h"
 
 enum { ITEMS_MAX = 12, NAME_BYTES = 48, NEWEST_QUESTIONS = 4 };
 
@@ -119,7 +120,31 @@ static void improvise_subject(struct improviser *x, struct item_subject *name, s
         *name = improvise_below(x, 2) == 0 ? improvise_subject_name(x) : (struct item_subject){0};
 }
 
+/* A reading, a vote, a commitment or an opening, in a round near the present. The commitment may be of another member's. */
+static void improvise_round(struct improviser *x, struct item_tell *tell) {
+    uint8_t text[SIM_ROUND_BYTES];
+    uint64_t ago_us = IMPROVISE_AMONG(x, uint64_t, 0, 0, 1000000, 2000000, 20000000, 0 - 2 * ROUND_EARLY_US);
+    uint64_t time_us = machine_time_us(improvise_machine(x)) - ago_us;
+    size_t from = x->pieces.bytes;
+    tell->subject = sim_round_subject(improvise_below(x, SIM_ROUND_TOPICS), time_us, text);
+    writer_put(&x->pieces, text, tell->subject.text.bytes - improvise_is_odd(x));
+    tell->subject.text = improvise_piece(x, from);
+    tell->observation = slice_of_text("salt");
+    tell->is_value = true;
+    tell->loglik_count = 1;
+    tell->loglik[0] = IMPROVISE_AMONG(x, int64_t, 1, 1, 1, BALLOT_ABSTAINS, 0, 2, -2, VALUE_MAX, -VALUE_MAX);
+    if (machine_subject_id(improvise_machine(x), &tell->subject, &tell->question) != STATUS_OK) return;
+    tell->has_content = improvise_below(x, 2) == 0;
+    tell->content =
+        ballot_commitment(improvise_member(x, x->attacker->number), &tell->question, 1, tell->observation);
+    if (tell->has_content && !improvise_is_odd(x)) tell->loglik[0] = BALLOT_ABSTAINS;
+}
+
 static void improvise_tell(struct improviser *x, struct item_tell *tell) {
+    if (x->sim->config.has_topics && improvise_below(x, 4) == 0) {
+        improvise_round(x, tell);
+        return;
+    }
     struct record_belief belief = improvise_question(x);
     if (improvise_below(x, 2) == 0) improvise_subject(x, &tell->subject, &belief);
     tell->question = belief.question;
@@ -172,6 +197,11 @@ static void improvise_topic(struct improviser *x, struct item *item) {
                                       : improvise_subject_name(x).topic;
     topic->is_end = improvise_is_odd(x);
     improvise_terms(x, &topic->terms);
+    if (topic_is_jury(&topic->terms)) topic->terms.jury.is_secret = improvise_is_odd(x);
+    if (!topic_is_series(&topic->terms)) return;
+    topic->terms.hypotheses_count = 0;
+    topic->terms.series =
+        (struct series_terms){.measure.is_number = true, .period_s = (uint32_t)improvise_number(x, 1)};
 }
 
 static void improvise_item(struct improviser *x, struct item *item) {

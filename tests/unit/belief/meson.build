@@ -1,4 +1,4 @@
-foreach name : ['aging', 'capped', 'huber', 'margin', 'places', 'question', 'support', 'table']
+foreach name : ['aging', 'capped', 'huber', 'margin', 'places', 'question', 'rounds', 'support', 'table']
   test('belief/' + name,
     executable('test_belief_' + name, 'test_' + name + '.c',
       include_directories: source_root,

@@ -87,11 +87,11 @@ static void question_asked_twice_at_once_then_both_have_it(void **state) {
 static void question_shown_then_all_the_fields(void **state) {
     (void)state;
     static const char *const names[] = {
-        "question",   "title",        "mode",    "hypotheses", "status",    "outcome",         "family",
-        "calibrated", "opening",      "canary",  "finality",   "posterior", "log_odds_quanta", "flip_margin",
-        "intervals",  "contributors", "items",   "height",     "threshold", "notes",           "in_vain",
-        "subject",    "standing",     "number",  "readings",   "asker",     "lacks",           "terms",
-        "support",    "topic",        "disputed"};
+        "question",   "title",        "mode",     "hypotheses", "status",    "outcome",         "family",
+        "calibrated", "opening",      "canary",   "finality",   "posterior", "log_odds_quanta", "flip_margin",
+        "intervals",  "contributors", "items",    "height",     "threshold", "notes",           "in_vain",
+        "subject",    "standing",     "number",   "readings",   "asker",     "lacks",           "terms",
+        "support",    "topic",        "disputed", "round"};
     char id[40];
     char target[128];
     writing_ask("pool", id);

@@ -71,6 +71,23 @@ static void subjects_get_listed_beside_an_improviser_under_both_engines(void **s
     }
 }
 
+static void rounds_are_decided_beside_an_improviser_under_both_engines(void **state) {
+    (void)state;
+    for (int is_external = 0; is_external < 2; is_external++) {
+        const struct sim_config config = {.members = 4,
+                                          .seed = 2,
+                                          .submit_every_us = 250000,
+                                          .byzantine = 1,
+                                          .attack = "improviser",
+                                          .has_topics = true,
+                                          .is_external = is_external,
+                                          .run_us = 12000000};
+        struct sim_report report;
+        assert_true(sim_run(&config, memory_disk(), &report));
+        assert_true(report.rounds > 0);
+    }
+}
+
 static void an_unknown_attack_then_it_is_refused(void **state) {
     (void)state;
     struct sim_config config = {.members = 4, .seed = 1};
@@ -86,6 +103,7 @@ int main(void) {
         cmocka_unit_test(votes_or_lanes_contradict_then_there_are_proofs),
         cmocka_unit_test(nobody_contradicts_then_there_is_no_proof),
         cmocka_unit_test(subjects_get_listed_beside_an_improviser_under_both_engines),
+        cmocka_unit_test(rounds_are_decided_beside_an_improviser_under_both_engines),
         cmocka_unit_test(an_unknown_attack_then_it_is_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

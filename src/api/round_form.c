@@ -1,0 +1,77 @@
+/* Votes and readings from clients (api/round.h). */
+#include "api/round.h"
+
+#include "wire/round.h"
+
+enum status round_form_name(const struct series_terms *series, uint64_t observed_us, char subject[SUBJECT_BYTES_MAX],
+                            struct slice *text, struct refusal *ret_refusal) {
+    struct slice name;
+    uint64_t start_us = round_start_us(series, observed_us);
+    if (text->bytes > SERIES_NAME_BYTES_MAX)
+        return refusal_say(ret_refusal, STATUS_TOO_LARGE, "subject: in a series, it has at most %d bytes",
+                           SERIES_NAME_BYTES_MAX);
+    struct writer writer = writer_of(subject + text->bytes, SUBJECT_BYTES_MAX - text->bytes);
+    round_subject_put(&writer, slice_of("", 0), start_us);
+    *text = slice_of(subject, text->bytes + writer.bytes);
+    if (round_subject_read(series, *text, &name, &start_us) == STATUS_OK) return STATUS_OK;
+    return refusal_say(ret_refusal, STATUS_BAD_VALUE, "the series has no round at that time");
+}
+
+static enum status round_form_reading(struct draft *draft, const struct series_terms *series, uint64_t wall_us,
+                                      struct refusal *ret_refusal) {
+    struct item_tell *tell = &draft->item.tell;
+    if (!tell->is_value || draft->has_vote)
+        return refusal_say(ret_refusal, STATUS_WANTS_NUMBER, "this topic is a series: it takes a value");
+    if (draft->value.bytes > 0) TRY(form_settle_value(draft, &series->measure, ret_refusal));
+    if (tell->observed_us == 0) tell->observed_us = wall_us;
+    if (tell->observed_us > wall_us + ROUND_EARLY_US)
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE,
+                           "observed_at: this is in the future by this member's clock");
+    tell->observation = slice_of_text(ROUND_READING);
+    return round_form_name(series, tell->observed_us, draft->subject, &tell->subject.text, ret_refusal);
+}
+
+static enum status round_form_refuse_vote(const struct topic_terms *terms, struct refusal *ret_refusal) {
+    struct text names = {0};
+    for (uint32_t j = 0; j < terms->hypotheses_count; j++) {
+        text_put(&names, terms->hypotheses[j].data, terms->hypotheses[j].bytes);
+        text_put_text(&names, ", ");
+    }
+    (void)refusal_say(ret_refusal, STATUS_WANTS_VOTE,
+                      "this topic is a jury: it takes a vote for %.*sor an abstention", (int)names.bytes, names.data);
+    text_free(&names);
+    return STATUS_WANTS_VOTE;
+}
+
+/* An encoded vote has its number already. */
+static enum status round_form_vote(struct draft *draft, const struct topic_terms *terms,
+                                   struct refusal *ret_refusal) {
+    struct item_tell *tell = &draft->item.tell;
+    if (draft->encoded.bytes == 0) {
+        if (!draft->has_vote) return round_form_refuse_vote(terms, ret_refusal);
+        int64_t vote = draft->vote.data == NULL ? BALLOT_ABSTAINS : 0;
+        while (vote >= 0 && vote < terms->hypotheses_count && !slice_equal(terms->hypotheses[vote], draft->vote))
+            vote++;
+        tell->loglik[0] = vote;
+    }
+    if (!tell->is_value || tell->loglik[0] < BALLOT_ABSTAINS || tell->loglik[0] >= terms->hypotheses_count)
+        return round_form_refuse_vote(terms, ret_refusal);
+    if (terms->jury.is_secret && tell->has_content)
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE,
+                           "content: the ballots of this jury are secret, and the others would see it at once");
+    tell->observation = slice_of_text(ROUND_VOTE);
+    return STATUS_OK;
+}
+
+enum status round_form_settle(struct draft *draft, const struct topic_terms *terms, uint64_t wall_us,
+                              struct refusal *ret_refusal) {
+    if (draft->item.kind != ITEM_TELL)
+        return refusal_say(ret_refusal, STATUS_NOT_ALLOWED, "what is said in a %s can't be retracted",
+                           topic_kind_name(terms->mode));
+    if (draft->encoded.bytes == 0 && draft->has_observation)
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE,
+                           "observation: leave it out, since a member has one say in each round of a %s",
+                           topic_kind_name(terms->mode));
+    return topic_is_jury(terms) ? round_form_vote(draft, terms, ret_refusal)
+                                : round_form_reading(draft, &terms->series, wall_us, ret_refusal);
+}

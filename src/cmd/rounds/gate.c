@@ -1,0 +1,156 @@
+/* credimus gate: waits for a jury's verdict, fetches its certificate and verifies it. The member only says when; all that
+ * the exit status depends on is in the certificate. */
+#include <stdlib.h>
+#include <time.h>
+
+#include "base/check.h"
+#include "cmd/client/client.h"
+#include "cmd/options.h"
+#include "cmd/rounds/round_view.h"
+#include "cmd/terminal/output.h"
+#include "cmd/verify/pinned.h"
+#include "cmd/verify/verify.h"
+
+/* Those from OPTION_TOPIC on are verify's too. */
+enum { OPTION_TIMEOUT, OPTION_OUTPUT, OPTION_TOPIC, OPTION_GENESIS, OPTION_EXPECT };
+
+static const struct option_spec options[] = {
+    {"timeout", "TIME", "how long to wait for the verdict (default 1h)", 0},
+    {"output", "FILE", "also save the certificate, whatever it says", 'o'},
+    {"topic", "NAME", "the jury", 0},
+    {"genesis", "FILE", "the group's genesis.json, from a source you trust", 0},
+    {"expect", "HYPOTHESIS", "the verdict that passes (default: pass)", 0},
+    {"min-accuracy", "P", "require a track record which shows that at least this share of verdicts is right", 0},
+    {"min-margin", "M", "require that at least this many members would have had to lie to change it", 0},
+    {"min-support", "N", "require a verdict with at least this support", 0},
+    {"max-age", "TIME", "require a verdict no older than this", 0},
+    PINNED_OPTION,
+    {0},
+};
+
+enum { GATE_PAUSE_FIRST_MS = 50, GATE_PAUSE_MAX_MS = 2000 };
+enum { GATE_AGAIN = -1 };
+
+struct gate_wait {
+    const struct invocation *invocation;
+    struct client *client;
+    char said[sizeof(struct config_detail)]; /* what it is waiting for */
+};
+
+static int gate_wait_for(struct gate_wait *wait, const char *what) {
+    if (strcmp(wait->said, what) != 0 && !wait->invocation->json) (void)fprintf(stderr, "credimus gate: %s\n", what);
+    (void)snprintf(wait->said, sizeof wait->said, "%s", what);
+    return GATE_AGAIN;
+}
+
+static int gate_wait_for_round(struct gate_wait *wait, const json_t *belief) {
+    char what[sizeof wait->said] = "";
+    FILE *out = fmemopen(what, sizeof what - 1, "w");
+    CHECK(out != NULL);
+    round_view_print_wait(out, belief);
+    (void)fclose(out);
+    what[strcspn(what, "\n")] = '\0';
+    return gate_wait_for(wait, what);
+}
+
+/* A member that is restarting, or has heard nothing of the subject yet, is worth waiting for. */
+static int gate_get(struct gate_wait *wait, const char *path, struct reply *ret_reply) {
+    struct config_detail detail;
+    if (client_call(wait->client, path, slice_of(NULL, 0), NULL, ret_reply, &detail) != STATUS_OK)
+        return gate_wait_for(wait, detail.text);
+    if (ret_reply->status == 200) return COMMAND_DONE;
+    int code;
+    if (strcmp(reply_text(ret_reply->json, "error", ""), status_name(STATUS_UNKNOWN_QUESTION)) == 0)
+        code = gate_wait_for(wait, "Waiting for the first vote.");
+    else if (ret_reply->status == 429 || ret_reply->status >= 502)
+        code = gate_wait_for(wait, "Waiting for the member, or for the signatures on the verdict.");
+    else
+        code = client_refuse(wait->invocation, ret_reply);
+    reply_free(ret_reply);
+    return code;
+}
+
+static int gate_look(struct gate_wait *wait, const char *path, struct reply *ret_certificate) {
+    char certificate[64];
+    struct reply reply;
+    int code = gate_get(wait, path, &reply);
+    if (code != COMMAND_DONE) return code;
+    (void)snprintf(certificate, sizeof certificate, "/v1/certificates/%.32s", reply_text(reply.json, "question", ""));
+    if (strcmp(reply_text(reply.json, "mode", ""), "panel") != 0)
+        code = command_misuse(wait->invocation, "this topic is not a jury; use certificate and verify");
+    else if (strcmp(reply_text(reply.json, "status", ""), "open") == 0)
+        code = gate_wait_for_round(wait, reply.json);
+    reply_free(&reply);
+    return code == COMMAND_DONE ? gate_get(wait, certificate, ret_certificate) : code;
+}
+
+static int gate_fetch(struct gate_wait *wait, const char *path, uint64_t timeout_us, struct reply *ret_certificate) {
+    uint64_t begun_us = command_wall_us();
+    for (long pause_ms = GATE_PAUSE_FIRST_MS;; pause_ms += pause_ms < GATE_PAUSE_MAX_MS ? pause_ms / 4 : 0) {
+        int code = gate_look(wait, path, ret_certificate);
+        if (code != GATE_AGAIN) return code;
+        if (command_wall_us() >= begun_us + timeout_us)
+            return command_refuse(wait->invocation, status_name(STATUS_NOT_FINAL), "no verdict within --timeout. %s",
+                                  wait->said);
+        (void)nanosleep(&(struct timespec){pause_ms / 1000, pause_ms % 1000 * 1000000}, NULL);
+    }
+}
+
+static void gate_set(struct invocation *verify, const char *name, const char *value) {
+    uint32_t option = 0;
+    while (strcmp(verify->command->options[option].name, name) != 0) option++;
+    verify->values[option] = value;
+}
+
+/* An empty certificate checks only the options. */
+static int gate_verify(const struct invocation *invocation, struct slice certificate) {
+    struct command command = command_verify;
+    struct invocation verify = {.command = &command, .json = invocation->json, .arguments_count = 1};
+    command.name = invocation->command->name;
+    verify.arguments[0] = invocation->arguments[1];
+    for (uint32_t option = OPTION_TOPIC; options[option].name != NULL; option++)
+        gate_set(&verify, options[option].name, invocation->values[option]);
+    gate_set(&verify, "expect", option_text(invocation, OPTION_EXPECT, "pass"));
+    gate_set(&verify, "subject", invocation->arguments[1]);
+    return certificate.data != NULL ? verify_run_on(&verify, certificate) : verify_check_options(&verify);
+}
+
+static int gate_run(const struct invocation *invocation) {
+    const char *timeout = option_text(invocation, OPTION_TIMEOUT, "1h"),
+               *output = option_text(invocation, OPTION_OUTPUT, NULL);
+    char path[ROUND_PATH_BYTES];
+    struct gate_wait wait = {.invocation = invocation};
+    struct reply reply = {0};
+    uint64_t timeout_us;
+    if (options_duration(timeout, &timeout_us) != STATUS_OK)
+        return command_misuse(invocation, OPTIONS_DURATION_REFUSAL, "timeout", timeout);
+    int code = round_path(invocation, option_text(invocation, OPTION_TOPIC, NULL), "question",
+                          invocation->arguments[1], path);
+    if (code == COMMAND_DONE) code = gate_verify(invocation, (struct slice){NULL, 0});
+    if (code == COMMAND_DONE) code = client_open(invocation, invocation->arguments[0], false, &wait.client);
+    if (code != COMMAND_DONE) return code;
+    code = gate_fetch(&wait, path, timeout_us, &reply);
+    client_close(wait.client);
+    if (code != COMMAND_DONE) return code;
+    struct slice certificate = slice_of(reply.text != NULL ? reply.text : "", reply.bytes);
+    if (output != NULL) code = output_write(invocation, output, certificate);
+    if (code == COMMAND_DONE) code = gate_verify(invocation, certificate);
+    reply_free(&reply);
+    return code;
+}
+
+const struct command command_gate = {
+    .name = "gate",
+    .arguments = "MEMBER_DIR SUBJECT",
+    .help = "Wait for a jury's verdict, then fetch its certificate and verify it",
+    .more = "Exit status 0: the group certified the expected verdict, and it meets your requirements.\n"
+            "1: there was no verdict in time, or no valid certificate.\n"
+            "2: a usage error.\n"
+            "3: the jury decided otherwise or could not decide, or a requirement is not met.",
+    .options = options,
+    .arguments_min = 2,
+    .arguments_max = 2,
+    .json = true,
+    .remote = true,
+    .run = gate_run,
+};

@@ -1,0 +1,115 @@
+#include "cmd/rounds/round_view.h"
+
+#include "base/num.h"
+#include "cmd/ask/number_view.h"
+#include "cmd/client/client.h"
+#include "cmd/options.h"
+#include "cmd/terminal/screen.h"
+#include "codec/rfc3339.h"
+#include "exchange/subject.h"
+
+int round_path(const struct invocation *invocation, const char *topic, const char *resource, const char *subject,
+               char ret_path[ROUND_PATH_BYTES]) {
+    struct subject spelled;
+    if (topic == NULL) return command_misuse(invocation, "missing option: --topic NAME");
+    int code = options_check_topic(invocation, topic);
+    if (code != COMMAND_DONE) return code;
+    subject_of(slice_of_text(subject), &spelled);
+    if (spelled.bytes == 0) return command_misuse(invocation, "the subject is blank");
+    path_escape(spelled.text,
+                ret_path + snprintf(ret_path, ROUND_PATH_BYTES, "/v1/topics/%s/%s?subject=", topic, resource));
+    return COMMAND_DONE;
+}
+
+int round_path_add_time(const struct invocation *invocation, uint32_t option, char path[ROUND_PATH_BYTES]) {
+    const char *name = invocation->command->options[option].name, *text = option_text(invocation, option, NULL);
+    char time[RFC3339_BYTES];
+    uint64_t time_us, ago_us, now_us = command_wall_us();
+    size_t at = strlen(path);
+    if (text == NULL) return COMMAND_DONE;
+    if (options_duration(text, &ago_us) == STATUS_OK)
+        time_us = now_us - num_min_u64(ago_us, now_us);
+    else if (rfc3339_read(slice_of_text(text), &time_us) != STATUS_OK)
+        return command_misuse(invocation,
+                              "--%s takes a time like 2026-01-02T03:04:05Z, or how long ago like 2h, not \"%s\"",
+                              name, text);
+    (void)snprintf(path + at, ROUND_PATH_BYTES - at, "&%s=%s", name, rfc3339_put(time_us, RFC3339_MICROS, time));
+    return COMMAND_DONE;
+}
+
+bool round_view_is(const json_t *belief) {
+    return reply_text(belief, "topic", NULL) != NULL && strcmp(reply_text(belief, "mode", ""), "pool") != 0;
+}
+
+void round_view_print_wait(FILE *out, const json_t *belief) {
+    char time[RFC3339_BYTES];
+    const json_t *round = json_object_get(belief, "round"), *awaited = json_object_get(round, "awaited");
+    bool is_opening = strcmp(reply_text(round, "step", ""), "opening") == 0;
+    (void)fprintf(out, "Waiting for the %s of ",
+                  is_opening               ? "opened ballots"
+                  : number_view_is(belief) ? "readings"
+                                           : "votes");
+    for (size_t i = 0; i < json_array_size(awaited); i++)
+        (void)fprintf(out, "%s%s", i > 0 ? ", " : "",
+                      screen_name(reply_text(json_array_get(awaited, i), "name", "?")));
+    if (json_array_size(awaited) == 0) (void)fputs("more members than have weight", out);
+    if (reply_whole(round, "until_us") > 0)
+        (void)fprintf(out, ", until %s.\n",
+                      rfc3339_put((uint64_t)reply_whole(round, "until_us"), RFC3339_SECONDS, time));
+    else
+        (void)fprintf(out, "; %zu are in, and %lld are needed.\n", json_array_size(json_object_get(round, "heard")),
+                      reply_whole(round, "needed"));
+}
+
+static const char *round_view_said(const json_t *heard) {
+    if (json_is_true(json_object_get(heard, "hidden"))) return "(secret)";
+    return reply_text(heard, "value", reply_text(heard, "vote", "(abstains)"));
+}
+
+void round_view_print(const json_t *belief) {
+    char text[HYPOTHESIS_BYTES_MAX + 1];
+    const json_t *round = json_object_get(belief, "round"), *heard = json_object_get(round, "heard");
+    long long silent = reply_whole(belief, "items") - reply_whole(belief, "contributors");
+    if (!json_is_object(round)) {
+        if (strcmp(reply_text(belief, "status", ""), "open") == 0) return;
+        (void)printf("  The round is sealed, so this is final");
+        if (silent > 0 && !number_view_is(belief)) (void)printf("; %lld abstained or did not count", silent);
+        (void)printf(".\n");
+        return;
+    }
+    for (size_t i = 0; i < json_array_size(heard); i++) {
+        const json_t *one = json_array_get(heard, i);
+        (void)printf("%s%s %s", i > 0 ? ", " : "  So far: ", screen_name(reply_text(one, "name", "?")),
+                     screen_cleaned(round_view_said(one), text, sizeof text));
+    }
+    (void)printf("%s  ", json_array_size(heard) > 0 ? ".\n" : "");
+    round_view_print_wait(stdout, belief);
+}
+
+static void round_view_print_strengths(const json_t *topic) {
+    const char *name, *before = "  A vote is worth the cap, except in nats: ";
+    json_t *strengths = json_object_get(topic, "strengths"), *strength;
+    json_object_foreach(strengths, name, strength) {
+        (void)printf("%s%s %.3g", before, screen_name(name), json_number_value(strength));
+        before = ", ";
+    }
+    if (json_object_size(strengths) > 0) (void)printf(".\n");
+}
+
+void round_view_print_topic(const json_t *topic) {
+    char unit[UNIT_BYTES_MAX + 1];
+    double relative = json_number_value(json_object_get(topic, "relative_tolerance"));
+    if (strcmp(reply_text(topic, "kind", ""), "jury") == 0) {
+        (void)printf("  Ballots are %s.\n",
+                     json_is_true(json_object_get(topic, "secret")) ? "secret until voting closes" : "open");
+        round_view_print_strengths(topic);
+        return;
+    }
+    (void)printf("  A round lasts ");
+    number_view_print_duration(json_number_value(json_object_get(topic, "period")));
+    (void)printf("; values have %lld decimals", reply_whole(topic, "decimals"));
+    if (reply_text(topic, "unit", NULL) != NULL)
+        (void)printf(", in %s", screen_cleaned(reply_text(topic, "unit", ""), unit, sizeof unit));
+    if (relative > 0) (void)printf("; the tolerance grows to %g %% of the value", 100 * relative);
+    (void)printf(".\n");
+}

@@ -1,0 +1,40 @@
+/* The rules for the rows of juries and series (docs/protocol.md 5, "Rounds").
+ *
+ * A round takes one report from each member, for good. It closes when all members with weight have reported, or one window
+ * after enough have, so no early report can hurry it. Secret ballots then get another window to be opened. Then it is
+ * sealed: its belief is final and goes into the log, and its row stays a while, without reports, to refuse late ones.
+ *
+ * Rounds go by the roster's own threshold. A raised one delays their certificates, but must not void them for good. */
+#ifndef MACHINE_ROUNDS_H
+#define MACHINE_ROUNDS_H
+
+#include "machine/row.h"
+
+/* How long the sealed round of a series stays. A jury's stays for the topic's lifetime. */
+#define ROUND_KEPT_US (UINT64_C(3600) * 1000000)
+
+/* The words of a report in such a topic. */
+uint32_t rounds_words(const struct topic_terms *terms);
+/* `row` may be NULL. STATUS_NOT_ALLOWED for anything but a tell; STATUS_QUESTION_CLOSED; STATUS_DUPLICATE_OBSERVATION for
+ * a member's second; STATUS_TOO_EARLY, STATUS_UNKNOWN_OBSERVATION or STATUS_WRONG_OPENING for an opening; and for the wrong
+ * form, STATUS_WANTS_NUMBER, STATUS_WANTS_VOTE or STATUS_BAD_FORMAT. */
+enum status rounds_check(const struct record_topic *topic, const struct row *row, struct slice subject,
+                         uint32_t member, const struct item *item) MUST_USE;
+/* Whether the subject is of a round that begins too far after `now_us`. */
+bool rounds_is_early(const struct topic_terms *terms, struct slice subject, uint64_t now_us);
+/* Fills the words for a tell that passed the check. */
+void rounds_fill_report(const struct topic_terms *terms, const struct item_tell *tell, struct machine_report *report);
+/* For a row from a snapshot: STATUS_BAD_VALUE if no items could have made it. */
+enum status rounds_check_loaded(const struct topic_terms *terms, const struct row *row,
+                                const struct record_belief *belief, const struct row_extra *extra) MUST_USE;
+
+void rounds_read(const struct machine *machine, const struct row *row, const struct row_extra *extra,
+                 struct machine_round *ret_round);
+/* Brings the numbers of an open round's belief up to date. Returns whether they would make a verdict. */
+bool rounds_evaluate(const struct machine *machine, const struct row *row, const struct row_extra *extra,
+                     struct record_belief *belief);
+/* Moves an open round on, as far as its reports and the time allow. True if it is to be sealed. */
+bool rounds_advance(const struct machine *machine, const struct row *row, const struct record_belief *belief,
+                    struct row_extra *extra);
+
+#endif
