@@ -78,7 +78,7 @@ static void apply_batch(struct memory_ledger *ledger, size_t position) {
     uint32_t *bucket = &state->buckets[journal_bucket_of(&ledger->journal[position].hash)];
     state->batches =
         journal_grow(state->batches, state->batches_count, &state->batches_capacity, sizeof *state->batches);
-    state->batches[state->batches_count] = (struct batch_slot){(uint32_t)position, *bucket, 0};
+    state->batches[state->batches_count] = (struct batch_slot){(uint32_t)position, *bucket, 0, false};
     *bucket = (uint32_t)++state->batches_count;
 }
 
@@ -145,6 +145,7 @@ static void journal_apply(struct memory_ledger *ledger, size_t position) {
     case ENTRY_BATCH: apply_batch(ledger, position); break;
     case ENTRY_WAITING: list_add(&state->waiting, position); break;
     case ENTRY_NOT_WAITING: apply_not_waiting(ledger, position); break;
+    case ENTRY_RESUBMITTED: journal_batch(ledger, &ledger->journal[position].hash)->is_resubmitted = true; break;
     case ENTRY_VOTE: list_add(&state->votes, position); break;
     case ENTRY_CERTIFICATE: list_add(&state->certificates, position); break;
     case ENTRY_BLOCK: list_add(&state->blocks, position); break;

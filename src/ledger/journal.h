@@ -15,6 +15,7 @@ enum entry_kind {
     ENTRY_BATCH,
     ENTRY_WAITING,
     ENTRY_NOT_WAITING,
+    ENTRY_RESUBMITTED,
     ENTRY_VOTE,
     ENTRY_CERTIFICATE,
     ENTRY_BLOCK,
@@ -54,6 +55,7 @@ struct batch_slot {
     uint32_t entry;
     uint32_t next;   /* in the same bucket, plus one; 0 ends */
     uint64_t height; /* 0 until executed */
+    bool is_resubmitted;
 };
 
 enum { BUCKETS = 65536 };

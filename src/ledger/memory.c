@@ -45,6 +45,12 @@ static void memory_forget_waiting(void *context, uint64_t number) {
     journal_append(ledger, (struct journal_entry){.kind = ENTRY_NOT_WAITING, .number = number});
 }
 
+static void memory_persist_resubmitted(void *context, const struct hash *batch) {
+    struct memory_ledger *ledger = context;
+    if (ledger->failure != STATUS_OK || journal_batch(ledger, batch) == NULL) return;
+    journal_append(ledger, (struct journal_entry){.kind = ENTRY_RESUBMITTED, .hash = *batch});
+}
+
 /* The entry of this epoch, view and kind, or NULL. */
 static const struct journal_entry *find_view(const struct memory_ledger *ledger, const struct journal_list *list,
                                              uint64_t epoch, uint64_t view, uint64_t kind) {
@@ -389,6 +395,7 @@ struct replica_storage memory_ledger_storage(struct memory_ledger *ledger) {
                                     .persist_batch = memory_persist_batch,
                                     .persist_waiting = memory_persist_waiting,
                                     .forget_waiting = memory_forget_waiting,
+                                    .persist_resubmitted = memory_persist_resubmitted,
                                     .persist_vote = memory_persist_vote,
                                     .persist_certificate = memory_persist_certificate,
                                     .persist_block = memory_persist_block,
@@ -429,7 +436,7 @@ static enum status memory_visit_batches(const struct memory_ledger *ledger, cons
     for (size_t i = 0; i < ledger->state.batches_count; i++) {
         const struct batch_slot *slot = &ledger->state.batches[i];
         struct blob *const *blobs = ledger->journal[slot->entry].blobs;
-        if (slot->height != 0) continue;
+        if (slot->height != 0 || slot->is_resubmitted) continue;
         TRY(visitor->batch(visitor->context, journal_bytes(blobs[0]), journal_bytes(blobs[1]),
                            journal_bytes(blobs[2])));
     }

@@ -36,6 +36,7 @@ void ledger_persist(struct ledger *ledger, const struct write *write) {
         [WRITE_BATCH] = "keeping a batch",
         [WRITE_WAITING] = "keeping an own item",
         [WRITE_NOT_WAITING] = "forgetting own items",
+        [WRITE_RESUBMITTED] = "noting a resubmitted batch",
         [WRITE_VOTE] = "keeping an own vote",
         [WRITE_CERTIFICATE] = "keeping a certificate of votes",
         [WRITE_BLOCK] = "keeping a candidate block",
@@ -88,6 +89,10 @@ static void ledger_persist_waiting(void *context, uint64_t number, struct slice 
 
 static void ledger_forget_waiting(void *context, uint64_t number) {
     ledger_persist(context, &(struct write){.kind = WRITE_NOT_WAITING, .waiting = {number}});
+}
+
+static void ledger_persist_resubmitted(void *context, const struct hash *batch) {
+    ledger_persist(context, &(struct write){.kind = WRITE_RESUBMITTED, .resubmitted = *batch});
 }
 
 static void ledger_persist_vote(void *context, const struct vote *vote) {
@@ -152,6 +157,7 @@ struct replica_storage ledger_storage(struct ledger *ledger) {
                                     .persist_batch = ledger_persist_batch,
                                     .persist_waiting = ledger_persist_waiting,
                                     .forget_waiting = ledger_forget_waiting,
+                                    .persist_resubmitted = ledger_persist_resubmitted,
                                     .persist_vote = ledger_persist_vote,
                                     .persist_certificate = ledger_persist_certificate,
                                     .persist_block = ledger_persist_block,

@@ -8,7 +8,7 @@
  * A released statement never changes, because backups are compared with it: a change is a further migration. In
  * `meta`, 'base' is the height up to which history is pruned or about to be,
  * 'doubt' flags suspect data from the previous run (ledger/mend.h), 'patrol' and 'patrolled' track the scrub
- * (ledger/scrub.h), and 'note 0', 'note 1' and so on are local notes (ledger_keep_note). `body.items` of a large batch
+ * (ledger/scrub.h), 'resubmitted HASH' names an abandoned batch that has had its turn, and 'note 0', 'note 1' and so on are local notes (ledger_keep_note). `body.items` of a large batch
  * is an integer, its place in a segment (ledger/segment.h). */
 #include "ledger/schema.h"
 
@@ -266,6 +266,7 @@ const char *const STATEMENT_TEXTS[STATEMENT_COUNT] = {
     [STATEMENT_MEND_NODE] = "UPDATE node SET hash = ?2 WHERE level = ?3 AND idx = ?1",
     [STATEMENT_SET_SCRUB] = "INSERT OR REPLACE INTO meta (key, value) VALUES ('patrol', ?1), ('patrolled', ?2)",
     [STATEMENT_SET_NOTE] = "INSERT OR REPLACE INTO meta (key, value) VALUES ('note ' || ?1, ?2)",
+    [STATEMENT_SET_RESUBMITTED] = "INSERT OR IGNORE INTO meta (key, value) VALUES ('resubmitted ' || hex(?1), 1)",
     [STATEMENT_PRUNE_CHUNKS] = "DELETE FROM chunk WHERE height >= max(?1, 1) AND height < ?2 AND height <> ?3",
     [STATEMENT_ADD_WAITING] = "INSERT INTO waiting (id, hash, item, sha256, content) VALUES (?1, ?2, ?3, ?4, ?5)",
     [STATEMENT_FORGET_WAITING] = "DELETE FROM waiting WHERE id < ?1",
@@ -296,7 +297,8 @@ const char VISIT_HEIGHTS[] =
     "SELECT " CHECKPOINT_COLUMNS ", block, finalization, block_hash FROM height WHERE height >= ?1 ORDER BY height";
 const char VISIT_BATCHES[] = "SELECT b.id, d.header, " SEGMENT_ITEMS
                              ", b.hash, b.prefix, b.member, b.seq FROM batch b INDEXED BY batch_pending "
-                             "LEFT JOIN body d ON d.batch = b.id WHERE b.height IS NULL ORDER BY b.id";
+                             "LEFT JOIN body d ON d.batch = b.id WHERE b.height IS NULL AND NOT EXISTS "
+                             "(SELECT 1 FROM meta WHERE key = 'resubmitted ' || hex(b.hash)) ORDER BY b.id";
 const char VISIT_WAITING[] = "SELECT id, hash, item, content FROM waiting ORDER BY id";
 const char VISIT_BLOCKS[] = "SELECT hash, bytes FROM block WHERE (epoch, view) > (?1, ?2) ORDER BY epoch, view";
 const char VISIT_CERTIFICATES[] =

@@ -126,6 +126,11 @@ static enum status write_forget_waiting(struct ledger *ledger, const struct writ
     return database_run(forget);
 }
 
+static enum status keep_resubmitted(struct ledger *ledger, const struct write *write) {
+    database_bind_hash(ledger->statements[STATEMENT_SET_RESUBMITTED], 1, &write->resubmitted);
+    return database_run(ledger->statements[STATEMENT_SET_RESUBMITTED]);
+}
+
 static enum status write_add_leaf(struct ledger *ledger, const struct write *write) {
     sqlite3_stmt *leaf = ledger->statements[STATEMENT_ADD_LEAF];
     database_bind_number(leaf, 1, write->leaf.index);
@@ -394,6 +399,7 @@ enum status write_apply(struct ledger *ledger, const struct write *write) {
         [WRITE_MARK] = page_mark_unused,
         [WRITE_WAITING] = keep_waiting,
         [WRITE_NOT_WAITING] = write_forget_waiting,
+        [WRITE_RESUBMITTED] = keep_resubmitted,
         [WRITE_FORGET] = forget_snapshots,
         [WRITE_PRUNE] = tidy_move_base,
         [WRITE_TIDY] = tidy_rows,

@@ -14,6 +14,7 @@ enum write_kind {
     WRITE_BATCH,
     WRITE_WAITING,
     WRITE_NOT_WAITING,
+    WRITE_RESUBMITTED,
     WRITE_VOTE,
     WRITE_CERTIFICATE,
     WRITE_BLOCK,
@@ -148,6 +149,7 @@ struct write {
     union { /* by the kind */
         struct write_batch batch;
         struct write_waiting waiting; /* WRITE_NOT_WAITING: those with lower numbers */
+        struct hash resubmitted;
         struct vote vote;
         struct write_certificate certificate;
         struct write_block block;

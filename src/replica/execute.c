@@ -146,6 +146,7 @@ static void after_batch(void *context, const struct batch *batch) {
 /* Reports our batches above `seq`, which this block executed. */
 static void tell_own_executed(struct replica *r, uint64_t seq, uint64_t height) {
     uint64_t last = cut_newest(&r->executed_cut, r->self).seq;
+    if (seq < last) replica_resubmit_executed(r, seq + 1);
     while (++seq <= last) {
         replica_event(r, &(struct replica_event){
                              .kind = EVENT_BATCH_EXECUTED, .member = r->self, .seq = seq, .height = height});

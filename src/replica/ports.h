@@ -86,6 +86,8 @@ struct replica_storage {
     void (*persist_waiting)(void *context, uint64_t number, struct slice item, struct slice content);
     /* Drops queued items below `number`; their batch was persisted earlier in this step. */
     void (*forget_waiting)(void *context, uint64_t number);
+    /* An abandoned batch of ours has had its turn. It stays readable, and is no longer restored. */
+    void (*persist_resubmitted)(void *context, const struct hash *batch);
     /* Our vote. */
     void (*persist_vote)(void *context, const struct vote *vote);
     void (*persist_certificate)(void *context, uint64_t view, enum vote_kind kind, struct slice certificate);

@@ -1,10 +1,12 @@
 /* Resubmits unexecuted items from an abandoned part of this member's lane (an old key or an earlier life), so that no
  * accepted item is lost (docs/protocol.md 2, 8).
  *
- * Invariant: each old batch becomes one new batch, in order and ahead of queued items. Known items are skipped, so
- * resubmitting a batch twice is harmless. */
+ * Invariant: each old batch becomes one new batch, once, in order and ahead of queued items. An item that counts only
+ * once is skipped if it is known. Where the latest word counts, all are said, unless a peer returns one so late that
+ * it would overrule a newer one. */
 #include "base/check.h"
 #include "codec/cbor.h"
+#include "machine/topic_reads.h"
 #include "replica/state.h"
 
 void replica_resubmit_note(struct replica *r, const struct hash *batch) {
@@ -18,6 +20,10 @@ void replica_resubmit_note(struct replica *r, const struct hash *batch) {
 
 void replica_resubmit_collect(struct replica *r) {
     const struct lane *lane = &r->lanes.lanes[r->self];
+    r->abandoned.ended_from = r->restoring ? 0 : lane->begun + 1;
+    r->abandoned.said_seq = 0;
+    r->abandoned.said_us = machine_time_us(r->machine);
+    r->abandoned.is_overtaken = false;
     for (uint64_t seq = lane->base.seq + 1; lane->tip != NULL && seq <= lane->tip->seq; seq++)
         replica_resubmit_note(r, &lane_ancestor(lane->tip, seq)->hash);
 }
@@ -25,11 +31,59 @@ void replica_resubmit_collect(struct replica *r) {
 /* Heights that a busy group may add while a heartbeat is in transit. */
 enum { HEIGHTS_ON_THE_WAY = 2 };
 
+void replica_resubmit_executed(struct replica *r, uint64_t first_seq) {
+    if (first_seq <= r->abandoned.said_seq) r->abandoned.said_us = machine_time_us(r->machine);
+}
+
+/* A report that was executed this long after a batch of an older life was signed is taken for the newer one. */
+#define CLEARLY_LATER_US UINT64_C(60000000)
+
+/* Whether a later report on its observation would replace it. */
+static bool resubmit_is_standing(const struct replica *r, const struct item *item) {
+    struct record_belief belief;
+    uint64_t index;
+    if (item->kind != ITEM_TELL && item->kind != ITEM_RETRACT) return false;
+    const struct question_id *id = item->kind == ITEM_TELL ? &item->tell.question : &item->retract.question;
+    if (machine_find_question(r->machine, id, &index) != STATUS_OK) return item_subject_of(item) != NULL;
+    return machine_belief_at(r->machine, index, &belief) == STATUS_OK && belief.about.lifetime_us > 0 &&
+           belief.mode == MODE_POOL;
+}
+
+/* The block time of our report on the item's subject and observation; 0 if there is none. */
+static uint64_t resubmit_told_us(const struct replica *r, const struct hashed_item *hashed) {
+    const struct item *item = hashed->item;
+    const struct question_id *id = item->kind == ITEM_TELL ? &item->tell.question : &item->retract.question;
+    struct machine_report report;
+    uint64_t index;
+    if (machine_find_question(r->machine, id, &index) != STATUS_OK || !machine_is_subject(index)) return 0;
+    for (uint32_t i = 0; i < machine_subject(r->machine, index).reports; i++) {
+        machine_subject_report(r->machine, index, i, &report);
+        if (report.member == r->self && memcmp(report.tag, hashed->observation.bytes, sizeof report.tag) == 0)
+            return report.told_us;
+    }
+    return 0;
+}
+
+/* The item is of the batch in r->header. */
+static bool resubmit_is_superseded(const struct replica *r, const struct hashed_item *hashed) {
+    const struct abandoned *abandoned = &r->abandoned;
+    if (abandoned->ended_from == 0 || r->header->seq < abandoned->ended_from)
+        return resubmit_told_us(r, hashed) > r->header->wall_us + CLEARLY_LATER_US;
+    if (!abandoned->is_overtaken) return false;
+    bool is_only_new_in_flight = r->lanes.lanes[r->self].base.seq >= abandoned->said_seq;
+    return is_only_new_in_flight &&
+           (own_knows(&r->own, hashed->item, hashed->bytes) || resubmit_told_us(r, hashed) > abandoned->said_us);
+}
+
 /* Levels, answers and proposals are out of date. An unknown question may itself be in flight. */
-static enum status resubmit_judge(struct replica *r, const struct item *item, struct slice bytes) {
+static enum status resubmit_judge(struct replica *r, const struct hashed_item *hashed) {
+    const struct item *item = hashed->item;
     if (item->kind == ITEM_LEVEL || item->kind == ITEM_ANSWER || item->kind == ITEM_RECONFIGURE) return STATUS_STALE;
-    enum status status = replica_check_own(r, item, bytes);
-    return status == STATUS_UNKNOWN_QUESTION ? STATUS_OK : status;
+    enum status status = replica_check_own(r, item, hashed->bytes);
+    if (!resubmit_is_standing(r, item)) return status == STATUS_UNKNOWN_QUESTION ? STATUS_OK : status;
+    if (resubmit_is_superseded(r, hashed)) return STATUS_DUPLICATE;
+    bool is_in_flight = own_knows(&r->own, item, hashed->bytes);
+    return is_in_flight || status == STATUS_UNKNOWN_QUESTION ? STATUS_OK : status;
 }
 
 /* An array whose head is written last, once the count is known. */
@@ -87,7 +141,7 @@ static void say_again(struct replica *r, struct slice header_bytes, struct slice
         moved.item = i;
         moved.to_item = items.count;
         moved.moved = &hashed;
-        moved.status = resubmit_judge(r, &item, bytes);
+        moved.status = resubmit_judge(r, &hashed);
         replica_event(r, &moved);
         if (moved.status != STATUS_OK) continue;
         own_remember(&r->own, &item, bytes);
@@ -99,7 +153,9 @@ static void say_again(struct replica *r, struct slice header_bytes, struct slice
         items.count++;
     }
     r->is_saying_again = false;
-    if (items.count > 0) replica_emit_batch(r, list_end(&items), items.count, list_end(&kept));
+    if (items.count == 0) return;
+    if (!r->abandoned.is_overtaken) r->abandoned.said_seq = moved.to_seq;
+    replica_emit_batch(r, list_end(&items), items.count, list_end(&kept));
 }
 
 /* Detecting duplicates needs a current state. Up to n - q peers may lie about being ahead. */
@@ -124,6 +180,9 @@ void replica_resubmit(struct replica *r) {
         if (read == STATUS_CORRUPT) return; /* until it is mended (heal.c) */
         abandoned->first = (abandoned->first + 1) % LANE_OUTSTANDING_MAX;
         abandoned->count--;
-        if (read == STATUS_OK) say_again(r, header, body, contents);
+        if (read != STATUS_OK) continue;
+        say_again(r, header, body, contents);
+        r->ports.storage.persist_resubmitted(r->ports.storage.context, hash);
+        replica_defer_write(r);
     }
 }

@@ -159,6 +159,11 @@ struct abandoned {
     uint32_t first;
     uint32_t count;
     struct hash hashes[LANE_OUTSTANDING_MAX];
+    /* What tells a resubmitted report from one that a client has submitted since. */
+    uint64_t ended_from; /* the first seq of the life that ended while this process ran; 0: none */
+    uint64_t said_seq;   /* the last batch that went ahead of the queue */
+    uint64_t said_us;    /* the block time at which it was executed */
+    bool is_overtaken;   /* queued items have been sent in this life */
 };
 
 /* Stored batches voided by a renewal, which their owner may lack. */
@@ -399,6 +404,8 @@ void replica_resubmit_collect(struct replica *r);
 void replica_resubmit_note(struct replica *r, const struct hash *batch);
 /* Resubmits the recorded batches once the lane is writable. */
 void replica_resubmit(struct replica *r);
+/* A block has executed our batches from this one on. */
+void replica_resubmit_executed(struct replica *r, uint64_t first_seq);
 
 /* renew.c */
 /* Checks a block's renewals: their signatures, and their validity against the parent's cut. */

@@ -240,6 +240,7 @@ static void submit_emit_first(struct replica *r) {
     replica_follow_queue(r);
     if (r->has_queue_moved) replica_event(r, &(struct replica_event){.kind = EVENT_QUEUE_LEAVES});
     r->has_queue_moved = false;
+    r->abandoned.is_overtaken = true;
     r->promised_seq = 0;
     uint32_t count = own_take_batch(&r->own, &body, &contents, &forget);
     CHECK(count > 0 && writer_status(&body) == STATUS_OK && writer_status(&contents) == STATUS_OK);

@@ -108,6 +108,12 @@ static void port_shared(void *context, const struct hash *leaf) {
     body->storage.persist_shared(body->disk, leaf);
 }
 
+static void port_resubmitted(void *context, const struct hash *batch) {
+    struct sim_member *body = context;
+    body->storage.persist_resubmitted(body->disk, batch);
+    after_write(body);
+}
+
 static void port_forget_waiting(void *context, uint64_t number) {
     struct sim_member *body = context;
     body->storage.forget_waiting(body->disk, number);
@@ -167,6 +173,7 @@ struct replica_ports sim_ports_of(struct sim_member *body) {
                                             .persist_batch = port_batch,
                                             .persist_waiting = port_waiting,
                                             .forget_waiting = port_forget_waiting,
+                                            .persist_resubmitted = port_resubmitted,
                                             .persist_vote = port_vote,
                                             .persist_certificate = port_certificate,
                                             .persist_block = port_block,

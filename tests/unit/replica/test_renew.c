@@ -10,6 +10,7 @@
 #include "base/region.h"
 #include "cluster.h"
 #include "ledger/restorer.h"
+#include "machine/topic_reads.h"
 
 static const uint64_t SECONDS = 1000000;
 
@@ -175,6 +176,73 @@ static void batch_that_only_a_sleeper_has_then_said_again_when_it_wakes(void **s
     cluster_free(cluster);
 }
 
+/* --- reports that replace each other --- */
+
+/* Member 1 reports so many nats on a subject, or retracts with 0. */
+static struct item renew_test_report(struct test_cluster *cluster, int64_t nats) {
+    const struct item_subject subject = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
+    struct item item = {.kind = ITEM_TELL,
+                        .tell = {.subject = subject, .observation = slice_of_text("feed"), .loglik_count = 2}};
+    item.tell.loglik[0] = nats * QUANTA_PER_NAT;
+    assert_int_equal(machine_subject_id(replica_machine(cluster->nodes[0].replica), &subject, &item.tell.question),
+                     STATUS_OK);
+    if (nats != 0) return item;
+    return (struct item){.kind = ITEM_RETRACT, .retract = {item.tell.question, item.tell.observation, subject}};
+}
+
+static void renew_test_say(struct test_cluster *cluster, int64_t nats, uint64_t then_us) {
+    const struct item item = renew_test_report(cluster, nats);
+    assert_int_equal(cluster_submit(cluster, 1, &item, slice_of(NULL, 0)), STATUS_OK);
+    cluster_run(cluster, then_us);
+}
+
+static int64_t renew_test_counted(struct test_cluster *cluster) {
+    const struct machine *machine = replica_machine(cluster->nodes[0].replica);
+    const struct item item = renew_test_report(cluster, 1);
+    struct machine_report report;
+    uint64_t index;
+    if (machine_find_question(machine, &item.tell.question, &index) != STATUS_OK ||
+        machine_subject(machine, index).reports == 0)
+        return 0;
+    machine_subject_report(machine, index, 0, &report);
+    return report.ratios[0] / QUANTA_PER_NAT;
+}
+
+static void a_resubmitted_report_that_was_retracted_stays_away_after_a_restart(void **state) {
+    (void)state;
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    cluster->nodes[1].clock_us = 3600 * (int64_t)SECONDS;
+    renew_test_say(cluster, 2, SECONDS);
+    cluster->nodes[1].clock_us = 0;
+    cluster_run(cluster, 5 * SECONDS);
+    assert_int_equal(renew_test_counted(cluster), 2);
+    renew_test_say(cluster, 0, SECONDS);
+    cluster_crash(cluster, 1);
+    cluster_start(cluster, 1, MEMORY_WHOLE);
+    cluster_run(cluster, 5 * SECONDS);
+    assert_int_equal(renew_test_counted(cluster), 0);
+    cluster_free(cluster);
+}
+
+static void a_report_that_a_sleeper_returns_does_not_overrule_a_newer_one(void **state) {
+    (void)state;
+    for (int64_t newer = 0; newer <= 3; newer += 3) {
+        struct test_cluster *cluster = cluster_new_with((struct threshold){67, 100}, 7, 0, NULL);
+        cluster_run(cluster, SECONDS);
+        cluster->carries = only_6_hears_of_1;
+        renew_test_say(cluster, 2, 1500);
+        cluster_crash(cluster, 6);
+        cluster->carries = NULL;
+        cluster_lose_ledger(cluster, 1);
+        cluster_run(cluster, 6 * SECONDS);
+        if (newer != 0) renew_test_say(cluster, newer, SECONDS);
+        cluster_start(cluster, 6, MEMORY_WHOLE);
+        cluster_run(cluster, 6 * SECONDS);
+        assert_int_equal(renew_test_counted(cluster), newer != 0 ? newer : 2);
+        cluster_free(cluster);
+    }
+}
+
 /* --- requests --- */
 
 static void ask_for(struct test_cluster *cluster, uint32_t member, uint64_t begun, uint64_t nonce, uint32_t signer,
@@ -237,6 +305,8 @@ int main(void) {
         cmocka_unit_test(clock_was_an_hour_ahead_then_what_was_told_is_ordered_within_seconds),
         cmocka_unit_test(leftover_in_the_ledger_then_its_signature_has_to_hold),
         cmocka_unit_test(batch_that_only_a_sleeper_has_then_said_again_when_it_wakes),
+        cmocka_unit_test(a_resubmitted_report_that_was_retracted_stays_away_after_a_restart),
+        cmocka_unit_test(a_report_that_a_sleeper_returns_does_not_overrule_a_newer_one),
         cmocka_unit_test(requests_that_are_forged_stale_or_repeated_then_refused_and_nothing_changes),
         cmocka_unit_test(somebody_waits_for_a_view_again_and_again_then_the_group_turns_once),
     };
