@@ -2,8 +2,10 @@
  *
  * Invariant: the fetches that one member can cause are bounded and cannot crowd out others. Each lane has a row of
  * slots: one for each of the next FETCH_WINDOW seqs, one for each lane that refers to it by hash, and one each for
- * final and proposed blocks. Peers are asked in turn, with backoff. A batch that nobody has is dropped until it is
- * named again. */
+ * final and proposed blocks. Peers are asked in turn. A batch that nobody has is dropped until it is named again.
+ *
+ * Flow control: only the slots within a lane's window are requested. The window grows with each prompt answer and is
+ * halved when the next batch is overdue. What is overdue depends on how long that peer has been taking. */
 #include "base/check.h"
 #include "base/num.h"
 #include "codec/cbor.h"
@@ -11,6 +13,11 @@
 
 /* Slots for fetches by hash follow the window: one per lane, then final blocks, then proposals. */
 enum { WANT_KINDS = 2, WANT_TURNS = 2 };
+
+/* Half of what a lane can put on hold, since answers come from several peers in any order. */
+#define WINDOW_BYTES_MAX (HELD_LANE_BYTES_MAX / 2)
+/* A peer can't make us wait longer for it by being slow. */
+#define PACE_MAX_US UINT64_C(2000000)
 
 uint32_t replica_want_row(uint32_t members) { return FETCH_WINDOW + members + WANT_KINDS; }
 
@@ -138,12 +145,34 @@ bool replica_asked_for(struct replica *r, const struct tip *tip) {
     return (exact != NULL && exact->attempts > 0) || (by_seq != NULL && by_seq->attempts > 0);
 }
 
+static uint32_t fetch_window_of(const struct replica *r, uint32_t member) {
+    return r->peers[member].window != 0 ? r->peers[member].window : FETCH_WINDOW_FIRST;
+}
+
+/* Slows down at once, and speeds up gradually. */
+static void fetch_note_pace(struct peer_state *peer, uint64_t taken_us) {
+    taken_us = num_min_u64(taken_us, PACE_MAX_US);
+    peer->pace_us = taken_us > peer->pace_us ? taken_us : peer->pace_us - (peer->pace_us - taken_us) / 4;
+}
+
+void replica_answered(struct replica *r, uint32_t from, const struct tip *tip, size_t bytes) {
+    const struct want *want = find_want(r, &(struct tip){.member = tip->member, .seq = tip->seq});
+    if (want == NULL || want->attempts == 0) want = find_want(r, tip);
+    if (want == NULL || want->attempts == 0 || (from != want->asked && from != want->first_asked)) return;
+    fetch_note_pace(&r->peers[from], r->now.mono_us - (from == want->asked ? want->asked_us : want->first_asked_us));
+    uint64_t most = num_min_u64(FETCH_WINDOW, num_max_u64(WINDOW_BYTES_MAX / (bytes + 1), 2));
+    r->peers[tip->member].window =
+        (uint32_t)num_min_u64(fetch_window_of(r, tip->member) + (want->attempts == 1), most);
+}
+
 void replica_got(struct replica *r, const struct tip *tip) {
     struct tip any = {.member = tip->member, .seq = tip->seq};
     for (int i = 0; i < 2; i++) {
         struct want *want = find_want(r, i == 0 ? tip : &any);
         if (want != NULL) drop_want(r, want);
     }
+    /* The window may have moved. */
+    if (r->wants_by_lane[tip->member] > 0) r->wants_due_us = num_min_u64(r->wants_due_us, r->now.mono_us);
 }
 
 /* A peer that has executed further holds the final batches we lack. */
@@ -172,9 +201,13 @@ static uint32_t whom_to_ask(const struct replica *r, const struct want *want) {
 
 static void fetch_request(struct replica *r, struct want *want) {
     uint32_t peer = whom_to_ask(r, want);
+    if (want->attempts++ == 0) {
+        want->first_asked = peer;
+        want->first_asked_us = r->now.mono_us;
+    }
     want->asked = peer;
-    want->attempts++;
-    want->due_us = r->now.mono_us + r->delta_us * num_min_u64(want->attempts, 8);
+    want->asked_us = r->now.mono_us;
+    want->due_us = r->now.mono_us + r->delta_us * num_min_u64(want->attempts, 8) + 2 * r->peers[peer].pace_us;
     /* Acknowledgements name one version of a forked lane, so they do not tell who holds another. */
     uint32_t lane = want->tip.member;
     if (want->attempts >= WANT_TURNS && r->lanes.lanes[lane].forked && same_tip(&want->tip, &r->goals[lane]))
@@ -186,12 +219,22 @@ static void fetch_request(struct replica *r, struct want *want) {
     replica_send_frame(r, peer, r->out);
 }
 
+/* How many batches ahead of its lane a request by seq is; 0 for one by hash, which no window holds back. */
+static uint64_t fetch_lead_of(const struct replica *r, const struct want *want) {
+    uint64_t tip = lanes_tip(&r->lanes, want->tip.member).seq;
+    return hash_is_zero(&want->tip.hash) && want->tip.seq > tip ? want->tip.seq - tip : 0;
+}
+
 static void fetch_due(struct replica *r, struct want *want) {
+    uint32_t window = fetch_window_of(r, want->tip.member);
+    uint64_t lead = fetch_lead_of(r, want);
+    if (lead > window) return;
     if (r->now.mono_us >= want->due_us) {
         if (fetch_is_held(r, &want->tip) || want->attempts >= WANT_ATTEMPTS_MAX) {
             drop_want(r, want);
             return;
         }
+        if (lead == 1 && want->attempts > 0) r->peers[want->tip.member].window = (window + 1) / 2;
         fetch_request(r, want);
     }
     r->wants_due_us = num_min_u64(r->wants_due_us, want->due_us);
@@ -362,7 +405,8 @@ static bool fetch_is_behind(struct replica *r, uint64_t highest) {
 void replica_ask_range(struct replica *r) {
     uint64_t final = agreement_final_height(r->agreement), highest = 0;
     if (!r->engine->is_native || r->queue_count >= EXECUTION_BACKLOG_MAX || replica_awaits_snapshot(r)) return;
-    if (r->range_asked_us != 0 && r->now.mono_us < r->range_asked_us + RANGE_DELTAS * r->delta_us) return;
+    uint64_t patience_us = RANGE_DELTAS * r->delta_us + r->peers[r->range_peer].pace_us;
+    if (r->range_asked_us != 0 && r->now.mono_us < r->range_asked_us + patience_us) return;
     for (uint32_t m = 0; m < r->members; m++) highest = num_max_u64(highest, r->known[m].height);
     if (!fetch_is_behind(r, highest)) return;
     for (uint32_t i = 1; i <= r->members; i++) {

@@ -7,8 +7,8 @@
 #include "crypto/sha256.h"
 #include "replica/state.h"
 
-/* Rows requested at once. Retries go to other peers. */
-enum { HEAL_ROWS = 16 };
+/* Rows requested at once. Retries go to other peers, and come later while nobody answers. */
+enum { HEAL_ROWS = 16, HEAL_DOUBLINGS_MAX = 2 };
 #define HEAL_US UINT64_C(500000)
 
 static enum status read_damage(const struct replica *r, uint32_t k, struct damage *ret_damage) {
@@ -79,7 +79,8 @@ void replica_heal_tick(struct replica *r) {
         heal_request(r, r->heal_turn + r->heals++, &damage);
     if (r->heals == 0) return;
     r->heal_turn++;
-    r->heal_us = r->now.mono_us + HEAL_US;
+    r->heal_us = r->now.mono_us + (HEAL_US << r->heal_tries);
+    r->heal_tries += r->heal_tries < HEAL_DOUBLINGS_MAX;
 }
 
 /* --- answers --- */
@@ -90,7 +91,8 @@ static void heal_mend(struct replica *r, const struct damage *damage, struct sli
     const struct slice pieces[3] = {first, second, third};
     r->ports.storage.mend(r->ports.storage.context, damage, pieces);
     r->retry = true;
-    if (r->heals > 0 && --r->heals == 0) r->heal_us = r->now.mono_us;
+    r->heal_tries = 0;
+    if (r->heals > 0) r->heal_us = r->now.mono_us + (--r->heals > 0 ? 2 * HEAL_US : 0);
     if (r->heals == 0) replica_heal_tick(r);
 }
 

@@ -214,6 +214,7 @@ enum status replica_on_batch(struct replica *r, uint32_t from, const struct fram
     batch_look_for_amnesia(r, &tip);
     TRY(batch_check_rules(r, r->header, frame->batch.body));
     /* Only after verification, or a forgery could cancel the fetch of the real batch. */
+    replica_answered(r, from, &tip, frame->batch.body.bytes + frame->batch.contents.bytes);
     replica_got(r, &tip);
     lanes_ack(&r->lanes, from, &tip);
     enum status status = batch_admit(r, r->header, &hash, header_bytes, frame->batch.body, frame->batch.contents);

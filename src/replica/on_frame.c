@@ -89,7 +89,7 @@ static enum status frame_on_certificate(struct replica *r, uint32_t from, const 
 }
 
 static enum status frame_on_fetch_batch(struct replica *r, uint32_t from, const struct frame *frame) {
-    return replica_on_fetch_batch(r, from, &frame->fetch_batch);
+    return replica_serve(r, from, &frame->fetch_batch);
 }
 
 static enum status frame_on_fetch_block(struct replica *r, uint32_t from, const struct frame *frame) {

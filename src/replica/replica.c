@@ -202,6 +202,7 @@ void replica_flush(struct replica *r, struct replica_time now) {
     own_keep(&r->own, &r->ports.storage);
     if (r->diverged) return;
     replica_ack(r);
+    replica_serve_flush(r);
     replica_settle(r);
     r->commit_due_us = 0;
     r->must_commit = false;
@@ -241,6 +242,7 @@ void replica_on_tick(struct replica *r, struct replica_time now) {
     replica_watch_tick(r);
     replica_ack_tick(r);
     replica_fetch_tick(r);
+    replica_serve_tick(r);
     replica_arrive_tick(r);
     replica_handover_tick(r);
     replica_heal_tick(r);
@@ -257,6 +259,7 @@ uint64_t replica_deadline_us(const struct replica *r) {
     deadline = num_min_u64(deadline, monitor_deadline_us(&r->monitor));
     deadline = num_min_u64(deadline, replica_handover_deadline_us(r));
     deadline = num_min_u64(deadline, replica_ack_deadline_us(r));
+    deadline = num_min_u64(deadline, replica_serve_deadline_us(r));
     return num_min_u64(deadline, r->wants_due_us);
 }
 

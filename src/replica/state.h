@@ -22,8 +22,8 @@ enum {
 /* Per-lane limit on valid batches waiting for ancestors or deps. */
 enum { HELD_LANE_MAX = 64 };
 #define HELD_LANE_BYTES_MAX ((size_t)16 * 1024 * 1024)
-/* How many batches of a lane are fetched ahead. */
-enum { FETCH_WINDOW = 32, WANT_ATTEMPTS_MAX = 16 };
+/* How many batches of a lane are fetched ahead: at most, and at first. */
+enum { FETCH_WINDOW = 32, FETCH_WINDOW_FIRST = 4, WANT_ATTEMPTS_MAX = 16 };
 /* Checkpoints kept for checking late or early attestations. */
 enum { ATTESTED_HEIGHTS = 32 };
 
@@ -89,6 +89,25 @@ struct want {
     uint64_t due_us;
     uint32_t attempts;
     uint32_t asked; /* last peer asked */
+    uint32_t first_asked;
+    uint64_t asked_us;
+    uint64_t first_asked_us;
+};
+
+/* Requests for batches that wait their turn (serve.c). An honest peer asks for a few of each lane at a time. */
+enum { SERVE_QUEUE_MAX = 2 * FETCH_WINDOW };
+struct serve_queue {
+    uint32_t first;
+    uint32_t count;
+    struct tip tips[SERVE_QUEUE_MAX];
+};
+
+struct serving {
+    size_t bytes;      /* sent in this portion */
+    uint64_t begun_us; /* of the portion */
+    uint64_t opens_us; /* the end of the rest after a full one; 0: it has not begun */
+    uint32_t queued;
+    uint32_t turn; /* the peer that was served last */
 };
 
 struct attestation {
@@ -123,10 +142,13 @@ struct peer_state {
     uint64_t heartbeat_replied_us; /* our last reply to its heartbeat */
     struct renewal renewal;        /* its newest renewal request */
     bool has_renewal;
-    uint64_t waits_for;       /* view it needs before it can vote again; 0: none */
-    uint64_t waited_height;   /* our height when we accepted that request */
-    int64_t allowance;        /* bytes we may send it (reply.c); negative: debt */
-    uint64_t allowance_us;    /* last refill; 0: never */
+    uint64_t waits_for;     /* view it needs before it can vote again; 0: none */
+    uint64_t waited_height; /* our height when we accepted that request */
+    int64_t allowance;      /* bytes we may send it (reply.c); negative: debt */
+    uint64_t allowance_us;  /* last refill; 0: never */
+    struct serve_queue requests;
+    uint64_t pace_us;         /* how long it takes to answer a request for a batch, smoothed; 0: unknown */
+    uint32_t window;          /* how far its lane is fetched ahead; 0: FETCH_WINDOW_FIRST */
     struct member_set missed; /* peers it reports not hearing (relay.c) */
     uint64_t missed_until_us; /* report's expiry */
     uint64_t carried_us;      /* when a vote of its was last relayed to us */
@@ -250,10 +272,11 @@ struct replica {
 
     struct hold *holds; /* one per lane */
     uint32_t held_count;
-    bool retry;               /* batches on hold may have been unblocked */
-    struct want *wants;       /* one row of replica_want_row slots per lane */
-    uint32_t *wants_by_lane;  /* how many of each row are in use */
-    uint64_t wants_due_us;    /* earliest due time */
+    bool retry;              /* batches on hold may have been unblocked */
+    struct want *wants;      /* one row of replica_want_row slots per lane */
+    uint32_t *wants_by_lane; /* how many of each row are in use */
+    uint64_t wants_due_us;   /* earliest due time */
+    struct serving serving;
     uint64_t range_asked_us;  /* time of the unanswered range request; 0: none */
     uint32_t range_peer;      /* whom we asked */
     uint64_t range_height;    /* our final height when we were found to be behind */
@@ -321,9 +344,10 @@ struct replica {
     uint32_t bare_count;
     struct bare_batch bare[BARE_BATCHES_MAX];
     struct replica_counters counters;
-    uint64_t heal_us;   /* next request for damaged rows */
-    uint32_t heals;     /* unanswered requests */
-    uint32_t heal_turn; /* whom to ask first */
+    uint64_t heal_us;    /* next request for damaged rows */
+    uint32_t heals;      /* unanswered requests */
+    uint32_t heal_turn;  /* whom to ask first */
+    uint32_t heal_tries; /* rounds in a row without any answer */
 
     /* Scratch: decoded frame and objects of the step, and one outgoing frame. */
     struct frame *frame;
@@ -532,6 +556,8 @@ void replica_want_up_to(struct replica *r, const struct tip *tip, uint32_t why, 
 void replica_fetch_tick(struct replica *r);
 void replica_drop_wants(struct replica *r, uint32_t member);
 void replica_got(struct replica *r, const struct tip *tip);
+/* Before replica_got, for a batch that `from` has sent: learns the peer's pace, if it was requested. */
+void replica_answered(struct replica *r, uint32_t from, const struct tip *tip, size_t bytes);
 /* Whether a request for this batch is outstanding. */
 bool replica_asked_for(struct replica *r, const struct tip *tip);
 enum status replica_on_fetch_batch(struct replica *r, uint32_t from, const struct tip *tip);
@@ -539,6 +565,14 @@ enum status replica_send_range(struct replica *r, uint32_t to, uint64_t height);
 enum status replica_on_fetch_range(struct replica *r, uint32_t from, uint64_t height);
 void replica_ask_range(struct replica *r);
 void replica_got_range(struct replica *r, uint32_t from);
+
+/* serve.c */
+/* Answers a request for a batch now, or when its turn comes. */
+enum status replica_serve(struct replica *r, uint32_t from, const struct tip *tip);
+/* At the end of a turn, which also ends a portion that is not full. */
+void replica_serve_flush(struct replica *r);
+void replica_serve_tick(struct replica *r);
+uint64_t replica_serve_deadline_us(const struct replica *r);
 
 /* heal.c */
 /* Offers recomputed leaves for repair: all of a replayed height, or a snapshot's last. */
