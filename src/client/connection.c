@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "base/check.h"
 #include "crypto/secret.h"
@@ -207,6 +208,16 @@ static void client_explain_failure(const struct client *client, CURLcode code, s
     }
 }
 
+static size_t client_take_header(char *data, size_t size, size_t count, void *context) {
+    static const char NAME[] = "Credimus-Stale-Since: ";
+    const size_t bytes = size * count, name_bytes = sizeof NAME - 1;
+    uint64_t since_us;
+    if (bytes > name_bytes + 2 && strncasecmp(data, NAME, name_bytes) == 0 &&
+        rfc3339_read(slice_of(data + name_bytes, bytes - name_bytes - 2), &since_us) == STATUS_OK)
+        (void)rfc3339_put(since_us, RFC3339_SECONDS, ((struct reply *)context)->stale_since);
+    return bytes;
+}
+
 enum status client_call(struct client *client, const char *path, struct slice body, const char *content_type,
                         struct reply *ret_reply, struct config_detail *ret_detail) {
     struct reply reply = {0};
@@ -217,6 +228,8 @@ enum status client_call(struct client *client, const char *path, struct slice bo
     curl_easy_reset(client->curl);
     set_common(client->curl, url, &reply);
     set_request(client, body);
+    (void)curl_easy_setopt(client->curl, CURLOPT_HEADERFUNCTION, client_take_header);
+    (void)curl_easy_setopt(client->curl, CURLOPT_HEADERDATA, &reply);
     struct curl_slist *headers = headers_of(client, content_type);
     (void)curl_easy_setopt(client->curl, CURLOPT_HTTPHEADER, headers);
     CURLcode code = curl_easy_perform(client->curl);

@@ -5,6 +5,7 @@
 #include <jansson.h>
 #include <string.h>
 
+#include "codec/rfc3339.h"
 #include "node/config.h"
 
 /* A question's id in hex digits, with a NUL. */
@@ -21,6 +22,7 @@ struct reply {
     char *text;
     size_t bytes;
     json_t *json;
+    char stale_since[RFC3339_BYTES]; /* from a member that is cut off or far behind; otherwise empty */
 };
 
 /* Reports the progress of an upload; called often. */

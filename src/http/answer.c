@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "codec/rfc3339.h"
 #include "crypto/sha256.h"
 #include "http/state.h"
 
@@ -171,7 +172,20 @@ static struct MHD_Response *response_of(struct request *request) {
     return answer_response(&request->text, request->type, request->tag);
 }
 
+/* A shared response may still have the header from an earlier request. */
+static void answer_date_staleness(struct request *request, struct MHD_Response *response) {
+    static const char NAME[] = "Credimus-Stale-Since";
+    char time[RFC3339_BYTES];
+    uint64_t since_us;
+    const char *earlier = MHD_get_response_header(response, NAME);
+    if (earlier != NULL) (void)MHD_del_response_header(response, NAME, earlier);
+    if (request->route == NULL || request->route->role != ROLE_READ || request->code == MHD_HTTP_UNAUTHORIZED) return;
+    if (http_is_stale(request->http, &since_us))
+        (void)answer_add_header(response, NAME, rfc3339_put(since_us, RFC3339_SECONDS, time));
+}
+
 static enum MHD_Result answer_queue(struct request *request, struct MHD_Response *response) {
+    answer_date_staleness(request, response);
     if (request->code / 100 <= 5) request->http->metrics.answers[request->code / 100]++;
     return MHD_queue_response(request->connection, request->code, response);
 }

@@ -67,6 +67,19 @@ static bool is_disk_low(const struct situation *s, struct cause *ret_cause) {
                            "it accepts no evidence until there is more space; everything else still works");
 }
 
+static bool causes_has_lost_file(const struct situation *s, struct cause *ret_cause) {
+    return s->lost_file != NULL &&
+           causes_describe(ret_cause, "the file %s has vanished from its directory while it was running",
+                           s->lost_file);
+}
+
+static bool causes_is_mending(const struct situation *s, struct cause *ret_cause) {
+    return s->status.is_mending && causes_describe(ret_cause,
+                                                   "its ledger is damaged above height %" PRIu64
+                                                   ", and it signs nothing until the others have supplied that part",
+                                                   s->height);
+}
+
 static bool is_without_engine(const struct situation *s, struct cause *ret_cause) {
     return s->lacks_engine &&
            causes_describe(ret_cause, "its consensus node is not connected, so it neither votes nor executes blocks");
@@ -224,7 +237,13 @@ static bool causes_has_objections(const struct situation *s, struct cause *ret_c
 bool causes_state_is_old(const struct situation *situation) {
     struct cause cause;
     const struct replica_status *status = &situation->status;
-    return status->diverged || status->outdated || status->recovering || causes_is_behind(situation, &cause);
+    return status->diverged || status->outdated || status->recovering || status->is_mending ||
+           causes_is_behind(situation, &cause);
+}
+
+bool causes_state_is_current(const struct situation *s) {
+    uint32_t heard = (uint32_t)num_min_u64(heard_of(s) + s->carried, causes_heads_of(s));
+    return !causes_state_is_old(s) && !causes_engine_is_down(s) && quorum_met(heard, causes_heads_of(s), s->roster->threshold);
 }
 
 /* clang-format off */
@@ -238,6 +257,8 @@ static const struct {
     {"rules_ahead", is_outdated_soon, false},
     {"disk_full", is_disk_full, true},
     {"disk_low", is_disk_low, false},
+    {"file_lost", causes_has_lost_file, false},
+    {"mending", causes_is_mending, false},
     {"no_engine", is_without_engine, false},
     {"engine_stuck", causes_engine_is_stuck, false},
     {"key_copied", is_copied, false},

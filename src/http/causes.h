@@ -6,6 +6,8 @@
  *     rules_ahead   members propose rules that this release does not know: it would stop
  *     disk_full     only reads go on until there is room
  *     disk_low      no evidence is taken
+ *     file_lost     a file of its directory has vanished
+ *     mending       it fetches a damaged height again, and signs nothing meanwhile
  *     no_engine     the process that orders its blocks is not connected
  *     engine_stuck  it is, but does not bring the blocks that the others have
  *     key_copied    somebody else signs with its key
@@ -40,6 +42,8 @@ struct situation {
     enum http_disk disk;
     bool lacks_engine;
     uint64_t engine_quiet_us; /* as in struct http_backend */
+    const char *lost_file; /* NULL: none */
+    uint32_t carried;      /* of the unheard, how many get through by way of others */
     struct member_set unheard;
     struct member_set forgetful;  /* others that ask what they have signed */
     struct member_set unreminded; /* peers that have not yet told this member what it signed */
@@ -60,7 +64,7 @@ struct situation {
     } objections;
 };
 
-enum { CAUSES_MAX = 21, CAUSE_DETAIL_BYTES = 160 };
+enum { CAUSES_MAX = 23, CAUSE_DETAIL_BYTES = 160 };
 
 struct cause {
     const char *name; /* static */
@@ -75,6 +79,9 @@ unsigned causes_judge(const struct situation *situation, struct cause ret_causes
 bool causes_state_is_old(const struct situation *situation);
 /* `no_engine` or `engine_stuck`. */
 bool causes_engine_is_down(const struct situation *situation);
+
+/* Whether it can tell that its state is the current one: it has caught up, and would hear of any change. */
+bool causes_state_is_current(const struct situation *situation);
 
 /* , "causes": [{"cause", "detail", "members": [{"member", "name"} ...]} ...]. Names are left out without a token. */
 void causes_put(struct text *text, const struct situation *situation, bool has_names);

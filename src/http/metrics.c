@@ -133,6 +133,10 @@ static void metrics_put_standing(struct text *text, const struct machine *machin
 
 static void metrics_put_http(struct text *text, const struct metrics_http *http) {
     const struct metric metrics[] = {
+        {"stale_seconds", "gauge", "How long a member that is cut off or far behind has not been up to date; else 0.",
+         http->stale_s},
+        {"file_lost", "gauge", "1 if the key, the configuration or the ledger has vanished from the disk.",
+         http->has_lost_file},
         {"http_items_accepted_total", "counter", "Items accepted through the API.", http->items_accepted},
         {"http_items_repeated_total", "counter", "Items that were exact duplicates.", http->items_repeated},
         {"http_requests_limited_total", "counter", "Requests refused by the rate limit.", http->requests_limited},

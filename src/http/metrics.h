@@ -14,6 +14,8 @@ struct metrics_http {
     uint64_t items_accepted;
     uint64_t items_repeated;
     uint64_t waiting;
+    uint64_t stale_s; /* 0 unless the member is stale */
+    bool has_lost_file;
     uint64_t connections;
     uint64_t connections_ended;
     uint64_t requests_limited;

@@ -10,7 +10,8 @@
 /* A member that forgot what it signed is ready only once it takes part again, so that members can be replaced one by
  * one. Under rules 1 that may never happen. */
 static bool takes_part(struct http *http, const struct replica_status *status) {
-    if (status->diverged || status->recovering) return false;
+    uint64_t since_us;
+    if (status->diverged || status->recovering || status->is_mending || http_is_stale(http, &since_us)) return false;
     return replica_roster(http_replica(http))->rules < 2 ||
            (status->view >= status->votes_from && !status->lane_closed);
 }
@@ -56,6 +57,7 @@ void reads_handle_ready(struct request *request) {
     }
     explain_not_ready(&refusal, why, &situation);
     refusal_open(&text, &refusal, request->instance);
+    http_put_stale(request->http, &text);
     causes_put(&text, &situation, false);
     text_put_text(&text, "}\n");
     answer_problem(request, &refusal, &text);
@@ -108,13 +110,20 @@ static struct text reads_render_belief(struct request *request, const struct rec
     struct notes notes = http_notes(request->http);
     struct text text = {0};
     render_belief(&text, &notes, belief, finality);
-    text_put_text(&text, "\n");
+    if (!text.failed) text.bytes--; /* reopens the object */
+    http_put_stale(request->http, &text);
+    text_put_text(&text, "}\n");
     return text;
 }
 
 static void answer_committed(struct request *request, const struct record_belief *belief, enum finality finality) {
     struct text text = reads_render_belief(request, belief, finality);
-    if (!cache_answer(request, &text, finality == FINALITY_FINAL)) answer_status(request, STATUS_BUSY, NULL);
+    uint64_t since_us;
+    bool is_stale = http_is_stale(request->http, &since_us);
+    if (is_stale)
+        answer_json(request, MHD_HTTP_OK, &text);
+    else if (!cache_answer(request, &text, finality == FINALITY_FINAL))
+        answer_status(request, STATUS_BUSY, NULL);
 }
 
 static bool beliefs_equal(const struct record_belief *a, const struct record_belief *b) {
@@ -186,7 +195,9 @@ void reads_handle_question(struct request *request) {
     if (request->read == READ_LOCAL && reads_answer_local(request)) return;
     /* Most reads end here. */
     const struct cached *cached = cache_find(request->http, &request->id);
-    if (cached != NULL && (request->read != READ_FINAL || cached->is_final)) {
+    uint64_t since_us;
+    if (cached != NULL && !http_is_stale(request->http, &since_us) &&
+        (request->read != READ_FINAL || cached->is_final)) {
         answer_ready(request, cached->ready);
         return;
     }

@@ -57,5 +57,10 @@ const struct metrics_http *http_metrics(struct http *http) {
     http->metrics.requests_limited = http->guard.limited;
     http->metrics.streams = http->streams.count;
     http->metrics.lane_waits_us = http_lane_waits_us(http);
+    uint64_t since_us, wall_us = http_now(http).wall_us;
+    bool is_stale = http_is_stale(http, &since_us);
+    http->metrics.stale_s = !is_stale ? 0 : wall_us > since_us + 1000000 ? (wall_us - since_us) / 1000000 : 1;
+    http->metrics.has_lost_file =
+        http->backend.lost_file != NULL && http->backend.lost_file(http->backend.context) != NULL;
     return &http->metrics;
 }

@@ -35,6 +35,11 @@ struct notes http_notes(const struct http *http);
 struct replica_time http_now(const struct http *http);
 /* situation.c: gathers the facts that causes are derived from. */
 void http_look(struct http *http, struct situation *ret_situation);
+/* Whether this member has been cut off or far behind for some seconds. Its state is known to have been current at
+ * `ret_since_us`, which is 0 if it is empty and never was. */
+bool http_is_stale(struct http *http, uint64_t *ret_since_us);
+/* , "stale_since_us": N, if it is stale. */
+void http_put_stale(struct http *http, struct text *text);
 
 /* The server, and the parts of it that belong to one resource each. */
 size_t http_body_bytes_max(const struct http *http);

@@ -1,4 +1,6 @@
 /* Gathers the facts that causes are derived from (http/causes.h). */
+#include <inttypes.h>
+
 #include "base/num.h"
 #include "http/causes.h"
 #include "http/state.h"
@@ -6,6 +8,10 @@
 /* A member that forgot asks twice a second. Once it has its answers, it must not be counted together with the next
  * one. */
 #define FORGETFUL_US UINT64_C(1500000)
+
+/* A member that has been out of touch for this long is stale. That covers a start, a restart of a peer, and a burst. */
+#define STALE_US            UINT64_C(5000000)
+#define STALE_LOOK_EVERY_US UINT64_C(100000)
 
 /* An idle lane is not stalled, so the clock starts with the first item. */
 uint64_t http_lane_waits_us(struct http *http) {
@@ -78,7 +84,12 @@ void http_look(struct http *http, struct situation *ret_situation) {
     const struct http_backend *backend = http_backend(http);
     s.lacks_engine = backend->lacks_engine != NULL && backend->lacks_engine(backend->context);
     s.engine_quiet_us = backend->engine_quiet_us != NULL ? backend->engine_quiet_us(backend->context) : 0;
+    s.lost_file = backend->lost_file != NULL ? backend->lost_file(backend->context) : NULL;
     s.unheard = reach.unreachable;
+    s.carried = reach.carried;
+    bool has_waited = s.now.mono_us >= http->metrics.started_us + STALE_US;
+    for (uint32_t m = 0; has_waited && m < s.roster->members; m++)
+        if (member_set_has(&reach.unmet, m)) (void)member_set_add(&s.unheard, m);
     s.knows_clocks = reach.knows_clocks;
     s.clock_ahead_us = reach.clock_ahead_us;
     s.is_acknowledged = http->available_seq > s.lane.committed_seq;
@@ -87,4 +98,26 @@ void http_look(struct http *http, struct situation *ret_situation) {
     s.rules_proposed = rules_proposed(replica_machine(replica), s.roster);
     situation_look_at_others(http, &s);
     *ret_situation = s;
+}
+
+static bool situation_is_current(struct http *http) {
+    struct situation situation;
+    struct replica_reach reach;
+    http_look(http, &situation);
+    replica_reach(http_replica(http), &reach);
+    for (uint32_t m = 0; m < situation.roster->members; m++)
+        if (member_set_has(&reach.unmet, m)) (void)member_set_add(&situation.unheard, m);
+    return causes_state_is_current(&situation);
+}
+
+bool http_is_stale(struct http *http, uint64_t *ret_since_us) {
+    const struct replica_time now = http_now(http);
+    if (now.mono_us >= http->current.mono_us + STALE_LOOK_EVERY_US && situation_is_current(http)) http->current = now;
+    *ret_since_us = num_max_u64(http->current.wall_us, machine_time_us(http_machine(http)));
+    return now.mono_us >= num_max_u64(http->current.mono_us, http->metrics.started_us) + STALE_US;
+}
+
+void http_put_stale(struct http *http, struct text *text) {
+    uint64_t since_us;
+    if (http_is_stale(http, &since_us)) text_format(text, ", \"stale_since_us\": %" PRIu64, since_us);
 }

@@ -64,6 +64,8 @@ struct http {
         uint64_t since_us; /* monotonic: when one of them changed last, or nothing was outstanding */
     } lane_watch;          /* the own one */
 
+    struct replica_time current; /* when this member last knew that it was up to date; zeros: not since its start */
+
     struct request *waiting;
     uint32_t waiting_count;
     size_t bodies_bytes; /* capacity of all bodies */

@@ -162,7 +162,6 @@ static void status_put(struct text *text, const struct index *index, const struc
     room_put(text, machine, roster);
     causes_put(text, situation, true);
     status_put_counters(text, &status.counters);
-    text_put_text(text, "}\n");
 }
 
 void status_handle(struct request *request) {
@@ -173,5 +172,7 @@ void status_handle(struct request *request) {
     stances_look(request->http, &situation);
     situation.room = machine_room(http_machine(request->http), situation.status.self);
     status_put(&text, http_index(request->http), &situation, &kept, http_backend(request->http));
+    http_put_stale(request->http, &text);
+    text_put_text(&text, "}\n");
     answer_json(request, MHD_HTTP_OK, &text);
 }

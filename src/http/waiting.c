@@ -155,6 +155,8 @@ void http_committed(struct http *http, struct replica_place own) {
         http->certified_height = status.certified_height;
         http->has_news = http->has_news_for_reads = true;
     }
+    uint64_t since_us;
+    (void)http_is_stale(http, &since_us); /* notes how long it was current, also while nobody reads */
     stream_publish(http);
     bool has_streams = stream_settle(http);
     http_hurry(http);

@@ -10,6 +10,7 @@
 #include "ledger/cache.h"
 #include "ledger/damage.h"
 #include "ledger/ledger.h"
+#include "ledger/lost.h"
 #include "ledger/pending.h"
 #include "ledger/schema.h"
 #include "ledger/scrub.h"
@@ -62,6 +63,7 @@ struct ledger {
     } holds[SNAPSHOT_READERS];
     struct damages damages;
     struct scrub scrub;
+    struct lost lost;
     struct tidy tidy;
     struct pending pending;
     struct cache cache;

@@ -269,7 +269,7 @@ void ledger_drop_cache(struct ledger *ledger) { (void)sqlite3_db_release_memory(
 void ledger_close(struct ledger *ledger) {
     if (ledger == NULL) return;
     for (size_t i = 0; i < STATEMENT_COUNT; i++) (void)sqlite3_finalize(ledger->statements[i]);
-    segment_close(&ledger->segment);
+    segment_free(&ledger->segment);
     fold_before_close(ledger);
     (void)sqlite3_close(ledger->database);
     if (ledger->file >= 0) (void)close(ledger->file);

@@ -50,10 +50,7 @@ static enum status reach_load_block(struct ledger *ledger) {
     if (status == STATUS_OK && block_read(bytes, &ledger->chain, &block, &hash) == STATUS_OK)
         round_executed(ledger, &block);
     ledger_release(ledger);
-    if (status == STATUS_CORRUPT && ledger->damages.count > 0) {
-        ledger_raise_doubt(ledger, "its newest block is damaged");
-        return STATUS_OK;
-    }
+    if (status == STATUS_CORRUPT && ledger->damages.count > 0) return STATUS_OK;
     return status == STATUS_NOT_FOUND ? STATUS_OK : status;
 }
 

@@ -108,11 +108,50 @@ enum status segment_attach(sqlite3 *database, const char *ledger_path) {
                                                       path, segment_body, NULL, NULL, free));
 }
 
+/* What should exist. */
+
+/* 0 bytes: it is no longer expected. Without memory, a segment just isn't watched. */
+static void segment_expect(struct segment *segment, uint32_t number, uint64_t bytes) {
+    size_t at = segment->sizes_count;
+    while (at > 0 && segment->sizes[at - 1].number != number) at--;
+    if (at > 0) {
+        segment->sizes[at - 1].bytes = bytes;
+        if (bytes == 0) segment->sizes[at - 1] = segment->sizes[--segment->sizes_count];
+        return;
+    }
+    struct segment_size *more = bytes > 0 ? realloc(segment->sizes, (segment->sizes_count + 1) * sizeof *more) : NULL;
+    if (more == NULL) return;
+    more[segment->sizes_count++] = (struct segment_size){number, bytes};
+    segment->sizes = more;
+}
+
+void segment_recount(struct segment *segment, void (*on_lost)(void *context, uint32_t number), void *context) {
+    char name[PATH_MAX];
+    struct stat found;
+    for (size_t i = segment->sizes_count; i-- > 0;) {
+        const struct segment_size size = segment->sizes[i];
+        bool is_there = stat(segment_name(segment->ledger_path, size.number, name), &found) == 0;
+        if (is_there ? (uint64_t)found.st_size >= size.bytes : errno != ENOENT) continue;
+        if (segment->file >= 0 && size.number == segment->number) {
+            if (segment->end != segment->committed_end) continue; /* after the commit */
+            segment_close(segment);
+        }
+        segment_expect(segment, size.number, 0);
+        on_lost(context, size.number);
+    }
+}
+
 /* Writing. */
 
 void segment_init(struct segment *segment, const char *ledger_path) {
     *segment = (struct segment){
         .ledger_path = ledger_path, .body_bytes_min = SEGMENT_BODY_BYTES_MIN, .bytes_max = SEGMENT_BYTES, .file = -1};
+    char name[PATH_MAX];
+    struct stat found;
+    DIR *listing = segment_list(ledger_path);
+    for (uint32_t number; segment_next(listing, ledger_path, &number);)
+        if (stat(segment_name(ledger_path, number, name), &found) == 0)
+            segment_expect(segment, number, (uint64_t)found.st_size);
 }
 
 void segment_close(struct segment *segment) {
@@ -121,9 +160,17 @@ void segment_close(struct segment *segment) {
     segment->end = segment->committed_end = 0;
 }
 
+void segment_free(struct segment *segment) {
+    segment_close(segment);
+    free(segment->sizes);
+    segment->sizes = NULL;
+    segment->sizes_count = 0;
+}
+
+/* The number of a segment that was lost in this run is not used again. */
 static bool segment_begin(struct segment *segment) {
     char name[PATH_MAX];
-    uint32_t newest = 0;
+    uint32_t newest = segment->number;
     DIR *listing = segment_list(segment->ledger_path);
     for (uint32_t number; segment_next(listing, segment->ledger_path, &number);)
         if (number > newest) newest = number;
@@ -153,6 +200,7 @@ enum status segment_sync(const struct segment *segment) {
 
 void segment_committed(struct segment *segment) {
     if (segment->end == segment->committed_end) return;
+    segment_expect(segment, segment->number, segment->end);
     /* Execution reads from ledger/cache.h. Recycling a few pages costs the kernel a quarter of what new ones do. */
     (void)posix_fadvise(segment->file, (off_t)segment->committed_end, 0, POSIX_FADV_DONTNEED);
     segment->end = (segment->end + SEGMENT_BLOCK_BYTES - 1) / SEGMENT_BLOCK_BYTES * SEGMENT_BLOCK_BYTES;
@@ -175,7 +223,7 @@ uint64_t segment_total_bytes(const char *ledger_path) {
 /* Sweeping. */
 
 /* One pass over the bodies, however many segments there are. */
-void segment_sweep(const struct segment *segment, sqlite3 *database) {
+void segment_sweep(struct segment *segment, sqlite3 *database) {
     char name[PATH_MAX];
     sqlite3_stmt *unused = NULL;
     sqlite3_str *query = sqlite3_str_new(database);
@@ -187,8 +235,10 @@ void segment_sweep(const struct segment *segment, sqlite3 *database) {
                                  "(SELECT items >> 32 FROM body WHERE typeof(items) = 'integer')");
     char *text = sqlite3_str_finish(query);
     if (text != NULL && sqlite3_prepare_v2(database, text, -1, &unused, NULL) == SQLITE_OK)
-        while (database_row(unused) == STATUS_OK)
+        while (database_row(unused) == STATUS_OK) {
+            segment_expect(segment, (uint32_t)column_number(unused, 0), 0);
             (void)unlink(segment_name(segment->ledger_path, (uint32_t)column_number(unused, 0), name));
+        }
     (void)sqlite3_finalize(unused);
     sqlite3_free(text);
 }

@@ -31,6 +31,12 @@ struct segment {
     uint32_t number;
     uint64_t end;
     uint64_t committed_end;
+    /* The committed size of every segment that should exist. */
+    struct segment_size {
+        uint32_t number;
+        uint64_t bytes;
+    } * sizes;
+    size_t sizes_count;
 };
 
 /* Lets this connection read the segments of `ledger_path`. */
@@ -45,8 +51,11 @@ enum status segment_sync(const struct segment *segment) MUST_USE;
 void segment_committed(struct segment *segment);
 void segment_roll_back(struct segment *segment);
 /* Removes the segments that no row refers to. Everything must be committed and durable. */
-void segment_sweep(const struct segment *segment, sqlite3 *database);
+void segment_sweep(struct segment *segment, sqlite3 *database);
+/* Calls `on_lost`, once, for each segment that has vanished or shrunk since it was written or first seen here. */
+void segment_recount(struct segment *segment, void (*on_lost)(void *context, uint32_t number), void *context);
 void segment_close(struct segment *segment);
+void segment_free(struct segment *segment);
 
 /* The size of all of a ledger's segments. */
 uint64_t segment_total_bytes(const char *ledger_path);

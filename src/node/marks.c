@@ -92,6 +92,8 @@ static bool marks_ledger_is_behind(const struct node *node, const struct witness
     struct ledger_reach reach = reach_of(node);
     bool is_ours =
         hash_equal(&kept->chain, &node->config->chain) && memcmp(kept->key, node_own_key(node), KEY_BYTES) == 0;
+    /* The newest view may be that of the damaged block. The start after the repair compares the votes. */
+    if (node->mending->height > 0) ledger_reach_executed(&reach, kept->reach.epoch, kept->reach.view);
     if (!is_ours || ledger_reach_covers(&reach, &kept->reach)) return false;
     node_log(LOG_WARNING,
              "part of the ledger is lost, or it is an older copy: it ends at height %" PRIu64 ", view %" PRIu64
@@ -143,7 +145,8 @@ enum status node_look_for_amnesia(struct node *node, bool recover, enum replica_
     *ret_memory = node->forgetful ? MEMORY_LOST : lane_closed ? MEMORY_LANE_LOST : MEMORY_WHOLE;
     if (*ret_memory != MEMORY_WHOLE) TRY(leave_amnesia_marks(node));
     ledger_settle_doubt(node->ledger);
-    begin_witness(node, kept.count + 1);
+    if (node->mending->height > 0) *ret_memory = MEMORY_UNREAD;
+    if (*ret_memory != MEMORY_UNREAD) begin_witness(node, kept.count + 1);
     return STATUS_OK;
 }
 
@@ -161,7 +164,7 @@ enum status node_look_at_replica(struct node *node) {
 void node_look_for_reminded(struct node *node) {
     struct replica_status status;
     replica_status(node->replica, &status);
-    if (status.forgetful) return;
+    if (status.forgetful || status.is_mending) return;
     node->forgetful = false;
     remove_mark(node, FORGETFUL_FILE);
     node_log(LOG_INFO, "the others have confirmed what this member signed; it is voting again");
@@ -185,6 +188,7 @@ bool node_mark_amnesia(struct node *node) {
 void node_lane_follow(struct node *node) {
     struct replica_status status;
     replica_status(node->replica, &status);
+    if (status.is_mending) return; /* the markers are for the next start */
     bool has_moved = node->lane_moved, is_marked = mark_exists(node, LANE_CLOSED_FILE);
     /* Nothing is signed until the peers have replied, so there is time to retry. */
     node->lane_moved = !node_mark_amnesia(node);

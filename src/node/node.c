@@ -118,6 +118,7 @@ static void node_on_turn(uv_prepare_t *handle) {
     enum turn_state before = node->turn.state;
     if (node->closing) return;
     bridge_resume(node->bridge);
+    if (node->mending->height > 0) turn_touched(&node->turn); /* nothing is deferred, so it can restart at any turn */
     turn_end(&node->turn, node_now(node));
     if (node->is_parting && replica_parting_roster(node->replica) == NULL) node->roster_moved = true;
     if (node->roster_moved && turn_is_open(&node->turn)) {
@@ -129,6 +130,11 @@ static void node_on_turn(uv_prepare_t *handle) {
         node_log(LOG_INFO, "received the snapshot of height %" PRIu64 ": restarting from it",
                  node->arrival.record.height);
         node->begins_again = true;
+        node_stop(node, 0);
+    }
+    if (!node->closing && !node->turn.dirty && turn_is_open(&node->turn) && node_mending_is_done(node)) {
+        node_log(LOG_INFO, "the damaged height is repaired: restarting to load the rest of the ledger");
+        node->restarts = true;
         node_stop(node, 0);
     }
     if (!node->closing) arm_timer(node);
@@ -267,6 +273,7 @@ static void node_stop(struct node *node, int exit_status) {
     node->transport = NULL;
     node_close_handle((uv_handle_t *)&node->timer);
     node_close_handle((uv_handle_t *)&node->scrub);
+    node_close_handle((uv_handle_t *)&node->watch);
     node_close_handle((uv_handle_t *)&node->tidy);
     node_close_handle((uv_handle_t *)&node->idle);
     node_close_handle((uv_handle_t *)&node->prepare);
@@ -346,6 +353,7 @@ static enum status open_http(struct node *node) {
                                          .disk = node_disk,
                                          .lacks_engine = backend_lacks_engine,
                                          .engine_quiet_us = backend_engine_quiet_us,
+                                         .lost_file = node_lost_file,
                                          .commit = backend_commit,
                                          .open = backend_open,
                                          .certificate = node_certificate,
@@ -463,6 +471,7 @@ static bool library_will_do(void) {
 struct node_run_options {
     uv_loop_t loop;
     struct bridge bridge;
+    struct mending mending;
     bool recover;
     bool wants_history;
     bool takes_snapshots;
@@ -491,12 +500,15 @@ static int run_once(const char *member_dir, struct node_run_options *running) {
     }
     node->loop = &running->loop;
     node->bridge = &running->bridge;
+    node->mending = &running->mending;
     node_open_handles(node);
     if (node_start(node, running->recover) != STATUS_OK) node_stop(node, 1);
     uv_run(node->loop, UV_RUN_DEFAULT);
     int exit_status = node->exit_status;
-    running->again = node->begins_again;
-    running->recover = false; /* now in the markers */
+    running->again = node->begins_again || node->restarts;
+    /* --recover is in the markers now. A snapshot below the unread heights leaves their votes behind. */
+    running->recover =
+        node->begins_again && running->mending.height > 0 && node->arrival.record.height < running->mending.until;
     /* What failed once would fail again. */
     if (node->begins_again) running->takes_snapshots = node_begin_again(node) == STATUS_OK;
     free_node(node);

@@ -66,10 +66,14 @@ static enum status restore_skip(const struct restoring *restoring, enum status s
 
 static enum status restore_on_batch(void *context, struct slice header, struct slice body, struct slice contents) {
     struct restoring *restoring = context;
+    const struct node_config *config = restoring->node->config;
+    struct header fields;
+    struct hash hash;
     enum status status = restore_log_failure(replica_restore_batch(restoring->node->replica, header, body, contents),
                                              "waiting batch", ++restoring->batches);
     if (status != STATUS_CORRUPT) return status;
-    ledger_raise_doubt(restoring->node->ledger, "a batch in it is damaged");
+    if (header_read(header, &config->chain, &fields, &hash) != STATUS_OK || fields.member == config->member)
+        ledger_raise_doubt(restoring->node->ledger, "a batch of its own is damaged");
     return STATUS_OK;
 }
 
@@ -249,13 +253,16 @@ static void mend_pages(struct node *node) {
     machine_keep(machine, drop_chunk, ledger_persist_page, restore_drop_shared, node->ledger);
 }
 
-/* Replays the stored heights. A member that can't read them all can't know how it voted after them either. */
+/* Replays the stored heights, as far as they can be read. */
 static enum status restore_heights(struct restoring *restoring, uint64_t next) {
     struct ledger *ledger = restoring->node->ledger;
     const struct ledger_visitor visitor = {.context = restoring, .height = restore_on_height};
     enum status status = ledger_visit_heights(ledger, next, &visitor);
+    if (status == STATUS_OK) (void)node_mending_begin(restoring->node, 0);
     if (status != STATUS_CORRUPT || restoring->is_another) return status;
     restoring->is_behind = true;
+    uint64_t damaged = machine_height(replica_machine(restoring->node->replica)) + 1;
+    if (node_mending_begin(restoring->node, damaged)) return STATUS_OK;
     ledger_raise_doubt(ledger, "one of its heights is damaged; fetching it and all later ones from the others");
     return STATUS_OK;
 }
@@ -283,7 +290,9 @@ enum status node_restore(struct node *node) {
                                            .vote = restore_on_vote,
                                            .certified = restore_on_certified,
                                            .proof = restore_on_proof};
-    enum status status = ledger_visit_from(node->ledger, next, &visitor);
+    /* Batches and votes can only be judged on top of the last height. */
+    const struct ledger_visitor queue_only = {.context = &restoring, .waiting = restore_on_waiting};
+    enum status status = ledger_visit_from(node->ledger, next, node->mending->height > 0 ? &queue_only : &visitor);
     if (status != STATUS_OK) return status;
     if (restoring.mends) mend_pages(node);
     node_log(LOG_INFO, "restored %" PRIu64 " heights and %" PRIu64 " waiting batches from the ledger",

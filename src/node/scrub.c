@@ -1,5 +1,6 @@
 /* Schedules the ledger scrub (ledger/scrub.h). After each step it sleeps 100 times as long as the step took, so it
- * uses about 1 % of a core and of the disk on any hardware. Repairs are committed with the next turn. */
+ * uses about 1 % of a core and of the disk on any hardware. Repairs are committed with the next turn. Whole files
+ * are looked for more often. */
 #include "ledger/scrub.h"
 #include "base/check.h"
 #include "base/num.h"
@@ -8,6 +9,7 @@
 enum {
     RESTS_PER_LOOK = 100,
     REST_LEAST_MS = 100,
+    WATCH_EVERY_MS = 2000,
     REST_BETWEEN_MS = 60 * 60 * 1000, /* between passes */
 };
 
@@ -31,9 +33,22 @@ static void on_scrub(uv_timer_t *timer) {
     scrub_schedule(node, has_ended ? REST_BETWEEN_MS : num_max_u64(rest_ms, REST_LEAST_MS));
 }
 
+static void on_watch(uv_timer_t *timer) {
+    struct node *node = timer->data;
+    if (node->closing || !turn_is_open(&node->turn)) return;
+    node_watch_files(node);
+    MUST(uv_timer_start(timer, on_watch, ledger_seeks_lost(node->ledger) ? REST_LEAST_MS : WATCH_EVERY_MS,
+                        WATCH_EVERY_MS));
+}
+
 void node_scrub_open(struct node *node) {
+    MUST(uv_timer_init(node->loop, &node->watch));
+    node->watch.data = node;
     MUST(uv_timer_init(node->loop, &node->scrub));
     node->scrub.data = node;
 }
 
-void node_scrub_begin(struct node *node) { scrub_schedule(node, REST_LEAST_MS); }
+void node_scrub_begin(struct node *node) {
+    scrub_schedule(node, REST_LEAST_MS);
+    on_watch(&node->watch);
+}

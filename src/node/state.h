@@ -6,6 +6,7 @@
 
 #include "http/http.h"
 #include "ledger/ledger.h"
+#include "ledger/lost.h"
 #include "ledger/snapshot.h"
 #include "node/cometbft/bridge.h"
 #include "node/config.h"
@@ -45,6 +46,16 @@ struct arrival {
     bool is_whole;
 };
 
+/* A damaged height that stopped the replay, and is being fetched again (mending.c). */
+struct mending {
+    uint64_t height;  /* 0: none */
+    uint64_t until;   /* the ledger's height at the start */
+    bool is_complete; /* everything up to there has been executed again */
+    uint64_t executed;
+    uint64_t moved_us; /* when that last changed */
+    uint64_t mended;   /* rows, before any came from the others */
+};
+
 struct node {
     struct node_config *config;
     uv_loop_t *loop; /* it outlives a restart from a snapshot, as does the bridge */
@@ -59,6 +70,7 @@ struct node {
     uv_timer_t idle; /* idle.c */
     uint64_t idle_height;
     uv_timer_t scrub; /* scrub.c */
+    uv_timer_t watch; /* scrub.c */
     int hold;         /* of its directory: node/directory.h */
     struct ledger *ledger;
     /* A failed start removes a ledger it created, or the next start would trust it. */
@@ -71,8 +83,12 @@ struct node {
     size_t memory_bytes;
     struct turn turn;
     bool closing;
-    bool begins_again; /* closing to restart */
+    bool begins_again;       /* closing to restart from a snapshot */
+    bool restarts;           /* closing to restart with the same ledger */
+    struct mending *mending; /* it outlives a restart */
     struct witness witness;
+    const char *lost_file;
+    uint32_t files_seen;         /* a bit for each watched file that has been there */
     struct ledger_health health; /* as last logged */
     bool forgetful;              /* amnesia: the mark is on the disk */
     bool lane_moved;             /* our lane was closed or renewed; the markers need updating */
@@ -181,6 +197,18 @@ void node_remove_replaced(const struct node *node);
 /* scrub.c: before anything can fail; when everything is open. */
 void node_scrub_open(struct node *node);
 void node_scrub_begin(struct node *node);
+
+/* mending.c */
+/* The replay has ended at this damaged height, or without one (0). False: this is amnesia after all. */
+bool node_mending_begin(struct node *node, uint64_t height);
+/* Whether it is time to start anew and load the rest. */
+bool node_mending_is_done(struct node *node);
+
+/* files.c */
+/* Looks for files of the member's directory that have vanished. */
+void node_watch_files(struct node *node);
+/* The first of them that only a restart or the operator can replace, or NULL. */
+const char *node_lost_file(void *context);
 
 /* reload.c: reads the member's directory again. */
 void node_reload(struct node *node);

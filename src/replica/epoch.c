@@ -141,7 +141,7 @@ static bool is_unused(const struct replica *r) { return r->signer != NULL && r->
 /* `last_view` is the view of the previous epoch's last block. */
 static void look_at_memory(struct replica *r, uint64_t last_view) {
     if (has_new_key(r)) {
-        if (is_unused(r)) r->lane_closed = r->recovering = r->forgot = false;
+        if (is_unused(r) && !r->is_unread) r->lane_closed = r->recovering = r->forgot = false;
         r->is_sure = false;
         r->copied_us = 0;
         replica_lane_began(r);

@@ -83,7 +83,10 @@ void replica_reach(const struct replica *r, struct replica_reach *ret_reach) {
     *ret_reach = (struct replica_reach){.level = r->monitor.level,
                                         .since_us = r->monitor.since_us,
                                         .seen = r->monitor.seen,
+                                        .carried = r->carried,
                                         .unreachable = r->monitor.missing};
+    for (uint32_t m = member_set_next(&others, 0); m < r->members; m = member_set_next(&others, m + 1))
+        if (r->known[m].heard_us == 0) member_set_add(&ret_reach->unmet, m);
     ret_reach->knows_clocks =
         clocks_ahead_us(&r->clocks, &others, r->now.mono_us, r->now.wall_us, &ret_reach->clock_ahead_us);
 }

@@ -21,6 +21,7 @@ void replica_status(const struct replica *r, struct replica_status *ret_status) 
                                           .certified_height = r->certified.height,
                                           .is_asking = r->recovering,
                                           .recovering = r->recovering && r->forgot,
+                                          .is_mending = r->is_unread,
                                           .votes_from = agreement_signs_from(r->agreement),
                                           .forgetful = replica_is_forgetful(r),
                                           .lane_closed = r->lane_closed,

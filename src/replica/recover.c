@@ -90,7 +90,7 @@ void replica_forget(struct replica *r) {
 
 /* If our key is not in the roster, signatures from our place belong to someone else or to a retired key. */
 void replica_reminded(struct replica *r) {
-    if (r->restoring || r->forgot || r->signer == NULL) return;
+    if (r->restoring || r->forgot || r->is_unread || r->signer == NULL) return;
     if (r->is_sure) r->copied_us = r->now.mono_us;
     replica_forget(r);
     replica_event(r, &(struct replica_event){.kind = EVENT_LANE, .member = r->self});
@@ -142,7 +142,7 @@ static void note_question(struct replica *r, uint32_t from) {
 
 enum status replica_on_recover(struct replica *r, uint32_t from, uint64_t nonce) {
     note_question(r, from);
-    if (r->forgot && !r->engine_remembers) return STATUS_BUSY; /* we have amnesia ourselves */
+    if ((r->forgot && !r->engine_remembers) || r->is_unread) return STATUS_BUSY; /* we don't know how far we were ourselves */
     struct peer_state *peer = &r->peers[from];
     if (peer->recover_answered_us != 0 && r->now.mono_us < peer->recover_answered_us + RECOVER_US / 2)
         return STATUS_BUSY;
@@ -181,7 +181,7 @@ static bool tells_of_votes(const struct replica *r, uint64_t view, uint64_t vote
 }
 
 enum status replica_on_recovered(struct replica *r, uint32_t from, const struct frame *frame) {
-    if (!r->recovering || frame->recovered.nonce != r->recover_nonce) return STATUS_STALE;
+    if (!r->recovering || r->is_unread || frame->recovered.nonce != r->recover_nonce) return STATUS_STALE;
     const struct tip *tip = &frame->recovered.tip;
     if (frame->recovered.epoch < r->roster.epoch) return STATUS_STALE;
     if (frame->recovered.epoch > r->roster.epoch) return STATUS_MISSING;

@@ -173,6 +173,7 @@ void replica_start(struct replica *r, struct replica_time now, enum replica_memo
     r->started = true;
     r->restoring = false;
     r->now = now;
+    r->is_unread = memory == MEMORY_UNREAD;
     r->forgot = memory == MEMORY_LOST || r->own_lost;
     r->recovering = memory != MEMORY_NEW || r->own_lost;
     r->lane_closed = memory == MEMORY_LANE_LOST || r->forgot;
@@ -246,7 +247,7 @@ void replica_on_tick(struct replica *r, struct replica_time now) {
     replica_arrive_tick(r);
     replica_handover_tick(r);
     replica_heal_tick(r);
-    if (r->recovering) replica_recover_tick(r);
+    if (r->recovering && !r->is_unread) replica_recover_tick(r);
     r->engine->tick(r);
     replica_settle(r);
 }
@@ -255,7 +256,7 @@ uint64_t replica_deadline_us(const struct replica *r) {
     if (r->diverged) return UINT64_MAX;
     uint64_t deadline = num_min_u64(r->heartbeat_at_us, r->engine->deadline_us(r));
     if (r->commit_due_us != 0) deadline = num_min_u64(deadline, r->commit_due_us);
-    if (r->recovering) deadline = num_min_u64(deadline, r->recover_at_us);
+    if (r->recovering && !r->is_unread) deadline = num_min_u64(deadline, r->recover_at_us);
     deadline = num_min_u64(deadline, monitor_deadline_us(&r->monitor));
     deadline = num_min_u64(deadline, replica_handover_deadline_us(r));
     deadline = num_min_u64(deadline, replica_ack_deadline_us(r));

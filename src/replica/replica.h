@@ -78,6 +78,9 @@ enum replica_memory {
     MEMORY_LANE_LOST,
     /* Amnesia: the ledger was lost, or is a copy that may be older than what was signed. */
     MEMORY_LOST,
+    /* The ledger is complete, but a damaged height kept the rest from being loaded. Nothing is signed, except
+     * checkpoints. The owner starts anew once that height has been fetched again. */
+    MEMORY_UNREAD,
 };
 /* After amnesia nothing is signed until q members have replied, and the lane is closed (docs/protocol.md 2). While it
  * stays closed, later starts must pass at least MEMORY_LANE_LOST. Failure to restore one of our own batches also
@@ -199,6 +202,7 @@ struct replica_status {
     uint64_t finalized_height; /* agreed on; executed may lag while batches are fetched */
     uint64_t certified_height;
     /* Waiting for recovery replies; nothing is signed meanwhile. */
+    bool is_mending; /* MEMORY_UNREAD */
     bool is_asking;
     bool recovering; /* asking after amnesia, which takes q replies */
     /* First view it may vote in after recovering from amnesia; otherwise 0. */
@@ -230,6 +234,8 @@ struct replica_reach {
     enum level level;
     uint64_t since_us;             /* monotonic time of the last level change */
     enum level seen;               /* instantaneous; `level` falls to it after a delay */
+    struct member_set unmet;       /* not heard since the start */
+    uint32_t carried;              /* how many are heard only through others */
     struct member_set unreachable; /* at this moment */
     bool knows_clocks;             /* enough peers' clocks are known */
     int64_t clock_ahead_us;        /* if so, our offset from their median; negative: behind */

@@ -325,6 +325,7 @@ struct replica {
     bool took_up;     /* started from a snapshot, so earlier blocks were not seen */
     bool recovering;  /* waiting for recovery replies; nothing is signed meanwhile */
     bool forgot;      /* amnesia, known or presumed */
+    bool is_unread;   /* MEMORY_UNREAD; `recovering` then never ends */
     bool lane_closed; /* after amnesia, until the lane is renewed */
     /* This process renewed the lane after amnesia, so no peer should hold anything newer. */
     bool is_sure;

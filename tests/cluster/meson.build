@@ -32,6 +32,7 @@ foreach name, arguments : {
   'jury_series': [],
   'keys': [],
   'members': [],
+  'mending': [],
   'mistakes': [],
   'newcomer': [],
   'notify': [],

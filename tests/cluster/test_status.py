@@ -3,10 +3,14 @@
 import glob
 import json
 import os
+import subprocess
+import time
 import urllib.error
 import urllib.request
 
 from cluster import Cluster, Member
+
+LIST = "/v1/topics/threats/list"
 
 
 def readiness(member: Member) -> tuple[int, list[str]]:
@@ -21,6 +25,24 @@ def readiness(member: Member) -> tuple[int, list[str]]:
     return code, [cause["cause"] for cause in said["causes"]]
 
 
+def stale_since(member: Member, path: str) -> str | None:
+    request = urllib.request.Request(f"http://{member.config['api']}{path}", headers={"Authorization": f"Bearer {member.token}"})
+    with urllib.request.urlopen(request, timeout=60) as reply:
+        return reply.getheader("Credimus-Stale-Since")
+
+
+def answers_show_their_age(cluster: Cluster, member: Member, question: str, cut_us: float) -> None:
+    since_us = member.show(question, "final")["stale_since_us"]
+    assert cut_us - 5e6 < since_us < time.time() * 1e6 - 4e6, (cut_us, since_us)
+    assert member.status()["stale_since_us"] == since_us
+    since = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(since_us // 1000000))
+    for path in (f"/v1/questions/{question}", "/v1/questions", LIST, LIST):
+        assert stale_since(member, path) == since, path
+    shown = subprocess.run([cluster.binary, "show", member.directory, question], capture_output=True, text=True, check=True)
+    assert f"last up to date at {since}" in shown.stderr, shown.stderr
+    assert b"credimus_stale_seconds 0\n" not in member.get("/metrics")
+
+
 def main() -> None:
     with Cluster(4) as cluster:
         first, *others = cluster.members
@@ -30,9 +52,15 @@ def main() -> None:
             member.ask(title=f"Is m{member.number} signing?", hypotheses=["yes", "no"], mode="pool")
         cluster.settle()
         assert "->" not in cluster.run("status", first.directory, "--cluster")
+        question = first.ask(title="How old is this?", hypotheses=["yes", "no"], mode="pool")
+        cluster.settle()
+        cluster.wait_until(lambda: stale_since(first, f"/v1/questions/{question}") is None, "a current answer has no age")
+        assert stale_since(first, LIST) is None
+        cut_us = time.time() * 1e6
         for member in others[1:]:
             member.kill()
-        cluster.wait_until(lambda: readiness(first) == (200, ["no_quorum"]), "too few members are heard")
+        cluster.wait_until(lambda: readiness(first) == (503, ["no_quorum"]), "too few members are heard")
+        answers_show_their_age(cluster, first, question, cut_us)
         for arguments, expect in (([], 0), (["--cluster"], 1)):
             said = cluster.run("status", first.directory, *arguments, expect=expect)
             assert (
@@ -46,6 +74,7 @@ def main() -> None:
             member.start()
         cluster.wait_until(lambda: cluster.answers(others[1]) and cluster.answers(others[2]), "they answer")
         cluster.wait_until(lambda: readiness(first) == (200, ["memory_lost"]), "more forgot than may")
+        assert "stale_since_us" not in first.show(question) and stale_since(first, LIST) is None
         cluster.wait_until(
             lambda: readiness(others[2])[0] == 503 and "memory_lost" in readiness(others[2])[1], "they know it, too"
         )

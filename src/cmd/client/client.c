@@ -79,12 +79,24 @@ int client_refuse(const struct invocation *invocation, const struct reply *reply
     return client_refuse_with(invocation, reply_error(reply), reply_detail(reply));
 }
 
+/* Once for each command. The status says it in its own words. */
+static void client_warn_of_staleness(const struct reply *reply, const char *path) {
+    static bool has_warned;
+    if (reply->stale_since[0] == '\0' || has_warned || strcmp(path, "/v1/status") == 0 ||
+        strcmp(path, "/v1/genesis") == 0)
+        return;
+    has_warned = true;
+    (void)fprintf(stderr, "credimus: warning: this member is cut off or far behind; it was last up to date at %s\n",
+                  reply->stale_since);
+}
+
 int client_demand(struct client *client, const char *path, struct slice body, const char *content_type,
                   struct reply *ret_reply) {
     struct config_detail detail;
     struct reply reply;
     enum status status = client_call(client, path, body, content_type, &reply, &detail);
     if (status != STATUS_OK) return command_refuse(client_owner(client), status_name(status), "%s", detail.text);
+    client_warn_of_staleness(&reply, path);
     if (reply.status >= 200 && reply.status <= 299) {
         *ret_reply = reply;
         return COMMAND_DONE;

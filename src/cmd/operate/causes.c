@@ -29,6 +29,12 @@ static const struct {
     {"disk_full", "DISK FULL", "Free some space and it will resume. Never delete the ledger or the files next to it.",
      NULL},
     {"disk_low", "DISK NEARLY FULL", "Free some space and it will accept evidence again.", NULL},
+    {"file_lost", "A FILE HAS VANISHED",
+     "Put back the key, genesis.json or config.json before the member restarts. "
+     "For a file of the ledger, stop it cleanly and start it again: it fetches what is lost. Check the disk.",
+     NULL},
+    {"mending", "REPAIRING ITS LEDGER", "It resumes once a member that has that height answers. Check the disk.",
+     NULL},
     {"no_engine", "NO COMETBFT NODE",
      "Start it (credimus cometbft start). If it exits, its log and the member's say why.", NULL},
     {"engine_stuck", "COMETBFT NODE GETS NO BLOCKS",

@@ -625,7 +625,8 @@ static void status_then_all_the_fields(void **state) {
 /* The gravest cause, and how many members it names. */
 static void expect_cause(const char *target, const char *name, size_t members) {
     struct client_answer answer = get(target);
-    expect_code(&answer, 200);
+    /* A member that has been cut off for some seconds is not ready. */
+    expect_code(&answer, members == 0 && json_object_get(answer.json, "stale_since_us") != NULL ? 503 : 200);
     const json_t *cause = json_array_get(json_object_get(answer.json, "causes"), 0);
     assert_string_equal(text_field(cause, "cause"), name);
     assert_int_equal(json_array_size(json_object_get(cause, "members")), members);

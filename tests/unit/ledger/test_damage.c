@@ -130,14 +130,13 @@ static void any_bit_flipped_then_never_read_and_mended(void **state) {
     }
 }
 
-static void newest_block_damaged_then_opened_in_doubt_and_mended(void **state) {
+static void a_damaged_newest_block_raises_no_doubt_and_is_mended(void **state) {
     struct twins *bench = *state;
     struct hash expected, found;
     assert_int_equal(read_all(bench->whole, &expected), STATUS_OK);
     file_flip(bench->path, "height", "block", "height = 9", 100);
     bench->ledger = files_open_ledger(bench->path, &bench->sample.chain);
-    assert_string_not_equal(ledger_doubt(bench->ledger), "");
-    ledger_settle_doubt(bench->ledger);
+    assert_string_equal(ledger_doubt(bench->ledger), "");
     assert_int_equal(read_and_mend(bench, &found), 1);
     assert_true(hash_equal(&found, &expected));
     twins_expect_whole(bench);
@@ -272,7 +271,7 @@ int main(void) {
         CASE(batch_mended_then_what_was_erased_stays_so),
         CASE(content_damaged_and_erased_elsewhere_then_erased),
         CASE(waiting_batch_damaged_then_its_hash_is_mended_and_anything_else_drops_it),
-        CASE(newest_block_damaged_then_opened_in_doubt_and_mended),
+        CASE(a_damaged_newest_block_raises_no_doubt_and_is_mended),
         CASE(leaves_and_all_that_tells_of_them_damaged_then_mended_when_computed_again),
     };
     return cmocka_run_group_tests_name("damaged rows", tests, NULL, NULL);

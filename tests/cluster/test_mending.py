@@ -1,0 +1,84 @@
+"""Damage to what others signed is no amnesia, however many members have it at once; and a running member notices that a
+file is gone."""
+
+import glob
+import os
+import signal
+
+from cluster import Cluster, Member
+
+
+def bodies(member: Member) -> list[str]:
+    return sorted(glob.glob(os.path.join(member.directory, "ledger.db-bodies-*")))
+
+
+def tell_much(cluster: Cluster, question: str, name: str) -> None:
+    """A batch that is large enough for a file of its own."""
+    items = [{"question": question, "observation": f"{name} {i:0100}", "llr": "0.001"} for i in range(700)]
+    cluster.members[0].tell_lines(items, "committed")
+    cluster.settle()
+
+
+def flip_a_bit(path: str) -> None:
+    with open(path, "r+b") as file:
+        os.pwrite(file.fileno(), bytes([os.pread(file.fileno(), 1, 1000)[0] ^ 1]), 1000)
+
+
+def mended(member: Member) -> int:
+    lines = member.get("/metrics").decode().splitlines()
+    return next(int(line.split()[1]) for line in lines if line.startswith("credimus_ledger_mended_rows_total "))
+
+
+def causes(member: Member) -> list[str]:
+    return [cause["cause"] for cause in member.status()["causes"]]
+
+
+def two_are_damaged_at_once(cluster: Cluster, question: str) -> None:
+    whole, damaged = cluster.members[::3], cluster.members[1:3]
+    for member in cluster.members:
+        member.kill(signal.SIGTERM)
+    flip_a_bit(bodies(damaged[0])[0])
+    os.remove(bodies(damaged[1])[0])
+    for member in damaged:
+        member.start()
+    for member in damaged:
+        cluster.wait_until(lambda member=member: "mending" in causes(member), "it says that it is mending")
+    damaged[0].post("/v1/evidence", {"question": question, "observation": "while mending", "llr": "0.001"})
+    for member in whole:
+        member.start()
+    cluster.wait_until(
+        lambda: all(causes(m) == [] and m.show(question)["items"] == 1401 for m in cluster.members), "the group goes on"
+    )
+    assert all(lane["seq"] < 512 for lane in whole[0].status()["lanes"]), "a lane was renewed"
+
+
+def files_vanish_under_a_running_member(cluster: Cluster, member: Member, question: str) -> None:
+    tell_much(cluster, question, "third")
+    before = mended(member)
+    old, current = bodies(member)
+    os.truncate(old, 4096)
+    os.remove(current)
+    cluster.wait_until(lambda: mended(member) >= before + 3, "it has fetched the three batches again")
+    tell_much(cluster, question, "fourth")
+    cluster.run("backup", member.directory, os.path.join(cluster.directory, "backup"))
+    key = os.path.join(member.directory, "key")
+    os.rename(key, key + ".away")
+    cluster.wait_until(lambda: "file_lost" in causes(member), "it misses its key")
+    assert "the file key has vanished" in cluster.run("status", member.directory)
+    os.rename(key + ".away", key)
+    cluster.wait_until(lambda: "file_lost" not in causes(member), "its key is back")
+
+
+def main() -> None:
+    with Cluster(4, engine="native") as cluster:
+        question = cluster.members[0].ask(title="Is it so?", hypotheses=["yes", "no"], mode="pool", decide_at=40000)
+        tell_much(cluster, question, "first")
+        tell_much(cluster, question, "second")
+        two_are_damaged_at_once(cluster, question)
+        files_vanish_under_a_running_member(cluster, cluster.members[3], question)
+        for member in cluster.members:
+            member.kill(signal.SIGTERM)
+            cluster.run("log", member.directory, "--check")
+
+
+main()
