@@ -20,7 +20,10 @@ enum status binary_take(struct reader *reader, enum item_kind kind, struct draft
     if (reader->bytes == 0) return STATUS_NOT_FOUND;
     enum status status = item_take(reader, &draft->item, &draft->encoded);
     if (status != STATUS_OK) return refusal_of(ret_refusal, status, "not a valid item in deterministic CBOR");
-    if (draft->item.kind != kind)
+    if (kind == BINARY_ANY_KIND && !item_is_lasting(draft->item.kind))
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE, "items of kind %d can't be resubmitted",
+                           (int)draft->item.kind);
+    if (kind != BINARY_ANY_KIND && draft->item.kind != kind)
         return refusal_say(ret_refusal, STATUS_BAD_VALUE, "this path takes items of kind %d, not %d", (int)kind,
                            (int)draft->item.kind);
     return binary_take_content(reader, draft, ret_refusal);

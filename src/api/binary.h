@@ -5,6 +5,9 @@
 
 #include "api/form.h"
 
+/* In place of a kind: every lasting one (item_is_lasting). */
+#define BINARY_ANY_KIND ((enum item_kind)0)
+
 /* Takes an item of this kind, ITEM_TELL or ITEM_RETRACT, and its content. The draft borrows from the reader's bytes. STATUS_NOT_FOUND at
  * the end. */
 enum status binary_take(struct reader *reader, enum item_kind kind, struct draft *draft,

@@ -119,6 +119,7 @@ extern const struct command command_snapshot_save;
 extern const struct command command_snapshot_verify;
 extern const struct command command_snapshot_restore;
 extern const struct command command_refound;
+extern const struct command command_resubmit;
 extern const struct command command_sim;
 extern const struct command command_lab;
 extern const struct command command_config_check;

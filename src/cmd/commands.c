@@ -62,6 +62,7 @@ const struct command *const commands[] = {
     &command_snapshot_verify,
     &command_snapshot_restore,
     &command_refound,
+    &command_resubmit,
     &command_erase,
     /* without a member */
     &command_sim,

@@ -34,7 +34,8 @@ cmd_library_sources = files(
   'lists/combine.c', 'lists/list_output.c', 'lists/overlap.c', 'lists/overlap_view.c', 'lists/topic_list.c',
   # Read, back up, restore and refound a ledger.
   'recover/backup.c', 'recover/copying.c', 'recover/describe.c', 'recover/erase.c', 'recover/last_state.c',
-  'recover/leftovers.c', 'recover/log.c', 'recover/refound.c', 'recover/restore.c', 'recover/snapshot_case.c',
+  'recover/leftovers.c', 'recover/log.c', 'recover/refound.c', 'recover/restore.c', 'recover/resubmit.c',
+  'recover/snapshot_case.c',
   'recover/snapshot_restore.c', 'recover/snapshot_save.c', 'recover/snapshot_verify.c',
 )
 cmd_deps = [compiler.find_library('m', required: false), base_dep, crypto_dep, codec_dep, quorum_dep, wire_dep,

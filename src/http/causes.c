@@ -243,7 +243,8 @@ bool causes_state_is_old(const struct situation *situation) {
 
 bool causes_state_is_current(const struct situation *s) {
     uint32_t heard = (uint32_t)num_min_u64(heard_of(s) + s->carried, causes_heads_of(s));
-    return !causes_state_is_old(s) && !causes_engine_is_down(s) && quorum_met(heard, causes_heads_of(s), s->roster->threshold);
+    return !causes_state_is_old(s) && !causes_engine_is_down(s) &&
+           quorum_met(heard, causes_heads_of(s), s->roster->threshold);
 }
 
 /* clang-format off */

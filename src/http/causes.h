@@ -42,8 +42,8 @@ struct situation {
     enum http_disk disk;
     bool lacks_engine;
     uint64_t engine_quiet_us; /* as in struct http_backend */
-    const char *lost_file; /* NULL: none */
-    uint32_t carried;      /* of the unheard, how many get through by way of others */
+    const char *lost_file;    /* NULL: none */
+    uint32_t carried;         /* of the unheard, how many get through by way of others */
     struct member_set unheard;
     struct member_set forgetful;  /* others that ask what they have signed */
     struct member_set unreminded; /* peers that have not yet told this member what it signed */

@@ -40,6 +40,8 @@ static void questions_put_page(struct request *request, struct text *text) {
     text_format(text, ", \"counts\": {\"open\": %" PRIu64 ", \"decided\": %" PRIu64 ", \"undecided\": %" PRIu64 "}",
                 page->by_status[QUESTION_OPEN], page->by_status[QUESTION_DECIDED],
                 page->by_status[QUESTION_UNDECIDED]);
+    if (http_kept(http).from > 1 && index_lacks_past(http_index(http)))
+        text_format(text, ", \"incomplete_below\": %" PRIu64, http_kept(http).from);
     text_put_text(text, ", \"next\": ");
     render_next(text, &page->next, page->has_next);
     text_put_text(text, "}\n");

@@ -146,6 +146,7 @@ void stream_handle(struct request *request);
 void writes_handle_ask(struct request *request);
 void writes_handle_tell(struct request *request);
 void writes_handle_retract(struct request *request);
+void writes_handle_items(struct request *request);
 void writes_handle_close(struct request *request);
 void writes_handle_reveal(struct request *request);
 void writes_handle_close_family(struct request *request);

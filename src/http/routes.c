@@ -26,6 +26,7 @@ const struct route routes[] = {
         .keys = {key_question}, .arguments = {ROUTE_ACK("committed")}},
     {"POST", "/v1/families/{+family}/close", ROLE_ADMIN, .handle = writes_handle_close_family,
         .keys = {key_family}, .arguments = {ROUTE_ACK("committed")}},
+    {"POST", "/v1/items", ROLE_ADMIN, .handle = writes_handle_items, .arguments = {ROUTE_ACK("local"), ROUTE_ATOMIC}},
     {"POST", "/v1/proposals", ROLE_ADMIN, .handle = writes_handle_proposal, .arguments = {ROUTE_ACK("committed")}},
 
     /* Questions. */

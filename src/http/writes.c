@@ -4,6 +4,7 @@
  * Invariant: nothing is acknowledged before it is durable in the lane. */
 #include <inttypes.h>
 
+#include "api/binary.h"
 #include "api/late.h"
 #include "api/proposal.h"
 #include "api/room.h"
@@ -398,7 +399,9 @@ static enum status submit_in_round(struct request *request, struct replica_time 
     bool is_second = before != DEDUP_UNKNOWN || status == STATUS_DUPLICATE_OBSERVATION;
     if (before == DEDUP_SAME || (is_second && topic_is_series(terms))) {
         s->duplicates++;
-        if (before != DEDUP_UNKNOWN) note_place(s, place);
+        if (before == DEDUP_UNKNOWN) return STATUS_OK;
+        carry_repeated(request, place.seq);
+        note_place(s, place);
         return STATUS_OK;
     }
     if (is_second)
@@ -430,13 +433,22 @@ static enum status submit_draft(struct request *request, struct replica_time now
     return status == STATUS_OK ? STATUS_OK : refuse_draft(request, draft, status, ret_refusal);
 }
 
+/* An item that a lane has accepted before is complete: a question has its commitment, and a secret vote is hidden. */
+static enum status submit_verbatim(struct request *request, struct replica_time now, struct draft *draft,
+                                   struct refusal *ret_refusal) {
+    enum status status = submit_item(request, now, draft);
+    if (may_be_repeated(status)) return judge_repeated(request, draft, status, ret_refusal);
+    return status == STATUS_OK ? STATUS_OK : refuse_draft(request, draft, status, ret_refusal);
+}
+
 /* Until the end of the list (STATUS_NOT_FOUND) or the first item that is refused. */
 static enum status submit_all(struct request *request, struct form_list *list, struct refusal *ret_refusal) {
     struct replica_time now = http_now(request->http);
     struct draft draft = new_draft(request, request->http->content);
     for (;;) {
         TRY(form_list_next(list, &draft, ret_refusal));
-        TRY(submit_draft(request, now, &draft, ret_refusal));
+        bool is_verbatim = list->take == NULL && list->kind == BINARY_ANY_KIND;
+        TRY((is_verbatim ? submit_verbatim : submit_draft)(request, now, &draft, ret_refusal));
     }
 }
 
@@ -684,6 +696,13 @@ void writes_handle_tell(struct request *request) {
 
 void writes_handle_retract(struct request *request) {
     submit_list(request, writes_evidence_list(request, form_take_retract, ITEM_RETRACT));
+}
+
+void writes_handle_items(struct request *request) {
+    if (request->is_binary)
+        submit_list(request, writes_evidence_list(request, NULL, BINARY_ANY_KIND));
+    else
+        answer_sentence(request, STATUS_BAD_FORMAT, "this path takes only application/cbor-seq");
 }
 
 void writes_handle_close(struct request *request) {

@@ -76,6 +76,12 @@ static bool index_is_sure(const struct index *index) {
     return follow_is_whole(index) || machine_roster(index_machine(index))->rules < RULES_FORGETTING;
 }
 
+bool index_lacks_past(struct index *index) {
+    struct slice leaf;
+    return machine_roster(index_machine(index))->rules >= RULES_FORGETTING &&
+           index->source.leaf(index->source.context, 1, &leaf) == STATUS_NOT_FOUND;
+}
+
 enum status index_find(struct index *index, const struct question_id *id, struct index_question *ret_question) {
     if (index_look(index, id, ret_question)) return STATUS_OK;
     return index_is_sure(index) ? STATUS_UNKNOWN_QUESTION : STATUS_BUSY;

@@ -134,6 +134,9 @@ bool index_has_room(const struct index *index);
 enum status index_read_batch(const struct index *index, uint32_t member, uint64_t seq,
                              struct replica_batch *ret_batch, struct header *ret_header) MUST_USE;
 
+/* Whether questions may have left the state before the kept part of the log begins. */
+bool index_lacks_past(struct index *index);
+
 /* recall.c: keeps `dedup` and `recent` filled with this member's newest items. */
 void recall_start(struct index *index);
 /* An item was submitted. */

@@ -178,10 +178,16 @@ static enum status certificate_await(struct node *node, const struct http_claim 
 /* `ret_leaf` is the place of a question's final verdict in the log, and otherwise 0. */
 static enum status certificate_find_claim(struct node *node, const struct http_claim *claim, uint64_t *ret_leaf) {
     struct machine_topic topic;
+    struct slice bytes;
+    uint64_t at;
     *ret_leaf = 0;
     if (claim->name.topic.bytes > 0)
         return machine_find_topic(replica_machine(node->replica), claim->name.topic, &topic);
     enum status status = index_find_verdict(node->index, &claim->question, ret_leaf);
+    /* The log may have begun after the verdict. The state proves it just as well, for as long as it has the question. */
+    if (status == STATUS_OK && ledger_read_leaf(node->ledger, *ret_leaf, &bytes) == STATUS_NOT_FOUND &&
+        machine_find_question(replica_machine(node->replica), &claim->question, &at) == STATUS_OK)
+        *ret_leaf = 0;
     return status == STATUS_TOO_EARLY ? STATUS_OK : status;
 }
 

@@ -65,6 +65,16 @@ static bool fetch_is_held(const struct replica *r, const struct tip *tip) {
     return held || replica_holds_back(r, tip);
 }
 
+/* How many batches ahead of its lane a request by seq is; 0 for one by hash, which no window holds back. */
+static uint64_t fetch_lead_of(const struct replica *r, const struct want *want) {
+    uint64_t tip = lanes_tip(&r->lanes, want->tip.member).seq;
+    return hash_is_zero(&want->tip.hash) && want->tip.seq > tip ? want->tip.seq - tip : 0;
+}
+
+static uint32_t fetch_window_of(const struct replica *r, uint32_t member) {
+    return r->peers[member].window != 0 ? r->peers[member].window : FETCH_WINDOW_FIRST;
+}
+
 void replica_want(struct replica *r, const struct tip *tip, uint32_t why, uint64_t delay_us) {
     if (tip->member >= r->members || tip->seq == 0 || fetch_is_held(r, tip)) return;
     uint64_t due_us = r->now.mono_us + delay_us;
@@ -79,7 +89,8 @@ void replica_want(struct replica *r, const struct tip *tip, uint32_t why, uint64
     } else if (want->attempts == 0) {
         want->due_us = num_min_u64(want->due_us, due_us);
     }
-    r->wants_due_us = num_min_u64(r->wants_due_us, want->due_us);
+    if (fetch_lead_of(r, want) <= fetch_window_of(r, tip->member))
+        r->wants_due_us = num_min_u64(r->wants_due_us, want->due_us);
 }
 
 /* Fetches a lane's next batches by seq. That is ambiguous in a forked lane, which is fetched by hash. */
@@ -143,10 +154,6 @@ bool replica_asked_for(struct replica *r, const struct tip *tip) {
     struct tip any = {.member = tip->member, .seq = tip->seq};
     const struct want *exact = find_want(r, tip), *by_seq = find_want(r, &any);
     return (exact != NULL && exact->attempts > 0) || (by_seq != NULL && by_seq->attempts > 0);
-}
-
-static uint32_t fetch_window_of(const struct replica *r, uint32_t member) {
-    return r->peers[member].window != 0 ? r->peers[member].window : FETCH_WINDOW_FIRST;
 }
 
 /* Slows down at once, and speeds up gradually. */
@@ -217,12 +224,6 @@ static void fetch_request(struct replica *r, struct want *want) {
     r->out->type = FRAME_FETCH_BATCH;
     r->out->fetch_batch = want->tip;
     replica_send_frame(r, peer, r->out);
-}
-
-/* How many batches ahead of its lane a request by seq is; 0 for one by hash, which no window holds back. */
-static uint64_t fetch_lead_of(const struct replica *r, const struct want *want) {
-    uint64_t tip = lanes_tip(&r->lanes, want->tip.member).seq;
-    return hash_is_zero(&want->tip.hash) && want->tip.seq > tip ? want->tip.seq - tip : 0;
 }
 
 static void fetch_due(struct replica *r, struct want *want) {

@@ -142,7 +142,8 @@ static void note_question(struct replica *r, uint32_t from) {
 
 enum status replica_on_recover(struct replica *r, uint32_t from, uint64_t nonce) {
     note_question(r, from);
-    if ((r->forgot && !r->engine_remembers) || r->is_unread) return STATUS_BUSY; /* we don't know how far we were ourselves */
+    if ((r->forgot && !r->engine_remembers) || r->is_unread)
+        return STATUS_BUSY; /* we don't know how far we were ourselves */
     struct peer_state *peer = &r->peers[from];
     if (peer->recover_answered_us != 0 && r->now.mono_us < peer->recover_answered_us + RECOVER_US / 2)
         return STATUS_BUSY;

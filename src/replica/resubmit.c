@@ -75,10 +75,10 @@ static bool resubmit_is_superseded(const struct replica *r, const struct hashed_
            (own_knows(&r->own, hashed->item, hashed->bytes) || resubmit_told_us(r, hashed) > abandoned->said_us);
 }
 
-/* Levels, answers and proposals are out of date. An unknown question may itself be in flight. */
+/* An unknown question may itself be in flight. */
 static enum status resubmit_judge(struct replica *r, const struct hashed_item *hashed) {
     const struct item *item = hashed->item;
-    if (item->kind == ITEM_LEVEL || item->kind == ITEM_ANSWER || item->kind == ITEM_RECONFIGURE) return STATUS_STALE;
+    if (!item_is_lasting(item->kind)) return STATUS_STALE;
     enum status status = replica_check_own(r, item, hashed->bytes);
     if (!resubmit_is_standing(r, item)) return status == STATUS_UNKNOWN_QUESTION ? STATUS_OK : status;
     if (resubmit_is_superseded(r, hashed)) return STATUS_DUPLICATE;

@@ -218,6 +218,12 @@ uint32_t item_rules(const struct item *item);
  * newer rules always fits: there is no other way to reach them. */
 bool items_fit(struct slice body, uint32_t count, uint32_t rules);
 
+/* Whether it is still worth submitting after a lane or the whole chain has restarted. The others are about one epoch or
+ * one moment. */
+static inline bool item_is_lasting(enum item_kind kind) {
+    return kind != ITEM_LEVEL && kind != ITEM_ANSWER && kind != ITEM_RECONFIGURE;
+}
+
 /* The subject that a tell or retract names, or NULL. */
 static inline const struct item_subject *item_subject_of(const struct item *item) {
     if (item->kind != ITEM_TELL && item->kind != ITEM_RETRACT) return NULL;

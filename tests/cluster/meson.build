@@ -40,6 +40,7 @@ foreach name, arguments : {
   'partition': [],
   'pipe': [],
   'prune': [],
+  'recovery': [],
   'refound': [],
   'retention': [],
   'rounds': [],

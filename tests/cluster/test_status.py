@@ -26,7 +26,9 @@ def readiness(member: Member) -> tuple[int, list[str]]:
 
 
 def stale_since(member: Member, path: str) -> str | None:
-    request = urllib.request.Request(f"http://{member.config['api']}{path}", headers={"Authorization": f"Bearer {member.token}"})
+    request = urllib.request.Request(
+        f"http://{member.config['api']}{path}", headers={"Authorization": f"Bearer {member.token}"}
+    )
     with urllib.request.urlopen(request, timeout=60) as reply:
         return reply.getheader("Credimus-Stale-Since")
 
@@ -38,7 +40,9 @@ def answers_show_their_age(cluster: Cluster, member: Member, question: str, cut_
     since = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(since_us // 1000000))
     for path in (f"/v1/questions/{question}", "/v1/questions", LIST, LIST):
         assert stale_since(member, path) == since, path
-    shown = subprocess.run([cluster.binary, "show", member.directory, question], capture_output=True, text=True, check=True)
+    shown = subprocess.run(
+        [cluster.binary, "show", member.directory, question], capture_output=True, text=True, check=True
+    )
     assert f"last up to date at {since}" in shown.stderr, shown.stderr
     assert b"credimus_stale_seconds 0\n" not in member.get("/metrics")
 
@@ -54,7 +58,9 @@ def main() -> None:
         assert "->" not in cluster.run("status", first.directory, "--cluster")
         question = first.ask(title="How old is this?", hypotheses=["yes", "no"], mode="pool")
         cluster.settle()
-        cluster.wait_until(lambda: stale_since(first, f"/v1/questions/{question}") is None, "a current answer has no age")
+        cluster.wait_until(
+            lambda: stale_since(first, f"/v1/questions/{question}") is None, "a current answer has no age"
+        )
         assert stale_since(first, LIST) is None
         cut_us = time.time() * 1e6
         for member in others[1:]:

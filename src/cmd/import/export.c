@@ -394,6 +394,11 @@ static int export_take_named(struct export *export, const char *text) {
 static int export_take_page(struct export *export, const json_t *page) {
     const json_t *beliefs = json_object_get(page, "questions");
     int code = COMMAND_DONE;
+    if (export->progress.base == 0 && reply_whole(page, "incomplete_below") > 0)
+        (void)fprintf(stderr,
+                      "credimus export: this member's log begins at height %lld, so any question that the group had "
+                      "forgotten by then is missing\n",
+                      reply_whole(page, "incomplete_below"));
     if (export->progress.base == 0) export->progress.total = (size_t)reply_whole(page, "total");
     for (size_t i = 0; i < json_array_size(beliefs) && code == COMMAND_DONE; i++) {
         code = export_take(export, json_array_get(beliefs, i));

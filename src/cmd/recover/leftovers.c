@@ -6,6 +6,7 @@
 #include "base/check.h"
 #include "base/decimal.h"
 #include "codec/base64.h"
+#include "codec/cbor.h"
 #include "codec/rfc3339.h"
 #include "node/config.h"
 #include "wire/frame.h"
@@ -20,10 +21,10 @@ struct collecting {
     struct header header;
 };
 
-static json_t *nats_of(int64_t quanta) {
+static json_t *leftovers_decimal_of(int64_t units, uint32_t decimals) {
     uint8_t text[NUMBER_BYTES];
     struct writer writer = writer_of(text, sizeof text);
-    decimal_put(&writer, quanta, NATS_SCALE);
+    decimal_put(&writer, units, decimals);
     CHECK(writer_status(&writer) == STATUS_OK);
     return json_stringn((const char *)text, writer.bytes);
 }
@@ -39,17 +40,20 @@ static json_t *leftovers_content_of(struct slice content) {
 }
 
 /* In a ledger a question with two hypotheses has one number. */
-static json_t *leftovers_evidence_of(const struct item_tell *tell, struct slice content) {
+static json_t *leftovers_evidence_of(const struct item_tell *tell, uint32_t decimals, struct slice content) {
     char question[2 * sizeof tell->question + 1], time[RFC3339_BYTES];
     bytes_to_hex((const uint8_t *)&tell->question, sizeof tell->question, question);
     json_t *json = json_pack("{s:s, s:s%}", "question", question, "observation", (const char *)tell->observation.data,
                              tell->observation.bytes);
     CHECK(json != NULL);
-    if (tell->loglik_count == 1) {
-        MUST(json_object_set_new(json, "llr", nats_of(tell->loglik[0])));
+    if (tell->is_value) {
+        MUST(json_object_set_new(json, "value", leftovers_decimal_of(tell->loglik[0], decimals)));
+    } else if (tell->loglik_count == 1) {
+        MUST(json_object_set_new(json, "llr", leftovers_decimal_of(tell->loglik[0], NATS_SCALE)));
     } else {
         json_t *list = json_array();
-        for (uint32_t i = 0; i < tell->loglik_count; i++) MUST(json_array_append_new(list, nats_of(tell->loglik[i])));
+        for (uint32_t i = 0; i < tell->loglik_count; i++)
+            MUST(json_array_append_new(list, leftovers_decimal_of(tell->loglik[i], NATS_SCALE)));
         MUST(json_object_set_new(json, "loglik", list));
     }
     if (content.bytes > 0) MUST(json_object_set_new(json, "content_base64", leftovers_content_of(content)));
@@ -60,18 +64,48 @@ static json_t *leftovers_evidence_of(const struct item_tell *tell, struct slice 
     return json;
 }
 
-static void leftovers_take_item(struct leftovers *leftovers, uint32_t member, const struct item *item,
-                                struct slice content) {
-    leftovers->questions[member] += item->kind == ITEM_ASK;
-    if (item->kind != ITEM_TELL) return;
-    leftovers->evidence[member]++;
-    if (leftovers->files[member] == NULL && leftovers->open != NULL)
-        leftovers->files[member] = leftovers->open(leftovers->context, member);
-    if (leftovers->files[member] == NULL) return;
-    json_t *json = leftovers_evidence_of(&item->tell, content);
-    (void)json_dumpf(json, leftovers->files[member], JSON_COMPACT);
-    (void)fputc('\n', leftovers->files[member]);
+static FILE *leftovers_file(struct leftovers *leftovers, uint32_t member, enum leftover_file kind) {
+    FILE **file = &leftovers->files[member][kind];
+    if (*file == NULL && leftovers->open != NULL) *file = leftovers->open(leftovers->context, member, kind);
+    leftovers->has_failed |= *file == NULL;
+    return *file;
+}
+
+/* Only the state tells a number's decimals, and an import can't name a new subject by its id. */
+static void leftovers_put_evidence(const struct collecting *collecting, uint32_t member, const struct item_tell *tell,
+                                   struct slice content) {
+    struct record_belief belief = {.height = 0};
+    uint64_t index;
+    bool is_known = machine_find_question(collecting->machine, &tell->question, &index) == STATUS_OK &&
+                    machine_belief_at(collecting->machine, index, &belief) == STATUS_OK;
+    if (!is_known && (tell->is_value || tell->subject.topic.bytes > 0)) return;
+    FILE *file = leftovers_file(collecting->leftovers, member, LEFTOVER_EVIDENCE);
+    if (file == NULL) return;
+    json_t *json = leftovers_evidence_of(tell, belief.about.decimals, content);
+    (void)json_dumpf(json, file, JSON_COMPACT);
+    (void)fputc('\n', file);
     json_decref(json);
+}
+
+/* The caller checks the files for errors. */
+static void leftovers_take_item(const struct collecting *collecting, uint32_t member, const struct item *item,
+                                struct slice bytes, struct slice content) {
+    struct leftovers *leftovers = collecting->leftovers;
+    uint8_t head[CBOR_HEAD_BYTES_MAX];
+    struct writer writer = writer_of(head, sizeof head);
+    leftovers->proposals[member] += item->kind == ITEM_RECONFIGURE;
+    if (!item_is_lasting(item->kind)) return;
+    leftovers->items[member]++;
+    leftovers->questions[member] += item->kind == ITEM_ASK;
+    leftovers->evidence[member] += item->kind == ITEM_TELL;
+    if (item->kind == ITEM_TELL) leftovers_put_evidence(collecting, member, &item->tell, content);
+    FILE *file = leftovers_file(leftovers, member, LEFTOVER_ITEMS);
+    if (file == NULL) return;
+    (void)fwrite(bytes.data, 1, bytes.bytes, file);
+    if (content.bytes == 0) return;
+    cbor_put_head(&writer, CBOR_BYTES, content.bytes);
+    (void)fwrite(head, 1, writer.bytes, file);
+    (void)fwrite(content.data, 1, content.bytes, file);
 }
 
 /* Erased contents are absent. `index` is that of the next content. */
@@ -107,7 +141,7 @@ static enum status leftovers_take_items(struct collecting *collecting, struct sl
         enum status status = items_next(&cursor, &item, &bytes);
         if (status == STATUS_NOT_FOUND) return STATUS_OK;
         TRY(status);
-        leftovers_take_item(collecting->leftovers, header->member, &item, content_at(&contents, i));
+        leftovers_take_item(collecting, header->member, &item, bytes, content_at(&contents, i));
     }
 }
 
@@ -145,7 +179,7 @@ static enum status leftovers_take_waiting(void *context, uint64_t number, const 
     (void)number;
     (void)hash;
     TRY(item_take(&reader, &item, NULL));
-    leftovers_take_item(collecting->leftovers, collecting->member, &item, content);
+    leftovers_take_item(collecting, collecting->member, &item, bytes, content);
     return STATUS_OK;
 }
 

@@ -1,4 +1,4 @@
-/* Collects the evidence that a ledger has beyond a given state, so that members can resubmit it. */
+/* Collects the acknowledged items that a ledger has beyond a given state, so that members can resubmit them. */
 #ifndef CMD_LEFTOVERS_H
 #define CMD_LEFTOVERS_H
 
@@ -7,14 +7,22 @@
 #include "ledger/ledger.h"
 #include "machine/machine.h"
 
+enum leftover_file {
+    LEFTOVER_ITEMS,    /* every lasting item with its content, as `credimus resubmit` and POST /v1/items take them */
+    LEFTOVER_EVIDENCE, /* a readable copy of the tells: JSON Lines for `credimus import` */
+    LEFTOVER_FILES
+};
+
 /* Zero it and set `open` and its context. The caller owns the files. */
 struct leftovers {
-    uint64_t evidence[MEMBERS_MAX]; /* pieces of each member */
+    uint64_t items[MEMBERS_MAX]; /* of each member; the next two are among them */
+    uint64_t evidence[MEMBERS_MAX];
     uint64_t questions[MEMBERS_MAX];
-    /* Each member's evidence, as JSON Lines for `credimus import`. Opened on first use by `open`, which may return
-     * NULL. */
-    FILE *files[MEMBERS_MAX];
-    FILE *(*open)(void *context, uint32_t member);
+    uint64_t proposals[MEMBERS_MAX]; /* about the members, which lapse with the chain */
+    bool has_failed;                 /* to open a file */
+    /* Opened on first use by `open`, which may return NULL. */
+    FILE *files[MEMBERS_MAX][LEFTOVER_FILES];
+    FILE *(*open)(void *context, uint32_t member, enum leftover_file file);
     void *context;
     struct hash *batches; /* that were looked into */
     size_t batches_count;

@@ -284,36 +284,37 @@ static int write_genesis(const struct refounding *refounding) {
                                : command_refuse(refounding->invocation, status_name(status), "%s", detail.text);
 }
 
-static void lost_path(const struct refounding *refounding, uint32_t member, char ret_path[CONFIG_PATH_BYTES]) {
+static void lost_path(const struct refounding *refounding, uint32_t member, enum leftover_file file,
+                      char ret_path[CONFIG_PATH_BYTES]) {
     char name[32];
-    (void)snprintf(name, sizeof name, "lost-%" PRIu32 ".jsonl", member);
+    (void)snprintf(name, sizeof name, "lost-%" PRIu32 ".%s", member, file == LEFTOVER_ITEMS ? "items" : "jsonl");
     refound_path_of(refounding, name, ret_path);
 }
 
-static FILE *open_lost(void *context, uint32_t member) {
+static FILE *open_lost(void *context, uint32_t member, enum leftover_file file) {
     char path[CONFIG_PATH_BYTES];
-    lost_path(context, member, path);
+    lost_path(context, member, file, path);
     return fopen(path, "wx");
 }
 
 static int close_lost(struct refounding *refounding) {
-    int code = COMMAND_DONE;
-    for (uint32_t m = 0; m < MEMBERS_MAX; m++) {
-        FILE *file = refounding->leftovers.files[m];
-        bool is_whole = file != NULL && ferror(file) == 0;
-        if (file != NULL) is_whole = fclose(file) == 0 && is_whole;
-        refounding->leftovers.files[m] = NULL;
-        if (is_whole || refounding->leftovers.evidence[m] == 0 || code != COMMAND_DONE) continue;
-        code = command_refuse(refounding->invocation, status_name(STATUS_IO),
-                              "can't save the leftover evidence of member %" PRIu32, m);
+    bool is_whole = !refounding->leftovers.has_failed;
+    for (uint32_t i = 0; i < MEMBERS_MAX * LEFTOVER_FILES; i++) {
+        FILE **file = &refounding->leftovers.files[i / LEFTOVER_FILES][i % LEFTOVER_FILES];
+        if (*file == NULL) continue;
+        is_whole = ferror(*file) == 0 && is_whole;
+        is_whole = fclose(*file) == 0 && is_whole;
+        *file = NULL;
     }
-    return code;
+    return is_whole ? COMMAND_DONE
+                    : command_refuse(refounding->invocation, status_name(STATUS_IO),
+                                     "can't save the leftover items in %s", refounding->directory);
 }
 
 static void remove_all(const struct refounding *refounding) {
     char path[CONFIG_PATH_BYTES];
-    for (uint32_t m = 0; m < MEMBERS_MAX; m++) {
-        lost_path(refounding, m, path);
+    for (uint32_t i = 0; i < MEMBERS_MAX * LEFTOVER_FILES; i++) {
+        lost_path(refounding, i / LEFTOVER_FILES, (enum leftover_file)(i % LEFTOVER_FILES), path);
         (void)unlink(path);
     }
     refound_path_of(refounding, FOUNDING_FILE, path);
@@ -334,10 +335,11 @@ static json_t *lost_json(const struct refounding *refounding) {
     json_t *list = json_array();
     const struct leftovers *leftovers = &refounding->leftovers;
     for (uint32_t m = 0; m < refounding->heir.members; m++) {
-        if (leftovers->evidence[m] + leftovers->questions[m] == 0) continue;
-        json_t *lost =
-            json_pack("{s:i, s:s, s:I, s:I}", "member", (int)m, "name", refound_name_of(refounding, m), "evidence",
-                      (json_int_t)leftovers->evidence[m], "questions", (json_int_t)leftovers->questions[m]);
+        if (leftovers->items[m] + leftovers->proposals[m] == 0) continue;
+        json_t *lost = json_pack("{s:i, s:s, s:I, s:I, s:I, s:I}", "member", (int)m, "name",
+                                 refound_name_of(refounding, m), "evidence", (json_int_t)leftovers->evidence[m],
+                                 "questions", (json_int_t)leftovers->questions[m], "items",
+                                 (json_int_t)leftovers->items[m], "proposals", (json_int_t)leftovers->proposals[m]);
         CHECK(lost != NULL);
         MUST(json_array_append_new(list, lost));
     }
@@ -349,14 +351,17 @@ static void print_lost(const struct refounding *refounding) {
     char path[CONFIG_PATH_BYTES];
     bool is_any = false;
     for (uint32_t m = 0; m < refounding->heir.members; m++) {
-        if (leftovers->evidence[m] + leftovers->questions[m] == 0) continue;
+        if (leftovers->items[m] + leftovers->proposals[m] == 0) continue;
         if (!is_any) (void)printf("Not included in that state, and lost unless it is submitted again:\n");
         is_any = true;
-        lost_path(refounding, m, path);
-        (void)printf("  %s: evidence %" PRIu64 ", questions %" PRIu64 "%s%s\n", refound_name_of(refounding, m),
-                     leftovers->evidence[m], leftovers->questions[m],
-                     leftovers->evidence[m] > 0 ? "; credimus import MEMBER_DIR " : "",
-                     leftovers->evidence[m] > 0 ? path : "");
+        lost_path(refounding, m, LEFTOVER_ITEMS, path);
+        (void)printf("  %s: evidence %" PRIu64 ", questions %" PRIu64, refound_name_of(refounding, m),
+                     leftovers->evidence[m], leftovers->questions[m]);
+        uint64_t others = leftovers->items[m] - leftovers->evidence[m] - leftovers->questions[m];
+        if (others > 0) (void)printf(", retractions and other items %" PRIu64, others);
+        if (leftovers->items[m] > 0) (void)printf("; credimus resubmit MEMBER_DIR %s", path);
+        if (leftovers->proposals[m] > 0) (void)printf("; its proposal about the members has lapsed");
+        (void)putchar('\n');
     }
 }
 

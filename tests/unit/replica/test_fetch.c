@@ -7,6 +7,7 @@
 #include <cmocka.h>
 
 #include "cluster.h"
+#include "crypto/sha256.h"
 #include "replica/state.h"
 
 static void many_heights(struct test_cluster *cluster, struct question_id question, int heights) {
@@ -60,6 +61,74 @@ static void much_told_while_a_member_catches_up_then_each_batch_is_asked_for_onc
     cluster_settle(cluster, 10000000);
     assert_int_equal(cluster_items(cluster, 3, question), BEFORE + MEANWHILE);
     assert_true(cluster->frames[FRAME_FETCH_BATCH] < (BEFORE + MEANWHILE) * 3 / 2);
+    cluster_free(cluster);
+}
+
+/* Batches reach member 3 this late, as from peers that are short of processor time. */
+static void fetch_test_delay_batches(struct test_cluster *cluster, uint64_t late_us) {
+    static struct frame frame;
+    for (size_t i = 0; i < cluster->parcels_count; i++) {
+        struct parcel *parcel = &cluster->parcels[i];
+        if (parcel->to == 3 && parcel->at_us == cluster->now_us + CLUSTER_DELAY_US &&
+            frame_read(slice_of(parcel->data, parcel->bytes), &frame) == STATUS_OK && frame.type == FRAME_BATCH)
+            parcel->at_us += late_us;
+    }
+}
+
+static void slow_peers_are_not_asked_again_and_again(void **state) {
+    (void)state;
+    enum { BATCHES = 200 };
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
+    cluster_crash(cluster, 3);
+    many_heights(cluster, question, BATCHES);
+    cluster_run(cluster, 1000000);
+    uint64_t height = cluster_height(cluster, 0);
+    cluster_start(cluster, 3, MEMORY_WHOLE);
+    for (int ms = 0; cluster_height(cluster, 3) < height; ms++) {
+        assert_true(ms < 30000);
+        cluster_run(cluster, CLUSTER_DELAY_US);
+        fetch_test_delay_batches(cluster, 700500);
+    }
+    assert_in_range(cluster_status(cluster, 3).counters.fetches, BATCHES, BATCHES * 3 / 2);
+    cluster_free(cluster);
+}
+
+static void large_batches_are_served_one_a_turn_and_a_repeated_request_once(void **state) {
+    (void)state;
+    enum { BATCHES = 3 };
+    static uint8_t content[CONTENT_BYTES_MAX];
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct item item = cluster_make_tell(cluster_ask(cluster, 0, MODE_POOL, 1000), "");
+    struct replica *server = cluster->nodes[0].replica;
+    uint64_t first = cluster_lane(cluster, 0, 0).tip.seq + 1;
+    item.tell.has_content = true;
+    sha256_of(slice_of(content, sizeof content), &item.tell.content);
+    for (unsigned batch = 0; batch < BATCHES; batch++) {
+        for (unsigned i = 0; i * sizeof content < 600 * 1024; i++) {
+            char name[32];
+            uint8_t bytes[ITEM_BYTES_MAX];
+            struct writer writer = writer_of(bytes, sizeof bytes);
+            uint64_t seq;
+            uint32_t index;
+            item.tell.observation = slice_of(name, (size_t)snprintf(name, sizeof name, "%u %u", batch, i));
+            item_put(&writer, &item);
+            assert_int_equal(replica_submit(server, cluster_time(&cluster->nodes[0]), writer_slice(&writer),
+                                            slice_of(content, sizeof content), &seq, &index),
+                             STATUS_OK);
+        }
+        cluster_turn(&cluster->nodes[0]);
+        cluster_settle(cluster, 1000000);
+    }
+    memset(cluster->frames, 0, sizeof cluster->frames);
+    for (unsigned i = 0; i < 3 * BATCHES; i++)
+        cluster_inject(
+            cluster, 0, 3,
+            &(struct frame){.type = FRAME_FETCH_BATCH, .fetch_batch = {.seq = first + (i + 2) / 3 % BATCHES}});
+    assert_int_equal(cluster->frames[FRAME_BATCH], 1);
+    cluster_run(cluster, 100000);
+    /* The first was asked for again after it had been sent. */
+    assert_int_equal(cluster->frames[FRAME_BATCH], BATCHES + 1);
     cluster_free(cluster);
 }
 
@@ -340,6 +409,8 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(member_away_for_long_then_catches_up_in_ranges),
         cmocka_unit_test(much_told_while_a_member_catches_up_then_each_batch_is_asked_for_once),
+        cmocka_unit_test(slow_peers_are_not_asked_again_and_again),
+        cmocka_unit_test(large_batches_are_served_one_a_turn_and_a_repeated_request_once),
         cmocka_unit_test(one_finalization_covers_more_heights_than_a_range_then_still_caught_up),
         cmocka_unit_test(caught_up_member_then_others_can_catch_up_from_it),
         cmocka_unit_test(long_lane_then_fetched_by_the_window),

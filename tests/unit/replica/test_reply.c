@@ -63,6 +63,15 @@ static void reply_test_ask(struct test_cluster *cluster, uint32_t from, const st
     for (int i = 0; i < times; i++) cluster_inject(cluster, 0, from, frame);
 }
 
+/* Each in a portion of its own (replica/serve.c). */
+static void reply_test_ask_in_turns(struct test_cluster *cluster, uint32_t from, const struct frame *frame,
+                                    int times) {
+    for (int i = 0; i < times; i++) {
+        cluster_inject(cluster, 0, from, frame);
+        cluster_run(cluster, 5);
+    }
+}
+
 static void member_that_asks_for_everything_then_sent_so_many_bytes_and_no_more(void **state) {
     (void)state;
     struct reply_test_watch watch = {.to = 3};
@@ -73,7 +82,7 @@ static void member_that_asks_for_everything_then_sent_so_many_bytes_and_no_more(
     cluster_run(cluster, 3000000); /* whatever was owed is forgotten */
     cluster->carries = count_and_drop;
     cluster->context = &watch;
-    reply_test_ask(cluster, 3, &fetch, 100);
+    reply_test_ask_in_turns(cluster, 3, &fetch, 100);
     const uint64_t one = 3 * 1024 * 1024;
     assert_in_range(watch.bytes, REPLY_BURST_BYTES - one, REPLY_BURST_BYTES + one);
     assert_int_equal(cluster_status(cluster, 0).counters.replies_withheld, 100 - watch.frames);
@@ -81,13 +90,13 @@ static void member_that_asks_for_everything_then_sent_so_many_bytes_and_no_more(
     assert_int_equal(cluster->nodes[0].events[EVENT_PEER_REFUSED], 0);
     for (int round = 0; round < 10; round++) {
         cluster_run(cluster, 100000);
-        reply_test_ask(cluster, 3, &fetch, 20);
+        reply_test_ask_in_turns(cluster, 3, &fetch, 20);
     }
     assert_in_range(watch.bytes, REPLY_BURST_BYTES + REPLY_BYTES_PER_S - 2 * one,
                     REPLY_BURST_BYTES + REPLY_BYTES_PER_S + 2 * one);
     /* What one of them asks is not charged to another one. */
     watch = (struct reply_test_watch){.to = 2};
-    reply_test_ask(cluster, 2, &fetch, 3);
+    reply_test_ask_in_turns(cluster, 2, &fetch, 3);
     assert_int_equal(watch.frames, 3);
     cluster_free(cluster);
 }
