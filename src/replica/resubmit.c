@@ -75,15 +75,21 @@ static bool resubmit_is_superseded(const struct replica *r, const struct hashed_
            (own_knows(&r->own, hashed->item, hashed->bytes) || resubmit_told_us(r, hashed) > abandoned->said_us);
 }
 
-/* An unknown question may itself be in flight. */
+enum status replica_moot(enum status predicted) {
+    bool is_over = predicted == STATUS_QUESTION_CLOSED || predicted == STATUS_SEALED || predicted == STATUS_OPENED ||
+                   predicted == STATUS_FAMILY_CLOSED || predicted == STATUS_EXPIRED;
+    return is_over || replica_was_said(predicted) ? predicted : STATUS_OK;
+}
+
 static enum status resubmit_judge(struct replica *r, const struct hashed_item *hashed) {
     const struct item *item = hashed->item;
     if (!item_is_lasting(item->kind)) return STATUS_STALE;
-    enum status status = replica_check_own(r, item, hashed->bytes);
-    if (!resubmit_is_standing(r, item)) return status == STATUS_UNKNOWN_QUESTION ? STATUS_OK : status;
+    /* A subject that exists now may be forgotten before the reports that follow are executed. */
+    if (item->kind == ITEM_ASK && machine_ask_is_subject(r->machine, &item->ask)) return STATUS_OK;
+    enum status status = replica_moot(replica_check_own(r, item, hashed->bytes));
+    if (!resubmit_is_standing(r, item)) return status;
     if (resubmit_is_superseded(r, hashed)) return STATUS_DUPLICATE;
-    bool is_in_flight = own_knows(&r->own, item, hashed->bytes);
-    return is_in_flight || status == STATUS_UNKNOWN_QUESTION ? STATUS_OK : status;
+    return own_knows(&r->own, item, hashed->bytes) ? STATUS_OK : status;
 }
 
 /* An array whose head is written last, once the count is known. */

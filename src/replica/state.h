@@ -423,6 +423,9 @@ void replica_end_epoch(struct replica *r, const struct queued_block *last, bool 
 const struct roster *replica_roster_of(const struct replica *r, uint64_t epoch);
 
 /* resubmit.c */
+/* The predicted status of an item that is about to be sent again, if it is too late for good; otherwise STATUS_OK.
+ * Execution judges all else, since a topic or room may come back, and a question may be in flight. */
+enum status replica_moot(enum status predicted);
 /* Records this member's unexecuted batches, oldest first, before its lane restarts. */
 void replica_resubmit_collect(struct replica *r);
 /* Records one abandoned batch. */

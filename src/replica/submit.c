@@ -88,8 +88,7 @@ void replica_follow_queue(struct replica *r) {
 }
 
 static enum status submit_judge(const void *context, const struct hashed_item *item) {
-    enum status status = check_item(context, item);
-    return status == STATUS_UNKNOWN_QUESTION ? STATUS_OK : status;
+    return replica_moot(check_item(context, item));
 }
 
 static void submit_sifted(void *context, const struct hashed_item *item, struct replica_place from,
