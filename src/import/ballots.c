@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "exchange/array.h"
+#include "import/places.h"
 
 struct ballots_work {
     struct ballots *ballots;
@@ -12,20 +13,6 @@ struct ballots_work {
     const char *prefix;
 };
 
-/* Takes the reference to `name`. */
-static uint32_t ballots_place(struct ballots *ballots, const char *kind, json_t *names, json_t *name) {
-    json_t *places = json_object_get(ballots->places, kind);
-    if (name == NULL) name = json_string("?");
-    const json_t *known = json_object_get(places, json_string_value(name));
-    json_int_t place = known != NULL ? json_integer_value(known) : (json_int_t)json_array_size(names);
-    if (known == NULL) {
-        MUST(json_object_set_new(places, json_string_value(name), json_integer(place)));
-        MUST(json_array_append(names, name));
-    }
-    json_decref(name);
-    return (uint32_t)place;
-}
-
 static enum status ballots_add_vote(const struct ballots_work *work, const struct plain_row *row, uint32_t subject,
                                     struct blame *ret_blame) {
     struct ballots *ballots = work->ballots;
@@ -33,7 +20,7 @@ static enum status ballots_add_vote(const struct ballots_work *work, const struc
     json_t *name = row->source[0] == '\0' ? json_string(work->name)
                    : work->prefix != NULL ? json_sprintf("%s: %s", work->prefix, row->source)
                                           : json_string(row->source);
-    struct ballot ballot = {ballots_place(ballots, "judges", ballots->judges, name), subject, row->vote};
+    struct ballot ballot = {places_find(ballots->places, "judges", ballots->judges, name), subject, row->vote};
     if (ballot.judge >= BALLOTS_JUDGES_MAX || ballots->count == BALLOTS_MAX)
         return blame_line(ret_blame, row->line, STATUS_TOO_MANY, "more than %d judges or %d votes",
                           BALLOTS_JUDGES_MAX, BALLOTS_MAX);
@@ -54,7 +41,7 @@ static enum status ballots_take(void *context, const struct plain_row *row, stru
     uint32_t truth = work->file == BALLOTS_ANSWERS && row->truth == PLAIN_NO_VOTE ? row->vote : row->truth;
     if (row->is_pending && truth == PLAIN_NO_VOTE) return STATUS_OK;
     size_t known = json_array_size(ballots->subjects);
-    uint32_t subject = ballots_place(ballots, "subjects", ballots->subjects, json_string(row->subject));
+    uint32_t subject = places_find(ballots->places, "subjects", ballots->subjects, json_string(row->subject));
     if (subject == known) {
         ballots->truths = array_extended(ballots->truths, known, sizeof *ballots->truths);
         ballots->truths[subject] = PLAIN_NO_VOTE;
@@ -71,7 +58,7 @@ enum status ballots_add(struct importer *importer, struct input *input, enum bal
                         struct ballots *ballots) {
     struct ballots_work work = {ballots, file, input->name, prefix};
     if (ballots->places == NULL) {
-        ballots->places = json_pack("{s:{},s:{}}", "judges", "subjects");
+        ballots->places = json_object();
         ballots->judges = json_array();
         ballots->subjects = json_array();
     }

@@ -341,13 +341,13 @@ static json_t *evidence_guess_as(struct slice text, const struct guide *guide, e
     file->terms.kind = kind;
     evidence_survey(file, text, sniff_format(text) != SNIFFED_TABLE);
     if (is_sure || !survey_has_indicators(survey)) {
-        bool has_readings = survey_has_numbers(survey, COLUMN_VALUE) ||
-                            (survey_has_role(survey, COLUMN_TIME) && survey_has_numbers(survey, COLUMN_REMARK));
+        bool has_readings = survey_has_times(survey) &&
+                            (survey_has_numbers(survey, COLUMN_VALUE) || survey_has_numbers(survey, COLUMN_REMARK));
         json_t *hypotheses = kind == EVIDENCE_VOTES ? survey_hypotheses(survey) : NULL;
         if (hypotheses != NULL) topic = json_pack("{s:o}", "hypotheses", hypotheses);
         if (kind != EVIDENCE_VOTES && has_readings && !survey_has_role(survey, COLUMN_VOTE) &&
             (kind == EVIDENCE_READINGS || survey->form != NULL || survey_has_numbers(survey, COLUMN_VALUE)))
-            topic = json_pack("{s:{s:O*}}", "number", "unit", survey->unit);
+            topic = json_pack("{s:{}}", "number");
     }
     evidence_file_close(file);
     return topic;

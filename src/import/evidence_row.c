@@ -340,7 +340,7 @@ static enum column_role row_spread_role(const struct row_work *work) {
     if (work->spread == CSV_FIELDS_MAX) return COLUMN_IGNORE;
     if (row->roles[work->spread] == COLUMN_VOTE)
         return !row->has[COLUMN_SOURCE] ? COLUMN_SOURCE : row->spreads > 1 ? COLUMN_SUBJECT : COLUMN_IGNORE;
-    bool are_sensors = work->reading->take != NULL && work->reading->subject != NULL && !row->has[COLUMN_SOURCE];
+    bool are_sensors = work->reading->has_sensor_columns && !row->has[COLUMN_SOURCE];
     return are_sensors ? COLUMN_SOURCE : COLUMN_SUBJECT;
 }
 
@@ -449,6 +449,8 @@ static enum status row_set_subject(struct row_work *work) {
     if (name.bytes == 0 && reading->take != NULL && !work->row->has[COLUMN_SUBJECT] &&
         (is_reading || !work->row->has[COLUMN_SOURCE]))
         name = slice_of_text(is_reading ? "value" : place);
+    if (!utf8_valid(name))
+        return blame_line(work->blame, work->row->record->line, STATUS_BAD_FORMAT, "a name is not UTF-8: save the file as UTF-8");
     char *plain = plain_text(name, &bytes);
     if (bytes > 0) evidence_set_text(work->tell, reading->topic != NULL ? "subject" : "observation", plain);
     free(plain);

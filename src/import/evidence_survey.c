@@ -68,7 +68,7 @@ static void survey_add_time(struct survey *survey, struct slice time) {
         uint64_t us = 0, last_us = survey->orders[style.order].last_us;
         survey->orders[style.order].fails |= moment_in_style(time, style, &us) != STATUS_OK;
         survey->orders[style.order].leaps |= last_us > 0 && (us > last_us ? us - last_us : last_us - us) > leap_us;
-        survey->orders[style.order].last_us = us;
+        if (us > 0) survey->orders[style.order].last_us = us;
     }
 }
 
@@ -87,11 +87,6 @@ void survey_add(struct survey *survey, const struct evidence_row *row, const str
             time = cell_join(COLUMN_TIME, time, value, joined, sizeof joined);
         else if (column != NULL)
             survey_add_cell(column, value);
-        struct slice unit = row->roles[i] == COLUMN_UNIT ? value : record->units[i];
-        bool is_wanted = row->roles[i] == COLUMN_UNIT || row->roles[i] == COLUMN_VALUE;
-        if (survey->unit == NULL && is_wanted && unit.bytes > 0 &&
-            guide_chooses(guide, record->columns, record->values, record->count))
-            survey->unit = json_stringn((const char *)unit.data, unit.bytes);
     }
     survey_add_time(survey, time);
 }
@@ -101,7 +96,6 @@ void survey_free(struct survey *survey) {
         free((void *)(uintptr_t)survey->columns[i].column.name.data);
         json_decref(survey->columns[i].words);
     }
-    json_decref(survey->unit);
     memset(survey, 0, sizeof *survey);
 }
 
@@ -252,6 +246,12 @@ json_t *survey_hypotheses(const struct survey *survey) {
 bool survey_has_role(const struct survey *survey, enum column_role role) {
     for (uint32_t i = 0; i < survey->count; i++)
         if (survey->columns[i].role == role) return true;
+    return false;
+}
+
+bool survey_has_times(const struct survey *survey) {
+    for (unsigned order = 0; order < SURVEY_ORDERS; order++)
+        if (survey->orders[order].last_us > 0) return true;
     return false;
 }
 

@@ -24,7 +24,6 @@ struct survey {
     struct survey_column columns[CSV_FIELDS_MAX];
     bool is_judged; /* since the last row, whether columns are spread */
     const char *form;
-    json_t *unit; /* the first */
     /* Under each order of day, month and year. */
     struct {
         bool fails;
@@ -43,6 +42,7 @@ void survey_settle_order(const struct survey *survey, struct moment_style *style
 /* NULL if no column has votes. */
 json_t *survey_hypotheses(const struct survey *survey);
 bool survey_has_role(const struct survey *survey, enum column_role role);
+bool survey_has_times(const struct survey *survey);
 bool survey_has_numbers(const struct survey *survey, enum column_role role);
 /* Whether it is a table of threats. */
 bool survey_has_indicators(const struct survey *survey);

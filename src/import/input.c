@@ -107,28 +107,25 @@ void input_print_notes(struct importer *importer, const char *name, const struct
         importer_note(importer, "%s:%" PRIu64 ": %s", name, reports->bad_lines[i].line, reports->bad_lines[i].text);
 }
 
-enum status input_claims(struct importer *importer, const char *place, struct reports *ret_reports,
+enum status input_claims(struct importer *importer, struct input *input, struct reports *ret_reports,
                          struct claims *ret_claims) {
     static struct model model;
-    struct input input;
     struct blame blame;
     struct tally tally = {0};
     *ret_reports = (struct reports){.guide = &importer->guide, .now_us = (uint64_t)time(NULL) * 1000000};
     *ret_claims = (struct claims){0};
     if (model.hypotheses_count == 0) model_default(&model);
-    enum status code = input_load(importer, place, &input);
-    if (code != STATUS_OK) return code;
-    enum status status =
-        exchange_read(sniff_format(slice_of(input.text, input.bytes)), input.text, input.bytes, ret_reports, &blame);
-    free(input.text);
-    if (status == STATUS_NOT_FOUND) importer_note(importer, "%s: %s", input.name, blame.text);
+    enum status status = exchange_read(sniff_format(slice_of(input->text, input->bytes)), input->text, input->bytes,
+                                       ret_reports, &blame);
+    input_free(input);
+    if (status == STATUS_NOT_FOUND) importer_note(importer, "%s: %s", input->name, blame.text);
     if (status == STATUS_OK || status == STATUS_NOT_FOUND)
         status = claims_of(ret_reports, &model, ret_claims, &blame);
-    if (status != STATUS_OK) return input_refuse(importer, input.name, status, &blame, "");
+    if (status != STATUS_OK) return input_refuse(importer, input->name, status, &blame, "");
     account_of_reports(ret_reports, &model, &tally.account);
     if (ret_reports->table.rows > 0 || ret_reports->remarks.count > 0)
-        account_print(&tally.account, importer, input.name);
-    input_print_notes(importer, input.name, ret_reports);
+        account_print(&tally.account, importer, input->name);
+    input_print_notes(importer, input->name, ret_reports);
     tally.counts[TALLY_UNEXPLAINED] = ret_claims->unexplained;
     tally_add_reports(&tally, ret_reports);
     tally_print_notes(&tally, importer);

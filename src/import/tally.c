@@ -47,6 +47,7 @@ static const struct {
                          "on a subject that is too long: it is shortened, so lists and TAXII can't serve it"},
     [TALLY_VANISHED] = {"vanished", "report", "no longer on the server"},
     [TALLY_ROUNDED] = {"rounded", "reading", "rounded to the decimals that the group keeps"},
+    [TALLY_ABSTENTIONS] = {"abstentions", "vote", "for no hypothesis"},
     [TALLY_RENEWED] = {"renewed", "earlier report", "renewed"},
     [TALLY_KNOWN] = {"known", "report", "unchanged since an earlier import"},
     [TALLY_LATE] = {"late", "report", "too late: the observation is sealed or the question is decided"},
@@ -70,6 +71,7 @@ void tally_add_evidence(struct tally *tally, const struct upload_reading *readin
     account_of_evidence(reading, &tally->account);
     tally_add_omitted(tally, &reading->omitted, reading->kept_back);
     tally->counts[TALLY_ROUNDED] += reading->rounded;
+    if (reading->topic != NULL) tally->counts[TALLY_ABSTENTIONS] += reading->sides[UPLOAD_NEITHER] - reading->readings;
 }
 
 void tally_add_reports(struct tally *tally, const struct reports *reports) {
@@ -112,6 +114,7 @@ void tally_print_notes(const struct tally *tally, struct importer *importer) {
                            first->path[0] != '\0' ? ": " : "", first->text);
         const char *causes =
             i >= TALLY_SILENT && i <= TALLY_UNCHOSEN ? tally->causes[OMISSION_SILENT + i - TALLY_SILENT].text : "";
+        if (i == TALLY_ABSTENTIONS) causes = tally->causes[OMISSION_SILENT].text;
         if (causes[0] != '\0') (void)snprintf(example, sizeof example, " (%s)", causes);
         importer_note(importer, "%" PRIu64 " %s%s %s%s", tally->counts[i], tally_kinds[i].noun,
                       tally_plural(tally->counts[i]), tally_kinds[i].note, example);

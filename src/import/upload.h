@@ -53,10 +53,11 @@ struct upload_reading {
     const char *subject; /* for a file that names none; may be NULL */
     /* With a topic, gets the rows of all judges or sensors, and the upload stays empty. May be NULL. */
     enum status (*take)(void *context, const struct plain_row *row, struct blame *ret_blame);
-    bool wants_answers;  /* a column of known answers will do for votes */
-    bool is_fresh;       /* a reading without a time is from now */
-    bool lacks_header;   /* each line stands alone */
-    const char *certain; /* the probability that an all-or-nothing vote is right */
+    bool wants_answers;      /* a column of known answers will do for votes */
+    bool has_sensor_columns; /* several columns of readings are so many sensors, and not quantities */
+    bool is_fresh;           /* a reading without a time is from now */
+    bool lacks_header;       /* each line stands alone */
+    const char *certain;     /* the probability that an all-or-nothing vote is right */
     const struct guide *guide;
     enum marking widest; /* the strictest marking that is shared */
     uint64_t now_us;
@@ -93,7 +94,7 @@ enum status upload_from_csv(char *text, size_t bytes, struct upload_reading *rea
 void upload_remember(struct upload_reading *reading);
 void upload_forget(struct upload_reading *reading);
 
-/* What a file holds, as far as it shows: an object with "hypotheses", or one with "number", which may have a "unit". NULL if
+/* What a file holds, as far as it shows: an object with "hypotheses", or one with "number". NULL if
  * it has neither votes nor readings, or lists indicators. With `wants_votes`, only votes are looked for. */
 json_t *upload_guess_topic(struct slice text, const struct guide *guide, bool wants_votes);
 /* Appends one object as a line that stands for the file's line `line`. */

@@ -10,6 +10,7 @@ foreach name, arguments : {
   'late': [],
   'learn': [],
   'list_out': [],
+  'logs': [],
   'long_reads': [],
   'backup': [],
   'behind_proxy': [],

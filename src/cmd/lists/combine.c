@@ -1,22 +1,32 @@
-/* credimus combine: one block list from several, as a group would make it, without members or signatures. */
+/* credimus combine: one block list from several, or the verdicts on votes or readings, as a group would make them, without members or signatures. */
 #include <stdlib.h>
 
 #include "base/check.h"
 #include "cmd/import/engine.h"
 #include "cmd/import/guide_options.h"
+#include "cmd/lists/combine_rounds.h"
 #include "cmd/lists/list_output.h"
 #include "cmd/lists/overlap_view.h"
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
 #include "exchange/merge.h"
 
-enum { OPTION_FORMAT, OPTION_OUTPUT, OPTION_MIN_SUPPORT };
 enum { SOURCE_NAME_BYTES = 512 };
 
 static const struct option_spec options[] = {
-    {"format", LIST_OUTPUT_FORMATS, "default list", 0},
     {"output", "FILE", "file to write or replace (default: standard output)", 'o'},
-    {"min-support", "N", "the support needed; an entry on N + 1 plain lists has N (default 2)", 0},
+    {"min-support", "N", "the support needed; an entry on N + 1 plain lists has N (default 2 for lists)", 0},
+    {"kind", "list|jury|series", "whether the files hold lists, votes or readings (default: as the first one does)",
+     0},
+    {"subject", "NAME", "votes and readings: the subject, for files that name none", 0},
+    {"min-contributors", "N", "votes and readings: how many judges or sensors are needed (default: three quarters)",
+     0},
+    {"hypotheses", "A,B,...", "votes: what they are on (default: as in the first file)", 0},
+    {"tolerance", "NUMBER|PERCENT", "readings: how far honest ones may be apart, like 0.5 or 2%", 0},
+    {"period", "TIME", "readings: the length of a round (default 1m)", 0},
+    {"unit", "UNIT", "readings: skip those in any other", 0},
+    {"decimals", "N", "readings: how many are kept (default 3)", 0},
+    {"format", LIST_OUTPUT_FORMATS, "lists: default list", 0},
     LIST_OUTPUT_OPTIONS,
     GUIDE_OPTION_SPECS,
     {0},
@@ -31,20 +41,17 @@ struct combine {
     struct overlap overlap;
 };
 
-static int combine_read(const struct invocation *invocation, struct combine *combine, uint32_t i) {
-    const char *place = invocation->arguments[i];
+static int combine_read(struct engine_run *run, struct input *first, struct combine *combine, uint32_t i) {
+    const char *place = run->invocation->arguments[i];
+    struct input input = {.text = NULL};
     /* A URL's query may hold a key. */
     (void)snprintf(combine->names[i], SOURCE_NAME_BYTES, "%.*s",
                    (int)strcspn(place, options_is_url(place) ? "?#" : ""), place);
     screen_clean(combine->names[i]);
-    for (uint32_t before = 0; before < i; before++)
-        if (strcmp(place, invocation->arguments[before]) == 0)
-            return command_misuse(invocation, "%s is given twice, and would count as two sources", combine->names[i]);
-    struct engine_run run;
-    engine_begin(invocation, &run);
-    int code = guide_options_read(invocation, OPTION_GUIDE, &run.importer.guide);
-    if (code != COMMAND_DONE) return code;
-    return engine_exit(&run, input_claims(&run.importer, place, &combine->reports[i], &combine->claims[i]));
+    enum status status = i > 0 ? input_load(&run->importer, place, &input) : STATUS_OK;
+    if (status == STATUS_OK)
+        status = input_claims(&run->importer, i > 0 ? &input : first, &combine->reports[i], &combine->claims[i]);
+    return engine_exit(run, status);
 }
 
 static void combine_print_overlap(const struct combine *combine, uint32_t count) {
@@ -73,8 +80,8 @@ static int combine_write(const struct invocation *invocation, struct combine *co
     struct topic_terms topic;
     uint32_t count = invocation->arguments_count;
     topic_terms_threats(&topic);
-    uint32_t support = option_given(invocation, OPTION_MIN_SUPPORT) ? combine->output.list.choice.min_support
-                                                                    : topic.terms.min_support;
+    uint32_t support = option_given(invocation, COMBINE_MIN_SUPPORT) ? combine->output.list.choice.min_support
+                                                                     : topic.terms.min_support;
     /* A higher demand only filters, as it does for a group's list. */
     if (support < topic.terms.min_support) topic.terms.min_support = support;
     merge_sources(combine->claims, count, &topic, &combine->output.list, &combine->overlap);
@@ -85,16 +92,18 @@ static int combine_write(const struct invocation *invocation, struct combine *co
     return COMMAND_DONE;
 }
 
-static int combine_run(const struct invocation *invocation) {
+static int combine_lists(struct engine_run *run, struct input *first) {
+    const struct invocation *invocation = run->invocation;
+    if (invocation->arguments_count < 2) return command_misuse(invocation, "combining lists takes two or more files");
     struct combine *combine = calloc(1, sizeof *combine);
     CHECK(combine != NULL);
     int code = list_output_open(invocation, &combine->output);
-    if (code == COMMAND_DONE && option_given(invocation, OPTION_MIN_SUPPORT) &&
+    if (code == COMMAND_DONE && option_given(invocation, COMBINE_MIN_SUPPORT) &&
         combine->output.list.choice.min_support == 0)
         code =
             command_misuse(invocation, "--min-support must be at least 1, because no source can list anything alone");
     for (uint32_t i = 0; i < invocation->arguments_count && code == COMMAND_DONE; i++)
-        code = combine_read(invocation, combine, i);
+        code = combine_read(run, first, combine, i);
     if (code == COMMAND_DONE) code = combine_write(invocation, combine);
     for (uint32_t i = 0; i < invocation->arguments_count; i++) {
         claims_free(&combine->claims[i]);
@@ -105,16 +114,78 @@ static int combine_run(const struct invocation *invocation) {
     return code;
 }
 
+/* The kinds. */
+
+static const struct combine_kind {
+    const char *name, *files;
+    uint32_t from, to; /* its own options */
+    int (*run)(struct engine_run *run, struct input *first);
+} combine_kinds[] = {
+    {"list", "lists", COMBINE_FORMAT, OPTION_GUIDE, combine_lists},
+    {"jury", "votes", COMBINE_HYPOTHESES, COMBINE_TOLERANCE, combine_votes},
+    {"series", "readings", COMBINE_TOLERANCE, COMBINE_FORMAT, combine_readings},
+};
+enum { COMBINE_KINDS = sizeof combine_kinds / sizeof combine_kinds[0] };
+
+/* By --kind, by an option that only one kind has, or by the first file. */
+static const struct combine_kind *combine_find_kind(const struct engine_run *run, const struct input *first) {
+    const struct guide *guide = &run->importer.guide;
+    const char *name = option_text(run->invocation, COMBINE_KIND, NULL);
+    for (const struct combine_kind *kind = combine_kinds; kind < combine_kinds + COMBINE_KINDS; kind++)
+        for (uint32_t option = kind->from; option < kind->to; option++)
+            if (name != NULL ? strcmp(name, kind->name) == 0 : option_given(run->invocation, option)) return kind;
+    if (guide_assigns(guide, COLUMN_THING) || guide_assigns(guide, COLUMN_REPORT)) return &combine_kinds[0];
+    json_t *topic = upload_guess_topic(slice_of(first->text, first->bytes), guide, false);
+    size_t found = topic == NULL ? 0 : json_object_get(topic, "hypotheses") != NULL ? 1 : 2;
+    json_decref(topic);
+    return &combine_kinds[found];
+}
+
+static int combine_check(const struct invocation *invocation, const struct combine_kind *kind) {
+    for (uint32_t option = COMBINE_SUBJECT; option < OPTION_GUIDE; option++) {
+        bool fits = (option >= kind->from && option < kind->to) ||
+                    (option < COMBINE_HYPOTHESES && kind->run != combine_lists);
+        if (option_given(invocation, option) && !fits)
+            return command_misuse(invocation, "--%s is not for %s, which these files are taken for (--kind)",
+                                  options[option].name, kind->files);
+    }
+    return COMMAND_DONE;
+}
+
+static int combine_run(const struct invocation *invocation) {
+    static const char *const kinds[] = {"list", "jury", "series", NULL};
+    struct engine_run run;
+    struct input first;
+    const char *unused;
+    for (uint32_t i = 0; i < invocation->arguments_count; i++)
+        for (uint32_t before = 0; before < i; before++)
+            if (strcmp(invocation->arguments[i], invocation->arguments[before]) == 0)
+                return command_misuse(invocation, "file %u is given twice, and would count as two sources",
+                                      before + 1);
+    engine_begin(invocation, &run);
+    int code = option_word(invocation, COMBINE_KIND, kinds, kinds[0], &unused);
+    if (code == COMMAND_DONE) code = guide_options_read(invocation, OPTION_GUIDE, &run.importer.guide);
+    if (code == COMMAND_DONE) code = engine_exit(&run, input_load(&run.importer, invocation->arguments[0], &first));
+    if (code != COMMAND_DONE) return code;
+    const struct combine_kind *kind = combine_find_kind(&run, &first);
+    code = combine_check(invocation, kind);
+    if (code == COMMAND_DONE) code = kind->run(&run, &first);
+    input_free(&first);
+    return code;
+}
+
 const struct command command_combine = {
     .name = "combine",
-    .arguments = "FILE FILE...",
-    .help = "Combine block lists into one, without a group",
-    .more = "Each FILE is one source: a block list, table, STIX or MISP file, a URL, or - for standard input. "
-            "The result is what a group would list if each member imported one of them. "
-            "Standard error shows what was left out and how far the sources overlap. "
-            "If one of them can't be read, nothing is written.",
+    .arguments = "FILE...",
+    .help = "Combine block lists, votes or readings, without a group",
+    .more =
+        "Each FILE is one source: a block list, table, STIX or MISP file, a URL, or - for standard input. "
+        "The result is what a group would list if each member imported one of them. "
+        "Standard error shows what was left out and how far the sources overlap. "
+        "If one of them can't be read, nothing is written.\n"
+        "Files of votes or readings give, as CSV, what a jury or a series would decide under its default terms, with a member for each judge or sensor.",
     .options = options,
-    .arguments_min = 2,
+    .arguments_min = 1,
     .arguments_max = MEMBERS_MAX,
     .run = combine_run,
 };

@@ -1,0 +1,26 @@
+/* The part of `credimus combine` for votes and readings: what a jury or a series would decide, as CSV. */
+#ifndef CMD_COMBINE_ROUNDS_H
+#define CMD_COMBINE_ROUNDS_H
+
+#include "cmd/import/engine.h"
+
+/* They come first in the command's table. */
+enum {
+    COMBINE_OUTPUT,
+    COMBINE_MIN_SUPPORT,
+    COMBINE_KIND,
+    COMBINE_SUBJECT,
+    COMBINE_MIN_CONTRIBUTORS,
+    COMBINE_HYPOTHESES,
+    COMBINE_TOLERANCE,
+    COMBINE_PERIOD,
+    COMBINE_UNIT,
+    COMBINE_DECIMALS,
+    COMBINE_FORMAT,
+};
+
+/* `first` is the first of the arguments, which is loaded already. Each returns the exit status. */
+int combine_votes(struct engine_run *run, struct input *first);
+int combine_readings(struct engine_run *run, struct input *first);
+
+#endif
