@@ -160,6 +160,27 @@ static void batch_travels_as_a_transaction_and_its_content_follows_over_a_link(v
     assert_true(external_content_bytes(2, 1) > sizeof content);
 }
 
+static uint32_t external_count_offers(uint32_t member, uint32_t seconds) {
+    struct cluster_node *node = &group->nodes[member];
+    struct slice transaction;
+    uint32_t offers = 0;
+    for (uint32_t step = 0; step < 10 * seconds; step++) {
+        cluster_run(group, SECOND_US / 10);
+        offers += replica_next_transaction(node->replica, cluster_time(node), &transaction);
+    }
+    return offers;
+}
+
+static void offers_do_not_pile_up_while_blocks_are_slow(void **state) {
+    (void)state;
+    assert_int_equal(cluster_tell(group, 3, question, "a"), STATUS_OK);
+    assert_in_range(external_count_offers(0, 16), 3, 5);
+    orderer_round(orderer, 3);
+    assert_int_equal(cluster_tell(group, 3, question, "b"), STATUS_OK);
+    assert_int_equal(external_count_offers(0, 12), 0);
+    assert_int_equal(external_count_offers(0, 12), 1);
+}
+
 static void batch_of_a_member_that_died_is_offered_by_the_others(void **state) {
     (void)state;
     assert_int_equal(cluster_tell(group, 3, question, "a"), STATUS_OK);
@@ -387,6 +408,7 @@ int main(void) {
         EXTERNAL_TEST(signatures_that_the_engine_drops_come_over_the_links),
         EXTERNAL_TEST(extension_of_somebody_else_does_not_count),
         EXTERNAL_TEST(batch_travels_as_a_transaction_and_its_content_follows_over_a_link),
+        EXTERNAL_TEST(offers_do_not_pile_up_while_blocks_are_slow),
         EXTERNAL_TEST(batch_of_a_member_that_died_is_offered_by_the_others),
         EXTERNAL_TEST(mempool_keeps_only_what_can_be_ordered),
         EXTERNAL_TEST(transaction_that_is_cut_changed_or_oversized_is_refused),
