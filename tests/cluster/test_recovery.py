@@ -2,7 +2,8 @@
 the member answers as an undisturbed one does, certifies every verdict, and can take back what it said before.
 
 Without an argument each procedure runs on one engine. `all` runs the whole table, with the procedures that need the
-snapshot of height 1024; the name of an engine or a procedure runs that column or row."""
+snapshot of height 1024; the name of an engine or a procedure runs that column or row. The column of CometBFT
+exists only if $COMETBFT names that program."""
 
 import glob
 import json
@@ -17,9 +18,10 @@ from typing import Any
 
 from cluster import Cluster, Member, Refused
 
-ENGINES = ("native",)
+ENGINES = ("native", "cometbft") if os.environ.get("COMETBFT") else ("native",)
 SNAPSHOT_HEIGHT = 1024
 KEPT_OFFLINE = ("key", "genesis.json", "founding", "config.json", "token", "started", "log")
+NODE_HOME = "cometbft"  # a ledger can be restored only beside a node that has its blocks
 THREAT = {"hypotheses": ["malicious", "benign"], "mode": "pool"}
 YES_OR_NO = {"hypotheses": ["yes", "no"], "mode": "pool"}
 # The terms of each kind of question, and what every member reports on it.
@@ -81,9 +83,9 @@ def populate(cluster: Cluster) -> Group:
 # The procedures. Each leaves the member stopped, and returns the options to start it with.
 
 
-def lose_disk(member: Member) -> None:
+def lose_disk(member: Member, *but: str) -> None:
     member.kill()
-    for name in set(os.listdir(member.directory)) - set(KEPT_OFFLINE):
+    for name in set(os.listdir(member.directory)) - {*KEPT_OFFLINE, *but}:
         path = os.path.join(member.directory, name)
         (shutil.rmtree if os.path.isdir(path) else os.remove)(path)
 
@@ -113,7 +115,7 @@ def ledger_moved_aside(group: Group, member: Member) -> list[str]:
 def backup(group: Group, member: Member) -> list[str]:
     group.cluster.run("backup", member.directory, group.path("backup"))
     group.go_on(member)
-    lose_disk(member)
+    lose_disk(member, NODE_HOME)
     group.cluster.run("restore", group.path("backup"), member.directory)
     return []
 
@@ -156,7 +158,7 @@ def snapshot_file(group: Group, member: Member) -> list[str]:
     cluster.run(
         "snapshot", "save", group.path("state"), "--genesis", cluster.genesis, "--member", cluster.members[0].directory
     )
-    lose_disk(member)
+    lose_disk(member, NODE_HOME)
     cluster.run("snapshot", "restore", group.path("state"), member.directory)
     return []
 
@@ -219,6 +221,7 @@ class Procedure:
     run: Callable[[Group, Member], list[str]]
     keeps_history: bool = True
     is_long: bool = False
+    is_native: bool = False
 
 
 # In this order, since history that is gone stays gone. A successor has a snapshot from its start.
@@ -229,7 +232,8 @@ PROCEDURES = (
     Procedure(backup),
     Procedure(old_directory),
     Procedure(key_and_history),
-    Procedure(key_and_snapshot, keeps_history=False, is_long=True),
+    # CometBFT fetches snapshots by state sync: tests/cometbft/test_state_sync.py.
+    Procedure(key_and_snapshot, keeps_history=False, is_long=True, is_native=True),
     Procedure(refound, keeps_history=False),
     Procedure(snapshot_file, keeps_history=False),
 )
@@ -323,6 +327,7 @@ def main() -> None:
             if wanted & {"all", engine, procedure.run.__name__}
             or (not wanted and not procedure.is_long and row % len(ENGINES) == column)
         ]
+        procedures = [procedure for procedure in procedures if engine == "native" or not procedure.is_native]
         if procedures:
             run_column(engine, procedures)
 

@@ -68,6 +68,8 @@ def replace(cluster: Mixed, member: Member, loads: list[Load], number: int) -> N
     member.kill(signal.SIGKILL if number % 2 else signal.SIGTERM)
     lanes_move(loads, [other for other in cluster.members if other is not member])
     cluster.new.add(member.number)
+    if member.node is not None:
+        member.node.command[0] = NEW
     member.start()
     lanes_move(loads, cluster.members)
     for other in cluster.members:
@@ -109,7 +111,8 @@ def main() -> None:
             load.start()
         for number, member in enumerate(reversed(cluster.members)):
             replace(cluster, member, loads, number)
-        goes_back(cluster, cluster.members[1])
+        if cluster.members[1].node is None:  # on CometBFT the wait for a snapshot takes many minutes
+            goes_back(cluster, cluster.members[1])
         newest = str(cluster.members[0].status()["rules_known"])
         for member in cluster.members[:3]:
             cluster.run("member", "propose", member.directory, "rules", newest, "--ack", "local")
