@@ -2,12 +2,13 @@
 
 usage: python3 bench/scale.py [SUBJECTS ...]      (default: 100000 1000000)
 
-Three of four members run. One reports on every subject; the figures are those of another.
+Four of five members run. One reports on every subject, and is removed in the end; the figures are those of another.
 """
 
 import os
 import pathlib
 import random
+import re
 import signal
 import statistics
 import subprocess
@@ -21,6 +22,7 @@ from groups import Cluster, Member, cpu_milliseconds, cpu_seconds
 PORTION = 4000
 SAMPLE = 40000
 REPEATS = 15
+EXPIRING_SHARE = 0.3
 
 
 def subject(number: int) -> str:
@@ -32,10 +34,10 @@ def await_page(member: Member, path: str = "/v1/questions?limit=1") -> None:
     member.cluster.wait_until(lambda: member.get(path), "the member lists its questions", 600)
 
 
-def report(cluster: Cluster, numbers: Sequence[int], observation: str = "list") -> None:
+def report(cluster: Cluster, numbers: Sequence[int], observation: str = "list", topic: str = "threats") -> None:
     for first in range(0, len(numbers), PORTION):
         tells = [
-            {"topic": "threats", "subject": subject(n), "observation": observation, "llr": "2"}
+            {"topic": topic, "subject": subject(n), "observation": observation, "llr": "2"}
             for n in numbers[first : first + PORTION]
         ]
         cluster.members[0].tell_lines(tells, "committed")
@@ -57,7 +59,7 @@ class Prober(threading.Thread):
             before = cpu_seconds([self.member.process.pid])
             self.member.request("GET", "/healthz", connection=connection)
             self.longest = max(self.longest, cpu_seconds([self.member.process.pid]) - before)
-            time.sleep(0.02)
+            time.sleep(0.005)
 
 
 def show(value: float, unit: str, what: str) -> None:
@@ -98,11 +100,53 @@ def measure_rebuild(member: Member) -> None:
 
 
 def measure_export(cluster: Cluster, member: Member) -> None:
-    """Every row is read, and none passes the filter, so no certificates are fetched."""
-    command = [cluster.binary, "export", member.directory, "--min-support", "4", "-o", os.devnull]
-    _, status, usage = os.wait4(subprocess.Popen(command).pid, 0)
-    assert status == 0
-    show(usage.ru_maxrss / 1000, "MB", "export")
+    """The peak is read while it runs: what the kernel reports afterwards includes this process, from before exec."""
+    command = [cluster.binary, "export", member.directory, "--format", "csv"]
+    with subprocess.Popen(command, stdout=subprocess.PIPE) as export:
+        assert export.stdout is not None
+        rows, peak = 0, 0
+        while part := export.stdout.read(1 << 16):
+            rows += part.count(b"\n")
+            if found := re.search(r"VmHWM:\s*(\d+)", pathlib.Path(f"/proc/{export.pid}/status").read_text()):
+                peak = int(found[1])
+    assert export.returncode == 0
+    show(peak / 1000, "MB", f"export of {rows} rows")
+
+
+def await_subjects(cluster: Cluster, topic: str, count: int) -> None:
+    member = cluster.members[1]
+    cluster.wait_until(lambda: member.get(f"/v1/topics/{topic}")["subjects"] == count, f"{count} in {topic}", 3600)
+    await_page(member)
+
+
+def measure_expiry(cluster: Cluster, count: int) -> None:
+    """The group has no quorum until the last report has expired, so all are due in one block."""
+    cluster.settle()
+    began = time.monotonic()
+    report(cluster, range(SAMPLE))
+    lifetime_s = 10 + int(2 * (time.monotonic() - began) * count / SAMPLE)
+    for member in cluster.members:
+        cluster.run("topic", "propose", member.directory, "brief", "--lifetime", f"{lifetime_s}s")
+    report(cluster, range(count), topic="brief")
+    absent = cluster.members[-1]
+    absent.process.send_signal(signal.SIGSTOP)
+    assert cluster.members[1].get("/v1/topics/brief")["subjects"] == count, "some have expired too early"
+    time.sleep(lifetime_s + 1)
+
+    def expire() -> None:
+        absent.process.send_signal(signal.SIGCONT)
+        await_subjects(cluster, "brief", 0)
+
+    measure_work(cluster.members[1], f"each of {count} more subjects that expire together", count, expire)
+
+
+def measure_removal(cluster: Cluster, count: int) -> None:
+    def remove() -> None:
+        for member in cluster.members:
+            cluster.run("member", "propose", member.directory, "remove", "m0", "--ack", "local")
+        await_subjects(cluster, "threats", 0)
+
+    measure_work(cluster.members[1], "each subject, when its reporter is removed", count, remove)
 
 
 def measure(cluster: Cluster, known: int, count: int) -> None:
@@ -127,16 +171,18 @@ def measure(cluster: Cluster, known: int, count: int) -> None:
 
 
 def main(counts: list[int]) -> None:
-    cluster = Cluster(4)
+    cluster = Cluster(5)
     cluster.members.pop()
     with cluster:
         for known, count in zip([0, *counts], counts, strict=False):
             measure(cluster, known, count)
+        measure_expiry(cluster, int(counts[-1] * EXPIRING_SHARE))
         member, path = cluster.members[1], "/v1/questions?order=title"
         measure_work(member, "ranking by title, for each subject", counts[-1], lambda: await_page(member, path))
         measure_read(member, path)
         measure_export(cluster, member)
         measure_rebuild(member)
+        measure_removal(cluster, counts[-1])
 
 
 main([int(count) for count in sys.argv[1:]] or [100000, 1000000])
