@@ -129,6 +129,8 @@ static enum status intake_take_field(struct intake *list, struct tokens *tokens,
     }
     list->has_confidence |=
         token != TOKEN_NULL && words_are(key, "confidence|confidence level|confidence score|abuse confidence score");
+    /* An entry's other fields are then left to the second reading, as a table. */
+    if (list->has_confidence && tokens->depth > 1 && token != TOKEN_OBJECT && token != TOKEN_ARRAY) return STATUS_OK;
     return intake_take_meaning(list, tokens, token, name, object);
 }
 

@@ -26,6 +26,7 @@ enum row_condition {
     WHEN_ALWAYS,
     WHEN_QUESTION, /* and no topic */
     WHEN_BELIEF,   /* unless readings are wanted */
+    WHEN_UNNAMED,  /* the same, and no observation says what is judged */
     WHEN_JURY,
     /* The next four only in a row that has no amount so far. */
     WHEN_LACKING,
@@ -54,8 +55,8 @@ static const struct {
     {"state", COLUMN_VALUE, WHEN_LACKING_READING},
     {"content", COLUMN_CONTENT, WHEN_QUESTION},
     {"content base64", COLUMN_CONTENT_BASE64, WHEN_QUESTION},
-    {"observed at|timestamp|datetime|date time|time|date|last changed|last updated|last seen|ts", COLUMN_TIME,
-     WHEN_ALWAYS},
+    {"observed at|timestamp|date time|time|date", COLUMN_TIME, WHEN_ALWAYS},
+    {"last changed|last updated|last seen|ts", COLUMN_TIME, WHEN_READING},
     {"sensor|station|device|judge|rater|reviewer|annotator|worker|grader|juror|agent|member|model|source",
      COLUMN_SOURCE, WHEN_ALWAYS},
     {"confidence", COLUMN_CONFIDENCE, WHEN_VOTE},
@@ -63,7 +64,7 @@ static const struct {
     {"subject|quantity|entity id|parameter|variable|metric|measurement|topic", COLUMN_SUBJECT, WHEN_READING},
     {"truth|ground truth|gold|gold label|true label|known answer|correct answer", COLUMN_TRUTH, WHEN_BELIEF},
     {"subject|commit|item|item id|task|task id|sample id|test|test id|case|case id|observation|id|question id|question",
-     COLUMN_SUBJECT, WHEN_BELIEF},
+     COLUMN_SUBJECT, WHEN_UNNAMED},
     {"label|choice", COLUMN_VOTE, WHEN_LACKING_VOTE},
 };
 enum { ROW_NAMES = sizeof row_names / sizeof row_names[0] };
@@ -82,6 +83,7 @@ static bool row_wants(const struct evidence_row *row, size_t entry, enum row_kin
     switch (row_names[entry].when) {
     case WHEN_QUESTION: return !is_topic;
     case WHEN_BELIEF: return !is_reading;
+    case WHEN_UNNAMED: return !is_reading && !row->has[COLUMN_OBSERVATION];
     case WHEN_JURY: return is_lacking && is_topic && kind == EVIDENCE_VOTES;
     case WHEN_LACKING: return is_lacking;
     case WHEN_LACKING_BELIEF: return is_lacking && !is_reading;

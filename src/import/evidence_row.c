@@ -29,7 +29,8 @@ struct row_work {
     uint32_t spread; /* the one of several votes or values that is read now; CSV_FIELDS_MAX: none */
     bool abstains;   /* unlike a vote that is pending, or that the user skips */
     bool is_rounded;
-    bool has_unit; /* the terms', and it says so */
+    struct slice unit; /* of a reading, if the terms have none */
+    bool has_unit;     /* the terms', and it says so */
     char joined[2 * SUBJECT_BYTES_MAX];
 };
 
@@ -152,6 +153,7 @@ static enum status row_set_value(struct row_work *work) {
     work->has_unit = unit.bytes > 0 && terms.unit.bytes > 0;
     evidence_set_text(work->tell, "value", number);
     if (work->has_unit) unit = terms.unit;
+    if (!work->has_unit && terms.has_decimals) work->unit = unit;
     json_t *text = unit.bytes > 0 && (work->has_unit || !terms.has_decimals)
                        ? json_stringn((const char *)unit.data, unit.bytes)
                        : NULL;
@@ -411,6 +413,22 @@ static enum status row_check_subject(struct row_work *work) {
     return row_advise_choice(work, &cell, first);
 }
 
+/* A number without a unit takes readings in any one. */
+static enum status row_check_unit(struct row_work *work) {
+    struct cell cell = {row_cell(work, COLUMN_UNIT).column, COLUMN_UNIT, work->row->record->line, work->unit};
+    if (cell.value.bytes == 0) return STATUS_OK;
+    const json_t *first = row_disagrees(work,
+                                        json_pack("{s:O?,s:O?}", "question", json_object_get(work->tell, "question"),
+                                                  "subject", json_object_get(work->tell, "subject")),
+                                        &cell);
+    if (first == NULL || unit_same(slice_of(json_string_value(first), json_string_length(first)), cell.value))
+        return STATUS_OK;
+    (void)advice_refuse(work->blame, &cell, STATUS_CONFLICT, "is a second unit of one quantity");
+    if (!work->row->has[COLUMN_UNIT]) return STATUS_CONFLICT;
+    advice_add(work->blame, "; choose one, as with ");
+    return row_advise_choice(work, &cell, first);
+}
+
 /* All rows become one member's. So two judges can't share an observation, nor two sensors a number. */
 static enum status row_check_source(struct row_work *work) {
     struct cell cell = row_name(work, COLUMN_SOURCE);
@@ -450,7 +468,8 @@ static enum status row_set_subject(struct row_work *work) {
         (is_reading || !work->row->has[COLUMN_SOURCE]))
         name = slice_of_text(is_reading ? "value" : place);
     if (!utf8_valid(name))
-        return blame_line(work->blame, work->row->record->line, STATUS_BAD_FORMAT, "a name is not UTF-8: save the file as UTF-8");
+        return blame_line(work->blame, work->row->record->line, STATUS_BAD_FORMAT,
+                          "a name is not UTF-8: save the file as UTF-8");
     char *plain = plain_text(name, &bytes);
     if (bytes > 0) evidence_set_text(work->tell, reading->topic != NULL ? "subject" : "observation", plain);
     free(plain);
@@ -575,6 +594,7 @@ static enum status row_fill(struct row_work *work) {
     TRY(row_check_subject(work));
     TRY(row_set_subject(work));
     if (work->reading->topic == NULL || work->row->has[COLUMN_VALUE]) TRY(row_set_time(work));
+    TRY(row_check_unit(work));
     TRY(row_check_source(work));
     for (enum column_role role = COLUMN_CONTENT; role <= COLUMN_CONTENT_BASE64; role++) {
         struct slice content = row_cell(work, role).value;

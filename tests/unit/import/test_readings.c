@@ -131,6 +131,9 @@ static void senml_adds_its_base_fields(void **state) {
         "{\"n\":\"air\",\"t\":-60,\"v\":-1},{\"n\":\"damp\",\"u\":\"%RH\",\"v\":80},{\"n\":\"door\",\"vb\":true}]\n"
         "[{\"n\":\"sea\",\"u\":\"Cel\",\"t\":-120,\"v\":7}]",
         "air=4.2@03-01T12:00 air=3@03-01T11:59 sea=7@03-01T11:58 ");
+    unit = "";
+    readings_test_read("[{\"bn\":\"a\",\"bt\":1772366400,\"bu\":\"%RH\",\"v\":20},{\"u\":\"lon\",\"v\":24.3}]",
+                       "!--only 'u=%RH'");
     readings_test_read("[{\"n\":\"air\",\"v\":1,\"t\":1772366400,\"scale_\":10}]", "!must be understood");
     readings_test_read("[{\"bn\":\"air\",\"bver\":11,\"v\":1}]", "!version");
 }

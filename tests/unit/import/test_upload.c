@@ -76,6 +76,7 @@ static void further_fields_are_named_and_empty_ones_left_out(void **state) {
     assert_string_equal(reading.notes.further.text, "cost.a");
     csv("observation,llr,remark\na,1.85,swell\nb,-0.4,\n", A B);
     assert_string_equal(reading.notes.further.text, "remark");
+    csv("observation,llr,id,ID,ts\na,1.85,1,2,x\nb,-0.4,3,4,y\n", A B);
 }
 
 static void tables_come_from_spreadsheets_and_people(void **state) {
