@@ -6,7 +6,7 @@ rooms = [
   'lane', 'agreement', 'belief', 'calibration', 'standing', 'partition', 'verifier',
   'machine', 'library',
   'replica',
-  'exchange', 'api',
+  'exchange', 'api', 'fit',
   'index',
   'ledger', 'transport', 'http', 'sim', 'lab', 'abci',
   'node',

@@ -32,6 +32,7 @@ const struct command *const commands[] = {
     &command_export,
     &command_combine,
     &command_overlap,
+    &command_fit,
     &command_close,
     &command_retract,
     &command_reveal,

@@ -32,6 +32,8 @@ cmd_library_sources = files(
   'verify/shown.c', 'verify/verify.c',
   # Write block lists, and compare their sources.
   'lists/combine.c', 'lists/combine_rounds.c', 'lists/list_output.c', 'lists/overlap.c', 'lists/overlap_view.c', 'lists/topic_list.c',
+  # Measure a jury's judges.
+  'fit/fit.c', 'fit/fit_json.c', 'fit/fit_view.c',
   # Read, back up, restore and refound a ledger.
   'recover/backup.c', 'recover/copying.c', 'recover/describe.c', 'recover/erase.c', 'recover/last_state.c',
   'recover/leftovers.c', 'recover/log.c', 'recover/refound.c', 'recover/restore.c', 'recover/resubmit.c',
@@ -40,7 +42,7 @@ cmd_library_sources = files(
 )
 cmd_deps = [compiler.find_library('m', required: false), base_dep, crypto_dep, codec_dep, quorum_dep, wire_dep,
   verifier_dep, machine_dep, ledger_dep, node_dep, sim_dep, lab_dep, exchange_dep, jansson, curl, libuv,
-  transport_dep, abci_dep, client_dep, import_dep, sqlite]
+  transport_dep, abci_dep, client_dep, import_dep, fit_dep, sqlite]
 cmd_lib = static_library('cmd', cmd_library_sources, include_directories: source_root, dependencies: cmd_deps,
   c_args: '-DCREDIMUS_VERSION="' + meson.project_version() + '"')
 cmd_dep = declare_dependency(link_with: cmd_lib, include_directories: source_root, dependencies: cmd_deps)

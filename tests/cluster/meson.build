@@ -27,6 +27,7 @@ foreach name, arguments : {
   'ended': [],
   'exchange': [],
   'feed': [],
+  'fit': [],
   'meaning': [],
   'feed_order': [],
   'sources': [],
@@ -82,3 +83,6 @@ foreach name : ['split', 'quarter', 'flap', 'process', 'clock', 'upgrade', 'memb
   test('cluster net ' + name, python, args: files('test_net_' + name + '.py'), env: net_environment,
     suite: ['cluster', 'net'], depends: [credimus, credimus_next])
 endforeach
+
+test('cluster fit llmbar', python, args: [files('test_fit.py'), 'llmbar'], env: cluster_environment, suite: 'cluster',
+  depends: credimus)

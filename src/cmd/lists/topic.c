@@ -9,6 +9,7 @@
 #include "cmd/options.h"
 #include "cmd/rounds/round_view.h"
 #include "cmd/terminal/screen.h"
+#include "verifier/accuracy.h"
 
 /* Showing. */
 
@@ -21,7 +22,7 @@ static void topic_print_names(const json_t *names, const char *separator) {
 }
 
 static void topic_print_terms(const json_t *topic) {
-    char warning[512];
+    char warning[512], sentence[ACCURACY_SENTENCE_BYTES];
     const char *kind = reply_text(topic, "kind", "list");
     bool is_list = strcmp(kind, "list") == 0;
     (void)printf("  %s", strcmp(kind, "series") == 0 ? "numbers" : "");
@@ -32,6 +33,8 @@ static void topic_print_terms(const json_t *topic) {
     (void)printf(".\n");
     if (!is_list) round_view_print_topic(topic);
     terms_view_print(topic);
+    if (strcmp(kind, "jury") == 0)
+        (void)printf("  %s\n", accuracy_sentence(terms_view_track_record(topic), sentence));
     if (screen_cleaned(reply_text(topic, "warning", ""), warning, sizeof warning)[0] != '\0')
         (void)printf("  Warning: %s.\n", warning);
 }

@@ -1,0 +1,159 @@
+#include "fit/trial.h"
+
+#include <math.h>
+#include <stdlib.h>
+
+#include "base/check.h"
+#include "base/prng.h"
+#include "belief/huber.h"
+#include "belief/jury.h"
+#include "fit/judges.h"
+#include "fit/regression.h"
+#include "quorum/quorum.h"
+#include "verifier/accuracy.h"
+
+#define TRIAL_STRENGTH_STEP (QUANTA_PER_NAT / 1000)
+
+/* All that is learnt from the fitted cases. */
+struct trial_rules {
+    int64_t strengths[MEMBERS_MAX];
+    uint32_t best_judge;
+    uint32_t commonest;
+};
+
+/* The shuffled cases twice over, so that whatever follows a fold is one run. Free it. */
+static struct known_case *trial_shuffle(const struct cases *cases, uint64_t seed) {
+    struct prng prng = prng_seeded(seed);
+    struct known_case *list = calloc(2 * cases->count + 1, sizeof *list);
+    CHECK(list != NULL);
+    for (size_t i = 0; i < cases->count; i++) {
+        size_t place = (size_t)prng_below(&prng, i + 1);
+        list[i] = list[place];
+        list[place] = cases->list[i];
+    }
+    memcpy(list + cases->count, list, cases->count * sizeof *list);
+    return list;
+}
+
+static struct cases trial_part(const struct cases *cases, const struct known_case *list, size_t count) {
+    return (struct cases){cases->hypotheses, cases->judges, count, list};
+}
+
+enum trial_obstacle trial_check(const struct cases *cases, const struct trial_plan *plan) {
+    if (cases->count < TRIAL_CASES_MIN || cases->count - TRIAL_CASES_MIN < plan->held_out) return TRIAL_TOO_FEW;
+    if (cases->count > TRACK_RECORD_MAX) return TRIAL_TOO_MANY;
+    struct known_case *list = trial_shuffle(cases, plan->seed);
+    struct cases fitted = trial_part(cases, list + plan->held_out, cases->count - plan->held_out);
+    uint32_t classes = 0;
+    for (uint32_t h = 0; h < cases->hypotheses; h++) classes += judges_count_truth(&fitted, h) >= TRIAL_RARER_MIN;
+    free(list);
+    return classes >= 2 ? TRIAL_CLEAR : TRIAL_ONE_CLASS;
+}
+
+void trial_terms(const struct cases *cases, const struct trial_plan *plan, struct topic_terms *ret_terms) {
+    topic_terms_default(MODE_PANEL, ret_terms);
+    ret_terms->hypotheses_count = cases->hypotheses;
+    ret_terms->terms.cap = 1;
+    ret_terms->terms.rho_thousandths = 0; /* the strengths already allow for it */
+    ret_terms->terms.decide_at = plan->decide_at;
+    ret_terms->terms.min_support = plan->min_support;
+    ret_terms->terms.min_contributors = plan->min_contributors;
+}
+
+static void trial_learn(const struct cases *fitted, double share, struct trial_rules *ret_rules) {
+    double strengths[MEMBERS_MAX];
+    *ret_rules = (struct trial_rules){.best_judge = judges_best(fitted)};
+    regression_fit(fitted, share, strengths);
+    for (uint32_t j = 0; j < fitted->judges; j++)
+        ret_rules->strengths[j] = llround(strengths[j] * 1000) * TRIAL_STRENGTH_STEP;
+    for (uint32_t h = 1; h < fitted->hypotheses; h++)
+        if (judges_count_truth(fitted, h) > judges_count_truth(fitted, ret_rules->commonest))
+            ret_rules->commonest = h;
+}
+
+static void trial_count(struct track_record *record, uint32_t verdict, const struct known_case *one) {
+    record->verdicts += verdict != CASE_NO_VOTE;
+    record->right += verdict == one->truth;
+}
+
+static uint32_t trial_majority(const struct cases *cases, const struct known_case *one) {
+    uint32_t votes[JURY_HYPOTHESES_MAX] = {0}, top = CASE_NO_VOTE, most = 0;
+    for (uint32_t j = 0; j < cases->judges; j++)
+        if (one->votes[j] != CASE_NO_VOTE) votes[one->votes[j]]++;
+    for (uint32_t h = 0; h < cases->hypotheses; h++) {
+        if (votes[h] >= most) top = votes[h] > most ? h : CASE_NO_VOTE;
+        if (votes[h] > most) most = votes[h];
+    }
+    return top;
+}
+
+static void trial_count_verdict(struct trial_result *trial, const struct question_result *result,
+                                const struct known_case *one) {
+    double odds = 0;
+    for (uint32_t h = 0; h < result->hypotheses; h++)
+        odds += exp((double)question_log_odds(result, h) / (double)QUANTA_PER_NAT);
+    size_t band = (size_t)fmin(fmax(10 / odds - 5, 0), TRIAL_BANDS - 1);
+    struct trial_score *scores[] = {&trial->all, &trial->bands[band], &trial->outcomes[result->top]};
+    for (size_t i = 0; i < sizeof scores / sizeof scores[0]; i++) {
+        trial_count(&scores[i]->record, result->top, one);
+        scores[i]->claimed += 1 / odds;
+    }
+    trial->supported += result->support > 1;
+    trial->unturned += result->flip_margin > 1;
+}
+
+static void trial_judge(struct trial_result *trial, const struct cases *unseen, const struct trial_plan *plan,
+                        const struct trial_rules *rules) {
+    uint32_t n = unseen->judges, weights[MEMBERS_MAX];
+    struct question_context group = {
+        .members = n, .heads = n, .quorum = quorum_size(n, THRESHOLD_DEFAULT), .weights = weights};
+    struct topic_terms terms;
+    trial_terms(unseen, plan, &terms);
+    for (uint32_t j = 0; j < n; j++) weights[j] = HUBER_WEIGHT_ONE;
+    for (const struct known_case *one = unseen->list; one < unseen->list + unseen->count; one++) {
+        int64_t votes[MEMBERS_MAX];
+        struct question_result result;
+        for (uint32_t j = 0; j < n; j++) votes[j] = one->votes[j] == CASE_NO_VOTE ? -1 : one->votes[j];
+        jury_evaluate(&terms, &group, rules->strengths, votes, &result);
+        if (result.decided) trial_count_verdict(trial, &result, one);
+        trial_count(&trial->majority, trial_majority(unseen, one), one);
+        trial_count(&trial->best_judge, one->votes[rules->best_judge], one);
+        trial_count(&trial->commonest, rules->commonest, one);
+    }
+    trial->judged += unseen->count;
+}
+
+static void trial_cross_validate(const struct cases *cases, const struct trial_plan *plan, struct prng *prng,
+                                 struct trial_result *ret_trial) {
+    struct known_case *list = trial_shuffle(cases, prng_next(prng));
+    *ret_trial = (struct trial_result){.judged = 0};
+    for (size_t fold = 0; fold < TRIAL_FOLDS; fold++) {
+        size_t from = fold * cases->count / TRIAL_FOLDS, to = (fold + 1) * cases->count / TRIAL_FOLDS;
+        struct cases unseen = trial_part(cases, list + from, to - from);
+        struct cases others = trial_part(cases, list + to, cases->count - unseen.count);
+        struct trial_rules rules;
+        trial_learn(&others, plan->share, &rules);
+        trial_judge(ret_trial, &unseen, plan, &rules);
+    }
+    free(list);
+}
+
+void trial_run(const struct cases *cases, const struct trial_plan *plan, struct trial_result *ret_trial) {
+    struct prng prng = prng_seeded(plan->seed);
+    struct trial_rules rules;
+    *ret_trial = (struct trial_result){.judged = 0};
+    for (uint32_t shuffle = 0; shuffle < TRIAL_SHUFFLES && plan->held_out == 0; shuffle++) {
+        struct trial_result next;
+        trial_cross_validate(cases, plan, &prng, &next);
+        if (shuffle == 0 || accuracy_bound(next.all.record) < accuracy_bound(ret_trial->all.record))
+            *ret_trial = next;
+    }
+    struct known_case *list = trial_shuffle(cases, plan->seed);
+    struct cases held_out = trial_part(cases, list, plan->held_out);
+    struct cases fitted = trial_part(cases, list + plan->held_out, cases->count - plan->held_out);
+    trial_learn(&fitted, plan->share, &rules);
+    trial_judge(ret_trial, &held_out, plan, &rules);
+    memcpy(ret_trial->strengths, rules.strengths, sizeof rules.strengths);
+    ret_trial->fitted = fitted.count;
+    free(list);
+}
