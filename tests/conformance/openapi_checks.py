@@ -14,6 +14,7 @@ PROSE_DETAILS = re.compile(
     r"|^name: expected 1 to|^does not fit the family|^this format can't hold|^format=entries has"
     r"|^the same proposal is on its way|has no such term$|^strengths: no member|^track_record: |^tolerance: expected|^a new series needs"
     r"|^vote: only a jury|^at: only a series|^hypotheses: a jury has|^cap: a vote is worth"
+    r"|^cursor: .* with the same body$"
 )
 DECIMALS = {"rho": 3, "window": 6, "deadline": 6, "lifetime": 6}
 
