@@ -89,7 +89,7 @@ static enum status resubmit_judge(struct replica *r, const struct hashed_item *h
     enum status status = replica_moot(replica_check_own(r, item, hashed->bytes));
     if (!resubmit_is_standing(r, item)) return status;
     if (resubmit_is_superseded(r, hashed)) return STATUS_DUPLICATE;
-    return own_knows(&r->own, item, hashed->bytes) ? STATUS_OK : status;
+    return replica_was_said(status) ? STATUS_OK : status;
 }
 
 /* An array whose head is written last, once the count is known. */
