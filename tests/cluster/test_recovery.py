@@ -12,6 +12,7 @@ import shutil
 import signal
 import sqlite3
 import sys
+import time
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
@@ -35,7 +36,12 @@ KINDS: dict[str, tuple[dict[str, Any], dict[str, Any]]] = {
     "canary": ({**YES_OR_NO, "canary": "yes"}, {"llr": "3"}),
     "number": ({"mode": "number", "decimals": 1, "tolerance": "0.5", "unit": "m", "standing": True}, {"value": "3.1"}),
 }
+READ_AT = time.time_ns() // 1000
 LISTED = {"topic": "threats", "subject": "listed.example", "observation": "feed"}
+TOPICS = {
+    "review": {"kind": "jury", "hypotheses": ["pass", "fail"], "secret": True, "window": 86400},
+    "sea": {"kind": "series", "tolerance": "0.5", "unit": "m", "decimals": 1, "period": 3600, "window": 86400},
+}
 # What a member says about itself, or about the moment.
 PERSONAL = ("notes", "in_vain", "incomplete_below", "exported_at", "certificate_sha256")
 
@@ -64,6 +70,10 @@ def tell_all(cluster: Cluster, tell: dict[str, Any]) -> None:
             assert json.loads(late.body)["error"] in ("QUESTION_CLOSED", "SEALED"), late
 
 
+def verdict_on(member: Member, subject: str) -> dict[str, Any]:
+    return member.get(f"/v1/topics/review/question?subject={subject}")
+
+
 def populate(cluster: Cluster) -> Group:
     asker = cluster.members[0]
     questions = {kind: asker.ask(title=f"A {kind} question", **terms) for kind, (terms, _) in KINDS.items()}
@@ -71,6 +81,15 @@ def populate(cluster: Cluster) -> Group:
     for kind, (_, report) in KINDS.items():
         tell_all(cluster, {"question": questions[kind], "observation": "first", **report})
     tell_all(cluster, {**LISTED, "llr": "3"})
+    for name, terms in TOPICS.items():
+        for member in cluster.members[:3]:
+            member.post(f"/v1/topics/{name}/proposals", terms)
+    cluster.settle()
+    tell_all(cluster, {"topic": "review", "subject": "judged", "vote": "pass"})
+    tell_all(cluster, {"topic": "sea", "subject": "waves", "value": "2.5", "observed_at": READ_AT})
+    cluster.wait_until(lambda: verdict_on(asker, "judged")["outcome"] == "pass", "the ballots are opened")
+    questions["jury"] = verdict_on(asker, "judged")["question"]
+    questions["series"] = asker.get("/v1/questions?text=waves")["questions"][0]["question"]
     cluster.settle()
     asker.post("/v1/close?ack=committed", {"question": questions["closed"]})
     cluster.wait_until(lambda: asker.show(questions["label"])["status"] != "open", "the label is decided")
@@ -169,6 +188,8 @@ def acknowledge_during_a_halt(group: Group, first: Member) -> None:
     first.post("/v1/evidence", {"question": group.questions["open"], "observation": "late", "llr": "1", "content": "x"})
     first.post("/v1/evidence", {"question": group.questions["number"], "observation": "late", "value": "4.2"})
     first.post("/v1/evidence", {**LISTED, "subject": "late.example", "llr": "1"})
+    first.post("/v1/evidence", {"topic": "review", "subject": "pending", "vote": "fail"})
+    first.post("/v1/evidence", {"topic": "sea", "subject": "swell", "value": "1.5", "observed_at": READ_AT})
     first.post("/v1/retract", {"question": group.questions["standing"], "observation": "first"})
     first.post("/v1/close", {"question": group.questions["unfinished"]})
     first.post(f"/v1/questions/{group.questions['decided']}/reveal?ack=local", None)
@@ -180,7 +201,8 @@ def halted_items_have_arrived(group: Group, first: Member) -> None:
     assert [one["title"] for one in first.get("/v1/questions?text=halt")["questions"]] == ["Asked during the halt"]
     for kind in ("open", "number"):
         assert "late" in [one["observation"] for one in evidence_of(first, group.questions[kind])], kind
-    assert first.get("/v1/questions?text=late.example")["matched"] == 1
+    for subject in ("late.example", "pending", "swell"):
+        assert first.get(f"/v1/questions?text={subject}")["matched"] == 1, subject
     assert first.show(group.questions["standing"])["contributors"] == 3
     assert first.show(group.questions["unfinished"])["status"] == "undecided"
     assert first.show(group.questions["decided"])["opening"] == "ordinary"
@@ -212,6 +234,9 @@ def refound(group: Group, member: Member) -> list[str]:
     for _ in range(2):  # repeating it is safe
         cluster.run("resubmit", first.directory, os.path.join(successor, "lost-0.items"))
         halted_items_have_arrived(group, first)
+    for other in cluster.members[1:]:
+        other.post("/v1/evidence", {"topic": "review", "subject": "pending", "vote": "fail"})
+    cluster.wait_until(lambda: verdict_on(first, "pending")["contributors"] == 4, "the carried ballot is opened")
     member.kill()
     return []
 
