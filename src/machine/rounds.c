@@ -129,15 +129,11 @@ bool rounds_evaluate(const struct machine *machine, const struct row *row, const
     const struct question_context context = rounds_context(machine);
     struct machine_round round;
     struct question_result result;
-    int64_t strengths[MEMBERS_MAX];
     rounds_read(machine, row, extra, &round);
-    if (topic_is_series(terms)) {
+    if (topic_is_series(terms))
         belief->tolerance = series_evaluate(terms, &context, &round.heard, round.values, &result);
-    } else {
-        for (uint32_t m = 0; m < context.members; m++)
-            strengths[m] = jury_strength_of(terms, slice_of_text(machine->membership.roster.names[m]));
-        jury_evaluate(terms, &context, strengths, round.values, &result);
-    }
+    else
+        jury_evaluate(terms, &context, machine->topics.slots[row->topic].strengths, round.values, &result);
     entry_fill_result(&machine->setting, &result, belief);
     belief->support = result.support;
     belief->items = row->reports;

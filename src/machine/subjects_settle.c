@@ -305,6 +305,7 @@ void subjects_settle(struct machine *machine, const struct machine_ports *ports)
     uint64_t now_us = machine->setting.now_us;
     if (subjects->due_us <= now_us) trie_each(&subjects->trie, now_us, subjects_touch_due, &step);
     subjects_touch_evicted(machine);
+    topic_table_place_strengths(&machine->topics, &machine->membership.roster);
     for (uint64_t i = 0; i < subjects->touched_count; i++) {
         if (i % TRIE_FORESEE_MAX == 0) subjects_foresee(machine, subjects->touched + i, subjects->touched_count - i);
         subjects_settle_row(machine, subjects_find(machine, &subjects->touched[i]), ports);

@@ -93,6 +93,7 @@ enum status subjects_load(struct machine *machine, struct reader *reader, struct
     TRY(topic_table_load(&machine->topics, &machine->setting, machine_roster(machine), reader));
     TRY(sweep_load(&machine->sweep, machine->genesis.members, machine->setting.now_us, reader));
     TRY(subjects_load_rows(machine, reader, pages));
+    topic_table_place_strengths(&machine->topics, machine_roster(machine));
     subjects_seal(machine);
     return STATUS_OK;
 }

@@ -194,6 +194,15 @@ bool topic_table_take_revision(struct topic_table *table) {
     return is_revised;
 }
 
+void topic_table_place_strengths(struct topic_table *table, const struct roster *roster) {
+    for (uint32_t slot = 0; slot < TOPICS_MAX; slot++) {
+        struct topic_slot *topic = &table->slots[slot];
+        if (!topic_table_has(table, slot) || !topic_is_jury(&topic->shown.record.terms)) continue;
+        for (uint32_t m = 0; m < roster->members; m++)
+            topic->strengths[m] = jury_strength_of(&topic->shown.record.terms, slice_of_text(roster->names[m]));
+    }
+}
+
 /* Lists. */
 
 static void topic_unlist(struct topic_slot *topic, struct pool *pool, const struct list_entry *entry) {

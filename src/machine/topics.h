@@ -28,6 +28,7 @@ struct topic_slot {
     struct record_topic former;
     uint32_t former_bytes;
     uint8_t former_item[TOPIC_ITEM_BYTES_MAX];
+    int64_t strengths[MEMBERS_MAX]; /* of a jury, by place; see topic_table_place_strengths */
 };
 
 /* A leaf of a list. It has a copy of its entry, so that reading a list visits no row. */
@@ -84,6 +85,9 @@ enum status topic_table_propose(struct topic_table *table, const struct setting 
 void topic_table_silence(struct topic_table *table, uint32_t member);
 /* Whether a topic has changed or ended since the last call. */
 bool topic_table_take_revision(struct topic_table *table);
+
+/* Looks up the juries' strengths for this roster, once for all rounds of a block. */
+void topic_table_place_strengths(struct topic_table *table, const struct roster *roster);
 
 /* Replaces one entry of a subject with another; NULL stands for none. */
 void topic_relist(struct topic_slot *topic, struct pool *pool, const struct question_id *id,

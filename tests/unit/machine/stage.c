@@ -82,3 +82,22 @@ void stage_check_snapshot(struct stage *stage, uint64_t wait_us) {
     world_free(twin);
     free((void *)(uintptr_t)saved.data);
 }
+
+uint32_t stage_damage_snapshot(struct stage *stage, struct prng *prng, size_t last_bytes) {
+    uint32_t refused = 0;
+    struct slice saved = world_save(stage->world);
+    uint8_t *bytes = (uint8_t *)(uintptr_t)saved.data;
+    book_seal(stage->book, 0, stage->now_us, 0, NULL);
+    for (size_t at = saved.bytes - last_bytes; at < saved.bytes; at++) {
+        uint8_t flip = (uint8_t)(1u << prng_below(prng, 8));
+        enum status status;
+        bytes[at] ^= flip;
+        struct world *world = world_load(stage->world, saved, &status);
+        if (status == STATUS_OK) world_block(world, stage->book->count - 1, stage->book->count, NULL);
+        refused += status != STATUS_OK;
+        world_free(world);
+        bytes[at] ^= flip;
+    }
+    free(bytes);
+    return refused;
+}

@@ -2,6 +2,7 @@
 #ifndef STAGE_H
 #define STAGE_H
 
+#include "base/prng.h"
 #include "world.h"
 
 struct stage {
@@ -27,6 +28,9 @@ void empty_blocks_until(struct stage *stage, uint64_t height);
 void stage_wait(struct stage *stage, uint64_t us);
 /* A machine that loads the snapshot has the same root, charge and accounts, and the same root after such a block. */
 void stage_check_snapshot(struct stage *stage, uint64_t wait_us);
+/* Flips a bit in each of the snapshot's last bytes in turn, and executes a block in what still loads. Returns how many
+ * did not. */
+uint32_t stage_damage_snapshot(struct stage *stage, struct prng *prng, size_t last_bytes);
 
 static inline struct standing_member stage_standing_of(const struct stage *stage, uint32_t member) {
     struct standing_member standing;

@@ -195,6 +195,20 @@ static void a_round_waits_for_its_own_end_and_none_lies_in_the_future(void **sta
     stage_end(&stage);
 }
 
+static void a_damaged_snapshot_of_rounds_is_refused_or_usable(void **state) {
+    struct prng prng = seeded_prng();
+    struct stage jury = rounds_stage(4, MODE_PANEL, true), series = rounds_stage(4, MODE_NUMBER, false);
+    (void)state;
+    for (uint32_t m = 0; m < 4; m++) assert_int_equal(rounds_commit(&jury, m, m, 0), STATUS_OK);
+    assert_int_equal(rounds_vote(&jury, 0, 0), STATUS_OK);
+    assert_true(stage_damage_snapshot(&jury, &prng, 450) > 100);
+    for (uint32_t m = 0; m < 7; m++)
+        assert_int_equal(rounds_read_at(&series, m % 4, (1 + m / 4) * ROUNDS_MINUTE_US, m), STATUS_OK);
+    assert_true(stage_damage_snapshot(&series, &prng, 350) > 100);
+    stage_end(&jury);
+    stage_end(&series);
+}
+
 /* One sensor is dead, and in every tenth minute another is, which leaves a round without a quorum. */
 static void the_state_of_a_series_stays_flat(void **state) {
     struct stage stage = stage_new(4);
@@ -225,6 +239,7 @@ int main(int count, char **arguments) {
         cmocka_unit_test(nobody_commits_once_ballots_are_being_opened),
         cmocka_unit_test(new_terms_never_reach_a_sealed_round),
         cmocka_unit_test(a_round_waits_for_its_own_end_and_none_lies_in_the_future),
+        cmocka_unit_test(a_damaged_snapshot_of_rounds_is_refused_or_usable),
         cmocka_unit_test(the_state_of_a_series_stays_flat),
     };
     if (count > 1 && strcmp(arguments[1], "year") == 0) rounds_minutes = UINT64_C(365) * 1440;

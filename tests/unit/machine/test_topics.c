@@ -396,24 +396,9 @@ static void a_damaged_snapshot_of_topics_is_refused_or_usable(void **state) {
     (void)state;
     struct stage stage = stage_new(4);
     struct prng prng = seeded_prng();
-    uint32_t refused = 0;
     topics_test_say(&stage, 1, topics_test_proposal("spam", 2));
     for (uint32_t m = 0; m < 3; m++) topics_test_list_many(&stage, m, 1 + m / 2);
-    struct slice saved = world_save(stage.world);
-    uint8_t *bytes = (uint8_t *)(uintptr_t)saved.data;
-    book_seal(stage.book, 0, stage.now_us, 0, NULL);
-    for (size_t at = saved.bytes - 450; at < saved.bytes; at++) {
-        uint8_t flip = (uint8_t)(1u << prng_below(&prng, 8));
-        enum status status;
-        bytes[at] ^= flip;
-        struct world *world = world_load(stage.world, saved, &status);
-        if (status == STATUS_OK) world_block(world, stage.book->count - 1, stage.book->count, NULL);
-        refused += status != STATUS_OK;
-        world_free(world);
-        bytes[at] ^= flip;
-    }
-    assert_true(refused > 100);
-    free(bytes);
+    assert_true(stage_damage_snapshot(&stage, &prng, 450) > 100);
     stage_end(&stage);
 }
 
