@@ -33,6 +33,7 @@ from ._errors import (
 from ._events import Event, Events
 from ._evidence import Evidence
 from ._member import Member
+from ._rounds import Round
 from ._topics import Found, Overlap, Proposal, Source, Topic
 from ._verify import (
     CertifiedEntry,
@@ -50,7 +51,7 @@ from ._verify import (
 __all__ = [
     "Ack", "Amount", "BadAnswer", "Belief", "CertifiedEntry", "CertifiedList", "CertifiedTerms", "CertifiedTopic",
     "Duration", "Error", "Event", "Events", "Evidence", "Found", "InvalidCertificate", "InvalidReceipt", "Member",
-    "NotChecked", "Note", "Number", "Overlap", "Pending", "Proposal", "Range", "Ranges", "Reading", "Refused", "Said",
-    "Signer", "Source", "Standing", "Status", "Terms", "Topic", "TrackRecord", "UnexpectedVerdict", "Unreachable",
-    "Verdict", "Written", "verify", "verify_absence", "verify_list", "verify_receipt",
+    "NotChecked", "Note", "Number", "Overlap", "Pending", "Proposal", "Range", "Ranges", "Reading", "Refused", "Round",
+    "Said", "Signer", "Source", "Standing", "Status", "Terms", "Topic", "TrackRecord", "UnexpectedVerdict",
+    "Unreachable", "Verdict", "Written", "verify", "verify_absence", "verify_list", "verify_receipt",
 ]  # fmt: skip

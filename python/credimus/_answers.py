@@ -146,6 +146,7 @@ class Said(Struct, frozen=True):
     value: Decimal | None = None
     content: str | None = None
     observed_us: int | None = None
+    vote: str | None = None
 
 
 class Written(Struct, frozen=True):
@@ -155,6 +156,7 @@ class Written(Struct, frozen=True):
         refused: How many had no effect once the group ordered them, say because the question had just closed.
             Known from ack "committed" on; `refusals` has the reasons.
         warning: Why the evidence counts for nothing although it was taken.
+        late: How many readings were skipped because their rounds were sealed.
     """
 
     accepted: int
@@ -163,6 +165,7 @@ class Written(Struct, frozen=True):
     refused: int = 0
     refusals: tuple[dict[str, Any], ...] = ()
     warning: str | None = None
+    late: int = 0
 
 
 class Asked(Struct):

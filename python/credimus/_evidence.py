@@ -41,11 +41,12 @@ def evidence_fields(evidence: Evidence) -> dict[str, object]:
         "unit": evidence.unit,
         # msgspec writes bytes as base64.
         "content" if isinstance(evidence.content, str) else "content_base64": evidence.content,
-        "observed_at": None if evidence.observed_at is None else _in_utc(evidence.observed_at),
+        "observed_at": None if evidence.observed_at is None else in_utc(evidence.observed_at),
     }
 
 
-def _in_utc(time: datetime) -> str:
+def in_utc(time: datetime) -> str:
+    """As the API takes a time."""
     if time.utcoffset() is None:
         raise ValueError("observed_at needs a time zone, as in datetime.now(timezone.utc)")
     return f"{time.astimezone(timezone.utc):%Y-%m-%dT%H:%M:%S.%fZ}"

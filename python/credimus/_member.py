@@ -11,7 +11,8 @@ from ._answers import Ack, Asked, Belief, Page, Said, Status, Written
 from ._connection import Connection, Fields, FilePath, decode, given, locate
 from ._errors import BadAnswer, Refused
 from ._events import Events
-from ._evidence import Evidence, evidence_fields, target_fields
+from ._evidence import Evidence, evidence_fields, in_utc, target_fields
+from ._rounds import Round, Rounds
 from ._topics import Found, Lookup, Overlap, Proposal, Topic, Topics
 
 MODES = {"same": "panel", "own": "pool"}
@@ -234,11 +235,13 @@ class Member:
         marking: Literal["green", "amber", "amber+strict", "red"] | None = None,
         end: bool = False,
         ack: Ack = "committed",
+        **terms: object,
     ) -> Written:
         """Vote to adopt, change or `end` a topic, with the admin token. `ask` explains the terms.
 
-        What is not given stays as it is or, for a new topic, as "threats" began. The result has a `warning` if nothing
-        could be decided under these terms.
+        What is not given stays as it is or, for a new topic, as its kind begins. The result has a `warning` if
+        nothing could be decided under these terms. Other `terms` go as the API names them, such as kind="jury" and
+        secret=True, or kind="series", unit="m", tolerance="0.5" and period=60.
         """
         fields = {
             "hypotheses": _names(hypotheses),
@@ -252,6 +255,7 @@ class Member:
             "lifetime": None if lifetime is None else exact(seconds(lifetime)),
             "marking": marking,
             "end": end or None,
+            **terms,
         }
         return self._write_one(f"{_topic(topic)}/proposals", fields, ack)
 
@@ -298,6 +302,44 @@ class Member:
         """How far the members list the same subjects."""
         return decode(self._connection.fetch(f"{_topic(topic)}/overlap", {}), Overlap)
 
+    def cast_vote(self, topic: str, subject: str, hypothesis: str | None, *, ack: Ack = "committed") -> Written:
+        """Vote on a subject of a jury, for good. None abstains."""
+        vote = {"topic": topic, "subject": subject, "vote": hypothesis}
+        return self._write("/v1/evidence", vote, ack)
+
+    def measure(
+        self,
+        topic: str,
+        subject: str,
+        value: Amount,
+        *,
+        unit: str | None = None,
+        observed_at: datetime | None = None,
+        ack: Ack = "local",
+    ) -> Written:
+        """Report a reading of a series. It belongs to the round of `observed_at`, or else of now."""
+        reading = {"topic": topic, "subject": subject, "value": exact(value), "unit": unit}
+        return self._write_one("/v1/evidence", {**reading, "observed_at": observed_at and in_utc(observed_at)}, ack)
+
+    def read_subject(self, topic: str, subject: str, *, at: datetime | None = None) -> Belief:
+        """The belief about a subject. In a series, that of the round `at` that time, or else the latest sealed one."""
+        query = {"subject": subject, "at": at and in_utc(at)}
+        return decode(self._connection.fetch(f"{_topic(topic)}/question", query), Belief)
+
+    def rounds(
+        self, topic: str, subject: str, *, since: datetime | None = None, until: datetime | None = None
+    ) -> Iterator[Round]:
+        """The sealed rounds of a series that began within these times, oldest first."""
+        query = {"subject": subject, "since": since and in_utc(since), "until": until and in_utc(until)}
+        while True:
+            page = decode(self._connection.fetch(f"{_topic(topic)}/rounds", query), Rounds)
+            yield from page.rounds
+            if page.next is None:
+                return
+            if page.next == query["since"]:
+                raise BadAnswer("the pages of the rounds repeat")
+            query["since"] = page.next
+
     def status(self) -> dict[str, Any]:
         """The member's health and its view of the group, as GET /v1/status has them."""
         return decode(self._connection.fetch("/v1/status", {}), dict[str, Any])
@@ -317,7 +359,10 @@ class Member:
         return Events(self._connection, query, after, seconds(timeout))
 
     def _write_one(self, path: str, fields: Fields, ack: Ack) -> Written:
-        written = decode(self._connection.fetch(path, {"ack": ack}, given(fields)), Written)
+        return self._write(path, given(fields), ack)
+
+    def _write(self, path: str, fields: Fields, ack: Ack) -> Written:
+        written = decode(self._connection.fetch(path, {"ack": ack}, fields), Written)
         if written.refusals:
             raise Refused(written.refusals[0])
         return written

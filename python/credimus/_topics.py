@@ -1,5 +1,6 @@
 """What a member answers about topics, under the names of the JSON API."""
 
+from decimal import Decimal
 from typing import Literal
 
 from msgspec import Struct
@@ -8,13 +9,15 @@ from ._answers import Terms
 
 
 class Topic(Struct, frozen=True):
-    """A list that the group keeps: of the `subjects` reported on, those decided for the first hypothesis are `listed`.
+    """A list, a jury or series. Of a list's `subjects`, those decided for the first hypothesis are `listed`.
 
     Attributes:
         lifetime: For how many seconds a report counts.
         marking: The TLP level, such as "green".
         height: Since which it has these terms.
         warning: Why nothing can be decided under them.
+        strengths: In a jury, what the votes of these members are worth, in nats.
+        period: Of a series' rounds, in seconds.
     """
 
     topic: str
@@ -27,6 +30,14 @@ class Topic(Struct, frozen=True):
     listed: int
     disputed: int
     warning: str | None = None
+    kind: Literal["list", "jury", "series"] = "list"
+    secret: bool = False
+    strengths: dict[str, Decimal] | None = None
+    unit: str | None = None
+    decimals: int | None = None
+    period: int | None = None
+    tolerance: Decimal | None = None
+    relative_tolerance: Decimal | None = None
 
 
 class Proposal(Struct, frozen=True):

@@ -1,11 +1,11 @@
 """Topics through the client, against a real group of four."""
 
 import unittest
-from datetime import timedelta
+from datetime import datetime, timedelta, timezone
 from decimal import Decimal
 
 from cluster import Cluster
-from credimus import Evidence, Member, Refused, verify_absence, verify_list
+from credimus import Evidence, Member, Refused, verify, verify_absence, verify_list
 
 
 class Topics(unittest.TestCase):
@@ -49,6 +49,30 @@ class Topics(unittest.TestCase):
         first.propose_topic("spam", end=True)
         self.second()
         self.assertNotIn("spam", first.topics())
+
+    def test_a_jury_counts_votes_and_abstentions(self) -> None:
+        first.propose_topic("review", kind="jury", strengths={"m0": "2.5"})
+        self.second()
+        self.assertEqual(first.topics()["review"].strengths, {"m0": Decimal("2.5")})
+        for member, vote in zip(members, ("fail", "fail", None, "fail"), strict=True):
+            member.cast_vote("review", "c1", vote)
+        cluster.settle()
+        belief = first.read_subject("review", "c1")
+        self.assertEqual([said.vote for said in first.evidence(belief.question)], ["fail", "fail", None, "fail"])
+        verify(first.certificate(belief.question), cluster.genesis, topic="review", subject="c1", expect="fail")
+
+    def test_a_series_has_a_round_for_each_period(self) -> None:
+        first.propose_topic("sea", kind="series", unit="m", decimals=1, tolerance="0.5", period=3600)
+        self.second()
+        hours = [datetime(2020, 1, 1, hour, tzinfo=timezone.utc) for hour in range(3)]
+        for number, member in enumerate(members):
+            for hour in hours:
+                member.measure("sea", "waves", hour.hour, observed_at=hour + timedelta(minutes=number))
+        cluster.settle()
+        rounds = list(first.rounds("sea", "waves", since=hours[1]))
+        self.assertEqual([(one.time, one.value) for one in rounds], [(hours[1], 1), (hours[2], 2)])
+        self.assertEqual(first.read_subject("sea", "waves").question, rounds[1].question)
+        self.assertEqual(first.read_subject("sea", "waves", at=hours[0]).outcome, "0.0")
 
     def second(self) -> None:
         cluster.settle()
