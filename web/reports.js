@@ -42,11 +42,11 @@ function byObservation(reports) {
 }
 
 /** @type {(question: Question, evidence: Evidence) => (report: Report) => string | undefined} says why a report does not count */
-function reportCaveats({ notes, isOpen, mode, standing, items, contributors }, { evidence, next }) {
+function reportCaveats({ notes, isOpen, mode, topic, standing, items, contributors }, { evidence, next }) {
   const last = lastWords(evidence);
   const observations = byObservation(evidence);
   // Heads can be counted only in a complete list, and an old verdict may have had another quorum.
-  const needsQuorum = mode !== 'pool' && !next && evidence.length >= items && (isOpen || contributors === 0);
+  const needsQuorum = mode !== 'pool' && !topic && !next && evidence.length >= items && (isOpen || contributors === 0);
   const lifetimeS = (isOpen && mode === 'pool' && standing?.lifetime) || Infinity;
   const noteOn = ({ observation }) => notes.find((note) => note.observation === observation)?.kind;
   /** @type {Record<string, (report: Report) => boolean>} */

@@ -12,8 +12,9 @@ PROSE_ERRORS = {"TOO_FINE", "OVER_ITEM_LIMIT", "WRONG_HYPOTHESES", "WANTS_HYPOTH
 PROSE_DETAILS = re.compile(
     r"is blank|^canary: the true|^prior: expected|^subject: expected|^threshold:|^place: expected|needs at least 4"
     r"|^name: expected 1 to|^does not fit the family|^this format can't hold|^format=entries has"
-    r"|^the same proposal is on its way|has no such term$|^strengths: no member|^track_record: |^tolerance: expected|^a new series needs"
-    r"|^vote: only a jury|^at: only a series|^hypotheses: a jury has|^cap: a vote is worth"
+    r"|^the same proposal is on its way|has no such term$|^strengths: no member|^track_record: "
+    r"|^tolerance: expected|^a new series needs|^vote: only a jury"
+    r"|^at: only a series|^hypotheses: a jury has|^cap: a vote is worth"
     r"|^cursor: .* with the same body$"
 )
 DECIMALS = {"rho": 3, "window": 6, "deadline": 6, "lifetime": 6}

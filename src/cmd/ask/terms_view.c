@@ -51,7 +51,8 @@ void terms_view_print(const json_t *owner) {
         terms_view_print_prior(terms);
         (void)printf(", cap %.4g nats, decide-at %.4g nats", cap, decide_at);
     }
-    if (is_pool) terms_view_print_amount("rho", terms_view_value(terms, "rho"));
+    if (is_pool || reply_text(owner, "topic", NULL) != NULL)
+        terms_view_print_amount("rho", terms_view_value(terms, "rho"));
     if (json_object_get(terms, "compat") != NULL) (void)printf(", the arithmetic of release 0.1");
     if (margin <= 0 && support <= 0) (void)printf(", default min-margin");
     terms_view_print_amount("min-margin", margin);

@@ -65,7 +65,8 @@ static void shown_add_claim(json_t *json, const struct verify_result *result) {
 
 static void shown_print_terms(const struct verify_result *result) {
     enum question_mode mode = verify_has_belief(result) ? result->belief.mode : result->topic.terms.mode;
-    json_t *owner = json_pack("{s:s, s:o}", "mode", question_mode_name(mode), "terms", shown_terms(result));
+    json_t *owner = json_pack("{s:s, s:o, s:o}", "mode", question_mode_name(mode), "topic",
+                              shown_string(result->topic_name), "terms", shown_terms(result));
     terms_view_print(owner);
     json_decref(owner);
 }

@@ -85,3 +85,35 @@ pageTest('a question outside any topic shows the support that its asker demanded
   await press(page, 'Ask the group');
   await see(page, '#terms', /Required support3.*Whoever asked chose these/);
 });
+
+/** @type {(name: string, terms: object) => Promise<void>} */
+async function adopt(name, terms) {
+  await Promise.all(world.peers.slice(2, 8).map((peer) => api(`topics/${name}/proposals?ack=final`, terms, peer)));
+  await Promise.all(world.peers.slice(2, 8).map((peer) => api('evidence?ack=final', { topic: 'threats', subject: name, observation: 'x', llr: 0 }, peer)));
+}
+
+pageTest('a series shows its current value and a chart, and a round verifies', async (page) => {
+  await adopt('sea', { kind: 'series', unit: 'm', decimals: 2, tolerance: 0.5, window: 0.2 });
+  const minutes = Array.from({ length: 40 }, (_, i) => i).filter((i) => i !== 25);
+  await Promise.all(world.peers.slice(2, 8).map((peer, m) => api('evidence?ack=final', minutes.map((i) => ({
+    topic: 'sea', subject: MARKUP, observed_at: (28e6 + i) * 6e7, value: (2 + Math.sin(i / 5) + m / 20 + (i === 12 && m < 3 ? 10 : 0)).toFixed(2),
+  })), peer)));
+  await load(page, '#/topics/sea');
+  await see(page, '#current', /<img src=x>.*3\.12.*decided/);
+  assert.equal(await page.locator('#series rect').count(), 39);
+  assert.equal(await page.locator('#series circle').count(), 38);
+  await shot(page, 'series');
+  await page.locator('#current a').click();
+  await see(page, '#belief', 'Without any 2 of the readings');
+  await see(page, '.check.unpinned');
+});
+
+pageTest('an open round of a jury says whom it waits for, and shows no secret ballot', async (page) => {
+  await adopt('review', { kind: 'jury', secret: true });
+  await api('evidence?ack=final', { topic: 'review', subject: 'c1', vote: 'fail' }, world.peers[2]);
+  await load(page, `#/questions/${(await api('topics/review/question?subject=c1', undefined, world.peers[2])).question}`);
+  await see(page, '#belief', /Waiting for (m0, )?m1, m3/);
+  await see(page, '#reports', 'A secret ballot');
+  await see(page, '.check.unpinned');
+  await shot(page, 'jury');
+});

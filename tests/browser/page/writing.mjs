@@ -65,7 +65,7 @@ pageTest('standing number asked and a reading added then as typed, or refused wi
   await page.getByLabel('Subject').fill('gauge-4');
   await page.getByLabel('Keep it open').check();
   await page.getByLabel('Evidence expires after').selectOption('7 days');
-  await page.getByLabel('Deadline').selectOption('365 days');
+  await page.locator('#field-deadline').selectOption('365 days');
   await page.getByLabel('Required margin').fill('2');
   await press(page, 'Ask the group');
   await see(page, '#view', /About gauge-4.*Evidence counts for 7 days/);
