@@ -237,9 +237,11 @@ class Cluster:
 
     def settle(self):
         """Waits until all members stand at one height with one root, and it is certified. Returns the root."""
+        seen = []
+
         def same():
-            seen = [m.status() for m in self.members]
+            seen[:] = [m.status() for m in self.members]
             idle = all(lane["seq"] == lane["committed_seq"] for s in seen for lane in s["lanes"])
             return idle and len({(s["height"], s["root"]) for s in seen}) == 1 and all(s["final_height"] == s["height"] for s in seen)
         self.wait_until(same, "all members have the same certified root")
-        return self.members[0].status()["root"]
+        return seen[0]["root"]
