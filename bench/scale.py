@@ -104,13 +104,13 @@ def measure_export(cluster: Cluster, member: Member) -> None:
     command = [cluster.binary, "export", member.directory, "--format", "csv"]
     with subprocess.Popen(command, stdout=subprocess.PIPE) as export:
         assert export.stdout is not None
-        rows, peak = 0, 0
+        lines, peak = 0, 0
         while part := export.stdout.read(1 << 16):
-            rows += part.count(b"\n")
+            lines += part.count(b"\n")
             if found := re.search(r"VmHWM:\s*(\d+)", pathlib.Path(f"/proc/{export.pid}/status").read_text()):
                 peak = int(found[1])
     assert export.returncode == 0
-    show(peak / 1000, "MB", f"export of {rows} rows")
+    show(peak / 1000, "MB", f"export of {lines} lines")
 
 
 def await_subjects(cluster: Cluster, topic: str, count: int) -> None:
