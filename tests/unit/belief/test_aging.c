@@ -383,12 +383,66 @@ static void verdict_then_kept_by_half_its_lead_and_more_than_may_lie(void **stat
     assert_false(question_keeps(question, &group, &result, 0, 0));
 }
 
+static void aging_upset_reading(struct question *question, struct prng *prng, const struct question_context *context,
+                                uint64_t now_us) {
+    struct hash name = aging_name(prng_below(prng, OBSERVATIONS));
+    int64_t value = prng_between(prng, 0, 20);
+    uint32_t member = (uint32_t)prng_below(prng, MEMBERS);
+    struct question_evidence evidence = {.member = member,
+                                         .observation = &name,
+                                         .loglik = &value,
+                                         .clock_us = now_us + 20 - prng_below(prng, 60),
+                                         .content = prng_next(prng)};
+    (void)question_advance(question, &pool, context, now_us);
+    enum status foreseen = question_check_tell(question, context, member, &name, &value);
+    if (prng_chance(prng, 1, 15))
+        question_depart(question, member);
+    else if (prng_chance(prng, 1, 10))
+        assert_int_not_equal(question_retract(question, &pool, context, member, &name, now_us), STATUS_STATE_FULL);
+    else
+        assert_int_equal(question_tell(question, &pool, context, &evidence, now_us), foreseen);
+}
+
+/* The group moves to dated readings halfway through, while members leave and weights change. */
+static void dated_readings_are_saved_and_loaded_in_every_state(void **state) {
+    (void)state;
+    struct prng prng = prng_seeded(seed());
+    struct question_parameters parameters = number_parameters(LIFETIME);
+    uint32_t dated = 0;
+    parameters.tracks_support = true;
+    for (int run = 0; run < 20; run++) {
+        uint32_t changing[MEMBERS];
+        struct question_context context = {.members = MEMBERS, .heads = MEMBERS, .quorum = 3, .weights = changing};
+        struct question_result before, after;
+        struct question *question;
+        memcpy(changing, weights, sizeof changing);
+        pool_init(&pool, region, sizeof region);
+        assert_int_equal(question_create(&pool, &parameters, 1000, &question), STATUS_OK);
+        for (uint64_t step = 0; step < STEPS; step++) {
+            context.dates_readings = step >= STEPS / 2;
+            changing[step % 2] = (uint32_t)prng_below(&prng, 3) * 30000;
+            aging_upset_reading(question, &prng, &context, 1000 + step);
+            struct question *loaded = reloaded(question);
+            question_evaluate(question, &context, &before);
+            question_evaluate(loaded, &context, &after);
+            assert_true(before.value == after.value && before.observed_us == after.observed_us);
+            assert_true(before.contributors == after.contributors && before.flip_margin == after.flip_margin);
+            assert_true(before.support == after.support && before.observed_us <= 1000 + step);
+            question_free(step % 7 == 0 ? question : loaded, &pool);
+            question = step % 7 == 0 ? loaded : question;
+            dated += before.observed_us > 0;
+        }
+    }
+    assert_true(dated > STEPS);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(standing_pool_then_the_belief_of_the_words_that_count),
         cmocka_unit_test(standing_panel_then_the_belief_of_the_observations_that_count),
         cmocka_unit_test(number_then_its_location_and_the_range_of_all_coalitions),
         cmocka_unit_test(newer_reading_then_it_is_the_answer_until_it_has_aged),
+        cmocka_unit_test(dated_readings_are_saved_and_loaded_in_every_state),
         cmocka_unit_test(number_beyond_its_range_then_refused),
         cmocka_unit_test(verdict_then_kept_by_half_its_lead_and_more_than_may_lie),
     };
