@@ -58,6 +58,7 @@ struct words_index {
 
 static const struct words_index *words_index_of(const char *phrases) {
     static struct words_index indexes[WORDS_LISTS_MAX];
+    CHECK(phrases != NULL);
     size_t slot = (size_t)((uintptr_t)phrases * UINT64_C(0x9e3779b97f4a7c15) >> 32) % WORDS_LISTS_MAX, tries = 0;
     while (indexes[slot].phrases != phrases && indexes[slot].phrases != NULL) {
         slot = (slot + 1) % WORDS_LISTS_MAX;
