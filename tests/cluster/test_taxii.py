@@ -200,6 +200,8 @@ def check_comeback(cluster: Cluster, subscriber: Subscriber) -> None:
 def age(member: Member, days: int) -> None:
     """As if its collection had been published so much earlier. One indicator is as an earlier release left it."""
     member.kill()
+    for path in pathlib.Path(member.directory).glob("index.db*"):
+        path.unlink()  # it may remember that the member has just looked for renewals
     with contextlib.closing(sqlite3.connect(f"{member.directory}/taxii.db")) as file, file:
         for added, text in file.execute("SELECT added_us, json FROM object WHERE question NOT NULL").fetchall():
             found = json.loads(text)
