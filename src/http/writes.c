@@ -420,7 +420,7 @@ static enum status submit_in_round(struct request *request, struct replica_time 
 
 static enum status submit_draft(struct request *request, struct replica_time now, struct draft *draft,
                                 struct refusal *ret_refusal) {
-    struct machine_topic topic;
+    struct machine_topic topic = {.subjects = 0};
     bool is_ask = draft->item.kind == ITEM_ASK;
     if (item_subject_of(&draft->item) != NULL) {
         TRY(settle_named_subject(request, now.wall_us, draft, &topic, ret_refusal));

@@ -79,9 +79,12 @@ int client_refuse(const struct invocation *invocation, const struct reply *reply
     return client_refuse_with(invocation, reply_error(reply), reply_detail(reply));
 }
 
+static bool has_warned;
+
+void client_hush_staleness(void) { has_warned = true; }
+
 /* Once for each command. The status says it in its own words. */
 static void client_warn_of_staleness(const struct reply *reply, const char *path) {
-    static bool has_warned;
     if (reply->stale_since[0] == '\0' || has_warned || strcmp(path, "/v1/status") == 0 ||
         strcmp(path, "/v1/genesis") == 0)
         return;

@@ -140,6 +140,7 @@ static char *demo_text_of(json_t *body) {
 static struct slice bytes_of(const char *text) { return text != NULL ? slice_of_text(text) : slice_of(NULL, 0); }
 
 int demo_call(struct demo *demo, uint32_t member, const char *path, json_t *body, struct reply *ret_reply) {
+    client_hush_staleness();
     char *text = demo_text_of(body);
     int code = demo_open_client(demo, member);
     if (code == COMMAND_DONE) {
