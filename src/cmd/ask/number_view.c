@@ -100,7 +100,7 @@ void number_view_print(const json_t *belief, unsigned members) {
 void number_view_print_reading(const json_t *belief) {
     char text[TEXT_BYTES];
     const char *value = reply_text(number_view_json(belief), "value", NULL);
-    if (value == NULL) return;
+    if (value == NULL || reply_text(belief, "topic", NULL) != NULL) return;
     long long observed_us = reply_whole(number_view_json(belief), "observed_us");
     (void)printf("  The newest reading is %s", number_view_amount(belief, value, text));
     if (observed_us > 0) (void)printf(", from %s", rfc3339_put((uint64_t)observed_us, RFC3339_MICROS, text));

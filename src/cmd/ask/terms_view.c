@@ -54,7 +54,9 @@ void terms_view_print(const json_t *owner) {
     if (is_pool || reply_text(owner, "topic", NULL) != NULL)
         terms_view_print_amount("rho", terms_view_value(terms, "rho"));
     if (json_object_get(terms, "compat") != NULL) (void)printf(", the arithmetic of release 0.1");
-    if (margin <= 0 && support <= 0) (void)printf(", default min-margin");
+    bool is_series = strcmp(mode, "number") == 0 && reply_text(owner, "topic", NULL) != NULL;
+    if (support <= 0 && (is_series || margin <= 0))
+        (void)printf(", default min-%s", is_series ? "support" : "margin");
     terms_view_print_amount("min-margin", margin);
     terms_view_print_amount("min-support", support);
     double contributors = terms_view_value(terms, "min_contributors");
