@@ -71,7 +71,8 @@ void tally_add_evidence(struct tally *tally, const struct upload_reading *readin
     account_of_evidence(reading, &tally->account);
     tally_add_omitted(tally, &reading->omitted, reading->kept_back);
     tally->counts[TALLY_ROUNDED] += reading->rounded;
-    if (reading->topic != NULL) tally->counts[TALLY_ABSTENTIONS] += reading->sides[UPLOAD_NEITHER] - reading->readings;
+    if (reading->topic != NULL)
+        tally->counts[TALLY_ABSTENTIONS] += reading->sides[UPLOAD_NEITHER] - reading->readings;
 }
 
 void tally_add_reports(struct tally *tally, const struct reports *reports) {

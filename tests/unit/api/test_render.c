@@ -79,10 +79,11 @@ static void number_that_stays_open_then_its_values_as_text(void **state) {
     assert_non_null(strstr(text.data,
                            "\"subject\": \"hall\", \"standing\": {\"closed\": false, \"lifetime\": 90.500000, "
                            "\"since_height\": 6, \"since_us\": 1700000000000000}"));
-    assert_non_null(strstr(text.data,
-                           "\"number\": {\"unit\": \"°C\", \"decimals\": 2, \"tolerance\": \"0.50\", "
-                           "\"observed_us\": null, \"value\": \"21.30\", \"ranges\": {\"live\": {\"members\": 1, \"low\": \"21.00\", "
-                           "\"high\": \"21.50\"}, \"safe\": {\"members\": 1, \"low\": null, \"high\": null}}}}"));
+    assert_non_null(strstr(
+        text.data,
+        "\"number\": {\"unit\": \"°C\", \"decimals\": 2, \"tolerance\": \"0.50\", "
+        "\"observed_us\": null, \"value\": \"21.30\", \"ranges\": {\"live\": {\"members\": 1, \"low\": \"21.00\", "
+        "\"high\": \"21.50\"}, \"safe\": {\"members\": 1, \"low\": null, \"high\": null}}}}"));
     text_free(&text);
 }
 
