@@ -93,9 +93,9 @@ static bool testnet_up_is_ready(const struct testnet *net, uint32_t member, enum
     return processes_stage(net->invocation, directory, &net->chain, member) >= wanted;
 }
 
-static bool all_ready(struct testnet *net, enum process_stage wanted) {
+static bool all_ready(struct testnet *net, uint32_t count, enum process_stage wanted) {
     bool all = true;
-    for (uint32_t i = 0; i < net->members; i++) {
+    for (uint32_t i = 0; i < count; i++) {
         if (!net->ready[i]) net->ready[i] = testnet_up_is_ready(net, i, wanted);
         all = all && net->ready[i];
     }
@@ -118,10 +118,13 @@ static int give_up(struct testnet *net, const char *why) {
  * because a peer that joined later may not be running. */
 enum { LINK_ROUNDS = 3000 / ROUND_MS };
 
-static int wait_until_ready(struct testnet *net) {
+/* For the first `count` members. Links are awaited only if those are all. */
+static int wait_until_ready(struct testnet *net, uint32_t count) {
+    memset(net->ready, 0, sizeof net->ready);
     for (int round = 0; round < READY_ROUNDS; round++) {
         if (testnet_up_reap(net, true)) return give_up(net, "a member exited before it was ready");
-        if (all_ready(net, round < LINK_ROUNDS ? PROCESS_LINKED : PROCESS_ANSWERS)) return COMMAND_DONE;
+        bool wants_links = count == net->members && round < LINK_ROUNDS;
+        if (all_ready(net, count, wants_links ? PROCESS_LINKED : PROCESS_ANSWERS)) return COMMAND_DONE;
         int taken = processes_next_signal(&net->processes, ROUND_MS);
         if (taken != 0 && taken != SIGCHLD) return give_up(net, "interrupted");
     }
@@ -182,12 +185,16 @@ static int run_all(struct testnet *net) {
     if (code == COMMAND_DONE) code = testnet_require_engine(net, net->genesis.engine);
     if (code != COMMAND_DONE) return code;
     processes_begin(&net->processes, SIGTERM);
-    for (uint32_t i = 0; i < net->places && code == COMMAND_DONE; i++) code = testnet_start_place(net, i);
+    for (uint32_t i = 0; i < net->places && code == COMMAND_DONE; i++) {
+        /* Scripts take an answer of the last member to mean that all are up. */
+        if (i + 1 == net->members && net->genesis.engine == ENGINE_NATIVE) code = wait_until_ready(net, i);
+        if (code == COMMAND_DONE) code = testnet_start_place(net, i);
+    }
     if (code != COMMAND_DONE) {
         processes_stop_all(&net->processes);
         return code;
     }
-    code = wait_until_ready(net);
+    code = wait_until_ready(net, net->members);
     if (code != COMMAND_DONE) return code;
     testnet_up_print_table(net);
     return testnet_up_serve(net);
