@@ -33,6 +33,7 @@ struct demo {
     struct processes processes;
     struct client *clients[DEMO_PROCESSES]; /* NULL until they are needed */
     char question[QUESTION_TEXT_BYTES];     /* the one that the chapter is about */
+    uint32_t teller;                        /* the member that reports on it next */
     uint32_t rounds;                        /* how often m0 and its copy have spoken */
 };
 

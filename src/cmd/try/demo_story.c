@@ -64,9 +64,23 @@ static void strongest_lie(char ret_text[NAT_BYTES]) {
     (void)snprintf(ret_text, NAT_BYTES, "-%lld", (long long)(ITEM_LIMIT_QUANTA / QUANTA_PER_NAT));
 }
 
-static int story_tell(struct demo *demo, uint32_t member, const char *observation, const char *llr) {
+static bool story_teller_knows(struct demo *demo) {
+    json_t *belief = demo_look_at_question(demo, demo->teller, "committed");
+    bool knows = reply_text(belief, "question", NULL) != NULL;
+    json_decref(belief);
+    return knows;
+}
+
+/* Takes ownership of the body. The member may be a block behind the one that asked. */
+static int story_report(struct demo *demo, uint32_t member, json_t *body) {
     struct reply reply;
-    int code = demo_call(demo, member, "/v1/evidence?ack=committed", story_words_of(demo, observation, llr), &reply);
+    demo->teller = member;
+    int code = demo_wait(demo, "the member knows the question", story_teller_knows);
+    if (code != COMMAND_DONE) {
+        json_decref(body);
+        return code;
+    }
+    code = demo_call(demo, member, "/v1/evidence?ack=committed", body, &reply);
     if (code == COMMAND_DONE) reply_free(&reply);
     return code;
 }
@@ -78,7 +92,7 @@ static int story_tell_all(struct demo *demo, const char *observation, uint32_t f
     int code = COMMAND_DONE;
     strongest_lie(lie);
     for (uint32_t i = first; i < end && code == COMMAND_DONE; i++) {
-        code = story_tell(demo, i, observation, i < LIARS ? lie : seen[i]);
+        code = story_report(demo, i, story_words_of(demo, observation, i < LIARS ? lie : seen[i]));
     }
     return code;
 }
@@ -480,12 +494,9 @@ static int certificate_is_judged(struct demo *demo) {
 /* --- a number --- */
 
 static int tell_value(struct demo *demo, uint32_t member, const char *value) {
-    struct reply reply;
     json_t *body = json_pack("{s:s, s:s, s:s}", "question", demo->question, "observation", "at noon", "value", value);
     CHECK(body != NULL);
-    int code = demo_call(demo, member, "/v1/evidence?ack=committed", body, &reply);
-    if (code == COMMAND_DONE) reply_free(&reply);
-    return code;
+    return story_report(demo, member, body);
 }
 
 /* Lists the readings, "9000 (lies), 21.4, ...", and computes their average. */
