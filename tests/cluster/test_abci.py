@@ -142,15 +142,21 @@ def mutes_a_node_in_doubt(chain: Chain) -> None:
     def signs_from() -> int:
         return int(json.loads(record.read_text())["height"])
 
+    def life() -> int:
+        return chain.first.status()["lanes"][2]["seq"] >> 32
+
     def is_hung_up_on() -> None:
         chain.clients[2].send(Method.INFO, {4: b"2.0.0"})
         assert chain.clients[2].has_ended()
         chain.clients[2] = Client(member.directory)
 
     def renews() -> None:
-        chain.cluster.wait_until(chain.propose, "the renewal is proposed")
-        assert signs_from() == NEVER
-        chain.decide()
+        """Other members' batches may come first, such as their partition levels."""
+        before = life()
+        while life() == before:
+            chain.cluster.wait_until(chain.propose, "the renewal is proposed")
+            assert signs_from() == NEVER
+            chain.decide()
         chain.cluster.wait_until(lambda: signs_from() == len(chain.blocks) + 1, "it may sign above the renewal")
         is_hung_up_on()
 
