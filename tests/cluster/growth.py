@@ -14,9 +14,9 @@ INTERVAL = 1024  # blocks between two snapshots
 class Load(threading.Thread):
     """Keeps a member telling until it is told to stop: every few milliseconds another block."""
 
-    def __init__(self, member: Member, question: str) -> None:
+    def __init__(self, member: Member, question: str, ack: str = "local") -> None:
         super().__init__(daemon=True)
-        self.member, self.question, self.ending = member, question, False
+        self.member, self.question, self.ack, self.ending = member, question, ack, False
         self.start()
 
     def run(self) -> None:
@@ -25,7 +25,7 @@ class Load(threading.Thread):
             i += 1
             try:
                 self.member.post(
-                    "/v1/evidence?ack=local",
+                    f"/v1/evidence?ack={self.ack}",
                     {
                         "question": self.question,
                         "observation": f"m{self.member.number} {time.time_ns()}",
@@ -43,8 +43,9 @@ class Load(threading.Thread):
         assert not self.is_alive()
 
 
-def until_height(cluster: Cluster, members: list[Member], question: str, height: int) -> None:
-    loads = [Load(member, question) for member in members]
+def until_height(cluster: Cluster, members: list[Member], question: str, height: int, ack: str = "local") -> None:
+    """With "committed", a block has at most one item of each member: too little work for an early snapshot."""
+    loads = [Load(member, question, ack) for member in members]
     cluster.wait_until(lambda: members[0].status()["height"] > height, f"height {height}", seconds=300)
     for load in loads:
         load.end()

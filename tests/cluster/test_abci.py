@@ -143,7 +143,8 @@ def mutes_a_node_in_doubt(chain: Chain) -> None:
         return int(json.loads(record.read_text())["height"])
 
     def life() -> int:
-        return chain.first.status()["lanes"][2]["seq"] >> 32
+        """Each begins at a further multiple of 512 (docs/protocol.md 2)."""
+        return chain.first.status()["lanes"][2]["committed_seq"] // 512
 
     def is_hung_up_on() -> None:
         chain.clients[2].send(Method.INFO, {4: b"2.0.0"})

@@ -210,13 +210,13 @@ def check_snapshot_and_pruning(story: Story, member: Member) -> None:
     file, copy = (pathlib.Path(others[1].directory, name) for name in ("index.db", "between the snapshots"))
 
     def outlive_retention() -> None:
-        until_height(story.cluster, others, long, INTERVAL + 10)
+        until_height(story.cluster, others, long, INTERVAL + 10, "committed")
         story.agree(others)
         others[1].kill(signal.SIGTERM)
         copy.write_bytes(file.read_bytes())
         others[1].start()
         story.agree(others)
-        until_height(story.cluster, others, long, 2 * INTERVAL + 10)
+        until_height(story.cluster, others, long, 2 * INTERVAL + 10, "committed")
         for other in others:
             wait_for_log(other, "pruned the blocks below")
         story.evidence.clear()
