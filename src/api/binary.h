@@ -8,8 +8,8 @@
 /* In place of a kind: every lasting one (item_is_lasting). */
 #define BINARY_ANY_KIND ((enum item_kind)0)
 
-/* Takes an item of this kind, ITEM_TELL or ITEM_RETRACT, and its content. The draft borrows from the reader's bytes. STATUS_NOT_FOUND at
- * the end. */
+/* Takes an item of this kind, ITEM_TELL, ITEM_RETRACT or BINARY_ANY_KIND, and its content. The draft borrows from the
+ * reader's bytes. STATUS_NOT_FOUND at the end. */
 enum status binary_take(struct reader *reader, enum item_kind kind, struct draft *draft,
                         struct refusal *ret_refusal) MUST_USE;
 

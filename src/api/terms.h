@@ -6,7 +6,8 @@
 #include "wire/item.h"
 
 /* {"prior", "prior_quanta", "cap", "rho", "decide_at", "min_margin", "min_support", "min_contributors", "window",
- * "deadline"}, in the units of an ask. `about` matters only for a number, and may be NULL. */
+ * "deadline"} and, where they apply, "track_record" and "compat", in the units of an ask.
+ * `about` matters only for a number, and may be NULL. */
 void terms_render(struct text *text, const struct terms *terms, uint32_t hypotheses_count, const struct about *about);
 
 /* A further field with an exact decimal. */

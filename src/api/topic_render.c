@@ -23,12 +23,12 @@ static bool topic_jury_can_decide(const struct machine *machine, const struct to
                                              .quorum = late_quorum(machine),
                                              .weights = weights};
     struct question_result result = {.decided = false};
+    for (uint32_t m = 0; m < roster->members; m++) {
+        weights[m] = roster_has(roster, m) ? HUBER_WEIGHT_ONE : 0;
+        strengths[m] = jury_strength_of(terms, slice_of_text(roster->names[m]));
+    }
     for (uint32_t j = 0; j < terms->hypotheses_count && !result.decided; j++) {
-        for (uint32_t m = 0; m < roster->members; m++) {
-            weights[m] = roster_has(roster, m) ? HUBER_WEIGHT_ONE : 0;
-            strengths[m] = jury_strength_of(terms, slice_of_text(roster->names[m]));
-            votes[m] = j;
-        }
+        for (uint32_t m = 0; m < roster->members; m++) votes[m] = j;
         jury_evaluate(terms, &context, strengths, votes, &result);
     }
     return result.decided;

@@ -87,9 +87,7 @@ void http_look(struct http *http, struct situation *ret_situation) {
     s.lost_file = backend->lost_file != NULL ? backend->lost_file(backend->context) : NULL;
     s.unheard = reach.unreachable;
     s.carried = reach.carried;
-    bool has_waited = s.now.mono_us >= http->metrics.started_us + STALE_US;
-    for (uint32_t m = 0; has_waited && m < s.roster->members; m++)
-        if (member_set_has(&reach.unmet, m)) (void)member_set_add(&s.unheard, m);
+    if (s.now.mono_us >= http->metrics.started_us + STALE_US) member_set_union(&s.unheard, &reach.unmet);
     s.knows_clocks = reach.knows_clocks;
     s.clock_ahead_us = reach.clock_ahead_us;
     s.is_acknowledged = http->available_seq > s.lane.committed_seq;
@@ -105,8 +103,7 @@ static bool situation_is_current(struct http *http) {
     struct replica_reach reach;
     http_look(http, &situation);
     replica_reach(http_replica(http), &reach);
-    for (uint32_t m = 0; m < situation.roster->members; m++)
-        if (member_set_has(&reach.unmet, m)) (void)member_set_add(&situation.unheard, m);
+    member_set_union(&situation.unheard, &reach.unmet);
     return causes_state_is_current(&situation);
 }
 

@@ -44,24 +44,19 @@ static enum status evidence_refuse_lack(const struct evidence_file *file, struct
         names.text, is_reading ? "value" : "vote");
 }
 
-/* Notes each column when it is first seen. The names are copied, since those of JSON don't last. */
+/* Notes each column when it is first seen. */
 static void evidence_note_columns(struct evidence_file *file) {
     const struct named_row *record = file->row.record;
     file->reading->notes.form = record->form;
     for (uint32_t i = 0; i < record->count; i++) {
         struct column column = record->columns[i];
         uint32_t at = 0;
-        while (at < file->count &&
-               !(file->columns[at].number == column.number && slice_equal(file->columns[at].name, column.name)))
-            at++;
+        while (at < file->count && !survey_is_same(file->columns[at], column)) at++;
         if (at < file->count || at == CSV_FIELDS_MAX) continue;
         enum column_role role = file->row.roles[i];
         table_notes_add(&file->reading->notes, column,
                         role == COLUMN_TRUTH && file->reading->take == NULL ? COLUMN_IGNORE : role);
-        uint8_t *copy = malloc(column.name.bytes + 1);
-        CHECK(copy != NULL);
-        if (column.name.bytes > 0) memcpy(copy, column.name.data, column.name.bytes);
-        file->columns[file->count++] = (struct column){slice_of(copy, column.name.bytes), column.number};
+        file->columns[file->count++] = survey_keep_column(column);
     }
 }
 

@@ -22,18 +22,22 @@ enum { SURVEY_WORDS_MAX = 24 };
 static struct survey_column *survey_find(struct survey *survey, struct column column, uint32_t place) {
     for (uint32_t i = 0; i < survey->count; i++) {
         struct survey_column *found = &survey->columns[(place + i) % survey->count];
-        if (found->column.number == column.number && slice_equal(found->column.name, column.name)) return found;
+        if (survey_is_same(found->column, column)) return found;
     }
     return NULL;
 }
 
-static struct survey_column *survey_open(struct survey *survey, struct column column, enum column_role role) {
-    if (survey->count == CSV_FIELDS_MAX) return NULL;
+struct column survey_keep_column(struct column column) {
     uint8_t *copy = malloc(column.name.bytes + 1);
     CHECK(copy != NULL);
     if (column.name.bytes > 0) memcpy(copy, column.name.data, column.name.bytes);
-    survey->columns[survey->count] = (struct survey_column){
-        .column = {slice_of(copy, column.name.bytes), column.number}, .role = role, .words = json_object()};
+    return (struct column){slice_of(copy, column.name.bytes), column.number};
+}
+
+static struct survey_column *survey_open(struct survey *survey, struct column column, enum column_role role) {
+    if (survey->count == CSV_FIELDS_MAX) return NULL;
+    survey->columns[survey->count] =
+        (struct survey_column){.column = survey_keep_column(column), .role = role, .words = json_object()};
     return &survey->columns[survey->count++];
 }
 

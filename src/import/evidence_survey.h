@@ -32,6 +32,13 @@ struct survey {
     } orders[SURVEY_ORDERS];
 };
 
+/* Whether a survey or a reading has met this column before. Unlike column_is, it takes the name as it is spelled. */
+static inline bool survey_is_same(struct column a, struct column b) {
+    return a.number == b.number && slice_equal(a.name, b.name);
+}
+/* With a copy of its name, since those of JSON don't last. Free that. */
+struct column survey_keep_column(struct column column);
+
 void survey_add(struct survey *survey, const struct evidence_row *row, const struct guide *guide);
 void survey_free(struct survey *survey);
 

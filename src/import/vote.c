@@ -4,8 +4,8 @@
 #include <stdlib.h>
 
 #include "base/check.h"
-#include "base/decimal.h"
 #include "base/limits.h"
+#include "client/submission.h"
 #include "exchange/logarithm.h"
 #include "exchange/meaning.h"
 #include "exchange/scan.h"
@@ -176,24 +176,17 @@ json_t *vote_hypotheses_of(const json_t *words) {
     return hypotheses;
 }
 
-static json_t *vote_decimal(int64_t value, uint32_t scale) {
-    char text[32];
-    struct writer writer = writer_of(text, sizeof text);
-    decimal_put(&writer, value, scale);
-    return json_stringn(text, writer.bytes);
-}
-
 /* With two hypotheses the member takes the logarithm. With more, the judge is equally likely to pick any wrong one. */
 void vote_weigh(uint32_t hypotheses, uint32_t hypothesis, int64_t right, json_t *tell) {
     enum { NATS_SCALE = 9 };
     if (hypotheses <= 2) {
         MUST(json_object_set_new(tell, "probability",
-                                 vote_decimal(hypothesis == 0 ? right : VOTE_ONE - right, VOTE_SCALE)));
+                                 evidence_decimal(hypothesis == 0 ? right : VOTE_ONE - right, VOTE_SCALE)));
         return;
     }
     json_t *list = json_array();
     int64_t wrong = logarithm_ratio((uint128)(VOTE_ONE - right), (uint128)right * (hypotheses - 1));
     for (uint32_t h = 0; h < hypotheses; h++)
-        MUST(json_array_append_new(list, vote_decimal(h == hypothesis ? 0 : wrong, NATS_SCALE)));
+        MUST(json_array_append_new(list, evidence_decimal(h == hypothesis ? 0 : wrong, NATS_SCALE)));
     MUST(json_object_set_new(tell, "loglik", list));
 }

@@ -80,6 +80,7 @@ enum status file_replace(const char *path, unsigned mode, struct slice bytes, st
     TRY(file_create(draft, mode, bytes, ret_detail));
     if (rename(draft, path) == 0 && file_sync_name(path) == STATUS_OK) return STATUS_OK;
     config_detail_set(ret_detail, "%s cannot be replaced: %s", path, strerror(errno));
+    (void)unlink(draft);
     return STATUS_IO;
 }
 

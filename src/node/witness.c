@@ -2,7 +2,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -81,20 +80,13 @@ enum status witness_read(const char *directory, struct witness_record *ret_recor
     return is_found ? STATUS_OK : STATUS_CORRUPT;
 }
 
-/* Writes a full-size temporary file and renames it over the old one. */
+/* The new file has its full size from the start. */
 static enum status witness_replace_file(const char *path, const struct witness_record *record) {
-    static const char PART[] = ".part";
     uint8_t bytes[PLACES * PLACE_BYTES] = {0};
-    char part[CONFIG_PATH_BYTES + sizeof PART];
     struct config_detail detail;
     struct writer writer = writer_of(bytes + record->count % PLACES * PLACE_BYTES, RECORD_BYTES);
     witness_put_record(&writer, record);
-    (void)snprintf(part, sizeof part, "%s%s", path, PART);
-    (void)unlink(part); /* a crash may have left it */
-    TRY(file_create(part, 0600, slice_of(bytes, sizeof bytes), &detail));
-    if (rename(part, path) == 0) return file_sync_name(path);
-    (void)unlink(part);
-    return STATUS_IO;
+    return file_replace(path, 0600, slice_of(bytes, sizeof bytes), &detail);
 }
 
 enum status witness_open(const char *directory, const struct witness_record *record, struct witness *ret_witness) {

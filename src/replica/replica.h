@@ -201,8 +201,8 @@ struct replica_status {
     uint64_t view;
     uint64_t finalized_height; /* agreed on; executed may lag while batches are fetched */
     uint64_t certified_height;
-    /* Waiting for recovery replies; nothing is signed meanwhile. */
     bool is_mending; /* MEMORY_UNREAD */
+    /* Waiting for recovery replies; nothing is signed meanwhile. */
     bool is_asking;
     bool recovering; /* asking after amnesia, which takes q replies */
     /* First view it may vote in after recovering from amnesia; otherwise 0. */

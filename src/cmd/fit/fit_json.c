@@ -1,8 +1,8 @@
-#include <inttypes.h>
 #include <math.h>
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "client/submission.h"
 #include "cmd/fit/fitting.h"
 #include "fit/judges.h"
 #include "verifier/accuracy.h"
@@ -12,13 +12,7 @@ enum { FITTING_PAIRS_MAX = 120 };
 
 static json_t *fitting_ratio(double part, double whole) { return whole > 0 ? json_real(part / whole) : json_null(); }
 
-/* Exact, and so as text. */
-static json_t *fitting_nats(int64_t quanta) {
-    char text[32];
-    int end = snprintf(text, sizeof text, "%" PRId64 ".%09" PRId64, quanta / QUANTA_PER_NAT, quanta % QUANTA_PER_NAT);
-    while (text[end - 1] == '0') end--;
-    return json_stringn(text, (size_t)end - (text[end - 1] == '.'));
-}
+static json_t *fitting_nats(int64_t quanta) { return evidence_decimal(quanta, 9); }
 
 json_t *fitting_terms_json(const struct fitting *fitting) {
     struct topic_terms topic;

@@ -4,14 +4,14 @@
 #include <stdlib.h>
 
 #include "base/check.h"
-#include "base/decimal.h"
+#include "client/submission.h"
 #include "codec/base64.h"
 #include "codec/cbor.h"
 #include "codec/rfc3339.h"
 #include "node/config.h"
 #include "wire/frame.h"
 
-enum { NATS_SCALE = 9, NUMBER_BYTES = 32 };
+enum { NATS_SCALE = 9 };
 
 struct collecting {
     struct leftovers *leftovers;
@@ -20,14 +20,6 @@ struct collecting {
     uint32_t member;
     struct header header;
 };
-
-static json_t *leftovers_decimal_of(int64_t units, uint32_t decimals) {
-    uint8_t text[NUMBER_BYTES];
-    struct writer writer = writer_of(text, sizeof text);
-    decimal_put(&writer, units, decimals);
-    CHECK(writer_status(&writer) == STATUS_OK);
-    return json_stringn((const char *)text, writer.bytes);
-}
 
 static json_t *leftovers_content_of(struct slice content) {
     size_t bytes = base64_encoded_bytes(content.bytes);
@@ -47,13 +39,13 @@ static json_t *leftovers_evidence_of(const struct item_tell *tell, uint32_t deci
                              tell->observation.bytes);
     CHECK(json != NULL);
     if (tell->is_value) {
-        MUST(json_object_set_new(json, "value", leftovers_decimal_of(tell->loglik[0], decimals)));
+        MUST(json_object_set_new(json, "value", evidence_decimal(tell->loglik[0], decimals)));
     } else if (tell->loglik_count == 1) {
-        MUST(json_object_set_new(json, "llr", leftovers_decimal_of(tell->loglik[0], NATS_SCALE)));
+        MUST(json_object_set_new(json, "llr", evidence_decimal(tell->loglik[0], NATS_SCALE)));
     } else {
         json_t *list = json_array();
         for (uint32_t i = 0; i < tell->loglik_count; i++)
-            MUST(json_array_append_new(list, leftovers_decimal_of(tell->loglik[i], NATS_SCALE)));
+            MUST(json_array_append_new(list, evidence_decimal(tell->loglik[i], NATS_SCALE)));
         MUST(json_object_set_new(json, "loglik", list));
     }
     if (content.bytes > 0) MUST(json_object_set_new(json, "content_base64", leftovers_content_of(content)));

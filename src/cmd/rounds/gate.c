@@ -1,6 +1,5 @@
 /* credimus gate: waits for a jury's verdict, fetches its certificate and verifies it. The member only says when; all that
  * the exit status depends on is in the certificate. */
-#include <stdlib.h>
 #include <time.h>
 
 #include "base/check.h"
