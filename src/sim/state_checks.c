@@ -4,7 +4,7 @@
 #include "base/num.h"
 #include "base/rules.h"
 
-/* A member without weight does not move the time, and older rules let a liar hold it back (docs/THREATS.md). */
+/* A member without weight does not move the time, and older rules let a liar hold it back. */
 static void state_check_time(struct sim_member *body, uint32_t member, const struct machine_lane *lane) {
     struct sim *sim = body->sim;
     const struct machine *machine = replica_machine(body->replica);
