@@ -3,7 +3,7 @@ the member answers as an undisturbed one does, certifies every verdict, and can 
 
 Without an argument each procedure runs on one engine. `all` runs the whole table, with the procedures that need the
 snapshot of height 1024; the name of an engine or a procedure runs that column or row. The column of CometBFT
-exists only if $COMETBFT names that program."""
+runs if $COMETBFT names that program, or if it is asked for; then it is skipped without the program."""
 
 import glob
 import json
@@ -17,9 +17,10 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
+import cometbft
 from cluster import Cluster, Member, Refused
 
-ENGINES = ("native", "cometbft") if os.environ.get("COMETBFT") else ("native",)
+ENGINES = ("native", "cometbft") if os.environ.get("COMETBFT") or "cometbft" in sys.argv else ("native",)
 SNAPSHOT_HEIGHT = 1024
 KEPT_OFFLINE = ("key", "genesis.json", "founding", "config.json", "token", "started", "log")
 NODE_HOME = "cometbft"  # a ledger can be restored only beside a node that has its blocks
@@ -345,6 +346,8 @@ def run_column(engine: str, procedures: list[Procedure]) -> None:
 def main() -> None:
     wanted = set(sys.argv[1:])
     assert wanted <= {"all", *ENGINES, *(each.run.__name__ for each in PROCEDURES)}, __doc__
+    if "cometbft" in wanted:
+        os.environ["COMETBFT"] = cometbft.program()
     for column, engine in enumerate(ENGINES):
         procedures = [
             procedure
