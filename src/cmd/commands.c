@@ -1,62 +1,72 @@
 /* The subcommands, in the order in which the help lists them. */
+#include "cmd/commands.h"
+
 #include <stddef.h>
 
-#include "cmd/command.h"
-
 const struct command *const commands[] = {
-    &command_demo,
-    &command_quorum,
-    /* founding a group, and running a member */
-    &command_member_new,
-    &command_member_card,
-    &command_group_new,
-    &command_group_show,
-    &command_group_save,
-    &command_member_join,
-    &command_key_new,
-    &command_key_next,
-    &command_key_show,
-    &command_token_new,
-    &command_testnet_new,
-    &command_testnet_up,
-    &command_start,
-    &command_cometbft_init,
-    &command_cometbft_start,
-    &command_ask,
-    &command_tell,
-    &command_vote,
-    &command_gate,
-    &command_series,
+    /* every day */
     &command_import,
     &command_feed,
+    &command_lookup,
+    &command_show,
     &command_export,
+    &command_certificate,
+    &command_verify,
+    &command_status,
+    /* without a group, to try it */
+    &command_demo,
     &command_combine,
     &command_overlap,
-    &command_fit,
-    &command_close,
+    &command_quorum,
+    &command_testnet_up,
+    &command_testnet_new,
+    /* questions and evidence */
+    &command_ask,
+    &command_tell,
     &command_retract,
+    &command_close,
     &command_reveal,
-    &command_show,
-    &command_lookup,
+    &command_family,
+    /* topics, juries and series */
     &command_topic_list,
     &command_topic_propose,
     &command_topic_vote,
     &command_topic_end,
-    &command_family,
-    &command_members,
+    &command_vote,
+    &command_gate,
+    &command_fit,
+    &command_series,
+    /* founding and changing a group */
+    &command_member_new,
+    &command_member_card,
+    &command_group_new,
+    &command_group_show,
+    &command_member_join,
     &command_member_list,
     &command_member_propose,
+    &command_group_save,
     &command_member_learn,
-    &command_certificate,
-    &command_verify,
+    /* running a member */
+    &command_start,
+    &command_config_check,
+    &command_config_show,
+    &command_token_new,
+    &command_key_new,
+    &command_key_next,
+    &command_key_show,
+    &command_cometbft_init,
+    &command_cometbft_start,
+    &command_debug_bundle,
+    &command_completion,
+    /* auditing */
+    &command_members,
     &command_proof_list,
     &command_proof_save,
     &command_proof_verify,
     &command_roster_save,
     &command_roster_check,
-    &command_status,
-    /* of a member's ledger */
     &command_log,
+    /* backup and recovery */
     &command_backup,
     &command_restore,
     &command_snapshot_save,
@@ -65,12 +75,30 @@ const struct command *const commands[] = {
     &command_refound,
     &command_resubmit,
     &command_erase,
-    /* without a member */
+    /* simulation */
     &command_sim,
     &command_lab,
-    &command_config_check,
-    &command_config_show,
-    &command_debug_bundle,
-    &command_completion,
     NULL,
 };
+
+/* Each task's commands run from its first to the next task's. */
+static const struct {
+    const struct command *first;
+    const char *heading;
+} tasks[] = {
+    {&command_import, "Every day"},
+    {&command_demo, "Without a group, to try it"},
+    {&command_ask, "Questions and evidence"},
+    {&command_topic_list, "Topics, juries and series"},
+    {&command_member_new, "Founding and changing a group"},
+    {&command_start, "Running a member"},
+    {&command_members, "Auditing"},
+    {&command_backup, "Backup and recovery"},
+    {&command_sim, "Simulation"},
+};
+
+const char *commands_heading(const struct command *command) {
+    for (size_t i = 0; i < sizeof tasks / sizeof *tasks; i++)
+        if (tasks[i].first == command) return tasks[i].heading;
+    return NULL;
+}

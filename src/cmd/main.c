@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "cmd/command.h"
+#include "cmd/commands.h"
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
 #include "cmd/typo.h"
@@ -21,6 +21,18 @@ static int words_matched(const struct command *command, int count, char **argume
 
 static bool is_help(const char *word) {
     return strcmp(word, "help") == 0 || strcmp(word, "--help") == 0 || strcmp(word, "-h") == 0;
+}
+
+static void main_print_commands(FILE *out) {
+    (void)fprintf(out,
+                  "usage: credimus COMMAND [arguments] [options]\n\n"
+                  "Pool signed evidence, agree on one answer, and see how many liars it would take to change it.\n");
+    for (const struct command *const *at = commands; *at != NULL; at++) {
+        const char *heading = commands_heading(*at);
+        if (heading != NULL) (void)fprintf(out, "\n%s:\n", heading);
+        (void)fprintf(out, "  %-16s  %s\n", (*at)->name, (*at)->help);
+    }
+    (void)fprintf(out, "\nRun `credimus COMMAND --help` for details.\n");
 }
 
 /* "key" is not a command, but some commands begin with it. */
@@ -74,13 +86,13 @@ static int main_help(int count, char **arguments) {
     }
     if (count > 0 && main_print_family(stdout, arguments[0])) return COMMAND_DONE;
     if (count > 0) return main_refuse_unknown(count, arguments);
-    options_print_commands(stdout);
+    main_print_commands(stdout);
     return COMMAND_DONE;
 }
 
 static int main_dispatch(int count, char **arguments) {
     if (count == 0) {
-        options_print_commands(stderr);
+        main_print_commands(stderr);
         return COMMAND_USAGE;
     }
     if (is_help(arguments[0])) return main_help(count - 1, arguments + 1);

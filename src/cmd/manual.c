@@ -11,6 +11,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "cmd/commands.h"
 #include "cmd/options.h"
 
 enum { PATH_BYTES = 4096, NAME_BYTES = 128, LINE_BYTES = 4096, LINE_COLUMNS = 66 };
@@ -232,9 +233,11 @@ static void write_command(const char *sources, const char *folder, const struct 
 /* --- credimus.1 --- */
 
 static void put_commands(FILE *out) {
-    (void)fprintf(out, ".Bl -tag -width Ds\n");
     for (const struct command *const *at = commands; *at != NULL; at++) {
         char name[NAME_BYTES];
+        const char *heading = commands_heading(*at);
+        if (heading != NULL)
+            (void)fprintf(out, "%s.Ss %s\n.Bl -tag -width Ds\n", at == commands ? "" : ".El\n", heading);
         page_name(*at, name);
         (void)fprintf(out, ".It Xr %s 1\n", name);
         put_text(out, (*at)->help);

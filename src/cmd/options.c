@@ -21,7 +21,6 @@ enum {
     VALUE_TOKEN,
     LONG_OPTIONS_MAX = COMMAND_OPTIONS_MAX + 5,
     HELP_COLUMN = 26,
-    HELP_COMMAND_COLUMN = 17,
     HELP_WIDTH_MAX = 110,
 };
 
@@ -278,17 +277,6 @@ void options_print_help(FILE *out, const struct command *command) {
     }
     print_option(out, "help", NULL, 'h', "show this help");
     (void)fprintf(out, "\nexit status: 0 success, 1 refused or check failed, 2 usage error\n");
-}
-
-void options_print_commands(FILE *out) {
-    (void)fprintf(out,
-                  "usage: credimus COMMAND [arguments] [options]\n\n"
-                  "Pool signed evidence, agree on one answer, and see how many liars it would take to change it.\n\n"
-                  "commands:\n");
-    for (const struct command *const *at = commands; *at != NULL; at++) {
-        options_print_row(out, (*at)->name, HELP_COMMAND_COLUMN, (*at)->help);
-    }
-    (void)fprintf(out, "\nRun `credimus COMMAND --help` for details.\n");
 }
 
 const char *option_text(const struct invocation *invocation, uint32_t option, const char *otherwise) {

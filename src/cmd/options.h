@@ -32,9 +32,7 @@ const struct option_spec *options_at(const struct command *command, uint32_t num
 enum status options_parse(const struct command *command, int count, char **arguments,
                           struct invocation *ret_invocation, char ret_error[OPTIONS_ERROR_BYTES]) MUST_USE;
 
-/* The help of one command, and the list of all of them. */
 void options_print_help(FILE *out, const struct command *command);
-void options_print_commands(FILE *out);
 
 /* The n-th option's value, or `otherwise` when it was not given. */
 const char *option_text(const struct invocation *invocation, uint32_t option, const char *otherwise);

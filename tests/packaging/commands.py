@@ -19,8 +19,7 @@ def output(*arguments):
 
 def commands():
     """{"key new": {"--json", "--help", "-h"}, ...}"""
-    listed = output("help").split("commands:\n")[1].split("\n\n")[0]
-    names = [re.match(r"  (\S+(?: \S+)?)(?:  | [A-Z])", line).group(1) for line in listed.splitlines()]
+    names = re.findall(r"^  (\S+(?: \S+)?)  ", output("help"), re.M)
     assert len(names) > 20 and len(set(names)) == len(names), names
     found = {}
     for name in names:

@@ -13,7 +13,7 @@ enum { GUIDE_COLUMN, GUIDE_MAP, GUIDE_ONLY, GUIDE_TIMEZONE, GUIDE_DATES, GUIDE_O
     {"map", "[COLUMN:]VALUE=WORD...", "read a value as a known word, such as benign, amber, pass or skip", 0}, \
     {"only", "COLUMN=VALUE...", "read only the rows with this value", 0}, \
     {"timezone", "ZONE", "zone of times that name none, like +02:00 or Europe/Berlin (default UTC)", 0}, \
-    {"dates", "dmy|mdy|ymd", "whether the day or the month comes first in 1/2/2026", 0}
+    {"dates", "dmy|mdy|ymd", "whether the day, the month or the year comes first in 01/02/03", 0}
 /* clang-format on */
 
 /* `first` is their place in the table. Returns COMMAND_DONE, or prints the error and returns COMMAND_USAGE. */
