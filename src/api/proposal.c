@@ -266,3 +266,14 @@ enum status proposal_explain(const struct roster *roster, const struct reconfigu
     default: return refusal_of(ret_refusal, status, NULL);
     }
 }
+
+struct member_set proposal_backers(const struct machine *machine, uint32_t first, const struct reconfigure *change) {
+    struct member_set proposers = {0};
+    for (uint32_t m = 0; m < machine_members(machine); m++) {
+        struct reconfigure other;
+        if (machine_proposal(machine, m, &other) != STATUS_OK || !reconfigure_equal(&other, change)) continue;
+        if (m < first) return (struct member_set){0};
+        member_set_add(&proposers, m);
+    }
+    return proposers;
+}

@@ -13,6 +13,7 @@
 #define API_PROPOSAL_H
 
 #include "api/json.h"
+#include "machine/machine.h"
 #include "wire/roster.h"
 
 /* Parses exactly one object; the name is borrowed from the text. A refusal names the field. Besides the form's
@@ -24,6 +25,9 @@ enum status proposal_take(struct json *json, const struct roster *roster, struct
 /* Explains why a well-formed change was refused under this roster. Returns `status`. */
 enum status proposal_explain(const struct roster *roster, const struct reconfigure *change, enum status status,
                              struct refusal *ret_refusal);
+
+/* The members that propose the same as `first`; empty if an earlier one does, so that each change is listed once. */
+struct member_set proposal_backers(const struct machine *machine, uint32_t first, const struct reconfigure *change);
 
 /* "add", "remove", "key", "threshold", "rules". */
 const char *proposal_change_name(enum change change);

@@ -20,6 +20,16 @@ enum status topic_explain(struct slice name, enum status status, struct refusal 
 /* The first bytes of the SHA-256 of a proposal's encoding. */
 struct question_id topic_proposal_id(const struct item *item);
 
+/* A proposal that waits, with all who have voted for it. Its texts are valid until the next execution. */
+struct topic_motion {
+    struct question_id id;
+    struct item_topic topic;
+    struct member_set voters;
+};
+typedef void topic_motion_visit(void *context, const struct topic_motion *motion);
+/* In the order of their ids. */
+void topic_motions_each(const struct machine *machine, topic_motion_visit *visit, void *context);
+
 /* As terms_warning, for any kind. */
 bool topic_warning(const struct machine *machine, const struct topic_terms *terms, struct refusal *ret_warning);
 

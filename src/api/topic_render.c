@@ -118,26 +118,7 @@ static int topic_votes_compare(const void *a, const void *b) {
     return order != 0 ? order : (int)first->member - (int)second->member;
 }
 
-static void topic_render_proposal(struct text *text, const struct machine *machine, const struct topic_vote *votes,
-                                  size_t count) {
-    const struct roster *roster = machine_roster(machine);
-    struct item item;
-    bool is_there = machine_topic_proposal(machine, votes->member, votes->i, &item, NULL);
-    CHECK(is_there);
-    text_put_text(text, "{\"proposal\": ");
-    text_put_hex(text, votes->proposal.bytes, QUESTION_ID_BYTES);
-    text_put_text(text, ", \"topic\": ");
-    text_put_string(text, item.topic.name);
-    text_format(text, ", \"end\": %s", item.topic.is_end ? "true" : "false");
-    if (!item.topic.is_end) topic_render_terms(text, machine, &item.topic.terms);
-    for (size_t i = 0; i < count; i++) {
-        text_put_text(text, i > 0 ? ", " : ", \"votes\": [");
-        render_name(text, roster, votes[i].member);
-    }
-    text_format(text, "], \"needed\": %" PRIu32 "}", quorum_size(roster_heads(roster), roster->threshold));
-}
-
-void topic_render_proposals(struct text *text, const struct machine *machine) {
+void topic_motions_each(const struct machine *machine, topic_motion_visit *visit, void *context) {
     struct topic_vote votes[MEMBERS_MAX * TOPIC_PROPOSALS_MAX];
     struct item item;
     size_t count = 0;
@@ -145,11 +126,42 @@ void topic_render_proposals(struct text *text, const struct machine *machine) {
         for (uint32_t i = 0; machine_topic_proposal(machine, m, i, &item, NULL); i++)
             votes[count++] = (struct topic_vote){topic_proposal_id(&item), m, i};
     qsort(votes, count, sizeof *votes, topic_votes_compare);
-    text_put_text(text, "[");
-    for (size_t first = 0, end = 0; first < count; first = end) {
-        while (end < count && question_id_equal(&votes[end].proposal, &votes[first].proposal)) end++;
-        if (first > 0) text_put_text(text, ", ");
-        topic_render_proposal(text, machine, votes + first, end - first);
+    for (size_t at = 0; at < count;) {
+        bool is_there = machine_topic_proposal(machine, votes[at].member, votes[at].i, &item, NULL);
+        CHECK(is_there);
+        struct topic_motion motion = {.id = votes[at].proposal, .topic = item.topic};
+        for (; at < count && question_id_equal(&votes[at].proposal, &motion.id); at++)
+            member_set_add(&motion.voters, votes[at].member);
+        visit(context, &motion);
     }
+}
+
+struct topic_motions {
+    struct text *text;
+    const struct machine *machine;
+    size_t count;
+};
+
+static void topic_render_proposal(void *context, const struct topic_motion *motion) {
+    struct topic_motions *motions = context;
+    struct text *text = motions->text;
+    const struct roster *roster = machine_roster(motions->machine);
+    uint32_t first = member_set_next(&motion->voters, 0);
+    text_format(text, "%s{\"proposal\": ", motions->count++ > 0 ? ", " : "");
+    text_put_hex(text, motion->id.bytes, QUESTION_ID_BYTES);
+    text_put_text(text, ", \"topic\": ");
+    text_put_string(text, motion->topic.name);
+    text_format(text, ", \"end\": %s", motion->topic.is_end ? "true" : "false");
+    if (!motion->topic.is_end) topic_render_terms(text, motions->machine, &motion->topic.terms);
+    for (uint32_t m = first; m < roster->members; m = member_set_next(&motion->voters, m + 1)) {
+        text_put_text(text, m > first ? ", " : ", \"votes\": [");
+        render_name(text, roster, m);
+    }
+    text_format(text, "], \"needed\": %" PRIu32 "}", quorum_size(roster_heads(roster), roster->threshold));
+}
+
+void topic_render_proposals(struct text *text, const struct machine *machine) {
+    text_put_text(text, "[");
+    topic_motions_each(machine, topic_render_proposal, &(struct topic_motions){text, machine, 0});
     text_put_text(text, "]");
 }

@@ -67,19 +67,6 @@ enum status proposals_explain(struct http *http, const struct reconfigure *chang
 
 /* --- Who proposes what --- */
 
-/* The members that propose the same as `first`; empty if an earlier one does, so that each change is listed once. */
-static struct member_set find_proposers(const struct machine *machine, uint32_t first,
-                                        const struct reconfigure *change) {
-    struct member_set proposers = {0};
-    for (uint32_t m = 0; m < machine_members(machine); m++) {
-        struct reconfigure other;
-        if (machine_proposal(machine, m, &other) != STATUS_OK || !reconfigure_equal(&other, change)) continue;
-        if (m < first) return (struct member_set){0};
-        member_set_add(&proposers, m);
-    }
-    return proposers;
-}
-
 static void proposals_put_members(struct text *text, const char *name, const struct roster *roster,
                                   const struct member_set *proposers, bool is_among) {
     bool is_first = true;
@@ -129,7 +116,7 @@ static void put_proposals(struct text *text, const struct machine *machine, cons
     for (uint32_t m = 0; m < machine_members(machine); m++) {
         struct reconfigure change;
         if (machine_proposal(machine, m, &change) != STATUS_OK) continue;
-        struct member_set proposers = find_proposers(machine, m, &change);
+        struct member_set proposers = proposal_backers(machine, m, &change);
         uint32_t count = member_set_count(&proposers);
         if (count == 0) continue;
         if (!is_first) text_put_text(text, ", ");

@@ -1,6 +1,7 @@
 /* The status of a member: its heights, peers, lanes, partition level and what is wrong with it. */
 #include <inttypes.h>
 
+#include "api/awaited.h"
 #include "api/render.h"
 #include "api/room.h"
 #include "http/resource.h"
@@ -160,6 +161,7 @@ static void status_put(struct text *text, const struct index *index, const struc
     text_format(text, ", \"diverged\": %s, \"disk\": \"%s\"", status_bool(status.diverged), disks[situation->disk]);
     text_format(text, ", \"wall_us\": %" PRIu64, situation->now.wall_us);
     room_put(text, machine, roster);
+    awaited_put(text, machine, status.self);
     causes_put(text, situation, true);
     status_put_counters(text, &status.counters);
 }

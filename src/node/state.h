@@ -8,6 +8,7 @@
 #include "ledger/ledger.h"
 #include "ledger/lost.h"
 #include "ledger/snapshot.h"
+#include "node/announce.h"
 #include "node/cometbft/bridge.h"
 #include "node/config.h"
 #include "node/list_copies.h"
@@ -88,7 +89,8 @@ struct node {
     struct mending *mending; /* it outlives a restart */
     struct witness witness;
     const char *lost_file;
-    uint32_t files_seen;         /* a bit for each watched file that has been there */
+    uint32_t files_seen; /* a bit for each watched file that has been there */
+    struct announcer announcer;
     struct ledger_health health; /* as last logged */
     bool forgetful;              /* amnesia: the mark is on the disk */
     bool lane_moved;             /* our lane was closed or renewed; the markers need updating */

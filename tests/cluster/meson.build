@@ -5,6 +5,7 @@ foreach name, arguments : {
   'abci': [],
   'anywhere': [],
   'api': [],
+  'awaited': [],
   'index': [],
   'kill': [],
   'late': [],

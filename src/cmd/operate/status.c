@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "api/awaited.h"
 #include "base/check.h"
 #include "base/num.h"
 #include "cmd/client/client.h"
@@ -137,10 +138,27 @@ static void print_peers(const json_t *status) {
     }
 }
 
+/* Earlier releases don't say. */
+static void status_print_awaited(const json_t *status) {
+    const json_t *all = json_object_get(status, "awaiting_vote");
+    char text[AWAITED_TEXT_BYTES];
+    if (json_array_size(all) > 0) (void)printf("  PROPOSALS THAT WAIT FOR THIS MEMBER'S VOTE\n");
+    for (size_t i = 0; i < json_array_size(all); i++) {
+        const json_t *one = json_array_get(all, i), *proposers = json_object_get(one, "proposers");
+        (void)printf("    %s: ", screen_cleaned(reply_text(one, "what", "?"), text, sizeof text));
+        (void)printf("%zu of %lld votes, from", json_array_size(proposers), reply_whole(one, "needed"));
+        for (size_t p = 0; p < json_array_size(proposers); p++)
+            (void)printf("%s %s", p > 0 ? "," : "",
+                         screen_cleaned(reply_text(json_array_get(proposers, p), "name", "?"), text, sizeof text));
+        (void)printf("\n    -> To agree: %s\n", screen_cleaned(reply_text(one, "command", "?"), text, sizeof text));
+    }
+}
+
 static void print_one(const struct client *client, const json_t *status) {
     const struct causes_witness witness = {reply_text(status, "name", "?"), status};
     status_print_member(client, status);
     causes_print(stdout, &witness, 1);
+    status_print_awaited(status);
     (void)printf("\n");
     print_peers(status);
     print_troubles(client, status);
