@@ -1,4 +1,4 @@
-"""A proposal shows in the status and the log of each member that has not voted for it, with a command that works as printed."""
+"""A member's status and log show each proposal that lacks its vote, with a command that works as printed."""
 import os
 import subprocess
 
@@ -10,13 +10,14 @@ HOSTILE = "-$(touch${IFS}ran)'\\`touch${IFS}ran`"
 
 
 def awaited(cluster: Cluster, member: Member, count: int) -> list[dict]:
-    cluster.wait_until(lambda: len(member.status()["awaiting_vote"]) == count, f"{count} proposals wait for m{member.number}")
+    cluster.wait_until(lambda: len(member.status()["awaiting_vote"]) == count, f"{count} proposals wait")
     return member.status()["awaiting_vote"]
 
 
 def paste(cluster: Cluster, member: Member, command: str) -> None:
     line = command.replace("credimus", '"$0"', 1).replace("MEMBER_DIR", '"$1"', 1)
-    subprocess.run(["sh", "-c", line, os.path.abspath(cluster.binary), member.directory], cwd=cluster.directory, check=True)
+    binary = os.path.abspath(cluster.binary)
+    subprocess.run(["sh", "-c", line, binary, member.directory], cwd=cluster.directory, check=True)
     assert not os.path.exists(os.path.join(cluster.directory, "ran"))
 
 
@@ -30,7 +31,8 @@ def each_kind_of_change_can_be_seconded(cluster: Cluster, key: str) -> None:
         cluster.wait_until(lambda what=what: [a["what"] for a in second.status()["awaiting_vote"]] == [what], what)
         paste(cluster, second, awaited(cluster, second, 1)[0]["command"])
         cluster.settle()
-        assert [([p["name"] for p in a["proposers"]], a["needed"], a["kind"]) for a in awaited(cluster, third, 1)] == [(["m0", "m1"], 3, "group")]
+        one, = awaited(cluster, third, 1)
+        assert ([p["name"] for p in one["proposers"]], one["needed"], one["kind"]) == (["m0", "m1"], 3, "group")
         assert first.status()["awaiting_vote"] == second.status()["awaiting_vote"] == []
 
 
