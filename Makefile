@@ -21,13 +21,21 @@ DEPS   ?= yes
 
 NINJA        = ninja $(if $(JOBS),-j$(JOBS)) -C
 ENSURE       = @test "$(DEPS)" = no || scripts/install-deps
-CONFIGURE    = meson setup --prefix="$(PREFIX)"
 STRICT       = --buildtype=release --werror
 SANITIZED    = --buildtype=debugoptimized -Db_lundef=false
+ASAN         = $(SANITIZED) -Db_sanitize=address,undefined -Dc_args=-fno-sanitize-recover=undefined
 UNIT_ONLY    = --no-suite vectors --no-suite scenario --no-suite cluster --no-suite packaging
 IN_PROCESS   = --no-suite cluster
 # Those that git knows or would add, less what is deleted but not committed yet.
 C_FILES      = git ls-files -co --exclude-standard '*.c' '*.h' | xargs -r ls 2>/dev/null
+
+# $(call configure,FOLDER,OPTIONS[,ENVIRONMENT]) leaves a folder alone that is configured already.
+configure = @test -f $1/build.ninja || $3 meson setup --prefix="$(PREFIX)" $1 $2
+# A plain `make` may have configured the folder without tests.
+define WITH_TESTS
+$(call configure,$(BUILD),--buildtype=release -Dtests=true)
+@! grep -q '^tests = false' $(BUILD)/meson-private/cmd_line.txt || meson configure $(BUILD) -Dtests=true
+endef
 
 export MESON_TESTTHREADS ?= $(JOBS)
 ifeq ($(MESON_TESTTHREADS),)
@@ -39,22 +47,19 @@ endif
 
 all: ## build the binary (build/credimus), installing missing packages first
 	$(ENSURE) build
-	@test -f $(BUILD)/build.ninja || $(CONFIGURE) $(BUILD) --buildtype=release -Dtests=false
+	$(call configure,$(BUILD),--buildtype=release -Dtests=false)
 	@$(NINJA) $(BUILD)
 
 check: ## build and run all tests but the browser's; the last line counts them
 	$(ENSURE) check
-	@test -f $(BUILD)/build.ninja || $(CONFIGURE) $(BUILD) --buildtype=release -Dtests=true
-	@# The folder may have been configured without tests, by a plain `make`.
-	@! grep -q '^tests = false' $(BUILD)/meson-private/cmd_line.txt || meson configure $(BUILD) -Dtests=true
+	$(WITH_TESTS)
 	@$(NINJA) $(BUILD)
 	@$(MAKE) --no-print-directory DEPS=no PLANTED=--short planted-bugs
 	@scripts/run-tests $(BUILD) --no-suite browser
 
 cluster-long: ## run the long network, clock, disk and crash tests (about ten minutes; needs root)
 	$(ENSURE) check
-	@test -f $(BUILD)/build.ninja || $(CONFIGURE) $(BUILD) --buildtype=release -Dtests=true
-	@! grep -q '^tests = false' $(BUILD)/meson-private/cmd_line.txt || meson configure $(BUILD) -Dtests=true
+	$(WITH_TESTS)
 	@$(NINJA) $(BUILD) credimus tests/cluster/credimus-next
 	@CREDIMUS_LONG=yes scripts/run-tests $(BUILD) --suite net --setup=long
 
@@ -63,23 +68,20 @@ blocklists: all ## let eight members follow recorded block lists day by day (min
 
 soak: ## run members under load and random faults for M minutes, checking for leaks (make soak M=60 SEED=7)
 	$(ENSURE) check
-	@test -f $(BUILD)/build.ninja || $(CONFIGURE) $(BUILD) --buildtype=release -Dtests=true
-	@! grep -q '^tests = false' $(BUILD)/meson-private/cmd_line.txt || meson configure $(BUILD) -Dtests=true
+	$(WITH_TESTS)
 	@$(NINJA) $(BUILD) credimus tests/cluster/credimus-next
 	@scripts/soak $(BUILD) $(M) $(SEED)
 
 browser: ## test the web page and its verifier in Chromium, installing what is needed
 	$(ENSURE) browser
-	@test -f $(BUILD)/build.ninja || $(CONFIGURE) $(BUILD) --buildtype=release -Dtests=true
-	@! grep -q '^tests = false' $(BUILD)/meson-private/cmd_line.txt || meson configure $(BUILD) -Dtests=true
+	$(WITH_TESTS)
 	@$(NINJA) $(BUILD) credimus tests/vectors/claims.json
 	@scripts/install-npm $(BUILD)/browser
 	@scripts/run-tests $(BUILD) --suite browser
 
 cometbft: ## test the CometBFT engine with real nodes (half an hour); builds CometBFT unless COMETBFT names the program
 	$(ENSURE) $(if $(COMETBFT),browser,cometbft)
-	@test -f $(BUILD)/build.ninja || $(CONFIGURE) $(BUILD) --buildtype=release -Dtests=true
-	@! grep -q '^tests = false' $(BUILD)/meson-private/cmd_line.txt || meson configure $(BUILD) -Dtests=true
+	$(WITH_TESTS)
 	@$(NINJA) $(BUILD)
 	@scripts/install-npm $(BUILD)/browser
 	@scripts/cometbft $(BUILD)
@@ -115,49 +117,46 @@ lint: ## run all static checks: both compilers, formatting, clang-tidy, floors, 
 
 gcc: ## build everything with gcc, every warning an error
 	$(ENSURE) check
-	@test -f $(BUILD)-gcc/build.ninja || CC=gcc $(CONFIGURE) $(BUILD)-gcc $(STRICT)
+	$(call configure,$(BUILD)-gcc,$(STRICT),CC=gcc)
 	@$(NINJA) $(BUILD)-gcc -k 0
 
 clang: ## build everything with clang, every warning an error (its warnings need no optimiser)
 	$(ENSURE) lint
-	@test -f $(BUILD)-clang/build.ninja || CC=clang $(CONFIGURE) $(BUILD)-clang --buildtype=plain --werror
+	$(call configure,$(BUILD)-clang,--buildtype=plain --werror,CC=clang)
 	@$(NINJA) $(BUILD)-clang -k 0
 
 asan: ## unit, vector and scenario tests under AddressSanitizer and UndefinedBehaviorSanitizer
 	$(ENSURE) check
-	@test -f $(BUILD)-asan/build.ninja || $(CONFIGURE) $(BUILD)-asan $(SANITIZED) \
-	    -Db_sanitize=address,undefined -Dc_args=-fno-sanitize-recover=undefined
+	$(call configure,$(BUILD)-asan,$(ASAN))
 	@$(NINJA) $(BUILD)-asan
 	@scripts/run-tests $(BUILD)-asan $(IN_PROCESS) --setup=long
 
 tsan: ## the same tests under ThreadSanitizer
 	$(ENSURE) check
-	@test -f $(BUILD)-tsan/build.ninja || $(CONFIGURE) $(BUILD)-tsan $(SANITIZED) -Db_sanitize=thread
+	$(call configure,$(BUILD)-tsan,$(SANITIZED) -Db_sanitize=thread)
 	@$(NINJA) $(BUILD)-tsan
 	@scripts/run-tests $(BUILD)-tsan $(IN_PROCESS) --setup=long
 
 valgrind: ## unit tests under valgrind
 	$(ENSURE) tools
-	@test -f $(BUILD)-valgrind/build.ninja || $(CONFIGURE) $(BUILD)-valgrind --buildtype=debugoptimized
+	$(call configure,$(BUILD)-valgrind,--buildtype=debugoptimized)
 	@$(NINJA) $(BUILD)-valgrind
 	@scripts/run-tests $(BUILD)-valgrind $(UNIT_ONLY) --setup=long \
 	    --wrap='valgrind --quiet --error-exitcode=99 --leak-check=full'
 
 fuzz: ## run each fuzz target for T seconds (make fuzz T=60); a crash fails
 	$(ENSURE) tools
-	@test -f $(BUILD)-fuzz/build.ninja || CC=clang $(CONFIGURE) $(BUILD)-fuzz $(SANITIZED) \
-	    -Db_sanitize=address,undefined -Dc_args=-fno-sanitize-recover=undefined -Dfuzz=true -Dtests=false
+	$(call configure,$(BUILD)-fuzz,$(ASAN) -Dfuzz=true -Dtests=false,CC=clang)
 	@$(NINJA) $(BUILD)-fuzz
 	@scripts/fuzz $(BUILD)-fuzz $(T)
 
-model: ## let Spin search the model of the agreement, as it is and with planted bugs (a minute, 1.5 GB)
+model: ## let Spin search the model of the agreement, as it is and with planted bugs (two minutes, 1.5 GB)
 	$(ENSURE) model
 	@scripts/model
 
 sim: ## sweep SEEDS seeds of the simulator over groups of 4 to 25 members, with liars and faults (make sim SEEDS=1000)
 	$(ENSURE) check
-	@test -f $(BUILD)/build.ninja || $(CONFIGURE) $(BUILD) --buildtype=release -Dtests=true
-	@! grep -q '^tests = false' $(BUILD)/meson-private/cmd_line.txt || meson configure $(BUILD) -Dtests=true
+	$(WITH_TESTS)
 	@$(NINJA) $(BUILD) tests/scenario/sweep
 	@scripts/sim $(BUILD)/tests/scenario/sweep --seeds $(SEEDS) $(if $(JOBS),--jobs $(JOBS))
 
@@ -167,14 +166,11 @@ PLANTED ?= $(CANARIES)
 
 planted-bugs: ## plant known bugs, one at a time; the simulator has to find each (half a minute with the build)
 	$(ENSURE) check
-	@test -f $(BUILD)-planted-bugs/build.ninja || $(CONFIGURE) $(BUILD)-planted-bugs --buildtype=release -Dplanted_bugs=true
+	$(call configure,$(BUILD)-planted-bugs,--buildtype=release -Dplanted_bugs=true)
 	@$(NINJA) $(BUILD)-planted-bugs tests/scenario/simulate
 	@scripts/planted-bugs $(BUILD)-planted-bugs/tests/scenario/simulate $(PLANTED) $(if $(JOBS),--jobs $(JOBS))
 
-lab: ## run every attack on the belief and check its bounds (minutes; LABELS=FOLDER adds crowd labels)
-	$(ENSURE) build
-	@test -f $(BUILD)/build.ninja || $(CONFIGURE) $(BUILD) --buildtype=release -Dtests=false
-	@$(NINJA) $(BUILD) credimus
+lab: all ## run every attack on the belief and check its bounds (minutes; LABELS=FOLDER adds crowd labels)
 	@scripts/lab $(BUILD)/credimus $(BUILD) $(LABELS)
 
 format: ## format all C files
