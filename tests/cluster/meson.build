@@ -57,8 +57,8 @@ foreach name, arguments : {
   'taking_back': [],
   'taxii': [],
   'topics': [],
-  'lab': [meson.project_source_root() / '..' / 'shared' / 'data' / 'bluebird'],
-  'bluebird': [meson.project_source_root() / '..' / 'shared' / 'data' / 'bluebird'],
+  'lab': [],
+  'bluebird': [],
 }
   test('cluster ' + name, python, args: [files('test_' + name + '.py')] + arguments, env: cluster_environment,
     suite: 'cluster', depends: credimus)

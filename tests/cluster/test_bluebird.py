@@ -11,10 +11,10 @@ RELIABILITY = 0.7  # what a label is taken to be worth; the same for everybody
 
 
 def main():
-    folder = sys.argv[1]
+    folder = os.environ.get("BLUEBIRD", "")
     labels_path, truth_path = os.path.join(folder, "labels.csv"), os.path.join(folder, "truth.csv")
-    if not os.path.exists(labels_path):
-        print("skipped: the Bluebird data is not here (it is not part of the product)")
+    if not folder:
+        print("skipped: BLUEBIRD names no folder with the Bluebird data (docs/evaluation.md)")
         sys.exit(SKIPPED)
     with open(truth_path) as file:
         rows = list(csv.reader(file))
