@@ -1,5 +1,5 @@
 project('credimus', 'c',
-  version: '0.1.0',
+  version: '0.2.0',
   license: 'Apache-2.0',
   meson_version: '>=1.0.0',
   default_options: ['c_std=c17', 'warning_level=3', 'werror=false', 'buildtype=release', 'b_pie=true', 'b_ndebug=false'])
@@ -26,6 +26,9 @@ if planted_bugs
   # Known bugs for the simulator to find (src/base/planted_bug.h); one at a time, and only when asked for.
   add_project_arguments('-DCREDIMUS_PLANTED_BUGS', language: 'c')
 endif
+
+# The version above is the only copy, but for that in web/openapi.yaml, which a test compares.
+version_argument = '-DCREDIMUS_VERSION="' + meson.project_version() + '"'
 
 source_root = include_directories('src', 'include')
 fs = import('fs')
@@ -56,7 +59,7 @@ threads = dependency('threads')
 subdir('src')
 # Declared here so that it lands at the top of the build folder.
 credimus = executable('credimus', cmd_sources, include_directories: source_root, dependencies: [cmd_dep],
-  c_args: '-DCREDIMUS_VERSION="' + meson.project_version() + '"', install: true)
+  c_args: version_argument, install: true)
 subdir('packaging')
 if get_option('tests')
   subdir('tests')

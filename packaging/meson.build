@@ -1,9 +1,12 @@
 # What a package has beside the binary: manual pages, completions, the unit, dashboard and alert rules.
 # The pages and the completions are written from the table of the subcommands, by programs that are linked with it.
-manual = executable('credimus-manual', '../src/cmd/manual.c', include_directories: source_root, dependencies: [cmd_dep])
+manual = executable('credimus-manual', '../src/cmd/manual.c', include_directories: source_root, dependencies: [cmd_dep],
+  c_args: version_argument)
 manual_sources = meson.current_source_dir() / 'man'
 meson.add_install_script(manual, manual_sources, get_option('mandir') / 'man1')
-install_man('man/credimus.5')
+foreach page : ['credimus.5', 'credimus_batch.3', 'credimus_evidence.3', 'credimus_verify.3']
+  install_man(configure_file(input: 'man' / page, output: page, configuration: {'version': meson.project_version()}))
+endforeach
 
 completion_bash = custom_target('completion-bash', output: 'credimus', command: [credimus, 'completion', 'bash'],
   capture: true, install: true, install_dir: get_option('datadir') / 'bash-completion' / 'completions')
@@ -20,6 +23,7 @@ cometbft_unit = configure_file(input: 'systemd/credimus-cometbft@.service.in', o
   configuration: unit_values, install_dir: unit_dir)
 list_unit = configure_file(input: 'systemd/credimus-list@.service.in', output: 'credimus-list@.service',
   configuration: unit_values + {'datadir': get_option('prefix') / get_option('datadir')}, install_dir: unit_dir)
+install_data('systemd/credimus.sysusers', rename: 'credimus.conf', install_dir: get_option('prefix') / 'lib' / 'sysusers.d')
 install_data('update-list', install_dir: get_option('datadir') / 'credimus', install_mode: 'rwxr-xr-x')
 install_data('systemd/credimus-feed@.timer', 'systemd/credimus-list@.timer', install_dir: unit_dir)
 install_data('monitoring/credimus.rules.yml', 'monitoring/credimus.dashboard.json',
@@ -28,7 +32,10 @@ install_data('proxy/nginx.conf', 'proxy/Caddyfile', install_dir: get_option('dat
 
 # Laid out as in the repository, so that the quick starts and the links between the pages work there too.
 doc_dir = get_option('datadir') / 'doc' / 'credimus'
-install_data('../README.md', '../CHANGELOG.md', '../CONTRIBUTING.md', install_dir: doc_dir, install_tag: 'doc')
 foreach folder : ['docs', 'examples']
   install_subdir(meson.project_source_root() / folder, install_dir: doc_dir, install_tag: 'doc')
+endforeach
+foreach file : ['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md', 'model/README.md', 'web/openapi.yaml',
+  'src/agreement/README.md', 'src/calibration/README.md']
+  install_data('..' / file, install_dir: doc_dir / fs.parent(file), install_tag: 'doc')
 endforeach

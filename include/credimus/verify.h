@@ -237,6 +237,8 @@ const char *credimus_verify_text(int reason);
 /* Returns the name of an error code, such as "BELOW_THRESHOLD". Names are stable across versions, but codes are not.
  * The string is static and never NULL. */
 const char *credimus_reason_name(int reason);
+/* Returns the release of the library that is loaded, as MAJOR.MINOR.PATCH. The string is static and never NULL. */
+const char *credimus_version(void);
 
 #ifdef __cplusplus
 }

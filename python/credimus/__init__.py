@@ -32,6 +32,7 @@ from ._errors import (
 )
 from ._events import Event, Events
 from ._evidence import Evidence
+from ._library import version as _version
 from ._member import Member
 from ._rounds import Round
 from ._topics import Found, Overlap, Proposal, Source, Topic
@@ -47,6 +48,8 @@ from ._verify import (
     verify_list,
     verify_receipt,
 )
+
+__version__ = _version
 
 __all__ = [
     "Ack", "Amount", "BadAnswer", "Belief", "CertifiedEntry", "CertifiedList", "CertifiedTerms", "CertifiedTopic",

@@ -132,3 +132,5 @@ library.credimus_receipt_signer.argtypes = (*BUFFER * 3, POINTER(Handover), c_si
 library.credimus_genesis_read.argtypes = (*BUFFER * 2, POINTER(c_size_t))
 library.credimus_verify_text.argtypes = (c_int,)
 library.credimus_verify_text.restype = c_char_p
+library.credimus_version.restype = c_char_p
+version: str = library.credimus_version().decode()

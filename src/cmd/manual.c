@@ -196,7 +196,7 @@ static FILE *manual_open_page(const char *folder, const char *name) {
     if (out == NULL) manual_fail("cannot write", path);
     (void)fprintf(out, ".Dd %s\n.Dt ", MANUAL_DATE);
     for (const char *at = name; *at != '\0'; at++) (void)fputc(toupper((unsigned char)*at), out);
-    (void)fprintf(out, " 1\n.Os\n.Sh NAME\n.Nm %s\n", name);
+    (void)fprintf(out, " 1\n.Os Credimus " CREDIMUS_VERSION "\n.Sh NAME\n.Nm %s\n", name);
     return out;
 }
 

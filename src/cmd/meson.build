@@ -44,6 +44,6 @@ cmd_deps = [compiler.find_library('m', required: false), base_dep, crypto_dep, c
   verifier_dep, machine_dep, ledger_dep, node_dep, sim_dep, lab_dep, exchange_dep, jansson, curl, libuv,
   transport_dep, abci_dep, client_dep, import_dep, fit_dep, sqlite]
 cmd_lib = static_library('cmd', cmd_library_sources, include_directories: source_root, dependencies: cmd_deps,
-  c_args: '-DCREDIMUS_VERSION="' + meson.project_version() + '"')
+  c_args: version_argument)
 cmd_dep = declare_dependency(link_with: cmd_lib, include_directories: source_root, dependencies: cmd_deps)
 cmd_sources = files('main.c')

@@ -107,6 +107,7 @@ struct http_kept {
 struct http_peer {
     const char *trouble;    /* why it is down (web/openapi.yaml); NULL if it is up or the reason is unknown */
     const char *address;    /* the address it announced, or NULL; printable ASCII, borrowed until the next call */
+    const char *version;    /* the release it claims, or NULL; needs no escaping, and is borrowed likewise */
     bool knows_clock;       /* the next one is known */
     int64_t clock_ahead_us; /* how far its clock was ahead of this one's when they linked */
 };

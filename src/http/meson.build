@@ -19,5 +19,5 @@ http_lib = static_library('http', page_files,
   'server.c', 'situation.c', 'snapshots.c', 'status.c', 'stream.c', 'taxii.c', 'taxii_head.c', 'topics.c', 'lookup.c',
   'portions.c', 'waiting.c', 'writes.c',
   'list_file.c', 'rounds.c', 'stances.c',
-  include_directories: source_root, dependencies: http_needs)
+  include_directories: source_root, dependencies: http_needs, c_args: version_argument)
 http_dep = declare_dependency(link_with: http_lib, include_directories: source_root, dependencies: http_needs)

@@ -286,6 +286,22 @@ void metrics_put(struct text *text, struct replica *replica, struct replica_time
     metrics_put_members(text, replica, now, http->started_us);
 }
 
+void metrics_put_versions(struct text *text, struct replica *replica, const struct http_backend *backend) {
+    const struct roster *roster = replica_roster(replica);
+    metrics_put_head(text, "build_info", "gauge", "1, with this member's release as a label.");
+    text_put_text(text, "credimus_build_info{version=\"" CREDIMUS_VERSION "\"} 1\n");
+    metrics_put_head(text, "peer_build_info", "gauge",
+                     "1, with the release that the member claimed last as a label.");
+    for (uint32_t member = 0; backend->peer != NULL && member < roster->members; member++) {
+        struct http_peer peer = {0};
+        if (roster_has(roster, member)) backend->peer(backend->context, member, &peer);
+        if (peer.version == NULL) continue;
+        text_format(text, "credimus_peer_build_info{member=\"%" PRIu32 "\",name=\"", member);
+        metrics_put_label(text, roster->names[member]);
+        text_format(text, "\",version=\"%s\"} 1\n", peer.version);
+    }
+}
+
 void metrics_put_topics(struct text *text, struct replica *replica, const struct objectors *objectors) {
     static const char *const by_topic[][2] = {
         {"topic_subjects", "Subjects that somebody reports on."},

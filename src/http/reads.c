@@ -68,6 +68,7 @@ void reads_handle_metrics(struct request *request) {
     struct http_kept kept = http_kept(http);
     struct text text = {0};
     metrics_put(&text, http_replica(http), http_now(http), http_metrics(http), &kept);
+    metrics_put_versions(&text, http_replica(http), http_backend(http));
     metrics_put_topics(&text, http_replica(http), stances_objectors(http));
     rounds_put_metrics(&text, http);
     answer_text(request, MHD_HTTP_OK, "text/plain; version=0.0.4; charset=utf-8", &text);

@@ -23,6 +23,8 @@ static void status_put_way(struct text *text, const struct http_backend *backend
     status_put_text_or_null(text, peer.trouble);
     text_put_text(text, ", \"address\": ");
     status_put_text_or_null(text, peer.address);
+    text_put_text(text, ", \"version\": ");
+    status_put_text_or_null(text, peer.version);
     if (peer.knows_clock)
         text_format(text, ", \"clock_ahead_ms\": %" PRId64, peer.clock_ahead_us / 1000);
     else
@@ -143,6 +145,7 @@ static void status_put(struct text *text, const struct index *index, const struc
     text_format(text, ", \"epoch\": %" PRIu64 ", \"view\": %" PRIu64 ", \"rules\": %" PRIu32, status.epoch,
                 status.view, roster->rules);
     render_rules_known(text, RULES_NEWEST);
+    text_put_text(text, ", \"version\": \"" CREDIMUS_VERSION "\"");
     text_format(text, ", \"height\": %" PRIu64 ", \"root\": ", machine_height(machine));
     text_put_hex(text, checkpoint.root.bytes, HASH_BYTES);
     text_format(text, ", \"final_height\": %" PRIu64 ", \"agreed_height\": %" PRIu64, status.certified_height,

@@ -32,5 +32,5 @@ import_lib = static_library('import',
   'upload.c',
   'vote.c',
   include_directories: source_root, dependencies: import_deps,
-  c_args: '-DCREDIMUS_VERSION="' + meson.project_version() + '"')
+  c_args: version_argument)
 import_dep = declare_dependency(link_with: import_lib, include_directories: source_root, dependencies: import_deps)

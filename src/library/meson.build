@@ -1,7 +1,7 @@
 # libcredimus: the public headers as a shared and as a static library. Inside the house its sources are a room like any other,
 # so that tests can link them; what is installed shows no name but credimus_*, and brings a check_failed of its own.
-library_sources = files('evidence.c', 'genesis.c', 'receipt.c', 'verify.c')
-library_lib = static_library('library', library_sources,
+library_sources = files('evidence.c', 'genesis.c', 'receipt.c', 'verify.c', 'version.c')
+library_lib = static_library('library', library_sources, c_args: version_argument,
   include_directories: source_root,
   dependencies: [verifier_dep])
 library_dep = declare_dependency(link_with: library_lib, include_directories: source_root,
@@ -23,7 +23,7 @@ libcredimus = shared_library('credimus', kwargs: libcredimus_recipe, version: me
 
 # One object with everything that the public functions reach and nothing else, its inner names made local: an archive can't
 # hide them in another way.
-libcredimus_whole = static_library('credimus_whole', library_sources, 'check.c',
+libcredimus_whole = static_library('credimus_whole', library_sources, 'check.c', c_args: version_argument,
   include_directories: source_root,
   dependencies: [verifier_dep])
 libcredimus_static = custom_target('libcredimus.a',
@@ -37,5 +37,3 @@ import('pkgconfig').generate(libcredimus,
   name: 'credimus', filebase: 'credimus',
   description: 'Check verdicts of a Credimus group offline; build and sign evidence',
   requires_private: ['libsodium', 'libcrypto'])
-install_man('../../packaging/man/credimus_batch.3', '../../packaging/man/credimus_evidence.3',
-  '../../packaging/man/credimus_verify.3')

@@ -134,7 +134,8 @@ void node_peer(void *context, uint32_t member, struct http_peer *ret_peer) {
     *ret_peer = (struct http_peer){.trouble = peer_info_trouble(&info, &node->config->chain),
                                    .knows_clock = info.has_words,
                                    .clock_ahead_us = info.ahead_us,
-                                   .address = peer_info_address(&info)};
+                                   .address = peer_info_address(&info),
+                                   .version = info.version[0] != '\0' ? info.version : NULL};
 }
 
 void node_note_peer_info(const struct node *node, uint32_t member) {

@@ -27,7 +27,7 @@ node_witness_dep = declare_dependency(link_with: node_witness_lib, include_direc
 node_lib = static_library('node', 'peer_info.c', 'announce.c', 'arrival.c', 'certificate.c', 'founding.c', 'health.c', 'idle.c', 'indexing.c', 'list_copies.c', 'files.c', 'marks.c', 'mending.c', 'members.c', 'node.c', 'old_key.c', 'scrub.c', 'ports.c', 'receipt.c', 'reload.c', 'replaced.c', 'restore.c', 'service.c', 'snapshots.c', 'trace.c',
   'cometbft/bridge.c', 'cometbft/consensus.c', 'cometbft/handshake.c', 'cometbft/muting.c',
   'cometbft/state_sync.c', 'cometbft/validators.c',
-  c_args: '-DCREDIMUS_VERSION="' + meson.project_version() + '"',
+  c_args: version_argument,
   include_directories: source_root, dependencies: [node_config_dep, node_commitment_dep, node_turn_dep, node_witness_dep, ledger_dep, transport_dep, http_dep, replica_dep, verifier_dep, exchange_dep, libuv])
 node_dep = declare_dependency(link_with: node_lib, include_directories: source_root,
   dependencies: [node_config_dep, node_commitment_dep, node_turn_dep, node_witness_dep, ledger_dep, transport_dep, http_dep, replica_dep, verifier_dep, exchange_dep, libuv])

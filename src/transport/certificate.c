@@ -30,7 +30,8 @@ static bool certificate_set_name(X509 *certificate) {
     X509_NAME *name = X509_get_subject_name(certificate);
     (void)snprintf(rules, sizeof rules, "%s%d", rules_prefix, RULES_NEWEST);
     return name != NULL && x509_add_name(name, "CN", common_name) && x509_add_name(name, "O", rules) &&
-           x509_add_name(name, "OU", early_votes) && X509_set_issuer_name(certificate, name) == 1;
+           x509_add_name(name, "OU", early_votes) && x509_add_name(name, "description", CREDIMUS_VERSION) &&
+           X509_set_issuer_name(certificate, name) == 1;
 }
 
 /* Parses "rules 12": a few digits with no sign, space or leading zero. */
@@ -61,6 +62,17 @@ uint32_t certificate_rules(const X509 *certificate) {
 
 bool certificate_early_votes(const X509 *certificate) {
     return slice_equal(x509_subject(certificate, NID_organizationalUnitName), slice_of_text(early_votes));
+}
+
+void certificate_version(const X509 *certificate, char ret_version[CERTIFICATE_VERSION_BYTES]) {
+    static const char allowed[] = "0123456789.+-abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
+    struct slice text = x509_subject(certificate, NID_description);
+    ret_version[0] = '\0';
+    if (text.bytes == 0 || text.bytes >= CERTIFICATE_VERSION_BYTES || text.data[0] < '0' || text.data[0] > '9')
+        return;
+    memcpy(ret_version, text.data, text.bytes);
+    ret_version[text.bytes] = '\0';
+    if (strspn(ret_version, allowed) != text.bytes) ret_version[0] = '\0';
 }
 
 /* Digits of the time, a space, the words. */

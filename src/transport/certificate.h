@@ -4,6 +4,8 @@
  * The organisation advertises the newest supported rules (base/rules.h): "rules 2". The first release has no such field
  * and ignores it, whereas it would refuse an unknown frame.
  *
+ * The description is the owner's release. It is no part of the comment, whose end earlier releases take for an address.
+ *
  * The comment holds the owner's clock and self-description: "1767323045000006 words". It only helps operators diagnose
  * connection problems. */
 #ifndef TRANSPORT_CERTIFICATE_H
@@ -20,7 +22,7 @@
  */
 EVP_PKEY *certificate_key(const uint8_t secret[SECRET_BYTES]);
 
-enum { CERTIFICATE_WORDS_BYTES = 512 };
+enum { CERTIFICATE_WORDS_BYTES = 512, CERTIFICATE_VERSION_BYTES = 32 };
 
 /* `words` are printable ASCII, shorter than CERTIFICATE_WORDS_BYTES. NULL when OpenSSL refuses. Freed by X509_free. */
 X509 *certificate_make(EVP_PKEY *key, uint64_t wall_us, const char *words);
@@ -29,6 +31,8 @@ X509 *certificate_make(EVP_PKEY *key, uint64_t wall_us, const char *words);
 uint32_t certificate_rules(const X509 *certificate);
 /* Whether its organisational unit says "early votes": the owner copes with votes that are not durable yet. */
 bool certificate_early_votes(const X509 *certificate);
+/* The release that the owner claims: a digit, then letters, digits, '.', '+' and '-'. Empty if it is anything else. */
+void certificate_version(const X509 *certificate, char ret_version[CERTIFICATE_VERSION_BYTES]);
 
 /* Parses the comment of any certificate; false if absent or malformed. The words are printable ASCII. */
 bool certificate_comment(const X509 *certificate, uint64_t *ret_wall_us, char ret_words[CERTIFICATE_WORDS_BYTES]);

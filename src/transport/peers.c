@@ -165,6 +165,7 @@ static void peers_read_info(struct transport_peer *peer, const struct link *link
     struct transport_peer_info *info = &peer->info;
     info->trouble = TROUBLE_NONE;
     info->has_words = tls_peer_words(link->session, &info->ahead_us, info->words);
+    tls_peer_version(link->session, info->version);
 }
 
 void peers_on_link_up(struct link *link) {

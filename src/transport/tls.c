@@ -155,6 +155,12 @@ bool tls_peer_early_votes(const SSL *session) {
     return certificate != NULL && certificate_early_votes(certificate);
 }
 
+void tls_peer_version(const SSL *session, char ret_version[CERTIFICATE_VERSION_BYTES]) {
+    const X509 *certificate = SSL_get0_peer_certificate(session);
+    ret_version[0] = '\0';
+    if (certificate != NULL) certificate_version(certificate, ret_version);
+}
+
 bool tls_peer_words(const SSL *session, int64_t *ret_ahead_us, char ret_words[CERTIFICATE_WORDS_BYTES]) {
     const X509 *certificate = SSL_get0_peer_certificate(session);
     uint64_t theirs, own = tls_wall_us();

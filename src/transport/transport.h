@@ -126,7 +126,7 @@ enum status transport_set_identity(struct transport *transport, const uint8_t *s
 
 /* Sets the self-description that new connections show to the peer's operator: printable ASCII, truncated to
  * TRANSPORT_WORDS_BYTES - 1. */
-enum { TRANSPORT_WORDS_BYTES = 512 };
+enum { TRANSPORT_WORDS_BYTES = 512, TRANSPORT_VERSION_BYTES = 32 };
 void transport_set_words(struct transport *transport, const char *words);
 
 /* Why there is no link to a member. */
@@ -145,6 +145,7 @@ struct transport_peer_info {
     bool has_words;                    /* the next two are those of the last link */
     int64_t ahead_us;                  /* how far its clock was ahead of this one's, less the time of the handshake */
     char words[TRANSPORT_WORDS_BYTES]; /* its self-description */
+    char version[TRANSPORT_VERSION_BYTES]; /* the release it claimed last, safe in any output; empty if none */
 };
 /* All zeros for a non-member. */
 void transport_peer_info(const struct transport *transport, uint32_t member, struct transport_peer_info *ret_info);

@@ -33,6 +33,21 @@ def stale_since(member: Member, path: str) -> str | None:
         return reply.getheader("Credimus-Stale-Since")
 
 
+def versions_are_shown(cluster: Cluster, member: Member) -> None:
+    version = cluster.run("--version").split()[1]
+    cluster.await_links(cluster.members)
+    status = member.status()
+    assert {status["version"], *(peer["version"] for peer in status["peers"])} == {version}, status
+    for more in ((), ("--cluster",)):
+        assert cluster.run("status", member.directory, *more).count(f" {version}") == len(cluster.members), more
+    with urllib.request.urlopen("http://" + member.config["api"] + "/metrics", timeout=60) as reply:
+        told = [line for line in reply.read().decode().splitlines() if "build_info{" in line]
+    assert told == [f'credimus_build_info{{version="{version}"}} 1'] + [
+        f'credimus_peer_build_info{{member="{peer["member"]}",name="{peer["name"]}",version="{version}"}} 1'
+        for peer in status["peers"]
+    ], told
+
+
 def answers_show_their_age(cluster: Cluster, member: Member, question: str, cut_us: float) -> None:
     since_us = member.show(question, "final")["stale_since_us"]
     assert cut_us - 5e6 < since_us < time.time() * 1e6 - 4e6, (cut_us, since_us)
@@ -51,6 +66,7 @@ def main() -> None:
     with Cluster(4) as cluster:
         first, *others = cluster.members
         cluster.wait_until(lambda: all(readiness(m) == (200, []) for m in cluster.members), "all is well")
+        versions_are_shown(cluster, first)
         # A member that is still asking the others after its start would pass for one that forgot.
         for member in cluster.members:
             member.ask(title=f"Is m{member.number} signing?", hypotheses=["yes", "no"], mode="pool")

@@ -78,6 +78,10 @@ def replace(cluster: Mixed, member: Member, loads: list[Load], number: int) -> N
     cluster.wait_until(
         lambda: all(peer["link"] for other in cluster.members for peer in other.status()["peers"]), "all are linked"
     )
+    for other in cluster.members:
+        for peer in other.status()["peers"]:
+            assert peer.get("address", "") is not None or peer["member"] not in cluster.new, peer
+            assert bool(peer.get("version")) == ({other.number, peer["member"]} <= cluster.new), peer
 
 
 def goes_back(cluster: Mixed, member: Member) -> None:

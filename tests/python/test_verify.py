@@ -3,6 +3,7 @@
 import ctypes
 import inspect
 import json
+import os
 import re
 import subprocess
 import tempfile
@@ -76,6 +77,10 @@ class Verify(unittest.TestCase):
             subprocess.run(
                 ["cc", "-fsyntax-only", "-include", SOURCE / "include/credimus/verify.h", file.name], check=True
             )
+
+    def test_the_module_has_the_version_of_the_program(self) -> None:
+        said = subprocess.check_output([os.environ["CREDIMUS"], "--version"], text=True)
+        self.assertEqual(f"credimus {credimus.__version__}\n", said)
 
     def test_the_module_is_typed_and_documented(self) -> None:
         self.assertTrue(Path(credimus.__file__).with_name("py.typed").exists())

@@ -69,6 +69,11 @@ static void status_print_room(const json_t *room) {
     (void)putchar('\n');
 }
 
+/* Releases before 0.2.0 don't say. */
+static const char *status_version(const json_t *member, char ret_text[NAME_BYTES]) {
+    return screen_cleaned(reply_text(member, "version", "?"), ret_text, NAME_BYTES);
+}
+
 static void status_print_member(const struct client *client, const json_t *status) {
     char name[NAME_BYTES];
     bool is_member = json_is_true(json_object_get(status, "is_member"));
@@ -79,6 +84,7 @@ static void status_print_member(const struct client *client, const json_t *statu
     if (!is_member)
         (void)printf(
             "  NOT A MEMBER in this epoch: its key is not in the roster, so it follows the log but signs nothing\n");
+    (void)printf("  version %s, rules %lld\n", status_version(status, name), reply_whole(status, "rules"));
     (void)printf("  chain %s\n", reply_text(status, "chain", "?"));
     (void)printf("  epoch %lld, view %lld, height %lld, certified %lld at threshold %s\n",
                  reply_whole(status, "epoch"), reply_whole(status, "view"), reply_whole(status, "height"),
@@ -118,7 +124,8 @@ static void print_troubles(const struct client *client, const json_t *status) {
 static void print_peers(const json_t *status) {
     json_t *peers = json_object_get(status, "peers");
     json_t *lanes = json_object_get(status, "lanes");
-    (void)printf("  %-20s %-6s %8s %8s %8s  %s\n", "PEER", "LINK", "HEARD", "HEIGHT", "FINAL", "LANE");
+    (void)printf("  %-20s %-6s %8s %8s %8s  %-8s %s\n", "PEER", "LINK", "HEARD", "HEIGHT", "FINAL", "VERSION",
+                 "LANE");
     for (size_t i = 0; i < json_array_size(peers); i++) {
         const json_t *peer = json_array_get(peers, i);
         const json_t *lane = find_lane(lanes, reply_whole(peer, "member"));
@@ -132,9 +139,9 @@ static void print_peers(const json_t *status) {
         } else {
             (void)printf("%8s", "never");
         }
-        (void)printf(" %8lld %8lld  %lld of %lld executed%s\n", reply_whole(peer, "height"),
-                     reply_whole(peer, "final_height"), batches_of(lane, "committed_seq"), batches_of(lane, "seq"),
-                     json_is_true(json_object_get(lane, "forked")) ? ", forked" : "");
+        (void)printf(" %8lld %8lld  %-8s %lld of %lld executed%s\n", reply_whole(peer, "height"),
+                     reply_whole(peer, "final_height"), status_version(peer, name), batches_of(lane, "committed_seq"),
+                     batches_of(lane, "seq"), json_is_true(json_object_get(lane, "forked")) ? ", forked" : "");
     }
 }
 
@@ -227,20 +234,22 @@ static void ask_member(const struct invocation *invocation, const char *director
 }
 
 static void print_rows(const struct cluster *cluster) {
-    (void)printf("%-16s %-21s %8s %8s %8s  %-16s  %s  %-10s %s\n", "MEMBER", "API", "VIEW", "HEIGHT", "FINAL", "ROOT",
-                 "LINKS ", "LEVEL", "MISBEHAVED");
+    (void)printf("%-16s %-21s %8s %8s %8s  %-16s  %s  %-10s %-8s %s\n", "MEMBER", "API", "VIEW", "HEIGHT", "FINAL",
+                 "ROOT", "LINKS ", "LEVEL", "VERSION", "MISBEHAVED");
     for (uint32_t i = 0; i < cluster->count; i++) {
         const struct status_row *row = &cluster->rows[i];
         const json_t *status = row->reply.json;
+        char version[NAME_BYTES];
         (void)printf("%-16.16s ", row->name);
         if (status == NULL) {
             (void)printf("%s\n", row->problem.text);
             continue;
         }
-        (void)printf("%-21s %8lld %8lld %8lld  %-16.16s  %zu of %zu  %-10s %lld\n", row->api,
+        (void)printf("%-21s %8lld %8lld %8lld  %-16.16s  %zu of %zu  %-10s %-8s %lld\n", row->api,
                      reply_whole(status, "view"), reply_whole(status, "height"), reply_whole(status, "final_height"),
                      reply_text(status, "root", "?"), links_up(status),
                      json_array_size(json_object_get(status, "peers")), reply_text(status, "level", "?"),
+                     status_version(status, version),
                      causes_proofs_against(cluster->witnesses, cluster->reached, row->member));
     }
 }

@@ -120,12 +120,47 @@ static void names_of_others_then_the_first_rules_unless_they_have_a_number(void 
     X509_free(nameless);
 }
 
+static void a_version_that_could_harm_an_output_is_dropped(void **state) {
+    static const struct {
+        const char *text;
+        int bytes;
+        bool is_good;
+    } rows[] = {
+        {"0.2.0", -1, true},
+        {"10.0.1-rc.1+Build", -1, true},
+        {"1234567890123456789012345678901", -1, true},
+        {"12345678901234567890123456789012", -1, false},
+        {"-1", -1, false},
+        {"1\0002", 3, false},
+        {"1\"} 1", -1, false},
+        {"1\n", -1, false},
+        {"1\x1b[2J", -1, false},
+        {"1<b>", -1, false},
+        {"1\xc3\xa9", -1, false},
+    };
+    char version[CERTIFICATE_VERSION_BYTES];
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        X509 *certificate = X509_new();
+        certificate_version(certificate, version);
+        assert_string_equal(version, "");
+        assert_int_equal(X509_NAME_add_entry_by_NID(X509_get_subject_name(certificate), NID_description,
+                                                    V_ASN1_UTF8STRING, (const unsigned char *)rows[i].text,
+                                                    rows[i].bytes, -1, 0),
+                         1);
+        certificate_version(certificate, version);
+        assert_string_equal(version, rows[i].is_good ? rows[i].text : "");
+        X509_free(certificate);
+    }
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(own_certificate_then_the_newest_rules_of_this_release),
         cmocka_unit_test(own_certificate_then_its_time_and_words),
         cmocka_unit_test(comments_of_others_then_none_unless_in_this_form),
         cmocka_unit_test(names_of_others_then_the_first_rules_unless_they_have_a_number),
+        cmocka_unit_test(a_version_that_could_harm_an_output_is_dropped),
     };
     return cmocka_run_group_tests_name("certificate", tests, NULL, NULL);
 }
