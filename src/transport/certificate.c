@@ -64,7 +64,7 @@ bool certificate_early_votes(const X509 *certificate) {
     return slice_equal(x509_subject(certificate, NID_organizationalUnitName), slice_of_text(early_votes));
 }
 
-void certificate_version(const X509 *certificate, char ret_version[CERTIFICATE_VERSION_BYTES]) {
+void certificate_release(const X509 *certificate, char ret_version[CERTIFICATE_VERSION_BYTES]) {
     static const char allowed[] = "0123456789.+-abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
     struct slice text = x509_subject(certificate, NID_description);
     ret_version[0] = '\0';

@@ -32,7 +32,7 @@ uint32_t certificate_rules(const X509 *certificate);
 /* Whether its organisational unit says "early votes": the owner copes with votes that are not durable yet. */
 bool certificate_early_votes(const X509 *certificate);
 /* The release that the owner claims: a digit, then letters, digits, '.', '+' and '-'. Empty if it is anything else. */
-void certificate_version(const X509 *certificate, char ret_version[CERTIFICATE_VERSION_BYTES]);
+void certificate_release(const X509 *certificate, char ret_version[CERTIFICATE_VERSION_BYTES]);
 
 /* Parses the comment of any certificate; false if absent or malformed. The words are printable ASCII. */
 bool certificate_comment(const X509 *certificate, uint64_t *ret_wall_us, char ret_words[CERTIFICATE_WORDS_BYTES]);

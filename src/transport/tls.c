@@ -158,7 +158,7 @@ bool tls_peer_early_votes(const SSL *session) {
 void tls_peer_version(const SSL *session, char ret_version[CERTIFICATE_VERSION_BYTES]) {
     const X509 *certificate = SSL_get0_peer_certificate(session);
     ret_version[0] = '\0';
-    if (certificate != NULL) certificate_version(certificate, ret_version);
+    if (certificate != NULL) certificate_release(certificate, ret_version);
 }
 
 bool tls_peer_words(const SSL *session, int64_t *ret_ahead_us, char ret_words[CERTIFICATE_WORDS_BYTES]) {

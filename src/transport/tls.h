@@ -59,7 +59,7 @@ bool tls_peer_early_votes(const SSL *session);
 /* The peer's clock lead at the start of the handshake, minus its duration, and the peer's self-description. False if it
  * sent none. */
 bool tls_peer_words(const SSL *session, int64_t *ret_ahead_us, char ret_words[CERTIFICATE_WORDS_BYTES]);
-/* As certificate_version. */
+/* As certificate_release. */
 void tls_peer_version(const SSL *session, char ret_version[CERTIFICATE_VERSION_BYTES]);
 
 /* Whether a finished handshake agreed on this protocol by name (ALPN, RFC 7301). */

@@ -33,7 +33,7 @@ def links_lead_to_installed_files(files: dict[Path, Path]) -> None:
         for link in re.findall(r"\]\((?![a-z]+:)([^)#\s]+)", source.read_text())
     ]
     assert len(links) > 100, links
-    assert set(links) <= set(files), f"link to these, or install them in packaging/meson.build: {set(links) - set(files)}"
+    assert set(links) <= set(files), f"not installed by packaging/meson.build: {set(links) - set(files)}"
 
 
 def all_name_one_version(files: dict[Path, Path]) -> None:

@@ -142,13 +142,13 @@ static void a_version_that_could_harm_an_output_is_dropped(void **state) {
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         X509 *certificate = X509_new();
-        certificate_version(certificate, version);
+        certificate_release(certificate, version);
         assert_string_equal(version, "");
         assert_int_equal(X509_NAME_add_entry_by_NID(X509_get_subject_name(certificate), NID_description,
                                                     V_ASN1_UTF8STRING, (const unsigned char *)rows[i].text,
                                                     rows[i].bytes, -1, 0),
                          1);
-        certificate_version(certificate, version);
+        certificate_release(certificate, version);
         assert_string_equal(version, rows[i].is_good ? rows[i].text : "");
         X509_free(certificate);
     }
