@@ -1,8 +1,10 @@
 """HTTP to one member. The token goes to that member only: no proxy is used and no redirect is followed."""
 
+import hashlib
 import json
 import os
 import re
+import ssl
 from collections.abc import Mapping
 from contextlib import suppress
 from http import HTTPStatus
@@ -37,37 +39,51 @@ def decode(data: bytes, kind: type[Answer]) -> Answer:
         raise BadAnswer(f"this is not an answer of a Credimus member: {why}") from why
 
 
-def locate(where: FilePath | None, token: str | None, token_file: FilePath | None) -> tuple[str, str | None]:
-    """The member's URL and the token for it, found as the command line finds them."""
+def locate(
+    where: FilePath | None, token: str | None, token_file: FilePath | None
+) -> tuple[str, str | None, Path | None]:
+    """The member's URL, the token for it and the file of its certificate, found as the command line finds them."""
     place = os.fspath(where or os.environ.get("CREDIMUS_MEMBER", ""))
     if not place:
         raise ValueError("name a member's directory or URL, or set CREDIMUS_MEMBER")
     if place.startswith(("http://", "https://")):
-        url, usual = place.rstrip("/"), os.environ.get("CREDIMUS_TOKEN_FILE")
+        url, served, usual = place.rstrip("/"), None, os.environ.get("CREDIMUS_TOKEN_FILE")
     else:
         files = (os.path.join(place, name) for name in ("token", "token-write", "token-read"))
-        url, usual = _configured_url(Path(place)), next((file for file in files if os.access(file, os.R_OK)), None)
+        url, served = _configured(Path(place).absolute())
+        usual = next((file for file in files if os.access(file, os.R_OK)), None)
     if token is None and (file := token_file or usual):
         token = Path(file).read_text(encoding="utf-8-sig", errors="replace")
     if token is not None and not re.fullmatch(r"[0-9a-fA-F]{64}", token := token.strip()):
         raise ValueError("a token is 64 hex digits; pass the name of a token's file as token_file")
-    return url, token
+    return url, token, served
 
 
-def _configured_url(directory: Path) -> str:
+def _configured(directory: Path) -> tuple[str, Path | None]:
+    served = directory / "tls.served"
     try:
-        return f"http://{json.loads((directory / 'config.json').read_bytes())['api']}"
+        config = json.loads((directory / "config.json").read_bytes())
+        if "tls" in config or served.exists():
+            return f"https://{config['api']}", served
+        return f"http://{config['api']}", None
     except (FileNotFoundError, NotADirectoryError, ValueError, KeyError, TypeError) as why:
         raise ValueError(f"{directory} is neither an http(s) URL nor a directory with a member's config.json") from why
 
 
 class Connection:
-    """A pool of connections to one member, safe to share between threads."""
+    """A pool of connections to one member, safe to share between threads.
 
-    def __init__(self, url: str, token: str | None, ca_file: FilePath | None, timeout: float) -> None:
+    With `served`, the member must present the very certificate that it has announced in that file."""
+
+    def __init__(
+        self, url: str, token: str | None, served: Path | None, ca_file: FilePath | None, timeout: float
+    ) -> None:
+        ca_file = ca_file or os.environ.get("CREDIMUS_CA_FILE") or None
         self.url = url
         self.timeout = timeout
         self.pool = urllib3.PoolManager(maxsize=8, ca_certs=ca_file and os.fspath(ca_file))
+        self._served = served
+        self._pinned = ""
         self._headers = {"Content-Type": "application/json"} | ({"Authorization": f"Bearer {token}"} if token else {})
 
     def fetch(self, path: str, query: Fields, body: object = None) -> bytes:
@@ -87,6 +103,8 @@ class Connection:
         timeout: float | None = None,
     ) -> urllib3.BaseHTTPResponse:
         """A successful response whose body has not been read yet."""
+        if self._served:
+            self._pin(self._served)
         try:
             response = self.pool.request(
                 "GET" if body is None else "POST",
@@ -104,6 +122,16 @@ class Connection:
         if response.status >= HTTPStatus.MULTIPLE_CHOICES:
             raise self._failure(response)
         return response
+
+    def _pin(self, served: Path) -> None:
+        """The file is read for each request, since the member may have renewed its certificate."""
+        try:
+            certificate = ssl.PEM_cert_to_DER_cert(served.read_text().partition("-----BEGIN PUBLIC KEY")[0])
+        except (OSError, ValueError) as why:
+            raise Unreachable(f"the member has not started with TLS: {why}") from why
+        if (fingerprint := hashlib.sha256(certificate).hexdigest()) != self._pinned:
+            self.pool = urllib3.PoolManager(maxsize=8, cert_reqs="CERT_NONE", assert_fingerprint=fingerprint)
+            self._pinned = fingerprint
 
     def _read(self, response: urllib3.BaseHTTPResponse) -> bytes:
         answer = bytearray()

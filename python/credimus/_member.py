@@ -28,7 +28,7 @@ class Member:
         where: The member's directory, or the URL of its API. Default: $CREDIMUS_MEMBER.
         token: The token itself.
         token_file: A file with the token. Default: the directory's own, or for a URL $CREDIMUS_TOKEN_FILE.
-        ca_file: The authorities to trust for an https URL, instead of the system's.
+        ca_file: The authorities to trust for an https URL, instead of the system's. Default: $CREDIMUS_CA_FILE.
         timeout: How long the member may stay silent during a request.
     """
 

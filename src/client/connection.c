@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <unistd.h>
 
 #include "base/check.h"
 #include "crypto/secret.h"
@@ -25,6 +26,8 @@ struct client {
     char base[URL_BYTES / 2]; /* what comes before each path */
     bool is_url;              /* there is no directory */
     bool has_met;
+    char error[CURL_ERROR_SIZE];
+    char trust[CONFIG_RESOLVED_BYTES]; /* the file of authorities, or the directory's TLS_SERVED_FILE; empty: none */
 };
 
 size_t reply_append(char **text, size_t *bytes, size_t bytes_max, struct slice piece) {
@@ -75,13 +78,15 @@ enum status client_at_directory(const void *owner, const char *directory, client
         free(client);
         return status;
     }
-    (void)snprintf(client->base, sizeof client->base, "http://%s", client->config.api);
+    config_file_resolve(&client->config, TLS_SERVED_FILE, client->trust);
+    bool is_tls = config_has_tls(&client->config) || access(client->trust, F_OK) == 0;
+    (void)snprintf(client->base, sizeof client->base, "%s://%s", is_tls ? "https" : "http", client->config.api);
     connect_client(client);
     *ret_client = client;
     return STATUS_OK;
 }
 
-/* Parses "http://HOST:PORT" or, for a proxy, "https://HOST[:PORT][/PATH]". A trailing slash is dropped. */
+/* Parses "http://HOST:PORT" or "https://HOST[:PORT][/PATH]". A trailing slash is dropped. */
 static enum status take_url(const char *url, struct client *client) {
     char host[CONFIG_ADDRESS_BYTES];
     uint16_t port;
@@ -98,14 +103,23 @@ static enum status take_url(const char *url, struct client *client) {
     return is_plain || address == 0 || strchr(client->config.api, ':') != NULL ? STATUS_BAD_FORMAT : STATUS_OK;
 }
 
-enum status client_at_url(const void *owner, const char *url, const char *token, struct client **ret_client,
-                          struct config_detail *ret_detail) {
+static enum status client_take_authorities(struct client *client, const char *ca, struct config_detail *ret_detail) {
+    int file;
+    TRY(file_open(ca, false, &file, ret_detail));
+    (void)close(file);
+    (void)snprintf(client->trust, sizeof client->trust, "%s", ca);
+    return STATUS_OK;
+}
+
+enum status client_at_url(const void *owner, const char *url, const char *token, const char *ca,
+                          struct client **ret_client, struct config_detail *ret_detail) {
     struct client *client = client_new(owner);
     client->is_url = true;
     enum status status = take_url(url, client) == STATUS_OK ? STATUS_OK : STATUS_USAGE;
     if (status != STATUS_OK)
         config_detail_set(ret_detail, "%s is not a valid API address; use http://HOST:PORT or https://HOST[/PATH]",
                           url);
+    if (status == STATUS_OK && ca != NULL) status = client_take_authorities(client, ca, ret_detail);
     if (status == STATUS_OK && token != NULL) status = token_load(token, client->config.token, ret_detail);
     if (status != STATUS_OK) {
         free(client);
@@ -115,6 +129,8 @@ enum status client_at_url(const void *owner, const char *url, const char *token,
     *ret_client = client;
     return STATUS_OK;
 }
+
+const char *client_base(const struct client *client) { return client->base; }
 
 const void *client_owner(const struct client *client) { return client->owner; }
 
@@ -156,6 +172,19 @@ static void set_common(CURL *curl, const char *url, struct reply *reply) {
     (void)curl_easy_setopt(curl, CURLOPT_WRITEDATA, reply);
 }
 
+/* libcurl reads the file at each handshake, so a client outlives a renewal. */
+static void client_set_trust(const struct client *client) {
+    if (client->trust[0] == '\0') return;
+    if (client->is_url) {
+        (void)curl_easy_setopt(client->curl, CURLOPT_CAINFO, client->trust);
+        (void)curl_easy_setopt(client->curl, CURLOPT_CAPATH, NULL);
+    } else if (curl_easy_setopt(client->curl, CURLOPT_PINNEDPUBLICKEY, client->trust) == CURLE_OK) {
+        (void)curl_easy_setopt(client->curl, CURLOPT_SSL_VERIFYPEER, 0L);
+        (void)curl_easy_setopt(client->curl, CURLOPT_SSL_VERIFYHOST, 0L);
+        (void)curl_easy_setopt(client->curl, CURLOPT_CAINFO, NULL);
+    }
+}
+
 static struct curl_slist *headers_of(const struct client *client, const char *content_type) {
     char line[256];
     /* Without this libcurl asks for permission before a large body, and waits. */
@@ -189,10 +218,35 @@ static void set_request(struct client *client, struct slice body) {
     }
 }
 
+/* False: the failure has nothing to do with TLS. */
+static bool client_explain_tls(const struct client *client, CURLcode code, struct config_detail *ret_detail) {
+    bool is_plain = strncmp(client->base, "http://", 7) == 0;
+    if (code == CURLE_PEER_FAILED_VERIFICATION)
+        config_detail_set(ret_detail, "the certificate of %s is refused (%s); %s", client->base, client->error,
+                          client->trust[0] != '\0' ? "check the address and the file of authorities"
+                                                   : "for a private authority, give its certificate with --ca FILE");
+    else if (code == CURLE_SSL_CACERT_BADFILE && client->trust[0] != '\0')
+        config_detail_set(ret_detail, "%s is not a certificate in PEM", client->trust);
+    else if (code == CURLE_SSL_PINNEDPUBKEYNOTMATCH)
+        config_detail_set(ret_detail, "the server at %s is not this member: it lacks the key in %s",
+                          client->config.api, client->trust);
+    else if (code == CURLE_SSL_CONNECT_ERROR)
+        config_detail_set(ret_detail,
+                          "no TLS connection to %s (%s); if \"tls\" is new in the member's %s, restart it",
+                          client->base, client->error, CONFIG_FILE);
+    else if (is_plain && client->is_url && (code == CURLE_GOT_NOTHING || code == CURLE_RECV_ERROR))
+        config_detail_set(ret_detail, "no answer from %s (%s); if the member speaks TLS, use https://", client->base,
+                          curl_easy_strerror(code));
+    else
+        return false;
+    return true;
+}
+
 static void client_explain_failure(const struct client *client, CURLcode code, struct config_detail *ret_detail) {
     const struct node_config *config = &client->config;
     bool is_founder = genesis_has(&config->genesis, config->member);
     const char *name = is_founder ? config->genesis.member_names[config->member] : "this member";
+    if (client_explain_tls(client, code, ret_detail)) return;
     if (config->directory[0] == '\0') {
         config_detail_set(ret_detail, "no answer from %s (%s); check the address and that the member is running",
                           client->base, curl_easy_strerror(code));
@@ -228,11 +282,15 @@ enum status client_call(struct client *client, const char *path, struct slice bo
     curl_easy_reset(client->curl);
     set_common(client->curl, url, &reply);
     set_request(client, body);
+    client_set_trust(client);
+    (void)curl_easy_setopt(client->curl, CURLOPT_ERRORBUFFER, client->error);
     (void)curl_easy_setopt(client->curl, CURLOPT_HEADERFUNCTION, client_take_header);
     (void)curl_easy_setopt(client->curl, CURLOPT_HEADERDATA, &reply);
     struct curl_slist *headers = headers_of(client, content_type);
     (void)curl_easy_setopt(client->curl, CURLOPT_HTTPHEADER, headers);
     CURLcode code = curl_easy_perform(client->curl);
+    /* The member may have changed its certificate during the handshake. Nothing was sent yet. */
+    if (code == CURLE_SSL_PINNEDPUBKEYNOTMATCH) code = curl_easy_perform(client->curl);
     curl_slist_free_all(headers);
     free(url);
     if (code != CURLE_OK) {

@@ -33,13 +33,17 @@ static inline bool client_is_url(const char *text) {
 }
 
 /* Each of these makes a client, to be released with client_close. `owner` is the caller's own, and `token` is a token
- * file or NULL. A URL is "http://HOST:PORT" or a proxy's "https://HOST/PATH"; any other gives STATUS_USAGE. */
+ * file or NULL. A URL is "http://HOST:PORT" or "https://HOST[:PORT][/PATH]"; any other gives STATUS_USAGE. `ca` is a file of
+ * the authorities to trust, or NULL for the system's. A member that is given by its directory must present the very key
+ * that it has announced there, so neither authority nor host name matters. */
 typedef enum status client_loader(const char *directory, struct node_config *ret_config,
                                   struct config_detail *ret_detail);
 enum status client_at_directory(const void *owner, const char *directory, client_loader *load, const char *token,
                                 struct client **ret_client, struct config_detail *ret_detail) MUST_USE;
-enum status client_at_url(const void *owner, const char *url, const char *token, struct client **ret_client,
-                          struct config_detail *ret_detail) MUST_USE;
+enum status client_at_url(const void *owner, const char *url, const char *token, const char *ca,
+                          struct client **ret_client, struct config_detail *ret_detail) MUST_USE;
+/* What comes before each path: "https://HOST:PORT". */
+const char *client_base(const struct client *client);
 const void *client_owner(const struct client *client);
 /* A client that was made from a URL lacks the member's identity until it is given /v1/genesis and /v1/status. */
 bool client_has_met(const struct client *client);

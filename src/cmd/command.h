@@ -51,6 +51,7 @@ struct invocation {
     bool help;
     const char *url;   /* --url */
     const char *token; /* --token: the file */
+    const char *ca;    /* --ca: the file */
     uint32_t arguments_count;
     const char *arguments[COMMAND_ARGUMENTS_MAX];
     const char *values[COMMAND_OPTIONS_MAX]; /* by the option's place in the table; NULL: not given */
@@ -68,6 +69,7 @@ extern const struct command command_key_new;
 extern const struct command command_key_next;
 extern const struct command command_key_show;
 extern const struct command command_token_new;
+extern const struct command command_tls_new;
 extern const struct command command_testnet_new;
 extern const struct command command_testnet_up;
 extern const struct command command_start;

@@ -51,6 +51,7 @@ const struct command *const commands[] = {
     &command_config_check,
     &command_config_show,
     &command_token_new,
+    &command_tls_new,
     &command_key_new,
     &command_key_next,
     &command_key_show,

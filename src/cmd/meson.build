@@ -15,7 +15,9 @@ cmd_library_sources = files(
   'group/member.c', 'group/member_learn.c',
   # Run a member and diagnose it.
   'operate/causes.c', 'operate/config.c', 'operate/debug.c', 'operate/reach.c', 'operate/redact.c', 'operate/start.c',
-  'operate/status.c', 'operate/tar.c', 'operate/token.c', 'operate/trouble.c',
+  'operate/status.c', 'operate/tar.c', 'operate/trouble.c',
+  # Who may use a member's API.
+  'operate/authority.c', 'operate/tls.c', 'operate/token.c',
   # Set up and run a member's CometBFT node.
   'cometbft/home.c', 'cometbft/program.c', 'cometbft/settings.c', 'cometbft/supervisor.c',
   # Ask, tell, and read the answers.
@@ -42,7 +44,7 @@ cmd_library_sources = files(
 )
 cmd_deps = [compiler.find_library('m', required: false), base_dep, crypto_dep, codec_dep, quorum_dep, wire_dep,
   verifier_dep, machine_dep, ledger_dep, node_dep, sim_dep, lab_dep, exchange_dep, jansson, curl, libuv,
-  transport_dep, abci_dep, client_dep, import_dep, fit_dep, sqlite]
+  transport_dep, abci_dep, client_dep, import_dep, fit_dep, sqlite, libcrypto]
 cmd_lib = static_library('cmd', cmd_library_sources, include_directories: source_root, dependencies: cmd_deps,
   c_args: version_argument)
 cmd_dep = declare_dependency(link_with: cmd_lib, include_directories: source_root, dependencies: cmd_deps)

@@ -18,29 +18,56 @@ enum {
     VALUE_HELP = COMMAND_OPTIONS_MAX,
     VALUE_JSON,
     VALUE_URL,
+    VALUE_CA,
     VALUE_TOKEN,
-    LONG_OPTIONS_MAX = COMMAND_OPTIONS_MAX + 5,
+    LONG_OPTIONS_MAX = COMMAND_OPTIONS_MAX + 6,
     HELP_COLUMN = 26,
     HELP_WIDTH_MAX = 110,
 };
 
-/* `export` has a --url with another meaning; there the member's URL goes in the place of MEMBER_DIR. */
-static bool options_has_own_url(const struct command *command) {
+enum { SHARED_URL, SHARED_TOKEN, SHARED_CA, SHARED_MEMBER_CA, SHARED_JSON, SHARED_COUNT };
+
+static const struct {
+    struct option_spec spec;
+    int value;
+} shared_options[SHARED_COUNT] = {
+    {{"url", "URL", "use the member at this address, like http://192.0.2.1:8100, instead of MEMBER_DIR", 0},
+     VALUE_URL},
+    {{"token", "FILE", "a file holding the API token (default: the one in MEMBER_DIR)", 0}, VALUE_TOKEN},
+    {{"ca", "FILE", "trust these CA certificates (PEM) for the member's URL, instead of the system's", 0}, VALUE_CA},
+    {{"member-ca", "FILE", "the same as --ca, for the member's URL", 0}, VALUE_CA},
+    {{"json", NULL, "print results and errors as JSON on standard output", 0}, VALUE_JSON},
+};
+
+static bool options_has_own(const struct command *command, const char *name) {
     for (const struct option_spec *at = command->options; at != NULL && at->name != NULL; at++)
-        if (strcmp(at->name, "url") == 0) return true;
+        if (strcmp(at->name, name) == 0) return true;
     return false;
 }
 
+/* `export` has a --url with another meaning; there the member's URL goes in the place of MEMBER_DIR. The --ca of `feed`
+ * is for the feed's server. */
+static bool options_shares(const struct command *command, uint32_t shared) {
+    bool calls_member = command->remote || options_has_own(command, "url");
+    switch (shared) {
+    case SHARED_URL: return command->remote && !options_has_own(command, "url");
+    case SHARED_TOKEN: return command->remote;
+    case SHARED_CA: return calls_member && !options_has_own(command, "ca");
+    case SHARED_MEMBER_CA: return calls_member && options_has_own(command, "ca");
+    default: return command->json;
+    }
+}
+
 const struct option_spec *options_shared(const struct command *command, uint32_t number) {
-    static const struct option_spec remote[] = {
-        {"url", "URL", "use the member at this address, like http://192.0.2.1:8100, instead of MEMBER_DIR", 0},
-        {"token", "FILE", "a file holding the API token (default: the one in MEMBER_DIR)", 0},
-    };
-    static const struct option_spec json = {"json", NULL, "print results and errors as JSON on standard output", 0};
-    uint32_t before = command->remote ? 2 : 0;
-    if (command->remote && options_has_own_url(command)) number++;
-    if (number < before) return &remote[number];
-    return number == before && command->json ? &json : NULL;
+    for (uint32_t shared = 0; shared < SHARED_COUNT; shared++)
+        if (options_shares(command, shared) && number-- == 0) return &shared_options[shared].spec;
+    return NULL;
+}
+
+const char *options_ca(const struct invocation *invocation) {
+    const char *usual = getenv(OPTIONS_CA_VARIABLE);
+    if (invocation->ca != NULL) return invocation->ca;
+    return usual != NULL && *usual != '\0' ? usual : NULL;
 }
 
 /* Stored in `values` for a flag. */
@@ -78,10 +105,12 @@ static void options_to_getopt(const struct command *command, struct option ret_l
     }
     ret_letters[letters] = '\0';
     ret_long[at++] = (struct option){"help", no_argument, NULL, VALUE_HELP};
-    if (command->json) ret_long[at++] = (struct option){"json", no_argument, NULL, VALUE_JSON};
-    if (!command->remote) return;
-    if (!options_has_own_url(command)) ret_long[at++] = (struct option){"url", required_argument, NULL, VALUE_URL};
-    ret_long[at] = (struct option){"token", required_argument, NULL, VALUE_TOKEN};
+    for (uint32_t shared = 0; shared < SHARED_COUNT; shared++) {
+        const struct option_spec *spec = &shared_options[shared].spec;
+        int has_value = spec->value != NULL ? required_argument : no_argument;
+        if (options_shares(command, shared))
+            ret_long[at++] = (struct option){spec->name, has_value, NULL, shared_options[shared].value};
+    }
 }
 
 /* Maps getopt_long's result, an index or a letter, to the option's index. */
@@ -99,6 +128,7 @@ static enum status options_take_option(struct invocation *invocation, int index,
     if (index == VALUE_HELP) invocation->help = true;
     if (index == VALUE_JSON) invocation->json = true;
     if (index == VALUE_URL) invocation->url = optarg;
+    if (index == VALUE_CA) invocation->ca = optarg;
     if (index == VALUE_TOKEN) invocation->token = optarg;
     if (index >= VALUE_HELP) return STATUS_OK;
     const struct option_spec *spec = &invocation->command->options[index];

@@ -17,6 +17,9 @@ enum { OPTIONS_ERROR_BYTES = 256 };
  * CREDIMUS_TOKEN_FILE. Commands that work on a member's files also take MEMBER_DIR from the environment. */
 #define OPTIONS_MEMBER_VARIABLE "CREDIMUS_MEMBER"
 #define OPTIONS_TOKEN_VARIABLE  "CREDIMUS_TOKEN_FILE"
+#define OPTIONS_CA_VARIABLE     "CREDIMUS_CA_FILE"
+/* The file of the authorities that vouch for a member's URL, from --ca or the environment; NULL: the system's. */
+const char *options_ca(const struct invocation *invocation);
 /* Whether an argument is a URL rather than a directory. */
 bool options_is_url(const char *text);
 

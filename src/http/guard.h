@@ -28,7 +28,8 @@ struct guard_link {
     struct links *list; /* NULL: in none */
     uint64_t since_ms;
     int fd;
-    char person; /* whether the peer process is a person's: 'y', 'n', or 0 if not checked yet */
+    struct handshake *handshake; /* NULL without TLS */
+    char person;                 /* whether the peer process is a person's: 'y', 'n', or 0 if not checked yet */
 };
 
 /* Ascending by since_ms. */

@@ -28,6 +28,7 @@
 #include "base/bytes.h"
 #include "base/limits.h"
 #include "base/status.h"
+#include "http/https.h"
 #include "index/index.h"
 #include "replica/replica.h"
 
@@ -177,6 +178,7 @@ struct http_config {
     const char *token;                  /* the admin token, which can also write; not empty; copied */
     const char *token_write;            /* for writing; NULL: there is none */
     const char *token_read;             /* for reading from elsewhere; NULL: there is none */
+    struct https_identity *identity;    /* the server becomes a holder; NULL: plain HTTP */
     const struct http_backend *backend; /* copied */
     struct index *index;                /* borrowed until http_close returns */
     enum http_readers readers;
@@ -196,6 +198,11 @@ enum status http_open(const struct http_config *config, struct http **ret_http, 
 /* Applies the tokens, `readers` and `requests_per_second` of `config` and ignores the rest. Requests already admitted
  * are still answered. On STATUS_BAD_VALUE (see http_open) nothing changes. */
 enum status http_reconfigure(struct http *http, const struct http_config *config) MUST_USE;
+
+/* New connections get this identity. Only for a server that was opened with one. */
+void http_set_identity(struct http *http, struct https_identity *identity);
+/* NULL: it speaks plain HTTP. */
+const struct https_identity *http_identity(const struct http *http);
 
 /* The port it listens on. */
 uint16_t http_port(const struct http *http);

@@ -10,12 +10,12 @@ endforeach
 page_files = custom_target('page_files', input: page_sources, output: 'page_files.c',
   command: [find_program('../../scripts/embed'), '@OUTPUT@', '@INPUT@'], depend_files: files('../../scripts/embed'))
 
-http_needs = [index_dep, libuv, microhttpd]
+http_needs = [index_dep, libuv, microhttpd, gnutls]
 http_lib = static_library('http', page_files,
   'access.c', 'answer.c', 'arguments.c', 'cache.c', 'carry.c', 'causes.c', 'certificates.c', 'guard.c', 'head.c',
   'history.c', 'listen.c', 'metrics.c', 'origin.c', 'page.c', 'problems.c', 'proofs.c', 'proposals.c',
   'questions.c', 'reads.c', 'ready.c', 'receipts.c', 'resource.c', 'router.c', 'routes.c',
-  'own_reports.c',
+  'handshake.c', 'https.c', 'own_reports.c',
   'server.c', 'situation.c', 'snapshots.c', 'status.c', 'stream.c', 'taxii.c', 'taxii_head.c', 'topics.c', 'lookup.c',
   'portions.c', 'waiting.c', 'writes.c',
   'list_file.c', 'rounds.c', 'stances.c',

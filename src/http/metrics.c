@@ -148,6 +148,8 @@ static void metrics_put_http(struct text *text, const struct metrics_http *http)
          http->streams_dropped},
         {"http_waiting_requests", "gauge", "Requests waiting for an acknowledgement or a long read.", http->waiting},
         {"http_body_bytes", "gauge", "Bytes of request bodies held in memory.", http->body_bytes},
+        {"http_tls_expiry_seconds", "gauge", "When the API's TLS certificate expires, since 1970; 0: it has none.",
+         http->tls_until_s},
         {"disk_low", "gauge", "1 while submissions are refused because disk space is low.",
          http->disk != HTTP_DISK_ROOM},
         {"disk_full", "gauge", "1 while the member waits for disk space and only serves reads.",

@@ -51,6 +51,7 @@ const struct metrics_http *http_metrics(struct http *http) {
     http->metrics.is_engine_down = causes_engine_is_down(&situation);
     http->metrics.waiting = http->waiting_count;
     http->metrics.body_bytes = http->bodies_bytes;
+    if (http->identity != NULL) http->metrics.tls_until_s = https_identity_about(http->identity)->until_us / 1000000;
     http->metrics.disk = http_disk(http);
     http->metrics.connections = http->guard.count;
     http->metrics.connections_ended = http->guard.ended;

@@ -5,6 +5,7 @@
  * calls again and the answer is sent. */
 #include "http/http.h"
 
+#include <gnutls/abstract.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -153,16 +154,19 @@ static void server_on_completed(void *context, struct MHD_Connection *connection
 
 /* Connections. */
 
-static void server_on_connection(void *context, struct MHD_Connection *connection, void **link,
+static void server_on_connection(void *context, struct MHD_Connection *connection, void **state,
                                  enum MHD_ConnectionNotificationCode code) {
     struct http *http = context;
+    struct guard_link *link = *state;
     if (code == MHD_CONNECTION_NOTIFY_CLOSED) {
-        guard_end(&http->guard, *link);
-        *link = NULL;
+        if (link != NULL) handshake_free(link->handshake);
+        guard_end(&http->guard, link);
+        *state = NULL;
         return;
     }
     const union MHD_ConnectionInfo *info = MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD);
-    *link = guard_begin(&http->guard, info != NULL ? info->connect_fd : -1, uv_now(http->loop));
+    *state = link = guard_begin(&http->guard, info != NULL ? info->connect_fd : -1, uv_now(http->loop));
+    if (link != NULL && http->identity != NULL) link->handshake = handshake_begin(http, connection, link->fd);
 }
 
 /* The loop. */
@@ -205,6 +209,7 @@ enum { RUN_EVERY_MS = 1000 };
 void http_pump(struct http *http) {
     MHD_UNSIGNED_LONG_LONG wait_ms;
     (void)MHD_run(http->daemon);
+    handshake_suspend_all(http);
     if (MHD_get_timeout(http->daemon, &wait_ms) != MHD_YES) wait_ms = RUN_EVERY_MS;
     (void)uv_timer_start(&http->timer, server_on_timer, num_min_u64(wait_ms, RUN_EVERY_MS), 0);
 }
@@ -223,6 +228,7 @@ static void server_on_prepare(uv_prepare_t *prepare) {
 static void server_on_handle_closed(uv_handle_t *handle) {
     struct http *http = handle->data;
     if (--http->handles > 0) return;
+    https_identity_release(http->identity);
     events_free(&http->events);
     cache_free(http);
     list_file_free(&http->lists);
@@ -250,14 +256,27 @@ static void close_handles(struct http *http) {
 
 /* Opening. */
 
+/* libmicrohttpd insists on a source of certificates. This one is asked only if a connection was given no identity. */
+static int server_refuse_handshake(gnutls_session_t session, const gnutls_datum_t *issuers, int issuers_count,
+                                   const gnutls_pk_algorithm_t *algorithms, int algorithms_count,
+                                   gnutls_pcert_st **ret_chain, unsigned *ret_count, gnutls_privkey_t *ret_key) {
+    (void)session, (void)issuers, (void)issuers_count, (void)algorithms, (void)algorithms_count;
+    *ret_chain = NULL;
+    *ret_count = 0;
+    *ret_key = NULL;
+    return -1;
+}
+
 static struct MHD_Daemon *start_daemon(struct http *http, int listener) {
-    const unsigned flags = MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME;
-    return MHD_start_daemon(flags, 0, NULL, NULL, server_on_request, http, MHD_OPTION_LISTEN_SOCKET, listener,
-                            MHD_OPTION_NOTIFY_COMPLETED, server_on_completed, http, MHD_OPTION_NOTIFY_CONNECTION,
-                            server_on_connection, http, MHD_OPTION_CONNECTION_LIMIT, http->guard.most,
-                            MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)HTTP_IDLE_S, MHD_OPTION_CONNECTION_MEMORY_LIMIT,
-                            (size_t)CONNECTION_BYTES, MHD_OPTION_UNESCAPE_CALLBACK, server_unescape, NULL,
-                            MHD_OPTION_STRICT_FOR_CLIENT, 1, MHD_OPTION_END);
+    const bool is_tls = http->identity != NULL;
+    const unsigned flags = MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME | (is_tls ? MHD_USE_TLS : 0);
+    return MHD_start_daemon(
+        flags, 0, NULL, NULL, server_on_request, http, MHD_OPTION_LISTEN_SOCKET, listener,
+        MHD_OPTION_NOTIFY_COMPLETED, server_on_completed, http, MHD_OPTION_NOTIFY_CONNECTION, server_on_connection,
+        http, MHD_OPTION_CONNECTION_LIMIT, http->guard.most, MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)HTTP_IDLE_S,
+        MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)CONNECTION_BYTES, MHD_OPTION_UNESCAPE_CALLBACK, server_unescape,
+        NULL, MHD_OPTION_STRICT_FOR_CLIENT, 1, is_tls ? MHD_OPTION_HTTPS_PRIORITIES : MHD_OPTION_END,
+        HTTPS_PRIORITIES, MHD_OPTION_HTTPS_CERT_CALLBACK, server_refuse_handshake, MHD_OPTION_END);
 }
 
 /* Only the last handle can fail, which keeps closing simple. */
@@ -318,6 +337,7 @@ static struct http *server_create(const struct http_config *config) {
     http->loop = config->loop;
     http->backend = *config->backend;
     http->index = config->index;
+    http->identity = https_identity_hold(config->identity);
     http->body_bytes_max = config->body_bytes_max != 0 ? config->body_bytes_max : HTTP_BODY_BYTES_MAX;
     set_tokens(http, config);
     http->readers = config->readers;
@@ -366,6 +386,15 @@ enum status http_reconfigure(struct http *http, const struct http_config *config
     return STATUS_OK;
 }
 
+void http_set_identity(struct http *http, struct https_identity *identity) {
+    CHECK(http->identity != NULL && identity != NULL);
+    struct https_identity *old = http->identity;
+    http->identity = https_identity_hold(identity);
+    https_identity_release(old);
+}
+
+const struct https_identity *http_identity(const struct http *http) { return http->identity; }
+
 uint16_t http_port(const struct http *http) { return http->port; }
 
 void http_close(struct http *http, void (*closed)(void *context), void *context) {
@@ -374,6 +403,7 @@ void http_close(struct http *http, void (*closed)(void *context), void *context)
     http->closed_context = context;
     waiting_end(http);
     stream_end_all(http);
+    handshake_resume_all(http);
     for (int i = 0; i < PUMPS_AT_END; i++) (void)MHD_run(http->daemon);
     (void)uv_poll_stop(&http->poll);
     MHD_stop_daemon(http->daemon);

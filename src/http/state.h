@@ -31,6 +31,8 @@ struct http {
     uint16_t port;
     uint32_t self;
 
+    struct https_identity *identity; /* held; NULL: plain HTTP */
+    struct handshake *handshakes;    /* the unfinished ones */
     struct MHD_Daemon *daemon;
     uv_poll_t poll;       /* libmicrohttpd's epoll descriptor */
     uv_timer_t timer;     /* its next timeout */
@@ -84,6 +86,15 @@ struct http {
 uint64_t http_lane_waits_us(struct http *http);
 /* Drives libmicrohttpd; not from inside one of its callbacks. */
 void http_pump(struct http *http);
+
+/* handshake.c */
+/* Gives a new connection the current identity. NULL if memory runs out; its handshake then fails. */
+struct handshake *handshake_begin(struct http *http, struct MHD_Connection *connection, int fd);
+/* The connection has ended. NULL is ignored. */
+void handshake_free(struct handshake *handshake);
+/* After each run of the daemon; and on shutdown. */
+void handshake_suspend_all(struct http *http);
+void handshake_resume_all(struct http *http);
 
 /* stream.c */
 /* The recorded events are durable now; streams will be woken soon. */

@@ -29,7 +29,8 @@ static bool taxii_is_host(const char *host) {
  * guessing: a wrong guess would send the subscriber's token elsewhere, or in the clear. */
 static void taxii_put_root_url(struct text *text, const struct request *request) {
     bool is_proxied = access_may_be_proxied(request);
-    const char *scheme = is_proxied ? head_value(request, "X-Forwarded-Proto") : "http";
+    const char *own = http_identity(request->http) != NULL ? "https" : "http";
+    const char *scheme = is_proxied ? head_value(request, "X-Forwarded-Proto") : own;
     const char *host = head_value(request, is_proxied ? "X-Forwarded-Host" : MHD_HTTP_HEADER_HOST);
     if (scheme != NULL && (strcmp(scheme, "http") == 0 || strcmp(scheme, "https") == 0) && taxii_is_host(host))
         text_format(text, "\"%s://%s" TAXII_ROOT "\"", scheme, host);

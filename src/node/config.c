@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "abci/address.h"
@@ -260,6 +261,32 @@ static enum status readers_take(const struct config_source *source, const json_t
     return STATUS_BAD_VALUE;
 }
 
+static bool config_take_file(const json_t *value, char *ret_name, size_t name_bytes) {
+    if (json_string_length(value) == 0 || json_string_length(value) >= name_bytes) return false;
+    (void)snprintf(ret_name, name_bytes, "%s", json_string_value(value));
+    return true;
+}
+
+static enum status config_take_tls(const struct config_source *source, const json_t *value,
+                                   struct node_config *config, struct config_detail *ret_detail) {
+    struct config_tls *tls = &config->tls;
+    if (json_object_size(value) == 2 &&
+        config_take_file(json_object_get(value, "certificate"), tls->certificate, sizeof tls->certificate) &&
+        config_take_file(json_object_get(value, "key"), tls->key, sizeof tls->key))
+        return STATUS_OK;
+    config_detail_set(
+        ret_detail,
+        "%s, line %u: \"tls\" must name two files, like {\"certificate\": \"tls.crt\", \"key\": \"tls.key\"}",
+        source->path, source->line);
+    return STATUS_BAD_FORMAT;
+}
+
+void config_file_resolve(const struct node_config *config, const char *name, char ret_path[CONFIG_RESOLVED_BYTES]) {
+    bool is_absolute = name[0] == '/';
+    (void)snprintf(ret_path, CONFIG_RESOLVED_BYTES, "%s%s%s", is_absolute ? "" : config->directory,
+                   is_absolute ? "" : "/", name);
+}
+
 #define CONFIG_COMETBFT_EXAMPLE "{\"abci\": \"unix://abci.sock\", \"rpc\": \"tcp://127.0.0.1:26657\"}"
 
 static enum status config_take_socket(const struct config_source *source, const char *text,
@@ -321,6 +348,7 @@ const struct config_key_about config_keys[CONFIG_KEYS] = {
     [CONFIG_REQUESTS] = {"requests_per_second", false, false},
     [CONFIG_RETAIN] = {"retain", false, false},
     [CONFIG_READERS] = {"reads_without_token", false, false},
+    [CONFIG_TLS] = {"tls", false, false},
     [CONFIG_COMETBFT] = {"cometbft", false, true},
 };
 
@@ -334,6 +362,7 @@ static take_value *const takers[CONFIG_KEYS] = {
     [CONFIG_REQUESTS] = requests_take,
     [CONFIG_RETAIN] = retain_take,
     [CONFIG_READERS] = readers_take,
+    [CONFIG_TLS] = config_take_tls,
     [CONFIG_COMETBFT] = config_take_cometbft,
 };
 
@@ -612,6 +641,34 @@ void node_config_wipe(struct node_config *config) {
     crypto_wipe(config->token_read, sizeof config->token_read);
 }
 
+static json_t *config_tls_json(const char *certificate, const char *key) {
+    return json_pack("{s:s, s:s}", "certificate", certificate, "key", key);
+}
+
+enum status node_config_add_tls(const struct node_config *config, const char *certificate, const char *key,
+                                struct config_detail *ret_detail) {
+    char path[CONFIG_PATH_BYTES];
+    struct stat about;
+    size_t bytes;
+    TRY(config_path_in(config, CONFIG_FILE, path, ret_detail));
+    char *text = malloc(CONFIG_BYTES_MAX);
+    CHECK(text != NULL);
+    enum status status = file_read_text(path, text, CONFIG_BYTES_MAX, &bytes, ret_detail);
+    json_t *json = status == STATUS_OK ? json_loadb(text, bytes, JSON_REJECT_DUPLICATES, NULL) : NULL;
+    free(text);
+    if (json_object_set_new(json, "tls", config_tls_json(certificate, key)) == 0 && stat(path, &about) == 0) {
+        text = json_dumps(json, JSON_INDENT(2));
+        CHECK(text != NULL);
+        status = file_replace(path, about.st_mode & 0777, slice_of_text(text), ret_detail);
+        free(text);
+    } else if (status == STATUS_OK) {
+        config_detail_set(ret_detail, "%s has changed meanwhile; try again", path);
+        status = STATUS_CONFLICT;
+    }
+    json_decref(json);
+    return status;
+}
+
 enum status node_config_write(const struct node_config *config, struct config_detail *ret_detail) {
     char path[CONFIG_PATH_BYTES];
     TRY(config_path_in(config, CONFIG_FILE, path, ret_detail));
@@ -633,6 +690,8 @@ enum status node_config_write(const struct node_config *config, struct config_de
         MUST(json_object_set_new(json, "retain", config_retain_json(config->retain)));
     if (config->lines[CONFIG_READERS] != 0)
         MUST(json_object_set_new(json, "reads_without_token", json_string(config_readers_name(config->readers))));
+    if (config_has_tls(config))
+        MUST(json_object_set_new(json, "tls", config_tls_json(config->tls.certificate, config->tls.key)));
     if (config->cometbft.abci[0] != '\0') {
         json_t *cometbft = json_pack("{s:s, s:s}", "abci", config->cometbft.abci, "rpc", config->cometbft.rpc);
         int failed = json_object_set_new(json, "cometbft", cometbft);

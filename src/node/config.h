@@ -20,6 +20,7 @@
  *      "retain": 0,                                             optional: blocks kept, or "90d", or "20GB"
  *      "cometbft": {"abci": "unix://abci.sock",                 exactly when the genesis names that engine
  *                   "rpc": "tcp://127.0.0.1:26657"},
+ *      "tls": {"certificate": "tls.crt", "key": "tls.key"},     optional: the API speaks TLS
  *      "reads_without_token": "people"}                         optional: people, machine, nobody
  *
  * On SIGHUP a member rereads everything and applies what needs no restart (config_keys).
@@ -64,6 +65,9 @@ enum {
 #define TOKEN_WRITE_FILE "token-write"
 #define TOKEN_READ_FILE  "token-read"
 
+/* The certificate that the running member presents, and its public key, for clients that are given the directory. */
+#define TLS_SERVED_FILE "tls.served"
+
 /* The keys of config.json, in display order. */
 enum config_key {
     CONFIG_MEMBER,
@@ -75,6 +79,7 @@ enum config_key {
     CONFIG_REQUESTS,
     CONFIG_RETAIN,
     CONFIG_READERS,
+    CONFIG_TLS,
     CONFIG_COMETBFT,
     CONFIG_KEYS
 };
@@ -99,6 +104,12 @@ struct config_cometbft {
     char rpc[CONFIG_ADDRESS_BYTES];  /* likewise */
 };
 
+/* PEM files, relative to the member's directory. Empty: the API speaks plain HTTP. */
+struct config_tls {
+    char certificate[CONFIG_PATH_BYTES / 2];
+    char key[CONFIG_PATH_BYTES / 2];
+};
+
 /* About 100 KiB: hold it on the heap or statically, not on the stack. */
 struct node_config {
     char directory[CONFIG_PATH_BYTES];
@@ -118,6 +129,7 @@ struct node_config {
     char listen[CONFIG_ADDRESS_BYTES];             /* for the other members */
     char api[CONFIG_ADDRESS_BYTES];                /* for clients of this machine */
     char peers[MEMBERS_MAX][CONFIG_ADDRESS_BYTES]; /* empty: none is known */
+    struct config_tls tls;
     struct config_cometbft cometbft;
     enum log_level log_level;
     enum log_format log_format;
@@ -126,6 +138,8 @@ struct node_config {
     enum config_readers readers; /* who may read without a token */
     uint32_t lines[CONFIG_KEYS]; /* each key's line in config.json, from 1; 0: absent, default applies */
 };
+
+static inline bool config_has_tls(const struct node_config *config) { return config->tls.key[0] != '\0'; }
 
 /* A one-sentence error message: which file, what is wrong, what to do. Written on failure only. */
 struct config_detail {
@@ -164,6 +178,10 @@ void node_config_wipe(struct node_config *config);
  * key with an entry in `lines`; the directory must exist. STATUS_CONFLICT when there is one already, STATUS_IO. */
 enum status node_config_write(const struct node_config *config, struct config_detail *ret_detail) MUST_USE;
 
+/* Adds "tls" to config.json, and keeps the rest. As file_replace. */
+enum status node_config_add_tls(const struct node_config *config, const char *certificate, const char *key,
+                                struct config_detail *ret_detail) MUST_USE;
+
 /* Reads genesis.json:
  *     {"credimus": 1, "name": "indicators", "created": "2026-01-02T03:04:05.000006Z", "threshold": "3/4",
  *      "state_bytes_max": 1073741824, "members": [{"name": "m0", "key": "<64 hex>"}, ...], "vacant": 2, "rules": 2}
@@ -183,6 +201,10 @@ enum status config_address_split(const char *address, char *ret_host, uint16_t *
 enum { CONFIG_SOCKET_BYTES = CONFIG_PATH_BYTES + CONFIG_ADDRESS_BYTES + 8 };
 void config_socket_resolve(const struct node_config *config, const char *address,
                            char ret_address[CONFIG_SOCKET_BYTES]);
+
+/* A file of `tls`, or any other short name, with the member's directory in front unless it is absolute. */
+enum { CONFIG_RESOLVED_BYTES = CONFIG_PATH_BYTES + CONFIG_PATH_BYTES / 2 };
+void config_file_resolve(const struct node_config *config, const char *name, char ret_path[CONFIG_RESOLVED_BYTES]);
 
 /* directory/name. STATUS_TOO_LARGE when it is longer than `path_bytes`. */
 enum status config_path(const char *directory, const char *name, char *ret_path, size_t path_bytes) MUST_USE;

@@ -1,5 +1,6 @@
 /* The life of a running member: start, turns, stop (node/node.h). */
 #include "node/node.h"
+#include "node/api_tls.h"
 
 #include <inttypes.h>
 #include <signal.h>
@@ -341,10 +342,24 @@ static enum status node_open_transport(struct node *node) {
     return status;
 }
 
+/* An expired certificate must not keep the member from its group. */
+static enum status node_load_identity(struct node *node, struct https_identity **ret_identity) {
+    struct config_detail detail;
+    if (!config_has_tls(node->config)) return STATUS_OK;
+    enum status status = api_tls_load(node->config, ret_identity, &detail);
+    if (status != STATUS_OK)
+        node_log(LOG_ERROR, "can't serve the API: %s", detail.text);
+    else if (api_tls_check_time(node->config, *ret_identity, node_now(node).wall_us, &detail) != STATUS_OK)
+        node_log(LOG_ERROR, "%s", detail.text);
+    return status;
+}
+
 static enum status open_http(struct node *node) {
     char host[CONFIG_ADDRESS_BYTES], detail[HTTP_DETAIL_BYTES];
     uint16_t port;
+    struct https_identity *identity = NULL;
     TRY(config_address_split(node->config->api, host, &port));
+    TRY(node_load_identity(node, &identity));
     const struct http_backend backend = {.context = node,
                                          .replica = node_replica,
                                          .now = node_time_now,
@@ -369,6 +384,7 @@ static enum status open_http(struct node *node) {
                                        .token = node->config->token,
                                        .token_write = node->config->token_write,
                                        .token_read = node->config->token_read,
+                                       .identity = identity,
                                        .backend = &backend,
                                        .index = node->index,
                                        .asks_first_pools = config_compat() == CONFIG_COMPAT_FIRST,
@@ -376,6 +392,8 @@ static enum status open_http(struct node *node) {
                                        .requests_per_second = node->config->requests_per_second};
     enum status status = http_open(&config, &node->http, detail, sizeof detail);
     if (status != STATUS_OK) node_log(LOG_ERROR, "can't serve the API: %s", detail);
+    if (status == STATUS_OK) api_tls_announce(node->config, identity);
+    https_identity_release(identity);
     return status;
 }
 
@@ -419,9 +437,10 @@ static enum status node_start(struct node *node, bool recover) {
     replica_start(node->replica, node_now(node), memory);
     TRY(node_look_at_replica(node));
     turn_touched(&node->turn);
-    node_log(LOG_INFO, "%s (member %" PRIu32 " of %" PRIu32 ") is up: members at %s, API at http://%s",
+    node_log(LOG_INFO, "%s (member %" PRIu32 " of %" PRIu32 ") is up: members at %s, API at %s://%s",
              node_member_name(node, node->config->member), node->config->member,
-             roster_heads(replica_roster(node->replica)), node->config->listen, node->config->api);
+             roster_heads(replica_roster(node->replica)), node->config->listen,
+             config_has_tls(node->config) ? "https" : "http", node->config->api);
     node_tell_membership(node);
     node_tell_replaced(node);
     node_scrub_begin(node);

@@ -1,12 +1,15 @@
 /* SIGHUP: the member's directory is read again, and what can change while the member runs is changed.
  *
  * Invariant: all or nothing. A directory that `credimus start` would refuse changes nothing, and the log says why;
- * settings that need a restart are logged and left unchanged in memory, so a later reload reports them again. */
+ * settings that need a restart are logged and left unchanged in memory, so a later reload reports them again. The API's
+ * certificate stands apart: a renewal that has failed must not keep an old token valid. */
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/check.h"
+#include "codec/rfc3339.h"
+#include "node/api_tls.h"
 #include "node/keys.h"
 #include "node/state.h"
 
@@ -22,6 +25,7 @@ static bool has_changed(const struct node_config *old, const struct node_config 
     case CONFIG_RETAIN: return old->retain.unit != fresh->retain.unit || old->retain.amount != fresh->retain.amount;
     case CONFIG_READERS: return old->readers != fresh->readers;
     case CONFIG_COMETBFT: return memcmp(&old->cometbft, &fresh->cometbft, sizeof old->cometbft) != 0;
+    case CONFIG_TLS: return config_has_tls(old) != config_has_tls(fresh);
     case CONFIG_KEYS: break;
     }
     return false;
@@ -35,7 +39,7 @@ static void take_peers(struct node *node, struct node_config *fresh) {
 
 static void reload_apply_setting(struct node *node, struct node_config *fresh, enum config_key key) {
     struct node_config *config = node->config;
-    if (config_keys[key].needs_restart) {
+    if (config_keys[key].needs_restart || key == CONFIG_TLS) {
         node_log(LOG_WARNING, "\"%s\" in %s has changed: restart to apply it", config_keys[key].name, CONFIG_FILE);
         return;
     }
@@ -115,6 +119,30 @@ static bool take_learned(struct node *node, const struct node_config *fresh) {
     return true;
 }
 
+static bool reload_take_certificate(struct node *node, const struct node_config *fresh) {
+    struct config_detail detail;
+    char until[RFC3339_BYTES];
+    struct https_identity *identity = NULL;
+    if (!config_has_tls(node->config) || !config_has_tls(fresh)) return false;
+    enum status status = api_tls_load(fresh, &identity, &detail);
+    if (status == STATUS_OK) status = api_tls_check_time(fresh, identity, node_now(node).wall_us, &detail);
+    if (status != STATUS_OK) {
+        node_log(LOG_ERROR, "keeping the old TLS certificate: %s", detail.text);
+        https_identity_release(identity);
+        return true;
+    }
+    const struct https_about *about = https_identity_about(identity);
+    bool is_new = !slice_equal(about->pem, https_identity_about(http_identity(node->http))->pem);
+    node->config->tls = fresh->tls;
+    api_tls_announce(fresh, identity);
+    http_set_identity(node->http, identity);
+    if (is_new)
+        node_log(LOG_INFO, "the new TLS certificate is in effect, and valid until %s",
+                 rfc3339_put(about->until_us, RFC3339_SECONDS, until));
+    https_identity_release(identity);
+    return is_new;
+}
+
 static void tell_http(struct node *node) {
     const struct node_config *config = node->config;
     const struct http_config told = {.token = config->token,
@@ -138,6 +166,7 @@ static void reload_compare_settings(struct node *node, struct node_config *fresh
     has_news |= reload_take_token(TOKEN_FILE, node->config->token, fresh->token);
     has_news |= reload_take_token(TOKEN_WRITE_FILE, node->config->token_write, fresh->token_write);
     has_news |= reload_take_token(TOKEN_READ_FILE, node->config->token_read, fresh->token_read);
+    has_news |= reload_take_certificate(node, fresh);
     tell_http(node);
     if (!has_news) node_log(LOG_INFO, "configuration reloaded: nothing has changed");
 }

@@ -7,6 +7,7 @@ import random
 import shutil
 import signal
 import socket
+import ssl
 import subprocess
 import sys
 import tempfile
@@ -91,6 +92,21 @@ class Member:
         with open(os.path.join(self.directory, "config.json"), "w") as file:
             json.dump(self.config, file, indent=2)
 
+    def use_tls(self, *hosts: str) -> None:
+        """From its next start on."""
+        self.cluster.run("tls", "new", self.directory, *hosts)
+        with open(os.path.join(self.directory, "config.json")) as file:
+            self.config = json.load(file)
+
+    def reload(self, words: str) -> None:
+        """Sends SIGHUP, and waits until the log has these words once more."""
+        def count() -> int:
+            with open(os.path.join(self.directory, "log"), errors="replace") as log:
+                return log.read().count(words)
+        before = count()
+        self.process.send_signal(signal.SIGHUP)
+        self.cluster.wait_until(lambda: count() > before, f"the log says: {words}", seconds=30)
+
     def start(self, *options):
         self.log = open(os.path.join(self.directory, "log"), "ab")
         self.process = subprocess.Popen(self.cluster.command(self, *options), stderr=self.log, stdout=self.log,
@@ -109,6 +125,9 @@ class Member:
 
     def connection(self, timeout=60):
         host, port = self.config["api"].rsplit(":", 1)
+        if "tls" in self.config:
+            trust = ssl.create_default_context(cafile=os.path.join(self.directory, "tls-ca.crt"))
+            return http.client.HTTPSConnection(host, int(port), timeout=timeout, context=trust)
         return http.client.HTTPConnection(host, int(port), timeout=timeout)
 
     def request(self, method, path, body=None, token=True, kind="application/json", connection=None):

@@ -56,6 +56,7 @@ foreach name, arguments : {
   'topic_certificates': [],
   'taking_back': [],
   'taxii': [],
+  'tls': [],
   'topics': [],
   'lab': [],
   'bluebird': [],

@@ -130,8 +130,27 @@ class Client(unittest.TestCase):
         with members[3].events("posterior", question=question, after=gap.id, timeout=HANG_SECONDS) as events:
             self.assertEqual(next(events), closed)
 
+    def test_tls_is_verified_and_a_client_outlives_a_renewal(self) -> None:
+        node = cluster.members[2]
+        url, ca = f"https://{node.config['api']}", Path(node.directory, "tls-ca.crt")
+        self.assertRaisesRegex(Unreachable, "CERTIFICATE_VERIFY_FAILED", Member(url).status)
+        self.assertEqual(Member(url, ca_file=ca).status()["member"], 2)
+        with patch.dict(os.environ, CREDIMUS_CA_FILE=str(ca)):
+            self.assertEqual(Member(url).status()["member"], 2)
+        members[2].status()
+        node.use_tls()
+        node.reload("the new TLS certificate is in effect")
+        members[2].close()
+        self.assertEqual(members[2].status()["member"], 2)
+        served = Path(node.directory, "tls.served")
+        self.addCleanup(served.write_text, served.read_text())
+        served.write_text(ca.read_text())
+        self.assertRaisesRegex(Unreachable, "Fingerprints did not match", members[2].status)
 
-with Cluster(4, rules=3) as cluster:
+
+cluster = Cluster(4, rules=3)
+cluster.members[2].use_tls()
+with cluster:
     members = [Member(member.directory) for member in cluster.members]
     first = members[0]
     assert unittest.main(exit=False).result.wasSuccessful()

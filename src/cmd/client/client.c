@@ -47,7 +47,7 @@ int client_open(const struct invocation *invocation, const char *directory, bool
 int client_open_url(const struct invocation *invocation, const char *url, const char *token,
                     struct client **ret_client) {
     struct config_detail detail;
-    enum status status = client_at_url(invocation, url, token, ret_client, &detail);
+    enum status status = client_at_url(invocation, url, token, options_ca(invocation), ret_client, &detail);
     if (status == STATUS_USAGE) return command_misuse(invocation, "%s", detail.text);
     return status == STATUS_OK ? COMMAND_DONE : command_refuse(invocation, status_name(status), "%s", detail.text);
 }

@@ -273,8 +273,9 @@ static int import_connect(struct import *import) {
     const char *member = import->invocation->arguments[0];
     if (import->run.importer.client != NULL) return COMMAND_DONE;
     if (!import->is_dry) return engine_connect(&import->run);
-    enum status opened = client_is_url(member) ? client_at_url(NULL, member, NULL, &client, &detail)
-                                               : client_open_quietly(import->invocation, member, &client, &detail);
+    enum status opened = client_is_url(member)
+                             ? client_at_url(NULL, member, NULL, options_ca(import->invocation), &client, &detail)
+                             : client_open_quietly(import->invocation, member, &client, &detail);
     bool is_there =
         opened == STATUS_OK && client_call(client, "/healthz", slice_of(NULL, 0), NULL, &reply, &detail) == STATUS_OK;
     reply_free(&reply);

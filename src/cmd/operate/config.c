@@ -18,6 +18,7 @@
 #include "codec/rfc3339.h"
 #include "crypto/secret.h"
 #include "ledger/ledger.h"
+#include "node/api_tls.h"
 #include "node/config.h"
 #include "node/keys.h"
 
@@ -105,6 +106,16 @@ static void check_key(struct check *check, const char *name, bool is_required, b
     crypto_wipe(secret, sizeof secret);
     if (status == STATUS_OK && has_config) status = node_config_check_key(config, path, key, &detail);
     if (status != STATUS_NOT_FOUND || is_required) add_finding(check, name, status, detail.text);
+}
+
+static void config_check_tls(struct check *check, bool has_config) {
+    struct config_detail detail;
+    struct https_identity *identity = NULL;
+    if (!has_config || !config_has_tls(&check->config)) return;
+    enum status status = api_tls_load(&check->config, &identity, &detail);
+    if (status == STATUS_OK) status = api_tls_check_time(&check->config, identity, command_wall_us(), &detail);
+    https_identity_release(identity);
+    add_finding(check, "tls", status, detail.text);
 }
 
 /* They may be missing. */
@@ -197,6 +208,7 @@ static int config_run_check(const struct invocation *invocation) {
     check_token(check, TOKEN_FILE, true);
     check_token(check, TOKEN_WRITE_FILE, false);
     check_token(check, TOKEN_READ_FILE, false);
+    config_check_tls(check, has_config);
     check_handovers(check, has_config);
     check_directory(check);
     int code = COMMAND_DONE;
@@ -252,6 +264,13 @@ static void value_of(const struct node_config *config, enum config_key key, char
     case CONFIG_REQUESTS: (void)snprintf(ret_value, VALUE_BYTES, "%u", config->requests_per_second); return;
     case CONFIG_RETAIN: config_retain_text(config->retain, ret_value); return;
     case CONFIG_READERS: (void)snprintf(ret_value, VALUE_BYTES, "%s", config_readers_name(config->readers)); return;
+    case CONFIG_TLS:
+        if (!config_has_tls(config))
+            (void)snprintf(ret_value, VALUE_BYTES, "none");
+        else
+            (void)snprintf(ret_value, VALUE_BYTES, "%.*s, %.*s", VALUE_BYTES / 2 - 2, config->tls.certificate,
+                           VALUE_BYTES / 2 - 2, config->tls.key);
+        return;
     case CONFIG_PEERS:
     case CONFIG_COMETBFT:
     case CONFIG_KEYS: break;
@@ -290,7 +309,8 @@ static void show_keys(struct shown *shown) {
             continue;
         }
         value_of(config, (enum config_key)key, value);
-        show_row(shown, config_keys[key].name, origin, config_keys[key].needs_restart, "%s", value);
+        bool needs_restart = config_keys[key].needs_restart || (key == CONFIG_TLS && !config_has_tls(config));
+        show_row(shown, config_keys[key].name, origin, needs_restart, "%s", value);
     }
 }
 

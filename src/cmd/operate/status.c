@@ -77,10 +77,10 @@ static const char *status_version(const json_t *member, char ret_text[NAME_BYTES
 static void status_print_member(const struct client *client, const json_t *status) {
     char name[NAME_BYTES];
     bool is_member = json_is_true(json_object_get(status, "is_member"));
-    (void)printf("%s%s%lld, %lld members at %lld places, API http://%s\n",
+    (void)printf("%s%s%lld, %lld members at %lld places, API %s\n",
                  is_member ? screen_cleaned(reply_text(status, "name", "?"), name, sizeof name) : "",
                  is_member ? ", place " : "place ", reply_whole(status, "member"), reply_whole(status, "heads"),
-                 reply_whole(status, "places"), client_config(client)->api);
+                 reply_whole(status, "places"), client_base(client));
     if (!is_member)
         (void)printf(
             "  NOT A MEMBER in this epoch: its key is not in the roster, so it follows the log but signs nothing\n");

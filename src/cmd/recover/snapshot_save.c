@@ -123,8 +123,7 @@ static int snapshot_save_open_client(struct snapshot_save_job *saving) {
     int code = directory != NULL
                    ? client_open(invocation, directory, false, &saving->client)
                    : client_open_url(invocation, url, option_text(invocation, OPTION_TOKEN, NULL), &saving->client);
-    if (code == COMMAND_DONE)
-        (void)snprintf(saving->from, sizeof saving->from, "http://%s", client_config(saving->client)->api);
+    if (code == COMMAND_DONE) (void)snprintf(saving->from, sizeof saving->from, "%s", client_base(saving->client));
     return code;
 }
 

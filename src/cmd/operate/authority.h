@@ -1,0 +1,36 @@
+/* A private certificate authority, and the certificates that it issues for a member's API. Keys are ECDSA on P-256,
+ * which every client and browser takes. */
+#ifndef CMD_AUTHORITY_H
+#define CMD_AUTHORITY_H
+
+#include "base/bytes.h"
+#include "base/status.h"
+
+enum { AUTHORITY_NAMES_MAX = 32, AUTHORITY_NAME_BYTES = 254, AUTHORITY_PEM_BYTES = 16 * 1024 };
+
+/* A certificate and its key, in PEM. Wipe it when done. */
+struct authority_pair {
+    char certificate[AUTHORITY_PEM_BYTES];
+    size_t certificate_bytes;
+    char key[AUTHORITY_PEM_BYTES];
+    size_t key_bytes;
+};
+
+/* Host names and IP addresses, each once. */
+struct authority_names {
+    uint32_t count;
+    char names[AUTHORITY_NAMES_MAX][AUTHORITY_NAME_BYTES];
+};
+
+/* STATUS_BAD_FORMAT: it is neither an ASCII host name nor an address. STATUS_TOO_LARGE: there are too many. */
+enum status authority_add_name(struct authority_names *names, const char *name) MUST_USE;
+/* Adds the names of a certificate, as far as they can be read and fit. */
+void authority_add_names_of(struct authority_names *names, struct slice certificate);
+
+void authority_found(uint64_t now_us, struct authority_pair *ret_authority);
+/* `names` is not empty. STATUS_BAD_KEY: `authority` is not a certificate with its key. STATUS_BAD_VALUE: it ends before
+ * `until_us`. */
+enum status authority_issue(const struct authority_pair *authority, const struct authority_names *names,
+                            uint64_t now_us, uint64_t until_us, struct authority_pair *ret_server) MUST_USE;
+
+#endif
