@@ -212,7 +212,7 @@ def main():
         # Little is left: no evidence is taken here any more, and that is all that changes.
         cluster.fill(LOW_BYTES // 2)
         item = {"question": question, "observation": "too late", "llr": "0.25"}
-        time.sleep(1.5)  # the room is looked at once a second
+        cluster.wait_until(lambda: m.status()["disk"] == "low", "it has looked at the room")
         refused = refusal(m, item)
         assert refused is not None and refused.code == 507 and "DISK_FULL" in refused.body, refused
         assert m.status()["disk"] == "low" and metric(m, "disk_low") == 1 and metric(m, "disk_full") == 0

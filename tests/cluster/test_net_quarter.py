@@ -77,7 +77,9 @@ def main():
         tips = backlog(story)
         waiting = sum(tip - lane["committed_seq"] for tip, lane in zip(tips, most[0].status()["lanes"]) if lane["member"] in MISSING)
         assert waiting > 0
-        time.sleep(1)  # what the majority has on its way is executed, so that the blocks below are those of the heal
+        # So that the blocks below are those of the heal.
+        theirs = [0 if member in MISSING else tip for member, tip in enumerate(tips)]
+        story.wait("what the majority has on its way is executed", lambda: all(is_committed(m, theirs) for m in most))
         before = max(story.heights(most))
         story.heal()
         story.wait("the backlog of both sides is committed", lambda: all(is_committed(m, tips) for m in story.members))
