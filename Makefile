@@ -42,7 +42,7 @@ ifeq ($(MESON_TESTTHREADS),)
 unexport MESON_TESTTHREADS
 endif
 
-.PHONY: all check blocklists browser cometbft conformance cluster-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim planted-bugs canaries lab format deb install clean help
+.PHONY: all check blocklists browser cometbft conformance cluster-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim planted-bugs canaries lab arm64 format deb install clean help
 .DEFAULT_GOAL := all
 
 all: ## build the binary (build/credimus), installing missing packages first
@@ -173,6 +173,14 @@ planted-bugs: ## plant known bugs, one at a time; the simulator has to find each
 lab: all ## run every attack on the belief and check its bounds (minutes; LABELS=FOLDER adds crowd labels)
 	@scripts/lab $(BUILD)/credimus $(BUILD) $(LABELS)
 
+arm64: all ## cross-build for arm64; under qemu-user, run the vectors and replay a ledger to this machine's roots (minutes)
+	$(ENSURE) arm64
+	$(call configure,$(BUILD)-arm64,$(STRICT) --cross-file packaging/arm64.ini)
+	@$(NINJA) $(BUILD)-arm64 credimus
+	@meson test -C $(BUILD)-arm64 --print-errorlogs --setup=long --suite crypto --suite belief --suite calibration
+	@meson test -C $(BUILD)-arm64 --print-errorlogs --setup=long formats 'claims library'
+	@CREDIMUS=$(BUILD)/credimus python3 tests/compat/other_processor.py qemu-aarch64 $(BUILD)-arm64/credimus
+
 format: ## format all C files
 	@$(C_FILES) | xargs -r clang-format -i
 
@@ -185,7 +193,7 @@ install: all ## install under PREFIX and DESTDIR (make install PREFIX=$HOME/.loc
 
 clean: ## remove every build folder
 	@rm -rf $(BUILD) $(BUILD)-gcc $(BUILD)-clang $(BUILD)-asan $(BUILD)-tsan $(BUILD)-valgrind $(BUILD)-fuzz \
-	    $(BUILD)-planted-bugs $(BUILD)-deb $(BUILD)-lint
+	    $(BUILD)-planted-bugs $(BUILD)-deb $(BUILD)-lint $(BUILD)-arm64
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)

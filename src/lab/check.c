@@ -342,12 +342,8 @@ static const struct lab_check_row {
 };
 
 static bool lab_check_bound_holds(const struct lab_check_row *row, double value) {
-    switch (row->bound) {
-    case AT_MOST: return value <= row->limit;
-    case AT_LEAST: return value >= row->limit;
-    case BELOW: return value < row->limit;
-    }
-    return false;
+    if (row->bound == BELOW) return value < row->limit;
+    return row->bound == AT_MOST ? value <= row->limit : value >= row->limit;
 }
 
 uint32_t check_run(FILE *out, bool is_full, void (*at)(void *context, const char *what), void *context) {
