@@ -132,11 +132,9 @@ static void sweep_page_print_head(FILE *out, const struct sweep *sweep) {
     (void)fprintf(out, "<p class=\"key\">");
     for (uint32_t e = 0; e < ESTIMATORS; e++)
         (void)fprintf(out, "<span><i class=\"k%u\"></i>%s</span>", e, estimator_name((enum estimator)e));
-    (void)fprintf(
-        out,
-        "</p>\n<p class=\"dim\">Of verdicts: green right, blue undecided, red wrong. A hollow point is beyond the "
-        "scale; of alarms it says that more than half of the liars had none. In pools the machine adds up capped "
-        "words, which have no shift.</p>\n");
+    (void)fprintf(out, "</p>\n<p class=\"dim\">Verdicts are green if right, blue if undecided and red if wrong. "
+                       "A hollow point lies beyond the scale; for alarms, it means that most liars had none. "
+                       "A pool adds up capped evidence, so it has no shift.</p>\n");
 }
 
 void sweep_print_page(FILE *out, const struct sweep *sweep) {

@@ -76,3 +76,5 @@ if __name__ == "__main__":
         sys.exit(SKIPPED)
     check("docs/page.md", MARKDOWN)
     check("src/lane/lane.c", COMMENTS)
+    assert lint({**FILES, "docs/README.md": "[a](guide.md#guide)\n"}) == (0, [])
+    assert lint({**FILES, "docs/README.md": "# Index\n"}) == (1, ["docs/README.md:1: not in the index: docs/guide.md"])

@@ -1,4 +1,4 @@
-"""Runs docs/quickstart-*.md and docs/python.md as a new user would: their commands, in order, in an empty folder with a copy of examples/, against a real group;
+"""Runs README.md, docs/quickstart-*.md and docs/python.md as a new user would: their commands, in order, in an empty folder with a copy of examples/, against a real group;
 each must print what stands below it.
 
 usage: test_quickstarts.py SOURCE_FOLDER [--cometbft] [--write]    (CREDIMUS: the binary)
@@ -110,7 +110,8 @@ def run_page(blocks, folder):
 def check_page(path):
     began = time.monotonic()
     blocks = pages.BLOCKS.findall(path.read_text(encoding="utf-8"))
-    assert COMETBFT or any(is_python(block) for block, _ in blocks), f"{path.name} has no Python"
+    is_brief = COMETBFT or path.name == "README.md"
+    assert blocks and (is_brief or any(is_python(block) for block, _ in blocks)), f"{path.name} has no Python"
     if PYTHON is None and not COMETBFT:
         assert "--write" not in sys.argv, "writing the pages takes the Python module"
         blocks = [block for block in blocks if not is_python(block[0])]
@@ -135,7 +136,7 @@ def main():
         sys.exit(0 if check_page(SOURCE / "docs" / "cometbft.md") else 1)
     paths = sorted((SOURCE / "docs").glob("quickstart-*.md"))
     assert len(paths) == 3, paths
-    sys.exit(0 if all([check_page(path) for path in [*paths, SOURCE / "docs" / "python.md"]]) else 1)
+    sys.exit(0 if all([check_page(path) for path in [SOURCE / "README.md", *paths, SOURCE / "docs" / "python.md"]]) else 1)
 
 
 main()

@@ -1,5 +1,5 @@
 /* credimus member new, card and join: turn an empty directory into a member without editing any file. The member's
- * addresses are kept in joining.json until it has joined, so its card can be printed again. */
+ * addresses are kept in joining.json, so its card can be printed again. */
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
