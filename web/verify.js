@@ -534,10 +534,11 @@ function genesisForm(vacant, rules, predecessor, engine = 'native') {
   return vacant > 0n ? [1n, vacant] : [1n];
 }
 
-/** Reads genesis.json. Gives name, members, the roster of the first epoch and the chain id in hex; throws a Refusal. */
+/** Reads genesis.json or a group file. Gives name, members, the roster of the first epoch and the chain id in hex; throws a Refusal. */
 export async function readGenesis(text) {
   insist(text.length <= CERTIFICATE_BYTES_MAX, 'the genesis is too large');
-  const { vacant = 0, rules = 1, engine, after, ...json } = strictJson(text) ?? {};
+  const file = strictJson(text);
+  const { vacant = 0, rules = 1, engine, after, ...json } = (file?.credimus_group === 1 ? file.genesis : file) ?? {};
   insist(Object.keys(json).sort().join(' ') === GENESIS_KEYS, 'the genesis has missing or unknown fields');
   insist(json.credimus === 1, 'the genesis has an unsupported version');
   insist(typeof json.name === 'string' && isShown(json.name, 64), 'the genesis has an invalid name');

@@ -197,8 +197,8 @@ int credimus_list_next(struct credimus_list *list, struct credimus_entry *entry)
 /* A buffer of this size holds the canonical form of any genesis. */
 #define CREDIMUS_GENESIS_SIZE 26880
 
-/* Converts a genesis.json to at most `capacity` bytes of canonical CBOR. Returns 0 or an error code. On error, the
- * contents of `genesis` are undefined and `genesis_size` is untouched. */
+/* Converts a genesis.json, or the genesis in a group file, to at most `capacity` bytes of canonical CBOR. Returns 0 or
+ * an error code. On error, the contents of `genesis` are undefined and `genesis_size` is untouched. */
 int credimus_genesis_read(const char *json, size_t json_size, uint8_t *genesis, size_t capacity,
                           size_t *genesis_size);
 

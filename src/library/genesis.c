@@ -1,4 +1,5 @@
-/* Parses genesis.json into wire/genesis.h without allocating, for programs that have no JSON library.
+/* Parses genesis.json, or a group file (node/group_file.h), into wire/genesis.h without allocating, for programs that
+ * have no JSON library.
  *
  * Invariant: it accepts no text that a member refuses, and gives the same genesis for every text that both accept
  * (tests/unit/library/test_genesis.c compares them). The grammar is that of RFC 8259, for this one form: an object of
@@ -282,48 +283,112 @@ static enum status field_engine(struct reader *json, struct genesis *genesis) {
     return engine_parse(slice_of(text.data, text.bytes), &genesis->engine);
 }
 
-/* The last four may be missing. */
-static const struct {
+struct genesis_field {
     const char *name;
     enum status (*take)(struct reader *json, struct genesis *genesis);
-} fields[] = {
+};
+
+/* An object's fields, of which only the first `needed` must be there. */
+struct genesis_form {
+    const struct genesis_field *fields;
+    uint32_t count;
+    uint32_t needed;
+};
+
+static const struct genesis_field fields[] = {
     {"credimus", field_version},    {"name", field_name},       {"created", field_created},
     {"threshold", field_threshold}, {"members", field_members}, {"state_bytes_max", field_state_bytes},
     {"vacant", field_vacant},       {"rules", field_rules},     {"after", field_after},
     {"engine", field_engine},
 };
-enum { FIELDS = sizeof fields / sizeof fields[0], FIELDS_NEEDED = FIELDS - 4 };
+static const struct genesis_form genesis_form = {fields, sizeof fields / sizeof fields[0], 6};
 
-/* `seen` has a bit for each field that came already. */
-static enum status genesis_scan_field(struct reader *json, struct genesis *genesis, uint32_t *seen) {
+/* A field's name and its colon. */
+static enum status genesis_scan_label(struct reader *json, const struct genesis_form *form, uint32_t *ret_index) {
     struct genesis_scan_text text;
     TRY(genesis_scan_string(json, &text));
     TRY(genesis_scan_char(json, ':'));
-    for (uint32_t i = 0; i < FIELDS; i++) {
-        if (!slice_equal(slice_of(text.data, text.bytes), slice_of_text(fields[i].name))) continue;
-        if ((*seen >> i & 1) != 0) return STATUS_DUPLICATE;
-        *seen |= 1u << i;
-        return fields[i].take(json, genesis);
+    for (uint32_t i = 0; i < form->count; i++) {
+        if (!slice_equal(slice_of(text.data, text.bytes), slice_of_text(form->fields[i].name))) continue;
+        *ret_index = i;
+        return STATUS_OK;
     }
     return STATUS_BAD_FORMAT;
 }
 
-static enum status genesis_scan_document(struct reader *json, struct genesis *ret_genesis) {
-    uint32_t seen = 0;
+static enum status genesis_scan_fields(struct reader *json, const struct genesis_form *form,
+                                       struct genesis *genesis) {
+    uint32_t seen = 0, needed = (1u << form->needed) - 1;
     bool more = true;
-    memset(ret_genesis, 0, sizeof *ret_genesis);
-    ret_genesis->rules = RULES_FIRST;
     TRY(genesis_scan_char(json, '{'));
     while (more) {
-        TRY(genesis_scan_field(json, ret_genesis, &seen));
+        uint32_t i;
+        TRY(genesis_scan_label(json, form, &i));
+        if ((seen >> i & 1) != 0) return STATUS_DUPLICATE;
+        seen |= 1u << i;
+        TRY(form->fields[i].take(json, genesis));
         TRY(genesis_scan_comma(json, '}', &more));
     }
-    genesis_scan_skip_space(json);
-    TRY(reader_end(json));
-    uint32_t needed = (1u << FIELDS_NEEDED) - 1;
-    if ((seen & needed) != needed) return STATUS_MISSING;
+    return (seen & needed) == needed ? STATUS_OK : STATUS_MISSING;
+}
+
+static enum status genesis_scan_object(struct reader *json, struct genesis *ret_genesis) {
+    memset(ret_genesis, 0, sizeof *ret_genesis);
+    ret_genesis->rules = RULES_FIRST;
+    TRY(genesis_scan_fields(json, &genesis_form, ret_genesis));
     ret_genesis->members += ret_genesis->vacant;
     return genesis_valid(ret_genesis);
+}
+
+/* --- The group file, of which only the genesis is kept --- */
+
+static enum status genesis_skip_string(struct reader *json) {
+    TRY(genesis_scan_char(json, '"'));
+    const uint8_t *first = json->data;
+    for (uint8_t byte = 0; byte != '"';) {
+        struct genesis_scan_text escaped = {0};
+        TRY(reader_u8(json, &byte));
+        if (byte == '\\') TRY(genesis_scan_escape(json, &escaped));
+        if (byte < 0x20 || (byte == '\\' && escaped.data[0] == 0)) return STATUS_BAD_FORMAT;
+    }
+    return utf8_valid(slice_of(first, (size_t)(json->data - first))) ? STATUS_OK : STATUS_BAD_FORMAT;
+}
+
+static enum status field_handovers(struct reader *json, struct genesis *genesis) {
+    (void)genesis;
+    return genesis_skip_string(json);
+}
+
+static enum status field_addresses(struct reader *json, struct genesis *genesis) {
+    bool more = true;
+    (void)genesis;
+    TRY(genesis_scan_char(json, '['));
+    while (more) {
+        if (!genesis_scan_null(json)) TRY(genesis_skip_string(json));
+        TRY(genesis_scan_comma(json, ']', &more));
+    }
+    return STATUS_OK;
+}
+
+static const struct genesis_field group_fields[] = {
+    {"credimus_group", field_version},
+    {"genesis", genesis_scan_object},
+    {"addresses", field_addresses},
+    {"handovers", field_handovers},
+};
+static const struct genesis_form group_form = {group_fields, sizeof group_fields / sizeof group_fields[0], 2};
+
+/* The two forms have no field in common, so the first one tells. */
+static bool genesis_is_in_group_file(struct reader json) {
+    uint32_t index;
+    return genesis_scan_char(&json, '{') == STATUS_OK && genesis_scan_label(&json, &group_form, &index) == STATUS_OK;
+}
+
+static enum status genesis_scan_document(struct reader *json, struct genesis *ret_genesis) {
+    TRY(genesis_is_in_group_file(*json) ? genesis_scan_fields(json, &group_form, ret_genesis)
+                                        : genesis_scan_object(json, ret_genesis));
+    genesis_scan_skip_space(json);
+    return reader_end(json);
 }
 
 int credimus_genesis_read(const char *json, size_t json_size, uint8_t *genesis, size_t capacity,

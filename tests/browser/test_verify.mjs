@@ -121,6 +121,8 @@ test('genesis then the chain id of the group; a changed one then refused or anot
   assert.equal(genesis.chain, chain);
   const served = await (await fetch(`${world.url}/v1/genesis`)).text();
   assert.equal((await verify.readGenesis(served)).chain, chain);
+  const group = `{"credimus_group": 1, "genesis": ${genesisText}, "addresses": ["a.example:7100", null]}`;
+  assert.equal((await verify.readGenesis(group)).chain, chain);
   const spaced = JSON.stringify(JSON.parse(genesisText), null, 7);
   assert.equal((await verify.readGenesis(spaced)).chain, chain);
   const changed = (change) => {

@@ -101,6 +101,31 @@ static void what_members_write_then_the_same_canonical_form(void **state) {
     assert_true(both_accept(written_by_successor(text)));
 }
 
+static void a_group_file_gives_its_genesis(void **state) {
+    static const struct {
+        const char *before, *after;
+        bool accepted;
+    } rows[] = {
+        {"{\"credimus_group\": 1, \"genesis\": ", ", \"addresses\": [\"a.example:7100\", null]}\n", true},
+        {"{\"handovers\": \"a\\n\\\"\\u00e9\", \"genesis\": ", ", \"credimus_group\": 1}", true},
+        {"{\"genesis\": ", "}", false},
+        {"{\"credimus_group\": 1, \"genesis\": ", ", \"credimus_group\": 1}", false},
+        {"{\"credimus_group\": 1, \"genesis\": ", ", \"handovers\": \"\\u0000\"}", false},
+        {"{\"credimus_group\": 1, \"genesis\": ", ", \"handovers\": \"\xff\"}", false},
+        {"{\"credimus_group\": 1, \"genesis\": ", ", \"handovers\": \"\n\"}", false},
+        {"{\"credimus_group\": 1, \"genesis\": ", ", \"handovers\": \"}", false},
+        {"{\"credimus_group\": 1, \"genesis\": ", "} x", false},
+        {"{\"credimus_group\": 1, \"genesis\": {\"credimus_group\": 1, \"genesis\": ", "}}", false},
+    };
+    static char genesis[TEXT_BYTES_MAX], text[2 * TEXT_BYTES_MAX];
+    struct slice inside = written(4, genesis);
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        (void)snprintf(text, sizeof text, "%s%.*s%s", rows[i].before, (int)inside.bytes, genesis, rows[i].after);
+        if (both_accept(slice_of_text(text)) != rows[i].accepted) fail_msg("row %zu", i);
+    }
+}
+
 /* Heads of files, around the members of a file that was written: what people may do to a file, and what they may not. */
 static const struct {
     const char *head;
@@ -286,6 +311,7 @@ static int genesis_test_remove_folder(void **state) {
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(what_members_write_then_the_same_canonical_form),
+        cmocka_unit_test(a_group_file_gives_its_genesis),
         cmocka_unit_test(files_edited_by_hand_then_judged_alike),
         cmocka_unit_test(bytes_changed_at_random_then_never_more_than_members_accept),
         cmocka_unit_test(too_small_a_buffer_or_none_of_the_text_then_refused),
