@@ -137,10 +137,10 @@ class Client(unittest.TestCase):
         self.assertEqual(Member(url, ca_file=ca).status()["member"], 2)
         with patch.dict(os.environ, CREDIMUS_CA_FILE=str(ca)):
             self.assertEqual(Member(url).status()["member"], 2)
-        members[2].status()
-        node.use_tls()
-        node.reload("the new TLS certificate is in effect")
-        members[2].close()
+        with members[2]:
+            members[2].status()
+            node.use_tls()
+            node.reload("the new TLS certificate is in effect")
         self.assertEqual(members[2].status()["member"], 2)
         served = Path(node.directory, "tls.served")
         self.addCleanup(served.write_text, served.read_text())
