@@ -6,6 +6,7 @@
 from ._amounts import Amount, Duration
 from ._answers import (
     Ack,
+    Attachment,
     Belief,
     Note,
     Number,
@@ -35,7 +36,7 @@ from ._evidence import Evidence
 from ._library import version as _version
 from ._member import Member
 from ._rounds import Round
-from ._topics import Found, Overlap, Proposal, Source, Topic
+from ._topics import Change, Found, Move, Moved, Moves, Overlap, Proposal, Source, Topic
 from ._verify import (
     CertifiedEntry,
     CertifiedList,
@@ -52,9 +53,10 @@ from ._verify import (
 __version__ = _version
 
 __all__ = [
-    "Ack", "Amount", "BadAnswer", "Belief", "CertifiedEntry", "CertifiedList", "CertifiedTerms", "CertifiedTopic",
-    "Duration", "Error", "Event", "Events", "Evidence", "Found", "InvalidCertificate", "InvalidReceipt", "Member",
-    "NotChecked", "Note", "Number", "Overlap", "Pending", "Proposal", "Range", "Ranges", "Reading", "Refused", "Round",
-    "Said", "Signer", "Source", "Standing", "Status", "Terms", "Topic", "TrackRecord", "UnexpectedVerdict",
-    "Unreachable", "Verdict", "Written", "verify", "verify_absence", "verify_list", "verify_receipt",
+    "Ack", "Amount", "Attachment", "BadAnswer", "Belief", "CertifiedEntry", "CertifiedList", "CertifiedTerms",
+    "CertifiedTopic", "Change", "Duration", "Error", "Event", "Events", "Evidence", "Found", "InvalidCertificate",
+    "InvalidReceipt", "Member", "Move", "Moved", "Moves", "NotChecked", "Note", "Number", "Overlap", "Pending",
+    "Proposal", "Range", "Ranges", "Reading", "Refused", "Round", "Said", "Signer", "Source", "Standing", "Status",
+    "Terms", "Topic", "TrackRecord", "UnexpectedVerdict", "Unreachable", "Verdict", "Written", "verify",
+    "verify_absence", "verify_list", "verify_receipt",
 ]  # fmt: skip

@@ -132,8 +132,20 @@ class Belief(Struct, frozen=True):
         return dict(zip(self.hypotheses, self.posterior, strict=False))
 
 
+class Attachment(Struct, frozen=True):
+    """What the member that was asked has of a report's content."""
+
+    state: Literal["kept", "erased", "missing"]
+    bytes: int | None
+
+
 class Said(Struct, frozen=True):
-    """Something that the member `name` told or retracted; `content` is the SHA-256 of what backs it up."""
+    """Something that the member `name` told or retracted.
+
+    Attributes:
+        content: The SHA-256 of what backs it up; `Member.content` fetches that.
+        held: For a subject of a list, whether the member's last report on this observation counts.
+    """
 
     member: int
     name: str
@@ -147,6 +159,10 @@ class Said(Struct, frozen=True):
     content: str | None = None
     observed_us: int | None = None
     vote: str | None = None
+    seq: int = 0
+    index: int = 0
+    attachment: Attachment | None = None
+    held: bool | None = None
 
 
 class Written(Struct, frozen=True):

@@ -1,5 +1,6 @@
 """The client of one member's JSON API."""
 
+import hashlib
 import math
 import re
 from collections.abc import Iterable, Iterator
@@ -13,7 +14,7 @@ from ._errors import BadAnswer, Refused
 from ._events import Events
 from ._evidence import Evidence, evidence_fields, in_utc, target_fields
 from ._rounds import Round, Rounds
-from ._topics import Found, Lookup, Overlap, Proposal, Topic, Topics
+from ._topics import Change, Changes, Found, Lookup, Moves, Overlap, Proposal, Topic, Topics
 
 MODES = {"same": "panel", "own": "pool"}
 LOOKUP_BATCH = 5000  # Even the longest subjects then fit into one request.
@@ -195,6 +196,37 @@ class Member:
         for page in self._pages(f"/v1/questions/{_id(question)}/evidence", {}):
             yield from page.evidence
 
+    def content(self, said: Said) -> bytes:
+        """The supporting content of a report, checked against its hash. Raises Refused if it was erased."""
+        if said.attachment is None:
+            raise ValueError("this report has no content")
+        content = self._connection.fetch(f"/v1/contents/{said.member}-{said.seq}-{said.index}", {})
+        if hashlib.sha256(content).hexdigest() != said.content:
+            raise BadAnswer("the content does not match its report's hash")
+        return content
+
+    def position(self) -> str:
+        """The present end of the certified log, from which `verdicts` can go on later."""
+        return decode(self._connection.fetch("/v1/verdicts", {"after": "now"}), Changes).position
+
+    def verdicts(self, after: str = "start", *, topic: str | None = None, follow: bool = False) -> Iterator[Change]:
+        """Certified changes of verdicts, oldest first. Raises Refused rather than skip any that were pruned.
+
+        Args:
+            after: The `position` of a change or of `position()`, from any member of the group; or "start".
+            topic: Only this topic's subjects.
+            follow: Wait for further changes instead of ending.
+        """
+        while True:
+            query = {"after": after, "topic": topic, "wait": "true" if follow else None}
+            page = decode(self._connection.fetch("/v1/verdicts", query), Changes)
+            yield from page.verdicts
+            if page.more and page.position == after and not follow:
+                raise BadAnswer("the pages of /v1/verdicts repeat")
+            if not (page.more or follow):
+                return
+            after = page.position
+
     def certificate(self, question: str, *, first_epoch: int | None = None) -> bytes:
         """The certificate of a question, to store or to pass to `verify`.
 
@@ -301,6 +333,10 @@ class Member:
     def overlap(self, topic: str = "threats") -> Overlap:
         """How far the members list the same subjects."""
         return decode(self._connection.fetch(f"{_topic(topic)}/overlap", {}), Overlap)
+
+    def moves(self, topic: str = "threats") -> Moves:
+        """What was added to a list lately, dropped from it or disputed."""
+        return decode(self._connection.fetch(f"{_topic(topic)}/moves", {}), Moves)
 
     def cast_vote(self, topic: str, subject: str, hypothesis: str | None, *, ack: Ack = "committed") -> Written:
         """Vote on a subject of a jury, for good. None abstains."""

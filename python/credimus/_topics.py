@@ -5,7 +5,7 @@ from typing import Literal
 
 from msgspec import Struct
 
-from ._answers import Terms
+from ._answers import Status, Terms
 
 
 class Topic(Struct, frozen=True):
@@ -78,6 +78,8 @@ class Source(Struct, frozen=True):
     Attributes:
         closest: The member that lists the most of them, namely `in_closest`.
         copy: It adds almost nothing to that member.
+        listed: Those that are on the group's list.
+        objections: The subjects that it speaks against.
     """
 
     name: str
@@ -87,6 +89,8 @@ class Source(Struct, frozen=True):
     in_closest: int
     copy: bool
     shared: tuple[int, ...]
+    listed: int | None = None
+    objections: int | None = None
 
 
 class Overlap(Struct, frozen=True):
@@ -95,6 +99,56 @@ class Overlap(Struct, frozen=True):
     subjects: int
     listed_by: tuple[int, ...]
     sources: tuple[Source, ...]
+    listed: int | None = None
+
+
+class Move(Struct, frozen=True):
+    """A subject, and the block time at which it moved."""
+
+    subject: str
+    time_us: int
+
+
+class Moved(Struct, frozen=True):
+    """Moves of one kind: how many in each 24 hours, the latest first, and a few by name."""
+
+    days: tuple[int, ...]
+    newest: tuple[Move, ...]
+
+
+class Moves(Struct, frozen=True):
+    """How a list has changed between two times."""
+
+    since_us: int
+    until_us: int
+    added: Moved
+    dropped: Moved
+    disputed: Moved
+
+
+class Change(Struct, frozen=True):
+    """A verdict was reached, turned or lapsed. `standing` is as in `Found`, and None outside of lists."""
+
+    position: str
+    question: str
+    title: str
+    topic: str | None
+    subject: str | None
+    standing: str | None
+    status: Status
+    outcome: str | None
+    support: int
+    contributors: int
+    height: int
+    time: str | None
+
+
+class Changes(Struct):
+    """The answer of GET /v1/verdicts."""
+
+    verdicts: list[Change]
+    position: str
+    more: bool
 
 
 class Topics(Struct):

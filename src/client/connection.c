@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "base/check.h"
@@ -15,6 +16,7 @@
 #include "node/keys.h"
 
 enum { TIMEOUT_SECONDS = 60, CONNECT_TIMEOUT_MS = 3000, URL_BYTES = 1024 };
+enum { NOTICEABLE_MS = 3000, REMINDER_MS = 60000 };
 
 struct client {
     CURL *curl;
@@ -22,6 +24,11 @@ struct client {
     struct node_config config;
     client_progress *progress;
     void *progress_context;
+    client_listener *listener;
+    const char *awaited; /* by the present call, since `called_ms` */
+    uint64_t called_ms;
+    const char *said; /* to the listener last, at `said_ms` */
+    uint64_t said_ms;
     long timeout_seconds;
     char base[URL_BYTES / 2]; /* what comes before each path */
     bool is_url;              /* there is no directory */
@@ -46,11 +53,50 @@ static size_t take_reply(char *data, size_t size, size_t count, void *context) {
     return reply_append(&reply->text, &reply->bytes, CLIENT_REPLY_BYTES_MAX, slice_of(data, size * count));
 }
 
+uint64_t client_now_ms(void) {
+    struct timespec now;
+    MUST(clock_gettime(CLOCK_MONOTONIC, &now));
+    return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
+}
+
+void client_set_listener(struct client *client, client_listener *listener) { client->listener = listener; }
+
+void client_waits_for(struct client *client, const char *what, uint64_t since_ms) {
+    uint64_t now_ms = client_now_ms();
+    if (client->listener == NULL || now_ms - since_ms < NOTICEABLE_MS) return;
+    if (what == client->said && now_ms - client->said_ms < REMINDER_MS) return;
+    client->said = what;
+    client->said_ms = now_ms;
+    client->listener(client->owner, what);
+}
+
+/* What holds up a request with this path (docs/api.md). A subject in a query is escaped, so it can't match. */
+static const char *client_awaited_by(const char *path) {
+    static const char signatures[] = "a quorum of the members to sign the result";
+    static const struct {
+        const char *part;
+        const char *what;
+    } waits[] = {
+        {"ack=final", "a quorum of the members to commit this and sign the result"},
+        {"ack=committed", "a quorum of the members to commit this"},
+        {"ack=available", "enough other members to store this"},
+        {"read=final", signatures},
+        {"/certificate", signatures},
+        {"/v1/receipts/", signatures},
+        {"/overlap", "the member to read every subject"},
+        {"text=", "the member to search every question"},
+    };
+    for (size_t i = 0; i < sizeof waits / sizeof *waits; i++)
+        if (strstr(path, waits[i].part) != NULL) return waits[i].what;
+    return "the member to answer";
+}
+
+/* libcurl calls this about once a second while nothing moves. */
 static int report_progress(void *context, curl_off_t down_total, curl_off_t down, curl_off_t up_total,
                            curl_off_t up) {
-    const struct client *client = context;
+    struct client *client = context;
     (void)down_total;
-    (void)down;
+    if (down == 0) client_waits_for(client, client->awaited, client->called_ms);
     if (client->progress != NULL) client->progress(client->progress_context, (size_t)up, (size_t)up_total);
     return 0;
 }
@@ -211,7 +257,7 @@ static void set_request(struct client *client, struct slice body) {
     } else {
         (void)curl_easy_setopt(curl, CURLOPT_HTTPGET, 1L);
     }
-    if (client->progress != NULL) {
+    if (client->progress != NULL || client->listener != NULL) {
         (void)curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
         (void)curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, report_progress);
         (void)curl_easy_setopt(curl, CURLOPT_XFERINFODATA, client);
@@ -279,6 +325,8 @@ enum status client_call(struct client *client, const char *path, struct slice bo
     char *url = malloc(bytes);
     CHECK(url != NULL);
     (void)snprintf(url, bytes, "%s%s", client->base, path);
+    client->awaited = client_awaited_by(path);
+    client->called_ms = client_now_ms();
     curl_easy_reset(client->curl);
     set_common(client->curl, url, &reply);
     set_request(client, body);

@@ -28,6 +28,9 @@ struct reply {
 /* Reports the progress of an upload; called often. */
 typedef void client_progress(void *context, size_t sent, size_t total);
 
+/* Is told what the client waits for, such as "the member to answer". */
+typedef void client_listener(const void *owner, const char *what);
+
 static inline bool client_is_url(const char *text) {
     return strncmp(text, "http://", 7) == 0 || strncmp(text, "https://", 8) == 0;
 }
@@ -54,6 +57,12 @@ void client_close(struct client *client);
 const struct node_config *client_config(const struct client *client);
 /* Reports the progress of later uploads; NULL turns that off. */
 void client_set_progress(struct client *client, client_progress *progress, void *context);
+/* It hears of each call that takes noticeably long; NULL turns that off. */
+void client_set_listener(struct client *client, client_listener *listener);
+/* For a caller that asks again and again: tells the listener once the wait is noticeable, and then at most once a minute.
+ * `what` is static, and `since_ms` is from client_now_ms. */
+void client_waits_for(struct client *client, const char *what, uint64_t since_ms);
+uint64_t client_now_ms(void);
 /* How long one call may take, in seconds, instead of 60. */
 void client_set_timeout(struct client *client, long seconds);
 

@@ -8,6 +8,8 @@ const struct command *const commands[] = {
     &command_import,
     &command_feed,
     &command_lookup,
+    &command_why,
+    &command_watch,
     &command_show,
     &command_export,
     &command_certificate,

@@ -121,7 +121,7 @@ static enum status argument_take_algorithm(struct request *request, const char *
     return STATUS_OK;
 }
 
-static enum status argument_take_bool(const char *value, bool *ret_bool) {
+enum status argument_take_bool(const char *value, bool *ret_bool) {
     static const char *const words[] = {"false", "true"};
     unsigned word;
     TRY(argument_take_word(value, words, sizeof words / sizeof words[0], &word));

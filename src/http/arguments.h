@@ -12,4 +12,6 @@ extern const struct argument_kind argument_ack, argument_algorithm, argument_ato
     argument_observation, argument_order, argument_outcome, argument_own, argument_question, argument_read,
     argument_status, argument_subject, argument_text, argument_topics, argument_types;
 
+enum status argument_take_bool(const char *value, bool *ret_bool) MUST_USE;
+
 #endif

@@ -11,8 +11,10 @@
 #include "api/round.h"
 #include "base/check.h"
 #include "base/num.h"
+#include "http/contents.h"
 #include "http/resource.h"
 #include "index/mentions.h"
+#include "wire/round.h"
 
 /* The scan limit per request. */
 enum { BATCHES_LOOKED_AT = 2048, HEIGHTS_LOOKED_AT = 512 };
@@ -30,6 +32,7 @@ struct history_portion {
     uint64_t work;
     uint64_t wall_us; /* of the batch that is read */
     bool is_executed;
+    struct contents_walk contents;
 };
 
 static const struct roster *roster_of_request(const struct request *request) {
@@ -86,7 +89,48 @@ static void put_tell(struct text *text, const struct record_belief *belief, cons
     }
 }
 
-static void history_put_item(const struct history_portion *portion, const struct item *item) {
+/* False unless the question is a subject of a list, whose reports the state keeps one by one. */
+static bool history_find_subject(const struct machine *machine, const struct record_belief *belief,
+                                 uint64_t *ret_at) {
+    return belief->topic.bytes > 0 && belief->mode == MODE_POOL &&
+           machine_find_question(machine, &belief->question, ret_at) == STATUS_OK;
+}
+
+/* Whether the state has a report of the member on this observation. */
+static bool history_is_held(const struct machine *machine, uint64_t subject, uint32_t member,
+                            struct slice observation) {
+    struct machine_report report;
+    struct hash tag;
+    sha256_of(observation, &tag);
+    for (uint32_t low = 0, high = machine_subject(machine, subject).reports; low < high;) {
+        uint32_t middle = low + (high - low) / 2;
+        machine_subject_report(machine, subject, middle, &report);
+        int order = report.member != member ? (int)report.member - (int)member
+                                            : memcmp(report.tag, tag.bytes, OBSERVATION_TAG_BYTES);
+        if (order == 0) return true;
+        if (order < 0)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return false;
+}
+
+/* The hash in a round's commitment hides a ballot, and is no content. */
+static void history_put_fate(struct history_portion *portion, const struct item_tell *tell) {
+    const struct machine *machine = http_machine(portion->request->http);
+    struct history_page *page = portion->page;
+    uint64_t subject;
+    bool is_commitment =
+        record_belief_is_round(portion->belief) && slice_equal(tell->observation, slice_of_text(ROUND_COMMITMENT));
+    if (tell->has_content && !is_commitment) contents_put_attachment(&page->text, &portion->contents, &page->at);
+    if (history_find_subject(machine, portion->belief, &subject))
+        text_format(&page->text, ", \"held\": %s",
+                    history_is_held(machine, subject, (uint32_t)page->at.major, tell->observation) ? "true"
+                                                                                                   : "false");
+}
+
+static void history_put_item(struct history_portion *portion, const struct item *item) {
     struct history_page *page = portion->page;
     struct text *text = &page->text;
     bool is_tell = item->kind == ITEM_TELL;
@@ -97,6 +141,7 @@ static void history_put_item(const struct history_portion *portion, const struct
     text_format(text, ", \"kind\": \"%s\", \"observation\": ", is_tell ? "tell" : "retract");
     text_put_string(text, is_tell ? item->tell.observation : item->retract.observation);
     if (is_tell) put_tell(text, portion->belief, &item->tell);
+    if (is_tell) history_put_fate(portion, &item->tell);
     text_put_text(text, "}");
 }
 
@@ -147,6 +192,7 @@ static bool history_read_batch(struct history_portion *portion) {
     page->bytes += batch.body.bytes;
     portion->work += batch.body.bytes;
     portion->is_executed = page->at.minor <= lane.committed_seq;
+    portion->contents = contents_walk_of(http_index(http), &batch);
     return put_batch(portion, &header, batch.body);
 }
 
@@ -169,13 +215,13 @@ static bool history_advance(struct history_portion *portion) {
     return true;
 }
 
-/* `told` is centred and at scale k (belief/question.h); the member's best hypothesis is put as 0. */
-static void history_put_total(struct text *text, const int64_t *told, uint32_t k) {
+/* `told` is `scale` times the log-likelihoods, up to a constant; the member's best hypothesis is put as 0. */
+static void history_put_total(struct text *text, const int64_t *told, uint32_t k, uint32_t scale) {
     int64_t best = told[0];
     for (uint32_t h = 1; h < k; h++) best = told[h] > best ? told[h] : best;
     for (uint32_t h = 0; h < k; h++) {
         text_put_text(text, h == 0 ? ", \"loglik\": [" : ", ");
-        put_nats(text, (int64_t)(((int128)told[h] - best) / k));
+        put_nats(text, (int64_t)(((int128)told[h] - best) / scale));
     }
     text_put_text(text, "]");
 }
@@ -193,14 +239,39 @@ static void history_put_counted(struct text *text, const struct machine *machine
         if (told == NULL) continue;
         text_put_text(text, separator);
         render_open_member(text, render_roster(machine), m);
-        history_put_total(text, told, question_parameters(evidence)->hypotheses);
+        uint32_t k = question_parameters(evidence)->hypotheses;
+        history_put_total(text, told, k, k);
         text_put_text(text, "}");
         separator = ", ";
     }
     text_put_text(text, "]");
 }
 
-static void history_begin_page(struct request *request) {
+/* The same for a subject of a list, with the number of each member's reports and the time of its newest. */
+static void history_put_held(struct text *text, const struct machine *machine, uint64_t subject, uint32_t k) {
+    uint32_t count = machine_subject(machine, subject).reports;
+    struct machine_report report;
+    text_put_text(text, ", \"counted\": [");
+    for (uint32_t first = 0, end; first < count; first = end) {
+        int64_t sums[HYPOTHESES_MAX] = {0};
+        uint64_t told_us = 0;
+        machine_subject_report(machine, subject, first, &report);
+        uint32_t member = report.member;
+        for (end = first; end < count; end++) {
+            machine_subject_report(machine, subject, end, &report);
+            if (report.member != member) break;
+            for (uint32_t h = 0; h + 1 < k; h++) sums[h] += report.ratios[h];
+            told_us = num_max_u64(told_us, report.told_us);
+        }
+        if (first > 0) text_put_text(text, ", ");
+        render_open_member(text, render_roster(machine), member);
+        history_put_total(text, sums, k, 1);
+        text_format(text, ", \"reports\": %" PRIu32 ", \"told_us\": %" PRIu64 "}", end - first, told_us);
+    }
+    text_put_text(text, "]");
+}
+
+static void history_begin_page(struct request *request, const struct record_belief *belief) {
     uint64_t at;
     const struct machine *machine = http_machine(request->http);
     struct history_page *page = &request->evidence;
@@ -214,7 +285,10 @@ static void history_begin_page(struct request *request) {
     text_put_text(&page->text, "{\"question\": ");
     text_put_hex(&page->text, request->id.bytes, QUESTION_ID_BYTES);
     bool is_in_state = machine_find_question(machine, &request->id, &at) == STATUS_OK;
-    history_put_counted(&page->text, machine, is_in_state ? machine_question(machine, at).evidence : NULL);
+    if (history_find_subject(machine, belief, &at))
+        history_put_held(&page->text, machine, at, belief->hypotheses_count);
+    else
+        history_put_counted(&page->text, machine, is_in_state ? machine_question(machine, at).evidence : NULL);
     text_put_text(&page->text, ", \"evidence\": [");
 }
 
@@ -225,7 +299,7 @@ static bool history_put_portion(struct request *request) {
         answer_status(request, STATUS_UNKNOWN_QUESTION, NULL);
         return true;
     }
-    if (!request->has_begun) history_begin_page(request);
+    if (!request->has_begun) history_begin_page(request, &question.belief);
     if (follow_is_whole(index) && !follow_reach(index, request->asked_height, CATALOG_BY_NUMBER)) return false;
     struct history_portion portion = {
         .request = request, .page = &request->evidence, .belief = &question.belief, .number = question.number};

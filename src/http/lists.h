@@ -12,7 +12,8 @@ struct situation;
 /* The part of a request. */
 struct lists_wanted {
     struct blocklist_choice choice;
-    bool is_raw; /* the entries as they are */
+    bool is_raw;     /* the entries as they are */
+    bool may_be_old; /* an overlap */
 };
 
 /* Every format of a topic, for a few kinds of consumers. */
@@ -29,6 +30,12 @@ struct lists {
     uint64_t uses;
     struct list_draft *draft;
     struct stances_scan *scan;
+    struct kept_overlap {
+        char topic[TOPIC_NAME_BYTES_MAX + 1];
+        uint64_t height; /* when its count began */
+        uint64_t fresh_until_us;
+        struct text text;
+    } overlaps[TOPICS_MAX];
     struct objectors {
         struct objector {
             char topic[TOPIC_NAME_BYTES_MAX + 1];
@@ -47,6 +54,7 @@ extern const struct argument_kind list_file_format, list_file_type, list_file_su
 void list_file_handle(struct request *request);
 void list_file_free(struct lists *lists);
 
+extern const struct argument_kind stances_cached;
 void stances_handle_overlap(struct request *request);
 /* The members whose objections hold back more than a twentieth of a list; for long lists, as of the last finished count. */
 const struct objectors *stances_objectors(struct http *http);

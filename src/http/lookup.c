@@ -14,10 +14,6 @@
 /* Searches of the state in one portion: a millisecond or two. */
 enum { LOOKUP_PORTION = 512 };
 
-static bool lookup_is_on_list(const struct record_belief *belief) {
-    return belief->is_disputed || (belief->status == QUESTION_DECIDED && belief->top == 0);
-}
-
 static unsigned lookup_bits(const struct subject *host) {
     const char *slash = strchr(host->text, '/');
     return slash != NULL ? (unsigned)strtoul(slash + 1, NULL, 10) : STORE_PREFIX_BITS;
@@ -35,7 +31,7 @@ static bool lookup_find(const struct request *request, const struct subject *sub
     return ret_belief->items > 0;
 }
 
-static const char *lookup_standing(const struct record_belief *belief) {
+const char *lookup_standing(const struct record_belief *belief) {
     if (belief->status == QUESTION_DECIDED) return belief->top == 0 ? "listed" : "cleared";
     return belief->is_disputed ? "disputed" : "open";
 }
@@ -71,7 +67,7 @@ static uint32_t lookup_put_networks(struct request *request, const struct subjec
         searches++;
         (void)snprintf(spelling, sizeof spelling, "%.*s/%u", (int)strcspn(host->text, "/"), host->text, bits);
         if (!subject_read(SUBJECT_NETWORK, slice_of_text(spelling), &network)) continue;
-        if (!lookup_find(request, &network, &belief) || !lookup_is_on_list(&belief)) continue;
+        if (!lookup_find(request, &network, &belief) || list_place_of(&belief) == LIST_ABSENT) continue;
         if (found++ > 0) text_put_text(text, ", ");
         lookup_put_subject(text, &network, &belief, true);
         text_put_text(text, "}");

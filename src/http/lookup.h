@@ -12,6 +12,9 @@ enum { LOOKUP_LINE_BYTES_MAX = 8192 };
 bool lookup_line_valid(struct slice line);
 #define LOOKUP_LINE_REFUSAL "line %zu: expected at most %d bytes of UTF-8 text"
 
+/* Of a list's subject that has reports: "listed", "disputed", "cleared" or "open". */
+const char *lookup_standing(const struct record_belief *belief);
+
 /* A request, between its portions. */
 struct lookup_run {
     struct text text;

@@ -81,6 +81,18 @@ struct rounds_wanted {
     const char *after; /* the name of a series; NULL: from the first */
 };
 
+/* A page of verdicts, between its portions. */
+struct verdicts_run {
+    struct text text;
+    struct cursor at;
+    bool has_position;
+    bool is_from_now;
+    bool may_wait;
+    uint64_t count;
+    uint64_t leaves;     /* read so far */
+    enum status failure; /* of reading the next one */
+};
+
 /* http/ready.h says what it may refer to. */
 struct request {
     struct http *http;
@@ -154,6 +166,7 @@ struct request {
     const struct search_page *page;
     struct history_page evidence;
     struct lookup_run lookup;
+    struct verdicts_run verdicts;
 };
 
 /* answer.c: each request is answered once. */

@@ -77,6 +77,11 @@ bool topics_find_named(struct request *request, struct machine_topic *ret_topic)
 bool topics_find_kind(struct request *request, enum question_mode mode, struct machine_topic *ret_topic);
 void topics_handle_list(struct request *request);
 void topics_handle_one(struct request *request);
+void topics_handle_moves(struct request *request);
+
+/* verdicts.c */
+extern const struct argument_kind verdicts_after, verdicts_topic, verdicts_wait;
+void verdicts_handle(struct request *request);
 
 /* rounds.c */
 extern const struct argument_kind rounds_at, rounds_since, rounds_order, rounds_after;

@@ -1,5 +1,6 @@
 /* The table of routes (http/router.h). A test compares it with web/openapi.yaml. */
 #include "http/arguments.h"
+#include "http/contents.h"
 #include "http/resource.h"
 
 /* clang-format off */
@@ -41,6 +42,7 @@ const struct route routes[] = {
         .keys = {key_question}, .arguments = {ROUTE_PAGED("100")}},
     {"GET", "/v1/questions/{question}/history", ROLE_READ, .handle = questions_handle_history,
         .keys = {key_question}},
+    {"GET", "/v1/contents/{report}", ROLE_READ, .handle = contents_handle, .keys = {contents_key}, .is_volatile = true},
     {"POST", "/v1/lookup", ROLE_READ, .handle = questions_handle_lookup, .has_body = true, .is_volatile = true,
         .arguments = {ROUTE_PAGED("100"), {"topics", &argument_topics, "true"},
                       {"closed", &argument_closed, "false"}}},
@@ -48,6 +50,9 @@ const struct route routes[] = {
         .arguments = {ROUTE_FROM, ROUTE_PAGED("100")}},
     {"GET", "/v1/families/{+family}", ROLE_READ, .handle = reads_handle_family,
         .keys = {key_family}, .arguments = {ROUTE_FROM, ROUTE_PAGED("100")}},
+    {"GET", "/v1/verdicts", ROLE_READ, .handle = verdicts_handle, .is_volatile = true,
+        .arguments = {{"after", &verdicts_after, "now"}, {"topic", &verdicts_topic, NULL},
+                      {"wait", &verdicts_wait, "false"}, {"limit", &argument_limit, "1000"}}},
     {"GET", "/v1/events", ROLE_READ, .handle = stream_handle, .is_volatile = true,
         .arguments = {{"types", &argument_types, NULL}, {"question", &argument_question, NULL}}},
 
@@ -94,7 +99,9 @@ const struct route routes[] = {
     {"GET", "/v1/topics/{topic}/list", ROLE_READ, .handle = list_file_handle, .keys = {key_topic}, .takes_basic = true,
         .arguments = {{"format", &list_file_format, "list"}, {"type", &list_file_type, NULL},
                       {"min_support", &list_file_support, "0"}, {"disputed", &list_file_disputed, "false"}}},
-    {"GET", "/v1/topics/{topic}/overlap", ROLE_READ, .handle = stances_handle_overlap, .keys = {key_topic}},
+    {"GET", "/v1/topics/{topic}/overlap", ROLE_READ, .handle = stances_handle_overlap, .keys = {key_topic},
+        .arguments = {{"cached", &stances_cached, "false"}}},
+    {"GET", "/v1/topics/{topic}/moves", ROLE_READ, .handle = topics_handle_moves, .keys = {key_topic}},
 
     /* The group. */
     {"GET", "/v1/genesis", ROLE_READ, .handle = page_handle_genesis},

@@ -2,6 +2,7 @@
  * that status and metrics name. */
 #include "exchange/array.h"
 #include "exchange/overlap.h"
+#include "http/arguments.h"
 #include "http/resource.h"
 
 /* Subjects and reports; a few milliseconds. */
@@ -9,7 +10,7 @@ enum { STANCES_PER_PORTION = 8192 };
 /* Objections to more than one entry in this many are reported. */
 enum { OBJECTIONS_SHARE = 20 };
 /* A count is reused for many times as long as it took. */
-enum { OBJECTIONS_FRESH_US_PER_ENTRY = 100 };
+enum { OBJECTIONS_FRESH_US_PER_ENTRY = 100, OVERLAP_FRESH_US_PER_ENTRY = 50 };
 
 struct stances {
     struct member_set listing;
@@ -42,8 +43,28 @@ static struct stances stances_of(const struct machine *machine, uint64_t index, 
 struct stances_scan {
     struct question_id last;
     bool has_last;
+    uint64_t height;
+    uint64_t work;
     struct overlap overlap;
+    uint64_t listed;
+    uint64_t backed[MEMBERS_MAX]; /* those of them that the member lists */
+    uint64_t objections[MEMBERS_MAX];
 };
+
+static void stances_tally(uint64_t counts[MEMBERS_MAX], const struct member_set *who) {
+    for (uint32_t m = member_set_next(who, 0); m < MEMBERS_MAX; m = member_set_next(who, m + 1)) counts[m]++;
+}
+
+static void stances_scan_subject(struct stances_scan *scan, const struct machine *machine, uint64_t index) {
+    struct record_belief belief;
+    MUST(machine_belief_at(machine, index, &belief));
+    struct stances stances = stances_of(machine, index, belief.hypotheses_count);
+    overlap_add(&scan->overlap, &stances.listing, 1);
+    stances_tally(scan->objections, &stances.objecting);
+    if (list_place_of(&belief) != LIST_LISTED) return;
+    scan->listed++;
+    stances_tally(scan->backed, &stances.listing);
+}
 
 static bool stances_portion(struct request *request) {
     const struct machine *machine = http_machine(request->http);
@@ -54,6 +75,7 @@ static bool stances_portion(struct request *request) {
         free(lists->scan);
         lists->scan = calloc(1, sizeof *lists->scan);
         CHECK(lists->scan != NULL);
+        lists->scan->height = machine_height(machine);
     }
     struct stances_scan *scan = lists->scan;
     for (uint64_t work = 0, index; work < STANCES_PER_PORTION; work++) {
@@ -61,9 +83,9 @@ static bool stances_portion(struct request *request) {
         struct machine_subject subject = machine_subject(machine, index);
         scan->last = subject.id;
         scan->has_last = true;
+        scan->work++;
         if (!slice_equal(subject.name.topic, topic.record.name)) continue;
-        struct stances stances = stances_of(machine, index, topic.record.terms.hypotheses_count);
-        overlap_add(&scan->overlap, &stances.listing, 1);
+        stances_scan_subject(scan, machine, index);
         work += subject.reports;
     }
     return false;
@@ -74,18 +96,67 @@ static int stances_put_json(const char *piece, size_t bytes, void *text) {
     return 0;
 }
 
-void stances_handle_overlap(struct request *request) {
-    const struct roster *roster = replica_roster(http_replica(request->http));
+static void stances_put_overlap(struct text *text, const struct stances_scan *scan, const struct roster *roster) {
     const char *names[MEMBERS_MAX] = {0};
-    struct machine_topic topic;
-    struct text text = {0};
-    if (!topics_find_kind(request, MODE_POOL, &topic) || !portions_run(request, stances_portion)) return;
     for (uint32_t m = 0; m < roster->members; m++)
         if (roster_has(roster, m)) names[m] = roster->names[m];
-    json_t *json = overlap_json(&http_lists(request->http)->scan->overlap, names);
-    MUST(json_dump_callback(json, stances_put_json, &text, 0));
+    json_t *json = overlap_json(&scan->overlap, names);
+    for (uint32_t m = 0, i = 0; m < roster->members; m++) {
+        if (names[m] == NULL) continue;
+        json_t *source = json_array_get(json_object_get(json, "sources"), i++);
+        MUST(json_object_set_new(source, "listed", json_integer((json_int_t)scan->backed[m])));
+        MUST(json_object_set_new(source, "objections", json_integer((json_int_t)scan->objections[m])));
+    }
+    MUST(json_object_set_new(json, "listed", json_integer((json_int_t)scan->listed)));
+    MUST(json_dump_callback(json, stances_put_json, text, 0));
     json_decref(json);
-    text_put_text(&text, "\n");
+    text_put_text(text, "\n");
+}
+
+/* The topic's own slot, or else the one that has been stale for longest. */
+static struct kept_overlap *stances_slot(struct lists *lists, const char *topic) {
+    struct kept_overlap *oldest = lists->overlaps;
+    for (struct kept_overlap *kept = lists->overlaps; kept < lists->overlaps + TOPICS_MAX; kept++) {
+        if (strcmp(kept->topic, topic) == 0) return kept;
+        if (kept->fresh_until_us < oldest->fresh_until_us) oldest = kept;
+    }
+    return oldest;
+}
+
+static bool stances_has_kept(const struct request *request) {
+    const struct kept_overlap *kept = stances_slot(http_lists(request->http), request->topic);
+    return request->list.may_be_old && strcmp(kept->topic, request->topic) == 0 &&
+           (kept->height == machine_height(http_machine(request->http)) ||
+            http_now(request->http).mono_us < kept->fresh_until_us);
+}
+
+/* Those who waited behind a count take its result. */
+static bool stances_overlap_portion(struct request *request) {
+    struct lists *lists = http_lists(request->http);
+    if (!request->has_begun && stances_has_kept(request)) return true;
+    if (!stances_portion(request)) return false;
+    struct kept_overlap *kept = stances_slot(lists, request->topic);
+    memcpy(kept->topic, request->topic, sizeof kept->topic);
+    kept->height = lists->scan->height;
+    kept->fresh_until_us = http_now(request->http).mono_us + lists->scan->work * OVERLAP_FRESH_US_PER_ENTRY;
+    text_free(&kept->text);
+    stances_put_overlap(&kept->text, lists->scan, replica_roster(http_replica(request->http)));
+    return true;
+}
+
+static enum status stances_take_cached(struct request *request, const char *value) {
+    return argument_take_bool(value, &request->list.may_be_old);
+}
+
+const struct argument_kind stances_cached = {stances_take_cached, "true or false"};
+
+void stances_handle_overlap(struct request *request) {
+    struct machine_topic topic;
+    if (!topics_find_kind(request, MODE_POOL, &topic)) return;
+    if (!stances_has_kept(request) && !portions_run(request, stances_overlap_portion)) return;
+    const struct text *kept = &stances_slot(http_lists(request->http), request->topic)->text;
+    struct text text = {.failed = kept->failed};
+    text_put(&text, kept->data, kept->bytes);
     answer_json(request, MHD_HTTP_OK, &text);
 }
 
@@ -105,7 +176,7 @@ struct stances_count {
 
 static void stances_count_subject(struct stances_count *count, uint64_t index) {
     struct member_set who = stances_of(count->machine, index, count->hypotheses).objecting;
-    for (uint32_t m = member_set_next(&who, 0); m < MEMBERS_MAX; m = member_set_next(&who, m + 1)) count->held[m]++;
+    stances_tally(count->held, &who);
 }
 
 static void stances_count_entry(void *context, const struct list_entry *entry, const struct question_id *id) {
@@ -204,6 +275,7 @@ void stances_look(struct http *http, struct situation *situation) {
 }
 
 void stances_free(struct lists *lists) {
+    for (size_t i = 0; i < TOPICS_MAX; i++) text_free(&lists->overlaps[i].text);
     free(lists->scan);
     free(lists->objectors.at);
     if (lists->count != NULL) free(lists->count->found.at);

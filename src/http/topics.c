@@ -1,5 +1,8 @@
 /* The group's topics, and the proposals that wait (docs/topics.md). */
+#include <inttypes.h>
+
 #include "api/topic.h"
+#include "base/num.h"
 #include "http/resource.h"
 
 bool topics_find_named(struct request *request, struct machine_topic *ret_topic) {
@@ -44,4 +47,51 @@ void topics_handle_one(struct request *request) {
     topic_render(&text, http_machine(request->http), &topic);
     text_put_text(&text, "\n");
     answer_json(request, MHD_HTTP_OK, &text);
+}
+
+/* Moves. Days end at this member's present time, rounded up to the minute so that the answer keeps its ETag. */
+
+#define TOPICS_MINUTE_US UINT64_C(60000000)
+
+static void topics_put_named(void *context, struct slice subject, uint64_t time_us) {
+    struct text *text = context;
+    if (!text->failed && text->data[text->bytes - 1] != '[') text_put_text(text, ", ");
+    text_put_text(text, "{\"subject\": ");
+    text_put_string(text, subject);
+    text_format(text, ", \"time_us\": %" PRIu64 "}", time_us);
+}
+
+static void topics_put_moves(struct text *text, struct index_store *store, struct moves_query query,
+                             uint64_t until_us) {
+    uint64_t later = 0;
+    text_put_text(text, "{\"days\": [");
+    for (uint64_t day = 1; day <= MOVES_KEPT_DAYS; day++) {
+        uint64_t count = moves_count_since(store, query, until_us - num_min_u64(until_us, day * MOVES_DAY_US));
+        text_format(text, "%s%" PRIu64, day > 1 ? ", " : "", count - later);
+        later = count;
+    }
+    text_put_text(text, "], \"newest\": [");
+    moves_each_named(store, query, topics_put_named, text);
+    text_put_text(text, "]}");
+}
+
+void topics_handle_moves(struct request *request) {
+    static const char *const names[MOVE_KINDS] = {"added", "dropped", "disputed"};
+    struct index_store *store = &http_index(request->http)->store;
+    uint64_t until_us = (http_now(request->http).wall_us / TOPICS_MINUTE_US + 1) * TOPICS_MINUTE_US;
+    struct machine_topic topic;
+    struct text text = {0};
+    if (!topics_find_kind(request, MODE_POOL, &topic)) return;
+    text_format(&text, "{\"since_us\": %" PRIu64 ", \"until_us\": %" PRIu64, store->position.moves_since_us,
+                until_us);
+    for (enum move_kind kind = 0; kind < MOVE_KINDS; kind++) {
+        text_format(&text, ", \"%s\": ", names[kind]);
+        topics_put_moves(&text, store, (struct moves_query){topic.record.name, kind}, until_us);
+    }
+    text_put_text(&text, "}\n");
+    if (store_failure(store) == NULL)
+        answer_json(request, MHD_HTTP_OK, &text);
+    else
+        waiting_for_index(request);
+    text_free(&text);
 }

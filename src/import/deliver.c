@@ -44,6 +44,7 @@ enum status deliver_post(struct delivery *delivery, const char *path, struct sli
     char whole[128];
     struct config_detail detail;
     (void)snprintf(whole, sizeof whole, "/v1/%s", path);
+    uint64_t since_ms = client_now_ms();
     for (unsigned pauses = 0;; pauses++) {
         client_set_progress(delivery->importer->client, on_progress, delivery);
         enum status status =
@@ -56,6 +57,7 @@ enum status deliver_post(struct delivery *delivery, const char *path, struct sli
         bool is_full = ret_reply->status == 503 && strcmp(reply_error(ret_reply), status_name(STATUS_BUSY)) == 0;
         if (!is_full || pauses == PAUSES_MAX) return STATUS_OK;
         reply_free(ret_reply);
+        client_waits_for(delivery->importer->client, "room in the member's queue", since_ms);
         (void)usleep(PAUSE_US);
     }
 }

@@ -24,6 +24,7 @@ enum status held_look_up(const struct destination *destination, struct slice lin
 /* What others submit through the member meanwhile is not waited for. */
 enum status held_settle(const struct destination *destination) {
     long long awaited = LLONG_MAX;
+    uint64_t since_ms = client_now_ms();
     for (unsigned pauses = 1; pauses <= HELD_PAUSES_MAX && !importer_is_interrupted(destination->importer);
          pauses++) {
         struct reply reply;
@@ -34,6 +35,8 @@ enum status held_settle(const struct destination *destination) {
         bool is_settled = reply_whole(reply.json, "executed_seq") >= awaited;
         reply_free(&reply);
         if (is_settled) return STATUS_OK;
+        client_waits_for(destination->importer->client, "the group to commit this member's earlier reports",
+                         since_ms);
         (void)usleep(1000 * pauses);
     }
     return importer_fail(

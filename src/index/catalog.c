@@ -133,6 +133,7 @@ static int64_t catalog_key_of(const struct catalog_row *row, enum catalog_key ke
         [CATALOG_BY_DOUBT] = row->sureness > 0 ? -row->sureness : INT64_MIN,
         [CATALOG_BY_MARGIN] = row->margin,
         [CATALOG_BY_VERDICT] = row->verdict_height,
+        [CATALOG_BY_OUTCOME] = row->outcome,
     };
     return keys[key];
 }
@@ -157,6 +158,7 @@ static sqlite3_stmt *catalog_bind_rank(struct catalog *catalog, enum store_state
 static void catalog_write_rank(struct catalog *catalog, enum store_statement name, const struct catalog_row *row,
                                enum catalog_key key) {
     struct catalog_rank rank;
+    if (key == CATALOG_BY_OUTCOME && row->outcome == 0) return;
     catalog_rank_of(row, key, &rank);
     unsigned facet = key * CATALOG_CLASSES + row->class;
     (void)store_step(catalog->store, catalog_bind_rank(catalog, name, &rank, facet, row->outcome));

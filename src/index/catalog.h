@@ -25,6 +25,7 @@ enum catalog_key {
     CATALOG_BY_MARGIN,
     CATALOG_BY_TITLE,
     CATALOG_BY_VERDICT,
+    CATALOG_BY_OUTCOME, /* only the rows that have one */
     CATALOG_KEYS
 };
 

@@ -71,8 +71,7 @@ static void follow_free_queue(struct priority_queue *queue) {
 static void follow_note_prefix(struct index *index, const struct record_belief *belief) {
     struct slice text = belief->about.subject;
     struct subject network;
-    bool is_on_list = belief->is_disputed || (belief->status == QUESTION_DECIDED && belief->top == 0);
-    if (belief->topic.bytes == 0 || !is_on_list || memchr(text.data, '/', text.bytes) == NULL) return;
+    if (list_place_of(belief) == LIST_ABSENT || memchr(text.data, '/', text.bytes) == NULL) return;
     const char *slash = subject_read(SUBJECT_NETWORK, text, &network) ? strchr(network.text, '/') : NULL;
     unsigned long bits = slash != NULL ? strtoul(slash + 1, NULL, 10) : STORE_PREFIX_BITS;
     if (bits < STORE_PREFIX_BITS) index->store.position.has_prefix[strchr(network.text, ':') != NULL][bits] = true;
@@ -135,6 +134,7 @@ void follow_mention(struct index *index, int64_t number, struct store_lane_place
 void follow_executed(struct index *index, uint64_t height) {
     struct follower *follower = &index->follower;
     mentions_end_block(index);
+    moves_end_block(index);
     if (height > follower->heard) follower->heard = follow_hears(index, height) ? height : STORE_NO_HEIGHT;
 }
 
@@ -241,6 +241,7 @@ static void follow_rebuild(struct index *index, const char *objection) {
     store_renew(&index->store, is_in_memory);
     catalog_begin(&index->catalog);
     index->mentions = (struct mentions){0};
+    index->store.position.moves_since_us = checkpoint.height > 0 ? machine_time_us(machine) + 1 : 0;
     if (machine_roster(machine)->rules >= RULES_FORGETTING) {
         index->store.position.unread_leaves = checkpoint.size;
         index->store.position.forgotten_height = checkpoint.height;

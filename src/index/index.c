@@ -187,6 +187,7 @@ void index_close(struct index *index) {
     store_close(&index->store);
     priority_free(&index->provisional);
     mentions_free(&index->mentions);
+    moves_free(&index->moves);
     sidecar_free(&index->timeline);
     sidecar_free(&index->publisher.collection);
     dedup_free(&index->dedup);
@@ -213,6 +214,7 @@ void index_on_event(struct index *index, const struct replica_event *event) {
     if (event->kind == EVENT_BELIEF) {
         follow_note(index, event->belief, event->height);
         index_note_verdict(index, event->belief);
+        if (follow_hears(index, event->height)) moves_note(&index->moves, event->belief, event->was);
     }
     if (event->kind == EVENT_EXECUTED) follow_executed(index, event->height);
     if (!index->is_started) return;

@@ -13,6 +13,7 @@
 #include "index/ended.h"
 #include "index/follow.h"
 #include "index/mentions.h"
+#include "index/moves.h"
 #include "index/pruning.h"
 #include "index/publisher.h"
 #include "replica/replica.h"
@@ -30,6 +31,8 @@ struct index_source {
     bool (*has_room)(void *context);
     /* A leaf of the log, borrowed until the next call. */
     enum status (*leaf)(void *context, uint64_t index, struct slice *ret_bytes);
+    /* Whether the content of a batch's item was erased here. It leaves the batch valid. May be NULL. */
+    bool (*has_erased)(void *context, const struct hash *batch, uint32_t item);
     /* Stores a note under a small number, replacing the previous one. It becomes durable with the block just
      * executed. NULL: nothing is stored. */
     void (*keep_note)(void *context, uint32_t number, struct slice bytes);
@@ -54,6 +57,7 @@ struct index {
     uint64_t uncovered_from;                 /* leaves below this are certified or counted */
     uint8_t record[RECORD_BELIEF_BYTES_MAX]; /* of the ended question that was found last */
     struct mentions mentions;
+    struct moves moves;
     struct sidecar timeline;
     struct publisher publisher;
     struct dedup dedup;

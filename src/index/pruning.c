@@ -32,6 +32,12 @@ static bool pruning_drop_ended(struct index *index) {
     return true;
 }
 
+static bool pruning_drop_moves(struct index *index) {
+    for (unsigned i = 0; i < PRUNING_PORTION; i++)
+        if (!moves_drop_oldest(index)) return false;
+    return true;
+}
+
 static bool pruning_keeps_point(void *context, uint64_t number, uint64_t height) {
     struct index *index = context;
     struct catalog_row row;
@@ -57,7 +63,7 @@ bool pruning_step(struct index *index) {
     struct pruning *pruning = &index->pruning;
     bool is_more = false;
     if (!follow_is_whole(index) || !index_has_room(index)) return false;
-    if (pruning_drop_ended(index)) return true;
+    if (pruning_drop_ended(index) || pruning_drop_moves(index)) return true;
     if (pruning->stage == PRUNING_IDLE && pruning_is_overdue(index)) pruning_sweep(index);
     switch (pruning->stage) {
     case PRUNING_IDLE: return false;

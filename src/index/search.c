@@ -93,6 +93,7 @@ static bool search_walk(struct search *search) {
     for (unsigned i = 0; i < SEARCH_PORTION && !is_done; i++) {
         int64_t outcome;
         if (!catalog_next(catalog, ranks, &search->at, &outcome)) return true;
+        is_done = search->walk.key == CATALOG_BY_OUTCOME && outcome != search->outcome;
         if (search->outcome != 0 && outcome != search->outcome) continue;
         if (search->offset > 0)
             search->offset--;
@@ -224,6 +225,7 @@ static void search_rewind(struct search *search) {
     search->at.key = has_cursor ? (int64_t)search->from.minor : end;
     search->at.number = has_cursor ? (int64_t)search->from.major : end;
     if (search->walk.key == CATALOG_BY_NUMBER) search->at.key = 0;
+    if (search->walk.key == CATALOG_BY_OUTCOME) search->at.key = search->outcome;
     if (search->walk.key == CATALOG_BY_TITLE) search_seek_title(search);
 }
 
@@ -269,6 +271,7 @@ struct search *search_begin(struct catalog *catalog, const struct search_query *
     search->counted = search_classes(query, false);
     search->walk =
         (struct catalog_walk){search_keys[query->order], query->order == SEARCH_OLDEST, search_classes(query, true)};
+    if (search->outcome != 0 && search->walk.key == CATALOG_BY_NUMBER) search->walk.key = CATALOG_BY_OUTCOME;
     search->matches =
         (struct priority_queue){.entry_bytes = sizeof(struct search_match), .is_above = search_comes_later};
     return search;

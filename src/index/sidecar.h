@@ -9,7 +9,7 @@
 
 #include "index/page_sums.h"
 
-enum { SIDECAR_STATEMENTS_MAX = 32 };
+enum { SIDECAR_STATEMENTS_MAX = 40 };
 
 struct sidecar_layout {
     const char *file;

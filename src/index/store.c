@@ -4,7 +4,7 @@
 #include "base/check.h"
 
 /* Raise it with any change of the tables, the position or the meaning of a column; older files are then rebuilt. */
-enum { STORE_VERSION = 4 };
+enum { STORE_VERSION = 5 };
 enum { STORE_POSITION_BYTES = 1024 };
 /* The time of booting follows from two clocks, and moves when one of them is set. */
 #define STORE_BOOT_SLACK_US UINT64_C(2000000)
@@ -36,6 +36,8 @@ static const struct sidecar_layout store_layout = {
         "CREATE TABLE IF NOT EXISTS tally (outcome, class, count, PRIMARY KEY (outcome, class)) WITHOUT ROWID;"
         "CREATE TABLE IF NOT EXISTS ended (number INTEGER PRIMARY KEY, leaf, is_own, ended_us, height,"
         " id UNIQUE, record, series, round_us);"
+        "CREATE TABLE IF NOT EXISTS move (topic, kind, time_us, height, earlier, count, names,"
+        " UNIQUE (topic, kind, time_us, height));"
         "CREATE INDEX IF NOT EXISTS ended_round ON ended (series, round_us) WHERE series IS NOT NULL;"
         "CREATE INDEX IF NOT EXISTS ended_height ON ended (height)",
     .statements =
@@ -73,6 +75,13 @@ static const struct sidecar_layout store_layout = {
             [STORE_FAMILY_GET] = "SELECT leaf FROM family WHERE name = ?",
             [STORE_FAMILY_PUT] = "REPLACE INTO family VALUES (?, ?, ?)",
             [STORE_FAMILY_DROP] = "DELETE FROM family WHERE leaf = (SELECT min(leaf) FROM family) AND height < ?",
+            [STORE_MOVE_PUT] = "INSERT OR IGNORE INTO move VALUES (?, ?, ?, ?, ?, ?, ?)",
+            [STORE_MOVES_BEFORE] = ("SELECT earlier, count, time_us, names FROM move WHERE topic = ? AND kind = ?"
+                                    " AND (time_us, height) < (?, ?) ORDER BY time_us DESC, height DESC"),
+            [STORE_MOVE_FROM] = ("SELECT earlier FROM move WHERE topic = ? AND kind = ?"
+                                 " AND (time_us, height) >= (?, ?) ORDER BY time_us, height"),
+            [STORE_MOVE_DROP] = ("DELETE FROM move WHERE rowid = (SELECT min(rowid) FROM move)"
+                                 " AND (time_us < ? OR height < ?) RETURNING time_us"),
         },
 };
 
@@ -118,7 +127,7 @@ const char *store_failure(const struct index_store *store) {
         &(position)->height, &(position)->booted_us, &(position)->unread_leaves, &(position)->unread_time_us,        \
             &(position)->unread_batch.seq, &(position)->kept_from, &(position)->swept_below,                         \
             &(position)->forgotten_height, &(position)->published.added_us, &(position)->published.height,           \
-            &(position)->published.renewed_us                                                                        \
+            &(position)->published.renewed_us, &(position)->moves_since_us                                           \
     }
 
 static void store_put_position(struct index_store *store) {

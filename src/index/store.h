@@ -43,6 +43,10 @@ enum store_statement {
     STORE_FAMILY_GET,
     STORE_FAMILY_PUT,
     STORE_FAMILY_DROP,
+    STORE_MOVE_PUT,
+    STORE_MOVES_BEFORE,
+    STORE_MOVE_FROM,
+    STORE_MOVE_DROP,
 };
 
 enum { STORE_KEYS_MAX = 8, STORE_PREFIX_BITS = 128 };
@@ -71,6 +75,7 @@ struct store_position {
     uint64_t kept_from;                   /* the height below which retention has dropped things */
     uint64_t swept_below;                 /* the ledger's first height at the last finished pass of index/pruning.h */
     uint64_t forgotten_height;            /* when a question with a verdict was last dropped, at the latest */
+    uint64_t moves_since_us;              /* no move is missing from this block time on */
     struct store_published published;
     int64_t ranked_below[STORE_KEYS_MAX]; /* for each sort key, the rows below this number are ranked */
     /* The prefix lengths of the networks that have been on a list, for IPv4 and IPv6. */

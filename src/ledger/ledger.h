@@ -110,6 +110,9 @@ enum status ledger_next_leaf(struct ledger *ledger, uint64_t least, uint64_t *re
 enum status ledger_read_leaf(void *context, uint64_t index, struct slice *ret_bytes) MUST_USE;
 enum status ledger_read_node(void *context, uint32_t level, uint64_t index, struct hash *ret_hash) MUST_USE;
 
+/* Whether the content of this item was here, and has been erased. What was read before stays valid. */
+bool ledger_has_erased(struct ledger *ledger, const struct hash *batch, uint32_t item);
+
 /* The newest executed height, 0 before the first; what was recorded for a height. */
 uint64_t ledger_height(const struct ledger *ledger);
 enum status ledger_read_checkpoint(void *context, uint64_t height, struct checkpoint *ret_checkpoint,

@@ -161,6 +161,15 @@ enum status ledger_read_epoch(void *context, uint64_t epoch, uint32_t position, 
     return STATUS_OK;
 }
 
+bool ledger_has_erased(struct ledger *ledger, const struct hash *batch, uint32_t item) {
+    sqlite3_stmt *statement = ledger->statements[STATEMENT_FIND_ERASED];
+    database_bind_prefix_and_hash(statement, 1, batch);
+    database_bind_number(statement, 3, item);
+    bool has_erased = database_row(statement) == STATUS_OK;
+    (void)sqlite3_reset(statement);
+    return has_erased;
+}
+
 uint64_t ledger_leaves(const struct ledger *ledger) { return ledger->now.frontier.count; }
 
 uint64_t ledger_height(const struct ledger *ledger) { return ledger->now.height; }

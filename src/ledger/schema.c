@@ -220,6 +220,8 @@ const char *const STATEMENT_TEXTS[STATEMENT_COUNT] = {
     [STATEMENT_ADD_PROOF] = "INSERT INTO proof (member, n, bytes) VALUES (?1, ?2, ?3)",
     [STATEMENT_READ_BATCH] = ("SELECT b.id, d.header, " SEGMENT_ITEMS ", b.member, b.seq "
                               "FROM batch b JOIN body d ON d.batch = b.id WHERE b.prefix = ?1 AND b.hash = ?2"),
+    [STATEMENT_FIND_ERASED] = ("SELECT 1 FROM batch b JOIN content c ON c.batch = b.id "
+                               "WHERE b.prefix = ?1 AND b.hash = ?2 AND c.item = ?3 AND c.bytes IS NULL"),
     [STATEMENT_MEASURE_CONTENTS] =
         "SELECT count(*), coalesce(sum(length(bytes)), 0) FROM content WHERE batch = ?1 AND bytes IS NOT NULL",
     [STATEMENT_READ_CONTENTS] =

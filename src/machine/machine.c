@@ -379,7 +379,7 @@ static void settle_questions(struct machine *machine, const struct machine_ports
         forgetting_review(machine, index);
         if (was_open && machine_has_new_verdict(machine, &belief)) append_verdict(machine, entry, &belief, ports);
         bool has_changed = belief.height == machine->setting.height;
-        if (has_changed && ports->changed != NULL) ports->changed(ports->context, &belief);
+        if (has_changed && ports->changed != NULL) ports->changed(ports->context, &belief, LIST_ABSENT);
     }
 }
 

@@ -81,8 +81,9 @@ struct machine_ports {
     enum status (*read_leaf)(void *context, uint64_t index, struct slice *ret_bytes);
     /* Reports a refused item and the reason, for the lane's owner. May be NULL. */
     void (*refused)(void *context, uint32_t member, uint64_t seq, uint32_t item, enum status why);
-    /* A question's belief after the block, for those that the block touched; new ones in the order of creation. May be NULL. */
-    void (*changed)(void *context, const struct record_belief *belief);
+    /* A question's belief after the block, for those that the block touched; new ones in the order of creation. `was` is its
+     * place before the block. May be NULL. */
+    void (*changed)(void *context, const struct record_belief *belief, enum list_place was);
     /* These items of the batch were executed, whether they were refused or not; an empty batch has one empty run.
      * Unlike the other ports, it must leave the batch's bytes valid. May be NULL. */
     void (*executed)(void *context, const struct machine_batch *batch, const struct hashed_run *run);

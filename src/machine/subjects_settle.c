@@ -166,7 +166,7 @@ static uint64_t subjects_kept_until_us(const struct machine *machine, const stru
 
 /* Followers hear of a row's last change while they can still read it. */
 static void subjects_store(struct machine *machine, struct row *row, struct record_belief *belief,
-                           struct row_extra *extra, const struct machine_ports *ports) {
+                           struct row_extra *extra, enum list_place was, const struct machine_ports *ports) {
     struct machine_topic *topic = &machine->topics.slots[row->topic].shown;
     if (row->belief_bytes == 0) {
         extra->number = machine->registry.next_number++;
@@ -175,7 +175,7 @@ static void subjects_store(struct machine *machine, struct row *row, struct reco
     if (belief->verdict_height == machine->setting.height)
         extra->verdict_leaf = ports != NULL ? machine_append_verdict(machine, belief, ports) : 0;
     row = row_set_belief(subjects_home(machine), row, belief, extra);
-    if (ports != NULL && ports->changed != NULL) ports->changed(ports->context, belief);
+    if (ports != NULL && ports->changed != NULL) ports->changed(ports->context, belief, was);
     if (row->reports > 0 || extra->kept_until_us > 0) {
         subjects_update_leaf(machine, row, belief, extra);
         return;
@@ -192,6 +192,7 @@ static void subjects_settle_listed(struct machine *machine, struct topic_slot *t
     row = subjects_expire(machine, topic, row, true);
     row_belief(row, &topic->shown.record, &belief, &extra);
     const struct list_entry *before = subjects_entry(&belief, &extra, &entries[0]);
+    enum list_place was = list_place_of(&belief);
     uint64_t kept_until_us = subjects_kept_until_us(machine, row, extra.kept_until_us);
     subjects_requeue(machine, &machine->subjects.empty, row, extra.kept_until_us, kept_until_us);
     extra.kept_until_us = kept_until_us;
@@ -199,7 +200,7 @@ static void subjects_settle_listed(struct machine *machine, struct topic_slot *t
     row->flags = 0;
     if (!has_changed) return;
     topic_relist(topic, &machine->pool, &belief.question, before, subjects_entry(&belief, &extra, &entries[1]));
-    subjects_store(machine, row, &belief, &extra, ports);
+    subjects_store(machine, row, &belief, &extra, was, ports);
 }
 
 static struct row *subjects_seal_round(struct machine *machine, struct row *row, bool is_decided,
@@ -230,7 +231,7 @@ static void subjects_settle_round(struct machine *machine, const struct topic_sl
     row_point_texts(row, &belief);
     bool has_changed = subjects_date(&machine->setting, row, is_sealed, &belief, &extra);
     row->flags = 0;
-    if (has_changed) subjects_store(machine, row, &belief, &extra, ports);
+    if (has_changed) subjects_store(machine, row, &belief, &extra, LIST_ABSENT, ports);
 }
 
 /* A sealed round never changes. Under new terms its record would, so then it leaves too. */
@@ -244,7 +245,7 @@ static void subjects_settle_sealed(struct machine *machine, const struct record_
     if (stays) return;
     subjects_requeue(machine, &machine->subjects.empty, row, extra.kept_until_us, 0);
     extra.kept_until_us = 0;
-    subjects_store(machine, row, &belief, &extra, ports);
+    subjects_store(machine, row, &belief, &extra, LIST_ABSENT, ports);
 }
 
 static bool subjects_is_sealed(const struct record_topic *topic, const struct row *row) {

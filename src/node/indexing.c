@@ -4,6 +4,10 @@
 
 static bool indexing_has_room(void *context) { return node_disk(context) == HTTP_DISK_ROOM; }
 
+static bool indexing_has_erased(void *context, const struct hash *batch, uint32_t item) {
+    return ledger_has_erased(((struct node *)context)->ledger, batch, item);
+}
+
 static enum status indexing_leaf(void *context, uint64_t index, struct slice *ret_bytes) {
     return ledger_read_leaf(((struct node *)context)->ledger, index, ret_bytes);
 }
@@ -30,6 +34,7 @@ void node_index_open(struct node *node) {
                                         .now = node_time_now,
                                         .has_room = indexing_has_room,
                                         .leaf = indexing_leaf,
+                                        .has_erased = indexing_has_erased,
                                         .keep_note = indexing_keep_note,
                                         .each_note = indexing_each_note,
                                         .log = indexing_log};

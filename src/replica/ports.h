@@ -61,7 +61,8 @@ struct replica_event {
     enum status status;
     enum level level;
     const struct record_belief *belief;
-    const char *frame; /* name of its type (wire/frame.h); NULL: it could not be read */
+    enum list_place was; /* of the belief, before its block */
+    const char *frame;   /* name of its type (wire/frame.h); NULL: it could not be read */
 };
 
 /* A ledger row that no longer matches its hash. Reads return STATUS_CORRUPT until it is repaired. */

@@ -107,10 +107,10 @@ uint64_t replica_next_batch(const struct replica *r, uint32_t member, uint64_t s
 
 enum status replica_batch(const struct replica *r, uint32_t member, uint64_t seq, struct replica_batch *ret_batch) {
     struct replica_batch batch;
-    struct slice contents;
     if (member >= r->members || seq == 0) return STATUS_NOT_FOUND;
     TRY(hash_of_batch(r, member, seq, &batch.hash));
-    TRY(r->ports.storage.read_batch(r->ports.storage.context, &batch.hash, &batch.header, &batch.body, &contents));
+    TRY(r->ports.storage.read_batch(r->ports.storage.context, &batch.hash, &batch.header, &batch.body,
+                                    &batch.contents));
     *ret_batch = batch;
     return STATUS_OK;
 }

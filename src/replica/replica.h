@@ -277,8 +277,9 @@ enum status replica_local_belief(struct replica *replica, const struct question_
  * call on this replica. */
 struct replica_batch {
     struct hash hash;
-    struct slice header; /* COSE_Sign1, see wire/header.h */
-    struct slice body;   /* items */
+    struct slice header;   /* COSE_Sign1, see wire/header.h */
+    struct slice body;     /* items */
+    struct slice contents; /* for frame_contents_open */
 };
 enum status replica_batch(const struct replica *replica, uint32_t member, uint64_t seq,
                           struct replica_batch *ret_batch) MUST_USE;

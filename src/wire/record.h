@@ -113,6 +113,14 @@ static inline bool record_belief_is_round(const struct record_belief *belief) {
     return belief->topic.bytes > 0 && belief->mode != MODE_POOL;
 }
 
+/* Where a question stands on its topic's block list. */
+enum list_place { LIST_ABSENT, LIST_LISTED, LIST_DISPUTED };
+static inline enum list_place list_place_of(const struct record_belief *belief) {
+    if (belief->topic.bytes == 0 || belief->mode != MODE_POOL) return LIST_ABSENT;
+    if (belief->is_disputed) return LIST_DISPUTED;
+    return belief->status == QUESTION_DECIDED && belief->top == 0 ? LIST_LISTED : LIST_ABSENT;
+}
+
 /* The outcome for display: a hypothesis borrowed from the belief, or a number formatted into `value`. Uses the
  * verdict if there is one. */
 struct slice record_outcome(const struct record_belief *belief, uint8_t value[ABOUT_VALUE_BYTES_MAX]);

@@ -60,6 +60,7 @@ foreach name, arguments : {
   'topics': [],
   'lab': [],
   'bluebird': [],
+  'why': [],
 }
   test('cluster ' + name, python, args: [files('test_' + name + '.py')] + arguments, env: cluster_environment,
     suite: 'cluster', depends: credimus)

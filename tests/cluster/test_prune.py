@@ -98,6 +98,8 @@ def main():
         same_root(cluster, members)
         comes_back_with_a_snapshot(cluster, away, members[1])
         same_root(cluster, cluster.members)
+        assert early in cluster.run("watch", members[0].directory, "--after", "start", "--once")
+        assert "changes would be missed" in cluster.run("watch", away.directory, "--after", "start", expect=1)
         until_height(cluster, members, question, 2 * INTERVAL + 100)
         same_root(cluster, cluster.members)
         check_certificate(cluster, members[0], early, "again.cert")

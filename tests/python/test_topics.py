@@ -3,9 +3,12 @@
 import unittest
 from datetime import datetime, timedelta, timezone
 from decimal import Decimal
+from itertools import islice
+
+from msgspec.structs import replace
 
 from cluster import Cluster
-from credimus import Evidence, Member, Refused, verify, verify_absence, verify_list
+from credimus import BadAnswer, Evidence, Member, Refused, verify, verify_absence, verify_list
 
 
 class Topics(unittest.TestCase):
@@ -29,6 +32,22 @@ class Topics(unittest.TestCase):
         self.assertEqual(first.overlap().listed_by, (0, 0, 3, 0))
         members[3].retract("shop.example", "ours", topic="threats", ack="final")
         self.assertEqual(members[3].lookup("shop.example")[0].standing, "listed")
+
+    def test_verdicts_moves_and_contents_can_be_read(self) -> None:
+        first.propose_topic("mail")
+        self.second()
+        before = first.position()
+        for member in members[1:]:
+            member.tell("lure.example", "seen", topic="mail", llr="1.4", content=b"\x00\xff a sample")
+        (change,) = islice(first.verdicts(before, topic="mail", follow=True), 1)
+        self.assertEqual((change.subject, change.standing, change.outcome), ("lure.example", "listed", "malicious"))
+        cluster.settle()
+        self.assertEqual(list(members[2].verdicts(topic="mail")), [change])
+        self.assertEqual(list(members[2].verdicts(change.position)), [])
+        self.assertEqual([move.subject for move in first.moves("mail").added.newest], ["lure.example"])
+        said = list(first.evidence(change.question))
+        self.assertEqual([(first.content(one), one.held) for one in said], [(b"\x00\xff a sample", True)] * 3)
+        self.assertRaises(BadAnswer, first.content, replace(said[0], content="0" * 64))
 
     def test_a_long_lookup_keeps_its_order(self) -> None:
         subjects = [f"host-{i}.example" for i in range(5001)]

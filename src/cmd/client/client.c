@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "cmd/client/find_question.h"
 #include "cmd/options.h"
@@ -28,6 +29,16 @@ static const char *token_file(const struct invocation *invocation) {
     return usual != NULL && *usual != '\0' ? usual : NULL;
 }
 
+static bool is_hushed;
+
+/* On a terminal it replaces a progress bar, which is drawn again below. */
+static void client_say_awaited(const void *owner, const char *what) {
+    const struct invocation *invocation = owner;
+    if (is_hushed) return;
+    (void)fprintf(stderr, "%scredimus %s: waiting for %s\n", isatty(STDERR_FILENO) ? "\r\x1b[K" : "",
+                  invocation->command->name, what);
+}
+
 int client_open(const struct invocation *invocation, const char *directory, bool writes, struct client **ret_client) {
     struct config_detail detail;
     if (options_is_url(directory)) {
@@ -41,6 +52,7 @@ int client_open(const struct invocation *invocation, const char *directory, bool
     client_loader *load = writes ? node_config_load_client : load_for_reads;
     if (invocation->token != NULL) load = node_config_load_public;
     enum status status = client_at_directory(invocation, directory, load, invocation->token, ret_client, &detail);
+    if (status == STATUS_OK) client_set_listener(*ret_client, client_say_awaited);
     return status == STATUS_OK ? COMMAND_DONE : command_refuse(invocation, status_name(status), "%s", detail.text);
 }
 
@@ -49,6 +61,7 @@ int client_open_url(const struct invocation *invocation, const char *url, const 
     struct config_detail detail;
     enum status status = client_at_url(invocation, url, token, options_ca(invocation), ret_client, &detail);
     if (status == STATUS_USAGE) return command_misuse(invocation, "%s", detail.text);
+    if (status == STATUS_OK) client_set_listener(*ret_client, client_say_awaited);
     return status == STATUS_OK ? COMMAND_DONE : command_refuse(invocation, status_name(status), "%s", detail.text);
 }
 
@@ -81,7 +94,7 @@ int client_refuse(const struct invocation *invocation, const struct reply *reply
 
 static bool has_warned;
 
-void client_hush_staleness(void) { has_warned = true; }
+void client_hush_staleness(void) { has_warned = is_hushed = true; }
 
 /* Once for each command. The status says it in its own words. */
 static void client_warn_of_staleness(const struct reply *reply, const char *path) {

@@ -39,7 +39,7 @@ int question_parse(const struct invocation *invocation, const char *text, char r
 enum { FAMILY_PATH_BYTES = 3 * FAMILY_BYTES_MAX + 1 };
 int family_parse(const struct invocation *invocation, const char *text, char ret_path[FAMILY_PATH_BYTES]);
 
-/* For a command that cuts members off on purpose: no warning that their answers are stale. */
+/* For a command that cuts members off on purpose: no warning that their answers are stale or late. */
 void client_hush_staleness(void);
 
 #endif

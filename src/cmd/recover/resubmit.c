@@ -87,6 +87,7 @@ static bool resubmit_take_answer(struct resubmitting *run, const struct reply *r
 }
 
 static int resubmit_send(struct resubmitting *run) {
+    uint64_t since_ms = client_now_ms();
     for (unsigned waited = 0; run->rest.bytes > 0;) {
         struct config_detail detail;
         struct reply reply;
@@ -105,6 +106,8 @@ static int resubmit_send(struct resubmitting *run) {
             (void)sleep(1);
         else
             code = client_refuse(run->invocation, &reply);
+        if (waited == 0) since_ms = client_now_ms();
+        client_waits_for(run->client, "the member to take more items", since_ms);
         reply_free(&reply);
         if (code != COMMAND_DONE) return code;
     }

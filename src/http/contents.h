@@ -1,0 +1,28 @@
+/* The supporting content of reports (docs/api.md, "Content"). A report's place is its member, the seq of its batch and
+ * its index there. */
+#ifndef HTTP_CONTENTS_H
+#define HTTP_CONTENTS_H
+
+#include "api/cursor.h"
+#include "http/router.h"
+#include "replica/replica.h"
+#include "wire/frame.h"
+
+struct index;
+
+/* Goes through the contents of one batch, and borrows from it. */
+struct contents_walk {
+    const struct index *index;
+    struct hash batch;
+    struct frame_contents rest;
+    uint32_t item; /* whose content is next; UINT32_MAX after the last */
+    struct slice content;
+};
+struct contents_walk contents_walk_of(const struct index *index, const struct replica_batch *batch);
+/* , "attachment": {"state", "bytes", "url"} for a tell that names a content. Places must ascend. */
+void contents_put_attachment(struct text *text, struct contents_walk *walk, const struct cursor *place);
+
+route_key contents_key;
+void contents_handle(struct request *request);
+
+#endif

@@ -1,0 +1,117 @@
+/* The rows of moves (index/moves.h). */
+#include "index/moves.h"
+
+#include <stdlib.h>
+
+#include "base/num.h"
+#include "exchange/array.h"
+#include "exchange/scan.h"
+#include "index/index.h"
+
+enum { MOVE_BEFORE, MOVE_COUNT, MOVE_TIME, MOVE_NAMES };
+
+struct moves_of_topic {
+    uint8_t name[TOPIC_NAME_BYTES_MAX];
+    size_t name_bytes;
+    uint64_t counts[MOVE_KINDS];
+    struct text names[MOVE_KINDS]; /* one a line */
+};
+
+/* Writing. */
+
+static struct moves_of_topic *moves_of(struct moves *moves, struct slice topic) {
+    for (struct moves_of_topic *at = moves->topics; moves->count > 0 && at < moves->topics + moves->count; at++)
+        if (slice_equal(slice_of(at->name, at->name_bytes), topic)) return at;
+    moves->topics = array_extended(moves->topics, moves->count, sizeof *moves->topics);
+    struct moves_of_topic *added = &moves->topics[moves->count++];
+    *added = (struct moves_of_topic){.name_bytes = topic.bytes};
+    memcpy(added->name, topic.data, topic.bytes);
+    return added;
+}
+
+static void moves_add(struct moves *moves, const struct record_belief *belief, enum move_kind kind) {
+    struct moves_of_topic *topic = moves_of(moves, belief->topic);
+    if (topic->counts[kind]++ >= MOVES_NAMED_MAX) return;
+    text_put(&topic->names[kind], belief->about.subject.data, belief->about.subject.bytes);
+    text_put_text(&topic->names[kind], "\n");
+}
+
+void moves_note(struct moves *moves, const struct record_belief *belief, enum list_place was) {
+    enum list_place is = list_place_of(belief);
+    if (is == was) return;
+    if (was == LIST_LISTED) moves_add(moves, belief, MOVE_DROPPED);
+    if (is != LIST_ABSENT) moves_add(moves, belief, is == LIST_LISTED ? MOVE_ADDED : MOVE_DISPUTED);
+}
+
+static sqlite3_stmt *moves_bind(struct index_store *store, enum store_statement name, struct moves_query query,
+                                uint64_t time_us, uint64_t height) {
+    sqlite3_stmt *statement =
+        STORE_BIND(store, name, 0, query.kind, (int64_t)num_min_u64(time_us, INT64_MAX), (int64_t)height);
+    store_bind_bytes(statement, 1, query.topic);
+    return statement;
+}
+
+/* Of all blocks before this one. */
+static uint64_t moves_total(struct index_store *store, struct moves_query query, uint64_t time_us, uint64_t height) {
+    sqlite3_stmt *row = moves_bind(store, STORE_MOVES_BEFORE, query, time_us, height);
+    if (!store_step(store, row)) return 0;
+    int64_t total = sqlite3_column_int64(row, MOVE_BEFORE) + sqlite3_column_int64(row, MOVE_COUNT);
+    (void)sqlite3_reset(row);
+    return (uint64_t)total;
+}
+
+void moves_end_block(struct index *index) {
+    struct index_store *store = &index->store;
+    uint64_t time_us = machine_time_us(index_machine(index)), height = machine_height(index_machine(index));
+    for (size_t i = 0; i < index->moves.count; i++) {
+        const struct moves_of_topic *topic = &index->moves.topics[i];
+        for (enum move_kind kind = 0; kind < MOVE_KINDS; kind++) {
+            const struct moves_query query = {slice_of(topic->name, topic->name_bytes), kind};
+            if (topic->counts[kind] == 0) continue;
+            uint64_t before = moves_total(store, query, time_us, height);
+            sqlite3_stmt *put = moves_bind(store, STORE_MOVE_PUT, query, time_us, height);
+            (void)sqlite3_bind_int64(put, 5, (int64_t)before);
+            (void)sqlite3_bind_int64(put, 6, (int64_t)topic->counts[kind]);
+            store_bind_bytes(put, 7, slice_of(topic->names[kind].data, topic->names[kind].bytes));
+            (void)store_step(store, put);
+        }
+    }
+    moves_free(&index->moves);
+}
+
+void moves_free(struct moves *moves) {
+    for (size_t i = 0; i < moves->count; i++)
+        for (enum move_kind kind = 0; kind < MOVE_KINDS; kind++) text_free(&moves->topics[i].names[kind]);
+    free(moves->topics);
+    *moves = (struct moves){0};
+}
+
+bool moves_drop_oldest(struct index *index) {
+    struct index_store *store = &index->store;
+    int64_t before_us = (int64_t)machine_time_us(index_machine(index)) - (int64_t)(MOVES_KEPT_DAYS * MOVES_DAY_US);
+    sqlite3_stmt *row = STORE_BIND(store, STORE_MOVE_DROP, before_us, (int64_t)store->position.kept_from);
+    if (!store_step(store, row)) return false;
+    store->position.moves_since_us =
+        num_max_u64(store->position.moves_since_us, (uint64_t)sqlite3_column_int64(row, 0) + 1);
+    (void)sqlite3_reset(row);
+    return true;
+}
+
+/* Reading. */
+
+uint64_t moves_count_since(struct index_store *store, struct moves_query query, uint64_t since_us) {
+    sqlite3_stmt *row = moves_bind(store, STORE_MOVE_FROM, query, since_us, 0);
+    if (!store_step(store, row)) return 0;
+    uint64_t before = (uint64_t)sqlite3_column_int64(row, MOVE_BEFORE);
+    (void)sqlite3_reset(row);
+    return moves_total(store, query, UINT64_MAX, 0) - before;
+}
+
+void moves_each_named(struct index_store *store, struct moves_query query, moves_visit *visit, void *context) {
+    sqlite3_stmt *row = moves_bind(store, STORE_MOVES_BEFORE, query, UINT64_MAX, 0);
+    for (unsigned count = 0; count < MOVES_NAMED_MAX && store_step(store, row);)
+        for (struct slice rest = store_column_bytes(row, MOVE_NAMES); rest.bytes > 0 && count < MOVES_NAMED_MAX;
+             count++)
+            visit(context, scan_line(&rest), (uint64_t)sqlite3_column_int64(row, MOVE_TIME));
+    (void)sqlite3_reset(row);
+}
