@@ -9,6 +9,7 @@
 #include "crypto/ed25519_tables.h"
 #include "crypto/limbs.h"
 #include "crypto/merkle.h"
+#include "crypto/sha256_many.h"
 #include "measure.h"
 #include "wire/item.h"
 
@@ -37,6 +38,16 @@ static void hash_node(void *context, uint64_t count) {
     (void)context;
     for (uint64_t i = 0; i < count; i++) merkle_node(&a, &b, &a);
     sink = a.bytes[0];
+}
+
+static void hash_nodes_on_path(void *context, uint64_t count) {
+    enum { NODES = 64 };
+    struct slice children[NODES];
+    struct hash hashes[NODES] = {0};
+    for (size_t i = 0; i < NODES; i++) children[i] = slice_of(message + i, 2 * sizeof hashes[0]);
+    for (uint64_t i = 0; i < count; i += NODES)
+        sha256_many_on(*(enum sha256_path *)context, 1, children, NODES, hashes);
+    sink = hashes[0].bytes[0];
 }
 
 static void hash_leaf(void *context, uint64_t count) {
@@ -120,6 +131,11 @@ int main(void) {
     make_body(&question);
     printf("median of %d rounds on one core; item of %zu bytes\n", ROUNDS, body_bytes / BODY_ITEMS);
     measure("SHA-256, Merkle node (65 B)", hash_node, NULL, 1000000);
+    for (enum sha256_path path = 0; path < SHA256_PATHS; path++) {
+        char name[64];
+        (void)snprintf(name, sizeof name, "the same, many of them: %s", sha256_path_name(path));
+        if (sha256_path_exists(path)) measure(name, hash_nodes_on_path, &path, 1000000);
+    }
     measure("SHA-256, Merkle leaf (200 B)", hash_leaf, NULL, 1000000);
     measure("Ed25519 sign (libsodium)", sign, NULL, 5000);
     measure("Ed25519 verify (libsodium)", micro_verify, NULL, 5000);

@@ -3,7 +3,7 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "crypto/sha256.h"
-#include "crypto/sha256_pair.h"
+#include "crypto/sha256_many.h"
 
 /* RFC 9162, section 2.1.1: different first bytes, so that no entry can pass for a node. */
 enum { LEAF_PREFIX = 0x00, NODE_PREFIX = 0x01 };
@@ -25,20 +25,15 @@ void merkle_node(const struct hash *left, const struct hash *right, struct hash 
     sha256_of(slice_of(message, sizeof message), ret_hash);
 }
 
-/* Level by level, so that hashes that don't wait for each other come in pairs. An odd node moves up as it is. */
+/* Level by level, since the hashes of a level don't wait for each other. An odd node moves up as it is. */
 void merkle_run_root(const struct slice *entries, size_t count, struct hash *ret_root) {
     struct hash nodes[MERKLE_RUN_MAX];
+    struct slice children[MERKLE_RUN_MAX / 2];
     CHECK(count >= 1 && count <= MERKLE_RUN_MAX);
-    for (size_t i = 0; i + 2 <= count; i += 2) sha256_pair(LEAF_PREFIX, &entries[i], &nodes[i]);
-    if (count % 2 == 1) merkle_leaf(entries[count - 1], &nodes[count - 1]);
+    sha256_many(LEAF_PREFIX, entries, count, nodes);
+    for (size_t i = 0; i < count / 2; i++) children[i] = slice_of(&nodes[2 * i], 2 * sizeof nodes[0]);
     for (; count > 1; count = (count + 1) / 2) {
-        size_t i = 0;
-        for (; i + 4 <= count; i += 4) {
-            const struct slice children[2] = {slice_of(&nodes[i], 2 * sizeof nodes[0]),
-                                              slice_of(&nodes[i + 2], 2 * sizeof nodes[0])};
-            sha256_pair(NODE_PREFIX, children, &nodes[i / 2]);
-        }
-        if (i + 2 <= count) merkle_node(&nodes[i], &nodes[i + 1], &nodes[i / 2]);
+        sha256_many(NODE_PREFIX, children, count / 2, nodes);
         if (count % 2 == 1) nodes[count / 2] = nodes[count - 1];
     }
     *ret_root = nodes[0];

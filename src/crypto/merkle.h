@@ -30,7 +30,7 @@ void merkle_node(const struct hash *left, const struct hash *right, struct hash 
 
 /* The root over a run of 1 .. MERKLE_RUN_MAX entries, faster than one by one. A full run is a complete subtree, so the
  * root over a longer list is that of a tree whose leaf hashes are the roots of its runs. */
-enum { MERKLE_RUN_MAX = 64 };
+enum { MERKLE_RUN_MAX = 256 };
 void merkle_run_root(const struct slice *entries, size_t count, struct hash *ret_root);
 
 /* The right edge of a growing tree: for every bit set in `count` the complete node of that level. Entries of `peaks`

@@ -1,6 +1,10 @@
 field_sources = files('field25519.c', 'field25519_invert.c')
-crypto_lib = static_library('crypto', 'ed25519.c', 'ed25519_library.c', 'merkle.c', 'merkle_tree.c', 'trie.c', 'trie_proof.c', 'secret.c', 'sha256.c',
-  'sha256_pair.c', 'short_hash.c', 'ed25519_tables.c', field_sources,
+sha256_sources = files('sha256.c', 'sha256_many.c', 'sha256_lanes_4.c')
+if host_machine.cpu_family() == 'x86_64'
+  sha256_sources += files('sha256_pair.c', 'sha256_lanes_8.c', 'sha256_lanes_16.c')
+endif
+crypto_lib = static_library('crypto', 'ed25519.c', 'ed25519_library.c', 'merkle.c', 'merkle_tree.c', 'trie.c', 'trie_proof.c', 'secret.c',
+  'short_hash.c', 'ed25519_tables.c', field_sources, sha256_sources,
   include_directories: source_root,
   dependencies: [base_dep, sodium, libcrypto])
 crypto_dep = declare_dependency(link_with: crypto_lib, include_directories: source_root,

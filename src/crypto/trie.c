@@ -5,7 +5,7 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "crypto/sha256.h"
-#include "crypto/sha256_pair.h"
+#include "crypto/sha256_many.h"
 
 struct trie_node {
     struct trie_head head;
@@ -43,6 +43,26 @@ void trie_leaf_set(struct trie_leaf *leaf, struct slice value, uint64_t due_us) 
     sha256_of(value, &hash);
     trie_hash_leaf(&leaf->key, &hash, &leaf->head.hash);
     leaf->head.due_us = due_us;
+}
+
+void trie_run_add(struct trie_run *run, struct trie_leaf *leaf, struct slice value, uint64_t due_us) {
+    if (value.bytes > sizeof run->bytes[0]) {
+        trie_leaf_set(leaf, value, due_us);
+        return;
+    }
+    leaf->head.due_us = due_us;
+    run->leaves[run->count] = leaf;
+    run->values[run->count] = slice_of(memmove(run->bytes[run->count], value.data, value.bytes), value.bytes);
+    if (++run->count == TRIE_RUN_MAX) trie_run_finish(run);
+}
+
+void trie_run_finish(struct trie_run *run) {
+    struct hash keys[TRIE_RUN_MAX], hashes[TRIE_RUN_MAX];
+    if (run->count == 0) return;
+    for (size_t i = 0; i < run->count; i++) keys[i] = run->leaves[i]->key;
+    trie_hash_leaves(keys, run->values, run->count, hashes);
+    for (size_t i = 0; i < run->count; i++) run->leaves[i]->head.hash = hashes[i];
+    run->count = 0;
 }
 
 void trie_put(struct trie *trie, struct pool *pool, struct trie_leaf *leaf) {
@@ -212,24 +232,20 @@ void trie_each(const struct trie *trie, uint64_t due_us, trie_visit *visit, void
     (void)trie_each_below(&front, due_us, visit, context);
 }
 
-/* Their children are sealed. */
-static void trie_seal_nodes(const struct trie_front *front) {
-    uint8_t bytes[2][TRIE_NODE_HASHED_BYTES];
-    struct hash hashes[2];
+/* Their children are sealed. Not inlined, to keep its arrays out of the recursion. */
+__attribute__((noinline)) static void trie_seal_nodes(const struct trie_front *front) {
+    uint8_t bytes[TRIE_FORESEE_MAX][TRIE_NODE_HASHED_BYTES];
+    struct slice messages[TRIE_FORESEE_MAX] = {0};
+    struct hash hashes[TRIE_FORESEE_MAX];
     for (size_t i = 0; i < front->count; i++) {
         struct trie_head *head = front->heads[i], *left = trie_children(head)[0], *right = trie_children(head)[1];
         head->due_us = num_min_u64(left->due_us, right->due_us);
         head->is_stale = false;
-        trie_spell_node(head->bit, &left->hash, &right->hash, bytes[i % 2]);
-        if (i % 2 == 1) {
-            const struct slice both[2] = {slice_of(bytes[0], sizeof bytes[0]), slice_of(bytes[1], sizeof bytes[1])};
-            sha256_pair(SHA256_NO_PREFIX, both, hashes);
-            front->heads[i - 1]->hash = hashes[0];
-            head->hash = hashes[1];
-        } else if (i + 1 == front->count) {
-            sha256_of(slice_of(bytes[0], sizeof bytes[0]), &head->hash);
-        }
+        trie_spell_node(head->bit, &left->hash, &right->hash, bytes[i]);
+        messages[i] = slice_of(bytes[i], sizeof bytes[i]);
     }
+    sha256_many(SHA256_NO_PREFIX, messages, front->count, hashes);
+    for (size_t i = 0; i < front->count; i++) front->heads[i]->hash = hashes[i];
 }
 
 /* All in the front are stale. */

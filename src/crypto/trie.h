@@ -37,6 +37,17 @@ struct trie_leaf trie_leaf_new(const struct hash *key);
 /* Call trie_put afterwards. */
 void trie_leaf_set(struct trie_leaf *leaf, struct slice value, uint64_t due_us);
 
+/* Leaves whose values wait to be hashed side by side. All zeros is empty. */
+struct trie_run {
+    struct trie_leaf *leaves[TRIE_RUN_MAX];
+    struct slice values[TRIE_RUN_MAX];
+    size_t count;
+    uint8_t bytes[TRIE_RUN_MAX][512];
+};
+/* As trie_leaf_set, but the leaf must stay where it is, and the trie unsealed, until trie_run_finish. */
+void trie_run_add(struct trie_run *run, struct trie_leaf *leaf, struct slice value, uint64_t due_us);
+void trie_run_finish(struct trie_run *run);
+
 /* Adds the leaf, or puts it in place of the one with its key, which may be itself. The pool must have room (checked). */
 void trie_put(struct trie *trie, struct pool *pool, struct trie_leaf *leaf);
 /* A leaf for trie_build, beside the first bytes of its key. */

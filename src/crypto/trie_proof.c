@@ -1,6 +1,8 @@
 #include "crypto/trie_proof.h"
 
+#include "base/check.h"
 #include "crypto/sha256.h"
+#include "crypto/sha256_many.h"
 
 /* 0 and 1 belong to the trees of RFC 9162. */
 enum { TRIE_LEAF_PREFIX = 2, TRIE_NODE_PREFIX = 3 };
@@ -18,6 +20,19 @@ void trie_hash_leaf(const struct hash *key, const struct hash *value, struct has
     memcpy(bytes + 1, key->bytes, HASH_BYTES);
     memcpy(bytes + 1 + HASH_BYTES, value->bytes, HASH_BYTES);
     sha256_of(slice_of(bytes, sizeof bytes), ret_hash);
+}
+
+void trie_hash_leaves(const struct hash *keys, const struct slice *values, size_t count, struct hash *ret_hashes) {
+    struct hash pairs[TRIE_RUN_MAX][2];
+    struct slice messages[TRIE_RUN_MAX] = {0};
+    CHECK(count <= TRIE_RUN_MAX);
+    sha256_many(SHA256_NO_PREFIX, values, count, ret_hashes);
+    for (size_t i = 0; i < count; i++) {
+        pairs[i][0] = keys[i];
+        pairs[i][1] = ret_hashes[i];
+        messages[i] = slice_of(pairs[i], sizeof pairs[i]);
+    }
+    sha256_many(TRIE_LEAF_PREFIX, messages, count, ret_hashes);
 }
 
 void trie_spell_node(uint32_t bit, const struct hash *left, const struct hash *right,
@@ -68,27 +83,53 @@ enum status trie_check_absence(const struct hash *root, const struct hash *key, 
     return hash_equal(&found, root) && !hash_equal(key, &absence->key) ? STATUS_OK : STATUS_BAD_PROOF;
 }
 
-/* The next key branches off at `bit`, which completes every node below that. */
-static void trie_builder_branch(struct trie_builder *builder, uint32_t bit) {
-    struct trie_path *left = &builder->left;
-    while (left->count > 0 && left->steps[left->count - 1].bit > bit) {
-        const struct trie_step *step = &left->steps[--left->count];
-        trie_hash_node(step->bit, &step->sibling, &builder->right, &builder->right);
-    }
-    left->steps[left->count++] = (struct trie_step){(uint8_t)bit, builder->right};
+/* Two subtrees are siblings if they part later from each other than from their neighbours. */
+static bool trie_builder_has_siblings(const struct trie_builder *builder, size_t left, bool is_complete) {
+    const struct trie_step *subtrees = builder->subtrees;
+    if (left + 1 >= builder->subtrees_count || (left > 0 && subtrees[left].bit > subtrees[left + 1].bit))
+        return false;
+    return left + 2 < builder->subtrees_count ? subtrees[left + 2].bit < subtrees[left + 1].bit : is_complete;
 }
 
-enum status trie_builder_add(struct trie_builder *builder, const struct hash *key, struct slice value) {
-    if (builder->count > 0) {
-        if (hash_compare(&builder->key, key) >= 0) return STATUS_NOT_CANONICAL;
-        trie_builder_branch(builder, trie_first_difference(&builder->key, key));
+/* Joins a run of siblings. Where there are none, the bits ascend, so at most TRIE_KEY_BITS + 1 subtrees are left. */
+static void trie_builder_join(struct trie_builder *builder, bool is_complete) {
+    uint8_t bytes[TRIE_RUN_MAX][TRIE_NODE_HASHED_BYTES];
+    struct slice messages[TRIE_RUN_MAX] = {0};
+    struct hash hashes[TRIE_RUN_MAX];
+    size_t places[TRIE_RUN_MAX], joined = 0, kept = 0;
+    for (size_t i = 0; i < builder->subtrees_count; i++) {
+        const struct trie_step *left = &builder->subtrees[i];
+        if (joined < TRIE_RUN_MAX && trie_builder_has_siblings(builder, i, is_complete)) {
+            const struct trie_step *right = &builder->subtrees[++i];
+            trie_spell_node(right->bit, &left->sibling, &right->sibling, bytes[joined]);
+            messages[joined] = slice_of(bytes[joined], sizeof bytes[joined]);
+            places[joined++] = kept;
+        }
+        builder->subtrees[kept++] = *left;
     }
-    builder->key = *key;
-    builder->right = trie_leaf_of(key, value);
-    builder->count++;
+    CHECK(joined > 0);
+    builder->subtrees_count = kept;
+    sha256_many(SHA256_NO_PREFIX, messages, joined, hashes);
+    for (size_t i = 0; i < joined; i++) builder->subtrees[places[i]].sibling = hashes[i];
+}
+
+enum status trie_builder_add(struct trie_builder *builder, const struct hash *keys, const struct slice *values,
+                             size_t count) {
+    struct hash leaves[TRIE_RUN_MAX];
+    for (size_t i = builder->count == 0; i < count; i++)
+        if (hash_compare(i > 0 ? &keys[i - 1] : &builder->key, &keys[i]) >= 0) return STATUS_NOT_CANONICAL;
+    trie_hash_leaves(keys, values, count, leaves);
+    for (size_t i = 0; i < count; i++) {
+        uint32_t bit = trie_first_difference(&builder->key, &keys[i]);
+        builder->subtrees[builder->subtrees_count++] = (struct trie_step){(uint8_t)bit, leaves[i]};
+        builder->key = keys[i];
+    }
+    builder->count += count;
+    while (builder->subtrees_count > TRIE_KEY_BITS + 1) trie_builder_join(builder, false);
     return STATUS_OK;
 }
 
-void trie_builder_root(const struct trie_builder *builder, struct hash *ret_root) {
-    *ret_root = trie_climb(&builder->left, &builder->key, builder->right);
+void trie_builder_root(struct trie_builder *builder, struct hash *ret_root) {
+    while (builder->subtrees_count > 1) trie_builder_join(builder, true);
+    *ret_root = builder->subtrees[0].sibling;
 }

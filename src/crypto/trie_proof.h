@@ -21,6 +21,9 @@ uint32_t trie_first_difference(const struct hash *a, const struct hash *b);
 
 /* `value` is the value's SHA-256. */
 void trie_hash_leaf(const struct hash *key, const struct hash *value, struct hash *ret_hash);
+/* The hashes of up to TRIE_RUN_MAX leaves, from the values themselves. */
+enum { TRIE_RUN_MAX = 64 };
+void trie_hash_leaves(const struct hash *keys, const struct slice *values, size_t count, struct hash *ret_hashes);
 /* The result may overlap the children. */
 void trie_hash_node(uint32_t bit, const struct hash *left, const struct hash *right, struct hash *ret_hash);
 /* The bytes that it hashes. */
@@ -55,12 +58,15 @@ enum status trie_check_absence(const struct hash *root, const struct hash *key,
 /* Computes a root from all leaves in one pass. All zeros is empty. */
 struct trie_builder {
     uint64_t count;
-    struct hash key;       /* the last one */
-    struct hash right;     /* its leaf */
-    struct trie_path left; /* the finished subtrees to its left */
+    struct hash key; /* the last one */
+    /* Finished subtrees in key order, each with the bit at which it parts from the one before it. */
+    struct trie_step subtrees[TRIE_KEY_BITS + 1 + TRIE_RUN_MAX];
+    size_t subtrees_count;
 };
-/* STATUS_NOT_CANONICAL unless the keys ascend strictly. */
-enum status trie_builder_add(struct trie_builder *builder, const struct hash *key, struct slice value) MUST_USE;
-void trie_builder_root(const struct trie_builder *builder, struct hash *ret_root);
+/* Adds up to TRIE_RUN_MAX leaves. STATUS_NOT_CANONICAL unless the keys ascend strictly; then none is added. */
+enum status trie_builder_add(struct trie_builder *builder, const struct hash *keys, const struct slice *values,
+                             size_t count) MUST_USE;
+/* Nothing can be added afterwards. */
+void trie_builder_root(struct trie_builder *builder, struct hash *ret_root);
 
 #endif

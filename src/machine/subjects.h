@@ -22,7 +22,8 @@ struct subjects {
     struct question_id *touched; /* by the block that is being executed, in order */
     uint64_t touched_count;
     uint64_t capacity;
-    struct listing *listing; /* scratch, also for reads */
+    struct listing *listing;   /* scratch, also for reads */
+    struct trie_run *unhashed; /* rows that were settled or admitted, until subjects_seal */
 };
 
 static inline uint64_t subjects_after(uint64_t time_us, uint64_t duration_us) {
@@ -71,7 +72,8 @@ const struct listing *subjects_unpack(const struct machine *machine, const struc
 /* Brings the row's belief up to date with its reports. False if it was, and nothing else about the row has changed. */
 bool subjects_evaluate(const struct machine *machine, const struct row *row, struct record_belief *belief,
                        struct row_extra *extra);
-/* Enters a row that came with its belief, as row_belief gives it, into the trie and the list. */
+/* Enters a row that came with its belief, as row_belief gives it, into the trie and the list. It must not change
+ * while it is in `unhashed`. */
 void subjects_admit(struct machine *machine, struct row *row, const struct record_belief *belief,
                     const struct row_extra *extra);
 /* The row after `place` in `empty` or `opening`; zeros come before the first. False after the last. */

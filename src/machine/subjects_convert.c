@@ -54,6 +54,7 @@ void subjects_convert(struct machine *machine) {
     topic_table_adopt_threats(&machine->topics, machine->setting.height + 1);
     for (uint32_t i = 0; i < machine->registry.count; i++)
         if (machine->registry.entries[i].question != NULL) subjects_convert_entry(machine, i);
+    trie_run_finish(machine->subjects.unhashed);
     if (machine->subjects.trie.count == 0) return;
     registry_sift(&machine->registry, subjects_release_entry, machine);
     families_relink(&machine->families, &machine->registry);

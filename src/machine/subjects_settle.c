@@ -95,7 +95,7 @@ static void subjects_update_leaf(struct machine *machine, struct row *row, const
                                  const struct row_extra *extra) {
     struct writer writer = writer_of(machine->scratch, SCRATCH_BYTES);
     record_belief_put(&writer, RECORD_QUESTION, belief);
-    trie_leaf_set(&row->leaf, writer_slice(&writer), subjects_due_us(row, belief, extra));
+    trie_run_add(machine->subjects.unhashed, &row->leaf, writer_slice(&writer), subjects_due_us(row, belief, extra));
     trie_put(&machine->subjects.trie, &machine->pool, &row->leaf);
 }
 
@@ -295,6 +295,7 @@ static void subjects_touch_evicted(struct machine *machine) {
 }
 
 void subjects_seal(struct machine *machine) {
+    trie_run_finish(machine->subjects.unhashed);
     trie_seal(&machine->subjects.trie);
     machine->subjects.due_us = trie_next_due_us(&machine->subjects.trie);
     topic_table_seal(&machine->topics, &machine->setting);

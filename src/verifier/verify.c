@@ -256,21 +256,29 @@ static enum status step_absence(struct inquiry *inquiry) {
     return trie_check_absence(&inquiry->result.topic.list, &key, &inquiry->certificate.tries.absence);
 }
 
+static enum status step_list_run(struct slice *rest, struct trie_builder *builder, struct verify_result *result) {
+    struct slice texts[TRIE_RUN_MAX] = {0}, subjects[TRIE_RUN_MAX] = {0};
+    struct hash keys[TRIE_RUN_MAX];
+    size_t count = 0;
+    for (; count < TRIE_RUN_MAX && rest->bytes > 0; count++) {
+        struct list_entry entry;
+        TRY(certificate_next_entry(rest, &texts[count], &entry));
+        if (entry.outcome > 0 && entry.outcome >= result->topic.terms.hypotheses_count) return STATUS_BAD_VALUE;
+        subjects[count] = entry.subject;
+        result->listed += entry.outcome == 0 && !entry.is_disputed;
+        result->disputed += entry.is_disputed;
+    }
+    topic_keys_of_texts(subjects, count, keys);
+    return trie_builder_add(builder, keys, texts, count);
+}
+
 static enum status step_list(struct inquiry *inquiry) {
     struct verify_result *result = &inquiry->result;
     if (result->claim != CLAIM_LIST) return STATUS_OK;
     struct trie_builder builder = {0};
     struct hash root;
     result->entries = inquiry->certificate.entries;
-    for (struct slice rest = result->entries, text; rest.bytes > 0;) {
-        struct list_entry entry;
-        TRY(certificate_next_entry(&rest, &text, &entry));
-        if (entry.outcome > 0 && entry.outcome >= result->topic.terms.hypotheses_count) return STATUS_BAD_VALUE;
-        const struct hash key = topic_key_of_text(entry.subject);
-        TRY(trie_builder_add(&builder, &key, text));
-        result->listed += entry.outcome == 0 && !entry.is_disputed;
-        result->disputed += entry.is_disputed;
-    }
+    for (struct slice rest = result->entries; rest.bytes > 0;) TRY(step_list_run(&rest, &builder, result));
     trie_builder_root(&builder, &root);
     if (!hash_equal(&root, &result->topic.list)) return STATUS_BAD_PROOF;
     return builder.count == result->topic.entries ? STATUS_OK : STATUS_CONFLICT;

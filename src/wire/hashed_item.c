@@ -1,7 +1,7 @@
 #include "wire/hashed_item.h"
 
 #include "crypto/sha256.h"
-#include "crypto/sha256_pair.h"
+#include "crypto/sha256_many.h"
 #include "crypto/short_hash.h"
 
 static struct slice hashed_observation_text(const struct item *item) {
@@ -56,15 +56,15 @@ uint64_t hashed_item_digest(const struct hashed_item *hashed) {
     return short_hash(&hashed->observation, slice_of(hashed->bytes.data + covered, hashed->bytes.bytes - covered));
 }
 
-/* A body has left the cache by the time it is executed. Hashing leaves time to fetch the next run, part by part. */
-__attribute__((always_inline)) static inline void hashed_foresee_bytes(struct reader rest, size_t part) {
-    enum { LINE_BYTES = 64, PART_BYTES = 6 * LINE_BYTES };
-    for (size_t at = part * PART_BYTES; at < (part + 1) * PART_BYTES && at < rest.bytes; at += LINE_BYTES)
-        __builtin_prefetch(rest.data + at);
+/* A body has left the cache by the time it is executed. Hashing leaves time to fetch the next run. */
+__attribute__((always_inline)) static inline void hashed_foresee_bytes(struct reader rest) {
+    enum { LINE_BYTES = 64, AHEAD_BYTES = HASHED_RUN_MAX * 3 * LINE_BYTES };
+    for (size_t at = 0; at < AHEAD_BYTES && at < rest.bytes; at += LINE_BYTES) __builtin_prefetch(rest.data + at);
 }
 
 bool hashed_run_next(struct item_cursor *cursor, struct hashed_run *ret_run) {
     struct slice texts[HASHED_RUN_MAX];
+    struct hash hashes[HASHED_RUN_MAX];
     uint32_t count = 0;
     for (; count < HASHED_RUN_MAX; count++) {
         if (!items_next_checked(cursor, &ret_run->items[count], &ret_run->hashed[count].bytes)) break;
@@ -72,14 +72,10 @@ bool hashed_run_next(struct item_cursor *cursor, struct hashed_run *ret_run) {
         ret_run->hashed[count].key = 0;
         texts[count] = hashed_observation_text(&ret_run->items[count]);
     }
-    for (uint32_t i = 0; i + 2 <= count; i += 2) {
-        struct hash pair[2];
-        hashed_foresee_bytes(cursor->reader, i / 2);
-        sha256_pair(SHA256_NO_PREFIX, &texts[i], pair);
-        ret_run->hashed[i].observation = pair[0];
-        ret_run->hashed[i + 1].observation = pair[1];
-    }
-    if (count % 2 == 1) sha256_of(texts[count - 1], &ret_run->hashed[count - 1].observation);
     ret_run->count = count;
-    return count > 0;
+    if (count == 0) return false;
+    hashed_foresee_bytes(cursor->reader);
+    sha256_many(SHA256_NO_PREFIX, texts, count, hashes);
+    for (uint32_t i = 0; i < count; i++) ret_run->hashed[i].observation = hashes[i];
+    return true;
 }

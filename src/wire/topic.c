@@ -1,6 +1,7 @@
 #include "wire/topic.h"
 
 #include "crypto/sha256.h"
+#include "crypto/sha256_many.h"
 #include "wire/field.h"
 #include "wire/line.h"
 #include "wire/record.h"
@@ -17,6 +18,10 @@ struct hash topic_key_of_text(struct slice text) {
     struct hash key;
     sha256_of(text, &key);
     return key;
+}
+
+void topic_keys_of_texts(const struct slice *texts, size_t count, struct hash *ret_keys) {
+    sha256_many(SHA256_NO_PREFIX, texts, count, ret_keys);
 }
 
 void record_topic_put(struct writer *writer, const struct record_topic *topic) {

@@ -15,6 +15,7 @@
 struct hash topic_key_of_question(const struct question_id *id);
 /* Of a topic's name, or of a subject in a list. */
 struct hash topic_key_of_text(struct slice text);
+void topic_keys_of_texts(const struct slice *texts, size_t count, struct hash *ret_keys);
 
 struct record_topic {
     struct slice name;

@@ -3,9 +3,11 @@
 
 #include <setjmp.h>
 #include <stdarg.h>
+#include <stdlib.h>
 
 #include <cmocka.h>
 
+#include "base/num.h"
 #include "crypto/sha256.h"
 #include "seeded.h"
 
@@ -78,9 +80,9 @@ static void trie_test_check_roots(struct trie_test *test) {
     struct hash expected = trie_test_root(test, 0, 0), kept = trie_root(&test->trie), built;
     for (uint32_t i = 0; i < TRIE_TEST_KEYS; i++) {
         if (test->values[i] == 0) continue;
-        assert_int_equal(trie_builder_add(&builder, &test->leaves[i].key, trie_test_value(test, i)), STATUS_OK);
-        assert_int_equal(trie_builder_add(&builder, &test->leaves[i].key, trie_test_value(test, i)),
-                         STATUS_NOT_CANONICAL);
+        const struct slice value = trie_test_value(test, i);
+        assert_int_equal(trie_builder_add(&builder, &test->leaves[i].key, &value, 1), STATUS_OK);
+        assert_int_equal(trie_builder_add(&builder, &test->leaves[i].key, &value, 1), STATUS_NOT_CANONICAL);
     }
     trie_builder_root(&builder, &built);
     assert_true(hash_equal(&kept, &expected) && hash_equal(&built, &expected));
@@ -90,6 +92,48 @@ static void trie_test_check_roots(struct trie_test *test) {
 static void a_root_depends_only_on_keys_and_values(void **state) {
     (void)state;
     trie_test_run(trie_test_check_roots);
+}
+
+static int trie_test_compare(const void *a, const void *b) { return hash_compare(a, b); }
+
+/* The keys with a single bit make the deepest trie there is, and those with one bit missing its mirror image. */
+static void leaves_in_runs_give_the_root_of_one_by_one(void **state) {
+    (void)state;
+    enum { KEYS = 2 * TRIE_KEY_BITS + 1000 };
+    static struct trie_run run;
+    static struct trie_leaf leaves[2][KEYS];
+    static _Alignas(16) uint8_t region[2 * KEYS * TRIE_NODE_BYTES];
+    static struct hash keys[KEYS];
+    static struct slice values[KEYS];
+    struct prng prng = seeded_prng();
+    struct trie tries[2] = {0};
+    struct trie_builder builder = {0};
+    struct pool pool;
+    pool_init(&pool, region, sizeof region);
+    seeded_fill(&prng, (uint8_t *)keys, sizeof keys);
+    for (size_t i = 0; i < (size_t)2 * TRIE_KEY_BITS; i++) {
+        memset(keys[i].bytes, i % 2 == 0 ? 0 : 0xff, HASH_BYTES);
+        keys[i].bytes[i / 16] ^= (uint8_t)(1 << i / 2 % 8);
+    }
+    qsort(keys, KEYS, sizeof keys[0], trie_test_compare);
+    for (size_t i = 0; i < KEYS; i++) {
+        values[i] = slice_of((uint8_t *)keys + i, (size_t)prng_below(&prng, 600));
+        leaves[0][i] = leaves[1][i] = trie_leaf_new(&keys[i]);
+        trie_leaf_set(&leaves[0][i], values[i], i);
+        trie_run_add(&run, &leaves[1][i], values[i], i);
+        for (size_t t = 0; t < 2; t++) trie_put(&tries[t], &pool, &leaves[t][i]);
+    }
+    trie_run_finish(&run);
+    for (size_t at = 0, count; at < KEYS; at += count) {
+        count = num_min_size(KEYS - at, (size_t)prng_below(&prng, TRIE_RUN_MAX + 1));
+        assert_int_equal(trie_builder_add(&builder, keys + at, values + at, count), STATUS_OK);
+    }
+    for (size_t t = 0; t < 2; t++) trie_seal(&tries[t]);
+    struct hash expected = trie_root(&tries[0]), in_runs = trie_root(&tries[1]), built;
+    trie_builder_root(&builder, &built);
+    assert_true(hash_equal(&in_runs, &expected) && hash_equal(&built, &expected));
+    builder = (struct trie_builder){0};
+    assert_int_equal(trie_builder_add(&builder, (struct hash[]){keys[1], keys[0]}, values, 2), STATUS_NOT_CANONICAL);
 }
 
 static void trie_test_check_proofs(struct trie_test *test) {
@@ -176,6 +220,7 @@ static void a_trie_built_at_once_has_the_same_root_and_refuses_a_key_twice(void 
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_root_depends_only_on_keys_and_values),
+        cmocka_unit_test(leaves_in_runs_give_the_root_of_one_by_one),
         cmocka_unit_test(paths_prove_presence_or_absence_but_never_both),
         cmocka_unit_test(a_trie_built_at_once_has_the_same_root_and_refuses_a_key_twice),
         cmocka_unit_test(next_and_due_leaves_come_in_key_order),

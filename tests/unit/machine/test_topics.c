@@ -190,7 +190,7 @@ static void topics_model_visit(void *context, const struct list_entry *entry, co
     struct hash key = topic_key_of_text(entry->subject);
     (void)id;
     list_entry_put(&writer, entry);
-    assert_int_equal(trie_builder_add(&model->builder, &key, writer_slice(&writer)), STATUS_OK);
+    assert_int_equal(trie_builder_add(&model->builder, &key, (struct slice[]){writer_slice(&writer)}, 1), STATUS_OK);
     model->found[entry->subject.data[0] - 'a'] = *entry;
 }
 
