@@ -1,7 +1,7 @@
 // Recent activity: how much each member has sent, who had seen what, and changes since the page was opened.
 import { causalCard } from './causal.js';
 import { card, hint, html, render, svg, theirs } from './dom.js';
-import { durationOf, plural, timeOf } from './format.js';
+import { durationOf, figure, plural, timeOf } from './format.js';
 import { group, nameOf } from './group.js';
 import { readBatches } from './model.js';
 import { readAll } from './net.js';
@@ -35,7 +35,7 @@ function stripsCard(batches) {
     return counts;
   });
   const most = Math.max(1, ...bins.flat());
-  return card('strips', 'Evidence over time', hint('Items in each member’s latest batches, by its own clock, on a logarithmic scale.'),
+  return card('strips', 'Evidence over time', hint(`Items in each member’s latest batches, by its own clock, on a logarithmic scale up to ${figure(most)}.`),
     html('div', { class: 'bars' }, group.status.lanes.map((lane, row) => activityStrip(nameOf(lane), bins[row], most)),
       html('span'), html('div', { class: 'spread hint' }, html('span', {}, `${durationOf(span)} ago`), html('span', {}, 'now'))));
 }

@@ -1,17 +1,10 @@
 // Chooses the view from the address, and decides when to read and draw.
-import { byId, html } from './dom.js';
+import { button, byId, html } from './dom.js';
 import { follow } from './net.js';
-import { group, groupName, loadGroup } from './group.js';
+import { group, groupName, loadGroup, memory } from './group.js';
 import { drawFrame } from './frame.js';
 import { loadSession, wireSignIn } from './session.js';
 import { drawPinning, wirePinning } from './pinning.js';
-import { listView } from './list.js';
-import { questionView } from './question.js';
-import { askView } from './ask.js';
-import { topicView } from './topic.js';
-import { topicsView } from './topics.js';
-import { membersView } from './members.js';
-import { activityView } from './activity.js';
 
 /** @typedef {object} View
  *  @property {HTMLElement} element
@@ -27,22 +20,31 @@ const SETTLE_MS_MAX = 1500;
 /** @returns {View} */
 const lostView = () => ({
   title: () => 'Not found',
-  element: html('div', { class: 'empty' }, html('h1', {}, 'There is no such page'), html('a', { href: '#/' }, 'See all questions')),
+  element: html('div', { class: 'empty' }, html('h1', {}, 'There is no such page'), html('a', { href: '#/' }, 'See the topics')),
 });
 
-/** The pattern of the address, the tab that is lit, and the view. @type {[RegExp, string, (part: string) => View][]} */
+/** A browser doesn't fetch a module again once that has failed. @returns {View} */
+const brokenView = () => ({
+  title: () => 'Not loaded',
+  element: html('div', { class: 'empty' }, html('h1', {}, 'This view could not be loaded'), button('Reload the page', () => location.reload())),
+});
+
+/** The pattern of the address, the tab that is lit, and the view, whose code is fetched on its first use.
+ *  @type {[RegExp, string, (part: string) => Promise<View>][]} */
 const ROUTES = [
-  [/^(?:#\/?|#questions)?(?:\?(.*))?$/, '#/', listView],
-  [/^#(?:\/questions\/|q-)([0-9a-f]{32})$/i, '#/', questionView],
-  [/^#\/ask$/, '#/', askView],
-  [/^#\/topics$/, '#/topics', topicsView],
-  [/^#\/topics\/([a-z][a-z0-9-]{0,31})$/, '#/topics', topicView],
-  [/^#\/members$/, '#/members', membersView],
-  [/^#\/activity$/, '#/activity', activityView],
-  [/^/, '', lostView],
+  [/^(?:#\/?|#\/topics)?$/, '#/', async () => (await import('./topics.js')).topicsView()],
+  [/^#\/topics\/([a-z][a-z0-9-]{0,31})$/, '#/', async (name) => (await import('./topic.js')).topicView(name)],
+  [/^#\/topics\/([a-z][a-z0-9-]{0,31}\?.*)$/, '#/', async (address) => (await import('./why.js')).whyView(address)],
+  [/^#(?:\/|\/?questions)?(?:\?(.*))?$/, '#/questions', async (search) => (await import('./list.js')).listView(search)],
+  [/^#(?:\/questions\/|q-)([0-9a-f]{32})$/i, '#/questions', async (id) => (await import('./question.js')).questionView(id)],
+  [/^#\/ask$/, '#/questions', async () => (await import('./ask.js')).askView()],
+  [/^#\/members$/, '#/members', async () => (await import('./members.js')).membersView()],
+  [/^#\/activity$/, '#/activity', async () => (await import('./activity.js')).activityView()],
+  [/^#\/verify$/, '#/verify', async () => (await import('./received.js')).receivedView()],
+  [/^/, '', async () => lostView()],
 ];
 
-/** @typedef {{view: View, tab: string, isLoaded: boolean, isLoading: boolean, isStale: boolean}} Visit */
+/** @typedef {{view: View | null, made: Promise<View>, tab: string, isLoaded: boolean, isLoading: boolean, isStale: boolean}} Visit */
 /** @type {Visit} */
 let current;
 const connection = { isLive: true, failure: null, answeredMs: 0, tookMs: 0 };
@@ -52,17 +54,17 @@ let settleTimer = 0;
 
 function draw() {
   const { view, tab, isLoaded } = current;
-  drawFrame(connection, tab, isLoaded);
-  drawPinning();
   byId('view').hidden = !isLoaded;
   document.title = isLoaded ? `${view.title()} · ${groupName()} · Credimus` : 'Credimus';
   if (isLoaded) view.draw?.();
+  drawFrame(connection, tab, isLoaded);
+  drawPinning();
 }
 
 /** @param {Visit} visit */
 async function load(visit) {
   const startMs = performance.now();
-  const results = await Promise.allSettled([loadGroup(), visit.view.load?.()]);
+  const results = await Promise.allSettled([loadGroup(), visit.made.then((view) => view.load?.())]);
   if (visit !== current) return;
   connection.tookMs = performance.now() - startMs;
   const hadFailed = connection.failure !== null;
@@ -114,8 +116,15 @@ function reconnect() {
 
 function navigate() {
   const [pattern, tab, makeView] = ROUTES.find(([one]) => one.test(location.hash));
-  current = { view: makeView(pattern.exec(location.hash)[1] ?? ''), tab, isLoaded: false, isLoading: false, isStale: false };
-  byId('view').replaceChildren(current.view.element);
+  /** @type {Visit} */
+  const visit = { view: null, made: null, tab, isLoaded: false, isLoading: false, isStale: false };
+  visit.made = makeView(pattern.exec(location.hash)[1] ?? '').catch(brokenView).then((view) => {
+    if (visit === current) byId('view').replaceChildren(view.element);
+    visit.view = view;
+    return view;
+  });
+  current = visit;
+  byId('view').replaceChildren();
   draw();
   refresh();
 }
@@ -124,6 +133,14 @@ addEventListener('hashchange', () => {
   navigate();
   byId('main').focus({ preventScroll: true });
   scrollTo(0, 0);
+});
+addEventListener('dragover', (event) => event.dataTransfer.types.includes('Files') && event.preventDefault());
+addEventListener('drop', (event) => {
+  if (event.dataTransfer.files.length === 0) return;
+  event.preventDefault();
+  [memory.received] = event.dataTransfer.files;
+  location.hash = '#/verify';
+  draw();
 });
 addEventListener('credimus:redraw', draw);
 addEventListener('credimus:refresh', refresh);

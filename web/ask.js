@@ -3,7 +3,7 @@ import { folded, hint, html, render, theirs } from './dom.js';
 import { choice, choices, field, form, input, onlyIf, select } from './form.js';
 import { durationOf } from './format.js';
 import { group, nameOf } from './group.js';
-import { backToList } from './list.js';
+import { backToList } from './belief.js';
 import { readAsked } from './model.js';
 import { post } from './net.js';
 import { mayWrite, signInPrompt } from './session.js';

@@ -1,7 +1,7 @@
 // A question's belief in words and pictures: the answer, the bars or the number, the margin, and what is missing.
 import { hint, html, svg, theirs } from './dom.js';
 import { durationOf, plural, probability, sentence, timeOf } from './format.js';
-import { group, nameOf } from './group.js';
+import { group, memory, nameOf } from './group.js';
 
 /** @import { Question } from './model.js' */
 
@@ -14,11 +14,37 @@ export const amount = ({ number }, value) => theirs(number.unit ? `${value} ${nu
 export const hasLeader = ({ contributors, log_odds_quanta: logOdds, top, outcome }) =>
   top >= 0 && (outcome !== null || (contributors > 0 && logOdds.lastIndexOf(logOdds[top]) === top));
 
+/** @param {Question} question */
+const isOfList = ({ topic, mode }) => topic !== null && mode === 'pool';
+
+/** The class of a hypothesis that puts something on a block list or keeps it off; otherwise null.
+ *  @type {(question: Question, index: number) => string | null} */
+export function toneOf(question, index) {
+  if (!isOfList(question) && question.hypotheses[0] !== 'malicious') return null;
+  return index === 0 ? 'threat' : 'clear';
+}
+
+/** Each tone has a shape as well as a colour. @type {(question: Question, index: number) => HTMLElement} */
+export const hypothesisOf = (question, index) =>
+  html('span', { class: toneOf(question, index) && `sign ${toneOf(question, index)}` }, theirs(question.hypotheses[index]));
+
+/** @param {Question} question */
+export const leaderTone = (question) => (question.status === 'decided' && toneOf(question, question.top)) || question.status;
+
+/** Leads back to the list as it was left. */
+export const backToList = () => html('a', { class: 'back', href: memory.list }, '← Questions');
+
+/** @param {Question} question */
+function verdictOf(question) {
+  const index = question.hypotheses.indexOf(question.outcome);
+  return index < 0 ? theirs(question.outcome) : hypothesisOf(question, index);
+}
+
 /** The answer in a few words. @param {Question} question */
 export function answerOf(question) {
   const { number, outcome, hypotheses, top, contributors, isOpen } = question;
   const soft = (text) => html('span', { class: 'soft' }, text);
-  if (outcome !== null) return html('strong', {}, number ? amount(question, outcome) : theirs(outcome));
+  if (outcome !== null) return html('strong', {}, number ? amount(question, outcome) : verdictOf(question));
   if (number?.value) return [soft('About '), amount(question, number.value)];
   if (hasLeader(question)) return [soft(isOpen ? 'Leaning ' : 'Leaned '), theirs(hypotheses[top])];
   if (contributors > 0) return soft('Evenly split');
@@ -27,12 +53,15 @@ export function answerOf(question) {
 }
 
 /** @param {Question} question */
-export function statusChip({ status, finality, standing, disputed }) {
+export function statusChip(question) {
+  const { status, finality, standing, disputed, top } = question;
   const chip = (tone, label) => html('span', { class: `chip ${tone}` }, label);
   if (disputed) return chip('warn', 'Disputed');
   if (status === 'open') return chip('open', standing?.since_us > 0 ? 'Lapsed' : 'Open');
   if (finality === 'provisional') return chip('warn', 'Provisional');
-  return status === 'decided' ? chip('good', 'Decided') : chip('', 'Undecided');
+  if (status !== 'decided') return chip('', 'Undecided');
+  if (isOfList(question)) return top === 0 ? chip('threat', 'Listed') : chip('clear', 'Cleared');
+  return chip(toneOf(question, top) ?? 'good', 'Decided');
 }
 
 /** @type {(share: number, tone?: string, ...marks: SVGElement[]) => SVGElement} */
@@ -63,14 +92,14 @@ function intervalKey({ intervals, hypotheses, top }, kind) {
 
 /** @param {Question} question */
 export function posteriorBars(question) {
-  const { hypotheses, posterior, intervals, status } = question;
+  const { hypotheses, posterior, intervals } = question;
   const top = hasLeader(question) ? question.top : -1;
   /** @type {('live' | 'safe')[]} */
   const kinds = intervals.safe.members === intervals.live.members ? ['live'] : ['live', 'safe'];
   const marks = kinds.map((kind) => whisker(sharesOf(intervals[kind]), 21, kind));
   return [
-    html('div', { class: 'bars' }, hypotheses.map((name, i) => [html('span', {}, theirs(name)),
-      i === top ? bar(posterior[i], status, ...marks) : bar(posterior[i]), html('span', { class: 'share' }, probability(posterior[i]))])),
+    html('div', { class: 'bars' }, hypotheses.map((_, i) => [hypothesisOf(question, i),
+      i === top ? bar(posterior[i], leaderTone(question), ...marks) : bar(posterior[i]), html('span', { class: 'share' }, probability(posterior[i]))])),
     top >= 0 && html('div', {}, kinds.map((kind) => intervalKey(question, kind))),
   ];
 }

@@ -1,6 +1,6 @@
 // The causal diagram: one row per member, and each batch to the right of everything its author had seen.
 import { card, hint, html, render, svg, theirList, theirs } from './dom.js';
-import { plural, timeOf } from './format.js';
+import { batchNumber, plural, timeOf } from './format.js';
 import { group, nameOf, want } from './group.js';
 
 /** @import { Batch } from './model.js' */
@@ -58,9 +58,9 @@ const isAccepted = ({ row, seq }) => seq <= group.status.lanes[row].committed_se
 /** @param {Dot} dot */
 function describeDot(dot) {
   const name = (member) => nameOf(group.status.lanes.find((lane) => lane.member === member) ?? { member, name: 'a former member' });
-  return [html('strong', {}, theirs(name(dot.member)), `, batch ${dot.seq}`),
+  return [html('strong', {}, theirs(name(dot.member)), `, batch ${batchNumber(dot.seq)}`),
     `: ${plural(dot.items, 'item')}, signed at ${timeOf(dot.wall_us / 1000)}, ${isAccepted(dot) ? 'accepted' : 'pending'}. Newly seen: `,
-    dot.deps.length === 0 ? 'nothing' : theirList(dot.deps.map(({ member, seq }) => `${name(member)} up to batch ${seq}`)), '.'];
+    dot.deps.length === 0 ? 'nothing' : theirList(dot.deps.map(({ member, seq }) => `${name(member)} up to batch ${batchNumber(seq)}`)), '.'];
 }
 
 /** The next batch along the row, or the nearest in the next row that has any. @type {(dots: Dot[], from: Dot, move: number[]) => Dot} */

@@ -1,7 +1,7 @@
 // Checks certificates in the background and shows the result. Invariant: a result is remembered together with everything
 // that was shown and trusted, so a tick never stays beside something that has changed.
-import { button, card, download, folded, hint, html, theirs } from './dom.js';
-import { sentence } from './format.js';
+import { button, card, download, folded, hint, html, table, theirs } from './dom.js';
+import { figure, plural, sentence, timeOf } from './format.js';
 import { group, want } from './group.js';
 import { openPinning } from './pinning.js';
 import { checkCertificate, trust } from './trust.js';
@@ -10,6 +10,7 @@ import { checkCertificate, trust } from './trust.js';
 /** @import { Check } from './trust.js' */
 
 const CHECKS_MAX = 200;
+const ENTRIES_SHOWN = 25;
 const RUNNING_MAX = 3;
 const RETRY_MS_FIRST = 1000;
 const RETRY_MS_MAX = 20000;
@@ -72,4 +73,13 @@ export function checkCard({ state, says, steps, bytes }, fileName) {
     steps && folded('What was checked',
       html('ol', {}, steps.map((step) => html('li', { class: step.ok ? null : 'bad' }, !step.ok && 'Failed: ', theirs(sentence(step.says))))),
       hint('To check it offline: ', html('code', {}, 'credimus verify FILE --genesis genesis.json'))));
+}
+
+/** Only what the certificate itself says stands beside the tick. @param {Check['list']} list */
+export function certifiedEntries({ entries, height, asOfUs }) {
+  const listed = entries.filter(({ outcome, isDisputed }) => outcome === 0 && !isDisputed).sort((a, b) => b.support - a.support);
+  return [
+    html('p', {}, `It lists ${plural(listed.length, 'subject')} at height ${figure(height)}, as of ${timeOf(asOfUs / 1000)}.`),
+    listed.length > 0 && folded('The best supported', table(['Subject', 'Support'], listed.slice(0, ENTRIES_SHOWN).map((one) => [theirs(one.subject), figure(one.support)]))),
+  ];
 }

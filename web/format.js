@@ -12,6 +12,12 @@ export const figure = (count) => grouped.format(count);
 /** @type {(count: number, one: string, many?: string) => string} */
 export const plural = (count, one, many = `${one}s`) => `${figure(count)} ${count === 1 ? one : many}`;
 
+/** Each key of a member numbers its batches from a multiple of 2^32. @param {number} seq */
+export const batchNumber = (seq) => figure(seq % 2 ** 32);
+
+/** Rounds down, but shows that there is something. @type {(part: number, whole: number) => string} */
+export const percent = (part, whole) => (part > 0 && 100 * part < whole ? '<1%' : `${Math.floor(100 * part / Math.max(1, whole))}%`);
+
 /** Never rounds up to a certainty. @param {number} share */
 export function probability(share) {
   if (share < 0.001) return '<0.1%';
@@ -31,7 +37,16 @@ export function timeOf(ms) {
   return (new Date(ms).toDateString() === new Date().toDateString() ? clock : calendar).format(ms);
 }
 
+const relative = new Intl.RelativeTimeFormat('en', { style: 'narrow' });
+
 const UNITS = Object.entries({ day: 86400, hour: 3600, minute: 60, second: 1 });
+
+/** @param {number} us */
+export function ageOf(us) {
+  const seconds = Date.now() / 1000 - us / 1e6;
+  const [name, size] = UNITS.find(([, unit]) => seconds >= unit) ?? [];
+  return size > 1 ? relative.format(-Math.floor(seconds / size), /** @type {'day'} */ (name)) : 'just now';
+}
 
 /** In the largest unit that is exact. @param {number} seconds */
 export function durationOf(seconds) {

@@ -1,6 +1,6 @@
 // What surrounds every view: navigation, the state of the connection, and warnings about the group.
 import { button, byId, hint, html, render, theirList, theirs } from './dom.js';
-import { sentence, timeOf } from './format.js';
+import { plural, sentence, timeOf } from './format.js';
 import { group, nameOf } from './group.js';
 import { openSignIn, session, signOut } from './session.js';
 import { openPinning } from './pinning.js';
@@ -28,7 +28,7 @@ function failureNotice({ failure, answeredMs }, isLoaded) {
 
 /** @param {string} tab */
 function groupNotices(tab) {
-  const { threshold, base_threshold: base, causes, chain } = group.status;
+  const { threshold, base_threshold: base, causes, chain, awaiting_vote: awaited } = group.status;
   const link = () => tab !== '#/members' && [' ', html('a', { href: '#/members' }, 'See members')];
   return [
     trust.isPinned && trust.genesis.chain !== chain && notice('bad',
@@ -39,6 +39,8 @@ function groupNotices(tab) {
     causes.length > 0 && notice('warn', html('strong', {}, 'This member reports a problem. '),
       causes.map(({ detail, cause, members }, i) => [i > 0 && ' ', sentence(detail),
         cause === 'objections' && members && [' Objecting: ', theirList(members.map(nameOf)), '.']]), link()),
+    awaited.length > 0 && !byId('awaited') && notice('open', html('strong', {}, plural(awaited.length, 'proposal waits', 'proposals wait')),
+      ' for this member’s vote. ', html('a', { href: '#/' }, 'See what is proposed')),
   ];
 }
 

@@ -11,6 +11,9 @@ const VERDICTS_MAX = 1000;
 /** @type {{status: Status, members: Member[], quorum: number, changes: {ms: number, about: string, says: string}[]}} */
 export const group = { status: null, members: [], quorum: 0, changes: [] };
 
+/** What outlives a view: how the list was left, and a certificate file to check. @type {{list: string, received: File | null}} */
+export const memory = { list: '#/questions', received: null };
+
 /** Asks app.js to draw again, to read again, or to connect again with another token.
  *  @param {'redraw' | 'refresh' | 'reconnect'} need */
 export const want = (need) => void dispatchEvent(new Event(`credimus:${need}`));

@@ -1,11 +1,11 @@
 // The list of questions. The member searches, filters and sorts, so the page holds one screenful however many there are.
-import { amount, answerOf, bar, calibratedLabel, hasLeader, statusChip } from './belief.js';
+import { amount, answerOf, bar, calibratedLabel, hasLeader, leaderTone, statusChip } from './belief.js';
 import { badge } from './certificate.js';
 import { button, hint, html, render, theirs } from './dom.js';
 import { choice, input, select } from './form.js';
 import { figure, plural, probability, sentence } from './format.js';
-import { group, groupName, logVerdict, want } from './group.js';
-import { readQuestions } from './model.js';
+import { group, logVerdict, memory, want } from './group.js';
+import { readQuestions, readTopics } from './model.js';
 import { readJson } from './net.js';
 
 /** @import { Listing, Question } from './model.js' */
@@ -13,8 +13,9 @@ import { readJson } from './net.js';
 /** @typedef {(change: Partial<Query>) => void} ChangeQuery */
 
 const PAGE_ROWS = 25;
+const ANSWERS_MAX = 100;
 const TYPING_MS = 200;
-const DEFAULT_QUERY = { text: '', status: '', own: false, order: 'newest', page: 1 };
+const DEFAULT_QUERY = { text: '', status: '', outcome: '', own: false, order: 'newest', page: 1 };
 const STATUSES = { '': 'All', decided: 'Decided', open: 'Open', undecided: 'Undecided' };
 const ORDERS = {
   newest: 'Newest first', oldest: 'Oldest first', changed: 'Recently changed', surest: 'Most certain',
@@ -25,16 +26,11 @@ const COLUMNS = {
   'Liars to flip': 'How many members would have to lie to change the answer', Status: null,
 };
 
-let lastAddress = '#/';
-
-/** Leads back to the list as it was left. */
-export const backToList = () => html('a', { class: 'back', href: lastAddress }, '← Questions');
-
 /** @param {string} search @returns {Query} */
 function parseQuery(search) {
-  const { text = '', status, own, order, page } = Object.fromEntries(new URLSearchParams(search));
+  const { text = '', outcome = '', status, own, order, page } = Object.fromEntries(new URLSearchParams(search));
   return {
-    text, own: own === 'true', status: Object.hasOwn(STATUSES, status) ? status : '',
+    text, outcome, own: own === 'true', status: Object.hasOwn(STATUSES, status) ? status : '',
     order: Object.hasOwn(ORDERS, order) ? order : DEFAULT_QUERY.order, page: /^[1-9]\d{0,6}$/.test(page) ? Number(page) : 1,
   };
 }
@@ -42,7 +38,7 @@ function parseQuery(search) {
 /** @param {Query} query */
 function listAddress(query) {
   const changed = Object.entries(query).filter(([name, value]) => value !== DEFAULT_QUERY[name]);
-  return `#/?${new URLSearchParams(changed.map(([name, value]) => [name, `${value}`]))}`.replace(/\?$/, '');
+  return `#/questions?${new URLSearchParams(changed.map(([name, value]) => [name, `${value}`]))}`.replace(/\?$/, '');
 }
 
 /** @param {Query} query */
@@ -56,9 +52,9 @@ const lastPageOf = ({ matched }) => Math.max(1, Math.ceil(matched / PAGE_ROWS));
 
 /** @param {Question} question */
 function certaintyOf(question) {
-  const { number, posterior, top, status } = question;
+  const { number, posterior, top } = question;
   if (number?.value) return html('span', { class: 'soft' }, '± ', amount(question, number.tolerance));
-  return hasLeader(question) && [bar(posterior[top], status), probability(posterior[top])];
+  return hasLeader(question) && [bar(posterior[top], leaderTone(question)), probability(posterior[top])];
 }
 
 /** @param {Question} question */
@@ -82,7 +78,7 @@ function listRows({ questions, total }) {
       hint('Ask the first one here, or with ', html('code', {}, 'credimus ask'), '.'));
   }
   if (questions.length === 0)
-    return html('div', { class: 'empty' }, html('h2', {}, 'No questions match'), html('a', { href: '#/' }, 'Clear search and filters'));
+    return html('div', { class: 'empty' }, html('h2', {}, 'No questions match'), html('a', { href: '#/questions' }, 'Clear search and filters'));
   return [html('div', { class: 'row heads', 'aria-hidden': 'true' }, Object.entries(COLUMNS).map(([head, title]) => html('span', { title }, head))),
     html('ul', { id: 'questions', 'aria-label': 'Questions' }, questions.map(listRow))];
 }
@@ -105,8 +101,12 @@ function listPager(listing, { page }, change) {
     last > 1 && html('p', { class: 'actions' }, Object.entries({ First: 1, Previous: page - 1, Next: page + 1, Last: last }).map(turn))];
 }
 
-/** @type {(query: Query, change: ChangeQuery, filters: HTMLElement) => HTMLElement} */
-function listToolbar(query, change, filters) {
+/** The answers of the topics come first, then those that were on screen. @type {(answers: Set<string>, query: Query) => HTMLElement[]} */
+const answerOptions = (answers, { outcome }) => [html('option', { value: '' }, 'Any answer'),
+  ...[...new Set([...answers, outcome])].filter(Boolean).map((value) => html('option', { value }, value))];
+
+/** @type {(query: Query, change: ChangeQuery, filters: HTMLElement, answer: HTMLElement) => HTMLElement} */
+function listToolbar(query, change, filters, answer) {
   let typing = 0;
   const search = input('text', { type: 'search', value: query.text, maxlength: 160, placeholder: 'Search title, subject or ID', 'aria-label': 'Search questions' });
   search.oninput = () => {
@@ -117,12 +117,12 @@ function listToolbar(query, change, filters) {
   order.setAttribute('aria-label', 'Sort by');
   order.onchange = () => change({ order: order.value });
   const own = choice({ type: 'checkbox', checked: query.own, onchange: ({ target }) => change({ own: target.checked }) }, 'Asked by us');
-  return html('div', { class: 'toolbar', role: 'search' }, search, filters, own, order);
+  return html('div', { class: 'toolbar', role: 'search' }, search, filters, answer, own, order);
 }
 
 const listIntro = () => [
-  html('div', {}, html('h1', {}, 'What ', theirs(groupName()), ' believes'),
-    html('p', { class: 'soft' }, `${group.members.length} members pool signed evidence and agree on one answer to each question.`)),
+  html('div', {}, html('h1', {}, 'Questions'),
+    html('p', { class: 'soft' }, 'What members have asked, and the subjects of every topic.')),
   html('a', { class: 'button primary', href: '#/ask' }, 'Ask a question'),
 ];
 
@@ -138,20 +138,28 @@ export function listView(search) {
     want('refresh');
   };
   const [intro, filters, rows, pager] = ['spread intro', 'filters', 'list', 'spread pager'].map((name) => html('div', { class: name }));
-  const toolbar = listToolbar(query, change, filters);
+  const answers = new Set();
+  const answer = html('select', { 'aria-label': 'Filter by answer', onchange: () => change({ outcome: answer.value }) });
+  const toolbar = listToolbar(query, change, filters, answer);
   return {
     element: html('div', { class: 'stack' }, intro, toolbar, rows, pager),
     title: () => 'Questions',
     async load() {
-      shown = { query, listing: await loadListing(query) };
+      const asked = query;
+      const [listing, { topics }] = await Promise.all([loadListing(asked), readJson('/v1/topics').then(readTopics)]);
+      shown = { query: asked, listing };
+      for (const name of [...topics.flatMap(({ hypotheses }) => hypotheses), ...listing.questions.map((one) => !one.number && one.outcome)])
+        if (name && answers.size < ANSWERS_MAX) answers.add(name);
       shown.listing.questions.forEach(logVerdict);
       if (rows.isConnected && query.page > lastPageOf(shown.listing)) change({ page: lastPageOf(shown.listing) });
     },
     draw() {
-      lastAddress = listAddress(query);
+      memory.list = listAddress(query);
       toolbar.hidden = pager.hidden = shown.listing.total === 0;
       render(intro, listIntro());
       render(filters, statusFilters(shown.listing, query, change));
+      render(answer, answerOptions(answers, query));
+      answer.value = query.outcome;
       render(rows, listRows(shown.listing));
       render(pager, listPager(shown.listing, shown.query, change));
     },

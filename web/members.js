@@ -1,7 +1,7 @@
 // The members: who is connected, how much each one counts, and proofs of misbehaviour.
 import { bar } from './belief.js';
 import { button, card, download, facts, hint, html, render, table, theirList, theirs } from './dom.js';
-import { figure, plural } from './format.js';
+import { batchNumber, figure, plural } from './format.js';
 import { group, isUnreachable, nameOf } from './group.js';
 import { readProofs } from './model.js';
 import { readAll } from './net.js';
@@ -42,7 +42,7 @@ function memberRow(who) {
     connectionOf(who), meter(who.weight, 'decided'), meter(who.reputation),
     [meter(who.suspicion, who.alarmed ? 'bad' : 'warn'), who.suspicion > 0 && hint(explain(SUSPICIONS, who.reason))],
     meter(Math.min(1, (room.members.find(({ member }) => member === who.member)?.held ?? 0) / room.common)),
-    lane && [figure(lane.seq), lane.sealed ? ', sealed' : lane.forked && ', forked'],
+    lane && [batchNumber(lane.seq), lane.sealed ? ', sealed' : lane.forked && ', forked'],
   ];
 }
 
@@ -69,7 +69,7 @@ function membersFigures() {
 /** @type {(proof: Proof, index: number) => HTMLElement} */
 const proofLine = (proof, index) => html('div', { class: 'spread' },
   html('p', {}, html('strong', {}, theirs(nameOf(proof))),
-    proof.kind === 'fork' ? ` signed two different versions of its batch ${proof.at}.` : ` signed two conflicting votes in view ${proof.at}.`),
+    proof.kind === 'fork' ? ` signed two different versions of its batch ${batchNumber(proof.at)}.` : ` signed two conflicting votes in view ${proof.at}.`),
   button('Download proof', () => download(`member-${proof.member}-${index + 1}.proof`, `credimus/proof/1 ${proof.proof}\n`)));
 
 function noProofsHint() {

@@ -119,15 +119,20 @@ const foundFields = {
 export const readLookup = object({ subjects: listOf(object({ ...foundFields, networks: listOf(object(foundFields), PAGE_MAX) }), 1) });
 
 export const readOverlap = object({
-  sources: listOf(object({ name: text, entries: count, alone: count, closest: maybe(text), in_closest: count, copy: isTrue }), MEMBERS_MAX),
+  listed: count,
+  sources: listOf(object({ name: text, listed: count, objections: count, entries: count, alone: count, closest: maybe(text), in_closest: count, copy: isTrue }), MEMBERS_MAX),
 });
+
+const moved = object({ days: listOf(count, NOTES_MAX), newest: listOf(object({ subject: text, time_us: count }), NOTES_MAX) });
+export const readMoves = object({ since_us: count, added: moved, dropped: moved, disputed: moved });
 
 export const readEvidence = object({
   evidence: listOf(object({
     member: count, name: text, kind: oneOf('tell', 'retract'), observation: text, executed: isTrue, wall_us: number,
-    llr: maybe(number), loglik: maybe(logs), value: maybe(decimal), vote: maybe(text),
+    llr: maybe(number), loglik: maybe(logs), value: maybe(decimal), vote: maybe(text), held: maybe(isTrue),
+    attachment: maybe(object({ state: oneOf('kept', 'erased', 'missing'), bytes: maybe(count), url: like(/^\/v1\/contents\/[\d-]+$/) })),
   })),
-  counted: maybe(perMember({ loglik: logs })), next: maybe(text),
+  counted: maybe(perMember({ loglik: logs, told_us: maybe(count) })), next: maybe(text),
 });
 
 export const readHistory = object({
@@ -139,6 +144,7 @@ export const readStatus = object({
   peers: perMember({ heard_ms_ago: maybe(number), trouble: maybe(text) }),
   lanes: perMember({ seq: count, committed_seq: count, forked: isTrue, sealed: isTrue }), unreachable: perMember({}),
   room: object({ used: count, common: count, members: perMember({ held: count }) }),
+  awaiting_vote: listOf(object({ what: text, proposers: perMember({}), needed: count, command: text }), MEMBERS_MAX + PROPOSALS_MAX),
   threshold: text, base_threshold: text, apart: count, provisional: count, causes: listOf(object({ detail: text, cause: maybe(text), members: maybe(perMember({})) }), NOTES_MAX),
 });
 

@@ -1,11 +1,10 @@
 // One question's page.
-import { answerOf, basisOf, calibratedLabel, flipMargin, hasLeader, numberScale, posteriorBars, statusChip, uncounted, whatIsMissing } from './belief.js';
+import { answerOf, backToList, basisOf, calibratedLabel, flipMargin, hasLeader, numberScale, posteriorBars, statusChip, uncounted, whatIsMissing } from './belief.js';
 import { certificateCard, forgeryWarning } from './certificate.js';
 import { card, facts, hint, html, render, theirList, theirs } from './dom.js';
 import { figure, probability, timeOf } from './format.js';
 import { logVerdict } from './group.js';
 import { historyCard } from './history.js';
-import { backToList } from './list.js';
 import { readHistory, readQuestion } from './model.js';
 import { readJson } from './net.js';
 import { Reports } from './reports.js';

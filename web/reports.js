@@ -1,14 +1,16 @@
 // Who said what and when. Reports are read back from the lanes, which can be slow, so they load in the background.
-import { amount } from './belief.js';
-import { button, card, folded, hint, html, table, theirList, theirs } from './dom.js';
-import { odds, sentence, timeOf } from './format.js';
+import { amount, hypothesisOf } from './belief.js';
+import { button, card, download, folded, hint, html, table, theirList, theirs } from './dom.js';
+import { odds, plural, sentence, timeOf } from './format.js';
 import { group, nameOf, want } from './group.js';
-import { readEvidence } from './model.js';
-import { readAll } from './net.js';
+import { readEvidence, readWritten } from './model.js';
+import { post, readAll, readBytes } from './net.js';
+import { mayWrite } from './session.js';
 
 /** @import { Evidence, Question, Report } from './model.js' */
 
 const ROWS_FIRST = 20;
+const CONTENT_BYTES_UNASKED = 1024;
 const PAGES_FIRST = 16;
 const PAGES_MAX = 256;
 const REST_MS = 1000; // Between two searches, so that a busy question does not keep the member searching.
@@ -22,8 +24,8 @@ function claimOf(question, { kind, observation, value, vote, llr, loglik }) {
   const best = Math.max(...logs);
   const others = logs.filter((log) => log < best);
   if (others.length === 0) return 'Can’t say';
-  return [html('strong', {}, theirList(question.hypotheses.filter((_, i) => logs[i] === best))), ' ',
-    html('span', { class: 'soft', title: `Log-likelihoods: ${logs.join(', ')}` }, 'by ', odds(best - Math.max(...others)))];
+  return [html('strong', {}, [...question.hypotheses.keys()].filter((i) => logs[i] === best).map((i, nth) => [nth > 0 && ', ', hypothesisOf(question, i)])), ' ',
+    html('span', { class: 'soft odds', title: `Log-likelihoods: ${logs.join(', ')}` }, 'by ', odds(best - Math.max(...others)))];
 }
 
 /** @param {Report} report */
@@ -53,8 +55,10 @@ function reportCaveats({ notes, isOpen, mode, topic, standing, items, contributo
   const caveats = {
     Pending: ({ executed }) => !executed,
     Withdrawn: (report) => last.get(reportKey(report)).kind === 'retract',
+    Replaced: (report) => mode === 'pool' && standing !== null && last.get(reportKey(report)) !== report,
     'Not counted': (report) => noteOn(report) === 'void' || (noteOn(report) === 'refused' && report.member === group.status.member),
     Expired: (report) => report.wall_us / 1e6 + lifetimeS < Date.now() / 1000,
+    'No longer counts': ({ held }) => held === false,
     'Waiting for others': (report) => noteOn(report) === 'waiting',
     'Too few reported': ({ observation }) => needsQuorum && observations.get(observation).length < group.quorum,
     'No weight now': (report) => isOpen && group.members.some(({ member, weight }) => member === report.member && weight === 0),
@@ -62,16 +66,44 @@ function reportCaveats({ notes, isOpen, mode, topic, standing, items, contributo
   return (report) => Object.keys(caveats).find((label) => report.kind === 'tell' && caveats[label](report));
 }
 
-/** @type {(question: Question, evidence: Evidence, rows: number) => HTMLElement} */
-function reportsTable(question, evidence, rows) {
-  const caveatOf = reportCaveats(question, evidence);
-  const newest = [...evidence.evidence].reverse().sort((a, b) => b.wall_us - a.wall_us).slice(0, rows);
-  return table(['Member', 'Said', 'Observation', 'When'], newest.map((report) => {
-    const caveat = caveatOf(report);
-    return [theirs(nameOf(report)), [claimOf(question, report), caveat && [' ', html('span', { class: 'chip warn' }, caveat)]],
-      theirs(report.observation), html('span', { class: 'when' }, timeOf(report.wall_us / 1000))];
-  }));
+/** null unless the bytes are text. @param {Uint8Array} bytes */
+function textOf(bytes) {
+  try {
+    return bytes.includes(0) ? null : new TextDecoder('utf-8', { fatal: true }).decode(bytes);
+  } catch {
+    return null;
+  }
 }
+
+/** The supporting contents that were fetched. They are only ever shown as text, or saved under a harmless name. */
+class Contents {
+  /** @type {Map<string, {bytes?: Uint8Array<ArrayBuffer>, says?: string}>} */
+  #fetched = new Map();
+
+  /** @param {string} url */
+  async #fetch(url) {
+    this.#fetched.set(url, { says: 'Loading…' });
+    this.#fetched.set(url, await readBytes(url).then((bytes) => ({ bytes }), (error) => ({ says: sentence(error.message) })));
+    want('redraw');
+  }
+
+  /** @type {(report: Report, isWanted: boolean) => import('./dom.js').Child} */
+  of({ attachment }, isWanted) {
+    if (!attachment) return null;
+    const { state, bytes: size, url } = attachment;
+    if (state !== 'kept') return hint(state === 'erased' ? 'Its content was erased at this member.' : 'Its content has not reached this member.');
+    if (!this.#fetched.has(url) && isWanted && size <= CONTENT_BYTES_UNASKED) this.#fetch(url);
+    const { bytes, says } = this.#fetched.get(url) ?? {};
+    if (!bytes) return hint(says && `${says} `, says !== 'Loading…' && button(`Show the content, ${plural(size, 'byte')}`, () => this.#fetch(url), { class: 'link' }));
+    const text = textOf(bytes);
+    return [text !== null && html('pre', { tabindex: 0 }, theirs(text)),
+      (text === null || size > CONTENT_BYTES_UNASKED) && hint(button(`Save the content, ${plural(size, 'byte')}`, () => download('content.bin', bytes), { class: 'link' }))];
+  }
+}
+
+/** A ballot or a reading of a round stays. @type {(question: Question, report: Report, caveat?: string) => boolean} */
+const mayRetract = ({ isOpen, topic, mode }, { kind, member }, caveat) => mayWrite() && isOpen && !(topic && mode !== 'pool')
+  && kind === 'tell' && member === group.status.member && !['Pending', 'Withdrawn', 'Replaced', 'Not counted', 'Expired', 'No longer counts'].includes(caveat);
 
 /** @type {(question: Question, evidence: Evidence) => HTMLElement} */
 function reportsCoverage({ items }, { evidence, next }) {
@@ -90,8 +122,15 @@ export class Reports {
   #wantedFor = '';
   #isLoading = false;
   #problem = '';
+  #refusal = '';
+  #contents = new Contents();
   #rows = ROWS_FIRST;
   #pages = PAGES_FIRST;
+
+  /** @param {boolean} [hidesReplaced] until they are asked for */
+  constructor(hidesReplaced = false) {
+    this.hidesReplaced = hidesReplaced;
+  }
 
   get all() {
     return this.#loaded?.evidence ?? [];
@@ -130,15 +169,52 @@ export class Reports {
     want('refresh');
   }
 
+  /** @type {(question: Question, report: Report) => Promise<void>} */
+  async #retract({ question }, { observation }) {
+    if (!confirm(`Retract this member’s report “${observation}”?`)) return;
+    try {
+      const { ack, refusals } = readWritten(await post('/v1/retract', { question, observation }));
+      this.#refusal = refusals?.[0]?.detail ?? (['committed', 'final'].includes(ack) ? '' : 'the retraction is saved, but the group has not accepted it yet');
+    } catch (error) {
+      this.#refusal = error.message;
+    }
+    want('refresh');
+  }
+
+  /** @param {Question} question */
+  #table(question) {
+    const caveatOf = reportCaveats(question, this.#loaded);
+    const wanted = this.all.filter((report) => !this.hidesReplaced || caveatOf(report) !== 'Replaced');
+    const newest = [...wanted].reverse().sort((a, b) => b.wall_us - a.wall_us).slice(0, this.#rows);
+    const showReplaced = () => {
+      this.hidesReplaced = false;
+      want('redraw');
+    };
+    const hasMore = wanted.length > this.#rows || (this.#loaded.next && this.#pages < PAGES_MAX);
+    const rows = newest.length > 0 && table(['Member', 'Said', 'Observation', 'When'], newest.map((report, row) => {
+      const caveat = caveatOf(report);
+      return [theirs(nameOf(report)), [claimOf(question, report), caveat && [' ', html('span', { class: 'chip warn' }, caveat)]],
+        [theirs(report.observation), this.#contents.of(report, row < ROWS_FIRST)],
+        [html('span', { class: 'when' }, timeOf(report.wall_us / 1000)),
+          mayRetract(question, report, caveat) && html('p', {}, button('Retract', () => this.#retract(question, report)))]];
+    }));
+    return [rows, html('p', { class: 'actions' }, hasMore && button('Show more', () => this.#showMore()),
+      wanted.length < this.all.length && button(`Show ${plural(this.all.length - wanted.length, 'replaced report')}`, showReplaced))];
+  }
+
   /** @param {Question} question */
   card(question) {
-    if (!this.#loaded) return card('reports', 'Who said what', hint(this.#problem || 'Loading…'));
-    const { evidence, counted, next } = this.#loaded;
-    const hasMore = evidence.length > this.#rows || (next && this.#pages < PAGES_MAX);
-    return card('reports', 'Who said what', hint(this.#problem),
-      evidence.length > 0 && reportsTable(question, this.#loaded, this.#rows), reportsCoverage(question, this.#loaded),
-      hasMore && html('p', {}, button('Show more', () => this.#showMore())),
-      counted?.length > 0 && folded('What counts now, by member',
-        table(['Member', 'Total before the cap'], counted.map((total) => [theirs(nameOf(total)), claimOf(question, total)]))));
+    return card('reports', 'Who said what', this.parts(question));
+  }
+
+  /** @param {Question} question @returns {import('./dom.js').Child} */
+  parts(question) {
+    if (!this.#loaded) return hint(this.#problem || 'Loading…');
+    const { evidence, counted } = this.#loaded;
+    const totals = counted?.length > 0 && folded('What counts now, by member', table(['Member', 'Total before the cap'], counted.map((total) =>
+      [theirs(nameOf(total)), [claimOf(question, total), total.told_us && html('span', { class: 'when' }, ` as of ${timeOf(total.told_us / 1000)}`)]])));
+    if (totals && evidence.length < question.items) totals.toggleAttribute('open', true);
+    return [hint(this.#problem), html('p', { class: 'notice bad', role: 'alert' }, this.#refusal && sentence(this.#refusal)),
+      this.#table(question), reportsCoverage(question, this.#loaded), totals];
   }
 }

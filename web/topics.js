@@ -1,50 +1,67 @@
-// The group's topics, and the proposals that wait for votes.
-import { card, facts, hint, html, render, table, theirList } from './dom.js';
-import { durationOf, figure, probability, sentence } from './format.js';
-import { readTopics } from './model.js';
+// The first view: votes that are wanted, each topic with its latest changes, and the newest questions.
+import { loadTopics, markingChip, proposalCard } from './adopted.js';
+import { answerOf, statusChip } from './belief.js';
+import { card, facts, hint, html, render, table, theirList, theirs } from './dom.js';
+import { figure } from './format.js';
+import { group, groupName, nameOf } from './group.js';
+import { Lately, listFigures, whyForm } from './lately.js';
+import { readQuestions } from './model.js';
 import { readJson } from './net.js';
-import { termsFacts, topicLink } from './terms.js';
+import { topicLink } from './terms.js';
 
-/** @import { Proposal, Topic } from './model.js' */
+/** @import { Listing, Topic } from './model.js' */
 
-/** @param {{marking: string}} topic */
-export const markingChip = ({ marking }) => html('span', { class: `chip ${marking === 'green' ? 'good' : 'warn'}` }, `TLP:${marking.toUpperCase()}`);
+const LISTS_DETAILED = 3; // The others show only their counts, so that a poll stays cheap with many topics.
+const MEMBERS_SHOWN = 10;
+const QUESTIONS_SHOWN = 5;
 
-/** @param {Topic | Proposal['wanted']} topic */
-export const topicTerms = (topic) => [
-  termsFacts(topic.terms, { ...topic, number: topic.period && { unit: topic.unit } }),
-  facts({
-    Ballots: topic.kind === 'jury' && (topic.secret ? 'Secret until voting closes' : 'Open'),
-    'A round lasts': topic.period && durationOf(topic.period),
-    'Tolerance grows to': topic.relative_tolerance > 0 && `${probability(topic.relative_tolerance)} of the value`,
-  }),
-  topic.warning && html('p', { class: 'notice warn' }, sentence(topic.warning))];
+const awaitedCard = () => group.status.awaiting_vote.length > 0 && card('awaited', 'Waiting for this member’s vote',
+  group.status.awaiting_vote.map(({ what, proposers, needed, command }) => html('div', { class: 'notice open' },
+    html('p', {}, html('strong', {}, 'Proposed: ', theirs(what), '. '), `${proposers.length} of the ${needed} votes needed: `, theirList(proposers.map(nameOf)), '.'),
+    html('code', { class: 'id' }, theirs(command)))),
+  hint('The operator votes with the command. These are other members’ words, so check them first.'));
 
-export const loadTopics = async () => readTopics(await readJson('/v1/topics'));
+/** @type {(topic: Topic, lately?: Lately) => HTMLElement} */
+const topicCard = (topic, lately) => html('section', { class: 'card topic', id: `topic-${topic.topic}` },
+  html('div', { class: 'spread figures' },
+    html('div', { class: 'actions' }, html('h2', {}, topicLink(topic.topic)), markingChip(topic), topic.kind !== 'list' && html('span', { class: 'chip' }, topic.kind)),
+    topic.kind === 'list' ? listFigures(topic) : facts({ Subjects: figure(topic.subjects) })),
+  lately && [lately.moves(), lately.shares(MEMBERS_SHOWN)],
+  topic.kind === 'list' && topic.subjects === 0 && hint('Nobody reports here yet. Members add their lists with ', html('code', {}, 'credimus import'), '.'),
+  topic.kind === 'list' && html('p', {}, html('a', { href: `#/topics/${topic.topic}` }, 'Download or verify this list')));
 
-/** @param {Proposal} proposal */
-export const proposalCard = ({ proposal, topic, wanted, votes, needed }) => card(`proposal-${proposal}`, `Proposal: ${wanted ? 'terms for' : 'end'} ${topic}`,
-  html('p', { class: 'actions' }, wanted && markingChip(wanted), html('span', {}, `${votes.length} of the ${needed} votes needed: `, theirList(votes))),
-  wanted && topicTerms(wanted), hint('Operators vote with ', html('code', {}, `credimus topic vote MEMBER_DIR ${topic} ${proposal}`)));
+/** @param {Listing} listing */
+const askedCard = ({ questions, matched }) => matched > 0 && card('asked', 'Newest questions',
+  table(['Question', 'Answer', 'Status'], questions.map((one) => [html('a', { href: `#/questions/${one.question}` }, theirs(one.title)), answerOf(one), statusChip(one)])),
+  html('p', {}, html('a', { href: '#/questions' }, 'See all questions')));
 
 /** @returns {import('./app.js').View} */
 export function topicsView() {
-  /** @type {ReturnType<typeof readTopics>} */
+  /** @type {Awaited<ReturnType<typeof loadTopics>> & {asked: Listing, detailed: Map<string, Lately>}} */
   let shown;
-  const element = html('div', { class: 'stack' });
+  let searched = '';
+  const [intro, search, cards] = ['', 'search', 'stack'].map((name) => html('div', { class: name }));
   return {
-    element,
+    element: html('div', { class: 'stack' }, html('div', { class: 'spread intro' }, intro, search), cards),
     title: () => 'Topics',
     async load() {
-      shown = await loadTopics();
+      const [{ topics, proposals }, asked] = await Promise.all([loadTopics(),
+        readJson(`/v1/questions?topics=false&order=newest&limit=${QUESTIONS_SHOWN}`).then(readQuestions)]);
+      topics.sort((a, b) => Math.sign(b.subjects) - Math.sign(a.subjects) || Number(b.topic === 'threats') - Number(a.topic === 'threats'));
+      const lists = topics.filter(({ kind, subjects }) => kind === 'list' && subjects > 0).slice(0, LISTS_DETAILED);
+      const detailed = new Map(lists.map(({ topic }) => [topic, shown?.detailed.get(topic) ?? new Lately(topic)]));
+      await Promise.all([...detailed.values()].map((lately) => lately.load()));
+      shown = { topics, proposals, asked, detailed };
     },
     draw() {
-      const rows = shown.topics.map((one) => [topicLink(one.topic), markingChip(one),
-        ...(one.kind === 'list' ? [figure(one.listed), figure(one.disputed)] : [`A ${one.kind}`, '–']), figure(one.subjects)]);
-      render(element, html('h1', {}, 'Topics'), hint('A topic is a list, a jury or a set of series that the members keep together, under terms that they voted for.'),
-        html('div', { class: 'card', id: 'topics' },
-          rows.length > 0 ? table(['Topic', 'Marking', 'Listed', 'Disputed', 'Reported'], rows) : hint('Topics need rules 5, to which the members can vote to move.')),
-        shown.proposals.map(proposalCard));
+      const [first = ''] = shown.detailed.keys();
+      if (first !== searched) search.replaceChildren(first && whyForm(first));
+      searched = first;
+      render(intro, html('h1', {}, 'What ', theirs(groupName()), ' believes'),
+        html('p', { class: 'soft' }, `${group.members.length} members pool signed evidence and agree on one answer.`));
+      render(cards, awaitedCard(), shown.topics.map((one) => topicCard(one, shown.detailed.get(one.topic))),
+        shown.topics.length === 0 && hint('Topics need rules 5, to which the members can vote to move.'),
+        shown.proposals.map(proposalCard), askedCard(shown.asked));
     },
   };
 }

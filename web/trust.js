@@ -121,9 +121,13 @@ function hasSameTerms({ terms: shown }, { terms, number }) {
 
 const STATUSES = ['open', 'decided', 'undecided'];
 
+/** Of a certified belief; null without a verdict. @param {any} certified @returns {string | null} */
+export function outcomeOf({ status, number, hypotheses, top }) {
+  if (STATUSES[Number(status)] !== 'decided') return null;
+  return number ? written(number.verdict, Number(number.decimals)) : hypotheses[Number(top)];
+}
+
 function contradictions(shown, certified) {
-  const { number } = certified;
-  const top = number ? written(number.verdict, Number(number.decimals)) : certified.hypotheses[Number(certified.top)];
   const status = STATUSES[Number(certified.status)];
   return Object.entries({
     title: [shown.title, certified.title],
@@ -132,7 +136,7 @@ function contradictions(shown, certified) {
     'verdict time': [shown.standing, standingOf(certified)].map((one) => JSON.stringify(one)),
     hypotheses: [shown.hypotheses.join('\n'), certified.hypotheses.join('\n')],
     status: [shown.status, status],
-    outcome: [shown.outcome, status === 'decided' ? top : null],
+    outcome: [shown.outcome, outcomeOf(certified)],
     'flip margin': [shown.flip_margin, Number(certified.flipMargin)],
     'track record': [shown.terms?.track_record, certified.terms?.trackRecord].map((one) => `${one?.right} of ${one?.verdicts}`),
     support: [`${shown.support}`, `${certified.support}`],
@@ -160,7 +164,7 @@ function posteriorOf({ logOdds }) {
 }
 
 /** @type {(result: any, what: string) => Check} */
-function signedCheck({ signers, needed, roster, checkpoint }, what) {
+export function signedCheck({ signers, needed, roster, checkpoint }, what) {
   const by = `${signers.length} of ${roster.heads} members signed ${what}; the ${thresholdText(checkpoint.threshold)} threshold requires ${needed}.`;
   return trust.isPinned ? { state: 'good', says: by }
     : { state: 'unpinned', says: `${by} The member list comes from this server until you pin the group.` };
@@ -177,17 +181,28 @@ function judge(shown, result) {
   return signedCheck(result, shown.isOpen ? 'the current standing' : 'this verdict');
 }
 
-/** @type {(path: string, demand: object, conclude: (result: any) => Check) => Promise<Check>} */
-async function fetchAndCheck(path, demand, conclude) {
+/** @type {(read: () => Promise<Uint8Array<ArrayBuffer>>, conclude: (result: any) => Check) => Promise<Check>} */
+export async function readAndCheck(read, conclude) {
   const { genesis, trusted } = trust;
   if (!genesis) return { state: 'none', says: `Nothing was checked: ${trust.problem ?? 'the genesis has not loaded'}.` };
-  const bytes = await readBytes(path);
+  const bytes = await read();
   const { ok, isChecked, reason, steps, result } = await verifyCertificate(bytes, genesis, trusted);
   if (!isChecked) return { state: 'none', says: `The certificate was not checked: ${reason}.`, bytes };
   if (!ok) return { state: 'bad', says: `The certificate is invalid: ${reason}.`, steps, bytes };
   if (trust.trusted === trusted && result.roster.epoch > trust.roster.epoch) trust.roster = result.roster;
+  return { ...conclude(result), steps, bytes };
+}
+
+/** @type {(path: string, demand: object, conclude: (result: any) => Check) => Promise<Check>} */
+const fetchAndCheck = (path, demand, conclude) => readAndCheck(() => readBytes(path), (result) => {
   const shortfall = shortfallOf(result, demand);
-  return { ...(shortfall ? { state: 'bad', says: `This certificate is ${shortfall}.` } : conclude(result)), steps, bytes };
+  return shortfall ? { state: 'bad', says: `This certificate is ${shortfall}.` } : conclude(result);
+});
+
+/** @type {(result: any) => Check} */
+export function listCheck(result) {
+  const { topic: { name, hypotheses, marking }, checkpoint, asOfUs, entries } = result;
+  return { ...signedCheck(result, 'this list'), list: { topic: name, hypotheses, marking, height: Number(checkpoint.height), asOfUs: Number(asOfUs), entries } };
 }
 
 /** Fetches a question's certificate and compares it with what is shown. Throws if there is none yet.
@@ -196,7 +211,4 @@ export const checkCertificate = (shown) =>
   fetchAndCheck(`/v1/certificates/${shown.question}`, { question: shown.question }, (result) => judge(shown, result));
 
 /** The same for a topic's complete list, which comes with the check if it holds. @param {string} topic */
-export const checkList = (topic) => fetchAndCheck(`/v1/topics/${encodeURIComponent(topic)}/certificate`, { claim: 'list', topic }, (result) => {
-  const { topic: { hypotheses, marking }, checkpoint, asOfUs, entries } = result;
-  return { ...signedCheck(result, 'this list'), list: { topic, hypotheses, marking, height: Number(checkpoint.height), asOfUs: Number(asOfUs), entries } };
-});
+export const checkList = (topic) => fetchAndCheck(`/v1/topics/${encodeURIComponent(topic)}/certificate`, { claim: 'list', topic }, listCheck);

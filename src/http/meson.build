@@ -1,10 +1,10 @@
 # The live page goes into the binary.
 page_sources = []
-foreach name : ['index.html', 'style.css', 'icon.svg', 'activity.js', 'app.js', 'ask.js', 'belief.js', 'causal.js',
-  'certificate.js', 'dom.js', 'form.js', 'format.js', 'frame.js', 'group.js', 'history.js', 'list.js', 'members.js',
-  'terms.js', 'topic.js', 'topics.js',
-  'model.js', 'net.js', 'pinning.js', 'question.js', 'reports.js', 'session.js', 'tell.js', 'trie.js', 'trust.js',
-  'verify.js']
+foreach name : ['index.html', 'style.css', 'icon.svg', 'activity.js', 'adopted.js', 'app.js', 'ask.js', 'belief.js',
+  'causal.js', 'certificate.js', 'chart.js', 'dom.js', 'form.js', 'format.js', 'frame.js', 'group.js', 'history.js',
+  'lately.js', 'list.js', 'members.js', 'model.js', 'net.js', 'pinning.js', 'question.js', 'received.js',
+  'reports.js', 'series.js', 'session.js', 'tell.js', 'terms.js', 'topic.js', 'topics.js', 'trie.js', 'trust.js',
+  'verify.js', 'why.js']
   page_sources += files('../../web' / name)
 endforeach
 page_files = custom_target('page_files', input: page_sources, output: 'page_files.c',

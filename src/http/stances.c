@@ -87,6 +87,7 @@ static bool stances_portion(struct request *request) {
         if (!slice_equal(subject.name.topic, topic.record.name)) continue;
         stances_scan_subject(scan, machine, index);
         work += subject.reports;
+        scan->work += subject.reports;
     }
     return false;
 }

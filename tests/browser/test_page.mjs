@@ -4,7 +4,7 @@ import './page/list.mjs';
 import './page/question.mjs';
 import './page/certificate.mjs';
 import './page/group.mjs';
-import './page/access.mjs';
 import './page/writing.mjs';
 import './page/topics.mjs';
+import './page/access.mjs';
 import './page/connection.mjs';

@@ -83,6 +83,7 @@ def main():
     with Cluster(4) as cluster:
         members, away = cluster.members[:3], cluster.members[3]
         prunes(cluster, members)
+        members[0].tell_lines([{"topic": "threats", "subject": "old.example", "observation": "o", "llr": "1"}])
         early = members[0].ask(title="early", decide_at=10000, **POOL)
         decided(cluster, early)
         question = members[0].ask(title="late", decide_at=10000, **POOL)
@@ -98,6 +99,8 @@ def main():
         same_root(cluster, members)
         comes_back_with_a_snapshot(cluster, away, members[1])
         same_root(cluster, cluster.members)
+        said = cluster.run("why", away.directory, "old.example")
+        assert "malicious, 2.7 to 1 in all  (this member no longer stores 1 of the reports)" in said, said
         assert early in cluster.run("watch", members[0].directory, "--after", "start", "--once")
         assert "changes would be missed" in cluster.run("watch", away.directory, "--after", "start", expect=1)
         until_height(cluster, members, question, 2 * INTERVAL + 100)

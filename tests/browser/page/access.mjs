@@ -2,16 +2,19 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { DESKTOP, go, linkTo, load, pageTest, require, see, shot, signIn, world } from './harness.mjs';
+import { fill } from './threats.mjs';
 
 const axe = readFileSync(require.resolve('axe-core/axe.min.js'), 'utf8');
 const VIEWS = {
-  list: ['#/', '.badge.unpinned'], open: [linkTo('open'), '#reports table'], hostile: [linkTo('hostile'), '#reports table'],
+  list: ['#/questions', '.badge.unpinned'], open: [linkTo('open'), '#reports table'], hostile: [linkTo('hostile'), '#reports table'],
   ask: ['#/ask', '#field-title'], members: ['#/members', '#members'], activity: ['#/activity', '#picked'],
-  topics: ['#/topics', '#topics table'], topic: ['#/topics/threats', '#field-subject'],
+  topics: ['#/', '.shares'], topic: ['#/topics/threats', '.shares'], why: ['#/topics/threats?subject=192.0.2.9', '.account pre'],
+  verify: ['#/verify', '.drop'],
 };
 
 for (const [device, viewport, colorScheme] of [['phone', { width: 360, height: 740 }, 'dark'], ['desktop', DESKTOP, 'light']]) {
   pageTest(`every view on a ${colorScheme} ${device} then it fits and axe finds nothing`, async (page) => {
+    await fill();
     await page.setViewportSize(viewport);
     await page.emulateMedia({ colorScheme });
     await load(page);

@@ -1,7 +1,7 @@
 // Pinning, and members that forge a certificate or show something other than what was signed.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { api, count, downloadAndRun, edit, go, linkTo, load, pageTest, press, rewrite, see, shot, world } from './harness.mjs';
+import { api, count, downloadAndRun, edit, fetchPatiently, go, linkTo, load, pageTest, press, rewrite, see, seeCount, shot, world } from './harness.mjs';
 
 const genesis = readFileSync(world.genesis, 'utf8');
 
@@ -17,7 +17,7 @@ pageTest('genesis pinned then verified, remembered, and removed on request', asy
   await see(page, '.check.good');
   await page.reload();
   await see(page, '#certificate', /Verified in your browser\d of 8 members signed this verdict; the 3\/4 threshold requires 6/);
-  assert.equal(await count(page, '#certificate li'), 12);
+  await seeCount(page, '#certificate li', 12);
   assert.equal((await downloadAndRun(page, 'Download', 'verify')).question, world.asked.decided);
   await press(page, 'Trust settings');
   await press(page, 'Remove the pin');
@@ -55,7 +55,7 @@ pageTest('browser without WebCrypto then the answer is shown, and why it has no 
 });
 
 pageTest('forged certificate then red, with the reason', async (page) => {
-  const other = await (await fetch(`${world.url}/v1/certificates/${world.asked.second}`)).text();
+  const other = await (await fetchPatiently(`${world.url}/v1/certificates/${world.asked.second}`)).text();
   const flip = (_, before, letter) => before + (letter === 'A' ? 'B' : 'A');
   const forgeries = [
     [(text) => text.replace(/\n[A-Za-z0-9+/]{43}=\nheight/, `\n${'B'.repeat(42)}A=\nheight`), /does not verify/],
@@ -71,7 +71,7 @@ pageTest('forged certificate then red, with the reason', async (page) => {
     await see(page, '.check.bad + .hint', reason);
   }
   await see(page, '.head', 'Do not rely on this answer');
-  await go(page, '#/');
+  await go(page, '#/questions');
   await see(page, '.row:has(.badge.bad)', 'botnet');
 });
 
@@ -107,4 +107,33 @@ pageTest('member that earns a tick and later shows something else then red', asy
     await go(page, linkTo(name));
     await see(page, '.check.bad + .hint', `differs from what the group signed: ${what}.`);
   }
+});
+
+/** @type {(page: import('playwright-core').Page, name: string, text: string) => Promise<void>} */
+const drop = (page, name, text) => page.evaluate(([fileName, content]) => {
+  const dataTransfer = new DataTransfer();
+  dataTransfer.items.add(new File([content], fileName));
+  document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }));
+}, [name, text]);
+
+pageTest('a certificate that is dropped on the page is checked, and says what it proves', async (page) => {
+  const read = async (path) => (await fetchPatiently(`${world.url}/v1/${path}`)).text();
+  const verdict = await read(`certificates/${world.asked.decided}`);
+  await load(page, '#/members');
+  await see(page, '#members');
+  await drop(page, 'mail.cert', verdict);
+  await see(page, '#view', /mail\.cert.*Signatures are valid.*ProvesA verdictQuestionDoes 203\.0\.113\.7 belong to the botnet\?Answeryes/);
+  await shot(page, 'received');
+  await drop(page, 'forged.cert', verdict.replace(/^(belief .{80})(.)/m, (_, before, letter) => before + (letter === 'A' ? 'B' : 'A')));
+  await see(page, '#view', /forged\.cert.*Verification failed/);
+  assert.equal(await count(page, '#claim'), 0);
+  await drop(page, 'open.cert', await read(`certificates/${world.asked.open}`));
+  await see(page, '#claim', 'That there is no verdict');
+  await drop(page, 'absent.cert', await read('topics/threats/certificate?subject=nobody.example'));
+  await see(page, '#claim', 'That a subject has no verdictSubjectnobody.exampleTopicthreats');
+  await page.locator('#certificate-file').setInputFiles({ name: 'list.cert', mimeType: 'text/plain', buffer: Buffer.from(await read('topics/threats/certificate')) });
+  await see(page, '#claim', /A complete list.*TLP:GREEN.*It lists \d+ subjects/);
+  await pin(page, JSON.stringify({ ...JSON.parse(genesis), name: 'others' }));
+  await see(page, '.check.bad');
+  assert.equal(await count(page, '#claim'), 0);
 });

@@ -1,6 +1,6 @@
 // Live updates, a member that fails or talks nonsense, and a real partition.
 import assert from 'node:assert/strict';
-import { api, go, linkTo, load, pageTest, rewrite, see, shot, signIn, world } from './harness.mjs';
+import { api, go, linkTo, load, pageTest, press, rewrite, see, shot, signIn, world } from './harness.mjs';
 
 /** @param {string} observation */
 const tell = (observation) => api('evidence?ack=committed', { question: world.asked.bare, observation, llr: '0.9' });
@@ -40,7 +40,8 @@ const NONSENSE = ['null', JSON.stringify({
   questions: [null], members: [{ member: -1 }], lanes: [{ batches: [{ seq: 'x' }] }], proofs: [{ kind: {} }], points: 7, evidence: 'all',
 })];
 const READERS = {
-  status: '#/', members: '#/', 'questions?*': '#/', proofs: '#/members', lanes: '#/activity',
+  status: '#/questions', members: '#/questions', 'questions?*': '#/questions', topics: '#/', 'topics/*/moves': '#/topics/threats',
+  'topics/*/overlap?*': '#/topics/threats', proofs: '#/members', lanes: '#/activity',
   'questions/*': linkTo('open'), 'questions/*/history': linkTo('open'), 'questions/*/evidence?*': linkTo('open'),
 };
 
@@ -58,6 +59,16 @@ pageTest('nonsense in any response then an error message and no crash', async (p
       await see(page, 'h1', 'Ask a question');
     }
   }
+});
+
+pageTest('a view whose code does not arrive says so, and a reload brings it', async (page) => {
+  await load(page);
+  await page.route('**/web/members.js', (route) => route.abort());
+  await go(page, '#/members');
+  await see(page, 'h1', 'could not be loaded');
+  await page.unroute('**/web/members.js');
+  await press(page, 'Reload the page');
+  await see(page, '#members');
 });
 
 pageTest('a quarter of the group cut off then a warning, a provisional verdict and who is missing', async (page) => {

@@ -4,10 +4,13 @@ import { execFileSync } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
+import { setTimeout as pause } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 
 /** @import { Page } from 'playwright-core' */
 
 const HANG_MS = Number(process.env.HANG_MS ?? 90000);
+const PAUSE_MS = 50;
 
 export const world = JSON.parse(process.env.WORLD);
 export const require = createRequire(join(process.env.BROWSER, 'package.json'));
@@ -32,7 +35,7 @@ tab.on('request', (request) => {
 let loads = 0;
 
 /** Loads the page afresh. @type {(page: Page, hash?: string) => Promise<unknown>} */
-export async function load(page, hash = '#/') {
+export async function load(page, hash = '#/questions') {
   if (loads++ === 0) return page.goto(`${world.url}/${hash}`);
   await page.evaluate((to) => history.pushState(null, '', to), hash);
   return page.reload();
@@ -64,6 +67,18 @@ export const linkTo = (name) => `#/questions/${world.asked[name]}`;
 /** Waits for something visible with this text. @type {(page: Page, selector: string, text?: string | RegExp) => Promise<void>} */
 export const see = (page, selector, text) => page.locator(selector, { hasText: text }).first().waitFor();
 
+/** Waits until a reading has this value: the page draws its parts as their answers arrive. @type {(read: () => Promise<unknown>, wanted: unknown) => Promise<void>} */
+export async function eventually(read, wanted) {
+  for (const end = Date.now() + HANG_MS; Date.now() < end; await pause(PAUSE_MS)) if (isDeepStrictEqual(await read(), wanted)) return;
+  assert.deepEqual(await read(), wanted);
+}
+
+/** @type {(page: Page, selector: string, wanted: number) => Promise<void>} */
+export const seeCount = (page, selector, wanted) => eventually(() => page.locator(selector).count(), wanted);
+
+/** @type {(page: Page, selector: string, wanted: string[]) => Promise<void>} */
+export const seeTexts = (page, selector, wanted) => eventually(() => page.locator(selector).allTextContents(), wanted);
+
 /** @type {(page: Page, selector: string) => Promise<number>} */
 export const count = (page, selector) => page.locator(selector).count();
 
@@ -73,9 +88,19 @@ export const press = (page, name) => page.getByRole('button', { name, exact: tru
 /** @type {(page: Page, name: string) => Promise<unknown>} */
 export const shot = (page, name) => page.screenshot({ path: join(process.env.BROWSER, 'screenshots', `${name}.png`), fullPage: true });
 
+/** Sends a request again while the member says so, or has closed an idle connection, or has not reached the `ack` yet.
+ *  @type {(url: string, options?: RequestInit) => Promise<Response>} */
+export async function fetchPatiently(url, options) {
+  for (const end = Date.now() + HANG_MS; Date.now() < end; await pause(PAUSE_MS)) {
+    const response = await fetch(url, options).catch(() => null);
+    if (response && ![202, 429, 503].includes(response.status)) return response;
+  }
+  return fetch(url, options);
+}
+
 /** Replaces the member's response to a path under /v1. @type {(page: Page, path: string, change: (text: string) => string) => Promise<unknown>} */
 export const rewrite = (page, path, change) => page.route(`**/v1/${path}`, async (route) => {
-  const response = await fetch(route.request().url());
+  const response = await fetchPatiently(route.request().url());
   const text = await response.text();
   await route.fulfill({ status: response.status, body: response.ok ? change(text) : text });
 });
@@ -89,15 +114,16 @@ export const edit = (page, path, change) => rewrite(page, path, (text) => {
 
 /** Reads from a member, or writes if there is a body. @type {(path: string, body?: object, member?: {url: string, token: string}) => Promise<any>} */
 export async function api(path, body, { url, token } = world) {
-  const response = await fetch(`${url}/v1/${path}`, {
+  const response = await fetchPatiently(`${url}/v1/${path}`, {
     method: body ? 'POST' : 'GET', body: JSON.stringify(body), headers: { Authorization: `Bearer ${token}`, 'Content-Type': 'application/json' },
   });
-  assert.ok(response.ok, `${path}: ${response.status}`);
+  if (!response.ok) assert.fail(`${path}: ${response.status} ${await response.text()}`);
   return response.json();
 }
 
 /** @type {(page: Page, token?: string) => Promise<void>} */
 export async function signIn(page, token = world.token) {
+  await see(page, '#account button');
   if (!await page.locator('#sign-in').isVisible()) await page.getByRole('button', { name: /^Sign in/ }).first().click();
   await page.getByLabel('Access token').fill(token);
   await page.keyboard.press('Enter');

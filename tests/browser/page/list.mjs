@@ -1,6 +1,6 @@
 // The list: first glance, search, filters, sorting and paging.
 import assert from 'node:assert/strict';
-import { api, count, edit, go, linkTo, load, pageTest, press, see, world } from './harness.mjs';
+import { api, edit, go, linkTo, load, pageTest, press, see, seeCount, seeTexts, world } from './harness.mjs';
 
 /** @param {string} name */
 const row = (name) => `.row:has(#link-${world.asked[name]})`;
@@ -8,12 +8,11 @@ const FIRST = '#questions li:first-child';
 
 pageTest('first glance then the answer, how sure, the margin and a tick', async (page) => {
   await load(page);
-  await see(page, '.intro', /What .+ believes8 members pool signed evidence/);
   await see(page, row('decided'), /botnet\?yes>99\.9%3 of 8 would have to lieDecided✓/);
   await see(page, row('open'), /5 of 8 members have reported.*Leaning rc1/);
   await see(page, row('measured'), /0\.4[34]± 0\.25/);
   await see(page, row('bare'), 'No answer yet');
-  assert.equal(await count(page, '#questions li'), 25);
+  await seeCount(page, '#questions li', 25);
   assert.ok(await page.locator('#trust').isHidden());
 });
 
@@ -37,6 +36,11 @@ pageTest('search, filter and sort then the list follows, and its link brings it 
   await page.goBack();
   await see(page, '.pager', /^2 questions/);
   await see(page, '[aria-pressed=true]', 'Decided 2');
+  await page.getByLabel('Filter by answer').selectOption('no');
+  await see(page, '.pager', /^1 question/);
+  await load(page, '#/questions?outcome=yes');
+  await seeTexts(page, '#questions .title a', ['Does 203.0.113.7 belong to the botnet?']);
+  assert.equal(await page.getByLabel('Filter by answer').inputValue(), 'yes');
 });
 
 pageTest('several pages then each is reached, and a bad address does no harm', async (page) => {

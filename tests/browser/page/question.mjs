@@ -1,17 +1,19 @@
 // A question's page, for each kind of question.
 import assert from 'node:assert/strict';
-import { api, count, edit, go, linkTo, load, pageTest, press, see, shot, world } from './harness.mjs';
+import { api, count, edit, eventually, go, linkTo, load, pageTest, press, see, seeCount, seeTexts, shot, world } from './harness.mjs';
 
 pageTest('link to a verdict then bars, margin, who said what and its history', async (page) => {
   await load(page, linkTo('decided'));
   await see(page, '.margin', '3 of 8 members would have to lie to change this.');
-  assert.deepEqual(await page.locator('.bars .share').allTextContents(), ['>99.9%', '<0.1%']);
-  assert.equal(await count(page, '.dots .liar'), 3);
-  assert.equal(await count(page, '.whisker'), 2);
+  await seeTexts(page, '.bars .share', ['>99.9%', '<0.1%']);
+  await seeCount(page, '.dots .liar', 3);
+  await seeCount(page, '.whisker', 2);
   await see(page, '#reports tbody tr:last-child', /m0no by 8,100 to 1flow of a liar.*\d:\d\d/);
   const { points } = await api(`questions/${world.asked.decided}/history`);
-  const heights = await page.locator('.chart circle').evaluateAll((all) => all.map((one) => one.getAttribute('cy')));
-  assert.deepEqual(heights, points.map(({ posterior }) => `${100 - 100 * posterior[0]}%`));
+  const heights = (selector, name) => page.locator(selector).evaluateAll((all, of) => all.map((one) => one.getAttribute(of)), name);
+  await eventually(() => heights('.chart circle', 'cy'), points.map(({ posterior }) => `${100 - 100 * posterior[0]}%`));
+  assert.deepEqual((await heights('.chart .level', 'y1')).map((y) => Math.round(parseFloat(y))), [1, 99]);
+  await see(page, '#history', 'The lead that decides: 99 to 1');
   assert.ok(points.length > 2);
   await shot(page, 'decided');
   await go(page, `#/questions/${'0'.repeat(32)}`);
@@ -41,7 +43,7 @@ pageTest('number then its value, readings, range and margin', async (page) => {
   await see(page, '.headline', /21\.[1-7] <i>°C<\/i>$/);
   await see(page, '.head', 'About <b>Hall 3</b>');
   await see(page, '#belief', /If any 2 members lied, it would stay between 2\d\.\d and 2\d\.\d.*to move this by more than 0\.5.*30 days/);
-  assert.deepEqual(await page.locator('li.outlier').allTextContents(), ['m0 999.0']);
+  await seeTexts(page, 'li.outlier', ['m0 999.0']);
   await see(page, '.check.unpinned');
   await see(page, '#reports', "Too few reportedone o'clock");
   await shot(page, 'number');
@@ -66,7 +68,7 @@ pageTest('many reports and a calibrated label then the newest first, more on req
   await load(page, linkTo('hostile'));
   await see(page, '#belief', 'Calibrated label: no, 97.0%, decided');
   await see(page, '#reports', /Withdrew its reportprobe 299.*Can’t say Withdrawnprobe 299/);
-  assert.equal(await count(page, '#reports > table tbody tr'), 20);
+  await seeCount(page, '#reports > table tbody tr', 20);
   await press(page, 'Show more');
   await see(page, '#reports', 'probe 230');
 });

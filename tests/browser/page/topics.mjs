@@ -1,17 +1,10 @@
 // Topics: look-up, reporting, the list and its certificate, overlap and proposals.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { api, count, downloadAndRun, edit, load, pageTest, press, rewrite, see, shot, signIn, world } from './harness.mjs';
+import { api, count, downloadAndRun, edit, eventually, go, load, pageTest, press, rewrite, see, seeCount, seeTexts, shot, signIn, world } from './harness.mjs';
+import { MARKUP, NOTE, fill } from './threats.mjs';
 
 const TOPIC = '#/topics/threats';
-const MARKUP = '<img src=x>';
-const LISTED = [...Array.from({ length: 28 }, (_, i) => `bad-${i}.example`), '192.0.2.0/24', MARKUP];
-
-async function fill() {
-  const report = (subject, llr) => ({ topic: 'threats', subject, observation: 'feed', llr });
-  await Promise.all([2, 3, 4].map((i) => api('evidence?ack=final', LISTED.map((subject) => report(subject, '1.4')), world.peers[i])));
-  await api('evidence?ack=final', report('bad-0.example', '-3'), world.peers[5]);
-}
 
 /** @type {(page: import('playwright-core').Page, subject: string) => Promise<void>} */
 async function lookUp(page, subject) {
@@ -19,30 +12,72 @@ async function lookUp(page, subject) {
   await press(page, 'Look up');
 }
 
-pageTest('a topic finds subjects, takes reports, and links to support and terms', async (page) => {
+pageTest('the first view has each list with its moves and shares, and leads to why a subject is listed', async (page) => {
   await fill();
+  await load(page, '#/');
+  await see(page, '.intro', /What .+ believes8 members pool signed evidence/);
+  await see(page, '#topic-threats', /Listed29Disputed1.*\+30 added in 24 hours.*−1 dropped in 24 hoursbad-0\.example.*1 disputed in 24 hoursbad-0\.example/);
+  await see(page, '.shares', /m2100%300%m3, 100%1.*m50%00%–1/);
+  await see(page, '#asked', 'See all questions');
+  await page.locator('.moves-disputed a').click();
+  await see(page, '#standing', 'Not listed: disputed');
+  await see(page, '.account', /without the members who object.*m5benign by 20 to 1/);
+  await see(page, '.account .badge.unpinned');
+  await go(page, '#/');
+  await lookUp(page, 'nobody.example');
+  await see(page, '#standing', 'nobody reports on it');
+});
+
+pageTest('an address shows the network that lists it, with content as text, and takes a report back', async (page) => {
+  await fill();
+  await api('evidence?ack=final', { topic: 'threats', subject: '192.0.2.0/24', observation: 'feed', llr: '1.5', content: NOTE }, world.peers[2]);
   await load(page, TOPIC);
   await signIn(page);
   await see(page, '#account', 'Sign out');
-  await lookUp(page, '192.0.2.7');
-  await see(page, '#lookup', /192\.0\.2\.7No reports.*192\.0\.2\.0\/24Listed/);
-  await page.locator('#field-subject').fill('192.0.2[.]7');
+  await lookUp(page, '192.0.2[.]7');
+  await see(page, '#standing', 'Listed through the network 192.0.2.0/24');
+  await see(page, '.account', 'm2malicious by 4.5 to 1');
+  await seeTexts(page, '.account pre', [NOTE, NOTE, NOTE]);
+  await press(page, /^Show \d+ replaced/);
+  await see(page, '.account', 'm2malicious by 4.1 to 1 Replaced');
+  assert.equal(await count(page, 'main script, .account td button'), 0);
   await page.locator('#field-observation').fill('scan');
-  await page.getByLabel('malicious', { exact: true }).check();
+  await page.locator('#tell').getByLabel('malicious', { exact: true }).check();
   await press(page, 'Add evidence');
-  await see(page, '#lookup', '192.0.2.7Not listed');
+  await see(page, '.account', /^192\.0\.2\.7: Leaning malicious.*Still needed.*m1malicious by 4 to 1scan/);
+  page.once('dialog', (dialog) => dialog.accept());
+  await press(page, 'Retract');
+  const reports = async () => (await api('topics/threats/lookup?subject=192.0.2.7')).subjects[0].standing;
+  await eventually(reports, 'unknown');
+  await seeCount(page, '.account', 1);
+  await edit(page, 'questions/*/evidence?*', ({ evidence }) => evidence.forEach(({ attachment }) => Object.assign(attachment ?? {}, { state: 'erased', bytes: null })));
+  await page.reload();
+  await see(page, '.account', 'Its content was erased at this member.');
+});
+
+pageTest('a subject links to its support and terms', async (page) => {
+  await fill();
+  await load(page, TOPIC);
   await lookUp(page, MARKUP);
-  await page.getByRole('link', { name: MARKUP }).click();
+  await page.getByRole('link', { name: 'History, terms and certificate' }).click();
   await see(page, '#belief', 'Support 2. This holds even if any one member’s reports are thrown out.');
   await see(page, '#terms', 'Lead that decides7 to 1');
   await see(page, '.check.unpinned');
   await see(page, '#reports table', 'feed');
   await shot(page, 'subject');
   await page.locator('#terms a').click();
-  await lookUp(page, 'bad-0.example');
-  await page.getByRole('link', { name: 'bad-0.example' }).click();
-  await see(page, '#belief', 'It would be listed without the members who object');
-  await see(page, '.check.unpinned');
+  await see(page, '#counts');
+});
+
+pageTest('malicious and benign differ in word, shape and colour', async (page) => {
+  await fill();
+  const looks = [];
+  for (const [outcome, word] of [['malicious', 'Listed'], ['benign', 'Cleared']]) {
+    await load(page, `#/questions?outcome=${outcome}`);
+    await see(page, '#questions .chip', word);
+    looks.push(await page.locator('#questions .sign').first().evaluate((one) => [getComputedStyle(one).color, getComputedStyle(one, '::before').clipPath]));
+  }
+  looks[0].forEach((look, i) => assert.notEqual(look, looks[1][i]));
 });
 
 pageTest('a topic gives its list, its overlap and a certificate that a changed entry breaks', async (page) => {
@@ -52,7 +87,6 @@ pageTest('a topic gives its list, its overlap and a certificate that a changed e
   await page.getByLabel('Format', { exact: true }).selectOption('nft');
   const [file] = await Promise.all([page.waitForEvent('download'), press(page, 'Download the list')]);
   assert.match(readFileSync(await file.path(), 'utf8'), /threats_v4 \{\n +192\.0\.2\.0\/24,/);
-  await press(page, 'Compare the members');
   await see(page, '#overlap', 'm3 adds almost nothing to m2');
   await press(page, 'Verify the list');
   await see(page, '#certificate', /Signatures are valid.*It lists 29 subjects/);
@@ -67,7 +101,11 @@ pageTest('a topic gives its list, its overlap and a certificate that a changed e
 pageTest('the topics show a waiting proposal, and the banner names an objector', async (page) => {
   await api('topics/spam/proposals', { hypotheses: [MARKUP, 'ham'], marking: 'amber', min_support: 9 });
   await edit(page, 'status', (status) => status.causes.push({ cause: 'objections', detail: 'x', members: [{ member: 5, name: 'm5' }] }));
-  await load(page, '#/topics');
+  await api('topics/scanners/proposals', { lifetime: 3600 }, world.peers[2]);
+  await load(page, '#/members');
+  await see(page, '#notices', '1 proposal waits for this member’s vote');
+  await page.getByRole('link', { name: 'See what is proposed' }).click();
+  await see(page, '#awaited', /scanners.*1 of the 6 votes needed: m2\.credimus topic vote MEMBER_DIR scanners/);
   await see(page, '.card', /terms for spam.*TLP:AMBER1 of the 6 votes needed: m1.*<img src=x> 50.*Nothing can ever be decided/);
   await see(page, '#notices', 'Objecting: m5.');
   await shot(page, 'proposal');
@@ -100,8 +138,8 @@ pageTest('a series shows its current value and a chart, and a round verifies', a
   })), peer)));
   await load(page, '#/topics/sea');
   await see(page, '#current', /<img src=x>.*3\.12.*decided/);
-  assert.equal(await page.locator('#series rect').count(), 39);
-  assert.equal(await page.locator('#series circle').count(), 38);
+  await seeCount(page, '#series rect', 39);
+  await seeCount(page, '#series circle', 38);
   await shot(page, 'series');
   await page.locator('#current a').click();
   await see(page, '#belief', 'Without any 2 of the readings');

@@ -30,13 +30,56 @@ static void policy_then_of_markup_alone(void **state) {
     assert_null(page_policy("text/javascript; charset=utf-8"));
 }
 
-/* The whole weight that somebody on a bad link has to wait for. */
-static void all_files_together_then_below_60_kB(void **state) {
-    (void)state;
+enum { FILES_MAX = 64 };
+
+/* The file named after the next `mark` in a text, which moves on. False if there is none. */
+static bool next_named(struct slice *rest, const char *mark, size_t *ret_file) {
+    const uint8_t *at = memmem(rest->data, rest->bytes, mark, strlen(mark));
+    const struct page_file *file;
+    if (at == NULL) return false;
+    at += strlen(mark);
+    *rest = slice_of(at, (size_t)(rest->data + rest->bytes - at));
     size_t bytes = 0;
-    for (size_t i = 0; i < page_files_count; i++) bytes += page_files[i].packed.bytes;
-    assert_true(bytes > 10000);
-    assert_true(bytes < 60 * 1000);
+    while (bytes < rest->bytes && at[bytes] != '\'' && at[bytes] != '"') bytes++;
+    assert_int_equal(page_find(slice_of(at, bytes), &file), STATUS_OK);
+    *ret_file = (size_t)(file - page_files);
+    return true;
+}
+
+/* Adds what the browser fetches at once for these files, and returns the weight of all. */
+static size_t weight_with_imports(bool is_fetched[FILES_MAX]) {
+    static const char *const marks[] = {"\"/web/", "from'./", "import'./"};
+    size_t bytes = 0;
+    for (size_t round = 0; round < page_files_count; round++)
+        for (size_t i = 0, named; i < page_files_count; i++)
+            for (size_t m = 0; m < sizeof marks / sizeof *marks && is_fetched[i]; m++)
+                for (struct slice rest = page_files[i].content; next_named(&rest, marks[m], &named);)
+                    is_fetched[named] = true;
+    for (size_t i = 0; i < page_files_count; i++) bytes += is_fetched[i] ? page_files[i].packed.bytes : 0;
+    return bytes;
+}
+
+/* The whole weight that somebody on a bad link has to wait for: the frame, the verifier and the view at any address. */
+static void every_view_works_after_less_than_60_kB(void **state) {
+    (void)state;
+    const struct page_file *index, *app, *verifier;
+    bool is_used[FILES_MAX] = {0};
+    assert_true(page_files_count <= FILES_MAX);
+    assert_int_equal(page_find(slice_of_text("index.html"), &index), STATUS_OK);
+    assert_int_equal(page_find(slice_of_text("app.js"), &app), STATUS_OK);
+    assert_int_equal(page_find(slice_of_text("verify.js"), &verifier), STATUS_OK);
+    size_t view;
+    for (struct slice rest = app->content; next_named(&rest, "import('./", &view);) {
+        bool is_fetched[FILES_MAX] = {0};
+        is_fetched[index - page_files] = is_fetched[view] = true;
+        size_t bytes = weight_with_imports(is_fetched);
+        print_message("%s: %zu bytes\n", page_files[view].name, bytes);
+        assert_true(is_fetched[verifier - page_files]);
+        assert_true(bytes < 60 * 1000);
+        for (size_t i = 0; i < page_files_count; i++) is_used[i] |= is_fetched[i];
+    }
+    /* A file that is fetched in some other way would escape the count. */
+    for (size_t i = 0; i < page_files_count; i++) assert_true(is_used[i]);
 }
 
 /* The last four bytes of the packed form say how long the file is (RFC 1952, 2.3.1). */
@@ -164,7 +207,7 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(name_of_a_file_then_it_and_another_name_then_none),
         cmocka_unit_test(policy_then_of_markup_alone),
-        cmocka_unit_test(all_files_together_then_below_60_kB),
+        cmocka_unit_test(every_view_works_after_less_than_60_kB),
         cmocka_unit_test(browser_that_unpacks_then_the_packed_file),
         cmocka_unit_test(genesis_then_as_people_write_it),
         cmocka_unit_test(page_asked_for_then_every_file_with_its_type_and_the_policy),

@@ -1,0 +1,75 @@
+// Checks a certificate that somebody has received, and says what it proves. The file never leaves the browser.
+import { certifiedEntries, checkCard } from './certificate.js';
+import { button, card, facts, hint, html, render, theirs } from './dom.js';
+import { ageOf, figure, sentence, timeOf } from './format.js';
+import { memory, want } from './group.js';
+import { listCheck, outcomeOf, readAndCheck, signedCheck, trust } from './trust.js';
+
+/** @import { Child } from './dom.js' */
+/** @typedef {import('./trust.js').Check & {result?: any}} Finding */
+
+const FILE_BYTES_MAX = 256 << 20;
+const DAY_US = 86400e6;
+
+/** @param {File} file @returns {Promise<Finding>} */
+async function examine(file) {
+  if (file.size > FILE_BYTES_MAX) return { state: 'bad', says: 'The file is larger than any certificate.' };
+  const check = await readAndCheck(async () => new Uint8Array(await file.arrayBuffer()),
+    (result) => ({ ...(result.claim === 'list' ? listCheck(result) : signedCheck(result, 'this')), result }));
+  return { ...check, bytes: null };
+}
+
+/** @param {any} result @returns {Record<string, Child>} */
+function claimOf({ claim, belief, subject, topic, isCalibration, checkpoint }) {
+  const about = topic && { Topic: topic.name, Marking: `TLP:${topic.marking.toUpperCase()}` };
+  if (claim === 'list') return { Proves: 'A complete list', ...about };
+  if (claim === 'absence') return { Proves: 'That a subject has no verdict', Subject: theirs(subject), ...about };
+  if (isCalibration) return { Proves: 'The calibration of a family', Family: theirs(belief.family) };
+  if (!belief) return { Proves: `The group’s state at height ${figure(Number(checkpoint.height))}` };
+  const outcome = outcomeOf(belief);
+  return {
+    Proves: outcome === null ? 'That there is no verdict' : 'A verdict', Question: theirs(belief.title),
+    Subject: belief.subject && belief.subject !== belief.title && theirs(belief.subject),
+    Answer: outcome === null ? belief.disputed === 1n && 'Disputed' : html('strong', {}, theirs(`${outcome} ${belief.number?.unit ?? ''}`.trim())),
+    Support: outcome !== null && belief.support > 0n && `${belief.support}`, Topic: belief.topic, ...about,
+  };
+}
+
+/** A valid certificate may be about something else than its sender says, or long outdated. @param {Finding} finding */
+function claimCard({ result, list }) {
+  const asOfUs = Number(result.asOfUs);
+  return card('claim', 'What it says', facts({ ...claimOf(result), 'As of': `${timeOf(asOfUs / 1000)}, ${ageOf(asOfUs)}` }),
+    list && certifiedEntries(list),
+    1000 * Date.now() - asOfUs > DAY_US && html('p', { class: 'notice warn' }, 'This is more than a day old. The group may have changed its mind since.'),
+    hint('Make sure that this is what you were told it is about.'));
+}
+
+/** A finding is shown only for the file and the trust settings that it was made with. @returns {import('./app.js').View} */
+export function receivedView() {
+  /** @type {{file: File, generation: number, finding: Finding}} */
+  let last = null;
+  const findings = html('div', { class: 'stack', 'aria-live': 'polite' });
+  const chooser = html('input', { type: 'file', id: 'certificate-file', hidden: true, onchange() {
+    [memory.received = memory.received] = chooser.files;
+    chooser.value = '';
+    want('redraw');
+  } });
+  async function check() {
+    /** @type {typeof last} */
+    const own = { file: memory.received, generation: trust.generation, finding: { state: 'wait', says: 'Checking the certificate…' } };
+    last = own;
+    own.finding = await examine(own.file).catch((error) => ({ state: 'none', says: sentence(error.message) }));
+    want('redraw');
+  }
+  return {
+    element: html('div', { class: 'stack slim' }, html('h1', {}, 'Verify a certificate'),
+      html('div', { class: 'empty drop' }, html('p', {}, 'Drop a certificate anywhere on this page.'), chooser,
+        button('Choose a file', () => chooser.click(), { class: 'primary' }), hint('It is checked in your browser, and sent nowhere.')), findings),
+    title: () => 'Verify',
+    draw() {
+      if (!memory.received) return;
+      if (last?.file !== memory.received || last.generation !== trust.generation) check();
+      render(findings, html('h2', {}, theirs(last.file.name)), checkCard(last.finding, ''), last.finding.result && claimCard(last.finding));
+    },
+  };
+}

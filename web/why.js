@@ -1,0 +1,75 @@
+// Why a subject is listed or not: its verdict, who said what, and the same for the listed networks that contain it.
+import { loadTopics, markingChip } from './adopted.js';
+import { answerOf, basisOf, statusChip, whatIsMissing } from './belief.js';
+import { badge, forgeryWarning } from './certificate.js';
+import { hint, html, render, theirs } from './dom.js';
+import { readLookup, readQuestion } from './model.js';
+import { readJson } from './net.js';
+import { Reports } from './reports.js';
+import { tellCard } from './tell.js';
+import { supportOf } from './terms.js';
+
+/** @import { Question, Topic } from './model.js' */
+/** @typedef {ReturnType<typeof readLookup>['subjects'][0]} Found */
+
+/** @param {Found} found @returns {[tone: string, says: import('./dom.js').Child]} */
+function summaryOf({ standing, networks }) {
+  const network = networks.find((one) => one.standing === 'listed');
+  if (standing === 'listed') return ['sign threat', 'Listed'];
+  if (network) return ['sign threat', ['Listed through the network ', theirs(network.subject)]];
+  if (standing === 'disputed') return ['warn', 'Not listed: disputed'];
+  if (standing === 'cleared') return ['sign clear', 'Not listed: cleared'];
+  return ['soft', standing === 'open' ? 'Not listed: too little evidence' : 'Not listed: nobody reports on it'];
+}
+
+/** @type {(question: Question, reports: Reports) => HTMLElement} */
+const accountCard = (question, reports) => html('section', { class: 'card account', id: `account-${question.question}` },
+  html('div', { class: 'spread' }, html('h2', {}, theirs(question.subject), ': ', answerOf(question)),
+    html('span', { class: 'state' }, statusChip(question), badge(question))),
+  forgeryWarning(question), supportOf(question), !question.disputed && whatIsMissing(question), reports.parts(question), basisOf(question),
+  html('p', {}, html('a', { href: `#/questions/${question.question}` }, 'History, terms and certificate')));
+
+/** A subject can lose its last report between two reads. @param {{question: string}} found */
+const loadQuestion = ({ question }) => readJson(`/v1/questions/${question}`).then(readQuestion, (error) => {
+  if (error.code !== 404) throw error;
+  return null;
+});
+
+/** @param {string} address a topic's name and a query @returns {import('./app.js').View} */
+export function whyView(address) {
+  const [name] = address.split('?');
+  const subject = new URLSearchParams(address.slice(name.length)).get('subject')?.trim();
+  /** @type {{topic: Topic, found: Found, questions: Question[]} | null} */
+  let shown = null;
+  /** @type {Map<string, Reports>} */
+  const reports = new Map();
+  const tell = tellCard();
+  const [head, accounts] = ['head', ''].map((kind) => html('div', { class: `stack ${kind}` }));
+  const columns = html('div', { class: 'columns' }, accounts, html('div', { class: 'stack' }, tell.element));
+  return {
+    element: html('div', { class: 'stack' }, head, columns),
+    title: () => shown?.found.subject ?? 'Not found',
+    async load() {
+      const topic = (await loadTopics()).topics.find((one) => one.topic === name && one.kind === 'list');
+      const [found] = topic && subject ? readLookup(await readJson(`/v1/topics/${name}/lookup?subject=${encodeURIComponent(subject)}`)).subjects : [];
+      const questions = found ? (await Promise.all([found, ...found.networks].filter((one) => one.standing !== 'unknown').map(loadQuestion))).filter(Boolean) : [];
+      for (const question of questions) {
+        if (!reports.has(question.question)) reports.set(question.question, new Reports(true));
+        reports.get(question.question).load(question);
+      }
+      shown = found ? { topic, found, questions } : null;
+    },
+    draw() {
+      const back = html('a', { class: 'back', href: `#/topics/${name}` }, `← ${name}`);
+      columns.hidden = !shown;
+      if (!shown) return render(head, back, html('div', { class: 'empty' }, html('h1', {}, 'There is no such list or subject')));
+      const { topic, found, questions } = shown;
+      const [tone, says] = summaryOf(found);
+      render(head, back, html('h1', {}, theirs(found.subject)),
+        html('p', { class: 'actions', id: 'standing' }, html('strong', { class: tone }, says), markingChip(topic)));
+      render(accounts, questions.map((one) => accountCard(one, reports.get(one.question))),
+        questions.length === 0 && html('div', { class: 'card' }, hint('No member reports on it, and no listed network contains it. Earlier reports may have expired or been retracted.')));
+      return tell.draw({ ...topic, question: found.question, subject: found.subject, isOpen: true }, []);
+    },
+  };
+}
