@@ -730,12 +730,16 @@ async function insistSigned({ checkpoint, signatures }, roster, chain) {
   insist(BigInt(signatures.length) >= quorumOf(roster.heads, roster.threshold), `too few members signed the end of epoch ${roster.epoch}`);
 }
 
+// From rules 5 on, a group can get more places.
+/** @type {(places: number, rules: number, before: number) => boolean} */
+const placesFollow = (places, rules, before) => places === before || (places > before && rules >= 5);
+
 // Keys that were members' before have been looked at.
 async function rosterFrom(record, before, isNext = true) {
   const { epoch, height, threshold: inForce, places: count, members, rules = 1n } = ROSTER(cborDecode(record), 'the roster');
-  insist(Number(count) === before.places.length && epoch > before.epoch && (!isNext || epoch === before.epoch + 1n),
+  insist(placesFollow(Number(count), Number(rules), before.places.length) && epoch > before.epoch && (!isNext || epoch === before.epoch + 1n),
     isNext ? 'the next roster does not follow' : 'the roster is not from a later epoch of this group');
-  const places = Array(before.places.length).fill(null);
+  const places = Array(Number(count)).fill(null);
   let from = 0n;
   for (const { place, name, key } of members) {
     insist(place >= from && place < count, 'the places of a roster are not in order');
@@ -879,7 +883,7 @@ async function stepBelief(found) {
   const inLog = belief.kind !== 14n;
   insist(inLog === (file.questions === 0n), 'the belief has the wrong kind of proof');
   insist(belief.height <= checkpoint.height, 'the belief is newer than the signed note');
-  insist(belief.kind !== 18n || belief.members.length === roster.places.length, 'the calibration does not cover all members');
+  insist(belief.kind !== 18n || placesFollow(roster.places.length, roster.rules, belief.members.length), 'the calibration does not cover all members');
   const [size, root] = inLog ? [checkpoint.size, checkpoint.root] : [file.questions, state.questions];
   await insistIncluded(file.belief, file.index, size, file.proof, root, 'the belief');
   // The log keeps every verdict that a standing question ever had.

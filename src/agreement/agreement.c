@@ -23,7 +23,7 @@ struct agreement *agreement_init(void *memory, size_t bytes, const struct agreem
                                  const struct agreement_host *host) {
     CHECK(bytes >= agreement_bytes(config->members));
     CHECK(config->members <= MEMBERS_MAX && config->self < config->members);
-    CHECK(config->keyring.members == config->members);
+    CHECK(config->keyring.members <= config->members);
     struct arena arena;
     arena_init(&arena, memory, bytes);
     struct agreement *a = arena_take(&arena, sizeof *a);
@@ -171,9 +171,21 @@ void agreement_payload_changed(struct agreement *a, uint64_t now_us) {
 
 /* --- epochs --- */
 
+void agreement_widen(struct agreement *a, void *memory, size_t bytes, uint32_t members) {
+    struct arena arena;
+    CHECK(members > a->config.members && members <= MEMBERS_MAX && bytes >= agreement_bytes(members));
+    agreement_keep_final(a, a->final_view + VIEWS_UNFINALIZED_MAX, slice_of(NULL, 0));
+    CHECK(a->pool.live == 0);
+    arena_init(&arena, memory, bytes);
+    a->config.members = members;
+    a->buffer_bytes = buffer_bytes(members);
+    a->buffer = arena_need(&arena, a->buffer_bytes);
+    pool_init(&a->pool, arena.region + arena.used, agreement_pool_bytes(members));
+}
+
 /* Link state and the measured delay carry over. */
 void agreement_begin_epoch(struct agreement *a, uint64_t now_us, const struct agreement_epoch *epoch, bool muted) {
-    CHECK(epoch->epoch > a->config.epoch && epoch->keyring.members == a->config.members);
+    CHECK(epoch->epoch > a->config.epoch && epoch->keyring.members <= a->config.members);
     agreement_keep_final(a, a->final_view + VIEWS_UNFINALIZED_MAX, slice_of(NULL, 0));
     const struct threshold threshold = PLANTED_BUG(QUORUM_OF_LAST_EPOCH) ? a->config.threshold : epoch->threshold;
     a->quorum = quorum_size(keyring_heads(&epoch->keyring), threshold) - PLANTED_BUG(QUORUM_ONE_TOO_LOW);

@@ -88,6 +88,8 @@ struct agreement_epoch {
 };
 void agreement_begin_epoch(struct agreement *agreement, uint64_t now_us, const struct agreement_epoch *epoch,
                            bool muted);
+/* Drops all views, and takes a further region of agreement_bytes for more places. agreement_begin_epoch must follow. */
+void agreement_widen(struct agreement *a, void *memory, size_t bytes, uint32_t members);
 
 /* --- Restoring, before agreement_start --- */
 /* The newest final block, to resume from. `finalization` may be empty. */

@@ -158,18 +158,21 @@ static enum status proposal_form_find_member(const struct roster *roster, struct
 
 static enum status find_vacant(const struct roster *roster, uint32_t *ret_place, struct refusal *ret_refusal) {
     uint32_t place = member_set_next(&roster->absent, 0);
-    if (place >= roster->members)
-        return refusal_say(ret_refusal, STATUS_CONFLICT,
-                           "no place is vacant: the group has %" PRIu32 " places, and all are taken",
-                           roster->members);
-    *ret_place = place;
-    return STATUS_OK;
+    *ret_place = place < roster->members ? place : roster->members;
+    if (place < roster->members || roster_can_grow(roster)) return STATUS_OK;
+    if (roster->members == MEMBERS_MAX)
+        return refusal_say(ret_refusal, STATUS_CONFLICT, "no place is vacant: a group has at most %d members",
+                           MEMBERS_MAX);
+    return refusal_say(ret_refusal, STATUS_CONFLICT,
+                       "no place is vacant: the group has %" PRIu32 " places, and all are taken. "
+                       "It gets more once a quorum has run: credimus member propose MEMBER_DIR rules %d",
+                       roster->members, RULES_GROWTH);
 }
 
 static enum status check_vacant(const struct roster *roster, uint32_t place, struct refusal *ret_refusal) {
-    if (place >= roster->members)
-        return refusal_say(ret_refusal, STATUS_BAD_VALUE, "place: expected a number from 0 to %" PRIu32,
-                           roster->members - 1);
+    uint32_t last = roster->members - !roster_can_grow(roster);
+    if (place > last)
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE, "place: expected a number from 0 to %" PRIu32, last);
     if (!roster_has(roster, place)) return STATUS_OK;
     return refusal_say(ret_refusal, STATUS_CONFLICT, "place: %" PRIu32 " is taken by %s", place,
                        roster->names[place]);

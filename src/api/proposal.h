@@ -1,13 +1,13 @@
 /* Proposals: what a member wants the group to be (docs/protocol.md 8), as JSON.
  *
- *     {"change": "add", "name", "key", "place"}      a member, at the first vacant place when none is named
+ *     {"change": "add", "name", "key", "place"}      a member, at the first vacant or new place if none is named
  *     {"change": "remove", "member"}                 by name
  *     {"change": "key", "member", "key"}             another key for a member
  *     {"change": "threshold", "threshold"}           "4/5"
  *     {"change": "rules", "rules"}                   a number above the present one
  *
  * Each may have "epoch", the one it would end, which defaults to the current one. Keys are 64 hex digits. Invariant:
- * an accepted change fits in an item and names an existing place; the replica decides whether the group can make
+ * an accepted change fits in an item and names a possible place; the replica decides whether the group can make
  * it. */
 #ifndef API_PROPOSAL_H
 #define API_PROPOSAL_H
@@ -18,7 +18,7 @@
 
 /* Parses exactly one object; the name is borrowed from the text. A refusal names the field. Besides the form's
  * statuses: STATUS_WRONG_EPOCH (not the epoch of `roster`), STATUS_UNKNOWN_MEMBER, STATUS_CONFLICT (the place is
- * taken, or none is vacant), STATUS_BAD_KEY. */
+ * taken, or none is vacant and none can be added), STATUS_BAD_KEY. */
 enum status proposal_take(struct json *json, const struct roster *roster, struct reconfigure *ret_change,
                           struct refusal *ret_refusal) MUST_USE;
 

@@ -38,7 +38,8 @@ enum {
     RULES_FINE_POWER = 5,  /* CometBFT's validators have a power that survives rounding */
 
     RULES_ENDLESS_KEYS = 5, /* the oldest retired key is forgotten to make room for a new one */
-    RULES_SHARES = 5,       /* and of the state's budget, which a quorum can change */
+    RULES_GROWTH = 5,       /* a group without a vacant place doubles its places to add a member */
+    RULES_SHARES = 5,       /* each member has a share of the state's budget, which a quorum can change */
     RULES_FORGETTING = 5,   /* spent questions, closed families and old readings leave the state */
     RULES_STEPS = 5,        /* expiry, and changes of members, weights and terms, are settled in bounded steps */
 };

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "belief/panel.h"
 #include "belief/state.h"
 
 struct question_parameters question_parameters_default(uint32_t hypotheses, uint32_t mode) {
@@ -179,6 +180,14 @@ void question_depart(struct question *question, uint32_t member) {
         panel_depart(question, member);
     else
         pooling_depart(question, member);
+}
+
+enum status question_widen(struct question *question, struct pool *pool, uint32_t members) {
+    struct holder holder = question_holder(question, pool);
+    if (question->pooling.members > 0) return pooling_widen(question, holder, members);
+    if (question->panel.members == 0) return STATUS_OK;
+    TRY(panel_widen_levels(question, holder, (members - 1) / 2));
+    return panel_widen_told(question, holder, members);
 }
 
 void question_restart(struct question *question) {

@@ -201,6 +201,8 @@ enum status question_check_retract(const struct question *question, const struct
 void question_depart(struct question *question, uint32_t member);
 /* All lanes restart: earlier reports count as unseen, so an identical later report is not treated as a copy. */
 void question_restart(struct question *question);
+/* The context has more members from now on: makes the tables as question_load would. STATUS_STATE_FULL. */
+enum status question_widen(struct question *question, struct pool *pool, uint32_t members) MUST_USE;
 
 /* Seals or voids observations whose window end is <= now_us, and returns how many. Also drops expired evidence. */
 uint32_t question_advance(struct question *question, struct pool *pool, const struct question_context *context,

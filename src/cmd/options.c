@@ -332,7 +332,7 @@ enum status options_place(const char *text, const struct genesis *genesis, uint6
         *ret_place = place;
         return STATUS_OK;
     }
-    return options_number(text, 0, genesis->members - 1, ret_place) == STATUS_OK ? STATUS_OK : STATUS_UNKNOWN_MEMBER;
+    return options_number(text, 0, MEMBERS_MAX - 1, ret_place) == STATUS_OK ? STATUS_OK : STATUS_UNKNOWN_MEMBER;
 }
 
 enum status options_duration(const char *text, uint64_t *ret_us) {

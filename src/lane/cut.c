@@ -10,11 +10,16 @@
 #include "lane/lane.h"
 
 void cut_init(struct cut *cut, uint32_t members) {
-    CHECK(members <= MEMBERS_MAX);
-    cut->members = members;
+    cut->members = 0;
     member_set_clear(&cut->sealed);
-    memset(cut->lives, 0, members * sizeof cut->lives[0]);
-    memset(cut->tips, 0, members * sizeof cut->tips[0]);
+    cut_widen(cut, members);
+}
+
+void cut_widen(struct cut *cut, uint32_t members) {
+    CHECK(members >= cut->members && members <= MEMBERS_MAX);
+    memset(cut->lives + cut->members, 0, (members - cut->members) * sizeof cut->lives[0]);
+    memset(cut->tips + cut->members, 0, (members - cut->members) * sizeof cut->tips[0]);
+    cut->members = members;
 }
 
 void cut_copy(struct cut *to, const struct cut *from) {
@@ -151,7 +156,7 @@ static uint32_t first_to_choose(const struct cut *parent) {
 /* Advances each lane, ignoring deps, within its share and the space left. */
 static void choose_ends(const struct lanes *lanes, const struct cut *parent, const uint64_t *most,
                         struct cut_ends *ret_ends) {
-    uint64_t share = lane_share_bytes(lanes->members);
+    uint64_t share = lane_share_bytes(lanes->places);
     uint64_t room = BLOCK_BYTES_MAX;
     uint32_t first = first_to_choose(parent);
     *ret_ends = (struct cut_ends){0};
@@ -223,7 +228,7 @@ static enum status check_entry(const struct lanes *lanes, const struct cut *pare
     }
     uint64_t bytes;
     if (!cut_batch_extends(batch, &parent->tips[entry->member], &bytes)) return STATUS_NOT_LINKED;
-    if (bytes > lane_share_bytes(lanes->members) || bytes > *room) return STATUS_TOO_LARGE;
+    if (bytes > lane_share_bytes(lanes->places) || bytes > *room) return STATUS_TOO_LARGE;
     *room -= bytes;
     ends->batch[entry->member] = batch;
     return STATUS_OK;

@@ -25,6 +25,8 @@ struct cut {
 };
 
 void cut_init(struct cut *cut, uint32_t members);
+/* Adds empty lanes, up to `members`. */
+void cut_widen(struct cut *cut, uint32_t members);
 /* Copies only the members in use. */
 void cut_copy(struct cut *to, const struct cut *from);
 /* The cut after `block`, whose entries, proofs and renewals were checked. `seals` are the members whose fork proofs it

@@ -5,6 +5,7 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "base/planted_bug.h"
+#include "base/rows.h"
 
 /* Batches that a lane may hold beyond its base: one full version and as many again for forks. A lane can exhaust only
  * its own space. */
@@ -35,7 +36,7 @@ void lanes_init(struct lanes *lanes, void *memory, size_t bytes, uint32_t member
     CHECK(members >= 1 && members <= MEMBERS_MAX);
     struct arena arena;
     arena_init(&arena, memory, bytes);
-    *lanes = (struct lanes){.members = members, .read = read, .read_context = read_context};
+    *lanes = (struct lanes){.members = members, .places = members, .read = read, .read_context = read_context};
     lanes->lanes = arena_take(&arena, members * sizeof(struct lane));
     lanes->acked = arena_take(&arena, (size_t)members * members * sizeof(struct cut_tip));
     for (uint32_t i = 0; i < members; i++) {
@@ -48,6 +49,24 @@ void lanes_init(struct lanes *lanes, void *memory, size_t bytes, uint32_t member
     }
     CHECK(arena.used == fixed_bytes(members));
     pool_init(&lanes->pool, arena.region + arena.used, lane_pool_bytes(members));
+}
+
+void lanes_widen(struct lanes *lanes, void *memory, size_t bytes, uint32_t members) {
+    const struct lanes old = *lanes;
+    size_t frontier_bytes = old.members * sizeof(uint64_t);
+    lanes_init(lanes, memory, bytes, members, old.read, old.read_context);
+    rows_widen(lanes->acked, old.acked, old.members, old.members, members, sizeof *old.acked);
+    for (uint32_t i = 0; i < old.members; i++) {
+        struct lane lane = old.lanes[i];
+        lane.frontier = memcpy(lanes->lanes[i].frontier, lane.frontier, frontier_bytes);
+        lane.base_frontier = memcpy(lanes->lanes[i].base_frontier, lane.base_frontier, frontier_bytes);
+        lanes->lanes[i] = lane;
+    }
+    struct pool pool = old.pool;
+    pool_continue(&pool, lanes->pool.region, lanes->pool.capacity);
+    lanes->pool = pool;
+    lanes->places = old.places;
+    lanes->spares_first_release = old.spares_first_release;
 }
 
 static struct batch **lane_slot_of(const struct lanes *lanes, uint32_t member, uint64_t seq) {
@@ -223,12 +242,13 @@ static struct batch *batch_new(struct lanes *lanes, const struct header *header,
                             .count = header->count,
                             .bytes = header->bytes,
                             .deps_count = header->deps_count,
+                            .deps_room = lanes->members,
                             .deps = deps};
     return batch;
 }
 
 static void batch_free(struct lanes *lanes, struct batch *batch) {
-    pool_give(&lanes->pool, batch, batch_bytes(lanes->members));
+    pool_give(&lanes->pool, batch, batch_bytes(batch->deps_room));
 }
 
 static void advance_tip(struct lane *lane, struct batch *batch) {

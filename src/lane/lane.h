@@ -23,6 +23,7 @@ struct batch {
     uint32_t count;
     uint32_t bytes;
     uint32_t deps_count;
+    uint32_t deps_room;
     struct tip *deps;
     struct batch *parent; /* NULL when the previous one is the base */
     struct batch *other;  /* next version at the same seq */
@@ -55,6 +56,7 @@ typedef enum status lane_history_read(void *context, uint32_t member, uint64_t s
 
 struct lanes {
     uint32_t members;
+    uint32_t places; /* the roster's, which share a block; at most `members` */
     struct lane *lanes;
     struct cut_tip *acked; /* members * members: [peer * members + lane] */
     struct pool pool;
@@ -67,6 +69,8 @@ struct lanes {
 size_t lanes_bytes(uint32_t members);
 void lanes_init(struct lanes *lanes, void *memory, size_t bytes, uint32_t members, lane_history_read *read,
                 void *read_context);
+/* Adds empty lanes, up to `members`, in such a region. The old one stays in use. */
+void lanes_widen(struct lanes *lanes, void *memory, size_t bytes, uint32_t members);
 
 /* A lane's position in a snapshot. */
 struct lane_start {

@@ -1,6 +1,7 @@
 #include "machine/entry_room.h"
 
 #include "base/check.h"
+#include "machine/opinions.h"
 
 /* What a new question, or one tell beyond the doubling of its tables, can add at most: sums and reports of n members
  * with k values, bounds for n / 2 coalitions and for n numbers of members left out, a chunk of the table of what
@@ -63,6 +64,31 @@ void entry_refund(struct setting *setting, struct question_entry *entry) {
     pool_give(setting->pool, entry->paid, entry_paid_bytes(setting->context.members));
     setting->charged -= pool_rounded(entry_paid_bytes(setting->context.members));
     entry->paid = NULL;
+}
+
+static void entry_widen_opinions(struct setting *setting, struct question_entry *entry, uint32_t before) {
+    uint32_t members = setting->context.members, bytes = entry->opinions_bytes / before * members;
+    uint8_t *opinions = pool_take(setting->pool, bytes);
+    CHECK(opinions != NULL);
+    opinions_widen(opinions, members, slice_of(entry->opinions, entry->opinions_bytes), before);
+    pool_give(setting->pool, entry->opinions, entry->opinions_bytes);
+    setting->charged += pool_rounded(bytes) - pool_rounded(entry->opinions_bytes);
+    entry->opinions = opinions;
+    entry->opinions_bytes = bytes;
+}
+
+void entry_widen(struct setting *setting, struct question_entry *entry, uint32_t before) {
+    uint64_t *paid = entry->paid;
+    if (entry->opinions != NULL) entry_widen_opinions(setting, entry, before);
+    if (entry->question == NULL) return;
+    setting->charged -= question_charge(entry->question);
+    MUST(question_widen(entry->question, setting->pool, setting->context.members));
+    setting->charged += question_charge(entry->question);
+    if (paid == NULL) return;
+    entry_take_paid(setting, entry);
+    memcpy(entry->paid, paid, entry_paid_bytes(before));
+    pool_give(setting->pool, paid, entry_paid_bytes(before));
+    setting->charged -= pool_rounded(entry_paid_bytes(before));
 }
 
 static uint64_t entry_kept_bytes(const struct question_entry *entry) {

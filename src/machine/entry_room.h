@@ -25,4 +25,7 @@ void entry_refund(struct setting *setting, struct question_entry *entry);
 void entry_save_paid(const struct question_entry *entry, uint32_t members, struct outlet *outlet);
 enum status entry_load_paid(struct setting *setting, struct question_entry *entry, struct reader *reader) MUST_USE;
 
+/* The setting has more places than `before`: lengthens and charges all that the entry keeps for each. */
+void entry_widen(struct setting *setting, struct question_entry *entry, uint32_t before);
+
 #endif

@@ -9,6 +9,8 @@ static enum status epoch_check_state(const struct machine *machine, const struct
     const struct roster *roster = membership_coming(&machine->membership);
     uint64_t budget = machine->next_budget != 0 ? machine->next_budget : machine->setting.budget;
     if (change->change == CHANGE_ADD && machine->accounts.of[change->member].subjects > 0) return STATUS_HANDING_OVER;
+    /* More places can triple the charge, which must stay below the ceiling of the largest budget. */
+    if (change->member == roster->members && machine->setting.charged > STATE_BYTES_MAX / 2) return STATUS_STATE_FULL;
     if (change->change != CHANGE_BUDGET) return STATUS_OK;
     if (roster->rules < RULES_SHARES) return STATUS_OLDER_RULES;
     return change->budget == budget ? STATUS_DUPLICATE : STATUS_OK;
@@ -38,7 +40,6 @@ static uint32_t epoch_readings_max(const struct setting *setting) {
     return (uint32_t)num_max_u64(1024, num_min_u64(setting->budget, STATE_BYTES_DEFAULT) >> 16);
 }
 
-/* The member count changes; the places do not. */
 void epoch_resume(struct machine *machine) {
     const struct roster *roster = &machine->membership.roster;
     machine->setting.rules = roster->rules;
@@ -51,7 +52,7 @@ void epoch_resume(struct machine *machine) {
 
 void epoch_init(struct machine *machine) {
     membership_init(&machine->membership, &machine->genesis);
-    for (uint32_t m = 0; m < machine->genesis.members; m++)
+    for (uint32_t m = 0; m < machine_places(machine); m++)
         if (!genesis_has(&machine->genesis, m)) standing_vacate(machine->standing, m);
     epoch_resume(machine);
 }
@@ -135,7 +136,7 @@ void epoch_begin(struct machine *machine, const struct block *block) {
         struct roster before = machine->membership.roster;
         epoch_take_budget(machine);
         membership_begin(&machine->membership);
-        for (uint32_t m = 0; m < machine->genesis.members; m++) settle_place(machine, &before, m, block->height);
+        for (uint32_t m = 0; m < machine_places(machine); m++) settle_place(machine, &before, m, block->height);
         machine->is_relisted = true;
         epoch_resume(machine);
         touch_open(machine);

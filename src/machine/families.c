@@ -13,12 +13,12 @@ static uint32_t answers_max(uint32_t members, uint32_t questions_capacity) {
     return (uint32_t)num_min_u64(FAMILY_ANSWERS_MAX, (uint64_t)members * questions_capacity);
 }
 
-/* The largest calibration that any family can need. */
+/* The largest calibration that any family can need, even one from when the group had fewer places. */
 static size_t run_bytes(uint32_t members, uint32_t answers) {
     struct calibration_input input = {
         .members = members,
         .labels = HYPOTHESES_MAX,
-        .questions = (uint32_t)num_min_u64(answers / members, CALIBRATION_QUESTIONS_MAX),
+        .questions = (uint32_t)num_min_u64(answers / MEMBERS_MIN, CALIBRATION_QUESTIONS_MAX),
         .entry_count = answers,
     };
     return calibration_bytes(&input);
@@ -26,12 +26,12 @@ static size_t run_bytes(uint32_t members, uint32_t answers) {
 
 static size_t labels_bytes(uint32_t answers) { return arena_rounded(answers * sizeof(struct calibration_label)); }
 
-static size_t canaries_bytes(uint32_t members, uint32_t answers) {
-    return arena_rounded(answers / members * sizeof(struct calibration_canary));
+static size_t canaries_bytes(uint32_t answers) {
+    return arena_rounded(answers / MEMBERS_MIN * sizeof(struct calibration_canary));
 }
 
 static size_t scratch_bytes(uint32_t members, uint32_t answers) {
-    return labels_bytes(answers) + canaries_bytes(members, answers) + arena_rounded(run_bytes(members, answers));
+    return labels_bytes(answers) + canaries_bytes(answers) + arena_rounded(run_bytes(members, answers));
 }
 
 size_t families_bytes(uint32_t members, uint32_t questions_capacity) {
@@ -40,14 +40,21 @@ size_t families_bytes(uint32_t members, uint32_t questions_capacity) {
 }
 
 void families_init(struct families *families, struct arena *arena, uint32_t members, uint32_t questions_capacity) {
-    uint32_t answers = answers_max(members, questions_capacity);
-    *families = (struct families){
-        .families = arena_need(arena, FAMILIES_MAX * sizeof(struct families_family)),
-        .members = members,
-        .answers_max = answers,
-        .scratch = arena_need(arena, scratch_bytes(members, answers)),
-        .scratch_bytes = scratch_bytes(members, answers),
-    };
+    *families = (struct families){.families = arena_need(arena, FAMILIES_MAX * sizeof(struct families_family))};
+    families_widen(families, arena, members, questions_capacity);
+}
+
+void families_widen(struct families *families, struct arena *arena, uint32_t members, uint32_t questions_capacity) {
+    families->members = members;
+    families->answers_max = answers_max(members, questions_capacity);
+    families->scratch_bytes = scratch_bytes(members, families->answers_max);
+    families->scratch = arena_need(arena, families->scratch_bytes);
+}
+
+/* How many places a calibration of so many questions can cover: all, unless the family is older than some of them. */
+static uint32_t families_places_for(const struct families *families, uint64_t questions, uint32_t hypotheses) {
+    uint64_t answers = num_min_u64(families->answers_max, FAMILY_CELLS_MAX / hypotheses);
+    return (uint32_t)num_min_u64(families->members, answers / questions);
 }
 
 /* Asking. */
@@ -94,7 +101,8 @@ uint64_t families_charge_of(const struct families *families, const struct questi
     return families_question_charge(families->families[entry->family].hypotheses, entry->place_in_family == 0);
 }
 
-enum status families_check_ask(const struct families *families, uint32_t member, const struct item_ask *ask) {
+static enum status families_check_ask_for(const struct families *families, uint32_t member,
+                                          const struct item_ask *ask, uint32_t places) {
     if (ask->mode != MODE_PANEL) return STATUS_WRONG_FAMILY;
     uint32_t number = families_find(families, ask->family);
     if (number == FAMILIES_NONE) return families->count < FAMILIES_MAX ? STATUS_OK : STATUS_STATE_FULL;
@@ -102,9 +110,12 @@ enum status families_check_ask(const struct families *families, uint32_t member,
     if (family->owner != member) return STATUS_NOT_ALLOWED;
     if (family->is_closing || family->is_closed) return STATUS_FAMILY_CLOSED;
     if (family->hypotheses != ask->hypotheses_count) return STATUS_WRONG_FAMILY;
-    uint64_t answers = ((uint64_t)family->questions + 1) * families->members;
-    bool fits = answers <= families->answers_max && answers * family->hypotheses <= FAMILY_CELLS_MAX;
-    return fits ? STATUS_OK : STATUS_TOO_MANY;
+    return families_places_for(families, family->questions + 1, family->hypotheses) >= places ? STATUS_OK
+                                                                                              : STATUS_TOO_MANY;
+}
+
+enum status families_check_ask(const struct families *families, uint32_t member, const struct item_ask *ask) {
+    return families_check_ask_for(families, member, ask, families->members);
 }
 
 static uint32_t families_create(struct families *families, uint32_t member, const struct item_ask *ask) {
@@ -257,7 +268,7 @@ static struct calibration_input families_gather_labels(struct families *families
     struct calibration_canary *canaries =
         (struct calibration_canary *)(void *)(scratch + labels_bytes(families->answers_max));
     struct calibration_input input = {
-        .members = families->members,
+        .members = families_places_for(families, family->questions, family->hypotheses),
         .labels = family->hypotheses,
         .questions = family->questions,
         .entries = labels,
@@ -267,7 +278,7 @@ static struct calibration_input families_gather_labels(struct families *families
     uint32_t place = 0;
     for (uint32_t q = family->first; q != FAMILIES_NONE; q = registry->entries[q].next_of_family) {
         const struct question_entry *entry = &registry->entries[q];
-        add_labels(entry, families->members, place, labels, &input.entry_count);
+        add_labels(entry, input.members, place, labels, &input.entry_count);
         if (entry->opening < family->hypotheses)
             canaries[input.canary_count++] =
                 (struct calibration_canary){.question = place, .label = (uint8_t)entry->opening};
@@ -278,7 +289,7 @@ static struct calibration_input families_gather_labels(struct families *families
 
 static void families_run_calibration(struct families *families, const struct calibration_input *input,
                                      struct calibration_result *ret) {
-    size_t before = labels_bytes(families->answers_max) + canaries_bytes(families->members, families->answers_max);
+    size_t before = labels_bytes(families->answers_max) + canaries_bytes(families->answers_max);
     uint8_t *memory = (uint8_t *)families->scratch + before;
     MUST(calibration_run(memory, families->scratch_bytes - before, input, ret));
 }
@@ -437,7 +448,7 @@ static enum status families_load_record(struct families_family *family, uint32_t
     TRY(record_calibration_read(bytes, ret_record));
     bool is_its = slice_equal(ret_record->family, families_name_of(family)) &&
                   ret_record->labels == family->hypotheses && ret_record->questions == family->questions &&
-                  ret_record->members == members;
+                  ret_record->members <= members;
     if (!is_its) return STATUS_CONFLICT;
     family->record = pool_take(pool, count);
     if (family->record == NULL) return STATUS_STATE_FULL;
@@ -488,7 +499,7 @@ static enum status families_load_question(struct families *families, struct regi
     const struct item_ask ask = {
         .hypotheses_count = belief.hypotheses_count, .mode = belief.mode, .family = belief.family};
     if (ask.family.bytes == 0) return STATUS_CONFLICT;
-    TRY(families_check_ask(families, asker, &ask));
+    TRY(families_check_ask_for(families, asker, &ask, MEMBERS_MIN));
     setting->charged += families_charge(families, &ask);
     return families_add(families, registry, index, asker, &ask) == number ? STATUS_OK : STATUS_CONFLICT;
 }

@@ -59,6 +59,8 @@ struct families {
 size_t families_bytes(uint32_t members, uint32_t questions_capacity);
 /* The arena must be zeroed and large enough (checked). */
 void families_init(struct families *families, struct arena *arena, uint32_t members, uint32_t questions_capacity);
+/* Takes a new scratch from such an arena, for more places. */
+void families_widen(struct families *families, struct arena *arena, uint32_t members, uint32_t questions_capacity);
 
 /* FAMILIES_NONE when there is none of this name. */
 uint32_t families_find(const struct families *families, struct slice name);

@@ -93,6 +93,11 @@ static bool forgetting_is_spent(const struct machine *machine, const struct ques
     return entry->is_orphan ? belief.contributors == 0 : belief.about.subject.bytes > 0;
 }
 
+void forgetting_rebill(struct machine *machine, uint32_t index) {
+    if (machine->registry.entries[index].is_spent) forgetting_dequeue(machine, index);
+    forgetting_enter(machine, index);
+}
+
 void forgetting_review(struct machine *machine, uint32_t index) {
     struct question_entry *entry = &machine->registry.entries[index];
     bool is_spent = forgetting_is_spent(machine, entry);
@@ -178,12 +183,12 @@ static void forgetting_forget(struct machine *machine, const struct question_id 
 }
 
 static uint32_t forgetting_account_at(const struct machine *machine, uint32_t i) {
-    return i < machine->genesis.members ? i : ACCOUNT_NOBODY;
+    return i < machine_places(machine) ? i : ACCOUNT_NOBODY;
 }
 
 void forgetting_step(struct machine *machine, const struct machine_ports *ports) {
     uint32_t each = SETTLE_STEP / (machine->setting.context.heads + 1);
-    for (uint32_t i = 0; i <= machine->genesis.members && machine->spent.count > 0; i++) {
+    for (uint32_t i = 0; i <= machine_places(machine) && machine->spent.count > 0; i++) {
         for (uint32_t done = 0; done < each; done++) {
             const struct spent_question *next = forgetting_next(machine, forgetting_account_at(machine, i));
             if (next == NULL) break;
@@ -194,7 +199,7 @@ void forgetting_step(struct machine *machine, const struct machine_ports *ports)
 }
 
 bool forgetting_is_behind(const struct machine *machine) {
-    for (uint32_t i = 0; i <= machine->genesis.members && machine->spent.count > 0; i++)
+    for (uint32_t i = 0; i <= machine_places(machine) && machine->spent.count > 0; i++)
         if (forgetting_next(machine, forgetting_account_at(machine, i)) != NULL) return true;
     return false;
 }
@@ -207,7 +212,7 @@ void forgetting_save(const struct machine *machine, struct outlet *outlet) {
         const struct question_entry *entry = &machine->registry.entries[i];
         outlet_put_flag(outlet, entry->is_spent);
         if (entry->is_spent) outlet_put_u64(outlet, entry->spent_us);
-        entry_save_paid(entry, machine->genesis.members, outlet);
+        entry_save_paid(entry, machine_places(machine), outlet);
     }
 }
 
@@ -225,6 +230,6 @@ enum status forgetting_load(struct machine *machine, struct reader *reader) {
         if (machine->setting.rules >= RULES_FORGETTING) TRY(forgetting_load_entry(machine, i, reader));
         forgetting_enter(machine, i);
     }
-    accounts_end_block(&machine->accounts, machine->genesis.members);
+    accounts_end_block(&machine->accounts, machine_places(machine));
     return STATUS_OK;
 }

@@ -15,6 +15,8 @@
 
 /* Call after every change of an entry, or of its family: bills its asker, and judges whether it is spent. */
 void forgetting_review(struct machine *machine, uint32_t index);
+/* Only the bill, after the entry has grown. */
+void forgetting_rebill(struct machine *machine, uint32_t index);
 /* Withdraws a removed member from all entries (entry_depart). O(questions), but evaluates none. */
 void forgetting_depart(struct machine *machine, uint32_t member);
 /* Takes an entry out of its account, and frees all that it holds. */

@@ -20,6 +20,13 @@ void lane_history_init(struct lane_history *history, struct arena *arena, uint32
     };
 }
 
+void lane_history_widen(struct lane_history *history, struct arena *arena, uint32_t members) {
+    const struct lane_history old = *history;
+    lane_history_init(history, arena, members);
+    memcpy(history->lanes, old.lanes, old.members * sizeof *old.lanes);
+    memcpy(history->hashes, old.hashes, hashes_bytes(old.members));
+}
+
 static struct hash *lane_history_place_of(const struct lane_history *history, uint32_t member, uint64_t seq) {
     return &history->hashes[(size_t)member * MACHINE_LANE_HASHES + seq % MACHINE_LANE_HASHES];
 }

@@ -27,6 +27,8 @@ struct lane_history {
 size_t lane_history_bytes(uint32_t members);
 /* The arena must be zeroed and large enough (checked). */
 void lane_history_init(struct lane_history *history, struct arena *arena, uint32_t members);
+/* Moves to such an arena for more places. */
+void lane_history_widen(struct lane_history *history, struct arena *arena, uint32_t members);
 /* Records an executed batch. */
 void lane_history_add(struct lane_history *history, const struct machine_batch *batch);
 /* Restarts the lane under a new key in this epoch; its first batch links to the last executed one. */

@@ -19,7 +19,7 @@ enum status levels_take(struct machine *machine, uint32_t member, enum level lev
 /* Vacant places are at the lowest level. */
 static uint32_t count_apart(const struct machine *machine) {
     uint32_t apart = 0;
-    for (uint32_t m = 0; m < machine->genesis.members; m++) apart += level_is_apart(machine->levels[m]);
+    for (uint32_t m = 0; m < machine_places(machine); m++) apart += level_is_apart(machine->levels[m]);
     return apart;
 }
 

@@ -48,7 +48,7 @@ static void count_proof(struct machine *machine, struct slice bytes) {
 static void machine_count_report(struct machine *machine, struct slice bytes) {
     struct offence_report report;
     if (machine->genesis.engine == ENGINE_NATIVE || offence_report_read(bytes, &report) != STATUS_OK) return;
-    for (uint32_t m = 0; m < machine->genesis.members; m++)
+    for (uint32_t m = 0; m < machine_places(machine); m++)
         if (report.offences[m] != OFFENCE_NONE && roster_has(&machine->membership.roster, m))
             standing_on_proof(machine->standing, m, STANDING_PROOF_VOTE);
 }
@@ -124,10 +124,10 @@ static void score_canary(struct machine *machine, const struct question_entry *e
     struct record_belief belief;
     if (entry->opinions == NULL || entry->opening == OPENING_ORDINARY) return;
     entry_belief(entry, &belief);
-    for (uint32_t m = 0; m < machine->genesis.members; m++) {
+    for (uint32_t m = 0; m < machine_places(machine); m++) {
         uint32_t probability[HYPOTHESES_MAX];
         if (m == entry->asker || opinions_label(entry->opinions, m) == OPINIONS_SILENT) continue;
-        opinions_probabilities(entry->opinions, machine->genesis.members, belief.hypotheses_count, m, probability);
+        opinions_probabilities(entry->opinions, machine_places(machine), belief.hypotheses_count, m, probability);
         standing_on_canary(machine->standing, m, canary_gain(probability, belief.hypotheses_count, entry->opening));
     }
 }
@@ -305,7 +305,7 @@ static void execute_batch(struct machine *machine, const struct machine_batch *b
                           const struct machine_ports *ports) {
     struct machine_refusal *refusals = (struct machine_refusal *)(void *)machine->scratch;
     struct slice header, body;
-    CHECK(batch->member < machine->genesis.members);
+    CHECK(batch->member < machine_places(machine));
     MUST(ports->read_batch(ports->context, &batch->hash, &header, &body));
     if (roster_has(&machine->membership.roster, batch->member)) {
         watch_batch(&machine->watch, batch, machine->setting.now_us);
@@ -328,7 +328,7 @@ static uint64_t block_time_us(const struct machine *machine, const struct block 
     for (size_t i = 0; i < count; i++) last[batches[i].member] = &batches[i];
     for (uint32_t e = 0; e < block->entries_count; e++) {
         uint32_t member = block->entries[e].member;
-        CHECK(member < machine->genesis.members && last[member] != NULL);
+        CHECK(member < machine_places(machine) && last[member] != NULL);
         CHECK(hash_equal(&last[member]->hash, &block->entries[e].hash));
         clocks[e] = (struct order_clock){last[member]->wall_us, machine_weight(machine, member)};
     }
@@ -501,7 +501,7 @@ void machine_execute(struct machine *machine, const struct block *block, const s
     CHECK(!machine->preview.is_open && !machine->is_unusable);
     CHECK(block->height == machine->setting.height + 1);
     epoch_begin(machine, block);
-    CHECK(batches_count <= order_batches_max(machine->genesis.members));
+    CHECK(batches_count <= order_batches_max(machine_places(machine)));
     order_batches(batches, batches_count, machine->order);
     machine->setting.now_us = block_time_us(machine, block, batches, batches_count);
     machine->setting.height = block->height;
@@ -518,12 +518,13 @@ void machine_execute(struct machine *machine, const struct block *block, const s
     subjects_settle(machine, ports);
     close_families(machine, ports);
     forgetting_step(machine, ports);
-    accounts_end_block(&machine->accounts, machine->genesis.members);
+    accounts_end_block(&machine->accounts, machine_places(machine));
     settle_members(machine, block_hash, size, ports);
     append_roster(machine, ports);
     extents_settle(machine, ports);
     machine_commit_snapshot(machine);
     machine_finish_block(machine);
     hand_out_state(machine, ports);
+    growth_follow_roster(machine);
     *ret_checkpoint = machine->checkpoint;
 }

@@ -7,6 +7,7 @@
 #ifndef MACHINE_MACHINE_H
 #define MACHINE_MACHINE_H
 
+#include "base/arena.h"
 #include "base/outlet.h"
 #include "belief/question.h"
 #include "crypto/merkle.h"
@@ -31,13 +32,15 @@ size_t machine_bytes(const struct genesis *genesis);
  * machine; it must be zeroed (a fresh mapping is). */
 struct machine *machine_init(void *memory, size_t bytes, const struct genesis *genesis);
 
-/* Once a group has raised its budget, its machine needs a further region like the first. `take` returns one, or NULL; then
+/* Once a group has a larger budget or more places, its machine needs a further region like the first. `take` returns one, or NULL; then
  * loading fails with STATUS_NO_SPACE, and executing aborts. Before the machine's own memory is released,
  * machine_give_back passes each such region to `give`. */
 typedef void *machine_take(size_t bytes);
 void machine_supply(struct machine *machine, machine_take *take);
 void machine_give_back(struct machine *machine, void (*give)(void *region, size_t bytes));
-/* The size of that region for a budget. */
+/* Such a region for the machine's owner, with room for `bytes`; it is given back with the others. STATUS_NO_SPACE. */
+enum status machine_take_region(struct machine *machine, size_t bytes, struct arena *ret_arena) MUST_USE;
+/* The size of the region for a budget. */
 size_t machine_extension_bytes(uint64_t budget);
 
 /* Keys the hash tables with a secret, so that no member can choose names that collide. No result depends on it. Call it

@@ -19,13 +19,13 @@ static struct machine_member members_standing_of(const struct machine *machine, 
 }
 
 struct machine_member machine_member(const struct machine *machine, uint32_t member) {
-    CHECK(member < machine->genesis.members);
+    CHECK(member < MEMBERS_MAX);
     return machine->shown[member];
 }
 
 void machine_record_member(const struct roster *roster, uint32_t member, const struct machine_member *of,
                            struct writer *ret_bytes) {
-    CHECK(member < roster->members);
+    CHECK(member < MEMBERS_MAX);
     struct record_member record = {
         .number = member,
         .name = slice_of_text(roster->names[member]),
@@ -54,7 +54,7 @@ static void leaf_of(const struct machine *machine, uint32_t member, struct hash 
 }
 
 void members_list(struct machine *machine) {
-    for (uint32_t m = 0; m < machine->genesis.members; m++) {
+    for (uint32_t m = 0; m < machine_places(machine); m++) {
         struct hash leaf;
         machine->shown[m] = members_standing_of(machine, m);
         leaf_of(machine, m, &leaf);
@@ -63,7 +63,7 @@ void members_list(struct machine *machine) {
 }
 
 void members_update(struct machine *machine) {
-    for (uint32_t m = 0; m < machine->genesis.members; m++) {
+    for (uint32_t m = 0; m < machine_places(machine); m++) {
         struct machine_member shown = members_standing_of(machine, m);
         struct hash leaf;
         if (!machine->is_relisted && memcmp(&shown, &machine->shown[m], sizeof shown) == 0) continue;

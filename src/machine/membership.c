@@ -43,7 +43,7 @@ const struct roster *membership_coming(const struct membership *membership) {
 
 enum status membership_proposal(const struct membership *membership, uint32_t member,
                                 struct reconfigure *ret_change) {
-    CHECK(member < membership->roster.members);
+    CHECK(member < MEMBERS_MAX);
     const struct proposal *proposal = &membership->proposals[member];
     if (!proposal->is_made) return STATUS_NOT_FOUND;
     *ret_change = proposal->change;
@@ -178,7 +178,8 @@ static enum status load_roster(struct membership *membership, uint64_t epoch, st
     uint32_t members = membership->roster.members;
     TRY(membership_take_record(reader, &record));
     TRY(roster_read(record, &membership->roster));
-    return membership->roster.epoch == epoch && membership->roster.members == members ? STATUS_OK : STATUS_BAD_VALUE;
+    return membership->roster.epoch == epoch && roster_places_follow(&membership->roster, members) ? STATUS_OK
+                                                                                                   : STATUS_BAD_VALUE;
 }
 
 static enum status load_keys(struct membership *membership, struct reader *reader) {

@@ -46,19 +46,19 @@ static size_t memory_pool_bytes(uint64_t budget) {
 /* A preview starts with an empty pool and ends soon: it has no history to make room for. */
 static size_t memory_preview_bytes(uint64_t budget) { return arena_rounded(2 * memory_alive_bytes(budget)); }
 
-static struct sizes sizes_of(const struct genesis *genesis) {
+static struct sizes sizes_of(const struct genesis *genesis, uint32_t places) {
     CHECK(genesis->state_bytes_max >= STATE_BYTES_MIN && genesis->state_bytes_max <= STATE_BYTES_MAX);
-    CHECK(genesis->members >= MEMBERS_MIN && genesis->members <= MEMBERS_MAX);
+    CHECK(places >= MEMBERS_MIN && places <= MEMBERS_MAX);
     return (struct sizes){
         .machine = arena_rounded(sizeof(struct machine)),
         .registry = registry_bytes(questions_capacity(genesis->state_bytes_max)),
-        .topics = topic_table_bytes(genesis->members) + subjects_bytes(genesis->state_bytes_max),
-        .families = families_bytes(genesis->members, questions_capacity(genesis->state_bytes_max)),
-        .standing = arena_rounded(standing_bytes(genesis->members)),
-        .watch = watch_bytes(genesis->members),
-        .history = lane_history_bytes(genesis->members),
-        .members = arena_rounded(merkle_tree_bytes(genesis->members)),
-        .order = arena_rounded(order_scratch_count(order_batches_max(genesis->members)) * sizeof(uint32_t)),
+        .topics = topic_table_bytes(places) + subjects_bytes(genesis->state_bytes_max),
+        .families = families_bytes(places, questions_capacity(genesis->state_bytes_max)),
+        .standing = arena_rounded(standing_bytes(places)),
+        .watch = watch_bytes(places),
+        .history = lane_history_bytes(places),
+        .members = arena_rounded(merkle_tree_bytes(places)),
+        .order = arena_rounded(order_scratch_count(order_batches_max(places)) * sizeof(uint32_t)),
         .scratch = arena_rounded(SCRATCH_BYTES),
         .pool = memory_pool_bytes(genesis->state_bytes_max),
         .preview = memory_preview_bytes(genesis->state_bytes_max),
@@ -67,7 +67,7 @@ static struct sizes sizes_of(const struct genesis *genesis) {
 }
 
 size_t machine_bytes(const struct genesis *genesis) {
-    struct sizes sizes = sizes_of(genesis);
+    struct sizes sizes = sizes_of(genesis, genesis->members);
     return sizes.machine + sizes.registry + sizes.topics + sizes.families + sizes.standing + sizes.watch +
            sizes.history + sizes.members + sizes.order + sizes.scratch + sizes.pool + sizes.preview + sizes.pages;
 }
@@ -115,7 +115,7 @@ static void init_log(struct machine *machine) {
 
 struct machine *machine_init(void *memory, size_t bytes, const struct genesis *genesis) {
     CHECK(memory != NULL && bytes >= machine_bytes(genesis));
-    struct sizes sizes = sizes_of(genesis);
+    struct sizes sizes = sizes_of(genesis, genesis->members);
     struct arena arena;
     arena_init(&arena, memory, bytes);
     struct machine *machine = arena_need(&arena, sizes.machine);
@@ -157,7 +157,7 @@ void machine_key_tables(struct machine *machine, struct slice secret) {
     machine->pool.table_key = machine->families.key = &machine->registry.key;
 }
 
-/* A larger budget. */
+/* A larger budget, and more places. */
 
 struct machine_extension {
     struct machine_extension *older;
@@ -165,9 +165,8 @@ struct machine_extension {
 };
 
 size_t machine_extension_bytes(uint64_t budget) {
-    return arena_rounded(sizeof(struct machine_extension)) + registry_bytes(questions_capacity(budget)) +
-           subjects_bytes(budget) + extents_bytes(subjects_capacity(budget)) + memory_pool_bytes(budget) +
-           memory_preview_bytes(budget);
+    return registry_bytes(questions_capacity(budget)) + subjects_bytes(budget) +
+           extents_bytes(subjects_capacity(budget)) + memory_pool_bytes(budget) + memory_preview_bytes(budget);
 }
 
 void machine_supply(struct machine *machine, machine_take *take) { machine->take = take; }
@@ -179,15 +178,40 @@ void machine_give_back(struct machine *machine, void (*give)(void *region, size_
     }
 }
 
-static enum status memory_extend(struct machine *machine, uint64_t budget) {
-    size_t bytes = machine_extension_bytes(budget);
+enum status machine_take_region(struct machine *machine, size_t bytes, struct arena *ret_arena) {
+    bytes += arena_rounded(sizeof(struct machine_extension));
     void *memory = machine->take != NULL ? machine->take(bytes) : NULL;
-    struct arena arena;
     if (memory == NULL) return STATUS_NO_SPACE;
-    arena_init(&arena, memory, bytes);
-    struct machine_extension *extension = arena_need(&arena, sizeof *extension);
+    arena_init(ret_arena, memory, bytes);
+    struct machine_extension *extension = arena_need(ret_arena, sizeof *extension);
     *extension = (struct machine_extension){machine->newest, bytes};
     machine->newest = extension;
+    return STATUS_OK;
+}
+
+enum status machine_set_places(struct machine *machine, uint32_t places) {
+    struct arena arena;
+    if (places <= machine_places(machine)) return STATUS_OK;
+    const struct sizes sizes = sizes_of(&machine->genesis, places);
+    TRY(machine_take_region(machine,
+                            topic_table_bytes(places) + sizes.families + sizes.standing + sizes.watch +
+                                sizes.history + sizes.members + sizes.order,
+                            &arena));
+    topic_table_widen(&machine->topics, &arena, places);
+    families_widen(&machine->families, &arena, places, questions_capacity(machine->genesis.state_bytes_max));
+    standing_widen(machine->standing, arena_need(&arena, standing_places_bytes(places)), places);
+    watch_widen(&machine->watch, &arena, places);
+    lane_history_widen(&machine->history, &arena, places);
+    machine->order = arena_need(&arena, sizes.order);
+    machine->setting.context.members = places;
+    merkle_tree_init(&machine->members, arena_need(&arena, sizes.members), places);
+    members_list(machine);
+    return STATUS_OK;
+}
+
+static enum status memory_extend(struct machine *machine, uint64_t budget) {
+    struct arena arena;
+    TRY(machine_take_region(machine, machine_extension_bytes(budget), &arena));
     if (questions_capacity(budget) > machine->registry.capacity)
         registry_move(&machine->registry, &arena, questions_capacity(budget));
     subjects_move(&machine->subjects, &arena, budget);

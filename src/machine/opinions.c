@@ -56,6 +56,12 @@ void opinions_fill(uint8_t *opinions, const struct question *question, uint32_t 
     }
 }
 
+void opinions_widen(uint8_t *opinions, uint32_t members, struct slice old, uint32_t old_members) {
+    memcpy(opinions, old.data, old_members);
+    memset(opinions + old_members, OPINIONS_SILENT, members - old_members);
+    memcpy(opinions + members, old.data + old_members, old.bytes - old_members);
+}
+
 void opinions_silence(uint8_t *opinions, uint32_t members, uint32_t hypotheses, uint32_t member) {
     opinions[member] = OPINIONS_SILENT;
     memset(opinions + members + (size_t)member * hypotheses * 2, 0, (size_t)hypotheses * 2);

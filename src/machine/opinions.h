@@ -30,4 +30,7 @@ void opinions_probabilities(const uint8_t *opinions, uint32_t members, uint32_t 
 /* Validates untrusted input of length opinions_bytes against the format of opinions_fill. */
 bool opinions_are_valid(const uint8_t *opinions, uint32_t members, uint32_t hypotheses);
 
+/* Copies those of fewer members into zeroed memory. The others are silent. */
+void opinions_widen(uint8_t *opinions, uint32_t members, struct slice old, uint32_t old_members);
+
 #endif

@@ -8,7 +8,7 @@ uint64_t machine_height(const struct machine *machine) { return machine->setting
 
 uint64_t machine_time_us(const struct machine *machine) { return machine->setting.now_us; }
 
-uint32_t machine_members(const struct machine *machine) { return machine->genesis.members; }
+uint32_t machine_members(const struct machine *machine) { return machine_places(machine); }
 
 const struct hash *machine_chain(const struct machine *machine) { return &machine->chain; }
 
@@ -34,13 +34,13 @@ void machine_checkpoint(const struct machine *machine, struct checkpoint *ret_ch
 }
 
 uint32_t machine_weight(const struct machine *machine, uint32_t member) {
-    CHECK(member < machine->genesis.members);
-    return standing_weight(machine->standing, member);
+    CHECK(member < MEMBERS_MAX);
+    return standing_weights(machine->standing)[member];
 }
 
 void machine_standing(const struct machine *machine, uint32_t member, struct standing_member *ret_standing) {
-    CHECK(member < machine->genesis.members);
-    standing_member(machine->standing, member, ret_standing);
+    *ret_standing = (struct standing_member){.reason = DETECTORS};
+    if (member < machine_places(machine)) standing_member(machine->standing, member, ret_standing);
 }
 
 enum status machine_challenge(const struct machine *machine, uint32_t member, uint64_t *ret_height,
@@ -58,7 +58,7 @@ bool machine_asks_for(const struct machine *machine, uint64_t height, const stru
 }
 
 void machine_asked(const struct machine *machine, uint32_t member, struct machine_asked *ret_asked) {
-    CHECK(member < machine->genesis.members);
+    CHECK(member < MEMBERS_MAX);
     *ret_asked = machine->asked[member];
 }
 
@@ -131,7 +131,7 @@ uint64_t machine_next_due_us(const struct machine *machine) {
 }
 
 struct machine_room machine_room(const struct machine *machine, uint32_t member) {
-    CHECK(member < machine->genesis.members);
+    CHECK(member < MEMBERS_MAX);
     const struct setting *setting = &machine->setting;
     uint64_t common = setting->rules >= RULES_SHARES ? accounts_common(setting->budget) : setting->budget;
     bool has_many = machine->registry.count > accounts_tight(QUESTIONS_MAX);

@@ -111,7 +111,7 @@ void rounds_read(const struct machine *machine, const struct row *row, const str
         (struct machine_round){.is_opening = extra->closed_height > 0,
                                .until_us = extra->until_us,
                                .wanted = terms_contributors_wanted(&terms->terms, rounds_context(machine).quorum)};
-    for (uint32_t m = 0; m < machine->genesis.members; m++) ret_round->values[m] = BALLOT_ABSTAINS;
+    for (uint32_t m = 0; m < machine_places(machine); m++) ret_round->values[m] = BALLOT_ABSTAINS;
     for (uint32_t i = 0; i < row->reports; i++) {
         struct machine_report report;
         row_report(row, i, &report);
@@ -163,7 +163,7 @@ bool machine_round_awaits(const struct machine *machine, const struct machine_ro
 }
 
 static bool rounds_awaits_anybody(const struct machine *machine, const struct machine_round *round) {
-    for (uint32_t m = 0; m < machine->genesis.members; m++)
+    for (uint32_t m = 0; m < machine_places(machine); m++)
         if (machine_round_awaits(machine, round, m)) return true;
     return false;
 }

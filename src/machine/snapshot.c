@@ -90,14 +90,14 @@ static void save_pages(const struct machine *machine, struct outlet *outlet) {
 static void save_levels(const struct machine *machine, struct outlet *outlet) {
     outlet_put_u64(outlet, machine->alarms);
     outlet_put_u64(outlet, machine->raised_us);
-    for (uint32_t m = 0; m < machine->genesis.members; m++) outlet_put_u8(outlet, (uint8_t)machine->levels[m]);
+    for (uint32_t m = 0; m < machine_places(machine); m++) outlet_put_u8(outlet, (uint8_t)machine->levels[m]);
 }
 
 static void save_registry(const struct machine *machine, struct outlet *outlet) {
     const struct registry *registry = &machine->registry;
     outlet_put_u32(outlet, registry->count);
     for (uint32_t i = 0; i < registry->count; i++)
-        entry_save(&registry->entries[i], machine->genesis.members, is_paged(machine), outlet);
+        entry_save(&registry->entries[i], machine_places(machine), is_paged(machine), outlet);
 }
 
 /* Without the pages. `is_finished`: the state record is in the log already. */
@@ -112,7 +112,7 @@ static void save_rest(const struct machine *machine, bool is_finished, struct ou
     lane_history_save(&machine->history, &machine->membership.roster, outlet);
     standing_save(machine->standing, outlet);
     watch_save(&machine->watch, outlet);
-    challenge_round_save(&machine->challenge, machine->genesis.members, machine->setting.rules, outlet);
+    challenge_round_save(&machine->challenge, machine_places(machine), machine->setting.rules, outlet);
     save_registry(machine, outlet);
     families_save(&machine->families, &machine->registry, machine->setting.rules, outlet);
     subjects_save(machine, outlet);
@@ -231,7 +231,7 @@ static enum status load_pages(struct machine *machine, struct reader *reader, st
 static enum status load_levels(struct machine *machine, struct reader *reader) {
     TRY(reader_u64(reader, &machine->alarms));
     TRY(reader_u64_to(reader, machine->setting.now_us, &machine->raised_us));
-    for (uint32_t m = 0; m < machine->genesis.members; m++) {
+    for (uint32_t m = 0; m < machine_places(machine); m++) {
         uint8_t level;
         TRY(reader_u8(reader, &level));
         if (level >= LEVELS) return STATUS_BAD_VALUE;
@@ -293,12 +293,12 @@ static enum status load_end(const struct reader *reader, const struct reader *pa
 }
 
 static enum status load_parts(struct machine *machine, const struct hash *chain, struct reader *reader) {
-    uint32_t members = machine->genesis.members;
     struct reader pages;
     uint64_t epoch;
     TRY(load_head(machine, chain, reader, &epoch));
     TRY(load_previous(machine, reader));
     TRY(membership_load(&machine->membership, epoch, reader));
+    TRY(machine_set_places(machine, machine->membership.roster.members));
     TRY(machine_load_budget(machine, reader));
     epoch_resume(machine);
     TRY(load_pages(machine, reader, &pages));
@@ -310,7 +310,7 @@ static enum status load_parts(struct machine *machine, const struct hash *chain,
     TRY(watch_load(&machine->watch, machine->setting.now_us, reader));
     const struct challenge_block now = {
         .height = machine->setting.height, .now_us = machine->setting.now_us, .rules = machine->setting.rules};
-    TRY(challenge_round_load(&machine->challenge, members, &now, reader));
+    TRY(challenge_round_load(&machine->challenge, machine_places(machine), &now, reader));
     TRY(load_registry(machine, reader, is_paged(machine) ? &pages : NULL));
     TRY(families_load(&machine->families, &machine->registry, &machine->setting, machine->log.count, reader));
     TRY(subjects_load(machine, reader, &pages));
@@ -392,6 +392,7 @@ void machine_heir(const struct machine *machine, struct genesis *ret_heir) {
     ret_heir->created_us = machine->setting.now_us;
     ret_heir->threshold = roster->threshold;
     ret_heir->rules = RULES_NEWEST;
+    ret_heir->members = roster->members;
     ret_heir->vacant = roster->members - heads;
     memcpy(ret_heir->member_names, roster->names, sizeof ret_heir->member_names);
     memcpy(ret_heir->keys, roster->keys, sizeof ret_heir->keys);
@@ -400,7 +401,7 @@ void machine_heir(const struct machine *machine, struct genesis *ret_heir) {
 }
 
 void machine_refound(struct machine *machine, const struct genesis *heir) {
-    CHECK(!machine->is_unusable && machine->setting.height > 0 && heir->members == machine->genesis.members);
+    CHECK(!machine->is_unusable && machine->setting.height > 0 && heir->members == machine_places(machine));
     epoch_refound(machine, heir);
     machine->genesis = *heir;
     machine->chain = machine->block = no_chain;
@@ -466,7 +467,8 @@ void machine_block(const struct machine *machine, struct hash *ret_block, uint64
 }
 
 void machine_lane(const struct machine *machine, uint32_t member, struct machine_lane *ret_lane) {
-    CHECK(member < machine->genesis.members);
+    *ret_lane = (struct machine_lane){0};
+    if (member >= machine_places(machine)) return;
     const struct executed_lane *lane = &machine->history.lanes[member];
     struct machine_lane found = {
         .seq = lane->seq, .begun = lane->begun, .wall_us = lane->wall_us, .is_sealed = lane->is_sealed};
@@ -475,8 +477,8 @@ void machine_lane(const struct machine *machine, uint32_t member, struct machine
 }
 
 uint64_t machine_lane_seen(const struct machine *machine, uint32_t member, uint32_t other) {
-    CHECK(member < machine->genesis.members && other < machine->genesis.members);
-    return machine->watch.seen[(size_t)member * machine->genesis.members + other];
+    if (member >= machine_places(machine) || other >= machine_places(machine)) return 0;
+    return machine->watch.seen[(size_t)member * machine_places(machine) + other];
 }
 
 enum status machine_lane_hash(const struct machine *machine, uint32_t member, uint64_t seq, struct hash *ret_hash) {

@@ -89,6 +89,9 @@ struct machine {
     struct machine_extension *newest; /* of the regions that it gave */
 };
 
+/* Those of the roster, or of the next one as soon as that is decided. */
+static inline uint32_t machine_places(const struct machine *machine) { return machine->setting.context.members; }
+
 /* A batch, or any leaf that the machine makes. */
 #define SCRATCH_BYTES BATCH_BYTES_MAX
 _Static_assert(PROOF_BYTES_MAX + RECORD_PROOF_BYTES_EXTRA <= SCRATCH_BYTES, "a proof leaf fits the scratch");
@@ -109,7 +112,7 @@ void levels_settle(struct machine *machine);
 void levels_update_parameters(struct machine *machine);
 bool levels_are_enhanced(const struct machine *machine);
 
-/* members.c: makes the leaves of the members tree; brings them up to date with roster and standing. */
+/* members.c: makes the leaves of an empty members tree; brings them up to date with roster and standing. */
 void members_list(struct machine *machine);
 void members_update(struct machine *machine);
 
@@ -126,8 +129,13 @@ void epoch_begin(struct machine *machine, const struct block *block);
 /* The first epoch of a successor, in the state of its predecessor. */
 void epoch_refound(struct machine *machine, const struct genesis *heir);
 
+/* growth.c: after a block, makes the places that the next epoch has. */
+void growth_follow_roster(struct machine *machine);
+
 /* memory.c: puts a budget in force, between blocks. STATUS_NO_SPACE if it needs more memory and gets none. */
 enum status machine_set_budget(struct machine *machine, uint64_t budget) MUST_USE;
+/* Adds vacant places to all but the questions. STATUS_NO_SPACE likewise. */
+enum status machine_set_places(struct machine *machine, uint32_t places) MUST_USE;
 /* The budget in a snapshot, before all that is charged to it. Nothing before RULES_SHARES. */
 void machine_save_budget(const struct machine *machine, struct outlet *outlet);
 enum status machine_load_budget(struct machine *machine, struct reader *reader) MUST_USE;

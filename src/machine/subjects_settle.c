@@ -25,7 +25,7 @@ const struct record_topic *subjects_topic_of_belief(const struct machine *machin
 
 const struct listing *subjects_unpack(const struct machine *machine, const struct row *row) {
     struct listing *listing = machine->subjects.listing;
-    listing_begin(listing, &subjects_topic(machine, row)->terms, machine->genesis.members);
+    listing_begin(listing, &subjects_topic(machine, row)->terms, machine_places(machine));
     for (uint32_t i = 0; i < row->reports; i++) {
         struct machine_report report;
         row_report(row, i, &report);

@@ -19,7 +19,7 @@ void subjects_save(const struct machine *machine, struct outlet *outlet) {
     outlet_put_u64(outlet, machine->registry.next_number);
     outlet_put_u64s(outlet, machine->registry.numbers, machine->registry.count);
     topic_table_save(&machine->topics, outlet);
-    sweep_save(&machine->sweep, machine->genesis.members, outlet);
+    sweep_save(&machine->sweep, machine_places(machine), outlet);
     extents_save(&machine->extents, outlet);
 }
 
@@ -91,7 +91,7 @@ enum status subjects_load(struct machine *machine, struct reader *reader, struct
     if (machine->setting.rules < RULES_TOPICS) return machine->topics.used == 0 ? STATUS_OK : STATUS_CONFLICT;
     TRY(subjects_load_numbers(&machine->registry, reader));
     TRY(topic_table_load(&machine->topics, &machine->setting, machine_roster(machine), reader));
-    TRY(sweep_load(&machine->sweep, machine->genesis.members, machine->setting.now_us, reader));
+    TRY(sweep_load(&machine->sweep, machine_places(machine), machine->setting.now_us, reader));
     TRY(subjects_load_rows(machine, reader, pages));
     topic_table_place_strengths(&machine->topics, machine_roster(machine));
     subjects_seal(machine);

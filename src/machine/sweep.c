@@ -5,7 +5,7 @@
 
 static void sweep_start_if(struct machine *machine, bool has_any) {
     struct state_sweep *sweep = &machine->sweep;
-    memcpy(sweep->weights, machine->setting.context.weights, machine->genesis.members * sizeof *sweep->weights);
+    memcpy(sweep->weights, machine->setting.context.weights, machine_places(machine) * sizeof *sweep->weights);
     if (machine->setting.rules >= RULES_STEPS && has_any && sweep->passes < 1u + sweep->has_begun)
         sweep->since_us[sweep->passes++] = machine->setting.now_us;
 }
@@ -21,7 +21,7 @@ static bool sweep_weight_moved(uint32_t before, uint32_t now) {
 }
 
 void sweep_watch_weights(struct machine *machine) {
-    for (uint32_t m = 0; m < machine->genesis.members; m++)
+    for (uint32_t m = 0; m < machine_places(machine); m++)
         if (sweep_weight_moved(machine->sweep.weights[m], machine_weight(machine, m)))
             sweep_start_if(machine, machine->subjects.trie.count > 0 || machine->registry.standing > 0);
 }

@@ -13,12 +13,18 @@ size_t topic_table_bytes(uint32_t members) {
 }
 
 void topic_table_init(struct topic_table *table, struct arena *arena, uint32_t members) {
-    *table = (struct topic_table){.members = members};
-    table->slots = arena_need(arena, TOPICS_MAX * sizeof *table->slots);
-    table->voters = arena_need(arena, members * sizeof *table->voters);
-    for (uint32_t m = 0; m < members; m++)
+    *table = (struct topic_table){.slots = arena_need(arena, TOPICS_MAX * sizeof *table->slots)};
+    topic_table_widen(table, arena, members);
+}
+
+void topic_table_widen(struct topic_table *table, struct arena *arena, uint32_t members) {
+    struct topic_voter *voters = arena_need(arena, members * sizeof *voters);
+    for (uint32_t m = 0; m < table->members; m++) voters[m] = table->voters[m];
+    for (uint32_t m = table->members; m < members; m++)
         for (uint32_t i = 0; i < TOPIC_PROPOSALS_MAX; i++)
-            table->voters[m].proposals[i].item = arena_need(arena, TOPIC_ITEM_BYTES_MAX);
+            voters[m].proposals[i].item = arena_need(arena, TOPIC_ITEM_BYTES_MAX);
+    table->voters = voters;
+    table->members = members;
 }
 
 /* Topics. */

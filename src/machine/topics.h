@@ -70,6 +70,8 @@ static inline bool topic_table_has(const struct topic_table *table, uint32_t slo
 size_t topic_table_bytes(uint32_t members);
 /* Without any topic. The arena must be zeroed and large enough (checked). */
 void topic_table_init(struct topic_table *table, struct arena *arena, uint32_t members);
+/* Adds voters, up to `members`, from such an arena. */
+void topic_table_widen(struct topic_table *table, struct arena *arena, uint32_t members);
 void topic_table_adopt_threats(struct topic_table *table, uint64_t height);
 /* STATUS_OLDER_RULES, STATUS_UNKNOWN_TOPIC. */
 enum status topic_table_find(const struct topic_table *table, struct slice name, uint32_t *ret_slot) MUST_USE;

@@ -1,5 +1,7 @@
 #include "machine/watch.h"
 
+#include "base/rows.h"
+
 static size_t without_bytes(uint32_t members) { return (size_t)members * HYPOTHESES_MAX * sizeof(int64_t); }
 
 size_t watch_bytes(uint32_t members) {
@@ -21,6 +23,13 @@ void watch_init(struct watch *watch, struct arena *arena, struct standing *stand
         .without = arena_need(arena, without_bytes(members)),
         .reports = arena_need(arena, n * sizeof(struct sealed_report)),
     };
+}
+
+void watch_widen(struct watch *watch, struct arena *arena, uint32_t members) {
+    const struct watch old = *watch;
+    watch_init(watch, arena, old.standing, members);
+    rows_widen(watch->seen, old.seen, old.members, old.members, members, sizeof *old.seen);
+    memcpy(watch->moved_us, old.moved_us, old.members * sizeof *old.moved_us);
 }
 
 /* Deps name the tips that moved since the lane's previous batch, so the newest of each lane is kept. Only what the lane

@@ -29,6 +29,8 @@ struct watch {
 size_t watch_bytes(uint32_t members);
 /* The arena must be zeroed and large enough (checked). */
 void watch_init(struct watch *watch, struct arena *arena, struct standing *standing, uint32_t members);
+/* Moves to such an arena for more places. */
+void watch_widen(struct watch *watch, struct arena *arena, uint32_t members);
 /* Call before executing a batch, with the block time. */
 void watch_batch(struct watch *watch, const struct machine_batch *batch, uint64_t now_us);
 

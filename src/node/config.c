@@ -109,9 +109,9 @@ static enum status member_take(const struct config_source *source, const json_t 
         return STATUS_BAD_FORMAT;
     }
     json_int_t member = json_integer_value(value);
-    if (member < 0 || member >= (json_int_t)config->genesis.members) {
-        config_detail_set(ret_detail, "%s, line %u: \"member\" is %lld, but the genesis has places 0 to %u",
-                          source->path, source->line, (long long)member, config->genesis.members - 1);
+    if (member < 0 || member >= MEMBERS_MAX) {
+        config_detail_set(ret_detail, "%s, line %u: \"member\" is %lld, but a group has places 0 to %d", source->path,
+                          source->line, (long long)member, MEMBERS_MAX - 1);
         return STATUS_UNKNOWN_MEMBER;
     }
     config->member = (uint32_t)member;
@@ -133,11 +133,11 @@ static enum status peers_take(const struct config_source *source, const json_t *
                               struct config_detail *ret_detail) {
     uint32_t heads = genesis_heads(&config->genesis);
     size_t count = json_array_size(peers);
-    if (!json_is_array(peers) || count < heads || count > config->genesis.members) {
+    if (!json_is_array(peers) || count < heads || count > MEMBERS_MAX) {
         config_detail_set(
             ret_detail,
-            "%s, line %u: \"peers\" must be an array of %u addresses, one for each member of the genesis in its order, and up to %u more for its vacant places",
-            source->path, source->line, heads, config->genesis.vacant);
+            "%s, line %u: \"peers\" must be an array of %u addresses, one for each member of the genesis in its order, and up to %u more for later members",
+            source->path, source->line, heads, MEMBERS_MAX - heads);
         return STATUS_BAD_VALUE;
     }
     for (uint32_t i = 0; i < count; i++) {
@@ -437,6 +437,14 @@ static enum status config_from_json(struct config_source *source, json_t *json, 
         config->lines[key] = source->line;
         TRY(takers[key](source, value, config, ret_detail));
     }
+    /* A place that the group got later has its own address among the peers. */
+    if (config->member >= node_config_places(config)) {
+        config_detail_set(
+            ret_detail,
+            "%s, line %u: \"member\" is %u, but the genesis has places 0 to %u, and \"peers\" has no address for a later one there",
+            source->path, config->lines[CONFIG_MEMBER], config->member, config->genesis.members - 1);
+        return STATUS_UNKNOWN_MEMBER;
+    }
     return config_check_engine(source->path, config, ret_detail);
 }
 
@@ -669,11 +677,17 @@ enum status node_config_add_tls(const struct node_config *config, const char *ce
     return status;
 }
 
+uint32_t node_config_places(const struct node_config *config) {
+    uint32_t places = MEMBERS_MAX;
+    while (places > config->genesis.members && config->peers[places - 1][0] == '\0') places--;
+    return places;
+}
+
 enum status node_config_write(const struct node_config *config, struct config_detail *ret_detail) {
     char path[CONFIG_PATH_BYTES];
     TRY(config_path_in(config, CONFIG_FILE, path, ret_detail));
     json_t *peers = json_array();
-    for (uint32_t i = 0; i < config->genesis.members; i++) {
+    for (uint32_t i = 0; i < node_config_places(config); i++) {
         const char *peer = config->peers[i];
         MUST(json_array_append_new(peers, peer[0] != '\0' ? json_string(peer) : json_null()));
     }

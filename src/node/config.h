@@ -168,6 +168,8 @@ enum status node_config_load_public(const char *directory, struct node_config *r
  * genesis is accepted: it may belong to a later epoch or a future member. */
 enum status node_config_check_key(const struct node_config *config, const char *path, const uint8_t key[KEY_BYTES],
                                   struct config_detail *ret_detail) MUST_USE;
+/* Those of the genesis, and later ones up to the last with an address. */
+uint32_t node_config_places(const struct node_config *config);
 /* Reads the handovers beside config.json into `learned`; if they are missing or invalid, it is the genesis roster.
  * STATUS_NOT_FOUND when there are none, STATUS_IO, STATUS_TOO_LARGE, or what handover_file_follow says. */
 enum status node_config_learn(struct node_config *config, struct config_detail *ret_detail) MUST_USE;

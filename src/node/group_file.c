@@ -59,9 +59,9 @@ static enum status group_file_take_address(const char *path, const json_t *addre
 
 static enum status group_file_take_addresses(const char *path, const json_t *addresses, struct group_file *group,
                                              struct config_detail *ret_detail) {
-    if (!json_is_array(addresses) || json_array_size(addresses) > group->genesis.members) {
+    if (!json_is_array(addresses) || json_array_size(addresses) > group->roster.members) {
         config_detail_set(ret_detail, "%s: \"addresses\" must be an array of at most %u entries, one per place", path,
-                          group->genesis.members);
+                          group->roster.members);
         return STATUS_BAD_VALUE;
     }
     for (uint32_t i = 0; i < json_array_size(addresses); i++)
@@ -104,8 +104,8 @@ static enum status group_file_take_group(const char *path, json_t *json, struct 
     TRY(genesis_take(path, genesis, &group->genesis, ret_detail));
     genesis_chain(&group->genesis, &group->chain);
     roster_of(&group->genesis, &group->roster);
-    TRY(group_file_take_addresses(path, addresses, group, ret_detail));
-    return handovers != NULL ? group_file_take_handovers(path, handovers, group, ret_detail) : STATUS_OK;
+    if (handovers != NULL) TRY(group_file_take_handovers(path, handovers, group, ret_detail));
+    return group_file_take_addresses(path, addresses, group, ret_detail);
 }
 
 static enum status group_file_take_genesis(const char *path, json_t *json, struct group_file *group,
@@ -133,7 +133,7 @@ enum status group_file_load(const char *path, struct group_file **ret_group, str
 
 enum status group_file_write(const char *path, const struct group_file *group, struct config_detail *ret_detail) {
     json_t *addresses = json_array();
-    for (uint32_t i = 0; i < group->genesis.members; i++) {
+    for (uint32_t i = 0; i < num_max_u64(group->genesis.members, group->roster.members); i++) {
         const char *address = group->addresses[i];
         MUST(json_array_append_new(addresses, address[0] != '\0' ? json_string(address) : json_null()));
     }

@@ -31,9 +31,8 @@ static void outbox_put(void *context, uint32_t to, struct slice frame) {
 /* Frames that a full queue or a dead link refuses are dropped: the protocol retries. */
 static void send_to(struct node *node, uint32_t to, struct slice frame) {
     enum transport_haste haste = frame_is_bulky(frame_type_of(frame)) ? TRANSPORT_BULK : TRANSPORT_URGENT;
-    uint32_t members = node->config->genesis.members;
-    if (to >= members) {
-        transport_broadcast(node->transport, members, haste, frame);
+    if (to == REPLICA_EVERYONE) {
+        transport_broadcast(node->transport, node_link_roster(node)->members, haste, frame);
         return;
     }
     enum status status = transport_send(node->transport, to, haste, frame);

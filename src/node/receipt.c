@@ -45,7 +45,7 @@ static enum status receipt_find_batch(struct node *node, const struct http_entry
                                       struct writer *ret_header) {
     struct tip batch = {.member = entry->member, .seq = entry->seq};
     struct slice header, body, contents;
-    if (batch.member >= node->config->genesis.members) return STATUS_UNKNOWN_MEMBER;
+    if (batch.member >= replica_roster(node->replica)->members) return STATUS_UNKNOWN_MEMBER;
     TRY(ledger_read_lane(node->ledger, batch.member, batch.seq, &batch.hash));
     TRY(ledger_read_batch(node->ledger, &batch.hash, &header, &body, &contents));
     if (entry->is_header) writer_put(ret_header, header.data, header.bytes);

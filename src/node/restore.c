@@ -154,7 +154,7 @@ static void *restore_take_region(size_t bytes) {
     if (region == NULL)
         node_log(
             LOG_ERROR,
-            "can't reserve %zu GiB of address space (mostly never used) for the group's budget: raise the limit (ulimit -v)",
+            "can't reserve %zu GiB of address space (mostly never used) for the group's budget and places: raise the limit (ulimit -v)",
             bytes >> 30);
     return region;
 }

@@ -21,7 +21,7 @@ static void tell_status(struct node *node) {
     replica_status(node->replica, &status);
     replica_reach(node->replica, &reach);
     if (roster_has(replica_roster(node->replica), node->config->member)) others--;
-    for (uint32_t m = 0; m < node->config->genesis.members; m++) {
+    for (uint32_t m = 0; m < node_link_roster(node)->members; m++) {
         if (m != node->config->member) links += transport_link_up(node->transport, m);
     }
     notify_status("%s: height %" PRIu64 ", certified %" PRIu64 ", %s, %" PRIu32 " of %" PRIu32 " links up%s%s",

@@ -9,7 +9,7 @@
 #include "base/num.h"
 
 void monitor_init(struct monitor *monitor, uint32_t members, uint32_t self, uint64_t reach_us, uint64_t now_us) {
-    CHECK(members >= 1 && members <= MEMBERS_MAX && self < members && reach_us > 0);
+    CHECK(members >= 1 && members <= MEMBERS_MAX && reach_us > 0);
     *monitor = (struct monitor){.members = members,
                                 .self = self,
                                 .base = THRESHOLD_DEFAULT,
@@ -84,6 +84,11 @@ static void look_round(struct monitor *monitor) {
             monitor->next_us = num_min_u64(monitor->next_us, monitor->due_us[m]);
         }
     }
+}
+
+void monitor_widen(struct monitor *monitor, uint32_t members) {
+    CHECK(members <= MEMBERS_MAX);
+    while (monitor->members < members) member_set_add(&monitor->absent, monitor->members++);
 }
 
 void monitor_set_group(struct monitor *monitor, const struct member_set *absent, struct threshold base,

@@ -49,9 +49,11 @@ struct monitor {
     uint64_t next_us; /* capped clock: no timeout before this */
 };
 
-/* Starts connected, with no vacant places and THRESHOLD_DEFAULT. Checks that `members` is 1 .. MEMBERS_MAX, `self` is
- * below it and `reach_us` is not 0. */
+/* Starts connected, with no vacant places and THRESHOLD_DEFAULT. Checks that `members` is 1 .. MEMBERS_MAX and
+ * `reach_us` is not 0. */
 void monitor_init(struct monitor *monitor, uint32_t members, uint32_t self, uint64_t reach_us, uint64_t now_us);
+/* Adds vacant places, up to `members`. */
+void monitor_widen(struct monitor *monitor, uint32_t members);
 /* Sets the vacant places and the group's threshold. A new member gets the same grace period as after a start. */
 void monitor_set_group(struct monitor *monitor, const struct member_set *absent, struct threshold base,
                        uint64_t now_us);

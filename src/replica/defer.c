@@ -46,7 +46,7 @@ void replica_defer_event(struct replica *r, enum replica_event_kind kind) {
 }
 
 void replica_on_early_votes(struct replica *r, uint32_t member, bool are_understood) {
-    if (member < r->members) r->known[member].understands_early_votes = are_understood;
+    if (member < MEMBERS_MAX) r->known[member].understands_early_votes = are_understood;
 }
 
 /* Its rules are forgotten when its place changes hands. */

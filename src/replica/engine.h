@@ -23,6 +23,6 @@ struct replica_engine {
 extern const struct replica_engine native_engine, external_engine;
 
 /* Size of the external engine's state; 0 for a group that has none. */
-size_t external_bytes(const struct genesis *genesis);
+size_t external_bytes(const struct genesis *genesis, uint32_t places);
 
 #endif

@@ -32,6 +32,7 @@ void replica_take_roster(struct replica *r, const struct roster *roster) {
     r->heads = roster_heads(&r->roster);
     r->quorum = quorum_size(r->heads, r->roster.threshold);
     r->signer = replica_secret_in(r, &r->roster);
+    r->lanes.places = roster->members;
     r->lanes.spares_first_release = roster->rules == RULES_FIRST;
 }
 
@@ -184,9 +185,10 @@ void replica_end_epoch(struct replica *r, const struct queued_block *last, bool 
         return;
     }
     drop_queue(r);
+    MUST(replica_make_places(r, next->members));
     r->previous = r->roster;
     replica_take_roster(r, next);
-    monitor_set_group(&r->monitor, &r->roster.absent, r->roster.threshold, r->now.mono_us);
+    replica_watch_roster(r);
     change_lanes(r);
     for (uint32_t m = 0; m < r->members; m++) r->peers[m].waits_for = 0; /* views begin again */
     look_at_memory(r, last_view);
@@ -198,6 +200,7 @@ void replica_end_epoch(struct replica *r, const struct queued_block *last, bool 
                                     .secret = replica_voter(r)};
     agreement_begin_epoch(r->agreement, r->now.mono_us, &epoch, r->recovering);
     take_signatures(r, height);
+    if (r->roster.members > r->previous.members && !r->restoring) replica_look_at_links(r);
     r->lanes_moved = true;
     r->retry = true;
     replica_event(r, &(struct replica_event){.kind = EVENT_EPOCH, .height = height});

@@ -32,6 +32,16 @@ static struct want *fetch_place_of(const struct replica *r, const struct tip *ti
     return &row[FETCH_WINDOW + r->members + (why - WANTED_BY_FINAL)];
 }
 
+void replica_move_wants(struct replica *r, struct want *wants, uint32_t members) {
+    for (uint32_t m = 0; m < r->members; m++) {
+        const struct want *old = fetch_row_of(r, m);
+        struct want *row = wants + (size_t)m * replica_want_row(members);
+        memcpy(row, old, (FETCH_WINDOW + r->members) * sizeof *old);
+        memcpy(row + FETCH_WINDOW + members, old + FETCH_WINDOW + r->members, WANT_KINDS * sizeof *old);
+    }
+    r->wants = wants;
+}
+
 static void drop_want(struct replica *r, struct want *want) {
     r->wants_by_lane[want->tip.member]--;
     *want = (struct want){0};

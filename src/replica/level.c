@@ -9,7 +9,12 @@
 static uint64_t reach_us(const struct replica *r) { return num_max_u64(MONITOR_REACH_US, 4 * r->heartbeat_us); }
 
 void replica_watch_start(struct replica *r) {
-    monitor_init(&r->monitor, r->members, r->self, reach_us(r), r->now.mono_us);
+    monitor_init(&r->monitor, r->roster.members, r->self, reach_us(r), r->now.mono_us);
+    replica_watch_roster(r);
+}
+
+void replica_watch_roster(struct replica *r) {
+    monitor_widen(&r->monitor, r->roster.members);
     monitor_set_group(&r->monitor, &r->roster.absent, r->roster.threshold, r->now.mono_us);
 }
 

@@ -239,6 +239,12 @@ static bool frame_is_blameless(enum status status) {
            status == STATUS_NOT_FOUND || status == STATUS_WRONG_EPOCH || status == STATUS_CORRUPT;
 }
 
+/* The sender may be in an epoch with more places. */
+static bool frame_may_name_new_place(const struct replica *r, uint32_t from, enum status status) {
+    return status == STATUS_UNKNOWN_MEMBER &&
+           (r->known[from].height > machine_height(r->machine) || replica_growth_is_proposed(r));
+}
+
 /* A member that has just left is heard for the handover's sake: its signature or the whole, and its
  * requests for the last blocks. */
 static bool frame_is_parting(struct replica *r, uint32_t from, struct slice bytes) {
@@ -267,7 +273,7 @@ void replica_on_frame(struct replica *r, struct replica_time now, uint32_t from,
         replica_wasted(r, from, bytes.bytes);
     if (word != 0 && is_worth_passing_on(status)) status = replica_pass_on(r, from, word, bytes);
     if (status == STATUS_BAD_SIGNATURE) replica_forged(r, from, bytes.bytes);
-    if (!frame_is_blameless(status)) {
+    if (!frame_is_blameless(status) && !frame_may_name_new_place(r, from, status)) {
         r->counters.frames_refused++;
         replica_event(
             r, &(struct replica_event){.kind = EVENT_PEER_REFUSED, .member = from, .status = status, .frame = name});

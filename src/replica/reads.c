@@ -37,7 +37,8 @@ void replica_status(const struct replica *r, struct replica_status *ret_status) 
 }
 
 void replica_lane(const struct replica *r, uint32_t member, struct replica_lane *ret_lane) {
-    CHECK(member < r->members);
+    *ret_lane = (struct replica_lane){.tip.member = member};
+    if (member >= r->members) return;
     const struct lane *lane = &r->lanes.lanes[member];
     struct cut_tip tip = lanes_tip(&r->lanes, member);
     *ret_lane = (struct replica_lane){.tip = {member, tip.seq, tip.hash},
@@ -49,8 +50,9 @@ void replica_lane(const struct replica *r, uint32_t member, struct replica_lane 
 }
 
 void replica_peer(const struct replica *r, uint32_t member, struct replica_peer *ret_peer) {
-    CHECK(member < r->members);
+    CHECK(member < MEMBERS_MAX);
     *ret_peer = r->known[member];
+    if (member >= r->members) return;
     ret_peer->proofs = r->peers[member].proofs;
     ret_peer->has_reminded = r->peers[member].recovered;
     ret_peer->is_ignored = replica_ignores(r, member);
@@ -95,7 +97,7 @@ static enum status hash_of_batch(const struct replica *r, uint32_t member, uint6
 }
 
 uint64_t replica_next_batch(const struct replica *r, uint32_t member, uint64_t seq) {
-    CHECK(member < r->members);
+    if (member >= r->members) return 0;
     const struct lane *lane = &r->lanes.lanes[member];
     uint64_t next;
     bool is_executed =

@@ -109,9 +109,9 @@ uint64_t replica_own_word(struct replica *r, uint32_t from) {
 
 /* Whether we are the first eligible relay, counting from a place selected by `word`. */
 static bool is_mine_to_carry(const struct replica *r, uint32_t from, uint32_t to, uint64_t word) {
-    uint32_t first = (uint32_t)((word + from + to) % r->members);
-    for (uint32_t i = 0; i < r->members; i++) {
-        uint32_t member = (first + i) % r->members;
+    uint32_t places = r->roster.members, first = (uint32_t)((word + from + to) % places);
+    for (uint32_t i = 0; i < places; i++) {
+        uint32_t member = (first + i) % places;
         if (member == r->self) return true;
         if (relay_carries(r, from, member, to)) return false;
     }

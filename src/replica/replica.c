@@ -9,32 +9,17 @@
 
 #define DELTA_DEFAULT_US     UINT64_C(100000)
 #define HEARTBEAT_DEFAULT_US UINT64_C(250000)
-/* One lane's hold, with slack for fragmentation. */
-#define HOLD_REGION_BYTES (2 * HELD_LANE_BYTES_MAX)
 
-static size_t replica_pool_bytes(uint32_t members) {
-    return replica_queue_bytes(members) + replica_proofs_bytes(members);
-}
-
-static size_t batches_max(uint32_t members) { return (size_t)members * LANE_OUTSTANDING_MAX; }
-
-static size_t wants_bytes(uint32_t members) {
-    return arena_rounded((size_t)members * replica_want_row(members) * sizeof(struct want)) +
-           arena_rounded(members * sizeof(uint32_t));
+static uint32_t replica_first_places(const struct replica_config *config) {
+    return (uint32_t)num_max_u64(config->genesis->members, config->self + 1);
 }
 
 size_t replica_bytes(const struct replica_config *config) {
-    uint32_t n = config->genesis->members;
-    return arena_rounded(sizeof(struct replica)) + arena_rounded(n * sizeof(struct replica_peer)) +
-           arena_rounded(n * sizeof(struct peer_state)) +
-           arena_rounded((size_t)ATTESTED_HEIGHTS * n * sizeof(struct attestation)) +
-           arena_rounded(batches_max(n) * sizeof(struct machine_batch)) + 2 * arena_rounded(sizeof(struct frame)) +
-           arena_rounded(sizeof(struct header)) + arena_rounded(sizeof(struct block)) +
-           2 * arena_rounded(FRAME_BYTES_MAX) + arena_rounded(machine_bytes(config->genesis)) +
-           arena_rounded(agreement_bytes(n)) + arena_rounded(external_bytes(config->genesis)) +
-           arena_rounded(lanes_bytes(n)) + arena_rounded(own_bytes()) + arena_rounded(ed25519_tables_bytes(n)) +
-           arena_rounded(n * sizeof(struct hold)) + n * arena_rounded(HOLD_REGION_BYTES) + wants_bytes(n) +
-           arena_rounded(replica_pool_bytes(n));
+    return arena_rounded(sizeof(struct replica)) + arena_rounded(MEMBERS_MAX * sizeof(struct replica_peer)) +
+           2 * arena_rounded(sizeof(struct frame)) + arena_rounded(sizeof(struct header)) +
+           arena_rounded(sizeof(struct block)) + 2 * arena_rounded(FRAME_BYTES_MAX) +
+           arena_rounded(machine_bytes(config->genesis)) + arena_rounded(own_bytes()) +
+           replica_places_bytes(config->genesis, replica_first_places(config));
 }
 
 static enum status read_history(void *context, uint32_t member, uint64_t seq, struct hash *ret_hash) {
@@ -103,30 +88,18 @@ static void init_agreement(struct replica *r, void *memory, size_t bytes) {
     r->agreement = agreement_init(memory, bytes, &config, &host);
 }
 
-static void init_asking(struct replica *r, struct arena *arena) {
-    uint32_t n = r->members;
-    r->wants = arena_take(arena, (size_t)n * replica_want_row(n) * sizeof(struct want));
-    r->wants_by_lane = arena_take(arena, n * sizeof(uint32_t));
-    r->wants_due_us = UINT64_MAX;
-    r->holds = arena_take(arena, n * sizeof(struct hold));
-    for (uint32_t m = 0; m < n; m++)
-        pool_init(&r->holds[m].pool, arena_take(arena, HOLD_REGION_BYTES), HOLD_REGION_BYTES);
-}
-
 struct replica *replica_init(void *memory, size_t bytes, const struct replica_config *config,
                              const struct replica_ports *ports) {
     CHECK(bytes >= replica_bytes(config));
-    uint32_t n = config->genesis->members;
-    CHECK(config->self < n);
+    uint32_t n = replica_first_places(config);
+    CHECK(n <= MEMBERS_MAX);
     struct arena arena;
     arena_init(&arena, memory, bytes);
     struct replica *r = arena_take(&arena, sizeof *r);
     r->genesis = *config->genesis;
     genesis_chain(&r->genesis, &r->chain);
     r->engine = r->genesis.engine == ENGINE_NATIVE ? &native_engine : &external_engine;
-    if (!r->engine->is_native) r->external = arena_take(&arena, external_bytes(&r->genesis));
     r->self = config->self;
-    r->members = n;
     memcpy(r->secret, config->secret, SECRET_BYTES);
     r->has_old_secret = config->old_secret != NULL;
     if (r->has_old_secret) memcpy(r->old_secret, config->old_secret, SECRET_BYTES);
@@ -138,28 +111,23 @@ struct replica *replica_init(void *memory, size_t bytes, const struct replica_co
     r->leaves_lane_alone = config->leaves_lane_alone;
     r->ports = *ports;
     r->threshold = r->genesis.threshold;
-    if (config->wants_key_tables) r->key_tables = arena_take(&arena, ed25519_tables_bytes(n));
+    replica_places_take(r, &arena, n, config->wants_key_tables);
+    lanes_init(&r->lanes, arena_take(&arena, lanes_bytes(n)), lanes_bytes(n), n, read_history, r);
     roster_of(&r->genesis, &r->previous);
     replica_take_roster(r, &r->previous);
-    r->known = arena_take(&arena, n * sizeof(struct replica_peer));
-    r->peers = arena_take(&arena, n * sizeof(struct peer_state));
-    r->attestations = arena_take(&arena, (size_t)ATTESTED_HEIGHTS * n * sizeof(struct attestation));
-    r->batches = arena_take(&arena, batches_max(n) * sizeof(struct machine_batch));
+    r->known = arena_take(&arena, MEMBERS_MAX * sizeof(struct replica_peer));
     r->frame = arena_take(&arena, sizeof(struct frame));
     r->out = arena_take(&arena, sizeof(struct frame));
     r->header = arena_take(&arena, sizeof(struct header));
     r->block = arena_take(&arena, sizeof(struct block));
     r->buffer = arena_take(&arena, FRAME_BYTES_MAX);
     r->scratch = arena_take(&arena, FRAME_BYTES_MAX);
-    init_asking(r, &arena);
+    r->wants_due_us = UINT64_MAX;
     size_t size = machine_bytes(&r->genesis);
     r->machine = machine_init(arena_take(&arena, size), size, &r->genesis);
     machine_key_tables(r->machine, slice_of(r->secret, SECRET_BYTES));
     init_agreement(r, arena_take(&arena, agreement_bytes(n)), agreement_bytes(n));
-    lanes_init(&r->lanes, arena_take(&arena, lanes_bytes(n)), lanes_bytes(n), n, read_history, r);
     own_init(&r->own, arena_take(&arena, own_bytes()), own_bytes());
-    pool_init(&r->pool, arena_take(&arena, replica_pool_bytes(n)), replica_pool_bytes(n));
-    r->lanes.spares_first_release = r->roster.rules == RULES_FIRST;
     cut_init(&r->final_cut, n);
     cut_init(&r->executed_cut, n);
     r->restoring = true;
@@ -265,7 +233,7 @@ uint64_t replica_deadline_us(const struct replica *r) {
 }
 
 void replica_on_rules(struct replica *r, uint32_t member, uint32_t newest) {
-    if (member < r->members) r->known[member].rules = newest;
+    if (member < MEMBERS_MAX) r->known[member].rules = newest;
 }
 
 void replica_greet(struct replica *r, uint32_t member) {
@@ -277,10 +245,10 @@ void replica_greet(struct replica *r, uint32_t member) {
 }
 
 void replica_on_link(struct replica *r, struct replica_time now, uint32_t member, bool up) {
-    if (member >= r->members || member == r->self) return;
+    if (member >= MEMBERS_MAX || member == r->self) return;
     r->now = now;
     r->known[member].link_up = up;
-    if (r->diverged) return;
+    if (r->diverged || member >= r->members) return;
     if (up) {
         r->peers[member].heartbeat_replied_us = 0;
         replica_greet(r, member);

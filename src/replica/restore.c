@@ -102,7 +102,7 @@ static enum status restore_machine_from_snapshot(struct replica *r, struct slice
 static void resume_epoch(struct replica *r, const struct hash *block) {
     replica_take_roster(r, machine_roster(r->machine));
     if (r->roster.epoch == 0 || replica_roster_before(r, &r->previous) != STATUS_OK) r->previous = r->roster;
-    monitor_set_group(&r->monitor, &r->roster.absent, r->roster.threshold, r->now.mono_us);
+    replica_watch_roster(r);
     const struct agreement_epoch epoch = {.epoch = r->roster.epoch,
                                           .threshold = r->roster.threshold,
                                           .keyring = r->keyring,
@@ -122,6 +122,7 @@ enum status replica_restore_snapshot(struct replica *r, struct slice bytes, cons
     if (finalization.bytes > sizeof copy) return STATUS_CORRUPT;
     if (finalization.bytes > 0) finalization.data = memcpy(copy, finalization.data, finalization.bytes);
     TRY(restore_machine_from_snapshot(r, bytes, certified));
+    TRY(replica_make_places(r, machine_members(r->machine)));
     r->took_up = true;
     machine_block(r->machine, &block, &view);
     resume_epoch(r, &block);

@@ -224,7 +224,7 @@ struct replica {
     struct genesis genesis;
     struct hash chain;
     uint32_t self;
-    uint32_t members;
+    uint32_t members; /* places that there is memory for (places.c) */
     uint32_t quorum;
     uint8_t secret[SECRET_BYTES];
     uint8_t next_secret[SECRET_BYTES]; /* for an upcoming key change */
@@ -293,7 +293,7 @@ struct replica {
     uint64_t available_seq;
     uint64_t tick_batch_us; /* when the last empty batch was written, monotonic */
 
-    struct replica_peer *known; /* per member; kept compact, since every input scans it */
+    struct replica_peer *known; /* for every possible place; kept compact, since every input scans it */
     /* Per member; our own entry holds the proofs against us. */
     struct peer_state *peers;
     struct attestation *attestations; /* [height % ATTESTED_HEIGHTS * members + member] */
@@ -507,8 +507,17 @@ uint64_t replica_own_word(struct replica *r, uint32_t from);
 /* Relays it to peers that cannot hear `from`, or says what is wrong with it. */
 enum status replica_pass_on(struct replica *r, uint32_t from, uint64_t word, struct slice bytes);
 
+/* places.c */
+size_t replica_places_bytes(const struct genesis *genesis, uint32_t places);
+/* Takes from a zeroed arena of that size, and leaves the room of the agreement and the lanes. */
+void replica_places_take(struct replica *r, struct arena *arena, uint32_t places, bool wants_key_tables);
+/* Just before an epoch is begun or resumed, with no block queued. STATUS_NO_SPACE. */
+enum status replica_make_places(struct replica *r, uint32_t places);
+bool replica_growth_is_proposed(const struct replica *r);
+
 /* level.c */
 void replica_watch_start(struct replica *r);
+void replica_watch_roster(struct replica *r);
 void replica_watch_clock(struct replica *r, uint32_t from, const struct tip *tip, uint64_t dated_us);
 void replica_watch_heard(struct replica *r, uint32_t from);
 /* With each heartbeat: updates r->taken_us. */
@@ -553,6 +562,8 @@ void replica_want_final(struct replica *r, const struct tip *entry);
 void replica_want_notarized(struct replica *r, const struct tip *entry);
 void replica_goal_came(struct replica *r, const struct header *header, const struct hash *hash, enum status offered);
 uint32_t replica_want_row(uint32_t members);
+/* To a zeroed table for more members than r->members. */
+void replica_move_wants(struct replica *r, struct want *wants, uint32_t members);
 void replica_want(struct replica *r, const struct tip *tip, uint32_t why, uint64_t delay_us);
 void replica_want_lane(struct replica *r, uint32_t member, uint64_t seq, uint64_t delay_us);
 /* Fetches `tip` by hash and its predecessors by seq. */

@@ -3,7 +3,8 @@
  *
  * The cycle is threshold 7/10, the genesis threshold, then a key replacement. With --topics, every third
  * seed changes the budget instead of the first threshold. With --vacant, each cycle also adds a
- * member at the first vacant place and later removes one. A newcomer has an empty disk and a fresh key. Liars keep
+ * member at the first vacant place and later removes one; with --grow, all newcomers come first and stay.
+ * A newcomer has an empty disk and a fresh key. Liars keep
  * their places, and all but the improviser their keys. */
 #include <stdio.h>
 #include <stdlib.h>
@@ -23,7 +24,9 @@ static const enum change moving_members[] = {CHANGE_THRESHOLD, CHANGE_ADD, CHANG
                                              CHANGE_REMOVE};
 enum { FIXED = 3, MOVING = 5 };
 
-static uint64_t cycle_of(const struct sim *sim) { return sim->config.vacant == 0 ? FIXED : MOVING; }
+static uint64_t cycle_of(const struct sim *sim) {
+    return sim->config.vacant == 0 || sim->config.grows ? FIXED : MOVING;
+}
 
 /* Rotates over honest members. */
 static uint32_t member_of_change(const struct sim *sim, uint64_t epoch) {
@@ -51,11 +54,13 @@ static struct reconfigure epochs_planned(const struct sim *sim) {
     const struct sim_epoch *now = sim->epochs[epoch];
     uint64_t place = epoch % cycle_of(sim);
     struct reconfigure change = {.epoch = epoch,
-                                 .change = sim->config.vacant == 0 ? fixed_members[place] : moving_members[place]};
+                                 .change = cycle_of(sim) == FIXED ? fixed_members[place] : moving_members[place]};
     uint8_t secret[SECRET_BYTES];
     if (epoch == 0 && sim->config.upgrades)
         return (struct reconfigure){.change = CHANGE_RULES, .rules = RULES_NEWEST};
-    if (place == 0 && sim->config.has_topics && sim->config.seed % 3 == 0)
+    bool is_growing = sim->config.grows && now->heads < sim->config.members;
+    if (is_growing) change.change = CHANGE_ADD;
+    if (!is_growing && place == 0 && sim->config.has_topics && sim->config.seed % 3 == 0)
         return (struct reconfigure){
             .epoch = epoch, .change = CHANGE_BUDGET, .budget = STATE_BYTES_MIN * (3 - epoch / cycle_of(sim) % 2)};
     if (change.change == CHANGE_THRESHOLD) {

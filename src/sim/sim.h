@@ -85,6 +85,7 @@ struct sim_config {
     bool has_topics;      /* members also report in topics, vote on them, and attach contents */
     bool prunes;          /* every other member forgets which batches it executed, as after pruning */
     bool is_external;     /* a stand-in for CometBFT orders the blocks */
+    bool grows;           /* the genesis lacks the vacant places, and the first `changes` fill them all */
     bool upgrades;        /* the first of the `changes` is to the newest rules */
     uint64_t run_us;      /* sim_run stops at this time */
     uint64_t heights;     /* or at this height; 0: any */

@@ -94,8 +94,8 @@ static void make_genesis(struct sim *sim) {
     snprintf(genesis->name, sizeof genesis->name, "simulated");
     genesis->created_us = SIM_EPOCH_US;
     genesis->threshold = sim->config.threshold;
-    genesis->members = sim->config.members;
-    genesis->vacant = sim->config.vacant;
+    genesis->vacant = sim->config.grows ? 0 : sim->config.vacant;
+    genesis->members = sim->config.members - sim->config.vacant + genesis->vacant;
     genesis->state_bytes_max = STATE_BYTES_MIN;
     genesis->rules = sim->config.rules;
     genesis->engine = sim->config.is_external ? ENGINE_COMETBFT : ENGINE_NATIVE;
@@ -184,8 +184,10 @@ struct sim *sim_open(const struct sim_config *config, const struct sim_disk *dis
     world_take_memory(sim);
     sim_epochs_open(sim);
     make_genesis(sim);
-    sim->replica_config = (struct replica_config){
-        .genesis = &sim->genesis, .secret = sim->secrets[0], .delta_us = sim_delta_us(config->network)};
+    sim->replica_config = (struct replica_config){.genesis = &sim->genesis,
+                                                  .self = config->members - 1,
+                                                  .secret = sim->secrets[0],
+                                                  .delta_us = sim_delta_us(config->network)};
     sim->replica_bytes = replica_bytes(&sim->replica_config);
     sim->bodies = config->members;
     for (uint32_t i = 0; i < config->members; i++) sim_body_open(sim, i, i);

@@ -100,6 +100,10 @@ uint32_t collusion_cluster(const struct collusion *collusion, uint32_t member) {
 
 void collusion_forget(struct collusion *collusion, uint32_t member) { pairs_forget(&collusion->pairs, member); }
 
+void collusion_widen(struct collusion *collusion, void *memory, uint32_t members) {
+    pairs_widen(&collusion->pairs, memory, members);
+}
+
 void collusion_resize(struct collusion *collusion, uint32_t heads) { pairs_resize(&collusion->pairs, heads); }
 
 OUTLET_COVERS(struct collusion, sizeof(struct pairs) + 8);

@@ -36,6 +36,8 @@ void collusion_init(struct collusion *collusion, void *zeroed_memory, uint32_t m
 void collusion_forget(struct collusion *collusion, uint32_t member);
 /* Sets the number of occupied places; initially all are. */
 void collusion_resize(struct collusion *collusion, uint32_t heads);
+/* Moves to zeroed memory for more places, which start empty. */
+void collusion_widen(struct collusion *collusion, void *memory, uint32_t members);
 /* O(1) per report; all pairs are evaluated every 64 panels (standing/pairs.h). */
 void collusion_on_panel(struct collusion *collusion, const struct sealed_panel *sealed);
 /* S/h with 16 fractional bits, at most 5/4. O(1). */

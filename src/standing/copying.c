@@ -25,6 +25,11 @@ void copying_forget(struct copying_detector *copying, uint32_t member) {
     copying->sum[member] = 0;
 }
 
+void copying_widen(struct copying_detector *copying, void *memory, uint32_t members) {
+    copying->sum = memcpy(memory, copying->sum, copying->members * sizeof(int32_t));
+    copying->members = members;
+}
+
 void copying_resize(struct copying_detector *copying, uint32_t heads) {
     CHECK(heads >= 1 && heads <= copying->members);
     copying->heads = heads;

@@ -43,6 +43,8 @@ void copying_init(struct copying_detector *copying, void *zeroed_memory, uint32_
 void copying_forget(struct copying_detector *copying, uint32_t member);
 /* Sets the number of occupied places; initially all are. */
 void copying_resize(struct copying_detector *copying, uint32_t heads);
+/* Moves to zeroed memory for more places, which start empty. */
+void copying_widen(struct copying_detector *copying, void *memory, uint32_t members);
 /* Skips panels with fewer than 4 reports, too few for a base rate. O(k + reports) per report. */
 void copying_on_panel(struct copying_detector *copying, const struct sealed_panel *sealed);
 /* S/h with 16 fractional bits, at most 5/4. O(1). */

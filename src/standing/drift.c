@@ -1,6 +1,7 @@
 #include "standing/drift.h"
 
 #include "base/check.h"
+#include "base/rows.h"
 #include "standing/cusum.h"
 #include "standing/residual.h"
 
@@ -38,6 +39,12 @@ void drift_init(struct drift *drift, void *memory, uint32_t members) {
 
 /* Streams per member: two sides at two scales for each hypothesis, and one fewer for the outcome. */
 static uint32_t drift_streams_of(const struct drift *drift) { return SUMS * drift->frames - 1; }
+
+void drift_widen(struct drift *drift, void *memory, uint32_t members) {
+    drift->streams =
+        rows_widen(memory, drift->streams, (size_t)drift->frames * STREAMS, drift->members, members, sizeof(int32_t));
+    drift->members = members;
+}
 
 void drift_resize(struct drift *drift, uint32_t heads) {
     CHECK(heads >= 1 && heads <= drift->members);

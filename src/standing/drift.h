@@ -51,6 +51,8 @@ void drift_init(struct drift *drift, void *memory, uint32_t members);
 void drift_forget(struct drift *drift, uint32_t member);
 /* Sets the number of occupied places; initially all are. */
 void drift_resize(struct drift *drift, uint32_t heads);
+/* Moves to zeroed memory for more places, which start empty. */
+void drift_widen(struct drift *drift, void *memory, uint32_t members);
 /* O(k) per report, about 20 ns per frame, plus two medians per frame every GROUP_INTERVAL panels. */
 void drift_on_panel(struct drift *drift, const struct sealed_panel *sealed);
 /* The largest S/h of the member, 16 fractional bits, at most 5/4. O(k). */

@@ -1,6 +1,7 @@
 #include "standing/omission.h"
 
 #include "base/check.h"
+#include "base/rows.h"
 #include "standing/cusum.h"
 
 enum {
@@ -21,6 +22,13 @@ void omission_init(struct omission *omission, void *memory, uint32_t members) {
 void omission_forget(struct omission *omission, uint32_t member) {
     CHECK(member < omission->members);
     omission->sum[member] = omission->share[member] = omission->count[member] = 0;
+}
+
+void omission_widen(struct omission *omission, void *memory, uint32_t members) {
+    omission->sum = rows_widen(memory, omission->sum, 3, omission->members, members, sizeof(int32_t));
+    omission->share = omission->sum + members;
+    omission->count = omission->share + members;
+    omission->members = members;
 }
 
 void omission_resize(struct omission *omission, uint32_t heads) {

@@ -38,6 +38,8 @@ void omission_init(struct omission *omission, void *memory, uint32_t members);
 void omission_forget(struct omission *omission, uint32_t member);
 /* Sets the number of occupied places; initially all are. */
 void omission_resize(struct omission *omission, uint32_t heads);
+/* Moves to zeroed memory for more places, which start empty. */
+void omission_widen(struct omission *omission, void *memory, uint32_t members);
 /* O(n), plus every GROUP_INTERVAL panels a median. */
 void omission_on_panel(struct omission *omission, const struct sealed_panel *sealed);
 /* S/h of the member, 16 fractional bits, at most 5/4. O(1). */

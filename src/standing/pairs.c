@@ -88,6 +88,28 @@ void pairs_init(struct pairs *pairs, void *zeroed_memory, uint32_t members, uint
     pairs_resize(pairs, members);
 }
 
+/* Every table is by member or triangular, so the new places only lengthen it. */
+void pairs_widen(struct pairs *pairs, void *memory, uint32_t members) {
+    const struct pairs old = *pairs;
+    size_t n = old.members, triangle_bytes = pairs_triangle_size(old.members) * sizeof(int32_t);
+    pairs_init(pairs, memory, members, old.own);
+    pairs_resize(pairs, old.heads);
+    pairs->panels = old.panels;
+    pairs->limit = old.limit;
+    memcpy(pairs->mean, old.mean, n * PAIRS_SLOTS * sizeof *old.mean);
+    memcpy(pairs->count, old.count, n * PAIRS_SLOTS);
+    memcpy(pairs->value, old.value, n * PAIRS_BLOCK * sizeof *old.value);
+    memcpy(pairs->present, old.present, n * sizeof *old.present);
+    memcpy(pairs->surprise, old.surprise, n * sizeof *old.surprise);
+    memcpy(pairs->cluster, old.cluster, n * sizeof *old.cluster);
+    for (uint32_t s = 0; s < PAIRS_SCALES; s++) {
+        struct pairs_scale scale = old.scale[s];
+        scale.product = memcpy(pairs->scale[s].product, scale.product, triangle_bytes);
+        scale.common = memcpy(pairs->scale[s].common, scale.common, triangle_bytes);
+        pairs->scale[s] = scale;
+    }
+}
+
 /* Subtracts the mean of the earlier values. The first values weigh more, by powers of two, so a constant input causes
  * no start-up transient. */
 static int32_t pairs_centre(struct pairs *pairs, uint32_t at, int32_t value) {

@@ -89,6 +89,8 @@ void pairs_init(struct pairs *pairs, void *zeroed_memory, uint32_t members, uint
 void pairs_forget(struct pairs *pairs, uint32_t member);
 /* Sets the number of occupied places; initially all are. */
 void pairs_resize(struct pairs *pairs, uint32_t heads);
+/* Moves to zeroed memory for more places, which start empty. */
+void pairs_widen(struct pairs *pairs, void *memory, uint32_t members);
 
 /* Adds a value to the current panel, at most once per member. |value| <= limit <= PAIRS_VALUE_MAX, and it is clamped
  * to the limit again after centring. slot < PAIRS_SLOTS. */

@@ -1,6 +1,7 @@
 #include "standing/sign.h"
 
 #include "base/check.h"
+#include "base/rows.h"
 #include "standing/cusum.h"
 #include "standing/residual.h"
 
@@ -36,6 +37,12 @@ void sign_forget(struct sign *sign, uint32_t member) {
     CHECK(member < sign->members);
     for (uint32_t f = 0; f < sign->frames; f++)
         for (uint32_t s = 0; s < SIDES; s++) sum_of(sign, f, (enum side)s)[member] = 0;
+}
+
+void sign_widen(struct sign *sign, void *memory, uint32_t members) {
+    sign->sums =
+        rows_widen(memory, sign->sums, (size_t)sign->frames * SIDES, sign->members, members, sizeof(int32_t));
+    sign->members = members;
 }
 
 void sign_resize(struct sign *sign, uint32_t heads) {

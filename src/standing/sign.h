@@ -45,6 +45,8 @@ void sign_init(struct sign *sign, void *memory, uint32_t members);
 void sign_forget(struct sign *sign, uint32_t member);
 /* Sets the number of occupied places; initially all are. */
 void sign_resize(struct sign *sign, uint32_t heads);
+/* Moves to zeroed memory for more places, which start empty. */
+void sign_widen(struct sign *sign, void *memory, uint32_t members);
 /* O(k) per report. */
 void sign_on_panel(struct sign *sign, const struct sealed_panel *sealed);
 /* The largest S/h of the member, 16 fractional bits, at most 5/4. O(k). */

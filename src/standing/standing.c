@@ -66,6 +66,7 @@ struct detector_row {
     uint32_t (*ratio)(const struct family_detectors *family, uint32_t member, bool enhanced);
     void (*forget)(struct family_detectors *family, uint32_t member);
     void (*resize)(struct family_detectors *family, uint32_t heads);
+    void (*widen)(struct family_detectors *family, void *memory, uint32_t members);
     void (*save)(const struct family_detectors *family, struct outlet *outlet);
     enum status (*load)(struct family_detectors *family, struct reader *reader);
 };
@@ -82,6 +83,9 @@ struct detector_row {
     }                                                                                                                \
     static void forget_##x(struct family_detectors *family, uint32_t member) { x##_forget(&family->x, member); }     \
     static void resize_##x(struct family_detectors *family, uint32_t heads) { x##_resize(&family->x, heads); }       \
+    static void widen_##x(struct family_detectors *family, void *memory, uint32_t members) {                         \
+        x##_widen(&family->x, memory, members);                                                                      \
+    }                                                                                                                \
     static void save_##x(const struct family_detectors *family, struct outlet *outlet) {                             \
         x##_save(&family->x, outlet);                                                                                \
     }                                                                                                                \
@@ -97,7 +101,7 @@ DETECTOR(omission)
 #undef DETECTOR
 
 #define ROW(x)                                                                                                       \
-    { #x, x##_bytes, init_##x, on_panel_##x, ratio_##x, forget_##x, resize_##x, save_##x, load_##x }
+    { #x, x##_bytes, init_##x, on_panel_##x, ratio_##x, forget_##x, resize_##x, widen_##x, save_##x, load_##x }
 static const struct detector_row detectors[DETECTORS] = {
     [DETECTOR_DRIFT] = ROW(drift),   [DETECTOR_SIGN] = ROW(sign),       [DETECTOR_COLLUSION] = ROW(collusion),
     [DETECTOR_TIMING] = ROW(timing), [DETECTOR_COPYING] = ROW(copying), [DETECTOR_OMISSION] = ROW(omission),
@@ -140,6 +144,20 @@ struct standing *standing_init(void *zeroed_memory, size_t bytes, uint32_t membe
     standing->heads = members;
     for (uint32_t i = 0; i < members; i++) standing->weights[i] = (uint32_t)STANDING_ONE;
     return standing;
+}
+
+size_t standing_places_bytes(uint32_t members) { return STANDING_FAMILIES_MAX * family_bytes(members); }
+
+void standing_widen(struct standing *standing, void *zeroed_memory, uint32_t members) {
+    CHECK(members > standing->members && members <= MEMBERS_MAX);
+    for (uint32_t f = 0; f < STANDING_FAMILIES_MAX; f++) {
+        uint8_t *memory = standing->memory[f] = (uint8_t *)zeroed_memory + f * family_bytes(members);
+        for (uint32_t d = 0; d < DETECTORS && standing->family[f].open; d++) {
+            detectors[d].widen(&standing->family[f], memory, members);
+            memory += arena_rounded(detectors[d].bytes(members));
+        }
+    }
+    while (standing->members < members) standing->member[standing->members++].is_absent = true;
 }
 
 uint32_t standing_members(const struct standing *standing) { return standing->members; }

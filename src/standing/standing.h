@@ -79,6 +79,9 @@ size_t standing_bytes(uint32_t members);
 /* `zeroed_memory` is zeroed, aligned to 16 bytes, of at least standing_bytes(members) (checked), and must outlive the
  * result. No place is vacant, and everybody starts at full weight. */
 struct standing *standing_init(void *zeroed_memory, size_t bytes, uint32_t members);
+/* Adds vacant places, up to `members`. The detectors move to zeroed memory of standing_places_bytes. */
+size_t standing_places_bytes(uint32_t members);
+void standing_widen(struct standing *standing, void *zeroed_memory, uint32_t members);
 /* Places. */
 uint32_t standing_members(const struct standing *standing);
 

@@ -43,6 +43,10 @@ uint32_t timing_ratio(const struct timing *timing, uint32_t member, bool enhance
 
 void timing_forget(struct timing *timing, uint32_t member) { pairs_forget(&timing->pairs, member); }
 
+void timing_widen(struct timing *timing, void *memory, uint32_t members) {
+    pairs_widen(&timing->pairs, memory, members);
+}
+
 void timing_resize(struct timing *timing, uint32_t heads) { pairs_resize(&timing->pairs, heads); }
 
 OUTLET_COVERS(struct timing, sizeof(struct pairs));

@@ -30,6 +30,8 @@ void timing_init(struct timing *timing, void *zeroed_memory, uint32_t members);
 void timing_forget(struct timing *timing, uint32_t member);
 /* Sets the number of occupied places; initially all are. */
 void timing_resize(struct timing *timing, uint32_t heads);
+/* Moves to zeroed memory for more places, which start empty. */
+void timing_widen(struct timing *timing, void *memory, uint32_t members);
 /* Skips panels with fewer than 3 reports. O(reports) comparisons per report; all pairs are evaluated every 64 panels
  * (standing/pairs.h). */
 void timing_on_panel(struct timing *timing, const struct sealed_panel *sealed);

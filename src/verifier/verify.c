@@ -117,7 +117,7 @@ static enum status step_members(struct inquiry *inquiry) {
     struct verify_result *result = &inquiry->result;
     struct merkle_frontier frontier;
     struct hash hash;
-    if (certificate->members != inquiry->genesis->members) return STATUS_CONFLICT;
+    if (certificate->members != result->roster.members) return STATUS_CONFLICT;
     merkle_frontier_init(&frontier);
     for (uint32_t i = 0; i < certificate->members; i++) {
         struct record_member member;
@@ -172,7 +172,7 @@ static enum status check_calibration(struct inquiry *inquiry) {
     struct verify_result *result = &inquiry->result;
     struct hash leaf;
     if (certificate->questions != 0) return STATUS_CONFLICT;
-    if (result->calibration.members != inquiry->genesis->members) return STATUS_CONFLICT;
+    if (!roster_places_follow(&result->roster, result->calibration.members)) return STATUS_CONFLICT;
     if (result->calibration.height > result->checkpoint.height) return STATUS_CONFLICT;
     merkle_leaf(certificate->belief, &leaf);
     return merkle_inclusion_check(&leaf, certificate->index, result->checkpoint.size, certificate->proof,

@@ -109,7 +109,7 @@ enum status handover_verify(const struct handover *handover, const struct hash *
     TRY(record_state_read(handover->state, &state));
     TRY(roster_read(handover->roster, &next));
     bool fits = state.height == handover->checkpoint.height && next.height == state.height &&
-                next.epoch == roster->epoch + 1 && next.members == roster->members;
+                next.epoch == roster->epoch + 1 && roster_places_follow(&next, roster->members);
     if (!fits) return STATUS_CONFLICT;
     *ret_next = next;
     return STATUS_OK;

@@ -45,6 +45,19 @@ struct keyring roster_keyring(const struct roster *roster) {
 
 /* Changes. */
 
+bool roster_can_grow(const struct roster *roster) {
+    return roster->rules >= RULES_GROWTH && roster_heads(roster) == roster->members && roster->members < MEMBERS_MAX;
+}
+
+bool roster_places_follow(const struct roster *roster, uint32_t before) {
+    return roster->members == before || (roster->members > before && roster->rules >= RULES_GROWTH);
+}
+
+static void roster_grow(struct roster *roster) {
+    uint32_t places = 2 * roster->members < MEMBERS_MAX ? 2 * roster->members : MEMBERS_MAX;
+    while (roster->members < places) member_set_add(&roster->absent, roster->members++);
+}
+
 static enum status check_distinct(const struct roster *roster, const struct reconfigure *change) {
     for (uint32_t m = 0; m < roster->members; m++) {
         if (!roster_has(roster, m)) continue;
@@ -55,6 +68,8 @@ static enum status check_distinct(const struct roster *roster, const struct reco
 }
 
 static enum status check_place(const struct roster *roster, const struct reconfigure *change) {
+    if (change->change == CHANGE_ADD && change->member == roster->members && roster_can_grow(roster))
+        return STATUS_OK;
     if (change->member >= roster->members) return STATUS_UNKNOWN_MEMBER;
     bool is_taken = roster_has(roster, change->member);
     if (change->change == CHANGE_ADD) return is_taken ? STATUS_CONFLICT : STATUS_OK;
@@ -83,6 +98,7 @@ void roster_apply(struct roster *roster, const struct reconfigure *change, uint6
     uint32_t m = change->member;
     switch (change->change) {
     case CHANGE_ADD:
+        if (m == roster->members) roster_grow(roster);
         member_set_remove(&roster->absent, m);
         put_name(roster->names[m], change->name);
         memcpy(roster->keys[m], change->key, KEY_BYTES);

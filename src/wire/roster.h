@@ -1,5 +1,5 @@
 /* Roster: an epoch's members, and changes to them (docs/protocol.md 8). Members are identified by place;
- * places are numbered as in the genesis, and a place may be vacant.
+ * places are numbered as in the genesis, and a place may be vacant. From RULES_GROWTH on, more can follow those.
  *
  * Its record is a leaf of the log, in the block that ends the epoch before:
  *     [20, epoch, height, [numerator, denominator], places, [[place, name, key] ...]]
@@ -29,12 +29,16 @@ void roster_of(const struct genesis *genesis, struct roster *ret_roster);
 /* The member count. */
 uint32_t roster_heads(const struct roster *roster);
 bool roster_has(const struct roster *roster, uint32_t member);
+/* Whether a member can be added at place `members`, which doubles the places, up to MEMBERS_MAX. */
+bool roster_can_grow(const struct roster *roster);
+/* Whether a later roster of the group can have this one's places, if an earlier one has `before`. */
+bool roster_places_follow(const struct roster *roster, uint32_t before);
 /* Borrows the keys from `roster`. */
 struct keyring roster_keyring(const struct roster *roster);
 
 /* Whether the change can be made to this roster:
  *     STATUS_WRONG_EPOCH     it names another epoch
- *     STATUS_UNKNOWN_MEMBER  the place does not exist or is vacant
+ *     STATUS_UNKNOWN_MEMBER  the place is vacant, or does not exist and can't be added
  *     STATUS_CONFLICT        it adds a member at an occupied place
  *     STATUS_DUPLICATE       the name or the key is another member's, or nothing changes
  *     STATUS_STALE           the group already uses newer rules

@@ -38,5 +38,5 @@ enum status roster_file_read(struct slice text, const struct genesis *genesis, s
     if (!hash_equal(&chain, &expected)) return STATUS_WRONG_CHAIN;
     TRY(roster_file_take_roster(&text, ret_roster));
     if (text.bytes > 0) return STATUS_BAD_FORMAT;
-    return ret_roster->members == genesis->members ? STATUS_OK : STATUS_CONFLICT;
+    return roster_places_follow(ret_roster, genesis->members) ? STATUS_OK : STATUS_CONFLICT;
 }

@@ -29,6 +29,7 @@ foreach name, arguments : {
   'exchange': [],
   'feed': [],
   'fit': [],
+  'growth': [],
   'meaning': [],
   'feed_order': [],
   'sources': [],

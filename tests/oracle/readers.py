@@ -191,6 +191,10 @@ class Roster:
     def __init__(self, epoch, height, threshold, places, rules=1):
         self.epoch, self.height, self.threshold, self.places, self.rules = epoch, height, threshold, places, rules
         self.members = [member for member in places if member]
+
+    def may_follow(self, places: int) -> bool:
+        """From rules 5 on, a group can get more places."""
+        return len(self.places) == places or (len(self.places) > places and self.rules >= 5)
         for field in (0, 1):
             demand(len({member[field] for member in self.members}) == len(self.members), "somebody is a member twice")
 
@@ -249,7 +253,7 @@ def read_handover(record, before, chain):
     state = cbor.decode(state_bytes)
     after = read_roster(roster_bytes)
     demand(state[0] == 13 and state[1] == height == after.height, "the same height")
-    demand(after.epoch == epoch + 1 and len(after.places) == len(before.places), "the next epoch, of as many places")
+    demand(after.epoch == epoch + 1 and after.may_follow(len(before.places)), "the next epoch, of as many places")
     return after
 
 
@@ -276,7 +280,7 @@ def read_roster_file(text, genesis):
     match = re.fullmatch(r"credimus/roster/1\nchain (\S+)\nroster (\S+)\n", text)
     demand(match and base64.b64decode(match[1], validate=True) == genesis["chain"], "a roster of this group")
     roster = read_roster(base64.b64decode(match[2], validate=True))
-    demand(len(roster.places) == len(genesis["places"]), "as many places")
+    demand(roster.may_follow(len(genesis["places"])), "as many places")
     return roster
 
 

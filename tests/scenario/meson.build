@@ -72,6 +72,11 @@ test('clocks step forward under the external engine', sweep, args: ['--members',
   '--topics', '--prune', '--external', '--seconds', '15', '--changes', '60', '--vacant', '1', '--faults', '10', '--seed', '274',
   '--shrink', '0'], suite: 'scenario')
 
+foreach name, arguments : {'': ['--rules', '4', '--upgrade', '--accidents', '5'], ' under the external engine': ['--external']}
+  test('a group outgrows its places twice' + name, sweep, args: ['--members', '4', '--vacant', '5', '--grow', '--changes', '60',
+    '--seconds', '15', '--topics', '--faults', '10', '--byzantine', '1', '--seeds', '2', '--shrink', '0'] + arguments, suite: 'scenario')
+endforeach
+
 # The sweep's stand-in signatures must not hide this attack.
 foreach version : ['3', '4']
   test('double signer under rules ' + version, sweep, args: ['--members', '4', '--byzantine', '1', '--attack', 'double-signer',

@@ -50,6 +50,8 @@ static json_t *supervisor_ask(struct client *client, const char *path) {
 static void supervisor_take_roster(struct roster *roster, const json_t *answer) {
     const json_t *members = json_object_get(answer, "members");
     if (reply_whole(answer, "epoch") <= (long long)roster->epoch) return;
+    if (reply_whole(answer, "places") > roster->members && reply_whole(answer, "places") <= MEMBERS_MAX)
+        roster->members = (uint32_t)reply_whole(answer, "places");
     for (uint32_t i = 0; i < roster->members; i++) (void)member_set_add(&roster->absent, i);
     for (size_t i = 0; i < json_array_size(members); i++) {
         const json_t *member = json_array_get(members, i);

@@ -11,6 +11,7 @@
 #include "cmd/group/card.h"
 #include "cmd/group/group_about.h"
 #include "cmd/options.h"
+#include "cmd/terminal/screen.h"
 #include "codec/note.h"
 
 /* A whole day's chat. */
@@ -226,7 +227,7 @@ static int group_take_addresses(struct group_saving *saving) {
     struct reply reply;
     const struct node_config *config = client_config(saving->succession.client);
     struct group_file *group = &saving->group;
-    for (uint32_t i = 0; i < group->genesis.members; i++)
+    for (uint32_t i = 0; i < group->roster.members; i++)
         if (roster_has(&group->roster, i)) memcpy(group->addresses[i], config->peers[i], CONFIG_ADDRESS_BYTES);
     int code = client_get(saving->succession.client, "/v1/status", &reply);
     if (code != COMMAND_DONE) return code;
@@ -235,11 +236,25 @@ static int group_take_addresses(struct group_saving *saving) {
         const json_t *peer = json_array_get(peers, i);
         const char *address = reply_text(peer, "address", NULL);
         long long place = reply_whole(peer, "member");
-        if (address != NULL && place >= 0 && place < group->genesis.members && strlen(address) < CONFIG_ADDRESS_BYTES)
+        if (address != NULL && place >= 0 && place < group->roster.members && strlen(address) < CONFIG_ADDRESS_BYTES)
             (void)snprintf(group->addresses[place], CONFIG_ADDRESS_BYTES, "%s", address);
     }
     reply_free(&reply);
     return COMMAND_DONE;
+}
+
+/* A newcomer's own address is always unknown. Two members connect only if one has the other's. */
+static void group_warn_of_addresses(const struct group_file *group) {
+    uint32_t unknown = 0;
+    for (uint32_t i = 0; i < group->roster.members; i++)
+        unknown += roster_has(&group->roster, i) && group->addresses[i][0] == '\0';
+    if (unknown < 2) return;
+    (void)fprintf(stderr,
+                  "credimus group save: these members are not connected here, so the file lacks their addresses:");
+    for (uint32_t i = 0; i < group->roster.members; i++)
+        if (roster_has(&group->roster, i) && group->addresses[i][0] == '\0')
+            (void)fprintf(stderr, " %s", screen_name(group->roster.names[i]));
+    (void)fprintf(stderr, ". To reach each other, they need them under \"peers\" in config.json\n");
 }
 
 static int group_save(struct group_saving *saving) {
@@ -259,6 +274,7 @@ static int group_save(struct group_saving *saving) {
     group->roster = saving->succession.roster;
     group->handovers = saving->text;
     code = group_take_addresses(saving);
+    if (code == COMMAND_DONE) group_warn_of_addresses(group);
     if (code != COMMAND_DONE) return code;
     enum status status = group_file_write(invocation->arguments[1], group, &detail);
     if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);

@@ -183,7 +183,7 @@ static int print_checked(struct check *check) {
     } else if (check->errors == 0) {
         const struct node_config *config = &check->config;
         (void)printf("%s would start at place %u of %u (%s)\n", check->invocation->arguments[0], config->member,
-                     config->genesis.members, config_own_name(config));
+                     node_config_places(config), config_own_name(config));
         if (!option_given(check->invocation, OPTION_PEERS))
             (void)printf("to test its connections to the other members: credimus config check %s --peers\n",
                          check->invocation->arguments[0]);
@@ -280,7 +280,7 @@ static void value_of(const struct node_config *config, enum config_key key, char
 
 static void show_peers(struct shown *shown, const char *origin) {
     const struct node_config *config = shown->config;
-    for (uint32_t i = 0; i < config->genesis.members; i++) {
+    for (uint32_t i = 0; i < node_config_places(config); i++) {
         char name[32];
         (void)snprintf(name, sizeof name, "peers[%u]", i);
         show_row(shown, name, origin, config_keys[CONFIG_PEERS].needs_restart, "%s",

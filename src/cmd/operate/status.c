@@ -320,7 +320,7 @@ static void find_neighbours(const struct node_config *config, struct neighbours 
     char around[CONFIG_PATH_BYTES], path[CONFIG_PATH_BYTES], file[CONFIG_PATH_BYTES];
     take_neighbour(config, config->directory, neighbours);
     directory_around(config->directory, around);
-    for (uint32_t i = 0; i < config->genesis.members; i++)
+    for (uint32_t i = 0; i < node_config_places(config); i++)
         if (testnet_member_directory(around, i, path, sizeof path) == STATUS_OK && access(path, F_OK) == 0)
             take_neighbour(config, path, neighbours);
     DIR *directory = opendir(around);
@@ -338,7 +338,7 @@ static void status_ask_all(const struct invocation *invocation, const struct nod
     struct neighbours *neighbours = calloc(1, sizeof *neighbours);
     CHECK(neighbours != NULL);
     find_neighbours(config, neighbours);
-    for (uint32_t i = 0; i < config->genesis.members; i++) {
+    for (uint32_t i = 0; i < MEMBERS_MAX; i++) {
         const char *directory = neighbours->directories[i];
         bool is_here = directory[0] != '\0';
         /* Members added later have no name in the genesis. */
@@ -357,8 +357,8 @@ static void status_ask_all(const struct invocation *invocation, const struct nod
 }
 
 static int show_cluster(const struct invocation *invocation, const struct node_config *config) {
-    struct cluster cluster = {.rows = calloc(config->genesis.members, sizeof *cluster.rows),
-                              .witnesses = calloc(config->genesis.members, sizeof *cluster.witnesses)};
+    struct cluster cluster = {.rows = calloc(MEMBERS_MAX, sizeof *cluster.rows),
+                              .witnesses = calloc(MEMBERS_MAX, sizeof *cluster.witnesses)};
     CHECK(cluster.rows != NULL && cluster.witnesses != NULL);
     status_ask_all(invocation, config, &cluster);
     if (invocation->json) {

@@ -130,8 +130,7 @@ int last_state_of_ledger(struct last_state *state, const char *what, struct ledg
                               "Add --uncertified to use its newest state anyway, trusting this ledger alone",
                               what);
     uint64_t until = uncertified ? state->newest : certified.height;
-    if (member >= state->genesis->members || until > state->newest)
-        return last_state_refuse(state, what, until, STATUS_CORRUPT);
+    if (member >= MEMBERS_MAX || until > state->newest) return last_state_refuse(state, what, until, STATUS_CORRUPT);
     int code = last_state_make_replica(state, ledger, member, &replica);
     if (code != COMMAND_DONE) return code;
     status = last_state_replay(state, ledger, replica, until);

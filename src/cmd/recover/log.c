@@ -112,7 +112,7 @@ static uint64_t first_seq(const struct log_walk *walk, const struct tip *tip) {
 static enum status show_batches(struct log_walk *walk) {
     for (uint32_t i = 0; i < walk->block.entries_count; i++) {
         const struct tip *tip = &walk->block.entries[i];
-        if (tip->member >= walk->config.genesis.members) return STATUS_CORRUPT;
+        if (tip->member >= MEMBERS_MAX) return STATUS_CORRUPT;
         if (walk->member != MEMBERS_MAX && walk->member != tip->member) continue;
         for (uint64_t seq = first_seq(walk, tip); seq <= tip->seq; seq++) TRY(show_batch(walk, tip->member, seq));
     }
@@ -303,8 +303,7 @@ static int log_walk_ledger(struct log_walk *walk) {
     const char *name = option_text(invocation, OPTION_MEMBER, NULL);
     walk->member = MEMBERS_MAX;
     /* A number is a place here, even if a member has it as its name. */
-    if (name != NULL && options_number(name, 0, walk->config.genesis.members - 1, &walk->member) != STATUS_OK &&
-        options_place(name, &walk->config.genesis, &walk->member) != STATUS_OK)
+    if (name != NULL && options_place(name, &walk->config.genesis, &walk->member) != STATUS_OK)
         return command_misuse(invocation, OPTIONS_PLACE_REFUSAL, name);
     int code = option_number(invocation, OPTION_HEIGHT, 1, UINT64_MAX, 0, &walk->height);
     if (code != COMMAND_DONE) return code;

@@ -27,6 +27,7 @@ enum {
     OPTION_EVERY,
     OPTION_CHANGES,
     OPTION_VACANT,
+    OPTION_GROW,
     OPTION_RULES,
     OPTION_BYZANTINE,
     OPTION_ATTACK,
@@ -62,6 +63,7 @@ static const struct option_spec options[] = {
     {"every", "MS", "mean time between a member's submissions (default 1000)", 0},
     {"changes", "N", "threshold or key changes per minute (default 0)", 0},
     {"vacant", "N", "places for future members, so that --changes also adds and removes members (default 0)", 0},
+    {"grow", NULL, "the genesis lacks the --vacant places, and the first --changes add all those members", 0},
     {"rules", "N", "the version of the rules to start with (default: the newest)", 0},
     {"byzantine", "K", "how many members lie (default 0)", 0},
     {"attack", "NAME", "how they lie (default mix: a changing mixture)", 0},
@@ -228,6 +230,9 @@ static int read_config(const struct invocation *invocation, struct sim_config *r
     c->upgrades = option_given(invocation, OPTION_UPGRADE);
     if (c->upgrades && (changes == 0 || rules == RULES_NEWEST))
         return command_misuse(invocation, "--upgrade needs --changes and older --rules");
+    c->grows = option_given(invocation, OPTION_GROW);
+    if (c->grows && (changes == 0 || (rules < RULES_GROWTH && !c->upgrades)))
+        return command_misuse(invocation, "--grow needs --changes, and with older --rules also --upgrade");
     c->members = (uint32_t)(members + vacant);
     c->vacant = (uint32_t)vacant;
     c->rules = (uint32_t)rules;

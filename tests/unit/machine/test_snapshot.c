@@ -161,6 +161,67 @@ static void random_states_loaded_then_the_same_roots_ever_after(void **state) {
     print_message("\n");
 }
 
+/* Apart from what they take, places make no difference to any belief or weight. */
+static void snapshot_test_assert_same_beliefs(const struct world *one, const struct world *other) {
+    struct record_state states[2];
+    world_state(one, &states[0]);
+    world_state(other, &states[1]);
+    assert_memory_equal(states[0].questions.bytes, states[1].questions.bytes, HASH_BYTES);
+    for (uint32_t m = 0; m < machine_members(one->machine); m++)
+        assert_int_equal(machine_weight(one->machine, m), machine_weight(other->machine, m));
+}
+
+/* `roomy` has had all places from the start, and `copy` is loaded anew after each growth. */
+static void snapshot_test_grow(uint64_t seed, uint32_t founders, uint32_t heads) {
+    struct genesis genesis, roomy_genesis;
+    print_message("seed %llu\n", (unsigned long long)seed);
+    world_genesis(founders, STATE_BYTES_MIN * 256, &genesis);
+    genesis.rules = RULES_GROWTH;
+    roomy_genesis = genesis;
+    while (roomy_genesis.members < heads) roomy_genesis.members *= 2;
+    if (roomy_genesis.members > MEMBERS_MAX) roomy_genesis.members = MEMBERS_MAX;
+    roomy_genesis.vacant = roomy_genesis.members - founders;
+    struct workload *workload = workload_new(founders, seed);
+    struct world *worlds[3] = {world_new_with_interval(&genesis, workload->book, 16),
+                               world_new_with_interval(&roomy_genesis, workload->book, 16)};
+    const struct machine *machine = worlds[0]->machine;
+    workload->is_portable = true;
+    for (uint32_t loaded = founders, calm = 60; machine_heads(machine) < heads || calm > 0; calm -= calm > 0) {
+        if (calm > 0)
+            workload_next(workload, machine, &genesis);
+        else
+            workload_admit(workload, machine);
+        for (int i = 0; i < 3 && worlds[i] != NULL; i++) workload_execute(workload, worlds[i]);
+        snapshot_test_assert_same_beliefs(worlds[0], worlds[1]);
+        if (worlds[2] != NULL) snapshot_test_assert_same(worlds[0], worlds[2]);
+        if (worlds[2] != NULL)
+            assert_memory_equal(&machine->accounts, &worlds[2]->machine->accounts, sizeof machine->accounts);
+        const struct roster *next = machine_next_roster(machine);
+        if (next != NULL && (next->members > loaded || roster_heads(next) == heads))
+            calm = heads == MEMBERS_MAX ? 5 : 20;
+        if (next != NULL || machine_members(machine) == loaded) continue;
+        enum status status;
+        struct slice snapshot = world_save(worlds[0]);
+        if (worlds[2] != NULL) world_free(worlds[2]);
+        worlds[2] = world_load(worlds[0], snapshot, &status);
+        assert_int_equal(status, STATUS_OK);
+        snapshot_test_free_slice(snapshot);
+        loaded = machine_members(machine);
+    }
+    assert_int_equal(machine_members(machine), roomy_genesis.members);
+    assert_same_snapshots(worlds[0], worlds[2]);
+    for (int i = 0; i < 3; i++) world_free(worlds[i]);
+    workload_free(workload);
+}
+
+static void a_grown_group_believes_what_a_roomy_one_does(void **state) {
+    (void)state;
+    uint64_t first = number_from("SEED", 1);
+    for (uint64_t seed = first; seed < first + number_from("SEEDS", 10); seed++)
+        snapshot_test_grow(seed, 4 + (uint32_t)(seed % 3), 13);
+    snapshot_test_grow(first, 5, MEMBERS_MAX);
+}
+
 /* A state with something of everything, of a height that commits to it. */
 struct snapshot_test_sample {
     struct workload *workload;
@@ -460,6 +521,7 @@ static void much_told_then_what_is_old_is_written_once(void **state) {
 
 int main(void) {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_grown_group_believes_what_a_roomy_one_does),
         cmocka_unit_test(much_told_then_what_is_old_is_written_once),
         cmocka_unit_test(much_work_then_the_next_snapshot_comes_sooner),
         cmocka_unit_test(committed_height_then_the_record_is_that_of_the_bytes),

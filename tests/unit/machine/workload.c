@@ -204,7 +204,7 @@ static void choose_change(struct workload *w, const struct roster *roster) {
 
 static void workload_propose(struct workload *w, uint32_t member) {
     (void)member;
-    if (w->favourite.kind == ITEM_RECONFIGURE) book_item(w->book, &w->favourite);
+    if (w->favourite.kind == ITEM_RECONFIGURE && !w->is_portable) book_item(w->book, &w->favourite);
 }
 
 static void one_item(struct workload *w, const struct machine *machine, uint32_t member) {
@@ -218,7 +218,7 @@ static void one_item(struct workload *w, const struct machine *machine, uint32_t
         workload_ask(w, member);
         return;
     }
-    if (chance(w, 1, 6)) workload_answer(w, machine, member);
+    if (chance(w, 1, 6) && !w->is_portable) workload_answer(w, machine, member);
     uint32_t at = below(w, 100);
     for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
         if (at < kinds[i].share) {
@@ -272,6 +272,7 @@ static void fork_somebody(struct workload *w) {
 static void turn(struct workload *w, const struct machine *machine) {
     const struct roster *next = machine_next_roster(machine);
     book_turn(w->book, machine);
+    w->members = machine_members(machine);
     for (uint32_t m = 0; next != NULL && m < w->members; m++) {
         bool has_other_key = memcmp(next->keys[m], machine_roster(machine)->keys[m], KEY_BYTES) != 0;
         if (has_other_key || !roster_has(next, m)) w->is_sealed[m] = !roster_has(next, m);
@@ -299,7 +300,26 @@ void workload_next(struct workload *w, const struct machine *machine, const stru
         for (uint32_t i = 0; i < items; i++) one_item(w, machine, member);
         workload_seal(w, member);
     }
-    if (!w->is_sealed[w->members - 1] && chance(w, 1, 150)) fork_somebody(w);
+    if (!w->is_sealed[w->members - 1] && chance(w, 1, 150) && !w->is_portable) fork_somebody(w);
+    w->to = w->book->count;
+}
+
+void workload_admit(struct workload *w, const struct machine *machine) {
+    const struct roster *next = machine_next_roster(machine), *roster = next != NULL ? next : machine_roster(machine);
+    struct item add = {.kind = ITEM_RECONFIGURE, .reconfigure = {.epoch = roster->epoch, .change = CHANGE_ADD}};
+    uint8_t seed[ED25519_SEED_BYTES] = {(uint8_t)roster_heads(roster), 11}, secret[SECRET_BYTES];
+    char name[32];
+    w->from = w->book->count;
+    w->proofs_count = 0;
+    turn(w, machine);
+    add.reconfigure.member = roster_heads(roster);
+    snprintf(name, sizeof name, "admitted-%u", add.reconfigure.member);
+    add.reconfigure.name = slice_of_text(name);
+    ed25519_from_seed(seed, secret, add.reconfigure.key);
+    for (uint32_t m = 0; m < roster_heads(roster); m++) {
+        book_item(w->book, &add);
+        workload_seal(w, m);
+    }
     w->to = w->book->count;
 }
 

@@ -23,6 +23,7 @@ struct workload {
     struct book *book;
     uint32_t members;
     uint32_t rules;
+    bool is_portable; /* no answers, proofs or random changes: the blocks suit a machine with other places too */
     uint64_t now_us;
     uint64_t named[MEMBERS_MAX][MEMBERS_MAX]; /* the newest batch of the other that a lane refers to */
     struct workload_question questions[WORKLOAD_QUESTIONS_MAX];
@@ -44,6 +45,8 @@ struct workload *workload_new(uint32_t members, uint64_t seed);
 void workload_free(struct workload *workload);
 /* Writes the next block into the book, as it suits the state of this machine. */
 void workload_next(struct workload *workload, const struct machine *machine, const struct genesis *genesis);
+/* Instead, a block in which all members add another after the last of them. */
+void workload_admit(struct workload *workload, const struct machine *machine);
 /* Executes the block that was written last. */
 void workload_execute(const struct workload *workload, struct world *world);
 
