@@ -6,7 +6,7 @@ rooms = [
   'lane', 'agreement', 'belief', 'calibration', 'standing', 'partition', 'verifier',
   'machine', 'library',
   'replica',
-  'exchange', 'api', 'fit',
+  'exchange', 'api', 'fit', 'disk',
   'index',
   'ledger', 'transport', 'http', 'sim', 'lab', 'abci',
   'node',

@@ -422,3 +422,20 @@ tests:
             exp_annotations:
               summary: "a is rate-limiting a client"
               description: "A client is sending too many requests, or the limit is too low."
+  - name: a certificate near its end, and a member without one
+    interval: 1m
+    input_series:
+      - series: 'credimus_http_tls_expiry_seconds{instance="a", job="credimus"}'
+        values: "1210500x30"
+      - series: 'credimus_http_tls_expiry_seconds{instance="b", job="credimus"}'
+        values: "0x30"
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: CredimusCertificateExpiring
+      - eval_time: 20m
+        alertname: CredimusCertificateExpiring
+        exp_alerts:
+          - exp_labels: {severity: "warning", instance: "a", job: "credimus"}
+            exp_annotations:
+              summary: "the TLS certificate of a ends within 14 days"
+              description: "Renew it and reload the member."

@@ -190,3 +190,10 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is rate-limiting a client"
           description: A client is sending too many requests, or the limit is too low.
+      - alert: CredimusCertificateExpiring
+        expr: (credimus_http_tls_expiry_seconds > 0) - time() < 14 * 86400
+        labels:
+          severity: warning
+        annotations:
+          summary: "the TLS certificate of {{ $labels.instance }} ends within 14 days"
+          description: Renew it and reload the member.

@@ -17,7 +17,8 @@ cmd_library_sources = files(
   'operate/causes.c', 'operate/config.c', 'operate/debug.c', 'operate/reach.c', 'operate/redact.c', 'operate/start.c',
   'operate/status.c', 'operate/tar.c', 'operate/trouble.c',
   # Who may use a member's API.
-  'operate/authority.c', 'operate/tls.c', 'operate/token.c',
+  'operate/audit.c', 'operate/audit_reader.c', 'operate/authority.c', 'operate/named_tokens.c', 'operate/ownership.c',
+  'operate/tls.c', 'operate/token.c',
   # Set up and run a member's CometBFT node.
   'cometbft/home.c', 'cometbft/program.c', 'cometbft/settings.c', 'cometbft/supervisor.c',
   # Ask, tell, and read the answers.

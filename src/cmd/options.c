@@ -359,6 +359,19 @@ int option_number(const struct invocation *invocation, uint32_t option, uint64_t
                           (unsigned long long)high, text);
 }
 
+int option_time(const struct invocation *invocation, uint32_t option, uint64_t *ret_us) {
+    const char *text = option_text(invocation, option, NULL);
+    uint64_t ago_us, now_us = command_wall_us();
+    *ret_us = 0;
+    if (text == NULL || rfc3339_read(slice_of_text(text), ret_us) == STATUS_OK) return COMMAND_DONE;
+    if (options_duration(text, &ago_us) != STATUS_OK)
+        return command_misuse(invocation,
+                              "--%s takes a time like 2026-01-02T03:04:05Z, or how long ago like 2h, not \"%s\"",
+                              invocation->command->options[option].name, text);
+    *ret_us = now_us - num_min_u64(ago_us, now_us);
+    return COMMAND_DONE;
+}
+
 int option_threshold(const struct invocation *invocation, uint32_t option, struct threshold otherwise,
                      struct threshold *ret_threshold) {
     const char *text = option_text(invocation, option, NULL);

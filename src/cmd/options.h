@@ -57,6 +57,8 @@ enum status options_duration(const char *text, uint64_t *ret_us) MUST_USE;
 /* The option as a number, or `otherwise`. Returns COMMAND_DONE, or prints the error and returns COMMAND_USAGE. */
 int option_number(const struct invocation *invocation, uint32_t option, uint64_t low, uint64_t high,
                   uint64_t otherwise, uint64_t *ret_number);
+/* The option as a time, given as such or as how long ago; 0 if it is missing. As above. */
+int option_time(const struct invocation *invocation, uint32_t option, uint64_t *ret_us);
 /* The option as a threshold, or `otherwise`; as above. */
 int option_threshold(const struct invocation *invocation, uint32_t option, struct threshold otherwise,
                      struct threshold *ret_threshold);

@@ -1,60 +1,15 @@
-/* Access: who is asking, and whether they may (http/origin.h says who counts as local). */
-#include <arpa/inet.h>
+/* Access: whether a caller may have what it asks for (docs/operate/access.md; http/origin.h says who counts as local).
+ *
+ * Invariant: once a named token has ended, no request of it is handled, and no answer or event for it is begun. */
 #include <netinet/in.h>
 #include <strings.h>
 
-#include "codec/base64.h"
-#include "crypto/secret.h"
-#include "crypto/sha256.h"
+#include "codec/rfc3339.h"
 #include "http/origin.h"
 #include "http/state.h"
 
-static const char *const access_role_names[] = {[ROLE_READ] = "read", [ROLE_WRITE] = "write", [ROLE_ADMIN] = "admin"};
-
-/* Compares against every token, so that timing reveals nothing. */
-static enum role access_role_of(const struct http *http, struct slice token) {
-    enum role found = ROLE_NONE;
-    struct hash hash;
-    sha256_of(token, &hash);
-    for (unsigned role = ROLE_READ; role <= ROLE_ADMIN; role++)
-        if (crypto_equal(hash.bytes, http->tokens[role].bytes, HASH_BYTES) && http->has_token[role])
-            found = (enum role)role;
-    return found;
-}
-
-/* What follows the scheme in the Authorization header; NULL when it has another one. */
-static const char *access_credentials(const struct request *request, const char *scheme) {
-    const char *given = head_value(request, MHD_HTTP_HEADER_AUTHORIZATION);
-    return given != NULL && strncasecmp(given, scheme, strlen(scheme)) == 0 ? given + strlen(scheme) : NULL;
-}
-
-/* RFC 7617: the token is the password, under any user name. */
-static enum role access_basic_role(const struct http *http, const char *credentials) {
-    uint8_t pair[512];
-    size_t bytes;
-    if (base64_decode(slice_of_text(credentials), pair, sizeof pair, &bytes) != STATUS_OK) return ROLE_NONE;
-    const uint8_t *colon = memchr(pair, ':', bytes);
-    return colon != NULL ? access_role_of(http, slice_of(colon + 1, bytes - (size_t)(colon + 1 - pair))) : ROLE_NONE;
-}
-
-/* Basic is for TAXII and lists: a browser remembers it, and would add it to a write that another site has forged. */
-static enum role access_role(const struct request *request) {
-    bool takes_basic = request->is_taxii || (request->route != NULL && request->route->takes_basic);
-    const char *basic = takes_basic ? access_credentials(request, "Basic ") : NULL;
-    if (basic != NULL) return access_basic_role(request->http, basic);
-    const char *bearer = access_credentials(request, "Bearer ");
-    return bearer != NULL ? access_role_of(request->http, slice_of_text(bearer)) : ROLE_NONE;
-}
-
-/* NULL when it is not known. */
-static const struct sockaddr *access_address(const struct request *request) {
-    const union MHD_ConnectionInfo *info =
-        MHD_get_connection_info(request->connection, MHD_CONNECTION_INFO_CLIENT_ADDRESS);
-    return info != NULL ? info->client_addr : NULL;
-}
-
 static bool access_is_local(const struct request *request) {
-    const struct sockaddr *address = access_address(request);
+    const struct sockaddr *address = caller_address(request);
     if (address == NULL || request->is_proxied) return false;
     if (address->sa_family == AF_INET) {
         struct sockaddr_in v4;
@@ -91,7 +46,7 @@ bool access_may_be_proxied(const struct request *request) {
 static enum status access_check_stranger(const struct request *request, struct refusal *ret_refusal) {
     enum http_readers readers = request->http->readers;
     enum role needed = request->route->role;
-    if (needed == ROLE_READ && request->is_proxied)
+    if (needed <= ROLE_READ && request->is_proxied)
         return refusal_say(
             ret_refusal, STATUS_UNAUTHORIZED,
             "reading through a proxy needs a valid token, such as the one in the member's token-read file");
@@ -106,32 +61,157 @@ static enum status access_check_stranger(const struct request *request, struct r
                        "send one, or set \"reads_without_token\" to \"machine\"");
 }
 
-enum status access_check(const struct request *request, struct refusal *ret_refusal) {
-    enum role role = access_role(request), needed = request->route->role;
-    if (role >= needed) return STATUS_OK;
-    if (role == ROLE_NONE) return access_check_stranger(request, ret_refusal);
-    return refusal_say(ret_refusal, STATUS_NOT_ALLOWED, "this is the %s token, but the request needs the %s token",
-                       access_role_names[role], access_role_names[needed]);
+/* What admits a request, or why nothing does. */
+struct access_ruling {
+    bool is_for_lists; /* it may see only lists, and only these: */
+    const struct token_topics *topics;
+    enum marking marking;
+    const char *reason; /* for the audit log */
+};
+
+static enum status access_rule_on_token(const struct request *request, const struct api_token *token,
+                                        struct access_ruling *ruling, struct refusal *ret_refusal) {
+    enum token_state state = token_state_at(token, token->expires_us != 0 ? http_now(request->http).wall_us : 0);
+    enum role needed = request->route->role;
+    *ruling = (struct access_ruling){token->role == ROLE_LIST, &token->topics, token->marking,
+                                     state == TOKEN_VALID     ? "role"
+                                     : state == TOKEN_EXPIRED ? "expired token"
+                                                              : "revoked token"};
+    if (state != TOKEN_VALID)
+        return refusal_say(ret_refusal, STATUS_UNAUTHORIZED, "the token \"%s\" is %s%s", token->name,
+                           token_state_name(state),
+                           request->submission.accepted > 0 ? ", but what it has written may still count" : "");
+    if (token->role >= needed) return STATUS_OK;
+    if (request->caller.has_file)
+        return refusal_say(ret_refusal, STATUS_NOT_ALLOWED,
+                           "this is the %s token, but the request needs the %s token", role_name(token->role),
+                           role_name(needed));
+    return refusal_say(ret_refusal, STATUS_NOT_ALLOWED, "the token \"%s\" has the role %s, but the request needs %s",
+                       token->name, role_name(token->role), role_name(needed));
 }
 
-enum status access_check_rate(const struct request *request, struct refusal *ret_refusal) {
+static enum status access_rule(struct request *request, struct access_ruling *ruling, struct refusal *ret_refusal) {
+    const struct http *http = request->http;
+    if (request->route->role == ROLE_NONE) return STATUS_OK;
+    const struct api_token *token = caller_identify(request);
+    request->caller.is_watched = token != NULL && !request->caller.has_file;
+    if (token != NULL) return access_rule_on_token(request, token, ruling, ret_refusal);
+    ruling->reason = head_value(request, MHD_HTTP_HEADER_AUTHORIZATION) != NULL ? "unknown token" : "no token";
+    enum status status = access_check_stranger(request, ret_refusal);
+    if (status == STATUS_OK || request->route->role != ROLE_LIST || http->public_lists.count == 0) return status;
+    *ruling = (struct access_ruling){true, &http->public_lists, MARKING_GREEN, ruling->reason};
+    request->caller.is_watched = true;
+    return STATUS_OK;
+}
+
+static bool access_has_topic(const struct request *request, const struct access_ruling *ruling) {
+    struct machine_topic topic;
+    bool is_named = ruling->topics->count == 0;
+    for (uint32_t i = 0; i < ruling->topics->count; i++)
+        is_named |= strcmp(ruling->topics->names[i], request->topic) == 0;
+    return is_named &&
+           machine_find_topic(http_machine(request->http), slice_of_text(request->topic), &topic) == STATUS_OK &&
+           topic_is_list(&topic.record.terms) && topic.record.terms.marking <= ruling->marking;
+}
+
+/* The refusal is the same whether or not the topic exists. With a time, a certificate would be that of a subject's
+ * question, which shows reports that have not made the list. */
+static enum status access_rule_on_topic(const struct request *request, struct access_ruling *ruling,
+                                        struct refusal *ret_refusal) {
+    if (!ruling->is_for_lists || request->topic[0] == '\0') return STATUS_OK;
+    if (access_has_topic(request, ruling) && !request->rounds.has_time) return STATUS_OK;
+    if (ruling->topics == &request->http->public_lists)
+        return refusal_say(ret_refusal, STATUS_UNAUTHORIZED, "this is not a public list, so it needs a valid token");
+    ruling->reason = "topic";
+    return refusal_say(ret_refusal, STATUS_NOT_ALLOWED,
+                       "this is not among the lists that the token \"%s\" may see, by name and marking",
+                       request->caller.name);
+}
+
+static enum status access_refuse(struct request *request, const char *reason, const struct refusal *refusal) {
+    request->caller.is_watched = false;
+    caller_note_refusal(request, reason, refusal);
+    return refusal->status;
+}
+
+enum status access_check(struct request *request, struct refusal *ret_refusal) {
+    struct access_ruling ruling = {0};
+    if (access_rule(request, &ruling, ret_refusal) == STATUS_OK) return STATUS_OK;
+    return access_refuse(request, ruling.reason, ret_refusal);
+}
+
+enum status access_check_again(struct request *request, struct refusal *ret_refusal) {
+    struct access_ruling ruling = {0};
+    if (access_rule(request, &ruling, ret_refusal) == STATUS_OK &&
+        access_rule_on_topic(request, &ruling, ret_refusal) == STATUS_OK)
+        return STATUS_OK;
+    return access_refuse(request, ruling.reason, ret_refusal);
+}
+
+bool access_holds(struct request *request) {
+    struct refusal refusal;
+    if (!request->caller.is_watched || access_check_again(request, &refusal) == STATUS_OK) return true;
+    answer_withdraw(request);
+    answer_refusal(request, &refusal);
+    return false;
+}
+
+static bool access_has_news(struct http *http) {
+    const struct token_table *table = caller_table(http);
+    uint64_t now_us = http_now(http).wall_us;
+    bool has_news = table->changes != http->access_swept.changes;
+    for (uint32_t i = 0; i < table->count; i++)
+        has_news |= table->at[i].expires_us > http->access_swept.wall_us && table->at[i].expires_us <= now_us;
+    http->access_swept.changes = table->changes;
+    http->access_swept.wall_us = now_us;
+    return has_news;
+}
+
+bool access_sweep(struct http *http) {
+    if (!access_has_news(http)) return false;
+    for (struct request *request = http->waiting, *next; request != NULL; request = next) {
+        next = request->next;
+        if (!access_holds(request)) waiting_release(request);
+    }
+    stream_check_all(http);
+    return true;
+}
+
+enum status access_check_rate(struct request *request, struct refusal *ret_refusal) {
     struct http *http = request->http;
-    bool is_admitted =
-        guard_admits(&http->guard, access_address(request), access_is_local(request), uv_now(http->loop));
-    return is_admitted ? STATUS_OK : refusal_of(ret_refusal, STATUS_TOO_OFTEN, NULL);
+    if (guard_admits(&http->guard, caller_address(request), access_is_local(request), uv_now(http->loop)))
+        return STATUS_OK;
+    (void)refusal_of(ret_refusal, STATUS_TOO_OFTEN, NULL);
+    return access_refuse(request, "rate", ret_refusal);
 }
 
-/* Other reads overlook a wrong token from this machine. Someone who is signing in has to hear about it. */
+static void access_put_token(struct text *text, const struct api_token *token) {
+    char time[RFC3339_BYTES];
+    text_format(text, ", \"name\": \"%s\"", token->name);
+    if (token->expires_us != 0)
+        text_format(text, ", \"expires\": \"%s\"", rfc3339_put(token->expires_us, RFC3339_SECONDS, time));
+    if (token->role == ROLE_LIST) text_format(text, ", \"marking\": \"%s\"", marking_names[token->marking]);
+    for (uint32_t i = 0; i < token->topics.count; i++)
+        text_format(text, "%s\"%s\"", i == 0 ? ", \"topics\": [" : ", ", token->topics.names[i]);
+    if (token->topics.count > 0) text_put_text(text, "]");
+}
+
+/* Other reads overlook an unknown token from this machine. Someone who is signing in has to hear about it. */
 void access_handle_token(struct request *request) {
-    enum role role = access_role(request);
+    const struct api_token *token = caller_identify(request);
+    struct refusal refusal;
     struct text text = {0};
-    if (role == ROLE_NONE && head_value(request, MHD_HTTP_HEADER_AUTHORIZATION) != NULL) {
-        answer_status(request, STATUS_UNAUTHORIZED, NULL);
+    if (token == NULL && head_value(request, MHD_HTTP_HEADER_AUTHORIZATION) != NULL) {
+        (void)refusal_of(&refusal, STATUS_UNAUTHORIZED, NULL);
+        caller_note_refusal(request, "unknown token", &refusal);
+        answer_refusal(request, &refusal);
         return;
     }
-    if (role == ROLE_NONE)
-        text_put_text(&text, "{\"role\": null}\n");
+    if (token == NULL)
+        text_put_text(&text, "{\"role\": null");
     else
-        text_format(&text, "{\"role\": \"%s\"}\n", access_role_names[role]);
+        text_format(&text, "{\"role\": \"%s\"", role_name(token->role));
+    if (token != NULL && !request->caller.has_file) access_put_token(&text, token);
+    text_put_text(&text, "}\n");
     answer_json(request, MHD_HTTP_OK, &text);
 }

@@ -68,6 +68,15 @@ void answer_ready(struct request *request, struct ready *ready) {
     memcpy(request->tag, ready->tag, sizeof request->tag);
 }
 
+void answer_withdraw(struct request *request) {
+    text_free(&request->text);
+    ready_release(request->ready);
+    request->ready = NULL;
+    request->headers_count = 0;
+    request->tag[0] = '\0';
+    request->is_answered = request->is_packed = request->is_temporary = false;
+}
+
 /* Tags. */
 
 /* Volatile answers aren't worth an ETag. */
@@ -179,7 +188,8 @@ static void answer_date_staleness(struct request *request, struct MHD_Response *
     uint64_t since_us;
     const char *earlier = MHD_get_response_header(response, NAME);
     if (earlier != NULL) (void)MHD_del_response_header(response, NAME, earlier);
-    if (request->route == NULL || request->route->role != ROLE_READ || request->code == MHD_HTTP_UNAUTHORIZED) return;
+    if (request->route == NULL || request->route->role == ROLE_NONE || request->route->role > ROLE_READ) return;
+    if (request->code == MHD_HTTP_UNAUTHORIZED) return;
     if (http_is_stale(request->http, &since_us))
         (void)answer_add_header(response, NAME, rfc3339_put(since_us, RFC3339_SECONDS, time));
 }

@@ -131,11 +131,14 @@ static enum status head_route(struct request *request, const char *method, const
     const char *type = head_value(request, MHD_HTTP_HEADER_CONTENT_TYPE);
     request->is_lines = head_is_json_lines(type);
     request->is_binary = head_is_type(type, "application/cbor-seq");
-    return head_read_query(request, ret_refusal);
+    TRY(head_read_query(request, ret_refusal));
+    return match.route->role == ROLE_LIST ? access_check_again(request, ret_refusal) : STATUS_OK;
 }
 
 void head_read(struct request *request, const char *method, const char *path, const char *version) {
     struct refusal refusal;
+    request->method = method;
+    request->path = path;
     refusal_put_instance(path, request->instance);
     request->is_taxii = taxii_owns(path);
     enum status status = head_check_framing(request, version, &refusal);

@@ -14,9 +14,8 @@
  * An exact repetition gets the original answer, with "duplicate": true. An atomic request succeeds only if every item
  * is new or such a repetition.
  *
- * Writes need "Authorization: Bearer TOKEN" with the write or admin token; reveals, proposals and closing a family
- * need the admin token. Reads need any token, except for the two health checks and for local users
- * (http/origin.h). */
+ * Each route names the role that it needs (http/tokens.h), shown by "Authorization: Bearer TOKEN". Local users may read
+ * without one (http/origin.h). */
 #ifndef HTTP_HTTP_H
 #define HTTP_HTTP_H
 
@@ -29,6 +28,7 @@
 #include "base/limits.h"
 #include "base/status.h"
 #include "http/https.h"
+#include "http/tokens.h"
 #include "index/index.h"
 #include "replica/replica.h"
 
@@ -160,6 +160,8 @@ struct http_backend {
     enum status (*snapshot_chunk)(void *context, uint64_t height, uint64_t index, struct slice *ret_chunk);
     /* For the status; NULL: everything from height 1 on is kept, and no snapshot. */
     void (*kept)(void *context, struct http_kept *ret_kept);
+    /* The named tokens as they are at this moment, borrowed until the next call; also called from a timer. NULL: none. */
+    const struct token_table *(*tokens)(void *context);
     /* NULL: nothing is known of any. */
     void (*peer)(void *context, uint32_t member, struct http_peer *ret_peer);
 };
@@ -181,9 +183,11 @@ struct http_config {
     struct https_identity *identity;    /* the server becomes a holder; NULL: plain HTTP */
     const struct http_backend *backend; /* copied */
     struct index *index;                /* borrowed until http_close returns */
+    const char *audit_directory;        /* NULL: there is no audit log */
     enum http_readers readers;
-    bool asks_first_pools; /* as if every ask had the field `compat` */
-    size_t body_bytes_max; /* 0: HTTP_BODY_BYTES_MAX */
+    struct token_topics public_lists; /* anybody may read these as ROLE_LIST does, while they are TLP:GREEN */
+    bool asks_first_pools;            /* as if every ask had the field `compat` */
+    size_t body_bytes_max;            /* 0: HTTP_BODY_BYTES_MAX */
     /* Per address, with bursts of twice that; 0: 5000, and unlimited for this machine. */
     uint32_t requests_per_second;
 };
@@ -195,8 +199,8 @@ struct http_config {
 enum status http_open(const struct http_config *config, struct http **ret_http, char *ret_detail,
                       size_t detail_bytes) MUST_USE;
 
-/* Applies the tokens, `readers` and `requests_per_second` of `config` and ignores the rest. Requests already admitted
- * are still answered. On STATUS_BAD_VALUE (see http_open) nothing changes. */
+/* Applies the tokens, `readers`, `public_lists` and `requests_per_second` of `config` and ignores the rest. Requests
+ * that a replaced token has begun are still answered, but its streams end. On STATUS_BAD_VALUE (see http_open) nothing changes. */
 enum status http_reconfigure(struct http *http, const struct http_config *config) MUST_USE;
 
 /* New connections get this identity. Only for a server that was opened with one. */

@@ -19,6 +19,8 @@ struct metrics_http {
     uint64_t connections;
     uint64_t connections_ended;
     uint64_t requests_limited;
+    uint64_t requests_refused;
+    uint64_t audit_lost;
     uint64_t streams;
     uint64_t streams_dropped;
     uint64_t body_bytes;

@@ -36,6 +36,8 @@ struct submission {
     uint64_t seq;
     uint32_t first_index;
     uint32_t index;
+    struct replica_place first_new; /* the same for those that are no repetitions */
+    struct replica_place last_new;
     bool is_ask;
     bool may_lack_room;             /* so the answer waits for execution, whatever was requested */
     bool is_adrift;                 /* the lane has restarted, and its items may still move */
@@ -93,10 +95,21 @@ struct verdicts_run {
     enum status failure; /* of reading the next one */
 };
 
+/* Whose token a request has. */
+struct caller {
+    struct hash hash;
+    char name[TOKEN_NAME_BYTES_MAX + 1]; /* empty: none that is known */
+    bool has_file;                       /* it is that of a token file */
+    bool is_watched; /* it was admitted by a named token or to a public list, which may end at any time */
+};
+
 /* http/ready.h says what it may refer to. */
 struct request {
     struct http *http;
     struct MHD_Connection *connection;
+    const char *method;
+    const char *path;
+    struct caller caller;
     const struct route *route;        /* NULL: none was found */
     struct question_id id;            /* of routes with a question */
     uint8_t family[FAMILY_BYTES_MAX]; /* of routes with a family: its name */
@@ -187,6 +200,8 @@ void answer_refusal(struct request *request, const struct refusal *refusal);
 void answer_status(struct request *request, enum status status, const char *what);
 /* A refusal with a custom message. */
 void answer_sentence(struct request *request, enum status status, const char *sentence);
+/* Takes back an answer that has not been sent, if there is one. */
+void answer_withdraw(struct request *request);
 enum MHD_Result answer_send(struct request *request);
 
 /* head.c */
@@ -195,9 +210,12 @@ void head_read(struct request *request, const char *method, const char *path, co
 /* A header of the request, or NULL. */
 const char *head_value(const struct request *request, const char *name);
 
-/* access.c */
-enum status access_check(const struct request *request, struct refusal *ret_refusal) MUST_USE;
-enum status access_check_rate(const struct request *request, struct refusal *ret_refusal) MUST_USE;
+/* access.c: each refusal is noted in the audit log. */
+/* Whether the caller may use the route at all; */
+enum status access_check(struct request *request, struct refusal *ret_refusal) MUST_USE;
+/* and, once keys and arguments are read or whenever time has passed, whether it may have what it asks for. */
+enum status access_check_again(struct request *request, struct refusal *ret_refusal) MUST_USE;
+enum status access_check_rate(struct request *request, struct refusal *ret_refusal) MUST_USE;
 /* Whether it shows signs of a proxy, or comes from a local service. */
 bool access_may_be_proxied(const struct request *request);
 void access_handle_token(struct request *request);

@@ -56,6 +56,7 @@ const struct metrics_http *http_metrics(struct http *http) {
     http->metrics.connections = http->guard.count;
     http->metrics.connections_ended = http->guard.ended;
     http->metrics.requests_limited = http->guard.limited;
+    http->metrics.audit_lost = audit_lost(http->audit);
     http->metrics.streams = http->streams.count;
     http->metrics.lane_waits_us = http_lane_waits_us(http);
     uint64_t since_us, wall_us = http_now(http).wall_us;

@@ -5,11 +5,9 @@
 #include <stdbool.h>
 
 #include "api/refusal.h"
+#include "http/tokens.h"
 
 struct request;
-
-/* What a caller may do. Each role includes those before it. */
-enum role { ROLE_NONE, ROLE_READ, ROLE_WRITE, ROLE_ADMIN };
 
 /* Reads one {variable} of a path into the request. */
 typedef enum status route_key(struct request *request, struct slice key, struct refusal *ret_refusal);
@@ -32,7 +30,7 @@ struct route {
     const char *method; /* GET answers HEAD as well */
     /* {name} is one segment; {+name} may contain slashes (RFC 6570); a final slash is optional. */
     const char *path;
-    enum role role;                          /* the least that is needed */
+    enum role role;                          /* the least that is needed; ROLE_LIST only if it shows no report */
     void (*handle)(struct request *request); /* answers it or lets it wait; a waiting read is handled again */
     route_key *keys[ROUTE_KEYS_MAX];
     struct route_argument arguments[ROUTE_ARGUMENTS_MAX];

@@ -85,18 +85,18 @@ const struct route routes[] = {
         .arguments = {ROUTE_FIRST_EPOCH}},
     {"GET", "/v1/certificates/families/{+family}", ROLE_READ, .handle = certificates_handle_family,
         .keys = {key_family}, .arguments = {ROUTE_FIRST_EPOCH}},
-    {"GET", "/v1/topics/{topic}/certificate", ROLE_READ, .handle = certificates_handle_topic,
+    {"GET", "/v1/topics/{topic}/certificate", ROLE_LIST, .handle = certificates_handle_topic,
         .keys = {key_topic}, .arguments = {{"subject", &argument_subject, NULL}, {"at", &rounds_at, NULL}, ROUTE_FIRST_EPOCH}},
     {"GET", "/v1/receipts/{+entry}", ROLE_READ, .handle = receipts_handle,
         .keys = {key_receipt}, .arguments = {{"alg", &argument_algorithm, NULL}}},
     {"GET", "/v1/proofs", ROLE_READ, .handle = proofs_handle_list, .arguments = {ROUTE_PAGED("1000")}},
     {"GET", "/v1/proofs/{proof}", ROLE_READ, .handle = proofs_handle_one, .keys = {key_proof}},
-    {"GET", "/v1/handovers/{epoch}", ROLE_READ, .handle = proposals_handle_handover, .keys = {key_epoch}},
+    {"GET", "/v1/handovers/{epoch}", ROLE_LIST, .handle = proposals_handle_handover, .keys = {key_epoch}},
     {"GET", "/v1/snapshot", ROLE_READ, .handle = snapshots_handle_certificate},
     {"GET", "/v1/snapshot/{+chunk}", ROLE_READ, .handle = snapshots_handle_chunk, .keys = {key_chunk}},
 
     /* Block lists. */
-    {"GET", "/v1/topics/{topic}/list", ROLE_READ, .handle = list_file_handle, .keys = {key_topic}, .takes_basic = true,
+    {"GET", "/v1/topics/{topic}/list", ROLE_LIST, .handle = list_file_handle, .keys = {key_topic}, .takes_basic = true,
         .arguments = {{"format", &list_file_format, "list"}, {"type", &list_file_type, NULL},
                       {"min_support", &list_file_support, "0"}, {"disputed", &list_file_disputed, "false"}}},
     {"GET", "/v1/topics/{topic}/overlap", ROLE_READ, .handle = stances_handle_overlap, .keys = {key_topic},
@@ -104,7 +104,7 @@ const struct route routes[] = {
     {"GET", "/v1/topics/{topic}/moves", ROLE_READ, .handle = topics_handle_moves, .keys = {key_topic}},
 
     /* The group. */
-    {"GET", "/v1/genesis", ROLE_READ, .handle = page_handle_genesis},
+    {"GET", "/v1/genesis", ROLE_LIST, .handle = page_handle_genesis},
     {"GET", "/v1/members", ROLE_READ, .handle = reads_handle_members, .arguments = {ROUTE_PAGED("1000")}},
     {"GET", "/v1/proposals", ROLE_READ, .handle = proposals_handle_list},
     {"GET", "/v1/lanes", ROLE_READ, .handle = history_handle_lanes,
@@ -112,7 +112,7 @@ const struct route routes[] = {
 
     /* This member. */
     {"GET", "/v1/status", ROLE_READ, .handle = status_handle, .is_volatile = true},
-    {"GET", "/v1/token", ROLE_READ, .handle = access_handle_token, .is_volatile = true},
+    {"GET", "/v1/token", ROLE_LIST, .handle = access_handle_token, .is_volatile = true},
     {"GET", "/metrics", ROLE_READ, .handle = reads_handle_metrics, .is_volatile = true, .is_probe = true},
     {"GET", "/healthz", ROLE_NONE, .handle = reads_handle_health, .is_volatile = true, .is_probe = true},
     {"GET", "/readyz", ROLE_NONE, .handle = reads_handle_ready, .is_volatile = true, .is_probe = true},

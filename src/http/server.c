@@ -103,7 +103,13 @@ static enum MHD_Result server_begin_request(struct http *http, struct MHD_Connec
 }
 
 static void server_handle_request(struct request *request) {
-    if (request->route->role <= ROLE_READ || writes_admit(request)) request->route->handle(request);
+    if (request->route->role > ROLE_READ) {
+        if (writes_admit(request)) request->route->handle(request);
+        caller_note_write(request);
+    } else {
+        caller_note_read(request);
+        request->route->handle(request);
+    }
     if (!request->route->has_body || request->is_answered) free_body(request);
     CHECK(request->is_answered != request->is_waiting);
 }
@@ -119,7 +125,8 @@ static enum MHD_Result server_on_request(void *context, struct MHD_Connection *c
         return take_body(request, data, taken);
     }
     guard_expect_nothing(&request->http->guard, request->link);
-    if (!request->is_answered) server_handle_request(request);
+    /* Time has passed, for the body or while the request waited. */
+    if (access_holds(request) && !request->is_answered) server_handle_request(request);
     if (request->is_answered) return answer_send(request);
     MHD_suspend_connection(connection);
     return MHD_YES;
@@ -183,6 +190,8 @@ static void server_on_pulse(uv_timer_t *timer) {
         guard_sweep(&http->guard, now_ms);
         (void)http_lane_waits_us(http);
         stream_sweep(http, now_ms);
+        audit_flush(http->audit, caller_audit_time(http));
+        if (access_sweep(http)) http_pump(http);
     }
     uint64_t passes = http->index->publisher.passes;
     bool is_more = index_step(http->index);
@@ -229,6 +238,7 @@ static void server_on_prepare(uv_prepare_t *prepare) {
 static void server_on_handle_closed(uv_handle_t *handle) {
     struct http *http = handle->data;
     if (--http->handles > 0) return;
+    audit_close(http->audit);
     https_identity_release(http->identity);
     events_free(&http->events);
     cache_free(http);
@@ -300,13 +310,19 @@ static void init_handles(struct http *http) {
     http->handles = HANDLES_CERTAIN;
 }
 
-static void set_tokens(struct http *http, const struct http_config *config) {
+static void server_set_access(struct http *http, const struct http_config *config) {
     const char *const tokens[] = {
         [ROLE_READ] = config->token_read, [ROLE_WRITE] = config->token_write, [ROLE_ADMIN] = config->token};
     for (unsigned role = ROLE_READ; role <= ROLE_ADMIN; role++) {
-        http->has_token[role] = tokens[role] != NULL && tokens[role][0] != '\0';
-        if (http->has_token[role]) sha256_of(slice_of_text(tokens[role]), &http->tokens[role]);
+        struct api_token *token = &http->tokens[role];
+        *token = (struct api_token){0};
+        if (tokens[role] == NULL || tokens[role][0] == '\0') continue;
+        token->role = (enum role)role;
+        (void)snprintf(token->name, sizeof token->name, "%s", role_files[role]);
+        sha256_of(slice_of_text(tokens[role]), &token->hash);
     }
+    http->readers = config->readers;
+    http->public_lists = config->public_lists;
 }
 
 /* Raises the soft file limit as far as needed, up to the hard limit. */
@@ -340,8 +356,8 @@ static struct http *server_create(const struct http_config *config) {
     http->index = config->index;
     http->identity = https_identity_hold(config->identity);
     http->body_bytes_max = config->body_bytes_max != 0 ? config->body_bytes_max : HTTP_BODY_BYTES_MAX;
-    set_tokens(http, config);
-    http->readers = config->readers;
+    server_set_access(http, config);
+    http->audit = audit_open(config->audit_directory);
     http->asks_first_pools = config->asks_first_pools;
     replica_status(http_replica(http), &status);
     http->self = status.self;
@@ -381,8 +397,9 @@ enum status http_open(const struct http_config *config, struct http **ret_http, 
 
 enum status http_reconfigure(struct http *http, const struct http_config *config) {
     if (config->token == NULL || config->token[0] == '\0') return STATUS_BAD_VALUE;
-    set_tokens(http, config);
-    http->readers = config->readers;
+    server_set_access(http, config);
+    stream_check_all(http);
+    http_hurry(http);
     http->guard.requests_per_second = config->requests_per_second;
     return STATUS_OK;
 }

@@ -3,6 +3,7 @@
 #define HTTP_STATE_H
 
 #include "api/events.h"
+#include "http/audit.h"
 #include "http/guard.h"
 #include "http/metrics.h"
 #include "http/resource.h"
@@ -19,14 +20,21 @@ struct streams {
     uint32_t most;
 };
 
+/* A token whose reading is in the audit log. */
+enum { CALLERS_SEEN_MAX = 4 * TOKENS_MAX };
+struct caller_seen {
+    uint64_t key; /* part of its hash */
+    uint64_t until_ms;
+};
+
 struct http {
     uv_loop_t *loop;
     struct http_backend backend;
     struct index *index;
-    struct hash tokens[ROLE_ADMIN + 1]; /* SHA-256 of each, so that comparing doesn't reveal lengths */
+    struct api_token tokens[ROLE_ADMIN + 1]; /* those of the files, by role; ROLE_NONE: there is none */
+    struct token_topics public_lists;
     enum http_readers readers;
     bool asks_first_pools;
-    bool has_token[ROLE_ADMIN + 1];
     size_t body_bytes_max;
     uint16_t port;
     uint32_t self;
@@ -74,6 +82,12 @@ struct http {
     struct metrics_http metrics;
     struct guard guard;
     uint64_t swept_ms;
+    struct {
+        uint64_t changes; /* of the table of tokens */
+        uint64_t wall_us;
+    } access_swept;
+    struct audit *audit;
+    struct caller_seen readers_seen[CALLERS_SEEN_MAX];
     struct events events;
     struct streams streams;
     struct lists lists;
@@ -86,6 +100,24 @@ struct http {
 uint64_t http_lane_waits_us(struct http *http);
 /* Drives libmicrohttpd; not from inside one of its callbacks. */
 void http_pump(struct http *http);
+
+/* caller.c */
+/* The named tokens as they are now, borrowed until the next call. */
+const struct token_table *caller_table(const struct http *http);
+/* Sets the request's caller. Its token may have expired, and is borrowed as the table is; NULL: none that is known. */
+const struct api_token *caller_identify(struct request *request);
+/* NULL when it is not known. */
+const struct sockaddr *caller_address(const struct request *request);
+struct audit_time caller_audit_time(const struct http *http);
+void caller_note_refusal(const struct request *request, const char *reason, const struct refusal *refusal);
+void caller_note_write(const struct request *request);
+void caller_note_read(const struct request *request);
+
+/* access.c */
+/* Whether a request that was admitted may still be served. If not, it is answered, in place of any earlier answer. */
+bool access_holds(struct request *request);
+/* Ends the waiting requests and streams of tokens that have ended. True when the daemon has to run. */
+bool access_sweep(struct http *http);
 
 /* handshake.c */
 /* Gives a new connection the current identity. NULL if memory runs out; its handshake then fails. */
@@ -104,6 +136,8 @@ bool stream_settle(struct http *http);
 /* When the next portion is due; UINT64_MAX: none is. */
 uint64_t stream_patience_ms(const struct http *http);
 void stream_sweep(struct http *http, uint64_t now_ms);
+/* Ends those whose callers would be refused now. */
+void stream_check_all(struct http *http);
 /* Ends all streams, on shutdown. */
 void stream_end_all(struct http *http);
 /* The request is over. */

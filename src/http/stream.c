@@ -32,6 +32,7 @@ struct stream {
     bool is_suspended;
     bool was_idle; /* it was up to date, so being overtaken doesn't mean it is slow */
     bool wants_heartbeat;
+    bool is_cut; /* its caller has lost its access */
     uint64_t sent_ms;
     size_t offset; /* bytes of the event or prelude already sent */
     size_t prelude_bytes;
@@ -63,8 +64,8 @@ static struct slice next_event(struct stream *stream) {
 }
 
 static bool has_something(struct stream *stream) {
-    return stream->request->http->is_closing || stream->prelude_bytes > 0 || stream->wants_heartbeat ||
-           is_overtaken(stream) || next_event(stream).bytes > 0;
+    return stream->request->http->is_closing || stream->is_cut || stream->prelude_bytes > 0 ||
+           stream->wants_heartbeat || is_overtaken(stream) || next_event(stream).bytes > 0;
 }
 
 /* Copies as much as fits; a piece may take several calls. */
@@ -122,12 +123,18 @@ static bool skip_lost(struct stream *stream) {
     return true;
 }
 
+static void stream_check(struct stream *stream) {
+    struct refusal refusal;
+    if (!stream->is_cut) stream->is_cut = access_check_again(stream->request, &refusal) != STATUS_OK;
+}
+
 /* libmicrohttpd asks for more to send. */
 static ssize_t read_stream(void *context, uint64_t position, char *buffer, size_t room) {
     struct stream *stream = context;
     struct http *http = stream->request->http;
     (void)position;
-    if (http->is_closing) return MHD_CONTENT_READER_END_OF_STREAM;
+    if (stream->request->caller.is_watched && has_something(stream)) stream_check(stream);
+    if (http->is_closing || stream->is_cut) return MHD_CONTENT_READER_END_OF_STREAM;
     if (is_overtaken(stream) && !skip_lost(stream)) {
         http->metrics.streams_dropped++;
         return MHD_CONTENT_READER_END_OF_STREAM;
@@ -194,6 +201,15 @@ void stream_sweep(struct http *http, uint64_t now_ms) {
         stream->wants_heartbeat = true;
         stream->sent_ms = now_ms;
         http->streams.is_behind = true;
+    }
+}
+
+void stream_check_all(struct http *http) {
+    for (struct stream *stream = http->streams.first; stream != NULL; stream = stream->next) {
+        if (stream->is_cut) continue;
+        stream_check(stream);
+        if (stream->is_cut && stream->is_suspended) http->streams.is_behind = true;
+        if (stream->is_cut && !stream->is_suspended) guard_shut(&http->guard, stream->request->link);
     }
 }
 

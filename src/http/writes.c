@@ -135,7 +135,8 @@ static enum status submit_item(struct request *request, struct replica_time now,
         crypto_wipe(bytes, writer.bytes);
         return status;
     }
-    s->accepted++;
+    s->last_new = (struct replica_place){seq, index};
+    if (s->accepted++ == 0) s->first_new = s->last_new;
     note_place(s, (struct dedup_place){seq, index});
     recall_submitted(request->http->index, &hashed, (struct dedup_place){seq, index});
     note_evidence(request, &draft->item);

@@ -11,6 +11,7 @@
 
 #include "base/check.h"
 #include "base/num.h"
+#include "disk/owner.h"
 #include "exchange/subject.h"
 #include "import/past_sql.h"
 
@@ -197,23 +198,12 @@ bool past_path(const char *directory, const struct hash *chain, uint32_t member,
     return true;
 }
 
-/* If root creates the file, the member's user must still be able to use it. */
-static bool give_to_owner(const char *path) {
-    char folder[PAST_PATH_BYTES];
-    struct stat about;
-    (void)snprintf(folder, sizeof folder, "%s", path);
-    char *slash = strrchr(folder, '/');
-    if (slash != NULL && slash != folder) *slash = '\0';
-    (void)chmod(path, 0600);
-    return geteuid() != 0 || slash == NULL ||
-           (stat(folder, &about) == 0 && chown(path, about.st_uid, about.st_gid) == 0);
-}
-
 static int open_file(struct past *past, const char *path) {
     int code = sqlite3_open_v2(path, &past->database,
                                SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX, NULL);
-    if (code != SQLITE_OK || sqlite3_db_readonly(past->database, "main") != 0 || !give_to_owner(path))
-        return SQLITE_CANTOPEN;
+    if (code != SQLITE_OK || sqlite3_db_readonly(past->database, "main") != 0) return SQLITE_CANTOPEN;
+    (void)chmod(path, 0600);
+    owner_give(path);
     (void)sqlite3_busy_timeout(past->database, BUSY_TIMEOUT_MS);
     return sqlite3_exec(past->database, "PRAGMA cache_size = -16384; BEGIN IMMEDIATE", NULL, NULL, NULL);
 }

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "disk/owner.h"
 
 void sidecar_init(struct sidecar *sidecar, const struct sidecar_layout *layout, const char *directory) {
     *sidecar = (struct sidecar){.layout = layout};
@@ -35,7 +36,10 @@ static bool sidecar_open(struct sidecar *sidecar) {
     const struct sidecar_layout *layout = sidecar->layout;
     const char *path = sidecar->path != NULL ? sidecar->path : ":memory:";
     int file = sidecar->path != NULL ? open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600) : -1;
-    if (file >= 0) (void)close(file);
+    if (file >= 0) {
+        (void)close(file);
+        owner_give(path);
+    }
     bool is_open = sidecar_check(
         sidecar, sqlite3_open_v2(path, &sidecar->db, SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX, NULL));
     if (is_open && layout->has_page_sums) page_sums_attach(&sidecar->sums, sidecar->db);

@@ -15,6 +15,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "disk/owner.h"
 #include "ledger/database.h"
 #include "ledger/detail.h"
 #include "ledger/folder.h"
@@ -101,6 +102,7 @@ static enum status backup_lock_source(const struct backup_job *copying) {
 static enum status backup_create_file(const struct backup_job *copying, const char *name, int *ret_file) {
     int file = open(name, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600);
     if (file < 0) return backup_explain_errno(copying, "creating the copy", errno);
+    owner_give(name);
     *ret_file = file;
     return STATUS_OK;
 }

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "base/limits.h"
+#include "disk/owner.h"
 #include "ledger/database.h"
 #include "ledger/folder.h"
 
@@ -179,6 +180,7 @@ static bool segment_begin(struct segment *segment) {
     segment->file = open(segment_name(segment->ledger_path, segment->number, name),
                          O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     if (segment->file < 0) return false;
+    owner_give(name);
     if (folder_sync(name) == 0) return true;
     segment_close(segment);
     (void)unlink(name);

@@ -261,6 +261,33 @@ static enum status readers_take(const struct config_source *source, const json_t
     return STATUS_BAD_VALUE;
 }
 
+bool config_take_topics(const json_t *json, struct token_topics *ret_topics) {
+    struct token_topics topics = {0};
+    if (!json_is_array(json) || json_array_size(json) > TOKEN_TOPICS_MAX) return false;
+    for (; topics.count < json_array_size(json); topics.count++) {
+        const char *name = json_string_value(json_array_get(json, topics.count));
+        if (name == NULL || !topic_name_valid(slice_of_text(name))) return false;
+        (void)snprintf(topics.names[topics.count], sizeof topics.names[0], "%s", name);
+    }
+    *ret_topics = topics;
+    return true;
+}
+
+json_t *config_topics_json(const struct token_topics *topics) {
+    json_t *json = json_array();
+    for (uint32_t i = 0; i < topics->count; i++) MUST(json_array_append_new(json, json_string(topics->names[i])));
+    return json;
+}
+
+static enum status config_take_public(const struct config_source *source, const json_t *value,
+                                      struct node_config *config, struct config_detail *ret_detail) {
+    if (config_take_topics(value, &config->public_lists)) return STATUS_OK;
+    config_detail_set(ret_detail,
+                      "%s, line %u: \"public_lists\" must be an array of at most %d topics, like [\"threats\"]",
+                      source->path, source->line, TOKEN_TOPICS_MAX);
+    return STATUS_BAD_VALUE;
+}
+
 static bool config_take_file(const json_t *value, char *ret_name, size_t name_bytes) {
     if (json_string_length(value) == 0 || json_string_length(value) >= name_bytes) return false;
     (void)snprintf(ret_name, name_bytes, "%s", json_string_value(value));
@@ -348,6 +375,7 @@ const struct config_key_about config_keys[CONFIG_KEYS] = {
     [CONFIG_REQUESTS] = {"requests_per_second", false, false},
     [CONFIG_RETAIN] = {"retain", false, false},
     [CONFIG_READERS] = {"reads_without_token", false, false},
+    [CONFIG_PUBLIC_LISTS] = {"public_lists", false, false},
     [CONFIG_TLS] = {"tls", false, false},
     [CONFIG_COMETBFT] = {"cometbft", false, true},
 };
@@ -362,6 +390,7 @@ static take_value *const takers[CONFIG_KEYS] = {
     [CONFIG_REQUESTS] = requests_take,
     [CONFIG_RETAIN] = retain_take,
     [CONFIG_READERS] = readers_take,
+    [CONFIG_PUBLIC_LISTS] = config_take_public,
     [CONFIG_TLS] = config_take_tls,
     [CONFIG_COMETBFT] = config_take_cometbft,
 };
@@ -704,6 +733,8 @@ enum status node_config_write(const struct node_config *config, struct config_de
         MUST(json_object_set_new(json, "retain", config_retain_json(config->retain)));
     if (config->lines[CONFIG_READERS] != 0)
         MUST(json_object_set_new(json, "reads_without_token", json_string(config_readers_name(config->readers))));
+    if (config->public_lists.count > 0)
+        MUST(json_object_set_new(json, "public_lists", config_topics_json(&config->public_lists)));
     if (config_has_tls(config))
         MUST(json_object_set_new(json, "tls", config_tls_json(config->tls.certificate, config->tls.key)));
     if (config->cometbft.abci[0] != '\0') {

@@ -9,6 +9,7 @@
  *     token          API token with full access; mode 0600
  *     token-write    API token for writes, but not administration; optional; mode 0600
  *     token-read     read-only API token for remote clients; optional; mode 0600
+ *     tokens.json    the hashes of named tokens (node/token_file.h); optional; mode 0600
  *     handovers      proof of the current roster (`credimus member learn`, wire/handover_file.h); optional
  *     ledger.db      everything the member has signed and agreed to (ledger/ledger.h)
  *
@@ -20,6 +21,7 @@
  *      "retain": 0,                                             optional: blocks kept, or "90d", or "20GB"
  *      "cometbft": {"abci": "unix://abci.sock",                 exactly when the genesis names that engine
  *                   "rpc": "tcp://127.0.0.1:26657"},
+ *      "public_lists": ["threats"],                             optional: topics that need no token
  *      "tls": {"certificate": "tls.crt", "key": "tls.key"},     optional: the API speaks TLS
  *      "reads_without_token": "people"}                         optional: people, machine, nobody
  *
@@ -31,11 +33,13 @@
 #ifndef NODE_CONFIG_H
 #define NODE_CONFIG_H
 
+#include <jansson.h>
 #include <stdbool.h>
 
 #include "base/bytes.h"
 #include "base/limits.h"
 #include "base/status.h"
+#include "http/tokens.h"
 #include "ledger/retention.h"
 #include "node/log.h"
 #include "wire/genesis.h"
@@ -64,6 +68,8 @@ enum {
 /* Tokens with fewer privileges. */
 #define TOKEN_WRITE_FILE "token-write"
 #define TOKEN_READ_FILE  "token-read"
+/* Named ones (node/token_file.h). */
+#define TOKENS_FILE "tokens.json"
 
 /* The certificate that the running member presents, and its public key, for clients that are given the directory. */
 #define TLS_SERVED_FILE "tls.served"
@@ -79,6 +85,7 @@ enum config_key {
     CONFIG_REQUESTS,
     CONFIG_RETAIN,
     CONFIG_READERS,
+    CONFIG_PUBLIC_LISTS,
     CONFIG_TLS,
     CONFIG_COMETBFT,
     CONFIG_KEYS
@@ -129,6 +136,7 @@ struct node_config {
     char listen[CONFIG_ADDRESS_BYTES];             /* for the other members */
     char api[CONFIG_ADDRESS_BYTES];                /* for clients of this machine */
     char peers[MEMBERS_MAX][CONFIG_ADDRESS_BYTES]; /* empty: none is known */
+    struct token_topics public_lists;
     struct config_tls tls;
     struct config_cometbft cometbft;
     enum log_level log_level;
@@ -207,6 +215,10 @@ void config_socket_resolve(const struct node_config *config, const char *address
 /* A file of `tls`, or any other short name, with the member's directory in front unless it is absolute. */
 enum { CONFIG_RESOLVED_BYTES = CONFIG_PATH_BYTES + CONFIG_PATH_BYTES / 2 };
 void config_file_resolve(const struct node_config *config, const char *name, char ret_path[CONFIG_RESOLVED_BYTES]);
+
+/* An array of at most TOKEN_TOPICS_MAX names of topics, and back as a new reference. */
+bool config_take_topics(const json_t *json, struct token_topics *ret_topics);
+json_t *config_topics_json(const struct token_topics *topics);
 
 /* directory/name. STATUS_TOO_LARGE when it is longer than `path_bytes`. */
 enum status config_path(const char *directory, const char *name, char *ret_path, size_t path_bytes) MUST_USE;

@@ -15,6 +15,7 @@
 #include "codec/encoding.h"
 #include "crypto/ed25519.h"
 #include "crypto/secret.h"
+#include "disk/owner.h"
 
 #define KEY_PREFIX "credimus-key/1 "
 
@@ -63,6 +64,7 @@ enum status file_create(const char *path, unsigned mode, struct slice bytes, str
                           strerror(errno));
         return exists ? STATUS_CONFLICT : STATUS_IO;
     }
+    owner_give(path);
     enum status status = fill_and_sync(file, path, mode, bytes);
     int error = errno;
     if (close(file) != 0 && status == STATUS_OK) status = STATUS_IO;
@@ -108,7 +110,8 @@ static enum status file_judge(int file, const char *path, bool secret, struct co
         config_detail_set(ret_detail, "%s is not a regular file", path);
         return STATUS_IO;
     }
-    if (secret && (about.st_mode & 077) != 0) {
+    /* Its group may read it, since that is how containers are given secrets. */
+    if (secret && (about.st_mode & 037) != 0) {
         config_detail_set(ret_detail,
                           "%s is accessible to other users (mode %04o); "
                           "run chmod 600 %s, or replace it if someone may have read it",
@@ -298,14 +301,18 @@ enum status key_rotate(const char *directory, const uint8_t key[KEY_BYTES], stru
     return status;
 }
 
-enum status token_create(const char *path, struct config_detail *ret_detail) {
+void token_draw(char ret_token[CONFIG_TOKEN_CHARACTERS + 1]) {
     uint8_t random[CONFIG_TOKEN_CHARACTERS / 2];
-    char line[TOKEN_FILE_BYTES + 1];
     random_fill(random, sizeof random);
-    bytes_to_hex(random, sizeof random, line);
+    bytes_to_hex(random, sizeof random, ret_token);
+    crypto_wipe(random, sizeof random);
+}
+
+enum status token_create(const char *path, struct config_detail *ret_detail) {
+    char line[TOKEN_FILE_BYTES];
+    token_draw(line);
     line[TOKEN_FILE_BYTES - 1] = '\n';
     enum status status = file_create(path, 0600, slice_of(line, TOKEN_FILE_BYTES), ret_detail);
-    crypto_wipe(random, sizeof random);
     crypto_wipe(line, sizeof line);
     return status;
 }

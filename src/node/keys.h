@@ -3,7 +3,7 @@
  *     key      credimus-key/1 <64 hex digits: the Ed25519 seed>
  *     token    <64 hex digits>
  *
- * Invariant: a secret is never read from a file that others may read or write, never written over an existing file,
+ * Invariant: a secret is never read from a file that others may use or its group write, never written over an existing file,
  * and wiped from memory as soon as it is handed out. */
 #ifndef NODE_KEYS_H
 #define NODE_KEYS_H
@@ -15,7 +15,7 @@
 /* Generates a new key and creates the file. STATUS_CONFLICT when there is one already: a key is never overwritten.
  * STATUS_IO. */
 enum status key_create(const char *path, uint8_t ret_key[KEY_BYTES], struct config_detail *ret_detail) MUST_USE;
-/* STATUS_NOT_FOUND, STATUS_IO, STATUS_NOT_ALLOWED when group or others have any access, STATUS_BAD_FORMAT. Wipe
+/* STATUS_NOT_FOUND, STATUS_IO, STATUS_NOT_ALLOWED when others have any access or the group more than reading, STATUS_BAD_FORMAT. Wipe
  * `ret_secret` (crypto_wipe) when done. */
 enum status key_load(const char *path, uint8_t ret_secret[SECRET_BYTES], uint8_t ret_key[KEY_BYTES],
                      struct config_detail *ret_detail) MUST_USE;
@@ -30,6 +30,8 @@ enum status key_rotate(const char *directory, const uint8_t key[KEY_BYTES],
  * remain. A file with other hard links is only unlinked. STATUS_OK if it is missing. STATUS_IO. */
 enum status secret_destroy(const char *path, struct config_detail *ret_detail) MUST_USE;
 
+/* A new token, which is in no file yet. */
+void token_draw(char ret_token[CONFIG_TOKEN_CHARACTERS + 1]);
 /* As key_create and key_load. */
 enum status token_create(const char *path, struct config_detail *ret_detail) MUST_USE;
 enum status token_load(const char *path, char ret_token[CONFIG_TOKEN_CHARACTERS + 1],
@@ -44,7 +46,7 @@ enum status file_replace(const char *path, unsigned mode, struct slice bytes,
                          struct config_detail *ret_detail) MUST_USE;
 /* Syncs the file's directory, making a link or unlink durable. STATUS_TOO_LARGE, STATUS_IO. */
 enum status file_sync_name(const char *path) MUST_USE;
-/* Opens a file for reading. With `secret`, refuses one that group or others can access. STATUS_NOT_FOUND, STATUS_IO,
+/* Opens a file for reading. With `secret`, refuses one as key_load does. STATUS_NOT_FOUND, STATUS_IO,
  * STATUS_NOT_ALLOWED. */
 enum status file_open(const char *path, bool secret, int *ret_file, struct config_detail *ret_detail) MUST_USE;
 /* Reads a whole file of at most `capacity` bytes. As file_open, and STATUS_TOO_LARGE. */

@@ -6,9 +6,9 @@ node_log_dep = declare_dependency(link_with: node_log_lib, include_directories: 
 # Configuration and keys stand alone: the client commands need them, and not the rest of a running member.
 node_config_lib = static_library('node_config', 'config.c', 'directory.c', 'genesis_json.c', 'group_file.c', 'keys.c', 'salts.c',
   'signing_record.c',
-  include_directories: source_root, dependencies: [node_log_dep, base_dep, crypto_dep, wire_dep, abci_dep, jansson, sodium, sqlite])
+  include_directories: source_root, dependencies: [node_log_dep, base_dep, crypto_dep, wire_dep, disk_dep, abci_dep, jansson, sodium, sqlite])
 node_config_dep = declare_dependency(link_with: node_config_lib, include_directories: source_root,
-  dependencies: [node_log_dep, base_dep, crypto_dep, wire_dep, abci_dep, jansson, sodium])
+  dependencies: [node_log_dep, base_dep, crypto_dep, wire_dep, disk_dep, abci_dep, jansson, sodium])
 # The turn stands alone as well: it needs a replica and whoever owns it.
 node_turn_lib = static_library('node_turn', 'turn.c', include_directories: source_root,
   dependencies: [base_dep, replica_dep])
@@ -24,7 +24,7 @@ node_witness_lib = static_library('node_witness', 'witness.c', include_directori
   dependencies: [node_config_dep, crypto_dep, ledger_dep])
 node_witness_dep = declare_dependency(link_with: node_witness_lib, include_directories: source_root,
   dependencies: [node_config_dep, crypto_dep, ledger_dep])
-node_lib = static_library('node', 'peer_info.c', 'announce.c', 'api_tls.c', 'arrival.c', 'certificate.c', 'founding.c', 'health.c', 'idle.c', 'indexing.c', 'list_copies.c', 'files.c', 'marks.c', 'mending.c', 'members.c', 'node.c', 'old_key.c', 'scrub.c', 'ports.c', 'receipt.c', 'reload.c', 'replaced.c', 'restore.c', 'service.c', 'snapshots.c', 'trace.c',
+node_lib = static_library('node', 'peer_info.c', 'announce.c', 'api_tls.c', 'arrival.c', 'certificate.c', 'founding.c', 'health.c', 'idle.c', 'indexing.c', 'list_copies.c', 'files.c', 'marks.c', 'mending.c', 'members.c', 'node.c', 'old_key.c', 'scrub.c', 'ports.c', 'receipt.c', 'reload.c', 'replaced.c', 'restore.c', 'service.c', 'snapshots.c', 'token_file.c', 'trace.c',
   'cometbft/bridge.c', 'cometbft/consensus.c', 'cometbft/handshake.c', 'cometbft/muting.c',
   'cometbft/state_sync.c', 'cometbft/validators.c',
   c_args: version_argument,

@@ -342,6 +342,11 @@ static enum status node_open_transport(struct node *node) {
     return status;
 }
 
+static const struct token_table *backend_tokens(void *context) {
+    struct node *node = context;
+    return token_watch_look(&node->tokens, node->config);
+}
+
 /* An expired certificate must not keep the member from its group. */
 static enum status node_load_identity(struct node *node, struct https_identity **ret_identity) {
     struct config_detail detail;
@@ -377,6 +382,7 @@ static enum status open_http(struct node *node) {
                                          .snapshot = node_snapshot,
                                          .snapshot_chunk = node_snapshot_chunk,
                                          .kept = node_kept,
+                                         .tokens = backend_tokens,
                                          .peer = node_peer};
     const struct http_config config = {.loop = node->loop,
                                        .host = host,
@@ -389,6 +395,8 @@ static enum status open_http(struct node *node) {
                                        .index = node->index,
                                        .asks_first_pools = config_compat() == CONFIG_COMPAT_FIRST,
                                        .readers = (enum http_readers)node->config->readers,
+                                       .public_lists = node->config->public_lists,
+                                       .audit_directory = node->config->directory,
                                        .requests_per_second = node->config->requests_per_second};
     enum status status = http_open(&config, &node->http, detail, sizeof detail);
     if (status != STATUS_OK) node_log(LOG_ERROR, "can't serve the API: %s", detail);
@@ -456,6 +464,7 @@ static void free_node(struct node *node) {
     witness_close(&node->witness);
     directory_release(node->hold);
     node_release_replica(node);
+    token_watch_free(&node->tokens);
     free(node->outbox);
     free(node->outbox_data);
     node_arrival_free(node);

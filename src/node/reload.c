@@ -25,6 +25,7 @@ static bool has_changed(const struct node_config *old, const struct node_config 
     case CONFIG_RETAIN: return old->retain.unit != fresh->retain.unit || old->retain.amount != fresh->retain.amount;
     case CONFIG_READERS: return old->readers != fresh->readers;
     case CONFIG_COMETBFT: return memcmp(&old->cometbft, &fresh->cometbft, sizeof old->cometbft) != 0;
+    case CONFIG_PUBLIC_LISTS: return memcmp(&old->public_lists, &fresh->public_lists, sizeof old->public_lists) != 0;
     case CONFIG_TLS: return config_has_tls(old) != config_has_tls(fresh);
     case CONFIG_KEYS: break;
     }
@@ -49,6 +50,7 @@ static void reload_apply_setting(struct node *node, struct node_config *fresh, e
     if (key == CONFIG_REQUESTS) config->requests_per_second = fresh->requests_per_second;
     if (key == CONFIG_RETAIN) config->retain = fresh->retain;
     if (key == CONFIG_READERS) config->readers = fresh->readers;
+    if (key == CONFIG_PUBLIC_LISTS) config->public_lists = fresh->public_lists;
     log_configure(config->log_level, config->log_format);
     node_log(LOG_INFO, "\"%s\" in %s has changed and is now in effect", config_keys[key].name, CONFIG_FILE);
 }
@@ -149,6 +151,7 @@ static void tell_http(struct node *node) {
                                      .token_write = config->token_write,
                                      .token_read = config->token_read,
                                      .readers = (enum http_readers)config->readers,
+                                     .public_lists = config->public_lists,
                                      .requests_per_second = config->requests_per_second};
     enum status status = http_reconfigure(node->http, &told);
     CHECK(status == STATUS_OK); /* a configuration has a token */

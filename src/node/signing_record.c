@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "disk/owner.h"
 #include "node/cometbft_terms.h"
 #include "node/directory.h"
 #include "node/group_file.h"
@@ -50,7 +51,9 @@ static enum status signing_record_make_folders(const char *directory, struct con
     static const char *const names[] = {COMETBFT_HOME, COMETBFT_HOME "/config", COMETBFT_HOME "/data"};
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         struct signing_record_path path = signing_record_path_of(directory, names[i]);
-        if (mkdir(path.text, 0700) == 0 ? file_sync_name(path.text) == STATUS_OK : errno == EEXIST) continue;
+        bool is_new = mkdir(path.text, 0700) == 0;
+        if (is_new) owner_give(path.text);
+        if (is_new ? file_sync_name(path.text) == STATUS_OK : errno == EEXIST) continue;
         config_detail_set(ret_detail, "%s cannot be created: %s", path.text, strerror(errno));
         return STATUS_IO;
     }

@@ -14,6 +14,7 @@
 #include "node/list_copies.h"
 #include "node/log.h"
 #include "node/notify.h"
+#include "node/token_file.h"
 #include "node/turn.h"
 #include "node/witness.h"
 #include "replica/certificate.h"
@@ -79,6 +80,7 @@ struct node {
     struct transport *transport;
     struct index *index;
     struct http *http;
+    struct token_watch tokens;
     struct replica *replica;
     void *memory;
     size_t memory_bytes;

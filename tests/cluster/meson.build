@@ -3,6 +3,7 @@ python = find_program('python3')
 cluster_environment = environment({'CREDIMUS': credimus.full_path()})
 foreach name, arguments : {
   'abci': [],
+  'access': [],
   'anywhere': [],
   'api': [],
   'awaited': [],
@@ -41,6 +42,7 @@ foreach name, arguments : {
   'newcomer': [],
   'notify': [],
   'operations': [],
+  'owner': [],
   'partition': [],
   'pipe': [],
   'prune': [],

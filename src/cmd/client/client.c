@@ -131,18 +131,22 @@ void reply_print(const json_t *json) {
     (void)putchar('\n');
 }
 
-int client_meet(struct client *client) {
+static int client_fetch_identity(struct client *client, bool wants_place) {
     struct config_detail detail;
     struct reply genesis = {0}, about = {0};
     if (client_has_met(client)) return COMMAND_DONE;
     int code = client_get(client, "/v1/genesis", &genesis);
-    if (code == COMMAND_DONE) code = client_get(client, "/v1/status", &about);
+    if (code == COMMAND_DONE && wants_place) code = client_get(client, "/v1/status", &about);
     enum status status =
         code == COMMAND_DONE ? client_introduce(client, genesis.json, about.json, &detail) : STATUS_OK;
     reply_free(&genesis);
     reply_free(&about);
     return status == STATUS_OK ? code : command_refuse(client_owner(client), status_name(status), "%s", detail.text);
 }
+
+int client_meet(struct client *client) { return client_fetch_identity(client, true); }
+
+int client_meet_group(struct client *client) { return client_fetch_identity(client, false); }
 
 int question_parse(const struct invocation *invocation, const char *text, char ret_question[QUESTION_TEXT_BYTES]) {
     uint8_t id[QUESTION_ID_BYTES];

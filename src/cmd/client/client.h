@@ -16,6 +16,8 @@ enum status client_open_quietly(const struct invocation *invocation, const char 
 /* Fetches the genesis and the member's place for client_config, if the client was opened by URL. Returns as
  * client_demand does. */
 int client_meet(struct client *client);
+/* The same without the place, which a token for lists may not read. */
+int client_meet_group(struct client *client);
 /* Like client_open, for "http://HOST:PORT" or "https://HOST[:PORT][/PATH]". `token` is a token file, or NULL. Any
  * other URL gives COMMAND_USAGE. */
 int client_open_url(const struct invocation *invocation, const char *url, const char *token,

@@ -56,8 +56,13 @@ static int check_chain(const struct succession *succession) {
 }
 
 int succession_follow(struct succession *succession) {
-    bool is_last = false;
     int code = check_chain(succession);
+    return code == COMMAND_DONE ? succession_follow_own(succession) : code;
+}
+
+int succession_follow_own(struct succession *succession) {
+    bool is_last = false;
+    int code = COMMAND_DONE;
     while (code == COMMAND_DONE && !is_last) code = succession_fetch_next(succession, &is_last);
     return code;
 }

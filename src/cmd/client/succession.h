@@ -20,5 +20,7 @@ struct succession {
 /* Checks that the member belongs to this group, then follows all its handovers. Returns COMMAND_DONE, or prints the
  * error and returns the exit status. */
 int succession_follow(struct succession *succession);
+/* The same without that check, for a genesis that came from this very member. A token for lists will do. */
+int succession_follow_own(struct succession *succession);
 
 #endif

@@ -12,6 +12,7 @@
 
 #include "base/check.h"
 #include "cmd/command.h"
+#include "cmd/operate/ownership.h"
 #include "cmd/operate/reach.h"
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
@@ -21,6 +22,7 @@
 #include "node/api_tls.h"
 #include "node/config.h"
 #include "node/keys.h"
+#include "node/token_file.h"
 
 enum { VALUE_BYTES = 2 * CONFIG_ADDRESS_BYTES };
 
@@ -106,6 +108,22 @@ static void check_key(struct check *check, const char *name, bool is_required, b
     crypto_wipe(secret, sizeof secret);
     if (status == STATUS_OK && has_config) status = node_config_check_key(config, path, key, &detail);
     if (status != STATUS_NOT_FOUND || is_required) add_finding(check, name, status, detail.text);
+}
+
+static void config_check_named_tokens(struct check *check) {
+    struct config_detail detail;
+    struct token_table table = {0};
+    char path[CONFIG_PATH_BYTES];
+    enum status status = token_file_load(config_check_path(check, TOKENS_FILE, path), &table, &detail);
+    if (status != STATUS_OK || table.count > 0) add_finding(check, TOKENS_FILE, status, detail.text);
+    free(table.at);
+}
+
+static void config_check_owner(struct check *check, bool has_config) {
+    struct config_detail detail;
+    enum status status =
+        ownership_check(check->invocation->arguments[0], has_config ? &check->config : NULL, &detail);
+    if (status != STATUS_OK) add_finding(check, "owner", status, detail.text);
 }
 
 static void config_check_tls(struct check *check, bool has_config) {
@@ -208,9 +226,11 @@ static int config_run_check(const struct invocation *invocation) {
     check_token(check, TOKEN_FILE, true);
     check_token(check, TOKEN_WRITE_FILE, false);
     check_token(check, TOKEN_READ_FILE, false);
+    config_check_named_tokens(check);
     config_check_tls(check, has_config);
     check_handovers(check, has_config);
     check_directory(check);
+    config_check_owner(check, has_config);
     int code = COMMAND_DONE;
     if (option_given(invocation, OPTION_PEERS) && check->errors == 0) {
         if (invocation->json) check->peers = json_array();
@@ -264,6 +284,12 @@ static void value_of(const struct node_config *config, enum config_key key, char
     case CONFIG_REQUESTS: (void)snprintf(ret_value, VALUE_BYTES, "%u", config->requests_per_second); return;
     case CONFIG_RETAIN: config_retain_text(config->retain, ret_value); return;
     case CONFIG_READERS: (void)snprintf(ret_value, VALUE_BYTES, "%s", config_readers_name(config->readers)); return;
+    case CONFIG_PUBLIC_LISTS:
+        (void)snprintf(ret_value, VALUE_BYTES, "none");
+        for (size_t i = 0, at = 0; i < config->public_lists.count; i++, at = strlen(ret_value))
+            (void)snprintf(ret_value + at, VALUE_BYTES - at, "%s%s", i > 0 ? ", " : "",
+                           config->public_lists.names[i]);
+        return;
     case CONFIG_TLS:
         if (!config_has_tls(config))
             (void)snprintf(ret_value, VALUE_BYTES, "none");

@@ -8,13 +8,29 @@
 #include "crypto/secret.h"
 #include "node/keys.h"
 
+/* A member would never read a file such as DIR/token-ci. One with a dot is taken for a draft that will be renamed. */
+static enum status token_check_name(const char *path, const char *name, struct config_detail *ret_detail) {
+    char directory[CONFIG_PATH_BYTES];
+    (void)snprintf(directory, sizeof directory, "%.*s", name > path ? (int)(name - path) : 2,
+                   name > path ? path : "./");
+    if (strncmp(name, "token-", strlen("token-")) != 0 || strchr(name, '.') != NULL ||
+        node_config_is_misplaced(directory, ret_detail))
+        return STATUS_OK;
+    config_detail_set(
+        ret_detail,
+        "the member would never read %s; for a token with a name, run: credimus token add %s %s --role ROLE", path,
+        directory, name + strlen("token-"));
+    return STATUS_BAD_VALUE;
+}
+
 /* A slip such as `token new DIR/key` must not destroy a file. A damaged token is still replaced under its usual name. */
 static enum status token_check_target(const char *path, struct config_detail *ret_detail) {
     char old[CONFIG_TOKEN_CHARACTERS + 1];
     const char *slash = strrchr(path, '/'), *name = slash != NULL ? slash + 1 : path;
-    if (access(path, F_OK) != 0) return STATUS_OK;
     if (strcmp(name, TOKEN_FILE) == 0 || strcmp(name, TOKEN_WRITE_FILE) == 0 || strcmp(name, TOKEN_READ_FILE) == 0)
         return STATUS_OK;
+    TRY(token_check_name(path, name, ret_detail));
+    if (access(path, F_OK) != 0) return STATUS_OK;
     enum status status = token_load(path, old, ret_detail);
     crypto_wipe(old, sizeof old);
     if (status == STATUS_OK) return STATUS_OK;
@@ -56,9 +72,10 @@ static int token_run(const struct invocation *invocation) {
 const struct command command_token_new = {
     .name = "token new",
     .arguments = "FILE",
-    .help = "Create or replace an API token and print it",
+    .help = "Create or replace one of the three token files, and print it",
     .more = "FILE is `token`, `token-write` or `token-read` (read-only access) in a member's directory. "
-            "A running member picks it up on SIGHUP (systemctl reload).",
+            "A running member picks it up on SIGHUP (systemctl reload). "
+            "For a token with a name and an expiry, see `credimus token add`.",
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,

@@ -22,17 +22,12 @@ int round_path(const struct invocation *invocation, const char *topic, const cha
 }
 
 int round_path_add_time(const struct invocation *invocation, uint32_t option, char path[ROUND_PATH_BYTES]) {
-    const char *name = invocation->command->options[option].name, *text = option_text(invocation, option, NULL);
+    const char *name = invocation->command->options[option].name;
     char time[RFC3339_BYTES];
-    uint64_t time_us, ago_us, now_us = command_wall_us();
+    uint64_t time_us;
     size_t at = strlen(path);
-    if (text == NULL) return COMMAND_DONE;
-    if (options_duration(text, &ago_us) == STATUS_OK)
-        time_us = now_us - num_min_u64(ago_us, now_us);
-    else if (rfc3339_read(slice_of_text(text), &time_us) != STATUS_OK)
-        return command_misuse(invocation,
-                              "--%s takes a time like 2026-01-02T03:04:05Z, or how long ago like 2h, not \"%s\"",
-                              name, text);
+    int code = option_time(invocation, option, &time_us);
+    if (code != COMMAND_DONE || !option_given(invocation, option)) return code;
     (void)snprintf(path + at, ROUND_PATH_BYTES - at, "&%s=%s", name, rfc3339_put(time_us, RFC3339_MICROS, time));
     return COMMAND_DONE;
 }

@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "disk/owner.h"
 #include "node/keys.h"
 
 static const int output_signals[OUTPUT_SIGNALS] = {SIGHUP, SIGINT, SIGTERM};
@@ -47,6 +48,7 @@ static int output_open(struct output_file *output) {
     output->file = open(output->temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0644);
     if (output->file < 0) return output_refuse(output, "cannot be created");
     output_catch_signals(output);
+    owner_give(output->temporary);
     return fchmod(output->file, 0644) == 0 ? COMMAND_DONE : output_refuse(output, "can't be written");
 }
 

@@ -96,14 +96,15 @@ static int roster_run_save(const struct invocation *invocation) {
     struct succession *succession = calloc(1, sizeof *succession);
     CHECK(succession != NULL);
     int code = client_open(invocation, invocation->arguments[0], false, &succession->client);
-    if (code == COMMAND_DONE) code = client_meet(succession->client);
+    if (code == COMMAND_DONE) code = client_meet_group(succession->client);
     if (code == COMMAND_DONE) {
         const struct node_config *config = client_config(succession->client);
         succession->invocation = invocation;
         succession->from = config->api;
         succession->chain = config->chain;
         roster_of(&config->genesis, &succession->roster);
-        code = succession_follow(succession);
+        code = options_is_url(invocation->arguments[0]) ? succession_follow_own(succession)
+                                                        : succession_follow(succession);
         if (code == COMMAND_DONE) code = roster_write_file(succession, path);
     }
     client_close(succession->client);

@@ -21,3 +21,5 @@ test('node list_copies',
   executable('test_node_list_copies', 'test_list_copies.c', dependencies: [node_dep, cmocka],
     link_args: '-Wl,--wrap=uv_hrtime,--wrap=machine_find_topic,--wrap=machine_list_each'),
   suite: 'node')
+test('node token_file', executable('test_node_token_file', 'test_token_file.c', dependencies: [node_dep, cmocka]),
+  suite: 'node')

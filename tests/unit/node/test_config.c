@@ -105,7 +105,7 @@ static void lesser_tokens_may_be_missing_but_not_bad(void **state) {
     assert_int_equal(strlen(config.token_write), CONFIG_TOKEN_CHARACTERS);
     assert_string_not_equal(config.token_write, config.token);
     assert_string_equal(config.token_read, "");
-    assert_int_equal(chmod(folder_file(&folder, "token-write"), 0640), 0);
+    assert_int_equal(chmod(folder_file(&folder, "token-write"), 0644), 0);
     assert_int_equal(node_config_load(folder.path, &config, &detail), STATUS_NOT_ALLOWED);
     folder_put(&folder, "token-write", "short\n", 0600);
     assert_int_equal(node_config_load(folder.path, &config, &detail), STATUS_BAD_FORMAT);
@@ -200,7 +200,7 @@ static void keys_beside_the_key_load_when_they_are_there(void **state) {
     assert_true(config.has_next_secret && config.has_old_secret);
     assert_memory_equal(config.next_secret + SECRET_BYTES - KEY_BYTES, next, KEY_BYTES);
     assert_memory_equal(config.old_secret + SECRET_BYTES - KEY_BYTES, old, KEY_BYTES);
-    assert_int_equal(chmod(folder_file(&folder, "key.next"), 0640), 0);
+    assert_int_equal(chmod(folder_file(&folder, "key.next"), 0644), 0);
     assert_int_equal(node_config_load(folder.path, &config, &detail), STATUS_NOT_ALLOWED);
     folder_put(&folder, "key.next", "not a key\n", 0600);
     assert_int_equal(node_config_load(folder.path, &config, &detail), STATUS_BAD_FORMAT);

@@ -60,7 +60,7 @@ static void existing_key_is_never_overwritten(void **state) {
 }
 
 static void key_that_others_can_use_is_refused(void **state) {
-    static const mode_t modes[] = {0640, 0604, 0660, 0601, 0644};
+    static const mode_t modes[] = {0620, 0650, 0444, 0604, 0660, 0601, 0644};
     struct folder folder = folder_new();
     struct config_detail detail;
     uint8_t key[KEY_BYTES];

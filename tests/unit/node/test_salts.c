@@ -40,7 +40,7 @@ static void salts_are_found_by_their_commitment_and_nobody_else_reads_them(void 
     assert_int_equal(salts_find(folder.path, &none.commitment, found, &detail), STATUS_NOT_FOUND);
     assert_int_equal(stat(folder_file(&folder, SALTS_FILE), &about), 0);
     assert_int_equal(about.st_mode & 07777, 0600);
-    assert_int_equal(chmod(folder.file, 0640), 0);
+    assert_int_equal(chmod(folder.file, 0644), 0);
     assert_int_equal(salts_find(folder.path, &salts[0].commitment, found, &detail), STATUS_NOT_ALLOWED);
     folder_delete(&folder);
 }

@@ -1,0 +1,84 @@
+#include "cmd/operate/ownership.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <glob.h>
+#include <grp.h>
+#include <pwd.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/check.h"
+
+/* What a member and its commands open. Other files in the directory are none of their business. */
+static const struct {
+    const char *pattern;
+    int mode;
+} ownership_files[] = {
+    {"{config.json,genesis.json,joining.json,founding,handovers,key,key.next,key.old}", R_OK},
+    {"{token,token-write,token-read,tokens.json,started,forgetful,lane-closed,cometbft/config/*}", R_OK},
+    {"{ledger,index,history,taxii,imports}.db{,-*}", R_OK | W_OK},
+    {"{witness,salts,audit-*.log,tokens.json.lock,cometbft,cometbft/data,cometbft/data/*}", R_OK | W_OK},
+};
+
+struct ownership {
+    uid_t owner;
+    uint32_t locked; /* files that the owner can't use */
+    char first[CONFIG_PATH_BYTES];
+};
+
+static void ownership_try(struct ownership *ownership, const char *name, int mode) {
+    if (faccessat(AT_FDCWD, name, mode, AT_EACCESS) == 0 || errno != EACCES) return;
+    if (ownership->locked++ == 0) (void)snprintf(ownership->first, sizeof ownership->first, "%s", name);
+}
+
+static void ownership_try_all(struct ownership *ownership, const struct node_config *config) {
+    for (size_t i = 0; i < sizeof ownership_files / sizeof *ownership_files; i++) {
+        glob_t found = {0};
+        (void)glob(ownership_files[i].pattern, GLOB_BRACE, NULL, &found);
+        for (size_t at = 0; at < found.gl_pathc; at++)
+            ownership_try(ownership, found.gl_pathv[at], ownership_files[i].mode);
+        globfree(&found);
+    }
+    if (config == NULL || !config_has_tls(config)) return;
+    ownership_try(ownership, config->tls.certificate, R_OK);
+    ownership_try(ownership, config->tls.key, R_OK);
+}
+
+/* Root takes the owner's ids for a moment. Where it may not, as in some containers, nothing is tried. */
+static void ownership_try_as(struct ownership *ownership, const struct node_config *config, gid_t group) {
+    const struct passwd *user = getpwuid(ownership->owner);
+    gid_t own_group = getegid();
+    if (user != NULL) group = user->pw_gid;
+    if ((user != NULL ? initgroups(user->pw_name, group) : setgroups(1, &group)) != 0 || setegid(group) != 0) return;
+    if (seteuid(ownership->owner) == 0) {
+        ownership_try_all(ownership, config);
+        MUST(seteuid(0));
+    }
+    MUST(setegid(own_group));
+}
+
+enum status ownership_check(const char *directory, const struct node_config *config,
+                            struct config_detail *ret_detail) {
+    struct stat about;
+    if (stat(directory, &about) != 0 || (geteuid() != 0 && geteuid() != about.st_uid)) return STATUS_OK;
+    struct ownership ownership = {.owner = about.st_uid};
+    int before = open(".", O_PATH | O_CLOEXEC);
+    if (before < 0) return STATUS_OK;
+    if (chdir(directory) == 0) {
+        if (geteuid() == about.st_uid)
+            ownership_try_all(&ownership, config);
+        else
+            ownership_try_as(&ownership, config, about.st_gid);
+        MUST(fchdir(before));
+    }
+    (void)close(before);
+    if (ownership.locked == 0) return STATUS_OK;
+    config_detail_set(ret_detail,
+                      "the directory's owner, user %u, can't use %s%s; check modes, or run: chown -R %u:%u %s",
+                      (unsigned)about.st_uid, ownership.first, ownership.locked > 1 ? " and other files" : "",
+                      (unsigned)about.st_uid, (unsigned)about.st_gid, directory);
+    return STATUS_NOT_ALLOWED;
+}
