@@ -72,7 +72,6 @@ void client_waits_for(struct client *client, const char *what, uint64_t since_ms
 
 /* What holds up a request with this path (docs/api.md). A subject in a query is escaped, so it can't match. */
 static const char *client_awaited_by(const char *path) {
-    static const char signatures[] = "a quorum of the members to sign the result";
     static const struct {
         const char *part;
         const char *what;
@@ -80,9 +79,7 @@ static const char *client_awaited_by(const char *path) {
         {"ack=final", "a quorum of the members to commit this and sign the result"},
         {"ack=committed", "a quorum of the members to commit this"},
         {"ack=available", "enough other members to store this"},
-        {"read=final", signatures},
-        {"/certificate", signatures},
-        {"/v1/receipts/", signatures},
+        {"/certificate", "the member to make the certificate"},
         {"/overlap", "the member to read every subject"},
         {"text=", "the member to search every question"},
     };

@@ -134,7 +134,7 @@ void follow_mention(struct index *index, int64_t number, struct store_lane_place
 void follow_executed(struct index *index, uint64_t height) {
     struct follower *follower = &index->follower;
     mentions_end_block(index);
-    moves_end_block(index);
+    moves_end_block(&index->moves, &index->store, machine_time_us(index_machine(index)), height);
     if (height > follower->heard) follower->heard = follow_hears(index, height) ? height : STORE_NO_HEIGHT;
 }
 

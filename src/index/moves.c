@@ -3,10 +3,10 @@
 
 #include <stdlib.h>
 
+#include "api/text.h"
 #include "base/num.h"
 #include "exchange/array.h"
 #include "exchange/scan.h"
-#include "index/index.h"
 
 enum { MOVE_BEFORE, MOVE_COUNT, MOVE_TIME, MOVE_NAMES };
 
@@ -60,11 +60,9 @@ static uint64_t moves_total(struct index_store *store, struct moves_query query,
     return (uint64_t)total;
 }
 
-void moves_end_block(struct index *index) {
-    struct index_store *store = &index->store;
-    uint64_t time_us = machine_time_us(index_machine(index)), height = machine_height(index_machine(index));
-    for (size_t i = 0; i < index->moves.count; i++) {
-        const struct moves_of_topic *topic = &index->moves.topics[i];
+void moves_end_block(struct moves *moves, struct index_store *store, uint64_t time_us, uint64_t height) {
+    for (size_t i = 0; i < moves->count; i++) {
+        const struct moves_of_topic *topic = &moves->topics[i];
         for (enum move_kind kind = 0; kind < MOVE_KINDS; kind++) {
             const struct moves_query query = {slice_of(topic->name, topic->name_bytes), kind};
             if (topic->counts[kind] == 0) continue;
@@ -76,7 +74,7 @@ void moves_end_block(struct index *index) {
             (void)store_step(store, put);
         }
     }
-    moves_free(&index->moves);
+    moves_free(moves);
 }
 
 void moves_free(struct moves *moves) {
@@ -86,9 +84,8 @@ void moves_free(struct moves *moves) {
     *moves = (struct moves){0};
 }
 
-bool moves_drop_oldest(struct index *index) {
-    struct index_store *store = &index->store;
-    int64_t before_us = (int64_t)machine_time_us(index_machine(index)) - (int64_t)(MOVES_KEPT_DAYS * MOVES_DAY_US);
+bool moves_drop_oldest(struct index_store *store, uint64_t time_us) {
+    int64_t before_us = (int64_t)time_us - (int64_t)(MOVES_KEPT_DAYS * MOVES_DAY_US);
     sqlite3_stmt *row = STORE_BIND(store, STORE_MOVE_DROP, before_us, (int64_t)store->position.kept_from);
     if (!store_step(store, row)) return false;
     store->position.moves_since_us =

@@ -6,9 +6,7 @@
 #define INDEX_MOVES_H
 
 #include "index/store.h"
-#include "machine/machine.h"
-
-struct index;
+#include "wire/record.h"
 
 /* A listed subject that becomes disputed is also dropped, so that added less dropped is the growth of the list. */
 enum move_kind { MOVE_ADDED, MOVE_DROPPED, MOVE_DISPUTED, MOVE_KINDS };
@@ -23,10 +21,10 @@ struct moves {
 
 void moves_note(struct moves *moves, const struct record_belief *belief, enum list_place was);
 /* Writes the block's rows. Doing so again in a replay changes nothing. */
-void moves_end_block(struct index *index);
+void moves_end_block(struct moves *moves, struct index_store *store, uint64_t time_us, uint64_t height);
 void moves_free(struct moves *moves);
-/* Drops the oldest row if it is too old, or lies before the kept history. False if it stays. */
-bool moves_drop_oldest(struct index *index);
+/* Drops the oldest row if it is too old at this block time, or lies before the kept history. False if it stays. */
+bool moves_drop_oldest(struct index_store *store, uint64_t time_us);
 
 struct moves_query {
     struct slice topic;

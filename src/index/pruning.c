@@ -34,7 +34,7 @@ static bool pruning_drop_ended(struct index *index) {
 
 static bool pruning_drop_moves(struct index *index) {
     for (unsigned i = 0; i < PRUNING_PORTION; i++)
-        if (!moves_drop_oldest(index)) return false;
+        if (!moves_drop_oldest(&index->store, machine_time_us(index_machine(index)))) return false;
     return true;
 }
 

@@ -31,10 +31,10 @@ static const char *token_file(const struct invocation *invocation) {
 
 static bool is_hushed;
 
-/* On a terminal it replaces a progress bar, which is drawn again below. */
+/* On a terminal it replaces a progress bar, which is drawn again below. A script that wants JSON may read both streams. */
 static void client_say_awaited(const void *owner, const char *what) {
     const struct invocation *invocation = owner;
-    if (is_hushed) return;
+    if (is_hushed || (invocation->json && !isatty(STDERR_FILENO))) return;
     (void)fprintf(stderr, "%scredimus %s: waiting for %s\n", isatty(STDERR_FILENO) ? "\r\x1b[K" : "",
                   invocation->command->name, what);
 }

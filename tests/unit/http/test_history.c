@@ -258,6 +258,36 @@ static void proof_that_is_not_there_then_refused(void **state) {
     client_free(&answer);
 }
 
+/* Follows the log from a position, which moves on, and says whether it met this question. */
+static bool verdicts_after_have(char position[64], const char *wait, const char *id) {
+    char target[128];
+    (void)snprintf(target, sizeof target, "/v1/verdicts?after=%s&wait=%s", position, wait);
+    struct client_answer answer = get(target);
+    expect_code(&answer, 200);
+    (void)snprintf(position, 64, "%s", text_field(answer.json, "position"));
+    bool has = strstr(answer.body, id) != NULL;
+    client_free(&answer);
+    return has;
+}
+
+static void a_verdict_is_followed_only_once_it_is_certified(void **state) {
+    (void)state;
+    char id[40], later[40], position[64] = "start";
+    expect_asked(fixture_post("/v1/questions?ack=final",
+                              "{\"title\": \"Followed?\", \"hypotheses\": [\"yes\", \"no\"], \"mode\": \"pool\"}"),
+                 id);
+    world_silence_attestations(world, true);
+    fixture_close_question(id);
+    assert_false(verdicts_after_have(position, "false", id));
+    world_silence_attestations(world, false);
+    expect_asked(fixture_post("/v1/questions?ack=final",
+                              "{\"title\": \"Later?\", \"hypotheses\": [\"yes\", \"no\"], \"mode\": \"pool\"}"),
+                 later);
+    assert_true(verdicts_after_have(position, "true", id));
+    assert_false(verdicts_after_have(position, "false", id));
+    expect_refusal(get("/v1/verdicts?after=1.1.1"), 422, "BAD_VALUE");
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(evidence_in_pages_then_each_item_once_and_in_order),
@@ -268,6 +298,7 @@ int main(void) {
         cmocka_unit_test(batch_executed_then_the_height_of_its_block),
         cmocka_unit_test(certificates_in_pages_then_newest_first),
         cmocka_unit_test(members_in_pages_then_who_is_reachable),
+        cmocka_unit_test(a_verdict_is_followed_only_once_it_is_certified),
         cmocka_unit_test(proof_that_is_not_there_then_refused),
     };
     return cmocka_run_group_tests(tests, fixture_start, fixture_stop);
