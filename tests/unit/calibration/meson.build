@@ -7,7 +7,10 @@ foreach name : ['choice', 'copies', 'em', 'fixed', 'infer', 'skill']
     suite: 'calibration')
 endforeach
 
-# The same families to the code and to its oracle in Python.
+# The same families to the code and to its oracle in Python, which starts the program without an emulator.
+if meson.is_cross_build()
+  subdir_done()
+endif
 calibrate = executable('calibrate', 'calibrate.c', include_directories: source_root, dependencies: [calibration_dep])
 test('calibration against its oracle', find_program('python3'),
   args: [files('compare.py'), meson.project_source_root() / 'tests' / 'oracle', calibrate.full_path()],
