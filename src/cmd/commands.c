@@ -15,10 +15,9 @@ const struct command *const commands[] = {
     &command_certificate,
     &command_verify,
     &command_status,
-    /* without a group, to try it */
+    /* trying it out */
     &command_demo,
     &command_combine,
-    &command_overlap,
     &command_quorum,
     &command_testnet_up,
     &command_testnet_new,
@@ -57,7 +56,6 @@ const struct command *const commands[] = {
     &command_token_revoke,
     &command_token_new,
     &command_tls_new,
-    &command_audit,
     &command_key_new,
     &command_key_next,
     &command_key_show,
@@ -67,6 +65,8 @@ const struct command *const commands[] = {
     &command_completion,
     /* auditing */
     &command_members,
+    &command_overlap,
+    &command_audit,
     &command_proof_list,
     &command_proof_save,
     &command_proof_verify,
@@ -94,7 +94,7 @@ static const struct {
     const char *heading;
 } tasks[] = {
     {&command_import, "Every day"},
-    {&command_demo, "Without a group, to try it"},
+    {&command_demo, "Trying it out"},
     {&command_ask, "Questions and evidence"},
     {&command_topic_list, "Topics, juries and series"},
     {&command_member_new, "Founding and changing a group"},
