@@ -42,7 +42,7 @@ ifeq ($(MESON_TESTTHREADS),)
 unexport MESON_TESTTHREADS
 endif
 
-.PHONY: all check blocklists browser cometbft conformance cluster-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim planted-bugs canaries lab arm64 format deb install clean help
+.PHONY: all check blocklists browser cometbft conformance cluster-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim planted-bugs canaries lab arm64 format deb container-test deploy-test install clean help
 .DEFAULT_GOAL := all
 
 all: ## build the binary (build/credimus), installing missing packages first
@@ -188,12 +188,20 @@ deb: ## build Debian packages in build-deb/ and check them with lintian
 	$(ENSURE) deb
 	@scripts/deb $(BUILD)-deb
 
+container-test: ## run the Containerfile's steps in clean roots, and found a group in the result (minutes; needs root)
+	$(ENSURE) roots
+	@scripts/container-steps $(BUILD)-container
+	@python3 tests/packaging/try_container.py $(BUILD)-container
+
+deploy-test: container-test ## install that package in a clean root, and follow the manual as far as a firewall that blocks
+	@tests/packaging/try-deploy $(BUILD)-container
+
 install: all ## install under PREFIX and DESTDIR (make install PREFIX=$HOME/.local)
 	@scripts/install $(BUILD) "$(if $(filter file,$(origin PREFIX)),,$(PREFIX))" "$(LIBDIR)"
 
 clean: ## remove every build folder
 	@rm -rf $(BUILD) $(BUILD)-gcc $(BUILD)-clang $(BUILD)-asan $(BUILD)-tsan $(BUILD)-valgrind $(BUILD)-fuzz \
-	    $(BUILD)-planted-bugs $(BUILD)-deb $(BUILD)-lint $(BUILD)-arm64
+	    $(BUILD)-planted-bugs $(BUILD)-deb $(BUILD)-lint $(BUILD)-arm64 $(BUILD)-container
 
 help: ## show this list
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
