@@ -265,9 +265,11 @@ static void set_request(struct client *client, struct slice body) {
 static bool client_explain_tls(const struct client *client, CURLcode code, struct config_detail *ret_detail) {
     bool is_plain = strncmp(client->base, "http://", 7) == 0;
     if (code == CURLE_PEER_FAILED_VERIFICATION)
-        config_detail_set(ret_detail, "the certificate of %s is refused (%s); %s", client->base, client->error,
-                          client->trust[0] != '\0' ? "check the address and the file of authorities"
-                                                   : "for a private authority, give its certificate with --ca FILE");
+        config_detail_set(
+            ret_detail, "the certificate of %s is refused (%s); %s", client->base, client->error,
+            client->trust[0] != '\0'
+                ? "check the address and the file of authorities"
+                : "for a private authority, give its certificate with --ca FILE (for `feed`, --member-ca FILE)");
     else if (code == CURLE_SSL_CACERT_BADFILE && client->trust[0] != '\0')
         config_detail_set(ret_detail, "%s is not a certificate in PEM", client->trust);
     else if (code == CURLE_SSL_PINNEDPUBKEYNOTMATCH)

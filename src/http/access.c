@@ -1,7 +1,6 @@
 /* Access: whether a caller may have what it asks for (docs/operate/access.md; http/origin.h says who counts as local).
  *
  * Invariant: once a named token has ended, no request of it is handled, and no answer or event for it is begun. */
-#include <netinet/in.h>
 #include <strings.h>
 
 #include "codec/rfc3339.h"
@@ -9,17 +8,7 @@
 #include "http/state.h"
 
 static bool access_is_local(const struct request *request) {
-    const struct sockaddr *address = caller_address(request);
-    if (address == NULL || request->is_proxied) return false;
-    if (address->sa_family == AF_INET) {
-        struct sockaddr_in v4;
-        memcpy(&v4, address, sizeof v4);
-        return ntohl(v4.sin_addr.s_addr) >> 24 == IN_LOOPBACKNET;
-    }
-    if (address->sa_family != AF_INET6) return false;
-    struct sockaddr_in6 v6;
-    memcpy(&v6, address, sizeof v6);
-    return IN6_IS_ADDR_LOOPBACK(&v6.sin6_addr);
+    return !request->is_proxied && origin_is_loopback(origin_address(request->connection));
 }
 
 /* Prevents DNS rebinding: a request without a token must address this machine by IP address or as localhost. */
@@ -179,7 +168,7 @@ bool access_sweep(struct http *http) {
 
 enum status access_check_rate(struct request *request, struct refusal *ret_refusal) {
     struct http *http = request->http;
-    if (guard_admits(&http->guard, caller_address(request), access_is_local(request), uv_now(http->loop)))
+    if (guard_admits(&http->guard, origin_address(request->connection), access_is_local(request), uv_now(http->loop)))
         return STATUS_OK;
     (void)refusal_of(ret_refusal, STATUS_TOO_OFTEN, NULL);
     return access_refuse(request, "rate", ret_refusal);

@@ -7,6 +7,7 @@
 #include "codec/base64.h"
 #include "crypto/secret.h"
 #include "crypto/sha256.h"
+#include "http/origin.h"
 #include "http/state.h"
 
 /* A token that reads is noted once in this time. */
@@ -58,12 +59,6 @@ const struct api_token *caller_identify(struct request *request) {
     return token;
 }
 
-const struct sockaddr *caller_address(const struct request *request) {
-    const union MHD_ConnectionInfo *info =
-        MHD_get_connection_info(request->connection, MHD_CONNECTION_INFO_CLIENT_ADDRESS);
-    return info != NULL ? info->client_addr : NULL;
-}
-
 /* The audit log. */
 
 static const char *caller_spell_address(const struct sockaddr *address, char ret_text[INET6_ADDRSTRLEN]) {
@@ -85,7 +80,7 @@ struct audit_time caller_audit_time(const struct http *http) {
 static void caller_note(const struct request *request, enum audit_kind kind, struct audit_entry entry) {
     char address[INET6_ADDRSTRLEN];
     entry.token = request->caller.name;
-    entry.address = caller_spell_address(caller_address(request), address);
+    entry.address = caller_spell_address(origin_address(request->connection), address);
     entry.forwarded_for = head_value(request, "X-Forwarded-For");
     entry.method = request->method;
     entry.path = request->path;

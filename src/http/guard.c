@@ -6,8 +6,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "http/origin.h"
+
 /* The default rate for remote addresses. */
 enum { RATE_OF_OTHERS = 5000 };
+/* About what a TLS handshake costs the loop. */
+enum { REQUESTS_A_HANDSHAKE = 50 };
 /* A bucket's capacity, in seconds at its rate. */
 enum { BURST_SECONDS = 2 };
 
@@ -97,21 +101,32 @@ static uint64_t guard_number_of(const struct sockaddr *address) {
     return number;
 }
 
-bool guard_admits(struct guard *guard, const struct sockaddr *address, bool is_local, uint64_t now_ms) {
-    uint64_t rate = guard->requests_per_second;
-    if (rate == 0 && is_local) return true;
-    if (rate == 0) rate = RATE_OF_OTHERS;
+static bool guard_spend(struct bucket *buckets, uint64_t rate, const struct sockaddr *address, uint64_t now_ms) {
     uint64_t number = address != NULL ? guard_number_of(address) : 0;
-    struct bucket *bucket = &guard->buckets[number * UINT64_C(0x9e3779b97f4a7c15) >> 54];
+    struct bucket *bucket = &buckets[number * UINT64_C(0x9e3779b97f4a7c15) >> 54];
     /* The bucket drains by a thousandth of the rate each millisecond. */
     uint64_t passed_ms = now_ms - bucket->at_ms;
     uint64_t forgiven = passed_ms < BURST_SECONDS * 1000 ? passed_ms * rate : bucket->spent;
     bucket->spent -= forgiven < bucket->spent ? forgiven : bucket->spent;
     bucket->at_ms = now_ms;
-    if (bucket->spent + 1000 > BURST_SECONDS * 1000 * rate) {
-        guard->limited++;
-        return false;
-    }
+    if (bucket->spent + 1000 > BURST_SECONDS * 1000 * rate) return false;
     bucket->spent += 1000;
     return true;
+}
+
+bool guard_admits(struct guard *guard, const struct sockaddr *address, bool is_local, uint64_t now_ms) {
+    uint64_t rate = guard->requests_per_second;
+    if (rate == 0 && is_local) return true;
+    if (guard_spend(guard->buckets, rate != 0 ? rate : RATE_OF_OTHERS, address, now_ms)) return true;
+    guard->limited++;
+    return false;
+}
+
+bool guard_admits_handshake(struct guard *guard, const struct sockaddr *address, uint64_t now_ms) {
+    uint64_t requests = guard->requests_per_second > RATE_OF_OTHERS ? guard->requests_per_second : RATE_OF_OTHERS;
+    if (origin_is_loopback(address) ||
+        guard_spend(guard->handshakes, requests / REQUESTS_A_HANDSHAKE, address, now_ms))
+        return true;
+    guard->limited++;
+    return false;
 }

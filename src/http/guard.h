@@ -3,7 +3,7 @@
  * - A connection has GUARD_HEAD_MS from its beginning, or from its last answer, to the end of a request's head, however
  *   little by little the bytes come, and GUARD_BODY_MS for the body; libmicrohttpd alone would only see that they come.
  * - When nearly all connections are taken, the one that has waited longest without a request makes room for a new one.
- * - Requests of one address are counted in a bucket that fills at a rate.
+ * - Requests and TLS handshakes of one address are counted in buckets that fill at a rate.
  *
  * A connection is ended with shutdown(), so libmicrohttpd sees it as closed by the client. */
 #ifndef HTTP_GUARD_H
@@ -52,6 +52,7 @@ struct guard {
     uint64_t ended;               /* connections that were shut down, for metrics */
     uint64_t limited;             /* requests that came too often */
     struct bucket buckets[GUARD_BUCKETS];
+    struct bucket handshakes[GUARD_BUCKETS];
 };
 
 void guard_init(struct guard *guard, uint32_t most, uint32_t requests_per_second);
@@ -70,5 +71,7 @@ void guard_shut(struct guard *guard, struct guard_link *link);
 
 /* Counts one request; false if the address is over its rate. `is_local`: the address is this machine's. */
 bool guard_admits(struct guard *guard, const struct sockaddr *address, bool is_local, uint64_t now_ms);
+/* The same for a new TLS connection: 100 a second from another machine, or more if its requests may exceed the default. */
+bool guard_admits_handshake(struct guard *guard, const struct sockaddr *address, uint64_t now_ms);
 
 #endif

@@ -174,7 +174,11 @@ static void server_on_connection(void *context, struct MHD_Connection *connectio
     }
     const union MHD_ConnectionInfo *info = MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD);
     *state = link = guard_begin(&http->guard, info != NULL ? info->connect_fd : -1, uv_now(http->loop));
-    if (link != NULL && http->identity != NULL) link->handshake = handshake_begin(http, connection, link->fd);
+    if (link == NULL || http->identity == NULL) return;
+    if (guard_admits_handshake(&http->guard, origin_address(connection), uv_now(http->loop)))
+        link->handshake = handshake_begin(http, connection, link->fd);
+    else
+        guard_shut(&http->guard, link);
 }
 
 /* The loop. */

@@ -106,8 +106,6 @@ void http_pump(struct http *http);
 const struct token_table *caller_table(const struct http *http);
 /* Sets the request's caller. Its token may have expired, and is borrowed as the table is; NULL: none that is known. */
 const struct api_token *caller_identify(struct request *request);
-/* NULL when it is not known. */
-const struct sockaddr *caller_address(const struct request *request);
 struct audit_time caller_audit_time(const struct http *http);
 void caller_note_refusal(const struct request *request, const char *reason, const struct refusal *refusal);
 void caller_note_write(const struct request *request);

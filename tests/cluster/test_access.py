@@ -2,6 +2,7 @@
 
 import base64
 import hashlib
+import http.client
 import json
 import pathlib
 import re
@@ -51,6 +52,20 @@ def call(member: Member, path: str, token: str | None, method: str = "GET", body
     text = "" if response.getheader("Content-Type") == "text/event-stream" else response.read().decode(errors="replace")
     link.close()
     return response.status, text
+
+
+def fetch(member: Member, path: str, token: str | None) -> tuple[int, str]:
+    """Asks again if a slow machine lets the member's wait run out."""
+    answers: list[tuple[int, str]] = []
+    Cluster.wait_until(lambda: answers.append(call(member, path, token)) or answers[-1][0] != 503, path)
+    return answers[-1]
+
+
+def rest_of(stream: http.client.HTTPResponse) -> bytes:
+    try:
+        return stream.read()
+    except http.client.IncompleteRead as cut:
+        return cut.partial
 
 
 def add(cluster: Cluster, name: str, role: str, *options: str, at: int = 0) -> str:
@@ -124,10 +139,10 @@ def the_list_role_verifies_lists_and_learns_no_report(cluster: Cluster) -> None:
 
     # One member's report looks like none.
     route = "/v1/topics/threats/certificate?subject="
-    assert "\nbelief " in call(member, route + "listed.example", token)[1]
-    assert "\nabsent lonely.example\n" in call(member, route + "lonely.example", token)[1]
+    assert "\nbelief " in fetch(member, route + "listed.example", token)[1]
+    assert "\nabsent lonely.example\n" in fetch(member, route + "lonely.example", token)[1]
     assert call(member, route + "lonely.example&at=2026-01-01T00:00:00Z", token)[0] == 403
-    assert "lonely" not in call(member, "/v1/topics/threats/list?format=entries", token)[1]
+    assert "lonely" not in fetch(member, "/v1/topics/threats/list?format=entries", token)[1]
 
     amber, narrow = add(cluster, "partner", "list", "--tlp", "amber"), add(cluster, "one", "list", "--topics", "other")
     member.configure(public_lists=["threats", "inner", "judges", "missing"])
@@ -137,7 +152,7 @@ def the_list_role_verifies_lists_and_learns_no_report(cluster: Cluster) -> None:
         refusals = set()
         for topic in ("threats", "other", "inner", "judges", "missing"):
             for resource in ("list", "certificate", "certificate?subject=listed.example"):
-                code, text = call(member, f"/v1/topics/{topic}/{resource}", caller)
+                code, text = fetch(member, f"/v1/topics/{topic}/{resource}", caller)
                 assert code == (200 if topic in visible else 403 if caller else 401), (topic, resource, code, text)
                 refusals |= set() if code == 200 else {json.loads(text)["detail"]}
         assert len(refusals) == 1, refusals
@@ -202,7 +217,7 @@ def streams_end_with_their_tokens(cluster: Cluster) -> None:
     tokens = {name: add(cluster, name, "read") for name in ("busy", "idle", "stays")}
     tokens["file"] = cluster.run("token", "new", f"{member.directory}/token-read").strip()
     member.reload("token-read has changed")
-    tokens["brief"] = add(cluster, "brief", "read", "--expires", "4s")
+    tokens["brief"] = add(cluster, "brief", "read", "--expires", "2s")
     streams = {}
     for name, token in reversed(tokens.items()):
         link = member.connection()
@@ -218,7 +233,7 @@ def streams_end_with_their_tokens(cluster: Cluster) -> None:
     member.tell_lines([{"question": question, "observation": "o", "llr": 1}], "committed")
     assert any(question.encode() in line for line in streams.pop("stays"))
     for name, stream in streams.items():
-        assert question.encode() not in stream.read(), name
+        assert question.encode() not in rest_of(stream), name
 
 
 def requests_under_way_end_with_their_tokens(cluster: Cluster) -> None:

@@ -46,7 +46,6 @@ def commands_work_by_directory_and_by_url(cluster: Cluster) -> None:
     by_variable = subprocess.run([cluster.binary, "status", url_of(member)], env=os.environ | {"CREDIMUS_CA_FILE": ca},
                                  capture_output=True, check=False)
     assert by_variable.returncode == 0, by_variable
-    assert "--member-ca FILE" in cluster.run("feed", "--help")
     assert member.get("/taxii2/")["default"].startswith(url_of(member))
 
     for words, *arguments in (
@@ -58,6 +57,20 @@ def commands_work_by_directory_and_by_url(cluster: Cluster) -> None:
     ):
         said = cluster.run("show", *arguments, *token, expect=1)
         assert words in said, said
+
+
+def a_feed_trusts_its_server_and_its_member_separately(cluster: Cluster) -> None:
+    member, server = cluster.members[:2]
+    for reporter in cluster.members[1:]:
+        reporter.tell_lines([{"topic": "threats", "subject": "bad.example", "observation": "o", "llr": 3}], "committed")
+    cluster.settle()
+    os.environ["XDG_STATE_HOME"] = cluster.directory
+    feed = ("feed", url_of(member), "--token", f"{member.directory}/token", "--source", "neighbour",
+            "--list", f"{url_of(server)}/v1/topics/threats/list", "--ca", f"{server.directory}/tls-ca.crt")
+    assert "--member-ca FILE" in cluster.run(*feed, expect=1)
+    cluster.run(*feed, "--member-ca", f"{member.directory}/tls-ca.crt")
+    cluster.settle()
+    assert "bad.example" in str(member.get("/v1/topics/threats/reports"))
 
 
 def another_server_at_the_address_gets_no_token(cluster: Cluster) -> None:
@@ -175,10 +188,10 @@ def turning_it_on_or_off_takes_a_restart(cluster: Cluster) -> None:
     for _ in ("on", "off"):
         member.kill()
         member.start()
-        cluster.wait_until(lambda: member.get("/readyz"), "the member is ready")
+        cluster.wait_until(lambda: member.get("/v1/questions"), "the member answers")
         member.config.pop("tls", None)
         member.configure()
-        cluster.run("status", member.directory, "--json")
+        cluster.run("show", member.directory)
     assert not os.path.exists(f"{member.directory}/tls.served")
 
 
@@ -188,6 +201,7 @@ def main() -> None:
     cluster.members[1].use_tls()
     with cluster:
         commands_work_by_directory_and_by_url(cluster)
+        a_feed_trusts_its_server_and_its_member_separately(cluster)
         another_server_at_the_address_gets_no_token(cluster)
         only_modern_tls_is_spoken(cluster.members[0])
         a_stalled_handshake_lets_the_member_sleep_and_stop(cluster)

@@ -35,7 +35,7 @@ struct testnet {
     uint32_t places; /* of processes: the members, then their CometBFT nodes, if any */
     struct processes processes;
     bool ready[MEMBERS_MAX];
-    char apis[MEMBERS_MAX][CONFIG_ADDRESS_BYTES];
+    char apis[MEMBERS_MAX][sizeof "https://" + CONFIG_ADDRESS_BYTES];
     char rpcs[MEMBERS_MAX][CONFIG_SOCKET_BYTES];
     struct genesis genesis;
     struct hash chain;
@@ -134,8 +134,8 @@ static int wait_until_ready(struct testnet *net, uint32_t count) {
 static void testnet_up_print_table(const struct testnet *net) {
     (void)printf("%-16s %-24s %s\n", "MEMBER", "API", "DIRECTORY");
     for (uint32_t i = 0; i < net->members; i++) {
-        (void)printf("%-16s http://%-17s %s/m%u\n", screen_name(net->genesis.member_names[i]), net->apis[i],
-                     net->directory, i);
+        (void)printf("%-16s %-24s %s/m%u\n", screen_name(net->genesis.member_names[i]), net->apis[i], net->directory,
+                     i);
     }
     (void)printf("\nall %u members are running%s; Ctrl-C stops them\n", net->members,
                  net->genesis.engine == ENGINE_COMETBFT ? " on CometBFT" : "");
@@ -167,7 +167,9 @@ static int testnet_up_load_members(struct testnet *net) {
         char directory[CONFIG_PATH_BYTES];
         MUST(testnet_member_directory(net->directory, i, directory, sizeof directory));
         status = node_config_load_public(directory, config, &detail);
-        if (status == STATUS_OK) (void)snprintf(net->apis[i], sizeof net->apis[i], "%s", config->api);
+        if (status == STATUS_OK)
+            (void)snprintf(net->apis[i], sizeof net->apis[i], "%s://%s", config_has_tls(config) ? "https" : "http",
+                           config->api);
         if (status == STATUS_OK) config_socket_resolve(config, config->cometbft.rpc, net->rpcs[i]);
     }
     free(config);

@@ -134,6 +134,22 @@ static void nothing_configured_then_this_machine_is_free_and_others_are_not(void
     free(guard);
 }
 
+static void handshakes_of_other_machines_have_a_rate_of_their_own(void **state) {
+    (void)state;
+    static const struct {
+        uint32_t requests_per_second, address, admitted;
+    } rows[] = {{0, 0x0a000001, 200}, {10, 0x0a000001, 200}, {20000, 0x0a000001, 800}, {10, INADDR_LOOPBACK, 1000}};
+    for (size_t row = 0; row < sizeof rows / sizeof *rows; row++) {
+        struct guard *guard = guard_test_make(100, rows[row].requests_per_second);
+        struct sockaddr_in v4 = v4_of(rows[row].address);
+        unsigned count = 0;
+        for (unsigned i = 0; i < 1000; i++) count += guard_admits_handshake(guard, (struct sockaddr *)&v4, 5000);
+        assert_int_equal(count, rows[row].admitted);
+        assert_int_equal(admitted(guard, rows[row].address, 1, 5000), 1);
+        free(guard);
+    }
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(head_that_does_not_come_then_ended_and_others_not),
@@ -141,6 +157,7 @@ int main(void) {
         cmocka_unit_test(nearly_full_then_the_oldest_without_a_request_makes_room),
         cmocka_unit_test(asked_too_often_then_refused_until_time_has_passed),
         cmocka_unit_test(nothing_configured_then_this_machine_is_free_and_others_are_not),
+        cmocka_unit_test(handshakes_of_other_machines_have_a_rate_of_their_own),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
