@@ -14,7 +14,8 @@ static size_t class_bytes(size_t class) {
 }
 
 static size_t class_of(size_t bytes) {
-    size_t class = 0;
+    /* The class of the largest power of two below `bytes` is too small, so at most two steps remain. */
+    size_t class = bytes > POOL_MIN_BYTES ? 2 * (size_t)(63 - __builtin_clzll((bytes - 1) / POOL_MIN_BYTES)) : 0;
     while (class_bytes(class) < bytes) class ++;
     return class;
 }

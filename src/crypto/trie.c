@@ -84,6 +84,14 @@ void trie_put(struct trie *trie, struct pool *pool, struct trie_leaf *leaf) {
     *link = &leaf->head;
 }
 
+void trie_replace(struct trie *trie, struct trie_leaf *leaf) {
+    struct trie_head **link = &trie->top;
+    CHECK(*link != NULL);
+    for (; !trie_is_leaf(*link); link = trie_towards(*link, &leaf->key)) (*link)->is_stale = true;
+    CHECK(hash_equal(&((struct trie_leaf *)*link)->key, &leaf->key));
+    *link = &leaf->head;
+}
+
 static uint64_t trie_key_word(const struct hash *key, uint32_t word) {
     uint64_t value = 0;
     for (uint32_t i = 0; i < 8; i++) value = value << 8 | key->bytes[8 * word + i];

@@ -50,6 +50,8 @@ void trie_run_finish(struct trie_run *run);
 
 /* Adds the leaf, or puts it in place of the one with its key, which may be itself. The pool must have room (checked). */
 void trie_put(struct trie *trie, struct pool *pool, struct trie_leaf *leaf);
+/* The same in half the time, for a key that is there (checked). */
+void trie_replace(struct trie *trie, struct trie_leaf *leaf);
 /* A leaf for trie_build, beside the first bytes of its key. */
 struct trie_pending {
     uint64_t prefix;

@@ -220,6 +220,8 @@ struct machine_question {
 };
 /* `index` must be valid (checked). */
 struct machine_question machine_question(const struct machine *machine, uint64_t index);
+/* The same, much faster, for a caller that needs neither the evidence nor what is wanted. */
+struct machine_question machine_glance(const struct machine *machine, uint64_t index);
 /* The member's report in the question's current reading, in units of the last decimal. False if it has none that
  * counts, or if the question has ended or is not numeric. */
 bool machine_reading(const struct machine *machine, uint64_t question, uint32_t member, int64_t *ret_value);

@@ -188,10 +188,14 @@ static struct machine_question machine_asked_question(const struct machine *mach
     return question;
 }
 
+struct machine_question machine_glance(const struct machine *machine, uint64_t index) {
+    return machine_is_subject(index) ? subjects_question_at(machine, index) : machine_asked_question(machine, index);
+}
+
 struct machine_question machine_question(const struct machine *machine, uint64_t index) {
     const struct question_context *context = &machine->setting.context;
-    struct machine_question question =
-        machine_is_subject(index) ? subjects_question_at(machine, index) : machine_asked_question(machine, index);
+    struct machine_question question = machine_glance(machine, index);
+    if (machine_is_subject(index)) question.evidence = subjects_evidence_at(machine, index);
     if (question.evidence == NULL) return question;
     const struct question_parameters *parameters = question_parameters(question.evidence);
     question.contributors_wanted = question_contributors_wanted(question.evidence, context);

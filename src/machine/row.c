@@ -6,7 +6,8 @@
 #include "wire/field.h"
 #include "wire/round.h"
 
-enum { ROW_KEY_BYTES = 1 + OBSERVATION_TAG_BYTES, ROW_BELIEF_BYTES_MAX = 9 * (HYPOTHESES_MAX + 24) };
+enum { ROW_KEY_BYTES = 1 + OBSERVATION_TAG_BYTES };
+enum { ROW_BELIEF_BYTES_USUAL = 48, ROW_BELIEF_BYTES_MAX = 9 * (HYPOTHESES_MAX + 24) };
 
 _Static_assert(MEMBERS_MAX <= 256 && TOPICS_MAX <= 256 && HYPOTHESES_MAX < 256, "they fit a byte");
 
@@ -27,11 +28,16 @@ static size_t row_bytes(const struct row *row) {
     return offsetof(struct row, data) + row_offset(row, row->reports) + row->belief_bytes;
 }
 
+/* What it takes from the pool at that size. There is always room for a report and a short belief, so that a new row
+ * need not move twice. */
+static size_t row_room(const struct row *row, size_t bytes) {
+    return num_max_u64(bytes, offsetof(struct row, data) + row_offset(row, 1) + ROW_BELIEF_BYTES_USUAL);
+}
+
 static struct row *row_copy(struct row_home home, const struct row *row, size_t copied_bytes, size_t bytes) {
-    struct row *copy = pool_take_raw(home.pool, bytes);
+    struct row *copy = pool_take_raw(home.pool, row_room(row, bytes));
     CHECK(copy != NULL);
     memcpy(copy, row, copied_bytes);
-    trie_put(home.trie, home.pool, &copy->leaf);
     return copy;
 }
 
@@ -39,11 +45,13 @@ static struct row *row_copy(struct row_home home, const struct row *row, size_t 
 static struct row *row_splice(struct row_home home, struct row *row, size_t at, size_t removed, struct slice added) {
     size_t before = row_bytes(row), after = before - removed + added.bytes, head = offsetof(struct row, data) + at;
     extents_loosen(home.extents, row);
-    struct row *to = pool_rounded(before) == pool_rounded(after) ? row : row_copy(home, row, head, after);
+    bool fits = pool_rounded(row_room(row, before)) == pool_rounded(row_room(row, after));
+    struct row *to = fits ? row : row_copy(home, row, head, after);
+    if (!fits) trie_replace(home.trie, &to->leaf);
     if (to != row || removed != added.bytes)
         memmove(to->data + at + added.bytes, row->data + at + removed, before - head - removed);
     if (added.bytes > 0) memcpy(to->data + at, added.data, added.bytes);
-    if (to != row) pool_give(home.pool, row, before);
+    if (to != row) pool_give(home.pool, row, row_room(row, before));
     extents_follow(home.extents, to);
     return to;
 }
@@ -70,13 +78,16 @@ struct row *row_create(struct row_home home, const struct question_id *id, uint3
                              .flags = ROW_CHANGED};
     struct row *row = row_copy(home, &head, offsetof(struct row, data), row_bytes(&head));
     memcpy(row->data, subject.data, subject.bytes);
+    trie_put(home.trie, home.pool, &row->leaf);
     extents_add(home.extents, row);
     *home.charged += row_charge(words, subject.bytes, 0);
     return row;
 }
 
 struct row *row_clone(struct row_home home, const struct row *row) {
-    return row_copy(home, row, row_bytes(row), row_bytes(row));
+    struct row *clone = row_copy(home, row, row_bytes(row), row_bytes(row));
+    trie_put(home.trie, home.pool, &clone->leaf);
+    return clone;
 }
 
 void row_delete(struct row_home home, struct row *row) {
@@ -84,7 +95,7 @@ void row_delete(struct row_home home, struct row *row) {
     *home.charged -= row_charge(row->words, row->subject_bytes, 0);
     extents_remove(home.extents, row);
     trie_remove(home.trie, home.pool, &row->leaf.key);
-    pool_give(home.pool, row, row_bytes(row));
+    pool_give(home.pool, row, row_room(row, row_bytes(row)));
 }
 
 struct question_id row_id(const struct row *row) {
@@ -371,6 +382,25 @@ void row_belief(const struct row *row, const struct record_topic *topic, struct 
     ret_belief->topic = topic->name;
     memcpy(ret_belief->hypotheses, terms->hypotheses, terms->hypotheses_count * sizeof terms->hypotheses[0]);
     if (row->belief_bytes > 0) MUST(row_unpack(row_packed(row), ret_belief, ret_extra));
+}
+
+bool row_ratios(const struct row *row, struct writer *writer) {
+    for (uint32_t i = 0; i < row->reports && writer_status(writer) == STATUS_OK; i++) {
+        const uint8_t *report = row->data + row_offset(row, i);
+        writer_put_u8(writer, report[0]);
+        writer_put(writer, report + ROW_KEY_BYTES + 8, 8 * (size_t)(row->words - 1));
+    }
+    return writer_status(writer) == STATUS_OK;
+}
+
+struct row_extra row_glance(const struct row *row) {
+    struct reader reader = reader_of(row_packed(row));
+    struct row_extra extra = {.number = 0};
+    if (row->belief_bytes == 0) return extra;
+    MUST(cbor_take_uint(&reader, &extra.number));
+    MUST(cbor_take_uint(&reader, &extra.verdict_leaf));
+    MUST(cbor_take_uint(&reader, &extra.kept_until_us));
+    return extra;
 }
 
 uint64_t row_height(const struct row *row) {

@@ -68,6 +68,8 @@ struct row *row_retract(struct row_home home, struct row *row, uint32_t member,
                         const uint8_t tag[OBSERVATION_TAG_BYTES]);
 /* Drops the reports that were told before that time, and those of absent members. */
 struct row *row_expire(struct row_home home, struct row *row, uint64_t before_us, const struct member_set *absent);
+/* Writes who reports which ratios, which is all that a list's belief depends on. False if they don't fit. */
+bool row_ratios(const struct row *row, struct writer *writer);
 /* UINT64_MAX without reports. */
 uint64_t row_oldest_us(const struct row *row);
 
@@ -86,6 +88,8 @@ void row_belief(const struct row *row, const struct record_topic *topic, struct 
                 struct row_extra *ret_extra);
 /* Points the belief's texts at the row, which may have moved. */
 void row_point_texts(const struct row *row, struct record_belief *belief);
+/* Only the first three fields, which are quick to get. */
+struct row_extra row_glance(const struct row *row);
 /* That of its last change; 0 before its first evaluation. */
 uint64_t row_height(const struct row *row);
 /* Whether row_set_belief would change anything. */

@@ -12,7 +12,8 @@ uint64_t subjects_capacity(uint64_t budget) { return accounts_ceiling(budget) / 
 
 size_t subjects_bytes(uint64_t budget) {
     return arena_rounded((size_t)subjects_capacity(budget) * sizeof(struct question_id)) +
-           arena_rounded(listing_bytes()) + arena_rounded(sizeof(struct trie_run));
+           arena_rounded(listing_bytes()) + arena_rounded(sizeof(struct trie_run)) +
+           arena_rounded(SUBJECTS_MEMOS * sizeof(struct subjects_memo));
 }
 
 void subjects_move(struct subjects *subjects, struct arena *arena, uint64_t budget) {
@@ -20,6 +21,7 @@ void subjects_move(struct subjects *subjects, struct arena *arena, uint64_t budg
     subjects->capacity = subjects_capacity(budget);
     subjects->touched = arena_need(arena, (size_t)subjects->capacity * sizeof *subjects->touched);
     subjects->listing = arena_need(arena, listing_bytes());
+    subjects->memos = arena_need(arena, SUBJECTS_MEMOS * sizeof *subjects->memos);
     subjects->unhashed = arena_need(arena, sizeof *subjects->unhashed);
 }
 

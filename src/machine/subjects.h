@@ -14,6 +14,14 @@
 /* While there are subjects, block time is at most this old, so that a list's certificate can show that it is fresh. */
 #define SUBJECTS_PULSE_US (UINT64_C(300) * 1000000)
 
+/* Most rows of a block have the same reports as some other, and so the same result. */
+enum { SUBJECTS_MEMOS = 64 };
+struct subjects_memo {
+    size_t key_bytes; /* 0: unused */
+    uint8_t key[80];  /* the topic's slot, and row_ratios */
+    struct listing_result result;
+};
+
 struct subjects {
     struct trie trie;
     struct trie empty;           /* the rows without reports, oldest first; never hashed */
@@ -22,7 +30,9 @@ struct subjects {
     struct question_id *touched; /* by the block that is being executed, in order */
     uint64_t touched_count;
     uint64_t capacity;
-    struct listing *listing;   /* scratch, also for reads */
+    struct listing *listing;     /* scratch, also for reads */
+    struct subjects_memo *memos; /* valid only while is_settling */
+    bool is_settling;
     struct trie_run *unhashed; /* rows that were settled or admitted, until subjects_seal */
 };
 
@@ -98,6 +108,8 @@ enum status subjects_load_row(struct machine *machine, struct reader *reader) MU
 /* topic_reads.c: between rows and the indexes that callers get. */
 uint64_t subjects_index(const struct row *row);
 void subjects_belief_at(const struct machine *machine, uint64_t index, struct record_belief *ret_belief);
+/* Without its evidence, which a round doesn't have at all. */
 struct machine_question subjects_question_at(const struct machine *machine, uint64_t index);
+const struct question *subjects_evidence_at(const struct machine *machine, uint64_t index);
 
 #endif

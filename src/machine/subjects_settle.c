@@ -38,11 +38,31 @@ static uint32_t subjects_verdict(const struct record_belief *belief) {
     return belief->status == QUESTION_DECIDED ? belief->top : HYPOTHESES_MAX;
 }
 
+static void subjects_recall_result(const struct machine *machine, const struct row *row,
+                                   const struct listing *listing, struct listing_result *ret_result) {
+    uint8_t key[sizeof machine->subjects.memos->key];
+    struct writer writer = writer_of(key, sizeof key);
+    writer_put_u8(&writer, row->topic);
+    if (!machine->subjects.is_settling || !row_ratios(row, &writer)) {
+        listing_evaluate(listing, &machine->setting.context, ret_result);
+        return;
+    }
+    uint32_t place = 0;
+    for (size_t i = 0; i < writer.bytes; i++) place = place * 31 + key[i];
+    struct subjects_memo *memo = &machine->subjects.memos[place % SUBJECTS_MEMOS];
+    if (!slice_equal(slice_of(memo->key, memo->key_bytes), writer_slice(&writer))) {
+        memo->key_bytes = writer.bytes;
+        memcpy(memo->key, key, writer.bytes);
+        listing_evaluate(listing, &machine->setting.context, &memo->result);
+    }
+    *ret_result = memo->result;
+}
+
 static void subjects_weigh_listing(const struct machine *machine, const struct row *row, struct record_belief *belief,
                                    struct row_extra *extra) {
     const struct listing *listing = subjects_unpack(machine, row);
     struct listing_result result;
-    listing_evaluate(listing, &machine->setting.context, &result);
+    subjects_recall_result(machine, row, listing, &result);
     entry_fill_numbers(&machine->setting, listing_question(listing), &result.belief, belief);
     belief->status = result.belief.decided ? QUESTION_DECIDED : QUESTION_OPEN;
     belief->is_disputed = result.is_disputed;
@@ -96,7 +116,7 @@ static void subjects_update_leaf(struct machine *machine, struct row *row, const
     struct writer writer = writer_of(machine->scratch, SCRATCH_BYTES);
     record_belief_put(&writer, RECORD_QUESTION, belief);
     trie_run_add(machine->subjects.unhashed, &row->leaf, writer_slice(&writer), subjects_due_us(row, belief, extra));
-    trie_put(&machine->subjects.trie, &machine->pool, &row->leaf);
+    trie_replace(&machine->subjects.trie, &row->leaf);
 }
 
 /* The key is a time or a height, then the row's id. */
@@ -308,10 +328,13 @@ void subjects_settle(struct machine *machine, const struct machine_ports *ports)
     if (subjects->due_us <= now_us) trie_each(&subjects->trie, now_us, subjects_touch_due, &step);
     subjects_touch_evicted(machine);
     topic_table_place_strengths(&machine->topics, &machine->membership.roster);
+    subjects->is_settling = subjects->touched_count > 1;
+    for (size_t i = 0; subjects->is_settling && i < SUBJECTS_MEMOS; i++) subjects->memos[i].key_bytes = 0;
     for (uint64_t i = 0; i < subjects->touched_count; i++) {
         if (i % TRIE_FORESEE_MAX == 0) subjects_foresee(machine, subjects->touched + i, subjects->touched_count - i);
         subjects_settle_row(machine, subjects_find(machine, &subjects->touched[i]), ports);
     }
+    subjects->is_settling = false;
     machine->work += SUBJECT_WORK * subjects->touched_count;
     subjects->touched_count = 0;
     subjects_seal(machine);

@@ -55,16 +55,27 @@ void subjects_belief_at(const struct machine *machine, uint64_t index, struct re
 
 struct machine_question subjects_question_at(const struct machine *machine, uint64_t index) {
     const struct row *row = subjects_row_at(index);
+    const struct record_topic *topic = subjects_topic(machine, row);
+    struct row_extra extra = row_glance(row);
+    struct machine_question question = {.number = extra.number,
+                                        .is_forgotten = row->reports == 0 && extra.kept_until_us == 0,
+                                        .asker = MEMBERS_MAX,
+                                        .verdict_leaf = extra.verdict_leaf};
+    if (topic_is_list(&topic->terms)) return question;
     struct record_belief belief;
-    struct row_extra extra;
-    row_belief(row, subjects_topic(machine, row), &belief, &extra);
-    return (struct machine_question){
-        .number = extra.number,
-        .is_forgotten = row->reports == 0 && extra.kept_until_us == 0,
-        .asker = MEMBERS_MAX,
-        .evidence = record_belief_is_round(&belief) ? NULL : listing_question(subjects_unpack(machine, row)),
-        .verdict_leaf = extra.verdict_leaf,
-        .ended_us = belief.is_closed ? belief.verdict_time_us : 0};
+    row_belief(row, topic, &belief, &extra);
+    question.ended_us = belief.is_closed ? belief.verdict_time_us : 0;
+    return question;
+}
+
+const struct question *subjects_evidence_at(const struct machine *machine, uint64_t index) {
+    const struct row *row = subjects_row_at(index);
+    if (!topic_is_list(&subjects_topic(machine, row)->terms)) return NULL;
+    return listing_question(subjects_unpack(machine, row));
+}
+
+void machine_foresee_subjects(const struct machine *machine, const struct question_id *ids, size_t count) {
+    for (size_t at = 0; at < count; at += TRIE_FORESEE_MAX) subjects_foresee(machine, ids + at, count - at);
 }
 
 enum status machine_subject_id(const struct machine *machine, const struct item_subject *subject,

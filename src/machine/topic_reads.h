@@ -33,6 +33,8 @@ enum status machine_subject_id(const struct machine *machine, const struct item_
 bool machine_ask_is_subject(const struct machine *machine, const struct item_ask *ask);
 bool machine_is_subject(uint64_t index);
 /* Over all topics. */
+/* Lets the cache misses of finding some dozen subjects overlap. It affects only speed. */
+void machine_foresee_subjects(const struct machine *machine, const struct question_id *ids, size_t count);
 uint64_t machine_subjects_count(const struct machine *machine);
 /* The subject of any topic with the next id; from the start if `after` is NULL. False after the last. */
 bool machine_subject_next(const struct machine *machine, const struct question_id *after, uint64_t *ret_index);
