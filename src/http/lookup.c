@@ -7,26 +7,34 @@
 #include "api/render.h"
 #include "base/check.h"
 #include "codec/utf8.h"
+#include "exchange/scan.h"
 #include "exchange/subject.h"
 #include "http/resource.h"
 #include "machine/topic_reads.h"
 
 /* Searches of the state in one portion: a millisecond or two. */
-enum { LOOKUP_PORTION = 512 };
+enum { LOOKUP_PORTION = 1024 };
+/* Lines that are searched for together, so that their cache misses overlap. */
+enum { LOOKUP_TOGETHER = 32 };
 
 static unsigned lookup_bits(const struct subject *host) {
     const char *slash = strchr(host->text, '/');
     return slash != NULL ? (unsigned)strtoul(slash + 1, NULL, 10) : STORE_PREFIX_BITS;
 }
 
-/* The belief's id is set even if nobody reports on the subject. */
-static bool lookup_find(const struct request *request, const struct subject *subject,
-                        struct record_belief *ret_belief) {
-    const struct machine *machine = http_machine(request->http);
+static struct question_id lookup_id(const struct request *request, const struct subject *subject) {
     const struct item_subject name = {slice_of_text(request->topic), subject_text(subject)};
+    struct question_id id;
+    MUST(machine_subject_id(http_machine(request->http), &name, &id));
+    return id;
+}
+
+/* The belief's id is set even if nobody reports on the subject. */
+static bool lookup_find(const struct request *request, struct question_id id, struct record_belief *ret_belief) {
+    const struct machine *machine = http_machine(request->http);
     uint64_t index;
-    MUST(machine_subject_id(machine, &name, &ret_belief->question));
-    if (machine_find_question(machine, &ret_belief->question, &index) != STATUS_OK) return false;
+    ret_belief->question = id;
+    if (machine_find_question(machine, &id, &index) != STATUS_OK) return false;
     MUST(machine_belief_at(machine, index, ret_belief));
     return ret_belief->items > 0;
 }
@@ -36,10 +44,25 @@ const char *lookup_standing(const struct record_belief *belief) {
     return belief->is_disputed ? "disputed" : "open";
 }
 
-/* Leaves the object open. */
-static void lookup_put_subject(struct text *text, const struct subject *subject, const struct record_belief *belief,
-                               bool is_known) {
+/* Most subjects share their numbers with many others, and spelling them would cost as much as all the rest. */
+static void lookup_put_numbers(struct lookup_run *run, const struct record_belief *belief) {
     double posterior[HYPOTHESES_MAX];
+    render_posterior(belief, posterior);
+    struct lookup_numbers *numbers = &run->numbers[belief->contributors % LOOKUP_NUMBERS_KEPT];
+    if (numbers->text[0] == '\0' || numbers->probability != posterior[0] || numbers->support != belief->support ||
+        numbers->contributors != belief->contributors) {
+        *numbers = (struct lookup_numbers){posterior[0], belief->support, belief->contributors, ""};
+        (void)snprintf(numbers->text, sizeof numbers->text,
+                       ", \"probability\": %.6g, \"support\": %" PRIu32 ", \"contributors\": %" PRIu32, posterior[0],
+                       belief->support, belief->contributors);
+    }
+    text_put_text(&run->text, numbers->text);
+}
+
+/* Leaves the object open. */
+static void lookup_put_subject(struct lookup_run *run, const struct subject *subject,
+                               const struct record_belief *belief, bool is_known) {
+    struct text *text = &run->text;
     text_put_text(text, "{\"subject\": ");
     text_put_string(text, subject_text(subject));
     text_put_text(text, ", \"question\": ");
@@ -49,45 +72,42 @@ static void lookup_put_subject(struct text *text, const struct subject *subject,
                       ", \"standing\": \"unknown\", \"probability\": null, \"support\": 0, \"contributors\": 0");
         return;
     }
-    render_posterior(belief, posterior);
-    text_format(text,
-                ", \"standing\": \"%s\", \"probability\": %.6g, \"support\": %" PRIu32 ", \"contributors\": %" PRIu32,
-                lookup_standing(belief), posterior[0], belief->support, belief->contributors);
+    render_word(text, "standing", lookup_standing(belief));
+    lookup_put_numbers(run, belief);
 }
 
 /* The smallest first. Returns the number of searches. */
 static uint32_t lookup_put_networks(struct request *request, const struct subject *host) {
     struct text *text = &request->lookup.text;
     uint32_t searches = 0, found = 0;
-    for (unsigned bits = lookup_bits(host); bits-- > 0;) {
+    const struct index *index = http_index(request->http);
+    bool is_ipv6 = strchr(host->text, ':') != NULL;
+    for (unsigned bits = lookup_bits(host); index_next_prefix(index, is_ipv6, &bits);) {
         char spelling[64];
         struct subject network;
         struct record_belief belief;
-        if (!index_may_have_prefix(http_index(request->http), strchr(host->text, ':') != NULL, bits)) continue;
         searches++;
         (void)snprintf(spelling, sizeof spelling, "%.*s/%u", (int)strcspn(host->text, "/"), host->text, bits);
         if (!subject_read(SUBJECT_NETWORK, slice_of_text(spelling), &network)) continue;
-        if (!lookup_find(request, &network, &belief) || list_place_of(&belief) == LIST_ABSENT) continue;
+        if (!lookup_find(request, lookup_id(request, &network), &belief) || list_place_of(&belief) == LIST_ABSENT)
+            continue;
         if (found++ > 0) text_put_text(text, ", ");
-        lookup_put_subject(text, &network, &belief, true);
+        lookup_put_subject(&request->lookup, &network, &belief, true);
         text_put_text(text, "}");
     }
     return searches;
 }
 
-static uint32_t lookup_put_line(struct request *request, struct slice line) {
+static uint32_t lookup_put_line(struct request *request, const struct subject *subject, struct question_id id) {
     struct lookup_run *run = &request->lookup;
     struct record_belief belief;
-    struct subject subject;
-    uint32_t searches = 1;
-    subject_of(line, &subject);
-    if (subject.bytes == 0) return searches;
+    uint32_t searches = 0;
     if (run->count++ > 0) text_put_text(&run->text, ",\n");
-    bool is_known = lookup_find(request, &subject, &belief);
-    lookup_put_subject(&run->text, &subject, &belief, is_known);
+    bool is_known = lookup_find(request, id, &belief);
+    lookup_put_subject(run, subject, &belief, is_known);
     text_put_text(&run->text, ", \"networks\": [");
-    if (subject.kind == SUBJECT_ADDRESS || subject.kind == SUBJECT_NETWORK)
-        searches += lookup_put_networks(request, &subject);
+    if (subject->kind == SUBJECT_ADDRESS || subject->kind == SUBJECT_NETWORK)
+        searches += lookup_put_networks(request, subject);
     text_put_text(&run->text, "]}");
     return searches;
 }
@@ -114,10 +134,26 @@ static enum status lookup_check_lines(struct slice rest, struct refusal *ret_ref
     return STATUS_OK;
 }
 
+static uint32_t lookup_put_lines(struct request *request) {
+    struct lookup_run *run = &request->lookup;
+    struct subject subjects[LOOKUP_TOGETHER];
+    struct question_id ids[LOOKUP_TOGETHER] = {0};
+    uint32_t count = 0, searches = 0;
+    for (; searches < LOOKUP_TOGETHER && run->rest.bytes > 0; searches++) {
+        subject_of(scan_trim(lookup_take_line(&run->rest)), &subjects[count]);
+        if (subjects[count].bytes == 0) continue;
+        ids[count] = lookup_id(request, &subjects[count]);
+        count++;
+    }
+    machine_foresee_subjects(http_machine(request->http), ids, count);
+    for (uint32_t i = 0; i < count; i++) searches += lookup_put_line(request, &subjects[i], ids[i]);
+    return searches;
+}
+
 static bool lookup_portion(struct request *request) {
     struct lookup_run *run = &request->lookup;
     for (uint32_t searches = 0; searches < LOOKUP_PORTION && run->rest.bytes > 0;)
-        searches += lookup_put_line(request, lookup_take_line(&run->rest));
+        searches += lookup_put_lines(request);
     return run->rest.bytes == 0;
 }
 

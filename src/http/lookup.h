@@ -15,11 +15,20 @@ bool lookup_line_valid(struct slice line);
 /* Of a list's subject that has reports: "listed", "disputed", "cleared" or "open". */
 const char *lookup_standing(const struct record_belief *belief);
 
+enum { LOOKUP_NUMBERS_KEPT = 8 };
+struct lookup_numbers {
+    double probability;
+    uint32_t support;
+    uint32_t contributors;
+    char text[96]; /* the three as fields of JSON; empty: unused */
+};
+
 /* A request, between its portions. */
 struct lookup_run {
     struct text text;
     struct slice rest;
     uint64_t count;
+    struct lookup_numbers numbers[LOOKUP_NUMBERS_KEPT];
 };
 
 #endif

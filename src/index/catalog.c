@@ -146,22 +146,26 @@ void catalog_rank_of(const struct catalog_row *row, enum catalog_key key, struct
 }
 
 static sqlite3_stmt *catalog_bind_rank(struct catalog *catalog, enum store_statement name,
-                                       const struct catalog_rank *rank, unsigned facet, int64_t last) {
+                                       const struct catalog_rank *rank, unsigned facet) {
     sqlite3_stmt *statement = STORE_BIND(catalog->store, name, rank->key, rank->number, facet);
-    if (name != STORE_RANK_DELETE) (void)sqlite3_bind_int64(statement, 4, last);
     if (rank->title_bytes > 0)
         (void)sqlite3_bind_blob(statement, 1, rank->title, (int)rank->title_bytes, SQLITE_TRANSIENT);
     return statement;
 }
 
-/* `name` puts or deletes. */
-static void catalog_write_rank(struct catalog *catalog, enum store_statement name, const struct catalog_row *row,
-                               enum catalog_key key) {
+static void catalog_put_rank(struct catalog *catalog, const struct catalog_row *row, enum catalog_key key) {
     struct catalog_rank rank;
-    if (key == CATALOG_BY_OUTCOME && row->outcome == 0) return;
     catalog_rank_of(row, key, &rank);
-    unsigned facet = key * CATALOG_CLASSES + row->class;
-    (void)store_step(catalog->store, catalog_bind_rank(catalog, name, &rank, facet, row->outcome));
+    SIDECAR_INSERT(&catalog->store->file, STORE_RANKS, {.number = key * CATALOG_CLASSES + row->class},
+                   {rank.key, {rank.title_bytes > 0 ? rank.title : NULL, rank.title_bytes}}, {.number = rank.number},
+                   {.number = row->outcome});
+}
+
+static void catalog_delete_rank(struct catalog *catalog, const struct catalog_row *row, enum catalog_key key) {
+    struct catalog_rank rank;
+    catalog_rank_of(row, key, &rank);
+    (void)store_step(catalog->store,
+                     catalog_bind_rank(catalog, STORE_RANK_DELETE, &rank, key * CATALOG_CLASSES + row->class));
 }
 
 bool catalog_rank_all(struct catalog *catalog, enum catalog_key key) {
@@ -172,7 +176,7 @@ bool catalog_rank_all(struct catalog *catalog, enum catalog_key key) {
     *below = INT64_MAX;
     for (unsigned i = 1; store_step(catalog->store, result); i++) {
         catalog_take_row(result, &row);
-        catalog_write_rank(catalog, STORE_RANK_PUT, &row, key);
+        catalog_put_rank(catalog, &row, key);
         if (i < CATALOG_PORTION) continue;
         *below = row.number + 1;
         break;
@@ -183,8 +187,10 @@ bool catalog_rank_all(struct catalog *catalog, enum catalog_key key) {
 
 sqlite3_stmt *catalog_walk(struct catalog *catalog, const struct catalog_walk *walk,
                            const struct catalog_rank *from) {
-    return catalog_bind_rank(catalog, walk->is_ascending ? STORE_RANKS_UP : STORE_RANKS_DOWN, from,
-                             walk->key * CATALOG_CLASSES, walk->classes);
+    sqlite3_stmt *ranks = catalog_bind_rank(catalog, walk->is_ascending ? STORE_RANKS_UP : STORE_RANKS_DOWN, from,
+                                            walk->key * CATALOG_CLASSES);
+    (void)sqlite3_bind_int64(ranks, 4, walk->classes);
+    return ranks;
 }
 
 bool catalog_next(struct catalog *catalog, sqlite3_stmt *ranks, struct catalog_rank *ret_rank, int64_t *ret_outcome) {
@@ -215,6 +221,7 @@ bool catalog_next_verdict(struct catalog *catalog, struct catalog_place *place, 
 /* Rows. */
 
 void catalog_begin(struct catalog *catalog) {
+    catalog->knows_last = false;
     catalog->tallies_count = 0;
     catalog->store->position.ranked_below[CATALOG_BY_NUMBER] = INT64_MAX;
 }
@@ -241,7 +248,17 @@ void catalog_take_row(sqlite3_stmt *result, struct catalog_row *ret_row) {
         ret_row->names[ret_row->names_count++] = (int64_t)name;
 }
 
+static int64_t catalog_last(struct catalog *catalog) {
+    if (catalog->knows_last) return catalog->last;
+    sqlite3_stmt *result = catalog->store->file.statements[STORE_ROW_LAST];
+    catalog->knows_last = true;
+    catalog->last = store_step(catalog->store, result) ? sqlite3_column_int64(result, 0) : INT64_MIN;
+    (void)sqlite3_reset(result);
+    return catalog->last;
+}
+
 bool catalog_get(struct catalog *catalog, int64_t number, struct catalog_row *ret_row) {
+    if (number > catalog_last(catalog)) return false;
     sqlite3_stmt *result = STORE_BIND(catalog->store, STORE_ROW_GET, number);
     if (!store_step(catalog->store, result)) return false;
     catalog_take_row(result, ret_row);
@@ -267,12 +284,12 @@ static void catalog_put_row(struct catalog *catalog, const struct catalog_row *r
     uint8_t bytes[sizeof row->names];
     struct writer names = writer_of(bytes, sizeof bytes);
     for (uint32_t i = 0; i < row->names_count; i++) writer_put_u64(&names, (uint64_t)row->names[i]);
-    sqlite3_stmt *put = STORE_BIND(catalog->store, STORE_ROW_PUT, row->number, row->class, row->outcome, row->height,
-                                   row->verdict_height, row->sureness, row->margin, row->changes);
-    store_bind_bytes(put, 1 + CATALOG_COLUMN_ID, slice_of(row->id.bytes, QUESTION_ID_BYTES));
-    store_bind_bytes(put, 1 + CATALOG_COLUMN_WORDS, slice_of(row->words, row->words_bytes));
-    store_bind_bytes(put, 1 + CATALOG_COLUMN_NAMES, writer_slice(&names));
-    (void)store_step(catalog->store, put);
+    if (row->number > catalog_last(catalog)) catalog->last = row->number;
+    SIDECAR_INSERT(&catalog->store->file, STORE_ROWS, {.number = row->number}, {.number = row->class},
+                   {.number = row->outcome}, {.number = row->height}, {.number = row->verdict_height},
+                   {.number = row->sureness}, {.number = row->margin}, {.number = row->changes},
+                   {.blob = slice_of(row->id.bytes, QUESTION_ID_BYTES)},
+                   {.blob = slice_of(row->words, row->words_bytes)}, {.blob = writer_slice(&names)});
 }
 
 static bool catalog_ranks_alike(const struct catalog_row *a, const struct catalog_row *b, enum catalog_key key) {
@@ -286,8 +303,8 @@ void catalog_replace(struct catalog *catalog, const struct catalog_row *old, con
     for (enum catalog_key key = 0; key < CATALOG_KEYS; key++) {
         if (number >= store->position.ranked_below[key]) continue;
         if (old != NULL && row != NULL && catalog_ranks_alike(old, row, key)) continue;
-        if (old != NULL) catalog_write_rank(catalog, STORE_RANK_DELETE, old, key);
-        if (row != NULL) catalog_write_rank(catalog, STORE_RANK_PUT, row, key);
+        if (old != NULL) catalog_delete_rank(catalog, old, key);
+        if (row != NULL) catalog_put_rank(catalog, row, key);
     }
     bool has_same_names = old != NULL && row != NULL && old->names_count == row->names_count;
     if (old != NULL && !has_same_names) catalog_write_names(catalog, STORE_NAME_DELETE, old);

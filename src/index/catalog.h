@@ -59,6 +59,8 @@ struct catalog_rank {
 enum { CATALOG_TALLIES_PENDING = 16 };
 struct catalog {
     struct index_store *store;
+    bool knows_last;
+    int64_t last; /* no row has a higher number */
     struct catalog_tally {
         int64_t outcome;
         unsigned class;

@@ -40,7 +40,7 @@ struct follow_change {
     struct question_id id;
     uint64_t height;
     struct follow_news *news; /* owned; NULL: the belief has to be looked up */
-    /* Unless its seq is 0, this is only a mention, which has height 0 and so comes first. */
+    /* A mention, unless its seq is 0. One that comes without news has height 0, and so comes first. */
     struct store_lane_place batch;
 };
 
@@ -109,13 +109,14 @@ void follow_note(struct index *index, const struct record_belief *belief, uint64
     uint64_t at;
     if (!follow_hears(index, height)) return;
     MUST(machine_find_question(machine, &belief->question, &at));
-    struct machine_question question = machine_question(machine, at);
+    struct machine_question question = machine_glance(machine, at);
     bool is_gone = question.is_forgotten || follow_is_hidden(index, belief);
     struct follow_news *news = follow_make_news(belief, (struct follow_news){.time_us = machine_time_us(machine),
                                                                              .is_own = question.asker == index->self,
                                                                              .is_forgotten = is_gone});
     priority_push(&index->follower.filling,
-                  &(struct follow_change){(int64_t)question.number, belief->question, height, .news = news});
+                  &(struct follow_change){(int64_t)question.number, belief->question, height, news,
+                                          mentions_take(&index->mentions, &belief->question)});
     index->follower.queued++;
     follow_note_prefix(index, belief);
     if (question.is_forgotten) follow_note_family(index, belief->family);
@@ -159,7 +160,7 @@ static void follow_write(struct index *index, const struct follow_change *change
                          int64_t points) {
     struct catalog_row old, row;
     bool is_known = catalog_get(&index->catalog, change->number, &old);
-    if (!is_known)
+    if (!is_known && index->follower.has_ended)
         ended_supersede(&index->catalog, &change->id, change->number, belief != NULL && belief->mode == MODE_POOL);
     if (!follow_describe(index, change, belief, &row)) {
         if (is_known)
@@ -205,19 +206,25 @@ static void follow_begin_drain(struct index *index) {
     follower->drained_us = index_now(index).mono_us;
 }
 
+static bool follow_has_ended(struct index_store *store) {
+    sqlite3_stmt *oldest = STORE_BIND(store, STORE_ENDED_OLDEST, INT64_MAX);
+    bool has_one = store_step(store, oldest);
+    (void)sqlite3_reset(oldest);
+    return has_one;
+}
+
 static void follow_drain(struct index *index) {
     struct follower *follower = &index->follower;
     struct priority_queue *queue = &follower->draining;
     size_t portion = num_max_u64(num_min_size(follower->queued, FOLLOW_PORTION_BUSY), FOLLOW_PORTION);
     portion = num_max_u64(portion, follower->filling.count / FOLLOW_QUEUE_SHARE);
     follower->queued = 0;
+    follower->has_ended = follow_has_ended(&index->store);
     for (; portion > 0 && queue->count > 0; portion--) {
         struct follow_change change;
         priority_pop(queue, &change);
-        if (change.batch.seq != 0)
-            mentions_put(&index->store, change.number, change.batch);
-        else
-            follow_apply(index, &change);
+        if (change.batch.seq != 0) mentions_put(&index->store, change.number, change.batch);
+        if (change.batch.seq == 0 || change.news != NULL) follow_apply(index, &change);
         free(change.news);
     }
     if (queue->count > 0) return;
@@ -282,7 +289,7 @@ static void follow_load(struct index *index) {
     for (unsigned i = 0; i < 2 * FOLLOW_PORTION && follower->is_loading; i++) {
         follower->is_loading = follow_load_next(index, &at);
         if (!follower->is_loading || machine_belief_at(machine, at, &belief) != STATUS_OK) continue;
-        struct machine_question question = machine_question(machine, at);
+        struct machine_question question = machine_glance(machine, at);
         if (record_belief_is_round(&belief) && belief.is_closed) follow_keep_ended(index, &question, &belief);
         priority_push(&follower->draining,
                       &(struct follow_change){(int64_t)question.number, belief.question, .news = NULL});

@@ -19,6 +19,7 @@ struct follower {
     bool is_draining;
     uint64_t drained_us; /* when that last began */
     int64_t points;      /* of the question that is being drained */
+    bool has_ended;      /* whether index/ended.h has any question, during a portion */
     size_t queued;       /* since the last portion */
 
     const char *objection; /* against the file that was found at the start */

@@ -59,7 +59,7 @@ bool index_look(struct index *index, const struct question_id *id, struct index_
     const struct machine *machine = index_machine(index);
     uint64_t at;
     if (machine_find_question(machine, id, &at) == STATUS_OK) {
-        struct machine_question question = machine_question(machine, at);
+        struct machine_question question = machine_glance(machine, at);
         MUST(machine_belief_at(machine, at, &ret_question->belief));
         ret_question->number = (int64_t)question.number;
         ret_question->verdict_leaf = question.verdict_leaf;
@@ -116,8 +116,12 @@ enum status index_find_family(struct index *index, struct slice name, struct mac
     return STATUS_OK;
 }
 
-bool index_may_have_prefix(const struct index *index, bool is_ipv6, unsigned bits) {
-    return index->store.position.height == STORE_NO_HEIGHT || index->store.position.has_prefix[is_ipv6][bits];
+bool index_next_prefix(const struct index *index, bool is_ipv6, unsigned *bits) {
+    const bool *has = index->store.position.has_prefix[is_ipv6], *last = memrchr(has, true, *bits);
+    bool is_unsure = index->store.position.height == STORE_NO_HEIGHT;
+    if (is_unsure ? *bits == 0 : last == NULL) return false;
+    *bits = is_unsure ? *bits - 1 : (unsigned)(last - has);
+    return true;
 }
 
 /* Provisional verdicts. A member starts from a certified snapshot, so the replay brings them all. */

@@ -125,8 +125,9 @@ enum status index_find_verdict(struct index *index, const struct question_id *id
 enum status index_find_family(struct index *index, struct slice name, struct machine_family *ret_family) MUST_USE;
 /* Final verdicts that no certificate covers yet. */
 uint64_t index_count_provisional(const struct index *index);
-/* Whether a network with a prefix of this length may be on a list. */
-bool index_may_have_prefix(const struct index *index, bool is_ipv6, unsigned bits);
+/* Moves on to the next shorter prefix length that a network on a list may have. False if there is none. `*bits` starts at
+ * STORE_PREFIX_BITS or less. */
+bool index_next_prefix(const struct index *index, bool is_ipv6, unsigned *bits);
 
 struct replica *index_replica(const struct index *index);
 const struct machine *index_machine(const struct index *index);

@@ -17,13 +17,18 @@ const struct question_id *mentions_question_of(const struct item *item) {
 }
 
 void mentions_put(struct index_store *store, int64_t number, struct store_lane_place batch) {
-    (void)store_step(store, STORE_BIND(store, STORE_MENTION_PUT, number, batch.member, (int64_t)batch.seq));
+    SIDECAR_INSERT(&store->file, STORE_MENTIONS, {.number = number}, {.number = batch.member},
+                   {.number = (int64_t)batch.seq});
 }
 
 /* New batches. */
 
+static uint32_t *mentions_recent(struct mentions *mentions, const struct question_id *id) {
+    return &mentions->recent[(id->bytes[0] | (unsigned)id->bytes[1] << 8) % MENTIONS_RECENT];
+}
+
 static void mentions_add(struct mentions *mentions, const struct question_id *id, struct store_lane_place batch) {
-    uint32_t *recent = &mentions->recent[(id->bytes[0] | (unsigned)id->bytes[1] << 8) % MENTIONS_RECENT];
+    uint32_t *recent = mentions_recent(mentions, id);
     const struct mention *same = *recent < mentions->count ? &mentions->block[*recent] : NULL;
     if (same != NULL && question_id_equal(&same->id, id) && same->batch.seq == batch.seq &&
         same->batch.member == batch.member)
@@ -47,6 +52,15 @@ void mentions_note(struct mentions *mentions, struct store_lane_place batch, con
     }
 }
 
+struct store_lane_place mentions_take(struct mentions *mentions, const struct question_id *id) {
+    struct store_lane_place batch = {0};
+    uint32_t at = *mentions_recent(mentions, id);
+    if (at >= mentions->count || !question_id_equal(&mentions->block[at].id, id)) return batch;
+    batch = mentions->block[at].batch;
+    mentions->block[at].batch.seq = 0;
+    return batch;
+}
+
 void mentions_free(struct mentions *mentions) {
     free(mentions->block);
     mentions->block = NULL;
@@ -58,8 +72,8 @@ void mentions_end_block(struct index *index) {
     for (size_t i = 0; i < index->mentions.count; i++) {
         const struct mention *mention = &index->mentions.block[i];
         uint64_t at;
-        if (machine_find_question(machine, &mention->id, &at) == STATUS_OK)
-            follow_mention(index, (int64_t)machine_question(machine, at).number, mention->batch);
+        if (mention->batch.seq != 0 && machine_find_question(machine, &mention->id, &at) == STATUS_OK)
+            follow_mention(index, (int64_t)machine_glance(machine, at).number, mention->batch);
     }
     mentions_free(&index->mentions);
 }

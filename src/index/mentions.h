@@ -10,7 +10,7 @@
 
 struct index;
 
-enum { MENTIONS_RECENT = 1024 };
+enum { MENTIONS_RECENT = 1 << 15 };
 
 struct mention {
     struct question_id id;
@@ -33,7 +33,10 @@ const struct question_id *mentions_question_of(const struct item *item);
 /* The next items of the batch that is being executed. */
 void mentions_note(struct mentions *mentions, struct store_lane_place batch, const struct item *items,
                    uint32_t count);
-/* The block is executed: hands its mentions to the follower. */
+/* Takes one of the block's mentions of a question, if one is at hand; otherwise its seq is 0. That spares looking the
+ * question up again. */
+struct store_lane_place mentions_take(struct mentions *mentions, const struct question_id *id);
+/* The block is executed: hands its other mentions to the follower. */
 void mentions_end_block(struct index *index);
 void mentions_put(struct index_store *store, int64_t number, struct store_lane_place batch);
 /* Reads a portion of the old batches. True while there is more. */

@@ -40,15 +40,17 @@ static const struct sidecar_layout store_layout = {
         " UNIQUE (topic, kind, time_us, height));"
         "CREATE INDEX IF NOT EXISTS ended_round ON ended (series, round_us) WHERE series IS NOT NULL;"
         "CREATE INDEX IF NOT EXISTS ended_height ON ended (height)",
+    .tables = {[STORE_ROWS] = {"question", "REPLACE", 11},
+               [STORE_RANKS] = {"rank", "FAIL", 4},
+               [STORE_MENTIONS] = {"mention", "IGNORE", 3}},
     .statements =
         {
             [STORE_POSITION_GET] = "SELECT bytes FROM position",
             [STORE_POSITION_PUT] = "REPLACE INTO position VALUES (1, ?)",
             [STORE_ROW_GET] = "SELECT * FROM question WHERE number = ?",
-            [STORE_ROW_PUT] = "REPLACE INTO question VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+            [STORE_ROW_LAST] = "SELECT number FROM question ORDER BY number DESC LIMIT 1",
             [STORE_ROW_DELETE] = "DELETE FROM question WHERE number = ?",
             [STORE_ROWS_FROM] = "SELECT * FROM question WHERE number >= ?",
-            [STORE_RANK_PUT] = "INSERT INTO rank VALUES (?3, ?1, ?2, ?4)",
             [STORE_RANK_DELETE] = "DELETE FROM rank WHERE facet = ?3 AND key = ?1 AND number = ?2",
             [STORE_RANKS_UP] = STORE_ARMS(">") " ORDER BY 1, 2",
             [STORE_RANKS_DOWN] = STORE_ARMS("<") " ORDER BY 1 DESC, 2 DESC",
@@ -67,7 +69,6 @@ static const struct sidecar_layout store_layout = {
             [STORE_NAME_PUT] = "INSERT OR IGNORE INTO name VALUES (?, ?)",
             [STORE_NAME_DELETE] = "DELETE FROM name WHERE hash = ? AND number = ?",
             [STORE_NAME_NEXT] = "SELECT number FROM name WHERE hash = ? AND number >= ? ORDER BY number LIMIT 1",
-            [STORE_MENTION_PUT] = "INSERT OR IGNORE INTO mention VALUES (?, ?, ?)",
             [STORE_MENTION_NEXT] =
                 "SELECT * FROM mention WHERE (number, member, seq) >= (?, ?, ?) ORDER BY 1, 2, 3 LIMIT 1",
             [STORE_MENTIONS_DELETE] = "DELETE FROM mention WHERE number = ?",
@@ -104,9 +105,7 @@ struct slice store_column_bytes(sqlite3_stmt *row, int column) {
 
 bool store_step(struct index_store *store, sqlite3_stmt *statement) { return sidecar_step(&store->file, statement); }
 
-int64_t store_changes(const struct index_store *store) {
-    return store->file.db != NULL ? sqlite3_total_changes64(store->file.db) : 0;
-}
+int64_t store_changes(const struct index_store *store) { return sidecar_changes(&store->file); }
 
 void store_fail(struct index_store *store) { (void)sidecar_check(&store->file, SQLITE_CORRUPT); }
 

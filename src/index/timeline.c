@@ -6,7 +6,8 @@
 #include "api/purpose.h"
 #include "api/render.h"
 
-enum { TIMELINE_INSERT, TIMELINE_SELECT, TIMELINE_DELETE, TIMELINE_FORGET, TIMELINE_AFTER };
+enum { TIMELINE_TABLE };
+enum { TIMELINE_SELECT, TIMELINE_DELETE, TIMELINE_FORGET, TIMELINE_AFTER };
 enum { POINT_HEIGHT, POINT_TIME, POINT_STATUS, POINT_MARGIN, POINT_CONTRIBUTORS, POINT_VALUE, POINT_LOG_ODDS };
 /* A restart postpones thinning, so a question can have more points than one round adds. */
 enum { TIMELINE_THINNED_MAX = 1024 };
@@ -18,9 +19,9 @@ const struct sidecar_layout timeline_layout = {
     .setup = "PRAGMA synchronous = OFF;"
              "CREATE TABLE IF NOT EXISTS point (question, height, time_us, status, flip_margin, contributors,"
              " value, log_odds, PRIMARY KEY (question, height)) WITHOUT ROWID",
+    .tables = {[TIMELINE_TABLE] = {"point", "REPLACE", 8}},
     .statements =
         {
-            [TIMELINE_INSERT] = "INSERT OR REPLACE INTO point VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
             [TIMELINE_SELECT] = ("SELECT height, time_us, status, flip_margin, contributors, value, log_odds "
                                  "FROM point WHERE question = ? AND height <= ? ORDER BY height"),
             [TIMELINE_DELETE] = "DELETE FROM point WHERE question = ? AND height = ?",
@@ -29,14 +30,18 @@ const struct sidecar_layout timeline_layout = {
         },
 };
 
-/* With question and height bound. The number keeps new questions together on the disk; some bytes of the id keep the
- * file of another group from being believed. */
+/* The number keeps new questions together on the disk; some bytes of the id keep the file of another group from being
+ * believed. */
+static int64_t timeline_key(uint64_t number, const struct record_belief *belief) {
+    for (int i = 0; i < TIMELINE_ID_BYTES; i++) number = number << 8 | belief->question.bytes[i];
+    return (int64_t)number;
+}
+
+/* With question and height bound. */
 static sqlite3_stmt *timeline_statement(struct sidecar *timeline, int name, uint64_t number,
                                         const struct record_belief *belief) {
     sqlite3_stmt *statement = timeline->statements[name];
-    uint64_t key = number;
-    for (int i = 0; i < TIMELINE_ID_BYTES; i++) key = key << 8 | belief->question.bytes[i];
-    (void)sqlite3_bind_int64(statement, 1, (int64_t)key);
+    (void)sqlite3_bind_int64(statement, 1, timeline_key(number, belief));
     (void)sqlite3_bind_int64(statement, 2, (int64_t)belief->height);
     return statement;
 }
@@ -46,14 +51,10 @@ void timeline_add(struct sidecar *timeline, uint64_t number, const struct record
     struct writer writer = writer_of(odds, sizeof odds);
     if (!sidecar_begin(timeline)) return;
     for (uint32_t h = 0; h < belief->hypotheses_count; h++) writer_put_u64(&writer, (uint64_t)belief->log_odds[h]);
-    sqlite3_stmt *insert = timeline_statement(timeline, TIMELINE_INSERT, number, belief);
-    (void)sqlite3_bind_int64(insert, 3, (int64_t)time_us);
-    (void)sqlite3_bind_int64(insert, 4, belief->status);
-    (void)sqlite3_bind_int64(insert, 5, belief->flip_margin);
-    (void)sqlite3_bind_int64(insert, 6, belief->contributors);
-    (void)sqlite3_bind_int64(insert, 7, belief->value);
-    (void)sqlite3_bind_blob(insert, 8, odds, (int)writer.bytes, SQLITE_STATIC);
-    (void)sidecar_step(timeline, insert);
+    SIDECAR_INSERT(timeline, TIMELINE_TABLE, {.number = timeline_key(number, belief)},
+                   {.number = (int64_t)belief->height}, {.number = (int64_t)time_us}, {.number = belief->status},
+                   {.number = belief->flip_margin}, {.number = belief->contributors}, {.number = belief->value},
+                   {.blob = writer_slice(&writer)});
 }
 
 void timeline_forget(struct sidecar *timeline, uint64_t number, const struct record_belief *belief) {
