@@ -110,11 +110,7 @@ def main() -> None:
                 for measure in options.only or MEASURES:
                     for what, figure in MEASURES[measure](group).items():
                         seen[what][binary].append(figure)
-    print(f"{options.members} members, median of {options.rounds} rounds (least .. most)")
-    for what, by_system in seen.items():
-        print(what)
-        for binary, figures in by_system.items():
-            print(f"    {statistics.median(figures):8.1f} ({min(figures):.1f} .. {max(figures):.1f})  {binary}")
+    groups.print_rounds(f"{options.members} members", options.rounds, seen)
 
 
 if __name__ == "__main__":

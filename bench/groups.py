@@ -7,6 +7,7 @@ import json
 import os
 import pathlib
 import re
+import statistics
 import subprocess
 import sys
 import tempfile
@@ -39,6 +40,16 @@ def cpu_milliseconds(member: Member, request: Callable[[], object]) -> float:
     request()
     time.sleep(0.02)  # the kernel counts the time once the member waits again
     return (cpu_seconds([member.process.pid]) - before) * 1000
+
+
+def print_rounds(title: str, rounds: int, seen: dict[str, dict[str, list[float]]], digits: int = 1) -> None:
+    """`seen` has the figures of all rounds, by measure and system."""
+    print(f"{title}, median of {rounds} rounds (least .. most)")
+    for what, by_system in seen.items():
+        print(what)
+        for system, figures in by_system.items():
+            spread = f"{min(figures):.{digits}f} .. {max(figures):.{digits}f}"
+            print(f"    {statistics.median(figures):8.{digits}f} ({spread})  {system}")
 
 
 class Group(Protocol):

@@ -5,6 +5,7 @@ usage: python3 bench/scale.py [SUBJECTS ...]      (default: 100000 1000000)
 Four of five members run. One reports on every subject, and is removed in the end; the figures are those of another.
 """
 
+import functools
 import os
 import pathlib
 import random
@@ -78,6 +79,15 @@ def measure_read(member: Member, path: str) -> None:
     member.get(path)
     times = [cpu_milliseconds(member, lambda: member.get(path)) for _ in range(REPEATS)]
     show(statistics.median(times), "ms", f"({min(times):.2f} to {max(times):.2f}) {path}")
+
+
+def measure_bulk_lookup(member: Member, count: int) -> None:
+    chance, rates = random.Random(2), []
+    for _ in range(5):
+        lines = "\n".join(subject(n) for n in chance.sample(range(count), SAMPLE)).encode()
+        ask = functools.partial(member.post, "/v1/topics/threats/lookup", lines, kind="text/plain")
+        rates.append(SAMPLE / cpu_milliseconds(member, ask))
+    show(statistics.median(rates), "k/s", f"({min(rates):.0f} to {max(rates):.0f}) look-ups in bulk")
 
 
 def resident_megabytes(pid: int) -> float:
@@ -167,6 +177,7 @@ def measure(cluster: Cluster, known: int, count: int) -> None:
     measure_read(member, f"/v1/questions/{found}/evidence")
     for query in ("order=newest", f"cursor={middle}", "status=undecided", f"text={subject(7)}"):
         measure_read(member, f"/v1/questions?{query}")
+    measure_bulk_lookup(member, count)
     measure_restart(member)
 
 

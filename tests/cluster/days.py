@@ -10,6 +10,20 @@ import random
 from cluster import Cluster
 
 LISTS = 8
+RECORDED_SIZES = (23353, 15000, 5666, 10000, 3643, 436, 38106, 1643)
+# How many subjects are on that many lists.
+RECORDED_OVERLAP = {1: 58138, 2: 11060, 3: 4522, 4: 936, 5: 51, 6: 4}
+# What each list drops in a day, adds of the others' subjects, and adds of new ones.
+RECORDED_CHURN = (
+    (3612, 661, 3446),
+    (7654, 2486, 5168),
+    (1010, 421, 575),
+    (6147, 4282, 1865),
+    (0, 163, 115),
+    (30, 44, 12),
+    (1511, 309, 2414),
+    (15, 0, 0),
+)
 
 
 def recorded(folder: str) -> list[bytes]:
@@ -29,6 +43,32 @@ def generated(chance: random.Random, subjects: int, days: int) -> list[bytes]:
             masks.append(masks[-1] if masks and chance.random() > 1 / 3 else fresh)
         histories.append(bytes(masks))
     return histories
+
+
+def like_recorded(chance: random.Random) -> list[bytes]:
+    """Two days with the sizes, the overlap and the churn of the last two recorded ones."""
+    places = [i for i, size in enumerate(RECORDED_SIZES) for _ in range(size)]
+    chance.shuffle(places)
+    before: list[int] = []
+    for lists, subjects in sorted(RECORDED_OVERLAP.items(), reverse=True):
+        for _ in range(subjects):
+            mask, spare = 0, []
+            while mask.bit_count() < lists and places:
+                place = places.pop()
+                spare += [place] * (mask >> place & 1)
+                mask |= 1 << place
+            places[:0] = spare
+            before.append(mask)
+    after, known = list(before), range(len(before))
+    for i, (dropped, adopted, fresh) in enumerate(RECORDED_CHURN):
+        # What many lists have is more likely to stay, and to be adopted.
+        order = sorted(known, key=lambda number: chance.expovariate(1) / before[number].bit_count())
+        adoptions = [number for number in order if not before[number] >> i & 1][:adopted]
+        for number in adoptions + [number for number in reversed(order) if before[number] >> i & 1][:dropped]:
+            after[number] ^= 1 << i
+        before += [0] * fresh
+        after += [1 << i] * fresh
+    return [bytes(history) for history in zip(before, after, strict=True)]
 
 
 def address(number: int) -> str:
