@@ -62,7 +62,8 @@ static int roll_compare_names(const void *a, const void *b) {
 }
 
 static void roll_sort(struct roll *roll) {
-    if (roll->table.count > 0) qsort(roll->table.at, roll->table.count, sizeof *roll->table.at, roll_compare_names);
+    CHECK(roll->table.at != NULL);
+    qsort(roll->table.at, roll->table.count, sizeof *roll->table.at, roll_compare_names);
 }
 
 static int roll_save(struct roll *roll) {
