@@ -5,7 +5,7 @@ import { want } from './group.js';
 import { readRole } from './model.js';
 import { readJson, tryToken, useToken } from './net.js';
 
-/** @type {{role: 'read' | 'write' | 'admin' | null}} */
+/** @type {{role: 'list' | 'read' | 'write' | 'admin' | null}} */
 export const session = { role: null };
 
 // Counts sign-ins and sign-outs, so that a late answer about the previous token is ignored.
@@ -43,6 +43,7 @@ async function signIn({ token }) {
   const { role } = readRole(await tryToken(token).catch((error) => {
     throw error.code === 401 ? new Error('This member does not recognise that token. Each member has its own') : error;
   }));
+  if (role === 'list') throw new Error('That token only fetches lists and certificates. This page needs one that may read');
   byId('sign-in').close();
   switchSession(token, role);
 }

@@ -55,6 +55,17 @@ pageTest('an address shows the network that lists it, with content as text, and 
   await see(page, '.account', 'Its content was erased at this member.');
 });
 
+pageTest('a browser that opens a content saves it, and stays where it was', async (page) => {
+  await fill();
+  await load(page, `${TOPIC}?subject=192.0.2.0%2F24`);
+  await see(page, '.account pre', NOTE);
+  const { question } = await api('topics/threats/question?subject=192.0.2.0%2F24');
+  const { evidence: [{ attachment }] } = await api(`questions/${question}/evidence`);
+  const [file] = await Promise.all([page.waitForEvent('download'), page.evaluate((url) => location.assign(url), attachment.url)]);
+  assert.deepEqual([file.suggestedFilename(), readFileSync(await file.path(), 'utf8')], ['content.bin', NOTE]);
+  assert.ok(page.url().includes(TOPIC));
+});
+
 pageTest('a subject links to its support and terms', async (page) => {
   await fill();
   await load(page, TOPIC);

@@ -17,6 +17,10 @@ pageTest('member behind a proxy then locked until a good token, which only the s
   await signIn(page, world.peers[2].token);
   await see(page, '#sign-in', 'does not recognise that token');
   await shot(page, 'sign-in');
+  await page.route('**/v1/token', (route) => route.fulfill({ json: { role: 'list' } }));
+  await signIn(page, tokenFor('read'));
+  await see(page, '#sign-in', 'only fetches lists');
+  await page.unroute('**/v1/token');
   await signIn(page, tokenFor('read'));
   await see(page, '.check.unpinned');
   await page.reload();
