@@ -16,7 +16,7 @@ import world
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 SKIPPED = 77
-NODE_MIN = 20
+NODE_MIN = 18  # that of Debian 12; playwright-core stays below 1.62, which needs 20
 PACKAGES = ["playwright-core", "axe-core"]
 
 
@@ -29,8 +29,11 @@ def need_node():
     if shutil.which("node") is None:
         skip("there is no node")
     version = subprocess.run(["node", "--version"], capture_output=True, text=True, check=True).stdout
-    if int(version.lstrip("v").split(".")[0]) < NODE_MIN:
+    major = int(version.lstrip("v").split(".")[0])
+    if major < NODE_MIN:
         skip(f"node is {version.strip()}, older than {NODE_MIN}")
+    if major == NODE_MIN:
+        os.environ["NODE_OPTIONS"] = "--experimental-global-webcrypto"  # The verifier uses `crypto`, as in a browser.
 
 
 def need_browser(folder):

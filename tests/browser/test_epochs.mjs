@@ -91,7 +91,7 @@ test('any byte of a handover changed then refused', async () => {
   for (let i = 0; i < handover.length; i++) {
     const changed = Buffer.from(handover);
     changed[i] ^= 1 << (i % 8);
-    const variant = lines.toSpliced(at, 1, `handover ${changed.toString('base64')}`).join('\n');
+    const variant = lines.map((line, i) => (i === at ? `handover ${changed.toString('base64')}` : line)).join('\n');
     const { ok, steps } = await verify.verifyCertificate(utf8(variant), genesis);
     assert.equal(ok, false, `byte ${i}`);
     assert.equal(steps.at(-1).step, 'epochs', `byte ${i}`);

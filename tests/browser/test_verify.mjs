@@ -20,6 +20,9 @@ const bytesOf = (hex) => Uint8Array.from(hex.match(/../g) ?? [], (pair) => parse
 const utf8 = (text) => new TextEncoder().encode(text);
 const genesisText = readFileSync(world.genesis, 'utf8');
 const genesis = await verify.readGenesis(genesisText);
+
+/** Array.prototype.toSpliced, which Node 18 lacks. */
+const spliced = (items, at, count, ...added) => [...items.slice(0, at), ...added, ...items.slice(at + count)];
 const files = Object.fromEntries(Object.entries(world.certificates).map(([name, path]) => [name, readFileSync(path)]));
 
 // A generator that is the same for the same seed (xorshift).
@@ -252,11 +255,11 @@ test('lines missing, doubled or exchanged then the binary and the page agree', a
     const put = (list, what) => variants.push({ bytes: Buffer.from(list.join('\n')), what: `${name}: ${what}` });
     lines.forEach((line, i) => {
       if (name !== 'verdict' && random(STRIDE) > 1) return;
-      put(lines.toSpliced(i, 1), `without line ${i}`);
-      put(lines.toSpliced(i, 0, line), `line ${i} doubled`);
-      put(lines.toSpliced(i, 1, `${line} `), `a space behind line ${i}`);
-      put(lines.toSpliced(i, 1, `${line}\r`), `a return behind line ${i}`);
-      if (i > 0) put(lines.toSpliced(i - 1, 2, line, lines[i - 1]), `lines ${i - 1} and ${i} exchanged`);
+      put(spliced(lines, i, 1), `without line ${i}`);
+      put(spliced(lines, i, 0, line), `line ${i} doubled`);
+      put(spliced(lines, i, 1, `${line} `), `a space behind line ${i}`);
+      put(spliced(lines, i, 1, `${line}\r`), `a return behind line ${i}`);
+      if (i > 0) put(spliced(lines, i - 1, 2, line, lines[i - 1]), `lines ${i - 1} and ${i} exchanged`);
     });
     put(['\ufeff' + lines[0], ...lines.slice(1)], 'a byte order mark');
     variants.push({ bytes: Buffer.concat([bytes, Buffer.from([0xff])]), what: `${name}: no UTF-8` });

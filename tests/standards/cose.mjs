@@ -4,10 +4,12 @@
 //
 // CASES is JSON: [{name, object, key, aad, payload, valid}], bytes in hex; aad is the external_aad, payload the detached one, or null.
 // Ends with 0 when each came out as `valid` says.
+import { webcrypto } from 'node:crypto';
 import { createRequire } from 'node:module';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+globalThis.crypto ??= webcrypto; // Node 18 has no such global.
 const require = createRequire(join(process.argv[2], 'package.json'));
 const { Sign1 } = require('@auth0/cose');
 const bytes = (hex) => Uint8Array.from(Buffer.from(hex, 'hex'));
