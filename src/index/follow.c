@@ -306,7 +306,10 @@ static bool follow_read_leaf(struct index *index, uint64_t leaf) {
     enum record_kind kind;
     struct slice bytes;
     enum status status = index->source.leaf(index->source.context, leaf, &bytes);
-    if (status == STATUS_NOT_FOUND) return false;
+    if (status == STATUS_NOT_FOUND) {
+        position->lacked_leaves = leaf < LOG_GAP_FLOOR ? 0 : leaf + 1;
+        return false;
+    }
     if (status != STATUS_OK) {
         index_log(index, INDEX_LOG_WARNING,
                   STORE_FILE " lacks leaf %" PRIu64 " of the log (%s): remove the file once the ledger is repaired",
@@ -335,6 +338,19 @@ static void follow_read_log(struct index *index) {
     uint64_t *unread = &index->store.position.unread_leaves;
     for (unsigned i = 0; i<FOLLOW_PORTION && * unread> 0; i++)
         if (!follow_read_leaf(index, --*unread)) *unread = 0;
+}
+
+/* Readers don't wait for this, since the leaves may take long to come, or never do. */
+bool follow_read_past(struct index *index) {
+    uint64_t *lacked = &index->store.position.lacked_leaves, before = *lacked;
+    if (*lacked == 0 || index->store.position.kept_from > 0 || !follow_is_whole(index) || !index_has_room(index))
+        return false;
+    for (unsigned i = 0; i<FOLLOW_PORTION && * lacked> 0; i++)
+        if (!follow_read_leaf(index, --*lacked)) break;
+    if (*lacked == before) return false;
+    index->follower.is_dirty = true;
+    if (*lacked == 0) publisher_start_over(index);
+    return true;
 }
 
 bool follow_is_whole(const struct index *index) {

@@ -53,6 +53,8 @@ bool follow_hears(const struct index *index, uint64_t height);
 /* Whether a portion is due now, and doing it. */
 bool follow_is_due(const struct index *index);
 void follow_step(struct index *index);
+/* Searches a portion of the leaves that have come into a gap of the log. True while there may be more. */
+bool follow_read_past(struct index *index);
 /* Commits if that is due and the ledger has everything. */
 void follow_commit(struct index *index);
 /* False while it is being rebuilt. */

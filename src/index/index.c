@@ -78,8 +78,13 @@ static bool index_is_sure(const struct index *index) {
 
 bool index_lacks_past(struct index *index) {
     struct slice leaf;
-    return machine_roster(index_machine(index))->rules >= RULES_FORGETTING &&
-           index->source.leaf(index->source.context, 1, &leaf) == STATUS_NOT_FOUND;
+    struct checkpoint checkpoint;
+    const struct store_position *position = &index->store.position;
+    machine_checkpoint(index_machine(index), &checkpoint);
+    if (machine_roster(index_machine(index))->rules < RULES_FORGETTING) return false;
+    return position->lacked_leaves > 0 || position->kept_from > 0 ||
+           (checkpoint.size > LOG_GAP_FLOOR &&
+            index->source.leaf(index->source.context, LOG_GAP_FLOOR, &leaf) == STATUS_NOT_FOUND);
 }
 
 enum status index_find(struct index *index, const struct question_id *id, struct index_question *ret_question) {
@@ -252,6 +257,7 @@ bool index_step(struct index *index) {
     }
     if (follow_is_due(index)) follow_step(index);
     bool is_more = pruning_step(index);
+    is_more |= follow_read_past(index);
     is_more |= mentions_read_old(index);
     is_more |= recall_step(index);
     is_more |= publisher_step(index);

@@ -139,7 +139,7 @@ bool index_has_room(const struct index *index);
 enum status index_read_batch(const struct index *index, uint32_t member, uint64_t seq,
                              struct replica_batch *ret_batch, struct header *ret_header) MUST_USE;
 
-/* Whether questions may have left the state before the kept part of the log begins. */
+/* Whether questions may have left the state whose verdicts the log or the index lacks. */
 bool index_lacks_past(struct index *index);
 
 /* recall.c: keeps `dedup` and `recent` filled with this member's newest items. */

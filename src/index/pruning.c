@@ -18,6 +18,10 @@ void pruning_sweep(struct index *index) {
 }
 
 void pruning_forget(struct index *index, uint64_t base, uint64_t time_us) {
+    struct checkpoint checkpoint;
+    machine_checkpoint(index_machine(index), &checkpoint);
+    /* Retention has been turned off, so what it dropped is wanted again. */
+    if (time_us == 0 && index->store.position.kept_from > 0) index->store.position.lacked_leaves = checkpoint.size;
     index->store.position.kept_from = time_us > 0 ? base : 0;
     index->pruning.base = base > 1 ? base : 0;
     index->pruning.before_us = time_us;

@@ -192,6 +192,11 @@ bool publisher_step(struct index *index) {
     return publisher->passes < publisher->passes_wanted;
 }
 
+void publisher_start_over(struct index *index) {
+    index->publisher.done_height = index->store.position.published.height = 0;
+    index->publisher.is_in_pass = false;
+}
+
 /* After a failure the file may have been replaced, so everything is compared again. */
 uint64_t publisher_request(struct publisher *publisher) {
     if (publisher->collection.error != SQLITE_OK) {

@@ -35,5 +35,7 @@ uint64_t publisher_request(struct publisher *publisher);
 /* Does one portion. True while there is more. A failure ends all passes, and stays in the sidecar until the next
  * publisher_request. */
 bool publisher_step(struct index *index);
+/* Old verdicts have been found, so the next pass looks at all. */
+void publisher_start_over(struct index *index);
 
 #endif

@@ -4,7 +4,7 @@
 #include "base/check.h"
 
 /* Raise it with any change of the tables, the position or the meaning of a column; older files are then rebuilt. */
-enum { STORE_VERSION = 5 };
+enum { STORE_VERSION = 6 };
 enum { STORE_POSITION_BYTES = 1024 };
 /* The time of booting follows from two clocks, and moves when one of them is set. */
 #define STORE_BOOT_SLACK_US UINT64_C(2000000)
@@ -123,10 +123,10 @@ const char *store_failure(const struct index_store *store) {
 
 #define STORE_NUMBERS(position)                                                                                      \
     {                                                                                                                \
-        &(position)->height, &(position)->booted_us, &(position)->unread_leaves, &(position)->unread_time_us,        \
-            &(position)->unread_batch.seq, &(position)->kept_from, &(position)->swept_below,                         \
-            &(position)->forgotten_height, &(position)->published.added_us, &(position)->published.height,           \
-            &(position)->published.renewed_us, &(position)->moves_since_us                                           \
+        &(position)->height, &(position)->booted_us, &(position)->unread_leaves, &(position)->lacked_leaves,         \
+            &(position)->unread_time_us, &(position)->unread_batch.seq, &(position)->kept_from,                      \
+            &(position)->swept_below, &(position)->forgotten_height, &(position)->published.added_us,                \
+            &(position)->published.height, &(position)->published.renewed_us, &(position)->moves_since_us            \
     }
 
 static void store_put_position(struct index_store *store) {

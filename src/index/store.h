@@ -71,6 +71,7 @@ struct store_position {
     /* When the machine was booted, while a member has the file open; otherwise 0. */
     uint64_t booted_us;
     uint64_t unread_leaves;               /* the log below this is still to be searched for ended questions */
+    uint64_t lacked_leaves;               /* that search came to a gap in the log below this; 0: it did not */
     uint64_t unread_time_us;              /* of the block that is being searched */
     struct store_lane_place unread_batch; /* from here on, old batches are still to be searched for evidence */
     uint64_t kept_from;                   /* the height below which retention has dropped things */

@@ -354,10 +354,13 @@ static enum status check_everything(struct checking *checking) {
                       "SELECT bytes FROM epoch WHERE position = 0 AND NOT EXISTS (SELECT 1 FROM leaf WHERE idx = 1) "
                       "AND EXISTS (SELECT 1 FROM leaf WHERE idx > 1) ORDER BY epoch",
                       find_earlier_roster));
-    /* How a roster record begins: an array of six, or of seven with newer rules, kind 20 (wire/roster.h). */
-    TRY(checking_walk(checking, "leaf",
-                      "SELECT bytes, idx FROM leaf WHERE substr(bytes, 1, 2) IN (x'8614', x'8714') ORDER BY idx",
-                      check_find_roster));
+    /* How a roster record begins: an array of six, or of seven with newer rules, kind 20 (wire/roster.h). Those
+ * that were filled in later may be a predecessor's. */
+    TRY(checking_walk(
+        checking, "leaf",
+        "SELECT bytes, idx FROM leaf WHERE substr(bytes, 1, 2) IN (x'8614', x'8714') AND "
+        "(EXISTS (SELECT 1 FROM leaf WHERE idx = 1) OR idx + 2 >= (SELECT size FROM height ORDER BY height LIMIT 1)) ORDER BY idx",
+        check_find_roster));
     /* Those of coming epochs, fetched for a snapshot. */
     TRY(checking_walk(checking, "epoch", "SELECT bytes FROM epoch WHERE position = 0 ORDER BY epoch",
                       find_earlier_roster));

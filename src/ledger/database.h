@@ -64,6 +64,7 @@ struct ledger {
     struct damages damages;
     struct scrub scrub;
     struct lost lost;
+    uint64_t whole_from; /* no leaf is missing from here on (ledger/gaps.h); 0: not known */
     struct tidy tidy;
     struct pending pending;
     struct cache cache;

@@ -11,6 +11,7 @@
 #include "base/check.h"
 #include "ledger/damage.h"
 #include "ledger/fold.h"
+#include "ledger/gaps.h"
 #include "ledger/round.h"
 #include "ledger/snapshot.h"
 #include "ledger/write.h"
@@ -56,6 +57,7 @@ void ledger_persist(struct ledger *ledger, const struct write *write) {
         [WRITE_MARK] = "looking for unused pages",
         [WRITE_TIDY] = "pruning",
         [WRITE_GAP] = "pruning the log",
+        [WRITE_PIECE] = "filling a gap of the log",
         [WRITE_SEED] = "beginning with a snapshot",
         [WRITE_NODE] = "mending the log",
         [WRITE_ROOT] = "mending the root of a height",
@@ -183,7 +185,9 @@ struct replica_storage ledger_storage(struct ledger *ledger) {
                                     .read_snapshot = ledger_find_snapshot,
                                     .read_chunk = ledger_read_snapshot,
                                     .read_node = ledger_read_node,
-                                    .read_damage = damage_read};
+                                    .read_damage = damage_read,
+                                    .find_gap = ledger_find_gap,
+                                    .fill_gap = ledger_fill_gap};
 }
 
 /* --- snapshots --- */

@@ -7,7 +7,7 @@
 /* Snapshots kept along the history, which is pruned in as many parts. */
 enum { RETENTION_PARTS = 8 };
 
-static bool retention_drops_log(struct retention retention) {
+bool retention_drops_log(struct retention retention) {
     return retention.unit == RETAIN_SECONDS || retention.unit == RETAIN_BYTES;
 }
 

@@ -240,6 +240,8 @@ const char *const STATEMENT_TEXTS[STATEMENT_COUNT] = {
     [STATEMENT_READ_LEAF] = "SELECT bytes, hash FROM leaf WHERE idx = ?1",
     [STATEMENT_READ_LEAF_HASH] = "SELECT hash FROM leaf WHERE idx = ?1",
     [STATEMENT_NEXT_LEAF] = "SELECT idx FROM leaf WHERE idx >= ?1 ORDER BY idx LIMIT 1",
+    [STATEMENT_LAST_LEAF] = "SELECT coalesce(max(idx), 0) FROM leaf WHERE idx >= ?1 AND idx < ?2",
+    [STATEMENT_COUNT_LEAVES] = "SELECT count(*) FROM leaf WHERE idx >= ?1 AND idx < ?2",
     [STATEMENT_READ_NODE] = "SELECT hash FROM node WHERE level = ?1 AND idx = ?2",
     [STATEMENT_ADD_SNAPSHOT] = "INSERT INTO snapshot (height, bytes, root) VALUES (?1, ?2, ?3)",
     [STATEMENT_ADD_CHUNK] = "INSERT INTO chunk (height, idx, bytes) VALUES (?1, ?2, ?3)",

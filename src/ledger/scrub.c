@@ -11,6 +11,7 @@ enum { SCRUB_PAGES_EVERY = 1 << 18 }; /* leaves; about half an hour */
 
 struct scrub_step {
     struct ledger *ledger;
+    uint64_t own_from; /* earlier leaves have no batches or blocks here, and may be of a predecessor */
     uint32_t rows;
     size_t bytes;
 };
@@ -158,6 +159,7 @@ static void look_at_leaf(struct scrub_step *look, uint64_t leaf) {
     struct hash hash, leaf_hash;
     look_at_nodes(look, leaf);
     if (!is_read(look, ledger_read_leaf(look->ledger, leaf, &bytes), bytes.bytes)) return;
+    if (leaf < look->own_from) return;
     merkle_leaf(bytes, &leaf_hash);
     if (header_read(bytes, &look->ledger->chain, &header, &hash) == STATUS_OK) {
         look_at_batch(look, leaf, &leaf_hash, &header);
@@ -188,7 +190,10 @@ static void scrub_save_position(struct ledger *ledger) {
 bool ledger_scrub(struct ledger *ledger, uint64_t wall_us) {
     struct scrub *scrub = &ledger->scrub;
     struct scrub_step look = {.ledger = ledger};
-    uint64_t leaf;
+    struct checkpoint base;
+    uint64_t leaf, time_us;
+    if (ledger->now.base > 1 && ledger_read_checkpoint(ledger, ledger->now.base, &base, &time_us) == STATUS_OK)
+        look.own_from = base.size - 1;
     bool is_through_pages = scrub_look_at_pages(ledger);
     while (look.rows < SCRUB_ROWS && look.bytes < SCRUB_BYTES) {
         if (ledger->damages.count == DAMAGES_MAX) return false;

@@ -93,6 +93,7 @@ enum status tidy_gap(struct ledger *ledger, const struct write *write) {
     TRY(ledger_migrate(ledger, SCHEMA_VERSION_PAGES));
     if (from % 2 == 1) TRY(tidy_run(ledger, STATEMENT_LEAF_TO_NODE, from, 0));
     if (below % 2 == 1) TRY(tidy_run(ledger, STATEMENT_LEAF_TO_NODE, below - 1, 0));
+    ledger->whole_from = 0;
     TRY(tidy_run(ledger, STATEMENT_DROP_LEAVES, num_max_u64(from, 1), below));
     for (uint32_t level = 0; level + 1 < MERKLE_LEVELS_MAX; level++) {
         uint64_t first = (from + (UINT64_C(2) << level) - 1) >> (level + 1), end = below >> (level + 1);

@@ -5,6 +5,7 @@
 #include "base/check.h"
 #include "crypto/sha256.h"
 #include "ledger/database.h"
+#include "ledger/gaps.h"
 #include "ledger/ledger.h"
 #include "ledger/page.h"
 #include "ledger/reach.h"
@@ -131,7 +132,7 @@ static enum status keep_resubmitted(struct ledger *ledger, const struct write *w
     return database_run(ledger->statements[STATEMENT_SET_RESUBMITTED]);
 }
 
-static enum status write_add_leaf(struct ledger *ledger, const struct write *write) {
+enum status write_add_leaf(struct ledger *ledger, const struct write *write) {
     sqlite3_stmt *leaf = ledger->statements[STATEMENT_ADD_LEAF];
     database_bind_number(leaf, 1, write->leaf.index);
     database_bind_hash(leaf, 2, &write->leaf.hash);
@@ -139,7 +140,7 @@ static enum status write_add_leaf(struct ledger *ledger, const struct write *wri
     return database_run(leaf);
 }
 
-static enum status add_node(struct ledger *ledger, uint32_t level, uint64_t index, const struct hash *hash) {
+enum status write_add_node(struct ledger *ledger, uint32_t level, uint64_t index, const struct hash *hash) {
     sqlite3_stmt *node = ledger->statements[STATEMENT_ADD_NODE];
     database_bind_number(node, 1, level);
     database_bind_number(node, 2, index);
@@ -172,7 +173,8 @@ static enum status write_leaf_row(struct ledger *ledger, const struct write *wri
     struct hash nodes[MERKLE_LEVELS_MAX];
     uint32_t levels = merkle_append_nodes(frontier, &write->leaf.hash, nodes);
     ledger->height_begun = index > 0;
-    for (uint32_t level = 1; level < levels; level++) TRY(add_node(ledger, level, index >> level, &nodes[level]));
+    for (uint32_t level = 1; level < levels; level++)
+        TRY(write_add_node(ledger, level, index >> level, &nodes[level]));
     return STATUS_OK;
 }
 
@@ -345,7 +347,7 @@ static enum status begin_log(struct ledger *ledger, const struct write *write) {
     memcpy(frontier, write->pieces[1].data, sizeof *frontier);
     for (uint32_t level = 0; level < MERKLE_LEVELS_MAX; level++)
         if ((frontier->count >> level & 1) != 0)
-            TRY(add_node(ledger, level, (frontier->count >> level) - 1, &frontier->peaks[level]));
+            TRY(write_add_node(ledger, level, (frontier->count >> level) - 1, &frontier->peaks[level]));
     struct write leaf = {.kind = WRITE_LEAF, .leaf.index = frontier->count, .pieces = {write->pieces[0]}};
     merkle_leaf(write->pieces[0], &leaf.leaf.hash);
     return write_leaf_row(ledger, &leaf);
@@ -404,6 +406,7 @@ enum status write_apply(struct ledger *ledger, const struct write *write) {
         [WRITE_PRUNE] = tidy_move_base,
         [WRITE_TIDY] = tidy_rows,
         [WRITE_GAP] = tidy_gap,
+        [WRITE_PIECE] = gaps_keep_piece,
         [WRITE_SEED] = write_seed_log,
         [WRITE_ROOT] = repair_root,
         [WRITE_HASH] = repair_hash,

@@ -34,6 +34,7 @@ enum write_kind {
     WRITE_PRUNE,
     WRITE_TIDY,
     WRITE_GAP,
+    WRITE_PIECE,
     WRITE_SEED,
     WRITE_NODE,
     WRITE_ROOT,
@@ -165,7 +166,8 @@ struct write {
         struct {
             uint64_t from;
             uint64_t below;
-        } forget; /* snapshots; WRITE_GAP: leaves */
+        } forget;           /* snapshots; WRITE_GAP: leaves */
+        struct log_gap gap; /* WRITE_PIECE; pieces: the piece */
         struct write_node node;
         struct damage damage; /* WRITE_MEND; pieces: as of the port */
         struct write_scrub scrub;
@@ -183,5 +185,8 @@ void ledger_persist(struct ledger *ledger, const struct write *write);
 /* Applies a write to the open transaction. STATUS_CONFLICT: a different value is already stored. STATUS_MISSING: it
  * refers to a missing row. Otherwise an SQLite or decoding error. */
 enum status write_apply(struct ledger *ledger, const struct write *write) MUST_USE;
+/* Single rows of the log's tree, without any check. */
+enum status write_add_leaf(struct ledger *ledger, const struct write *write) MUST_USE;
+enum status write_add_node(struct ledger *ledger, uint32_t level, uint64_t index, const struct hash *hash) MUST_USE;
 
 #endif

@@ -57,7 +57,11 @@ enum {
 #define GENESIS_FILE "genesis.json"
 /* The state that a successor begins with (docs/protocol.md 9); no other group has one. */
 #define FOUNDING_FILE "founding"
-#define KEY_FILE      "key"
+/* Optional beside it: pieces of the predecessor's log (wire/log_piece.h), each after a u64 for the end of its gap and a
+ * u32 for its length. */
+#define FOUNDING_LOG_FILE "founding-log"
+enum { FOUNDING_LOG_HEAD_BYTES = 12 };
+#define KEY_FILE "key"
 /* Optional: the next key and the previous one. */
 #define KEY_NEXT_FILE "key.next"
 #define KEY_OLD_FILE  "key.old"

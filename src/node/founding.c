@@ -2,13 +2,16 @@
  * next to the genesis. A member that loses its ledger starts this way again, then recovers as usual.
  *
  * Invariant: every member begins with the same state, or not at all. */
+#include <errno.h>
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
 #include "base/check.h"
 #include "base/region.h"
 #include "ledger/begin.h"
+#include "ledger/gaps.h"
 #include "node/keys.h"
 #include "node/state.h"
 
@@ -70,7 +73,7 @@ static enum status expect_no_state(const char *path) {
     return STATUS_CONFLICT;
 }
 
-enum status node_found(struct node *node) {
+static enum status founding_begin_ledger(struct node *node) {
     char path[CONFIG_PATH_BYTES];
     struct slice state;
     if (ledger_height(node->ledger) > 0) return STATUS_OK;
@@ -89,5 +92,66 @@ enum status node_found(struct node *node) {
     node_log(LOG_ERROR,
              "%s does not match %s: %s. Copy both from the output of credimus refound, or from another member", path,
              GENESIS_FILE, status_text(status));
+    return status;
+}
+
+/* The predecessor's log. */
+
+static uint64_t founding_gap_end(struct ledger *ledger) {
+    struct log_gap gap;
+    enum status status;
+    do status = ledger_find_gap(ledger, &gap);
+    while (status == STATUS_BUSY);
+    return status == STATUS_OK ? gap.end : 0;
+}
+
+/* Stores the piece that the ledger lacks next, wherever it is in the file; mostly it follows the last one. */
+static enum status founding_take_piece(struct ledger *ledger, FILE *file, uint64_t wanted, uint8_t *piece) {
+    for (unsigned ends = 0; ends < 2;) {
+        struct reader head = reader_of(slice_of(piece, fread(piece, 1, FOUNDING_LOG_HEAD_BYTES, file)));
+        uint64_t end;
+        uint32_t bytes;
+        if (head.bytes == 0) {
+            ends++;
+            if (fseek(file, 0, SEEK_SET) != 0) return STATUS_IO;
+            continue;
+        }
+        TRY(reader_u64(&head, &end));
+        TRY(reader_u32_to(&head, LOG_PIECE_BYTES_MAX, &bytes));
+        if (end == wanted) return ledger_fill_gap(ledger, end, slice_of(piece, fread(piece, 1, bytes, file)));
+        if (fseek(file, (long)bytes, SEEK_CUR) != 0) return STATUS_IO;
+    }
+    return STATUS_NOT_FOUND;
+}
+
+/* Whatever the file lacks or has wrong is left to the peers. */
+static enum status founding_read_log(struct node *node, FILE *file) {
+    enum { PIECES_PER_COMMIT = 16 };
+    struct log_pace pace = log_pace_from(uv_hrtime() / 1000);
+    uint8_t *piece = malloc(LOG_PIECE_BYTES_MAX);
+    enum status status = STATUS_OK;
+    CHECK(piece != NULL);
+    for (uint64_t count = 1, end; status == STATUS_OK && (end = founding_gap_end(node->ledger)) > 0; count++) {
+        if (log_pace_due(&pace, uv_hrtime() / 1000))
+            node_log(LOG_INFO, "reading " FOUNDING_LOG_FILE ": %" PRIu64 " leaves are left", end);
+        status = founding_take_piece(node->ledger, file, end, piece);
+        if (status == STATUS_OK && count % PIECES_PER_COMMIT == 0) status = ledger_commit(node->ledger);
+    }
+    free(piece);
+    if (status != STATUS_OK && status != STATUS_NOT_FOUND)
+        node_log(LOG_WARNING, "can't use the rest of " FOUNDING_LOG_FILE ": %s", status_text(status));
+    return ledger_commit(node->ledger);
+}
+
+enum status node_found(struct node *node) {
+    char path[CONFIG_PATH_BYTES];
+    TRY(founding_begin_ledger(node));
+    if (!genesis_succeeds(&node->config->genesis) || retention_drops_log(node->config->retain)) return STATUS_OK;
+    TRY(config_path(node->config->directory, FOUNDING_LOG_FILE, path, sizeof path));
+    FILE *file = fopen(path, "rbe");
+    if (file == NULL && errno != ENOENT) node_log(LOG_WARNING, "can't open %s: %s", path, strerror(errno));
+    if (file == NULL) return STATUS_OK;
+    enum status status = founding_read_log(node, file);
+    (void)fclose(file);
     return status;
 }

@@ -44,9 +44,20 @@ void node_index_open(struct node *node) {
 /* Retention by blocks leaves the log whole, and with it the side files. */
 void node_index_prune(struct node *node) {
     struct checkpoint checkpoint;
-    enum retention_unit unit = node->config->retain.unit;
     uint64_t base = ledger_base(node->ledger), time_us;
-    bool is_pruned = (unit == RETAIN_SECONDS || unit == RETAIN_BYTES) && base > 1 &&
+    bool is_pruned = retention_drops_log(node->config->retain) && base > 1 &&
                      ledger_read_checkpoint(node->ledger, base - 1, &checkpoint, &time_us) == STATUS_OK;
     pruning_forget(node->index, base, is_pruned ? time_us : 0);
+}
+
+/* Before rules 5 the state has every verdict. */
+void node_index_seek_past(struct node *node) {
+    bool lacks_past = index_lacks_past(node->index) && !retention_drops_log(node->config->retain);
+    replica_want_past(node->replica, lacks_past && node_disk(node) == HTTP_DISK_ROOM);
+    if (lacks_past == node->lacked_past) return;
+    node->lacked_past = lacks_past;
+    if (lacks_past)
+        node_log(LOG_INFO, "fetching the earlier log from the others, for the verdicts that the state has forgotten");
+    else if (!retention_drops_log(node->config->retain))
+        node_log(LOG_INFO, "this member now has all earlier verdicts");
 }

@@ -121,6 +121,10 @@ void node_follow_roster(struct node *node) {
     /* Departing members still get what was signed in the old epoch. */
     transport_flush(node->transport);
     node_transport_follow(node);
+    /* The replica forgets what a new key's owner supports, but a member that is catching up has its link already. */
+    for (uint32_t m = 0; m < node_link_roster(node)->members; m++)
+        if (m != node->config->member && transport_link_up(node->transport, m))
+            replica_on_rules(node->replica, m, transport_rules(node->transport, m));
     node_tell_membership(node);
     node_lane_follow(node);
 }

@@ -1,6 +1,6 @@
 /* Schedules the ledger scrub (ledger/scrub.h). After each step it sleeps 100 times as long as the step took, so it
  * uses about 1 % of a core and of the disk on any hardware. Repairs are committed with the next turn. Whole files
- * are looked for more often, as are proposals that wait. */
+ * are looked for more often, as are proposals that wait and gaps in the log. */
 #include "ledger/scrub.h"
 #include "base/check.h"
 #include "base/num.h"
@@ -37,6 +37,7 @@ static void on_watch(uv_timer_t *timer) {
     struct node *node = timer->data;
     if (node->closing || !turn_is_open(&node->turn)) return;
     node_watch_files(node);
+    node_index_seek_past(node);
     announcer_look(&node->announcer, replica_machine(node->replica), node->config->member, uv_hrtime() / 1000);
     MUST(uv_timer_start(timer, on_watch, ledger_seeks_lost(node->ledger) ? REST_LEAST_MS : WATCH_EVERY_MS,
                         WATCH_EVERY_MS));

@@ -93,6 +93,7 @@ struct node {
     const char *lost_file;
     uint32_t files_seen; /* a bit for each watched file that has been there */
     struct announcer announcer;
+    bool lacked_past;            /* as last logged */
     struct ledger_health health; /* as last logged */
     bool forgetful;              /* amnesia: the mark is on the disk */
     bool lane_moved;             /* our lane was closed or renewed; the markers need updating */
@@ -133,6 +134,8 @@ enum http_disk node_disk(void *context);
 void node_index_open(struct node *node);
 /* Lets the side files forget what the ledger has pruned. */
 void node_index_prune(struct node *node);
+/* Now and then: has the replica fetch the log's old leaves, if the index lacks them. */
+void node_index_seek_past(struct node *node);
 
 /* ports.c */
 struct replica_ports node_ports(struct node *node);

@@ -178,6 +178,8 @@ static frame_handler *const handlers[FRAME_TYPE_COUNT] = {
     [FRAME_SNAPSHOT] = replica_on_snapshot,
     [FRAME_FETCH_LEAF] = frame_on_fetch_leaf,
     [FRAME_LEAF] = frame_on_leaf,
+    [FRAME_FETCH_PIECE] = replica_on_fetch_piece,
+    [FRAME_PIECE] = replica_on_piece,
 };
 
 /* Refuses frames that could finalize blocks while the execution backlog is full, or a snapshot is expected. The
@@ -211,6 +213,7 @@ static bool is_question(enum frame_type type) {
     case FRAME_FETCH_HANDOVER:
     case FRAME_FETCH_SNAPSHOT:
     case FRAME_FETCH_LEAF:
+    case FRAME_FETCH_PIECE:
     case FRAME_RECOVER: return true;
     default: return false;
     }

@@ -14,6 +14,7 @@
 #include "wire/checkpoint.h"
 #include "wire/hashed_item.h"
 #include "wire/header.h"
+#include "wire/log_piece.h"
 #include "wire/record.h"
 #include "wire/vote.h"
 
@@ -144,6 +145,10 @@ struct replica_storage {
     merkle_read *read_node;
     /* The k-th damaged row awaiting repair. */
     enum status (*read_damage)(void *context, uint32_t k, struct damage *ret_damage);
+
+    /* The log's newest gap, and storing a piece of it if it is true, as in ledger/gaps.h. Both may be NULL. */
+    enum status (*find_gap)(void *context, struct log_gap *ret_gap);
+    enum status (*fill_gap)(void *context, uint64_t end, struct slice piece);
 };
 
 struct replica_ports {

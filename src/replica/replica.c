@@ -215,6 +215,7 @@ void replica_on_tick(struct replica *r, struct replica_time now) {
     replica_arrive_tick(r);
     replica_handover_tick(r);
     replica_heal_tick(r);
+    replica_backfill_tick(r);
     if (r->recovering && !r->is_unread) replica_recover_tick(r);
     r->engine->tick(r);
     replica_settle(r);
@@ -229,6 +230,7 @@ uint64_t replica_deadline_us(const struct replica *r) {
     deadline = num_min_u64(deadline, replica_handover_deadline_us(r));
     deadline = num_min_u64(deadline, replica_ack_deadline_us(r));
     deadline = num_min_u64(deadline, replica_serve_deadline_us(r));
+    deadline = num_min_u64(deadline, replica_backfill_deadline_us(r));
     return num_min_u64(deadline, r->wants_due_us);
 }
 

@@ -55,6 +55,9 @@ enum status replica_restore_snapshot(struct replica *replica, struct slice bytes
 void replica_restore_past(struct replica *replica);
 /* Call whenever the ledger has pruned executed batches. */
 void replica_pruned(struct replica *replica);
+/* Whether to fetch the leaves that the log lacks, in the background. The wish lapses once there are none, or the
+ * storage fails, and repeating it is cheap. */
+void replica_want_past(struct replica *replica, bool is_wanted);
 /* Replays a height, reading its batches through read_batch, and compares the root with the recorded one. */
 enum status replica_restore_height(struct replica *replica, uint64_t height, struct slice bytes,
                                    struct slice finalization, const struct checkpoint *expected) MUST_USE;

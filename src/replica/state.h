@@ -53,6 +53,16 @@ struct arriving {
     bool is_here;
 };
 
+/* The fetching of old leaves (backfill.c). */
+struct backfill {
+    uint64_t due_us; /* of the next request, or of giving up this one; 0: nothing is wanted */
+    uint64_t end;    /* of the gap that `peer` is being asked about; 0: none */
+    uint64_t asked_us;
+    uint32_t peer;
+    uint32_t pauses; /* rounds in a row in which nobody helped */
+    struct member_set passed;
+};
+
 struct queued_block {
     struct hash hash;
     uint64_t view;
@@ -151,6 +161,8 @@ struct peer_state {
     uint32_t window;          /* how far its lane is fetched ahead; 0: FETCH_WINDOW_FIRST */
     struct member_set missed; /* peers it reports not hearing (relay.c) */
     uint64_t missed_until_us; /* report's expiry */
+    uint64_t rested_us;       /* when it should be asked for old leaves again */
+    uint64_t piece_from_us;   /* when it may ask for some again */
     uint64_t carried_us;      /* when a vote of its was last relayed to us */
 };
 
@@ -340,6 +352,7 @@ struct replica {
     struct renewing renewing;
     struct leftover_search leftovers;
     struct arriving arriving;
+    struct backfill backfill;
     struct abandoned abandoned;
     struct lag lags[MEMBERS_MAX];
     uint32_t bare_count;
@@ -600,6 +613,12 @@ bool replica_heal_page(struct replica *r, struct slice chunks);
 bool replica_heal_block(struct replica *r, struct slice block);
 enum status replica_on_fetch_leaf(struct replica *r, uint32_t from, uint64_t index);
 enum status replica_on_leaf(struct replica *r, const struct frame *frame);
+
+/* backfill.c */
+void replica_backfill_tick(struct replica *r);
+uint64_t replica_backfill_deadline_us(const struct replica *r);
+enum status replica_on_fetch_piece(struct replica *r, uint32_t from, const struct frame *frame);
+enum status replica_on_piece(struct replica *r, uint32_t from, const struct frame *frame);
 
 /* reply.c */
 /* Whether the peer's allowance permits a reply; if so, charges the minimum cost. */

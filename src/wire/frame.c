@@ -437,6 +437,30 @@ static enum status leaf_take(struct reader *reader, struct frame *ret_frame) {
     return field_take_blob(reader, LEAF_BYTES_MAX, &ret_frame->leaf.bytes);
 }
 
+static void fetch_piece_put(struct writer *writer, const struct frame *frame) {
+    CHECK(log_gap_valid(frame->fetch_piece));
+    cbor_put_uint(writer, frame->fetch_piece.end);
+    cbor_put_uint(writer, frame->fetch_piece.top);
+}
+
+static enum status fetch_piece_take(struct reader *reader, struct frame *ret_frame) {
+    TRY(cbor_take_uint(reader, &ret_frame->fetch_piece.end));
+    TRY(field_take_u32(reader, MERKLE_LEVELS_MAX, &ret_frame->fetch_piece.top));
+    return log_gap_valid(ret_frame->fetch_piece) ? STATUS_OK : STATUS_BAD_VALUE;
+}
+
+static void piece_frame_put(struct writer *writer, const struct frame *frame) {
+    CHECK(frame->piece.bytes.bytes <= LOG_PIECE_BYTES_MAX);
+    cbor_put_uint(writer, frame->piece.end);
+    cbor_put_bytes(writer, frame->piece.bytes);
+}
+
+static enum status piece_frame_take(struct reader *reader, struct frame *ret_frame) {
+    TRY(cbor_take_uint(reader, &ret_frame->piece.end));
+    TRY(cbor_take_bytes(reader, &ret_frame->piece.bytes));
+    return ret_frame->piece.bytes.bytes <= LOG_PIECE_BYTES_MAX ? STATUS_OK : STATUS_TOO_LARGE;
+}
+
 /* `fields` counts the type itself. */
 static const struct codec {
     const char *name;
@@ -470,6 +494,8 @@ static const struct codec {
     [FRAME_SNAPSHOT] = {"snapshot", 4, snapshot_frame_put, snapshot_frame_take},
     [FRAME_FETCH_LEAF] = {"fetch leaf", 2, fetch_leaf_put, fetch_leaf_take},
     [FRAME_LEAF] = {"leaf", 3, leaf_put, leaf_take},
+    [FRAME_FETCH_PIECE] = {"fetch piece", 3, fetch_piece_put, fetch_piece_take},
+    [FRAME_PIECE] = {"piece", 3, piece_frame_put, piece_frame_take},
 };
 
 void frame_put(struct writer *writer, const struct frame *frame) {
@@ -506,6 +532,7 @@ bool frame_is_bulky(enum frame_type type) {
     case FRAME_FETCH_HANDOVER:
     case FRAME_HANDOVER:
     case FRAME_SNAPSHOT:
+    case FRAME_PIECE:
     case FRAME_PROOF: return true;
     default: return false;
     }

@@ -31,8 +31,10 @@
  *                                                          0: the certificate of a state that names the newest snapshot
  *     25 fetch leaf   [25, index]                          answered by 26
  *     26 leaf         [26, index, leaf of the log]
+ *     27 fetch piece  [27, end, top]                       answered by 28
+ *     28 piece        [28, end, piece of the log]          empty if the sender lacks it (wire/log_piece.h)
  *
- * The last seven are sent only to members that support rules 2.
+ * Those from 20 on are sent only to members that support rules 2, and from 27 on, rules 5.
  */
 #ifndef WIRE_FRAME_H
 #define WIRE_FRAME_H
@@ -41,6 +43,7 @@
 #include "wire/block.h"
 #include "wire/certificate.h"
 #include "wire/checkpoint.h"
+#include "wire/log_piece.h"
 #include "wire/vote.h"
 
 enum frame_type {
@@ -70,6 +73,8 @@ enum frame_type {
     FRAME_SNAPSHOT,
     FRAME_FETCH_LEAF,
     FRAME_LEAF,
+    FRAME_FETCH_PIECE,
+    FRAME_PIECE,
     FRAME_TYPE_COUNT,
 };
 
@@ -91,9 +96,6 @@ enum { RANGE_BLOCKS_MAX = 64 };
 /* Snapshot chunks per frame: few enough not to hold up other replies. */
 enum { SNAPSHOT_FRAME_CHUNKS = 32 };
 _Static_assert(SNAPSHOT_FRAME_CHUNKS *SNAPSHOT_CHUNK_BYTES >= CERTIFICATE_BYTES_MAX, "a certificate fits as well");
-
-/* Larger than the largest leaves: proofs, rosters and the headers of large groups. */
-enum { LEAF_BYTES_MAX = 65536 };
 
 struct frame {
     enum frame_type type;
@@ -174,6 +176,11 @@ struct frame {
             uint64_t index;
             struct slice bytes; /* 1 .. LEAF_BYTES_MAX */
         } leaf;
+        struct log_gap fetch_piece; /* valid */
+        struct {
+            uint64_t end;
+            struct slice bytes;
+        } piece;
     };
 };
 

@@ -1,5 +1,5 @@
 """Every recovery procedure of docs/backup.md, on every engine, in a group that has every kind of question. Afterwards
-the member answers as an undisturbed one does, certifies every verdict, and can take back what it said before.
+the member answers as an undisturbed one does, certifies every verdict, forgotten ones too, and can take back what it said before.
 
 Without an argument each procedure runs on one engine. `all` runs the whole table, with the procedures that need the
 snapshot of height 1024; the name of an engine or a procedure runs that column or row. The column of CometBFT
@@ -8,13 +8,14 @@ runs if $COMETBFT names that program, or if it is asked for; then it is skipped 
 import glob
 import json
 import os
+import pathlib
 import shutil
 import signal
 import sqlite3
 import sys
 import time
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 import cometbft
@@ -22,6 +23,8 @@ from cluster import Cluster, Member, Refused
 
 ENGINES = ("native", "cometbft") if os.environ.get("COMETBFT") or "cometbft" in sys.argv else ("native",)
 SNAPSHOT_HEIGHT = 1024
+# So many large questions crowd older ones out of so small a state.
+FILLERS, STATE_BYTES = 24, 1 << 20
 KEPT_OFFLINE = ("key", "genesis.json", "founding", "config.json", "token", "started", "log")
 NODE_HOME = "cometbft"  # a ledger can be restored only beside a node that has its blocks
 THREAT = {"hypotheses": ["malicious", "benign"], "mode": "pool"}
@@ -44,13 +47,15 @@ TOPICS = {
     "sea": {"kind": "series", "tolerance": "0.5", "unit": "m", "decimals": 1, "period": 3600, "window": 86400},
 }
 # What a member says about itself, or about the moment.
-PERSONAL = ("notes", "in_vain", "incomplete_below", "exported_at", "certificate_sha256")
+PERSONAL = ("notes", "in_vain", "exported_at", "certificate_sha256")
+AFTER_THE_VERDICT = ("opening", "height")
 
 
 @dataclass
 class Group:
     cluster: Cluster
     questions: dict[str, str]
+    forgotten: dict[str, str] = field(default_factory=dict)
     rounds: int = 0
 
     def path(self, name: str) -> str:
@@ -75,17 +80,48 @@ def verdict_on(member: Member, subject: str) -> dict[str, Any]:
     return member.get(f"/v1/topics/review/question?subject={subject}")
 
 
+def adopt(cluster: Cluster, topics: dict[str, Any]) -> None:
+    cluster.settle()
+    for name, terms in topics.items():
+        for member in cluster.members[:3]:
+            member.post(f"/v1/topics/{name}/proposals", terms)
+    cluster.settle()
+
+
+def forget_some(cluster: Cluster) -> dict[str, str]:
+    """A question, a family and the rounds of a jury and a series, all of which then leave the state."""
+    asker = cluster.members[1]
+    gone = {"question": asker.ask(title="Forgotten", subject="forgotten.example", **THREAT),
+            "label": asker.ask(title="A dodo", hypotheses=["a", "b"], mode="panel", family="dodos")}
+    topics = {"panel": {**TOPICS["review"], "secret": False}, "tide": TOPICS["sea"]}
+    adopt(cluster, topics)
+    for question in gone.values():
+        tell_all(cluster, {"question": question, "observation": "first", "llr": "9"})
+    tell_all(cluster, {"topic": "panel", "subject": "bygone-case", "vote": "pass"})
+    tell_all(cluster, {"topic": "tide", "subject": "bygone-ebb", "value": "2.5", "observed_at": READ_AT})
+    cluster.settle()
+    asker.post("/v1/families/dodos/close", None)
+    for question in gone.values():
+        asker.post(f"/v1/questions/{question}/reveal", None)
+    gone |= {one["topic"]: one["question"] for one in asker.get("/v1/questions?text=bygone")["questions"]}
+    adopt(cluster, {name: {"end": True} for name in topics})
+    hypotheses = [f"{number:060}" for number in range(64)]
+    for number in range(FILLERS):
+        filler = asker.post("/v1/questions", {"title": f"filler {number}", "hypotheses": hypotheses, "mode": "pool"})
+        asker.post("/v1/close?ack=committed", {"question": filler["question"]})
+    adopt(cluster, topics)  # an export needs their markings
+    assert len(gone) == 4 and all(asker.show(question)["asker"] is None for question in gone.values()), "in the state"
+    return gone
+
+
 def populate(cluster: Cluster) -> Group:
-    asker = cluster.members[0]
+    asker, forgotten = cluster.members[0], forget_some(cluster)
     questions = {kind: asker.ask(title=f"A {kind} question", **terms) for kind, (terms, _) in KINDS.items()}
     cluster.settle()
     for kind, (_, report) in KINDS.items():
         tell_all(cluster, {"question": questions[kind], "observation": "first", **report})
     tell_all(cluster, {**LISTED, "llr": "3"})
-    for name, terms in TOPICS.items():
-        for member in cluster.members[:3]:
-            member.post(f"/v1/topics/{name}/proposals", terms)
-    cluster.settle()
+    adopt(cluster, TOPICS)
     tell_all(cluster, {"topic": "review", "subject": "judged", "vote": "pass"})
     tell_all(cluster, {"topic": "sea", "subject": "waves", "value": "2.5", "observed_at": READ_AT})
     cluster.wait_until(lambda: verdict_on(asker, "judged")["outcome"] == "pass", "the ballots are opened")
@@ -97,7 +133,7 @@ def populate(cluster: Cluster) -> Group:
     asker.post(f"/v1/questions/{questions['canary']}/reveal", None)
     asker.post("/v1/families/birds/close", None)
     cluster.settle()
-    return Group(cluster, questions)
+    return Group(cluster, questions, forgotten)
 
 
 # The procedures. Each leaves the member stopped, and returns the options to start it with.
@@ -211,6 +247,20 @@ def halted_items_have_arrived(group: Group, first: Member) -> None:
     assert "late" in json.dumps(first.get("/v1/topics"))
 
 
+def bring_the_old_log(group: Group, first: Member, file: str) -> None:
+    """Nobody has the forgotten verdicts until one member gets the file. A forged file is of no use."""
+    cluster = group.cluster
+    assert "--allow-incomplete" in cluster.run("export", first.directory, expect=1)
+    assert cluster.run("export", first.directory, "--topic", "threats")
+    whole = pathlib.Path(file).read_bytes()
+    for content in (whole.replace(b"Forgotten", b"Forged it"), whole):
+        exported = cluster.run("export", first.directory, "--allow-incomplete")
+        assert group.forgotten["question"] not in exported and "incomplete_below" in first.get("/v1/questions")
+        first.kill(signal.SIGTERM)
+        pathlib.Path(first.directory, "founding-log").write_bytes(content)
+        come_back(group, first, [])
+
+
 def refound(group: Group, member: Member) -> list[str]:
     cluster, successor = group.cluster, group.path("successor")
     first = cluster.members[0]
@@ -231,6 +281,7 @@ def refound(group: Group, member: Member) -> list[str]:
             shutil.copy(os.path.join(successor, name), each.directory)
         each.start()
     cluster.settle()
+    bring_the_old_log(group, first, os.path.join(successor, "founding-log"))
     assert before == {question: impersonal(member.show(question)) for question in before}
     for _ in range(2):  # repeating it is safe
         cluster.run("resubmit", first.directory, os.path.join(successor, "lost-0.items"))
@@ -270,7 +321,7 @@ PROCEDURES = (
 
 def impersonal(value: object) -> object:
     if isinstance(value, dict):
-        return {name: impersonal(field) for name, field in value.items() if name not in PERSONAL}
+        return {name: impersonal(part) for name, part in value.items() if name not in PERSONAL}
     return [impersonal(each) for each in value] if isinstance(value, list) else value
 
 
@@ -285,23 +336,31 @@ def certified(group: Group, member: Member, path: str) -> tuple[Any, ...]:
     return tuple(said.get(name) for name in ("ok", "question", "status", "outcome", "log_odds_quanta"))
 
 
+def verdicts(beliefs: list[dict[str, Any]]) -> list[dict[str, Any]]:
+    """The log alone tells neither the order of asking, nor a reveal after the verdict."""
+    plain = [{name: part for name, part in belief.items() if name not in AFTER_THE_VERDICT} for belief in beliefs]
+    return sorted(plain, key=lambda belief: belief["question"])
+
+
 def reads(group: Group, member: Member, keeps_history: bool) -> dict[str, Any]:
-    paths = ["/v1/questions", "/v1/families", "/v1/families/birds", "/v1/topics", "/v1/proofs"]
+    paths = ["/v1/families", "/v1/families/birds", "/v1/families/dodos", "/v1/topics", "/v1/proofs"]
     paths += [f"/v1/topics/threats/{what}" for what in ("list", "lookup?subject=listed.example")]
     paths += [f"/v1/questions/{question}?read=final" for question in group.questions.values()]
-    claims = [f"/v1/certificates/{question}" for question in group.questions.values()]
-    claims += ["/v1/topics/threats/certificate"]
+    claims = [f"/v1/certificates/{question}" for question in (*group.questions.values(), *group.forgotten.values())]
+    claims += ["/v1/topics/threats/certificate", "/v1/certificates/families/birds", "/v1/certificates/families/dodos"]
     if keeps_history:
         paths += [f"/v1/questions/{question}/evidence" for question in group.questions.values()]
-        claims += ["/v1/certificates/families/birds"]
     found = {path: impersonal(member.get(path)) for path in paths}
     found |= {path: certified(group, member, path) for path in claims}
     exported = json.loads(group.cluster.run("export", member.directory))
+    assert set(group.forgotten.values()) < {one["question"] for one in exported["questions"]}
     assert all(one["certificate_sha256"] for one in exported["questions"]), exported
     indicators = json.loads(group.cluster.run("export", member.directory, "--format", "stix"))["objects"]
     patterns = sorted(one["pattern"] for one in indicators if "pattern" in one)
-    assert "[domain-name:value = 'old.example']" in patterns, patterns
-    return found | {"export": impersonal(exported), "stix": patterns}
+    assert all(f"[domain-name:value = '{name}.example']" in patterns for name in ("old", "forgotten")), patterns
+    for name, whole in (("list", member.get("/v1/questions?limit=500")), ("export", exported)):
+        found[name] = impersonal(whole | {"questions": verdicts(whole["questions"])})
+    return found | {"stix": patterns}
 
 
 def come_back(group: Group, member: Member, options: list[str]) -> None:
@@ -317,6 +376,8 @@ def come_back(group: Group, member: Member, options: list[str]) -> None:
 
 def expect_whole(group: Group, member: Member, procedure: Procedure) -> None:
     cluster, witness = group.cluster, group.cluster.members[0]
+    for each in (member, witness):
+        cluster.wait_until(lambda each=each: "incomplete_below" not in each.get("/v1/questions"), "the log is whole")
     member.post("/v1/retract?ack=committed", LISTED)
     assert member.get("/v1/questions?text=listed.example")["questions"][0]["contributors"] == 3
     member.post("/v1/evidence?ack=committed", {**LISTED, "llr": "3"})
@@ -328,11 +389,15 @@ def expect_whole(group: Group, member: Member, procedure: Procedure) -> None:
     for path, answer in theirs.items():
         assert ours[path] == answer, f"{path}:\n{ours[path]}\n{answer}"
     assert theirs["/v1/proofs"]["proofs"] == []
-    assert ("incomplete_below" in member.get("/v1/questions")) != procedure.keeps_history
+    if not procedure.keeps_history:
+        cluster.run("backup", member.directory, group.path("checked"))
 
 
 def run_column(engine: str, procedures: list[Procedure]) -> None:
-    with Cluster(4, engine=engine) as cluster:
+    cluster = Cluster(4, engine=engine)
+    for genesis in (pathlib.Path(cluster.genesis), *pathlib.Path(cluster.directory).glob("m*/genesis.json")):
+        genesis.write_text(json.dumps({**json.loads(genesis.read_text()), "state_bytes_max": STATE_BYTES}))
+    with cluster:
         cluster.damages = True
         group = populate(cluster)
         for procedure in procedures:

@@ -36,6 +36,7 @@ enum {
     OPTION_HYPOTHESIS,
     OPTION_PATTERN,
     OPTION_UNDECIDED,
+    OPTION_INCOMPLETE,
     OPTION_TOPIC,
     OPTION_MIN_SUPPORT
 };
@@ -51,6 +52,7 @@ static const struct option_spec options[] = {
      0},
     {"pattern", "PATTERN", "stix: pattern to use for a single question (default: from its subject)", 0},
     {"undecided", NULL, "stix: include undecided questions with a probability above 50 %", 0},
+    {"allow-incomplete", NULL, "export even if the member lacks verdicts that the group's state has forgotten", 0},
     {"topic", "NAME", "export only this topic (default for block lists: " TOPIC_THREATS ")", 0},
     {"min-support", "N", "export only what has at least this support", 0},
     LIST_OUTPUT_OPTIONS,
@@ -65,6 +67,7 @@ struct export {
     json_t *status;
     json_t *markings; /* by topic; null for one that has ended */
     uint64_t min_support;
+    bool is_of_list; /* --topic names one */
     uint64_t time_us;
     char time[RFC3339_BYTES];
     FILE *out; /* collects `piece` */
@@ -391,14 +394,25 @@ static int export_take_named(struct export *export, const char *text) {
     return code;
 }
 
+/* The state has all that a list topic has. */
+static int export_check_whole(const struct export *export, const json_t *page) {
+    long long height = reply_whole(page, "incomplete_below");
+    if (height <= 0 || export->is_of_list) return COMMAND_DONE;
+    if (!option_given(export->invocation, OPTION_INCOMPLETE))
+        return command_refuse(
+            export->invocation, status_name(STATUS_MISSING),
+            "the export would be incomplete: this member may lack questions that the group had forgotten by height %lld. "
+            "Unless \"retain\" is an age or a size, it fetches them from any member that has them. "
+            "Try again later, use another member, or add --allow-incomplete",
+            height);
+    (void)fprintf(
+        stderr, "credimus export: any question that the group had forgotten by height %lld may be missing\n", height);
+    return COMMAND_DONE;
+}
+
 static int export_take_page(struct export *export, const json_t *page) {
     const json_t *beliefs = json_object_get(page, "questions");
-    int code = COMMAND_DONE;
-    if (export->progress.base == 0 && reply_whole(page, "incomplete_below") > 0)
-        (void)fprintf(stderr,
-                      "credimus export: this member's log begins at height %lld, so any question that the group had "
-                      "forgotten by then is missing\n",
-                      reply_whole(page, "incomplete_below"));
+    int code = export->progress.base == 0 ? export_check_whole(export, page) : COMMAND_DONE;
     if (export->progress.base == 0) export->progress.total = (size_t)reply_whole(page, "total");
     for (size_t i = 0; i < json_array_size(beliefs) && code == COMMAND_DONE; i++) {
         code = export_take(export, json_array_get(beliefs, i));
@@ -479,7 +493,7 @@ static int make_folder(const struct invocation *invocation) {
 static int export_list(const struct invocation *invocation) {
     if (invocation->arguments_count > 1)
         return command_misuse(invocation, "a block list is of a whole topic, so it takes --topic and no question");
-    for (uint32_t i = OPTION_CERTIFICATES; i <= OPTION_UNDECIDED; i++)
+    for (uint32_t i = OPTION_CERTIFICATES; i <= OPTION_INCOMPLETE; i++)
         if (option_given(invocation, i))
             return command_misuse(invocation, "--%s does not apply to a block list", options[i].name);
     return topic_list_export(invocation, option_text(invocation, OPTION_TOPIC, TOPIC_THREATS));
@@ -495,8 +509,10 @@ static int export_read_filters(struct export *export) {
         code = option_number(invocation, OPTION_MIN_SUPPORT, 0, MEMBERS_MAX, 0, &export->min_support);
     if (code != COMMAND_DONE || topic == NULL) return code;
     code = topic_list_get(invocation, topic, "", &reply);
-    if (code == COMMAND_DONE) reply_free(&reply);
-    return code;
+    if (code != COMMAND_DONE) return code;
+    export->is_of_list = strcmp(reply_text(reply.json, "kind", "list"), "list") == 0;
+    reply_free(&reply);
+    return COMMAND_DONE;
 }
 
 static int export_run(const struct invocation *invocation) {

@@ -15,6 +15,7 @@
 #include "base/check.h"
 #include "cmd/options.h"
 #include "cmd/recover/copying.h"
+#include "cmd/recover/founding_log.h"
 #include "cmd/recover/last_state.h"
 #include "cmd/recover/leftovers.h"
 #include "cmd/terminal/output.h"
@@ -27,7 +28,8 @@ enum { DETAIL_BYTES = 512, LIST_BYTES = 4096 };
 static const struct option_spec options[] = {
     {"genesis", "FILE", "the old group's genesis.json, when SOURCE is a file", 0},
     PINNED_OPTION,
-    {"also", "PLACES", "other surviving ledgers to search for evidence that would be lost, separated by commas", 0},
+    {"also", "PLACES",
+     "other surviving ledgers to search for evidence and verdicts that would be lost, separated by commas", 0},
     {"without", "NAMES", "members to leave out, separated by commas", 0},
     {"keys", "NAME=KEY,...", "new keys for members, 64 hex digits each", 0},
     {"uncertified", NULL, "use the ledger's newest state even if too few members signed it", 0},
@@ -45,6 +47,8 @@ struct refounding {
     struct last_state state;
     struct leftovers leftovers;
     struct genesis heir;
+    struct founding_log log;
+    char log_path[CONFIG_PATH_BYTES];
 };
 
 static void refound_path_of(const struct refounding *refounding, const char *name, char ret_path[CONFIG_PATH_BYTES]) {
@@ -101,10 +105,16 @@ static int with_ledger(struct refounding *refounding, const char *place,
     return code;
 }
 
+static void refound_begin_log(struct refounding *refounding) {
+    struct checkpoint checkpoint;
+    machine_checkpoint(refounding->state.machine, &checkpoint);
+    refounding->log.end = checkpoint.size;
+}
+
 static int refound_collect_leftovers(struct refounding *refounding, const char *place, struct copy *copy) {
     enum status status =
         leftovers_collect(&refounding->leftovers, copy->ledger, copy->member, refounding->state.machine);
-    if (status == STATUS_OK) return COMMAND_DONE;
+    if (status == STATUS_OK) return founding_log_copy(&refounding->log, copy->ledger);
     return command_refuse(refounding->invocation, status_name(status), "%s: its evidence can't be read: %s", place,
                           status_text(status));
 }
@@ -112,7 +122,9 @@ static int refound_collect_leftovers(struct refounding *refounding, const char *
 static int refound_take_ledger(struct refounding *refounding, const char *place, struct copy *copy) {
     bool uncertified = option_given(refounding->invocation, OPTION_UNCERTIFIED);
     int code = last_state_of_ledger(&refounding->state, place, copy->ledger, copy->member, uncertified);
-    return code == COMMAND_DONE ? refound_collect_leftovers(refounding, place, copy) : code;
+    if (code != COMMAND_DONE) return code;
+    refound_begin_log(refounding);
+    return refound_collect_leftovers(refounding, place, copy);
 }
 
 /* No other surviving ledger may be newer than the source. */
@@ -182,7 +194,9 @@ static int refound_take_snapshot(struct refounding *refounding) {
     refounding->judged->genesis = refounding->genesis;
     int code = pinned_load(invocation, OPTION_ROSTER, &refounding->genesis, &refounding->judged->pinned);
     if (code == COMMAND_DONE) code = snapshot_case_read(invocation, refounding->source, refounding->judged);
-    return code == COMMAND_DONE ? last_state_of_snapshot(&refounding->state, refounding->judged) : code;
+    if (code == COMMAND_DONE) code = last_state_of_snapshot(&refounding->state, refounding->judged);
+    if (code == COMMAND_DONE) refound_begin_log(refounding);
+    return code;
 }
 
 static int refound_take_source(struct refounding *refounding) {
@@ -319,6 +333,7 @@ static void remove_all(const struct refounding *refounding) {
     }
     refound_path_of(refounding, FOUNDING_FILE, path);
     (void)unlink(path);
+    (void)unlink(refounding->log_path);
     refound_path_of(refounding, GENESIS_FILE, path);
     (void)unlink(path);
     (void)rmdir(refounding->directory);
@@ -373,9 +388,10 @@ static void refound_print(const struct refounding *refounding) {
     bytes_to_hex(heir->after.chain.bytes, HASH_BYTES, old);
     bytes_to_hex(chain.bytes, HASH_BYTES, new);
     if (refounding->invocation->json) {
-        json_t *json = json_pack("{s:s, s:s, s:i, s:{s:s, s:I}, s:o}", "directory", refounding->directory, "chain",
-                                 new, "members", (int)genesis_count(heir), "after", "chain", old, "height",
-                                 (json_int_t)heir->after.height, "lost", lost_json(refounding));
+        json_t *json = json_pack("{s:s, s:s, s:i, s:{s:s, s:I}, s:o, s:b}", "directory", refounding->directory,
+                                 "chain", new, "members", (int)genesis_count(heir), "after", "chain", old, "height",
+                                 (json_int_t)heir->after.height, "lost", lost_json(refounding), "whole_log",
+                                 refounding->log.end <= LOG_GAP_FLOOR);
         command_print_json(json, JSON_COMPACT);
         return;
     }
@@ -384,19 +400,28 @@ static void refound_print(const struct refounding *refounding) {
     print_lost(refounding);
     (void)printf("Every member starts in a new directory with its key and the files %s and %s from here\n",
                  GENESIS_FILE, FOUNDING_FILE);
+    (void)printf("At least one also needs %s, which has the earlier verdicts\n", FOUNDING_LOG_FILE);
+    if (refounding->log.end > LOG_GAP_FLOOR)
+        (void)printf("It is incomplete: these ledgers lack the first %" PRIu64 " leaves of the log. "
+                     "If another one has them, name it with --also\n",
+                     refounding->log.end);
 }
 
 /* --- all of it --- */
 
 static int refound_make_successor(struct refounding *refounding) {
+    refound_path_of(refounding, FOUNDING_LOG_FILE, refounding->log_path);
+    refounding->log.output = output_of(refounding->invocation, refounding->log_path);
     int code = refound_take_source(refounding);
     if (code == COMMAND_DONE) code = refound_look_at_others(refounding);
     int closed = close_lost(refounding);
     if (code == COMMAND_DONE) code = closed;
     if (code == COMMAND_DONE) code = choose_members(refounding);
     if (code == COMMAND_DONE) code = write_state(refounding);
-    if (code == COMMAND_DONE) code = write_genesis(refounding);
-    return code;
+    if (code == COMMAND_DONE)
+        code = founding_log_join(&refounding->log, machine_log_before(refounding->state.machine), &refounding->heir);
+    code = output_end(&refounding->log.output, code);
+    return code == COMMAND_DONE ? write_genesis(refounding) : code;
 }
 
 static int refound_run_in_directory(struct refounding *refounding) {

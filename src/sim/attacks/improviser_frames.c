@@ -229,6 +229,11 @@ bool improvise_frame(struct improviser *x, struct frame *frame) {
     case FRAME_MISSED: member_set_add(&frame->missed, improvise_any_tip(x).member); break;
     case FRAME_FETCH_SNAPSHOT:
     case FRAME_SNAPSHOT: improvise_snapshot(x, frame); break;
+    case FRAME_FETCH_PIECE:
+        frame->fetch_piece =
+            log_gap_of(0, LOG_GAP_FLOOR + 1 + improvise_number(x, improvise_status(x).checkpoint.size) % INT32_MAX);
+        break;
+    case FRAME_PIECE: frame->piece.end = improvise_number(x, frame->piece.end); break;
     case FRAME_TYPE_COUNT: return false;
     }
     return true;

@@ -5,6 +5,7 @@
 #include "bench.h"
 #include "ledger/check.h"
 #include "ledger/database.h"
+#include "ledger/gaps.h"
 
 static void tidy_test_height(struct ledger_bench *bench) {
     static struct sample_batch batch;
@@ -127,6 +128,82 @@ static void the_log_keeps_exactly_the_needed_leaves_and_proves_them(void **state
     bench->ledger = NULL;
 }
 
+/* An archive's copy of the log. */
+enum { TIDY_TEST_LEAVES = 4096, TIDY_TEST_LEAF_BYTES = 1024 };
+static struct {
+    size_t bytes;
+    uint8_t data[TIDY_TEST_LEAF_BYTES];
+} archived[TIDY_TEST_LEAVES];
+
+static enum status tidy_test_archived_leaf(void *context, uint64_t index, struct slice *ret_bytes) {
+    (void)context;
+    *ret_bytes = slice_of(archived[index].data, archived[index].bytes);
+    return STATUS_OK;
+}
+
+static enum status tidy_test_archived_node(void *context, uint32_t level, uint64_t index, struct hash *ret_hash) {
+    struct merkle_frontier frontier;
+    (void)context;
+    merkle_frontier_init(&frontier);
+    for (uint64_t i = index << level; i < (index + 1) << level; i++) {
+        merkle_leaf(slice_of(archived[i].data, archived[i].bytes), ret_hash);
+        merkle_append(&frontier, ret_hash);
+    }
+    merkle_frontier_root(&frontier, ret_hash);
+    return STATUS_OK;
+}
+
+static void tidy_test_fill_gap(struct ledger_bench *bench, struct prng *prng, struct log_gap gap) {
+    static uint8_t bytes[LOG_PIECE_BYTES_MAX];
+    const struct log_source source = {NULL, tidy_test_archived_leaf, tidy_test_archived_node};
+    struct writer writer = writer_of(bytes, sizeof bytes);
+    uint32_t leaves;
+    assert_int_equal(log_piece_make(&source, gap, &writer, &leaves), STATUS_OK);
+    for (int i = 0; i < 20; i++) {
+        size_t at = (size_t)prng_below(prng, i < 10 ? 4 : writer.bytes);
+        uint8_t change = (uint8_t)(1 + prng_below(prng, 255));
+        bytes[at] ^= change;
+        assert_int_not_equal(ledger_fill_gap(bench->ledger, gap.end, writer_slice(&writer)), STATUS_OK);
+        bytes[at] ^= change;
+        assert_int_not_equal(ledger_fill_gap(bench->ledger, gap.end, slice_of(bytes, at)), STATUS_OK);
+    }
+    assert_int_equal(ledger_fill_gap(bench->ledger, gap.end, writer_slice(&writer)), STATUS_OK);
+    assert_int_equal(ledger_fill_gap(bench->ledger, gap.end, writer_slice(&writer)), STATUS_STALE);
+}
+
+static void gaps_take_only_the_true_leaves_and_a_kill_loses_none(void **state) {
+    struct ledger_bench *bench = *state;
+    struct prng prng = seeded_prng();
+    uint64_t kept[] = {0, (prng_next(&prng) & prng_next(&prng) & prng_next(&prng)) | 2};
+    struct log_gap gap;
+    struct slice leaf;
+    sample_persist_genesis(&bench->sample, &bench->storage);
+    for (uint32_t round = 0; round < 2; round++) {
+        for (uint64_t i = round == 0 ? 50 + prng_below(&prng, 100) : 0; i > 0; i--) tidy_test_height(bench);
+        assert_true(tidy_test_offer(bench, bench->sample.height + 1, round, true));
+        tidy_test_snapshot(bench, round);
+        for (uint64_t i = 0; i < ledger_leaves(bench->ledger); i++) {
+            if (ledger_read_leaf(bench->ledger, i, &leaf) != STATUS_OK) continue;
+            assert_true(i < TIDY_TEST_LEAVES && leaf.bytes <= TIDY_TEST_LEAF_BYTES);
+            memcpy(archived[i].data, leaf.data, archived[i].bytes = leaf.bytes);
+        }
+        ledger_prune(bench->ledger, bench->sample.height);
+        while (ledger_tidy(bench->ledger, tidy_test_needs, &kept[round])) tidy_test_commit(bench);
+        assert_int_equal(ledger_find_gap(bench->ledger, &gap), STATUS_OK);
+        for (enum status status; (status = ledger_find_gap(bench->ledger, &gap)) != STATUS_NOT_FOUND;) {
+            assert_int_equal(status, STATUS_OK);
+            tidy_test_fill_gap(bench, &prng, gap);
+            if (prng_chance(&prng, 7, 8)) tidy_test_commit(bench);
+            if (!prng_chance(&prng, 1, 4) || ledger_height(bench->ledger) != bench->ledger->committed.height)
+                continue;
+            assert_int_equal(tidy_test_kill_and_check(bench), STATUS_OK);
+        }
+        tidy_test_commit(bench);
+        assert_int_equal(tidy_test_kill_and_check(bench), STATUS_OK);
+        tidy_test_expect_log(bench, 0, LOG_GAP_FLOOR);
+    }
+}
+
 static void a_long_history_goes_in_steps_and_a_kill_between_them_changes_nothing(void **state) {
     struct ledger_bench *bench = *state;
     uint64_t needed = 0;
@@ -233,6 +310,7 @@ int main(void) {
 #define TIDY_TEST(name) cmocka_unit_test_setup_teardown(name, set_up_empty, bench_tear_down)
     const struct CMUnitTest tests[] = {
         TIDY_TEST(the_log_keeps_exactly_the_needed_leaves_and_proves_them),
+        TIDY_TEST(gaps_take_only_the_true_leaves_and_a_kill_loses_none),
         TIDY_TEST(a_long_history_goes_in_steps_and_a_kill_between_them_changes_nothing),
         TIDY_TEST(a_page_waits_for_the_next_snapshot_and_goes_if_that_omits_it),
         TIDY_TEST(the_scrub_finds_a_damaged_or_missing_page_in_the_newest_snapshot),

@@ -1,5 +1,5 @@
 replica_cluster = files('cluster.c')
-foreach name : ['ack', 'arrive', 'attest', 'epoch', 'faulty', 'fetch', 'forged', 'heal', 'level', 'misbehaviour', 'on_batch', 'on_frame', 'own', 'reads', 'recover', 'relay', 'renew', 'replica', 'reply', 'restore', 'rules', 'snapshot', 'start', 'submit']
+foreach name : ['ack', 'arrive', 'attest', 'backfill', 'epoch', 'faulty', 'fetch', 'forged', 'heal', 'level', 'misbehaviour', 'on_batch', 'on_frame', 'own', 'reads', 'recover', 'relay', 'renew', 'replica', 'reply', 'restore', 'rules', 'snapshot', 'start', 'submit']
   test(name, executable('test_replica_' + name, 'test_' + name + '.c', replica_cluster,
       dependencies: [replica_dep, ledger_dep, sim_dep, cmocka]),
     suite: 'replica')

@@ -478,6 +478,11 @@ void sample_frame(struct prng *prng, enum frame_type type, uint8_t *contents, st
         to->leaf.index = sample_u64(prng);
         to->leaf.bytes = sample_blob(prng);
         break;
+    case FRAME_FETCH_PIECE: to->fetch_piece = log_gap_of(0, 3 + sample_u64(prng) / 4); break;
+    case FRAME_PIECE:
+        to->piece.end = sample_u64(prng);
+        to->piece.bytes = prng_chance(prng, 1, 4) ? slice_of(NULL, 0) : sample_blob(prng);
+        break;
     case FRAME_TYPE_COUNT: break;
     }
 }
