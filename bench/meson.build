@@ -9,3 +9,8 @@ bench_start = executable('bench_start', 'start.c', 'history.c', dependencies: [n
   build_by_default: false)
 bench_lifetime = executable('bench_lifetime', 'lifetime.c', 'history.c',
   dependencies: [node_config_dep, ledger_dep, replica_dep, jansson], build_by_default: false)
+# Its time is virtual, so signatures may as well be hashes.
+bench_latency = executable('bench_latency', 'latency.c', '../src/cmd/try/memory_disk.c', '../tests/scenario/hash_signature.c',
+  include_directories: source_root, dependencies: [sim_dep, ledger_dep], build_by_default: false,
+  link_args: ['-Wl,--wrap=ed25519_verify', '-Wl,--wrap=ed25519_sign', '-Wl,--wrap=ed25519_key_check_stored',
+    '-Wl,--wrap=second_signature_put'])

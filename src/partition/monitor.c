@@ -45,9 +45,18 @@ static enum level highest_of_late(const struct monitor *monitor) {
     return (enum level)level;
 }
 
+static uint32_t monitor_count_cut_off(const struct monitor *monitor) {
+    const struct member_set *missing = &monitor->missing;
+    uint32_t count = 0;
+    for (uint32_t m = member_set_next(missing, 0); m < MEMBERS_MAX; m = member_set_next(missing, m + 1))
+        count += monitor->is_stalled == NULL || monitor_silence_us(monitor, m, monitor->now_us) >= MONITOR_STALL_US ||
+                 !monitor->is_stalled(monitor->context, m);
+    return count;
+}
+
 static void monitor_measure_level(struct monitor *monitor) {
     uint32_t heads = monitor->members - member_set_count(&monitor->absent);
-    monitor->seen = level_of(heads, monitor->base, member_set_count(&monitor->missing));
+    monitor->seen = level_of(heads, monitor->base, monitor_count_cut_off(monitor));
     monitor_record_level(monitor);
 }
 

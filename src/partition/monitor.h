@@ -4,6 +4,9 @@
  * MONITOR_HEAL_US, so it rises at once and falls slowly. Flapping links, even deliberately timed, cannot make it
  * oscillate.
  *
+ * Congestion stalls single links for seconds, whereas a cut hides a member from a whole side. So for MONITOR_STALL_US, a
+ * missing member does not count if the owner has grounds to believe that it is only slow.
+ *
  * Three local delays are not blamed on peers:
  * - Startup. Links need a TLS handshake, and diallers back off for up to 5 s. A peer gets MONITOR_GRACE_US to be
  *   heard the first time, and `reach_us` after that.
@@ -26,6 +29,8 @@
 /* Twice the longest pause between two attempts to connect. */
 #define MONITOR_GRACE_US UINT64_C(10000000)
 #define MONITOR_HEAL_US  UINT64_C(30000000)
+/* Longer than TCP takes to recover from a few losses in a row across the world. */
+#define MONITOR_STALL_US UINT64_C(10000000)
 
 struct monitor {
     uint32_t members; /* places */
@@ -47,6 +52,9 @@ struct monitor {
     uint64_t seen_us[LEVELS]; /* when this level or higher was last seen, if has_seen */
     bool has_seen[LEVELS];
     uint64_t next_us; /* capped clock: no timeout before this */
+    /* Whether only the link to a missing member seems stalled. The owner sets both; NULL: never. */
+    bool (*is_stalled)(const void *context, uint32_t member);
+    const void *context;
 };
 
 /* Starts connected, with no vacant places and THRESHOLD_DEFAULT. Checks that `members` is 1 .. MEMBERS_MAX and
@@ -62,7 +70,8 @@ void monitor_heard(struct monitor *monitor, uint32_t member, uint64_t now_us);
 /* How long `member` has been silent, on the capped clock, which discounts our own long turns. O(1). */
 uint64_t monitor_silence_us(const struct monitor *monitor, uint32_t member, uint64_t now_us);
 /* Starts a turn of the loop; all frames that arrived before the previous one must have been read. Call once per turn,
- * by monitor_deadline_us. True if the level changed. O(1), or O(n) on a possible timeout or after a long turn. */
+ * by monitor_deadline_us. True if the level changed. O(1), or O(n) while somebody is missing, on a possible
+ * timeout or after a long turn. */
 bool monitor_tick(struct monitor *monitor, uint64_t now_us);
 /* The deadline for monitor_tick; now, if one more turn is needed to confirm a timeout. */
 uint64_t monitor_deadline_us(const struct monitor *monitor);

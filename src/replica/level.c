@@ -10,6 +10,8 @@ static uint64_t reach_us(const struct replica *r) { return num_max_u64(MONITOR_R
 
 void replica_watch_start(struct replica *r) {
     monitor_init(&r->monitor, r->roster.members, r->self, reach_us(r), r->now.mono_us);
+    r->monitor.is_stalled = replica_link_is_stalled;
+    r->monitor.context = r;
     replica_watch_roster(r);
 }
 
@@ -31,7 +33,11 @@ static void tell_level(struct replica *r) {
 }
 
 static void level_tick(struct replica *r) {
-    if (!monitor_tick(&r->monitor, r->now.mono_us)) return;
+    uint32_t missing = member_set_count(&r->monitor.missing);
+    bool has_changed = monitor_tick(&r->monitor, r->now.mono_us);
+    /* The others wait for this report before they count the member as cut off. */
+    if (member_set_count(&r->monitor.missing) > missing) replica_missed_tick(r);
+    if (!has_changed) return;
     replica_event(r, &(struct replica_event){.kind = EVENT_LEVEL, .member = r->self, .level = r->monitor.level});
     tell_level(r);
 }

@@ -85,6 +85,18 @@ void replica_was_carried(struct replica *r, uint32_t member) {
     if (!r->known[member].link_up) replica_look_at_links(r);
 }
 
+/* A peer that we hear, and that does not report the member missing, vouches for it. It takes more of them than can be
+ * lying. Under rules 1 nobody reports. */
+bool replica_link_is_stalled(const void *context, uint32_t member) {
+    const struct replica *r = context;
+    uint32_t vouchers = 0;
+    if (r->roster.rules < 2 || !r->known[member].link_up) return false;
+    for (uint32_t m = 0; m < r->roster.members; m++)
+        vouchers += m != r->self && roster_has(&r->roster, m) && r->known[m].heard_us != 0 && relay_hears(r, m) &&
+                    !relay_misses(r, m, member);
+    return vouchers > r->heads - r->quorum;
+}
+
 /* --- relaying --- */
 
 static bool is_missed_by_anybody(const struct replica *r, uint32_t member) {

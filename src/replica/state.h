@@ -513,6 +513,8 @@ void replica_look_at_links(struct replica *r);
 /* With each heartbeat. */
 void replica_missed_tick(struct replica *r);
 enum status replica_on_missed(struct replica *r, uint32_t from, const struct frame *frame);
+/* For the monitor: the link is up, and others still hear the member. */
+bool replica_link_is_stalled(const void *context, uint32_t member);
 /* The member's vote arrived by relay. */
 void replica_was_carried(struct replica *r, uint32_t member);
 /* The decoded frame's view or seq, if `from` is its author and some peer cannot hear `from`; else 0. */

@@ -12,10 +12,20 @@ static const uint16_t REGION_MS[REGIONS][REGIONS] = {
 /* The members' configured delta. */
 uint64_t sim_delta_us(enum sim_network network) { return network == NETWORK_LAN ? 100000 : 200000; }
 
+static uint64_t delays_way_us(uint32_t from, uint32_t to) {
+    return UINT64_C(1000) * REGION_MS[from % REGIONS][to % REGIONS];
+}
+
+static uint64_t delays_jitter_us(uint64_t way_us) { return way_us / 8 + 200; }
+
+uint64_t sim_mean_way_us(uint32_t from, uint32_t to) {
+    return from == to ? 0 : delays_way_us(from, to) + delays_jitter_us(delays_way_us(from, to)) / 2;
+}
+
 static uint64_t base_us(struct sim *sim, uint32_t from, uint32_t to) {
     if (sim->config.network == NETWORK_LAN) return (uint64_t)prng_between(&sim->network, 200, 2000);
-    uint64_t way_us = UINT64_C(1000) * REGION_MS[from % REGIONS][to % REGIONS];
-    return way_us + prng_below(&sim->network, way_us / 8 + 200);
+    uint64_t way_us = delays_way_us(from, to);
+    return way_us + prng_below(&sim->network, delays_jitter_us(way_us));
 }
 
 /* One frame in 256 hits congestion and takes 4, 16 or, most rarely, 64 times as long. */

@@ -21,6 +21,7 @@ static const struct traffic {
     {"block", FRAME_BLOCK, 0},
     {"range", FRAME_RANGE, 0},
     {"attestation", FRAME_ATTESTATION, 0},
+    {"missed", FRAME_MISSED, 0},
 };
 enum { TRAFFIC_COUNT = sizeof traffic / sizeof *traffic };
 

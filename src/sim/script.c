@@ -27,6 +27,7 @@
  *     expect view OP N                      the highest view that an honest member is in
  *     expect backlog OP N                   the most batches that an honest member has written and not executed
  *     expect threshold a/b                  in force at the highest final height
+ *     expect raised OP N                    1 if that is above the first one, else 0
  *     await T WHAT OP N                     runs until that is met, which takes T at most, and says how long it took
  *     idle                                  after settle: nobody says anything but heartbeats
  */
@@ -370,11 +371,18 @@ static uint64_t script_backlog(const struct sim *sim) {
     return most;
 }
 
+static struct threshold script_threshold(const struct sim *sim) {
+    return sim->finals_count == 0 ? sim->config.threshold : sim->finals[sim->finals_count - 1].threshold;
+}
+
+static uint64_t script_raised(const struct sim *sim) {
+    return threshold_compare(script_threshold(sim), sim->config.threshold) > 0;
+}
+
 static bool expect_threshold(const struct runner *r) {
     struct threshold wanted;
     if (r->count != 3 || threshold_parse(slice_of_text(r->words[2]), &wanted) != STATUS_OK) return false;
-    struct threshold is =
-        r->sim->finals_count == 0 ? r->sim->config.threshold : r->sim->finals[r->sim->finals_count - 1].threshold;
+    struct threshold is = script_threshold(r->sim);
     if (threshold_compare(is, wanted) == 0) return true;
     fprintf(r->out, "EXPECTED threshold %s, it is %u/%u\n", r->words[2], is.numerator, is.denominator);
     return false;
@@ -388,7 +396,7 @@ static bool script_compare(const struct runner *r, uint32_t at, uint64_t *ret_is
     } counts[] = {{"heights", script_heights},     {"proofs", script_proofs},
                   {"certified", script_certified}, {"provisional", script_provisional},
                   {"uncovered", script_uncovered}, {"backlog", script_backlog},
-                  {"view", sim_newest_view}};
+                  {"view", sim_newest_view},       {"raised", script_raised}};
     if (r->count != at + 3) return false;
     const char *op = r->words[at + 1];
     uint64_t wanted = strtoull(r->words[at + 2], NULL, 10);

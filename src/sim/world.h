@@ -281,6 +281,8 @@ void sim_watch_sent(struct sim_member *body, uint32_t to, struct flying *flying)
 
 /* delays.c */
 uint64_t sim_delay_us(struct sim *sim, uint32_t from, uint32_t to);
+/* Between the regions, without congestion. */
+uint64_t sim_mean_way_us(uint32_t from, uint32_t to);
 uint64_t sim_delta_us(enum sim_network network);
 
 /* links.c */

@@ -9,7 +9,7 @@ simulate = executable('simulate', simulator, 'signature_memo.c', include_directo
 sweep = executable('sweep', simulator, 'hash_signature.c', include_directories: source_root, dependencies: [sim_dep, ledger_dep, jansson],
   link_args: wrapped + ['-Wl,--wrap=ed25519_key_check_stored', '-Wl,--wrap=second_signature_put'])
 
-scenarios = ['bridge_of_five_then_blocks_as_ever', 'clock_an_hour_ahead', 'clock_an_hour_behind', 'clocks_two_minutes_ahead_then_blocks_as_ever', 'disk_full', 'equivocating_leader', 'flipped_bit', 'forked_lane',
+scenarios = ['bridge_of_five_then_blocks_as_ever', 'clock_an_hour_ahead', 'clock_an_hour_behind', 'clocks_two_minutes_ahead_then_blocks_as_ever', 'congestion_is_no_partition', 'disk_full', 'equivocating_leader', 'flipped_bit', 'forked_lane',
   'flapping_link_then_the_level_stays', 'happy_path', 'leader_crash', 'liars_shout_severe_then_the_threshold_stays',
   'lost_ledger', 'old_copy_of_the_ledger', 'one_way_link', 'one_way_losses_then_said_again_soon', 'overloaded_machine_then_nobody_is_missing',
   'partition_of_a_quarter_then_provisional_until_the_heal',
