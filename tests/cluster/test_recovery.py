@@ -1,5 +1,6 @@
 """Every recovery procedure of docs/backup.md, on every engine, in a group that has every kind of question. Afterwards
-the member answers as an undisturbed one does, certifies every verdict, forgotten ones too, and can take back what it said before.
+the member answers as an undisturbed one does, certifies every verdict, forgotten ones too, and can take back what
+it said before.
 
 Without an argument each procedure runs on one engine. `all` runs the whole table, with the procedures that need the
 snapshot of height 1024; the name of an engine or a procedure runs that column or row. The column of CometBFT
