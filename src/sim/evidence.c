@@ -108,6 +108,19 @@ static bool is_passing(const struct machine *machine, const struct item *item) {
            machine_belief_at(machine, index, &belief) == STATUS_OK && belief.about.lifetime_us > 0;
 }
 
+static struct hash evidence_key_of(const struct question_id *id) {
+    struct hash key = {{0}};
+    memcpy(key.bytes, id->bytes, QUESTION_ID_BYTES);
+    return key;
+}
+
+/* Whether the report's question has left the state, after it had ended or as a standing one. */
+static bool evidence_is_bygone(const struct sim *sim, const struct item *item) {
+    if (item->kind != ITEM_TELL && item->kind != ITEM_RETRACT) return false;
+    const struct hash key = evidence_key_of(item->kind == ITEM_TELL ? &item->tell.question : &item->retract.question);
+    return hash_set_has(&sim->bygone_questions, &key);
+}
+
 /* Whether the item is in the state, or can no longer count: its window closed in the meantime, or someone else asked
  * the same question. */
 static bool evidence_is_settled(struct sim_member *body, const struct word *word) {
@@ -118,6 +131,7 @@ static bool evidence_is_settled(struct sim_member *body, const struct word *word
     enum status status = machine_check_item(machine, word->author, &word->item, word->bytes);
     sim_trace(body->sim, "m%u holds an unexecuted item of kind %d by m%u: %s", body->number, (int)word->item.kind,
               word->author, status_text(status));
+    if (status == STATUS_UNKNOWN_QUESTION) return evidence_is_bygone(body->sim, &word->item);
     /* A retraction has its way if the report is not in the state. */
     if (word->item.kind == ITEM_RETRACT && status == STATUS_UNKNOWN_OBSERVATION) return true;
     return status == STATUS_DUPLICATE_OBSERVATION || status == STATUS_SEALED || status == STATUS_QUESTION_CLOSED ||
@@ -133,6 +147,15 @@ void sim_evidence_kept(const struct sim_member *body, uint32_t author, const str
 void sim_evidence_executed(struct sim_member *body, const struct hash *batch) {
     if (body->sim->config.accidents > 0 && hash_set_add(&body->sim->executed_batches, batch))
         each_item(body, batch, evidence_execute);
+}
+
+void sim_evidence_changed(struct sim_member *body, const struct record_belief *belief) {
+    const struct hash key = evidence_key_of(&belief->question);
+    uint64_t index;
+    if (body->sim->config.accidents == 0 || belief->topic.bytes > 0) return;
+    if (record_belief_is_open(belief) && belief->about.lifetime_us == 0) return;
+    MUST(machine_find_question(body->machine, &belief->question, &index));
+    if (machine_question(body->machine, index).is_forgotten) hash_set_add(&body->sim->bygone_questions, &key);
 }
 
 bool sim_evidence_is_whole(struct sim *sim, uint32_t *ret_member) {
@@ -151,4 +174,5 @@ void sim_evidence_close(struct sim *sim) {
     free(sim->kept_batches.slots);
     free(sim->executed_batches.slots);
     free(sim->executed_items.slots);
+    free(sim->bygone_questions.slots);
 }

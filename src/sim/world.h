@@ -220,6 +220,7 @@ struct sim {
     struct hashes kept_batches; /* evidence.c: of honest members, on any disk */
     struct hashes executed_batches;
     struct hashes executed_items;
+    struct hashes bygone_questions;
     struct question_id questions[64];
     bool asks_number[64]; /* parallel to `questions` */
     uint32_t questions_count;
@@ -310,6 +311,7 @@ void sim_accidents_voted(struct sim_member *body, const struct vote *vote);
 void sim_accidents_heard(struct sim_member *body, const struct vote *vote);
 
 /* evidence.c */
+void sim_evidence_changed(struct sim_member *body, const struct record_belief *belief);
 void sim_evidence_kept(const struct sim_member *body, uint32_t author, const struct hash *batch);
 void sim_evidence_executed(struct sim_member *body, const struct hash *batch);
 /* False: an item that `ret_member` has on its disk was never executed. */
