@@ -173,7 +173,9 @@ static void one_direction_lost_then_one_level_and_no_raise(void **state) {
     struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster->carries = not_from_0_to_3;
-    cluster_run(cluster, 5 * SECOND_US);
+    cluster_run(cluster, 9 * SECOND_US); /* the others vouch for member 0, so it may be a stall */
+    assert_int_equal(level_test_reach_of(cluster, 3).level, LEVEL_CONNECTED);
+    cluster_run(cluster, 2 * SECOND_US);
     assert_int_equal(level_test_reach_of(cluster, 3).level, LEVEL_DEGRADED);
     assert_int_equal(level_test_reach_of(cluster, 0).level, LEVEL_CONNECTED);
     assert_int_equal(committed(cluster, 1, 3), LEVEL_DEGRADED);
