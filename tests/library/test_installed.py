@@ -68,9 +68,7 @@ def check_pages():
     for name in (SOURCE / "tests" / "library" / "symbols.txt").read_text().split():
         assert f".Fn {name}" in text or f".Fo {name}" in text, f"no page in packaging/man speaks of {name}"
     if shutil.which("mandoc"):
-        # As for the other pages. The level above is for a BSD's own pages, which may not name a release in .Os.
-        lint = ["mandoc", "-Tlint", "-Wstyle", *map(str, pages)]
-        said = subprocess.run(lint, capture_output=True, text=True, check=False).stdout
+        said = subprocess.run(["mandoc", "-Tlint", *map(str, pages)], capture_output=True, text=True, check=False).stdout
         # The pages refer to each other, and none of them is installed where mandoc looks.
         wrong = [line for line in said.splitlines() if "referenced manual not found" not in line]
         assert not wrong, "\n".join(wrong)

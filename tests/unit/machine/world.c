@@ -214,7 +214,8 @@ static void keep_refusal(void *context, uint32_t member, uint64_t seq, uint32_t 
     world_spoil_lent();
 }
 
-static void count_changed(void *context, const struct record_belief *belief) {
+static void count_changed(void *context, const struct record_belief *belief, enum list_place was) {
+    (void)was;
     struct world *world = context;
     assert_true(belief->about.is_number || belief->hypotheses_count >= HYPOTHESES_MIN);
     uint64_t index;
