@@ -4,9 +4,8 @@ manual = executable('credimus-manual', '../src/cmd/manual.c', include_directorie
   c_args: version_argument)
 manual_sources = meson.current_source_dir() / 'man'
 meson.add_install_script(manual, manual_sources, get_option('mandir') / 'man1')
-foreach page : ['credimus.5', 'credimus_batch.3', 'credimus_evidence.3', 'credimus_verify.3']
-  install_man(configure_file(input: 'man' / page, output: page, configuration: {'version': meson.project_version()}))
-endforeach
+install_man('man/credimus_batch.3', 'man/credimus_evidence.3', 'man/credimus_verify.3',
+  configure_file(input: 'man/credimus.5', output: 'credimus.5', configuration: {'version': meson.project_version()}))
 
 completion_bash = custom_target('completion-bash', output: 'credimus', command: [credimus, 'completion', 'bash'],
   capture: true, install: true, install_dir: get_option('datadir') / 'bash-completion' / 'completions')

@@ -43,8 +43,7 @@ def all_name_one_version(files: dict[Path, Path]) -> None:
     assert f"\n  version: {version}\n" in named["openapi.yaml"].read_text(), "change it in web/openapi.yaml too"
     assert {f"libcredimus.so.{version}", "libcredimus.so.0"} <= set(named)
     assert f"\nVersion: {version}\n" in named["credimus.pc"].read_text()
-    for page in ("credimus.5", "credimus_verify.3"):
-        assert f"\n.Os Credimus {version}\n" in named[page].read_text(), page
+    assert f"\n.Os Credimus {version}\n" in named["credimus.5"].read_text()
 
 
 links_lead_to_installed_files(installed_files())
