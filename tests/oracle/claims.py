@@ -187,6 +187,10 @@ def epochs() -> Iterator[Case]:
         yield case(f"handovers from 256 on, and roster {epoch}", answer, short, old.roster_file(epoch), **AS_LIST)
     yield case("all handovers left out", HOLDS, old.of_list(first_epoch=258), old.roster_file(258), **AS_LIST)
     yield case("a needed handover left out", INVALID, without("handover", short), old.roster_file(256), **AS_LIST)
+    grown = replace(GROUP, epoch=2, places={1: 8, 2: 16})
+    yield case("a group that has outgrown its genesis", HOLDS, grown.of_list(), **AS_LIST)
+    yield case("the same by its roster", HOLDS, grown.of_list(first_epoch=2), grown.roster_file(2), **AS_LIST)
+    yield case("a roster with fewer places", INVALID, replace(grown, places={1: 16, 2: 8}).of_list(), **AS_LIST)
 
 
 if __name__ == "__main__":

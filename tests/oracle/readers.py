@@ -191,12 +191,12 @@ class Roster:
     def __init__(self, epoch, height, threshold, places, rules=1):
         self.epoch, self.height, self.threshold, self.places, self.rules = epoch, height, threshold, places, rules
         self.members = [member for member in places if member]
+        for field in (0, 1):
+            demand(len({member[field] for member in self.members}) == len(self.members), "somebody is a member twice")
 
     def may_follow(self, places: int) -> bool:
         """From rules 5 on, a group can get more places."""
         return len(self.places) == places or (len(self.places) > places and self.rules >= 5)
-        for field in (0, 1):
-            demand(len({member[field] for member in self.members}) == len(self.members), "somebody is a member twice")
 
     def demand_quorum(self, signers, threshold):
         demand(signers >= len(self.members) * threshold, "enough members signed")

@@ -90,6 +90,7 @@ class Group:
     epoch: int = 0
     rules: int = 5  # of all epochs but the first
     miscount: int = 0
+    places: dict[int, int] = field(default_factory=dict)  # of the epochs that have more than four
 
     @functools.cached_property
     def genesis(self) -> str:
@@ -119,13 +120,18 @@ class Group:
         records = [belief(topic, entry) for topic, entries in self.lists.items() for entry in entries[:16]]
         return [(record[1] + bytes(16), cbor.encode(record + self.later)) for record in records]
 
+    def members(self) -> list[bytes]:
+        vacant = range(4, self.places.get(self.epoch, 4))
+        return MEMBERS + [cbor.encode([15, i, None, ZEROS, 0, 0, 65536, 0, 0, 0]) for i in vacant]
+
     def state(self, height: int) -> bytes:
-        trees = root([]), root([*map(leaf, MEMBERS)]), leaf(PARAMETERS)
+        trees = root([]), root([*map(leaf, self.members())]), leaf(PARAMETERS)
         tries = trie_root(self.subjects), trie_root(self.topics)
         return cbor.encode([13, height, ZEROS, TIME_US, *trees, *tries, self.settled_us, *self.later])
 
     def roster(self, epoch: int) -> bytes:
-        return cbor.encode([20, epoch, epoch, [3, 4], 4, [[i, NAMES[i], KEYS[i]] for i in range(4)], self.rules])
+        seats = [[i, NAMES[i], KEYS[i]] for i in range(4)]
+        return cbor.encode([20, epoch, epoch, [3, 4], self.places.get(epoch, 4), seats, self.rules])
 
     def roster_file(self, epoch: int) -> str:
         return "credimus/roster/1\n" + lines("chain", self.chain) + lines("roster", self.roster(epoch))
@@ -144,7 +150,7 @@ class Group:
         return "".join([
             "credimus/certificate/2\n", claim, lines("state", self.state(HEIGHT)), "state-index 2\n",
             lines("state-proof", *readers.path(2, self.log())), lines("parameters", PARAMETERS),
-            lines("member", *MEMBERS), f"first-epoch {first_epoch}\n" if first_epoch else "",
+            lines("member", *self.members()), f"first-epoch {first_epoch}\n" if first_epoch else "",
             lines("handover", *map(self.handover, range(first_epoch, self.epoch))), tail, "\n", text, "\n",
             *(lines(f"{readers.DASH} {NAMES[i]}", readers.key_id(NAMES[i], KEYS[i]) + signature)
               for i, signature in enumerate(signatures(text))),
