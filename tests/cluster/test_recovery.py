@@ -251,7 +251,8 @@ def halted_items_have_arrived(group: Group, first: Member) -> None:
 def bring_the_old_log(group: Group, first: Member, file: str) -> None:
     """Nobody has the forgotten verdicts until one member gets the file. A forged file is of no use."""
     cluster = group.cluster
-    assert "--allow-incomplete" in cluster.run("export", first.directory, expect=1)
+    said = cluster.run("export", first.directory, expect=1)
+    assert "--allow-incomplete" in said and first.get("/v1/questions")["questions"][0]["title"] in said, said
     assert cluster.run("export", first.directory, "--topic", "threats")
     whole = pathlib.Path(file).read_bytes()
     for content in (whole.replace(b"Forgotten", b"Forged it"), whole):

@@ -52,7 +52,7 @@ static const struct option_spec options[] = {
      0},
     {"pattern", "PATTERN", "stix: pattern to use for a single question (default: from its subject)", 0},
     {"undecided", NULL, "stix: include undecided questions with a probability above 50 %", 0},
-    {"allow-incomplete", NULL, "export even if the member lacks verdicts that the group's state has forgotten", 0},
+    {"allow-incomplete", NULL, "succeed even if the member lacks verdicts that the group's state has forgotten", 0},
     {"topic", "NAME", "export only this topic (default for block lists: " TOPIC_THREATS ")", 0},
     {"min-support", "N", "export only what has at least this support", 0},
     LIST_OUTPUT_OPTIONS,
@@ -67,7 +67,8 @@ struct export {
     json_t *status;
     json_t *markings; /* by topic; null for one that has ended */
     uint64_t min_support;
-    bool is_of_list; /* --topic names one */
+    bool is_of_list;            /* --topic names one */
+    long long incomplete_below; /* as the first page said */
     uint64_t time_us;
     char time[RFC3339_BYTES];
     FILE *out; /* collects `piece` */
@@ -395,13 +396,13 @@ static int export_take_named(struct export *export, const char *text) {
 }
 
 /* The state has all that a list topic has. */
-static int export_check_whole(const struct export *export, const json_t *page) {
-    long long height = reply_whole(page, "incomplete_below");
+static int export_check_whole(const struct export *export) {
+    long long height = export->incomplete_below;
     if (height <= 0 || export->is_of_list) return COMMAND_DONE;
     if (!option_given(export->invocation, OPTION_INCOMPLETE))
         return command_refuse(
             export->invocation, status_name(STATUS_MISSING),
-            "the export would be incomplete: this member may lack questions that the group had forgotten by height %lld. "
+            "the export is incomplete: this member may lack questions that the group had forgotten by height %lld. "
             "Unless \"retain\" is an age or a size, it fetches them from any member that has them. "
             "Try again later, use another member, or add --allow-incomplete",
             height);
@@ -412,7 +413,8 @@ static int export_check_whole(const struct export *export, const json_t *page) {
 
 static int export_take_page(struct export *export, const json_t *page) {
     const json_t *beliefs = json_object_get(page, "questions");
-    int code = export->progress.base == 0 ? export_check_whole(export, page) : COMMAND_DONE;
+    int code = COMMAND_DONE;
+    if (export->progress.base == 0) export->incomplete_below = reply_whole(page, "incomplete_below");
     if (export->progress.base == 0) export->progress.total = (size_t)reply_whole(page, "total");
     for (size_t i = 0; i < json_array_size(beliefs) && code == COMMAND_DONE; i++) {
         code = export_take(export, json_array_get(beliefs, i));
@@ -451,10 +453,12 @@ static int export_write(struct export *export) {
     for (uint32_t i = 1; i < invocation->arguments_count && code == COMMAND_DONE; i++)
         code = export_take_named(export, invocation->arguments[i]);
     if (code != COMMAND_DONE) return code;
-    if (export->questions == export->passed && export->format->if_empty != NULL)
-        return command_refuse(invocation, status_name(STATUS_NOT_FOUND), "%s", export->format->if_empty);
-    if (export->format->end != NULL) export->format->end(export);
-    return export_flush(export);
+    bool is_void = export->questions == export->passed && export->format->if_empty != NULL;
+    if (!is_void && export->format->end != NULL) export->format->end(export);
+    if (!is_void) code = export_flush(export);
+    if (code == COMMAND_DONE) code = export_check_whole(export);
+    if (code != COMMAND_DONE || !is_void) return code;
+    return command_refuse(invocation, status_name(STATUS_NOT_FOUND), "%s", export->format->if_empty);
 }
 
 /* The command. */
