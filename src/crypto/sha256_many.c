@@ -111,7 +111,7 @@ static void many_hash_group(const struct many_path *path, int prefix, const stru
         group.blocks[i] = many_pad(prefix, messages[i], i, &group);
         if (group.blocks[i] > group.blocks_max) group.blocks_max = group.blocks[i];
     }
-    if (group.blocks_max > 0) path->hash(&group, hashes);
+    if (path->hash != NULL && group.blocks_max > 0) path->hash(&group, hashes);
     for (size_t i = 0; i < count; i++) {
         if (group.blocks[i] > 0)
             ret_hashes[i] = hashes[i];
