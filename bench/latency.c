@@ -70,8 +70,9 @@ static uint64_t latency_until_certified(struct sim *sim, uint32_t member) {
 
 static void latency_print(uint64_t times_us[REPORTS]) {
     qsort(times_us, REPORTS, sizeof *times_us, latency_compare);
-    (void)printf(" %.0f (%.0f to %.0f) |", (double)times_us[REPORTS / 2] / 1000,
-                 (double)times_us[REPORTS / 10] / 1000, (double)times_us[REPORTS - 1 - REPORTS / 10] / 1000);
+    const size_t middle = REPORTS / 2, tenth = REPORTS / 10;
+    (void)printf(" %.0f (%.0f to %.0f) |", (double)times_us[middle] / 1000, (double)times_us[tenth] / 1000,
+                 (double)times_us[REPORTS - 1 - tenth] / 1000);
 }
 
 static void latency_measure(uint32_t members, enum sim_network network, uint64_t every_us) {

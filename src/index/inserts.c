@@ -23,10 +23,12 @@ static size_t inserts_rows_of(int statement) { return (size_t)1 << 2 * statement
 static int inserts_prepare(sqlite3 *db, const struct inserts_table *table, size_t rows,
                            sqlite3_stmt **ret_statement) {
     sqlite3_str *text = sqlite3_str_new(db);
-    sqlite3_str_appendf(text, "INSERT OR %s INTO %s VALUES (?", table->on_conflict, table->name);
-    for (size_t i = 1; i < rows * table->columns; i++)
-        sqlite3_str_appendall(text, i % table->columns == 0 ? "), (?" : ", ?");
-    sqlite3_str_appendall(text, ")");
+    sqlite3_str_appendf(text, "INSERT OR %s INTO %s VALUES ", table->on_conflict, table->name);
+    for (size_t row = 0; row < rows; row++) {
+        sqlite3_str_appendall(text, row > 0 ? ", (?" : "(?");
+        for (size_t i = 1; i < table->columns; i++) sqlite3_str_appendall(text, ", ?");
+        sqlite3_str_appendall(text, ")");
+    }
     char *sql = sqlite3_str_finish(text);
     CHECK(sql != NULL);
     int result = sqlite3_prepare_v2(db, sql, -1, ret_statement, NULL);
@@ -37,7 +39,7 @@ static int inserts_prepare(sqlite3 *db, const struct inserts_table *table, size_
 int inserts_open(sqlite3 *db, const struct inserts_table *table, struct inserts **ret_inserts) {
     struct inserts *inserts = calloc(1, sizeof *inserts);
     int result = SQLITE_OK;
-    CHECK(inserts != NULL && table->columns <= INSERTS_COLUMNS_MAX);
+    CHECK(inserts != NULL && table->columns > 0 && table->columns <= INSERTS_COLUMNS_MAX);
     inserts->columns = table->columns;
     for (int i = 0; i < INSERTS_STATEMENTS && result == SQLITE_OK; i++)
         result = inserts_prepare(db, table, inserts_rows_of(i), &inserts->statements[i]);

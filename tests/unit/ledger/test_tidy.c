@@ -174,7 +174,9 @@ static void tidy_test_fill_gap(struct ledger_bench *bench, struct prng *prng, st
 static void gaps_take_only_the_true_leaves_and_a_kill_loses_none(void **state) {
     struct ledger_bench *bench = *state;
     struct prng prng = seeded_prng();
-    uint64_t kept[] = {0, (prng_next(&prng) & prng_next(&prng) & prng_next(&prng)) | 2};
+    uint64_t sparse = UINT64_MAX;
+    for (int i = 0; i < 3; i++) sparse &= prng_next(&prng);
+    uint64_t kept[] = {0, sparse | 2};
     struct log_gap gap;
     struct slice leaf;
     sample_persist_genesis(&bench->sample, &bench->storage);
