@@ -65,7 +65,12 @@ void pool_give(struct pool *pool, void *piece, size_t bytes) {
     pool->free[class] = piece;
 }
 
-size_t pool_rounded(size_t bytes) { return class_bytes(class_of(bytes)); }
+/* class_bytes(class_of(bytes)): the next multiple of half the power of two below, and of the alignment. */
+size_t pool_rounded(size_t bytes) {
+    if (bytes <= POOL_MIN_BYTES) return POOL_MIN_BYTES;
+    size_t mask = (((size_t)1 << (62 - __builtin_clzll(bytes - 1))) - 1) | (POOL_MIN_BYTES - 1);
+    return (bytes + mask) & ~mask;
+}
 
 size_t pool_region_bytes(size_t live_bytes) {
     /* A class holds at most live_bytes at its own peak, and only classes up to live_bytes can be used at all. */

@@ -113,25 +113,11 @@ void table_clone(const struct table *table, struct holder holder, struct table *
 
 /* Entries. */
 
-/* The multiply-and-fold of wyhash. */
-static uint64_t table_fold(uint64_t a, uint64_t b) {
-    uint128 product = (uint128)(a ^ UINT64_C(0x9e3779b97f4a7c15)) * (b ^ UINT64_C(0xa0761d6478bd642f));
-    return (uint64_t)product ^ (uint64_t)(product >> 64);
-}
-
-static uint64_t table_fold_half(const uint8_t bytes[HASH_BYTES / 2]) {
-    uint64_t a, b;
-    memcpy(&a, bytes, sizeof a);
-    memcpy(&b, bytes + sizeof a, sizeof b);
-    return table_fold(a, b);
-}
-
-/* Observations are hashes, so many cannot be made to share the 64 bits that are keyed. The result differs between
- * members; only the layout of the index depends on it. */
+/* The result differs between members; only the layout of the index depends on it. */
 static uint32_t key_hash(const struct table *table, const struct hash *observation, uint32_t member) {
-    uint64_t folded = table_fold(table_fold_half(observation->bytes) ^ member,
-                                 table_fold_half(observation->bytes + HASH_BYTES / 2));
-    return (uint32_t)short_hash(table->key, slice_of(&folded, sizeof folded));
+    uint64_t folded = short_hash_fold(short_hash_fold_16(observation->bytes) ^ member,
+                                      short_hash_fold_16(observation->bytes + HASH_BYTES / 2));
+    return (uint32_t)short_hash_of_digest(table->key, folded);
 }
 
 struct table_entry *table_entry(const struct table *table, uint32_t number) {

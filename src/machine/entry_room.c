@@ -15,20 +15,25 @@ uint64_t entry_growth_bytes(uint32_t members, const struct question_parameters *
 
 static size_t entry_paid_bytes(uint32_t members) { return members * sizeof(uint64_t); }
 
+static uint64_t entry_price_of_growth(uint32_t members, uint64_t growth_bytes) {
+    return growth_bytes + pool_rounded(entry_paid_bytes(members));
+}
+
 uint64_t entry_tell_price(const struct setting *setting, const struct question *question) {
     uint32_t members = setting->context.members;
-    return entry_growth_bytes(members, question_parameters(question)) + pool_rounded(entry_paid_bytes(members));
+    return entry_price_of_growth(members, entry_growth_bytes(members, question_parameters(question)));
 }
 
 /* Tables double when they are full, so a tell may double the charge, rarely as that happens. Under RULES_SHARES that only
  * has to fit the memory, and a report that replaces another needs no room at all. */
 enum status entry_check_room(const struct setting *setting, const struct question *question, uint32_t member,
                              const struct hash *observation) {
-    uint64_t most =
-        question_charge(question) + entry_growth_bytes(setting->context.members, question_parameters(question));
+    uint32_t members = setting->context.members;
+    uint64_t growth = entry_growth_bytes(members, question_parameters(question));
+    uint64_t most = question_charge(question) + growth;
     if (setting->rules < RULES_SHARES) return accounts_check(setting, member, most);
     bool fits = setting->charged + most <= accounts_ceiling(setting->accounts->budget_most) &&
-                accounts_check(setting, member, entry_tell_price(setting, question)) == STATUS_OK;
+                accounts_check(setting, member, entry_price_of_growth(members, growth)) == STATUS_OK;
     return fits || question_would_replace(question, member, observation) ? STATUS_OK : STATUS_STATE_FULL;
 }
 
@@ -48,12 +53,13 @@ void entry_set_paid(struct setting *setting, struct question_entry *entry, uint3
 void entry_pay(struct setting *setting, struct question_entry *entry, uint32_t member, uint64_t grown_bytes) {
     const struct question_parameters *parameters = question_parameters(entry->question);
     uint64_t k = parameters->hypotheses, average = question_is_pool(parameters) ? 96 + 12 * k : 352 + 48 * k;
-    uint64_t paid_bytes = pool_rounded(entry_paid_bytes(setting->context.members));
+    uint64_t paid_bytes = pool_rounded(entry_paid_bytes(setting->context.members)), price = average;
     if (entry->paid == NULL) {
         entry_take_paid(setting, entry);
         grown_bytes += paid_bytes;
     }
-    uint64_t price = num_max_u64(average, num_min_u64(grown_bytes, entry_tell_price(setting, entry->question)));
+    if (grown_bytes > average)
+        price = num_max_u64(average, num_min_u64(grown_bytes, entry_tell_price(setting, entry->question)));
     uint64_t before = entry->paid[member], whole = question_charge(entry->question) + paid_bytes;
     entry_set_paid(setting, entry, member, num_max_u64(before, num_min_u64(before + price, whole)));
 }

@@ -65,7 +65,7 @@ static struct slice families_name_of(const struct families_family *family) {
 
 /* The family's slot, or the empty one where it would go. */
 static uint32_t families_slot_of(const struct families *families, struct slice name) {
-    uint32_t at = (uint32_t)short_hash(families->key, name) % (2 * FAMILIES_MAX);
+    uint32_t at = (uint32_t)short_hash(&families->key, name) % (2 * FAMILIES_MAX);
     while (families->slots[at] != 0 &&
            !slice_equal(families_name_of(&families->families[families->slots[at] - 1]), name))
         at = (at + 1) % (2 * FAMILIES_MAX);
@@ -400,7 +400,7 @@ void families_keep_record(struct families_family *family, struct pool *pool, str
 /* Snapshots. */
 
 OUTLET_COVERS(struct families_family, 128);
-OUTLET_COVERS(struct families, 48 + 4 * FAMILIES_MAX + 8 * MEMBERS_MAX);
+OUTLET_COVERS(struct families, 72 + 4 * FAMILIES_MAX + 8 * MEMBERS_MAX);
 
 static void save_closed(const struct families_family *family, struct outlet *outlet) {
     outlet_put_u64(outlet, family->leaf);

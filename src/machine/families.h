@@ -48,7 +48,7 @@ struct families {
     uint32_t answers_max; /* capacity of the scratch, in labels */
     void *scratch;        /* labels and canaries, then the memory of the calibration */
     size_t scratch_bytes;
-    const struct hash *key;           /* of the slots */
+    struct hash key;                  /* of the slots */
     uint16_t slots[2 * FAMILIES_MAX]; /* open addressing by name: number plus 1; 0 is empty */
     uint16_t owned[MEMBERS_MAX];
     uint16_t closed[MEMBERS_MAX];        /* of those */

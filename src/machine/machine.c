@@ -158,6 +158,7 @@ static enum status execute_about_question(struct machine *machine, const struct 
     if (!machine_find_entry(machine, item, &index))
         return subjects_execute(machine, entry_of_item(item), origin->member, hashed);
     struct question_entry *entry = &machine->registry.entries[index];
+    machine->registry.recent = index;
     machine->watch.family = detectors_of(entry);
     enum status status = item->kind == ITEM_REVEAL
                              ? execute_reveal(machine, origin, entry, hashed)

@@ -154,7 +154,8 @@ void machine_key_tables(struct machine *machine, struct slice secret) {
     sha256_add(&sha, secret.data, secret.bytes);
     sha256_end(&sha, &machine->registry.key);
     crypto_wipe(&sha, sizeof sha);
-    machine->pool.table_key = machine->families.key = &machine->registry.key;
+    machine->pool.table_key = &machine->registry.key;
+    sha256_of(slice_of(machine->registry.key.bytes, HASH_BYTES), &machine->families.key);
 }
 
 /* A larger budget, and more places. */

@@ -44,7 +44,7 @@ void registry_init(struct registry *registry, struct arena *arena, uint32_t capa
 /* The tables. */
 
 static uint64_t registry_slot(const struct registry *registry, const struct question_id *id, uint32_t index) {
-    return short_hash(&registry->key, slice_of(id->bytes, sizeof id->bytes)) << 32 | (index + 1);
+    return short_hash_of_digest(&registry->key, short_hash_fold_16(id->bytes)) << 32 | (index + 1);
 }
 
 static bool registry_search(const struct registry *registry, bool is_round, const struct question_id *id,
@@ -62,7 +62,10 @@ static bool registry_search(const struct registry *registry, bool is_round, cons
 }
 
 bool registry_find(const struct registry *registry, const struct question_id *id, uint32_t *ret_index) {
-    return registry_search(registry, false, id, ret_index);
+    if (registry->recent >= registry->count || !question_id_equal(&registry->entries[registry->recent].id, id))
+        return registry_search(registry, false, id, ret_index);
+    *ret_index = registry->recent;
+    return true;
 }
 
 bool registry_find_round(const struct registry *registry, const struct question_id *first, uint32_t *ret_index) {

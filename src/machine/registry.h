@@ -22,10 +22,11 @@ struct registry {
     uint32_t count;
     uint32_t capacity;
     uint32_t standing; /* of the entries */
+    uint32_t recent;   /* an index that is tried first, since reports come in runs; any value will do */
     /* A slot has a keyed hash in its upper half, and the index plus 1. */
     struct probe_table ids;
     struct probe_table rounds; /* open later rounds, by the id of their first; execution never reads it */
-    struct hash key;           /* of this and the machine's other tables; no part of the state */
+    struct hash key;           /* of this and the questions' tables; no part of the state */
     struct due due;
     struct bitset touched;
     struct merkle_tree tree;

@@ -28,6 +28,17 @@ static void sizes_rounded_then_little_is_lost(void **state) {
     }
 }
 
+static void the_rounded_size_is_what_a_piece_takes(void **state) {
+    (void)state;
+    _Alignas(16) static uint8_t region[1 << 17];
+    for (size_t bytes = 1; bytes <= sizeof region; bytes++) {
+        struct pool pool;
+        pool_init(&pool, region, sizeof region);
+        assert_non_null(pool_take_raw(&pool, bytes));
+        assert_int_equal(pool.live, pool_rounded(bytes));
+    }
+}
+
 static void piece_given_back_then_taken_again_cleared(void **state) {
     (void)state;
     _Alignas(16) uint8_t region[256];
@@ -134,6 +145,7 @@ static void random_use_within_the_budget_then_never_runs_out_nor_overlaps(void *
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(sizes_rounded_then_little_is_lost),
+        cmocka_unit_test(the_rounded_size_is_what_a_piece_takes),
         cmocka_unit_test(piece_given_back_then_taken_again_cleared),
         cmocka_unit_test(raw_piece_then_counted_as_any_other_and_cleared_for_the_next_that_asks),
         cmocka_unit_test(region_used_up_then_null_until_a_piece_is_given_back),
