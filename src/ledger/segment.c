@@ -11,12 +11,17 @@
 #include <unistd.h>
 
 #include "base/limits.h"
+#include "base/num.h"
 #include "disk/owner.h"
 #include "ledger/database.h"
 #include "ledger/folder.h"
 
 /* Each commit starts on a new disk block, so that a torn write can't harm an earlier one. */
-enum { SEGMENT_BLOCK_BYTES = 4096 };
+enum { SEGMENT_BLOCK_BYTES = 4096, SEGMENT_BUFFER_BYTES = 256 * SEGMENT_BLOCK_BYTES };
+
+static uint64_t segment_whole_blocks(uint64_t bytes) {
+    return (bytes + SEGMENT_BLOCK_BYTES - 1) / SEGMENT_BLOCK_BYTES * SEGMENT_BLOCK_BYTES;
+}
 
 /* Names. */
 
@@ -161,8 +166,14 @@ void segment_close(struct segment *segment) {
     segment->end = segment->committed_end = 0;
 }
 
+void segment_drop_buffer(struct segment *segment) {
+    free(segment->buffer);
+    segment->buffer = NULL;
+}
+
 void segment_free(struct segment *segment) {
     segment_close(segment);
+    segment_drop_buffer(segment);
     free(segment->sizes);
     segment->sizes = NULL;
     segment->sizes_count = 0;
@@ -187,9 +198,34 @@ static bool segment_begin(struct segment *segment) {
     return false;
 }
 
+/* Pads the last block with zeros. */
+static bool segment_write_blocks(const struct segment *segment, struct slice body, uint64_t at) {
+    for (size_t done = 0; done < body.bytes; done += SEGMENT_BUFFER_BYTES) {
+        size_t bytes = num_min_size(body.bytes - done, SEGMENT_BUFFER_BYTES), padded = segment_whole_blocks(bytes);
+        memcpy(segment->buffer, body.data + done, bytes);
+        memset(segment->buffer + bytes, 0, padded - bytes);
+        if (pwrite(segment->file, segment->buffer, padded, (off_t)(at + done)) != (ssize_t)padded) return false;
+    }
+    return true;
+}
+
+/* Goes past the page cache, which saves the kernel most of its work. False if the file system refuses. */
+static bool segment_append_directly(struct segment *segment, struct slice body, uint64_t *ret_place) {
+    uint64_t at = segment_whole_blocks(segment->end);
+    if (segment->buffer == NULL) segment->buffer = aligned_alloc(SEGMENT_BLOCK_BYTES, SEGMENT_BUFFER_BYTES);
+    if (segment->buffer == NULL || fcntl(segment->file, F_SETFL, O_DIRECT) != 0) return false;
+    bool is_written = segment_write_blocks(segment, body, at);
+    (void)fcntl(segment->file, F_SETFL, 0);
+    if (!is_written) return false;
+    *ret_place = (uint64_t)segment->number << 32 | at;
+    segment->end = at + segment_whole_blocks(body.bytes);
+    return true;
+}
+
 bool segment_append(struct segment *segment, struct slice body, uint64_t *ret_place) {
-    if (body.bytes < segment->body_bytes_min || segment->end > UINT32_MAX) return false;
+    if (body.bytes < segment->body_bytes_min || segment_whole_blocks(segment->end) > UINT32_MAX) return false;
     if (segment->file < 0 && !segment_begin(segment)) return false;
+    if (body.bytes >= SEGMENT_DIRECT_BYTES_MIN && segment_append_directly(segment, body, ret_place)) return true;
     if (pwrite(segment->file, body.data, body.bytes, (off_t)segment->end) != (ssize_t)body.bytes) return false;
     *ret_place = (uint64_t)segment->number << 32 | segment->end;
     segment->end += body.bytes;
@@ -205,7 +241,7 @@ void segment_committed(struct segment *segment) {
     segment_expect(segment, segment->number, segment->end);
     /* Execution reads from ledger/cache.h. Recycling a few pages costs the kernel a quarter of what new ones do. */
     (void)posix_fadvise(segment->file, (off_t)segment->committed_end, 0, POSIX_FADV_DONTNEED);
-    segment->end = (segment->end + SEGMENT_BLOCK_BYTES - 1) / SEGMENT_BLOCK_BYTES * SEGMENT_BLOCK_BYTES;
+    segment->end = segment_whole_blocks(segment->end);
     segment->committed_end = segment->end;
     if (segment->end >= segment->bytes_max) segment_close(segment);
 }

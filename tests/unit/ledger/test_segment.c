@@ -163,6 +163,24 @@ static void a_kill_keeps_committed_bodies_only(void **state) {
     shelf_expect(&later, STATUS_OK);
 }
 
+static void direct_and_buffered_bodies_of_any_length_lie_side_by_side(void **state) {
+    (void)state;
+    enum { DIRECT = SEGMENT_DIRECT_BYTES_MIN, COUNT = 7 };
+    static const size_t lengths[COUNT] = {5, DIRECT, DIRECT - 1, DIRECT + 1, 4097, BATCH_BYTES_MAX - 3, 1};
+    static uint8_t bytes[BATCH_BYTES_MAX + COUNT], found[BATCH_BYTES_MAX];
+    uint64_t places[COUNT];
+    for (size_t i = 0; i < sizeof bytes; i++) bytes[i] = (uint8_t)(i % 251);
+    for (size_t i = 0; i < COUNT; i++)
+        assert_true(segment_append(&shelf.ledger->segment, slice_of(bytes + i, lengths[i]), &places[i]));
+    int file = open(shelf_segment(1), O_RDONLY | O_CLOEXEC);
+    for (size_t i = 0; i < COUNT; i++) {
+        assert_int_equal(places[i] >> 32, 1);
+        assert_int_equal(pread(file, found, lengths[i], (off_t)(places[i] & UINT32_MAX)), lengths[i]);
+        assert_memory_equal(found, bytes + i, lengths[i]);
+    }
+    (void)close(file);
+}
+
 static void a_failed_sync_of_a_segment_is_final(void **state) {
     (void)state;
     struct sample_batch batch;
@@ -283,6 +301,7 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         SHELF_TEST(only_a_large_body_costs_a_sync_and_a_new_version),
         SHELF_TEST(a_kill_keeps_committed_bodies_only),
+        SHELF_TEST(direct_and_buffered_bodies_of_any_length_lie_side_by_side),
         SHELF_TEST(a_failed_sync_of_a_segment_is_final),
         SHELF_TEST(a_full_disk_loses_no_body_and_repeats_none),
         SHELF_TEST(changed_cut_and_lost_segments_are_found_and_mended),
