@@ -5,7 +5,14 @@
 #include "base/check.h"
 #include "node/state.h"
 
-enum { IDLE_AFTER_MS = 1000 };
+enum { IDLE_AFTER_MS = 1000, IDLE_BUFFER_BYTES_MAX = 8 << 20, IDLE_FREE_BYTES_MAX = 64 << 20 };
+
+void node_reuse_buffers(void) {
+#ifdef __GLIBC__
+    (void)mallopt(M_MMAP_THRESHOLD, IDLE_BUFFER_BYTES_MAX);
+    (void)mallopt(M_TRIM_THRESHOLD, IDLE_FREE_BYTES_MAX);
+#endif
+}
 
 static void idle_on_timer(uv_timer_t *timer) {
     struct node *node = timer->data;

@@ -546,6 +546,7 @@ static int run_once(const char *member_dir, struct node_run_options *running) {
 int node_run(const char *member_dir, bool recover, bool wants_history) {
     if (!library_will_do()) return 1;
     raise_descriptor_limit();
+    node_reuse_buffers();
     struct node_run_options running = {.recover = recover, .wants_history = wants_history, .takes_snapshots = true};
     int exit_status = uv_loop_init(&running.loop);
     CHECK(exit_status == 0);

@@ -195,6 +195,8 @@ void node_service_close(struct node *node);
 
 /* idle.c: after each commit. */
 void node_await_idle(struct node *node);
+/* Has the C library keep freed buffers until then. */
+void node_reuse_buffers(void);
 
 /* replaced.c: the files `ledger.db.until-*`. */
 uint64_t node_replaced_bytes(const struct node *node);
