@@ -15,7 +15,7 @@
 #define API_FORM_H
 
 #include "api/json.h"
-#include "wire/item.h"
+#include "wire/hashed_item.h"
 
 /* `item` and `content` borrow from the JSON text and from `scratch`. The commitment of an ask is left at zeros: it
  * takes the member's key to make it. */
@@ -36,7 +36,8 @@ struct draft {
     struct slice unit; /* empty: not said */
     bool has_observation;
     bool has_vote;
-    struct slice vote; /* a hypothesis; with NULL data, an abstention */
+    struct slice vote;         /* a hypothesis; with NULL data, an abstention */
+    struct hashed_item hashed; /* for the caller's use; its item is NULL unless that has hashed it */
 };
 
 /* Each takes one object; the refusal names the field. */

@@ -18,7 +18,7 @@ http_lib = static_library('http', page_files,
   'contents.c', 'handshake.c', 'https.c', 'own_reports.c', 'verdicts.c',
   'audit.c', 'caller.c', 'tokens.c',
   'server.c', 'situation.c', 'snapshots.c', 'status.c', 'stream.c', 'taxii.c', 'taxii_head.c', 'topics.c', 'lookup.c',
-  'portions.c', 'waiting.c', 'writes.c',
+  'portions.c', 'read_ahead.c', 'waiting.c', 'writes.c',
   'list_file.c', 'rounds.c', 'stances.c',
   include_directories: source_root, dependencies: http_needs, c_args: version_argument)
 http_dep = declare_dependency(link_with: http_lib, include_directories: source_root, dependencies: http_needs)

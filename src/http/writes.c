@@ -14,6 +14,7 @@
 #include "base/check.h"
 #include "crypto/secret.h"
 #include "exchange/subject.h"
+#include "http/read_ahead.h"
 #include "http/state.h"
 
 static const char writes_not_durable[] = "the request has not reached the disk yet; it is safe to send it again";
@@ -110,10 +111,13 @@ static void note_evidence(struct request *request, const struct item *item) {
 
 /* Encodes the item into `writer`, unless it arrived encoded. Meanwhile its table slots are fetched. */
 static struct hashed_item writes_hash(const struct http *http, const struct draft *draft, struct writer *writer) {
-    struct hashed_item hashed = hashed_item_of(&draft->item, draft->encoded);
-    machine_foresee(http_machine(http), http->self, &hashed);
-    if (draft->item.kind == ITEM_TELL) hashed.key = hashed_item_key(&hashed);
-    dedup_foresee(&http->index->dedup, &hashed);
+    struct hashed_item hashed = draft->hashed;
+    if (hashed.item == NULL) {
+        hashed = hashed_item_of(&draft->item, draft->encoded);
+        if (draft->item.kind == ITEM_TELL) hashed.key = hashed_item_key(&hashed);
+        if (hashed.key != 0) replica_foresee(http_replica(http), &hashed);
+        dedup_foresee(&http->index->dedup, &hashed);
+    }
     if (draft->encoded.bytes > 0) return hashed;
     item_put(writer, &draft->item);
     hashed.bytes = writer_slice(writer);
@@ -445,11 +449,14 @@ static enum status submit_verbatim(struct request *request, struct replica_time 
 /* Until the end of the list (STATUS_NOT_FOUND) or the first item that is refused. */
 static enum status submit_all(struct request *request, struct form_list *list, struct refusal *ret_refusal) {
     struct replica_time now = http_now(request->http);
-    struct draft draft = new_draft(request, request->http->content);
+    const struct draft blank = new_draft(request, request->http->content);
+    bool is_verbatim = list->take == NULL && list->kind == BINARY_ANY_KIND;
+    struct read_ahead ahead;
+    read_ahead_init(&ahead, request->http, list, &blank);
     for (;;) {
-        TRY(form_list_next(list, &draft, ret_refusal));
-        bool is_verbatim = list->take == NULL && list->kind == BINARY_ANY_KIND;
-        TRY((is_verbatim ? submit_verbatim : submit_draft)(request, now, &draft, ret_refusal));
+        struct draft *draft = NULL;
+        TRY(read_ahead_next(&ahead, list, &draft, ret_refusal));
+        TRY((is_verbatim ? submit_verbatim : submit_draft)(request, now, draft, ret_refusal));
     }
 }
 

@@ -119,6 +119,8 @@ enum status replica_submit(struct replica *replica, struct replica_time now, str
 /* The same for a caller that has the item both decoded and encoded. */
 enum status replica_submit_hashed(struct replica *replica, struct replica_time now, const struct hashed_item *hashed,
                                   struct slice content, uint64_t *ret_seq, uint32_t *ret_index) MUST_USE;
+/* A hint for the processor's cache: this item will be submitted soon. */
+void replica_foresee(const struct replica *replica, const struct hashed_item *hashed);
 /* Turns a vote (wire/round.h) into its commitment, which this member opens by itself once voting has closed.
  * STATUS_NOT_ALLOWED without a key in the roster. */
 enum status replica_hide_vote(const struct replica *r, struct item_tell *tell) MUST_USE;

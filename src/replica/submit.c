@@ -153,7 +153,6 @@ enum status replica_submit_hashed(struct replica *r, struct replica_time now, co
     uint32_t batch;
     r->now = now;
     if (!replica_will_write(r)) return why_not(r);
-    own_foresee(&r->own, key);
     TRY(submit_check_content(item, content));
     /* Ensures that an honest member has every epoch's handover, which light clients need. */
     if (item->kind == ITEM_RECONFIGURE && r->pending.is_open) return STATUS_HANDING_OVER;
@@ -166,6 +165,11 @@ enum status replica_submit_hashed(struct replica *r, struct replica_time now, co
     r->promised_seq = next_seq(r);
     *ret_seq = r->promised_seq + batch;
     return STATUS_OK;
+}
+
+void replica_foresee(const struct replica *r, const struct hashed_item *hashed) {
+    machine_foresee(r->machine, r->self, hashed);
+    own_foresee(&r->own, hashed_item_key(hashed));
 }
 
 bool replica_is_sure_of_room(const struct replica *r) {

@@ -96,6 +96,39 @@ static void list_with_a_conflict_then_nothing_of_it(void **state) {
     assert_int_equal(items_of(id, "committed"), 2);
 }
 
+/* Items are parsed ahead, so the parser meets the second fault before the first is found. */
+static void the_first_fault_of_a_long_list_is_named(void **state) {
+    (void)state;
+    enum { LINES = 36 };
+    char id[40], name[8], body[LINES * 100];
+    writing_ask("pool", id);
+    expect_done(writing_tell("/v1/evidence?ack=committed", id, "old", "1"));
+    for (int fault = 0; fault < LINES; fault++) {
+        size_t bytes = 0;
+        for (int i = 0; i < LINES; i++) {
+            (void)snprintf(name, sizeof name, "%d", i);
+            bytes += writing_put_tell(body + bytes, sizeof body - bytes, id, i == fault ? "old" : name,
+                                      i == fault + 1 ? "x" : "2");
+        }
+        struct client_answer answer = fixture_post("/v1/evidence", body);
+        assert_int_equal(number_field(answer.json, "index"), fault);
+        assert_int_equal(number_field(answer.json, "line"), fault + 1);
+        expect_refusal(answer, 409, "DUPLICATE_OBSERVATION");
+    }
+}
+
+static void each_item_of_a_list_keeps_its_own_content(void **state) {
+    (void)state;
+    char id[40], body[512];
+    writing_ask("pool", id);
+    (void)snprintf(body, sizeof body,
+                   "{\"question\":\"%s\",\"observation\":\"a\",\"llr\":1,\"content_base64\":\"YQ==\"}\n"
+                   "{\"question\":\"%s\",\"observation\":\"b\",\"llr\":1,\"content_base64\":\"Yg==\"}",
+                   id, id);
+    expect_done(fixture_post("/v1/evidence?ack=committed", body));
+    assert_int_equal(items_of(id, "committed"), 2);
+}
+
 static void evidence_retracted_and_question_closed_then_refusals_follow(void **state) {
     (void)state;
     char id[40];
@@ -206,6 +239,8 @@ int main(void) {
         cmocka_unit_test(observation_told_in_other_words_then_a_conflict),
         cmocka_unit_test(list_told_again_then_the_rest_of_it_is_taken),
         cmocka_unit_test(list_with_a_conflict_then_nothing_of_it),
+        cmocka_unit_test(the_first_fault_of_a_long_list_is_named),
+        cmocka_unit_test(each_item_of_a_list_keeps_its_own_content),
         cmocka_unit_test(evidence_retracted_and_question_closed_then_refusals_follow),
         cmocka_unit_test(tried_first_then_nothing_is_kept),
         cmocka_unit_test(questions_in_a_list_then_each_has_its_id),
