@@ -12,11 +12,13 @@ import time
 from collections.abc import Callable
 
 import groups
-from groups import Cluster, Group, cpu_seconds
+from groups import Group, cpu_seconds
 
 SINGLES = 100
 SYNC_DELAY_MS = 50
 SYNC_PAUSE_S = 1.5  # until the slowed group is at rest again
+LOAD_POLL_S = 0.01  # a hundredth of the shortest run
+LOAD_TIMEOUT_S = 300
 Figures = dict[str, float]
 
 
@@ -75,7 +77,10 @@ def load(group: Group) -> Figures:
     goal, before, began = group.committed() + items, cpu_seconds(group.pids), time.monotonic()
     with concurrent.futures.ThreadPoolExecutor(len(members)) as pool:
         list(pool.map(send_all, members))
-    Cluster.wait_until(lambda: group.committed() >= goal, "everything is committed", 300)
+    while group.committed() < goal:
+        if time.monotonic() > began + LOAD_TIMEOUT_S:
+            raise TimeoutError("not everything is committed")
+        time.sleep(LOAD_POLL_S)
     return {
         "load: CPU an item over all members, us": (cpu_seconds(group.pids) - before) * 1e6 / items,
         "load: committed, thousand items a second": items / (time.monotonic() - began) / 1000,
@@ -103,13 +108,15 @@ def main() -> None:
         systems[f"{first} on CometBFT"] = functools.partial(groups.credimus, first, on_cometbft=program)
         systems[options.cometbft] = functools.partial(groups.cometbft, program)
     seen: dict[str, dict[str, list[float]]] = collections.defaultdict(lambda: collections.defaultdict(list))
+    order = list(systems)
     for _ in range(options.rounds):
-        for binary, start in systems.items():
-            with start(options.members) as group:
+        for binary in order:
+            with systems[binary](options.members) as group:
                 latencies_ms(group, range(4), 0.2)
                 for measure in options.only or MEASURES:
                     for what, figure in MEASURES[measure](group).items():
                         seen[what][binary].append(figure)
+        order.reverse()  # memory that the one before has just freed is cheaper in a virtual machine
     groups.print_rounds(f"{options.members} members", options.rounds, seen)
 
 
