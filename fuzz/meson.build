@@ -9,6 +9,7 @@ fuzz_targets = {
   'fuzz_block': {'sources': [], 'dependencies': [wire_dep]},
   'fuzz_blocklist': {'sources': [], 'dependencies': [exchange_dep]},
   'fuzz_certificate': {'sources': fuzz_samples, 'dependencies': [verifier_dep]},
+  'fuzz_chunk': {'sources': [], 'dependencies': [index_dep]},
   'fuzz_claim': {'sources': ['../tests/unit/wire/sample.c'], 'dependencies': [verifier_dep]},
   'fuzz_ed25519': {'sources': [], 'dependencies': [crypto_dep]},
   'fuzz_envelope': {'sources': [], 'dependencies': [exchange_dep]},

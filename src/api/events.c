@@ -55,13 +55,10 @@ static void events_end(struct text *text) { text_put_text(text, "}\n\n"); }
 /* Questions. */
 
 /* Under load most are overwritten unread, and spelling their numbers would cost a tenth of a report. */
-static void events_take_belief(struct events *events, enum event_type type, const struct record_belief *belief) {
-    uint8_t bytes[RECORD_BELIEF_BYTES_MAX];
-    struct writer writer = writer_of(bytes, sizeof bytes);
+static void events_take_belief(struct events *events, enum event_type type, const struct machine_change *change) {
     struct api_event *event = events_append(events, type);
-    record_belief_put(&writer, RECORD_QUESTION, belief);
-    text_put(&event->text, bytes, writer.bytes);
-    event->question = belief->question;
+    text_put(&event->text, change->record.data, change->record.bytes);
+    event->question = change->belief->question;
     event->is_record = !event->text.failed;
 }
 
@@ -215,9 +212,9 @@ static void events_take_executed(struct events *events, struct replica *replica)
 void events_take(struct events *events, struct replica *replica, const struct replica_event *event) {
     switch (event->kind) {
     case EVENT_BELIEF:
-        if (event->belief->height != event->height) break; /* it leaves the state unchanged */
-        events_take_belief(events, TYPE_POSTERIOR, event->belief);
-        if (events_has_new_verdict(event->belief)) events_take_belief(events, TYPE_VERDICT, event->belief);
+        if (event->change->belief->height != event->height) break; /* it leaves the state unchanged */
+        events_take_belief(events, TYPE_POSTERIOR, event->change);
+        if (events_has_new_verdict(event->change->belief)) events_take_belief(events, TYPE_VERDICT, event->change);
         break;
     case EVENT_CERTIFIED: events_take_certificate(events, replica); break;
     case EVENT_LEVEL:

@@ -7,38 +7,51 @@
 
 #include "base/check.h"
 #include "base/num.h"
+#include "codec/cbor.h"
 
 _Static_assert(CATALOG_CLASSES == 9, "the store's walks have an arm for each class");
+_Static_assert((int)CATALOG_CLASSES == (int)SHELF_CLASSES, "a shelf knows each class");
+_Static_assert(QUESTION_ID_BYTES + (8 + TITLE_NAMES_MAX) * CBOR_HEAD_BYTES_MAX + CATALOG_WORDS_BYTES <=
+                   SHELF_ROW_BYTES_MAX,
+               "a row fits its shelf");
 _Static_assert((int)CATALOG_KEYS <= (int)STORE_KEYS_MAX, "the position has a mark for each key");
 
 /* Rows that are ranked at once: a few milliseconds. */
 enum { CATALOG_PORTION = 512 };
+enum { CATALOG_EVERY_CLASS = (1 << CATALOG_CLASSES) - 1 };
 
 /* Describing a belief. */
 
+/* False if the text is not ASCII, and so needs more than this. */
+static bool catalog_lower(char *text) {
+    unsigned seen = 0;
+    for (; *text != '\0'; text++) {
+        seen |= (uint8_t)*text;
+        if (*text >= 'A' && *text <= 'Z') *text += 'a' - 'A';
+    }
+    return seen < 0x80;
+}
+
 char *catalog_fold(const char *text) {
     size_t bytes = strlen(text) + 1;
-    bool is_ascii = true;
-    for (size_t i = 0; i < bytes; i++) is_ascii &= (uint8_t)text[i] < 0x80;
-    char *folded =
-        is_ascii ? strdup(text) : (char *)u8_casefold((const uint8_t *)text, bytes, NULL, UNINORM_NFKC, NULL, &bytes);
+    char *folded = (char *)u8_casefold((const uint8_t *)text, bytes, NULL, UNINORM_NFKC, NULL, &bytes);
     CHECK(folded != NULL);
-    for (char *c = folded; *c != '\0'; c++)
-        if (*c >= 'A' && *c <= 'Z') *c += 'a' - 'A';
+    (void)catalog_lower(folded);
     return folded;
 }
 
 static void catalog_put_words(const struct record_belief *belief, struct catalog_row *row) {
-    uint8_t words[TITLE_BYTES_MAX + SUBJECT_BYTES_MAX + 2];
-    struct writer writer = writer_of(words, sizeof words - 1);
+    struct writer writer = writer_of(row->words, sizeof row->words - 1);
     struct slice subject = belief->about.subject;
     writer_put(&writer, belief->title.data, belief->title.bytes);
     if (subject.bytes > 0 && !slice_equal(subject, belief->title)) {
         writer_put(&writer, "\n", 1);
         writer_put(&writer, subject.data, subject.bytes);
     }
-    words[writer.bytes] = '\0';
-    char *folded = catalog_fold((const char *)words);
+    row->words_bytes = writer.bytes;
+    row->words[writer.bytes] = '\0';
+    if (catalog_lower(row->words)) return;
+    char *folded = catalog_fold(row->words);
     row->words_bytes = strnlen(folded, CATALOG_WORDS_BYTES - 1);
     memcpy(row->words, folded, row->words_bytes);
     row->words[row->words_bytes] = '\0';
@@ -83,7 +96,7 @@ void catalog_describe(const struct record_belief *belief, bool is_own, struct ca
 
 /* Counts. */
 
-void catalog_settle(struct catalog *catalog) {
+static void catalog_write_tallies(struct catalog *catalog) {
     struct index_store *store = catalog->store;
     for (size_t i = 0; i < catalog->tallies_count; i++) {
         const struct catalog_tally *tally = &catalog->tallies[i];
@@ -93,13 +106,18 @@ void catalog_settle(struct catalog *catalog) {
     catalog->tallies_count = 0;
 }
 
+void catalog_settle(struct catalog *catalog) {
+    catalog_write_tallies(catalog);
+    shelf_settle(&catalog->shelf, catalog->store);
+}
+
 static void catalog_add_tally(struct catalog *catalog, struct catalog_tally tally) {
     for (size_t i = 0; i < catalog->tallies_count; i++) {
         if (catalog->tallies[i].outcome != tally.outcome || catalog->tallies[i].class != tally.class) continue;
         catalog->tallies[i].change += tally.change;
         return;
     }
-    if (catalog->tallies_count == CATALOG_TALLIES_PENDING) catalog_settle(catalog);
+    if (catalog->tallies_count == CATALOG_TALLIES_PENDING) catalog_write_tallies(catalog);
     catalog->tallies[catalog->tallies_count++] = tally;
 }
 
@@ -109,7 +127,7 @@ static void catalog_tally_row(struct catalog *catalog, const struct catalog_row 
 }
 
 void catalog_count(struct catalog *catalog, int64_t outcome, uint64_t ret_counts[CATALOG_CLASSES]) {
-    catalog_settle(catalog);
+    catalog_write_tallies(catalog);
     memset(ret_counts, 0, CATALOG_CLASSES * sizeof *ret_counts);
     sqlite3_stmt *result = STORE_BIND(catalog->store, STORE_TALLY_GET, outcome);
     while (store_step(catalog->store, result))
@@ -156,9 +174,9 @@ static sqlite3_stmt *catalog_bind_rank(struct catalog *catalog, enum store_state
 static void catalog_put_rank(struct catalog *catalog, const struct catalog_row *row, enum catalog_key key) {
     struct catalog_rank rank;
     catalog_rank_of(row, key, &rank);
-    SIDECAR_INSERT(&catalog->store->file, STORE_RANKS, {.number = key * CATALOG_CLASSES + row->class},
-                   {rank.key, {rank.title_bytes > 0 ? rank.title : NULL, rank.title_bytes}}, {.number = rank.number},
-                   {.number = row->outcome});
+    sqlite3_stmt *put = catalog_bind_rank(catalog, STORE_RANK_PUT, &rank, key * CATALOG_CLASSES + row->class);
+    (void)sqlite3_bind_int64(put, 4, row->outcome);
+    (void)store_step(catalog->store, put);
 }
 
 static void catalog_delete_rank(struct catalog *catalog, const struct catalog_row *row, enum catalog_key key) {
@@ -168,52 +186,65 @@ static void catalog_delete_rank(struct catalog *catalog, const struct catalog_ro
                      catalog_bind_rank(catalog, STORE_RANK_DELETE, &rank, key * CATALOG_CLASSES + row->class));
 }
 
+bool catalog_minds_fickle(const struct catalog *catalog, int64_t number) {
+    for (enum catalog_key key = 0; key < CATALOG_KEYS; key++)
+        if (catalog_is_fickle(key) && number < catalog->store->position.ranked_below[key]) return true;
+    return false;
+}
+
+static void catalog_refresh(struct catalog *catalog, struct catalog_row *row) {
+    if (catalog->refresh == NULL || catalog_minds_fickle(catalog, row->number)) return;
+    const struct catalog_row old = *row;
+    if (catalog->refresh(catalog->context, row)) catalog_replace(catalog, &old, row);
+}
+
 bool catalog_rank_all(struct catalog *catalog, enum catalog_key key) {
     int64_t *below = &catalog->store->position.ranked_below[key];
     struct catalog_row row;
-    if (*below == INT64_MAX) return true;
-    sqlite3_stmt *result = STORE_BIND(catalog->store, STORE_ROWS_FROM, *below);
-    *below = INT64_MAX;
-    for (unsigned i = 1; store_step(catalog->store, result); i++) {
-        catalog_take_row(result, &row);
-        catalog_put_rank(catalog, &row, key);
-        if (i < CATALOG_PORTION) continue;
-        *below = row.number + 1;
-        break;
+    for (unsigned i = 0; i < CATALOG_PORTION && *below != INT64_MAX; i++) {
+        bool has_row = catalog_next_row(catalog, *below - (*below > INT64_MIN), &row);
+        if (has_row && catalog_is_fickle(key)) catalog_refresh(catalog, &row);
+        if (has_row) catalog_put_rank(catalog, &row, key);
+        *below = has_row ? row.number + 1 : INT64_MAX;
     }
-    (void)sqlite3_reset(result);
     return *below == INT64_MAX;
 }
 
-sqlite3_stmt *catalog_walk(struct catalog *catalog, const struct catalog_walk *walk,
-                           const struct catalog_rank *from) {
-    sqlite3_stmt *ranks = catalog_bind_rank(catalog, walk->is_ascending ? STORE_RANKS_UP : STORE_RANKS_DOWN, from,
-                                            walk->key * CATALOG_CLASSES);
-    (void)sqlite3_bind_int64(ranks, 4, walk->classes);
-    return ranks;
+void catalog_end_walk(struct catalog_walk *walk) {
+    (void)sqlite3_reset(walk->ranks);
+    walk->ranks = NULL;
 }
 
-bool catalog_next(struct catalog *catalog, sqlite3_stmt *ranks, struct catalog_rank *ret_rank, int64_t *ret_outcome) {
+bool catalog_next(struct catalog *catalog, struct catalog_walk *walk, struct catalog_rank *at, int64_t *ret_outcome) {
+    *ret_outcome = 0;
+    if (walk->key == CATALOG_BY_NUMBER)
+        return shelf_next(&catalog->shelf, catalog->store, walk->classes, walk->is_ascending, &at->number);
+    if (walk->ranks == NULL) {
+        walk->ranks = catalog_bind_rank(catalog, walk->is_ascending ? STORE_RANKS_UP : STORE_RANKS_DOWN, at,
+                                        walk->key * CATALOG_CLASSES);
+        (void)sqlite3_bind_int64(walk->ranks, 4, walk->classes);
+    }
+    sqlite3_stmt *ranks = walk->ranks;
     if (!store_step(catalog->store, ranks)) return false;
     if (sqlite3_column_type(ranks, 0) == SQLITE_BLOB) {
         struct slice title = store_column_bytes(ranks, 0);
-        ret_rank->title_bytes = num_min_size(title.bytes, sizeof ret_rank->title);
-        memcpy(ret_rank->title, title.data, ret_rank->title_bytes);
+        at->title_bytes = num_min_size(title.bytes, sizeof at->title);
+        memcpy(at->title, title.data, at->title_bytes);
     } else {
-        ret_rank->key = sqlite3_column_int64(ranks, 0);
+        at->key = sqlite3_column_int64(ranks, 0);
     }
-    ret_rank->number = sqlite3_column_int64(ranks, 1);
+    at->number = sqlite3_column_int64(ranks, 1);
     *ret_outcome = sqlite3_column_int64(ranks, 2);
     return true;
 }
 
 bool catalog_next_verdict(struct catalog *catalog, struct catalog_place *place, struct catalog_row *ret_row) {
-    const struct catalog_walk walk = {CATALOG_BY_VERDICT, true, (1u << CATALOG_CLASSES) - 1};
+    struct catalog_walk walk = {CATALOG_BY_VERDICT, true, CATALOG_EVERY_CLASS, NULL};
     struct catalog_rank rank = {.key = place->verdict_height, .number = place->number};
     int64_t outcome;
-    sqlite3_stmt *ranks = catalog_walk(catalog, &walk, &rank);
-    if (!catalog_next(catalog, ranks, &rank, &outcome)) return false;
-    (void)sqlite3_reset(ranks);
+    bool has_next = catalog_next(catalog, &walk, &rank, &outcome);
+    catalog_end_walk(&walk);
+    if (!has_next) return false;
     *place = (struct catalog_place){rank.key, rank.number};
     return catalog_get(catalog, rank.number, ret_row);
 }
@@ -221,49 +252,54 @@ bool catalog_next_verdict(struct catalog *catalog, struct catalog_place *place, 
 /* Rows. */
 
 void catalog_begin(struct catalog *catalog) {
-    catalog->knows_last = false;
+    memset(&catalog->shelf, 0, offsetof(struct shelf, data));
     catalog->tallies_count = 0;
     catalog->store->position.ranked_below[CATALOG_BY_NUMBER] = INT64_MAX;
 }
 
-void catalog_take_row(sqlite3_stmt *result, struct catalog_row *ret_row) {
-    ret_row->number = sqlite3_column_int64(result, 0);
-    ret_row->class = (unsigned)sqlite3_column_int(result, 1) % CATALOG_CLASSES;
-    ret_row->outcome = sqlite3_column_int64(result, 2);
-    ret_row->height = sqlite3_column_int64(result, 3);
-    ret_row->verdict_height = sqlite3_column_int64(result, 4);
-    ret_row->sureness = sqlite3_column_int64(result, 5);
-    ret_row->margin = sqlite3_column_int64(result, 6);
-    ret_row->changes = sqlite3_column_int64(result, 7);
-    struct slice id = store_column_bytes(result, CATALOG_COLUMN_ID);
-    struct slice words = store_column_bytes(result, CATALOG_COLUMN_WORDS);
-    ret_row->id = (struct question_id){0};
-    if (id.bytes == QUESTION_ID_BYTES) memcpy(ret_row->id.bytes, id.data, id.bytes);
-    ret_row->words_bytes = num_min_size(words.bytes, CATALOG_WORDS_BYTES - 1);
-    if (words.bytes > 0) memcpy(ret_row->words, words.data, ret_row->words_bytes);
-    ret_row->words[ret_row->words_bytes] = '\0';
-    struct reader names = reader_of(store_column_bytes(result, CATALOG_COLUMN_NAMES));
-    uint64_t name;
-    for (ret_row->names_count = 0; ret_row->names_count < TITLE_NAMES_MAX && reader_u64(&names, &name) == STATUS_OK;)
-        ret_row->names[ret_row->names_count++] = (int64_t)name;
+static void catalog_put_row(struct catalog *catalog, const struct catalog_row *row) {
+    const int64_t numbers[] = {row->outcome, row->height, row->verdict_height, row->sureness, row->margin};
+    uint8_t bytes[SHELF_ROW_BYTES_MAX];
+    struct writer writer = writer_of(bytes, sizeof bytes);
+    cbor_put_bytes(&writer, slice_of(row->id.bytes, QUESTION_ID_BYTES));
+    for (size_t i = 0; i < sizeof numbers / sizeof *numbers; i++) cbor_put_int(&writer, numbers[i]);
+    cbor_put_uint(&writer, row->names_count);
+    for (uint32_t i = 0; i < row->names_count; i++) cbor_put_int(&writer, row->names[i]);
+    writer_put(&writer, row->words, row->words_bytes);
+    shelf_put(&catalog->shelf, catalog->store, row->number, row->class, writer_slice(&writer));
 }
 
-static int64_t catalog_last(struct catalog *catalog) {
-    if (catalog->knows_last) return catalog->last;
-    sqlite3_stmt *result = catalog->store->file.statements[STORE_ROW_LAST];
-    catalog->knows_last = true;
-    catalog->last = store_step(catalog->store, result) ? sqlite3_column_int64(result, 0) : INT64_MIN;
-    (void)sqlite3_reset(result);
-    return catalog->last;
+static enum status catalog_take_row(struct reader reader, struct catalog_row *ret_row) {
+    int64_t *const numbers[] = {&ret_row->outcome, &ret_row->height, &ret_row->verdict_height, &ret_row->sureness,
+                                &ret_row->margin};
+    uint64_t names;
+    TRY(cbor_take_bytes_exactly(&reader, ret_row->id.bytes, QUESTION_ID_BYTES));
+    for (size_t i = 0; i < sizeof numbers / sizeof *numbers; i++) TRY(cbor_take_int(&reader, numbers[i]));
+    TRY(cbor_take_uint_max(&reader, TITLE_NAMES_MAX, &names));
+    ret_row->names_count = (uint32_t)names;
+    for (uint32_t i = 0; i < names; i++) TRY(cbor_take_int(&reader, &ret_row->names[i]));
+    if (reader.bytes >= CATALOG_WORDS_BYTES) return STATUS_TOO_LARGE;
+    ret_row->words_bytes = reader.bytes;
+    memcpy(ret_row->words, reader.data, reader.bytes);
+    ret_row->words[reader.bytes] = '\0';
+    return STATUS_OK;
 }
+
+int64_t catalog_last(struct catalog *catalog) { return shelf_last(&catalog->shelf, catalog->store); }
 
 bool catalog_get(struct catalog *catalog, int64_t number, struct catalog_row *ret_row) {
     if (number > catalog_last(catalog)) return false;
-    sqlite3_stmt *result = STORE_BIND(catalog->store, STORE_ROW_GET, number);
-    if (!store_step(catalog->store, result)) return false;
-    catalog_take_row(result, ret_row);
-    (void)sqlite3_reset(result);
-    return true;
+    struct slice bytes = shelf_get(&catalog->shelf, catalog->store, number, &ret_row->class);
+    ret_row->number = number;
+    if (bytes.bytes == 0) return false;
+    if (catalog_take_row(reader_of(bytes), ret_row) == STATUS_OK) return true;
+    store_fail(catalog->store);
+    return false;
+}
+
+bool catalog_next_row(struct catalog *catalog, int64_t number, struct catalog_row *ret_row) {
+    return shelf_next(&catalog->shelf, catalog->store, CATALOG_EVERY_CLASS, true, &number) &&
+           catalog_get(catalog, number, ret_row);
 }
 
 bool catalog_next_named(struct catalog *catalog, struct slice subject, int64_t number, struct catalog_row *ret_row) {
@@ -280,18 +316,6 @@ static void catalog_write_names(struct catalog *catalog, enum store_statement na
         (void)store_step(catalog->store, STORE_BIND(catalog->store, name, row->names[i], row->number));
 }
 
-static void catalog_put_row(struct catalog *catalog, const struct catalog_row *row) {
-    uint8_t bytes[sizeof row->names];
-    struct writer names = writer_of(bytes, sizeof bytes);
-    for (uint32_t i = 0; i < row->names_count; i++) writer_put_u64(&names, (uint64_t)row->names[i]);
-    if (row->number > catalog_last(catalog)) catalog->last = row->number;
-    SIDECAR_INSERT(&catalog->store->file, STORE_ROWS, {.number = row->number}, {.number = row->class},
-                   {.number = row->outcome}, {.number = row->height}, {.number = row->verdict_height},
-                   {.number = row->sureness}, {.number = row->margin}, {.number = row->changes},
-                   {.blob = slice_of(row->id.bytes, QUESTION_ID_BYTES)},
-                   {.blob = slice_of(row->words, row->words_bytes)}, {.blob = writer_slice(&names)});
-}
-
 static bool catalog_ranks_alike(const struct catalog_row *a, const struct catalog_row *b, enum catalog_key key) {
     return a->class == b->class && a->outcome == b->outcome && catalog_key_of(a, key) == catalog_key_of(b, key) &&
            (key != CATALOG_BY_TITLE || strcmp(a->words, b->words) == 0);
@@ -300,7 +324,7 @@ static bool catalog_ranks_alike(const struct catalog_row *a, const struct catalo
 void catalog_replace(struct catalog *catalog, const struct catalog_row *old, const struct catalog_row *row) {
     struct index_store *store = catalog->store;
     int64_t number = row != NULL ? row->number : old->number;
-    for (enum catalog_key key = 0; key < CATALOG_KEYS; key++) {
+    for (enum catalog_key key = CATALOG_BY_NUMBER + 1; key < CATALOG_KEYS; key++) {
         if (number >= store->position.ranked_below[key]) continue;
         if (old != NULL && row != NULL && catalog_ranks_alike(old, row, key)) continue;
         if (old != NULL) catalog_delete_rank(catalog, old, key);
@@ -310,8 +334,8 @@ void catalog_replace(struct catalog *catalog, const struct catalog_row *old, con
     if (old != NULL && !has_same_names) catalog_write_names(catalog, STORE_NAME_DELETE, old);
     if (old != NULL) catalog_tally_row(catalog, old, -1);
     if (row == NULL) {
-        (void)store_step(store, STORE_BIND(store, STORE_ROW_DELETE, number));
-        (void)store_step(store, STORE_BIND(store, STORE_MENTIONS_DELETE, number));
+        shelf_put(&catalog->shelf, store, number, 0, slice_of(NULL, 0));
+        store->position.unswept_rows++;
         return;
     }
     if (!has_same_names) catalog_write_names(catalog, STORE_NAME_PUT, row);

@@ -1,12 +1,12 @@
 /* Catalog: one small row in index.db for each question, with counts by class and outcome, and ranks by each sort key.
  *
  * Only the order of creation is ranked from the start. Any other key costs nothing until somebody first sorts by it;
- * from then on it is kept up to date. */
+ * from then on it is kept up to date. So are the fields that almost every report changes (catalog_is_fickle). */
 #ifndef INDEX_CATALOG_H
 #define INDEX_CATALOG_H
 
 #include "exchange/title.h"
-#include "index/store.h"
+#include "index/shelf.h"
 #include "wire/record.h"
 
 enum catalog_origin { CATALOG_OF_OTHERS, CATALOG_OF_OWN, CATALOG_OF_TOPIC, CATALOG_ORIGINS };
@@ -29,6 +29,11 @@ enum catalog_key {
     CATALOG_KEYS
 };
 
+/* Whether a row's field for this key may be out of date until the row is ranked by it. */
+static inline bool catalog_is_fickle(enum catalog_key key) {
+    return key >= CATALOG_BY_HEIGHT && key <= CATALOG_BY_MARGIN;
+}
+
 /* Folding can make a text longer; the rest is cut off. */
 enum { CATALOG_WORDS_BYTES = 4 * (TITLE_BYTES_MAX + SUBJECT_BYTES_MAX) };
 
@@ -40,7 +45,6 @@ struct catalog_row {
     int64_t verdict_height; /* since when the verdict, or its lapse, is as it is; 0: there never was one */
     int64_t sureness;       /* grows with the probability of the leading hypothesis; 0 for a number */
     int64_t margin;
-    int64_t changes;
     struct question_id id;
     uint32_t names_count;           /* 0 for a subject of a topic, which the state finds by itself */
     int64_t names[TITLE_NAMES_MAX]; /* catalog_hash of each title_names */
@@ -59,21 +63,23 @@ struct catalog_rank {
 enum { CATALOG_TALLIES_PENDING = 16 };
 struct catalog {
     struct index_store *store;
-    bool knows_last;
-    int64_t last; /* no row has a higher number */
+    /* Describes a question as it is now, and returns false if it is gone. NULL: rows are never out of date. */
+    bool (*refresh)(void *context, struct catalog_row *row);
+    void *context;
     struct catalog_tally {
         int64_t outcome;
         unsigned class;
         int64_t change;
     } tallies[CATALOG_TALLIES_PENDING];
     size_t tallies_count;
+    struct shelf shelf;
 };
 
 /* A new string in which "Straße" and "STRASSE" are the same. */
 char *catalog_fold(const char *text);
 /* A hash above 0. */
 int64_t catalog_hash(struct slice text);
-/* Fills all but the number and the changes. */
+/* Fills all but the number. */
 void catalog_describe(const struct record_belief *belief, bool is_own, struct catalog_row *row);
 
 /* After store_renew. */
@@ -81,12 +87,15 @@ void catalog_begin(struct catalog *catalog);
 bool catalog_get(struct catalog *catalog, int64_t number, struct catalog_row *ret_row);
 /* The first asked question from this number on that may be about a canonical subject. */
 bool catalog_next_named(struct catalog *catalog, struct slice subject, int64_t number, struct catalog_row *ret_row);
-/* Decodes a result of STORE_ROW_GET or STORE_ROWS_FROM. */
-enum { CATALOG_COLUMN_ID = 8, CATALOG_COLUMN_WORDS, CATALOG_COLUMN_NAMES };
-void catalog_take_row(sqlite3_stmt *result, struct catalog_row *ret_row);
+/* No row has a higher number. */
+int64_t catalog_last(struct catalog *catalog);
+/* The first row beyond this number. */
+bool catalog_next_row(struct catalog *catalog, int64_t number, struct catalog_row *ret_row);
+/* Whether the row's fickle fields have to be kept up to date. */
+bool catalog_minds_fickle(const struct catalog *catalog, int64_t number);
 /* `old` is the row as catalog_get gave it, or NULL for a new one; `row` is NULL to delete it. */
 void catalog_replace(struct catalog *catalog, const struct catalog_row *old, const struct catalog_row *row);
-/* Writes the pending counts; call it before a commit. */
+/* Writes what is pending; call it before a commit. */
 void catalog_settle(struct catalog *catalog);
 /* The rows of each class with this outcome; with 0, all of them. */
 void catalog_count(struct catalog *catalog, int64_t outcome, uint64_t ret_counts[CATALOG_CLASSES]);
@@ -100,11 +109,12 @@ void catalog_rank_words(struct slice words, struct catalog_rank *rank);
 struct catalog_walk {
     enum catalog_key key;
     bool is_ascending;
-    uint32_t classes; /* a bit for each */
+    uint32_t classes;    /* a bit for each */
+    sqlite3_stmt *ranks; /* NULL between walks */
 };
-/* The ranks beyond `from`, which is copied. Step through them with catalog_next, and reset the statement if you stop early. */
-sqlite3_stmt *catalog_walk(struct catalog *catalog, const struct catalog_walk *walk, const struct catalog_rank *from);
-bool catalog_next(struct catalog *catalog, sqlite3_stmt *ranks, struct catalog_rank *ret_rank, int64_t *ret_outcome);
+/* Moves `at` on to the next rank; by number, the outcome is 0. Call catalog_end_walk before `at` or the catalog is changed otherwise. */
+bool catalog_next(struct catalog *catalog, struct catalog_walk *walk, struct catalog_rank *at, int64_t *ret_outcome);
+void catalog_end_walk(struct catalog_walk *walk);
 
 struct catalog_place {
     int64_t verdict_height;

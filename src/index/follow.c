@@ -26,46 +26,15 @@ enum { FOLLOW_PORTIONS_AT_START = 16 };
 /* Questions that are known from the log alone are numbered by their leaves, before all others. */
 #define FOLLOW_FIRST_FROM_LOG (-(INT64_C(1) << 46))
 
-/* What a block made of a question. */
-struct follow_news {
-    uint64_t time_us;
-    bool is_own;
-    bool is_forgotten;
-    uint32_t bytes;
-    uint8_t record[];
-};
-
+/* A question whose row has to be brought up to date. */
 struct follow_change {
     int64_t number;
     struct question_id id;
-    uint64_t height;
-    struct follow_news *news; /* owned; NULL: the belief has to be looked up */
-    /* A mention, unless its seq is 0. One that comes without news has height 0, and so comes first. */
-    struct store_lane_place batch;
 };
 
-/* Rows are written in the order of the file. */
 static bool follow_is_earlier(const void *first, const void *second) {
     const struct follow_change *a = first, *b = second;
-    return a->number != b->number ? a->number < b->number : a->height < b->height;
-}
-
-static struct follow_news *follow_make_news(const struct record_belief *belief, struct follow_news head) {
-    uint8_t record[RECORD_BELIEF_BYTES_MAX];
-    struct writer writer = writer_of(record, sizeof record);
-    record_belief_put(&writer, RECORD_QUESTION, belief);
-    struct follow_news *news = malloc(sizeof *news + writer.bytes);
-    CHECK(news != NULL);
-    *news = head;
-    news->bytes = (uint32_t)writer.bytes;
-    memcpy(news->record, record, writer.bytes);
-    return news;
-}
-
-static void follow_free_queue(struct priority_queue *queue) {
-    const struct follow_change *changes = priority_top(queue);
-    for (size_t i = 0; i < queue->count; i++) free(changes[i].news);
-    priority_free(queue);
+    return a->number < b->number;
 }
 
 static void follow_note_prefix(struct index *index, const struct record_belief *belief) {
@@ -75,6 +44,53 @@ static void follow_note_prefix(struct index *index, const struct record_belief *
     const char *slash = subject_read(SUBJECT_NETWORK, text, &network) ? strchr(network.text, '/') : NULL;
     unsigned long bits = slash != NULL ? strtoul(slash + 1, NULL, 10) : STORE_PREFIX_BITS;
     if (bits < STORE_PREFIX_BITS) index->store.position.has_prefix[strchr(network.text, ':') != NULL][bits] = true;
+}
+
+/* Writing rows. */
+
+static bool follow_has_ended(struct index *index) {
+    struct follower *follower = &index->follower;
+    if (follower->knows_ended) return follower->has_ended;
+    sqlite3_stmt *oldest = STORE_BIND(&index->store, STORE_ENDED_OLDEST, INT64_MAX);
+    follower->has_ended = store_step(&index->store, oldest);
+    follower->knows_ended = true;
+    (void)sqlite3_reset(oldest);
+    return follower->has_ended;
+}
+
+static void follow_add_row(struct index *index, const struct catalog_row *row, const struct record_belief *belief) {
+    if (follow_has_ended(index)) ended_supersede(&index->catalog, &row->id, row->number, belief->mode == MODE_POOL);
+    catalog_replace(&index->catalog, NULL, row);
+}
+
+/* False if the question is gone. */
+static bool follow_look(struct index *index, const struct follow_change *change,
+                        struct index_question *ret_question) {
+    return index_look(index, &change->id, ret_question) && ret_question->number == change->number;
+}
+
+static bool follow_refresh(void *context, struct catalog_row *row) {
+    struct index_question question;
+    if (!follow_look(context, &(struct follow_change){row->number, row->id}, &question)) return false;
+    catalog_describe(&question.belief, question.is_own, row);
+    return true;
+}
+
+static void follow_write(struct index *index, const struct follow_change *change) {
+    struct index_question question;
+    struct catalog_row old, row;
+    bool is_known = catalog_get(&index->catalog, change->number, &old);
+    if (!follow_look(index, change, &question)) {
+        if (is_known) catalog_replace(&index->catalog, &old, NULL);
+        return;
+    }
+    row.number = change->number;
+    catalog_describe(&question.belief, question.is_own, &row);
+    follow_note_prefix(index, &question.belief);
+    if (is_known)
+        catalog_replace(&index->catalog, &old, &row);
+    else
+        follow_add_row(index, &row, &question.belief);
 }
 
 /* Hearing of blocks. */
@@ -94,6 +110,7 @@ static void follow_keep_ended(struct index *index, const struct machine_question
                               const struct record_belief *belief) {
     ended_put(&index->catalog, &(struct index_question){(int64_t)question->number, question->verdict_leaf,
                                                         question->asker == index->self, question->ended_us, *belief});
+    index->follower.knows_ended = false;
 }
 
 /* An open round with the id of a sealed one. It gets no row. */
@@ -103,98 +120,55 @@ static bool follow_is_hidden(struct index *index, const struct record_belief *be
            ended_get(&index->store, &belief->question, index->record, &sealed);
 }
 
-/* A round is kept as soon as it is sealed, so that a series has all of its own in one place. */
-void follow_note(struct index *index, const struct record_belief *belief, uint64_t height) {
-    const struct machine *machine = index_machine(index);
-    uint64_t at;
-    if (!follow_hears(index, height)) return;
-    MUST(machine_find_question(machine, &belief->question, &at));
-    struct machine_question question = machine_glance(machine, at);
-    bool is_gone = question.is_forgotten || follow_is_hidden(index, belief);
-    struct follow_news *news = follow_make_news(belief, (struct follow_news){.time_us = machine_time_us(machine),
-                                                                             .is_own = question.asker == index->self,
-                                                                             .is_forgotten = is_gone});
-    priority_push(&index->follower.filling,
-                  &(struct follow_change){(int64_t)question.number, belief->question, height, news,
-                                          mentions_take(&index->mentions, &belief->question)});
-    index->follower.queued++;
-    follow_note_prefix(index, belief);
-    if (question.is_forgotten) follow_note_family(index, belief->family);
-    if ((question.is_forgotten || record_belief_is_round(belief)) && ended_is_final(belief) &&
-        question.verdict_leaf > 0)
-        follow_keep_ended(index, &question, belief);
-    else if (question.is_forgotten && belief->verdict_height > 0)
-        index->store.position.forgotten_height = height;
+/* Most reports on a list's subject leave its verdict alone. New rules may move a question into a topic. */
+static bool follow_spares_row(const struct index *index, int64_t number, const struct record_belief *belief) {
+    return belief->topic.bytes > 0 && belief->mode == MODE_POOL && belief->verdict_height < belief->height &&
+           index->follower.rules == machine_roster(index_machine(index))->rules &&
+           !catalog_minds_fickle(&index->catalog, number);
 }
 
-void follow_mention(struct index *index, int64_t number, struct store_lane_place batch) {
-    priority_push(&index->follower.filling, &(struct follow_change){.number = number, .batch = batch});
-    index->follower.queued++;
+static void follow_note_row(struct index *index, const struct machine_change *change, bool is_gone) {
+    const struct record_belief *belief = change->belief;
+    struct catalog_row row;
+    row.number = (int64_t)change->question.number;
+    if (!is_gone && row.number > catalog_last(&index->catalog)) {
+        catalog_describe(belief, change->question.asker == index->self, &row);
+        follow_add_row(index, &row, belief);
+    } else if (is_gone || !follow_spares_row(index, row.number, belief)) {
+        priority_push(&index->follower.filling, &(struct follow_change){row.number, belief->question});
+        index->follower.queued++;
+    }
+}
+
+/* A round is kept as soon as it is sealed, so that a series has all of its own in one place. */
+void follow_note(struct index *index, const struct machine_change *change, uint64_t height) {
+    const struct machine_question *question = &change->question;
+    const struct record_belief *belief = change->belief;
+    if (!follow_hears(index, height)) return;
+    bool is_gone = question->is_forgotten || follow_is_hidden(index, belief);
+    if (!is_gone && index->follower.has_room)
+        timeline_add(&index->timeline, question->number, belief, machine_time_us(index_machine(index)));
+    mentions_changed(index, &belief->question, (int64_t)question->number);
+    follow_note_row(index, change, is_gone);
+    follow_note_prefix(index, belief);
+    if (question->is_forgotten) follow_note_family(index, belief->family);
+    if ((question->is_forgotten || record_belief_is_round(belief)) && ended_is_final(belief) &&
+        question->verdict_leaf > 0)
+        follow_keep_ended(index, question, belief);
+    else if (question->is_forgotten && belief->verdict_height > 0)
+        index->store.position.forgotten_height = height;
 }
 
 void follow_executed(struct index *index, uint64_t height) {
     struct follower *follower = &index->follower;
+    follower->rules = machine_roster(index_machine(index))->rules;
+    follower->knows_ended = false;
     mentions_end_block(index);
     moves_end_block(&index->moves, &index->store, machine_time_us(index_machine(index)), height);
     if (height > follower->heard) follower->heard = follow_hears(index, height) ? height : STORE_NO_HEIGHT;
 }
 
-/* Writing rows. */
-
-/* `belief` is NULL if it has to be looked up. False if the question is gone. */
-static bool follow_describe(struct index *index, const struct follow_change *change,
-                            const struct record_belief *belief, struct catalog_row *ret_row) {
-    struct index_question question;
-    if (belief != NULL) {
-        catalog_describe(belief, change->news->is_own, ret_row);
-        return true;
-    }
-    if (!index_look(index, &change->id, &question) || question.number != change->number) return false;
-    catalog_describe(&question.belief, question.is_own, ret_row);
-    follow_note_prefix(index, &question.belief);
-    return true;
-}
-
-/* `points` were added to the question's history since its row was last written. */
-static void follow_write(struct index *index, const struct follow_change *change, const struct record_belief *belief,
-                         int64_t points) {
-    struct catalog_row old, row;
-    bool is_known = catalog_get(&index->catalog, change->number, &old);
-    if (!is_known && index->follower.has_ended)
-        ended_supersede(&index->catalog, &change->id, change->number, belief != NULL && belief->mode == MODE_POOL);
-    if (!follow_describe(index, change, belief, &row)) {
-        if (is_known)
-            catalog_replace(&index->catalog, &old, NULL);
-        else
-            (void)store_step(&index->store, STORE_BIND(&index->store, STORE_MENTIONS_DELETE, change->number));
-        return;
-    }
-    points += is_known ? old.changes : 0;
-    row.number = change->number;
-    row.changes = points % TIMELINE_THIN_EVERY;
-    catalog_replace(&index->catalog, is_known ? &old : NULL, &row);
-    if (points >= TIMELINE_THIN_EVERY && belief != NULL && index->follower.has_room)
-        timeline_thin(&index->timeline, (uint64_t)row.number, belief);
-}
-
-/* Every change is a point of history, but only a question's last one in the queue is written to its row. */
-static void follow_apply(struct index *index, const struct follow_change *change) {
-    struct follower *follower = &index->follower;
-    const struct follow_change *next = priority_top(&follower->draining);
-    const struct follow_news *news = change->news;
-    struct record_belief belief;
-    enum record_kind kind;
-    bool has_belief =
-        news != NULL && record_belief_read(slice_of(news->record, news->bytes), &kind, &belief) == STATUS_OK;
-    bool stays = has_belief && !news->is_forgotten;
-    if (stays && follower->has_room) timeline_add(&index->timeline, (uint64_t)change->number, &belief, news->time_us);
-    if (has_belief && !stays && follower->has_room)
-        timeline_forget(&index->timeline, (uint64_t)change->number, &belief);
-    follower->points++;
-    if (next != NULL && next->number == change->number) return;
-    follow_write(index, change, stays ? &belief : NULL, follower->points);
-    follower->points = 0;
-}
+/* The queue. */
 
 static void follow_begin_drain(struct index *index) {
     struct follower *follower = &index->follower;
@@ -206,26 +180,18 @@ static void follow_begin_drain(struct index *index) {
     follower->drained_us = index_now(index).mono_us;
 }
 
-static bool follow_has_ended(struct index_store *store) {
-    sqlite3_stmt *oldest = STORE_BIND(store, STORE_ENDED_OLDEST, INT64_MAX);
-    bool has_one = store_step(store, oldest);
-    (void)sqlite3_reset(oldest);
-    return has_one;
-}
-
 static void follow_drain(struct index *index) {
     struct follower *follower = &index->follower;
     struct priority_queue *queue = &follower->draining;
     size_t portion = num_max_u64(num_min_size(follower->queued, FOLLOW_PORTION_BUSY), FOLLOW_PORTION);
     portion = num_max_u64(portion, follower->filling.count / FOLLOW_QUEUE_SHARE);
     follower->queued = 0;
-    follower->has_ended = follow_has_ended(&index->store);
+    follower->knows_ended = false;
     for (; portion > 0 && queue->count > 0; portion--) {
         struct follow_change change;
         priority_pop(queue, &change);
-        if (change.batch.seq != 0) mentions_put(&index->store, change.number, change.batch);
-        if (change.batch.seq == 0 || change.news != NULL) follow_apply(index, &change);
-        free(change.news);
+        const struct follow_change *next = priority_top(queue);
+        if (next == NULL || next->number != change.number) follow_write(index, &change);
     }
     if (queue->count > 0) return;
     priority_free(queue);
@@ -253,8 +219,8 @@ static void follow_rebuild(struct index *index, const char *objection) {
         index->store.position.unread_leaves = checkpoint.size;
         index->store.position.forgotten_height = checkpoint.height;
     }
-    follow_free_queue(&follower->filling);
-    follow_free_queue(&follower->draining);
+    priority_free(&follower->filling);
+    priority_free(&follower->draining);
     *follower = (struct follower){.heard = checkpoint.height,
                                   .filling = follower->filling,
                                   .draining = follower->draining,
@@ -291,8 +257,7 @@ static void follow_load(struct index *index) {
         if (!follower->is_loading || machine_belief_at(machine, at, &belief) != STATUS_OK) continue;
         struct machine_question question = machine_glance(machine, at);
         if (record_belief_is_round(&belief) && belief.is_closed) follow_keep_ended(index, &question, &belief);
-        priority_push(&follower->draining,
-                      &(struct follow_change){(int64_t)question.number, belief.question, .news = NULL});
+        priority_push(&follower->draining, &(struct follow_change){(int64_t)question.number, belief.question});
     }
 }
 
@@ -329,14 +294,14 @@ static bool follow_read_leaf(struct index *index, uint64_t leaf) {
         (!record_belief_is_round(&known.belief) || known.belief.is_closed))
         return true;
     ended_put(&index->catalog, &ended);
-    follow_write(index, &(struct follow_change){ended.number, ended.belief.question, .news = NULL}, NULL, 0);
+    follow_write(index, &(struct follow_change){ended.number, ended.belief.question});
     return true;
 }
 
 /* From the newest leaf back, so that the last use of an id is found first. */
 static void follow_read_log(struct index *index) {
     uint64_t *unread = &index->store.position.unread_leaves;
-    for (unsigned i = 0; i<FOLLOW_PORTION && * unread> 0; i++)
+    for (unsigned i = 0; *unread > 0 && i < FOLLOW_PORTION; i++)
         if (!follow_read_leaf(index, --*unread)) *unread = 0;
 }
 
@@ -345,7 +310,7 @@ bool follow_read_past(struct index *index) {
     uint64_t *lacked = &index->store.position.lacked_leaves, before = *lacked;
     if (*lacked == 0 || index->store.position.kept_from > 0 || !follow_is_whole(index) || !index_has_room(index))
         return false;
-    for (unsigned i = 0; i<FOLLOW_PORTION && * lacked> 0; i++)
+    for (unsigned i = 0; *lacked > 0 && i < FOLLOW_PORTION; i++)
         if (!follow_read_leaf(index, --*lacked)) break;
     if (*lacked == before) return false;
     index->follower.is_dirty = true;
@@ -450,6 +415,8 @@ bool follow_reach(struct index *index, uint64_t height, enum catalog_key key) {
 void follow_open(struct index *index, const char *objection) {
     const struct priority_queue queue = {.entry_bytes = sizeof(struct follow_change), .is_above = follow_is_earlier};
     uint64_t height = objection == NULL ? index->store.position.height : STORE_NO_HEIGHT;
+    index->catalog.refresh = follow_refresh;
+    index->catalog.context = index;
     index->follower = (struct follower){.heard = height,
                                         .filling = queue,
                                         .draining = queue,
@@ -480,6 +447,6 @@ void follow_close(struct index *index) {
         follow_drain(index);
     }
     if (index->is_started) follow_commit_now(index);
-    follow_free_queue(&follower->filling);
-    follow_free_queue(&follower->draining);
+    priority_free(&follower->filling);
+    priority_free(&follower->draining);
 }

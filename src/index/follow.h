@@ -1,7 +1,7 @@
 /* Follower: the one path by which blocks reach index.db, whether they are new or replayed at a start.
  *
- * A block only queues the questions that it changed. Their rows are written later, in portions, and many changes of one
- * question cost one write. A rebuild queues every question in the same way, and then
+ * What can be appended is written at once: mentions, history, and the rows of new questions. Questions whose rows have to
+ * change are queued and written later, in portions and in the order of the file. A rebuild queues every question in the same way, and then
  * searches the log for those that have left the state. */
 #ifndef INDEX_FOLLOW_H
 #define INDEX_FOLLOW_H
@@ -10,6 +10,7 @@
 #include "index/priority.h"
 
 struct index;
+struct machine_change;
 
 struct follower {
     uint64_t heard; /* the last block whose changes are queued or written; STORE_NO_HEIGHT after a gap */
@@ -18,8 +19,9 @@ struct follower {
     uint64_t draining_height;
     bool is_draining;
     uint64_t drained_us; /* when that last began */
-    int64_t points;      /* of the question that is being drained */
-    bool has_ended;      /* whether index/ended.h has any question, during a portion */
+    uint32_t rules;      /* of the block before */
+    bool knows_ended;    /* until the end of the block or portion */
+    bool has_ended;      /* whether index/ended.h has any question */
     size_t queued;       /* since the last portion */
 
     const char *objection; /* against the file that was found at the start */
@@ -44,8 +46,7 @@ void follow_start(struct index *index);
 void follow_close(struct index *index);
 
 /* The block that is being executed has changed this belief. */
-void follow_note(struct index *index, const struct record_belief *belief, uint64_t height);
-void follow_mention(struct index *index, int64_t number, struct store_lane_place batch);
+void follow_note(struct index *index, const struct machine_change *change, uint64_t height);
 void follow_executed(struct index *index, uint64_t height);
 /* Whether the block at this height is news to the index. */
 bool follow_hears(const struct index *index, uint64_t height);

@@ -221,9 +221,9 @@ uint64_t index_used_bytes(struct index *index) {
 /* Refusals in replayed blocks are in the ledger's notes already. */
 void index_on_event(struct index *index, const struct replica_event *event) {
     if (event->kind == EVENT_BELIEF) {
-        follow_note(index, event->belief, event->height);
-        index_note_verdict(index, event->belief);
-        if (follow_hears(index, event->height)) moves_note(&index->moves, event->belief, event->was);
+        follow_note(index, event->change, event->height);
+        index_note_verdict(index, event->change->belief);
+        if (follow_hears(index, event->height)) moves_note(&index->moves, event->change->belief, event->change->was);
     }
     if (event->kind == EVENT_EXECUTED) follow_executed(index, event->height);
     if (!index->is_started) return;
@@ -257,6 +257,7 @@ bool index_step(struct index *index) {
     }
     if (follow_is_due(index)) follow_step(index);
     bool is_more = pruning_step(index);
+    if (index_has_room(index)) is_more |= timeline_step(&index->timeline) | sidecar_merge(&index->store.file);
     is_more |= follow_read_past(index);
     is_more |= mentions_read_old(index);
     is_more |= recall_step(index);

@@ -9,16 +9,19 @@
 
 /* Items in one portion of old batches, and what opening a batch counts for. */
 enum { MENTIONS_PORTION = 4096, MENTIONS_BATCH_WORK = 32 };
-enum { MENTIONS_PRUNED_MAX = 512 };
 
 const struct question_id *mentions_question_of(const struct item *item) {
     if (item->kind == ITEM_TELL) return &item->tell.question;
     return item->kind == ITEM_RETRACT ? &item->retract.question : NULL;
 }
 
-void mentions_put(struct index_store *store, int64_t number, struct store_lane_place batch) {
-    SIDECAR_INSERT(&store->file, STORE_MENTIONS, {.number = number}, {.number = batch.member},
-                   {.number = (int64_t)batch.seq});
+static struct chunk_key mentions_key(int64_t number, struct store_lane_place batch) {
+    return (struct chunk_key){number, batch.member, (int64_t)num_min_u64(batch.seq, INT64_MAX - 1)};
+}
+
+static void mentions_put(struct index_store *store, int64_t number, struct store_lane_place batch) {
+    if (store_failure(store) == NULL)
+        runs_put(store->file.runs, &(struct chunk_entry){.key = mentions_key(number, batch)});
 }
 
 /* New batches. */
@@ -52,13 +55,13 @@ void mentions_note(struct mentions *mentions, struct store_lane_place batch, con
     }
 }
 
-struct store_lane_place mentions_take(struct mentions *mentions, const struct question_id *id) {
-    struct store_lane_place batch = {0};
+void mentions_changed(struct index *index, const struct question_id *id, int64_t number) {
+    struct mentions *mentions = &index->mentions;
     uint32_t at = *mentions_recent(mentions, id);
-    if (at >= mentions->count || !question_id_equal(&mentions->block[at].id, id)) return batch;
-    batch = mentions->block[at].batch;
-    mentions->block[at].batch.seq = 0;
-    return batch;
+    struct mention *mention = at < mentions->count ? &mentions->block[at] : NULL;
+    if (mention == NULL || mention->batch.seq == 0 || !question_id_equal(&mention->id, id)) return;
+    mentions_put(&index->store, number, mention->batch);
+    mention->batch.seq = 0;
 }
 
 void mentions_free(struct mentions *mentions) {
@@ -73,7 +76,7 @@ void mentions_end_block(struct index *index) {
         const struct mention *mention = &index->mentions.block[i];
         uint64_t at;
         if (mention->batch.seq != 0 && machine_find_question(machine, &mention->id, &at) == STATUS_OK)
-            follow_mention(index, (int64_t)machine_glance(machine, at).number, mention->batch);
+            mentions_put(&index->store, (int64_t)machine_glance(machine, at).number, mention->batch);
     }
     mentions_free(&index->mentions);
 }
@@ -130,44 +133,36 @@ bool mentions_read_old(struct index *index) {
 
 /* Looking up. */
 
-/* Moves on to the first mention at or after this one. */
-static bool mentions_seek(struct index_store *store, int64_t *number, struct store_lane_place *batch) {
-    sqlite3_stmt *result = STORE_BIND(store, STORE_MENTION_NEXT, *number, batch->member, (int64_t)batch->seq);
-    if (!store_step(store, result)) return false;
-    *number = sqlite3_column_int64(result, 0);
-    *batch = (struct store_lane_place){(uint32_t)sqlite3_column_int(result, 1) % MEMBERS_MAX,
-                                       (uint64_t)sqlite3_column_int64(result, 2)};
-    (void)sqlite3_reset(result);
-    return true;
-}
-
 uint64_t mentions_next(struct index *index, int64_t number, struct store_lane_place from) {
     const struct store_lane_place *unread = &index->store.position.unread_batch;
-    struct store_lane_place found = from;
-    int64_t found_number = number;
-    bool is_found =
-        mentions_seek(&index->store, &found_number, &found) && found_number == number && found.member == from.member;
-    uint64_t next = is_found ? found.seq : UINT64_MAX;
+    struct chunk_entry found;
+    bool is_found = follow_is_whole(index) && runs_seek(index->store.file.runs, mentions_key(number, from), &found) &&
+                    found.key.number == number && found.key.part == from.member;
+    uint64_t next = is_found ? num_max_u64((uint64_t)found.key.step, from.seq) : UINT64_MAX;
     if (!follow_is_whole(index) || from.member > unread->member) return from.seq;
     return from.member < unread->member ? next : num_min_u64(next, num_max_u64(from.seq, unread->seq));
 }
 
 /* Pruning. */
 
-bool mentions_prune(struct index *index, int64_t *number) {
-    struct index_store *store = &index->store;
-    uint64_t first[MEMBERS_MAX] = {0};
-    struct store_lane_place batch = {0};
-    for (uint32_t m = 0; m < machine_members(index_machine(index)); m++) {
-        first[m] = replica_next_batch(index_replica(index), m, 0);
-        if (first[m] == 0) first[m] = INT64_MAX;
+struct mentions_sieve {
+    struct catalog *catalog;
+    uint64_t first[MEMBERS_MAX]; /* the oldest batch of each lane */
+};
+
+static bool mentions_keeps(void *context, const struct chunk_key *key) {
+    struct mentions_sieve *sieve = context;
+    struct catalog_row row;
+    return (uint64_t)key->step >= sieve->first[key->part % MEMBERS_MAX] &&
+           catalog_get(sieve->catalog, key->number, &row);
+}
+
+bool mentions_sweep(struct index *index, struct runs_place *place) {
+    struct mentions_sieve sieve = {.catalog = &index->catalog};
+    for (uint32_t m = 0; m < machine_members(index_machine(index)) && index->pruning.base > 0; m++) {
+        sieve.first[m] = replica_next_batch(index_replica(index), m, 0);
+        if (sieve.first[m] == 0) sieve.first[m] = UINT64_MAX;
     }
-    for (unsigned i = 0; i < MENTIONS_PRUNED_MAX; i++) {
-        if (!mentions_seek(store, number, &batch)) return false;
-        uint64_t below = num_min_u64(first[batch.member], batch.seq + MENTIONS_PRUNED_MAX / 8);
-        if (batch.seq < below)
-            (void)store_step(store, STORE_BIND(store, STORE_MENTIONS_PRUNE, *number, batch.member, (int64_t)below));
-        if (below == first[batch.member]) batch = (struct store_lane_place){.member = batch.member + 1};
-    }
-    return true;
+    return store_failure(&index->store) == NULL &&
+           runs_sweep(index->store.file.runs, place, (struct runs_sieve){mentions_keeps, &sieve});
 }

@@ -1,6 +1,6 @@
 /* Mentions: the batches that have evidence for each question, so that a reader can pass over the others.
  *
- * New batches come through the follower. After a rebuild the older ones are read in the background, and until then a
+ * New batches are noted as they are executed. After a rebuild the older ones are read in the background, and until then a
  * reader has to look into them itself. */
 #ifndef INDEX_MENTIONS_H
 #define INDEX_MENTIONS_H
@@ -23,7 +23,7 @@ struct mentions {
     size_t count;
     size_t capacity;
     uint32_t recent[MENTIONS_RECENT]; /* by id: where it was last put, which avoids most repeats within a batch */
-    uint64_t heard_from[MEMBERS_MAX]; /* the first batch of each lane that came through the follower; 0: none yet */
+    uint64_t heard_from[MEMBERS_MAX]; /* the first batch of each lane that was noted so; 0: none yet */
     uint32_t items_read;              /* of the old batch that is being read */
 };
 
@@ -33,12 +33,9 @@ const struct question_id *mentions_question_of(const struct item *item);
 /* The next items of the batch that is being executed. */
 void mentions_note(struct mentions *mentions, struct store_lane_place batch, const struct item *items,
                    uint32_t count);
-/* Takes one of the block's mentions of a question, if one is at hand; otherwise its seq is 0. That spares looking the
- * question up again. */
-struct store_lane_place mentions_take(struct mentions *mentions, const struct question_id *id);
-/* The block is executed: hands its other mentions to the follower. */
+/* The block has changed this question. That spares looking it up again at its end. */
+void mentions_changed(struct index *index, const struct question_id *id, int64_t number);
 void mentions_end_block(struct index *index);
-void mentions_put(struct index_store *store, int64_t number, struct store_lane_place batch);
 /* Reads a portion of the old batches. True while there is more. */
 bool mentions_read_old(struct index *index);
 void mentions_free(struct mentions *mentions);
@@ -47,7 +44,7 @@ void mentions_free(struct mentions *mentions);
  * It covers the blocks up to the follower's position. */
 uint64_t mentions_next(struct index *index, int64_t number, struct store_lane_place from);
 
-/* Drops the mentions of pruned batches for a portion of the questions, from `*number` on. True while there are more. */
-bool mentions_prune(struct index *index, int64_t *number);
+/* Drops a portion of those of pruned batches and of questions without a row. True while there are more. */
+bool mentions_sweep(struct index *index, struct runs_place *place);
 
 #endif

@@ -5,8 +5,9 @@
 #include "index/index.h"
 
 enum { PRUNING_PORTION = 256 };
-/* A pass reads all history, so the next one waits until this share of the kept heights is overdue. */
-enum { PRUNING_SHARE = 16 };
+/* A pass reads all history, so the next one waits until this share of the kept heights is overdue, or of the rows
+ * is gone. */
+enum { PRUNING_SHARE = 16, PRUNING_ROWS_SHARE = 4 };
 
 void pruning_sweep(struct index *index) {
     struct pruning *pruning = &index->pruning;
@@ -14,7 +15,7 @@ void pruning_sweep(struct index *index) {
                                 .base = pruning->base,
                                 .below = pruning->base,
                                 .stage = PRUNING_MENTIONS,
-                                .number = INT64_MIN};
+                                .rows = index->store.position.unswept_rows};
 }
 
 void pruning_forget(struct index *index, uint64_t base, uint64_t time_us) {
@@ -42,11 +43,12 @@ static bool pruning_drop_moves(struct index *index) {
     return true;
 }
 
-static bool pruning_keeps_point(void *context, uint64_t number, uint64_t height) {
+static bool pruning_keeps_point(void *context, const struct chunk_key *key) {
     struct index *index = context;
+    uint64_t height = (uint64_t)key->step;
     struct catalog_row row;
     if (height < index->store.position.kept_from) return false;
-    return height > index->store.position.height || catalog_get(&index->catalog, (int64_t)number, &row) ||
+    return height > index->store.position.height || catalog_get(&index->catalog, key->number, &row) ||
            store_failure(&index->store) != NULL;
 }
 
@@ -58,9 +60,18 @@ static bool pruning_drop_revoked(struct index *index) {
     return sidecar_commit(collection) && is_more;
 }
 
-static bool pruning_is_overdue(const struct index *index) {
+static bool pruning_has_lost_many_rows(struct index *index) {
+    uint64_t counts[CATALOG_CLASSES], rows = 0, gone = index->store.position.unswept_rows;
+    if (gone < PRUNING_PORTION) return false;
+    catalog_count(&index->catalog, 0, counts);
+    for (size_t i = 0; i < CATALOG_CLASSES; i++) rows += counts[i];
+    return gone > rows / PRUNING_ROWS_SHARE;
+}
+
+static bool pruning_is_overdue(struct index *index) {
     uint64_t base = index->pruning.base, height = machine_height(index_machine(index));
-    return base > index->store.position.swept_below + (height - num_min_u64(base, height)) / PRUNING_SHARE;
+    return base > index->store.position.swept_below + (height - num_min_u64(base, height)) / PRUNING_SHARE ||
+           pruning_has_lost_many_rows(index);
 }
 
 bool pruning_step(struct index *index) {
@@ -71,14 +82,17 @@ bool pruning_step(struct index *index) {
     if (pruning->stage == PRUNING_IDLE && pruning_is_overdue(index)) pruning_sweep(index);
     switch (pruning->stage) {
     case PRUNING_IDLE: return false;
-    case PRUNING_MENTIONS: is_more = pruning->base > 0 && mentions_prune(index, &pruning->number); break;
+    case PRUNING_MENTIONS: is_more = mentions_sweep(index, &pruning->place); break;
     case PRUNING_TIMELINE:
-        is_more = timeline_sweep(&index->timeline, &pruning->point, pruning_keeps_point, index);
+        is_more = timeline_sweep(&index->timeline, &pruning->place, (struct runs_sieve){pruning_keeps_point, index});
         break;
     case PRUNING_COLLECTION: is_more = pruning_drop_revoked(index); break;
     }
     if (is_more) return true;
     pruning->stage = pruning->stage == PRUNING_COLLECTION ? PRUNING_IDLE : pruning->stage + 1;
-    if (pruning->stage == PRUNING_IDLE) index->store.position.swept_below = pruning->below;
+    pruning->place = (struct runs_place){0};
+    if (pruning->stage != PRUNING_IDLE) return true;
+    index->store.position.swept_below = pruning->below;
+    index->store.position.unswept_rows -= num_min_u64(pruning->rows, index->store.position.unswept_rows);
     return true;
 }

@@ -1,4 +1,5 @@
-/* Pruning: drops from the side files what lies before the ledger's first height, a portion at a time. */
+/* Pruning: drops from the side files what lies before the ledger's first height, and the mentions and history of
+ * questions that are gone, a portion at a time. */
 #ifndef INDEX_PRUNING_H
 #define INDEX_PRUNING_H
 
@@ -14,15 +15,15 @@ struct pruning {
     uint64_t base;  /* the first height with its batches */
     uint64_t below; /* the same when this pass began */
     enum pruning_stage { PRUNING_IDLE, PRUNING_MENTIONS, PRUNING_TIMELINE, PRUNING_COLLECTION } stage;
-    int64_t number; /* of the question whose mentions come next */
-    struct timeline_place point;
+    uint64_t rows; /* the position's unswept_rows when this pass began */
+    struct runs_place place;
     uint64_t added_us; /* of the last TAXII object looked at */
 };
 
 /* The ledger has no batches below `base`. Unless `time_us` is 0, the log is gone too, and with it go ended questions and
  * points of history below that height, and indicators that were revoked before that time. */
 void pruning_forget(struct index *index, uint64_t base, uint64_t time_us);
-/* Begins a pass, which also drops the history of questions that left the state unnoticed. */
+/* Begins a pass. */
 void pruning_sweep(struct index *index);
 /* True while there is more. */
 bool pruning_step(struct index *index);

@@ -36,7 +36,7 @@ struct search {
     bool has_begun;
     struct catalog_rank at;        /* the page is beyond it */
     uint64_t offset;               /* and beyond this many further matches */
-    int64_t unread;                /* with a text: the number of the next row */
+    int64_t unread;                /* with a text: the rows beyond this number */
     struct priority_queue matches; /* with a text: the last one on top */
     uint64_t counts[CATALOG_CLASSES];
     uint32_t found;
@@ -74,12 +74,11 @@ static bool search_id_begins(struct slice id, const char *text) {
 }
 
 /* The subject is the last line of a row's words. */
-static bool search_has_text(const struct search *search, sqlite3_stmt *result) {
-    struct slice words = store_column_bytes(result, CATALOG_COLUMN_WORDS);
+static bool search_has_text(const struct search *search, const struct catalog_row *row) {
+    struct slice words = slice_of(row->words, row->words_bytes);
     if (words.bytes == 0) return false;
     if (memmem(words.data, words.bytes, search->text, strlen(search->text)) != NULL) return true;
-    if (search->may_be_id && search_id_begins(store_column_bytes(result, CATALOG_COLUMN_ID), search->text))
-        return true;
+    if (search->may_be_id && search_id_begins(slice_of(row->id.bytes, QUESTION_ID_BYTES), search->text)) return true;
     const uint8_t *newline = memrchr(words.data, '\n', words.bytes);
     size_t skipped = newline != NULL ? (size_t)(newline - words.data) + 1 : 0;
     return slice_equal(slice_of(words.data + skipped, words.bytes - skipped), slice_of_text(search->subject));
@@ -87,12 +86,11 @@ static bool search_has_text(const struct search *search, sqlite3_stmt *result) {
 
 /* Without a text. True at the end of the page. */
 static bool search_walk(struct search *search) {
-    struct catalog *catalog = search->catalog;
-    sqlite3_stmt *ranks = catalog_walk(catalog, &search->walk, &search->at);
     bool is_done = false;
     for (unsigned i = 0; i < SEARCH_PORTION && !is_done; i++) {
         int64_t outcome;
-        if (!catalog_next(catalog, ranks, &search->at, &outcome)) return true;
+        is_done = !catalog_next(search->catalog, &search->walk, &search->at, &outcome);
+        if (is_done) break;
         is_done = search->walk.key == CATALOG_BY_OUTCOME && outcome != search->outcome;
         if (search->outcome != 0 && outcome != search->outcome) continue;
         if (search->offset > 0)
@@ -101,7 +99,7 @@ static bool search_walk(struct search *search) {
             search->numbers[search->found++] = search->at.number;
         is_done = search->found > search->limit;
     }
-    (void)sqlite3_reset(ranks);
+    catalog_end_walk(&search->walk);
     return is_done;
 }
 
@@ -163,19 +161,15 @@ static void search_keep_match(struct search *search, const struct catalog_row *r
 
 /* True after the last row. */
 static bool search_scan(struct search *search) {
-    struct index_store *store = search->catalog->store;
-    sqlite3_stmt *result = STORE_BIND(store, STORE_ROWS_FROM, search->unread);
     struct catalog_row row;
     for (unsigned i = 0; i < SEARCH_PORTION; i++) {
-        if (!store_step(store, result)) return true;
-        if (!search_has_text(search, result)) continue;
-        catalog_take_row(result, &row);
+        if (!catalog_next_row(search->catalog, search->unread, &row)) return true;
+        search->unread = row.number;
+        if (!search_has_text(search, &row)) continue;
         if (search->outcome != 0 && row.outcome != search->outcome) continue;
         search->counts[row.class]++;
         if (search->walk.classes >> row.class & 1) search_keep_match(search, &row);
     }
-    search->unread = sqlite3_column_int64(result, 0) + 1;
-    (void)sqlite3_reset(result);
     return false;
 }
 
@@ -269,8 +263,8 @@ struct search *search_begin(struct catalog *catalog, const struct search_query *
     search->may_be_id = search->text[strspn(search->text, "0123456789abcdef")] == '\0';
     search->outcome = query->outcome != NULL ? catalog_hash(slice_of_text(query->outcome)) : 0;
     search->counted = search_classes(query, false);
-    search->walk =
-        (struct catalog_walk){search_keys[query->order], query->order == SEARCH_OLDEST, search_classes(query, true)};
+    search->walk = (struct catalog_walk){search_keys[query->order], query->order == SEARCH_OLDEST,
+                                         search_classes(query, true), NULL};
     if (search->outcome != 0 && search->walk.key == CATALOG_BY_NUMBER) search->walk.key = CATALOG_BY_OUTCOME;
     search->matches =
         (struct priority_queue){.entry_bytes = sizeof(struct search_match), .is_above = search_comes_later};
@@ -278,7 +272,7 @@ struct search *search_begin(struct catalog *catalog, const struct search_query *
 }
 
 enum catalog_key search_needs(const struct search *search) {
-    return search->text[0] != '\0' ? CATALOG_BY_NUMBER : search->walk.key;
+    return search->text[0] == '\0' || catalog_is_fickle(search->walk.key) ? search->walk.key : CATALOG_BY_NUMBER;
 }
 
 const struct search_page *search_step(struct search *search) {

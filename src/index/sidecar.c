@@ -3,7 +3,6 @@
 
 #include <fcntl.h>
 #include <stddef.h>
-#include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -28,29 +27,17 @@ bool sidecar_check(struct sidecar *sidecar, int result) {
     return sidecar->error == SQLITE_OK;
 }
 
-/* Writes the gathered rows that a statement could see; with NULL, all. */
-static void sidecar_flush(struct sidecar *sidecar, const char *sql) {
-    for (int i = 0; i < SIDECAR_TABLES_MAX && sidecar->error == SQLITE_OK; i++) {
-        if (inserts_count(sidecar->inserts[i]) == 0) continue;
-        if (sql == NULL || strstr(sql, sidecar->layout->tables[i].name) != NULL)
-            (void)sidecar_check(sidecar, inserts_flush(sidecar->inserts[i]));
-    }
-}
-
-void sidecar_insert(struct sidecar *sidecar, int table, const struct inserts_value *values, size_t count) {
-    if (sidecar->error == SQLITE_OK)
-        (void)sidecar_check(sidecar, inserts_add(sidecar->inserts[table], values, count));
-}
-
 int64_t sidecar_changes(const struct sidecar *sidecar) {
-    int64_t changes = sidecar->db != NULL ? sqlite3_total_changes64(sidecar->db) : 0;
-    for (int i = 0; i < SIDECAR_TABLES_MAX; i++) changes += (int64_t)inserts_count(sidecar->inserts[i]);
-    return changes;
+    return sidecar->db != NULL ? sqlite3_total_changes64(sidecar->db) : 0;
 }
 
 bool sidecar_run(struct sidecar *sidecar, const char *sql) {
-    sidecar_flush(sidecar, NULL);
     return sidecar->error == SQLITE_OK && sidecar_check(sidecar, sqlite3_exec(sidecar->db, sql, NULL, NULL, NULL));
+}
+
+static bool sidecar_open_runs(struct sidecar *sidecar) {
+    if (sidecar->layout->has_runs) sidecar->runs = runs_open(sidecar->db, &sidecar->error, sidecar->layout->crowd);
+    return sidecar->error == SQLITE_OK;
 }
 
 /* The file is created here because SQLite would make it readable for everybody. */
@@ -71,9 +58,7 @@ static bool sidecar_open(struct sidecar *sidecar) {
     for (int i = 0; is_open && i < SIDECAR_STATEMENTS_MAX && layout->statements[i] != NULL; i++)
         is_open = sidecar_check(
             sidecar, sqlite3_prepare_v2(sidecar->db, layout->statements[i], -1, &sidecar->statements[i], NULL));
-    for (int i = 0; is_open && i < SIDECAR_TABLES_MAX && layout->tables[i].name != NULL; i++)
-        is_open = sidecar_check(sidecar, inserts_open(sidecar->db, &layout->tables[i], &sidecar->inserts[i]));
-    return is_open;
+    return is_open && sidecar_open_runs(sidecar);
 }
 
 bool sidecar_exists(const struct sidecar *sidecar) {
@@ -87,12 +72,25 @@ bool sidecar_begin(struct sidecar *sidecar) {
 
 bool sidecar_commit(struct sidecar *sidecar) {
     if (sidecar->db == NULL || sqlite3_get_autocommit(sidecar->db)) return sidecar->error == SQLITE_OK;
+    if (sidecar->runs != NULL) runs_flush(sidecar->runs);
     return sidecar_run(sidecar, "COMMIT");
+}
+
+bool sidecar_roll_back(struct sidecar *sidecar) {
+    runs_close(sidecar->runs);
+    sidecar->runs = NULL;
+    return sidecar_run(sidecar, "ROLLBACK; BEGIN") && sidecar_open_runs(sidecar);
+}
+
+bool sidecar_merge(struct sidecar *sidecar) {
+    if (sidecar->runs == NULL || !runs_is_merge_due(sidecar->runs) || !sidecar_begin(sidecar)) return false;
+    runs_merge(sidecar->runs);
+    return runs_is_merge_due(sidecar->runs);
 }
 
 void sidecar_close(struct sidecar *sidecar) {
     for (int i = 0; i < SIDECAR_STATEMENTS_MAX; i++) (void)sqlite3_finalize(sidecar->statements[i]);
-    for (int i = 0; i < SIDECAR_TABLES_MAX; i++) inserts_close(sidecar->inserts[i]);
+    runs_close(sidecar->runs);
     (void)sqlite3_close(sidecar->db);
     *sidecar = (struct sidecar){.layout = sidecar->layout, .path = sidecar->path};
 }
@@ -122,7 +120,6 @@ void sidecar_remove(struct sidecar *sidecar) {
 }
 
 bool sidecar_step(struct sidecar *sidecar, sqlite3_stmt *statement) {
-    if (sidecar->error == SQLITE_OK) sidecar_flush(sidecar, sqlite3_sql(statement));
     int result = sidecar->error == SQLITE_OK ? sqlite3_step(statement) : SQLITE_DONE;
     if (sidecar_check(sidecar, result) && result == SQLITE_ROW) return true;
     (void)sqlite3_reset(statement);

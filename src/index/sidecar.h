@@ -7,16 +7,17 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "index/inserts.h"
 #include "index/page_sums.h"
+#include "index/runs.h"
 
-enum { SIDECAR_STATEMENTS_MAX = 40, SIDECAR_TABLES_MAX = 3 };
+enum { SIDECAR_STATEMENTS_MAX = 40 };
 
 struct sidecar_layout {
     const char *file;
     bool has_page_sums;
-    const char *setup;                               /* run at every opening */
-    struct inserts_table tables[SIDECAR_TABLES_MAX]; /* those that SIDECAR_INSERT writes */
+    bool has_runs;
+    size_t crowd;      /* as in runs_open */
+    const char *setup; /* run at every opening */
     const char *statements[SIDECAR_STATEMENTS_MAX];
 };
 
@@ -25,7 +26,7 @@ struct sidecar {
     char *path;  /* NULL: in memory */
     sqlite3 *db; /* NULL until it is first used */
     sqlite3_stmt *statements[SIDECAR_STATEMENTS_MAX];
-    struct inserts *inserts[SIDECAR_TABLES_MAX]; /* owned */
+    struct runs *runs; /* owned; NULL unless the file was opened and its layout has them */
     /* SQLite's code for the first failure; from then on nothing runs until sidecar_close. */
     int error;
     struct page_sums sums;
@@ -41,6 +42,8 @@ bool sidecar_exists(const struct sidecar *sidecar);
 bool sidecar_begin(struct sidecar *sidecar);
 /* False after a failure. */
 bool sidecar_commit(struct sidecar *sidecar);
+/* Drops what is not committed, and begins the next transaction. False after a failure. */
+bool sidecar_roll_back(struct sidecar *sidecar);
 /* Drops what is not committed and forgets the failure. The next sidecar_begin starts afresh. */
 void sidecar_close(struct sidecar *sidecar);
 /* Frees the pages that can be read again. */
@@ -56,13 +59,9 @@ bool sidecar_run(struct sidecar *sidecar, const char *sql);
 bool sidecar_check(struct sidecar *sidecar, int result);
 /* True when there is a row; otherwise the statement is reset. */
 bool sidecar_step(struct sidecar *sidecar, sqlite3_stmt *statement);
-/* Adds a row to one of the layout's tables, between sidecar_begin and the commit. Rows are gathered, and written before
- * any statement that names their table. */
-void sidecar_insert(struct sidecar *sidecar, int table, const struct inserts_value *values, size_t count);
-#define SIDECAR_INSERT(sidecar, table, ...)                                                                          \
-    sidecar_insert(sidecar, table, (const struct inserts_value[]){__VA_ARGS__},                                      \
-                   sizeof(struct inserts_value[]){__VA_ARGS__} / sizeof(struct inserts_value))
-/* Rows written or gathered since the file was opened. */
+/* Does a portion of merging its runs. True while there is more. */
+bool sidecar_merge(struct sidecar *sidecar);
+/* Rows written since the file was opened. */
 int64_t sidecar_changes(const struct sidecar *sidecar);
 
 #endif

@@ -4,7 +4,7 @@
 #include "base/check.h"
 
 /* Raise it with any change of the tables, the position or the meaning of a column; older files are then rebuilt. */
-enum { STORE_VERSION = 6 };
+enum { STORE_VERSION = 7 };
 enum { STORE_POSITION_BYTES = 1024 };
 /* The time of booting follows from two clocks, and moves when one of them is set. */
 #define STORE_BOOT_SLACK_US UINT64_C(2000000)
@@ -23,34 +23,34 @@ enum { STORE_POSITION_BYTES = 1024 };
 static const struct sidecar_layout store_layout = {
     .file = STORE_FILE,
     .has_page_sums = true,
-    .setup =
-        "PRAGMA synchronous = OFF; PRAGMA cache_size = -8192; PRAGMA journal_size_limit = 16777216;"
-        "CREATE TABLE IF NOT EXISTS position (only INTEGER PRIMARY KEY, bytes);"
-        "CREATE TABLE IF NOT EXISTS question (number INTEGER PRIMARY KEY, class, outcome, height, verdict_height,"
-        " sureness, margin, changes, id, words, names);"
-        "CREATE TABLE IF NOT EXISTS name (hash, number, PRIMARY KEY (hash, number)) WITHOUT ROWID;"
-        "CREATE TABLE IF NOT EXISTS mention (number, member, seq, PRIMARY KEY (number, member, seq)) WITHOUT ROWID;"
-        "CREATE TABLE IF NOT EXISTS family (leaf INTEGER PRIMARY KEY, height, name UNIQUE);"
-        "CREATE TABLE IF NOT EXISTS rank (facet, key, number, outcome, PRIMARY KEY (facet, key, number))"
-        " WITHOUT ROWID;"
-        "CREATE TABLE IF NOT EXISTS tally (outcome, class, count, PRIMARY KEY (outcome, class)) WITHOUT ROWID;"
-        "CREATE TABLE IF NOT EXISTS ended (number INTEGER PRIMARY KEY, leaf, is_own, ended_us, height,"
-        " id UNIQUE, record, series, round_us);"
-        "CREATE TABLE IF NOT EXISTS move (topic, kind, time_us, height, earlier, count, names,"
-        " UNIQUE (topic, kind, time_us, height));"
-        "CREATE INDEX IF NOT EXISTS ended_round ON ended (series, round_us) WHERE series IS NOT NULL;"
-        "CREATE INDEX IF NOT EXISTS ended_height ON ended (height)",
-    .tables = {[STORE_ROWS] = {"question", "REPLACE", 11},
-               [STORE_RANKS] = {"rank", "FAIL", 4},
-               [STORE_MENTIONS] = {"mention", "IGNORE", 3}},
+    .has_runs = true,
+    .setup = "PRAGMA synchronous = OFF; PRAGMA cache_size = -8192; PRAGMA journal_size_limit = 16777216;"
+             "CREATE TABLE IF NOT EXISTS position (only INTEGER PRIMARY KEY, bytes);"
+             "CREATE TABLE IF NOT EXISTS shelf (shelf INTEGER PRIMARY KEY, bytes);"
+             "CREATE TABLE IF NOT EXISTS shelved (class, shelf, PRIMARY KEY (class, shelf)) WITHOUT ROWID;"
+             "CREATE TABLE IF NOT EXISTS name (hash, number, PRIMARY KEY (hash, number)) WITHOUT ROWID;"
+             "CREATE TABLE IF NOT EXISTS family (leaf INTEGER PRIMARY KEY, height, name UNIQUE);"
+             "CREATE TABLE IF NOT EXISTS rank (facet, key, number, outcome, PRIMARY KEY (facet, key, number))"
+             " WITHOUT ROWID;"
+             "CREATE TABLE IF NOT EXISTS tally (outcome, class, count, PRIMARY KEY (outcome, class)) WITHOUT ROWID;"
+             "CREATE TABLE IF NOT EXISTS ended (number INTEGER PRIMARY KEY, leaf, is_own, ended_us, height,"
+             " id UNIQUE, record, series, round_us);"
+             "CREATE TABLE IF NOT EXISTS move (topic, kind, time_us, height, earlier, count, names,"
+             " UNIQUE (topic, kind, time_us, height));"
+             "CREATE INDEX IF NOT EXISTS ended_round ON ended (series, round_us) WHERE series IS NOT NULL;"
+             "CREATE INDEX IF NOT EXISTS ended_height ON ended (height)",
     .statements =
         {
             [STORE_POSITION_GET] = "SELECT bytes FROM position",
             [STORE_POSITION_PUT] = "REPLACE INTO position VALUES (1, ?)",
-            [STORE_ROW_GET] = "SELECT * FROM question WHERE number = ?",
-            [STORE_ROW_LAST] = "SELECT number FROM question ORDER BY number DESC LIMIT 1",
-            [STORE_ROW_DELETE] = "DELETE FROM question WHERE number = ?",
-            [STORE_ROWS_FROM] = "SELECT * FROM question WHERE number >= ?",
+            [STORE_SHELF_GET] = "SELECT bytes FROM shelf WHERE shelf = ?",
+            [STORE_SHELF_PUT] = "REPLACE INTO shelf VALUES (?, ?)",
+            [STORE_SHELF_DELETE] = "DELETE FROM shelf WHERE shelf = ?",
+            [STORE_SHELVED_PUT] = "INSERT INTO shelved VALUES (?, ?)",
+            [STORE_SHELVED_DELETE] = "DELETE FROM shelved WHERE class = ? AND shelf = ?",
+            [STORE_SHELVED_UP] = "SELECT shelf FROM shelved WHERE class = ? AND shelf > ? ORDER BY shelf",
+            [STORE_SHELVED_DOWN] = "SELECT shelf FROM shelved WHERE class = ? AND shelf < ? ORDER BY shelf DESC",
+            [STORE_RANK_PUT] = "INSERT INTO rank VALUES (?3, ?1, ?2, ?4)",
             [STORE_RANK_DELETE] = "DELETE FROM rank WHERE facet = ?3 AND key = ?1 AND number = ?2",
             [STORE_RANKS_UP] = STORE_ARMS(">") " ORDER BY 1, 2",
             [STORE_RANKS_DOWN] = STORE_ARMS("<") " ORDER BY 1 DESC, 2 DESC",
@@ -69,10 +69,6 @@ static const struct sidecar_layout store_layout = {
             [STORE_NAME_PUT] = "INSERT OR IGNORE INTO name VALUES (?, ?)",
             [STORE_NAME_DELETE] = "DELETE FROM name WHERE hash = ? AND number = ?",
             [STORE_NAME_NEXT] = "SELECT number FROM name WHERE hash = ? AND number >= ? ORDER BY number LIMIT 1",
-            [STORE_MENTION_NEXT] =
-                "SELECT * FROM mention WHERE (number, member, seq) >= (?, ?, ?) ORDER BY 1, 2, 3 LIMIT 1",
-            [STORE_MENTIONS_DELETE] = "DELETE FROM mention WHERE number = ?",
-            [STORE_MENTIONS_PRUNE] = "DELETE FROM mention WHERE number = ? AND member = ? AND seq < ?",
             [STORE_FAMILY_GET] = "SELECT leaf FROM family WHERE name = ?",
             [STORE_FAMILY_PUT] = "REPLACE INTO family VALUES (?, ?, ?)",
             [STORE_FAMILY_DROP] = "DELETE FROM family WHERE leaf = (SELECT min(leaf) FROM family) AND height < ?",
@@ -126,7 +122,8 @@ const char *store_failure(const struct index_store *store) {
         &(position)->height, &(position)->booted_us, &(position)->unread_leaves, &(position)->lacked_leaves,         \
             &(position)->unread_time_us, &(position)->unread_batch.seq, &(position)->kept_from,                      \
             &(position)->swept_below, &(position)->forgotten_height, &(position)->published.added_us,                \
-            &(position)->published.height, &(position)->published.renewed_us, &(position)->moves_since_us            \
+            &(position)->published.height, &(position)->published.renewed_us, &(position)->moves_since_us,           \
+            &(position)->unswept_rows                                                                                \
     }
 
 static void store_put_position(struct index_store *store) {
@@ -247,8 +244,7 @@ void store_set_room(struct index_store *store, bool has_room) {
 /* The rows must be on the disk before the position that says so. */
 void store_close(struct index_store *store) {
     struct sidecar *file = &store->file;
-    if (file->db != NULL && sidecar_run(file, "ROLLBACK; BEGIN") &&
-        store_get_position(store, &store->position) == STATUS_OK) {
+    if (file->db != NULL && sidecar_roll_back(file) && store_get_position(store, &store->position) == STATUS_OK) {
         store->position.booted_us ^= 2; /* SQLite syncs only what has changed */
         store_sync(store);
         store->position.booted_us = 0;

@@ -15,10 +15,14 @@
 enum store_statement {
     STORE_POSITION_GET,
     STORE_POSITION_PUT,
-    STORE_ROW_GET,
-    STORE_ROW_LAST,
-    STORE_ROW_DELETE,
-    STORE_ROWS_FROM,
+    STORE_SHELF_GET,
+    STORE_SHELF_PUT,
+    STORE_SHELF_DELETE,
+    STORE_SHELVED_PUT,
+    STORE_SHELVED_DELETE,
+    STORE_SHELVED_UP,
+    STORE_SHELVED_DOWN,
+    STORE_RANK_PUT,
     STORE_RANK_DELETE,
     STORE_RANKS_UP,
     STORE_RANKS_DOWN,
@@ -35,9 +39,6 @@ enum store_statement {
     STORE_NAME_PUT,
     STORE_NAME_DELETE,
     STORE_NAME_NEXT,
-    STORE_MENTION_NEXT,
-    STORE_MENTIONS_DELETE,
-    STORE_MENTIONS_PRUNE,
     STORE_FAMILY_GET,
     STORE_FAMILY_PUT,
     STORE_FAMILY_DROP,
@@ -46,9 +47,6 @@ enum store_statement {
     STORE_MOVE_FROM,
     STORE_MOVE_DROP,
 };
-
-/* For SIDECAR_INSERT. */
-enum store_table { STORE_ROWS, STORE_RANKS, STORE_MENTIONS };
 
 enum { STORE_KEYS_MAX = 8, STORE_PREFIX_BITS = 128 };
 
@@ -76,6 +74,7 @@ struct store_position {
     struct store_lane_place unread_batch; /* from here on, old batches are still to be searched for evidence */
     uint64_t kept_from;                   /* the height below which retention has dropped things */
     uint64_t swept_below;                 /* the ledger's first height at the last finished pass of index/pruning.h */
+    uint64_t unswept_rows;                /* deleted since that pass began */
     uint64_t forgotten_height;            /* when a question with a verdict was last dropped, at the latest */
     uint64_t moves_since_us;              /* no move is missing from this block time on */
     struct store_published published;

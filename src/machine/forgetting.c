@@ -174,7 +174,7 @@ static void forgetting_forget(struct machine *machine, const struct question_id 
     struct question_entry *entry = &registry->entries[index];
     entry->is_forgotten = true;
     entry_belief(entry, &belief);
-    if (ports->changed != NULL) ports->changed(ports->context, &belief, LIST_ABSENT);
+    machine_tell_change(machine, index, &belief, ports);
     if (entry->family != ENTRY_NO_FAMILY) forgetting_dissolve(machine, entry->family);
     forgetting_release(machine, index);
     registry_remove(registry, index);

@@ -349,6 +349,15 @@ uint64_t machine_append_verdict(struct machine *machine, const struct record_bel
     return append_leaf(machine, ports, writer_slice(&writer));
 }
 
+void machine_tell_change(struct machine *machine, uint32_t index, const struct record_belief *belief,
+                         const struct machine_ports *ports) {
+    struct writer writer = writer_of(machine->scratch, SCRATCH_BYTES);
+    if (ports->changed == NULL) return;
+    record_belief_put(&writer, RECORD_QUESTION, belief);
+    ports->changed(ports->context, &(struct machine_change){belief, writer_slice(&writer),
+                                                            machine_glance(machine, index), LIST_ABSENT});
+}
+
 static void append_verdict(struct machine *machine, struct question_entry *entry, const struct record_belief *belief,
                            const struct machine_ports *ports) {
     entry->verdict = machine_append_verdict(machine, belief, ports);
@@ -380,7 +389,7 @@ static void settle_questions(struct machine *machine, const struct machine_ports
         forgetting_review(machine, index);
         if (was_open && machine_has_new_verdict(machine, &belief)) append_verdict(machine, entry, &belief, ports);
         bool has_changed = belief.height == machine->setting.height;
-        if (has_changed && ports->changed != NULL) ports->changed(ports->context, &belief, LIST_ABSENT);
+        if (has_changed) machine_tell_change(machine, index, &belief, ports);
     }
 }
 

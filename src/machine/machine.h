@@ -70,6 +70,8 @@ typedef bool machine_page(void *context, uint64_t height, const struct hash *lea
 /* The next chunk of a snapshot is this page. */
 typedef void machine_shared(void *context, const struct hash *leaf);
 
+struct machine_change;
+
 /* Where the bytes of a batch come from and where the results go. The functions are called in the order of execution.
  */
 struct machine_ports {
@@ -84,9 +86,8 @@ struct machine_ports {
     enum status (*read_leaf)(void *context, uint64_t index, struct slice *ret_bytes);
     /* Reports a refused item and the reason, for the lane's owner. May be NULL. */
     void (*refused)(void *context, uint32_t member, uint64_t seq, uint32_t item, enum status why);
-    /* A question's belief after the block, for those that the block touched; new ones in the order of creation. `was` is its
-     * place before the block. May be NULL. */
-    void (*changed)(void *context, const struct record_belief *belief, enum list_place was);
+    /* For each question that the block changed; new ones in the order of creation. May be NULL. */
+    void (*changed)(void *context, const struct machine_change *change);
     /* These items of the batch were executed, whether they were refused or not; an empty batch has one empty run.
      * Unlike the other ports, it must leave the batch's bytes valid. May be NULL. */
     void (*executed)(void *context, const struct machine_batch *batch, const struct hashed_run *run);
@@ -217,6 +218,13 @@ struct machine_question {
     uint32_t margin_wanted;
     uint64_t verdict_leaf; /* its newest verdict in the log; 0: none */
     uint64_t ended_us;     /* block time; 0 while it takes evidence */
+};
+/* What a block made of a question. */
+struct machine_change {
+    const struct record_belief *belief;
+    struct slice record;              /* the same, encoded as RECORD_QUESTION */
+    struct machine_question question; /* as machine_glance gives it */
+    enum list_place was;              /* before the block */
 };
 /* `index` must be valid (checked). */
 struct machine_question machine_question(const struct machine *machine, uint64_t index);

@@ -145,6 +145,9 @@ void machine_append_genesis(struct machine *machine);
 /* machine.c: returns the index of the leaf. */
 uint64_t machine_append_verdict(struct machine *machine, const struct record_belief *belief,
                                 const struct machine_ports *ports);
+/* Calls the port `changed` for an asked question. */
+void machine_tell_change(struct machine *machine, uint32_t index, const struct record_belief *belief,
+                         const struct machine_ports *ports);
 /* The last step of a block. Appends the state record and computes the checkpoint. */
 void machine_finish_block(struct machine *machine);
 

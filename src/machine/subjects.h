@@ -108,7 +108,9 @@ enum status subjects_load_row(struct machine *machine, struct reader *reader) MU
 /* topic_reads.c: between rows and the indexes that callers get. */
 uint64_t subjects_index(const struct row *row);
 void subjects_belief_at(const struct machine *machine, uint64_t index, struct record_belief *ret_belief);
-/* Without its evidence, which a round doesn't have at all. */
+/* Without its evidence, which a round doesn't have at all. `belief` may be NULL in a list. */
+struct machine_question subjects_question_of(const struct row *row, const struct record_belief *belief,
+                                             const struct row_extra *extra);
 struct machine_question subjects_question_at(const struct machine *machine, uint64_t index);
 const struct question *subjects_evidence_at(const struct machine *machine, uint64_t index);
 

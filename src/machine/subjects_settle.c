@@ -111,11 +111,15 @@ static uint64_t subjects_due_us(const struct row *row, const struct record_belie
     return extra->until_us > 0 ? num_min_u64(expiry_us, extra->until_us) : expiry_us;
 }
 
-static void subjects_update_leaf(struct machine *machine, struct row *row, const struct record_belief *belief,
-                                 const struct row_extra *extra) {
+/* In the scratch. */
+static struct slice subjects_record(struct machine *machine, const struct record_belief *belief) {
     struct writer writer = writer_of(machine->scratch, SCRATCH_BYTES);
     record_belief_put(&writer, RECORD_QUESTION, belief);
-    trie_run_add(machine->subjects.unhashed, &row->leaf, writer_slice(&writer), subjects_due_us(row, belief, extra));
+    return writer_slice(&writer);
+}
+
+static void subjects_update_leaf(struct machine *machine, struct row *row, struct slice record, uint64_t due_us) {
+    trie_run_add(machine->subjects.unhashed, &row->leaf, record, due_us);
     trie_replace(&machine->subjects.trie, &row->leaf);
 }
 
@@ -158,7 +162,7 @@ void subjects_admit(struct machine *machine, struct row *row, const struct recor
                     const struct row_extra *extra) {
     struct topic_slot *topic = &machine->topics.slots[row->topic];
     struct list_entry entry;
-    subjects_update_leaf(machine, row, belief, extra);
+    subjects_update_leaf(machine, row, subjects_record(machine, belief), subjects_due_us(row, belief, extra));
     topic_relist(topic, &machine->pool, &belief->question, NULL, subjects_entry(belief, extra, &entry));
     subjects_requeue(machine, &machine->subjects.empty, row, 0, extra->kept_until_us);
     subjects_requeue(machine, &machine->subjects.opening, row, 0, extra->closed_height);
@@ -195,9 +199,11 @@ static void subjects_store(struct machine *machine, struct row *row, struct reco
     if (belief->verdict_height == machine->setting.height)
         extra->verdict_leaf = ports != NULL ? machine_append_verdict(machine, belief, ports) : 0;
     row = row_set_belief(subjects_home(machine), row, belief, extra);
-    if (ports != NULL && ports->changed != NULL) ports->changed(ports->context, belief, was);
-    if (row->reports > 0 || extra->kept_until_us > 0) {
-        subjects_update_leaf(machine, row, belief, extra);
+    const struct machine_change change = {belief, subjects_record(machine, belief),
+                                          subjects_question_of(row, belief, extra), was};
+    if (ports != NULL && ports->changed != NULL) ports->changed(ports->context, &change);
+    if (!change.question.is_forgotten) {
+        subjects_update_leaf(machine, row, change.record, subjects_due_us(row, belief, extra));
         return;
     }
     row_delete(subjects_home(machine), row);

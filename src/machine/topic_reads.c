@@ -53,19 +53,23 @@ void subjects_belief_at(const struct machine *machine, uint64_t index, struct re
     row_belief(row, subjects_topic_of_belief(machine, row), ret_belief, &extra);
 }
 
+struct machine_question subjects_question_of(const struct row *row, const struct record_belief *belief,
+                                             const struct row_extra *extra) {
+    return (struct machine_question){.number = extra->number,
+                                     .is_forgotten = row->reports == 0 && extra->kept_until_us == 0,
+                                     .asker = MEMBERS_MAX,
+                                     .verdict_leaf = extra->verdict_leaf,
+                                     .ended_us = belief != NULL && belief->is_closed ? belief->verdict_time_us : 0};
+}
+
 struct machine_question subjects_question_at(const struct machine *machine, uint64_t index) {
     const struct row *row = subjects_row_at(index);
     const struct record_topic *topic = subjects_topic(machine, row);
     struct row_extra extra = row_glance(row);
-    struct machine_question question = {.number = extra.number,
-                                        .is_forgotten = row->reports == 0 && extra.kept_until_us == 0,
-                                        .asker = MEMBERS_MAX,
-                                        .verdict_leaf = extra.verdict_leaf};
-    if (topic_is_list(&topic->terms)) return question;
+    if (topic_is_list(&topic->terms)) return subjects_question_of(row, NULL, &extra);
     struct record_belief belief;
     row_belief(row, topic, &belief, &extra);
-    question.ended_us = belief.is_closed ? belief.verdict_time_us : 0;
-    return question;
+    return subjects_question_of(row, &belief, &extra);
 }
 
 const struct question *subjects_evidence_at(const struct machine *machine, uint64_t index) {

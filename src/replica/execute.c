@@ -113,10 +113,9 @@ static void execute_on_refused(void *context, uint32_t member, uint64_t seq, uin
             .kind = EVENT_REFUSED, .member = member, .seq = seq, .height = e->height, .item = item, .status = why});
 }
 
-static void execute_on_changed(void *context, const struct record_belief *belief, enum list_place was) {
+static void execute_on_changed(void *context, const struct machine_change *change) {
     struct execution *e = context;
-    replica_event(e->replica,
-                  &(struct replica_event){.kind = EVENT_BELIEF, .height = e->height, .belief = belief, .was = was});
+    replica_event(e->replica, &(struct replica_event){.kind = EVENT_BELIEF, .height = e->height, .change = change});
 }
 
 static void execute_add_batch(void *context, const struct batch *batch) {

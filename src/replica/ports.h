@@ -26,7 +26,7 @@ enum replica_event_kind {
     EVENT_BATCH_EXECUTED,  /* own batch `seq` is in an executed block at `height` */
     EVENT_CERTIFIED,       /* `height` has a certificate now */
     EVENT_EXECUTED,        /* `height` was executed */
-    EVENT_BELIEF,          /* a question changed: `belief` */
+    EVENT_BELIEF,          /* a question changed: `change` */
     EVENT_REFUSED,         /* item `item` of own batch `seq` changed nothing: `status` */
     EVENT_MISBEHAVIOUR,    /* a proof against `member` became known */
     EVENT_PEER_REFUSED,    /* a frame of `member` was refused: `frame`, `status` */
@@ -61,9 +61,8 @@ struct replica_event {
     const struct hashed_item *moved;
     enum status status;
     enum level level;
-    const struct record_belief *belief;
-    enum list_place was; /* of the belief, before its block */
-    const char *frame;   /* name of its type (wire/frame.h); NULL: it could not be read */
+    const struct machine_change *change;
+    const char *frame; /* name of its type (wire/frame.h); NULL: it could not be read */
 };
 
 /* A ledger row that no longer matches its hash. Reads return STATUS_CORRUPT until it is repaired. */

@@ -214,14 +214,23 @@ static void keep_refusal(void *context, uint32_t member, uint64_t seq, uint32_t 
     world_spoil_lent();
 }
 
-static void count_changed(void *context, const struct record_belief *belief, enum list_place was) {
-    (void)was;
+static void count_changed(void *context, const struct machine_change *change) {
+    const struct record_belief *belief = change->belief;
+    uint8_t bytes[RECORD_BELIEF_BYTES_MAX];
+    struct writer record = writer_of(bytes, sizeof bytes);
     struct world *world = context;
     assert_true(belief->about.is_number || belief->hypotheses_count >= HYPOTHESES_MIN);
     uint64_t index;
     assert_int_equal(machine_find_question(world->machine, &belief->question, &index), STATUS_OK);
     assert_true(belief->height == machine_height(world->machine) ||
                 machine_question(world->machine, index).is_forgotten);
+    record_belief_put(&record, RECORD_QUESTION, belief);
+    assert_true(slice_equal(change->record, writer_slice(&record)));
+    struct machine_question question = machine_glance(world->machine, index);
+    assert_int_equal(change->question.number, question.number);
+    assert_int_equal(change->question.is_forgotten, question.is_forgotten);
+    assert_int_equal(change->question.verdict_leaf, question.verdict_leaf);
+    assert_int_equal(change->question.ended_us, question.ended_us);
     world->changed++;
 }
 

@@ -1,0 +1,343 @@
+/* A row of the table is a chunk, found by its run and its last key. A new run, also that of a merge, gets the highest id. */
+#include "index/runs.h"
+
+#include <math.h>
+
+#include "exchange/array.h"
+#include "index/gathered.h"
+
+/* Merging is due above the usual number of runs. At the most, a new run has to wait for it. */
+enum { RUNS_USUAL = 8, RUNS_MAX = 32 };
+/* Chunks in one portion: a few milliseconds. */
+enum { RUNS_PORTION = 128 };
+
+enum { RUNS_LIST, RUNS_GET, RUNS_PUT, RUNS_DELETE, RUNS_DELETE_BEFORE, RUNS_STATEMENTS };
+static const char RUNS_SETUP[] =
+    "CREATE TABLE IF NOT EXISTS chunk (run, number, part, step, bytes, UNIQUE (run, number, part, step))";
+static const char *const runs_sql[RUNS_STATEMENTS] = {
+    [RUNS_LIST] = "SELECT run, count(*) FROM chunk GROUP BY run",
+    [RUNS_GET] = ("SELECT number, part, step, bytes FROM chunk WHERE run = ? AND (number, part, step) >= (?, ?, ?)"
+                  " ORDER BY 1, 2, 3 LIMIT 1"),
+    [RUNS_PUT] = "INSERT INTO chunk VALUES (?, ?, ?, ?, ?)",
+    [RUNS_DELETE] = "DELETE FROM chunk WHERE run = ? AND (number, part, step) = (?, ?, ?)",
+    [RUNS_DELETE_BEFORE] = "DELETE FROM chunk WHERE run = ? AND (number, part, step) < (?, ?, ?)",
+};
+
+struct run {
+    int64_t id; /* 0: the slot is free */
+    int64_t chunks;
+    /* While is_placed, `entry` is the run's first from `sought` on, unless it has none. */
+    bool is_placed;
+    bool has_entry;
+    struct chunk_key sought;
+    struct chunk_entry entry;
+    struct chunk_key last; /* of the chunk */
+    struct chunk chunk;
+};
+
+/* Appends entries to a run. */
+struct run_writer {
+    struct run *run;
+    size_t alike; /* how many of the last entries differ only in their step */
+    struct chunk chunk;
+};
+
+struct run_merge {
+    struct run *from[2]; /* NULL: there is no merge */
+    struct run *into;
+    struct chunk_key next;
+};
+
+struct runs {
+    sqlite3 *db;
+    int *error;
+    sqlite3_stmt *statements[RUNS_STATEMENTS];
+    struct gathered gathered;
+    struct run_merge merge;
+    size_t crowd;
+    struct chunk_key *crowded;
+    size_t crowded_count;
+    int64_t last_id;
+    size_t count;
+    struct run slots[RUNS_MAX + 1]; /* with one for the merge that makes room */
+};
+
+/* The run after this one, in no order; the first after NULL, and NULL after the last. */
+static struct run *runs_after(struct runs *runs, const struct run *run) {
+    for (size_t i = run != NULL ? (size_t)(run - runs->slots) + 1 : 0; i <= RUNS_MAX; i++)
+        if (runs->slots[i].id != 0) return &runs->slots[i];
+    return NULL;
+}
+
+/* The table. */
+
+static bool runs_check(struct runs *runs, int result) {
+    if (*runs->error == SQLITE_OK && result != SQLITE_ROW && result != SQLITE_DONE) *runs->error = result;
+    return *runs->error == SQLITE_OK;
+}
+
+/* True when there is a row; otherwise the statement is reset. */
+static bool runs_step(struct runs *runs, sqlite3_stmt *statement) {
+    int result = *runs->error == SQLITE_OK ? sqlite3_step(statement) : SQLITE_DONE;
+    if (runs_check(runs, result) && result == SQLITE_ROW) return true;
+    (void)sqlite3_reset(statement);
+    return false;
+}
+
+static sqlite3_stmt *run_bind(struct runs *runs, int name, const struct run *run, struct chunk_key key) {
+    const int64_t values[] = {run->id, key.number, key.part, key.step};
+    for (int i = 0; i < 4; i++) (void)sqlite3_bind_int64(runs->statements[name], i + 1, values[i]);
+    return runs->statements[name];
+}
+
+static struct run *run_begin(struct runs *runs, int64_t id) {
+    struct run *run = runs->slots;
+    CHECK(runs->count <= RUNS_MAX);
+    while (run->id != 0) run++;
+    run->id = runs->last_id = id;
+    run->chunks = 0;
+    run->is_placed = false;
+    runs->count++;
+    return run;
+}
+
+static void run_delete(struct runs *runs, int name, struct run *run, struct chunk_key key) {
+    (void)runs_step(runs, run_bind(runs, name, run, key));
+    run->chunks -= sqlite3_changes(runs->db);
+    run->is_placed = false;
+}
+
+struct runs *runs_open(sqlite3 *db, int *error, size_t crowd) {
+    struct runs *runs = calloc(1, sizeof *runs);
+    CHECK(runs != NULL);
+    runs->db = db;
+    runs->error = error;
+    runs->crowd = crowd;
+    bool is_open = runs_check(runs, sqlite3_exec(db, RUNS_SETUP, NULL, NULL, NULL));
+    for (int i = 0; i < RUNS_STATEMENTS && is_open; i++)
+        is_open = runs_check(runs, sqlite3_prepare_v2(db, runs_sql[i], -1, &runs->statements[i], NULL));
+    for (sqlite3_stmt *list = runs->statements[RUNS_LIST]; runs_step(runs, list);) {
+        int64_t id = sqlite3_column_int64(list, 0);
+        if (runs->count == RUNS_MAX || id <= runs->last_id || id > INT64_MAX / 2)
+            (void)runs_check(runs, SQLITE_CORRUPT);
+        else
+            run_begin(runs, id)->chunks = sqlite3_column_int64(list, 1);
+    }
+    return runs;
+}
+
+void runs_close(struct runs *runs) {
+    if (runs == NULL) return;
+    for (int i = 0; i < RUNS_STATEMENTS; i++) (void)sqlite3_finalize(runs->statements[i]);
+    gathered_free(&runs->gathered);
+    free(runs->crowded);
+    free(runs);
+}
+
+/* Reading one run. */
+
+/* Loads the first chunk that reaches this key. */
+static bool run_load(struct runs *runs, struct run *run, struct chunk_key from) {
+    sqlite3_stmt *row = run_bind(runs, RUNS_GET, run, from);
+    if (!runs_step(runs, row)) return false;
+    const void *data = sqlite3_column_blob(row, 3);
+    size_t bytes = (size_t)sqlite3_column_bytes(row, 3);
+    run->last =
+        (struct chunk_key){sqlite3_column_int64(row, 0), sqlite3_column_int64(row, 1), sqlite3_column_int64(row, 2)};
+    bool is_sound =
+        bytes > 0 && bytes <= CHUNK_BYTES_MAX && run->last.step < INT64_MAX && !chunk_key_precedes(&run->last, &from);
+    if (is_sound) memcpy(run->chunk.data, data, bytes);
+    run->chunk.bytes = bytes;
+    run->chunk.taken = 0;
+    (void)sqlite3_reset(row);
+    return runs_check(runs, is_sound ? SQLITE_OK : SQLITE_CORRUPT);
+}
+
+/* The chunk's next entry, which must exist as long as its last key has not come. */
+static bool run_take(struct runs *runs, struct run *run) {
+    if (chunk_take(&run->chunk, &run->entry) == STATUS_OK && !chunk_key_precedes(&run->last, &run->entry.key))
+        return true;
+    return runs_check(runs, SQLITE_CORRUPT);
+}
+
+static bool run_seek(struct runs *runs, struct run *run, const struct chunk_key *from) {
+    if (!run->is_placed || chunk_key_precedes(from, &run->sought) ||
+        (run->has_entry && chunk_key_precedes(&run->last, from)))
+        run->has_entry = run_load(runs, run, *from) && run_take(runs, run);
+    while (run->has_entry && chunk_key_precedes(&run->entry.key, from)) run->has_entry = run_take(runs, run);
+    run->is_placed = true;
+    run->sought = *from;
+    return run->has_entry;
+}
+
+/* Whichever has the lower entry from this key on; NULL if neither has one. `least` was sought already, or is NULL. */
+static struct run *run_lower(struct runs *runs, struct run *least, struct run *run, const struct chunk_key *from) {
+    if (!run_seek(runs, run, from)) return least;
+    return least == NULL || chunk_key_precedes(&run->entry.key, &least->entry.key) ? run : least;
+}
+
+/* Writing one run. */
+
+static void run_write_chunk(struct runs *runs, struct run_writer *writer) {
+    struct chunk *chunk = &writer->chunk;
+    if (chunk->bytes == 0) return;
+    sqlite3_stmt *put = run_bind(runs, RUNS_PUT, writer->run, chunk->key);
+    (void)sqlite3_bind_blob(put, 5, chunk->data, (int)chunk->bytes, SQLITE_STATIC);
+    (void)runs_step(runs, put);
+    writer->run->chunks++;
+    writer->run->is_placed = false;
+    chunk->bytes = 0;
+}
+
+static void run_write(struct runs *runs, struct run_writer *writer, const struct chunk_entry *entry) {
+    const struct chunk_key *before = &writer->chunk.key;
+    writer->alike = before->number == entry->key.number && before->part == entry->key.part ? writer->alike + 1 : 1;
+    if (writer->alike == runs->crowd) {
+        runs->crowded = array_extended(runs->crowded, runs->crowded_count, sizeof *runs->crowded);
+        runs->crowded[runs->crowded_count++] = entry->key;
+    }
+    while (!chunk_add(&writer->chunk, entry)) run_write_chunk(runs, writer);
+}
+
+bool runs_take_crowded(struct runs *runs, struct chunk_key *ret_key) {
+    if (runs->crowded_count == 0) return false;
+    *ret_key = runs->crowded[--runs->crowded_count];
+    return true;
+}
+
+/* Merging. */
+
+static double run_size(const struct run *run) { return run->chunks > 1 ? (double)run->chunks : 1; }
+
+static bool run_is_merging(const struct runs *runs, const struct run *run) {
+    return run == runs->merge.from[0] || run == runs->merge.from[1] || run == runs->merge.into;
+}
+
+/* Of the runs that are in no merge, the two that are most alike in size or, in a hurry, the smallest. */
+static struct run_merge runs_begin_merge(struct runs *runs, bool is_hurried) {
+    struct run_merge merge = {.next = CHUNK_KEY_FIRST};
+    double least = 0;
+    for (struct run *a = NULL; (a = runs_after(runs, a)) != NULL;) {
+        for (struct run *b = a; !run_is_merging(runs, a) && (b = runs_after(runs, b)) != NULL;) {
+            double larger = fmax(run_size(a), run_size(b)), smaller = fmin(run_size(a), run_size(b));
+            double cost = is_hurried ? larger + smaller : (larger - 0.5) / smaller;
+            if (run_is_merging(runs, b) || (merge.from[0] != NULL && cost >= least)) continue;
+            merge.from[0] = a;
+            merge.from[1] = b;
+            least = cost;
+        }
+    }
+    CHECK(merge.from[0] != NULL);
+    merge.into = run_begin(runs, runs->last_id + 1);
+    return merge;
+}
+
+static void runs_merge_portion(struct runs *runs, struct run_merge *merge) {
+    struct run_writer writer = {.run = merge->into};
+    struct run *least = NULL;
+    for (int64_t end = merge->into->chunks + RUNS_PORTION; merge->into->chunks < end;) {
+        least = run_lower(runs, run_lower(runs, NULL, merge->from[0], &merge->next), merge->from[1], &merge->next);
+        if (least == NULL) break;
+        run_write(runs, &writer, &least->entry);
+        merge->next = chunk_key_after(least->entry.key);
+    }
+    run_write_chunk(runs, &writer);
+    for (int i = 0; i < 2; i++) run_delete(runs, RUNS_DELETE_BEFORE, merge->from[i], merge->next);
+    if (least != NULL) return;
+    merge->from[0]->id = merge->from[1]->id = 0;
+    runs->count -= 2;
+    *merge = (struct run_merge){0};
+}
+
+bool runs_is_merge_due(const struct runs *runs) {
+    return *runs->error == SQLITE_OK && (runs->merge.into != NULL || runs->count > RUNS_USUAL);
+}
+
+static void runs_make_room(struct runs *runs) {
+    if (runs->count < RUNS_MAX) return;
+    struct run_merge merge = runs_begin_merge(runs, true);
+    while (merge.into != NULL) runs_merge_portion(runs, &merge);
+}
+
+void runs_merge(struct runs *runs) {
+    if (runs->merge.into == NULL) {
+        runs_make_room(runs);
+        runs->merge = runs_begin_merge(runs, false);
+    }
+    runs_merge_portion(runs, &runs->merge);
+}
+
+/* All runs. */
+
+static void runs_write_gathered(struct runs *runs) {
+    struct chunk_entry entry;
+    if (runs->gathered.count == 0) return;
+    runs_make_room(runs);
+    struct run_writer writer = {.run = run_begin(runs, runs->last_id + 1)};
+    gathered_sort(&runs->gathered);
+    while (gathered_take(&runs->gathered, &entry)) run_write(runs, &writer, &entry);
+    run_write_chunk(runs, &writer);
+}
+
+void runs_put(struct runs *runs, const struct chunk_entry *entry) {
+    while (!gathered_add(&runs->gathered, entry)) runs_write_gathered(runs);
+}
+
+void runs_flush(struct runs *runs) {
+    runs_write_gathered(runs);
+    gathered_free(&runs->gathered);
+}
+
+bool runs_seek(struct runs *runs, struct chunk_key from, struct chunk_entry *ret_entry) {
+    struct run *least = NULL;
+    runs_write_gathered(runs);
+    for (struct run *run = NULL; (run = runs_after(runs, run)) != NULL;) least = run_lower(runs, least, run, &from);
+    if (least == NULL || *runs->error != SQLITE_OK) return false;
+    *ret_entry = least->entry;
+    return true;
+}
+
+/* Sifts the first chunk that reaches `*first`, and moves that on. False if there is none. */
+static bool run_sift_chunk(struct runs *runs, struct run *run, struct chunk_key *first, struct chunk_key last,
+                           struct runs_sieve sieve) {
+    struct chunk kept = {.bytes = 0};
+    const struct chunk_key *key = &run->entry.key;
+    bool has_dropped = false;
+    run->is_placed = false;
+    if (!run_load(runs, run, *first)) return false;
+    while (run->chunk.taken < run->chunk.bytes && run_take(runs, run)) {
+        bool stays =
+            chunk_key_precedes(key, first) || chunk_key_precedes(&last, key) || sieve.keeps(sieve.context, key);
+        has_dropped |= !stays;
+        /* A distance grows by less than the entry took that was dropped from it. */
+        if (stays && !chunk_add(&kept, &run->entry)) (void)runs_check(runs, SQLITE_CORRUPT);
+    }
+    *first = chunk_key_after(run->last);
+    if (!has_dropped) return true;
+    run_delete(runs, RUNS_DELETE, run, run->last);
+    run_write_chunk(runs, &(struct run_writer){.run = run, .chunk = kept});
+    return true;
+}
+
+void runs_sift(struct runs *runs, struct chunk_key first, struct chunk_key last, struct runs_sieve sieve) {
+    runs_write_gathered(runs);
+    for (struct run *run = NULL; (run = runs_after(runs, run)) != NULL;) {
+        struct chunk_key next = first;
+        while (!chunk_key_precedes(&last, &next) && run_sift_chunk(runs, run, &next, last, sieve)) continue;
+    }
+}
+
+/* In the order of their ids, so that a merge can only move an entry to where the sweep has yet to come. */
+bool runs_sweep(struct runs *runs, struct runs_place *place, struct runs_sieve sieve) {
+    if (place->run == 0) runs_write_gathered(runs);
+    for (unsigned i = 0; i < RUNS_PORTION / 4; i++) {
+        struct run *next = NULL;
+        for (struct run *run = NULL; (run = runs_after(runs, run)) != NULL;)
+            next = run->id >= place->run && (next == NULL || run->id < next->id) ? run : next;
+        if (next == NULL) return false;
+        if (next->id != place->run) *place = (struct runs_place){next->id, CHUNK_KEY_FIRST};
+        if (!run_sift_chunk(runs, next, &place->key, CHUNK_KEY_LAST, sieve))
+            *place = (struct runs_place){next->id + 1, CHUNK_KEY_FIRST};
+    }
+    return true;
+}
