@@ -1,30 +1,5 @@
 #include "base/bytes.h"
 
-enum status writer_status(const struct writer *writer) { return writer->overflowed ? STATUS_NO_SPACE : STATUS_OK; }
-
-struct slice writer_slice(const struct writer *writer) {
-    return slice_of(writer->data, writer->bytes);
-}
-
-void writer_put(struct writer *writer, const void *data, size_t bytes) {
-    if (writer->overflowed || bytes > writer->capacity - writer->bytes) {
-        writer->overflowed = true;
-        return;
-    }
-    if (bytes > 0) memcpy(writer->data + writer->bytes, data, bytes);
-    writer->bytes += bytes;
-}
-
-static void writer_put_big_endian(struct writer *writer, uint64_t value, size_t bytes) {
-    uint8_t field[8];
-    for (size_t i = 0; i < bytes; i++) field[i] = (uint8_t)(value >> (8 * (bytes - 1 - i)));
-    writer_put(writer, field, bytes);
-}
-
-void writer_put_u8(struct writer *writer, uint8_t value) { writer_put_big_endian(writer, value, 1); }
-void writer_put_u16(struct writer *writer, uint16_t value) { writer_put_big_endian(writer, value, 2); }
-void writer_put_u32(struct writer *writer, uint32_t value) { writer_put_big_endian(writer, value, 4); }
-void writer_put_u64(struct writer *writer, uint64_t value) { writer_put_big_endian(writer, value, 8); }
 void writer_put_text(struct writer *writer, const char *text) { writer_put(writer, text, strlen(text)); }
 
 void writer_put_decimal(struct writer *writer, uint64_t value) {

@@ -8,11 +8,10 @@
 #include "base/num.h"
 #include "codec/utf8.h"
 
+/* By the length of the argument in bytes; without branches, since that is hard to predict. */
 static unsigned shortest_extra(uint64_t argument) {
-    if (argument < 24) return (unsigned)argument;
-    if (argument <= UINT8_MAX) return 24;
-    if (argument <= UINT16_MAX) return 25;
-    return argument <= UINT32_MAX ? 26 : 27;
+    static const uint8_t extras[8] = {24, 25, 26, 26, 27, 27, 27, 27};
+    return argument < 24 ? (unsigned)argument : extras[(63 - __builtin_clzll(argument)) / 8];
 }
 
 static unsigned argument_width(unsigned extra) { return extra < 24 ? 0 : 1u << (extra - 24); }
