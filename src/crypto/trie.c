@@ -24,13 +24,25 @@ static void trie_prefetch(struct trie_head *head) {
     __builtin_prefetch(trie_children(head) + 1);
 }
 
+static uint64_t trie_key_word(const struct hash *key, uint32_t word) {
+    uint64_t value = 0;
+    for (uint32_t i = 0; i < 8; i++) value = value << 8 | key->bytes[8 * word + i];
+    return value;
+}
+
 static struct trie_head **trie_towards(struct trie_head *head, const struct hash *key) {
     return &trie_children(head)[trie_key_bit(key, head->bit)];
 }
 
+/* The same child, with one load less. `prefix` is the key's first word. */
+static struct trie_head *trie_child(struct trie_head *head, const struct hash *key, uint64_t prefix) {
+    if (__builtin_expect(head->bit >= 64, 0)) return *trie_towards(head, key);
+    return trie_children(head)[prefix << head->bit >> 63];
+}
+
 /* A leaf that shares the longest prefix with the key. */
 static struct trie_leaf *trie_nearest(struct trie_head *head, const struct hash *key) {
-    while (!trie_is_leaf(head)) head = *trie_towards(head, key);
+    for (uint64_t prefix = trie_key_word(key, 0); !trie_is_leaf(head);) head = trie_child(head, key, prefix);
     return (struct trie_leaf *)head;
 }
 
@@ -71,8 +83,15 @@ void trie_put(struct trie *trie, struct pool *pool, struct trie_leaf *leaf) {
         *trie = (struct trie){&leaf->head, 1};
         return;
     }
-    uint32_t bit = trie_first_difference(&trie_nearest(*link, &leaf->key)->key, &leaf->key);
-    for (; (*link)->bit < bit; link = trie_towards(*link, &leaf->key)) (*link)->is_stale = true;
+    struct trie_head *path[TRIE_KEY_BITS + 1], *head = *link;
+    size_t depth = 0;
+    for (uint64_t prefix = trie_key_word(&leaf->key, 0); !trie_is_leaf(head);
+         head = trie_child(head, &leaf->key, prefix))
+        path[depth++] = head;
+    uint32_t bit = trie_first_difference(&((struct trie_leaf *)head)->key, &leaf->key);
+    while (depth > 0 && path[depth - 1]->bit >= bit) depth--;
+    if (depth > 0) link = trie_towards(path[depth - 1], &leaf->key);
+    while (depth > 0 && !path[depth - 1]->is_stale) path[--depth]->is_stale = true;
     if (bit < TRIE_KEY_BITS) {
         struct trie_node *node = pool_take_raw(pool, TRIE_NODE_BYTES);
         CHECK(node != NULL);
@@ -82,20 +101,6 @@ void trie_put(struct trie *trie, struct pool *pool, struct trie_leaf *leaf) {
         trie->count++;
     }
     *link = &leaf->head;
-}
-
-void trie_replace(struct trie *trie, struct trie_leaf *leaf) {
-    struct trie_head **link = &trie->top;
-    CHECK(*link != NULL);
-    for (; !trie_is_leaf(*link); link = trie_towards(*link, &leaf->key)) (*link)->is_stale = true;
-    CHECK(hash_equal(&((struct trie_leaf *)*link)->key, &leaf->key));
-    *link = &leaf->head;
-}
-
-static uint64_t trie_key_word(const struct hash *key, uint32_t word) {
-    uint64_t value = 0;
-    for (uint32_t i = 0; i < 8; i++) value = value << 8 | key->bytes[8 * word + i];
-    return value;
 }
 
 struct trie_pending trie_pending_of(struct trie_leaf *leaf) {
@@ -143,16 +148,26 @@ bool trie_build(struct trie *trie, struct pool *pool, struct trie_pending *leave
 }
 
 void trie_foresee(const struct trie *trie, const struct hash *keys, size_t count) {
-    struct trie_head *heads[TRIE_FORESEE_MAX];
+    struct trie_walk {
+        struct trie_head *head;
+        const struct hash *key;
+        uint64_t prefix;
+    } walks[TRIE_FORESEE_MAX];
     CHECK(count <= TRIE_FORESEE_MAX);
-    for (size_t i = 0; i < count; i++) heads[i] = trie->top;
-    for (bool has_moved = trie->top != NULL; has_moved;) {
-        has_moved = false;
+    if (trie->count < 2) return;
+    for (size_t i = 0; i < count; i++) walks[i] = (struct trie_walk){trie->top, &keys[i], trie_key_word(&keys[i], 0)};
+    for (size_t left = 0; count > 0; count = left, left = 0) {
         for (size_t i = 0; i < count; i++) {
-            if (trie_is_leaf(heads[i])) continue;
-            heads[i] = *trie_towards(heads[i], &keys[i]);
-            trie_prefetch(heads[i]);
-            has_moved = true;
+            struct trie_walk walk = walks[i];
+            if (trie_is_leaf(walk.head)) {
+                __builtin_prefetch((struct trie_leaf *)walk.head + 1);
+                __builtin_prefetch((struct trie_leaf *)walk.head + 2);
+                continue;
+            }
+            walk.head = trie_child(walk.head, walk.key, walk.prefix);
+            __builtin_prefetch(&walk.head->bit);
+            __builtin_prefetch(trie_children(walk.head) + 1);
+            walks[left++] = walk;
         }
     }
 }

@@ -19,6 +19,7 @@ struct trie_head {
     uint64_t due_us;
     uint16_t bit; /* TRIE_KEY_BITS in a leaf */
     bool is_stale;
+    uint32_t tag; /* of a leaf, for its owner */
 };
 
 struct trie_leaf {
@@ -50,8 +51,6 @@ void trie_run_finish(struct trie_run *run);
 
 /* Adds the leaf, or puts it in place of the one with its key, which may be itself. The pool must have room (checked). */
 void trie_put(struct trie *trie, struct pool *pool, struct trie_leaf *leaf);
-/* The same in half the time, for a key that is there (checked). */
-void trie_replace(struct trie *trie, struct trie_leaf *leaf);
 /* A leaf for trie_build, beside the first bytes of its key. */
 struct trie_pending {
     uint64_t prefix;
@@ -61,7 +60,7 @@ struct trie_pending trie_pending_of(struct trie_leaf *leaf);
 /* Fills an empty trie, several times faster than trie_put would, and reorders the array. False if two keys are equal;
  * the trie then stays empty. */
 bool trie_build(struct trie *trie, struct pool *pool, struct trie_pending *leaves, size_t count) MUST_USE;
-/* Walks to several keys at once, so that their cache misses overlap. It affects only speed. */
+/* Walks to several keys at once, so that their cache misses overlap, and fetches what follows each leaf. It affects only speed. */
 enum { TRIE_FORESEE_MAX = 32 };
 void trie_foresee(const struct trie *trie, const struct hash *keys, size_t count);
 
@@ -72,7 +71,7 @@ struct trie_leaf *trie_find(const struct trie *trie, const struct hash *key);
 /* The first leaf after the key, which need not be there; from the start if `after` is NULL. NULL at the end. */
 struct trie_leaf *trie_next(const struct trie *trie, const struct hash *after);
 
-/* Returns whether to go on. It must not change the trie. */
+/* Returns whether to go on. It must not change the trie, but may put that leaf in its own place. */
 typedef bool trie_visit(void *context, struct trie_leaf *leaf);
 /* Visits the leaves that are due by then, in key order. With TRIE_NEVER, all are. */
 void trie_each(const struct trie *trie, uint64_t due_us, trie_visit *visit, void *context);

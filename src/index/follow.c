@@ -15,6 +15,8 @@
 /* Questions in one portion: a few milliseconds. Under load a portion grows with what came since the last one, and in
  * the end with the queue, which bounds that. */
 enum { FOLLOW_PORTION = 512, FOLLOW_PORTION_BUSY = 4096, FOLLOW_QUEUE_SHARE = 64 };
+/* Questions that are looked up side by side. */
+enum { FOLLOW_GROUP = 32 };
 /* Unless a reader waits, changes are collected for this long, or until there are this many. The more there are, the more
  * of them share a page of the file. */
 enum { FOLLOW_EVERY_US = 4000000, FOLLOW_COLLECTED_MAX = 1 << 17 };
@@ -180,6 +182,20 @@ static void follow_begin_drain(struct index *index) {
     follower->drained_us = index_now(index).mono_us;
 }
 
+static void follow_write_group(struct index *index) {
+    struct priority_queue *queue = &index->follower.draining;
+    struct follow_change changes[FOLLOW_GROUP];
+    struct question_id ids[FOLLOW_GROUP];
+    size_t count = 0;
+    for (size_t i = 0; i < FOLLOW_GROUP && queue->count > 0; i++) {
+        priority_pop(queue, &changes[count]);
+        ids[count] = changes[count].id;
+        count += count == 0 || changes[count].number != changes[count - 1].number;
+    }
+    machine_foresee_subjects(index_machine(index), ids, count);
+    for (size_t i = 0; i < count; i++) follow_write(index, &changes[i]);
+}
+
 static void follow_drain(struct index *index) {
     struct follower *follower = &index->follower;
     struct priority_queue *queue = &follower->draining;
@@ -187,12 +203,7 @@ static void follow_drain(struct index *index) {
     portion = num_max_u64(portion, follower->filling.count / FOLLOW_QUEUE_SHARE);
     follower->queued = 0;
     follower->knows_ended = false;
-    for (; portion > 0 && queue->count > 0; portion--) {
-        struct follow_change change;
-        priority_pop(queue, &change);
-        const struct follow_change *next = priority_top(queue);
-        if (next == NULL || next->number != change.number) follow_write(index, &change);
-    }
+    for (size_t done = 0; done < portion && queue->count > 0; done += FOLLOW_GROUP) follow_write_group(index);
     if (queue->count > 0) return;
     priority_free(queue);
     follower->is_draining = false;

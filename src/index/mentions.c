@@ -9,6 +9,7 @@
 
 /* Items in one portion of old batches, and what opening a batch counts for. */
 enum { MENTIONS_PORTION = 4096, MENTIONS_BATCH_WORK = 32 };
+enum { MENTIONS_SKIPPED_MAX = 4 };
 
 const struct question_id *mentions_question_of(const struct item *item) {
     if (item->kind == ITEM_TELL) return &item->tell.question;
@@ -55,19 +56,27 @@ void mentions_note(struct mentions *mentions, struct store_lane_place batch, con
     }
 }
 
+static bool mentions_is_at(const struct mentions *mentions, size_t at, const struct question_id *id) {
+    return at < mentions->count && mentions->block[at].batch.seq != 0 &&
+           question_id_equal(&mentions->block[at].id, id);
+}
+
 void mentions_changed(struct index *index, const struct question_id *id, int64_t number) {
     struct mentions *mentions = &index->mentions;
-    uint32_t at = *mentions_recent(mentions, id);
-    struct mention *mention = at < mentions->count ? &mentions->block[at] : NULL;
-    if (mention == NULL || mention->batch.seq == 0 || !question_id_equal(&mention->id, id)) return;
-    mentions_put(&index->store, number, mention->batch);
-    mention->batch.seq = 0;
+    size_t at = mentions->next;
+    while (at < mentions->count && at < mentions->next + MENTIONS_SKIPPED_MAX && !mentions_is_at(mentions, at, id))
+        at++;
+    if (!mentions_is_at(mentions, at, id)) at = *mentions_recent(mentions, id);
+    if (!mentions_is_at(mentions, at, id)) return;
+    mentions_put(&index->store, number, mentions->block[at].batch);
+    mentions->block[at].batch.seq = 0;
+    mentions->next = at + 1;
 }
 
 void mentions_free(struct mentions *mentions) {
     free(mentions->block);
     mentions->block = NULL;
-    mentions->count = mentions->capacity = 0;
+    mentions->count = mentions->capacity = mentions->next = 0;
 }
 
 void mentions_end_block(struct index *index) {

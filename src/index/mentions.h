@@ -22,6 +22,7 @@ struct mentions {
     struct mention *block; /* of the one that is being executed, whose new questions have no numbers yet */
     size_t count;
     size_t capacity;
+    size_t next;                      /* subjects change in the order in which they were first mentioned */
     uint32_t recent[MENTIONS_RECENT]; /* by id: where it was last put, which avoids most repeats within a batch */
     uint64_t heard_from[MEMBERS_MAX]; /* the first batch of each lane that was noted so; 0: none yet */
     uint32_t items_read;              /* of the old batch that is being read */

@@ -153,7 +153,9 @@ void extents_dissolve_all(struct machine *machine) {
 static uint32_t extents_measure(const struct extents *extents, uint32_t *ret_pages) {
     uint64_t bytes = 0;
     for (uint32_t count = 0; count < extents->loose_count; count++) {
-        bytes += extent_row_bytes(extents->loose[extents->loose_count - 1 - count]);
+        uint64_t place = extents->loose_count - 1 - count;
+        if (place >= ROW_PREFETCH_AHEAD) row_prefetch(extents->loose[place - ROW_PREFETCH_AHEAD]);
+        bytes += extent_row_bytes(extents->loose[place]);
         if (count == 0) *ret_pages = (uint32_t)snapshot_chunks(bytes);
         if (snapshot_chunks(bytes) > *ret_pages || count == extents->rows_max) return count;
     }

@@ -47,7 +47,8 @@ static struct row *row_splice(struct row_home home, struct row *row, size_t at, 
     extents_loosen(home.extents, row);
     bool fits = pool_rounded(row_room(row, before)) == pool_rounded(row_room(row, after));
     struct row *to = fits ? row : row_copy(home, row, head, after);
-    if (!fits) trie_replace(home.trie, &to->leaf);
+    if (!fits) trie_put(home.trie, home.pool, &to->leaf);
+    if (!fits && (to->flags & ROW_TOUCHED)) home.touched[to->leaf.head.tag].leaf = &to->leaf;
     if (to != row || removed != added.bytes)
         memmove(to->data + at + added.bytes, row->data + at + removed, before - head - removed);
     if (added.bytes > 0) memcpy(to->data + at, added.data, added.bytes);

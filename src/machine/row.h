@@ -41,8 +41,9 @@ struct row_home {
     struct pool *pool;
     struct trie *trie;
     uint64_t *charged;
-    struct extents *extents;   /* must hear of every change to what is saved; NULL in a preview */
-    struct accounts *accounts; /* each reporter's holds the row as if nobody else reported on it */
+    struct extents *extents;      /* must hear of every change to what is saved; NULL in a preview */
+    struct accounts *accounts;    /* each reporter's holds the row as if nobody else reported on it */
+    struct trie_pending *touched; /* has each row with ROW_TOUCHED, at the tag of its leaf; NULL in a preview */
 };
 
 uint64_t row_charge(uint32_t words, size_t subject_bytes, uint32_t reports);
@@ -53,6 +54,12 @@ struct row *row_create(struct row_home home, const struct question_id *id, uint3
 /* Into another home, which has been charged for it. */
 struct row *row_clone(struct row_home home, const struct row *row);
 void row_delete(struct row_home home, struct row *row);
+
+/* For loops over many rows: fetches an ordinary one into the cache, this many rows before it is needed. */
+enum { ROW_PREFETCH_AHEAD = 8 };
+static inline void row_prefetch(const struct row *row) {
+    for (size_t at = 0; at < 256; at += 64) __builtin_prefetch((const uint8_t *)row + at);
+}
 
 struct question_id row_id(const struct row *row);
 static inline struct slice row_subject(const struct row *row) { return slice_of(row->data, row->subject_bytes); }

@@ -8,10 +8,12 @@
 /* Ended questions that the search for an id passes over. */
 enum { SUBJECT_ROUNDS_MAX = 16 };
 
+_Static_assert(STATE_BYTES_MAX / ROW_CHARGE < UINT32_MAX / 2, "a place among the touched rows fits a tag");
+
 uint64_t subjects_capacity(uint64_t budget) { return accounts_ceiling(budget) / ROW_CHARGE; }
 
 size_t subjects_bytes(uint64_t budget) {
-    return arena_rounded((size_t)subjects_capacity(budget) * sizeof(struct question_id)) +
+    return arena_rounded((size_t)subjects_capacity(budget) * sizeof(struct trie_pending)) +
            arena_rounded(listing_bytes()) + arena_rounded(sizeof(struct trie_run)) +
            arena_rounded(SUBJECTS_MEMOS * sizeof(struct subjects_memo));
 }
@@ -31,8 +33,8 @@ void subjects_init(struct subjects *subjects, struct arena *arena, uint64_t budg
 }
 
 struct row_home subjects_home(struct machine *machine) {
-    return (struct row_home){&machine->pool, &machine->subjects.trie, &machine->setting.charged, &machine->extents,
-                             &machine->accounts};
+    return (struct row_home){&machine->pool,    &machine->subjects.trie, &machine->setting.charged,
+                             &machine->extents, &machine->accounts,      machine->subjects.touched};
 }
 
 struct row *subjects_find(const struct machine *machine, const struct question_id *id) {
@@ -52,7 +54,9 @@ void subjects_touch(struct machine *machine, struct row *row) {
     if (row->flags & ROW_TOUCHED) return;
     CHECK(subjects->touched_count < subjects->capacity);
     row->flags |= ROW_TOUCHED;
-    subjects->touched[subjects->touched_count++] = row_id(row);
+    row->leaf.head.tag = (uint32_t)subjects->touched_count;
+    subjects->touched[subjects->touched_count++].leaf = &row->leaf;
+    if (row->belief_bytes > 0) trie_put(&subjects->trie, &machine->pool, &row->leaf);
 }
 
 /* Ids. */

@@ -15,25 +15,25 @@
 #define SUBJECTS_PULSE_US (UINT64_C(300) * 1000000)
 
 /* Most rows of a block have the same reports as some other, and so the same result. */
-enum { SUBJECTS_MEMOS = 64 };
+enum { SUBJECTS_MEMOS = 128 };
 struct subjects_memo {
-    size_t key_bytes; /* 0: unused */
-    uint8_t key[80];  /* the topic's slot, and row_ratios */
-    struct listing_result result;
+    size_t key_bytes;            /* 0: unused */
+    uint8_t key[80];             /* the topic's slot, and row_ratios */
+    struct record_belief belief; /* only what is weighed */
+    uint32_t list_support;
 };
 
 struct subjects {
     struct trie trie;
-    struct trie empty;           /* the rows without reports, oldest first; never hashed */
-    struct trie opening;         /* the rounds whose secret ballots are being opened; likewise */
-    uint64_t due_us;             /* the trie's, after the last block */
-    struct question_id *touched; /* by the block that is being executed, in order */
+    struct trie empty;            /* the rows without reports, oldest first; never hashed */
+    struct trie opening;          /* the rounds whose secret ballots are being opened; likewise */
+    uint64_t due_us;              /* the trie's, after the last block */
+    struct trie_pending *touched; /* by the block that is being executed, in order */
     uint64_t touched_count;
     uint64_t capacity;
     struct listing *listing;     /* scratch, also for reads */
-    struct subjects_memo *memos; /* valid only while is_settling */
-    bool is_settling;
-    struct trie_run *unhashed; /* rows that were settled or admitted, until subjects_seal */
+    struct subjects_memo *memos; /* within one subjects_settle */
+    struct trie_run *unhashed;   /* rows that were settled or admitted, until subjects_seal */
 };
 
 static inline uint64_t subjects_after(uint64_t time_us, uint64_t duration_us) {
@@ -56,7 +56,7 @@ void subjects_foresee(const struct machine *machine, const struct question_id *i
 void subjects_id(const struct machine *machine, uint32_t topic, struct slice subject, struct question_id *ret_id);
 /* Whether the id of a subject depends on this question, which has ended, staying in the state. */
 bool subjects_need_ended(const struct machine *machine, const struct record_belief *belief);
-/* Has the row settled at the end of the block. */
+/* Has the row settled at the end of the block, and marks its path in the trie, which is in the cache now. */
 void subjects_touch(struct machine *machine, struct row *row);
 /* For an ask that stands for a subject, or an item about one. `row` is that of `id`, or NULL. The refusals are those
  * of an asked question, those of topic_table_find and rounds_check, and STATUS_BAD_HASH if the id is not the named subject's. */

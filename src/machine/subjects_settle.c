@@ -38,35 +38,54 @@ static uint32_t subjects_verdict(const struct record_belief *belief) {
     return belief->status == QUESTION_DECIDED ? belief->top : HYPOTHESES_MAX;
 }
 
-static void subjects_recall_result(const struct machine *machine, const struct row *row,
-                                   const struct listing *listing, struct listing_result *ret_result) {
-    uint8_t key[sizeof machine->subjects.memos->key];
-    struct writer writer = writer_of(key, sizeof key);
-    writer_put_u8(&writer, row->topic);
-    if (!machine->subjects.is_settling || !row_ratios(row, &writer)) {
-        listing_evaluate(listing, &machine->setting.context, ret_result);
-        return;
-    }
-    uint32_t place = 0;
-    for (size_t i = 0; i < writer.bytes; i++) place = place * 31 + key[i];
-    struct subjects_memo *memo = &machine->subjects.memos[place % SUBJECTS_MEMOS];
-    if (!slice_equal(slice_of(memo->key, memo->key_bytes), writer_slice(&writer))) {
-        memo->key_bytes = writer.bytes;
-        memcpy(memo->key, key, writer.bytes);
-        listing_evaluate(listing, &machine->setting.context, &memo->result);
-    }
-    *ret_result = memo->result;
-}
-
 static void subjects_weigh_listing(const struct machine *machine, const struct row *row, struct record_belief *belief,
                                    struct row_extra *extra) {
     const struct listing *listing = subjects_unpack(machine, row);
     struct listing_result result;
-    subjects_recall_result(machine, row, listing, &result);
+    listing_evaluate(listing, &machine->setting.context, &result);
     entry_fill_numbers(&machine->setting, listing_question(listing), &result.belief, belief);
     belief->status = result.belief.decided ? QUESTION_DECIDED : QUESTION_OPEN;
     belief->is_disputed = result.is_disputed;
     extra->list_support = result.support;
+}
+
+/* What subjects_weigh_listing changes in a belief that row_belief gave. */
+static void subjects_copy_weighed(struct record_belief *to, const struct record_belief *from, uint32_t hypotheses) {
+    for (uint32_t j = 0; j < hypotheses; j++) to->log_odds[j] = from->log_odds[j];
+    to->status = from->status;
+    to->top = from->top;
+    to->contributors = from->contributors;
+    to->flip_margin = from->flip_margin;
+    to->margin_exact = from->margin_exact;
+    to->live = from->live;
+    to->safe = from->safe;
+    to->support = from->support;
+    to->is_disputed = from->is_disputed;
+}
+
+static void subjects_recall_listing(struct machine *machine, const struct row *row, struct record_belief *belief,
+                                    struct row_extra *extra) {
+    uint8_t key[sizeof machine->subjects.memos->key];
+    struct writer writer = writer_of(key, sizeof key);
+    writer_put_u8(&writer, row->topic);
+    if (machine->subjects.touched_count == 1 || !row_ratios(row, &writer)) {
+        subjects_weigh_listing(machine, row, belief, extra);
+        return;
+    }
+    uint32_t place = 0;
+    for (size_t i = 0; i < writer.bytes; i++) place = place * 33 + key[i];
+    struct subjects_memo *memo =
+        &machine->subjects.memos[place * UINT32_C(2654435761) / (UINT32_MAX / SUBJECTS_MEMOS + 1)];
+    if (slice_equal(slice_of(memo->key, memo->key_bytes), writer_slice(&writer))) {
+        subjects_copy_weighed(belief, &memo->belief, belief->hypotheses_count);
+        extra->list_support = memo->list_support;
+        return;
+    }
+    subjects_weigh_listing(machine, row, belief, extra);
+    memo->key_bytes = writer.bytes;
+    memcpy(memo->key, key, writer.bytes);
+    subjects_copy_weighed(&memo->belief, belief, belief->hypotheses_count);
+    memo->list_support = extra->list_support;
 }
 
 /* False if nothing about the row has changed. */
@@ -118,11 +137,6 @@ static struct slice subjects_record(struct machine *machine, const struct record
     return writer_slice(&writer);
 }
 
-static void subjects_update_leaf(struct machine *machine, struct row *row, struct slice record, uint64_t due_us) {
-    trie_run_add(machine->subjects.unhashed, &row->leaf, record, due_us);
-    trie_replace(&machine->subjects.trie, &row->leaf);
-}
-
 /* The key is a time or a height, then the row's id. */
 static struct hash subjects_queue_key(const struct row *row, uint64_t rank) {
     struct hash key = {{0}};
@@ -162,7 +176,8 @@ void subjects_admit(struct machine *machine, struct row *row, const struct recor
                     const struct row_extra *extra) {
     struct topic_slot *topic = &machine->topics.slots[row->topic];
     struct list_entry entry;
-    subjects_update_leaf(machine, row, subjects_record(machine, belief), subjects_due_us(row, belief, extra));
+    trie_run_add(machine->subjects.unhashed, &row->leaf, subjects_record(machine, belief),
+                 subjects_due_us(row, belief, extra));
     topic_relist(topic, &machine->pool, &belief->question, NULL, subjects_entry(belief, extra, &entry));
     subjects_requeue(machine, &machine->subjects.empty, row, 0, extra->kept_until_us);
     subjects_requeue(machine, &machine->subjects.opening, row, 0, extra->closed_height);
@@ -203,7 +218,7 @@ static void subjects_store(struct machine *machine, struct row *row, struct reco
                                           subjects_question_of(row, belief, extra), was};
     if (ports != NULL && ports->changed != NULL) ports->changed(ports->context, &change);
     if (!change.question.is_forgotten) {
-        subjects_update_leaf(machine, row, change.record, subjects_due_us(row, belief, extra));
+        trie_run_add(machine->subjects.unhashed, &row->leaf, change.record, subjects_due_us(row, belief, extra));
         return;
     }
     row_delete(subjects_home(machine), row);
@@ -222,7 +237,9 @@ static void subjects_settle_listed(struct machine *machine, struct topic_slot *t
     uint64_t kept_until_us = subjects_kept_until_us(machine, row, extra.kept_until_us);
     subjects_requeue(machine, &machine->subjects.empty, row, extra.kept_until_us, kept_until_us);
     extra.kept_until_us = kept_until_us;
-    bool has_changed = subjects_evaluate(machine, row, &belief, &extra);
+    uint32_t verdict = subjects_verdict(&belief);
+    subjects_recall_listing(machine, row, &belief, &extra);
+    bool has_changed = subjects_date(&machine->setting, row, subjects_verdict(&belief) != verdict, &belief, &extra);
     row->flags = 0;
     if (!has_changed) return;
     topic_relist(topic, &machine->pool, &belief.question, before, subjects_entry(&belief, &extra, &entries[1]));
@@ -321,6 +338,7 @@ static void subjects_touch_evicted(struct machine *machine) {
 }
 
 void subjects_seal(struct machine *machine) {
+    CHECK(machine->subjects.touched_count == 0);
     trie_run_finish(machine->subjects.unhashed);
     trie_seal(&machine->subjects.trie);
     machine->subjects.due_us = trie_next_due_us(&machine->subjects.trie);
@@ -334,13 +352,12 @@ void subjects_settle(struct machine *machine, const struct machine_ports *ports)
     if (subjects->due_us <= now_us) trie_each(&subjects->trie, now_us, subjects_touch_due, &step);
     subjects_touch_evicted(machine);
     topic_table_place_strengths(&machine->topics, &machine->membership.roster);
-    subjects->is_settling = subjects->touched_count > 1;
-    for (size_t i = 0; subjects->is_settling && i < SUBJECTS_MEMOS; i++) subjects->memos[i].key_bytes = 0;
+    for (size_t i = 0; subjects->touched_count > 1 && i < SUBJECTS_MEMOS; i++) subjects->memos[i].key_bytes = 0;
     for (uint64_t i = 0; i < subjects->touched_count; i++) {
-        if (i % TRIE_FORESEE_MAX == 0) subjects_foresee(machine, subjects->touched + i, subjects->touched_count - i);
-        subjects_settle_row(machine, subjects_find(machine, &subjects->touched[i]), ports);
+        if (i + ROW_PREFETCH_AHEAD < subjects->touched_count)
+            row_prefetch((struct row *)subjects->touched[i + ROW_PREFETCH_AHEAD].leaf);
+        subjects_settle_row(machine, (struct row *)subjects->touched[i].leaf, ports);
     }
-    subjects->is_settling = false;
     machine->work += SUBJECT_WORK * subjects->touched_count;
     subjects->touched_count = 0;
     subjects_seal(machine);

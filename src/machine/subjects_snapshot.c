@@ -3,7 +3,7 @@
 #include "wire/field.h"
 #include "wire/round.h"
 
-OUTLET_COVERS(struct subjects, 3 * sizeof(struct trie) + 64);
+OUTLET_COVERS(struct subjects, 3 * sizeof(struct trie) + 56);
 
 size_t subjects_saved_bytes(const struct row *row) { return 1 + 2 + row->subject_bytes + row_saved_bytes(row); }
 
@@ -27,13 +27,6 @@ static enum status subjects_load_numbers(struct registry *registry, struct reade
     TRY(reader_u64_to(reader, INT64_MAX, &registry->next_number));
     if (registry->next_number < registry->count) return STATUS_BAD_VALUE;
     return reader_u64s(reader, registry->next_number - 1, registry->numbers, registry->count);
-}
-
-_Static_assert(sizeof(struct trie_pending) <= sizeof(struct question_id), "it fits in place of a touched id");
-
-/* Each row is loaded as if it were the only one, and waits here until the trie is built from all of them. */
-static struct trie_pending *subjects_pending(const struct machine *machine) {
-    return (struct trie_pending *)(void *)machine->subjects.touched;
 }
 
 static enum status subjects_admit_loaded(struct machine *machine, struct row *row) {
@@ -72,7 +65,8 @@ enum status subjects_load_row(struct machine *machine, struct reader *reader) {
     TRY(row_load(subjects_home(machine), &row, terms, machine_roster(machine), setting->now_us,
                  charged_max - setting->charged, reader));
     TRY(subjects_admit_loaded(machine, row));
-    subjects_pending(machine)[machine->subjects.touched_count++] = trie_pending_of(&row->leaf);
+    /* Each row is loaded as if it were the only one, and waits here until the trie is built from all of them. */
+    machine->subjects.touched[machine->subjects.touched_count++] = trie_pending_of(&row->leaf);
     machine->subjects.trie = (struct trie){.count = 0};
     return STATUS_OK;
 }
@@ -83,8 +77,7 @@ static enum status subjects_load_rows(struct machine *machine, struct reader *re
     size_t count = (size_t)subjects->touched_count;
     subjects->touched_count = 0;
     TRY(status);
-    return trie_build(&subjects->trie, &machine->pool, subjects_pending(machine), count) ? STATUS_OK
-                                                                                         : STATUS_DUPLICATE;
+    return trie_build(&subjects->trie, &machine->pool, subjects->touched, count) ? STATUS_OK : STATUS_DUPLICATE;
 }
 
 enum status subjects_load(struct machine *machine, struct reader *reader, struct reader *pages) {
