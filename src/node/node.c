@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <signal.h>
 #include <sodium.h>
+#include <sqlite3.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -547,6 +548,7 @@ int node_run(const char *member_dir, bool recover, bool wants_history) {
     if (!library_will_do()) return 1;
     raise_descriptor_limit();
     node_reuse_buffers();
+    (void)sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0); /* else each of its allocations takes a lock */
     struct node_run_options running = {.recover = recover, .wants_history = wants_history, .takes_snapshots = true};
     int exit_status = uv_loop_init(&running.loop);
     CHECK(exit_status == 0);

@@ -1,7 +1,6 @@
 #include "transport/link.h"
 
 #include <netinet/tcp.h>
-#include <openssl/err.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/socket.h>
@@ -70,7 +69,7 @@ enum status link_break_status(const struct link *link) {
 static void link_say_goodbye(struct link *link, enum status why) {
     if (link->session == NULL || link->writing != NULL) return;
     if (link->state == LINK_UP && why == STATUS_OK) {
-        ERR_clear_error();
+        tls_forget_errors();
         (void)SSL_shutdown(link->session);
     }
     if (link->pipe.output_bytes == 0) return;
@@ -186,7 +185,7 @@ static void link_on_proved(struct link *link) {
         link->state = LINK_GREETING;
         return;
     }
-    ERR_clear_error();
+    tls_forget_errors();
     if (SSL_write(link->session, greeting, GREETING_BYTES) != GREETING_BYTES) {
         link_end(link, STATUS_BAD_FORMAT);
         return;
@@ -195,7 +194,7 @@ static void link_on_proved(struct link *link) {
 }
 
 static void link_handshake(struct link *link) {
-    ERR_clear_error();
+    tls_forget_errors();
     int result = SSL_do_handshake(link->session);
     if (result == 1) {
         link_on_proved(link);
@@ -207,7 +206,7 @@ static void link_handshake(struct link *link) {
 static void link_take_greeting(struct link *link) {
     uint8_t received[GREETING_BYTES];
     while (link->greeting_bytes < GREETING_BYTES) {
-        ERR_clear_error();
+        tls_forget_errors();
         int result = SSL_read(link->session, received, (int)(GREETING_BYTES - link->greeting_bytes));
         if (result <= 0) {
             link_on_stall(link, result);
@@ -243,7 +242,7 @@ static void link_receive(struct link *link) {
             link_end(link, STATUS_OK);
             return;
         }
-        ERR_clear_error();
+        tls_forget_errors();
         int result = SSL_read(link->session, room, (int)room_bytes);
         if (result <= 0) {
             link_on_stall(link, result);

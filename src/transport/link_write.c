@@ -1,7 +1,6 @@
 /* A link's send path: two queues -> TLS records -> socket. An urgent frame waits only for at most one bulk frame and
  * what is already encrypted. Up to PIPE_OUTPUT_TARGET encrypted bytes are pending, in the pipe or in libuv but never
  * both; the rest stays in the bounded queues. */
-#include <openssl/err.h>
 #include <stdlib.h>
 
 #include "base/check.h"
@@ -48,7 +47,7 @@ static bool link_encrypt(struct link *link) {
     while (link->state == LINK_UP && link_queued_bytes(link) > 0 && link->pipe.output_bytes < PIPE_OUTPUT_TARGET) {
         struct send_queue *queue = link_next_queue(link);
         struct slice plain = link_front(link, queue);
-        ERR_clear_error();
+        tls_forget_errors();
         if (!link_renew_key(link) || SSL_write(link->session, plain.data, (int)plain.bytes) != (int)plain.bytes) {
             link_end(link, STATUS_OK);
             return false;

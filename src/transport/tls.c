@@ -177,6 +177,10 @@ bool tls_speaks_credimus(const SSL *session) {
     return slice_equal(slice_of(name, bytes), slice_of(protocol_name + 1, PROTOCOL_NAME_BYTES - 1));
 }
 
+void tls_forget_errors(void) {
+    if (ERR_peek_error() != 0) ERR_clear_error(); /* which takes long even if there are none */
+}
+
 bool tls_peer_refused(void) {
     unsigned long error = ERR_peek_error();
     return ERR_GET_LIB(error) == ERR_LIB_SSL && ERR_GET_REASON(error) >= SSL_AD_REASON_OFFSET;

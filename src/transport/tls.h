@@ -67,5 +67,7 @@ bool tls_speaks_credimus(const SSL *session);
 
 /* Whether the oldest error waiting in OpenSSL's queue is an alert that the peer sent: the peer refused us. */
 bool tls_peer_refused(void);
+/* Before each call whose failure is looked into: empties OpenSSL's queue of errors. */
+void tls_forget_errors(void);
 
 #endif
