@@ -369,6 +369,7 @@ static enum status settle_named_subject(const struct request *request, uint64_t 
     TRY(topic_is_list(terms) ? form_settle_listed(draft, ret_refusal)
                              : round_form_settle(draft, terms, wall_us, ret_refusal));
     draft->encoded = slice_of(NULL, 0);
+    if (draft->hashed.item != NULL) return STATUS_OK; /* it got its id while it was read ahead */
     MUST(machine_subject_id(machine, subject, is_tell ? &item->tell.question : &item->retract.question));
     return STATUS_OK;
 }
