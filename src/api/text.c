@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/decimal.h"
 #include "base/num.h"
 
 static bool text_reserve(struct text *text, size_t bytes) {
@@ -68,6 +69,13 @@ void text_put_string(struct text *text, struct slice string) {
     }
     if (string.bytes > from) text_put(text, string.data + from, string.bytes - from);
     text_put_text(text, "\"");
+}
+
+void text_put_whole(struct text *text, int64_t value) {
+    uint8_t digits[sizeof "-9223372036854775808"];
+    struct writer writer = writer_of(digits, sizeof digits);
+    decimal_put(&writer, value, 0);
+    text_put(text, digits, writer.bytes);
 }
 
 void text_put_double(struct text *text, double value) {

@@ -24,6 +24,7 @@ void text_put_text(struct text *text, const char *data);
 void text_format(struct text *text, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* A JSON string: quoted and escaped. The slice is UTF-8. */
 void text_put_string(struct text *text, struct slice string);
+void text_put_whole(struct text *text, int64_t value);
 /* The shortest decimal that reads back as the same number; finite ones only. */
 void text_put_double(struct text *text, double value);
 /* A quoted run of lower-case hex. */

@@ -255,6 +255,18 @@ void trie_each(const struct trie *trie, uint64_t due_us, trie_visit *visit, void
     (void)trie_each_below(&front, due_us, visit, context);
 }
 
+void trie_each_after(const struct trie *trie, const struct hash *after, trie_visit *visit, void *context) {
+    struct trie_head *later[TRIE_KEY_BITS + 1], *head = trie->top; /* subtrees, the last one first */
+    size_t count = 0;
+    if (head == NULL) return;
+    uint32_t bit = after != NULL ? trie_first_difference(&trie_nearest(head, after)->key, after) : 0;
+    for (; head->bit < bit; head = *trie_towards(head, after))
+        if (trie_key_bit(after, head->bit) == 0) later[count++] = trie_children(head)[1];
+    if (after == NULL || (bit < TRIE_KEY_BITS && trie_key_bit(after, bit) == 0)) later[count++] = head;
+    while (count > 0)
+        if (!trie_each_below(&(struct trie_front){{later[--count]}, 1}, TRIE_NEVER, visit, context)) return;
+}
+
 /* Their children are sealed. Not inlined, to keep its arrays out of the recursion. */
 __attribute__((noinline)) static void trie_seal_nodes(const struct trie_front *front) {
     uint8_t bytes[TRIE_FORESEE_MAX][TRIE_NODE_HASHED_BYTES];

@@ -75,6 +75,8 @@ struct trie_leaf *trie_next(const struct trie *trie, const struct hash *after);
 typedef bool trie_visit(void *context, struct trie_leaf *leaf);
 /* Visits the leaves that are due by then, in key order. With TRIE_NEVER, all are. */
 void trie_each(const struct trie *trie, uint64_t due_us, trie_visit *visit, void *context);
+/* Visits the leaves that trie_next would give one by one, several times faster. */
+void trie_each_after(const struct trie *trie, const struct hash *after, trie_visit *visit, void *context);
 
 /* Brings hashes and due times up to date. The functions below need that (checked). */
 void trie_seal(struct trie *trie);

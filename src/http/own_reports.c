@@ -21,6 +21,7 @@ struct own_reports {
     struct text text;
     uint32_t subjects;
     uint32_t work;
+    struct question_id last; /* that was looked at */
 };
 
 /* The wanted reports of a subject are adjacent; 0 for them. */
@@ -57,16 +58,20 @@ static void own_reports_put(struct own_reports *page, const struct machine_subje
     text_put_string(text, subject->name.text);
     text_put_text(text, ", \"question\": ");
     text_put_hex(text, subject->id.bytes, QUESTION_ID_BYTES);
-    text_format(text, ", \"exists\": %s, \"reports\": [", exists ? "true" : "false");
+    text_put_text(text, exists ? ", \"exists\": true, \"reports\": [" : ", \"exists\": false, \"reports\": [");
     for (uint32_t i = run.from; i < run.to; i++, page->work++) {
         struct machine_report report;
         machine_subject_report(page->machine, run.index, i, &report);
         text_put_text(text, i > run.from ? ", {\"tag\": " : "{\"tag\": ");
         text_put_hex(text, report.tag, OBSERVATION_TAG_BYTES);
-        text_format(text, ", \"age\": %" PRIu64 ", \"ratios_quanta\": [",
-                    page->now_us > report.told_us ? (page->now_us - report.told_us) / 1000000 : 0);
-        for (uint32_t j = 0; j + 1 < page->topic.record.terms.hypotheses_count; j++)
-            text_format(text, "%s%" PRId64, j > 0 ? ", " : "", report.ratios[j]);
+        text_put_text(text, ", \"age\": ");
+        text_put_whole(text,
+                       page->now_us > report.told_us ? (int64_t)((page->now_us - report.told_us) / 1000000) : 0);
+        text_put_text(text, ", \"ratios_quanta\": [");
+        for (uint32_t j = 0; j + 1 < page->topic.record.terms.hypotheses_count; j++) {
+            if (j > 0) text_put_text(text, ", ");
+            text_put_whole(text, report.ratios[j]);
+        }
         text_put_text(text, "]}");
     }
     text_put_text(text, "]}");
@@ -98,6 +103,17 @@ static void own_reports_answer(struct request *request, struct own_reports *page
     answer_json(request, MHD_HTTP_OK, &page->text);
 }
 
+static bool own_reports_look_at(void *context, uint64_t index) {
+    struct own_reports *page = context;
+    struct machine_subject subject = machine_subject(page->machine, index);
+    page->last = subject.id;
+    if (slice_equal(subject.name.topic, page->topic.record.name)) {
+        struct own_reports_run run = own_reports_find(page, index, subject.reports);
+        if (run.from < run.to) own_reports_put(page, &subject, true, run);
+    }
+    return ++page->work < OWN_REPORTS_WORK;
+}
+
 /* A cursor is the id of the last subject that was looked at, and then 1. */
 void own_reports_handle_all(struct request *request) {
     struct own_reports page;
@@ -105,7 +121,6 @@ void own_reports_handle_all(struct request *request) {
     struct hash tag;
     struct cursor next = request->from;
     struct writer writer = writer_of(id.bytes, QUESTION_ID_BYTES);
-    uint64_t index;
     if (!own_reports_begin(request, &page)) return;
     if (request->observation != NULL) {
         sha256_of(slice_of_text(request->observation), &tag);
@@ -113,16 +128,9 @@ void own_reports_handle_all(struct request *request) {
     }
     writer_put_u64(&writer, next.major);
     writer_put_u64(&writer, next.minor);
-    for (; page.work < OWN_REPORTS_WORK && machine_subject_next(page.machine, next.least > 0 ? &id : NULL, &index);
-         page.work++) {
-        struct machine_subject subject = machine_subject(page.machine, index);
-        id = subject.id;
-        next.least = 1;
-        if (!slice_equal(subject.name.topic, page.topic.record.name)) continue;
-        struct own_reports_run run = own_reports_find(&page, index, subject.reports);
-        if (run.from < run.to) own_reports_put(&page, &subject, true, run);
-    }
-    struct reader reader = reader_of(writer_slice(&writer));
+    machine_subjects_each(page.machine, next.least > 0 ? &id : NULL, own_reports_look_at, &page);
+    next.least = 1;
+    struct reader reader = reader_of(slice_of(page.last.bytes, QUESTION_ID_BYTES));
     MUST(reader_u64(&reader, &next.major));
     MUST(reader_u64(&reader, &next.minor));
     own_reports_answer(request, &page, &next, page.work >= OWN_REPORTS_WORK);

@@ -99,6 +99,23 @@ bool machine_subject_next(const struct machine *machine, const struct question_i
     return leaf != NULL;
 }
 
+struct topic_reads_walk {
+    machine_subject_visit *visit;
+    void *context;
+};
+
+static bool topic_reads_visit_row(void *context, struct trie_leaf *leaf) {
+    const struct topic_reads_walk *walk = context;
+    return walk->visit(walk->context, subjects_index((const struct row *)leaf));
+}
+
+void machine_subjects_each(const struct machine *machine, const struct question_id *after,
+                           machine_subject_visit *visit, void *context) {
+    struct hash key = after != NULL ? topic_key_of_question(after) : (struct hash){{0}};
+    trie_each_after(&machine->subjects.trie, after != NULL ? &key : NULL, topic_reads_visit_row,
+                    &(struct topic_reads_walk){visit, context});
+}
+
 struct machine_subject machine_subject(const struct machine *machine, uint64_t index) {
     const struct row *row = subjects_row_at(index);
     return (struct machine_subject){

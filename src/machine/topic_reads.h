@@ -38,6 +38,10 @@ void machine_foresee_subjects(const struct machine *machine, const struct questi
 uint64_t machine_subjects_count(const struct machine *machine);
 /* The subject of any topic with the next id; from the start if `after` is NULL. False after the last. */
 bool machine_subject_next(const struct machine *machine, const struct question_id *after, uint64_t *ret_index);
+/* The same for many, as long as `visit` returns true. */
+typedef bool machine_subject_visit(void *context, uint64_t index);
+void machine_subjects_each(const struct machine *machine, const struct question_id *after,
+                           machine_subject_visit *visit, void *context);
 
 struct machine_subject {
     struct question_id id;

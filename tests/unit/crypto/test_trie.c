@@ -171,15 +171,22 @@ static bool trie_test_visit(void *context, struct trie_leaf *leaf) {
 
 static void trie_test_check_order(struct trie_test *test) {
     const struct trie_leaf *next = NULL;
-    uint64_t due = 0, earliest = TRIE_NEVER;
+    uint64_t due = 0, later = 0, earliest = TRIE_NEVER;
     for (uint32_t i = TRIE_TEST_KEYS; i-- > 0;) {
         assert_ptr_equal(trie_next(&test->trie, &test->leaves[i].key), next);
+        test->visited = 0;
+        trie_each_after(&test->trie, &test->leaves[i].key, trie_test_visit, test);
+        assert_int_equal(test->visited, later);
         if (test->values[i] == 0) continue;
+        later |= UINT64_C(1) << i;
         next = &test->leaves[i];
         if (test->values[i] <= 2) due |= UINT64_C(1) << i;
         if (test->values[i] < earliest) earliest = test->values[i];
     }
     assert_ptr_equal(trie_next(&test->trie, NULL), next);
+    test->visited = 0;
+    trie_each_after(&test->trie, NULL, trie_test_visit, test);
+    assert_int_equal(test->visited, later);
     test->visited = 0;
     trie_each(&test->trie, 2, trie_test_visit, test);
     assert_int_equal(test->visited, due);
