@@ -1,7 +1,9 @@
 /* Fuzz target: what clients send, as each of the forms and lists that the API takes. The first byte chooses. A draft
  * that is taken is a valid item whose encoding is read back the same, and its content is the one that it names; a
- * refusal says why in printable words, and answering it is well-formed as well. */
+ * refusal says why in printable words, and answering it is well-formed as well. The text is also read as a page
+ * of own reports. */
 #include "api/form.h"
+#include "api/own_page.h"
 #include "codec/utf8.h"
 #include "crypto/sha256.h"
 #include "fuzz_wire.h"
@@ -36,6 +38,11 @@ static void check_draft(const struct draft *draft, struct slice input) {
             hash_equal(&hash, &draft->item.tell.content));
 }
 
+static void check_own_report(void *context, const struct own_page_report *report) {
+    (void)context;
+    require(utf8_valid(report->subject) && utf8_valid(report->question));
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     static const form_take takes[] = {form_take_ask, form_take_tell, form_take_retract, form_take_close};
     static uint8_t scratch[CONTENT_BYTES_MAX];
@@ -53,6 +60,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
         if (status == STATUS_OK) check_draft(&draft, slice_of(text, bytes - 1));
     } while (status == STATUS_OK);
     if (status != STATUS_NOT_FOUND) check_refusal(&refusal, status);
+    memcpy(text, data + 1, bytes - 1);
+    struct json json = json_of(text, bytes - 1);
+    struct slice next;
+    status = own_page_read(&json, check_own_report, NULL, &next);
+    require(status == STATUS_OK ? json.at == json.end : json.at <= json.end);
     free(text);
     return 0;
 }

@@ -317,8 +317,9 @@ static size_t client_take_header(char *data, size_t size, size_t count, void *co
     return bytes;
 }
 
-enum status client_call(struct client *client, const char *path, struct slice body, const char *content_type,
-                        struct reply *ret_reply, struct config_detail *ret_detail) {
+static enum status client_exchange(struct client *client, const char *path, struct slice body,
+                                   const char *content_type, struct reply *ret_reply,
+                                   struct config_detail *ret_detail) {
     struct reply reply = {0};
     size_t bytes = strlen(client->base) + strlen(path) + 1;
     char *url = malloc(bytes);
@@ -346,8 +347,25 @@ enum status client_call(struct client *client, const char *path, struct slice bo
         return STATUS_UNAVAILABLE;
     }
     (void)curl_easy_getinfo(client->curl, CURLINFO_RESPONSE_CODE, &reply.status);
-    if (reply.text != NULL) reply.json = json_loadb(reply.text, reply.bytes, JSON_REJECT_DUPLICATES, NULL);
     *ret_reply = reply;
+    return STATUS_OK;
+}
+
+static void reply_parse(struct reply *reply) {
+    if (reply->text != NULL) reply->json = json_loadb(reply->text, reply->bytes, JSON_REJECT_DUPLICATES, NULL);
+}
+
+enum status client_call(struct client *client, const char *path, struct slice body, const char *content_type,
+                        struct reply *ret_reply, struct config_detail *ret_detail) {
+    TRY(client_exchange(client, path, body, content_type, ret_reply, ret_detail));
+    reply_parse(ret_reply);
+    return STATUS_OK;
+}
+
+enum status client_get_text(struct client *client, const char *path, struct reply *ret_reply,
+                            struct config_detail *ret_detail) {
+    TRY(client_exchange(client, path, slice_of(NULL, 0), NULL, ret_reply, ret_detail));
+    if (ret_reply->status / 100 != 2) reply_parse(ret_reply);
     return STATUS_OK;
 }
 

@@ -70,6 +70,9 @@ void client_set_timeout(struct client *client, long seconds);
  * release it with reply_free. Fails with STATUS_UNAVAILABLE or STATUS_TOO_LARGE, and `ret_detail` says why. */
 enum status client_call(struct client *client, const char *path, struct slice body, const char *content_type,
                         struct reply *ret_reply, struct config_detail *ret_detail) MUST_USE;
+/* A GET whose reply has `json` only if it is a refusal. */
+enum status client_get_text(struct client *client, const char *path, struct reply *ret_reply,
+                            struct config_detail *ret_detail) MUST_USE;
 void reply_free(struct reply *reply);
 /* For libcurl's write callbacks: appends `piece` and a NUL to a body on the heap. Returns the bytes taken, or 0 if the
  * body would exceed `bytes_max`. */

@@ -44,7 +44,7 @@ enum status held_settle(const struct destination *destination) {
         "the group has not committed this member's earlier reports (see: credimus status); nothing was submitted");
 }
 
-enum status held_each(const struct destination *destination, const char *observation, held_visit *visit,
+enum status held_each(const struct destination *destination, const char *observation, own_page_visit *visit,
                       void *context) {
     char path[HELD_PATH_BYTES];
     char escaped[3 * OBSERVATION_BYTES_MAX + 1];
@@ -54,15 +54,18 @@ enum status held_each(const struct destination *destination, const char *observa
     enum status code = held_settle(destination);
     for (bool has_more = code == STATUS_OK; has_more;) {
         struct reply reply;
-        code = importer_get(destination->importer, path, &reply);
+        struct slice next = slice_of_text("");
+        code = importer_get_text(destination->importer, path, &reply);
         if (code != STATUS_OK) break;
-        const json_t *subjects = json_object_get(reply.json, "subjects");
-        for (size_t i = 0; i < json_array_size(subjects); i++) {
-            const json_t *subject = json_array_get(subjects, i);
-            visit(context, subject, json_array_get(json_object_get(subject, "reports"), 0));
-        }
-        has_more = reply_text(reply.json, "next", NULL) != NULL;
-        (void)snprintf(path + bytes, sizeof path - bytes, "&cursor=%s", reply_text(reply.json, "next", ""));
+        struct json json = json_of((uint8_t *)reply.text, reply.bytes);
+        code = own_page_read(&json, visit, context, &next);
+        if (code != STATUS_OK)
+            code = importer_fail(destination->importer, code, "the answer to %s can't be read: %s", path,
+                                 status_text(code));
+        has_more = next.bytes > 0;
+        if (has_more)
+            (void)snprintf(path + bytes, sizeof path - bytes, "&cursor=%.*s", (int)next.bytes,
+                           (const char *)next.data);
         reply_free(&reply);
     }
     return code;

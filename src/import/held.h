@@ -2,14 +2,14 @@
 #ifndef IMPORT_HELD_H
 #define IMPORT_HELD_H
 
+#include "api/own_page.h"
 #include "import/destination.h"
 
 /* Waits until the group has executed all that the member has accepted so far, and fails if it doesn't. */
 enum status held_settle(const struct destination *destination);
 
-/* Visits each subject with a report on the observation, after held_settle. `subject` is the API's object. */
-typedef void held_visit(void *context, const json_t *subject, const json_t *report);
-enum status held_each(const struct destination *destination, const char *observation, held_visit *visit,
+/* Visits each subject with a report on the observation, after held_settle. */
+enum status held_each(const struct destination *destination, const char *observation, own_page_visit *visit,
                       void *context);
 
 /* Asks about subjects, one a line. The reply's "subjects" has at least the first. */

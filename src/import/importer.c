@@ -39,20 +39,33 @@ void importer_note(const struct importer *importer, const char *format, ...) {
     importer->ports->note(importer->context, sentence);
 }
 
+/* Frees a refusal. */
+static enum status importer_accept(struct importer *importer, struct reply *reply, struct reply *ret_reply) {
+    if (reply->status >= 200 && reply->status <= 299) {
+        *ret_reply = *reply;
+        return STATUS_OK;
+    }
+    (void)importer_fail_as(importer, reply, "%s", reply_detail(reply));
+    importer->error.is_members = true;
+    reply_free(reply);
+    return STATUS_NOT_ALLOWED;
+}
+
 enum status importer_demand(struct importer *importer, const char *path, struct slice body, const char *content_type,
                             struct reply *ret_reply) {
     struct config_detail detail;
     struct reply reply;
     enum status status = client_call(importer->client, path, body, content_type, &reply, &detail);
     if (status != STATUS_OK) return importer_fail(importer, status, "%s", detail.text);
-    if (reply.status >= 200 && reply.status <= 299) {
-        *ret_reply = reply;
-        return STATUS_OK;
-    }
-    (void)importer_fail_as(importer, &reply, "%s", reply_detail(&reply));
-    importer->error.is_members = true;
-    reply_free(&reply);
-    return STATUS_NOT_ALLOWED;
+    return importer_accept(importer, &reply, ret_reply);
+}
+
+enum status importer_get_text(struct importer *importer, const char *path, struct reply *ret_reply) {
+    struct config_detail detail;
+    struct reply reply;
+    enum status status = client_get_text(importer->client, path, &reply, &detail);
+    if (status != STATUS_OK) return importer_fail(importer, status, "%s", detail.text);
+    return importer_accept(importer, &reply, ret_reply);
 }
 
 enum status importer_get(struct importer *importer, const char *path, struct reply *ret_reply) {

@@ -1,4 +1,4 @@
-import_deps = [base_dep, crypto_dep, codec_dep, wire_dep, machine_dep, exchange_dep, client_dep, jansson, curl, sqlite]
+import_deps = [base_dep, crypto_dep, codec_dep, wire_dep, machine_dep, exchange_dep, api_dep, client_dep, jansson, curl, sqlite]
 import_lib = static_library('import',
   'account.c',
   'ballots.c',

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "api/text.h"
 #include "base/check.h"
 #include "base/decimal.h"
 #include "crypto/sha256.h"
@@ -23,6 +24,7 @@ struct source_change {
     struct claims claims;
     bool *is_current; /* by claim: the group has it, and it needs no renewing */
     uint64_t held;
+    struct text line; /* the one that is being written */
     struct upload retractions;
     struct upload tells;
 };
@@ -35,13 +37,12 @@ static void source_observation(const char *name, char ret_observation[OBSERVATIO
 }
 
 /* For the model's first hypothesis. */
-static int64_t source_held_llr(const struct destination *destination, const json_t *report) {
-    int64_t llr = json_integer_value(json_array_get(json_object_get(report, "ratios_quanta"), 0));
-    return destination->is_reversed ? -llr : llr;
+static int64_t source_held_llr(const struct destination *destination, const struct own_page_report *report) {
+    return destination->is_reversed ? -report->ratio_quanta : report->ratio_quanta;
 }
 
-static bool source_is_due(const struct destination *destination, const json_t *report) {
-    return reply_whole(report, "age") >= destination->lifetime_s / 2;
+static bool source_is_due(const struct destination *destination, const struct own_page_report *report) {
+    return report->age_s >= destination->lifetime_s / 2;
 }
 
 /* Digests are added up, so that order doesn't matter. */
@@ -59,10 +60,9 @@ struct source_survey {
     struct source_state state;
 };
 
-static void source_survey_held(void *context, const json_t *subject, const json_t *report) {
+static void source_survey_held(void *context, const struct own_page_report *report) {
     struct source_survey *survey = context;
-    survey->state.digest += source_digest(slice_of_text(reply_text(subject, "subject", "")),
-                                          source_held_llr(survey->destination, report));
+    survey->state.digest += source_digest(report->subject, source_held_llr(survey->destination, report));
     survey->state.is_due |= source_is_due(survey->destination, report);
 }
 
@@ -78,18 +78,29 @@ enum status source_look(const struct convert *convert, struct source_state *ret_
 /* The difference. */
 
 /* A retraction has no `llr`. */
-static void source_add_line(const struct source_change *change, struct slice subject, const char *llr,
+static void source_add_line(struct source_change *change, struct slice subject, const char *llr,
                             struct upload *upload) {
-    json_t *line = json_pack("{s:s,s:s%,s:s,s:s*}", "topic", change->convert->destination.topic, "subject",
-                             subject.data, subject.bytes, "observation", change->observation, "llr", llr);
-    upload_add(upload, line, 0);
-    json_decref(line);
+    struct text *line = &change->line;
+    line->bytes = 0;
+    text_put_text(line, "{\"topic\":");
+    text_put_string(line, slice_of_text(change->convert->destination.topic));
+    text_put_text(line, ",\"subject\":");
+    text_put_string(line, subject);
+    text_put_text(line, ",\"observation\":");
+    text_put_string(line, slice_of_text(change->observation));
+    if (llr != NULL) {
+        text_put_text(line, ",\"llr\":");
+        text_put_string(line, slice_of_text(llr));
+    }
+    text_put_text(line, "}\n");
+    CHECK(!line->failed);
+    upload_add_line(upload, slice_of(line->data, line->bytes), 0);
 }
 
-static void source_compare_held(void *context, const json_t *subject, const json_t *report) {
+static void source_compare_held(void *context, const struct own_page_report *report) {
     struct source_change *change = context;
     const struct destination *destination = &change->convert->destination;
-    struct slice text = slice_of_text(reply_text(subject, "subject", ""));
+    struct slice text = report->subject;
     const struct claim *claim = claims_find(&change->claims, text);
     change->held++;
     if (claim != NULL) {
@@ -100,9 +111,11 @@ static void source_compare_held(void *context, const json_t *subject, const json
         change->is_current[claim - change->claims.list] = kind == TALLY_KNOWN;
     } else if (change->convert->replaces || (!change->reports->is_list && reports_mention(change->reports, text))) {
         /* One that is expiring just now could be gone before its retraction, which would then be refused. */
-        if (reply_whole(report, "age") < destination->lifetime_s)
-            source_add_line(change, text, NULL, &change->retractions);
-        past_unsay(change->past, reply_text(subject, "question", ""), slice_of_text(change->observation));
+        if (report->age_s < destination->lifetime_s) source_add_line(change, text, NULL, &change->retractions);
+        char question[QUESTION_TEXT_BYTES];
+        (void)snprintf(question, sizeof question, "%.*s", (int)report->question.bytes,
+                       (const char *)report->question.data);
+        past_unsay(change->past, question, slice_of_text(change->observation));
     }
 }
 
@@ -201,6 +214,7 @@ enum status source_submit(const struct convert *convert, const struct reports *r
     if (code == STATUS_OK) code = source_deliver(&change, delivery);
     upload_free(&change.tells);
     upload_free(&change.retractions);
+    text_free(&change.line);
     claims_free(&change.claims);
     free(change.is_current);
     return code;
