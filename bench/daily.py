@@ -14,6 +14,7 @@ import json
 import os
 import pathlib
 import random
+import re
 import resource
 import shlex
 import subprocess
@@ -29,6 +30,7 @@ from groups import Cluster, cpu_seconds
 import days
 
 STAGES = ("the first day", "the next day", "the same lists again")
+ITEMS_SENT = re.compile(rb"^credimus_http_items_(?:accepted|repeated)_total (\d+)$", re.MULTILINE)
 
 
 class Day(NamedTuple):
@@ -40,7 +42,7 @@ class System(NamedTuple):
     pids: list[int]
     run: Callable[[Day], object]
     stages: int = len(STAGES)
-    finish: Callable[[], object] = lambda: None
+    finish: Callable[[Day], object] = lambda _day: None
 
 
 @contextlib.contextmanager
@@ -49,9 +51,15 @@ def credimus(binary: str) -> Iterator[System]:
         days.follow(cluster, day.files)
         assert days.verified(cluster, 0) == day.expected
 
-    def finish() -> None:
+    def finish(day: Day) -> None:
+        """An unchanged list must not have cost an item."""
+        sent = 0
         for member in cluster.members:
             member.get("/v1/questions?limit=1")
+            sent += sum(map(int, ITEMS_SENT.findall(member.get("/metrics"))))
+        assert sent_by.setdefault(day.files[0], sent) == sent > 0
+
+    sent_by: dict[str, int] = {}
 
     with Cluster(days.LISTS, binary) as cluster:
         yield System([member.process.pid for member in cluster.members], run, finish=finish)
@@ -108,7 +116,7 @@ def measure(system: System, day: Day) -> dict[str, float]:
     members, commands, began = cpu_seconds(system.pids), commands_seconds(), time.monotonic()
     system.run(day)
     elapsed = time.monotonic() - began
-    system.finish()
+    system.finish(day)
     return {
         "elapsed": elapsed,
         "CPU at each member": (cpu_seconds(system.pids) - members) / days.LISTS,

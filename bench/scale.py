@@ -2,9 +2,12 @@
 
 usage: python3 bench/scale.py [SUBJECTS ...]      (default: 100000 1000000)
 
-Four of five members run. One reports on every subject, and is removed in the end; the figures are those of another.
+Each size has a group of its own, and they take turns. Four of five members run. One reports on every subject, and in the
+largest group is removed in the end; the figures are those of another.
 """
 
+import collections
+import contextlib
 import functools
 import os
 import pathlib
@@ -18,11 +21,13 @@ import threading
 import time
 from collections.abc import Callable, Sequence
 
-from groups import Cluster, Member, cpu_milliseconds, cpu_seconds
+from groups import Cluster, Member, cpu_milliseconds, cpu_seconds, print_rounds
 
 PORTION = 4000
 SAMPLE = 40000
-REPEATS = 15
+NEW_SAMPLE = 12000
+ROUNDS = 7
+REPEATS = 45
 EXPIRING_SHARE = 0.3
 
 
@@ -35,10 +40,10 @@ def await_page(member: Member, path: str = "/v1/questions?limit=1") -> None:
     member.cluster.wait_until(lambda: member.get(path), "the member lists its questions", 600)
 
 
-def report(cluster: Cluster, numbers: Sequence[int], observation: str = "list", topic: str = "threats") -> None:
+def report(cluster: Cluster, numbers: Sequence[int], llr: str = "2", topic: str = "threats") -> None:
     for first in range(0, len(numbers), PORTION):
         tells = [
-            {"topic": topic, "subject": subject(n), "observation": observation, "llr": "2"}
+            {"topic": topic, "subject": subject(n), "observation": "list", "llr": llr}
             for n in numbers[first : first + PORTION]
         ]
         cluster.members[0].tell_lines(tells, "committed")
@@ -73,21 +78,6 @@ def measure_work(member: Member, what: str, count: int, work: Callable[[], objec
     prober.is_ending = True
     prober.join()
     show(prober.longest * 1000, "ms", "  longest pause")
-
-
-def measure_read(member: Member, path: str) -> None:
-    member.get(path)
-    times = [cpu_milliseconds(member, lambda: member.get(path)) for _ in range(REPEATS)]
-    show(statistics.median(times), "ms", f"({min(times):.2f} to {max(times):.2f}) {path}")
-
-
-def measure_bulk_lookup(member: Member, count: int) -> None:
-    chance, rates = random.Random(2), []
-    for _ in range(5):
-        lines = "\n".join(subject(n) for n in chance.sample(range(count), SAMPLE)).encode()
-        ask = functools.partial(member.post, "/v1/topics/threats/lookup", lines, kind="text/plain")
-        rates.append(SAMPLE / cpu_milliseconds(member, ask))
-    show(statistics.median(rates), "k/s", f"({min(rates):.0f} to {max(rates):.0f}) look-ups in bulk")
 
 
 def resident_megabytes(pid: int) -> float:
@@ -133,7 +123,7 @@ def measure_expiry(cluster: Cluster, count: int) -> None:
     """The group has no quorum until the last report has expired, so all are due in one block."""
     cluster.settle()
     began = time.monotonic()
-    report(cluster, range(SAMPLE))
+    report(cluster, range(SAMPLE), "4")
     lifetime_s = 10 + int(2 * (time.monotonic() - began) * count / SAMPLE)
     for member in cluster.members:
         cluster.run("topic", "propose", member.directory, "brief", "--lifetime", f"{lifetime_s}s")
@@ -159,38 +149,86 @@ def measure_removal(cluster: Cluster, count: int) -> None:
     measure_work(cluster.members[1], "each subject, when its reporter is removed", count, remove)
 
 
-def measure(cluster: Cluster, known: int, count: int) -> None:
-    member = cluster.members[1]
-    report(cluster, range(known, count - SAMPLE))
+def compare_reports(clusters: dict[int, Cluster]) -> None:
+    """Half way through the new subjects, a group has its size. Merges and snapshots come now and then, so the mean counts."""
+    draws: dict[str, Callable[[int, int], Sequence[int]]] = {
+        "a report on a new subject": lambda count, turn: range(first_filled(count), 2 * count)[turn * NEW_SAMPLE :][:NEW_SAMPLE],
+        "a list again, in its order": lambda _count, _turn: range(SAMPLE),
+        "a report on a random subject": lambda count, turn: random.Random(turn).sample(range(count), SAMPLE),
+    }
+    for kind, (what, draw) in enumerate(draws.items()):
+        seen: dict[int, list[float]] = collections.defaultdict(list)
+        for turn in range(ROUNDS):
+            for count, cluster in clusters.items():
+                numbers = draw(count, turn)
+                work = functools.partial(report, cluster, numbers, f"1.{kind}{turn}")
+                seen[count].append(cpu_milliseconds(cluster.members[1], work) * 1000 / len(numbers))
+        for count, costs in seen.items():
+            show(statistics.mean(costs), "µs", f"({min(costs):.1f} to {max(costs):.1f}) {what}, among {count}")
+
+
+def reads_of(member: Member, count: int) -> dict[str, str]:
+    lookup = f"/v1/topics/threats/lookup?subject={subject(7)}"
+    middle = member.get(f"/v1/questions?offset={count // 2}&limit=1")["next"]
+    return {
+        "reference: /healthz": "/healthz",
+        "the status": "/v1/status",
+        "a look-up": lookup,
+        "a subject's reports": f"/v1/questions/{member.get(lookup)['subjects'][0]['question']}/evidence",
+        "the newest 100 questions": "/v1/questions?order=newest",
+        "100 from the middle": f"/v1/questions?cursor={middle}",
+        "a page that is empty": "/v1/questions?status=undecided",
+        "a text search": f"/v1/questions?text={subject(7)}",
+    }
+
+
+def compare_reads(members: dict[int, Member]) -> None:
+    seen: dict[str, dict[str, list[float]]] = collections.defaultdict(lambda: collections.defaultdict(list))
+    reads = {count: reads_of(member, count) for count, member in members.items()}
+    for what in next(iter(reads.values())):
+        for _ in range(REPEATS):
+            for count, member in members.items():
+                ask = functools.partial(member.get, reads[count][what])
+                seen[what][f"among {count}"].append(cpu_milliseconds(member, ask))
+    print_rounds("milliseconds", REPEATS, seen, digits=2)
+    seen.clear()
+    for turn in range(ROUNDS):
+        for count, member in members.items():
+            lines = "\n".join(subject(n) for n in random.Random(turn).sample(range(count), SAMPLE)).encode()
+            ask = functools.partial(member.post, "/v1/topics/threats/lookup", lines, kind="text/plain")
+            seen["look-ups in bulk"][f"among {count}"].append(SAMPLE / cpu_milliseconds(member, ask))
+    print_rounds("thousands a second", ROUNDS, seen, digits=0)
+
+
+def measure_size(cluster: Cluster, count: int) -> None:
+    member, drawn = cluster.members[1], random.Random(0).sample(range(count), SAMPLE)
     print(f"{count} subjects")
-    measure_work(member, "a report on a new subject", SAMPLE, lambda: report(cluster, range(count - SAMPLE, count)))
-    measure_work(member, "a list again, in its order", SAMPLE, lambda: report(cluster, range(SAMPLE), f"list {count}"))
-    drawn = random.Random(1).sample(range(count), SAMPLE)
-    measure_work(member, "a report on a random subject", SAMPLE, lambda: report(cluster, drawn, str(count)))
+    measure_work(member, "a random report, between health checks", SAMPLE, lambda: report(cluster, drawn, "3"))
     show(resident_megabytes(member.process.pid), "MB", "memory")
+    measure_restart(member)
     for file in sorted(pathlib.Path(member.directory).glob("*.db")):
         show(file.stat().st_size / 1e6, "MB", file.name)
-    found = member.get(f"/v1/topics/threats/lookup?subject={subject(7)}")["subjects"][0]["question"]
-    middle = member.get(f"/v1/questions?offset={count // 2}&limit=1")["next"]
-    for path in ("/healthz", "/v1/status", f"/v1/topics/threats/lookup?subject={subject(7)}"):
-        measure_read(member, path)
-    measure_read(member, f"/v1/questions/{found}/evidence")
-    for query in ("order=newest", f"cursor={middle}", "status=undecided", f"text={subject(7)}"):
-        measure_read(member, f"/v1/questions?{query}")
-    measure_bulk_lookup(member, count)
-    measure_restart(member)
+
+
+def first_filled(count: int) -> int:
+    return count - ROUNDS * NEW_SAMPLE // 2
 
 
 def main(counts: list[int]) -> None:
-    cluster = Cluster(5)
-    cluster.members.pop()
-    with cluster:
-        for known, count in zip([0, *counts], counts, strict=False):
-            measure(cluster, known, count)
+    with contextlib.ExitStack() as stack:
+        clusters = {count: Cluster(5) for count in counts}
+        for count, cluster in clusters.items():
+            cluster.members.pop()
+            report(stack.enter_context(cluster), range(first_filled(count)))
+        compare_reports(clusters)
+        compare_reads({count: cluster.members[1] for count, cluster in clusters.items()})
+        for count, cluster in clusters.items():
+            measure_size(cluster, count)
+        cluster = clusters[counts[-1]]
         measure_expiry(cluster, int(counts[-1] * EXPIRING_SHARE))
         member, path = cluster.members[1], "/v1/questions?order=title"
         measure_work(member, "ranking by title, for each subject", counts[-1], lambda: await_page(member, path))
-        measure_read(member, path)
+        show(cpu_milliseconds(member, lambda: member.get(path)), "ms", "a later page by title")
         measure_export(cluster, member)
         measure_rebuild(member)
         measure_removal(cluster, counts[-1])

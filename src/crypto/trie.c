@@ -160,8 +160,7 @@ void trie_foresee(const struct trie *trie, const struct hash *keys, size_t count
         for (size_t i = 0; i < count; i++) {
             struct trie_walk walk = walks[i];
             if (trie_is_leaf(walk.head)) {
-                __builtin_prefetch((struct trie_leaf *)walk.head + 1);
-                __builtin_prefetch((struct trie_leaf *)walk.head + 2);
+                for (size_t at = 64; at < 256; at += 64) __builtin_prefetch((uint8_t *)walk.head + at);
                 continue;
             }
             walk.head = trie_child(walk.head, walk.key, walk.prefix);

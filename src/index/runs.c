@@ -1,13 +1,11 @@
 /* A row of the table is a chunk, found by its run and its last key. A new run, also that of a merge, gets the highest id. */
 #include "index/runs.h"
 
-#include <math.h>
-
 #include "exchange/array.h"
 #include "index/gathered.h"
 
 /* Merging is due above the usual number of runs. At the most, a new run has to wait for it. */
-enum { RUNS_USUAL = 8, RUNS_MAX = 32 };
+enum { RUNS_USUAL = 12, RUNS_MAX = 32, RUNS_MERGED = 4 };
 /* Chunks in one portion: a few milliseconds. */
 enum { RUNS_PORTION = 128 };
 
@@ -43,8 +41,8 @@ struct run_writer {
 };
 
 struct run_merge {
-    struct run *from[2]; /* NULL: there is no merge */
-    struct run *into;
+    struct run *from[RUNS_MERGED];
+    struct run *into; /* NULL: there is no merge */
     struct chunk_key next;
 };
 
@@ -170,9 +168,9 @@ static bool run_seek(struct runs *runs, struct run *run, const struct chunk_key 
     return run->has_entry;
 }
 
-/* Whichever has the lower entry from this key on; NULL if neither has one. `least` was sought already, or is NULL. */
-static struct run *run_lower(struct runs *runs, struct run *least, struct run *run, const struct chunk_key *from) {
-    if (!run_seek(runs, run, from)) return least;
+/* Of two that were sought, whichever has the lower entry; NULL if neither has one. `least` may be NULL. */
+static struct run *run_lower(struct run *least, struct run *run) {
+    if (!run->has_entry) return least;
     return least == NULL || chunk_key_precedes(&run->entry.key, &least->entry.key) ? run : least;
 }
 
@@ -209,25 +207,36 @@ bool runs_take_crowded(struct runs *runs, struct chunk_key *ret_key) {
 
 static double run_size(const struct run *run) { return run->chunks > 1 ? (double)run->chunks : 1; }
 
-static bool run_is_merging(const struct runs *runs, const struct run *run) {
-    return run == runs->merge.from[0] || run == runs->merge.from[1] || run == runs->merge.into;
+/* Those that are in no merge, the smallest first. */
+static size_t runs_list_idle(struct runs *runs, struct run *ret_runs[RUNS_MAX + 1]) {
+    size_t count = 0;
+    for (struct run *run = NULL; (run = runs_after(runs, run)) != NULL;) {
+        bool is_idle = run != runs->merge.into;
+        for (size_t i = 0; i < RUNS_MERGED; i++) is_idle &= run != runs->merge.from[i];
+        if (!is_idle) continue;
+        size_t at = count++;
+        for (; at > 0 && ret_runs[at - 1]->chunks > run->chunks; at--) ret_runs[at] = ret_runs[at - 1];
+        ret_runs[at] = run;
+    }
+    return count;
 }
 
-/* Of the runs that are in no merge, the two that are most alike in size or, in a hurry, the smallest. */
+/* How many times as large as the largest of them these runs become by a merge. */
+static double runs_growth(struct run *const from[RUNS_MERGED]) {
+    double sum = 0;
+    for (size_t i = 0; i < RUNS_MERGED; i++) sum += run_size(from[i]);
+    return sum / run_size(from[RUNS_MERGED - 1]);
+}
+
+/* Takes the runs that are most alike in size or, in a hurry, the smallest. */
 static struct run_merge runs_begin_merge(struct runs *runs, bool is_hurried) {
     struct run_merge merge = {.next = CHUNK_KEY_FIRST};
-    double least = 0;
-    for (struct run *a = NULL; (a = runs_after(runs, a)) != NULL;) {
-        for (struct run *b = a; !run_is_merging(runs, a) && (b = runs_after(runs, b)) != NULL;) {
-            double larger = fmax(run_size(a), run_size(b)), smaller = fmin(run_size(a), run_size(b));
-            double cost = is_hurried ? larger + smaller : (larger - 0.5) / smaller;
-            if (run_is_merging(runs, b) || (merge.from[0] != NULL && cost >= least)) continue;
-            merge.from[0] = a;
-            merge.from[1] = b;
-            least = cost;
-        }
-    }
-    CHECK(merge.from[0] != NULL);
+    struct run *idle[RUNS_MAX + 1];
+    size_t count = runs_list_idle(runs, idle), best = 0;
+    CHECK(count >= RUNS_MERGED);
+    for (size_t first = 1; !is_hurried && first + RUNS_MERGED <= count; first++)
+        if (runs_growth(idle + first) > runs_growth(idle + best)) best = first;
+    memcpy(merge.from, idle + best, sizeof merge.from);
     merge.into = run_begin(runs, runs->last_id + 1);
     return merge;
 }
@@ -235,17 +244,24 @@ static struct run_merge runs_begin_merge(struct runs *runs, bool is_hurried) {
 static void runs_merge_portion(struct runs *runs, struct run_merge *merge) {
     struct run_writer writer = {.run = merge->into};
     struct run *least = NULL;
+    for (size_t i = 0; i < RUNS_MERGED; i++) (void)run_seek(runs, merge->from[i], &merge->next);
     for (int64_t end = merge->into->chunks + RUNS_PORTION; merge->into->chunks < end;) {
-        least = run_lower(runs, run_lower(runs, NULL, merge->from[0], &merge->next), merge->from[1], &merge->next);
+        least = NULL;
+        for (size_t i = 0; i < RUNS_MERGED; i++) {
+            struct run *run = merge->from[i];
+            if (run->has_entry && chunk_key_precedes(&run->entry.key, &merge->next))
+                (void)run_seek(runs, run, &merge->next);
+            least = run_lower(least, run);
+        }
         if (least == NULL) break;
         run_write(runs, &writer, &least->entry);
         merge->next = chunk_key_after(least->entry.key);
     }
     run_write_chunk(runs, &writer);
-    for (int i = 0; i < 2; i++) run_delete(runs, RUNS_DELETE_BEFORE, merge->from[i], merge->next);
+    for (size_t i = 0; i < RUNS_MERGED; i++) run_delete(runs, RUNS_DELETE_BEFORE, merge->from[i], merge->next);
     if (least != NULL) return;
-    merge->from[0]->id = merge->from[1]->id = 0;
-    runs->count -= 2;
+    for (size_t i = 0; i < RUNS_MERGED; i++) merge->from[i]->id = 0;
+    runs->count -= RUNS_MERGED;
     *merge = (struct run_merge){0};
 }
 
@@ -291,7 +307,8 @@ void runs_flush(struct runs *runs) {
 bool runs_seek(struct runs *runs, struct chunk_key from, struct chunk_entry *ret_entry) {
     struct run *least = NULL;
     runs_write_gathered(runs);
-    for (struct run *run = NULL; (run = runs_after(runs, run)) != NULL;) least = run_lower(runs, least, run, &from);
+    for (struct run *run = NULL; (run = runs_after(runs, run)) != NULL;)
+        if (run_seek(runs, run, &from)) least = run_lower(least, run);
     if (least == NULL || *runs->error != SQLITE_OK) return false;
     *ret_entry = least->entry;
     return true;

@@ -210,7 +210,13 @@ static void extent_save(const struct extent *extent, struct outlet *outlet) {
     uint8_t bits[EXTENT_ROWS_MAX / 8];
     size_t bytes = (extent->count + 7) / 8;
     memset(bits, 0, bytes);
-    for (uint32_t i = 0; i < extent->count; i++) bits[i / 8] |= (uint8_t)((extent->rows[i] != NULL) << i % 8);
+    uint32_t i = 0;
+    /* Most extents are whole, and a snapshot visits them all. */
+    if (extent->live_bytes == extent->bytes) {
+        memset(bits, UINT8_MAX, extent->count / 8);
+        i = extent->count / 8 * 8;
+    }
+    for (; i < extent->count; i++) bits[i / 8] |= (uint8_t)((extent->rows[i] != NULL) << i % 8);
     outlet_put_u32(outlet, extent->pages);
     outlet_put_u32(outlet, extent->count);
     outlet_put(outlet, bits, bytes);

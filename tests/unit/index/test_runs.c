@@ -135,9 +135,9 @@ static void an_entry_is_rewritten_only_a_few_times_while_the_runs_stay_few(void 
         runs_flush(model->runs);
         while (runs_is_merge_due(model->runs)) runs_merge(model->runs);
     }
-    assert_in_range(model_ask(model, "SELECT count(DISTINCT run) FROM chunk"), 1, 8);
+    assert_in_range(model_ask(model, "SELECT count(DISTINCT run) FROM chunk"), 1, 12);
     /* A rewrite deletes a chunk and writes one. */
-    assert_in_range(sqlite3_total_changes64(model->db) / model_ask(model, "SELECT count(*) FROM chunk"), 1, 2 * 8);
+    assert_in_range(sqlite3_total_changes64(model->db) / model_ask(model, "SELECT count(*) FROM chunk"), 1, 2 * 5);
     model_expect(model, 0, MODEL_KEYS + 1);
 }
 
