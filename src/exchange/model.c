@@ -26,7 +26,8 @@ enum { DEFAULT_REPEAT = 500 };
 
 void model_default(struct model *ret_model) {
     struct model_table *table = &ret_model->table;
-    memset(ret_model, 0, sizeof *ret_model);
+    memset(ret_model, 0, offsetof(struct model, sources)); /* the lists take megabytes */
+    ret_model->questions_count = 0;
     ret_model->hypotheses_count = 2;
     memcpy(ret_model->hypotheses[0], "malicious", 10);
     memcpy(ret_model->hypotheses[1], "benign", 7);

@@ -14,6 +14,8 @@
 #include "import/upload.h"
 
 enum { SOURCE_NATS_SCALE = 9 };
+/* Each request becomes a block. This many keep a member busy for some tens of milliseconds. */
+enum { SOURCE_LINES = 2 * DELIVER_LINES };
 
 struct source_change {
     const struct convert *convert;
@@ -175,7 +177,7 @@ static enum status source_send(const struct convert *convert, struct delivery *d
     enum status code = STATUS_OK;
     for (size_t from = 0, to; from < upload->count && code == STATUS_OK; from = to) {
         struct reply reply;
-        to = upload_chunk(upload, from, DELIVER_BYTES, DELIVER_LINES);
+        to = upload_chunk(upload, from, DELIVER_BYTES, SOURCE_LINES);
         size_t begin = upload_begin(upload, from);
         code = deliver_send(delivery, kind, slice_of(upload->text + begin, upload_begin(upload, to) - begin), &reply);
         if (code != STATUS_OK) break;
