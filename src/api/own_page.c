@@ -17,7 +17,7 @@ struct own_page {
 typedef enum status own_page_take(struct json *json, struct own_page *page, struct slice key, bool is_first);
 
 static enum status own_page_each(struct json *json, struct own_page *page, char open, own_page_take *take) {
-    char close = open == '{' ? '}' : ']';
+    uint8_t close = open == '{' ? '}' : ']';
     TRY(json_take_mark(json, open));
     for (bool is_first = true; json_peek(json) != close; is_first = false) {
         struct slice key = slice_of(NULL, 0);
@@ -26,7 +26,7 @@ static enum status own_page_each(struct json *json, struct own_page *page, char 
         if (open == '{') TRY(json_take_mark(json, ':'));
         TRY(take(json, page, key, is_first));
     }
-    return json_take_mark(json, close);
+    return json_take_mark(json, (char)close);
 }
 
 static enum status own_page_skip(struct json *json, struct own_page *page, struct slice key, bool is_first) {
