@@ -24,7 +24,7 @@ static const struct sidecar_layout store_layout = {
     .file = STORE_FILE,
     .has_page_sums = true,
     .has_runs = true,
-    .setup = "PRAGMA synchronous = OFF; PRAGMA cache_size = -2048; PRAGMA journal_size_limit = 16777216;"
+    .setup = "PRAGMA synchronous = OFF; PRAGMA cache_size = -8192; PRAGMA journal_size_limit = 16777216;"
              "CREATE TABLE IF NOT EXISTS position (only INTEGER PRIMARY KEY, bytes);"
              "CREATE TABLE IF NOT EXISTS shelf (shelf INTEGER PRIMARY KEY, bytes);"
              "CREATE TABLE IF NOT EXISTS shelved (class, shelf, PRIMARY KEY (class, shelf)) WITHOUT ROWID;"
