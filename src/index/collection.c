@@ -24,8 +24,8 @@ enum {
 /* Commits are synced: an indicator that was served and then forgotten would never be revoked. */
 const struct sidecar_layout collection_layout = {
     .file = "taxii.db",
-    .setup = "PRAGMA synchronous = FULL;"
-             "CREATE TABLE IF NOT EXISTS object (added_us INTEGER PRIMARY KEY, id, version_us, is_first, is_last,"
+    .is_synced = true,
+    .setup = "CREATE TABLE IF NOT EXISTS object (added_us INTEGER PRIMARY KEY, id, version_us, is_first, is_last,"
              " question, height, json, UNIQUE (id, version_us));"
              "CREATE INDEX IF NOT EXISTS object_question ON object (question);"
              "CREATE INDEX IF NOT EXISTS object_version ON object (version_us);"

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "disk/gather.h"
 #include "disk/owner.h"
 
 void sidecar_init(struct sidecar *sidecar, const struct sidecar_layout *layout, const char *directory) {
@@ -50,10 +51,11 @@ static bool sidecar_open(struct sidecar *sidecar) {
         owner_give(path);
     }
     bool is_open = sidecar_check(
-        sidecar, sqlite3_open_v2(path, &sidecar->db, SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX, NULL));
+        sidecar, sqlite3_open_v2(path, &sidecar->db, SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX, gather_vfs()));
+    if (is_open) gather_skip_syncs(sidecar->db, !layout->is_synced);
     if (is_open && layout->has_page_sums) page_sums_attach(&sidecar->sums, sidecar->db);
-    is_open = sidecar_run(sidecar,
-                          "PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA temp_store = MEMORY") &&
+    is_open = sidecar_run(sidecar, "PRAGMA locking_mode = EXCLUSIVE; PRAGMA synchronous = FULL;"
+                                   "PRAGMA journal_mode = WAL; PRAGMA temp_store = MEMORY") &&
               sidecar_run(sidecar, layout->setup);
     for (int i = 0; is_open && i < SIDECAR_STATEMENTS_MAX && layout->statements[i] != NULL; i++)
         is_open = sidecar_check(

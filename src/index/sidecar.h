@@ -14,6 +14,7 @@ enum { SIDECAR_STATEMENTS_MAX = 40 };
 
 struct sidecar_layout {
     const char *file;
+    bool is_synced;
     bool has_page_sums;
     bool has_runs;
     size_t crowd;      /* as in runs_open */

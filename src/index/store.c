@@ -2,6 +2,7 @@
 #include "index/store.h"
 
 #include "base/check.h"
+#include "disk/gather.h"
 
 /* Raise it with any change of the tables, the position or the meaning of a column; older files are then rebuilt. */
 enum { STORE_VERSION = 7 };
@@ -24,7 +25,7 @@ static const struct sidecar_layout store_layout = {
     .file = STORE_FILE,
     .has_page_sums = true,
     .has_runs = true,
-    .setup = "PRAGMA synchronous = OFF; PRAGMA cache_size = -8192; PRAGMA journal_size_limit = 16777216;"
+    .setup = "PRAGMA cache_size = -8192; PRAGMA journal_size_limit = 16777216;"
              "CREATE TABLE IF NOT EXISTS position (only INTEGER PRIMARY KEY, bytes);"
              "CREATE TABLE IF NOT EXISTS shelf (shelf INTEGER PRIMARY KEY, bytes);"
              "CREATE TABLE IF NOT EXISTS shelved (class, shelf, PRIMARY KEY (class, shelf)) WITHOUT ROWID;"
@@ -184,10 +185,11 @@ void store_commit(struct index_store *store) {
 static void store_sync(struct index_store *store) {
     struct sidecar *file = &store->file;
     store_put_position(store);
-    (void)(sidecar_commit(file) &&
-           sidecar_run(file,
-                       "PRAGMA synchronous = FULL; PRAGMA wal_checkpoint(TRUNCATE); PRAGMA synchronous = OFF") &&
-           sidecar_begin(file));
+    if (!sidecar_commit(file)) return;
+    gather_skip_syncs(file->db, false);
+    (void)sidecar_run(file, "PRAGMA wal_checkpoint(TRUNCATE)");
+    gather_skip_syncs(file->db, true);
+    (void)sidecar_begin(file);
 }
 
 /* Opening and closing. */

@@ -12,12 +12,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "disk/gather.h"
 #include "disk/owner.h"
 #include "ledger/database.h"
 #include "ledger/detail.h"
 #include "ledger/fold.h"
 #include "ledger/folder.h"
-#include "ledger/gather.h"
 #include "ledger/mend.h"
 #include "ledger/reach.h"
 #include "ledger/tree.h"

@@ -1,5 +1,5 @@
 /* The gathering VFS: few writes for a commit, and the same data whatever SQLite does with its log in between. */
-#include "ledger/gather.h"
+#include "disk/gather.h"
 
 #include <errno.h>
 #include <setjmp.h>
@@ -15,6 +15,7 @@
 /* About a page a row, so several times what is gathered at once. */
 static const char FILL[] = "WITH n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < 200) "
                            "INSERT INTO meta SELECT 'row ' || i, printf('%4000d', i) FROM n";
+static const char ADD_ONE[] = "UPDATE meta SET value = printf('%04000d', value + 1) WHERE key LIKE 'row %'";
 enum { FILL_SUM = 200 * 201 / 2 };
 
 static unsigned writes, failing_write;
@@ -69,6 +70,24 @@ static void any_write_of_a_large_commit_fails_then_none_of_it_stays(void **state
     assert_int_equal(gather_test_sum_after_kill(bench), FILL_SUM);
 }
 
+/* The commit after the fold begins the log anew, if SQLite takes the fold for complete. */
+static void a_fold_loses_nothing_whichever_of_its_writes_fails(void **state) {
+    struct ledger_bench *bench = *state;
+    unsigned failing = 1;
+    for (bool has_failed = true; has_failed; failing++) {
+        sqlite3 *database = bench->ledger->database;
+        assert_int_equal(database_execute(database, failing == 1 ? FILL : ADD_ONE), STATUS_OK);
+        gather_test_watch(failing);
+        int code = sqlite3_wal_checkpoint_v2(database, NULL, SQLITE_CHECKPOINT_PASSIVE, NULL, NULL);
+        has_failed = writes >= failing;
+        assert_int_equal(code, has_failed ? SQLITE_FULL : SQLITE_OK);
+        gather_test_watch(0);
+        assert_int_equal(database_execute(database, "REPLACE INTO meta VALUES ('other', random())"), STATUS_OK);
+        assert_int_equal(gather_test_sum_after_kill(bench), FILL_SUM + (failing - 1) * 200);
+    }
+    assert_in_range(failing, 5, 20);
+}
+
 static void pages_read_back_and_rewritten_before_the_commit_then_whole(void **state) {
     struct ledger_bench *bench = *state;
     const char *const steps[] = {"PRAGMA cache_size = 5; PRAGMA cache_spill = ON; BEGIN", FILL,
@@ -83,6 +102,8 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(small_commit_then_one_write, set_up_empty, bench_tear_down),
         cmocka_unit_test_setup_teardown(any_write_of_a_large_commit_fails_then_none_of_it_stays, set_up_empty,
+                                        bench_tear_down),
+        cmocka_unit_test_setup_teardown(a_fold_loses_nothing_whichever_of_its_writes_fails, set_up_empty,
                                         bench_tear_down),
         cmocka_unit_test_setup_teardown(pages_read_back_and_rewritten_before_the_commit_then_whole, set_up_empty,
                                         bench_tear_down),

@@ -1,7 +1,6 @@
-#include "ledger/gather.h"
+#include "disk/gather.h"
 
 #include <pthread.h>
-#include <sqlite3.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,6 +13,8 @@ enum { GATHER_BYTES_MAX = 127 * 1024 };
 struct gather {
     const sqlite3_io_methods *plain;
     sqlite3_io_methods methods; /* the plain ones, with those below in their place */
+    sqlite3_file *database;     /* this file, or the one whose WAL it is */
+    bool skips_syncs;           /* that of the database counts */
     sqlite3_int64 at;
     int bytes;
     uint8_t *data;
@@ -24,7 +25,7 @@ static sqlite3_vfs *plain_vfs, gathering_vfs;
 /* It follows the default VFS's own state of the file. */
 static struct gather *gather_of(sqlite3_file *file) { return (void *)((uint8_t *)file + plain_vfs->szOsFile); }
 
-/* Bytes that could not be written are dropped, as SQLite then abandons their transaction. */
+/* Bytes that could not be written are dropped, as SQLite then abandons their transaction or fold. */
 static int gather_flush(sqlite3_file *file) {
     struct gather *gather = gather_of(file);
     int bytes = gather->bytes;
@@ -47,7 +48,8 @@ static int gather_write(sqlite3_file *file, const void *data, int bytes, sqlite3
 
 static int gather_sync(sqlite3_file *file, int flags) {
     int code = gather_flush(file);
-    return code == SQLITE_OK ? gather_of(file)->plain->xSync(file, flags) : code;
+    if (code != SQLITE_OK || gather_of(gather_of(file)->database)->skips_syncs) return code;
+    return gather_of(file)->plain->xSync(file, flags);
 }
 
 static int gather_read(sqlite3_file *file, void *data, int bytes, sqlite3_int64 at) {
@@ -75,9 +77,12 @@ static int gather_close(sqlite3_file *file) {
 static int gather_open(sqlite3_vfs *vfs, const char *name, sqlite3_file *file, int flags, int *ret_flags) {
     (void)vfs;
     int code = plain_vfs->xOpen(plain_vfs, name, file, flags, ret_flags);
-    if (code != SQLITE_OK || (flags & SQLITE_OPEN_WAL) == 0) return code;
+    if (code != SQLITE_OK || (flags & (SQLITE_OPEN_WAL | SQLITE_OPEN_MAIN_DB)) == 0) return code;
     struct gather *gather = gather_of(file);
-    *gather = (struct gather){.plain = file->pMethods, .methods = *file->pMethods, .data = malloc(GATHER_BYTES_MAX)};
+    *gather = (struct gather){.plain = file->pMethods,
+                              .methods = *file->pMethods,
+                              .database = flags & SQLITE_OPEN_WAL ? sqlite3_database_file_object(name) : file,
+                              .data = malloc(GATHER_BYTES_MAX)};
     if (gather->data == NULL) return SQLITE_OK; /* the plain file will do */
     gather->methods.xWrite = gather_write;
     gather->methods.xSync = gather_sync;
@@ -104,4 +109,10 @@ const char *gather_vfs(void) {
     static pthread_once_t once = PTHREAD_ONCE_INIT;
     MUST(pthread_once(&once, gather_register));
     return gathering_vfs.zName;
+}
+
+void gather_skip_syncs(sqlite3 *db, bool skips) {
+    sqlite3_file *file = NULL;
+    (void)sqlite3_file_control(db, "main", SQLITE_FCNTL_FILE_POINTER, (void *)&file);
+    if (file != NULL && file->pMethods != NULL) gather_of(file)->skips_syncs = skips;
 }
