@@ -5,6 +5,7 @@
 #include "base/check.h"
 
 enum { POOL_MIN_BYTES = 16, POOL_MAX_BITS = 26 };
+enum { POOL_LINE_BYTES = 64, POOL_SLAB_BYTES = 1 << 14, POOL_AMPLE_BYTES = 1 << 22 };
 
 /* Class 2i is 16 * 2^i bytes, class 2i + 1 is 24 * 2^i rounded up to the alignment. */
 static size_t class_bytes(size_t class) {
@@ -33,10 +34,23 @@ void pool_continue(struct pool *pool, void *region, size_t capacity) {
     pool->used = 0;
 }
 
+/* Pieces of one cache line, such as the nodes of tries, are cut many at a time. Each then takes one line and not two, and
+ * they share few pages. The class that is never used, the third, leaves room for what this wastes. */
+static void pool_cut_lines(struct pool *pool, size_t class) {
+    if (pool->capacity - pool->used < POOL_AMPLE_BYTES) return;
+    pool->used += -(uintptr_t)(pool->region + pool->used) % POOL_LINE_BYTES + POOL_SLAB_BYTES;
+    for (size_t back = POOL_LINE_BYTES; back <= POOL_SLAB_BYTES; back += POOL_LINE_BYTES) {
+        uint8_t *piece = pool->region + pool->used - back;
+        memcpy(piece, &pool->free[class], sizeof(void *));
+        pool->free[class] = piece;
+    }
+}
+
 void *pool_take_raw(struct pool *pool, size_t bytes) {
     CHECK(bytes > 0 && bytes <= (size_t)1 << POOL_MAX_BITS);
     size_t class = class_of(bytes);
     size_t size = class_bytes(class);
+    if (size == POOL_LINE_BYTES && pool->free[class] == NULL) pool_cut_lines(pool, class);
     void *piece = pool->free[class];
     if (piece != NULL) {
         memcpy(&pool->free[class], piece, sizeof(void *));

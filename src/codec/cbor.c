@@ -19,23 +19,28 @@ static unsigned argument_width(unsigned extra) { return extra < 24 ? 0 : 1u << (
 /* Stores the argument as a full word; the next put overwrites the excess. */
 static void cbor_put_in_place(struct writer *writer, unsigned first, uint64_t argument, unsigned width) {
     uint8_t *head = writer->data + writer->bytes;
+    writer->bytes += 1 + width;
     uint64_t word = width == 0 ? 0 : cbor_big_endian(argument << (64 - 8 * width));
     head[0] = (uint8_t)first;
     memcpy(head + 1, &word, sizeof word);
-    writer->bytes += 1 + width;
+}
+
+/* Not inlined, so that the usual case has no buffer to guard. */
+__attribute__((noinline)) static void cbor_put_near_end(struct writer *writer, unsigned first, uint64_t argument,
+                                                        unsigned width) {
+    uint8_t whole[CBOR_HEAD_BYTES_MAX];
+    struct writer head = writer_of(whole, sizeof whole);
+    cbor_put_in_place(&head, first, argument, width);
+    writer_put(writer, whole, head.bytes);
 }
 
 void cbor_put_long_head(struct writer *writer, enum cbor_major major, uint64_t argument) {
     unsigned extra = shortest_extra(argument);
     unsigned first = (unsigned)major << 5 | extra;
-    if (!writer->overflowed && writer->capacity - writer->bytes >= CBOR_HEAD_BYTES_MAX) {
+    if (!writer->overflowed && writer->capacity - writer->bytes >= CBOR_HEAD_BYTES_MAX)
         cbor_put_in_place(writer, first, argument, argument_width(extra));
-        return;
-    }
-    uint8_t whole[CBOR_HEAD_BYTES_MAX];
-    struct writer head = writer_of(whole, sizeof whole);
-    cbor_put_in_place(&head, first, argument, argument_width(extra));
-    writer_put(writer, whole, head.bytes);
+    else
+        cbor_put_near_end(writer, first, argument, argument_width(extra));
 }
 
 static struct cbor_head cbor_refused(enum status status) { return (struct cbor_head){0, status, 0}; }

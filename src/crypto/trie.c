@@ -77,18 +77,25 @@ void trie_run_finish(struct trie_run *run) {
     run->count = 0;
 }
 
-void trie_put(struct trie *trie, struct pool *pool, struct trie_leaf *leaf) {
-    struct trie_head **link = &trie->top;
-    if (*link == NULL) {
+struct trie_leaf *trie_search(const struct trie *trie, const struct hash *key, struct trie_route *ret_route) {
+    struct trie_head *head = trie->top;
+    size_t depth = 0;
+    for (uint64_t prefix = trie_key_word(key, 0); head != NULL && !trie_is_leaf(head);
+         head = trie_child(head, key, prefix))
+        ret_route->heads[depth++] = head;
+    ret_route->heads[depth] = head;
+    ret_route->depth = depth;
+    return head != NULL && hash_equal(&((struct trie_leaf *)head)->key, key) ? (struct trie_leaf *)head : NULL;
+}
+
+void trie_put_along(struct trie *trie, struct pool *pool, const struct trie_route *route, struct trie_leaf *leaf) {
+    struct trie_head **link = &trie->top, *const *path = route->heads;
+    size_t depth = route->depth;
+    if (path[depth] == NULL) {
         *trie = (struct trie){&leaf->head, 1};
         return;
     }
-    struct trie_head *path[TRIE_KEY_BITS + 1], *head = *link;
-    size_t depth = 0;
-    for (uint64_t prefix = trie_key_word(&leaf->key, 0); !trie_is_leaf(head);
-         head = trie_child(head, &leaf->key, prefix))
-        path[depth++] = head;
-    uint32_t bit = trie_first_difference(&((struct trie_leaf *)head)->key, &leaf->key);
+    uint32_t bit = trie_first_difference(&((struct trie_leaf *)path[depth])->key, &leaf->key);
     while (depth > 0 && path[depth - 1]->bit >= bit) depth--;
     if (depth > 0) link = trie_towards(path[depth - 1], &leaf->key);
     while (depth > 0 && !path[depth - 1]->is_stale) path[--depth]->is_stale = true;
@@ -101,6 +108,12 @@ void trie_put(struct trie *trie, struct pool *pool, struct trie_leaf *leaf) {
         trie->count++;
     }
     *link = &leaf->head;
+}
+
+void trie_put(struct trie *trie, struct pool *pool, struct trie_leaf *leaf) {
+    struct trie_route route;
+    (void)trie_search(trie, &leaf->key, &route);
+    trie_put_along(trie, pool, &route, leaf);
 }
 
 struct trie_pending trie_pending_of(struct trie_leaf *leaf) {

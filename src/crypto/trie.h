@@ -51,6 +51,17 @@ void trie_run_finish(struct trie_run *run);
 
 /* Adds the leaf, or puts it in place of the one with its key, which may be itself. The pool must have room (checked). */
 void trie_put(struct trie *trie, struct pool *pool, struct trie_leaf *leaf);
+
+/* The nodes that a search for a key has passed. Valid until a key is added or removed. */
+struct trie_route {
+    size_t depth;
+    struct trie_head *heads[TRIE_KEY_BITS + 1]; /* and the leaf at which it ended */
+};
+/* As trie_find. */
+struct trie_leaf *trie_search(const struct trie *trie, const struct hash *key, struct trie_route *ret_route);
+/* As trie_put, after a search for the leaf's key. */
+void trie_put_along(struct trie *trie, struct pool *pool, const struct trie_route *route, struct trie_leaf *leaf);
+
 /* A leaf for trie_build, beside the first bytes of its key. */
 struct trie_pending {
     uint64_t prefix;

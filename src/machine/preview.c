@@ -12,8 +12,8 @@ static void preview_copy_once(struct preview *preview) {
 }
 
 static struct row_home preview_home(struct preview *preview) {
-    return (struct row_home){&preview->pool, &preview->rows,     &preview->setting.charged,
-                             NULL,           &preview->accounts, NULL};
+    return (struct row_home){
+        &preview->pool, &preview->rows, &preview->setting.charged, NULL, &preview->accounts, NULL, NULL};
 }
 
 void machine_preview_begin(struct machine *machine, const struct question_id *id) {

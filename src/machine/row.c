@@ -79,7 +79,10 @@ struct row *row_create(struct row_home home, const struct question_id *id, uint3
                              .flags = ROW_CHANGED};
     struct row *row = row_copy(home, &head, offsetof(struct row, data), row_bytes(&head));
     memcpy(row->data, subject.data, subject.bytes);
-    trie_put(home.trie, home.pool, &row->leaf);
+    if (home.route != NULL)
+        trie_put_along(home.trie, home.pool, home.route, &row->leaf);
+    else
+        trie_put(home.trie, home.pool, &row->leaf);
     extents_add(home.extents, row);
     *home.charged += row_charge(words, subject.bytes, 0);
     return row;
@@ -381,7 +384,7 @@ void row_belief(const struct row *row, const struct record_topic *topic, struct 
     ret_belief->items = row->reports;
     ret_belief->terms = terms->terms;
     ret_belief->topic = topic->name;
-    memcpy(ret_belief->hypotheses, terms->hypotheses, terms->hypotheses_count * sizeof terms->hypotheses[0]);
+    for (uint32_t j = 0; j < terms->hypotheses_count; j++) ret_belief->hypotheses[j] = terms->hypotheses[j];
     if (row->belief_bytes > 0) MUST(row_unpack(row_packed(row), ret_belief, ret_extra));
 }
 

@@ -41,9 +41,10 @@ struct row_home {
     struct pool *pool;
     struct trie *trie;
     uint64_t *charged;
-    struct extents *extents;      /* must hear of every change to what is saved; NULL in a preview */
-    struct accounts *accounts;    /* each reporter's holds the row as if nobody else reported on it */
-    struct trie_pending *touched; /* has each row with ROW_TOUCHED, at the tag of its leaf; NULL in a preview */
+    struct extents *extents;        /* must hear of every change to what is saved; NULL in a preview */
+    struct accounts *accounts;      /* each reporter's holds the row as if nobody else reported on it */
+    struct trie_pending *touched;   /* has each row with ROW_TOUCHED, at the tag of its leaf; NULL in a preview */
+    const struct trie_route *route; /* to where a row is about to be created; NULL: it has to be searched for */
 };
 
 uint64_t row_charge(uint32_t words, size_t subject_bytes, uint32_t reports);

@@ -33,8 +33,13 @@ void subjects_init(struct subjects *subjects, struct arena *arena, uint64_t budg
 }
 
 struct row_home subjects_home(struct machine *machine) {
-    return (struct row_home){&machine->pool,    &machine->subjects.trie, &machine->setting.charged,
-                             &machine->extents, &machine->accounts,      machine->subjects.touched};
+    return (struct row_home){&machine->pool,
+                             &machine->subjects.trie,
+                             &machine->setting.charged,
+                             &machine->extents,
+                             &machine->accounts,
+                             machine->subjects.touched,
+                             NULL};
 }
 
 struct row *subjects_find(const struct machine *machine, const struct question_id *id) {
@@ -49,14 +54,18 @@ void subjects_foresee(const struct machine *machine, const struct question_id *i
     trie_foresee(&machine->subjects.trie, keys, i);
 }
 
-void subjects_touch(struct machine *machine, struct row *row) {
-    struct subjects *subjects = &machine->subjects;
+/* Its path must be marked. */
+static void subjects_enlist(struct subjects *subjects, struct row *row) {
     if (row->flags & ROW_TOUCHED) return;
     CHECK(subjects->touched_count < subjects->capacity);
     row->flags |= ROW_TOUCHED;
     row->leaf.head.tag = (uint32_t)subjects->touched_count;
     subjects->touched[subjects->touched_count++].leaf = &row->leaf;
-    if (row->belief_bytes > 0) trie_put(&subjects->trie, &machine->pool, &row->leaf);
+}
+
+void subjects_touch(struct machine *machine, struct row *row) {
+    if (!(row->flags & ROW_TOUCHED)) trie_put(&machine->subjects.trie, &machine->pool, &row->leaf);
+    subjects_enlist(&machine->subjects, row);
 }
 
 /* Ids. */
@@ -226,7 +235,10 @@ struct row *subjects_apply(const struct machine *machine, struct row_home home, 
 
 enum status subjects_execute(struct machine *machine, const struct question_id *id, uint32_t member,
                              const struct hashed_item *hashed) {
-    struct row *row = subjects_find(machine, id);
+    const struct hash key = topic_key_of_question(id);
+    struct row_home home = subjects_home(machine);
+    struct trie_route route;
+    struct row *row = (struct row *)trie_search(home.trie, &key, &route);
     struct subjects_target target;
     TRY(subjects_check(machine, row, id, member, hashed));
     if (row == NULL && hashed->item->kind == ITEM_TELL && hashed->item->tell.is_value) {
@@ -234,7 +246,9 @@ enum status subjects_execute(struct machine *machine, const struct question_id *
         if (rounds_is_early(&target.record->terms, target.subject, machine->setting.now_us))
             return STATUS_CLOCK_AHEAD;
     }
-    subjects_touch(machine, subjects_apply(machine, subjects_home(machine), row, id, member, hashed));
+    if (row != NULL) trie_put_along(home.trie, home.pool, &route, &row->leaf);
+    home.route = &route;
+    subjects_enlist(&machine->subjects, subjects_apply(machine, home, row, id, member, hashed));
     return STATUS_OK;
 }
 
