@@ -2,8 +2,8 @@
 
 usage: python3 bench/scale.py [SUBJECTS ...]      (default: 100000 1000000)
 
-Each size has a group of its own, and they take turns. Four of five members run. One reports on every subject, and in the
-largest group is removed in the end; the figures are those of another.
+Each size has a group of its own, and they take turns. Four of five members run. One reports on every subject, and in
+the largest group is removed in the end; the figures are those of another.
 """
 
 import collections
@@ -149,10 +149,15 @@ def measure_removal(cluster: Cluster, count: int) -> None:
     measure_work(cluster.members[1], "each subject, when its reporter is removed", count, remove)
 
 
+def new_subjects(count: int, turn: int) -> range:
+    first = count - ROUNDS * NEW_SAMPLE // 2 + turn * NEW_SAMPLE
+    return range(first, first + NEW_SAMPLE)
+
+
 def compare_reports(clusters: dict[int, Cluster]) -> None:
-    """Half way through the new subjects, a group has its size. Merges and snapshots come now and then, so the mean counts."""
+    """A group has its size half way through the new subjects. Merges and snapshots are rare, so the mean counts."""
     draws: dict[str, Callable[[int, int], Sequence[int]]] = {
-        "a report on a new subject": lambda count, turn: range(first_filled(count), 2 * count)[turn * NEW_SAMPLE :][:NEW_SAMPLE],
+        "a report on a new subject": new_subjects,
         "a list again, in its order": lambda _count, _turn: range(SAMPLE),
         "a report on a random subject": lambda count, turn: random.Random(turn).sample(range(count), SAMPLE),
     }
@@ -210,16 +215,12 @@ def measure_size(cluster: Cluster, count: int) -> None:
         show(file.stat().st_size / 1e6, "MB", file.name)
 
 
-def first_filled(count: int) -> int:
-    return count - ROUNDS * NEW_SAMPLE // 2
-
-
 def main(counts: list[int]) -> None:
     with contextlib.ExitStack() as stack:
         clusters = {count: Cluster(5) for count in counts}
         for count, cluster in clusters.items():
             cluster.members.pop()
-            report(stack.enter_context(cluster), range(first_filled(count)))
+            report(stack.enter_context(cluster), range(new_subjects(count, 0).start))
         compare_reports(clusters)
         compare_reads({count: cluster.members[1] for count, cluster in clusters.items()})
         for count, cluster in clusters.items():

@@ -45,6 +45,7 @@ fuzz_targets = {
   'fuzz_stix': {'sources': [], 'dependencies': [exchange_dep]},
   'fuzz_subject': {'sources': [], 'dependencies': [exchange_dep]},
   'fuzz_table': {'sources': [], 'dependencies': [exchange_dep]},
+  'fuzz_token_file': {'sources': [], 'dependencies': [node_dep]},
   'fuzz_tokens': {'sources': [], 'dependencies': [exchange_dep, jansson]},
   'fuzz_vote': {'sources': [], 'dependencies': [wire_dep]},
   'fuzz_wal': {'sources': [], 'dependencies': [ledger_dep]},

@@ -257,7 +257,8 @@ bool index_step(struct index *index) {
     }
     if (follow_is_due(index)) follow_step(index);
     bool is_more = pruning_step(index);
-    if (index_has_room(index)) is_more |= timeline_step(&index->timeline) | sidecar_merge(&index->store.file);
+    is_more |= index_has_room(index) && timeline_step(&index->timeline);
+    is_more |= index_has_room(index) && sidecar_merge(&index->store.file);
     is_more |= follow_read_past(index);
     is_more |= mentions_read_old(index);
     is_more |= recall_step(index);

@@ -21,7 +21,7 @@ static const char *const runs_sql[RUNS_STATEMENTS] = {
     [RUNS_DELETE_BEFORE] = "DELETE FROM chunk WHERE run = ? AND (number, part, step) < (?, ?, ?)",
 };
 
-struct run {
+struct sorted_run {
     int64_t id; /* 0: the slot is free */
     int64_t chunks;
     /* While is_placed, `entry` is the run's first from `sought` on, unless it has none. */
@@ -35,14 +35,14 @@ struct run {
 
 /* Appends entries to a run. */
 struct run_writer {
-    struct run *run;
+    struct sorted_run *run;
     size_t alike; /* how many of the last entries differ only in their step */
     struct chunk chunk;
 };
 
 struct run_merge {
-    struct run *from[RUNS_MERGED];
-    struct run *into; /* NULL: there is no merge */
+    struct sorted_run *from[RUNS_MERGED];
+    struct sorted_run *into; /* NULL: there is no merge */
     struct chunk_key next;
 };
 
@@ -57,11 +57,11 @@ struct runs {
     size_t crowded_count;
     int64_t last_id;
     size_t count;
-    struct run slots[RUNS_MAX + 1]; /* with one for the merge that makes room */
+    struct sorted_run slots[RUNS_MAX + 1]; /* with one for the merge that makes room */
 };
 
 /* The run after this one, in no order; the first after NULL, and NULL after the last. */
-static struct run *runs_after(struct runs *runs, const struct run *run) {
+static struct sorted_run *runs_after(struct runs *runs, const struct sorted_run *run) {
     for (size_t i = run != NULL ? (size_t)(run - runs->slots) + 1 : 0; i <= RUNS_MAX; i++)
         if (runs->slots[i].id != 0) return &runs->slots[i];
     return NULL;
@@ -82,14 +82,14 @@ static bool runs_step(struct runs *runs, sqlite3_stmt *statement) {
     return false;
 }
 
-static sqlite3_stmt *run_bind(struct runs *runs, int name, const struct run *run, struct chunk_key key) {
+static sqlite3_stmt *run_bind(struct runs *runs, int name, const struct sorted_run *run, struct chunk_key key) {
     const int64_t values[] = {run->id, key.number, key.part, key.step};
     for (int i = 0; i < 4; i++) (void)sqlite3_bind_int64(runs->statements[name], i + 1, values[i]);
     return runs->statements[name];
 }
 
-static struct run *run_begin(struct runs *runs, int64_t id) {
-    struct run *run = runs->slots;
+static struct sorted_run *run_begin(struct runs *runs, int64_t id) {
+    struct sorted_run *run = runs->slots;
     CHECK(runs->count <= RUNS_MAX);
     while (run->id != 0) run++;
     run->id = runs->last_id = id;
@@ -99,7 +99,7 @@ static struct run *run_begin(struct runs *runs, int64_t id) {
     return run;
 }
 
-static void run_delete(struct runs *runs, int name, struct run *run, struct chunk_key key) {
+static void run_delete(struct runs *runs, int name, struct sorted_run *run, struct chunk_key key) {
     (void)runs_step(runs, run_bind(runs, name, run, key));
     run->chunks -= sqlite3_changes(runs->db);
     run->is_placed = false;
@@ -135,7 +135,7 @@ void runs_close(struct runs *runs) {
 /* Reading one run. */
 
 /* Loads the first chunk that reaches this key. */
-static bool run_load(struct runs *runs, struct run *run, struct chunk_key from) {
+static bool run_load(struct runs *runs, struct sorted_run *run, struct chunk_key from) {
     sqlite3_stmt *row = run_bind(runs, RUNS_GET, run, from);
     if (!runs_step(runs, row)) return false;
     const void *data = sqlite3_column_blob(row, 3);
@@ -152,13 +152,13 @@ static bool run_load(struct runs *runs, struct run *run, struct chunk_key from) 
 }
 
 /* The chunk's next entry, which must exist as long as its last key has not come. */
-static bool run_take(struct runs *runs, struct run *run) {
+static bool run_take(struct runs *runs, struct sorted_run *run) {
     if (chunk_take(&run->chunk, &run->entry) == STATUS_OK && !chunk_key_precedes(&run->last, &run->entry.key))
         return true;
     return runs_check(runs, SQLITE_CORRUPT);
 }
 
-static bool run_seek(struct runs *runs, struct run *run, const struct chunk_key *from) {
+static bool run_seek(struct runs *runs, struct sorted_run *run, const struct chunk_key *from) {
     if (!run->is_placed || chunk_key_precedes(from, &run->sought) ||
         (run->has_entry && chunk_key_precedes(&run->last, from)))
         run->has_entry = run_load(runs, run, *from) && run_take(runs, run);
@@ -169,7 +169,7 @@ static bool run_seek(struct runs *runs, struct run *run, const struct chunk_key 
 }
 
 /* Of two that were sought, whichever has the lower entry; NULL if neither has one. `least` may be NULL. */
-static struct run *run_lower(struct run *least, struct run *run) {
+static struct sorted_run *run_lower(struct sorted_run *least, struct sorted_run *run) {
     if (!run->has_entry) return least;
     return least == NULL || chunk_key_precedes(&run->entry.key, &least->entry.key) ? run : least;
 }
@@ -205,12 +205,12 @@ bool runs_take_crowded(struct runs *runs, struct chunk_key *ret_key) {
 
 /* Merging. */
 
-static double run_size(const struct run *run) { return run->chunks > 1 ? (double)run->chunks : 1; }
+static double run_size(const struct sorted_run *run) { return run->chunks > 1 ? (double)run->chunks : 1; }
 
 /* Those that are in no merge, the smallest first. */
-static size_t runs_list_idle(struct runs *runs, struct run *ret_runs[RUNS_MAX + 1]) {
+static size_t runs_list_idle(struct runs *runs, struct sorted_run *ret_runs[RUNS_MAX + 1]) {
     size_t count = 0;
-    for (struct run *run = NULL; (run = runs_after(runs, run)) != NULL;) {
+    for (struct sorted_run *run = NULL; (run = runs_after(runs, run)) != NULL;) {
         bool is_idle = run != runs->merge.into;
         for (size_t i = 0; i < RUNS_MERGED; i++) is_idle &= run != runs->merge.from[i];
         if (!is_idle) continue;
@@ -222,7 +222,7 @@ static size_t runs_list_idle(struct runs *runs, struct run *ret_runs[RUNS_MAX + 
 }
 
 /* How many times as large as the largest of them these runs become by a merge. */
-static double runs_growth(struct run *const from[RUNS_MERGED]) {
+static double runs_growth(struct sorted_run *const from[RUNS_MERGED]) {
     double sum = 0;
     for (size_t i = 0; i < RUNS_MERGED; i++) sum += run_size(from[i]);
     return sum / run_size(from[RUNS_MERGED - 1]);
@@ -231,7 +231,7 @@ static double runs_growth(struct run *const from[RUNS_MERGED]) {
 /* Takes the runs that are most alike in size or, in a hurry, the smallest. */
 static struct run_merge runs_begin_merge(struct runs *runs, bool is_hurried) {
     struct run_merge merge = {.next = CHUNK_KEY_FIRST};
-    struct run *idle[RUNS_MAX + 1];
+    struct sorted_run *idle[RUNS_MAX + 1];
     size_t count = runs_list_idle(runs, idle), best = 0;
     CHECK(count >= RUNS_MERGED);
     for (size_t first = 1; !is_hurried && first + RUNS_MERGED <= count; first++)
@@ -243,12 +243,12 @@ static struct run_merge runs_begin_merge(struct runs *runs, bool is_hurried) {
 
 static void runs_merge_portion(struct runs *runs, struct run_merge *merge) {
     struct run_writer writer = {.run = merge->into};
-    struct run *least = NULL;
+    struct sorted_run *least = NULL;
     for (size_t i = 0; i < RUNS_MERGED; i++) (void)run_seek(runs, merge->from[i], &merge->next);
     for (int64_t end = merge->into->chunks + RUNS_PORTION; merge->into->chunks < end;) {
         least = NULL;
         for (size_t i = 0; i < RUNS_MERGED; i++) {
-            struct run *run = merge->from[i];
+            struct sorted_run *run = merge->from[i];
             if (run->has_entry && chunk_key_precedes(&run->entry.key, &merge->next))
                 (void)run_seek(runs, run, &merge->next);
             least = run_lower(least, run);
@@ -305,9 +305,9 @@ void runs_flush(struct runs *runs) {
 }
 
 bool runs_seek(struct runs *runs, struct chunk_key from, struct chunk_entry *ret_entry) {
-    struct run *least = NULL;
+    struct sorted_run *least = NULL;
     runs_write_gathered(runs);
-    for (struct run *run = NULL; (run = runs_after(runs, run)) != NULL;)
+    for (struct sorted_run *run = NULL; (run = runs_after(runs, run)) != NULL;)
         if (run_seek(runs, run, &from)) least = run_lower(least, run);
     if (least == NULL || *runs->error != SQLITE_OK) return false;
     *ret_entry = least->entry;
@@ -315,7 +315,7 @@ bool runs_seek(struct runs *runs, struct chunk_key from, struct chunk_entry *ret
 }
 
 /* Sifts the first chunk that reaches `*first`, and moves that on. False if there is none. */
-static bool run_sift_chunk(struct runs *runs, struct run *run, struct chunk_key *first, struct chunk_key last,
+static bool run_sift_chunk(struct runs *runs, struct sorted_run *run, struct chunk_key *first, struct chunk_key last,
                            struct runs_sieve sieve) {
     struct chunk kept = {.bytes = 0};
     const struct chunk_key *key = &run->entry.key;
@@ -338,7 +338,7 @@ static bool run_sift_chunk(struct runs *runs, struct run *run, struct chunk_key 
 
 void runs_sift(struct runs *runs, struct chunk_key first, struct chunk_key last, struct runs_sieve sieve) {
     runs_write_gathered(runs);
-    for (struct run *run = NULL; (run = runs_after(runs, run)) != NULL;) {
+    for (struct sorted_run *run = NULL; (run = runs_after(runs, run)) != NULL;) {
         struct chunk_key next = first;
         while (!chunk_key_precedes(&last, &next) && run_sift_chunk(runs, run, &next, last, sieve)) continue;
     }
@@ -348,8 +348,8 @@ void runs_sift(struct runs *runs, struct chunk_key first, struct chunk_key last,
 bool runs_sweep(struct runs *runs, struct runs_place *place, struct runs_sieve sieve) {
     if (place->run == 0) runs_write_gathered(runs);
     for (unsigned i = 0; i < RUNS_PORTION / 4; i++) {
-        struct run *next = NULL;
-        for (struct run *run = NULL; (run = runs_after(runs, run)) != NULL;)
+        struct sorted_run *next = NULL;
+        for (struct sorted_run *run = NULL; (run = runs_after(runs, run)) != NULL;)
             next = run->id >= place->run && (next == NULL || run->id < next->id) ? run : next;
         if (next == NULL) return false;
         if (next->id != place->run) *place = (struct runs_place){next->id, CHUNK_KEY_FIRST};

@@ -46,7 +46,7 @@ static bool shelf_take(struct shelf *shelf, struct slice stored) {
     return true;
 }
 
-static void shelf_open(struct shelf *shelf, struct index_store *store, int64_t index) {
+static void shelf_turn_to(struct shelf *shelf, struct index_store *store, int64_t index) {
     if (shelf->is_open && shelf->index == index) return;
     shelf_settle(shelf, store);
     shelf->is_open = true;
@@ -70,7 +70,7 @@ int64_t shelf_last(struct shelf *shelf, struct index_store *store) {
 
 struct slice shelf_get(struct shelf *shelf, struct index_store *store, int64_t number, unsigned *ret_class) {
     const struct shelf_slot *slot = &shelf->slots[shelf_slot_of(number)];
-    shelf_open(shelf, store, number >> SHELF_BITS);
+    shelf_turn_to(shelf, store, number >> SHELF_BITS);
     *ret_class = slot->class;
     return slice_of(shelf->data + slot->at, slot->bytes);
 }
@@ -87,7 +87,7 @@ void shelf_put(struct shelf *shelf, struct index_store *store, int64_t number, u
     struct shelf_slot *slot = &shelf->slots[shelf_slot_of(number)];
     bool is_last = number > shelf_last(shelf, store);
     CHECK(row.bytes <= SHELF_ROW_BYTES_MAX && class < SHELF_CLASSES);
-    shelf_open(shelf, store, number >> SHELF_BITS);
+    shelf_turn_to(shelf, store, number >> SHELF_BITS);
     shelf->is_changed = true;
     if (slot->bytes > 0) shelf_remove(shelf, slot);
     if (row.bytes == 0) return;
@@ -120,7 +120,7 @@ bool shelf_next(struct shelf *shelf, struct index_store *store, uint32_t classes
                 int64_t *number) {
     int64_t way = is_ascending ? 1 : -1, index = *number >> SHELF_BITS, slot = (int64_t)shelf_slot_of(*number) + way;
     for (bool is_near = true;; is_near = false, slot = is_ascending ? 0 : SHELF_ROWS - 1) {
-        shelf_open(shelf, store, index);
+        shelf_turn_to(shelf, store, index);
         for (; slot >= 0 && slot < SHELF_ROWS; slot += way) {
             if (shelf->slots[slot].bytes == 0 || !(classes >> shelf->slots[slot].class & 1)) continue;
             *number = index * SHELF_ROWS + slot;
