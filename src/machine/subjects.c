@@ -15,7 +15,21 @@ uint64_t subjects_capacity(uint64_t budget) { return accounts_ceiling(budget) / 
 size_t subjects_bytes(uint64_t budget) {
     return arena_rounded((size_t)subjects_capacity(budget) * sizeof(struct trie_pending)) +
            arena_rounded(listing_bytes()) + arena_rounded(sizeof(struct trie_run)) +
-           arena_rounded(SUBJECTS_MEMOS * sizeof(struct subjects_memo));
+           arena_rounded(MEMOS * sizeof(struct memo)) + arena_rounded(sizeof(struct subjects_import));
+}
+
+static void subjects_begin_import(struct subjects_import *import) {
+    import->ask = (struct item_ask){.hypotheses_count = 2,
+                                    .hypotheses = {slice_of_text("malicious"), slice_of_text("benign")},
+                                    .mode = MODE_POOL,
+                                    .cap = question_pool_cap(QUESTION_DECIDE_AT_DEFAULT),
+                                    .rho_thousandths = 200,
+                                    .decide_at = QUESTION_DECIDE_AT_DEFAULT,
+                                    .window_us = QUESTION_WINDOW_DEFAULT_US,
+                                    .about = {
+                                        .lifetime_us = UINT64_C(180) * 86400 * 1000000
+                                    }};
+    item_shared_id_begin(&import->ask, &import->begun);
 }
 
 void subjects_move(struct subjects *subjects, struct arena *arena, uint64_t budget) {
@@ -23,8 +37,10 @@ void subjects_move(struct subjects *subjects, struct arena *arena, uint64_t budg
     subjects->capacity = subjects_capacity(budget);
     subjects->touched = arena_need(arena, (size_t)subjects->capacity * sizeof *subjects->touched);
     subjects->listing = arena_need(arena, listing_bytes());
-    subjects->memos = arena_need(arena, SUBJECTS_MEMOS * sizeof *subjects->memos);
+    subjects->memos = arena_need(arena, MEMOS * sizeof *subjects->memos);
     subjects->unhashed = arena_need(arena, sizeof *subjects->unhashed);
+    subjects->import = arena_need(arena, sizeof *subjects->import);
+    subjects_begin_import(subjects->import);
 }
 
 void subjects_init(struct subjects *subjects, struct arena *arena, uint64_t budget) {
@@ -72,19 +88,14 @@ void subjects_touch(struct machine *machine, struct row *row) {
 
 /* The id that an import got before there were topics: that of the first round that has not ended. False if the search
  * gives up, or passes `ended`, which may be NULL. */
-static bool subjects_import_id(const struct registry *registry, struct slice subject, const struct question_id *ended,
+static bool subjects_import_id(const struct machine *machine, struct slice subject, const struct question_id *ended,
                                struct question_id *ret_id) {
-    struct item_ask ask = {.hypotheses_count = 2,
-                           .hypotheses = {slice_of_text("malicious"), slice_of_text("benign")},
-                           .mode = MODE_POOL,
-                           .cap = question_pool_cap(QUESTION_DECIDE_AT_DEFAULT),
-                           .rho_thousandths = 200,
-                           .decide_at = QUESTION_DECIDE_AT_DEFAULT,
-                           .window_us = QUESTION_WINDOW_DEFAULT_US,
-                           .about = {.subject = subject, .lifetime_us = UINT64_C(180) * 86400 * 1000000}};
-    for (; ask.round < SUBJECT_ROUNDS_MAX; ask.round++) {
+    const struct registry *registry = &machine->registry;
+    struct subjects_import *import = machine->subjects.import;
+    import->ask.about.subject = subject;
+    for (import->ask.round = 0; import->ask.round < SUBJECT_ROUNDS_MAX; import->ask.round++) {
         uint32_t index;
-        item_shared_id(&ask, ret_id);
+        item_shared_id_end(&import->begun, &import->ask, ret_id);
         if (!registry_find(registry, ret_id, &index) || registry->entries[index].question != NULL) return true;
         if (ended != NULL && question_id_equal(ended, ret_id)) break;
     }
@@ -94,7 +105,7 @@ static bool subjects_import_id(const struct registry *registry, struct slice sub
 bool subjects_need_ended(const struct machine *machine, const struct record_belief *belief) {
     struct question_id last;
     if (belief->about.subject.bytes == 0 || belief->about.lifetime_us == 0 || belief->mode != MODE_POOL) return false;
-    return !subjects_import_id(&machine->registry, belief->about.subject, &belief->question, &last) &&
+    return !subjects_import_id(machine, belief->about.subject, &belief->question, &last) &&
            question_id_equal(&last, &belief->question);
 }
 
@@ -103,7 +114,7 @@ void subjects_id(const struct machine *machine, uint32_t topic, struct slice sub
     struct slice name = machine->topics.slots[topic].shown.record.name;
     struct sha256 sha;
     struct hash hash;
-    if (topic == 0 && subjects_import_id(&machine->registry, subject, NULL, ret_id)) return;
+    if (topic == 0 && subjects_import_id(machine, subject, NULL, ret_id)) return;
     sha256_begin(&sha);
     sha256_add(&sha, prefix, sizeof prefix - 1);
     sha256_add(&sha, name.data, name.bytes);

@@ -6,6 +6,7 @@
 #define MACHINE_SUBJECTS_H
 
 #include "belief/listing.h"
+#include "machine/memos.h"
 #include "machine/rounds.h"
 #include "machine/topics.h"
 
@@ -14,13 +15,10 @@
 /* While there are subjects, block time is at most this old, so that a list's certificate can show that it is fresh. */
 #define SUBJECTS_PULSE_US (UINT64_C(300) * 1000000)
 
-/* Most rows of a block have the same reports as some other, and so the same result. */
-enum { SUBJECTS_MEMOS = 128 };
-struct subjects_memo {
-    size_t key_bytes;            /* 0: unused */
-    uint8_t key[80];             /* the topic's slot, and row_ratios */
-    struct record_belief belief; /* only what is weighed */
-    uint32_t list_support;
+/* What imports asked before there were topics. */
+struct subjects_import {
+    struct item_ask ask; /* its subject and round are scratch */
+    struct sha256 begun;
 };
 
 struct subjects {
@@ -31,9 +29,10 @@ struct subjects {
     struct trie_pending *touched; /* by the block that is being executed, in order */
     uint64_t touched_count;
     uint64_t capacity;
-    struct listing *listing;     /* scratch, also for reads */
-    struct subjects_memo *memos; /* within one subjects_settle */
-    struct trie_run *unhashed;   /* rows that were settled or admitted, until subjects_seal */
+    struct listing *listing; /* scratch, also for reads */
+    struct subjects_import *import;
+    struct memo *memos;
+    struct trie_run *unhashed; /* rows that were settled or admitted, until subjects_seal */
 };
 
 static inline uint64_t subjects_after(uint64_t time_us, uint64_t duration_us) {

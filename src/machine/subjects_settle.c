@@ -49,43 +49,17 @@ static void subjects_weigh_listing(const struct machine *machine, const struct r
     extra->list_support = result.support;
 }
 
-/* What subjects_weigh_listing changes in a belief that row_belief gave. */
-static void subjects_copy_weighed(struct record_belief *to, const struct record_belief *from, uint32_t hypotheses) {
-    for (uint32_t j = 0; j < hypotheses; j++) to->log_odds[j] = from->log_odds[j];
-    to->status = from->status;
-    to->top = from->top;
-    to->contributors = from->contributors;
-    to->flip_margin = from->flip_margin;
-    to->margin_exact = from->margin_exact;
-    to->live = from->live;
-    to->safe = from->safe;
-    to->support = from->support;
-    to->is_disputed = from->is_disputed;
-}
-
-static void subjects_recall_listing(struct machine *machine, const struct row *row, struct record_belief *belief,
-                                    struct row_extra *extra) {
-    uint8_t key[sizeof machine->subjects.memos->key];
-    struct writer writer = writer_of(key, sizeof key);
-    writer_put_u8(&writer, row->topic);
-    if (machine->subjects.touched_count == 1 || !row_ratios(row, &writer)) {
-        subjects_weigh_listing(machine, row, belief, extra);
-        return;
-    }
-    uint32_t place = 0;
-    for (size_t i = 0; i < writer.bytes; i++) place = place * 33 + key[i];
-    struct subjects_memo *memo =
-        &machine->subjects.memos[place * UINT32_C(2654435761) / (UINT32_MAX / SUBJECTS_MEMOS + 1)];
-    if (slice_equal(slice_of(memo->key, memo->key_bytes), writer_slice(&writer))) {
-        subjects_copy_weighed(belief, &memo->belief, belief->hypotheses_count);
-        extra->list_support = memo->list_support;
-        return;
+/* Returns the memo, if the row has one. */
+static struct memo *subjects_recall_listing(struct machine *machine, const struct row *row,
+                                            struct record_belief *belief, struct row_extra *extra) {
+    struct memo *memo = machine->subjects.touched_count > 1 ? memos_find(machine->subjects.memos, row) : NULL;
+    if (memo != NULL && memo->is_filled) {
+        memo_recall(memo, belief, extra);
+        return memo;
     }
     subjects_weigh_listing(machine, row, belief, extra);
-    memo->key_bytes = writer.bytes;
-    memcpy(memo->key, key, writer.bytes);
-    subjects_copy_weighed(&memo->belief, belief, belief->hypotheses_count);
-    memo->list_support = extra->list_support;
+    if (memo != NULL) memo_fill(memo, belief, extra);
+    return memo;
 }
 
 /* False if nothing about the row has changed. */
@@ -130,10 +104,13 @@ static uint64_t subjects_due_us(const struct row *row, const struct record_belie
     return extra->until_us > 0 ? num_min_u64(expiry_us, extra->until_us) : expiry_us;
 }
 
-/* In the scratch. */
-static struct slice subjects_record(struct machine *machine, const struct record_belief *belief) {
+/* In the scratch. `memo` may be NULL. */
+static struct slice subjects_record(struct machine *machine, struct memo *memo, const struct record_belief *belief) {
     struct writer writer = writer_of(machine->scratch, SCRATCH_BYTES);
-    record_belief_put(&writer, RECORD_QUESTION, belief);
+    if (memo != NULL)
+        record_belief_put_by(&writer, &memo->stencil, belief);
+    else
+        record_belief_put(&writer, RECORD_QUESTION, belief);
     return writer_slice(&writer);
 }
 
@@ -176,7 +153,7 @@ void subjects_admit(struct machine *machine, struct row *row, const struct recor
                     const struct row_extra *extra) {
     struct topic_slot *topic = &machine->topics.slots[row->topic];
     struct list_entry entry;
-    trie_run_add(machine->subjects.unhashed, &row->leaf, subjects_record(machine, belief),
+    trie_run_add(machine->subjects.unhashed, &row->leaf, subjects_record(machine, NULL, belief),
                  subjects_due_us(row, belief, extra));
     topic_relist(topic, &machine->pool, &belief->question, NULL, subjects_entry(belief, extra, &entry));
     subjects_requeue(machine, &machine->subjects.empty, row, 0, extra->kept_until_us);
@@ -203,9 +180,16 @@ static uint64_t subjects_kept_until_us(const struct machine *machine, const stru
     return before_us > now_us && !(row->flags & ROW_EVICTED) ? before_us : 0;
 }
 
+/* What settling a list's row has found out. All zeros for a round. */
+struct subjects_listed {
+    enum list_place was;
+    struct memo *memo;
+};
+
 /* Followers hear of a row's last change while they can still read it. */
 static void subjects_store(struct machine *machine, struct row *row, struct record_belief *belief,
-                           struct row_extra *extra, enum list_place was, const struct machine_ports *ports) {
+                           struct row_extra *extra, struct subjects_listed listed,
+                           const struct machine_ports *ports) {
     struct machine_topic *topic = &machine->topics.slots[row->topic].shown;
     if (row->belief_bytes == 0) {
         extra->number = machine->registry.next_number++;
@@ -214,8 +198,8 @@ static void subjects_store(struct machine *machine, struct row *row, struct reco
     if (belief->verdict_height == machine->setting.height)
         extra->verdict_leaf = ports != NULL ? machine_append_verdict(machine, belief, ports) : 0;
     row = row_set_belief(subjects_home(machine), row, belief, extra);
-    const struct machine_change change = {belief, subjects_record(machine, belief),
-                                          subjects_question_of(row, belief, extra), was};
+    const struct machine_change change = {belief, subjects_record(machine, listed.memo, belief),
+                                          subjects_question_of(row, belief, extra), listed.was};
     if (ports != NULL && ports->changed != NULL) ports->changed(ports->context, &change);
     if (!change.question.is_forgotten) {
         trie_run_add(machine->subjects.unhashed, &row->leaf, change.record, subjects_due_us(row, belief, extra));
@@ -238,12 +222,12 @@ static void subjects_settle_listed(struct machine *machine, struct topic_slot *t
     subjects_requeue(machine, &machine->subjects.empty, row, extra.kept_until_us, kept_until_us);
     extra.kept_until_us = kept_until_us;
     uint32_t verdict = subjects_verdict(&belief);
-    subjects_recall_listing(machine, row, &belief, &extra);
+    struct memo *memo = subjects_recall_listing(machine, row, &belief, &extra);
     bool has_changed = subjects_date(&machine->setting, row, subjects_verdict(&belief) != verdict, &belief, &extra);
     row->flags = 0;
     if (!has_changed) return;
     topic_relist(topic, &machine->pool, &belief.question, before, subjects_entry(&belief, &extra, &entries[1]));
-    subjects_store(machine, row, &belief, &extra, was, ports);
+    subjects_store(machine, row, &belief, &extra, (struct subjects_listed){was, memo}, ports);
 }
 
 static struct row *subjects_seal_round(struct machine *machine, struct row *row, bool is_decided,
@@ -274,7 +258,7 @@ static void subjects_settle_round(struct machine *machine, const struct topic_sl
     row_point_texts(row, &belief);
     bool has_changed = subjects_date(&machine->setting, row, is_sealed, &belief, &extra);
     row->flags = 0;
-    if (has_changed) subjects_store(machine, row, &belief, &extra, LIST_ABSENT, ports);
+    if (has_changed) subjects_store(machine, row, &belief, &extra, (struct subjects_listed){0}, ports);
 }
 
 /* A sealed round never changes. Under new terms its record would, so then it leaves too. */
@@ -288,7 +272,7 @@ static void subjects_settle_sealed(struct machine *machine, const struct record_
     if (stays) return;
     subjects_requeue(machine, &machine->subjects.empty, row, extra.kept_until_us, 0);
     extra.kept_until_us = 0;
-    subjects_store(machine, row, &belief, &extra, LIST_ABSENT, ports);
+    subjects_store(machine, row, &belief, &extra, (struct subjects_listed){0}, ports);
 }
 
 static bool subjects_is_sealed(const struct record_topic *topic, const struct row *row) {
@@ -352,7 +336,7 @@ void subjects_settle(struct machine *machine, const struct machine_ports *ports)
     if (subjects->due_us <= now_us) trie_each(&subjects->trie, now_us, subjects_touch_due, &step);
     subjects_touch_evicted(machine);
     topic_table_place_strengths(&machine->topics, &machine->membership.roster);
-    for (size_t i = 0; subjects->touched_count > 1 && i < SUBJECTS_MEMOS; i++) subjects->memos[i].key_bytes = 0;
+    if (subjects->touched_count > 1) memos_clear(subjects->memos);
     for (uint64_t i = 0; i < subjects->touched_count; i++) {
         if (i + ROW_PREFETCH_AHEAD < subjects->touched_count)
             row_prefetch((struct row *)subjects->touched[i + ROW_PREFETCH_AHEAD].leaf);

@@ -205,8 +205,8 @@ static uint32_t ask_optional_fields(const struct item_ask *ask) {
     return ask->min_support > 0 ? 2 : !about_is_plain(&ask->about);
 }
 
-static void ask_put(struct writer *writer, const struct item_ask *ask, struct slice title,
-                    const struct hash *commitment) {
+static void ask_put_fixed(struct writer *writer, const struct item_ask *ask, struct slice title,
+                          const struct hash *commitment) {
     cbor_put_text(writer, title);
     cbor_put_array(writer, ask->hypotheses_count);
     for (uint32_t i = 0; i < ask->hypotheses_count; i++) cbor_put_text(writer, ask->hypotheses[i]);
@@ -220,6 +220,9 @@ static void ask_put(struct writer *writer, const struct item_ask *ask, struct sl
     cbor_put_uint(writer, ask->deadline_us);
     field_put_hash(writer, commitment);
     field_put_optional_text(writer, ask->family);
+}
+
+static void ask_put_optional(struct writer *writer, const struct item_ask *ask) {
     if (ask_optional_fields(ask) > 0) item_put_about(writer, ask);
     if (ask_optional_fields(ask) > 1) cbor_put_uint(writer, ask->min_support);
     if (ask->waits_for_all) cbor_put_uint(writer, 1);
@@ -297,7 +300,10 @@ void item_put(struct writer *writer, const struct item *item) {
     cbor_put_array(writer, fields_by_kind[item->kind] + item_optional_fields(item));
     cbor_put_uint(writer, item->kind);
     switch (item->kind) {
-    case ITEM_ASK: ask_put(writer, &item->ask, item->ask.title, &item->ask.commitment); break;
+    case ITEM_ASK:
+        ask_put_fixed(writer, &item->ask, item->ask.title, &item->ask.commitment);
+        ask_put_optional(writer, &item->ask);
+        break;
     case ITEM_TELL: tell_put(writer, &item->tell); break;
     case ITEM_RETRACT:
         item_put_question(writer, &item->retract.question);
@@ -543,16 +549,33 @@ static bool has_about(struct slice ask_bytes) {
 }
 
 /* The asker, title and commitment don't affect a shared question's id. */
-void item_shared_id(const struct item_ask *ask, struct question_id *ret_id) {
+void item_shared_id_begin(const struct item_ask *ask, struct sha256 *ret_begun) {
     static const char prefix[] = "credimus/question/2";
     uint8_t bytes[ITEM_BYTES_MAX + sizeof prefix];
     struct writer writer = writer_of(bytes, sizeof bytes);
-    struct hash hash = {{0}};
     writer_put(&writer, prefix, sizeof prefix - 1);
-    ask_put(&writer, ask, slice_of(NULL, 0), &hash);
+    ask_put_fixed(&writer, ask, slice_of(NULL, 0), &(struct hash){{0}});
     CHECK(writer_status(&writer) == STATUS_OK);
-    sha256_of(writer_slice(&writer), &hash);
+    sha256_begin(ret_begun);
+    sha256_add(ret_begun, bytes, writer.bytes);
+}
+
+void item_shared_id_end(const struct sha256 *begun, const struct item_ask *ask, struct question_id *ret_id) {
+    uint8_t bytes[SUBJECT_BYTES_MAX + UNIT_BYTES_MAX + 16 * CBOR_HEAD_BYTES_MAX];
+    struct writer writer = writer_of(bytes, sizeof bytes);
+    struct sha256 sha = *begun;
+    struct hash hash;
+    ask_put_optional(&writer, ask);
+    CHECK(writer_status(&writer) == STATUS_OK);
+    sha256_add(&sha, bytes, writer.bytes);
+    sha256_end(&sha, &hash);
     memcpy(ret_id->bytes, hash.bytes, QUESTION_ID_BYTES);
+}
+
+void item_shared_id(const struct item_ask *ask, struct question_id *ret_id) {
+    struct sha256 begun;
+    item_shared_id_begin(ask, &begun);
+    item_shared_id_end(&begun, ask, ret_id);
 }
 
 static bool item_read_shared_ask(struct slice ask_bytes, struct item *ret_item) {

@@ -27,6 +27,7 @@
 #include "base/bytes.h"
 #include "base/limits.h"
 #include "base/status.h"
+#include "crypto/sha256.h"
 #include "quorum/level.h"
 #include "wire/about.h"
 #include "wire/terms.h"
@@ -184,6 +185,9 @@ void item_question_id(uint32_t member, struct slice ask_bytes, struct question_i
 
 /* The same for a valid ask with a subject. */
 void item_shared_id(const struct item_ask *ask, struct question_id *ret_id);
+/* The same in two steps, for many asks that differ only in their `about` and their round. */
+void item_shared_id_begin(const struct item_ask *ask, struct sha256 *ret_begun);
+void item_shared_id_end(const struct sha256 *begun, const struct item_ask *ask, struct question_id *ret_id);
 
 /* SHA-256("credimus/commitment/1" || salt || hypothesis, 4 bytes big-endian): hiding as long as the salt is secret
  * and has 32 bytes of entropy, binding because SHA-256 is collision resistant. */

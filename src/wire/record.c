@@ -134,10 +134,7 @@ static void record_put_standing(struct writer *writer, const struct record_belie
     cbor_put_uint(writer, belief->verdict_time_us);
 }
 
-static void record_put_about(struct writer *writer, const struct record_belief *belief) {
-    cbor_put_array(writer, ABOUT_FIELDS);
-    field_put_optional_text(writer, belief->about.subject);
-    record_put_standing(writer, belief);
+static void record_put_number(struct writer *writer, const struct record_belief *belief) {
     if (!belief->about.is_number) {
         cbor_put_null(writer);
         return;
@@ -163,12 +160,14 @@ static uint32_t record_belief_fields(const struct record_belief *belief) {
     return BELIEF_FIELDS + !about_is_plain(&belief->about);
 }
 
-void record_belief_put(struct writer *writer, enum record_kind kind, const struct record_belief *belief) {
-    CHECK(kind == RECORD_VERDICT || kind == RECORD_QUESTION);
-    CHECK(belief_valid(belief) == STATUS_OK);
+static void record_put_through_title(struct writer *writer, enum record_kind kind,
+                                     const struct record_belief *belief) {
     field_put_kind(writer, record_belief_fields(belief), kind);
     cbor_put_bytes(writer, slice_of(belief->question.bytes, QUESTION_ID_BYTES));
     cbor_put_text(writer, belief->title);
+}
+
+static void record_put_until_subject(struct writer *writer, const struct record_belief *belief) {
     cbor_put_array(writer, belief->hypotheses_count);
     for (uint32_t i = 0; i < belief->hypotheses_count; i++) cbor_put_text(writer, belief->hypotheses[i]);
     cbor_put_uint(writer, belief->mode);
@@ -186,8 +185,49 @@ void record_belief_put(struct writer *writer, enum record_kind kind, const struc
     field_put_threshold(writer, belief->threshold);
     cbor_put_uint(writer, belief->height);
     record_put_purpose(writer, belief);
-    if (record_belief_fields(belief) > BELIEF_FIELDS) record_put_about(writer, belief);
+    if (record_belief_fields(belief) > BELIEF_FIELDS) cbor_put_array(writer, ABOUT_FIELDS);
+}
+
+static void record_put_after_subject(struct writer *writer, const struct record_belief *belief) {
+    record_put_standing(writer, belief);
+    record_put_number(writer, belief);
     if (belief->has_terms) record_put_terms(writer, belief);
+}
+
+void record_belief_put(struct writer *writer, enum record_kind kind, const struct record_belief *belief) {
+    CHECK(kind == RECORD_VERDICT || kind == RECORD_QUESTION);
+    CHECK(belief_valid(belief) == STATUS_OK);
+    record_put_through_title(writer, kind, belief);
+    record_put_until_subject(writer, belief);
+    if (record_belief_fields(belief) == BELIEF_FIELDS) return;
+    field_put_optional_text(writer, belief->about.subject);
+    record_put_after_subject(writer, belief);
+}
+
+/* It stays blank if the record is too long. */
+static void record_cut_stencil(struct record_stencil *stencil, const struct record_belief *belief) {
+    struct writer writer = writer_of(stencil->data, sizeof stencil->data);
+    CHECK(belief->has_terms && belief->topic.bytes > 0 && belief_valid(belief) == STATUS_OK);
+    record_put_until_subject(&writer, belief);
+    stencil->subject_at = writer.bytes;
+    record_put_after_subject(&writer, belief);
+    stencil->bytes = writer_status(&writer) == STATUS_OK ? writer.bytes : 0;
+    stencil->verdict_height = belief->verdict_height;
+    stencil->verdict_time_us = belief->verdict_time_us;
+}
+
+void record_belief_put_by(struct writer *writer, struct record_stencil *stencil, const struct record_belief *belief) {
+    if (stencil->bytes == 0 || stencil->verdict_height != belief->verdict_height ||
+        stencil->verdict_time_us != belief->verdict_time_us)
+        record_cut_stencil(stencil, belief);
+    if (stencil->bytes == 0) {
+        record_belief_put(writer, RECORD_QUESTION, belief);
+        return;
+    }
+    record_put_through_title(writer, RECORD_QUESTION, belief);
+    writer_put(writer, stencil->data, stencil->subject_at);
+    cbor_put_text(writer, belief->about.subject);
+    writer_put(writer, stencil->data + stencil->subject_at, stencil->bytes - stencil->subject_at);
 }
 
 static enum status record_take_interval(struct reader *reader, struct record_interval *ret_interval) {

@@ -139,6 +139,18 @@ void record_belief_put(struct writer *writer, enum record_kind kind, const struc
 enum status record_belief_read(struct slice bytes, enum record_kind *ret_kind,
                                struct record_belief *ret_belief) MUST_USE;
 
+/* What the records of many subjects have in common, encoded once. It is blank while `bytes` is 0. */
+struct record_stencil {
+    size_t bytes;
+    size_t subject_at;
+    uint64_t verdict_height;
+    uint64_t verdict_time_us;
+    uint8_t data[256];
+};
+/* As record_belief_put for RECORD_QUESTION. The belief has a topic, and may differ from the last one that was put by this
+ * stencil only in its id, title and subject, and in when it got its verdict. */
+void record_belief_put_by(struct writer *writer, struct record_stencil *stencil, const struct record_belief *belief);
+
 struct record_state {
     uint64_t height;
     struct hash block;
