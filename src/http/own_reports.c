@@ -128,7 +128,8 @@ void own_reports_handle_all(struct request *request) {
     }
     writer_put_u64(&writer, next.major);
     writer_put_u64(&writer, next.minor);
-    machine_subjects_each(page.machine, next.least > 0 ? &id : NULL, own_reports_look_at, &page);
+    if (machine_room(page.machine, page.self).held > 0)
+        machine_subjects_each(page.machine, next.least > 0 ? &id : NULL, own_reports_look_at, &page);
     next.least = 1;
     struct reader reader = reader_of(slice_of(page.last.bytes, QUESTION_ID_BYTES));
     MUST(reader_u64(&reader, &next.major));

@@ -33,7 +33,7 @@ static const char SETTINGS[] =
     "PRAGMA journal_mode = WAL;"
     "PRAGMA synchronous = FULL;"
     "PRAGMA foreign_keys = OFF;"
-    "PRAGMA cache_size = -16384;" /* KiB; more would only fill with batches that nobody reads again */
+    "PRAGMA cache_size = -4096;" /* KiB; more would only fill with what nobody reads again */
     /* Nothing is written before the commit, so a full disk shows there and nowhere else. */
     "PRAGMA cache_spill = OFF;"
     "PRAGMA journal_size_limit = 67108864;"
