@@ -386,7 +386,7 @@ void follow_step(struct index *index) {
 static void follow_commit_now(struct index *index) {
     struct follower *follower = &index->follower;
     if (machine_height(index_machine(index)) > index->durable_height || !index_has_room(index)) return;
-    timeline_flush(&index->timeline);
+    index_flush_timeline(index);
     catalog_settle(&index->catalog);
     store_commit(&index->store);
     follower->is_dirty = false;

@@ -249,11 +249,16 @@ bool index_is_due(const struct index *index) {
            index->publisher.passes < index->publisher.passes_wanted;
 }
 
+void index_flush_timeline(struct index *index) {
+    if (timeline_flush(&index->timeline))
+        index_log(index, INDEX_LOG_WARNING, "%s is damaged: charts start again", timeline_layout.file);
+}
+
 bool index_step(struct index *index) {
     uint64_t now_us = index_now(index).mono_us;
     if (now_us - index->flushed_us >= INDEX_FLUSH_EVERY_US) {
         index->flushed_us = now_us;
-        timeline_flush(&index->timeline);
+        index_flush_timeline(index);
     }
     if (follow_is_due(index)) follow_step(index);
     bool is_more = pruning_step(index);

@@ -135,6 +135,7 @@ void index_log(const struct index *index, enum index_log_level level, const char
     __attribute__((format(printf, 3, 4)));
 struct replica_time index_now(const struct index *index);
 bool index_has_room(const struct index *index);
+void index_flush_timeline(struct index *index);
 /* A batch, borrowed until the next call of the replica, and its decoded header. */
 enum status index_read_batch(const struct index *index, uint32_t member, uint64_t seq,
                              struct replica_batch *ret_batch, struct header *ret_header) MUST_USE;

@@ -47,7 +47,9 @@ static size_t timeline_next(struct sidecar *timeline, struct chunk_key *key, int
     struct reader reader = reader_of(entry.value);
     while (count < POINT_NUMBERS_MAX && cbor_take_int(&reader, &ret_numbers[count]) == STATUS_OK) count++;
     *key = chunk_key_after(entry.key);
-    return sidecar_check(timeline, count >= POINT_LOG_ODDS ? SQLITE_OK : SQLITE_CORRUPT) ? count : 0;
+    if (count >= POINT_LOG_ODDS) return count;
+    (void)sidecar_check(timeline, SQLITE_CORRUPT);
+    return 0;
 }
 
 /* Release 0.1 kept a row for each point, under the number and the id's bytes in one integer. */
@@ -95,12 +97,11 @@ bool timeline_sweep(struct sidecar *timeline, struct runs_place *place, struct r
     return sidecar_exists(timeline) && timeline_begin(timeline) && runs_sweep(timeline->runs, place, sieve);
 }
 
-void timeline_flush(struct sidecar *timeline) {
-    if (sidecar_commit(timeline)) return;
-    if (timeline->error == SQLITE_CORRUPT || timeline->error == SQLITE_NOTADB)
-        sidecar_remove(timeline);
-    else
-        sidecar_close(timeline);
+bool timeline_flush(struct sidecar *timeline) {
+    if (sidecar_commit(timeline)) return false;
+    bool is_damaged = timeline->error == SQLITE_CORRUPT || timeline->error == SQLITE_NOTADB;
+    (is_damaged ? sidecar_remove : sidecar_close)(timeline);
+    return is_damaged;
 }
 
 /* Thinning. */
@@ -175,7 +176,7 @@ bool timeline_step(struct sidecar *timeline) {
 /* Overwrites the numbers of `point`. False when they can't be a belief about this question. */
 static bool timeline_read_point(const int64_t *numbers, size_t count, struct record_belief *point) {
     bool has_top = point->hypotheses_count == 0;
-    if (count < POINT_LOG_ODDS + point->hypotheses_count) return false;
+    if (count < (size_t)POINT_LOG_ODDS + point->hypotheses_count) return false;
     if (numbers[POINT_STATUS] < QUESTION_OPEN || numbers[POINT_STATUS] > QUESTION_UNDECIDED) return false;
     point->status = (enum question_status)numbers[POINT_STATUS];
     point->flip_margin = (uint32_t)numbers[POINT_MARGIN];

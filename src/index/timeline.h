@@ -20,8 +20,8 @@ void timeline_add(struct sidecar *timeline, uint64_t number, const struct record
 bool timeline_sweep(struct sidecar *timeline, struct runs_place *place, struct runs_sieve sieve);
 /* Does a portion of merging and thinning. True while there is more. */
 bool timeline_step(struct sidecar *timeline);
-/* Commits, and recovers from a failure: a damaged file is replaced by an empty one. */
-void timeline_flush(struct sidecar *timeline);
+/* Commits, and recovers from a failure. True if the file was damaged, and is replaced by an empty one. */
+bool timeline_flush(struct sidecar *timeline);
 /* A JSON array of points, oldest first. The last one is always `belief`. */
 void timeline_put(struct sidecar *timeline, uint64_t number, const struct record_belief *belief, struct text *text);
 

@@ -8,6 +8,7 @@ foreach name, arguments : {
   'api': [],
   'awaited': [],
   'index': [],
+  'index_upkeep': [],
   'kill': [],
   'late': [],
   'learn': [],

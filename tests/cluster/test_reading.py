@@ -4,6 +4,7 @@ import pathlib
 import signal
 
 from cluster import Cluster, Member
+from roster import wait_for_log
 
 
 def tell(member: Member, question: str, llr: float) -> None:
@@ -56,6 +57,7 @@ def check_history(member: Member, question: str) -> None:
     restart(member, history=b"not a database" * 100)
     assert member.get(path)["points"] == [{**points[-1], "time_us": None}]
     Cluster.wait_until(lambda: not pathlib.Path(member.directory, "history.db").exists(), "the damaged file is gone")
+    wait_for_log(member, "history.db is damaged")
     later = member.ask(title="Snow?", hypotheses=["yes", "no"], mode="pool")
     assert member.get(f"/v1/questions/{later}/history")["points"][0]["time_us"] is not None
 

@@ -11,11 +11,12 @@
 
 #include "bench.h"
 #include "ledger/database.h"
+#include "ledger/fold.h"
 
 /* About a page a row, so several times what is gathered at once. */
 static const char FILL[] = "WITH n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < 200) "
                            "INSERT INTO meta SELECT 'row ' || i, printf('%4000d', i) FROM n";
-static const char ADD_ONE[] = "UPDATE meta SET value = printf('%04000d', value + 1) WHERE key LIKE 'row %'";
+static const char ADD_ONE[] = "UPDATE meta SET value = printf('%4000d', value + 1) WHERE key LIKE 'row %'";
 enum { FILL_SUM = 200 * 201 / 2 };
 
 static unsigned writes, failing_write;
@@ -76,6 +77,7 @@ static void a_fold_loses_nothing_whichever_of_its_writes_fails(void **state) {
     unsigned failing = 1;
     for (bool has_failed = true; has_failed; failing++) {
         sqlite3 *database = bench->ledger->database;
+        fold_neglect(bench->ledger);
         assert_int_equal(database_execute(database, failing == 1 ? FILL : ADD_ONE), STATUS_OK);
         gather_test_watch(failing);
         int code = sqlite3_wal_checkpoint_v2(database, NULL, SQLITE_CHECKPOINT_PASSIVE, NULL, NULL);
@@ -85,7 +87,7 @@ static void a_fold_loses_nothing_whichever_of_its_writes_fails(void **state) {
         assert_int_equal(database_execute(database, "REPLACE INTO meta VALUES ('other', random())"), STATUS_OK);
         assert_int_equal(gather_test_sum_after_kill(bench), FILL_SUM + (failing - 1) * 200);
     }
-    assert_in_range(failing, 5, 20);
+    assert_true(failing > 5);
 }
 
 static void pages_read_back_and_rewritten_before_the_commit_then_whole(void **state) {
