@@ -25,7 +25,6 @@ from groups import Cluster, Member, cpu_milliseconds, cpu_seconds, print_rounds
 
 PORTION = 4000
 SAMPLE = 40000
-NEW_SAMPLE = 12000
 ROUNDS = 7
 REPEATS = 45
 EXPIRING_SHARE = 0.3
@@ -150,12 +149,12 @@ def measure_removal(cluster: Cluster, count: int) -> None:
 
 
 def new_subjects(count: int, turn: int) -> range:
-    first = count - ROUNDS * NEW_SAMPLE // 2 + turn * NEW_SAMPLE
-    return range(first, first + NEW_SAMPLE)
+    """The later half of a group's subjects, so that each size has its share of merges and snapshots."""
+    return range(count * (ROUNDS + turn) // (2 * ROUNDS), count * (ROUNDS + turn + 1) // (2 * ROUNDS))
 
 
 def compare_reports(clusters: dict[int, Cluster]) -> None:
-    """A group has its size half way through the new subjects. Merges and snapshots are rare, so the mean counts."""
+    """Merges and snapshots are rare, so the mean counts."""
     draws: dict[str, Callable[[int, int], Sequence[int]]] = {
         "a report on a new subject": new_subjects,
         "a list again, in its order": lambda _count, _turn: range(SAMPLE),
