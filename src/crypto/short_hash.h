@@ -28,7 +28,9 @@ static inline uint64_t short_hash_fold_16(const uint8_t bytes[16]) {
 static inline uint64_t short_hash_of_digest(const struct hash *key, uint64_t folded) {
     uint128 terms[2] = {0, 0};
     if (key != NULL) memcpy(terms, key->bytes, sizeof terms);
-    return (uint64_t)((terms[0] * folded + terms[1]) >> 64) + folded; /* `folded` spreads even without a key */
+    terms[0] ^=
+        (uint128)UINT64_C(0x6a09e667f3bcc908) << 64 | UINT64_C(0xbb67ae8584caa73b); /* so that zeros mix too */
+    return (uint64_t)((terms[0] * folded + terms[1]) >> 64);
 }
 
 #endif
