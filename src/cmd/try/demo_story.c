@@ -137,14 +137,6 @@ static bool all_are_ready(struct demo *demo) {
     return all;
 }
 
-/* Whether the copy is up and willing to sign; one that is behind asks the others first. */
-static bool copy_is_ready(struct demo *demo) {
-    json_t *status = story_status_of(demo, DEMO_COPY);
-    bool ready = json_is_false(json_object_get(status, "recovering"));
-    json_decref(status);
-    return ready;
-}
-
 static bool hears_all(const json_t *status) {
     const json_t *peers = json_object_get(status, "peers");
     bool all =
@@ -205,14 +197,50 @@ static int fork_known(struct demo *demo, uint32_t member) {
     return found;
 }
 
+/* Where m0 or its copy would sign next, as a new reference; NULL while it would not. */
+static json_t *story_open_lane(struct demo *demo, uint32_t place) {
+    json_t *status = story_status_of(demo, place);
+    bool is_open =
+        json_is_false(json_object_get(status, "recovering")) && json_is_false(json_object_get(status, "lane_closed"));
+    json_t *lane = is_open ? json_incref(json_array_get(json_object_get(status, "lanes"), GUILTY)) : NULL;
+    json_decref(status);
+    return lane;
+}
+
+static bool both_would_sign_one_position(struct demo *demo) {
+    json_t *original = story_open_lane(demo, GUILTY);
+    json_t *copy = story_open_lane(demo, DEMO_COPY);
+    bool same = original != NULL && copy != NULL && reply_whole(original, "seq") == reply_whole(copy, "seq");
+    json_decref(original);
+    json_decref(copy);
+    return same;
+}
+
+/* A member that has ended is reported by the next wait. */
+static void story_signal(struct demo *demo, bool (*is_meant)(uint32_t member), int number) {
+    for (uint32_t i = 0; i < DEMO_MEMBERS; i++) {
+        if (is_meant(i)) (void)kill(demo->processes.ids[i], number);
+    }
+}
+
+static bool is_witness(uint32_t member) { return member != GUILTY; }
+
+/* The others are paused meanwhile. They would pass the first batch on, and a process that hears of a batch under its
+ * own key stops signing, so on a slow machine there would never be a fork. */
+static void both_speak(struct demo *demo) {
+    char observation[32];
+    (void)snprintf(observation, sizeof observation, "sighting %u", ++demo->rounds);
+    story_signal(demo, is_witness, SIGSTOP);
+    json_decref(demo_try(demo, GUILTY, "/v1/evidence?ack=local", story_words_of(demo, observation, "2")));
+    json_decref(demo_try(demo, DEMO_COPY, "/v1/evidence?ack=local", story_words_of(demo, observation, "-2")));
+    story_signal(demo, is_witness, SIGCONT);
+}
+
 /* The original and the copy contradict each other until every honest member has both batches for one position. */
 static bool both_have_spoken(struct demo *demo) {
-    char observation[32];
     bool all = true;
-    (void)snprintf(observation, sizeof observation, "sighting %u", ++demo->rounds);
-    json_decref(demo_try(demo, GUILTY, "/v1/evidence", story_words_of(demo, observation, "2")));
-    json_decref(demo_try(demo, DEMO_COPY, "/v1/evidence", story_words_of(demo, observation, "-2")));
     for (uint32_t i = GUILTY + 1; i < DEMO_MEMBERS && all; i++) all = fork_known(demo, i) >= 0;
+    if (!all && both_would_sign_one_position(demo)) both_speak(demo);
     return all;
 }
 
@@ -325,12 +353,11 @@ static int member_forks(struct demo *demo) {
     int code = story_ask(demo, SECOND_TITLE, "pool", "yes", "no");
     if (code != COMMAND_DONE) return code;
     demo_say("m0 starts a second process with the same key and a copy of its ledger. "
-             "Asked \"%s\", one says yes and the other no. "
+             "Asked \"%s\", one says yes and the other no, before either can hear of the other. "
              "Both sign as m0, at the same position in m0's lane (its own chain of reports).",
              SECOND_TITLE);
     code = demo_copy_ledger(demo);
     if (code == COMMAND_DONE) code = demo_start(demo, DEMO_COPY);
-    if (code == COMMAND_DONE) code = demo_wait(demo, "the copy of m0 is running", copy_is_ready);
     if (code == COMMAND_DONE) code = demo_wait(demo, "every member has the proof against m0", both_have_spoken);
     if (code == COMMAND_DONE) code = demo_wait(demo, "m0's lane is sealed everywhere", is_sealed_for_all);
     if (code == COMMAND_DONE) code = save_proof(demo);
@@ -340,15 +367,6 @@ static int member_forks(struct demo *demo) {
              before, weight_of_guilty(demo, READER));
     processes_stop(&demo->processes, DEMO_COPY);
     return demo_wait(demo, "all members are one group again", all_are_one);
-}
-
-static int signal_cut(struct demo *demo, int number) {
-    for (uint32_t i = 0; i < DEMO_MEMBERS; i++) {
-        if (is_cut(i) && kill(demo->processes.ids[i], number) != 0) {
-            return demo_fail(demo, "m%u can't be sent signal %d: %s", i, number, strerror(errno));
-        }
-    }
-    return COMMAND_DONE;
 }
 
 static int explain_cut(struct demo *demo) {
@@ -390,8 +408,8 @@ static int quarter_is_cut_off(struct demo *demo) {
     demo_say("m%d and m%d fall silent, one liar and one honest member. "
              "Their processes are paused, which looks like a cut cable to the others.",
              CUT_FIRST, CUT_SECOND);
-    int code = signal_cut(demo, SIGSTOP);
-    if (code == COMMAND_DONE) code = demo_wait(demo, "the others agree that two are missing", cut_is_agreed);
+    story_signal(demo, is_cut, SIGSTOP);
+    int code = demo_wait(demo, "the others agree that two are missing", cut_is_agreed);
     if (code == COMMAND_DONE) code = explain_cut(demo);
     if (code == COMMAND_DONE) code = story_ask(demo, THIRD_TITLE, "pool", "yes", "no");
     if (code == COMMAND_DONE) code = story_tell_all(demo, "own logs", CUT_FIRST + 1, CUT_SECOND, seen_in_the_cut);
@@ -406,10 +424,9 @@ static double story_seconds(void) {
 }
 
 static int cut_heals(struct demo *demo) {
-    int code = signal_cut(demo, SIGCONT);
+    story_signal(demo, is_cut, SIGCONT);
     double began = story_seconds();
-    if (code == COMMAND_DONE)
-        code = demo_wait(demo, "the verdict is final everywhere after the partition", is_final_for_all);
+    int code = demo_wait(demo, "the verdict is final everywhere after the partition", is_final_for_all);
     double took = story_seconds() - began;
     if (code == COMMAND_DONE)
         code = demo_wait(demo, "all members have the same root after the partition", all_are_one);
