@@ -123,6 +123,8 @@ struct http_backend {
     /* Items were taken by replica_submit: the owner runs replica_flush and commits the ledger at the end of this turn
      * of the loop, then calls http_committed. */
     void (*submitted)(void *context);
+    /* Asked before requests are read. True: not until the commit at the end of this turn. NULL: never. */
+    bool (*holds_requests)(void *context);
     /* False: no submissions now; `ret_why` says why (DISK_FULL: 507, everything else: 503). */
     bool (*accepting)(void *context, enum status *ret_why);
     /* Also called from http_on_event. NULL: always room. */
@@ -219,6 +221,8 @@ void http_close(struct http *http, void (*closed)(void *context), void *context)
  * http_committed or at the end of the turn of the loop. */
 void http_on_event(struct http *http, const struct replica_event *event);
 
+/* Whether any client waits for news, in a request or a stream. */
+bool http_is_watched(const struct http *http);
 /* Call after each ledger commit: this member's lane is now durable up to `own` (replica_kept), which never decreases,
  * and so is its newest certificate. Only a committed certificate makes an answer final. */
 void http_committed(struct http *http, struct replica_place own);

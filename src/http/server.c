@@ -214,7 +214,16 @@ void http_hurry(struct http *http) {
     if (wait_ms < PULSE_MS && !http->is_closing) (void)uv_timer_start(&http->pulse, server_on_pulse, wait_ms, 0);
 }
 
-static void server_on_timer(uv_timer_t *timer) { http_pump(timer->data); }
+static void server_on_timer(uv_timer_t *timer);
+
+static void server_serve(struct http *http) {
+    if (http->backend.holds_requests != NULL && http->backend.holds_requests(http->backend.context))
+        (void)uv_timer_start(&http->timer, server_on_timer, 1, 0);
+    else
+        http_pump(http);
+}
+
+static void server_on_timer(uv_timer_t *timer) { server_serve(timer->data); }
 
 /* When descriptors run out, libmicrohttpd stops polling its listener until the first run after a connection closes.
  * If that was the last connection, no event would trigger that run. */
@@ -231,7 +240,7 @@ void http_pump(struct http *http) {
 static void server_on_readable(uv_poll_t *poll, int status, int events) {
     (void)status;
     (void)events;
-    http_pump(poll->data);
+    server_serve(poll->data);
 }
 
 static void server_on_prepare(uv_prepare_t *prepare) {

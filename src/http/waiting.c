@@ -140,6 +140,8 @@ void http_on_event(struct http *http, const struct replica_event *event) {
     http->has_news = true;
 }
 
+bool http_is_watched(const struct http *http) { return http->waiting_count > 0 || http->streams.count > 0; }
+
 void http_committed(struct http *http, struct replica_place own) {
     struct replica_status status;
     replica_status(http_replica(http), &status);

@@ -126,9 +126,13 @@ static void begin_witness(struct node *node, uint64_t count) {
                  WITNESS_FILE, status_text(status));
 }
 
+static void marks_on_writeback(uv_timer_t *timer) { witness_write_back(&((struct node *)timer->data)->witness); }
+
 void node_note_reach(struct node *node) {
     const struct ledger_reach reach = reach_of(node);
-    witness_note(&node->witness, node_own_key(node), &reach);
+    bool is_new = witness_note(&node->witness, node_own_key(node), &reach);
+    if (is_new && !node->closing && !uv_is_active((uv_handle_t *)&node->writeback))
+        (void)uv_timer_start(&node->writeback, marks_on_writeback, WITNESS_WRITEBACK_MS, 0);
 }
 
 /* --- the start --- */

@@ -71,6 +71,13 @@ static void note_certified(struct node *node) {
     struct replica_status status;
     replica_status(node->replica, &status);
     node->certified_height = status.certified_height;
+    node->defers_certificate = false;
+}
+
+static bool node_has_new_certificate(const struct node *node) {
+    struct replica_status status;
+    replica_status(node->replica, &status);
+    return status.certified_height > node->certified_height;
 }
 
 /* Releases everything that waited for the commit. */
@@ -90,7 +97,11 @@ static void node_on_durable(void *context) {
     if (node->forgetful) node_look_for_reminded(node);
 }
 
-static void node_on_deferred(void *context) { node_release(context); }
+static void node_on_deferred(void *context) {
+    struct node *node = context;
+    node_release(node);
+    node->defers_certificate = node_has_new_certificate(node);
+}
 
 /* Logs changes of the turn's state. */
 static void tell_turn(struct node *node, enum turn_state before) {
@@ -121,6 +132,7 @@ static void node_on_turn(uv_prepare_t *handle) {
     if (node->closing) return;
     bridge_resume(node->bridge);
     if (node->mending->height > 0) turn_touched(&node->turn); /* nothing is deferred, so it can restart at any turn */
+    if (http_is_watched(node->http) && node_has_new_certificate(node)) turn_touched(&node->turn);
     turn_end(&node->turn, node_now(node));
     if (node->is_parting && replica_parting_roster(node->replica) == NULL) node->roster_moved = true;
     if (node->roster_moved && turn_is_open(&node->turn)) {
@@ -206,6 +218,14 @@ struct replica *node_replica(void *context) {
 
 static void backend_submitted(void *context) { turn_touched(&((struct node *)context)->turn); }
 
+/* Clients never see that a certificate was deferred: the first one makes its commit due. */
+static bool backend_holds_requests(void *context) {
+    struct node *node = context;
+    if (!node->defers_certificate || !turn_is_open(&node->turn)) return false;
+    turn_touched(&node->turn);
+    return true;
+}
+
 enum http_disk node_disk(void *context) {
     struct node *node = context;
     if (node->turn.state == TURN_WAITING) return HTTP_DISK_FULL;
@@ -278,6 +298,7 @@ static void node_stop(struct node *node, int exit_status) {
     node_close_handle((uv_handle_t *)&node->watch);
     node_close_handle((uv_handle_t *)&node->tidy);
     node_close_handle((uv_handle_t *)&node->idle);
+    node_close_handle((uv_handle_t *)&node->writeback);
     node_close_handle((uv_handle_t *)&node->prepare);
     node_close_handle((uv_handle_t *)&node->interrupted);
     node_close_handle((uv_handle_t *)&node->terminated);
@@ -370,6 +391,7 @@ static enum status open_http(struct node *node) {
                                          .replica = node_replica,
                                          .now = node_time_now,
                                          .submitted = backend_submitted,
+                                         .holds_requests = backend_holds_requests,
                                          .accepting = backend_accepting,
                                          .disk = node_disk,
                                          .lacks_engine = backend_lacks_engine,
@@ -410,11 +432,12 @@ static void node_open_handles(struct node *node) {
     MUST(uv_timer_init(node->loop, &node->timer));
     MUST(uv_timer_init(node->loop, &node->tidy));
     MUST(uv_timer_init(node->loop, &node->idle));
+    MUST(uv_timer_init(node->loop, &node->writeback));
     MUST(uv_prepare_init(node->loop, &node->prepare));
     MUST(uv_signal_init(node->loop, &node->interrupted));
     MUST(uv_signal_init(node->loop, &node->terminated));
-    node->timer.data = node->tidy.data = node->idle.data = node->prepare.data = node->interrupted.data =
-        node->terminated.data = node;
+    node->timer.data = node->tidy.data = node->idle.data = node->writeback.data = node->prepare.data =
+        node->interrupted.data = node->terminated.data = node;
     node_scrub_open(node);
     node_service_open(node);
 }

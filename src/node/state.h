@@ -69,7 +69,8 @@ struct node {
     uv_signal_t hangup; /* service.c */
     uv_timer_t tell;    /* service.c */
     uv_timer_t tidy;
-    uv_timer_t idle; /* idle.c */
+    uv_timer_t idle;      /* idle.c */
+    uv_timer_t writeback; /* marks.c */
     uint64_t idle_height;
     uv_timer_t scrub; /* scrub.c */
     uv_timer_t watch; /* scrub.c */
@@ -113,6 +114,7 @@ struct node {
     bool disk_low;
 
     uint64_t certified_height; /* of the last commit */
+    bool defers_certificate;   /* a turn has ended without committing a newer one */
     bool wants_history;        /* and no snapshot instead */
     bool takes_snapshots;
     struct arrival arrival;

@@ -99,33 +99,30 @@ enum status witness_open(const char *directory, const struct witness_record *rec
     return witness.file < 0 ? STATUS_IO : status;
 }
 
+static off_t witness_newest_place(const struct witness *witness) {
+    return (off_t)(witness->last.count % PLACES * PLACE_BYTES);
+}
+
 /* A failure just leaves an older witness, which is still true; the commit will detect a failing disk. */
-static void write_place(const struct witness *witness, bool is_urgent) {
+static bool write_place(const struct witness *witness) {
     uint8_t bytes[RECORD_BYTES];
     struct writer writer = writer_of(bytes, sizeof bytes);
-    off_t at = (off_t)(witness->last.count % PLACES * PLACE_BYTES);
     witness_put_record(&writer, &witness->last);
-    if (pwrite(witness->file, bytes, sizeof bytes, at) == (ssize_t)sizeof bytes && is_urgent)
-        (void)sync_file_range(witness->file, at, PLACE_BYTES, SYNC_FILE_RANGE_WRITE);
+    return pwrite(witness->file, bytes, sizeof bytes, witness_newest_place(witness)) == (ssize_t)sizeof bytes;
 }
 
-/* Whether the step reaches no new vote or batch: it only executed the view that this member had voted to finalize. */
-static bool witness_only_executed(const struct ledger_reach *last, const struct ledger_reach *reach) {
-    const uint32_t both = 1 << VOTE_NOTARIZE | 1 << VOTE_FINALIZE;
-    return (last->votes & both) == both && reach->epoch == last->epoch && reach->view == last->view &&
-           reach->seq == last->seq;
-}
-
-void witness_note(struct witness *witness, const uint8_t key[KEY_BYTES], const struct ledger_reach *reach) {
+bool witness_note(struct witness *witness, const uint8_t key[KEY_BYTES], const struct ledger_reach *reach) {
     struct witness_record *last = &witness->last;
-    if (witness->file < 0) return;
-    bool is_same_key = memcmp(last->key, key, KEY_BYTES) == 0;
-    if (is_same_key && ledger_reach_equal(&last->reach, reach)) return;
-    bool is_urgent = !is_same_key || !witness_only_executed(&last->reach, reach);
+    if (witness->file < 0) return false;
+    if (memcmp(last->key, key, KEY_BYTES) == 0 && ledger_reach_equal(&last->reach, reach)) return false;
     memcpy(last->key, key, KEY_BYTES);
     last->reach = *reach;
     last->count += 1;
-    write_place(witness, is_urgent);
+    return write_place(witness);
+}
+
+void witness_write_back(const struct witness *witness) {
+    (void)sync_file_range(witness->file, witness_newest_place(witness), PLACE_BYTES, SYNC_FILE_RANGE_WRITE);
 }
 
 void witness_close(struct witness *witness) {

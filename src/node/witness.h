@@ -4,8 +4,8 @@
  * It is written after each commit and before that step's output is sent, so it never claims more than is durable, and
  * an intact ledger is never behind it. To avoid a second sync per step, it is not synced:
  * - If the process is killed, the kernel still has the latest record.
- * - After a new vote or batch, writeback starts at once, and is durable with the disk's next sync. So a power loss
- *   usually costs the last step or two, which matters only if the WAL is also damaged in some other way.
+ * - Writeback starts within WITNESS_WRITEBACK_MS, and is durable with the disk's next sync. So a power loss costs the
+ *   last few steps, which matters only if the WAL is also damaged in some other way.
  *
  * The file has two one-page slots, written alternately so that one is always intact. Fields are big-endian:
  *     "credimus/witness/1" || chain (32) || key (32) || count (8) || epoch (8) || view (8) || votes (4) || seq (8) ||
@@ -18,6 +18,9 @@
 #include "ledger/ledger.h"
 
 #define WITNESS_FILE "witness"
+
+/* The ledger's syncs queue behind a writeback, so several steps share one. */
+enum { WITNESS_WRITEBACK_MS = 50 };
 
 struct witness_record {
     struct hash chain;
@@ -37,8 +40,10 @@ enum status witness_read(const char *directory, struct witness_record *ret_recor
  * STATUS_IO, STATUS_TOO_LARGE. */
 enum status witness_open(const char *directory, const struct witness_record *record,
                          struct witness *ret_witness) MUST_USE;
-/* Records the current reach; does nothing if it is unchanged. */
-void witness_note(struct witness *witness, const uint8_t key[KEY_BYTES], const struct ledger_reach *reach);
+/* Records the current reach; does nothing if it is unchanged. True if a record was written. */
+bool witness_note(struct witness *witness, const uint8_t key[KEY_BYTES], const struct ledger_reach *reach);
+/* Starts to write the newest record to the disk, without waiting for it. */
+void witness_write_back(const struct witness *witness);
 /* Synced. One that was never opened is ignored. */
 void witness_close(struct witness *witness);
 

@@ -1,7 +1,8 @@
 /* Which steps need no commit of their own (docs/protocol.md 11).
  *
- * Three writes can wait for the next commit: another member's batch, a notarize vote in a reserved view, and an executed
- * height. Only the frames and events that are listed here can accompany them; anything else makes the commit due at once.
+ * Four writes can wait for the next commit: another member's batch, a notarize vote in a reserved view, an executed
+ * height, and its certificate. Only the frames and events that are listed here can accompany them; anything else makes the
+ * commit due at once.
  *
  * Invariant: nothing that leaves before its commit can be contradicted after a crash, or claims that something is durable. */
 #include "replica/state.h"
@@ -36,7 +37,8 @@ void replica_defer_frame(struct replica *r, enum frame_type type) {
 
 void replica_defer_event(struct replica *r, enum replica_event_kind kind) {
     switch (kind) {
-    case EVENT_EXECUTED: replica_defer_write(r); break;
+    case EVENT_EXECUTED:
+    case EVENT_CERTIFIED: replica_defer_write(r); break;
     case EVENT_BATCH_AVAILABLE:
     case EVENT_BATCH_EXECUTED:
     case EVENT_BELIEF:

@@ -1,6 +1,7 @@
 /* The server, asked over real sockets: member 0 of four, on a thread of their own. */
 #include "http/http.h"
 
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/resource.h>
@@ -367,6 +368,18 @@ static void verdict_without_a_certificate_then_provisional(void **state) {
 }
 
 /* Two requests on one connection, the first of which has to wait. */
+static void held_request_is_answered_only_after_the_commit(void **state) {
+    (void)state;
+    static const char request[] = "GET /healthz HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
+    world_hold_requests(world, true);
+    int fd = client_connect(world_port(world));
+    client_send(fd, request, sizeof request - 1);
+    int answered = poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, 100);
+    world_hold_requests(world, false);
+    assert_int_equal(answered, 0);
+    expect_done(client_read(fd));
+}
+
 static void connection_kept_then_answers_in_order(void **state) {
     (void)state;
     static const char body[] = "{\"title\":\"kept\",\"hypotheses\":[\"a\",\"b\"],\"mode\":\"pool\"}";
@@ -737,6 +750,7 @@ int main(void) {
         cmocka_unit_test(certificate_of_a_final_question_then_its_text),
         cmocka_unit_test(belief_without_a_certificate_then_not_final_and_later_final),
         cmocka_unit_test(verdict_without_a_certificate_then_provisional),
+        cmocka_unit_test(held_request_is_answered_only_after_the_commit),
         cmocka_unit_test(connection_kept_then_answers_in_order),
         cmocka_unit_test(client_gone_while_it_waits_then_the_server_goes_on),
         cmocka_unit_test(write_without_the_token_then_401),

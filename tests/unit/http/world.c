@@ -66,6 +66,8 @@ struct http_world {
     atomic_bool is_cut;
     atomic_bool is_silent;
     atomic_bool is_held;
+    atomic_bool holds_requests;
+    atomic_bool has_held_requests; /* as last answered */
     atomic_bool is_full;
     atomic_int why_not;
     atomic_bool is_key_changed;
@@ -140,6 +142,12 @@ static void get_now(void *context, struct replica_time *ret_now) {
     *ret_now = http_world_now();
 }
 static void on_submitted(void *context) { (void)context; } /* each turn ends with a flush */
+static bool get_holds_requests(void *context) {
+    struct http_world *world = context;
+    bool holds = atomic_load(&world->holds_requests);
+    atomic_store(&world->has_held_requests, holds);
+    return holds;
+}
 static bool is_accepting(void *context, enum status *ret_why) {
     int why = atomic_load(&((struct http_world *)context)->why_not);
     if (why == STATUS_OK) return true;
@@ -365,6 +373,7 @@ static void open_server(struct http_world *world) {
     static const struct http_backend functions = {.replica = get_replica,
                                                   .now = get_now,
                                                   .submitted = on_submitted,
+                                                  .holds_requests = get_holds_requests,
                                                   .accepting = is_accepting,
                                                   .disk = get_disk,
                                                   .commit = make_commitment,
@@ -489,6 +498,10 @@ uint16_t world_port(const struct http_world *world) { return world->port; }
 void world_cut(struct http_world *world, bool is_cut) { atomic_store(&world->is_cut, is_cut); }
 void world_silence_attestations(struct http_world *world, bool is_silent) {
     atomic_store(&world->is_silent, is_silent);
+}
+void world_hold_requests(struct http_world *world, bool is_held) {
+    atomic_store(&world->holds_requests, is_held);
+    while (atomic_load(&world->has_held_requests) != is_held) (void)usleep(1000);
 }
 void world_hold_commits(struct http_world *world, bool is_held) { atomic_store(&world->is_held, is_held); }
 void world_fill_disk(struct http_world *world, bool is_full) { atomic_store(&world->is_full, is_full); }

@@ -46,6 +46,8 @@ void world_cut(struct http_world *world, bool is_cut);
 void world_silence_attestations(struct http_world *world, bool is_silent);
 /* While it is held, nothing becomes durable. */
 void world_hold_commits(struct http_world *world, bool is_held);
+/* While they are held, the member asks the server to read no requests. Returns once the server has heard. */
+void world_hold_requests(struct http_world *world, bool is_held);
 /* While it is full, what happens is not durable: the member and the others go on, and the server hears of no commit. */
 void world_fill_disk(struct http_world *world, bool is_full);
 /* While it is changed, the member's key opens none of its commitments. */

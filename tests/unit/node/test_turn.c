@@ -420,13 +420,21 @@ static void commit_fails_while_it_waits_then_failed(void **state) {
     assert_int_equal(broken->released, released);
 }
 
+static bool turn_anybody_is_busy(void) {
+    for (uint32_t i = 0; i < MEMBERS; i++) {
+        const struct turn_test_member *member = &world->members[i];
+        if (member->outbox.first != NULL) return true;
+        if (member->turn.dirty && !replica_may_defer(member->turn.replica, turn_test_now())) return true;
+    }
+    return false;
+}
+
 /* Lets frames go back and forth while no time passes. */
 static void turn_run_instantly(void) {
     do {
         turn_test_run(STEP_US);
         world->now_us -= STEP_US;
-    } while (world->members[0].turn.dirty || world->members[1].turn.dirty || world->members[2].turn.dirty ||
-             world->members[3].turn.dirty);
+    } while (turn_anybody_is_busy());
 }
 
 /* Commits of the asking member until its question has a certificate, when `modern` members understand early votes. */
@@ -439,6 +447,8 @@ static unsigned turn_commits_for_an_item(uint32_t modern, const char *title) {
     turn_run_instantly();
     unsigned before = world->members[0].commits;
     struct question_id id = turn_test_ask(0, title);
+    turn_run_instantly();
+    turn_touched(&world->members[0].turn); /* its client waits */
     turn_run_instantly();
     replica_status(world->members[0].turn.replica, &status);
     assert_true(knows(0, &id));
@@ -455,11 +465,25 @@ static void all_understand_early_votes_then_an_item_takes_three_commits(void **s
     assert_true(turn_commits_for_an_item(MEMBERS - 1, "one runs an older release") >= 5);
 }
 
+static void certificate_that_nobody_awaits_is_committed_a_little_later(void **state) {
+    (void)state;
+    struct replica_status status;
+    (void)turn_test_ask(0, "reserves the next view");
+    turn_test_run(1100000);
+    (void)turn_commits_for_an_item(MEMBERS, "member 1 has no client");
+    replica_status(world->members[1].turn.replica, &status);
+    assert_int_equal(status.certified_height, height_of(0));
+    assert_int_equal(durable_height(1), height_of(0) - 1);
+    turn_test_run(50000);
+    assert_all_agree();
+}
+
 #define CASE(name) cmocka_unit_test_setup_teardown(name, turn_test_set_up, turn_test_tear_down)
 
 int main(void) {
     const struct CMUnitTest tests[] = {
         CASE(all_understand_early_votes_then_an_item_takes_three_commits),
+        CASE(certificate_that_nobody_awaits_is_committed_a_little_later),
         CASE(disk_full_then_nothing_leaves_and_the_same_step_goes_on_later),
         CASE(the_needed_member_has_a_full_disk_then_all_stand_still_and_go_on_together),
         CASE(killed_while_it_waits_then_it_comes_back_without_the_step),

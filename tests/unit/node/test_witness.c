@@ -172,38 +172,24 @@ static void no_place_for_a_file_then_refused_and_notes_are_no_harm(void **state)
     witness_close(&witness);
 }
 
-static unsigned writebacks;
+static off64_t written_back_at = -1;
 
 int sync_file_range(int file, off64_t at, off64_t bytes, unsigned flags) {
     (void)file;
-    (void)at;
     (void)bytes;
-    writebacks += flags == SYNC_FILE_RANGE_WRITE;
+    if (flags == SYNC_FILE_RANGE_WRITE) written_back_at = at;
     return 0;
 }
 
-static void new_vote_or_batch_then_written_back_at_once(void **state) {
+static void writeback_covers_the_newest_record(void **state) {
     (void)state;
-    enum { FIRST = 1 << VOTE_NOTARIZE, BOTH = FIRST | 1 << VOTE_FINALIZE, EXECUTED = BOTH | 1 << VOTE_NULLIFY };
-    static const struct {
-        struct ledger_reach reach;
-        unsigned writebacks;
-    } steps[] = {
-        {{.view = 1, .votes = FIRST}, 1},
-        {{.view = 1, .votes = EXECUTED, .height = 1}, 1}, /* may hide a finalize vote */
-        {{.view = 2, .votes = BOTH, .height = 1}, 1},
-        {{.view = 2, .votes = EXECUTED, .height = 2}, 0},
-        {{.view = 2, .votes = EXECUTED, .height = 2, .seq = 1}, 1},
-        {{.epoch = 1, .view = 2, .votes = BOTH, .height = 2, .seq = 1}, 1},
-    };
     struct witness witness = witness_test_begin(0, 0);
-    for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
-        struct witness_record record;
-        writebacks = 0;
-        witness_note(&witness, key, &steps[i].reach);
-        assert_int_equal(writebacks, steps[i].writebacks);
-        assert_int_equal(witness_read(folder.path, &record), STATUS_OK);
-        assert_true(ledger_reach_equal(&record.reach, &steps[i].reach));
+    for (uint64_t view = 1; view <= 3; view++) {
+        const struct ledger_reach reach = {.view = view, .votes = 1 << VOTE_NOTARIZE};
+        assert_true(witness_note(&witness, key, &reach));
+        assert_false(witness_note(&witness, key, &reach));
+        witness_write_back(&witness);
+        assert_int_equal(written_back_at, witness.last.count % 2 * 4096);
     }
     witness_close(&witness);
 }
@@ -219,7 +205,7 @@ int main(void) {
         CASE(newer_place_damaged_anywhere_then_the_older_one_counts),
         CASE(both_places_damaged_or_missing_then_refused),
         CASE(another_key_with_the_same_reach_then_noted),
-        CASE(new_vote_or_batch_then_written_back_at_once),
+        CASE(writeback_covers_the_newest_record),
         CASE(no_place_for_a_file_then_refused_and_notes_are_no_harm),
     };
     return cmocka_run_group_tests_name("the witness", tests, NULL, NULL);
