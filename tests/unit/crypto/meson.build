@@ -1,5 +1,5 @@
 vectors = '-DVECTORS="@0@"'.format(meson.project_source_root() / 'tests' / 'vectors')
-foreach name : ['ed25519', 'field25519', 'merkle', 'merkle_tree', 'secret', 'sha256', 'sha256_many', 'trie']
+foreach name : ['ed25519', 'field25519', 'merkle', 'merkle_tree', 'secret', 'sha256', 'sha256_many', 'short_hash', 'trie']
   test('crypto/' + name,
     executable('test_crypto_' + name, 'test_' + name + '.c',
       c_args: vectors,

@@ -1,9 +1,11 @@
 /* Bodies in segments keep the promises of bodies in rows. Here every body counts as large.
  *
- * This program's fdatasync stands in front of the C library's: it notes which file is synced, and fails when told to. */
+ * This program's fdatasync stands in front of the C library's: it notes which file is synced, and fails when told to. Its
+ * pwrite can refuse direct writes. */
 #include "ledger/segment.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -29,6 +31,8 @@ static struct {
     struct replica_storage storage;
     char syncs[16]; /* 's' for the segment, 'l' for the log */
     bool sync_fails;
+    bool refuses_direct_writes;
+    unsigned refused_writes;
 } shelf;
 
 int fdatasync(int file) {
@@ -41,6 +45,14 @@ int fdatasync(int file) {
 }
 
 int fsync(int file) { return fdatasync(file); }
+
+ssize_t pwrite(int file, const void *data, size_t bytes, off_t at) {
+    if (!shelf.refuses_direct_writes || (fcntl(file, F_GETFL) & O_DIRECT) == 0)
+        return syscall(SYS_pwrite64, file, data, bytes, at);
+    shelf.refused_writes++;
+    errno = EINVAL;
+    return -1;
+}
 
 static void shelf_open(const char *path) {
     shelf.ledger = files_open_ledger(path, &shelf.sample.chain);
@@ -181,6 +193,12 @@ static void direct_and_buffered_bodies_of_any_length_lie_side_by_side(void **sta
     (void)close(file);
 }
 
+static void bodies_are_buffered_where_direct_writes_are_refused(void **state) {
+    shelf.refuses_direct_writes = true;
+    direct_and_buffered_bodies_of_any_length_lie_side_by_side(state);
+    if (shelf.refused_writes == 0) skip(); /* this file system has refused the flag already */
+}
+
 static void a_failed_sync_of_a_segment_is_final(void **state) {
     (void)state;
     struct sample_batch batch;
@@ -302,6 +320,7 @@ int main(void) {
         SHELF_TEST(only_a_large_body_costs_a_sync_and_a_new_version),
         SHELF_TEST(a_kill_keeps_committed_bodies_only),
         SHELF_TEST(direct_and_buffered_bodies_of_any_length_lie_side_by_side),
+        SHELF_TEST(bodies_are_buffered_where_direct_writes_are_refused),
         SHELF_TEST(a_failed_sync_of_a_segment_is_final),
         SHELF_TEST(a_full_disk_loses_no_body_and_repeats_none),
         SHELF_TEST(changed_cut_and_lost_segments_are_found_and_mended),
