@@ -12,19 +12,20 @@ enum {
     SHA256_GROUP_BLOCKS_MAX = 8, /* longer messages are rare, and are hashed in turn */
 };
 
-/* Block by block, so that what is hashed together lies together. A lane whose message has ended, or that has none, works
+/* A lane whose message has ended, or that has none, works
  * on whatever lies there, and that work is thrown away. */
 struct sha256_group {
-    alignas(SHA256_BLOCK_BYTES) uint8_t padded[SHA256_GROUP_BLOCKS_MAX][SHA256_GROUP_MAX][SHA256_BLOCK_BYTES];
+    alignas(SHA256_BLOCK_BYTES) uint8_t padded[SHA256_GROUP_MAX][SHA256_GROUP_BLOCKS_MAX * SHA256_BLOCK_BYTES];
     uint32_t blocks[SHA256_GROUP_MAX];
     uint32_t blocks_max;
+    size_t count;
 };
 
 /* FIPS 180-4, sections 4.2.2 and 5.3.3. */
 extern const uint32_t SHA256_ROUND_CONSTANTS[64];
 extern const uint32_t SHA256_INITIAL_STATE[8];
 
-/* Each writes as many hashes as its name says. */
+/* The first writes a hash for each message with blocks, the others as many as their names say. */
 void sha256_two_streams(const struct sha256_group *group, struct hash *ret_hashes);
 void sha256_lanes_4(const struct sha256_group *group, struct hash *ret_hashes);
 void sha256_lanes_8(const struct sha256_group *group, struct hash *ret_hashes);

@@ -63,11 +63,12 @@ LANES_INLINE void lanes_round(lanes state[8], size_t i, lanes input) {
 }
 
 /* One block of each message. Only the lanes in `is_active` keep the result. */
-LANES_INLINE void lanes_compress(lanes state[8], const uint8_t *blocks, lanes is_active) {
+LANES_INLINE void lanes_compress(lanes state[8], const struct sha256_group *group, size_t block, lanes is_active) {
     lanes words[16], now[8];
 #pragma GCC unroll 16
     for (size_t i = 0; i < 16; i++) {
-        memcpy(&words[i], blocks + i * sizeof(lanes), sizeof(lanes));
+        size_t lane = i * sizeof(lanes) / SHA256_BLOCK_BYTES, at = i * sizeof(lanes) % SHA256_BLOCK_BYTES;
+        memcpy(&words[i], group->padded[lane] + block * SHA256_BLOCK_BYTES + at, sizeof(lanes));
         words[i] = lanes_big_endian(words[i]);
         now[i % 8] = state[i % 8];
     }
@@ -90,7 +91,7 @@ LANES_INLINE void lanes_hash(const struct sha256_group *group, struct hash *ret_
     memcpy(&blocks, group->blocks, sizeof blocks);
     for (size_t i = 0; i < 8; i++) state[i] = (lanes){0} + SHA256_INITIAL_STATE[i];
     for (uint32_t block = 0; block < group->blocks_max; block++)
-        lanes_compress(state, (const uint8_t *)&group->padded[block], (lanes)(blocks > block));
+        lanes_compress(state, group, block, (lanes)(blocks > block));
     for (size_t i = 0; i < 8; i++) state[i] = lanes_big_endian(state[i]);
     lanes_transpose(state, 8, 8);
     memcpy(ret_hashes, state, sizeof state);

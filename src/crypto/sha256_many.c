@@ -36,7 +36,7 @@ static const struct many_path {
     void (*hash)(const struct sha256_group *group, struct hash *ret_hashes);
 } many_paths[SHA256_PATHS] = {
     [SHA256_LANES_16] = {"16 lanes", 16, MANY_ON_X86(sha256_lanes_16, NULL)},
-    [SHA256_TWO_STREAMS] = {"two streams", 2, MANY_ON_X86(sha256_two_streams, NULL)},
+    [SHA256_TWO_STREAMS] = {"two streams", SHA256_GROUP_MAX, MANY_ON_X86(sha256_two_streams, NULL)},
     [SHA256_LANES_8] = {"8 lanes", 8, MANY_ON_X86(sha256_lanes_8, NULL)},
     [SHA256_LANES_4] = {"4 lanes", 4, sha256_lanes_4},
     [SHA256_IN_TURN] = {"in turn", 1, NULL},
@@ -78,24 +78,17 @@ static void many_hash_one(int prefix, struct slice message, struct hash *ret_has
 }
 
 /* FIPS 180-4, section 5.1.1. Returns the number of blocks, or 0 if they don't fit. */
-static uint32_t many_pad(int prefix, struct slice message, size_t lane, struct sha256_group *group) {
-    size_t start = prefix != SHA256_NO_PREFIX, end = start + message.bytes, block = 0;
+static uint32_t many_pad(int prefix, struct slice message, uint8_t *ret_padded) {
+    size_t start = prefix != SHA256_NO_PREFIX, end = start + message.bytes;
     size_t blocks = (end + MANY_EXTRA_BYTES + SHA256_BLOCK_BYTES - 1) / SHA256_BLOCK_BYTES;
     if (blocks > SHA256_GROUP_BLOCKS_MAX) return 0;
-    uint8_t *last = group->padded[blocks - 1][lane];
+    uint8_t *last = ret_padded + (blocks - 1) * SHA256_BLOCK_BYTES;
     memset(last, 0, SHA256_BLOCK_BYTES);
-    memset(group->padded[end / SHA256_BLOCK_BYTES][lane], 0, SHA256_BLOCK_BYTES);
-    if (start > 0) group->padded[0][lane][0] = (uint8_t)prefix;
-    for (; start + message.bytes >= SHA256_BLOCK_BYTES; block++, start = 0) {
-        if (start > 0)
-            memcpy(group->padded[block][lane] + 1, message.data, SHA256_BLOCK_BYTES - 1);
-        else
-            memcpy(group->padded[block][lane], message.data, SHA256_BLOCK_BYTES);
-        message = slice_of(message.data + SHA256_BLOCK_BYTES - start, message.bytes + start - SHA256_BLOCK_BYTES);
-    }
+    if (blocks > 1) memset(last - MANY_EXTRA_BYTES, 0, MANY_EXTRA_BYTES);
+    ret_padded[0] = (uint8_t)prefix;
     /* Not memcpy: for a bounded length gcc replaces that by a string instruction, which takes as long as the hash. */
-    if (message.bytes > 0) memmove(group->padded[block][lane] + start, message.data, message.bytes);
-    group->padded[block][lane][start + message.bytes] = 0x80;
+    if (message.bytes > 0) memmove(ret_padded + start, message.data, message.bytes);
+    ret_padded[end] = 0x80;
     for (size_t i = 0; i < 2; i++) last[SHA256_BLOCK_BYTES - 1 - i] = (uint8_t)(8 * end >> 8 * i);
     return (uint32_t)blocks;
 }
@@ -107,8 +100,9 @@ static void many_hash_group(const struct many_path *path, int prefix, const stru
     struct hash hashes[SHA256_GROUP_MAX];
     memset(group.blocks, 0, sizeof group.blocks);
     group.blocks_max = 0;
+    group.count = count;
     for (size_t i = 0; i < count && path->hash != NULL; i++) {
-        group.blocks[i] = many_pad(prefix, messages[i], i, &group);
+        group.blocks[i] = many_pad(prefix, messages[i], group.padded[i]);
         if (group.blocks[i] > group.blocks_max) group.blocks_max = group.blocks[i];
     }
     if (path->hash != NULL && group.blocks_max > 0) path->hash(&group, hashes);

@@ -50,12 +50,19 @@ WITH_SHA static void pair_store(struct pair_state state, struct hash *ret_hash) 
     memcpy(ret_hash->bytes, halves, HASH_BYTES);
 }
 
-WITH_SHA void sha256_two_streams(const struct sha256_group *group, struct hash *ret_hashes) {
+WITH_SHA static inline void pair_hash(const struct sha256_group *group, size_t first, struct hash *ret_hashes) {
     const struct pair_state initial = {pair_load(PAIR_INITIAL), pair_load(PAIR_INITIAL + 4)};
     struct pair_state states[2] = {initial, initial};
-    for (uint32_t block = 0; block < group->blocks_max; block++) {
-        pair_compress(states, (const uint8_t *const[]){group->padded[block][0], group->padded[block][1]});
-        for (int i = 0; i < 2; i++)
-            if (block + 1 == group->blocks[i]) pair_store(states[i], &ret_hashes[i]);
+    const uint32_t *blocks = &group->blocks[first];
+    for (uint32_t block = 0; block < blocks[0] || block < blocks[1]; block++) {
+        size_t at = (size_t)block * SHA256_BLOCK_BYTES;
+        pair_compress(states, (const uint8_t *const[]){group->padded[first] + at, group->padded[first + 1] + at});
+        for (size_t i = 0; i < 2; i++)
+            if (block + 1 == blocks[i]) pair_store(states[i], &ret_hashes[first + i]);
     }
+}
+
+/* A whole group is padded first, because a load stalls on the narrower stores that have only just filled its block. */
+WITH_SHA void sha256_two_streams(const struct sha256_group *group, struct hash *ret_hashes) {
+    for (size_t first = 0; first < group->count; first += 2) pair_hash(group, first, ret_hashes);
 }
