@@ -4,7 +4,7 @@
 
 #include "base/check.h"
 
-enum { POOL_MIN_BYTES = 16, POOL_MAX_BITS = 26 };
+enum { POOL_MAX_BITS = 26 };
 enum { POOL_LINE_BYTES = 64, POOL_SLAB_BYTES = 1 << 14, POOL_AMPLE_BYTES = 1 << 22 };
 
 /* Class 2i is 16 * 2^i bytes, class 2i + 1 is 24 * 2^i rounded up to the alignment. */
@@ -77,13 +77,6 @@ void pool_give(struct pool *pool, void *piece, size_t bytes) {
     pool->live -= class_bytes(class);
     memcpy(piece, &pool->free[class], sizeof(void *));
     pool->free[class] = piece;
-}
-
-/* class_bytes(class_of(bytes)): the next multiple of half the power of two below, and of the alignment. */
-size_t pool_rounded(size_t bytes) {
-    if (bytes <= POOL_MIN_BYTES) return POOL_MIN_BYTES;
-    size_t mask = (((size_t)1 << (62 - __builtin_clzll(bytes - 1))) - 1) | (POOL_MIN_BYTES - 1);
-    return (bytes + mask) & ~mask;
 }
 
 size_t pool_region_bytes(size_t live_bytes) {

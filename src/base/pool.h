@@ -32,8 +32,17 @@ void *pool_take(struct pool *pool, size_t bytes);
 void *pool_take_raw(struct pool *pool, size_t bytes);
 /* Frees a block; `bytes` must match the allocation. NULL is ignored. */
 void pool_give(struct pool *pool, void *piece, size_t bytes);
-/* What pool_take uses for `bytes`: the number that budgets are counted in. */
-size_t pool_rounded(size_t bytes);
+
+enum { POOL_MIN_BYTES = 16 };
+
+/* What pool_take uses for `bytes`, the number that budgets are counted in: the next multiple of half the power of two
+ * below, and of the alignment. */
+static inline size_t pool_rounded(size_t bytes) {
+    if (bytes <= POOL_MIN_BYTES) return POOL_MIN_BYTES;
+    size_t mask = (((size_t)1 << (62 - __builtin_clzll(bytes - 1))) - 1) | (POOL_MIN_BYTES - 1);
+    return (bytes + mask) & ~mask;
+}
+
 /* A region of this size never runs out while no more than `live_bytes` (rounded) are alive at any time. Mostly
  * untouched address space: each class may reach its peak at another time. */
 size_t pool_region_bytes(size_t live_bytes);

@@ -27,11 +27,3 @@ void queue_take(struct expiry_queue *queue, const struct table *table, uint32_t 
         queue_wait(table, wait->newer)->older = wait->older;
     queue->count--;
 }
-
-uint64_t queue_next_us(const struct expiry_queue *queue, const struct table *table) {
-    return queue->oldest == TABLE_NONE ? UINT64_MAX : queue_wait(table, queue->oldest)->until_us;
-}
-
-bool queue_is_due(const struct expiry_queue *queue, const struct table *table, uint64_t now_us) {
-    return queue->oldest != TABLE_NONE && queue_next_us(queue, table) <= now_us;
-}

@@ -28,9 +28,15 @@ static inline struct wait *queue_wait(const struct table *table, uint32_t number
 /* `until_us` must not precede the newest entry's (checked). */
 void queue_push(struct expiry_queue *queue, const struct table *table, uint32_t number, uint64_t until_us);
 void queue_take(struct expiry_queue *queue, const struct table *table, uint32_t number);
-/* Whether the oldest is due at `now_us`. */
-bool queue_is_due(const struct expiry_queue *queue, const struct table *table, uint64_t now_us);
+
 /* UINT64_MAX: never. */
-uint64_t queue_next_us(const struct expiry_queue *queue, const struct table *table);
+static inline uint64_t queue_next_us(const struct expiry_queue *queue, const struct table *table) {
+    return queue->oldest == TABLE_NONE ? UINT64_MAX : queue_wait(table, queue->oldest)->until_us;
+}
+
+/* Whether the oldest is due at `now_us`. */
+static inline bool queue_is_due(const struct expiry_queue *queue, const struct table *table, uint64_t now_us) {
+    return queue->oldest != TABLE_NONE && queue_next_us(queue, table) <= now_us;
+}
 
 #endif

@@ -115,8 +115,9 @@ void table_clone(const struct table *table, struct holder holder, struct table *
 
 /* The result differs between members; only the layout of the index depends on it. */
 static uint32_t key_hash(const struct table *table, const struct hash *observation, uint32_t member) {
-    uint64_t folded = short_hash_fold(short_hash_fold_16(observation->bytes) ^ member,
-                                      short_hash_fold_16(observation->bytes + HASH_BYTES / 2));
+    uint64_t words[HASH_BYTES / sizeof(uint64_t)];
+    memcpy(words, observation->bytes, sizeof words);
+    uint64_t folded = words[0] ^ words[1] ^ words[2] ^ words[3] ^ member;
     return (uint32_t)short_hash_of_digest(table->key, folded);
 }
 

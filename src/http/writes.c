@@ -426,9 +426,9 @@ static enum status submit_in_round(struct request *request, struct replica_time 
 
 static enum status submit_draft(struct request *request, struct replica_time now, struct draft *draft,
                                 struct refusal *ret_refusal) {
-    struct machine_topic topic = {.subjects = 0};
     bool is_ask = draft->item.kind == ITEM_ASK;
     if (item_subject_of(&draft->item) != NULL) {
+        struct machine_topic topic = {.subjects = 0};
         TRY(settle_named_subject(request, now.wall_us, draft, &topic, ret_refusal));
         if (!topic_is_list(&topic.record.terms))
             return submit_in_round(request, now, &topic.record.terms, draft, ret_refusal);

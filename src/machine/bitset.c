@@ -30,7 +30,9 @@ void bitset_init(struct bitset *bitset, void *memory, uint32_t capacity) {
 void bitset_set(struct bitset *bitset, uint32_t number) {
     CHECK(number < bitset->capacity);
     for (uint32_t level = 0; level < BITSET_LEVELS; level++) {
-        bitset->levels[level][number / 64] |= UINT64_C(1) << (number % 64);
+        uint64_t *word = &bitset->levels[level][number / 64], before = *word;
+        *word |= UINT64_C(1) << (number % 64);
+        if (before != 0) return;
         number /= 64;
     }
 }

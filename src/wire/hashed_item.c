@@ -16,9 +16,8 @@ struct hashed_item hashed_item_of(const struct item *item, struct slice bytes) {
 }
 
 uint64_t hashed_key_of(enum item_kind kind, const struct question_id *question, const struct hash *observation) {
-    uint8_t message[QUESTION_ID_BYTES + 1] = {[QUESTION_ID_BYTES] = (uint8_t)kind};
-    memcpy(message, question->bytes, QUESTION_ID_BYTES);
-    uint64_t key = short_hash(observation, slice_of(message, sizeof message));
+    uint64_t key =
+        short_hash_fold(short_hash_fold_16(question->bytes) ^ kind, short_hash_fold_16(observation->bytes));
     return key != 0 ? key : 1;
 }
 

@@ -502,23 +502,23 @@ __attribute__((noinline)) static enum status item_decode_any(struct reader *read
 /* The only encoding of a tell's array head and kind. */
 static const uint8_t item_tell_start[] = {CBOR_ARRAY << 5 | TELL_FIELDS, ITEM_TELL};
 
-static enum status item_decode_tell(struct reader *reader, struct item *ret_item) {
+static enum status item_decode_tell(struct reader *reader, bool is_checked, struct item *ret_item) {
     struct reader after = *reader;
     cbor_skip(&after, sizeof item_tell_start);
     ret_item->kind = ITEM_TELL;
     TRY(tell_take(&after, 0, &ret_item->tell));
-    TRY(tell_valid(&ret_item->tell));
+    if (!is_checked) TRY(tell_valid(&ret_item->tell));
     *reader = after;
     return STATUS_OK;
 }
 
 /* Tells have a flattened path of their own. The other kinds pass the reader to other files, and a reader that goes
  * through memory stalls the processor at every field. */
-__attribute__((flatten)) static enum status item_decode(struct reader *reader, struct item *ret_item,
+__attribute__((flatten)) static enum status item_decode(struct reader *reader, bool is_checked, struct item *ret_item,
                                                         struct slice *ret_bytes) {
     const uint8_t *start = reader->data;
     bool is_tell = reader->bytes > TELL_FIELDS && memcmp(start, item_tell_start, sizeof item_tell_start) == 0;
-    TRY(is_tell ? item_decode_tell(reader, ret_item) : item_decode_any(reader, ret_item));
+    TRY(is_tell ? item_decode_tell(reader, is_checked, ret_item) : item_decode_any(reader, ret_item));
     *ret_bytes = slice_of(start, (size_t)(reader->data - start));
     return STATUS_OK;
 }
@@ -536,7 +536,7 @@ static void item_copy(const struct item *item, struct item *ret_copy) {
 enum status item_take(struct reader *reader, struct item *ret_item, struct slice *ret_bytes) {
     struct item item;
     struct slice bytes;
-    TRY(item_decode(reader, &item, &bytes));
+    TRY(item_decode(reader, false, &item, &bytes));
     item_copy(&item, ret_item);
     if (ret_bytes != NULL) *ret_bytes = bytes;
     return STATUS_OK;
@@ -644,7 +644,7 @@ bool items_next_checked(struct item_cursor *cursor, struct item *ret_item, struc
         MUST(reader_end(&cursor->reader));
         return false;
     }
-    MUST(item_decode(&cursor->reader, ret_item, ret_bytes));
+    MUST(item_decode(&cursor->reader, true, ret_item, ret_bytes));
     cursor->left--;
     return true;
 }
@@ -661,7 +661,7 @@ static enum status items_check_within(struct slice body, uint32_t count, uint32_
         struct hash root;
         size_t run_count = num_min_size(count - first, MERKLE_RUN_MAX);
         for (size_t i = 0; i < run_count; i++) {
-            TRY(item_decode(&cursor.reader, &item, &run[i]));
+            TRY(item_decode(&cursor.reader, false, &item, &run[i]));
             if (item.kind == ITEM_RECONFIGURE && changes_max-- == 0) return STATUS_TOO_LARGE;
         }
         merkle_run_root(run, run_count, &root);
