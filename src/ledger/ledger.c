@@ -266,10 +266,7 @@ enum status ledger_open(const char *path, const struct hash *chain, uint32_t mem
     return STATUS_OK;
 }
 
-void ledger_drop_cache(struct ledger *ledger) {
-    (void)sqlite3_db_release_memory(ledger->database);
-    segment_drop_buffer(&ledger->segment);
-}
+void ledger_drop_cache(struct ledger *ledger) { (void)sqlite3_db_release_memory(ledger->database); }
 
 void ledger_close(struct ledger *ledger) {
     if (ledger == NULL) return;

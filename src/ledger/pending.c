@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "ledger/segment.h"
+
 struct pending_write {
     struct write write; /* first, so both share an address; its pieces are in `bytes` */
     struct pending_write *next;
@@ -10,9 +12,15 @@ struct pending_write {
     uint8_t bytes[];
 };
 
+/* Large pieces are aligned, so that a segment can write them from where they are. */
+static size_t pending_alignment(struct slice piece) {
+    return piece.bytes >= SEGMENT_DIRECT_BYTES_MIN ? SEGMENT_BLOCK_BYTES : 1;
+}
+
 enum status pending_add(struct pending *pending, const struct write *write, const struct write **ret_copy) {
     size_t bytes = 0;
-    for (size_t i = 0; i < WRITE_PIECES; i++) bytes += write->pieces[i].bytes;
+    for (size_t i = 0; i < WRITE_PIECES; i++)
+        bytes += write->pieces[i].bytes + pending_alignment(write->pieces[i]) - 1;
     struct pending_write *added = malloc(sizeof *added + bytes);
     if (added == NULL) return STATUS_NO_SPACE;
     added->next = NULL;
@@ -21,6 +29,7 @@ enum status pending_add(struct pending *pending, const struct write *write, cons
     uint8_t *end = added->bytes;
     for (size_t i = 0; i < WRITE_PIECES; i++) {
         struct slice *piece = &added->write.pieces[i];
+        end += -(uintptr_t)end & (pending_alignment(*piece) - 1);
         if (piece->bytes > 0) memcpy(end, piece->data, piece->bytes);
         piece->data = end;
         end += piece->bytes;

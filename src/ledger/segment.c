@@ -5,19 +5,17 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <limits.h>
+#include <stdalign.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
+#include <sys/uio.h>
 #include <unistd.h>
 
 #include "base/limits.h"
-#include "base/num.h"
 #include "disk/owner.h"
 #include "ledger/database.h"
 #include "ledger/folder.h"
-
-/* Each commit starts on a new disk block, so that a torn write can't harm an earlier one. */
-enum { SEGMENT_BLOCK_BYTES = 4096, SEGMENT_BUFFER_BYTES = 256 * SEGMENT_BLOCK_BYTES };
 
 static uint64_t segment_whole_blocks(uint64_t bytes) {
     return (bytes + SEGMENT_BLOCK_BYTES - 1) / SEGMENT_BLOCK_BYTES * SEGMENT_BLOCK_BYTES;
@@ -166,14 +164,8 @@ void segment_close(struct segment *segment) {
     segment->end = segment->committed_end = 0;
 }
 
-void segment_drop_buffer(struct segment *segment) {
-    free(segment->buffer);
-    segment->buffer = NULL;
-}
-
 void segment_free(struct segment *segment) {
     segment_close(segment);
-    segment_drop_buffer(segment);
     free(segment->sizes);
     segment->sizes = NULL;
     segment->sizes_count = 0;
@@ -198,22 +190,20 @@ static bool segment_begin(struct segment *segment) {
     return false;
 }
 
-/* Pads the last block with zeros. */
+/* The last block is copied, to pad it with zeros. */
 static bool segment_write_blocks(const struct segment *segment, struct slice body, uint64_t at) {
-    for (size_t done = 0; done < body.bytes; done += SEGMENT_BUFFER_BYTES) {
-        size_t bytes = num_min_size(body.bytes - done, SEGMENT_BUFFER_BYTES), padded = segment_whole_blocks(bytes);
-        memcpy(segment->buffer, body.data + done, bytes);
-        memset(segment->buffer + bytes, 0, padded - bytes);
-        if (pwrite(segment->file, segment->buffer, padded, (off_t)(at + done)) != (ssize_t)padded) return false;
-    }
-    return true;
+    alignas(SEGMENT_BLOCK_BYTES) uint8_t last[SEGMENT_BLOCK_BYTES] = {0};
+    size_t rest = body.bytes % SEGMENT_BLOCK_BYTES, whole = body.bytes - rest;
+    const struct iovec pieces[] = {{(void *)(uintptr_t)body.data, whole}, {last, rest > 0 ? sizeof last : 0}};
+    memcpy(last, body.data + whole, rest);
+    return pwritev(segment->file, pieces, 2, (off_t)at) == (ssize_t)segment_whole_blocks(body.bytes);
 }
 
-/* Goes past the page cache, which saves the kernel most of its work. False if the file system refuses. */
+/* Goes past the page cache, which saves the kernel most of its work. False if the body is not aligned to a block in
+ * memory, or the file system refuses. */
 static bool segment_append_directly(struct segment *segment, struct slice body, uint64_t *ret_place) {
     uint64_t at = segment_whole_blocks(segment->end);
-    if (segment->buffer == NULL) segment->buffer = aligned_alloc(SEGMENT_BLOCK_BYTES, SEGMENT_BUFFER_BYTES);
-    if (segment->buffer == NULL || fcntl(segment->file, F_SETFL, O_DIRECT) != 0) return false;
+    if ((uintptr_t)body.data % SEGMENT_BLOCK_BYTES != 0 || fcntl(segment->file, F_SETFL, O_DIRECT) != 0) return false;
     bool is_written = segment_write_blocks(segment, body, at);
     (void)fcntl(segment->file, F_SETFL, 0);
     if (!is_written) return false;

@@ -14,6 +14,7 @@
 #include "base/bytes.h"
 
 enum {
+    SEGMENT_BLOCK_BYTES = 4096, /* each commit starts on a new one, so that a torn write can't harm an earlier one */
     SEGMENT_BODY_BYTES_MIN = 64 * 1024,    /* smaller bodies aren't worth the additional sync */
     SEGMENT_DIRECT_BYTES_MIN = 256 * 1024, /* smaller ones aren't worth waiting for the disk one by one */
     SEGMENT_BYTES = 64 * 1024 * 1024,      /* the first commit beyond this size closes a segment */
@@ -32,7 +33,6 @@ struct segment {
     uint32_t number;
     uint64_t end;
     uint64_t committed_end;
-    uint8_t *buffer; /* aligned for direct writes; NULL until one needs it */
     /* The committed size of every segment that should exist. */
     struct segment_size {
         uint32_t number;
@@ -56,8 +56,6 @@ void segment_roll_back(struct segment *segment);
 void segment_sweep(struct segment *segment, sqlite3 *database);
 /* Calls `on_lost`, once, for each segment that has vanished or shrunk since it was written or first seen here. */
 void segment_recount(struct segment *segment, void (*on_lost)(void *context, uint32_t number), void *context);
-/* Frees memory that the next large body takes again. */
-void segment_drop_buffer(struct segment *segment);
 void segment_close(struct segment *segment);
 void segment_free(struct segment *segment);
 

@@ -1,18 +1,20 @@
 /* Bodies in segments keep the promises of bodies in rows. Here every body counts as large.
  *
  * This program's fdatasync stands in front of the C library's: it notes which file is synced, and fails when told to. Its
- * pwrite can refuse direct writes. */
+ * pwritev can refuse direct writes. */
 #include "ledger/segment.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <setjmp.h>
+#include <stdalign.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
+#include <sys/uio.h>
 #include <unistd.h>
 
 #include <cmocka.h>
@@ -21,6 +23,7 @@
 #include "ledger/backup.h"
 #include "ledger/database.h"
 #include "ledger/erase.h"
+#include "ledger/pending.h"
 #include "ledger/snapshot.h"
 
 static struct {
@@ -32,7 +35,7 @@ static struct {
     char syncs[16]; /* 's' for the segment, 'l' for the log */
     bool sync_fails;
     bool refuses_direct_writes;
-    unsigned refused_writes;
+    unsigned direct_writes;
 } shelf;
 
 int fdatasync(int file) {
@@ -46,10 +49,10 @@ int fdatasync(int file) {
 
 int fsync(int file) { return fdatasync(file); }
 
-ssize_t pwrite(int file, const void *data, size_t bytes, off_t at) {
-    if (!shelf.refuses_direct_writes || (fcntl(file, F_GETFL) & O_DIRECT) == 0)
-        return syscall(SYS_pwrite64, file, data, bytes, at);
-    shelf.refused_writes++;
+ssize_t pwritev(int file, const struct iovec *pieces, int count, off_t at) {
+    bool is_direct = (fcntl(file, F_GETFL) & O_DIRECT) != 0;
+    shelf.direct_writes += is_direct;
+    if (!is_direct || !shelf.refuses_direct_writes) return syscall(SYS_pwritev, file, pieces, count, at, 0);
     errno = EINVAL;
     return -1;
 }
@@ -177,18 +180,20 @@ static void a_kill_keeps_committed_bodies_only(void **state) {
 
 static void direct_and_buffered_bodies_of_any_length_lie_side_by_side(void **state) {
     (void)state;
-    enum { DIRECT = SEGMENT_DIRECT_BYTES_MIN, COUNT = 7 };
-    static const size_t lengths[COUNT] = {5, DIRECT, DIRECT - 1, DIRECT + 1, 4097, BATCH_BYTES_MAX - 3, 1};
-    static uint8_t bytes[BATCH_BYTES_MAX + COUNT], found[BATCH_BYTES_MAX];
+    enum { DIRECT = SEGMENT_DIRECT_BYTES_MIN, COUNT = 8 };
+    static const size_t lengths[COUNT] = {5, DIRECT, DIRECT - 1, DIRECT + 1, 4097, BATCH_BYTES_MAX - 3, DIRECT, 1};
+    static const size_t starts[COUNT] = {1, 0, 2, 4096, 3, 8192, 5, 6}; /* only aligned ones can be direct */
+    static alignas(SEGMENT_BLOCK_BYTES) uint8_t bytes[BATCH_BYTES_MAX + 8192];
+    static uint8_t found[BATCH_BYTES_MAX];
     uint64_t places[COUNT];
     for (size_t i = 0; i < sizeof bytes; i++) bytes[i] = (uint8_t)(i % 251);
     for (size_t i = 0; i < COUNT; i++)
-        assert_true(segment_append(&shelf.ledger->segment, slice_of(bytes + i, lengths[i]), &places[i]));
+        assert_true(segment_append(&shelf.ledger->segment, slice_of(bytes + starts[i], lengths[i]), &places[i]));
     int file = open(shelf_segment(1), O_RDONLY | O_CLOEXEC);
     for (size_t i = 0; i < COUNT; i++) {
         assert_int_equal(places[i] >> 32, 1);
         assert_int_equal(pread(file, found, lengths[i], (off_t)(places[i] & UINT32_MAX)), lengths[i]);
-        assert_memory_equal(found, bytes + i, lengths[i]);
+        assert_memory_equal(found, bytes + starts[i], lengths[i]);
     }
     (void)close(file);
 }
@@ -196,7 +201,19 @@ static void direct_and_buffered_bodies_of_any_length_lie_side_by_side(void **sta
 static void bodies_are_buffered_where_direct_writes_are_refused(void **state) {
     shelf.refuses_direct_writes = true;
     direct_and_buffered_bodies_of_any_length_lie_side_by_side(state);
-    if (shelf.refused_writes == 0) skip(); /* this file system has refused the flag already */
+    if (shelf.direct_writes == 0) skip(); /* this file system has refused the flag already */
+}
+
+static void large_pending_bodies_are_aligned_for_direct_writes(void **state) {
+    (void)state;
+    static const uint8_t body[SEGMENT_DIRECT_BYTES_MIN] = {1, [SEGMENT_DIRECT_BYTES_MIN - 1] = 2};
+    const struct write write = {.pieces = {slice_of_text("odd"), slice_of(body, sizeof body), slice_of_text("end")}};
+    const struct write *copy;
+    struct pending pending = {0};
+    assert_int_equal(pending_add(&pending, &write, &copy), STATUS_OK);
+    assert_int_equal((uintptr_t)copy->pieces[1].data % SEGMENT_BLOCK_BYTES, 0);
+    for (size_t i = 0; i < WRITE_PIECES; i++) assert_true(slice_equal(copy->pieces[i], write.pieces[i]));
+    pending_clear(&pending);
 }
 
 static void a_failed_sync_of_a_segment_is_final(void **state) {
@@ -321,6 +338,7 @@ int main(void) {
         SHELF_TEST(a_kill_keeps_committed_bodies_only),
         SHELF_TEST(direct_and_buffered_bodies_of_any_length_lie_side_by_side),
         SHELF_TEST(bodies_are_buffered_where_direct_writes_are_refused),
+        cmocka_unit_test(large_pending_bodies_are_aligned_for_direct_writes),
         SHELF_TEST(a_failed_sync_of_a_segment_is_final),
         SHELF_TEST(a_full_disk_loses_no_body_and_repeats_none),
         SHELF_TEST(changed_cut_and_lost_segments_are_found_and_mended),
