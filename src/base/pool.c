@@ -5,7 +5,7 @@
 #include "base/check.h"
 
 enum { POOL_MAX_BITS = 26 };
-enum { POOL_LINE_BYTES = 64, POOL_SLAB_BYTES = 1 << 14, POOL_AMPLE_BYTES = 1 << 22 };
+enum { POOL_LINE_BYTES = 64, POOL_SLAB_BYTES = 1 << 14, POOL_AMPLE_BYTES = 1 << 22, POOL_STRIDE_BYTES = 1 << 18 };
 
 /* Class 2i is 16 * 2^i bytes, class 2i + 1 is 24 * 2^i rounded up to the alignment. */
 static size_t class_bytes(size_t class) {
@@ -22,9 +22,8 @@ static size_t class_of(size_t bytes) {
 }
 
 void pool_init(struct pool *pool, void *region, size_t capacity) {
-    CHECK(region != NULL);
-    CHECK((uintptr_t)region % 16 == 0);
-    *pool = (struct pool){.region = region, .capacity = capacity};
+    *pool = (struct pool){.live = 0};
+    pool_continue(pool, region, capacity);
 }
 
 void pool_continue(struct pool *pool, void *region, size_t capacity) {
@@ -32,13 +31,24 @@ void pool_continue(struct pool *pool, void *region, size_t capacity) {
     pool->region = region;
     pool->capacity = capacity;
     pool->used = 0;
+    pool->announced = POOL_AMPLE_BYTES + -(uintptr_t)region % POOL_STRIDE_BYTES;
+}
+
+/* Extends the used part of the region, which has the room. */
+static void pool_use(struct pool *pool, size_t bytes) {
+    pool->used += bytes;
+    if (pool->announce == NULL || pool->used <= pool->announced) return;
+    size_t strides = (pool->used - pool->announced - 1) / POOL_STRIDE_BYTES + 1, ahead = strides * POOL_STRIDE_BYTES;
+    if (ahead > pool->capacity - pool->announced) return;
+    pool->announce(pool->region + pool->announced, ahead);
+    pool->announced += ahead;
 }
 
 /* Pieces of one cache line, such as the nodes of tries, are cut many at a time. Each then takes one line and not two, and
  * they share few pages. The class that is never used, the third, leaves room for what this wastes. */
 static void pool_cut_lines(struct pool *pool, size_t class) {
     if (pool->capacity - pool->used < POOL_AMPLE_BYTES) return;
-    pool->used += -(uintptr_t)(pool->region + pool->used) % POOL_LINE_BYTES + POOL_SLAB_BYTES;
+    pool_use(pool, -(uintptr_t)(pool->region + pool->used) % POOL_LINE_BYTES + POOL_SLAB_BYTES);
     for (size_t back = POOL_LINE_BYTES; back <= POOL_SLAB_BYTES; back += POOL_LINE_BYTES) {
         uint8_t *piece = pool->region + pool->used - back;
         memcpy(piece, &pool->free[class], sizeof(void *));
@@ -58,7 +68,7 @@ void *pool_take_raw(struct pool *pool, size_t bytes) {
     } else {
         if (size > pool->capacity - pool->used) return NULL;
         piece = pool->region + pool->used;
-        pool->used += size;
+        pool_use(pool, size);
     }
     pool->live += size;
     return piece;

@@ -19,6 +19,9 @@ struct pool {
     size_t live; /* bytes handed out and not given back, rounded */
     /* Keys the hash tables that grow in it, so that nobody can choose names that collide. Borrowed; NULL: a known key. */
     const struct hash *table_key;
+    /* Once the pool is large, this is told of the region's pages before their first use, many at a time. May be NULL. */
+    void (*announce)(void *pages, size_t bytes);
+    size_t announced;         /* up to where in the region */
     void *free[POOL_CLASSES]; /* lists of pieces given back, by class */
 };
 

@@ -38,6 +38,8 @@ struct machine *machine_init(void *memory, size_t bytes, const struct genesis *g
 typedef void *machine_take(size_t bytes);
 void machine_supply(struct machine *machine, machine_take *take);
 void machine_give_back(struct machine *machine, void (*give)(void *region, size_t bytes));
+/* As the state grows, `announce` is told of the pages that it is about to write for the first time. */
+void machine_announce_pages(struct machine *machine, void (*announce)(void *pages, size_t bytes));
 /* Such a region for the machine's owner, with room for `bytes`; it is given back with the others. STATUS_NO_SPACE. */
 enum status machine_take_region(struct machine *machine, size_t bytes, struct arena *ret_arena) MUST_USE;
 /* The size of the region for a budget. */

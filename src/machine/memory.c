@@ -172,6 +172,10 @@ size_t machine_extension_bytes(uint64_t budget) {
 
 void machine_supply(struct machine *machine, machine_take *take) { machine->take = take; }
 
+void machine_announce_pages(struct machine *machine, void (*announce)(void *pages, size_t bytes)) {
+    machine->pool.announce = announce;
+}
+
 void machine_give_back(struct machine *machine, void (*give)(void *region, size_t bytes)) {
     for (struct machine_extension *extension = machine->newest; extension != NULL; extension = machine->newest) {
         machine->newest = extension->older;

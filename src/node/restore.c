@@ -182,6 +182,7 @@ static enum status restore_make_replica(struct node *node) {
     if (node->memory == NULL) return STATUS_IO;
     node->replica = replica_init(node->memory, node->memory_bytes, &config, &ports);
     machine_supply(replica_machine(node->replica), restore_take_region);
+    machine_announce_pages(replica_machine(node->replica), region_populate);
     return STATUS_OK;
 }
 

@@ -142,8 +142,37 @@ static void random_use_within_the_budget_then_never_runs_out_nor_overlaps(void *
     free(region);
 }
 
+static struct {
+    uint8_t *first;
+    uint8_t *end;
+} announced;
+
+static void pool_test_announce(void *pages, size_t bytes) {
+    if (announced.first == NULL) announced.first = announced.end = pages;
+    assert_ptr_equal(pages, announced.end);
+    assert_int_equal((uintptr_t)pages % 65536, 0);
+    announced.end += bytes;
+}
+
+static void large_pool_announces_each_page_once_before_its_use(void **state) {
+    (void)state;
+    enum { CAPACITY = 12 << 20, SLACK = 1 << 19 };
+    static const size_t sizes[] = {64, 700, 300000, 64, 24};
+    static _Alignas(16) uint8_t memory[CAPACITY];
+    struct pool pool;
+    pool_init(&pool, memory, CAPACITY);
+    pool.announce = pool_test_announce;
+    for (size_t i = 0; pool_take_raw(&pool, sizes[i % 5]) != NULL; i++) {
+        if (announced.first == NULL) continue;
+        assert_true(announced.end <= memory + CAPACITY && announced.end < memory + pool.used + SLACK);
+        assert_true(announced.end >= memory + pool.used || pool.used > CAPACITY - SLACK);
+    }
+    assert_true(announced.first >= memory + (4 << 20) && announced.end > announced.first);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(large_pool_announces_each_page_once_before_its_use),
         cmocka_unit_test(sizes_rounded_then_little_is_lost),
         cmocka_unit_test(the_rounded_size_is_what_a_piece_takes),
         cmocka_unit_test(piece_given_back_then_taken_again_cleared),
