@@ -1,5 +1,5 @@
 /* SHA-256 with one message in each lane of the compiler's vectors. This is the body of sha256_lanes_4.c, _8.c and _16.c,
- * which define LANES, and LANES_TARGET for the instructions that it takes. */
+ * which define LANES, and LANES_TARGET for the instructions that it takes. LANES_SWAP_BYTES is optional. */
 #ifndef CRYPTO_SHA256_LANES_H
 #define CRYPTO_SHA256_LANES_H
 
@@ -24,8 +24,12 @@ typedef uint32_t lanes __attribute__((vector_size(4 * LANES)));
 LANES_INLINE lanes lanes_rotate(lanes x, int bits) { return x >> bits | x << (32 - bits); }
 
 LANES_INLINE lanes lanes_big_endian(lanes x) {
+#ifdef LANES_SWAP_BYTES
+    return LANES_SWAP_BYTES(x);
+#else
     if (__BYTE_ORDER__ == __ORDER_BIG_ENDIAN__) return x;
     return (lanes_rotate(x, 8) & 0xff00ff00) | (lanes_rotate(x, 24) & 0x00ff00ff);
+#endif
 }
 
 /* Transposes a matrix of `rows` rows that fills `count` vectors. Each perfect shuffle rotates the bits of a word's
