@@ -6,6 +6,10 @@
 
 enum { POOL_MAX_BITS = 26 };
 enum { POOL_LINE_BYTES = 64, POOL_SLAB_BYTES = 1 << 14, POOL_AMPLE_BYTES = 1 << 22, POOL_STRIDE_BYTES = 1 << 18 };
+/* In a pool that splits, a large piece that is given back may become the spare, from which small ones are cut. Otherwise a table that doubles
+ * would leave as much unused memory behind as it has. The spare is at most a share of the region, and its last crumb is
+ * lost; the class that is never used leaves room for both. */
+enum { POOL_CRUMB_BYTES = 1 << 12, POOL_SPARE_BYTES_MIN = 1 << 18, POOL_SPARE_SHARE = 128 };
 
 /* Class 2i is 16 * 2^i bytes, class 2i + 1 is 24 * 2^i rounded up to the alignment. */
 static size_t class_bytes(size_t class) {
@@ -65,6 +69,10 @@ void *pool_take_raw(struct pool *pool, size_t bytes) {
     if (piece != NULL) {
         memcpy(&pool->free[class], piece, sizeof(void *));
         __builtin_prefetch(pool->free[class]);
+    } else if (size <= POOL_CRUMB_BYTES && size <= pool->spare_bytes) {
+        piece = pool->spare;
+        pool->spare += size;
+        pool->spare_bytes -= size;
     } else {
         if (size > pool->capacity - pool->used) return NULL;
         piece = pool->region + pool->used;
@@ -80,11 +88,22 @@ void *pool_take(struct pool *pool, size_t bytes) {
     return piece;
 }
 
+static bool pool_wants_spare(const struct pool *pool, size_t size) {
+    return size >= POOL_SPARE_BYTES_MIN && pool->splits && size <= pool->capacity / POOL_SPARE_SHARE &&
+           pool->spare_bytes < POOL_CRUMB_BYTES;
+}
+
 void pool_give(struct pool *pool, void *piece, size_t bytes) {
     if (piece == NULL) return;
     size_t class = class_of(bytes);
-    CHECK(pool->live >= class_bytes(class));
-    pool->live -= class_bytes(class);
+    size_t size = class_bytes(class);
+    CHECK(pool->live >= size);
+    pool->live -= size;
+    if (pool_wants_spare(pool, size)) {
+        pool->spare = piece;
+        pool->spare_bytes = size;
+        return;
+    }
     memcpy(piece, &pool->free[class], sizeof(void *));
     pool->free[class] = piece;
 }

@@ -7,6 +7,7 @@
 #ifndef BASE_POOL_H
 #define BASE_POOL_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -21,7 +22,10 @@ struct pool {
     const struct hash *table_key;
     /* Once the pool is large, this is told of the region's pages before their first use, many at a time. May be NULL. */
     void (*announce)(void *pages, size_t bytes);
-    size_t announced;         /* up to where in the region */
+    size_t announced; /* up to where in the region */
+    bool splits;      /* may be set if the region is sized by pool_region_bytes, which leaves the room */
+    uint8_t *spare;   /* the rest of a large piece that was given back */
+    size_t spare_bytes;
     void *free[POOL_CLASSES]; /* lists of pieces given back, by class */
 };
 

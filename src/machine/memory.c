@@ -135,6 +135,7 @@ struct machine *machine_init(void *memory, size_t bytes, const struct genesis *g
     machine->order = arena_need(&arena, sizes.order);
     machine->scratch = arena_need(&arena, sizes.scratch);
     pool_init(&machine->pool, arena_need(&arena, sizes.pool), sizes.pool);
+    machine->pool.splits = true;
     machine->preview.region = arena_need(&arena, sizes.preview);
     machine->preview.region_bytes = sizes.preview;
     pages_init(&machine->pages, &arena, genesis->state_bytes_max);

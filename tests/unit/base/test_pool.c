@@ -170,8 +170,32 @@ static void large_pool_announces_each_page_once_before_its_use(void **state) {
     assert_true(announced.first >= memory + (4 << 20) && announced.end > announced.first);
 }
 
+static void small_pieces_are_cut_from_a_large_one_that_was_given_back(void **state) {
+    (void)state;
+    enum { LARGE = 1 << 18, SMALL = 1024 };
+    const size_t capacity = (size_t)128 * LARGE;
+    uint8_t *region = malloc(capacity);
+    struct pool pool;
+    pool_init(&pool, region, capacity);
+    pool.splits = true;
+    uint8_t *first = pool_take(&pool, LARGE), *second = pool_take(&pool, LARGE);
+    memset(first, 1, LARGE);
+    pool_give(&pool, first, LARGE);
+    pool_give(&pool, second, LARGE);
+    for (size_t at = 0; at < LARGE; at += SMALL) {
+        const uint8_t *piece = pool_take(&pool, SMALL);
+        assert_ptr_equal(piece, first + at);
+        assert_int_equal(piece[SMALL - 1], 0);
+    }
+    assert_ptr_equal(pool_take(&pool, SMALL), second + LARGE);
+    assert_ptr_equal(pool_take(&pool, LARGE), second);
+    assert_int_equal(pool.live, 2 * LARGE + SMALL);
+    free(region);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(small_pieces_are_cut_from_a_large_one_that_was_given_back),
         cmocka_unit_test(large_pool_announces_each_page_once_before_its_use),
         cmocka_unit_test(sizes_rounded_then_little_is_lost),
         cmocka_unit_test(the_rounded_size_is_what_a_piece_takes),
