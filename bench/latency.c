@@ -85,7 +85,8 @@ static void latency_measure(uint32_t members, enum sim_network network, uint64_t
         if (i % 20 == 0) {
             char title[32];
             (void)snprintf(title, sizeof title, "question %u", i);
-            MUST(sim_ask(sim, 0, title, 0));
+            enum status asked = sim_ask(sim, 0, title, 0);
+            CHECK(asked == STATUS_OK || asked == STATUS_QUESTION_EXISTS); /* it draws one of a few subjects */
             latency_run(sim, 10000000);
         }
         latency_run(sim, 1000000 + prng_below(&prng, 1000000));
