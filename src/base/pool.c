@@ -6,9 +6,9 @@
 
 enum { POOL_MAX_BITS = 26 };
 enum { POOL_LINE_BYTES = 64, POOL_SLAB_BYTES = 1 << 14, POOL_AMPLE_BYTES = 1 << 22, POOL_STRIDE_BYTES = 1 << 18 };
-/* In a pool that splits, a large piece that is given back may become the spare, from which small ones are cut. Otherwise a table that doubles
- * would leave as much unused memory behind as it has. The spare is at most a share of the region, and its last crumb is
- * lost; the class that is never used leaves room for both. */
+/* In a pool that splits, a large piece that is given back may become the spare, from which small ones are cut. Otherwise
+ * a table that doubles would leave as much unused memory behind as it has. The spare is at most a share of the region,
+ * and its last crumb is lost; the class that is never used leaves room for both. */
 enum { POOL_CRUMB_BYTES = 1 << 12, POOL_SPARE_BYTES_MIN = 1 << 18, POOL_SPARE_SHARE = 128 };
 
 /* Class 2i is 16 * 2^i bytes, class 2i + 1 is 24 * 2^i rounded up to the alignment. */
