@@ -206,7 +206,8 @@ static void bodies_are_buffered_where_direct_writes_are_refused(void **state) {
 
 static void large_pending_bodies_are_aligned_for_direct_writes(void **state) {
     (void)state;
-    static const uint8_t body[SEGMENT_DIRECT_BYTES_MIN] = {1, [SEGMENT_DIRECT_BYTES_MIN - 1] = 2};
+    static uint8_t body[SEGMENT_DIRECT_BYTES_MIN];
+    memset(body, 1, sizeof body);
     const struct write write = {.pieces = {slice_of_text("odd"), slice_of(body, sizeof body), slice_of_text("end")}};
     const struct write *copy;
     struct pending pending = {0};
