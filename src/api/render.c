@@ -75,11 +75,6 @@ static void render_put_interval(struct text *text, const char *name, const struc
     text_put_text(text, "}");
 }
 
-const char *render_status_name(enum question_status status) {
-    static const char *const statuses[] = {"open", "decided", "undecided"};
-    return statuses[status];
-}
-
 void render_outcome(struct text *text, const struct record_belief *belief) {
     text_format(text, ", \"status\": \"%s\", \"outcome\": ", render_status_name(belief->status));
     purpose_put_outcome(text, belief);

@@ -80,7 +80,5 @@ void render_share_of_signers(struct text *text, struct replica *replica, const s
 void render_posterior(const struct record_belief *belief, double *ret_posterior);
 /* , "name": [the same] */
 void render_probabilities(struct text *text, const char *name, const struct record_belief *belief);
-/* "open", "decided" or "undecided". */
-const char *render_status_name(enum question_status status);
 
 #endif

@@ -3,9 +3,6 @@
 
 #include <string.h>
 
-#include "base/check.h"
-#include "base/decimal.h"
-
 const char *const evidence_acks[] = {"local", "available", "committed", "final", NULL};
 
 static const char *const ack_texts[] = {
@@ -28,18 +25,4 @@ const char *evidence_ack_text(const char *ack) {
 
 bool evidence_ack_reached(const char *reached, const char *wanted) {
     return evidence_acks[ack_rank(reached)] != NULL && ack_rank(reached) >= ack_rank(wanted);
-}
-
-void evidence_set_text(json_t *object, const char *name, const char *text) {
-    if (text == NULL) return;
-    json_t *value = json_string(text);
-    MUST(json_object_set_new(object, name, value != NULL ? value : json_string("")));
-}
-
-json_t *evidence_decimal(int64_t value, uint32_t scale) {
-    char text[32];
-    struct writer writer = writer_of(text, sizeof text);
-    decimal_put(&writer, value, scale);
-    CHECK(writer_status(&writer) == STATUS_OK);
-    return json_stringn(text, writer.bytes);
 }

@@ -7,8 +7,8 @@
 #include "base/check.h"
 #include "codec/rfc3339.h"
 #include "crypto/sha256.h"
-#include "exchange/marking.h"
 #include "exchange/subject.h"
+#include "exchange/title.h"
 #include "exchange/words.h"
 #include "wire/terms.h"
 

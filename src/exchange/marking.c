@@ -127,17 +127,6 @@ enum marking marking_of_distribution(struct marking_reader reader, struct slice 
     return distribution == 0 ? MARKING_AMBER_STRICT : distribution == 4 ? MARKING_AMBER : MARKING_GREEN;
 }
 
-const char *marking_title_ending(enum marking marking) {
-    static const char *const endings[MARKINGS] = {"", " (TLP:AMBER)", " (TLP:AMBER+STRICT)", " (TLP:RED)"};
-    return endings[marking];
-}
-
-enum marking marking_take_from_title(struct slice *title) {
-    enum marking marking = MARKING_RED;
-    while (marking > MARKING_GREEN && !scan_suffix(title, marking_title_ending(marking))) marking--;
-    return marking;
-}
-
 bool marking_is_field(struct slice name) {
     return words_occur(name,
                        "tlp*|pap|marking*|traffic light*|confidentiality|restriction*|releasability|share level|"

@@ -27,10 +27,6 @@ enum marking marking_in_text(struct marking_reader reader, struct slice text);
 /* The same for TLP and PAP alone, where "internal use" may be said of anything. */
 enum marking marking_of_protocols(struct marking_reader reader, struct slice text);
 
-/* A question outside any topic has its marking at the end of its title, as " (TLP:AMBER)". Green has no ending. */
-const char *marking_title_ending(enum marking marking);
-enum marking marking_take_from_title(struct slice *title);
-
 /* Whether a column or field of this name holds markings. */
 bool marking_is_field(struct slice name);
 /* Whether the word is one of TLP's colours. */

@@ -1,5 +1,5 @@
 exchange_deps = [base_dep, crypto_dep, codec_dep, wire_dep, belief_dep, idn2, jansson, psl, unistring, zlib]
-exchange_lib = static_library('exchange', 'amount.c', 'csv.c', 'envelope.c', 'grammar.c', 'host.c', 'indicator.c', 'logarithm.c', 'misp.c', 'misp_value.c', 'model.c', 'moment.c', 'pattern.c', 'plain.c', 'report.c', 'sheet.c', 'sniff.c', 'stix.c',
+exchange_lib = static_library('exchange', 'amount.c', 'fields.c', 'csv.c', 'envelope.c', 'grammar.c', 'host.c', 'indicator.c', 'logarithm.c', 'misp.c', 'misp_value.c', 'model.c', 'moment.c', 'pattern.c', 'plain.c', 'report.c', 'sheet.c', 'sniff.c', 'stix.c',
   'claims.c', 'exchange.c', 'intake.c', 'intake_adblock.c', 'intake_dns.c', 'intake_firewall.c', 'intake_ids.c',
   'intake_json.c', 'intake_lines.c', 'manifest.c', 'meaning.c', 'range.c', 'scan.c', 'table_layout.c', 'unpack.c',
   'advice.c', 'guide.c', 'marking.c', 'names.c', 'records.c', 'table_json.c', 'table_sample.c', 'table_subjects.c',

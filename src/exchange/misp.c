@@ -19,6 +19,7 @@
 #include "crypto/sha256.h"
 #include "exchange/misp_value.h"
 #include "exchange/moment.h"
+#include "exchange/title.h"
 
 enum misp_field {
     ID,

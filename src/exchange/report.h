@@ -51,9 +51,6 @@ enum { CONFIDENCE_FULL = 100 };
 /* As `until_us`: it has ended, whatever the time is. */
 #define REPORT_ENDED UINT64_C(1)
 
-/* The prefix of names that are local to one server, such as attribute numbers. */
-#define REPORT_LOCAL "attribute-"
-
 /* The source of a row that names none, and the id of every entry of a list. */
 #define REPORT_NO_SOURCE "unknown"
 #define REPORT_LISTED    REPORT_NO_SOURCE "/published"

@@ -1,6 +1,6 @@
 #include "exchange/title.h"
 
-#include "exchange/report.h"
+#include "exchange/scan.h"
 
 static bool title_is_id(struct slice word) {
     return word.bytes >= 36 && word.data[word.bytes - 13] == '-' && word.data[word.bytes - 18] == '-';
@@ -19,4 +19,15 @@ uint32_t title_names(struct slice title, struct slice subject, struct subject re
     subject_of(slice_of(space + 1, title.bytes - word.bytes - 1), &ret_names[1]);
     subject_of(word, &ret_names[2]);
     return is_local ? 2 : 3;
+}
+
+const char *marking_title_ending(enum marking marking) {
+    static const char *const endings[MARKINGS] = {"", " (TLP:AMBER)", " (TLP:AMBER+STRICT)", " (TLP:RED)"};
+    return endings[marking];
+}
+
+enum marking marking_take_from_title(struct slice *title) {
+    enum marking marking = MARKING_RED;
+    while (marking > MARKING_GREEN && !scan_suffix(title, marking_title_ending(marking))) marking--;
+    return marking;
 }

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "exchange/array.h"
+#include "import/offline.h"
 #include "import/places.h"
 
 struct ballots_work {

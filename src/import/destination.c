@@ -7,7 +7,8 @@
 #include "base/check.h"
 #include "base/rules.h"
 #include "belief/question.h"
-#include "client/submission.h"
+#include "exchange/fields.h"
+#include "exchange/title.h"
 
 /* An ask with the default terms stands for a subject of TOPIC_THREATS. Another window, which pools ignore, makes it a
  * question of its own. */

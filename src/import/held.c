@@ -6,7 +6,7 @@
 #include <unistd.h>
 
 #include "crypto/sha256.h"
-#include "machine/topic_reads.h"
+#include "wire/topic.h"
 
 /* Pauses grow by a millisecond each time, which makes half a minute. */
 enum { HELD_PAUSES_MAX = 250, HELD_PATH_BYTES = 256 + 3 * OBSERVATION_BYTES_MAX };

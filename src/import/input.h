@@ -4,9 +4,8 @@
 
 #include <limits.h>
 
-#include "exchange/claims.h"
+#include "exchange/report.h"
 #include "import/importer.h"
-#include "import/upload.h"
 
 #define INPUT_STANDARD "standard input"
 
@@ -27,13 +26,5 @@ enum status input_refuse(struct importer *importer, const char *name, enum statu
                          const char *ending);
 /* Names the first bad lines. */
 void input_print_notes(struct importer *importer, const char *name, const struct reports *reports);
-
-/* Reads, frees and weighs a loaded file of reports by the default model, and says on standard error what it left out. An
- * empty list has no claims. Always call claims_free and reports_free. */
-enum status input_claims(struct importer *importer, struct input *input, struct reports *ret_reports,
-                         struct claims *ret_claims);
-/* Hands the votes or readings of a loaded file to `reading->take`, and says on standard error what it left out. The caller
- * sets only the topic, the subject and the receiver. */
-enum status input_plain_rows(struct importer *importer, struct input *input, struct upload_reading *reading);
 
 #endif

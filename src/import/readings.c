@@ -7,6 +7,7 @@
 #include "exchange/amount.h"
 #include "exchange/array.h"
 #include "exchange/unit.h"
+#include "import/offline.h"
 #include "import/places.h"
 #include "wire/round.h"
 

@@ -10,6 +10,7 @@
 #include "base/num.h"
 #include "client/submission.h"
 #include "crypto/sha256.h"
+#include "exchange/fields.h"
 #include "exchange/subject.h"
 #include "import/upload.h"
 

@@ -5,7 +5,7 @@
 
 #include "base/check.h"
 #include "base/limits.h"
-#include "client/submission.h"
+#include "exchange/fields.h"
 #include "exchange/logarithm.h"
 #include "exchange/meaning.h"
 #include "exchange/scan.h"

@@ -16,13 +16,11 @@
 #include <stdbool.h>
 
 #include "crypto/merkle.h"
+#include "disk/storage.h"
 #include "ledger/visitor.h"
 #include "replica/ports.h"
 
 struct ledger;
-
-/* The file's name in a member's directory. */
-#define LEDGER_FILE "ledger.db"
 
 /* Opens and exclusively locks `path`, creating it with mode 0600 if needed; its directory must exist. `ret_detail` gets
  * an error message, or the empty string; it may be NULL when `detail_bytes` is 0. STATUS_LOCKED: another process has

@@ -8,18 +8,6 @@
 #include "ledger/ledger.h"
 #include "machine/machine.h"
 
-enum retention_unit {
-    RETAIN_ALL,
-    RETAIN_BLOCKS,  /* at least so many; the log stays whole */
-    RETAIN_SECONDS, /* at least so many of block time */
-    RETAIN_BYTES,   /* about so many, in ledger_used_bytes */
-};
-
-struct retention {
-    enum retention_unit unit;
-    uint64_t amount;
-};
-
 /* Call it when the machine has just taken a snapshot. Forgets older ones, and returns whether ledger_base has moved. */
 bool ledger_retain(struct ledger *ledger, struct retention retention, const struct machine *machine,
                    uint64_t certified_height);

@@ -50,8 +50,6 @@ struct machine_subject {
 };
 struct machine_subject machine_subject(const struct machine *machine, uint64_t index);
 
-/* The state keeps this much of the SHA-256 of a report's observation. It only has to tell one member's apart. */
-enum { OBSERVATION_TAG_BYTES = 8 };
 struct machine_report {
     uint32_t member;
     uint8_t tag[OBSERVATION_TAG_BYTES];

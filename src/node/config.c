@@ -17,7 +17,6 @@
 #include "base/num.h"
 #include "base/size.h"
 #include "crypto/secret.h"
-#include "ledger/ledger.h"
 #include "node/keys.h"
 #include "wire/handover_file.h"
 

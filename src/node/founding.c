@@ -12,6 +12,7 @@
 #include "base/region.h"
 #include "ledger/begin.h"
 #include "ledger/gaps.h"
+#include "ledger/retention.h"
 #include "node/keys.h"
 #include "node/state.h"
 

@@ -1,4 +1,5 @@
 /* Connects the index (index/index.h) to the ledger, the clock and the disk. */
+#include "ledger/retention.h"
 #include "ledger/snapshot.h"
 #include "node/state.h"
 

@@ -4,6 +4,7 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "base/region.h"
+#include "ledger/retention.h"
 #include "ledger/snapshot.h"
 #include "ledger/tidy.h"
 #include "node/state.h"

@@ -537,3 +537,8 @@ void record_proof_put(struct writer *writer, struct slice proof) {
     field_put_kind(writer, PROOF_RECORD_FIELDS, RECORD_PROOF);
     cbor_put_bytes(writer, proof);
 }
+
+const char *render_status_name(enum question_status status) {
+    static const char *const statuses[] = {"open", "decided", "undecided"};
+    return statuses[status];
+}

@@ -53,6 +53,8 @@ enum record_kind {
 
 /* A standing question is decided while it has a verdict, otherwise open; undecided if it ends without one. */
 enum question_status { QUESTION_OPEN = 0, QUESTION_DECIDED = 1, QUESTION_UNDECIDED = 2 };
+/* "open", "decided" or "undecided". */
+const char *render_status_name(enum question_status status);
 
 /* A range of log-odds in quanta, top hypothesis against its runner-up; unbounded ends are INT64_MIN and INT64_MAX. */
 struct record_interval {

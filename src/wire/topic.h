@@ -12,6 +12,9 @@
 #include "wire/item.h"
 #include "wire/later.h"
 
+/* The state keeps this much of the SHA-256 of a report's observation. It only has to tell one member's apart. */
+enum { OBSERVATION_TAG_BYTES = 8 };
+
 struct hash topic_key_of_question(const struct question_id *id);
 /* Of a topic's name, or of a subject in a list. */
 struct hash topic_key_of_text(struct slice text);

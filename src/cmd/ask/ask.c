@@ -7,6 +7,7 @@
 #include "cmd/command.h"
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
+#include "exchange/fields.h"
 #include "node/config.h"
 
 enum {

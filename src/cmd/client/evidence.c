@@ -10,6 +10,7 @@
 #include "base/num.h"
 #include "cmd/options.h"
 #include "codec/base64.h"
+#include "exchange/fields.h"
 #include "node/keys.h"
 
 json_t *evidence_list(const char *text, char separator) {

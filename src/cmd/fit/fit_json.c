@@ -2,8 +2,8 @@
 #include <stdlib.h>
 
 #include "base/check.h"
-#include "client/submission.h"
 #include "cmd/fit/fitting.h"
+#include "exchange/fields.h"
 #include "fit/judges.h"
 #include "verifier/accuracy.h"
 

@@ -10,6 +10,7 @@
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
 #include "exchange/merge.h"
+#include "import/offline.h"
 
 enum { SOURCE_NAME_BYTES = 512 };
 

@@ -4,10 +4,10 @@
 #include <stdlib.h>
 
 #include "base/check.h"
-#include "client/submission.h"
 #include "codec/base64.h"
 #include "codec/cbor.h"
 #include "codec/rfc3339.h"
+#include "exchange/fields.h"
 #include "node/config.h"
 #include "wire/frame.h"
 

@@ -24,7 +24,6 @@
 #include "verifier/probability.h"
 #include "verifier/verify.h"
 
-#include "api/render.h"
 #include "codec/rfc3339.h"
 
 enum {
