@@ -2,8 +2,8 @@
 #ifndef BENCH_HISTORY_H
 #define BENCH_HISTORY_H
 
+#include "home/config.h"
 #include "ledger/retention.h"
-#include "node/config.h"
 #include "replica/replica.h"
 #include "wire/frame.h"
 

@@ -5,10 +5,10 @@ bench_detectors = executable('bench_detectors', 'detectors.c',
   dependencies: [standing_dep, belief_dep, base_dep, compiler.find_library('m')], build_by_default: false)
 bench_machine = executable('bench_machine', 'machine.c', dependencies: [lab_dep], build_by_default: false)
 bench_worst = executable('bench_worst', 'worst.c', dependencies: [lab_dep], build_by_default: false)
-bench_start = executable('bench_start', 'start.c', 'history.c', dependencies: [node_config_dep, ledger_dep, replica_dep, jansson],
+bench_start = executable('bench_start', 'start.c', 'history.c', dependencies: [home_dep, ledger_dep, replica_dep, jansson],
   build_by_default: false)
 bench_lifetime = executable('bench_lifetime', 'lifetime.c', 'history.c',
-  dependencies: [node_config_dep, ledger_dep, replica_dep, jansson], build_by_default: false)
+  dependencies: [home_dep, ledger_dep, replica_dep, jansson], build_by_default: false)
 # Its time is virtual, so signatures may as well be hashes.
 bench_latency = executable('bench_latency', 'latency.c', '../src/cmd/try/memory_disk.c', '../tests/scenario/hash_signature.c',
   include_directories: source_root, dependencies: [sim_dep, ledger_dep], build_by_default: false,

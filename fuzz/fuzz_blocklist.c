@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "codec/utf8.h"
-#include "exchange/blocklist.h"
+#include "publish/blocklist.h"
 #include "require.h"
 #include "wire/line.h"
 

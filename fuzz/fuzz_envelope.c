@@ -1,8 +1,8 @@
 /* Fuzz target: pages of feeds. The count of objects is that of a second JSON reader. */
 #include <jansson.h>
 
-#include "exchange/envelope.h"
 #include "fuzz_exchange.h"
+#include "reader/intel/envelope.h"
 
 static void envelope_check(struct slice input, envelope_reader *read, const char *key) {
     static struct tokens tokens;

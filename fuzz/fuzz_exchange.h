@@ -5,12 +5,12 @@
 
 #include <stdlib.h>
 
-#include "../tests/unit/exchange/pieces.h"
+#include "../tests/unit/reader/pieces.h"
 #include "base/num.h"
-#include "exchange/exchange.h"
-#include "exchange/model.h"
-#include "exchange/subject.h"
+#include "import/weigh/model.h"
+#include "reader/exchange.h"
 #include "require.h"
+#include "subject/subject.h"
 #include "wire/field.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);

@@ -7,7 +7,7 @@
 
 #include "cmd/group/card.h"
 #include "fuzz_wire.h"
-#include "node/group_file.h"
+#include "home/group_file.h"
 
 static void read_cards(struct slice text) {
     struct config_detail detail;

@@ -6,7 +6,7 @@
 #include <unistd.h>
 
 #include "fuzz_wire.h"
-#include "node/config.h"
+#include "home/config.h"
 
 static struct genesis genesis, again;
 

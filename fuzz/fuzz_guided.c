@@ -1,7 +1,7 @@
 /* Fuzz target: any file, read under a guide. Leading lines that begin with "c ", "m " or "o " are the values of --column,
  * --map and --only. Every row of a table that is taken is accounted for, and nothing marked is among its reports. */
 #include "fuzz_exchange.h"
-#include "import/account.h"
+#include "import/weigh/account.h"
 
 static size_t fuzz_guided_take_rules(char *text, size_t bytes, struct guide *guide) {
     size_t at = 0;

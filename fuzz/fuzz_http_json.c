@@ -3,10 +3,10 @@
  * refusal says why in printable words, and answering it is well-formed as well. The text is also read as a page
  * of own reports. */
 #include "api/form.h"
-#include "api/own_page.h"
 #include "codec/utf8.h"
 #include "crypto/sha256.h"
 #include "fuzz_wire.h"
+#include "import/submit/own_page.h"
 
 static void check_refusal(const struct refusal *refusal, enum status status) {
     struct text text = {0};

@@ -1,7 +1,7 @@
 /* Fuzz target: any file, from its packed bytes to its claims. Every claim is a canonical subject, and appears once. */
-#include "exchange/claims.h"
-#include "exchange/unpack.h"
 #include "fuzz_exchange.h"
+#include "import/weigh/claims.h"
+#include "reader/unpack.h"
 
 static void fuzz_check_claims(const struct reports *reports, const struct model *model) {
     struct claims claims;

@@ -6,7 +6,7 @@
 
 #include "credimus/verify.h"
 #include "fuzz_wire.h"
-#include "node/config.h"
+#include "home/config.h"
 #include "verifier/receipt.h"
 
 static const struct hash chain = {{7}};

@@ -4,10 +4,10 @@
 
 #include "base/decimal.h"
 #include "codec/utf8.h"
-#include "exchange/scan.h"
-#include "exchange/sniff.h"
-#include "import/account.h"
+#include "import/weigh/account.h"
+#include "reader/sniff.h"
 #include "require.h"
+#include "text/scan.h"
 
 static enum status fuzz_logs_take(void *context, const struct plain_row *row, struct blame *ret_blame) {
     size_t hypotheses = json_array_size(json_object_get(context, "hypotheses"));

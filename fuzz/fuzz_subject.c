@@ -3,8 +3,8 @@
 #include <stdlib.h>
 
 #include "codec/utf8.h"
-#include "exchange/subject.h"
 #include "require.h"
+#include "subject/subject.h"
 #include "wire/field.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);

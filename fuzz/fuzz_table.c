@@ -1,6 +1,6 @@
 /* Fuzz target: tables of reports. What is taken is in bounds and can be weighed; what is refused says where and why. */
-#include "exchange/sniff.h"
 #include "fuzz_exchange.h"
+#include "reader/sniff.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     static struct model model;

@@ -1,6 +1,6 @@
 #include "import_check.h"
 
-#include "import/account.h"
+#include "import/weigh/account.h"
 #include "require.h"
 #include <jansson.h>
 #include <stdlib.h>

@@ -3,7 +3,7 @@
 #ifndef FUZZ_IMPORT_CHECK_H
 #define FUZZ_IMPORT_CHECK_H
 
-#include "import/upload.h"
+#include "reader/evidence/upload.h"
 
 typedef enum status import_read(char *text, size_t bytes, struct upload_reading *reading, struct upload *ret_upload,
                                 struct blame *ret_blame);

@@ -6,12 +6,12 @@ rooms = [
   'lane', 'agreement', 'belief', 'calibration', 'standing', 'partition', 'verifier',
   'machine', 'library',
   'replica',
-  'exchange', 'api', 'fit', 'disk',
-  'index',
+  'text', 'home', 'fit', 'disk',
+  'subject', 'api', 'client',
+  'publish', 'reader',
+  'index', 'import',
   'ledger', 'transport', 'http', 'sim', 'lab', 'abci',
   'node',
-  'client',
-  'import',
   'cmd',
 ]
 if get_option('python')

@@ -6,8 +6,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "abci/address.h"
 #include "codec/base64.h"
+#include "home/address.h"
 
 enum { RPC_REPLY_BYTES_MAX = 4096, RPC_TIMEOUT_MS = 30000 };
 

@@ -6,10 +6,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "abci/address.h"
 #include "abci/protobuf.h"
 #include "base/num.h"
 #include "base/region.h"
+#include "home/address.h"
 
 enum {
     /* With this much unsent, a connection's further requests wait. */

@@ -5,9 +5,9 @@
 #ifndef API_AWAITED_H
 #define API_AWAITED_H
 
-#include "api/text.h"
 #include "machine/machine.h"
 #include "quorum/tally.h"
+#include "text/text.h"
 
 /* Quoting makes at most four bytes of one. */
 enum { AWAITED_TEXT_BYTES = 4 * MEMBER_NAME_BYTES_MAX + 2 * KEY_BYTES + 96 };

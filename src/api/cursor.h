@@ -4,8 +4,8 @@
 
 #include <stdint.h>
 
-#include "api/text.h"
 #include "base/status.h"
+#include "text/text.h"
 
 /* Each list defines the meaning: an index, or a position in a lane. All zeros is the beginning. */
 struct cursor {

@@ -14,8 +14,8 @@
 #ifndef API_EVENTS_H
 #define API_EVENTS_H
 
-#include "api/text.h"
 #include "replica/replica.h"
+#include "text/text.h"
 
 enum event_type {
     TYPE_POSTERIOR,

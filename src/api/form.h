@@ -14,7 +14,7 @@
 #ifndef API_FORM_H
 #define API_FORM_H
 
-#include "api/json.h"
+#include "text/json.h"
 #include "wire/hashed_item.h"
 
 /* `item` and `content` borrow from the JSON text and from `scratch`. The commitment of an ask is left at zeros: it

@@ -3,9 +3,9 @@
 
 #include <string.h>
 
-#include "api/refusal.h"
 #include "base/check.h"
 #include "codec/cbor.h"
+#include "text/refusal.h"
 
 _Static_assert(IGNORED_BYTES >= 64 + IGNORED_NAMED * (OBSERVATION_BYTES_MAX + 80), "a question always fits");
 

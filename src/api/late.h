@@ -2,8 +2,8 @@
 #ifndef API_LATE_H
 #define API_LATE_H
 
-#include "api/refusal.h"
 #include "machine/machine.h"
+#include "text/refusal.h"
 
 /* Explains a refused report or retraction from the question's current state. Returns `why`. */
 enum status late_explain(const struct machine *machine, const struct question_id *id, bool is_retract,

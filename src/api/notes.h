@@ -5,8 +5,8 @@
 
 #include "api/ignored.h"
 #include "api/recent.h"
-#include "api/text.h"
 #include "machine/machine.h"
+#include "text/text.h"
 
 struct notes {
     const struct machine *machine;

@@ -5,7 +5,7 @@
 #ifndef API_NUMBER_H
 #define API_NUMBER_H
 
-#include "api/json.h"
+#include "text/json.h"
 
 /* A decimal as a count of 10^-scale, `low` .. `high`. STATUS_TOO_FINE, STATUS_NOT_A_NUMBER, STATUS_OVERFLOW,
  * STATUS_BAD_VALUE outside the range. */

@@ -12,8 +12,8 @@
 #ifndef API_PROPOSAL_H
 #define API_PROPOSAL_H
 
-#include "api/json.h"
 #include "machine/machine.h"
+#include "text/json.h"
 #include "wire/roster.h"
 
 /* Parses exactly one object; the name is borrowed from the text. A refusal names the field. Besides the form's

@@ -2,8 +2,8 @@
 #ifndef API_PURPOSE_H
 #define API_PURPOSE_H
 
-#include "api/text.h"
 #include "machine/machine.h"
+#include "text/text.h"
 
 /* Writes a value with all its decimals, as a string, so that readers don't parse it as floating point. */
 void purpose_put_value(struct text *text, const struct about *about, int64_t value);

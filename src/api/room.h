@@ -2,9 +2,9 @@
 #ifndef API_ROOM_H
 #define API_ROOM_H
 
-#include "api/refusal.h"
-#include "api/text.h"
 #include "machine/machine.h"
+#include "text/refusal.h"
+#include "text/text.h"
 
 /* , "room": {"budget", "common", "used", "share", "members": [{"member", "name", "held"} ...]} */
 void room_put(struct text *text, const struct machine *machine, const struct roster *roster);

@@ -2,8 +2,8 @@
 #ifndef API_LACKS_H
 #define API_LACKS_H
 
-#include "api/text.h"
 #include "machine/machine.h"
+#include "text/text.h"
 
 /* , "lacks": [{"what", "has", "needs", "detail"} ...]; empty unless the question is open. */
 void shortfall_put(struct text *text, const struct machine_question *question, uint32_t heads,

@@ -2,7 +2,7 @@
 #ifndef API_TERMS_H
 #define API_TERMS_H
 
-#include "api/refusal.h"
+#include "text/refusal.h"
 #include "wire/item.h"
 
 /* {"prior", "prior_quanta", "cap", "rho", "decide_at", "min_margin", "min_support", "min_contributors", "window",

@@ -7,8 +7,8 @@
 #ifndef API_TOPIC_H
 #define API_TOPIC_H
 
-#include "api/json.h"
 #include "machine/topic_reads.h"
+#include "text/json.h"
 
 /* Makes a valid item, which borrows from `name`, the JSON text, `scratch` and the machine. */
 enum status topic_form_take(struct json *json, const struct machine *machine, struct slice name,

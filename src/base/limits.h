@@ -17,7 +17,7 @@
 #define TITLE_BYTES_MAX       512
 #define OBSERVATION_BYTES_MAX 128
 #define FAMILY_BYTES_MAX      64
-/* A subject must fit in a title. Longer texts are truncated and their hash is appended (exchange/subject.h). */
+/* A subject must fit in a title. Longer texts are truncated and their hash is appended (subject/subject.h). */
 #define SUBJECT_BYTES_MAX 400
 
 /* A topic's name is part of every report on it, and of the names of firewall sets. */

@@ -12,8 +12,8 @@
 
 #include "base/check.h"
 #include "crypto/secret.h"
-#include "node/group_file.h"
-#include "node/keys.h"
+#include "home/group_file.h"
+#include "home/keys.h"
 
 enum { TIMEOUT_SECONDS = 60, CONNECT_TIMEOUT_MS = 3000, URL_BYTES = 1024 };
 enum { NOTICEABLE_MS = 3000, REMINDER_MS = 60000 };

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "codec/rfc3339.h"
-#include "node/config.h"
+#include "home/config.h"
 
 /* A question's id in hex digits, with a NUL. */
 enum { QUESTION_TEXT_BYTES = 33 };

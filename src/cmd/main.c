@@ -8,7 +8,7 @@
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
 #include "cmd/typo.h"
-#include "node/config.h"
+#include "home/config.h"
 
 /* How many arguments make up the command's name: 1 or 2, or 0 if they don't match. */
 static int words_matched(const struct command *command, int count, char **arguments) {

@@ -44,7 +44,7 @@ cmd_library_sources = files(
   'recover/snapshot_restore.c', 'recover/snapshot_save.c', 'recover/snapshot_verify.c',
 )
 cmd_deps = [compiler.find_library('m', required: false), base_dep, crypto_dep, codec_dep, quorum_dep, wire_dep,
-  verifier_dep, machine_dep, ledger_dep, node_dep, sim_dep, lab_dep, exchange_dep, jansson, curl, libuv,
+  verifier_dep, machine_dep, ledger_dep, node_dep, sim_dep, lab_dep, jansson, curl, libuv,
   transport_dep, abci_dep, client_dep, import_dep, fit_dep, sqlite, libcrypto]
 cmd_lib = static_library('cmd', cmd_library_sources, include_directories: source_root, dependencies: cmd_deps,
   c_args: version_argument)

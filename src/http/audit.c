@@ -11,11 +11,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "api/text.h"
 #include "base/check.h"
 #include "base/num.h"
 #include "codec/rfc3339.h"
-#include "disk/owner.h"
+#include "home/owner.h"
+#include "text/text.h"
 
 const struct audit_about audit_kinds[AUDIT_KINDS] = {
     [AUDIT_WRITE] = {"write", "audit-writes.log", "audit-writes.log.1", 32 << 20, 600, 500, 5000},

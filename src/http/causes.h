@@ -30,8 +30,8 @@
 #ifndef HTTP_CAUSES_H
 #define HTTP_CAUSES_H
 
-#include "api/text.h"
 #include "http/http.h"
+#include "text/text.h"
 
 /* What causes are judged by. */
 struct situation {

@@ -5,8 +5,8 @@
 
 #include "api/render.h"
 #include "base/num.h"
-#include "exchange/subject.h"
 #include "http/resource.h"
+#include "subject/subject.h"
 #include "wire/certificate.h"
 
 /* A list may have to wait for its turn to be copied, and then for its certificate. */

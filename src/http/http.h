@@ -14,7 +14,7 @@
  * An exact repetition gets the original answer, with "duplicate": true. An atomic request succeeds only if every item
  * is new or such a repetition.
  *
- * Each route names the role that it needs (http/tokens.h), shown by "Authorization: Bearer TOKEN". Local users may read
+ * Each route names the role that it needs (home/tokens.h), shown by "Authorization: Bearer TOKEN". Local users may read
  * without one (http/origin.h). */
 #ifndef HTTP_HTTP_H
 #define HTTP_HTTP_H
@@ -27,8 +27,8 @@
 #include "base/bytes.h"
 #include "base/limits.h"
 #include "base/status.h"
+#include "home/tokens.h"
 #include "http/https.h"
-#include "http/tokens.h"
 #include "index/index.h"
 #include "replica/replica.h"
 

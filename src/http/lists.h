@@ -2,9 +2,9 @@
 #ifndef HTTP_LISTS_H
 #define HTTP_LISTS_H
 
-#include "exchange/blocklist.h"
 #include "http/router.h"
 #include "machine/topic_reads.h"
+#include "publish/blocklist.h"
 
 struct http;
 struct situation;

@@ -7,10 +7,10 @@
 #include "api/render.h"
 #include "base/check.h"
 #include "codec/utf8.h"
-#include "exchange/scan.h"
-#include "exchange/subject.h"
 #include "http/resource.h"
 #include "machine/topic_reads.h"
+#include "subject/subject.h"
+#include "text/scan.h"
 
 /* Searches of the state in one portion: a millisecond or two. */
 enum { LOOKUP_PORTION = 1024 };

@@ -2,7 +2,7 @@
 #ifndef HTTP_LOOKUP_H
 #define HTTP_LOOKUP_H
 
-#include "api/text.h"
+#include "text/text.h"
 #include "wire/record.h"
 
 /* Lines in one request. Their answers fit TEXT_BYTES_MAX unless most subjects are very long. */

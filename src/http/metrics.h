@@ -3,10 +3,10 @@
 #ifndef HTTP_METRICS_H
 #define HTTP_METRICS_H
 
-#include "api/text.h"
 #include "http/http.h"
 #include "http/lists.h"
 #include "replica/replica.h"
+#include "text/text.h"
 
 /* The server's own counters. */
 struct metrics_http {

@@ -5,8 +5,8 @@
 #include "api/render.h"
 #include "base/check.h"
 #include "crypto/sha256.h"
-#include "exchange/scan.h"
 #include "http/resource.h"
+#include "text/scan.h"
 #include "wire/field.h"
 
 /* Subjects and reports looked at for one answer: a few milliseconds. Finding a subject by its name costs more. */

@@ -13,9 +13,9 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "api/text.h"
 #include "base/bytes.h"
 #include "base/status.h"
+#include "text/text.h"
 #include "wire/genesis.h"
 
 struct page_file {

@@ -3,9 +3,9 @@
 
 #include "api/render.h"
 #include "base/check.h"
-#include "exchange/scan.h"
 #include "http/resource.h"
 #include "index/timeline.h"
+#include "text/scan.h"
 
 /* The page includes every block that was executed when its turn came. */
 static bool questions_search_portion(struct request *request) {

@@ -10,8 +10,8 @@
 #ifndef HTTP_RECEIPTS_H
 #define HTTP_RECEIPTS_H
 
-#include "api/refusal.h"
 #include "http/http.h"
+#include "text/refusal.h"
 
 /* The parsed path after /v1/receipts/. */
 struct receipts_wanted {

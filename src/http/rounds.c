@@ -7,10 +7,10 @@
 #include "api/topic.h"
 #include "base/check.h"
 #include "codec/rfc3339.h"
-#include "exchange/subject.h"
 #include "http/metrics.h"
 #include "http/resource.h"
 #include "index/series.h"
+#include "subject/subject.h"
 
 /* Of each topic. A scrape should not grow without end. */
 enum { ROUNDS_SCRAPED_MAX = 1000 };

@@ -4,8 +4,8 @@
 
 #include <stdbool.h>
 
-#include "api/refusal.h"
-#include "http/tokens.h"
+#include "home/tokens.h"
+#include "text/refusal.h"
 
 struct request;
 

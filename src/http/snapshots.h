@@ -4,8 +4,8 @@
 #ifndef HTTP_SNAPSHOTS_H
 #define HTTP_SNAPSHOTS_H
 
-#include "api/refusal.h"
 #include "base/bytes.h"
+#include "text/refusal.h"
 
 /* The parsed path after /v1/snapshot/. */
 struct snapshots_wanted {

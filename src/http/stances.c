@@ -1,9 +1,9 @@
 /* Which members list a topic's subjects and which object to them: GET /v1/topics/{topic}/overlap, and the objectors
  * that status and metrics name. */
-#include "exchange/array.h"
-#include "exchange/overlap.h"
 #include "http/arguments.h"
 #include "http/resource.h"
+#include "publish/overlap.h"
+#include "text/array.h"
 
 /* Subjects and reports; a few milliseconds. */
 enum { STANCES_PER_PORTION = 8192 };

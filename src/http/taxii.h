@@ -3,9 +3,9 @@
 #ifndef HTTP_TAXII_H
 #define HTTP_TAXII_H
 
-#include "exchange/indicator.h"
 #include "http/router.h"
 #include "index/collection.h"
+#include "publish/indicator.h"
 
 #define TAXII_DISCOVERY  "/taxii2/"
 #define TAXII_ROOT       TAXII_DISCOVERY "root/"

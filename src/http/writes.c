@@ -13,9 +13,9 @@
 #include "api/topic.h"
 #include "base/check.h"
 #include "crypto/secret.h"
-#include "exchange/subject.h"
 #include "http/read_ahead.h"
 #include "http/state.h"
+#include "subject/subject.h"
 
 static const char writes_not_durable[] = "the request has not reached the disk yet; it is safe to send it again";
 

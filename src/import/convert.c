@@ -11,11 +11,11 @@
 #include "base/num.h"
 #include "client/submission.h"
 #include "crypto/sha256.h"
-#include "exchange/exchange.h"
 #include "import/input.h"
-#include "import/mirror.h"
-#include "import/source.h"
-#include "import/telling.h"
+#include "import/store/mirror.h"
+#include "import/submit/source.h"
+#include "import/submit/telling.h"
+#include "reader/exchange.h"
 
 struct work {
     const struct convert *convert;

@@ -1,17 +1,17 @@
-/* Imports a file of reports. The whole file is read and weighed (src/exchange), each subject is matched to a
- * question (import/dossiers.h), known reports are dropped (import/past.h), and the member checks the rest in a
- * dry run. Only then is anything submitted. A named source goes its own way after reading (import/source.h).
+/* Imports a file of reports. The whole file is read and weighed (src/reader), each subject is matched to a
+ * question (import/submit/dossiers.h), known reports are dropped (import/store/past.h), and the member checks the rest in a
+ * dry run. Only then is anything submitted. A named source goes its own way after reading (import/submit/source.h).
  *
  * Invariant: a refused file leaves nothing behind. */
 #ifndef IMPORT_CONVERT_H
 #define IMPORT_CONVERT_H
 
-#include "exchange/report.h"
-#include "exchange/sniff.h"
-#include "import/dossiers.h"
 #include "import/input.h"
-#include "import/served.h"
-#include "import/tally.h"
+#include "import/store/served.h"
+#include "import/submit/dossiers.h"
+#include "import/weigh/tally.h"
+#include "reader/report.h"
+#include "reader/sniff.h"
 
 struct convert {
     struct importer *importer;
@@ -52,7 +52,7 @@ enum status convert_page(const struct convert *convert, struct tally *tally);
 
 /* 64 bits of its SHA-256. */
 uint64_t convert_digest(struct slice text);
-/* The scope of its reports in the mirror (import/mirror.h). */
+/* The scope of its reports in the mirror (import/store/mirror.h). */
 uint64_t convert_scope(const struct convert *convert);
 
 /* Says why the file `name` is refused. */

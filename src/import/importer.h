@@ -6,7 +6,7 @@
 #define IMPORT_IMPORTER_H
 
 #include "client/connection.h"
-#include "exchange/guide.h"
+#include "reader/field/guide.h"
 
 enum { IMPORT_ERROR_NAME_BYTES = 64, IMPORT_SENTENCE_BYTES = 4096 };
 

@@ -10,8 +10,8 @@
 
 #include "base/check.h"
 #include "base/num.h"
-#include "exchange/unpack.h"
-#include "import/feed_server.h"
+#include "import/feed/feed_server.h"
+#include "reader/unpack.h"
 
 enum { INPUT_FIRST_BYTES = 65536, INPUT_TIMEOUT_S = 300 };
 

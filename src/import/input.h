@@ -4,14 +4,14 @@
 
 #include <limits.h>
 
-#include "exchange/report.h"
 #include "import/importer.h"
+#include "reader/report.h"
 
 #define INPUT_STANDARD "standard input"
 
 struct input {
     char name[PATH_MAX]; /* for messages: a URL loses its query, which may hold a key */
-    char *text;          /* whole and unpacked (exchange/unpack.h); the caller frees it */
+    char *text;          /* whole and unpacked (reader/unpack.h); the caller frees it */
     size_t bytes;
 };
 

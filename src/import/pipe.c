@@ -11,9 +11,9 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "exchange/logs.h"
-#include "exchange/scan.h"
-#include "exchange/sniff.h"
+#include "reader/evidence/logs.h"
+#include "reader/sniff.h"
+#include "text/scan.h"
 
 enum {
     /* `cat` and `curl` are done by then, so their file is checked as a whole. */

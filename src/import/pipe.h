@@ -4,8 +4,8 @@
 #ifndef IMPORT_PIPE_H
 #define IMPORT_PIPE_H
 
-#include "import/deliver.h"
 #include "import/input.h"
+#include "import/submit/deliver.h"
 
 /* Reads standard input. If it is a pipe that is still open a moment after its first line, and what it has brought can be
  * read by lines, returns with that much and sets `ret_is_open`. Otherwise it does as input_load does. */

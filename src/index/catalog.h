@@ -5,8 +5,8 @@
 #ifndef INDEX_CATALOG_H
 #define INDEX_CATALOG_H
 
-#include "exchange/title.h"
 #include "index/shelf.h"
+#include "subject/title.h"
 #include "wire/record.h"
 
 enum catalog_origin { CATALOG_OF_OTHERS, CATALOG_OF_OWN, CATALOG_OF_TOPIC, CATALOG_ORIGINS };

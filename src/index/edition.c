@@ -8,8 +8,8 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "codec/rfc3339.h"
-#include "exchange/indicator.h"
 #include "machine/topic_reads.h"
+#include "publish/indicator.h"
 
 /* STIX tells versions apart by milliseconds. */
 enum { EDITION_STEP_US = 1000 };

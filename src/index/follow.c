@@ -7,10 +7,10 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "base/rules.h"
-#include "exchange/subject.h"
 #include "index/index.h"
 #include "index/timeline.h"
 #include "machine/topic_reads.h"
+#include "subject/subject.h"
 
 /* Questions in one portion: a few milliseconds. Under load a portion grows with what came since the last one, and in
  * the end with the queue, which bounds that. */

@@ -3,10 +3,10 @@
 
 #include <stdlib.h>
 
-#include "api/text.h"
 #include "base/num.h"
-#include "exchange/array.h"
-#include "exchange/scan.h"
+#include "text/array.h"
+#include "text/scan.h"
+#include "text/text.h"
 
 enum { MOVE_BEFORE, MOVE_COUNT, MOVE_TIME, MOVE_NAMES };
 

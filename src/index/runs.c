@@ -1,8 +1,8 @@
 /* A row of the table is a chunk, found by its run and its last key. A new run, also that of a merge, gets the highest id. */
 #include "index/runs.h"
 
-#include "exchange/array.h"
 #include "index/gathered.h"
+#include "text/array.h"
 
 /* Merging is due above the usual number of runs. At the most, a new run has to wait for it. */
 enum { RUNS_USUAL = 12, RUNS_MAX = 32, RUNS_MERGED = 4 };

@@ -8,8 +8,8 @@
 
 #include "base/check.h"
 #include "base/num.h"
-#include "exchange/subject.h"
 #include "index/priority.h"
+#include "subject/subject.h"
 
 /* Rows or ranks in one step: about a millisecond. */
 enum { SEARCH_PORTION = 2048 };

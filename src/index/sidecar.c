@@ -8,7 +8,7 @@
 
 #include "base/check.h"
 #include "disk/gather.h"
-#include "disk/owner.h"
+#include "home/owner.h"
 
 void sidecar_init(struct sidecar *sidecar, const struct sidecar_layout *layout, const char *directory) {
     *sidecar = (struct sidecar){.layout = layout};

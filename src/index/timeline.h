@@ -4,8 +4,8 @@
 #ifndef INDEX_TIMELINE_H
 #define INDEX_TIMELINE_H
 
-#include "api/text.h"
 #include "index/sidecar.h"
+#include "text/text.h"
 #include "wire/record.h"
 
 /* Thinning drops a question's points where they are closest in time, and leaves this many. The first and the last stay;

@@ -15,7 +15,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "disk/owner.h"
+#include "home/owner.h"
 #include "ledger/database.h"
 #include "ledger/detail.h"
 #include "ledger/folder.h"

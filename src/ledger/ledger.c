@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include "disk/gather.h"
-#include "disk/owner.h"
+#include "home/owner.h"
 #include "ledger/database.h"
 #include "ledger/detail.h"
 #include "ledger/fold.h"

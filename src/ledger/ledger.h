@@ -16,7 +16,7 @@
 #include <stdbool.h>
 
 #include "crypto/merkle.h"
-#include "disk/storage.h"
+#include "home/storage.h"
 #include "ledger/visitor.h"
 #include "replica/ports.h"
 

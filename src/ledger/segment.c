@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include "base/limits.h"
-#include "disk/owner.h"
+#include "home/owner.h"
 #include "ledger/database.h"
 #include "ledger/folder.h"
 

@@ -1,4 +1,4 @@
-/* Parses genesis.json, or a group file (node/group_file.h), into wire/genesis.h without allocating, for programs that
+/* Parses genesis.json, or a group file (home/group_file.h), into wire/genesis.h without allocating, for programs that
  * have no JSON library.
  *
  * Invariant: it accepts no text that a member refuses, and gives the same genesis for every text that both accept

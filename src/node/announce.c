@@ -6,7 +6,7 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "crypto/sha256.h"
-#include "node/log.h"
+#include "home/log.h"
 #include "wire/roster.h"
 
 #define ANNOUNCE_EVERY_US UINT64_C(600000000)

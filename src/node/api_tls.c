@@ -6,7 +6,7 @@
 #include "base/check.h"
 #include "codec/rfc3339.h"
 #include "crypto/secret.h"
-#include "node/keys.h"
+#include "home/keys.h"
 
 /* Several times a long chain of RSA certificates. */
 enum { API_TLS_FILE_BYTES_MAX = 64 * 1024 };

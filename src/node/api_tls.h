@@ -2,8 +2,8 @@
 #ifndef NODE_API_TLS_H
 #define NODE_API_TLS_H
 
+#include "home/config.h"
 #include "http/https.h"
-#include "node/config.h"
 
 /* Reads the pair that `config` names. The statuses of file_read and https_identity_make. */
 enum status api_tls_load(const struct node_config *config, struct https_identity **ret_identity,

@@ -15,9 +15,9 @@
 #include "base/check.h"
 #include "base/region.h"
 #include "crypto/sha256.h"
+#include "home/keys.h"
 #include "ledger/begin.h"
 #include "ledger/segment.h"
-#include "node/keys.h"
 #include "node/state.h"
 
 enum { DETAIL_BYTES = 512 };

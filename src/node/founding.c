@@ -10,10 +10,10 @@
 
 #include "base/check.h"
 #include "base/region.h"
+#include "home/keys.h"
 #include "ledger/begin.h"
 #include "ledger/gaps.h"
 #include "ledger/retention.h"
-#include "node/keys.h"
 #include "node/state.h"
 
 static void founding_put_chunk(void *context, struct slice chunk) {

@@ -7,8 +7,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "node/directory.h"
-#include "node/keys.h"
+#include "home/directory.h"
+#include "home/keys.h"
 #include "node/state.h"
 
 enum { MARK_BYTES_MAX = 256 };

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "crypto/secret.h"
-#include "node/keys.h"
+#include "home/keys.h"
 #include "node/peer_info.h"
 #include "node/state.h"
 

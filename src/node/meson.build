@@ -1,15 +1,4 @@
-# The log and the word to the service manager need nothing of a member.
-node_log_lib = static_library('node_log', 'log.c', 'notify.c', include_directories: source_root,
-  dependencies: [base_dep, codec_dep])
-node_log_dep = declare_dependency(link_with: node_log_lib, include_directories: source_root,
-  dependencies: [base_dep, codec_dep])
-# Configuration and keys stand alone: the client commands need them, and not the rest of a running member.
-node_config_lib = static_library('node_config', 'config.c', 'directory.c', 'genesis_json.c', 'group_file.c', 'keys.c', 'salts.c',
-  'signing_record.c',
-  include_directories: source_root, dependencies: [node_log_dep, base_dep, crypto_dep, wire_dep, disk_dep, abci_dep, jansson, sodium, sqlite])
-node_config_dep = declare_dependency(link_with: node_config_lib, include_directories: source_root,
-  dependencies: [node_log_dep, base_dep, crypto_dep, wire_dep, disk_dep, abci_dep, jansson, sodium])
-# The turn stands alone as well: it needs a replica and whoever owns it.
+# The turn stands alone: it needs a replica and whoever owns it.
 node_turn_lib = static_library('node_turn', 'turn.c', include_directories: source_root,
   dependencies: [base_dep, replica_dep])
 node_turn_dep = declare_dependency(link_with: node_turn_lib, include_directories: source_root,
@@ -21,13 +10,13 @@ node_commitment_dep = declare_dependency(link_with: node_commitment_lib, include
   dependencies: [base_dep, crypto_dep, wire_dep])
 # And the witness: it needs a directory and what a ledger says.
 node_witness_lib = static_library('node_witness', 'witness.c', include_directories: source_root,
-  dependencies: [node_config_dep, crypto_dep, ledger_dep])
+  dependencies: [home_dep, crypto_dep, ledger_dep])
 node_witness_dep = declare_dependency(link_with: node_witness_lib, include_directories: source_root,
-  dependencies: [node_config_dep, crypto_dep, ledger_dep])
-node_lib = static_library('node', 'peer_info.c', 'announce.c', 'api_tls.c', 'arrival.c', 'certificate.c', 'founding.c', 'health.c', 'idle.c', 'indexing.c', 'list_copies.c', 'files.c', 'marks.c', 'mending.c', 'members.c', 'node.c', 'old_key.c', 'scrub.c', 'ports.c', 'receipt.c', 'reload.c', 'replaced.c', 'restore.c', 'service.c', 'snapshots.c', 'token_file.c', 'trace.c',
+  dependencies: [home_dep, crypto_dep, ledger_dep])
+node_lib = static_library('node', 'peer_info.c', 'announce.c', 'api_tls.c', 'arrival.c', 'certificate.c', 'founding.c', 'health.c', 'idle.c', 'indexing.c', 'list_copies.c', 'files.c', 'marks.c', 'mending.c', 'members.c', 'node.c', 'notify.c', 'old_key.c', 'salts.c', 'signing_record.c', 'scrub.c', 'ports.c', 'receipt.c', 'reload.c', 'replaced.c', 'restore.c', 'service.c', 'snapshots.c', 'trace.c',
   'cometbft/bridge.c', 'cometbft/consensus.c', 'cometbft/handshake.c', 'cometbft/muting.c',
   'cometbft/state_sync.c', 'cometbft/validators.c',
   c_args: version_argument,
-  include_directories: source_root, dependencies: [node_config_dep, node_commitment_dep, node_turn_dep, node_witness_dep, ledger_dep, transport_dep, http_dep, replica_dep, verifier_dep, exchange_dep, libuv])
+  include_directories: source_root, dependencies: [home_dep, node_commitment_dep, node_turn_dep, node_witness_dep, ledger_dep, transport_dep, http_dep, replica_dep, verifier_dep, publish_dep, libuv])
 node_dep = declare_dependency(link_with: node_lib, include_directories: source_root,
-  dependencies: [node_config_dep, node_commitment_dep, node_turn_dep, node_witness_dep, ledger_dep, transport_dep, http_dep, replica_dep, verifier_dep, exchange_dep, libuv])
+  dependencies: [home_dep, node_commitment_dep, node_turn_dep, node_witness_dep, ledger_dep, transport_dep, http_dep, replica_dep, verifier_dep, publish_dep, libuv])

@@ -18,9 +18,9 @@
 #include "base/check.h"
 #include "base/region.h"
 #include "crypto/ed25519.h"
+#include "home/directory.h"
+#include "home/keys.h"
 #include "node/commitment.h"
-#include "node/directory.h"
-#include "node/keys.h"
 #include "node/peer_info.h"
 #include "node/state.h"
 

@@ -11,8 +11,8 @@
 
 #include "base/check.h"
 #include "crypto/secret.h"
+#include "home/keys.h"
 #include "node/commitment.h"
-#include "node/keys.h"
 #include "node/salts.h"
 #include "node/state.h"
 

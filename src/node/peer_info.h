@@ -5,7 +5,7 @@
 #ifndef NODE_PEER_INFO_H
 #define NODE_PEER_INFO_H
 
-#include "node/config.h"
+#include "home/config.h"
 #include "transport/transport.h"
 
 /* Clock skew worth reporting. Less may just be handshake latency, and is harmless. */

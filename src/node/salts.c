@@ -8,8 +8,8 @@
 #include <unistd.h>
 
 #include "crypto/secret.h"
-#include "disk/owner.h"
-#include "node/keys.h"
+#include "home/keys.h"
+#include "home/owner.h"
 
 enum { COMMITMENT_DIGITS = 2 * HASH_BYTES, LINE_BYTES = COMMITMENT_DIGITS + 1 + 2 * COMMITMENT_SALT_BYTES + 1 };
 

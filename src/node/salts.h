@@ -7,7 +7,7 @@
 #ifndef NODE_SALTS_H
 #define NODE_SALTS_H
 
-#include "node/config.h"
+#include "home/config.h"
 #include "wire/item.h"
 
 struct salt {

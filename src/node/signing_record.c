@@ -7,11 +7,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "disk/owner.h"
+#include "home/directory.h"
+#include "home/group_file.h"
+#include "home/keys.h"
+#include "home/owner.h"
 #include "node/cometbft_terms.h"
-#include "node/directory.h"
-#include "node/group_file.h"
-#include "node/keys.h"
 
 #define SIGNING_RECORD_FILE COMETBFT_HOME "/data/priv_validator_state.json"
 

@@ -5,7 +5,7 @@
 #ifndef NODE_SIGNING_RECORD_H
 #define NODE_SIGNING_RECORD_H
 
-#include "node/config.h"
+#include "home/config.h"
 
 /* A record with this height keeps the node from signing anything. */
 #define SIGNING_RECORD_NEVER ((uint64_t)INT64_MAX)

@@ -4,17 +4,17 @@
 
 #include <uv.h>
 
+#include "home/config.h"
+#include "home/log.h"
+#include "home/token_file.h"
 #include "http/http.h"
 #include "ledger/ledger.h"
 #include "ledger/lost.h"
 #include "ledger/snapshot.h"
 #include "node/announce.h"
 #include "node/cometbft/bridge.h"
-#include "node/config.h"
 #include "node/list_copies.h"
-#include "node/log.h"
 #include "node/notify.h"
-#include "node/token_file.h"
 #include "node/turn.h"
 #include "node/witness.h"
 #include "replica/certificate.h"
@@ -74,7 +74,7 @@ struct node {
     uint64_t idle_height;
     uv_timer_t scrub; /* scrub.c */
     uv_timer_t watch; /* scrub.c */
-    int hold;         /* of its directory: node/directory.h */
+    int hold;         /* of its directory: home/directory.h */
     struct ledger *ledger;
     /* A failed start removes a ledger it created, or the next start would trust it. */
     bool drops_ledger;

@@ -7,8 +7,8 @@
 
 #include "base/check.h"
 #include "crypto/sha256.h"
-#include "node/config.h"
-#include "node/keys.h"
+#include "home/config.h"
+#include "home/keys.h"
 
 #define TAG "credimus/witness/1"
 

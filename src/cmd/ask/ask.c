@@ -7,8 +7,8 @@
 #include "cmd/command.h"
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
-#include "exchange/fields.h"
-#include "node/config.h"
+#include "home/config.h"
+#include "text/fields.h"
 
 enum {
     OPTION_TITLE,

@@ -8,7 +8,7 @@
 #include "cmd/client/client.h"
 #include "cmd/terminal/screen.h"
 #include "codec/rfc3339.h"
-#include "node/config.h"
+#include "home/config.h"
 
 enum { TEXT_BYTES = 256, FAR_NAMED = 5 };
 

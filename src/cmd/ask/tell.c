@@ -5,7 +5,7 @@
 #include "cmd/client/evidence.h"
 #include "cmd/command.h"
 #include "cmd/options.h"
-#include "exchange/fields.h"
+#include "text/fields.h"
 
 enum {
     OPTION_OBSERVATION,

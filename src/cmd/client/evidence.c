@@ -10,8 +10,8 @@
 #include "base/num.h"
 #include "cmd/options.h"
 #include "codec/base64.h"
-#include "exchange/fields.h"
-#include "node/keys.h"
+#include "home/keys.h"
+#include "text/fields.h"
 
 json_t *evidence_list(const char *text, char separator) {
     if (text == NULL) return NULL;

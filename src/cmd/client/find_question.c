@@ -5,7 +5,7 @@
 #include <strings.h>
 
 #include "cmd/terminal/screen.h"
-#include "exchange/subject.h"
+#include "subject/subject.h"
 #include "wire/terms.h"
 
 /* How well a text matches a question; only the best matches count. */

@@ -9,9 +9,9 @@
 #include "codec/base64.h"
 #include "codec/rfc3339.h"
 #include "crypto/secret.h"
+#include "home/group_file.h"
+#include "home/keys.h"
 #include "node/cometbft_terms.h"
-#include "node/group_file.h"
-#include "node/keys.h"
 #include "node/signing_record.h"
 
 enum { HOME_FILE_BYTES_MAX = 1 << 20, HOME_KEY_FILE_BYTES = 512 };

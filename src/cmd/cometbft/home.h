@@ -3,8 +3,8 @@
 #ifndef CMD_COMETBFT_HOME_H
 #define CMD_COMETBFT_HOME_H
 
+#include "home/config.h"
 #include "node/cometbft_terms.h"
-#include "node/config.h"
 
 /* Creates the home, or updates its keys and the marked lines of its config.toml. `config` has the member's secret. Blocks and the
  * record of what the validator has signed are never touched. STATUS_WRONG_CHAIN for the home of another group, STATUS_IO. */

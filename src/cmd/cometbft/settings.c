@@ -3,9 +3,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "abci/address.h"
 #include "abci/request.h"
 #include "crypto/sha256.h"
+#include "home/address.h"
 
 #define SETTINGS_MARK " # credimus: "
 

@@ -3,7 +3,7 @@
 #ifndef CMD_COMETBFT_SETTINGS_H
 #define CMD_COMETBFT_SETTINGS_H
 
-#include "node/config.h"
+#include "home/config.h"
 
 /* A node listens for peers this far from its member's port, and serves RPC this far from the member's API. */
 enum { COMETBFT_PORT_OFFSET = 500 };

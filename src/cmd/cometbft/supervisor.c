@@ -12,8 +12,8 @@
 #include "cmd/cometbft/program.h"
 #include "cmd/try/processes.h"
 #include "crypto/secret.h"
-#include "node/directory.h"
-#include "node/keys.h"
+#include "home/directory.h"
+#include "home/keys.h"
 #include "node/signing_record.h"
 
 enum {

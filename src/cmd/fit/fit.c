@@ -10,7 +10,7 @@
 #include "cmd/import/guide_options.h"
 #include "cmd/terminal/output.h"
 #include "cmd/terminal/screen.h"
-#include "import/ballots.h"
+#include "import/weigh/ballots.h"
 #include "wire/field.h"
 
 enum {

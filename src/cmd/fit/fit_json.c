@@ -3,8 +3,8 @@
 
 #include "base/check.h"
 #include "cmd/fit/fitting.h"
-#include "exchange/fields.h"
 #include "fit/judges.h"
+#include "text/fields.h"
 #include "verifier/accuracy.h"
 
 /* Only so many pairs are listed, those that err together most. */

@@ -8,7 +8,7 @@
 #ifndef CMD_CARD_H
 #define CMD_CARD_H
 
-#include "node/config.h"
+#include "home/config.h"
 
 struct card {
     char name[MEMBER_NAME_BYTES_MAX + 1];

@@ -5,7 +5,7 @@
 #include <jansson.h>
 #include <stdio.h>
 
-#include "node/group_file.h"
+#include "home/group_file.h"
 
 /* Its members with their addresses, and how many may join later. */
 void group_about_print(FILE *out, const struct group_file *group);

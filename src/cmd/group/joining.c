@@ -17,7 +17,7 @@
 #include "cmd/try/testnet.h"
 #include "codec/note.h"
 #include "crypto/secret.h"
-#include "node/keys.h"
+#include "home/keys.h"
 
 #define JOINING_FILE "joining.json"
 enum { JOINING_BYTES_MAX = 8192 };

@@ -4,7 +4,7 @@
 #include "cmd/command.h"
 #include "cmd/options.h"
 #include "crypto/secret.h"
-#include "node/keys.h"
+#include "home/keys.h"
 
 static int print_key(const struct invocation *invocation, const uint8_t key[KEY_BYTES]) {
     char hex[2 * KEY_BYTES + 1];

@@ -12,7 +12,7 @@
 #include "cmd/group/card.h"
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
-#include "exchange/fields.h"
+#include "text/fields.h"
 
 enum { NAME_COLUMNS = 20, TEXT_BYTES = 512 };
 

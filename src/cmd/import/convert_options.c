@@ -2,7 +2,7 @@
 #include "cmd/import/convert_options.h"
 
 #include "base/decimal.h"
-#include "import/source.h"
+#include "import/submit/source.h"
 #include "wire/field.h"
 
 int convert_option_seconds(const struct invocation *invocation, uint32_t option, uint64_t otherwise_s,

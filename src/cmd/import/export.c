@@ -24,8 +24,8 @@
 #include "cmd/terminal/screen.h"
 #include "codec/rfc3339.h"
 #include "crypto/sha256.h"
-#include "exchange/indicator.h"
-#include "exchange/pattern.h"
+#include "publish/indicator.h"
+#include "subject/pattern.h"
 #include "wire/certificate.h"
 
 enum {

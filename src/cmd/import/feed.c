@@ -7,7 +7,7 @@
 #include "cmd/options.h"
 #include "cmd/terminal/interrupt.h"
 #include "crypto/sha256.h"
-#include "import/feed_run.h"
+#include "import/feed/feed_run.h"
 
 enum {
     FEED_TAXII = CONVERT_OPTIONS,

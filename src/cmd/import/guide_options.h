@@ -1,9 +1,9 @@
-/* The options that say how to read a file (exchange/guide.h). They stand together in a command's table. */
+/* The options that say how to read a file (reader/field/guide.h). They stand together in a command's table. */
 #ifndef CMD_GUIDE_OPTIONS_H
 #define CMD_GUIDE_OPTIONS_H
 
 #include "cmd/options.h"
-#include "exchange/guide.h"
+#include "reader/field/guide.h"
 
 enum { GUIDE_COLUMN, GUIDE_MAP, GUIDE_ONLY, GUIDE_TIMEZONE, GUIDE_DATES, GUIDE_OPTIONS };
 

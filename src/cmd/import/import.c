@@ -13,13 +13,13 @@
 #include "cmd/options.h"
 #include "cmd/terminal/interrupt.h"
 #include "cmd/terminal/screen.h"
-#include "exchange/scan.h"
-#include "exchange/sniff.h"
+#include "home/keys.h"
 #include "http/http.h"
-#include "import/deliver.h"
 #include "import/pipe.h"
-#include "import/upload.h"
-#include "node/keys.h"
+#include "import/submit/deliver.h"
+#include "reader/evidence/upload.h"
+#include "reader/sniff.h"
+#include "text/scan.h"
 
 enum {
     OPTION_FORMAT = CONVERT_OPTIONS,

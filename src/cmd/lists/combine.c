@@ -9,8 +9,8 @@
 #include "cmd/lists/overlap_view.h"
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
-#include "exchange/merge.h"
-#include "import/offline.h"
+#include "import/weigh/merge.h"
+#include "import/weigh/offline.h"
 
 enum { SOURCE_NAME_BYTES = 512 };
 

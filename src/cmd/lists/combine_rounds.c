@@ -12,10 +12,10 @@
 #include "cmd/options.h"
 #include "cmd/terminal/output.h"
 #include "codec/rfc3339.h"
-#include "exchange/array.h"
-#include "exchange/scan.h"
-#include "import/ballots.h"
-#include "import/readings.h"
+#include "import/weigh/ballots.h"
+#include "import/weigh/readings.h"
+#include "text/array.h"
+#include "text/scan.h"
 
 /* What both kinds share. */
 

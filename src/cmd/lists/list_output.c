@@ -10,7 +10,7 @@
 #include "cmd/options.h"
 #include "cmd/terminal/output.h"
 #include "cmd/terminal/screen.h"
-#include "node/config.h"
+#include "home/config.h"
 
 static const struct {
     const char *key;

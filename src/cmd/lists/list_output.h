@@ -5,7 +5,7 @@
 #define CMD_LIST_OUTPUT_H
 
 #include "cmd/command.h"
-#include "exchange/blocklist.h"
+#include "publish/blocklist.h"
 
 #define LIST_OUTPUT_FORMATS "list|hosts|nft|rpz|suricata"
 /* clang-format off */

@@ -2,13 +2,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "api/text.h"
 #include "base/check.h"
 #include "cmd/client/client.h"
 #include "cmd/import/engine.h"
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
 #include "http/lookup.h"
+#include "text/text.h"
 
 /* One request's share of the input, so that a member holds only a small answer at a time. */
 enum { LOOKUP_CHUNK_BYTES = 128 * 1024 };

@@ -9,7 +9,7 @@
 #include "cmd/options.h"
 #include "cmd/rounds/round_view.h"
 #include "cmd/terminal/screen.h"
-#include "exchange/fields.h"
+#include "text/fields.h"
 #include "verifier/accuracy.h"
 
 /* Showing. */

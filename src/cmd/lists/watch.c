@@ -10,7 +10,7 @@
 #include "cmd/options.h"
 #include "cmd/terminal/output.h"
 #include "cmd/terminal/screen.h"
-#include "node/keys.h"
+#include "home/keys.h"
 
 enum { WATCH_POSITION_BYTES = 64 };
 /* A busy group would otherwise cost a request and a sync for each block. */

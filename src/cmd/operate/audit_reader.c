@@ -4,7 +4,7 @@
 
 #include "base/check.h"
 #include "client/connection.h"
-#include "node/keys.h"
+#include "home/keys.h"
 
 /* The files of one kind. */
 struct audit_source {

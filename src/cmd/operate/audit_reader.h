@@ -4,8 +4,8 @@
 
 #include <jansson.h>
 
+#include "home/config.h"
 #include "http/audit.h"
-#include "node/config.h"
 
 /* `line` is borrowed. False ends the reading. */
 typedef bool audit_visit(void *context, json_t *line, uint64_t time_us);

@@ -18,11 +18,11 @@
 #include "cmd/terminal/screen.h"
 #include "codec/rfc3339.h"
 #include "crypto/secret.h"
+#include "home/config.h"
+#include "home/keys.h"
+#include "home/token_file.h"
 #include "ledger/ledger.h"
 #include "node/api_tls.h"
-#include "node/config.h"
-#include "node/keys.h"
-#include "node/token_file.h"
 
 enum { VALUE_BYTES = 2 * CONFIG_ADDRESS_BYTES };
 

@@ -26,8 +26,8 @@
 #include "cmd/options.h"
 #include "codec/rfc3339.h"
 #include "crypto/secret.h"
+#include "home/keys.h"
 #include "ledger/check.h"
-#include "node/keys.h"
 
 enum { OPTION_OUTPUT, OPTION_LOG };
 

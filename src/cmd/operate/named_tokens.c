@@ -1,4 +1,4 @@
-/* credimus token add, revoke and list: the named tokens in a member's directory (node/token_file.h). */
+/* credimus token add, revoke and list: the named tokens in a member's directory (home/token_file.h). */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
@@ -13,9 +13,9 @@
 #include "cmd/terminal/output.h"
 #include "crypto/secret.h"
 #include "crypto/sha256.h"
-#include "disk/owner.h"
-#include "node/keys.h"
-#include "node/token_file.h"
+#include "home/keys.h"
+#include "home/owner.h"
+#include "home/token_file.h"
 
 #define SECOND_US UINT64_C(1000000)
 

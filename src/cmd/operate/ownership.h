@@ -2,7 +2,7 @@
 #ifndef CMD_OWNERSHIP_H
 #define CMD_OWNERSHIP_H
 
-#include "node/config.h"
+#include "home/config.h"
 
 /* Tries the files as that user, so it checks nothing unless it is run by root or the owner. `config` is NULL if it could
  * not be read. STATUS_NOT_ALLOWED, with the first file that fails. */

@@ -11,7 +11,7 @@
 #include "base/check.h"
 #include "cmd/client/client.h"
 #include "cmd/terminal/screen.h"
-#include "node/directory.h"
+#include "home/directory.h"
 #include "node/peer_info.h"
 
 /* A handshake may take 5 s, and a peer that should dial us is dialled after 30 minimum back-offs. */

@@ -7,7 +7,7 @@
 
 #include "cmd/command.h"
 #include "cmd/operate/trouble.h"
-#include "node/config.h"
+#include "home/config.h"
 
 struct reach_row {
     char name[MEMBER_NAME_BYTES_MAX + 1];

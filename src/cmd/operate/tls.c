@@ -9,7 +9,7 @@
 #include "cmd/options.h"
 #include "codec/rfc3339.h"
 #include "crypto/secret.h"
-#include "node/keys.h"
+#include "home/keys.h"
 
 #define TLS_CERTIFICATE_FILE   "tls.crt"
 #define TLS_KEY_FILE           "tls.key"

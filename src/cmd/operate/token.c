@@ -6,7 +6,7 @@
 
 #include "cmd/options.h"
 #include "crypto/secret.h"
-#include "node/keys.h"
+#include "home/keys.h"
 
 /* A member would never read a file such as DIR/token-ci. One with a dot is taken for a draft that will be renamed. */
 static enum status token_check_name(const char *path, const char *name, struct config_detail *ret_detail) {

@@ -9,7 +9,7 @@
 #include "cmd/command.h"
 #include "cmd/recover/copying.h"
 #include "cmd/recover/describe.h"
-#include "node/config.h"
+#include "home/config.h"
 
 static void backup_print(const struct invocation *invocation, const struct ledger_copied *copied) {
     if (!invocation->json) {

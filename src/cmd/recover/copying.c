@@ -7,8 +7,8 @@
 
 #include "cmd/terminal/interrupt.h"
 #include "cmd/terminal/progress.h"
+#include "home/directory.h"
 #include "node/cometbft_terms.h"
-#include "node/directory.h"
 
 struct copying_run {
     const struct copying *copying;

@@ -3,8 +3,8 @@
 #define CMD_COPYING_H
 
 #include "cmd/command.h"
+#include "home/config.h"
 #include "ledger/backup.h"
-#include "node/config.h"
 
 struct copying {
     const struct invocation *invocation;

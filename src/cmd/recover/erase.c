@@ -11,8 +11,8 @@
 #include "cmd/options.h"
 #include "cmd/recover/describe.h"
 #include "cmd/terminal/screen.h"
+#include "home/config.h"
 #include "ledger/erase.h"
-#include "node/config.h"
 
 enum { OPTION_MEMBER };
 

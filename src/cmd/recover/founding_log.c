@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "base/check.h"
-#include "node/config.h"
+#include "home/config.h"
 #include "wire/log_piece.h"
 
 /* Leaves `end` alone if the source lacks the piece. */

@@ -7,8 +7,8 @@
 #include "codec/base64.h"
 #include "codec/cbor.h"
 #include "codec/rfc3339.h"
-#include "exchange/fields.h"
-#include "node/config.h"
+#include "home/config.h"
+#include "text/fields.h"
 #include "wire/frame.h"
 
 enum { NATS_SCALE = 9 };

@@ -20,7 +20,7 @@
 #include "cmd/recover/leftovers.h"
 #include "cmd/terminal/output.h"
 #include "cmd/terminal/screen.h"
-#include "node/directory.h"
+#include "home/directory.h"
 
 enum { OPTION_GENESIS, OPTION_ROSTER, OPTION_ALSO, OPTION_WITHOUT, OPTION_KEYS, OPTION_UNCERTIFIED };
 enum { DETAIL_BYTES = 512, LIST_BYTES = 4096 };

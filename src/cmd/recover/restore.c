@@ -1,5 +1,5 @@
 /* credimus restore: installs a backup in a member's directory that has no ledger. The member may have signed more
- * since, so amnesia marks are left too (node/directory.h): at its next start it asks the others before voting, and
+ * since, so amnesia marks are left too (home/directory.h): at its next start it asks the others before voting, and
  * restarts its lane. Everything is checked before anything changes. */
 #include <inttypes.h>
 #include <stdio.h>
@@ -9,8 +9,8 @@
 #include "cmd/command.h"
 #include "cmd/recover/copying.h"
 #include "cmd/recover/describe.h"
-#include "node/config.h"
-#include "node/directory.h"
+#include "home/config.h"
+#include "home/directory.h"
 
 struct restore_job {
     const struct invocation *invocation;

@@ -14,7 +14,7 @@
 #include "cmd/client/client.h"
 #include "cmd/command.h"
 #include "codec/cbor.h"
-#include "node/keys.h"
+#include "home/keys.h"
 #include "wire/item.h"
 
 /* One request ends with the item that reaches one of these. */

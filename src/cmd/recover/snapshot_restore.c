@@ -19,8 +19,8 @@
 #include "cmd/terminal/interrupt.h"
 #include "cmd/terminal/output.h"
 #include "cmd/terminal/progress.h"
+#include "home/directory.h"
 #include "ledger/begin.h"
-#include "node/directory.h"
 
 enum { OPTION_URL, OPTION_TOKEN, OPTION_ROSTER };
 enum { DETAIL_BYTES = 512 };

@@ -8,7 +8,7 @@
 #include "cmd/recover/snapshot_case.h"
 #include "cmd/verify/signers.h"
 #include "codec/rfc3339.h"
-#include "node/config.h"
+#include "home/config.h"
 
 enum { OPTION_GENESIS, OPTION_ROSTER };
 

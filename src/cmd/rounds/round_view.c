@@ -6,7 +6,7 @@
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
 #include "codec/rfc3339.h"
-#include "exchange/subject.h"
+#include "subject/subject.h"
 
 int round_path(const struct invocation *invocation, const char *topic, const char *resource, const char *subject,
                char ret_path[ROUND_PATH_BYTES]) {

@@ -1,7 +1,7 @@
 /* credimus vote: this member's one vote on a subject of a jury. */
 #include "cmd/client/evidence.h"
 #include "cmd/options.h"
-#include "exchange/fields.h"
+#include "text/fields.h"
 
 enum { OPTION_TOPIC, OPTION_ABSTAIN, OPTION_CONTENT, OPTION_ACK };
 

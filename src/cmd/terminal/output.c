@@ -7,8 +7,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "disk/owner.h"
-#include "node/keys.h"
+#include "home/keys.h"
+#include "home/owner.h"
 
 static const int output_signals[OUTPUT_SIGNALS] = {SIGHUP, SIGINT, SIGTERM};
 static char output_unfinished[CONFIG_PATH_BYTES];

@@ -7,7 +7,7 @@
 
 #include "base/bytes.h"
 #include "cmd/command.h"
-#include "node/config.h"
+#include "home/config.h"
 
 /* Writes to a temporary name first, so the file is always complete and a failure keeps the old one. Returns
  * COMMAND_DONE, or prints the error and returns the exit status. */

@@ -11,7 +11,7 @@
 #include "cmd/client/client.h"
 #include "cmd/command.h"
 #include "cmd/try/processes.h"
-#include "node/config.h"
+#include "home/config.h"
 
 enum {
     DEMO_MEMBERS = 8,

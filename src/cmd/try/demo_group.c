@@ -17,9 +17,9 @@
 #include "cmd/try/demo.h"
 #include "cmd/try/testnet.h"
 #include "crypto/secret.h"
+#include "home/keys.h"
 #include "ledger/backup.h"
 #include "ledger/ledger.h"
-#include "node/keys.h"
 
 /* Only guards against hangs; a loaded machine may be slow. */
 enum { WAIT_SECONDS = 180, LOOK_MS = 100, CALL_SECONDS = 30, COLUMNS = 100, INDENT = 2, SECRET_FILE_BYTES = 256 };

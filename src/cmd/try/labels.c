@@ -11,8 +11,8 @@
 #include "cmd/import/engine.h"
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
-#include "exchange/plain.h"
-#include "exchange/sheet.h"
+#include "reader/table/sheet.h"
+#include "text/plain.h"
 
 enum { LABEL_MAX = 1000000, SHOWN_BYTES = 80 };
 

@@ -3,7 +3,7 @@
  *     labels.csv   task,worker,label     who answered what; each worker at most once a task
  *     truth.csv    task,label            the right answer to those tasks of which it is known
  *
- * The columns may stand in any order and have the names of other crowds (exchange/sheet.h). Tasks, workers and labels are texts of 1 to 64 characters. When
+ * The columns may stand in any order and have the names of other crowds (reader/table/sheet.h). Tasks, workers and labels are texts of 1 to 64 characters. When
  * all labels of the truth are whole numbers, there are as many as from the smallest to the largest of them, else as many as there are words. Everything is checked before
  * anything is judged; a refusal names file and line. */
 #ifndef CMD_LABELS_H

@@ -12,7 +12,7 @@
 #include "cmd/cometbft/settings.h"
 #include "cmd/options.h"
 #include "codec/note.h"
-#include "node/keys.h"
+#include "home/keys.h"
 
 enum status testnet_member_directory(const char *directory, uint32_t member, char *ret_path, size_t path_bytes) {
     char name[16];

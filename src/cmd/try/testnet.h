@@ -3,7 +3,7 @@
 #define CMD_TESTNET_H
 
 #include "cmd/command.h"
-#include "node/config.h"
+#include "home/config.h"
 
 enum { TESTNET_MEMBERS_DEFAULT = 4, TESTNET_PORT_DEFAULT = 7100, TESTNET_API_PORT_OFFSET = 1000 };
 

@@ -9,7 +9,7 @@
 #include "cmd/options.h"
 #include "cmd/rounds/round_view.h"
 #include "cmd/terminal/output.h"
-#include "exchange/subject.h"
+#include "subject/subject.h"
 
 enum { OPTION_OUTPUT, OPTION_FAMILY, OPTION_TOPIC, OPTION_FIRST_EPOCH, OPTION_AT };
 

@@ -1,8 +1,8 @@
 #include "cmd/verify/pinned.h"
 
 #include "cmd/options.h"
-#include "node/config.h"
-#include "node/keys.h"
+#include "home/config.h"
+#include "home/keys.h"
 
 int pinned_read(const struct invocation *invocation, const char *path, const struct genesis *genesis,
                 struct roster *ret_roster) {

@@ -15,8 +15,8 @@
 #include "cmd/terminal/screen.h"
 #include "cmd/verify/pinned.h"
 #include "codec/base64.h"
-#include "node/config.h"
-#include "node/keys.h"
+#include "home/config.h"
+#include "home/keys.h"
 #include "wire/handover_file.h"
 #include "wire/proof.h"
 

@@ -12,7 +12,7 @@
 #include "cmd/terminal/screen.h"
 #include "cmd/verify/signers.h"
 #include "codec/rfc3339.h"
-#include "exchange/blocklist.h"
+#include "publish/blocklist.h"
 #include "verifier/accuracy.h"
 #include "verifier/support.h"
 

@@ -5,7 +5,7 @@
 
 #include "base/check.h"
 #include "codec/rfc3339.h"
-#include "node/config.h"
+#include "home/config.h"
 
 static json_t *signers_json(const struct verify_result *result) {
     json_t *signers = json_array();

@@ -4,7 +4,7 @@
 
 #include <uv.h>
 
-#include "abci/address.h"
+#include "home/address.h"
 
 struct socket_bed {
     uv_loop_t loop;

@@ -6,8 +6,8 @@
 
 #include <cmocka.h>
 
-#include "abci/address.h"
 #include "abci/request.h"
+#include "home/address.h"
 
 static void malformed_abci_request_is_refused_by_name(void **state) {
     static const struct {

@@ -16,10 +16,10 @@
 #include "../http/client.h"
 #include "../http/world.h"
 #include "cmd/options.h"
+#include "home/config.h"
+#include "home/directory.h"
+#include "home/keys.h"
 #include "ledger/snapshot.h"
-#include "node/config.h"
-#include "node/directory.h"
-#include "node/keys.h"
 #include "wire/snapshot_file.h"
 
 #define AUTH "Authorization: Bearer " WORLD_TOKEN "\r\n"

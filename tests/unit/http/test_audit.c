@@ -8,7 +8,7 @@
 #include <cmocka.h>
 #include <jansson.h>
 
-#include "../node/folder.h"
+#include "../home/folder.h"
 #include "base/prng.h"
 
 static struct folder folder;

@@ -1,5 +1,8 @@
-foreach name : ['ballots', 'past', 'readings', 'upload']
+foreach name : ['ballots', 'model', 'own_page', 'past', 'readings']
   test('import ' + name,
-    executable('test_import_' + name, 'test_' + name + '.c', dependencies: [import_dep, cmocka]),
+    executable('test_import_' + name, 'test_' + name + '.c',
+      c_args: ['-DVECTORS="@0@"'.format(meson.project_source_root() / 'tests' / 'vectors'),
+        '-DEXAMPLES="@0@"'.format(meson.project_source_root() / 'examples')],
+      dependencies: [import_dep, cmocka]),
     suite: 'import')
 endforeach

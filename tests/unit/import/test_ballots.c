@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "import/ballots.h"
+#include "import/weigh/ballots.h"
 
 static char notes[4096];
 static struct ballots ballots;

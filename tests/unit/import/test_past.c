@@ -1,5 +1,5 @@
 /* The past of imports: kept only when it is said to be, and forgotten as evidence ages. */
-#include "import/past.h"
+#include "import/store/past.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

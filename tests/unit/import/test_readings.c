@@ -9,10 +9,10 @@
 #include <cmocka.h>
 
 #include "codec/rfc3339.h"
-#include "exchange/amount.h"
-#include "exchange/sniff.h"
-#include "exchange/unit.h"
-#include "import/upload.h"
+#include "reader/evidence/upload.h"
+#include "reader/field/amount.h"
+#include "reader/field/unit.h"
+#include "reader/sniff.h"
 
 #define NOW_US UINT64_C(1772366400000000) /* 2026-03-01 12:00 */
 

@@ -10,7 +10,7 @@
 
 #include "../wire/sample.h"
 #include "credimus/verify.h"
-#include "node/config.h"
+#include "home/config.h"
 
 enum { TEXT_BYTES_MAX = 65536 };
 

@@ -1,11 +1,6 @@
-foreach name : ['config', 'directory', 'genesis_json', 'group_file', 'keys', 'salts']
+foreach name : ['notify', 'salts']
   test('node ' + name,
-    executable('test_node_' + name, 'test_' + name + '.c', dependencies: [node_config_dep, cmocka]),
-    suite: 'node')
-endforeach
-foreach name : ['log', 'notify']
-  test('node ' + name,
-    executable('test_node_' + name, 'test_' + name + '.c', dependencies: [node_log_dep, jansson, cmocka]),
+    executable('test_node_' + name, 'test_' + name + '.c', dependencies: [node_dep, cmocka]),
     suite: 'node')
 endforeach
 test('node commitment',
@@ -20,6 +15,4 @@ test('node witness',
 test('node list_copies',
   executable('test_node_list_copies', 'test_list_copies.c', dependencies: [node_dep, cmocka],
     link_args: '-Wl,--wrap=uv_hrtime,--wrap=machine_find_topic,--wrap=machine_list_each'),
-  suite: 'node')
-test('node token_file', executable('test_node_token_file', 'test_token_file.c', dependencies: [node_dep, cmocka]),
   suite: 'node')

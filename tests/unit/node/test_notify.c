@@ -10,7 +10,7 @@
 #include <sys/un.h>
 #include <time.h>
 
-#include "folder.h"
+#include "../home/folder.h"
 #include "node/notify.h"
 
 enum { HEARD_BYTES = 1024 };

@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "folder.h"
+#include "../home/folder.h"
 
 static struct salt salt_of(uint8_t byte) {
     struct salt salt;

@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "folder.h"
+#include "../home/folder.h"
 
 enum { PLACE_BYTES = 4096, FILE_BYTES = 2 * PLACE_BYTES, RECORD_BYTES = 158 };
 

@@ -1,0 +1,36 @@
+/* The lock on a member's directory, and the marker files that record what its ledger can't:
+ *
+ *     started        the member has run: a missing ledger is then amnesia, not a first start
+ *     forgetful      recovery from amnesia is unfinished, and must resume after a crash
+ *     lane-closed    its used sequence numbers are unknown; stays until the lane is renewed or gets a new key
+ *
+ * The last two hold, in hex, the key they apply to; with any other text they apply to every key. See also
+ * node/witness.h and docs/protocol.md, "Restarts and amnesia". */
+#ifndef HOME_DIRECTORY_H
+#define HOME_DIRECTORY_H
+
+#include <stdbool.h>
+
+#include "home/config.h"
+
+#define STARTED_FILE     "started"
+#define FORGETFUL_FILE   "forgetful"
+#define LANE_CLOSED_FILE "lane-closed"
+
+/* Locks the directory (flock) until directory_release or the end of the process. STATUS_LOCKED: another process runs
+ * the member, even one whose ledger was moved away, or restores it. STATUS_IO. */
+enum status directory_hold(const char *directory, int *ret_hold, struct config_detail *ret_detail) MUST_USE;
+/* -1 is ignored. */
+void directory_release(int hold);
+
+/* Bits for the markers a call created. */
+enum { MARK_STARTED = 1, MARK_FORGETFUL = 2, MARK_LANE_CLOSED = 4 };
+
+/* Creates all three markers, since the ledger may be older than what the member signed. Existing ones are untouched; on
+ * failure the new ones are removed. STATUS_IO, STATUS_TOO_LARGE. */
+enum status directory_mark_restored(const char *directory, uint32_t *ret_left,
+                                    struct config_detail *ret_detail) MUST_USE;
+/* Removes them. */
+void directory_unmark(const char *directory, uint32_t left);
+
+#endif

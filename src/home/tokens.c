@@ -1,0 +1,34 @@
+#include "home/tokens.h"
+
+#include <stddef.h>
+#include <stdlib.h>
+#include <string.h>
+
+const char *const role_names[] = {"list", "read", "write", "admin", NULL};
+const char *const role_files[ROLE_ADMIN + 1] = {
+    [ROLE_READ] = "token-read", [ROLE_WRITE] = "token-write", [ROLE_ADMIN] = "token"};
+
+enum token_state token_state_at(const struct api_token *token, uint64_t now_us) {
+    if (token->revoked_us != 0) return TOKEN_REVOKED;
+    return token->expires_us != 0 && token->expires_us <= now_us ? TOKEN_EXPIRED : TOKEN_VALID;
+}
+
+const char *token_state_name(enum token_state state) {
+    static const char *const names[] = {"valid", "expired", "revoked"};
+    return names[state];
+}
+
+bool token_name_valid(const char *name) {
+    size_t bytes = strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789-_.@");
+    for (unsigned role = ROLE_READ; role <= ROLE_ADMIN; role++)
+        if (strcmp(name, role_files[role]) == 0) return false;
+    return name[0] >= 'a' && name[bytes] == '\0' && bytes <= TOKEN_NAME_BYTES_MAX;
+}
+
+_Static_assert(offsetof(struct api_token, hash) == 0, "a hash can stand for its token");
+int token_compare_hashes(const void *a, const void *b) { return memcmp(a, b, HASH_BYTES); }
+
+/* The time that this takes can betray part of a hash, which leads to no token. */
+const struct api_token *token_find(const struct token_table *table, const struct hash *hash) {
+    return table->count > 0 ? bsearch(hash, table->at, table->count, sizeof *table->at, token_compare_hashes) : NULL;
+}

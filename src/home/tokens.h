@@ -1,0 +1,54 @@
+/* Roles and named tokens (docs/operate/access.md). A token is known only by its hash. */
+#ifndef HOME_TOKENS_H
+#define HOME_TOKENS_H
+
+#include "base/limits.h"
+#include "wire/terms.h"
+
+/* What a caller may do. Each role includes those before it. */
+enum role { ROLE_NONE, ROLE_LIST, ROLE_READ, ROLE_WRITE, ROLE_ADMIN };
+/* "list", "read", "write", "admin", then NULL. */
+extern const char *const role_names[];
+static inline const char *role_name(enum role role) { return role_names[role - ROLE_LIST]; }
+/* The token files, whose names no named token may have; NULL for a role without one. */
+extern const char *const role_files[ROLE_ADMIN + 1];
+
+/* A file of that many is read in a few milliseconds. */
+enum { TOKENS_MAX = 1024, TOKEN_NAME_BYTES_MAX = 32, TOKEN_TOPICS_MAX = 16 };
+
+struct token_topics {
+    uint32_t count;
+    char names[TOKEN_TOPICS_MAX][TOPIC_NAME_BYTES_MAX + 1];
+};
+
+struct api_token {
+    struct hash hash; /* SHA-256 of its 64 hex digits */
+    char name[TOKEN_NAME_BYTES_MAX + 1];
+    enum role role;
+    uint64_t created_us;
+    uint64_t expires_us; /* 0: never */
+    uint64_t revoked_us; /* 0: it is not */
+    /* Only for ROLE_LIST. */
+    enum marking marking;       /* the strictest that it may see */
+    struct token_topics topics; /* none: any */
+};
+
+struct token_table {
+    struct api_token *at; /* ascending by hash */
+    uint32_t count;
+    uint64_t changes; /* grows whenever the table is replaced */
+};
+
+enum token_state { TOKEN_VALID, TOKEN_EXPIRED, TOKEN_REVOKED };
+enum token_state token_state_at(const struct api_token *token, uint64_t now_us);
+/* "valid", "expired" or "revoked". */
+const char *token_state_name(enum token_state state);
+
+/* A lower-case letter, then those, digits and any of "-_.@"; not the name of a token file. */
+bool token_name_valid(const char *name);
+/* For qsort and bsearch. */
+int token_compare_hashes(const void *a, const void *b);
+/* NULL if there is none. */
+const struct api_token *token_find(const struct token_table *table, const struct hash *hash);
+
+#endif

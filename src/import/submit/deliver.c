@@ -1,0 +1,168 @@
+/* Delivery (import/submit/deliver.h). */
+#include "import/submit/deliver.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/check.h"
+#include "client/submission.h"
+
+enum { TIMEOUT_SECONDS = 300, PAUSE_US = 200000, PAUSES_MAX = 600 };
+
+static void on_progress(void *context, size_t sent, size_t total) {
+    const struct delivery *delivery = context;
+    (void)total;
+    delivery->importer->ports->progress(delivery->importer->context, delivery->task, delivery->done + sent,
+                                        delivery->total);
+}
+
+void deliver_show(struct delivery *delivery, const char *task, size_t total) {
+    delivery->task = task;
+    delivery->done = 0;
+    delivery->total = total;
+}
+
+void deliver_step(struct delivery *delivery, size_t units) {
+    delivery->done += units;
+    on_progress(delivery, 0, 0);
+}
+
+void deliver_hide(struct delivery *delivery) {
+    deliver_show(delivery, NULL, 0);
+    deliver_step(delivery, 0);
+}
+
+struct delivery deliver_begin(struct importer *importer, const char *ack) {
+    client_set_timeout(importer->client, TIMEOUT_SECONDS);
+    return (struct delivery){.importer = importer, .ack = ack, .enough = true};
+}
+
+enum status deliver_post(struct delivery *delivery, const char *path, struct slice lines, struct reply *ret_reply) {
+    char whole[128];
+    struct config_detail detail;
+    (void)snprintf(whole, sizeof whole, "/v1/%s", path);
+    uint64_t since_ms = client_now_ms();
+    for (unsigned pauses = 0;; pauses++) {
+        client_set_progress(delivery->importer->client, on_progress, delivery);
+        enum status status =
+            client_call(delivery->importer->client, whole, lines, "application/x-ndjson", ret_reply, &detail);
+        client_set_progress(delivery->importer->client, NULL, NULL); /* the client outlives the delivery */
+        if (status != STATUS_OK) {
+            deliver_hide(delivery);
+            return importer_fail(delivery->importer, status, "%s", detail.text);
+        }
+        bool is_full = ret_reply->status == 503 && strcmp(reply_error(ret_reply), status_name(STATUS_BUSY)) == 0;
+        if (!is_full || pauses == PAUSES_MAX) return STATUS_OK;
+        reply_free(ret_reply);
+        client_waits_for(delivery->importer->client, "room in the member's queue", since_ms);
+        (void)usleep(PAUSE_US);
+    }
+}
+
+bool deliver_is_late(const json_t *refusal) {
+    const char *error = reply_text(refusal, "error", "");
+    return strcmp(error, status_name(STATUS_QUESTION_CLOSED)) == 0 || strcmp(error, status_name(STATUS_SEALED)) == 0;
+}
+
+/* A dry run stops at its first refusal, so the lines are tried a few at a time. */
+enum status deliver_drop_late(struct delivery *delivery, struct upload *upload, size_t from, uint64_t *late) {
+    enum { TRIED_LINES = 256 };
+    enum status status = STATUS_OK;
+    bool *is_late = calloc(upload->count + 1, sizeof *is_late);
+    CHECK(is_late != NULL);
+    while (from < upload->count) {
+        struct reply reply;
+        size_t to = upload_chunk(upload, from, DELIVER_BYTES, TRIED_LINES), begin = upload_begin(upload, from);
+        status = deliver_post(delivery, "evidence?dry_run=true",
+                              slice_of(upload->text + begin, upload_begin(upload, to) - begin), &reply);
+        if (status != STATUS_OK) break;
+        size_t bad = from + (size_t)reply_whole(reply.json, "index");
+        bool is_found = bad >= from && bad < to && deliver_is_late(reply.json);
+        if (is_found) *late += is_late[bad] = true;
+        from = is_found ? bad + 1 : deliver_is_taken(&reply) ? to : upload->count;
+        reply_free(&reply);
+    }
+    upload_drop(upload, is_late);
+    free(is_late);
+    return status;
+}
+
+/* An accepted item can still have no effect, if another member's item is executed first. */
+void deliver_count(struct delivery *delivery, const struct reply *reply, size_t bytes) {
+    const json_t *first = json_array_get(json_object_get(reply->json, "refusals"), 0);
+    long long refused = reply_whole(reply->json, "refused");
+    delivery->accepted += (uint64_t)reply_whole(reply->json, "accepted");
+    if (refused > 0 && delivery->refused == 0) {
+        (void)snprintf(delivery->why, sizeof delivery->why, "%s",
+                       reply_text(first, "detail", reply_text(first, "error", "?")));
+    }
+    delivery->refused += (uint64_t)refused;
+    /* Only the first few are named. If all of those are late, the rest are taken to be. */
+    const json_t *refusals = json_object_get(reply->json, "refusals");
+    size_t late = 0;
+    for (size_t i = 0; i < json_array_size(refusals); i++) late += deliver_is_late(json_array_get(refusals, i));
+    delivery->late += late > 0 && late == json_array_size(refusals) ? (uint64_t)refused : late;
+    delivery->skipped += (uint64_t)reply_whole(reply->json, "late");
+    delivery->duplicates += (uint64_t)reply_whole(reply->json, "duplicates");
+    delivery->enough =
+        delivery->enough && evidence_ack_reached(reply_text(reply->json, "ack", "local"), delivery->ack);
+    deliver_step(delivery, bytes);
+}
+
+enum status deliver_send(struct delivery *delivery, enum delivery_kind kind, struct slice lines,
+                         struct reply *ret_reply) {
+    char path[64];
+    bool waits_longer = delivery->is_paced && !evidence_ack_reached(delivery->ack, "committed");
+    (void)snprintf(path, sizeof path, "%s?ack=%s", kind == DELIVER_EVIDENCE ? "evidence" : "retract",
+                   waits_longer ? "committed" : delivery->ack);
+    enum status code = deliver_post(delivery, path, lines, ret_reply);
+    if (code != STATUS_OK || !deliver_is_taken(ret_reply)) return code;
+    const char *ack = reply_text(ret_reply->json, "ack", "local");
+    size_t count = (size_t)reply_whole(ret_reply->json, "accepted");
+    delivery->is_paced &= evidence_ack_reached(ack, "committed");
+    if (kind == DELIVER_EVIDENCE) {
+        deliver_count(delivery, ret_reply, count);
+    } else {
+        delivery->retracted += count;
+        delivery->enough &= evidence_ack_reached(ack, delivery->ack);
+        deliver_step(delivery, count);
+    }
+    return STATUS_OK;
+}
+
+const char *deliver_so_far(const struct delivery *delivery) {
+    return delivery->accepted + delivery->retracted == 0
+               ? "nothing was submitted"
+               : "part of the file was submitted; import it again for the rest";
+}
+
+enum status deliver_report(const struct delivery *delivery, const struct tally *tally) {
+    if (delivery->importer->is_json) {
+        (void)printf("{\"accepted\": %" PRIu64 ", \"refused\": %" PRIu64 ", \"duplicates\": %" PRIu64
+                     ", \"retracted\": %" PRIu64 ", \"ack\": \"%s\", \"reached\": %s",
+                     delivery->accepted, delivery->refused, delivery->duplicates, delivery->retracted, delivery->ack,
+                     delivery->enough ? "true" : "false");
+        tally_print_fields(tally);
+        (void)puts("}");
+    } else {
+        (void)printf("%" PRIu64 " item%s accepted: %s\n", delivery->accepted, delivery->accepted == 1 ? "" : "s",
+                     evidence_ack_text(delivery->enough ? delivery->ack : "local"));
+        if (delivery->duplicates > 0)
+            importer_note(delivery->importer, "%" PRIu64 " %s", delivery->duplicates,
+                          delivery->is_series ? "in rounds for which this member has a reading already"
+                                              : "already submitted, unchanged");
+        if (delivery->refused > 0) {
+            importer_note(delivery->importer, "%" PRIu64 " of them had no effect: %s", delivery->refused,
+                          delivery->why);
+        }
+        if (!delivery->enough) {
+            importer_note(delivery->importer, "stored, but not all %s yet (see: credimus status)", delivery->ack);
+        }
+    }
+    return delivery->enough && delivery->refused == delivery->late
+               ? STATUS_OK
+               : importer_fail(delivery->importer, STATUS_NOT_FINAL, "%s", "");
+}

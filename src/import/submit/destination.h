@@ -1,0 +1,51 @@
+/* Where an import's reports may go: into a topic, or to questions with the terms that the import chose
+ * (docs/exchange.md, "Which question"). */
+#ifndef IMPORT_DESTINATION_H
+#define IMPORT_DESTINATION_H
+
+#include "import/importer.h"
+#include "import/weigh/model.h"
+
+/* Members' sources often overlap, but with a higher rho few questions would be decided (docs/belief.md, "Mode pool").
+ * Addresses change hands within months, and what a feed still lists is renewed in time. */
+enum { WISH_RHO_THOUSANDTHS = 200, WISH_LIFETIME_S = 180 * 86400 };
+
+/* What the options say. */
+struct import_wish {
+    bool asks;           /* new subjects and questions may be created */
+    const char *topic;   /* nothing may go elsewhere; NULL: none was named */
+    enum marking widest; /* the strictest marking that is shared */
+    const char *mode;
+    int64_t rho_thousandths;
+    uint64_t lifetime_s;                  /* 0: forever */
+    bool has_mode, has_rho, has_lifetime; /* or else it is the default */
+};
+
+struct destination {
+    struct importer *importer;
+    const struct import_wish *wish;
+    const struct model *model;
+    /* The rest is filled by destination_find. */
+    long long rules;
+    char member[MEMBER_NAME_BYTES_MAX + 1];
+    json_t *topics;    /* all of the group's; the caller releases it */
+    const char *topic; /* NULL: reports go to questions, and what follows is not set */
+    enum marking marking;
+    int64_t lifetime_s;
+    int64_t height; /* since which it has its terms */
+    bool is_reversed;
+};
+
+enum status destination_find(struct destination *destination);
+
+/* How the hypotheses of a belief or topic fit the model's. Two may be in either order. */
+enum model_fit { FIT_NONE, FIT_SAME, FIT_REVERSED };
+enum model_fit destination_fit(const struct destination *destination, const json_t *belief);
+/* Whether the question has the terms that this import would ask for. Without --ask: that any import could. */
+bool destination_has_terms(const struct destination *destination, const json_t *belief);
+/* The strictest marking that the question may take. */
+enum marking destination_marking_of(const struct destination *destination, const json_t *belief);
+/* The request that asks about a subject outside any topic. A new reference. */
+json_t *destination_ask(const struct destination *destination, struct slice subject, enum marking marking);
+
+#endif

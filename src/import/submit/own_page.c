@@ -1,0 +1,94 @@
+#include "import/submit/own_page.h"
+
+#include "base/decimal.h"
+
+/* Of the values that are skipped. */
+enum { OWN_PAGE_DEPTH_MAX = 16 };
+
+struct own_page {
+    own_page_visit *visit;
+    void *context;
+    struct own_page_report report;
+    struct slice next;
+    uint32_t depth;
+};
+
+/* Takes a field's value, or an array's element, whose key is then empty. */
+typedef enum status own_page_take(struct json *json, struct own_page *page, struct slice key, bool is_first);
+
+static enum status own_page_each(struct json *json, struct own_page *page, char open, own_page_take *take) {
+    uint8_t close = open == '{' ? '}' : ']';
+    TRY(json_take_mark(json, open));
+    for (bool is_first = true; json_peek(json) != close; is_first = false) {
+        struct slice key = slice_of(NULL, 0);
+        if (!is_first) TRY(json_take_mark(json, ','));
+        if (open == '{') TRY(json_take_string(json, &key));
+        if (open == '{') TRY(json_take_mark(json, ':'));
+        TRY(take(json, page, key, is_first));
+    }
+    return json_take_mark(json, (char)close);
+}
+
+static enum status own_page_skip(struct json *json, struct own_page *page, struct slice key, bool is_first) {
+    uint8_t first = json_peek(json);
+    if (first == 'n') return json_take_null(json);
+    if (first == 't' || first == 'f') return json_take_bool(json, &is_first);
+    if (first != '{' && first != '[') return json_take_number(json, &key); /* or a string */
+    if (page->depth == OWN_PAGE_DEPTH_MAX) return STATUS_TOO_DEEP;
+    page->depth++;
+    TRY(own_page_each(json, page, (char)first, own_page_skip));
+    page->depth--;
+    return STATUS_OK;
+}
+
+static bool own_page_is(struct slice key, const char *name) { return slice_equal(key, slice_of_text(name)); }
+
+static enum status own_page_take_whole(struct json *json, int64_t *ret_number) {
+    struct slice text;
+    TRY(json_take_number(json, &text));
+    return decimal_parse(text, 0, ret_number);
+}
+
+static enum status own_page_take_ratio(struct json *json, struct own_page *page, struct slice key, bool is_first) {
+    return is_first ? own_page_take_whole(json, &page->report.ratio_quanta) : own_page_skip(json, page, key, false);
+}
+
+static enum status own_page_in_report(struct json *json, struct own_page *page, struct slice key, bool is_first) {
+    if (own_page_is(key, "age")) return own_page_take_whole(json, &page->report.age_s);
+    if (own_page_is(key, "ratios_quanta")) return own_page_each(json, page, '[', own_page_take_ratio);
+    return own_page_skip(json, page, key, is_first);
+}
+
+static enum status own_page_take_report(struct json *json, struct own_page *page, struct slice key, bool is_first) {
+    return is_first ? own_page_each(json, page, '{', own_page_in_report) : own_page_skip(json, page, key, false);
+}
+
+static enum status own_page_in_subject(struct json *json, struct own_page *page, struct slice key, bool is_first) {
+    if (own_page_is(key, "subject")) return json_take_string(json, &page->report.subject);
+    if (own_page_is(key, "question")) return json_take_string(json, &page->report.question);
+    if (own_page_is(key, "reports")) return own_page_each(json, page, '[', own_page_take_report);
+    return own_page_skip(json, page, key, is_first);
+}
+
+static enum status own_page_take_subject(struct json *json, struct own_page *page, struct slice key, bool is_first) {
+    (void)key;
+    (void)is_first;
+    page->report = (struct own_page_report){slice_of_text(""), slice_of_text(""), 0, 0};
+    TRY(own_page_each(json, page, '{', own_page_in_subject));
+    page->visit(page->context, &page->report);
+    return STATUS_OK;
+}
+
+static enum status own_page_in_root(struct json *json, struct own_page *page, struct slice key, bool is_first) {
+    if (own_page_is(key, "subjects")) return own_page_each(json, page, '[', own_page_take_subject);
+    if (own_page_is(key, "next") && json_peek(json) == '"') return json_take_string(json, &page->next);
+    return own_page_skip(json, page, key, is_first);
+}
+
+enum status own_page_read(struct json *json, own_page_visit *visit, void *context, struct slice *ret_next) {
+    struct own_page page = {.visit = visit, .context = context};
+    TRY(own_page_each(json, &page, '{', own_page_in_root));
+    TRY(json_end(json));
+    *ret_next = page.next;
+    return STATUS_OK;
+}

@@ -1,0 +1,27 @@
+/* A named source: one report a subject, all on one observation (docs/exchange.md, "Sources"). A file is compared with
+ * the group's state, and only the difference is submitted.
+ *
+ * Invariant: no local file decides what is submitted. Functions return as convert_file does. */
+#ifndef IMPORT_SOURCE_H
+#define IMPORT_SOURCE_H
+
+#include "import/convert.h"
+
+/* Retracting more needs --force. A real list has been seen to drop 89 % of its entries in a day. */
+enum { SOURCE_RETRACTED_PERCENT_MAX = 95 };
+#include "import/submit/deliver.h"
+
+enum { SOURCE_NAME_BYTES_MAX = 64 };
+
+/* Submits the difference, or in a dry run prints it, and adds to the tally. */
+enum status source_submit(const struct convert *convert, const struct reports *reports, struct past *past,
+                          struct delivery *delivery, struct tally *tally);
+
+/* What the group holds of a source. */
+struct source_state {
+    uint64_t digest; /* as `claims_digest` of the tally is for a file */
+    bool is_due;     /* a report needs renewing */
+};
+enum status source_look(const struct convert *convert, struct source_state *ret_state);
+
+#endif

@@ -1,0 +1,100 @@
+/* Claims (import/weigh/claims.h). */
+#include "import/weigh/claims.h"
+
+#include <stdlib.h>
+#include <sys/random.h>
+
+#include "base/check.h"
+#include "base/num.h"
+
+/* Seeded, so that a publisher can't write a list whose subjects collide. */
+static uint32_t claims_hash(uint64_t seed, struct slice text) {
+    uint64_t hash = seed + text.bytes;
+    for (size_t at = 0; at < text.bytes; at += sizeof hash) {
+        uint64_t word = 0;
+        memcpy(&word, text.data + at, num_min_size(sizeof word, text.bytes - at));
+        uint128 product = (uint128)(hash ^ word) * UINT64_C(0x9e3779b97f4a7c15);
+        hash = (uint64_t)product ^ (uint64_t)(product >> 64);
+    }
+    return (uint32_t)(hash ^ hash >> 32);
+}
+
+/* A slot holds a claim's index plus one, or 0. At most half are used. */
+static uint32_t *claims_slot(const struct claims *claims, struct slice subject) {
+    for (uint32_t at = claims_hash(claims->seed, subject);; at++) {
+        uint32_t *slot = &claims->slots[at & claims->mask];
+        if (*slot == 0 || slice_equal(claims->list[*slot - 1].subject, subject)) return slot;
+    }
+}
+
+const struct claim *claims_find(const struct claims *claims, struct slice subject) {
+    uint32_t slot = *claims_slot(claims, subject);
+    return slot > 0 ? &claims->list[slot - 1] : NULL;
+}
+
+static void claims_add(struct claims *claims, struct slice subject, int64_t llr) {
+    uint32_t *slot = claims_slot(claims, subject);
+    if (llr == 0 || *slot != 0) return;
+    if (llabs(llr) > ITEM_LIMIT_QUANTA) llr = llr > 0 ? ITEM_LIMIT_QUANTA : -ITEM_LIMIT_QUANTA;
+    claims->list[claims->count++] = (struct claim){subject, llr};
+    *slot = claims->count;
+}
+
+static enum status claims_weigh(const struct reports *reports, const struct model *model, const struct report *report,
+                                int64_t *ret_llr, struct blame *ret_blame) {
+    int64_t quanta[HYPOTHESES_MAX];
+    uint32_t count;
+    *ret_llr = 0;
+    if (report->is_withdrawn) return STATUS_OK;
+    enum status status = model_weigh(model, reports, report, quanta, &count);
+    if (status == STATUS_OK) *ret_llr = quanta[0];
+    if (status == STATUS_OK || (status == STATUS_NOT_FOUND && report->kind == REPORT_REVOKED)) return STATUS_OK;
+    return blame_line(ret_blame, report->line, status, "\"%s\": %s", report_kind_name(report->kind),
+                      status == STATUS_NOT_FOUND ? "the model has no row for it" : status_text(status));
+}
+
+/* All entries of a list weigh the same, and one that is repeated counts once. */
+static enum status claims_of_list(const struct reports *reports, const struct model *model, struct claims *claims,
+                                  struct blame *ret_blame) {
+    int64_t llr = 0;
+    if (reports->count > 0) TRY(claims_weigh(reports, model, &reports->list[0], &llr, ret_blame));
+    for (uint32_t i = 0; i < reports->count; i++)
+        claims_add(claims, reports_text(reports, reports->list[i].subject), llr);
+    return STATUS_OK;
+}
+
+/* 2^20 weights below 2^36 can't overflow. */
+static enum status claims_of_ordered(const struct reports *reports, const struct model *model, struct claims *claims,
+                                     struct blame *ret_blame) {
+    int64_t sum = 0;
+    for (uint32_t i = 0; i < reports->count; i++) {
+        const struct report *report = &reports->list[i];
+        struct slice subject = reports_text(reports, report->subject);
+        int64_t llr;
+        TRY(claims_weigh(reports, model, report, &llr, ret_blame));
+        claims->unexplained += report->is_unexplained && !report->is_foreign;
+        if (!report->is_unexplained) sum += llr;
+        if (i + 1 < reports->count && slice_equal(subject, reports_text(reports, report[1].subject))) continue;
+        claims_add(claims, subject, sum);
+        sum = 0;
+    }
+    return STATUS_OK;
+}
+
+enum status claims_of(const struct reports *reports, const struct model *model, struct claims *ret_claims,
+                      struct blame *ret_blame) {
+    uint32_t slots = 2;
+    while (slots < 2 * reports->count) slots *= 2;
+    *ret_claims = (struct claims){.list = calloc(reports->count + 1, sizeof *ret_claims->list),
+                                  .slots = calloc(slots, sizeof *ret_claims->slots),
+                                  .mask = slots - 1};
+    CHECK(model->hypotheses_count == 2 && ret_claims->list != NULL && ret_claims->slots != NULL);
+    MUST(getentropy(&ret_claims->seed, sizeof ret_claims->seed));
+    return (reports->is_list ? claims_of_list : claims_of_ordered)(reports, model, ret_claims, ret_blame);
+}
+
+void claims_free(struct claims *claims) {
+    free(claims->list);
+    free(claims->slots);
+    *claims = (struct claims){0};
+}

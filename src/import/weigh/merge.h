@@ -1,0 +1,14 @@
+/* The list that a group would certify if each of its members made the claims of one source. */
+#ifndef IMPORT_MERGE_H
+#define IMPORT_MERGE_H
+
+#include "import/weigh/claims.h"
+#include "publish/blocklist.h"
+#include "publish/overlap.h"
+
+/* Adds the entries of 1 to MEMBERS_MAX sources of equal weight to `list`, and all their subjects to `overlap`. The
+ * terms have two hypotheses and pass listing_check. */
+void merge_sources(const struct claims *sources, uint32_t count, const struct topic_terms *terms,
+                   struct blocklist *list, struct overlap *overlap);
+
+#endif

@@ -1,0 +1,140 @@
+/* Tallies (import/weigh/tally.h). */
+#include "import/weigh/tally.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "subject/subject.h"
+
+static const struct {
+    const char *field;
+    const char *noun; /* NULL: the command prints it itself */
+    const char *note;
+} tally_kinds[TALLY_KINDS] = {
+    [TALLY_ITEMS] = {"items", NULL, NULL},
+    [TALLY_ASKED] = {"asked", NULL, NULL},
+    [TALLY_INVALID] = {"invalid", "object", "skipped: invalid"},
+    [TALLY_BAD] = {"bad_lines", "bad line", "skipped"},
+    [TALLY_EXCEPTIONS] = {"exceptions", "line", "not listed: an exception, switched off or expired"},
+    [TALLY_NARROWER] = {"narrower", "rule", "skipped: not about a whole address, domain or URL"},
+    [TALLY_SILENT] = {"abstained", "row", "skipped: empty, unknown or failed"},
+    [TALLY_REMARK] = {"doubted", "row", "skipped: a remark objects; to overrule it, add --column ignore=NAME"},
+    [TALLY_TYPE] =
+        {"other_type", "row",
+         "skipped: no address, domain, URL, email or file hash; if it is, add --map TYPE=domain or the like"},
+    [TALLY_PRIVATE] =
+        {"private", "row",
+         "skipped: a private address among public ones; to count it, name the column with --column subject=NAME"},
+    [TALLY_UNIT] = {"other_unit", "reading", "skipped: in another unit"},
+    [TALLY_UNCHOSEN] = {"unchosen", "row", "skipped: not chosen by --only"},
+    [TALLY_IGNORED] = {"ignored", "object", "skipped: not evidence"},
+    [TALLY_EXPIRED] = {"expired", "indicator", "skipped: expired"},
+    [TALLY_SUPERSEDED] = {"superseded", "report", "skipped: a newer version is known"},
+    [TALLY_AMBER] = {"tlp_amber", "report", "withheld: TLP:amber (share with --tlp amber)"},
+    [TALLY_AMBER_STRICT] = {"tlp_amber_strict", "report",
+                            "withheld: TLP:amber+strict (share with --tlp amber+strict)"},
+    [TALLY_RED] = {"tlp_red", "report", "withheld: TLP:red (share with --tlp red)"},
+    [TALLY_CLOSED] = {"closed", "report", "skipped: the question is closed"},
+    [TALLY_UNASKED] = {"unasked", "report", "skipped: no question about the subject (create one with --ask)"},
+    [TALLY_UNEXPLAINED] = {"unknown_id", "report", "skipped: about an id that is not a known indicator"},
+    [TALLY_REISSUED] = {"reissued", "indicator", "skipped: the source keeps publishing the subject under new ids"},
+    [TALLY_FULL] = {"full", "report", "skipped: this member has reached its limit on the question"},
+    [TALLY_APART] = {"outside_topic", "report",
+                     "sent to questions outside the topic, whose list has a weaker TLP marking"},
+    [TALLY_OWN_TERMS] = {"own_terms", "report",
+                         "sent to this member's own questions, whose terms are not the import's"},
+    [TALLY_SHORTENED] = {"shortened", "report",
+                         "on a subject that is too long: it is shortened, so lists and TAXII can't serve it"},
+    [TALLY_VANISHED] = {"vanished", "report", "no longer on the server"},
+    [TALLY_ROUNDED] = {"rounded", "reading", "rounded to the decimals that the group keeps"},
+    [TALLY_ABSTENTIONS] = {"abstentions", "vote", "for no hypothesis"},
+    [TALLY_RENEWED] = {"renewed", "earlier report", "renewed"},
+    [TALLY_KNOWN] = {"known", "report", "unchanged since an earlier import"},
+    [TALLY_LATE] = {"late", "report", "too late: the observation is sealed or the question is decided"},
+    [TALLY_REPLACED] = {"replaced", "earlier report", "updated"},
+    [TALLY_RETRACTED] = {"taken_back", "earlier report", "retracted or replaced"},
+};
+
+static void tally_add_omitted(struct tally *tally, const struct omissions *omitted,
+                              const uint32_t kept_back[MARKINGS]) {
+    for (unsigned i = OMISSION_SILENT; i < OMISSIONS; i++) {
+        tally->counts[TALLY_SILENT + i - OMISSION_SILENT] += omitted->counts[i];
+        names_join(&tally->causes[i], &omitted->causes[i]);
+    }
+    tally->counts[TALLY_AMBER] += kept_back[MARKING_AMBER];
+    tally->counts[TALLY_AMBER_STRICT] += kept_back[MARKING_AMBER_STRICT];
+    tally->counts[TALLY_RED] += kept_back[MARKING_RED];
+    if (kept_back[MARKING_RED] > 0) names_join(&tally->restrictions, &omitted->restrictions);
+}
+
+void tally_add_evidence(struct tally *tally, const struct upload_reading *reading) {
+    account_of_evidence(reading, &tally->account);
+    tally_add_omitted(tally, &reading->omitted, reading->kept_back);
+    tally->counts[TALLY_ROUNDED] += reading->rounded;
+    if (reading->topic != NULL)
+        tally->counts[TALLY_ABSTENTIONS] += reading->sides[UPLOAD_NEITHER] - reading->readings;
+}
+
+void tally_add_reports(struct tally *tally, const struct reports *reports) {
+    struct tally left_out = {.first_invalid = reports->first_invalid};
+    left_out.counts[TALLY_INVALID] = reports->invalid;
+    left_out.counts[TALLY_BAD] = reports->bad;
+    left_out.counts[TALLY_EXCEPTIONS] = reports->exceptions;
+    left_out.counts[TALLY_NARROWER] = reports->narrower;
+    left_out.counts[TALLY_IGNORED] = reports->ignored;
+    left_out.counts[TALLY_EXPIRED] = reports->expired;
+    left_out.counts[TALLY_SUPERSEDED] = reports->superseded;
+    left_out.understood = reports->expired + reports->superseded;
+    for (unsigned i = 0; i < MARKINGS; i++) left_out.understood += reports->kept_back[i];
+    for (uint32_t i = 0; i < reports->count; i++) {
+        const struct report *report = &reports->list[i];
+        left_out.understood += !report->is_recalled;
+        left_out.counts[TALLY_SHORTENED] += report_is_counted(report) && !report->is_withdrawn &&
+                                            subject_is_shortened(reports_text(reports, report->subject));
+    }
+    tally_add_omitted(&left_out, &reports->omitted, reports->kept_back);
+    tally_add(tally, &left_out);
+}
+
+void tally_add(struct tally *tally, const struct tally *more) {
+    if (tally->counts[TALLY_INVALID] == 0) tally->first_invalid = more->first_invalid;
+    for (unsigned i = 0; i < TALLY_KINDS; i++) tally->counts[i] += more->counts[i];
+    tally->understood += more->understood;
+    for (unsigned i = 0; i < OMISSIONS; i++) names_join(&tally->causes[i], &more->causes[i]);
+    names_join(&tally->restrictions, &more->restrictions);
+    tally->claims_digest += more->claims_digest;
+}
+
+void tally_print_notes(const struct tally *tally, struct importer *importer) {
+    const struct blame *first = &tally->first_invalid;
+    for (unsigned i = 0; i < TALLY_KINDS; i++) {
+        if (tally->counts[i] == 0 || tally_kinds[i].noun == NULL) continue;
+        char example[sizeof *first + 32] = "";
+        if (i == TALLY_INVALID)
+            (void)snprintf(example, sizeof example, " (the first: %s%s%s)", first->path,
+                           first->path[0] != '\0' ? ": " : "", first->text);
+        const char *causes =
+            i >= TALLY_SILENT && i <= TALLY_UNCHOSEN ? tally->causes[OMISSION_SILENT + i - TALLY_SILENT].text : "";
+        if (i == TALLY_ABSTENTIONS) causes = tally->causes[OMISSION_SILENT].text;
+        if (causes[0] != '\0') (void)snprintf(example, sizeof example, " (%s)", causes);
+        importer_note(importer, "%" PRIu64 " %s%s %s%s", tally->counts[i], tally_kinds[i].noun,
+                      tally_plural(tally->counts[i]), tally_kinds[i].note, example);
+    }
+    if (tally->restrictions.text[0] != '\0')
+        importer_note(
+            importer,
+            "taken for TLP:red, because they look like restrictions and are not understood: %s (if one allows sharing, add --map 'MARKING=green')",
+            tally->restrictions.text);
+}
+
+void tally_print_fields(const struct tally *tally) {
+    for (unsigned i = 0; i < TALLY_KINDS; i++)
+        (void)printf(", \"%s\": %" PRIu64, tally_kinds[i].field, tally->counts[i]);
+    json_t *restrictions = json_string(tally->restrictions.text);
+    if (json_string_length(restrictions) > 0) {
+        (void)fputs(", \"unknown_markings\": ", stdout);
+        (void)json_dumpf(restrictions, stdout, JSON_ENCODE_ANY);
+    }
+    json_decref(restrictions);
+    account_print_field(&tally->account);
+}

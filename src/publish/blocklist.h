@@ -1,0 +1,104 @@
+/* Turns the entries of a topic's list into a file for a firewall, resolver or IDS (docs/lists.md).
+ *
+ * Invariants: the file depends on the set of entries, not on their order. Every entry for the first hypothesis is
+ * counted under exactly one fate. A subject is written only in its canonical spelling, and only to a format in which no
+ * character of its kind is syntax. */
+#ifndef PUBLISH_BLOCKLIST_H
+#define PUBLISH_BLOCKLIST_H
+
+#include <stdio.h>
+
+#include "publish/allowlist.h"
+#include "wire/topic.h"
+
+enum blocklist_format {
+    BLOCKLIST_LIST,
+    BLOCKLIST_HOSTS,
+    BLOCKLIST_NFT,
+    BLOCKLIST_RPZ,
+    BLOCKLIST_SURICATA,
+    BLOCKLIST_FORMATS
+};
+extern const char *const blocklist_format_names[BLOCKLIST_FORMATS + 1];
+
+/* Types of subjects, as bits of a set. */
+enum {
+    BLOCKLIST_IPV4 = 1,
+    BLOCKLIST_IPV6 = 2,
+    BLOCKLIST_DOMAIN = 4,
+    BLOCKLIST_URL = 8,
+    BLOCKLIST_EMAIL = 16,
+    BLOCKLIST_MD5 = 32,
+    BLOCKLIST_SHA1 = 64,
+    BLOCKLIST_SHA256 = 128,
+    BLOCKLIST_SHA512 = 256,
+    BLOCKLIST_TEXT = 512,
+    BLOCKLIST_IP = BLOCKLIST_IPV4 | BLOCKLIST_IPV6,
+    BLOCKLIST_HASH = BLOCKLIST_MD5 | BLOCKLIST_SHA1 | BLOCKLIST_SHA256 | BLOCKLIST_SHA512,
+};
+/* Ends with NULL. */
+extern const char *const blocklist_type_names[];
+
+struct blocklist_choice {
+    enum blocklist_format format;
+    uint32_t types; /* 0: the format's usual ones */
+    uint32_t min_support;
+    bool takes_disputed;
+};
+
+/* Each is false for an unknown name. */
+bool blocklist_choose_format(struct blocklist_choice *choice, const char *name);
+bool blocklist_choose_type(struct blocklist_choice *choice, const char *name);
+/* The types that will be written; none if the format can't hold the chosen one. */
+uint32_t blocklist_types(const struct blocklist_choice *choice);
+
+enum blocklist_fate {
+    BLOCKLIST_LISTED,
+    BLOCKLIST_DISPUTED,
+    BLOCKLIST_WEAK,
+    BLOCKLIST_OTHER_TYPE,
+    BLOCKLIST_UNFIT,
+    BLOCKLIST_RESERVED,
+    BLOCKLIST_HUGE,
+    BLOCKLIST_SUFFIX,
+    BLOCKLIST_ALLOWED,
+    BLOCKLIST_FATES,
+};
+
+struct blocklist_row {
+    char *text;
+    uint32_t type;
+};
+
+struct blocklist {
+    struct blocklist_choice choice;
+    const struct allowlist *allowed;
+    struct allowlist reserved;
+    struct psl_ctx_st *suffixes; /* loaded for the first domain */
+    struct blocklist_row *rows;
+    size_t rows_count;
+    uint64_t counts[BLOCKLIST_FATES];
+    uint64_t cut; /* networks that are listed without a part */
+};
+
+/* `allowed` is settled and borrowed, or NULL. */
+void blocklist_begin(struct blocklist *list, const struct blocklist_choice *choice, const struct allowlist *allowed);
+/* Copies what it keeps. */
+void blocklist_add(struct blocklist *list, const struct list_entry *entry);
+/* Accepts a zeroed list. */
+void blocklist_free(struct blocklist *list);
+
+struct blocklist_label {
+    struct slice topic; /* a valid name */
+    enum marking marking;
+    uint32_t serial; /* of a zone */
+};
+/* What precedes the serial in a zone. */
+#define BLOCKLIST_SOA "@ SOA localhost. hostmaster.localhost. "
+
+/* The whole file; the caller frees it. */
+char *blocklist_text(struct blocklist *list, const struct blocklist_label *label, size_t *ret_bytes);
+/* "TLP:GREEN". */
+const char *blocklist_marking(enum marking marking);
+
+#endif

@@ -1,0 +1,5 @@
+publish_deps = [subject_dep, quorum_dep]
+publish_lib = static_library('publish',
+  'allowlist.c', 'blocklist.c', 'blocklist_syntax.c', 'indicator.c', 'overlap.c',
+  include_directories: source_root, dependencies: publish_deps)
+publish_dep = declare_dependency(link_with: publish_lib, include_directories: source_root, dependencies: publish_deps)

@@ -1,0 +1,54 @@
+/* Converts one row of a file to the JSON that the API takes, or to plain rows. Private to this room. */
+#ifndef READER_EVIDENCE_ROW_H
+#define READER_EVIDENCE_ROW_H
+
+#include "reader/evidence/upload.h"
+#include "reader/table/records.h"
+
+enum row_kind { EVIDENCE_UNKNOWN, EVIDENCE_VOTES, EVIDENCE_READINGS };
+
+/* What a question or topic takes. All is borrowed. */
+struct evidence_terms {
+    enum row_kind kind;
+    const json_t *hypotheses;
+    struct slice unit;
+    bool has_decimals;
+    uint32_t decimals;
+};
+
+/* Those of the reading's topic, or else of `question`, which may be NULL. */
+struct evidence_terms evidence_terms_of(const struct upload_reading *reading, const char *question);
+
+struct evidence_row {
+    const struct named_row *record;
+    uint64_t number;            /* among the file's, from 1 */
+    const struct guide *timing; /* how times are written */
+    enum column_role roles[CSV_FIELDS_MAX];
+    bool has[COLUMN_ROLES_COUNT];
+    /* Columns of votes or values that are named after their judge or quantity. Each makes a row of its own. */
+    bool is_spread[CSV_FIELDS_MAX];
+    uint32_t spreads;
+    bool has_decimal_comma;
+};
+
+/* evidence_roles.c: whether a name is one of those that evidence has. */
+bool row_knows(const struct guide *guide, struct slice name);
+/* Gives each column of the record its role, by the guide, the format or its name. STATUS_BAD_VALUE: two have the same name. */
+enum status row_find_roles(struct evidence_row *row, const struct guide *guide, enum row_kind kind, bool is_topic,
+                           struct blame *ret_blame) MUST_USE;
+void row_spread(struct evidence_row *row, uint32_t column, enum column_role role);
+
+static inline bool row_has_belief(const struct evidence_row *row) {
+    return row->has[COLUMN_LLR] || row->has[COLUMN_LOGLIK] || row->has[COLUMN_PROBABILITY] || row->has[COLUMN_VOTE];
+}
+/* Whether a column says what was observed. */
+static inline bool row_has_amount(const struct evidence_row *row) {
+    return row_has_belief(row) || row->has[COLUMN_VALUE];
+}
+
+/* Appends the row or counts why not, or refuses it: STATUS_BAD_VALUE, STATUS_BAD_FORMAT, STATUS_TOO_LARGE,
+ * STATUS_MISSING, STATUS_CONFLICT, STATUS_WRONG_HYPOTHESES. */
+enum status row_put(const struct evidence_row *row, struct upload_reading *reading, struct upload *upload,
+                    struct blame *ret_blame) MUST_USE;
+
+#endif

@@ -1,0 +1,115 @@
+/* Converts a file of evidence to JSON Lines for `import`. Each line remembers its origin, so that a refusal can name
+ * FILE:LINE.
+ *
+ * Column names, numbers and times are normalised here; amounts stay text, so that no digit is lost. */
+#ifndef READER_UPLOAD_H
+#define READER_UPLOAD_H
+
+#include <jansson.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "reader/report.h"
+
+struct upload_line {
+    size_t end;    /* of the line in `text`, newline included */
+    uint64_t line; /* in the file, from 1 */
+};
+
+struct upload {
+    char *text;
+    size_t bytes;
+    size_t capacity;
+    struct upload_line *lines;
+    size_t count;
+    size_t lines_capacity;
+};
+
+enum upload_side { UPLOAD_FOR, UPLOAD_AGAINST, UPLOAD_NEITHER, UPLOAD_SIDES };
+
+#define PLAIN_NO_VOTE UINT32_MAX
+
+/* A vote or a reading, in whatever form it came. Its texts last as long as the call that it is passed to. */
+struct plain_row {
+    uint64_t line;
+    const char *source;  /* the judge or sensor; empty if the file names none */
+    const char *subject; /* what is judged or measured */
+    bool is_pending;     /* the judge has not voted yet, which is no abstention */
+    uint32_t vote;       /* a hypothesis, or PLAIN_NO_VOTE */
+    uint32_t truth;      /* the known answer, likewise */
+    const char *value;   /* a plain decimal; NULL for a vote */
+    const char *unit;    /* may be NULL */
+    uint64_t at_us;      /* of a reading */
+};
+
+/* Even a judge who has no doubts is seldom right more often than this. */
+#define UPLOAD_CERTAIN_DEFAULT "0.9"
+
+/* How to read a file, and how it was read. */
+struct upload_reading {
+    const char *question; /* for lines that name none; may be NULL */
+    /* Instead of questions: a jury or series as the API has it, or just its "hypotheses" or "number". */
+    const json_t *topic;
+    const char *subject; /* for a file that names none; may be NULL */
+    /* With a topic, gets the rows of all judges or sensors, and the upload stays empty. May be NULL. */
+    enum status (*take)(void *context, const struct plain_row *row, struct blame *ret_blame);
+    bool wants_answers;      /* a column of known answers will do for votes */
+    bool has_sensor_columns; /* several columns of readings are so many sensors, and not quantities */
+    bool is_fresh;           /* a reading without a time is from now */
+    bool lacks_header;       /* each line stands alone */
+    const char *certain;     /* the probability that an all-or-nothing vote is right */
+    const struct guide *guide;
+    enum marking widest; /* the strictest marking that is shared */
+    uint64_t now_us;
+    /* Returns a question as the API has it, borrowed, or NULL if it is unavailable. */
+    const json_t *(*belief)(void *context, const char *question);
+    void *context;
+
+    struct table_notes notes;
+    struct omissions omitted;
+    uint32_t kept_back[MARKINGS];
+    uint32_t sides[UPLOAD_SIDES]; /* of the first hypothesis */
+    uint32_t votes;               /* without a doubt */
+    uint32_t readings;            /* those of the sides that are numbers */
+    uint32_t merged;              /* repeated votes */
+    uint32_t rounded;
+    uint64_t first_line; /* of a table's rows */
+    uint32_t surveyed;   /* rows that were looked at, even if the file is refused */
+    /* Private. */
+    struct evidence_file *memory; /* of earlier texts */
+    json_t *agreed;               /* what rows must agree on */
+    enum marking marking;         /* of the whole file */
+};
+
+/* Both readers take a whole file in UTF-8 and may modify it. On failure `blame` says where and why, and the status is
+ * STATUS_BAD_VALUE, STATUS_BAD_TYPE, or one from tokens_next or sheet_next. Always call upload_free.
+ *
+ * JSON: objects with the fields of a tell, as JSON Lines or in arrays, and the formats of reader/evidence/logs.h. */
+enum status upload_from_json(const char *text, size_t bytes, struct upload_reading *reading,
+                             struct upload *ret_upload, struct blame *ret_blame) MUST_USE;
+/* Any other text: lines of readings, or a table with the same names. The parts of a loglik are separated by ';' or '|'. */
+enum status upload_from_csv(char *text, size_t bytes, struct upload_reading *reading, struct upload *ret_upload,
+                            struct blame *ret_blame) MUST_USE;
+/* Between these two, the texts that are read are pieces of one file, which must agree with each other. */
+void upload_remember(struct upload_reading *reading);
+void upload_forget(struct upload_reading *reading);
+
+/* What a file holds, as far as it shows: an object with "hypotheses", or one with "number". NULL if
+ * it has neither votes nor readings, or lists indicators. With `wants_votes`, only votes are looked for. */
+json_t *upload_guess_topic(struct slice text, const struct guide *guide, bool wants_votes);
+/* Appends one object as a line that stands for the file's line `line`. */
+void upload_add(struct upload *upload, const json_t *object, uint64_t line);
+/* The same for a line that is written already, with its newline. */
+void upload_add_line(struct upload *upload, struct slice text, uint64_t line);
+void upload_free(struct upload *upload);
+/* Removes the lines for which `is_dropped` is set. */
+void upload_drop(struct upload *upload, const bool *is_dropped);
+void upload_drop_first(struct upload *upload, size_t count);
+
+/* Where line `index` begins in the text; `index` may be the count. */
+size_t upload_begin(const struct upload *upload, size_t index);
+struct slice upload_line_at(const struct upload *upload, size_t index);
+/* The end of the longest run of lines from `from` of at most `bytes` bytes and `count` lines, at least one line. */
+size_t upload_chunk(const struct upload *upload, size_t from, size_t bytes, size_t count);
+
+#endif

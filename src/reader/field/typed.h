@@ -1,0 +1,26 @@
+/* Indicators in the cells of tables, and the words that name their types. A type decides what a value is: "setup.sh" may
+ * be a domain or a file, and 32 hex digits a file's hash or the fingerprint of a client. */
+#ifndef READER_TYPED_H
+#define READER_TYPED_H
+
+#include "subject/subject.h"
+
+/* Whether the word names a type that subjects have, as "domain", "ip-dst|port" and "FileHash-SHA256" do. */
+bool typed_names_subject(struct slice type);
+/* Whether it names something else that may be spelled like a subject, as "filename" and "imphash" do. */
+bool typed_names_other(struct slice type);
+
+/* Whether a domain is rather a file's name or a slip, because it ends like no top-level domain. */
+bool typed_is_file(const struct subject *subject);
+
+/* Whether it is an IPv4 address of RFC 1918. */
+bool typed_is_private(const struct subject *subject);
+
+/* As subject_of_indicator, but it also takes "Ip:192.0.2.1", "*.NAME" and "HOST/PATH", and no file's name. */
+bool typed_guess(struct slice cell, struct subject *ret_subject);
+
+enum typed_outcome { TYPED_SUBJECT, TYPED_OTHER, TYPED_BAD };
+/* Reads a value of the given type. Of MISP's pairs, such as "filename|md5", the first part that is a subject counts. */
+enum typed_outcome typed_read(struct slice type, struct slice cell, struct subject *ret_subject);
+
+#endif

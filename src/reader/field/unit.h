@@ -1,0 +1,15 @@
+/* Units as loggers and formats spell them. Nothing is ever converted. */
+#ifndef READER_UNIT_H
+#define READER_UNIT_H
+
+#include "base/bytes.h"
+
+/* Whether they are one unit, as "°C", "Deg C" and "Cel" are. */
+bool unit_same(struct slice a, struct slice b);
+bool unit_is_known(struct slice unit);
+/* Takes a known unit off the end of a column's name, "level (m)" or "level [m]", and returns it; empty if there is none. */
+struct slice unit_take_from_name(struct slice *name);
+/* The same for a value such as "21.5 °C", whose unit may also be `expected`. */
+struct slice unit_take_from_value(struct slice *value, struct slice expected);
+
+#endif

@@ -1,0 +1,83 @@
+/* The reader of block lists, shared by the files that know one syntax each. Private to this room.
+ *
+ * Invariant: a subject is listed only if its line blocks all of it. Every line is counted by its outcome. */
+#ifndef READER_INTAKE_H
+#define READER_INTAKE_H
+
+#include <jansson.h>
+
+#include "reader/report.h"
+#include "subject/range.h"
+#include "text/scan.h"
+
+enum line_outcome {
+    LINE_OTHER, /* not in this syntax */
+    LINE_BOILERPLATE,
+    LINE_LISTED,
+    LINE_EXCEPTION,
+    LINE_NARROWER, /* a valid rule that blocks less than a whole subject */
+    LINE_OMITTED,  /* counted among the reports' omissions */
+    LINE_BAD,
+    LINE_OUTCOMES,
+};
+
+/* What a line does with the subjects that it names. */
+enum line_effect { EFFECT_LIST, EFFECT_EXCEPT, EFFECT_EXCEPT_BELOW /* subdomains too */ };
+
+struct intake {
+    struct reports *reports;
+    struct report entry;    /* what all entries share, and the current line and marking */
+    struct meaning comment; /* what the comment at the end of the line says */
+    enum status status;     /* once the reports are full */
+    uint32_t lines[LINE_OUTCOMES];
+    json_t *exceptions; /* subjects as keys; true if it covers subdomains */
+
+    /* In JSON. */
+    struct names keys;             /* that the reports' notes have */
+    char holder[TOKENS_KEY_BYTES]; /* the key of the array that is being read */
+    struct names paths;            /* of subjects */
+    uint32_t unknown;              /* objects without a subject */
+    bool has_confidence, has_allowed;
+
+    /* What earlier lines have said. */
+    bool is_marked_last;                /* no entry has followed the newest marking */
+    struct slice fields;                /* Zeek's names of the columns after the type */
+    uint32_t comma_urls;                /* lines that are one URL with a comma in it */
+    bool is_allowing, has_allowed_some; /* under a heading such as "# whitelist" */
+    bool is_adblock;
+    bool has_other_origin;
+    bool is_in_soa;
+    struct slice origin; /* of the zone, without its last dot */
+    bool is_in_elements;
+    int64_t braces;              /* that are open */
+    enum line_effect set_effect; /* of the current set */
+};
+
+void intake_begin(struct intake *ret_list, struct reports *reports);
+void intake_count(struct intake *list, enum line_outcome outcome, struct slice line);
+/* Applies the exceptions, judges the whole and frees the list. `status` is that of reading it. */
+enum status intake_end(struct intake *list, enum status status, struct blame *blame) MUST_USE;
+
+/* Each gives LINE_BAD if the text is not of its kind. */
+enum line_outcome intake_add_host(struct intake *list, struct slice text, enum line_effect effect);
+enum line_outcome intake_add_addresses(struct intake *list, struct slice text, enum line_effect effect);
+enum line_outcome intake_add_url(struct intake *list, struct slice host, struct slice path, enum line_effect effect);
+/* Any indicator, as further fields qualify it. */
+enum line_outcome intake_add_any(struct intake *list, struct slice text, struct meaning meaning);
+/* Of a set with this name: "allowed_v4" holds exceptions. */
+enum line_effect intake_effect_of(struct slice name);
+
+/* The outcome of a line with several subjects. */
+static inline enum line_outcome intake_worse(enum line_outcome a, enum line_outcome b) { return a > b ? a : b; }
+
+typedef enum line_outcome intake_syntax(struct intake *list, struct slice line);
+/* intake_adblock.c */
+intake_syntax intake_adblock;
+/* intake_dns.c */
+intake_syntax intake_hosts, intake_dnsmasq, intake_unbound, intake_zone;
+/* intake_firewall.c */
+intake_syntax intake_ipset, intake_nft;
+/* intake_ids.c */
+intake_syntax intake_rule, intake_dataset, intake_zeek;
+
+#endif

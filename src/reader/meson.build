@@ -1,0 +1,16 @@
+reader_deps = [subject_dep, zlib]
+reader_lib = static_library('reader',
+  'exchange.c', 'report.c', 'sniff.c', 'tokens.c', 'unpack.c',
+  'evidence/evidence_file.c', 'evidence/evidence_roles.c', 'evidence/evidence_row.c', 'evidence/evidence_survey.c',
+  'evidence/influx.c', 'evidence/judged.c', 'evidence/logger.c', 'evidence/senml.c', 'evidence/upload.c',
+  'evidence/vote.c',
+  'field/advice.c', 'field/amount.c', 'field/guide.c', 'field/logarithm.c', 'field/marking.c', 'field/meaning.c',
+  'field/moment.c', 'field/names.c', 'field/remarks.c', 'field/typed.c', 'field/unit.c', 'field/value.c',
+  'intel/envelope.c', 'intel/manifest.c', 'intel/misp.c', 'intel/misp_value.c', 'intel/stix.c',
+  'intel/stix_marking.c',
+  'list/intake.c', 'list/intake_adblock.c', 'list/intake_dns.c', 'list/intake_firewall.c', 'list/intake_ids.c',
+  'list/intake_json.c', 'list/intake_lines.c',
+  'table/csv.c', 'table/records.c', 'table/sheet.c', 'table/table.c', 'table/table_json.c', 'table/table_layout.c',
+  'table/table_sample.c', 'table/table_subjects.c',
+  include_directories: source_root, dependencies: reader_deps)
+reader_dep = declare_dependency(link_with: reader_lib, include_directories: source_root, dependencies: reader_deps)
