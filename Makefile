@@ -97,7 +97,7 @@ conformance: all ## test with third-party TAXII clients and servers, COSE and Op
 demo: all ## run a demo on this machine: eight members, two liars, a partition, a certified block list
 	@$(BUILD)/credimus demo
 
-bench: all ## run the benchmarks of docs/PERFORMANCE.md
+bench: all ## run the benchmarks of docs/trust/PERFORMANCE.md
 	@scripts/bench
 
 lint: ## run all static checks: both compilers, formatting, clang-tidy, floors, text, docs, scripts

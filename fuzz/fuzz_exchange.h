@@ -1,4 +1,4 @@
-/* What the fuzz targets of src/exchange share: an input as a source of bytes in pieces, and what must hold of a file
+/* What the fuzz targets of src/reader share: an input as a source of bytes in pieces, and what must hold of a file
  * that is taken and of one that is refused. */
 #ifndef FUZZ_FUZZ_EXCHANGE_H
 #define FUZZ_FUZZ_EXCHANGE_H

@@ -1,4 +1,4 @@
-/* The agreement of docs/protocol.md 4 for Spin: can two members ever hold contradicting blocks for final?
+/* The agreement of docs/trust/protocol.md 4 for Spin: can two members ever hold contradicting blocks for final?
  * model/README.md says how to run it, what is left out, and why nothing is lost by that.
  *
  * There are N members, F of which lie, and Q votes are a quorum. Only the N - F honest ones are processes. What they

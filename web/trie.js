@@ -1,4 +1,4 @@
-// The hashes of crit-bit tries (docs/formats.md, "Tries").
+// The hashes of crit-bit tries (docs/clients/formats.md, "Tries").
 
 // WebCrypto is much faster with many digests under way, but each one takes memory.
 const AT_ONCE = 512;

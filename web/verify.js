@@ -1,5 +1,5 @@
-// Judges a certificate without trusting whoever handed it over: docs/formats.md ("Certificate file", "By hand") and
-// docs/protocol.md (1, 5, 6, 8), on WebCrypto; runs in browsers and in Node.
+// Judges a certificate without trusting whoever handed it over: docs/clients/formats.md ("Certificate file", "By hand") and
+// docs/trust/protocol.md (1, 5, 6, 8), on WebCrypto; runs in browsers and in Node.
 //
 // Invariant: nothing is reported that is not bound to the signed checkpoint, nothing accepted that the formats do not
 // have, and each epoch's members are believed because a quorum of those before signed for them.
@@ -351,7 +351,7 @@ async function insistIncluded(record, index, size, proof, root, what) {
   insist(reached !== null && equal(reached, root), `${what} is not in the log the members signed (its inclusion proof fails)`);
 }
 
-// Ed25519: the one rule of docs/formats.md. WebCrypto does the equation; what it may leave open is checked before.
+// Ed25519: the one rule of docs/clients/formats.md. WebCrypto does the equation; what it may leave open is checked before.
 
 const P = 2n ** 255n - 19n;
 const L = 2n ** 252n + 27742317777372353535851937790883648493n;
@@ -431,7 +431,7 @@ export function whyNotHere() {
   return 'browsers can check signatures only over HTTPS or on localhost';
 }
 
-// Thresholds and quorums (docs/protocol.md, sections 1 and 6).
+// Thresholds and quorums (docs/trust/protocol.md, sections 1 and 6).
 
 const atLeast = (a, b) => a.numerator * b.denominator >= b.numerator * a.denominator;
 

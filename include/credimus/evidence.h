@@ -1,6 +1,6 @@
 /* libcredimus: builds and signs evidence exactly as members do.
  *
- * A batch is a list of items under a signed header that links to the previous batch (docs/formats.md). These
+ * A batch is a list of items under a signed header that links to the previous batch (docs/clients/formats.md). These
  * functions are for programs that create, check or archive batches themselves. To submit evidence to a running
  * member, use its HTTP API instead.
  *
@@ -54,7 +54,7 @@ int credimus_key(const uint8_t seed[CREDIMUS_SEED_SIZE], uint8_t secret[CREDIMUS
 
 /* --- Items --- */
 
-/* Amounts in quanta, durations in microseconds; ranges are in docs/formats.md. */
+/* Amounts in quanta, durations in microseconds; ranges are in docs/clients/formats.md. */
 struct credimus_ask {
     const char *title;
     const char *const *hypotheses;

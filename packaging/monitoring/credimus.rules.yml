@@ -1,4 +1,4 @@
-# Alerts for Prometheus. What each means and what to do next: docs/operations.md, "Alerts".
+# Alerts for Prometheus. What each means and what to do next: docs/operate/operations.md, "Alerts".
 #
 # They go by `job="credimus"`; name the scrape job so, or put in your own. One group of members a Prometheus: rules that
 # compare members compare all that they see.

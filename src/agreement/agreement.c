@@ -1,4 +1,4 @@
-/* The current view and this member's votes (docs/protocol.md 4, rule 1 and "Never"), restoring, and accessors.
+/* The current view and this member's votes (docs/trust/protocol.md 4, rule 1 and "Never"), restoring, and accessors.
  *
  * Invariant: only agreement_vote signs votes, and it enforces the "Never" rules. */
 #include "agreement/agreement.h"

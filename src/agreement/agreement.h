@@ -1,4 +1,4 @@
-/* Simplex consensus (Chan & Pass, TCC 2023) with a configurable quorum and one vote per member. See docs/protocol.md
+/* Simplex consensus (Chan & Pass, TCC 2023) with a configurable quorum and one vote per member. See docs/trust/protocol.md
  * 4, and src/agreement/README.md for the events and the deviations from the paper.
  *
  * The agreement only orders blocks; the host interprets their payloads. Inputs are messages and time. Writes and
@@ -76,7 +76,7 @@ size_t agreement_bytes(uint32_t members);
 struct agreement *agreement_init(void *memory, size_t bytes, const struct agreement_config *config,
                                  const struct agreement_host *host);
 
-/* Starts an epoch at view 1 on top of block `hash` at `height`, and forgets the previous one (docs/protocol.md 8).
+/* Starts an epoch at view 1 on top of block `hash` at `height`, and forgets the previous one (docs/trust/protocol.md 8).
  * `secret` is NULL if this member does not sign in it. The keyring's keys must stay valid. */
 struct agreement_epoch {
     uint64_t epoch;
@@ -102,13 +102,13 @@ enum status agreement_restore_vote(struct agreement *agreement, const struct vot
 void agreement_start(struct agreement *agreement, uint64_t now_us, bool muted);
 /* Nothing is signed from now on until agreement_unmute. */
 void agreement_mute(struct agreement *agreement);
-/* Resumes signing from `view`, which must be above every forgotten vote (docs/protocol.md 2, amnesia). */
+/* Resumes signing from `view`, which must be above every forgotten vote (docs/trust/protocol.md 2, amnesia). */
 void agreement_unmute(struct agreement *agreement, uint64_t now_us, uint64_t view);
 /* The first view in which this member signs; 0 while it remembers all its votes. */
 uint64_t agreement_signs_from(const struct agreement *agreement);
 
 /* Each nullify or finalize vote reserves the next view: a notarize vote there may be sent before it is durable, as long
- * as the vote that reserved it is (docs/protocol.md 11). */
+ * as the vote that reserved it is (docs/trust/protocol.md 11). */
 bool agreement_is_reserved(const struct agreement *agreement, const struct vote *vote);
 /* The last view in which such a vote may have been lost before this start; 0: none. */
 uint64_t agreement_abstains_to(const struct agreement *agreement);

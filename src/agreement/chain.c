@@ -1,4 +1,4 @@
-/* The blocks held here, and how they link back to the newest final one (docs/protocol.md 4, rules 2, 3 and 6).
+/* The blocks held here, and how they link back to the newest final one (docs/trust/protocol.md 4, rules 2, 3 and 6).
  *
  * Invariant: a block becomes final only when every block between it and the newest final one is held, each one height
  * and at least one view above the one before. */

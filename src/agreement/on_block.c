@@ -1,4 +1,4 @@
-/* Fetched blocks, and finalized ranges for a member that is behind (docs/protocol.md 9).
+/* Fetched blocks, and finalized ranges for a member that is behind (docs/trust/protocol.md 9).
  *
  * Invariant: a block is kept only if it was requested by hash, because a certificate leads to it. */
 #include "agreement/state.h"

@@ -1,4 +1,4 @@
-/* Parses questions from JSON (docs/belief.md 1), with the defaults of belief/question.h. */
+/* Parses questions from JSON (docs/trust/belief.md 1), with the defaults of belief/question.h. */
 #include "api/form.h"
 
 #include "api/number.h"

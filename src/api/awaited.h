@@ -1,5 +1,5 @@
 /* The proposals that wait for one member's vote, in words and with the command that casts it: changes of the group
- * (docs/protocol.md 8), then of topics.
+ * (docs/trust/protocol.md 8), then of topics.
  *
  * Invariant: a command is safe to paste into a shell, although the proposer chooses the names in it. */
 #ifndef API_AWAITED_H

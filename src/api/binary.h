@@ -1,4 +1,4 @@
-/* Evidence as a CBOR sequence (RFC 8742) of items, encoded as they are in a batch (docs/formats.md). A tell that names a content may be
+/* Evidence as a CBOR sequence (RFC 8742) of items, encoded as they are in a batch (docs/clients/formats.md). A tell that names a content may be
  * followed by that content, as a byte string. */
 #ifndef API_BINARY_H
 #define API_BINARY_H

@@ -1,4 +1,4 @@
-/* Renders families: their results, and each member's skill (docs/belief.md, "Calibration"). */
+/* Renders families: their results, and each member's skill (docs/trust/belief.md, "Calibration"). */
 #include <inttypes.h>
 
 #include "api/render.h"

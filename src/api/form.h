@@ -1,4 +1,4 @@
-/* Forms: what clients write as JSON objects, turned into items (docs/formats.md).
+/* Forms: what clients write as JSON objects, turned into items (docs/clients/formats.md).
  *
  *     ask      {title, hypotheses, mode, prior | prior_quanta, cap, rho, decide_at, min_margin, window, deadline,
  *               canary, family, subject, standing, lifetime, min_support, wait_for_all, compat}

@@ -1,4 +1,4 @@
-/* Renders each member's weight and the reasons for it (docs/belief.md, "Weight"). */
+/* Renders each member's weight and the reasons for it (docs/trust/belief.md, "Weight"). */
 #include <inttypes.h>
 
 #include "api/render.h"

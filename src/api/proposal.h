@@ -1,4 +1,4 @@
-/* Proposals: what a member wants the group to be (docs/protocol.md 8), as JSON.
+/* Proposals: what a member wants the group to be (docs/trust/protocol.md 8), as JSON.
  *
  *     {"change": "add", "name", "key", "place"}      a member, at the first vacant or new place if none is named
  *     {"change": "remove", "member"}                 by name

@@ -1,4 +1,4 @@
-/* Juries and series as JSON (docs/juries.md, series.md): what members say in them, and how a round stands. */
+/* Juries and series as JSON (docs/use/juries.md, series.md): what members say in them, and how a round stands. */
 #ifndef API_ROUND_H
 #define API_ROUND_H
 

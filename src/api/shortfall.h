@@ -1,4 +1,4 @@
-/* What an open question lacks for a verdict: reports, lead, margin or support (docs/belief.md, "Decision"). */
+/* What an open question lacks for a verdict: reports, lead, margin or support (docs/trust/belief.md, "Decision"). */
 #ifndef API_LACKS_H
 #define API_LACKS_H
 

@@ -1,5 +1,5 @@
 /* Converts between decimal text and integer multiples of 10^-scale, in any locale. Nothing is ever rounded: a value
- * too fine for the scale is refused (docs/belief.md 1). */
+ * too fine for the scale is refused (docs/trust/belief.md 1). */
 #ifndef BASE_DECIMAL_H
 #define BASE_DECIMAL_H
 

@@ -1,4 +1,4 @@
-/* Known bugs that can be switched on one at a time, to show that the simulator's checkers find them (docs/TESTING.md).
+/* Known bugs that can be switched on one at a time, to show that the simulator's checkers find them (docs/develop/TESTING.md).
  *
  * Only the build option `planted_bugs` compiles them in. In any other build PLANTED_BUG() is the constant false, and
  * what it guards is removed by the compiler. The one mutable variable is part of that build alone, and is written once,

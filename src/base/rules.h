@@ -1,5 +1,5 @@
 /* Everything that members must compute identically is versioned, so a group can run a newer release and then switch to
- * newer rules together, at the end of an epoch (docs/protocol.md 8).
+ * newer rules together, at the end of an epoch (docs/trust/protocol.md 8).
  *
  * - Rules 1: the original behaviour; the default for a genesis or roster that names none.
  * - Rules 2: lane renewal (wire/renewal.h); certificates need q members with no proof against them, regardless of

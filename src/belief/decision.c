@@ -1,5 +1,5 @@
 /* Decision: the belief of a question, whether it is enough, and how many liars it would take to undo it
- * (docs/belief.md, "Decision", "Flip margin" and "Support").
+ * (docs/trust/belief.md, "Decision", "Flip margin" and "Support").
  *
  * The bounds treat hypotheses separately: over every coalition of m members the lead of a over b is at least
  * k * (prior_a - prior_b) + low_a(m) - high_b(m). This bound may not be tight. */

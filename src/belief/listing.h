@@ -1,4 +1,4 @@
-/* The belief about one subject of a topic, from its current reports alone (docs/belief.md, "Topics"). A listing is a
+/* The belief about one subject of a topic, from its current reports alone (docs/trust/belief.md, "Topics"). A listing is a
  * scratch pool that is filled and evaluated for one subject after another, by the machine and by `credimus combine`. */
 #ifndef BELIEF_LISTING_H
 #define BELIEF_LISTING_H

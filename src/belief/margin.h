@@ -1,5 +1,5 @@
 /* Margin: how many liars it would take to move one location across a boundary, and how far m of them could move it
- * (docs/belief.md, "Flip margin").
+ * (docs/trust/belief.md, "Flip margin").
  *
  * Turning a member replaces its value by the worst one and keeps its weight. At a fixed t, turning point i lowers
  * F(t) by exactly g_i(t) = w_i * (clamp(x_i - t, -c, +c) + c), whatever the others do; and T >= t if and only if F(t)

@@ -1,4 +1,4 @@
-/* Question: the evidence about one question and the belief that follows from it (docs/belief.md).
+/* Question: the evidence about one question and the belief that follows from it (docs/trust/belief.md).
  *
  * A question is a pure data structure in the caller's pool. The machine updates it in the agreed order, and local
  * reads update a clone. It depends on no clock, randomness or table order: the same evidence gives the same numbers.

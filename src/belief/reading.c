@@ -1,4 +1,4 @@
-/* Numeric questions: the newest observation, fused with the same estimator as panels (docs/belief.md, "Numbers").
+/* Numeric questions: the newest observation, fused with the same estimator as panels (docs/trust/belief.md, "Numbers").
  *
  * The panel already bounds the location for each coalition size. That gives the intervals, and the margin: the fewest
  * members who could move the answer by more than the tolerance. */

@@ -54,7 +54,7 @@ enum calibration_rule {
      * threshold. */
     CALIBRATION_WEIGHED = 0,
     /* Half a threshold per correct canary, regardless of confidence. Noisier with few canaries that liars may know;
-     * see docs/evaluation.md. */
+     * see docs/trust/evaluation.md. */
     CALIBRATION_COUNTED = 1,
 };
 

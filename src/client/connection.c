@@ -70,7 +70,7 @@ void client_waits_for(struct client *client, const char *what, uint64_t since_ms
     client->listener(client->owner, what);
 }
 
-/* What holds up a request with this path (docs/api.md). A subject in a query is escaped, so it can't match. */
+/* What holds up a request with this path (docs/clients/api.md). A subject in a query is escaped, so it can't match. */
 static const char *client_awaited_by(const char *path) {
     static const struct {
         const char *part;

@@ -1,4 +1,4 @@
-/* The hashes and proofs of a crit-bit trie over 256-bit keys (docs/formats.md, "Tries"):
+/* The hashes and proofs of a crit-bit trie over 256-bit keys (docs/clients/formats.md, "Tries"):
  *
  *     leaf = SHA-256(02 || key || SHA-256(value))
  *     node = SHA-256(03 || first differing bit, one byte || left || right)

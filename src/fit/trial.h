@@ -1,4 +1,4 @@
-/* A trial fits a jury's strengths, and counts how its verdicts fare on cases that the fit has not seen (docs/fit.md). The
+/* A trial fits a jury's strengths, and counts how its verdicts fare on cases that the fit has not seen (docs/use/fit.md). The
  * verdicts are those of belief/jury.h, for a group of these judges with full weights and the default quorum.
  *
  * Invariant: no case is judged with strengths, or by a best judge, that its own answer has helped to choose. */
@@ -12,7 +12,7 @@
  * one. */
 enum { TRIAL_CASES_MIN = 30, TRIAL_RARER_MIN = 5 };
 /* Folds share most of their fitted cases, so their count varies a little more than the bound allows for. Keeping the worst
- * of a few shuffles makes up for that (docs/evaluation.md, "The bound"). */
+ * of a few shuffles makes up for that (docs/trust/evaluation.md, "The bound"). */
 enum { TRIAL_FOLDS = 5, TRIAL_SHUFFLES = 3 };
 /* Claims are sorted into tenths from 50 % on; the first takes those below as well. */
 enum { TRIAL_BANDS = 5 };

@@ -55,7 +55,7 @@ enum {
 
 #define CONFIG_FILE  "config.json"
 #define GENESIS_FILE "genesis.json"
-/* The state that a successor begins with (docs/protocol.md 9); no other group has one. */
+/* The state that a successor begins with (docs/trust/protocol.md 9); no other group has one. */
 #define FOUNDING_FILE "founding"
 /* Optional beside it: pieces of the predecessor's log (wire/log_piece.h), each after a u64 for the end of its gap and a
  * u32 for its length. */

@@ -1,5 +1,5 @@
 /* Carries waiting writes along when their items move: when this member's lane restarts, and when batches that it had
- * forgotten come in ahead of its queue (docs/protocol.md 2).
+ * forgotten come in ahead of its queue (docs/trust/protocol.md 2).
  *
  * Invariant: a write is never acknowledged on the strength of a batch that only took its promised position. */
 #include "base/num.h"

@@ -26,7 +26,7 @@
  *     objections    objections hold back much of a list; `members`: whose. Only in the status
  *
  * Invariant: a cause is an observation, never a guess. The remedies are in cmd/operate/causes.c and
- * docs/operations.md. */
+ * docs/operate/operations.md. */
 #ifndef HTTP_CAUSES_H
 #define HTTP_CAUSES_H
 

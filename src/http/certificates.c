@@ -1,4 +1,4 @@
-/* Certificates (docs/protocol.md 6): the files that prove a belief, a calibration or a list offline, and which heights
+/* Certificates (docs/trust/protocol.md 6): the files that prove a belief, a calibration or a list offline, and which heights
  * were certified lately. */
 #include <inttypes.h>
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-/* The supporting content of reports (docs/api.md, "Content"). A report's place is its member, the seq of its batch and
+/* The supporting content of reports (docs/clients/api.md, "Content"). A report's place is its member, the seq of its batch and
  * its index there. */
 #ifndef HTTP_CONTENTS_H
 #define HTTP_CONTENTS_H

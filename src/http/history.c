@@ -1,4 +1,4 @@
-/* Reads history from the lanes (docs/protocol.md 2 and 3): a question's evidence, and the newest batches with their
+/* Reads history from the lanes (docs/trust/protocol.md 2 and 3): a question's evidence, and the newest batches with their
  * dependencies.
  *
  * Evidence is looked for only in batches that may have some (index/mentions.h). Each request reads a limited number of

@@ -148,12 +148,12 @@ struct http_backend {
      * STATUS_BUSY: too many lists are being sent. STATUS_TOO_LARGE: no verifier would read this list. */
     enum status (*certificate)(void *context, const struct http_claim *claim,
                                struct http_certificate *ret_certificate);
-    /* A receipt (docs/receipts.md) and the entry that it is about; both are borrowed until the next call. NULL: this
+    /* A receipt (docs/clients/receipts.md) and the entry that it is about; both are borrowed until the next call. NULL: this
      * member makes none. STATUS_TOO_EARLY: the question has no verdict. STATUS_NOT_FOUND: no such batch is executed.
      * STATUS_NOT_FINAL: no certified checkpoint covers it yet. */
     enum status (*receipt)(void *context, const struct http_entry *entry, struct slice *ret_receipt,
                            struct slice *ret_entry);
-    /* The certificate file about the state alone (docs/formats.md), while it names a snapshot that is kept; as above.
+    /* The certificate file about the state alone (docs/clients/formats.md), while it names a snapshot that is kept; as above.
      * NULL: this member keeps none. STATUS_NOT_FOUND: there is no such snapshot. STATUS_NOT_FINAL: no certificate can be
      * made now. */
     enum status (*snapshot)(void *context, struct slice *ret_file);

@@ -1,4 +1,4 @@
-/* Exact look-up of a topic's subjects, with the listed networks that contain an address (docs/topics.md). */
+/* Exact look-up of a topic's subjects, with the listed networks that contain an address (docs/use/topics.md). */
 #ifndef HTTP_LOOKUP_H
 #define HTTP_LOOKUP_H
 

@@ -76,7 +76,7 @@ static void metrics_put_clock(struct text *text, struct replica *replica, struct
     }
 }
 
-/* Levels: 0 connected, 1 degraded, 2 major, 3 severe (docs/protocol.md 6). */
+/* Levels: 0 connected, 1 degraded, 2 major, 3 severe (docs/trust/protocol.md 6). */
 static void metrics_put_partition(struct text *text, struct replica *replica) {
     struct machine_partition partition;
     struct replica_reach reach;

@@ -1,4 +1,4 @@
-/* What this member has reported in a topic, as the group's state has it (docs/api.md). An answer takes one turn: it
+/* What this member has reported in a topic, as the group's state has it (docs/clients/api.md). An answer takes one turn: it
  * ends when its work is used up, and the client asks for the rest. */
 #include <inttypes.h>
 

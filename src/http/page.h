@@ -1,8 +1,8 @@
-/* The live page (docs/page.md): the files of web/, carried in the binary, and the genesis that the page verifies with.
+/* The live page (docs/use/page.md): the files of web/, carried in the binary, and the genesis that the page verifies with.
  *
  *     GET /            web/index.html
  *     GET /web/NAME    one file of web/
- *     GET /v1/genesis  the genesis as people write it (docs/formats.md)
+ *     GET /v1/genesis  the genesis as people write it (docs/clients/formats.md)
  *
  * The files contain nothing about the group, so they are public; the data that the page loads follows the usual
  * access rules. Invariant: whatever text the page shows, a browser runs only these files and contacts only this

@@ -1,4 +1,4 @@
-/* Misbehaviour (docs/protocol.md 7): the two signed statements that prove it, for anybody to check. */
+/* Misbehaviour (docs/trust/protocol.md 7): the two signed statements that prove it, for anybody to check. */
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -56,7 +56,7 @@ void proofs_handle_list(struct request *request) {
     answer_json(request, MHD_HTTP_OK, &text);
 }
 
-/* The file that `credimus proof verify` takes (docs/formats.md). */
+/* The file that `credimus proof verify` takes (docs/clients/formats.md). */
 void proofs_handle_one(struct request *request) {
     struct text text = {0};
     struct slice bytes;

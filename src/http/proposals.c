@@ -1,4 +1,4 @@
-/* Membership changes (docs/protocol.md 8): this epoch's proposals, and the handovers of earlier epochs. */
+/* Membership changes (docs/trust/protocol.md 8): this epoch's proposals, and the handovers of earlier epochs. */
 #include <inttypes.h>
 #include <uv.h>
 

@@ -1,4 +1,4 @@
-/* Reads (docs/protocol.md 6): the reader says how firm the answer must be. */
+/* Reads (docs/trust/protocol.md 6): the reader says how firm the answer must be. */
 #include <inttypes.h>
 #include <stdio.h>
 

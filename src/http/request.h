@@ -16,7 +16,7 @@
 #include "http/taxii.h"
 #include "index/search.h"
 
-/* Acknowledgement levels; each implies the earlier ones (docs/protocol.md 2). */
+/* Acknowledgement levels; each implies the earlier ones (docs/trust/protocol.md 2). */
 enum ack { ACK_NONE, ACK_LOCAL, ACK_AVAILABLE, ACK_COMMITTED, ACK_FINAL };
 enum read { READ_LOCAL, READ_COMMITTED, READ_FINAL };
 

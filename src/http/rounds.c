@@ -1,4 +1,4 @@
-/* Reads of juries and series (docs/juries.md, series.md): one round, the rounds of a series, and the current values. */
+/* Reads of juries and series (docs/use/juries.md, series.md): one round, the rounds of a series, and the current values. */
 #include <inttypes.h>
 
 #include "api/number.h"

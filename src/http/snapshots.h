@@ -1,4 +1,4 @@
-/* Snapshots (docs/protocol.md 9): GET /v1/snapshot returns the certificate that names one, and GET
+/* Snapshots (docs/trust/protocol.md 9): GET /v1/snapshot returns the certificate that names one, and GET
  * /v1/snapshot/HEIGHT/CHUNK its bytes. The backend reads both from the ledger; the client must verify them
  * (verifier/snapshot.h). */
 #ifndef HTTP_SNAPSHOTS_H

@@ -1,5 +1,5 @@
 /* TAXII 2.1 (OASIS Standard, 2021), read-only: one API root with one collection, the group's certified verdicts
- * (docs/taxii.md). Section numbers in these files are the standard's. */
+ * (docs/clients/taxii.md). Section numbers in these files are the standard's. */
 #ifndef HTTP_TAXII_H
 #define HTTP_TAXII_H
 

@@ -1,4 +1,4 @@
-/* The group's topics, and the proposals that wait (docs/topics.md). */
+/* The group's topics, and the proposals that wait (docs/use/topics.md). */
 #include <inttypes.h>
 
 #include "api/topic.h"

@@ -1,4 +1,4 @@
-/* GET /v1/verdicts: every change of a verdict, read from the certified part of the log (docs/api.md, "Following
+/* GET /v1/verdicts: every change of a verdict, read from the certified part of the log (docs/clients/api.md, "Following
  * verdicts").
  *
  * A position is {the next leaf, the start of the chain id, 0}. The log is the same everywhere, so a position holds at

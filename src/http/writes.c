@@ -1,4 +1,4 @@
-/* Writes (docs/protocol.md 2): a request's items go into this member's lane, atomically by default, and the answer
+/* Writes (docs/trust/protocol.md 2): a request's items go into this member's lane, atomically by default, and the answer
  * waits for the requested acknowledgement.
  *
  * Invariant: nothing is acknowledged before it is durable in the lane. */

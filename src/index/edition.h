@@ -1,4 +1,4 @@
-/* Editions: the indicator that stands for one verdict in the TAXII collection, and its later versions (docs/taxii.md).
+/* Editions: the indicator that stands for one verdict in the TAXII collection, and its later versions (docs/clients/taxii.md).
  *
  * Revocation is permanent (STIX 2.1, 3.6), so a verdict that comes back is another edition, with another id. Every
  * version but a revocation is the same at all members that have the verdict's leaf. */

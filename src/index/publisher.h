@@ -1,4 +1,4 @@
-/* Publisher: brings the TAXII collection in line with the certified verdicts (docs/taxii.md). It works when a
+/* Publisher: brings the TAXII collection in line with the certified verdicts (docs/clients/taxii.md). It works when a
  * subscriber asks, in passes over the catalog, a portion in each turn of the loop.
  *
  * It compares the state with what was published instead of following events, so it doesn't matter whether the member

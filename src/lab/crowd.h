@@ -1,5 +1,5 @@
 /* Replays real crowd answers with some people replaced by colluding liars. Compares the machine's calibration
- * (docs/belief.md, "Calibration") with the plain panel, majority voting and Dawid-Skene.
+ * (docs/trust/belief.md, "Calibration") with the plain panel, majority voting and Dawid-Skene.
  *
  * The liars give the same wrong labels on the same 90 % of the tasks, and correct ones on the rest to stay credible.
  * Each answers only the tasks of the person it replaces. */

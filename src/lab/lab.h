@@ -1,4 +1,4 @@
-/* Runs attacks against the real machine on seeded evidence (docs/evaluation.md, "The attack lab"). In a run, one
+/* Runs attacks against the real machine on seeded evidence (docs/trust/evaluation.md, "The attack lab"). In a run, one
  * group answers a series of questions, each with a few observations, while some members lie. The machine behaves as
  * it does in a member, and the lab scores it against the truth. */
 #ifndef LAB_LAB_H

@@ -1,4 +1,4 @@
-/* Consistent cuts (Mattern 1989; docs/protocol.md 3): building the largest one and checking a proposed one.
+/* Consistent cuts (Mattern 1989; docs/trust/protocol.md 3): building the largest one and checking a proposed one.
  *
  * A cut is consistent when every dep of every batch in it is itself in it, with that very hash, or names a sealed
  * lane. */

@@ -1,4 +1,4 @@
-/* A cut is what members agree on: a vector clock over the lanes (Mattern 1989; docs/protocol.md 3). */
+/* A cut is what members agree on: a vector clock over the lanes (Mattern 1989; docs/trust/protocol.md 3). */
 #ifndef LANE_CUT_H
 #define LANE_CUT_H
 

@@ -1,4 +1,4 @@
-/* The chain of each lane, its versions and acknowledgements (docs/protocol.md 2). */
+/* The chain of each lane, its versions and acknowledgements (docs/trust/protocol.md 2). */
 #include "lane/lane.h"
 
 #include "base/arena.h"

@@ -1,4 +1,4 @@
-/* Lanes: this member's copy of each member's hash chain of batches (docs/protocol.md 2).
+/* Lanes: this member's copy of each member's hash chain of batches (docs/trust/protocol.md 2).
  *
  * A batch is *accepted* once its header is valid and all its ancestors and deps are held, so it can be served and
  * included in a cut. Only accepted batches are kept here. Versions of a forked lane are held side by side, by hash.
@@ -136,7 +136,7 @@ void lanes_seal(struct lanes *lanes, uint32_t member);
 void lanes_vacate(struct lanes *lanes, uint32_t member);
 
 /* Restarts the lane for a renewal or a new key, after `seq`, which is above anything signed in it. The next batch
- * links to the last executed one. Drops unexecuted batches and clears `forked` and `sealed` (docs/protocol.md 2,
+ * links to the last executed one. Drops unexecuted batches and clears `forked` and `sealed` (docs/trust/protocol.md 2,
  * 8). */
 void lanes_reopen(struct lanes *lanes, uint32_t member, uint64_t seq);
 /* Whether this position, at or below the lane's base, was skipped by a renewal. */

@@ -1,4 +1,4 @@
-/* Erases an observation's contents from one ledger (docs/backup.md, "Erasing content"). Signatures cover only a
+/* Erases an observation's contents from one ledger (docs/operate/backup.md, "Erasing content"). Signatures cover only a
  * content's hash, so the batch, its lane, the log and all certificates still verify.
  *
  * The bytes are removed from the file itself: freed space is overwritten (secure_delete), the file is rebuilt (VACUUM,

@@ -139,7 +139,7 @@ static uint64_t seq_at(const struct memory_ledger *ledger, const struct journal_
     return ledger->journal[ledger->state.batches[lane->entries[position]].entry].number;
 }
 
-/* A lane has no gaps, except where it starts a new life (docs/protocol.md 8). */
+/* A lane has no gaps, except where it starts a new life (docs/trust/protocol.md 8). */
 static bool follows_in_lane(const struct memory_ledger *ledger, uint64_t member, uint64_t seq) {
     const struct journal_list *lane = &ledger->state.lanes[member];
     uint64_t last = lane->count == 0 ? 0 : seq_at(ledger, lane, lane->count - 1);

@@ -1,5 +1,5 @@
 /* Writes: the persist ports (replica/ports.h) and the commit. The first write after a commit opens a transaction;
- * nothing is synced before the next commit, which is the group commit that docs/protocol.md 2 and 4 ask for before
+ * nothing is synced before the next commit, which is the group commit that docs/trust/protocol.md 2 and 4 ask for before
  * anything is sent.
  *
  * Invariants: after a failure nothing more is written, and the commit rolls everything back to the last one. A full

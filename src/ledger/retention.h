@@ -1,4 +1,4 @@
-/* How much history a member keeps (docs/protocol.md 9). History can end only at a certified snapshot, so a few old ones
+/* How much history a member keeps (docs/trust/protocol.md 9). History can end only at a certified snapshot, so a few old ones
  * are kept for it to end at.
  *
  * Invariant: the member can start from its ledger alone, whatever was pruned. */

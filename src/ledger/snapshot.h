@@ -1,4 +1,4 @@
-/* Stored snapshots (docs/protocol.md 9). The newest are kept, a ledger may begin with one, and older history may be
+/* Stored snapshots (docs/trust/protocol.md 9). The newest are kept, a ledger may begin with one, and older history may be
  * pruned.
  *
  * Invariant: a ledger without the full history has a snapshot of one of its heights, and everything after it. */

@@ -1,4 +1,4 @@
-/* Callbacks that return a ledger's contents to a restarting replica (docs/protocol.md 2). They mirror replica_restore_*
+/* Callbacks that return a ledger's contents to a restarting replica (docs/trust/protocol.md 2). They mirror replica_restore_*
  * and run in the order it requires: heights (ascending), unexecuted batches, queued items, candidate blocks,
  * certificates, our votes, the newest certificate, proofs.
  *

@@ -1,4 +1,4 @@
-/* Who takes how much of the state's budget (docs/protocol.md 5, "Room").
+/* Who takes how much of the state's budget (docs/trust/protocol.md 5, "Room").
  *
  * Three quarters of the budget are common: anybody may write while the total stays within them. The rest is kept for the
  * members in equal shares. A member's account holds what its own questions and reports would take if it were alone, so

@@ -1,4 +1,4 @@
-/* The current round of the honesty challenge (docs/protocol.md 7).
+/* The current round of the honesty challenge (docs/trust/protocol.md 7).
  *
  * After a block whose height is a multiple of the interval, every member must prove that it holds the log and
  * computes correctly. All expected answers are computed up front from the leaves, so checking one takes a single
@@ -11,7 +11,7 @@
 #include "standing/standing.h"
 
 /* Blocks between challenges and blocks allowed for an answer, normally and under enhanced monitoring
- * (docs/protocol.md 6). */
+ * (docs/trust/protocol.md 6). */
 #define CHALLENGE_INTERVAL          64
 #define CHALLENGE_WINDOW            32
 #define CHALLENGE_INTERVAL_ENHANCED 16

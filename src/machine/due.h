@@ -1,4 +1,4 @@
-/* Questions ordered by the block time at which they are next due (docs/protocol.md 5). An indexed binary heap: a time
+/* Questions ordered by the block time at which they are next due (docs/trust/protocol.md 5). An indexed binary heap: a time
  * changes in O(log n), and a block visits only the questions that are due. */
 #ifndef MACHINE_DUE_H
 #define MACHINE_DUE_H

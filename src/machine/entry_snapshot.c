@@ -1,4 +1,4 @@
-/* A question's entry in a snapshot (docs/formats.md). */
+/* A question's entry in a snapshot (docs/clients/formats.md). */
 #include "base/check.h"
 #include "machine/opinions.h"
 #include "machine/question_entry.h"

@@ -1,4 +1,4 @@
-/* Applies a new roster to the state (docs/protocol.md 8).
+/* Applies a new roster to the state (docs/trust/protocol.md 8).
  *
  * Invariants: n, the quorum and the base threshold always come from the roster. A vacant place has no weight, no
  * level, and no evidence that could be attributed to its next holder. */

@@ -1,4 +1,4 @@
-/* Extents let a snapshot cost what has changed (docs/protocol.md 9). As blocks execute, changed rows are packed into
+/* Extents let a snapshot cost what has changed (docs/trust/protocol.md 9). As blocks execute, changed rows are packed into
  * extents: runs of pages that are hashed once, handed to the ledger and never altered. A row that changes again leaves
  * its extent and is loose until it is packed anew. A snapshot refers to the pages, says which rows in them still
  * count, and spells out only the loose ones.

@@ -1,4 +1,4 @@
-/* Asked questions leave the state (docs/protocol.md 5, "Forgetting").
+/* Asked questions leave the state (docs/trust/protocol.md 5, "Forgetting").
  *
  * A question is spent once it has ended and can no longer be revealed to any effect, or once its evidence has lapsed
  * and nobody but a new ask is needed to bring it back. Spent questions stay for a year, or until there are too many;

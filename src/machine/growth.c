@@ -1,4 +1,4 @@
-/* More places than the genesis has (docs/protocol.md 8).
+/* More places than the genesis has (docs/trust/protocol.md 8).
  *
  * Invariant: afterwards the state is laid out and charged exactly as if it had been loaded with that many places, the
  * new ones vacant. The pass over the asked questions costs less than a snapshot, and places double, so a group makes

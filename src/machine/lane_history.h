@@ -1,5 +1,5 @@
 /* How far each lane has been executed, with the hashes of its latest executed batches. The machine never reads this;
- * it is part of the certified state so that a member can resume the lanes from a snapshot (docs/protocol.md 3, 9).
+ * it is part of the certified state so that a member can resume the lanes from a snapshot (docs/trust/protocol.md 3, 9).
  *
  * Invariant: it follows from the executed blocks alone. */
 #ifndef MACHINE_LANE_HISTORY_H

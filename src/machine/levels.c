@@ -1,4 +1,4 @@
-/* The partition levels that members report, and the resulting threshold (docs/protocol.md 6).
+/* The partition levels that members report, and the resulting threshold (docs/trust/protocol.md 6).
  *
  * Invariant: the threshold in force depends only on the roster and the levels in the member records, so verifiers can
  * recompute it. It is set after a block's items and before it is used, so all records of a height agree on it. */

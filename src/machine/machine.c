@@ -1,4 +1,4 @@
-/* Executes a block (docs/protocol.md 5). The order of leaves is part of the log format: batch headers in execution
+/* Executes a block (docs/trust/protocol.md 5). The order of leaves is part of the log format: batch headers in execution
  * order, proofs, renewals, verdicts in the order of the questions, those of subjects, calibrations of closed families, detector
  * alarms, the next roster if the epoch ends, and one state record.
  *

@@ -1,5 +1,5 @@
 /* The machine: executes finalized cuts. A pure function of the genesis and of the blocks and batches executed so far
- * (docs/protocol.md 5): no clock, no randomness, no floating point, no order that depends on memory. Two machines fed
+ * (docs/trust/protocol.md 5): no clock, no randomness, no floating point, no order that depends on memory. Two machines fed
  * the same blocks have the same log root, bit for bit; all higher floors rely on this.
  *
  * It owns the state (questions, members, parameters), the three state trees and the frontier of the log. Leaves are
@@ -120,10 +120,10 @@ const struct roster *machine_next_roster(const struct machine *machine);
 const struct merkle_frontier *machine_handover_log(const struct machine *machine);
 /* The number of current members, excluding vacant places. */
 uint32_t machine_heads(const struct machine *machine);
-/* The member's proposed roster change (docs/protocol.md 8): STATUS_UNKNOWN_MEMBER, STATUS_NOT_FOUND. The name is
+/* The member's proposed roster change (docs/trust/protocol.md 8): STATUS_UNKNOWN_MEMBER, STATUS_NOT_FOUND. The name is
  * valid until the next execution. */
 enum status machine_proposal(const struct machine *machine, uint32_t member, struct reconfigure *ret_change) MUST_USE;
-/* The effect of the members' partition levels (docs/protocol.md 6) at the last executed height. */
+/* The effect of the members' partition levels (docs/trust/protocol.md 6) at the last executed height. */
 struct machine_partition {
     struct threshold threshold; /* in force: raised, or the roster's own */
     bool is_raised;
@@ -283,7 +283,7 @@ struct machine_counts {
 };
 void machine_counts(const struct machine *machine, struct machine_counts *ret_counts);
 
-/* --- Snapshots (docs/protocol.md 9, docs/formats.md) ---
+/* --- Snapshots (docs/trust/protocol.md 9, docs/clients/formats.md) ---
  *
  * Every SNAPSHOT_INTERVAL blocks, and sooner after heavy work, the state commits to a snapshot of itself, which the
  * parameters record names until the next one. A machine that loads it has the same checkpoint as the one that saved
@@ -337,7 +337,7 @@ enum status machine_load(struct machine *machine, struct slice bytes) MUST_USE;
 enum status machine_load_proven(struct machine *machine, const struct record_snapshot *record,
                                 struct slice bytes) MUST_USE;
 
-/* --- Successors (docs/protocol.md 9) ---
+/* --- Successors (docs/trust/protocol.md 9) ---
  *
  * If too many members have amnesia at once, their chain cannot continue and a new one takes over its state.
  *

@@ -1,4 +1,4 @@
-/* Member records and their tree (docs/formats.md). A record gives a member's weight and the reasons for it. The root
+/* Member records and their tree (docs/clients/formats.md). A record gives a member's weight and the reasons for it. The root
  * is in the state record, so a certificate also proves the weights.
  *
  * Invariant: leaf m is the hash of member m's record, built from shown[m]. */

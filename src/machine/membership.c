@@ -112,7 +112,7 @@ void membership_begin(struct membership *membership) {
     membership->is_decided = false;
 }
 
-/* A vote names its epoch; a batch's epoch follows from its seq (docs/protocol.md 8). */
+/* A vote names its epoch; a batch's epoch follows from its seq (docs/trust/protocol.md 8). */
 static bool is_of_former(const struct membership *membership, const struct proof *proof) {
     uint64_t since = membership->filled[proof->member];
     if (proof->kind == PROOF_FORK) return proof->at <= seq_base(since);

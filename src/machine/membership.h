@@ -1,4 +1,4 @@
-/* The epoch's roster, the changes that members propose, and the one that ends the epoch (docs/protocol.md 8).
+/* The epoch's roster, the changes that members propose, and the one that ends the epoch (docs/trust/protocol.md 8).
  *
  * Everything follows from the executed items alone, so all members end an epoch with the same block and begin the next
  * one with the same roster. */

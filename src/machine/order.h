@@ -1,4 +1,4 @@
-/* The canonical execution order of a block's batches, and block time (docs/protocol.md 5). */
+/* The canonical execution order of a block's batches, and block time (docs/trust/protocol.md 5). */
 #ifndef MACHINE_ORDER_H
 #define MACHINE_ORDER_H
 
@@ -23,7 +23,7 @@ struct order_clock {
  * the output untouched, if the total weight is 0. Sorts in place. */
 bool order_median(struct order_clock *clocks, uint32_t count, uint64_t *ret_wall_us);
 
-/* The latest clock that has weight, and at least `least_us`. Voters bound the dates from above (docs/protocol.md 5). */
+/* The latest clock that has weight, and at least `least_us`. Voters bound the dates from above (docs/trust/protocol.md 5). */
 uint64_t order_latest(const struct order_clock *clocks, uint32_t count, uint64_t least_us);
 
 #endif

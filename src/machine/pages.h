@@ -1,4 +1,4 @@
-/* Pages hold the old evidence of open questions, as separate chunks at the end of a snapshot (docs/formats.md). A
+/* Pages hold the old evidence of open questions, as separate chunks at the end of a snapshot (docs/clients/formats.md). A
  * page is identical in later snapshots, so its leaf is cached and a snapshot pays only for new data.
  *
  * The cache affects only speed: an evicted leaf is recomputed. */

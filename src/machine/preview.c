@@ -1,5 +1,5 @@
 /* Computes a question's belief as if this member's uncommitted items were executed at the time of the last block
- * (docs/protocol.md 6, `local` reads).
+ * (docs/trust/protocol.md 6, `local` reads).
  *
  * Invariant: a preview writes only to its own pool and copies, never to the agreed state. */
 #include "base/check.h"

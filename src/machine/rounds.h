@@ -1,4 +1,4 @@
-/* The rules for the rows of juries and series (docs/protocol.md 5, "Rounds").
+/* The rules for the rows of juries and series (docs/trust/protocol.md 5, "Rounds").
  *
  * A round takes one report from each member, for good. It closes when all members with weight have reported, or one window
  * after enough have, so no early report can hurry it. Secret ballots then get another window to be opened. Then it is

@@ -1,4 +1,4 @@
-/* Saves and loads snapshots (docs/protocol.md 9; docs/formats.md has the layout).
+/* Saves and loads snapshots (docs/trust/protocol.md 9; docs/clients/formats.md has the layout).
  *
  * A snapshot excludes its height's state record, which commits to it. Loading ends by recomputing that record
  * (machine_finish_block), as execution does.

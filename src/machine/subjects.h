@@ -1,4 +1,4 @@
-/* The subjects of all topics, as rows under one trie (docs/protocol.md 5).
+/* The subjects of all topics, as rows under one trie (docs/trust/protocol.md 5).
  *
  * Invariants: no id is both a row's and an asked question's. Between blocks, each leaf is the hash of its row's record,
  * and each list has exactly the entries that its rows call for. */

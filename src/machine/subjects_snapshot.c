@@ -1,4 +1,4 @@
-/* Topics and subjects in a snapshot (docs/formats.md). Ids, lists and hashes are derived, and are computed again. */
+/* Topics and subjects in a snapshot (docs/clients/formats.md). Ids, lists and hashes are derived, and are computed again. */
 #include "machine/state.h"
 #include "wire/field.h"
 #include "wire/round.h"

@@ -1,5 +1,5 @@
 /* Sweeps: passes over all questions and subjects, SETTLE_STEP of them in each block, after the members, their weights or a
- * topic's terms have changed (docs/protocol.md 5). There are none before RULES_STEPS. */
+ * topic's terms have changed (docs/trust/protocol.md 5). There are none before RULES_STEPS. */
 #ifndef MACHINE_SWEEP_H
 #define MACHINE_SWEEP_H
 

@@ -1,4 +1,4 @@
-/* Reads of topics, their subjects and their lists, at the last executed height (docs/protocol.md 5).
+/* Reads of topics, their subjects and their lists, at the last executed height (docs/trust/protocol.md 5).
  *
  * A subject is also a question: machine_find_question gives an index for its id, which machine_belief_at and
  * machine_question accept. Such an index is beyond machine_questions_count, and is valid only until the next

@@ -1,4 +1,4 @@
-/* The topics that a quorum has adopted, each with its list, and the proposals that wait for one (docs/protocol.md 5).
+/* The topics that a quorum has adopted, each with its list, and the proposals that wait for one (docs/trust/protocol.md 5).
  *
  * Invariants: from rules 5 on, slot 0 holds TOPIC_THREATS. A topic keeps what gives its reports their meaning, and its marking never gets
  * weaker. Topics and proposals have memory of their own, so a full group can still vote. */

@@ -1,4 +1,4 @@
-/* Certificate files (docs/formats.md): the belief, its position in the log or in the state, and the signed checkpoint.
+/* Certificate files (docs/clients/formats.md): the belief, its position in the log or in the state, and the signed checkpoint.
  *
  * A verdict is a leaf of the log, so any later certificate covers it; so is the calibration of a family. The belief of
  * an open question, a subject or a list is part of the state, and a verifier takes only the state of the certified
@@ -218,7 +218,7 @@ enum status node_certificate_family(void *context, uint64_t leaf, uint64_t first
     return certificate_make_file(node, (struct making){.leaf = leaf, .first_epoch = first_epoch}, ret_file);
 }
 
-/* --- snapshots (docs/protocol.md 9) --- */
+/* --- snapshots (docs/trust/protocol.md 9) --- */
 
 /* Whether the ledger has the snapshot that the state names. STATUS_NOT_FOUND. */
 static enum status look_for_snapshot(struct node *node, const struct record_snapshot *named) {

@@ -1,4 +1,4 @@
-/* What a member expects of the genesis of its CometBFT node (docs/formats.md). */
+/* What a member expects of the genesis of its CometBFT node (docs/clients/formats.md). */
 #ifndef NODE_COMETBFT_TERMS_H
 #define NODE_COMETBFT_TERMS_H
 

@@ -1,5 +1,5 @@
 /* A commitment hides, until the reveal, whether a question is a canary and what its true answer is (wire/item.h,
- * commitment_of; docs/belief.md, "Canaries").
+ * commitment_of; docs/trust/belief.md, "Canaries").
  *
  *     salt = SHA-256("credimus/salt/1" || seed of the member's key || SHA-256(question))
  *     question = len(title) || title || count || (len || hypothesis) ... || mode || len(family) || family

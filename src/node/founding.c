@@ -1,4 +1,4 @@
-/* A member's first start in a successor group (docs/protocol.md 9): its ledger begins from the founding state stored
+/* A member's first start in a successor group (docs/trust/protocol.md 9): its ledger begins from the founding state stored
  * next to the genesis. A member that loses its ledger starts this way again, then recovers as usual.
  *
  * Invariant: every member begins with the same state, or not at all. */

@@ -1,4 +1,4 @@
-/* Applies the current roster (docs/protocol.md 8): names for logging, keys for links, and this member's active key.
+/* Applies the current roster (docs/trust/protocol.md 8): names for logging, keys for links, and this member's active key.
  *
  * Invariants: the transport switches rosters as soon as the end of an epoch is durable. A key is installed on disk
  * before anything it signed is sent, so the directory never has an unused key in place of a used one. */

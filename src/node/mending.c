@@ -1,5 +1,5 @@
 /* A damaged height stops the replay at a start, and leaves the newer votes and batches unread. They are not lost, so this
- * is no amnesia (docs/protocol.md 9). The member runs without signing until the others have supplied what was damaged,
+ * is no amnesia (docs/trust/protocol.md 9). The member runs without signing until the others have supplied what was damaged,
  * and then starts anew.
  *
  * Invariant: no run signs a vote or a batch unless it has loaded the whole ledger, or has amnesia. */

@@ -1,4 +1,4 @@
-/* Destroys the previous key as soon as it is no longer needed (docs/protocol.md 8). Anyone holding the old keys of q
+/* Destroys the previous key as soon as it is no longer needed (docs/trust/protocol.md 8). Anyone holding the old keys of q
  * members could sign a different end to their epoch, and so forge all later history.
  *
  * Invariant: key.old is kept until

@@ -1,5 +1,5 @@
 /* Restores a replica from its ledger: loads the newest certified snapshot and replays what follows, checking every
- * hash, signature and root on the way (docs/protocol.md 9).
+ * hash, signature and root on the way (docs/trust/protocol.md 9).
  *
  * Invariant: the state, and all that is answered and signed later, is the same as after a full replay. */
 #include <inttypes.h>

@@ -1,4 +1,4 @@
-/* Running as a service: status notifications, and the signal to reload the configuration (docs/operations.md).
+/* Running as a service: status notifications, and the signal to reload the configuration (docs/operate/operations.md).
  *
  * Invariant: only the loop pings the watchdog, so a hung member is restarted, but one waiting for disk space or a
  * quorum is not. */

@@ -1,4 +1,4 @@
-/* Estimates this member's clock skew from the timestamps on other members' batches (docs/protocol.md 2).
+/* Estimates this member's clock skew from the timestamps on other members' batches (docs/trust/protocol.md 2).
  *
  * An unsolicited batch is fresh, so its date shows its author's clock minus the transit time. Delay only makes a
  * clock look slow, so the sample furthest ahead within CLOCKS_SPAN_US counts. The result is the median over peers:

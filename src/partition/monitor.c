@@ -1,4 +1,4 @@
-/* The partition monitor (docs/protocol.md 6).
+/* The partition monitor (docs/trust/protocol.md 6).
  *
  * Invariant: `level` is the highest seen in the last MONITOR_HEAL_US, including now. Each level records when it or a
  * higher one was last seen, so a repeated rise restarts the delay, and a fall stops at the worst level seen

@@ -1,4 +1,4 @@
-/* The partition monitor: which members this one can hear, and the resulting level (docs/protocol.md 6).
+/* The partition monitor: which members this one can hear, and the resulting level (docs/trust/protocol.md 6).
  *
  * A member is missing after `reach_us` without an authenticated frame. The level is the highest seen in the last
  * MONITOR_HEAL_US, so it rises at once and falls slowly. Flapping links, even deliberately timed, cannot make it

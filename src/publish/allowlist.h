@@ -1,4 +1,4 @@
-/* Subjects that must not be blocked (docs/lists.md, "Allow lists"). */
+/* Subjects that must not be blocked (docs/use/lists.md, "Allow lists"). */
 #ifndef PUBLISH_ALLOWLIST_H
 #define PUBLISH_ALLOWLIST_H
 

@@ -1,4 +1,4 @@
-/* How far the sources of a list overlap, be they files or members (docs/lists.md, "Overlap"). */
+/* How far the sources of a list overlap, be they files or members (docs/use/lists.md, "Overlap"). */
 #ifndef PUBLISH_OVERLAP_H
 #define PUBLISH_OVERLAP_H
 

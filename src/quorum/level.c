@@ -1,4 +1,4 @@
-/* Levels of a partition, and the threshold that follows from them (docs/protocol.md 6). */
+/* Levels of a partition, and the threshold that follows from them (docs/trust/protocol.md 6). */
 #include "quorum/level.h"
 
 #include "base/check.h"

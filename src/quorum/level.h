@@ -1,4 +1,4 @@
-/* Partition levels: how many members one cannot hear, and the effect on the certificate threshold (docs/protocol.md
+/* Partition levels: how many members one cannot hear, and the effect on the certificate threshold (docs/trust/protocol.md
  * 6).
  *
  * | level     | missing, of n members       |

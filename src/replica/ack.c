@@ -1,4 +1,4 @@
-/* Acknowledges the newest batch of each lane held with all its ancestors and deps (docs/protocol.md 2).
+/* Acknowledges the newest batch of each lane held with all its ancestors and deps (docs/trust/protocol.md 2).
  *
  * The owner is told at once, since its clients may be waiting. Others care only if the batch is not executed soon, to
  * learn who can serve it and whether many are holding it back. They are told after delta, then periodically. Executed

@@ -1,4 +1,4 @@
-/* Fetches a snapshot (docs/protocol.md 9) for a newcomer, or for a member that needs history the others have pruned.
+/* Fetches a snapshot (docs/trust/protocol.md 9) for a newcomer, or for a member that needs history the others have pruned.
  * Peers are asked in turn for a certificate that names a snapshot, then for its bytes, a frame at a time.
  *
  * Invariant: the certificate must verify from the genesis through the handovers, and nothing changes until all bytes

@@ -1,5 +1,5 @@
 /* Each member signs the checkpoint of every height it executes. A certificate takes a quorum of these attestations at
- * the checkpoint's threshold, which must also satisfy signers_suffice (quorum/tally.h; docs/protocol.md 5). */
+ * the checkpoint's threshold, which must also satisfy signers_suffice (quorum/tally.h; docs/trust/protocol.md 5). */
 #include "base/check.h"
 #include "base/num.h"
 #include "base/planted_bug.h"

@@ -1,5 +1,5 @@
 /* Fetches the leaves that the log lacks before a snapshot, since the verdicts that the state has forgotten are only
- * there (docs/protocol.md 9). The storage checks each piece against its own tree.
+ * there (docs/trust/protocol.md 9). The storage checks each piece against its own tree.
  *
  * One request is in flight at a time. A peer rests for several times as long as it took, so a slow one gets a small share
  * of the time; one that lacks the piece, lies or stays silent is left out until all have been. */

@@ -1,4 +1,4 @@
-/* This member's secret ballots (docs/protocol.md 5, "Rounds").
+/* This member's secret ballots (docs/trust/protocol.md 5, "Rounds").
  *
  * Nothing about them is stored. The salt follows from the key and the question, and the vote is found again by trying each
  * against the commitment in the state. So they are opened after any restart or restore, as long as the key is the same.

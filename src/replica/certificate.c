@@ -1,4 +1,4 @@
-/* Making certificate files (docs/protocol.md 5, docs/formats.md).
+/* Making certificate files (docs/trust/protocol.md 5, docs/clients/formats.md).
  *
  * Invariant: every part is of the certified height: the state record is its last leaf, and the members' records are those that it names. */
 #include "replica/certificate.h"

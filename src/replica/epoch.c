@@ -1,4 +1,4 @@
-/* The transition from one epoch to the next (docs/protocol.md 8).
+/* The transition from one epoch to the next (docs/trust/protocol.md 8).
  *
  * Invariants: old-epoch blocks after the last one are void and dropped; no lane position is signed with two keys; a
  * key signs only in epochs whose roster lists it. */

@@ -1,5 +1,5 @@
 /* Execution: final blocks wait here until all their batches are held, then the machine runs them, one height at a
- * time (docs/protocol.md 5). Everything of one height reaches the ledger in one transaction. */
+ * time (docs/trust/protocol.md 5). Everything of one height reaches the ledger in one transaction. */
 #include "base/check.h"
 #include "replica/state.h"
 

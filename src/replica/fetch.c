@@ -1,4 +1,4 @@
-/* Requests missing data, and serves such requests (docs/protocol.md 3, 9).
+/* Requests missing data, and serves such requests (docs/trust/protocol.md 3, 9).
  *
  * Invariant: the fetches that one member can cause are bounded and cannot crowd out others. Each lane has a row of
  * slots: one for each of the next FETCH_WINDOW seqs, one for each lane that refers to it by hash, and one each for

@@ -1,5 +1,5 @@
 /* Collects signatures on an epoch's last checkpoint until q(base) of its members have signed, and stores the handover
- * for future light clients (docs/protocol.md 8).
+ * for future light clients (docs/trust/protocol.md 8).
  *
  * Invariant: only signatures on our own checkpoint that verify under that epoch's roster count. A handover still
  * incomplete when the next epoch ends is fetched whole, and verified as a light client would: against the roster that

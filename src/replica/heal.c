@@ -1,4 +1,4 @@
-/* Refetches damaged ledger rows from other members (docs/protocol.md 9). The ledger knows the hash of each row it has
+/* Refetches damaged ledger rows from other members (docs/trust/protocol.md 9). The ledger knows the hash of each row it has
  * lost, so the sender need not be trusted.
  *
  * Invariant: only bytes with that very hash are handed to the ledger. */

@@ -1,4 +1,4 @@
-/* Batches on hold: valid, but waiting for ancestors or deps, or dated ahead of our clock (docs/protocol.md 2).
+/* Batches on hold: valid, but waiting for ancestors or deps, or dated ahead of our clock (docs/trust/protocol.md 2).
  *
  * Invariant: each lane has its own space, so none can crowd out another. */
 #include "base/check.h"

@@ -1,4 +1,4 @@
-/* Runs the partition monitor and announces this member's level in its lane (docs/protocol.md 6).
+/* Runs the partition monitor and announces this member's level in its lane (docs/trust/protocol.md 6).
  *
  * Invariant: at most one level item is in flight, and only if it differs from the committed level, so flapping links
  * produce few. The monitor's delay also applies to lowering a level committed before a restart, so restarting cannot

@@ -1,5 +1,5 @@
 /* Misbehaviour: two signed statements of one member that no honest member makes. Proofs are kept, told to everyone,
- * carried in a block, and from then on judged by the state (docs/protocol.md 2, 3, 4). */
+ * carried in a block, and from then on judged by the state (docs/trust/protocol.md 2, 3, 4). */
 #include "base/check.h"
 #include "base/planted_bug.h"
 #include "crypto/sha256.h"

@@ -1,5 +1,5 @@
 /* Batches of other lanes: checked, accepted when everything that they build on is held, put on hold until then
- * (docs/protocol.md 2). Invariant: what is acknowledged is durable, verified, and has all its ancestors and deps
+ * (docs/trust/protocol.md 2). Invariant: what is acknowledged is durable, verified, and has all its ancestors and deps
  * here. */
 #include "base/check.h"
 #include "replica/state.h"

@@ -1,4 +1,4 @@
-/* Items queued for this member's lane, or in flight in it (docs/protocol.md 2). */
+/* Items queued for this member's lane, or in flight in it (docs/trust/protocol.md 2). */
 #include "replica/own.h"
 
 #include "base/arena.h"

@@ -1,5 +1,5 @@
 /* The queue for this member's lane: accepted items not yet in a batch, in order, plus the keys of all its unexecuted
- * (in-flight) items, so that duplicates are refused on submission (docs/protocol.md 2).
+ * (in-flight) items, so that duplicates are refused on submission (docs/trust/protocol.md 2).
  *
  * Items normally leave at the end of the turn, in as many batches as the limits require. If the lane is full or
  * temporarily unwritable, they stay queued and are persisted. Until then the queue can be rewound to a mark, which

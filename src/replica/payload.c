@@ -1,4 +1,4 @@
-/* The agreement's callbacks: build a block, validate one, and say whether there is work (docs/protocol.md 3). */
+/* The agreement's callbacks: build a block, validate one, and say whether there is work (docs/trust/protocol.md 3). */
 #include "base/check.h"
 #include "base/num.h"
 #include "replica/state.h"

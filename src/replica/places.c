@@ -1,5 +1,5 @@
 /* The replica's memory that is sized by the number of places, and its move to a larger region when the group gets more
- * of them (docs/protocol.md 8).
+ * of them (docs/trust/protocol.md 8).
  *
  * Invariant: r->members is at least the roster's places, and above r->self. A newcomer at a new place thus has more
  * than the others until it has caught up, so nothing that members must agree on may depend on it. */

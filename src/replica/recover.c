@@ -1,5 +1,5 @@
 /* Recovery: at every start, before signing anything, a member asks the others for anything it signed that is newer
- * than its ledger (docs/protocol.md 2). Usually there is nothing and it carries on. If a peer shows a batch or vote
+ * than its ledger (docs/trust/protocol.md 2). Usually there is nothing and it carries on. If a peer shows a batch or vote
  * that it does not remember, or it detects a loss itself, it has amnesia.
  *
  * Votes: it last signed in some view w, on a certificate for w - 1 or w. The q signers and any q repliers share an

@@ -1,4 +1,4 @@
-/* Relays messages between members that have no direct link (docs/protocol.md 4).
+/* Relays messages between members that have no direct link (docs/trust/protocol.md 4).
  *
  * With each heartbeat, a member reports the peers it cannot hear. One member that hears both sides forwards each of
  * their batches, votes and proposals once. The message's view or seq (its `word`) selects the relay, so everyone

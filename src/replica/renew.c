@@ -1,5 +1,5 @@
 /* Lane renewal: if the owner no longer knows what it signed, or its newest batches can't be ordered, the lane starts
- * a new life at sequence numbers that were never signed (docs/protocol.md 2).
+ * a new life at sequence numbers that were never signed (docs/trust/protocol.md 2).
  *
  * The owner first lets the batches that others hold be ordered, then broadcasts a signed request naming the current
  * life. The block that includes it ends that life at the parent's cut. Unordered items are resubmitted.

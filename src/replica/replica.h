@@ -85,7 +85,7 @@ enum replica_memory {
      * checkpoints. The owner starts anew once that height has been fetched again. */
     MEMORY_UNREAD,
 };
-/* After amnesia nothing is signed until q members have replied, and the lane is closed (docs/protocol.md 2). While it
+/* After amnesia nothing is signed until q members have replied, and the lane is closed (docs/trust/protocol.md 2). While it
  * stays closed, later starts must pass at least MEMORY_LANE_LOST. Failure to restore one of our own batches also
  * counts as amnesia. */
 void replica_start(struct replica *replica, struct replica_time now, enum replica_memory memory);
@@ -145,7 +145,7 @@ struct replica_mark replica_mark(const struct replica *replica);
 void replica_rewind(struct replica *replica, struct replica_mark mark);
 /* Signs, persists and sends the queued items as batches. Items that must wait are persisted individually. */
 void replica_flush(struct replica *replica, struct replica_time now);
-/* Whether all that was sent since the last flush and commit may leave without either (docs/protocol.md 11). Clients are
+/* Whether all that was sent since the last flush and commit may leave without either (docs/trust/protocol.md 11). Clients are
  * told nothing meanwhile; replica_deadline_us says when to ask again. An owner that never asks is just as correct. */
 bool replica_may_defer(const struct replica *replica, struct replica_time now);
 
@@ -234,7 +234,7 @@ const struct roster *replica_roster(const struct replica *replica);
  * its link has to stay that long. */
 const struct roster *replica_parting_roster(const struct replica *replica);
 void replica_status(const struct replica *replica, struct replica_status *ret_status);
-/* This member's local view of connectivity (docs/protocol.md 6), which it announces through its lane. */
+/* This member's local view of connectivity (docs/trust/protocol.md 6), which it announces through its lane. */
 struct replica_reach {
     enum level level;
     uint64_t since_us;             /* monotonic time of the last level change */

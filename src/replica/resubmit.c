@@ -1,5 +1,5 @@
 /* Resubmits unexecuted items from an abandoned part of this member's lane (an old key or an earlier life), so that no
- * accepted item is lost (docs/protocol.md 2, 8).
+ * accepted item is lost (docs/trust/protocol.md 2, 8).
  *
  * Invariant: each old batch becomes one new batch, once, in order and ahead of queued items. An item that counts only
  * once is skipped if it is known. Where the latest word counts, all are said, unless a peer returns one so late that

@@ -1,5 +1,5 @@
 /* Serves batches in portions, so that a peer that catches up never keeps this member from votes and heartbeats
- * (docs/protocol.md 9). A turn of the loop sends one portion. After a full one, serving rests for as long as that turn
+ * (docs/trust/protocol.md 9). A turn of the loop sends one portion. After a full one, serving rests for as long as that turn
  * took. Further requests wait in a queue for each peer, and peers take turns.
  *
  * Invariant: a request that is repeated while it waits is answered once. */

@@ -1,4 +1,4 @@
-/* This member's lane: submitted items are packed into batches, persisted and sent (docs/protocol.md 2).
+/* This member's lane: submitted items are packed into batches, persisted and sent (docs/trust/protocol.md 2).
  *
  * A lane has limited slots for unexecuted batches. To keep accepting evidence while nothing becomes final, batches
  * grow as slots run out. Items still queued at the end of a turn, also while the lane is unwritable, are persisted.
@@ -295,7 +295,7 @@ void replica_say(struct replica *r, const struct item *item) {
     if (status == STATUS_OK) submit_emit_all(r);
 }
 
-/* Answers the running challenge in our lane (docs/protocol.md 7). An answer emitted before a restart is restored with
+/* Answers the running challenge in our lane (docs/trust/protocol.md 7). An answer emitted before a restart is restored with
  * the lane. */
 void replica_answer_challenge(struct replica *r) {
     struct item item = {.kind = ITEM_ANSWER};

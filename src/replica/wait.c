@@ -1,5 +1,5 @@
 /* After amnesia a member may vote only in views above any it might have voted in (recover.c), which an idle group
- * would never reach. So it announces the view it needs, and the others skip empty views (docs/protocol.md 2).
+ * would never reach. So it announces the view it needs, and the others skip empty views (docs/trust/protocol.md 2).
  *
  * Invariant: a liar can't keep the group busy, since it gets one request per height, for at most places + 2 views. */
 #include "base/num.h"

@@ -1,4 +1,4 @@
-/* Safety invariants, checked after every event (docs/TESTING.md). The first violation ends the run. */
+/* Safety invariants, checked after every event (docs/develop/TESTING.md). The first violation ends the run. */
 #include <stdarg.h>
 #include <stdlib.h>
 
@@ -67,7 +67,7 @@ static void first_final(struct sim_member *body, uint64_t height, const struct h
                   checkpoint->threshold.denominator, (unsigned long long)height);
 }
 
-/* An independent implementation of docs/protocol.md 6: the threshold rises by 15/100, to at most 9/10, once more than
+/* An independent implementation of docs/trust/protocol.md 6: the threshold rises by 15/100, to at most 9/10, once more than
  * n - q members see a partition. */
 static bool threshold_fits(const struct sim_epoch *epoch, uint32_t apart, struct threshold is) {
     struct threshold base = epoch->base;

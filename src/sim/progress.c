@@ -36,7 +36,7 @@ static void take_down(const struct sim *sim, struct duty *ret_duty) {
         ret_duty->seq[i] = sim_counts(sim, i) ? sim->members[i].acknowledged_seq : 0;
 }
 
-/* Silent liars look like a partition and can raise the threshold (docs/protocol.md 6). A certificate is required only
+/* Silent liars look like a partition and can raise the threshold (docs/trust/protocol.md 6). A certificate is required only
  * if honest members alone can sign it. */
 static bool is_certifiable(const struct sim *sim, const struct checkpoint *newest) {
     uint32_t n = sim_newest_epoch(sim)->heads;

@@ -1,4 +1,4 @@
-/* A deterministic simulator whose members run the daemon's own code (docs/TESTING.md).
+/* A deterministic simulator whose members run the daemon's own code (docs/develop/TESTING.md).
  *
  * Virtual time jumps from event to event: frames, timers, submissions, faults and attacks. All randomness comes from
  * one seed, which reproduces the run exactly. After each event, checkers compare what honest members signed and

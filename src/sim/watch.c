@@ -1,4 +1,4 @@
-/* Traces the agreement view by view, for scenarios that illustrate docs/protocol.md 4. Votes and certificates are
+/* Traces the agreement view by view, for scenarios that illustrate docs/trust/protocol.md 4. Votes and certificates are
  * traced when persisted, which is when the rules decide; proposals when sent, with their certificates. A liar's
  * frames may differ, so they are traced per receiver. Tracing does not affect the run. */
 #include "sim/world.h"

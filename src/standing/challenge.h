@@ -1,4 +1,4 @@
-/* The pure part of honesty challenges (docs/protocol.md, section 7). The beacon selects 16 log leaves and a synthetic
+/* The pure part of honesty challenges (docs/trust/protocol.md, section 7). The beacon selects 16 log leaves and a synthetic
  * panel. The answer is derived from the leaves' bytes, the panel's location and the member's number.
  *
  * The beacon is the hash of a newly finalized block, so answers can't be precomputed. Leaves enter as SHA-256(prefix

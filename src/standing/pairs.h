@@ -1,4 +1,4 @@
-/* Finds pairs of members that are more correlated than the rest. Used for collusion and timing (docs/belief.md,
+/* Finds pairs of members that are more correlated than the rest. Used for collusion and timing (docs/trust/belief.md,
  * "Detectors").
  *
  * Every panel gives each reporter one value x in spreads, bounded by a limit and centred by the reporter's own running

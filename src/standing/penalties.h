@@ -1,4 +1,4 @@
-/* Shares out the penalties that rest on no proof, so that they can't be used to capture the weight (docs/belief.md,
+/* Shares out the penalties that rest on no proof, so that they can't be used to capture the weight (docs/trust/belief.md,
  * "Weight").
  *
  * Liars can lower an honest member's reputation with false canaries, and raise its suspicion by shadowing it. So with

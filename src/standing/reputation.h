@@ -1,4 +1,4 @@
-/* Reputation, from a member's answers to challenges and canaries (docs/belief.md, "Weight").
+/* Reputation, from a member's answers to challenges and canaries (docs/trust/belief.md, "Weight").
  *
  * A Beta mean with forgetting: once per round, the good and bad counts a and b are multiplied by L = 63/64 and that
  * round's counts are added. Then

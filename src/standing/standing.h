@@ -1,4 +1,4 @@
-/* Members' weights, which anyone can recompute from the log (docs/belief.md, "Weight").
+/* Members' weights, which anyone can recompute from the log (docs/trust/belief.md, "Weight").
  *
  *     weight = 65536 * reputation * (1 - suspicion) * probation          fixed point, 16 fractional bits
  *

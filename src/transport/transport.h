@@ -176,7 +176,7 @@ bool transport_link_up(const struct transport *transport, uint32_t member);
 
 /* The newest rules (base/rules.h) that the member advertised on its last link; 0 if it never connected. */
 uint32_t transport_rules(const struct transport *transport, uint32_t member);
-/* Whether it said then that it understands early votes (docs/protocol.md 11). */
+/* Whether it said then that it understands early votes (docs/trust/protocol.md 11). */
 bool transport_early_votes(const struct transport *transport, uint32_t member);
 
 /* UNKNOWN_MEMBER: no such member, or this one itself. */

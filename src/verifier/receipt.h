@@ -9,7 +9,7 @@
  * is the root over `size` leaves. The payload is detached, so a verifier must compute the root.
  *
  * Nothing else that a member signs can be mistaken for these bytes: a batch header has a 32-byte external_aad and no
- * issuer, and votes and checkpoints do not start like a Sig_structure (docs/formats.md). */
+ * issuer, and votes and checkpoints do not start like a Sig_structure (docs/clients/formats.md). */
 #ifndef VERIFIER_RECEIPT_H
 #define VERIFIER_RECEIPT_H
 

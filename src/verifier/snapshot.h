@@ -1,4 +1,4 @@
-/* Offline verification of a snapshot (docs/protocol.md 9), against a certificate accepted by verify_certificate whose
+/* Offline verification of a snapshot (docs/trust/protocol.md 9), against a certificate accepted by verify_certificate whose
  * state names it, at its height or later. This shows that a quorum vouches for exactly these bytes; the machine
  * interprets them.
  *

@@ -1,4 +1,4 @@
-/* A belief's support in words (docs/belief.md, "Support"). */
+/* A belief's support in words (docs/trust/belief.md, "Support"). */
 #ifndef VERIFIER_SUPPORT_H
 #define VERIFIER_SUPPORT_H
 

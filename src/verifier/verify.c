@@ -1,4 +1,4 @@
-/* Offline verification of a certificate, as a table with one function per step (docs/protocol.md 5).
+/* Offline verification of a certificate, as a table with one function per step (docs/trust/protocol.md 5).
  *
  * Invariant: everything reported is bound to the signed checkpoint. Its root binds the state record, which binds
  * members, weights and threshold; the log or state binds the belief. The record must be the last leaf, so an outdated
@@ -47,7 +47,7 @@ static enum status step_pinned(struct inquiry *inquiry) {
     return known <= inquiry->certificate.handovers_count ? STATUS_OK : STATUS_WRONG_EPOCH;
 }
 
-/* Each epoch's members vouch for the next ones, from the genesis or the pinned roster on (docs/protocol.md 8). */
+/* Each epoch's members vouch for the next ones, from the genesis or the pinned roster on (docs/trust/protocol.md 8). */
 static enum status step_epoch(struct inquiry *inquiry) {
     const struct certificate *certificate = &inquiry->certificate;
     struct roster *roster = &inquiry->result.roster;
@@ -135,7 +135,7 @@ static enum status step_members(struct inquiry *inquiry) {
 }
 
 /* The previous step bound the levels to the state, so a certificate made during a partition can't use the base
- * threshold (docs/protocol.md 6). */
+ * threshold (docs/trust/protocol.md 6). */
 static enum status step_levels(struct inquiry *inquiry) {
     struct threshold least =
         level_threshold(verify_heads_of(inquiry), inquiry->result.roster.threshold, inquiry->result.apart);

@@ -1,4 +1,4 @@
-/* Offline verification of a certificate (docs/protocol.md 5) from the genesis and the file alone, without I/O or
+/* Offline verification of a certificate (docs/trust/protocol.md 5) from the genesis and the file alone, without I/O or
  * allocation. It shows that a sufficient quorum of the epoch's members signed a log and state that contain the
  * belief. */
 #ifndef VERIFIER_VERIFY_H

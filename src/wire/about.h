@@ -1,4 +1,4 @@
-/* Optional attributes of a question from rules 3 on (docs/formats.md): its subject, spelled canonically so that all
+/* Optional attributes of a question from rules 3 on (docs/clients/formats.md): its subject, spelled canonically so that all
  * members ask the same question; the lifetime of evidence, for a standing question; the unit, for a numeric one. */
 #ifndef WIRE_ABOUT_H
 #define WIRE_ABOUT_H

@@ -1,4 +1,4 @@
-/* Blocks: encode and decode (docs/protocol.md 3, 4). Invariant: a block has one encoding, hence one hash. */
+/* Blocks: encode and decode (docs/trust/protocol.md 3, 4). Invariant: a block has one encoding, hence one hash. */
 #include "wire/block.h"
 
 #include "base/check.h"

@@ -1,4 +1,4 @@
-/* Blocks: the unit of agreement (docs/protocol.md 3, 4).
+/* Blocks: the unit of agreement (docs/trust/protocol.md 3, 4).
  *     [1, chain, epoch, view, height, parent, [[member, seq, hash] ...], [proof ...]]
  * followed by a list of renewals if there are any, members ascending.
  * Entries name only the lanes that move, members ascending; proofs are byte strings. The hash of a block is the

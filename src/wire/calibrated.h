@@ -1,4 +1,4 @@
-/* Records of the calibration of a closed family of label questions (docs/formats.md; docs/belief.md, "Calibration").
+/* Records of the calibration of a closed family of label questions (docs/clients/formats.md; docs/trust/belief.md, "Calibration").
  *
  *     calibration  [18, family, labels, questions, answers, decided, canaries, [leak, alarm], margin or null,
  *                   [[reports, skill, group, discounted] ...], results, height]
@@ -39,7 +39,7 @@ struct record_calibration {
     struct record_skill skills[MEMBERS_MAX];
     struct hash results;
     uint64_t height;
-    uint32_t version; /* determines what `decided` and posteriors mean (docs/belief.md) */
+    uint32_t version; /* determines what `decided` and posteriors mean (docs/trust/belief.md) */
 };
 
 #define RECORD_CALIBRATION_BYTES_MAX (FAMILY_BYTES_MAX + 24 * MEMBERS_MAX + 160)

@@ -1,4 +1,4 @@
-/* Writes and parses certificate files (docs/formats.md). Syntax only; verifier/ checks the contents.
+/* Writes and parses certificate files (docs/clients/formats.md). Syntax only; verifier/ checks the contents.
  *
  * Invariant: certificate_read accepts exactly the bytes that certificate_put writes. */
 #include "wire/certificate.h"

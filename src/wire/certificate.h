@@ -1,4 +1,4 @@
-/* Certificate file (*.cert): everything that an offline verifier needs besides the genesis (docs/formats.md). Text,
+/* Certificate file (*.cert): everything that an offline verifier needs besides the genesis (docs/clients/formats.md). Text,
  * strict, one encoding; every value is base64 unless it is a decimal number:
  *
  *     credimus/certificate/1

@@ -1,5 +1,5 @@
 /* Checkpoints: the text that members sign after executing a height, and the signed note that carries their signatures
- * (docs/protocol.md 5; c2sp.org/tlog-checkpoint, c2sp.org/signed-note).
+ * (docs/trust/protocol.md 5; c2sp.org/tlog-checkpoint, c2sp.org/signed-note).
  *
  * Invariant: the text corresponds one-to-one to chain and checkpoint, so a verifier reads exactly what was signed. */
 #include "wire/checkpoint.h"

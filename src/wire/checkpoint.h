@@ -1,4 +1,4 @@
-/* Checkpoint: what every member signs after executing a height (docs/protocol.md 5), a C2SP tlog-checkpoint:
+/* Checkpoint: what every member signs after executing a height (docs/trust/protocol.md 5), a C2SP tlog-checkpoint:
  *     credimus/<first 16 hex characters of the chain id>
  *     <tree size>
  *     <root, base64>

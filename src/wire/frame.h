@@ -13,11 +13,11 @@
  *     9  fetch batch  [9, member, seq, hash]               answered by 2
  *     10 fetch block  [10, hash]                           answered by 11
  *     11 block        [11, block]
- *     12 fetch range  [12, height]                         answered by 13, or by 7 and 11s (docs/protocol.md 9)
+ *     12 fetch range  [12, height]                         answered by 13, or by 7 and 11s (docs/trust/protocol.md 9)
  *     13 range        [13, [block ...], finalization of the last]
  *                                                          final blocks, heights ascending without gaps
  *     14 fetch views  [14, from view, to view]             answered by 7s
- *     15 recover      [15, nonce]                          amnesia (docs/protocol.md 2)
+ *     15 recover      [15, nonce]                          amnesia (docs/trust/protocol.md 2)
  *     16 recovered    [16, nonce, tip of the asker's lane, epoch, view, signed view]
  *     17 proof        [17, proof]                          misbehaviour, for the next leader to include
  *     18 fetch handover [18, epoch]                        answered by 19, or by 8

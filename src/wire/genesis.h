@@ -4,11 +4,11 @@
  *
  * A group that begins with rules 1 uses version 1:
  *     [0, 1, name, created_us, [numerator, denominator], [[name, key] ...], state_bytes_max]
- * followed, if nonzero, by the number of vacant places for future members (docs/protocol.md 8). Newer
+ * followed, if nonzero, by the number of vacant places for future members (docs/trust/protocol.md 8). Newer
  * rules use version 2, which has no optional fields:
  *     [0, 2, name, created_us, [numerator, denominator], [[name, key] ...], state_bytes_max, vacant, rules]
  *
- * A successor (docs/protocol.md 9) uses version 3, which names the end of the old chain and the founding state.
+ * A successor (docs/trust/protocol.md 9) uses version 3, which names the end of the old chain and the founding state.
  * Places are preserved, so the member list may contain null for a vacant one.
  *     [0, 3, name, created_us, [numerator, denominator], [[name, key] or null ...], state_bytes_max, vacant, rules,
  *      [chain, height, root, state_bytes, state]]

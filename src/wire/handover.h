@@ -1,4 +1,4 @@
-/* A handover takes a light client from one epoch to the next (docs/protocol.md 8). It holds the checkpoint of the
+/* A handover takes a light client from one epoch to the next (docs/trust/protocol.md 8). It holds the checkpoint of the
  * epoch's last block, signed by a quorum at the base threshold; the log's last two leaves, which are the next roster
  * and the state record; and the roots of the complete subtrees to their left.
  *     [21, [height, size, root, epoch, numerator, denominator], [[member, signature] ...], [hash ...],

@@ -1,4 +1,4 @@
-/* Batch headers: encode, sign, decode, verify (docs/protocol.md 2).
+/* Batch headers: encode, sign, decode, verify (docs/trust/protocol.md 2).
  *
  * The payload goes into a COSE_Sign1; its Sig_structure under the chain id is what is signed and what is hashed.
  * Invariant: header_read accepts exactly the bytes that header_sign writes, up to the signature, so one header has
@@ -33,7 +33,7 @@ static bool deps_valid(const struct header *header) {
     return true;
 }
 
-/* prev is zero at seq 1, and at the start of a life if nothing in the lane was executed before (docs/protocol.md 2,
+/* prev is zero at seq 1, and at the start of a life if nothing in the lane was executed before (docs/trust/protocol.md 2,
  * 8). */
 static bool prev_valid(const struct header *header) {
     if (!hash_is_zero(&header->prev)) return header->seq != 1;

@@ -1,4 +1,4 @@
-/* Batch header: the secure vector clock of a lane (docs/protocol.md 2).
+/* Batch header: the secure vector clock of a lane (docs/trust/protocol.md 2).
  *
  * On the wire a header is a COSE_Sign1 (RFC 9052) whose payload is the deterministic CBOR array
  *     [1, member, seq, wall_us, prev, deps, root, count, bytes]      deps = [[member, seq, hash] ...], ascending
@@ -24,7 +24,7 @@ struct tip {
 };
 
 /* Each key of a place has its own range of seqs, starting after epoch * 2^32 for the key's first epoch
- * (docs/protocol.md 8). */
+ * (docs/trust/protocol.md 8). */
 static inline uint64_t seq_epoch(uint64_t seq) { return seq >> 32; }
 static inline uint64_t seq_base(uint64_t epoch) { return epoch << 32; }
 

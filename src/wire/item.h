@@ -1,4 +1,4 @@
-/* Items: the contents of a batch (docs/formats.md). Deterministic CBOR arrays [kind, ...]:
+/* Items: the contents of a batch (docs/clients/formats.md). Deterministic CBOR arrays [kind, ...]:
  *     ask      [1, title, [hypothesis ...], mode, [prior ...], cap, rho, decide_at, min_margin, window_us,
  *               deadline_us, commitment, family or null]
  *              plus, from rules 3 on, an optional field:
@@ -15,10 +15,10 @@
  *     close_family [9, family]
  *     topic    [10, name, topic terms or null]
  * Log-likelihoods, priors, cap and decide_at are int64 counts of quanta (1e-9 nat). A reconfigure sets only those of
- * its last three fields that its change needs (docs/protocol.md 8).
+ * its last three fields that its change needs (docs/trust/protocol.md 8).
  *
  * Every ask commits to being either an ordinary question or a canary with a known true hypothesis. Nobody else can
- * tell which until the reveal (docs/belief.md, "Canaries"). */
+ * tell which until the reveal (docs/trust/belief.md, "Canaries"). */
 #ifndef WIRE_ITEM_H
 #define WIRE_ITEM_H
 
@@ -119,7 +119,7 @@ enum change {
     CHANGE_BUDGET = 6
 };
 
-/* A change that takes effect once q members propose it (docs/protocol.md 8). */
+/* A change that takes effect once q members propose it (docs/trust/protocol.md 8). */
 struct reconfigure {
     uint64_t epoch; /* the epoch to end */
     enum change change;

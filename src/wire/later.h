@@ -1,4 +1,4 @@
-/* Room for later fields (docs/formats.md, "Later fields"). Records of rules 5 may end with values that this release
+/* Room for later fields (docs/clients/formats.md, "Later fields"). Records of rules 5 may end with values that this release
  * doesn't know. They are signed with the rest and never change the meaning of the known fields, so verifiers skip
  * them. Items have no such room: members must understand all that they execute. */
 #ifndef WIRE_LATER_H

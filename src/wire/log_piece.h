@@ -1,5 +1,5 @@
 /* A piece of the log: consecutive leaves that fill a complete subtree, for a member whose log has a gap
- * (docs/protocol.md 9).
+ * (docs/trust/protocol.md 9).
  *
  *     [[leaf bstr ...], [sibling bstr .size 32 ...]]
  *

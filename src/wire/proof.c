@@ -1,4 +1,4 @@
-/* Misbehaviour proofs: two conflicting signed objects, whole (docs/protocol.md 2, 4).
+/* Misbehaviour proofs: two conflicting signed objects, whole (docs/trust/protocol.md 2, 4).
  *
  * Invariant: a proof that proof_verify accepts can't be made without the guilty member's own key, and one pair of
  * objects has one encoding, in whichever order they were seen. */

@@ -1,4 +1,4 @@
-/* Misbehaviour proofs: the two conflicting signed objects, whole; anyone can check them (docs/protocol.md 2, 4).
+/* Misbehaviour proofs: the two conflicting signed objects, whole; anyone can check them (docs/trust/protocol.md 2, 4).
  *     fork  [1, header a, header b]     COSE_Sign1 byte strings: same member and seq, different hashes
  *     vote  [2, vote a, vote b]         byte strings of encoded votes that conflict
  * a sorts before b bytewise, so that one pair has one encoding. */

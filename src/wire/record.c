@@ -1,4 +1,4 @@
-/* Records: encode and decode the leaves of the log and of the state trees (docs/formats.md).
+/* Records: encode and decode the leaves of the log and of the state trees (docs/clients/formats.md).
  *
  * Invariant: the first number of a record names its kind, all kinds differ, and headers carry a tag instead; so no
  * leaf of one kind can be shown as a leaf of another. */

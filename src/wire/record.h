@@ -1,4 +1,4 @@
-/* Records: the leaves of the log that are not batch headers, and the leaves of the state trees (docs/formats.md).
+/* Records: the leaves of the log that are not batch headers, and the leaves of the state trees (docs/clients/formats.md).
  *
  * Leaves of the log, in the order of execution:
  *     genesis   leaf 0, the canonical genesis                              [0, ...]
@@ -216,7 +216,7 @@ static inline bool record_snapshot_equal(const struct record_snapshot *a, const 
 
 struct record_parameters {
     struct threshold threshold; /* in force */
-    bool is_enhanced;           /* monitoring, docs/protocol.md 6 */
+    bool is_enhanced;           /* monitoring, docs/trust/protocol.md 6 */
     struct record_snapshot snapshot;
 };
 #define RECORD_PARAMETERS_BYTES_MAX 96

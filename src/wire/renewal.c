@@ -1,4 +1,4 @@
-/* Renewals: encode, sign, decode, verify (docs/protocol.md 2).
+/* Renewals: encode, sign, decode, verify (docs/trust/protocol.md 2).
  *
  * Invariant: a renewal signs a fixed-width, domain-separated encoding of chain, member, life and nonce. */
 #include "wire/renewal.h"

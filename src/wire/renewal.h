@@ -1,5 +1,5 @@
 /* A member's request to restart its lane, because it no longer knows what it signed there or its batches can't be
- * ordered (docs/protocol.md 2). The lane's next life begins with the block that carries the request.
+ * ordered (docs/trust/protocol.md 2). The lane's next life begins with the block that carries the request.
  *
  * A renewal signs, fixed width and big-endian:
  *     "credimus/renewal/1" || chain (32) || member (4) || begun (8) || nonce (8)

@@ -1,4 +1,4 @@
-/* A report: the validators that CometBFT's evidence convicted in one block (docs/formats.md).
+/* A report: the validators that CometBFT's evidence convicted in one block (docs/clients/formats.md).
  *     [3, [[member, offence, height] ...]]        members ascending, at least one
  * It stands in for a proof in a block and in the log. Unlike a proof it cannot be checked by itself, because ABCI does
  * not pass on the signed votes; so it is never accepted from a peer or a transaction, and proof_read refuses it. */

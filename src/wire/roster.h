@@ -1,4 +1,4 @@
-/* Roster: an epoch's members, and changes to them (docs/protocol.md 8). Members are identified by place;
+/* Roster: an epoch's members, and changes to them (docs/trust/protocol.md 8). Members are identified by place;
  * places are numbered as in the genesis, and a place may be vacant. From RULES_GROWTH on, more can follow those.
  *
  * Its record is a leaf of the log, in the block that ends the epoch before:

@@ -1,5 +1,5 @@
 /* A roster file lists the members of a later epoch, for a verifier that pins them instead of the genesis
- * (docs/protocol.md 8). Text, strict, one encoding:
+ * (docs/trust/protocol.md 8). Text, strict, one encoding:
  *     credimus/roster/1
  *     chain <base64 of the chain id>
  *     roster <base64 of the roster record> */

@@ -1,4 +1,4 @@
-/* Snapshot file (*.snap): a portable snapshot with its certificate (docs/formats.md). Strict, one
+/* Snapshot file (*.snap): a portable snapshot with its certificate (docs/clients/formats.md). Strict, one
  * encoding:
  *
  *     credimus/snapshot-file/1

@@ -1,4 +1,4 @@
-/* Terms: what decides a question besides its evidence (docs/formats.md, "Terms and topics").
+/* Terms: what decides a question besides its evidence (docs/clients/formats.md, "Terms and topics").
  *
  *     terms        [[prior ...], cap, rho, decide_at, min_margin, min_support, min_contributors, window_us, deadline_us]
  *                  and last, if there is a track record: [verdicts, right]

@@ -1,4 +1,4 @@
-/* The values of the tries that a state record commits to, and their keys (docs/formats.md, "Tries"):
+/* The values of the tries that a state record commits to, and their keys (docs/clients/formats.md, "Tries"):
  *
  *     subjects  question id, then 16 zeros   the question record (wire/record.h)
  *     topics    SHA-256(name)                [23, name, topic terms, height, list root, entries, later fields ...]

@@ -1,4 +1,4 @@
-/* Votes and their certificates: encode, sign, decode, verify (docs/protocol.md 4).
+/* Votes and their certificates: encode, sign, decode, verify (docs/trust/protocol.md 4).
  *
  * Invariant: a vote signs a fixed-width, domain-separated encoding of chain, epoch, view, kind and block, so no
  * signature on another vote or object verifies for it. */

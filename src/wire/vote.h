@@ -1,4 +1,4 @@
-/* Votes of the agreement and the certificates that q of them make (docs/protocol.md 4).
+/* Votes of the agreement and the certificates that q of them make (docs/trust/protocol.md 4).
  *
  * A vote signs, fixed width and big-endian:
  *     "credimus/vote/1" || chain (32) || epoch (8) || view (8) || kind (1) || block hash (32)
@@ -60,7 +60,7 @@ enum status vote_certificate_take(struct reader *reader, struct vote_certificate
 enum status vote_certificate_verify(const struct vote_certificate *certificate, const struct hash *chain,
                                     const struct keyring *keyring, struct threshold threshold) MUST_USE;
 
-/* Whether two verified votes by one member in one view conflict (docs/protocol.md 4): two different notarize votes,
+/* Whether two verified votes by one member in one view conflict (docs/trust/protocol.md 4): two different notarize votes,
  * two different finalize votes, or nullify and finalize. */
 bool vote_conflicts(const struct vote *a, const struct vote *b);
 

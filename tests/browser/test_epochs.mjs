@@ -1,4 +1,4 @@
-// web/verify.js against the pinned certificates of a group whose members changed (docs/protocol.md, section 8): the good ones
+// web/verify.js against the pinned certificates of a group whose members changed (docs/trust/protocol.md, section 8): the good ones
 // hold, and each of the others is refused at the step that it is about. Needs no group: the vectors were made apart.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

@@ -143,7 +143,7 @@ def mutes_a_node_in_doubt(chain: Chain) -> None:
         return int(json.loads(record.read_text())["height"])
 
     def life() -> int:
-        """Each begins at a further multiple of 512 (docs/protocol.md 2)."""
+        """Each begins at a further multiple of 512 (docs/trust/protocol.md 2)."""
         return chain.first.status()["lanes"][2]["committed_seq"] // 512
 
     def is_hung_up_on() -> None:

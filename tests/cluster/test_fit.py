@@ -3,7 +3,7 @@
 usage: test_fit.py [llmbar]
 
 With `llmbar`, the judges are real ones. LLMBAR names a folder with their votes.csv: a column for each judge and one
-called `truth`, with 1, -1, or 0 for no vote. It prints the table of docs/evaluation.md.
+called `truth`, with 1, -1, or 0 for no vote. It prints the table of docs/trust/evaluation.md.
 """
 
 import csv

@@ -1,4 +1,4 @@
-"""Clocks that lie (docs/protocol.md 2). One member's clock jumps an hour ahead, another's an hour back, while they run. The one behind is
+"""Clocks that lie (docs/trust/protocol.md 2). One member's clock jumps an hour ahead, another's an hour back, while they run. The one behind is
 none the worse: its lane counts on. The one ahead is not acknowledged before its time has come, which stops nobody else; when that hour has
 passed for the others too, all that it was told meanwhile is committed. The monotonic clock is left alone, as on a real machine."""
 import network

@@ -12,7 +12,7 @@ MISSING = [6, 7]
 
 
 def check_refusal(story, member):
-    """What a reader who insists on final is told (docs/protocol.md 6)."""
+    """What a reader who insists on final is told (docs/trust/protocol.md 6)."""
     refused = story.refusal_of(member, story.verdict)
     assert refused["error"] == "NOT_FINAL" and refused["threshold"] == "9/10", refused
     assert refused["signed"]["heads"] == 6 and refused["signed"]["needed"] == 8 and refused["signed"]["members"] == 8, refused

@@ -1,4 +1,5 @@
-"""Every recovery procedure of docs/backup.md, on every engine, in a group that has every kind of question. Afterwards
+"""Every recovery procedure of docs/operate/backup.md, on every engine, in a group that has every kind of question.
+Afterwards
 the member answers as an undisturbed one does, certifies every verdict, forgotten ones too, and can take back what
 it said before.
 

@@ -1,4 +1,5 @@
-"""Two of four members lose their ledgers at once: the group stands still and says why. The page docs/backup.md is
+"""Two of four members lose their ledgers at once: the group stands still and says why. The page
+docs/operate/backup.md is
 typed, and the group goes on as a successor with all that was known. Then what has to be refused, with nothing left
 behind; a successor of the successor; and one with a member less and another key."""
 
@@ -15,7 +16,7 @@ from roster import wait_for_log
 sys.path.insert(0, str(pathlib.Path(__file__).parents[1] / "docs"))
 import pages  # noqa: E402
 
-PAGE = pathlib.Path(__file__).parents[2] / "docs" / "backup.md"
+PAGE = pathlib.Path(__file__).parents[2] / "docs" / "operate" / "backup.md"
 SECTION = "## When too many forgot at once"
 
 

@@ -1,4 +1,5 @@
-"""A newcomer starts from a snapshot through CometBFT's state sync, with the settings of docs/cometbft.md. Its node then
+"""A newcomer starts from a snapshot through CometBFT's state sync, with the settings of docs/operate/cometbft.md.
+Its node then
 has no early blocks, so a member that has lost its ledger is too far behind it, and is rebuilt as that page says."""
 import shutil
 import time

@@ -2,7 +2,8 @@
 nobody is convicted or cut off, every lane moves, one member takes the way back, and the group goes on by the newest
 rules once all are new. Nothing that was acknowledged is lost.
 
-CREDIMUS_OLD names the released program (docs/TESTING.md says how to make it); without it there is nothing to test."""
+CREDIMUS_OLD names the released program (docs/develop/TESTING.md says how to make it); without it there is nothing to
+test."""
 
 import http.client
 import os
@@ -85,7 +86,8 @@ def replace(cluster: Mixed, member: Member, loads: list[Load], number: int) -> N
 
 
 def goes_back(cluster: Mixed, member: Member) -> None:
-    """As docs/operations.md says, with a snapshot and a large batch in the ledger. The old release restores it into
+    """As docs/operate/operations.md says, with a snapshot and a large batch in the ledger. The old release restores
+    it into
     a copy, since under rules 1 the member's lane would stay closed."""
     question = member.ask(title="Large?", hypotheses=["a", "b"], mode="pool", cap=1000, decide_at=10000)
     reports = 3000 if member.status()["rules"] > 1 else 700

@@ -1,9 +1,9 @@
-"""Runs README.md, docs/quickstart-*.md and docs/python.md as a new user would: their commands, in order, in an empty folder with a copy of examples/, against a real group;
+"""Runs README.md, docs/start/quickstart-*.md and docs/clients/python.md as a new user would: their commands, in order, in an empty folder with a copy of examples/, against a real group;
 each must print what stands below it.
 
 usage: test_quickstarts.py SOURCE_FOLDER [--cometbft] [--write]    (CREDIMUS: the binary)
 
---cometbft runs docs/cometbft.md instead, or skips where CometBFT is not installed.
+--cometbft runs docs/operate/cometbft.md instead, or skips where CometBFT is not installed.
 
 Ids, times, heights and sizes differ from run to run and may; probabilities, margins, thresholds and words may not. A line "..." stands
 for any lines, "..." within a line for any text. Three things differ from what a user types: `credimus testnet up`, which a user leaves running
@@ -134,10 +134,10 @@ def main():
             sys.exit(SKIPPED)
     check_comparison()
     if COMETBFT:
-        sys.exit(0 if check_page(SOURCE / "docs" / "cometbft.md") else 1)
-    paths = sorted((SOURCE / "docs").glob("quickstart-*.md"))
+        sys.exit(0 if check_page(SOURCE / "docs" / "operate" / "cometbft.md") else 1)
+    paths = sorted((SOURCE / "docs" / "start").glob("quickstart-*.md"))
     assert len(paths) == 3, paths
-    sys.exit(0 if all([check_page(path) for path in [SOURCE / "README.md", *paths, SOURCE / "docs" / "python.md"]]) else 1)
+    sys.exit(0 if all([check_page(path) for path in [SOURCE / "README.md", *paths, SOURCE / "docs" / "clients" / "python.md"]]) else 1)
 
 
 main()

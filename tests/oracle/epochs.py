@@ -1,4 +1,4 @@
-"""Vectors of members that change (docs/protocol.md, section 8): a group with two vacant places, the four kinds of changes one after
+"""Vectors of members that change (docs/trust/protocol.md, section 8): a group with two vacant places, the four kinds of changes one after
 another, and certificates of its epochs, good ones and ones to refuse. formats.py writes them into the vectors file.
 
 Nothing here is taken from the C. A refused certificate is signed anew wherever somebody with the keys could have signed it, so

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes, or compares, the test vectors of docs/formats.md: every object in exact bytes, from fields that stand in this file.
+"""Writes, or compares, the test vectors of docs/clients/formats.md: every object in exact bytes, from fields that stand in this file.
 
 usage: tests/oracle/formats.py [--write] tests/vectors/formats/vectors.json
 
@@ -238,7 +238,7 @@ def id_of(ask):
 
 def vectors():
     return {
-        "comment": "Bytes in hex, texts as they are. tests/oracle/formats.py makes this file, docs/formats.md explains it.",
+        "comment": "Bytes in hex, texts as they are. tests/oracle/formats.py makes this file, docs/clients/formats.md explains it.",
         "keys": [{"member": i, "name": NAMES[i], "seed": SEEDS[i].hex(), "key": KEYS[i].hex(),
                   "note_key_id": readers.key_id(NAMES[i], KEYS[i]).hex()} for i in range(4)],
         "genesis": {"json": GENESIS_JSON, "bytes": GENESIS.hex(), "chain": CHAIN.hex()},
@@ -305,7 +305,7 @@ def main():
             file.write(text)
         return
     with open(arguments[0], encoding="utf-8") as file:
-        assert file.read() == text, f"{arguments[0]} is not what docs/formats.md says; tests/oracle/formats.py --write makes it again"
+        assert file.read() == text, f"{arguments[0]} is not what docs/clients/formats.md says; tests/oracle/formats.py --write makes it again"
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""Readers of what leaves a group, written from docs/formats.md and the standards and not from the C: trees of RFC 9162, signed notes
+"""Readers of what leaves a group, written from docs/clients/formats.md and the standards and not from the C: trees of RFC 9162, signed notes
 of C2SP, COSE Receipts of RFC 9942, certificate files. Each raises Refused when something does not hold."""
 import base64
 import fractions
@@ -285,7 +285,7 @@ def read_roster_file(text, genesis):
 
 
 def read_certificate(file, genesis_json, roster_file=None):
-    """The steps of docs/formats.md, "By hand": the belief's record, and who signed."""
+    """The steps of docs/clients/formats.md, "By hand": the belief's record, and who signed."""
     genesis = genesis_of(genesis_json)
     fields, note = fields_of(file)
     roster = Roster(0, 0, genesis["threshold"], genesis["places"], genesis["rules"])

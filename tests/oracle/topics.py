@@ -1,4 +1,5 @@
-"""Writes version 2 certificates as docs/formats.md describes them, with the keys of an invented group. Nothing here is
+"""Writes version 2 certificates as docs/clients/formats.md describes them, with the keys of an invented group.
+Nothing here is
 taken from the C: a trie is hashed top down, from its definition."""
 
 import functools

@@ -55,9 +55,9 @@ def main():
     used = metrics_used("\n".join(line for line in rules.splitlines() if not line.lstrip().startswith("#")))
     used |= metrics_used("\n".join(expressions(dashboard["panels"])))
     assert len(used) > 30 and used <= told, f"no member tells {sorted(used - told)}"
-    guide = read("docs", "operations.md")
+    guide = read("docs", "operate", "operations.md")
     alerts, explained = set(re.findall(r"alert: (\w+)", rules)), set(re.findall(r"^#+ (Credimus[A-Z]\w+)$", guide, re.M))
-    assert alerts == explained, f"in docs/operations.md: {alerts ^ explained}"
+    assert alerts == explained, f"in docs/operate/operations.md: {alerts ^ explained}"
     unknown = {name for name in metrics_used(guide) if name not in told}
     assert not unknown, f"the guide names metrics that no member tells: {unknown}"
     check_panels(dashboard["panels"])

@@ -14,7 +14,7 @@ scenarios = ['bridge_of_five_then_blocks_as_ever', 'clock_an_hour_ahead', 'clock
   'lost_ledger', 'old_copy_of_the_ledger', 'one_way_link', 'one_way_losses_then_said_again_soon', 'overloaded_machine_then_nobody_is_missing',
   'partition_of_a_quarter_then_provisional_until_the_heal',
   'restart_of_all', 'sealed_fork_then_restarted_members_take_their_batches_back', 'silent_member', 'split_in_halves', 'verdict_certificate_verifies_offline']
-# One or more for each rule of docs/protocol.md 4.
+# One or more for each rule of docs/trust/protocol.md 4.
 rules = [
   'durable_before_sent_crash_after_the_commit',
   'durable_before_sent_crash_at_the_write',

@@ -9,7 +9,7 @@
 
 enum { NAME_COLUMNS = 20, REVEALED_BYTES = 48 };
 
-/* Below a fifth of its threshold a detector adds no suspicion (docs/belief.md, "Weight"). */
+/* Below a fifth of its threshold a detector adds no suspicion (docs/trust/belief.md, "Weight"). */
 #define RATIO_SHOWN 0.2
 
 static double members_number_of(const json_t *object, const char *name) {

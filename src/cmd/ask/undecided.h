@@ -1,4 +1,4 @@
-/* Explains what an open question still needs for a decision (docs/belief.md, "Decision"). */
+/* Explains what an open question still needs for a decision (docs/trust/belief.md, "Decision"). */
 #ifndef CMD_UNDECIDED_H
 #define CMD_UNDECIDED_H
 

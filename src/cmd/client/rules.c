@@ -60,7 +60,7 @@ void rules_print(const json_t *group, const json_t *members) {
     (void)putchar('\n');
 }
 
-/* Only what changes an answer or a script; docs/protocol.md has all. */
+/* Only what changes an answer or a script; docs/trust/protocol.md has all. */
 static const char *const rules_changes[RULES_NEWEST + 1] = {
     [2] = ("new pools add up capped evidence and have other defaults (see " COMPAT_VARIABLE
            "); new families are calibrated differently"),

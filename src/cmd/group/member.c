@@ -1,4 +1,4 @@
-/* credimus member: lists the members and proposes changes (docs/protocol.md 8). A change takes effect once a quorum
+/* credimus member: lists the members and proposes changes (docs/trust/protocol.md 8). A change takes effect once a quorum
  * has proposed it; this command speaks for one member only. */
 #include <stdio.h>
 #include <string.h>

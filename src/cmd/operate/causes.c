@@ -39,7 +39,7 @@ static const struct {
      "Start it (credimus cometbft start). If it exits, its log and the member's say why.", NULL},
     {"engine_stuck", "COMETBFT NODE GETS NO BLOCKS",
      "Check that the node runs and reaches the others' nodes. "
-     "If they have pruned the blocks that it needs, rebuild the member and the node with state sync (docs/cometbft.md).",
+     "If they have pruned the blocks that it needs, rebuild the member and the node with state sync (docs/operate/cometbft.md).",
      NULL},
     {"key_copied", "KEY IN USE ELSEWHERE",
      "Look for a second process running from a copy of its directory, and stop one of them. "
@@ -47,7 +47,7 @@ static const struct {
      NULL},
     {"memory_lost", "TOO MANY FORGOT AT ONCE",
      "There is no way to tell what they signed, so this group can't continue. "
-     "Move its evidence to a new group with credimus refound (docs/backup.md). Keep every remaining ledger.",
+     "Move its evidence to a new group with credimus refound (docs/operate/backup.md). Keep every remaining ledger.",
      "others that forgot"},
     {"recovering", "FORGOT WHAT IT SIGNED",
      "Start the missing members. It will resume once enough of them have answered.", "no answer from"},

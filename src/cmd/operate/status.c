@@ -104,7 +104,7 @@ static const json_t *find_lane(const json_t *lanes, long long member) {
     return NULL;
 }
 
-/* Batches since the lane last restarted, which it does at a multiple of 2^32 (docs/protocol.md 8). */
+/* Batches since the lane last restarted, which it does at a multiple of 2^32 (docs/trust/protocol.md 8). */
 static long long batches_of(const json_t *lane, const char *name) { return reply_whole(lane, name) & UINT32_MAX; }
 
 /* Explains missing connections. */

@@ -1,5 +1,5 @@
 /* credimus refound: creates the successor of a group in which too many members forgot what they signed
- * (docs/protocol.md 9). It writes a genesis that refers to the end of the old chain, and the state at that point.
+ * (docs/trust/protocol.md 9). It writes a genesis that refers to the end of the old chain, and the state at that point.
  *
  * Invariants: the same source and options give the same bytes; the source is not modified; the new directory is
  * complete or absent. */

@@ -1,4 +1,4 @@
-/* Verifies a snapshot and its certificate against a genesis, for the `snapshot` commands (docs/protocol.md 9). The
+/* Verifies a snapshot and its certificate against a genesis, for the `snapshot` commands (docs/trust/protocol.md 9). The
  * certificate comes first and gives the size of the rest, which bounds the memory used. */
 #ifndef CMD_SNAPSHOT_CASE_H
 #define CMD_SNAPSHOT_CASE_H

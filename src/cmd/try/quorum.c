@@ -1,4 +1,4 @@
-/* credimus quorum: the table of docs/protocol.md 1 for any group size, computed by the real quorum code. */
+/* credimus quorum: the table of docs/trust/protocol.md 1 for any group size, computed by the real quorum code. */
 #include <jansson.h>
 #include <stdio.h>
 

@@ -1,4 +1,4 @@
-/* credimus proof: lists, saves and verifies proofs of misbehaviour (docs/protocol.md 2, 4).
+/* credimus proof: lists, saves and verifies proofs of misbehaviour (docs/trust/protocol.md 2, 4).
  *
  * A proof file is one line: "credimus/proof/1 <base64 of the proof>". It holds two conflicting signed statements, so
  * checking it needs no third party. */

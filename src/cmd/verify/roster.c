@@ -1,5 +1,5 @@
 /* credimus roster: saves the current members to a file that verifiers can trust instead of the genesis. They then
- * reject replaced keys, even stolen ones (docs/THREATS.md). */
+ * reject replaced keys, even stolen ones (docs/trust/THREATS.md). */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,12 +1,12 @@
 /* Where an import's reports may go: into a topic, or to questions with the terms that the import chose
- * (docs/exchange.md, "Which question"). */
+ * (docs/use/exchange.md, "Which question"). */
 #ifndef IMPORT_DESTINATION_H
 #define IMPORT_DESTINATION_H
 
 #include "import/importer.h"
 #include "import/weigh/model.h"
 
-/* Members' sources often overlap, but with a higher rho few questions would be decided (docs/belief.md, "Mode pool").
+/* Members' sources often overlap, but with a higher rho few questions would be decided (docs/trust/belief.md, "Mode pool").
  * Addresses change hands within months, and what a feed still lists is renewed in time. */
 enum { WISH_RHO_THOUSANDTHS = 200, WISH_LIFETIME_S = 180 * 86400 };
 

@@ -1,4 +1,4 @@
-/* A named source: one report a subject, all on one observation (docs/exchange.md, "Sources"). A file is compared with
+/* A named source: one report a subject, all on one observation (docs/use/exchange.md, "Sources"). A file is compared with
  * the group's state, and only the difference is submitted.
  *
  * Invariant: no local file decides what is submitted. Functions return as convert_file does. */

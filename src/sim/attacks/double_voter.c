@@ -1,4 +1,4 @@
-/* Half the members get the replica's vote and half a conflicting one (docs/protocol.md 4, "Never"). Occasionally a
+/* Half the members get the replica's vote and half a conflicting one (docs/trust/protocol.md 4, "Never"). Occasionally a
  * member gets both. */
 #include "sim/attacks/attack.h"
 

@@ -1,5 +1,5 @@
 /* Forges its vector clock: wall clocks an hour ahead or before the last one, deps on hashes that nobody signed, deps that go backwards, and
- * deps on batches of its own making. All of it validly signed (docs/protocol.md 2). */
+ * deps on batches of its own making. All of it validly signed (docs/trust/protocol.md 2). */
 #include "sim/attacks/attack.h"
 
 static void forger_alter_header(struct attacker *a) {

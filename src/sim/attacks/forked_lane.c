@@ -1,5 +1,5 @@
 /* Forks its own lane: members with an odd number get a second version of every batch, which links to the second version before it. Both
- * lanes are valid by themselves (docs/protocol.md 2, fork proofs and seals). */
+ * lanes are valid by themselves (docs/trust/protocol.md 2, fork proofs and seals). */
 #include "sim/attacks/attack.h"
 
 /* Turns a->header into the second version, whose chain may start anywhere but has no gaps. */

@@ -1,4 +1,4 @@
-/* Gives wrong answers to honesty challenges, and so loses its weight (docs/protocol.md 7). */
+/* Gives wrong answers to honesty challenges, and so loses its weight (docs/trust/protocol.md 7). */
 #include "base/check.h"
 #include "sim/attacks/attack.h"
 

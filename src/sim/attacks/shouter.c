@@ -1,5 +1,5 @@
 /* Reports false and changing partition levels, usually the worst. If claims alone could raise the threshold, nothing
- * would become final; if they could lower it, results would become final during a partition (docs/protocol.md 6). */
+ * would become final; if they could lower it, results would become final during a partition (docs/trust/protocol.md 6). */
 #include "base/check.h"
 #include "sim/attacks/attack.h"
 

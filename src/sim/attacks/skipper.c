@@ -1,5 +1,5 @@
 /* A leader that skips the previous block, which is notarized and about to be final, and extends its parent. It has no
- * nullification for the skipped view (docs/protocol.md 4, rule 2). */
+ * nullification for the skipped view (docs/trust/protocol.md 4, rule 2). */
 #include "sim/attacks/attack.h"
 
 static const struct hash *final_at(const struct sim *sim, uint64_t height) {

@@ -1,5 +1,5 @@
 /* For one receiver, replaces a batch's items with others of equal length and updates the header's root. The signature
- * is unchanged, which tests that it covers the root (docs/protocol.md 2). */
+ * is unchanged, which tests that it covers the root (docs/trust/protocol.md 2). */
 #include <string.h>
 
 #include "sim/attacks/attack.h"

@@ -1,4 +1,4 @@
-/* Withholds data: a batch goes to the leader only, or to one member, and nobody who asks for it gets it (docs/protocol.md 3: voters fetch
+/* Withholds data: a batch goes to the leader only, or to one member, and nobody who asks for it gets it (docs/trust/protocol.md 3: voters fetch
  * from those who acknowledged). */
 #include "sim/attacks/attack.h"
 

@@ -1,4 +1,4 @@
-/* Early votes (docs/protocol.md 11): reserved views, and notarizations of blocks that may be lost. */
+/* Early votes (docs/trust/protocol.md 11): reserved views, and notarizations of blocks that may be lost. */
 #include "alone.h"
 
 static void available_notarize(struct net *net, uint64_t view, const struct hash *block) {

@@ -1,4 +1,4 @@
-/* The rules of docs/protocol.md 4, one at a time. */
+/* The rules of docs/trust/protocol.md 4, one at a time. */
 #include "alone.h"
 
 /* --- rule 1: views and their timer --- */

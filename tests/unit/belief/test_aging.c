@@ -1,4 +1,4 @@
-/* Standing questions and numbers against what a reader of docs/belief.md would do by hand: keep a list of all that was said, strike out what counts no
+/* Standing questions and numbers against what a reader of docs/trust/belief.md would do by hand: keep a list of all that was said, strike out what counts no
  * longer, and reckon the rest anew. A random story is told; now and then the question is copied, or saved and loaded, and goes on from there. */
 #include "oracle.h"
 

@@ -71,7 +71,7 @@ static struct question_result trial_result(const struct trial *trial, struct que
     return result;
 }
 
-/* The oracle: the formulas of docs/belief.md on the reports of the members in `kept`. */
+/* The oracle: the formulas of docs/trust/belief.md on the reports of the members in `kept`. */
 
 static struct oracle_ratio trial_capped_lead(const struct trial *trial, unsigned kept, uint32_t a, uint32_t b) {
     const struct question_parameters *p = &trial->parameters;

@@ -1,4 +1,4 @@
-/* credimus quorum: the table of docs/protocol.md 1, as the command prints it. */
+/* credimus quorum: the table of docs/trust/protocol.md 1, as the command prints it. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -1,4 +1,4 @@
-/* What must hold under attack, in its short form: docs/evaluation.md has the figures of the full one (make lab). */
+/* What must hold under attack, in its short form: docs/trust/evaluation.md has the figures of the full one (make lab). */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -1,4 +1,4 @@
-/* Consistent cuts: what is built, what is refused, and both against a naive search over all cuts (docs/protocol.md 3).
+/* Consistent cuts: what is built, what is refused, and both against a naive search over all cuts (docs/trust/protocol.md 3).
  */
 #include <inttypes.h>
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-/* One lane: chain, deps, versions of a fork, acknowledgements, execution (docs/protocol.md 2). */
+/* One lane: chain, deps, versions of a fork, acknowledgements, execution (docs/trust/protocol.md 2). */
 #include "lanes.h"
 
 static void batches_in_order_then_accepted_and_the_tip_moves(void **state) {

@@ -1,4 +1,4 @@
-/* Epochs: how members end one, and what another roster makes of the state (docs/protocol.md 8). */
+/* Epochs: how members end one, and what another roster makes of the state (docs/trust/protocol.md 8). */
 #include <inttypes.h>
 #include <setjmp.h>
 #include <stdarg.h>

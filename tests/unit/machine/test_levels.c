@@ -1,4 +1,4 @@
-/* Levels that members say, the threshold that follows, and what goes on while it is raised (docs/protocol.md 6). */
+/* Levels that members say, the threshold that follows, and what goes on while it is raised (docs/trust/protocol.md 6). */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdlib.h>

@@ -146,7 +146,7 @@ struct topics_model {
     uint32_t seen[3]; /* malicious, benign, disputed */
 };
 
-/* Tries every set of members to leave out, with the formula of docs/belief.md in floating point. */
+/* Tries every set of members to leave out, with the formula of docs/trust/belief.md in floating point. */
 static uint32_t topics_model_support(const double *totals, double sign, bool hears_objections) {
     const double cap = 2.297559925;
     uint32_t least = MODEL_MEMBERS;

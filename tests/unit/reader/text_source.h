@@ -1,4 +1,4 @@
-/* Texts and files as input for the tests of src/exchange. */
+/* Texts and files as input for the tests of src/reader. */
 #ifndef TESTS_UNIT_EXCHANGE_TEXT_SOURCE_H
 #define TESTS_UNIT_EXCHANGE_TEXT_SOURCE_H
 

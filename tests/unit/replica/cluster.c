@@ -325,7 +325,7 @@ void cluster_run(struct test_cluster *cluster, uint64_t us) {
     cluster->now_us = end;
 }
 
-/* While a partition is agreed on, certificates need more members than may be up (docs/protocol.md 6). */
+/* While a partition is agreed on, certificates need more members than may be up (docs/trust/protocol.md 6). */
 static bool cluster_is_certifiable(const struct test_cluster *cluster, const struct checkpoint *newest) {
     uint32_t up = 0, heads = 0;
     for (uint32_t i = 0; i < cluster->places; i++) {

@@ -1,4 +1,4 @@
-/* Epochs: members change while the group goes on (docs/protocol.md 8). */
+/* Epochs: members change while the group goes on (docs/trust/protocol.md 8). */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>

@@ -1,4 +1,4 @@
-/* The level of a member in its own lane, the raised threshold, and certificates that wait for it (docs/protocol.md 6). */
+/* The level of a member in its own lane, the raised threshold, and certificates that wait for it (docs/trust/protocol.md 6). */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdlib.h>

@@ -1,5 +1,5 @@
 /* The rules of a group (base/rules.h): who may propose newer ones, and what becomes of a member that does not know them
- * (docs/protocol.md 8). */
+ * (docs/trust/protocol.md 8). */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
