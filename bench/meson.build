@@ -14,3 +14,8 @@ bench_latency = executable('bench_latency', 'latency.c', '../src/cmd/try/memory_
   include_directories: source_root, dependencies: [sim_dep, ledger_dep], build_by_default: false,
   link_args: ['-Wl,--wrap=ed25519_verify', '-Wl,--wrap=ed25519_sign', '-Wl,--wrap=ed25519_key_check_stored',
     '-Wl,--wrap=second_signature_put'])
+# The program itself, with a switch for each shortcut.
+bench_shortcuts = executable('bench_shortcuts', 'shortcuts.c', objects: credimus.extract_all_objects(recursive: true),
+  include_directories: source_root, dependencies: [cmd_dep], build_by_default: false,
+  link_args: ['-Wl,--wrap=memos_clear', '-Wl,--wrap=memos_find', '-Wl,--wrap=record_belief_put_by',
+    '-Wl,--wrap=read_ahead_init', '-Wl,--wrap=read_ahead_next'])

@@ -1,5 +1,5 @@
 /* Most rows of a block have the same reports as some other, and so the same belief and nearly the same record. Memos keep
- * those for the rows of lists, within one block. They affect only speed. */
+ * those for the rows of lists, within one block. They affect only speed, which tests/unit/machine/test_memos.c checks. */
 #ifndef MACHINE_MEMOS_H
 #define MACHINE_MEMOS_H
 

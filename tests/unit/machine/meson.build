@@ -17,3 +17,5 @@ foreach name : ['due', 'bitset', 'question_entry', 'membership', 'order']
   test(name, executable('test_machine_' + name, 'test_' + name + '.c', dependencies: [machine_dep, cmocka]),
     suite: 'machine')
 endforeach
+test('memos', executable('test_machine_memos', 'test_memos.c', machine_world, machine_stage, dependencies: [machine_dep, cmocka],
+  link_args: '-Wl,--wrap=memos_find'), suite: 'machine')
