@@ -8,11 +8,11 @@
 #include "api/purpose.h"
 #include "api/round.h"
 #include "api/shortfall.h"
-#include "api/terms.h"
 #include "base/check.h"
 #include "base/num.h"
 #include "belief/reach.h"
 #include "codec/base64.h"
+#include "publish/terms.h"
 #include "wire/proof.h"
 
 enum finality render_finality(const struct record_belief *belief, bool is_local, uint64_t certified_height) {

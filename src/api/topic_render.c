@@ -7,11 +7,11 @@
 #include "api/late.h"
 #include "api/purpose.h"
 #include "api/render.h"
-#include "api/terms.h"
 #include "base/check.h"
 #include "base/decimal.h"
 #include "belief/huber.h"
 #include "belief/jury.h"
+#include "publish/terms.h"
 
 /* Whether all members at full weight would decide for some hypothesis by voting for it. */
 static bool topic_jury_can_decide(const struct machine *machine, const struct topic_terms *terms) {

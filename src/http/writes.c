@@ -9,12 +9,12 @@
 #include "api/proposal.h"
 #include "api/room.h"
 #include "api/round.h"
-#include "api/terms.h"
 #include "api/topic.h"
 #include "base/check.h"
 #include "crypto/secret.h"
 #include "http/read_ahead.h"
 #include "http/state.h"
+#include "publish/terms.h"
 #include "subject/subject.h"
 
 static const char writes_not_durable[] = "the request has not reached the disk yet; it is safe to send it again";

@@ -5,7 +5,6 @@
 #include <stdio.h>
 
 #include "api/render.h"
-#include "api/terms.h"
 #include "base/check.h"
 #include "cmd/ask/terms_view.h"
 #include "cmd/command.h"
@@ -13,6 +12,7 @@
 #include "cmd/verify/signers.h"
 #include "codec/rfc3339.h"
 #include "publish/blocklist.h"
+#include "publish/terms.h"
 #include "verifier/accuracy.h"
 #include "verifier/support.h"
 

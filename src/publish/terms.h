@@ -1,6 +1,6 @@
 /* The terms of a question or topic as JSON, and a warning about terms that can't be met. */
-#ifndef API_TERMS_H
-#define API_TERMS_H
+#ifndef PUBLISH_TERMS_H
+#define PUBLISH_TERMS_H
 
 #include "text/refusal.h"
 #include "wire/item.h"

@@ -1,4 +1,4 @@
-#include "api/terms.h"
+#include "publish/terms.h"
 
 #include <inttypes.h>
 #include <math.h>
