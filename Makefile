@@ -111,6 +111,7 @@ lint: ## run all static checks: both compilers, formatting, clang-tidy, floors, 
 	@$(C_FILES) | xargs -r clang-format --dry-run -Werror
 	@$(MAKE) --no-print-directory DEPS=no gcc clang
 	@scripts/lint-floors $(BUILD)-gcc
+	@scripts/lint-verifier $(BUILD)-gcc
 	@scripts/lint-tidy $(BUILD)-clang
 	@scripts/lint-openapi $(BUILD)-clang
 	@echo "lint: nothing to complain about"

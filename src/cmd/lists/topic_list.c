@@ -37,7 +37,7 @@ static enum status topic_list_read(struct slice text, struct blocklist *list, en
 int topic_list_export(const struct invocation *invocation, const char *topic) {
     struct list_output output;
     struct reply reply = {0};
-    enum marking marking;
+    enum marking marking = MARKING_GREEN;
     int code = list_output_open(invocation, &output);
     if (code == COMMAND_DONE) code = topic_list_get(invocation, topic, "/list?format=entries", &reply);
     if (code == COMMAND_DONE) {

@@ -4,7 +4,6 @@
 #include <math.h>
 #include <stdio.h>
 
-#include "api/render.h"
 #include "base/check.h"
 #include "cmd/ask/terms_view.h"
 #include "cmd/command.h"
