@@ -7,8 +7,7 @@
 static void envelope_check(struct slice input, envelope_reader *read, const char *key) {
     static struct tokens tokens;
     struct envelope envelope;
-    struct slice rest = input;
-    tokens_init(&tokens, source_of_slice(&rest));
+    tokens_init(&tokens, input);
     if (read(&tokens, &envelope) != STATUS_OK) {
         check_blame(&tokens, input.bytes);
         return;
@@ -26,11 +25,9 @@ static void envelope_check_event(struct slice input) {
     static struct tokens tokens;
     struct envelope envelope;
     struct reports reports = {.is_page = true};
-    struct slice rest = input;
-    tokens_init(&tokens, source_of_slice(&rest));
+    tokens_init(&tokens, input);
     if (envelope_read_event(&tokens, &envelope) != STATUS_OK) return;
-    rest = input;
-    tokens_init(&tokens, source_of_slice(&rest));
+    tokens_init(&tokens, input);
     require(exchange_read_misp(&tokens, &reports) == STATUS_OK);
     reports_free(&reports);
 }

@@ -1,11 +1,9 @@
-/* What the fuzz targets of src/reader share: an input as a source of bytes in pieces, and what must hold of a file
- * that is taken and of one that is refused. */
+/* What the fuzz targets of src/reader share: what must hold of a file that is taken and of one that is refused. */
 #ifndef FUZZ_FUZZ_EXCHANGE_H
 #define FUZZ_FUZZ_EXCHANGE_H
 
 #include <stdlib.h>
 
-#include "../tests/unit/reader/pieces.h"
 #include "base/num.h"
 #include "import/weigh/model.h"
 #include "reader/exchange.h"
@@ -50,28 +48,21 @@ static inline void check_reports(const struct reports *reports, const struct mod
     for (uint32_t i = 0; i < reports->count; i++) require(reports->list[i].subject.bytes > 0);
 }
 
-/* Reads the input whole and byte by byte: both must come to the same. Half of all inputs count as pages of a feed. */
+/* Half of all inputs count as pages of a feed. */
 static inline int fuzz_reader(const uint8_t *data, size_t bytes,
                               enum status (*read)(struct tokens *tokens, struct reports *reports)) {
-    static struct tokens whole;
-    static struct tokens bitwise;
+    static struct tokens tokens;
     static struct model model;
-    struct reports first = {.is_page = bytes % 2 == 1};
-    struct reports second = first;
-    struct text_source pieces;
+    struct reports reports = {.is_page = bytes % 2 == 1};
     if (model.hypotheses_count == 0) model_default(&model);
-    tokens_of(&whole, &pieces, slice_of(data, bytes), SIZE_MAX);
-    enum status status = read(&whole, &first);
+    tokens_init(&tokens, slice_of(data, bytes));
+    enum status status = read(&tokens, &reports);
     if (status == STATUS_OK) {
-        check_reports(&first, &model);
+        check_reports(&reports, &model);
     } else {
-        check_blame(&whole, bytes);
+        check_blame(&tokens, bytes);
     }
-    tokens_of(&bitwise, &pieces, slice_of(data, bytes), 1);
-    require(read(&bitwise, &second) == status && first.count == second.count && first.ignored == second.ignored);
-    require(strcmp(whole.blame.path, bitwise.blame.path) == 0 && whole.blame.line == bitwise.blame.line);
-    reports_free(&first);
-    reports_free(&second);
+    reports_free(&reports);
     return 0;
 }
 

@@ -18,8 +18,7 @@ static void manifest_check(const struct manifest *manifest, struct slice input) 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     static struct tokens tokens;
     struct manifest manifest;
-    struct slice rest = slice_of(data, bytes);
-    tokens_init(&tokens, source_of_slice(&rest));
+    tokens_init(&tokens, slice_of(data, bytes));
     if (manifest_read(&tokens, &manifest) == STATUS_OK)
         manifest_check(&manifest, slice_of(data, bytes));
     else

@@ -23,8 +23,7 @@ static void check_model(const struct model *model) {
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     static struct tokens tokens;
     static struct model model;
-    struct text_source pieces;
-    tokens_of(&tokens, &pieces, slice_of(data, bytes), SIZE_MAX);
+    tokens_init(&tokens, slice_of(data, bytes));
     if (model_read(&tokens, &model) == STATUS_OK) {
         check_model(&model);
     } else {

@@ -1,4 +1,4 @@
-/* Fuzz target: JSON as a stream, against another reader (jansson): whatever is taken here, it takes too. It has limits of
+/* Fuzz target: JSON as tokens, against another reader (jansson): whatever is taken here, it takes too. It has limits of
  * its own for numbers, which it turns into binary ones; nothing of what is read here is. */
 #include <jansson.h>
 
@@ -18,9 +18,8 @@ static bool is_plain(const uint8_t *data, size_t bytes) {
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     static struct tokens tokens;
-    struct text_source pieces;
     json_error_t error;
-    tokens_of(&tokens, &pieces, slice_of(data, bytes), 3);
+    tokens_init(&tokens, slice_of(data, bytes));
     enum status status = walk(&tokens);
     json_t *json = json_loadb((const char *)data, bytes, JSON_DECODE_ANY | JSON_REJECT_DUPLICATES, &error);
     if (status != STATUS_OK) check_blame(&tokens, bytes);

@@ -3,8 +3,6 @@
 
 #include "base/num.h"
 
-enum { CHARACTER_BYTES_MAX = 4 };
-
 /* Without a BOM, UTF-16 shows as a zero byte in the first character, which is ASCII in JSON and tables. */
 static void encoding_recognise(struct encoding *encoding, struct reader *text) {
     static const struct {
@@ -37,13 +35,12 @@ static void put_point(struct writer *writer, uint32_t point) {
     for (size_t i = count - 1; i-- > 0;) writer_put_u8(writer, (uint8_t)(0x80 | (point >> 6 * i & 0x3f)));
 }
 
-/* STATUS_TRUNCATED: the rest of the character is missing. */
 static enum status take_point(const struct encoding *encoding, struct reader *text, uint32_t *ret_point) {
-    if (text->bytes < 2) return STATUS_TRUNCATED;
+    if (text->bytes < 2) return STATUS_BAD_FORMAT;
     uint32_t first = unit_at(encoding, text->data);
     bool is_pair = first >= 0xd800 && first <= 0xdbff;
     if (first >= 0xdc00 && first <= 0xdfff) return STATUS_BAD_FORMAT;
-    if (is_pair && text->bytes < 4) return STATUS_TRUNCATED;
+    if (is_pair && text->bytes < 4) return STATUS_BAD_FORMAT;
     uint32_t second = is_pair ? unit_at(encoding, text->data + 2) : 0xdc00;
     if (second < 0xdc00 || second > 0xdfff) return STATUS_BAD_FORMAT;
     *ret_point = is_pair ? 0x10000 + ((first - 0xd800) << 10) + (second - 0xdc00) : first;
@@ -51,11 +48,8 @@ static enum status take_point(const struct encoding *encoding, struct reader *te
     return STATUS_OK;
 }
 
-enum status encoding_decode(struct encoding *encoding, struct reader *text, bool is_last, struct writer *writer) {
-    if (encoding->kind == ENCODING_UNKNOWN) {
-        if (text->bytes < ENCODING_BYTES_AHEAD && !is_last) return STATUS_OK;
-        encoding_recognise(encoding, text);
-    }
+enum status encoding_decode(struct encoding *encoding, struct reader *text, struct writer *writer) {
+    if (encoding->kind == ENCODING_UNKNOWN) encoding_recognise(encoding, text);
     if (encoding->kind == ENCODING_UTF8) {
         struct slice part;
         size_t bytes = num_min_size(text->bytes, writer->capacity - writer->bytes);
@@ -63,11 +57,9 @@ enum status encoding_decode(struct encoding *encoding, struct reader *text, bool
         writer_put(writer, part.data, part.bytes);
         return STATUS_OK;
     }
-    while (text->bytes > 0 && writer->capacity - writer->bytes >= CHARACTER_BYTES_MAX) {
+    while (text->bytes > 0 && writer->capacity - writer->bytes >= ENCODING_CHARACTER_BYTES_MAX) {
         uint32_t point;
-        enum status status = take_point(encoding, text, &point);
-        if (status == STATUS_TRUNCATED) return is_last ? STATUS_BAD_FORMAT : STATUS_OK;
-        if (status != STATUS_OK) return status;
+        TRY(take_point(encoding, text, &point));
         put_point(writer, point);
     }
     return STATUS_OK;
@@ -77,7 +69,7 @@ enum status encoding_decode_all(struct slice text, char *ret_text, size_t capaci
     struct encoding encoding = {ENCODING_UNKNOWN};
     struct reader reader = reader_of(text);
     struct writer writer = writer_of(ret_text, capacity);
-    TRY(encoding_decode(&encoding, &reader, true, &writer));
+    TRY(encoding_decode(&encoding, &reader, &writer));
     if (reader.bytes > 0) return STATUS_TOO_LARGE;
     *ret_bytes = writer.bytes;
     return STATUS_OK;

@@ -14,14 +14,12 @@ struct encoding {
     enum encoding_kind kind;
 };
 
-/* Lookahead needed to detect the encoding, unless the text is shorter. Also the most that a call leaves in `text` for
- * an incomplete character. */
-enum { ENCODING_BYTES_AHEAD = 4 };
+/* The most that one character takes, in any of the encodings. */
+enum { ENCODING_CHARACTER_BYTES_MAX = 4 };
 
-/* Converts `text` to UTF-8 while the writer has room for 4 more bytes. STATUS_BAD_FORMAT: an incomplete UTF-16
- * character, which stays in `text`. `is_last`: nothing comes after `text`. */
-enum status encoding_decode(struct encoding *encoding, struct reader *text, bool is_last,
-                            struct writer *writer) MUST_USE;
+/* Converts the rest of a text to UTF-8 while the writer has room for another character. STATUS_BAD_FORMAT: an incomplete
+ * UTF-16 character, which stays in `text`. */
+enum status encoding_decode(struct encoding *encoding, struct reader *text, struct writer *writer) MUST_USE;
 
 /* Converts a whole text. STATUS_TOO_LARGE if it exceeds `capacity`. */
 enum status encoding_decode_all(struct slice text, char *ret_text, size_t capacity, size_t *ret_bytes) MUST_USE;

@@ -150,7 +150,7 @@ enum status file_read(const char *path, bool secret, void *ret_data, size_t capa
 
 enum status file_read_text(const char *path, char *ret_text, size_t capacity, size_t *ret_bytes,
                            struct config_detail *ret_detail) {
-    size_t raw_capacity = 2 * capacity + ENCODING_BYTES_AHEAD;
+    size_t raw_capacity = 2 * capacity + ENCODING_CHARACTER_BYTES_MAX;
     size_t raw_bytes;
     char *raw = malloc(raw_capacity);
     CHECK(raw != NULL);

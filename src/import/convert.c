@@ -51,11 +51,11 @@ static enum status convert_read_model(struct convert *convert, struct model *ret
     if (convert->model_file == NULL) return STATUS_OK;
     enum status code = input_load(convert->importer, convert->model_file, &input);
     if (code != STATUS_OK) return code;
-    struct slice rest = slice_of(input.text, input.bytes);
-    convert->model_digest = convert_digest(rest);
+    struct slice text = slice_of(input.text, input.bytes);
+    convert->model_digest = convert_digest(text);
     struct tokens *tokens = malloc(sizeof *tokens);
     CHECK(tokens != NULL);
-    tokens_init(tokens, source_of_slice(&rest));
+    tokens_init(tokens, text);
     enum status status = model_read(tokens, ret_model);
     if (status != STATUS_OK) code = convert_refuse(convert, input.name, status, &tokens->blame);
     free(tokens);

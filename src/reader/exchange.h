@@ -1,7 +1,7 @@
-/* Readers for other tools' formats (docs/use/exchange.md). Each streams a whole document into a list of reports. Nothing
- * is weighed or submitted here, so a refused file has no effect.
+/* Readers for other tools' formats (docs/use/exchange.md). Each turns a file, which is in memory as a whole, into a list
+ * of reports. Nothing is weighed or submitted here, so a refused file has no effect.
  *
- * Invariant: memory is bounded by the limits of reader/tokens.h and reader/report.h, whatever the file. */
+ * Invariant: memory besides the file's text is bounded by the limits of reader/tokens.h and reader/report.h. */
 #ifndef READER_EXCHANGE_H
 #define READER_EXCHANGE_H
 

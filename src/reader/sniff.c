@@ -100,7 +100,7 @@ enum sniffed sniff_format(struct slice beginning) {
     if (!sniff_is_json(text)) return SNIFFED_TABLE;
     struct tokens *tokens = malloc(sizeof *tokens);
     CHECK(tokens != NULL);
-    tokens_init(tokens, source_of_slice(&rest));
+    tokens_init(tokens, rest);
     enum sniffed format = look_at_keys(tokens);
     free(tokens);
     return format;

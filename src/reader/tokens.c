@@ -1,4 +1,4 @@
-/* JSON as a stream (reader/tokens.h). A pushdown automaton: the levels are its stack, so nothing recurses. */
+/* JSON as tokens (reader/tokens.h). A pushdown automaton: the levels are its stack, so nothing recurses. */
 #include "reader/tokens.h"
 
 #include <stdarg.h>
@@ -10,9 +10,10 @@
 /* No field needs a longer number. */
 enum { NUMBER_BYTES_MAX = 128, NOTHING = -1 };
 
-void tokens_init(struct tokens *tokens, struct byte_source source) {
+void tokens_init(struct tokens *tokens, struct slice text) {
     memset(tokens, 0, sizeof *tokens);
-    tokens->source = source;
+    tokens->bytes = text.bytes;
+    tokens->rest = reader_of(text);
     tokens->line = 1;
     tokens->line_now = 1;
 }
@@ -72,48 +73,23 @@ static enum status blame_byte(struct tokens *tokens, int byte, const char *expec
 
 /* Bytes. */
 
-/* Appends more input after the unread bytes. */
-static enum status fill_raw(struct tokens *tokens, bool *ret_is_last) {
-    size_t left = tokens->raw_filled - tokens->raw_at;
-    size_t bytes = 0;
-    memmove(tokens->raw, tokens->raw + tokens->raw_at, left);
-    tokens->raw_at = 0;
-    tokens->raw_filled = left;
-    enum status status =
-        tokens->source.read(tokens->source.context, tokens->raw + left, TOKENS_BUFFER_BYTES - left, &bytes);
-    if (status != STATUS_OK) return blame_here(tokens, status, status_text(status));
-    CHECK(bytes <= TOKENS_BUFFER_BYTES - left);
-    tokens->raw_filled += bytes;
-    tokens->bytes += bytes;
-    *ret_is_last = bytes == 0;
-    if (tokens->bytes > TOKENS_BYTES_MAX)
-        return blame_here(tokens, STATUS_TOO_LARGE, "larger than 256 MiB; split it");
-    return STATUS_OK;
-}
-
-/* A byte-order mark or a partial character produces no output yet. */
 static enum status tokens_refill(struct tokens *tokens) {
     struct writer writer = writer_of(tokens->buffer, sizeof tokens->buffer);
-    bool is_last = false;
-    while (writer.bytes == 0 && !is_last) {
-        if (tokens->raw_filled - tokens->raw_at < ENCODING_BYTES_AHEAD) TRY(fill_raw(tokens, &is_last));
-        struct reader raw = reader_of(slice_of(tokens->raw + tokens->raw_at, tokens->raw_filled - tokens->raw_at));
-        enum status status = encoding_decode(&tokens->encoding, &raw, is_last, &writer);
-        tokens->raw_at = tokens->raw_filled - raw.bytes;
-        /* What comes before half a character is read first. */
-        if (status != STATUS_OK && writer.bytes == 0)
-            return blame_here(tokens, status, "the text is neither UTF-8 nor UTF-16");
-    }
+    enum status status = encoding_decode(&tokens->encoding, &tokens->rest, &writer);
+    /* What comes before half a character is read first. */
+    if (status != STATUS_OK && writer.bytes == 0)
+        return blame_here(tokens, status, "the text is neither UTF-8 nor UTF-16");
+    if (tokens->bytes - tokens->rest.bytes > TOKENS_BYTES_MAX)
+        return blame_here(tokens, STATUS_TOO_LARGE, "larger than 256 MiB; split it");
     tokens->at = 0;
     tokens->filled = writer.bytes;
-    tokens->at_end = writer.bytes == 0;
     return STATUS_OK;
 }
 
 /* The next byte, without consuming it; NOTHING at the end. */
 static enum status tokens_peek_byte(struct tokens *tokens, int *ret_byte) {
-    if (tokens->at == tokens->filled && !tokens->at_end) TRY(tokens_refill(tokens));
-    *ret_byte = tokens->at_end ? NOTHING : tokens->buffer[tokens->at];
+    if (tokens->at == tokens->filled && tokens->rest.bytes > 0) TRY(tokens_refill(tokens));
+    *ret_byte = tokens->at == tokens->filled ? NOTHING : tokens->buffer[tokens->at];
     return STATUS_OK;
 }
 
@@ -461,19 +437,6 @@ enum status tokens_skip(struct tokens *tokens, enum token token) {
     uint32_t outside = tokens->depth - 1;
     while (tokens->depth > outside) TRY(tokens_next(tokens, &token));
     return STATUS_OK;
-}
-
-static enum status tokens_read_slice(void *context, uint8_t *data, size_t capacity, size_t *ret_bytes) {
-    struct slice *rest = context;
-    *ret_bytes = rest->bytes < capacity ? rest->bytes : capacity;
-    if (*ret_bytes == 0) return STATUS_OK;
-    memcpy(data, rest->data, *ret_bytes);
-    *rest = slice_of(rest->data + *ret_bytes, rest->bytes - *ret_bytes);
-    return STATUS_OK;
-}
-
-struct byte_source source_of_slice(struct slice *rest) {
-    return (struct byte_source){tokens_read_slice, rest};
 }
 
 enum status blame_line(struct blame *ret_blame, uint64_t line, enum status status, const char *format, ...) {

@@ -1,6 +1,6 @@
-/* A streaming JSON tokeniser (RFC 8259), for files too large to hold in memory.
+/* A JSON tokeniser (RFC 8259) for a text that is in memory as a whole, in UTF-8 or UTF-16.
  *
- * Input arrives in pieces, and memory is limited to `struct tokens`. Each error names the line and the path in the
+ * It builds no tree, so a large file costs only `struct tokens` more. Each error names the line and the path in the
  * document ("objects[3].count").
  *
  * Invariants: it accepts exactly the grammar of RFC 8259, with valid UTF-8 and no U+0000, lone surrogates or
@@ -25,15 +25,6 @@
 #define TOKENS_BYTES_MAX (UINT64_C(256) << 20)
 
 enum { TOKENS_BUFFER_BYTES = 65536, TOKENS_KEY_BYTES = 64, BLAME_PATH_BYTES = 256, BLAME_TEXT_BYTES = 640 };
-
-/* Where bytes come from: at most `capacity` of them, 0 at the end. */
-struct byte_source {
-    enum status (*read)(void *context, uint8_t *data, size_t capacity, size_t *ret_bytes);
-    void *context;
-};
-
-/* A source that hands out `*rest` and shortens it. */
-struct byte_source source_of_slice(struct slice *rest);
 
 /* Where and why a file is refused. All texts are printable ASCII. */
 struct blame {
@@ -67,16 +58,12 @@ struct tokens_level {
 
 /* Private, except that callers may read `text`, `text_bytes`, `text_cut`, `line`, `depth`, `flaws` and `blame`. */
 struct tokens {
-    struct byte_source source;
+    size_t bytes;       /* of the whole text */
+    struct reader rest; /* what is not decoded yet */
     struct encoding encoding;
-    uint8_t raw[TOKENS_BUFFER_BYTES]; /* as the source has it */
-    size_t raw_at;
-    size_t raw_filled;
-    uint8_t buffer[TOKENS_BUFFER_BYTES]; /* as UTF-8 */
+    uint8_t buffer[TOKENS_BUFFER_BYTES]; /* the part that is being read, as UTF-8 */
     size_t at;
     size_t filled;
-    uint64_t bytes;   /* handed out by the source so far */
-    bool at_end;      /* of the source */
     bool is_sequence; /* set after tokens_init: any number of documents, one after another */
     /* Set after tokens_init, for what nobody can correct. A character that no string may hold becomes U+FFFD. Below the
      * root, a repeated key or one too many only adds to `flaws`. */
@@ -97,11 +84,10 @@ struct tokens {
     struct blame blame;
 };
 
-/* The structure is about 380 KiB, so keep it off the stack. */
-void tokens_init(struct tokens *tokens, struct byte_source source);
+/* The structure is about 300 KiB, so keep it off the stack. It borrows `text`. */
+void tokens_init(struct tokens *tokens, struct slice text);
 /* The next token; TOKEN_END once the whole document was read. On failure `tokens->blame` says where and why, and
- * nothing more can be read: BAD_FORMAT, DUPLICATE, TOO_DEEP, TOO_MANY, TOO_LARGE, TRUNCATED, TRAILING_BYTES, or what
- * the source said. */
+ * nothing more can be read: BAD_FORMAT, DUPLICATE, TOO_DEEP, TOO_MANY, TOO_LARGE, TRUNCATED or TRAILING_BYTES. */
 enum status tokens_next(struct tokens *tokens, enum token *ret_token) MUST_USE;
 /* Reads the rest of the value that began with `token`. */
 enum status tokens_skip(struct tokens *tokens, enum token token) MUST_USE;

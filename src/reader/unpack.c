@@ -48,7 +48,7 @@ static enum status unpack_encoding(char **text, size_t *bytes, struct blame *ret
     const uint8_t *first = (const uint8_t *)*text;
     bool is_bare = *bytes < 2 || (first[0] < 0xef && (first[0] == 0) == (first[1] == 0));
     if (is_bare) return STATUS_OK;
-    size_t capacity = *bytes + *bytes / 2 + ENCODING_BYTES_AHEAD;
+    size_t capacity = *bytes + *bytes / 2 + ENCODING_CHARACTER_BYTES_MAX;
     char *plain = malloc(capacity);
     CHECK(plain != NULL);
     enum status status = encoding_decode_all(slice_of(*text, *bytes), plain, capacity, bytes);

@@ -53,8 +53,7 @@ static bool events_read_one(struct feed_run *run, const struct manifest_event *e
         bool is_its_own = status == STATUS_NOT_FOUND || status == STATUS_TOO_LARGE || status == STATUS_BAD_FORMAT;
         return is_its_own && events_skip(run, event->uuid, run->failure.why);
     }
-    struct slice rest = slice_of(page.text, page.bytes);
-    tokens_init(tokens, source_of_slice(&rest));
+    tokens_init(tokens, slice_of(page.text, page.bytes));
     run->convert.place = events_place(run, event);
     run->objects++;
     bool is_done = envelope_read_event(tokens, &page.envelope) == STATUS_OK
@@ -89,8 +88,7 @@ static bool events_select(struct feed_run *run, struct manifest *manifest) {
 static bool events_follow(struct feed_run *run, const struct feed_page *page, struct tokens *tokens) {
     char condition[FEED_CONDITION_BYTES] = "";
     struct manifest manifest;
-    struct slice rest = slice_of(page->text, page->bytes);
-    tokens_init(tokens, source_of_slice(&rest));
+    tokens_init(tokens, slice_of(page->text, page->bytes));
     bool is_done =
         manifest_read(tokens, &manifest) == STATUS_OK ||
         feed_fail(&run->failure, STATUS_BAD_FORMAT, "the answer is not a manifest: %s", tokens->blame.text);

@@ -250,10 +250,9 @@ static bool feed_judge_file(struct feed_page *page, struct feed_failure *failure
 
 static bool feed_judge_body(struct feed_server *server, struct feed_page *page, struct feed_failure *failure) {
     const struct blame *blame = &server->tokens.blame;
-    struct slice rest = slice_of(page->text, page->bytes);
     if (page->bytes == 0) return feed_fail(failure, STATUS_UNAVAILABLE, "the answer is empty");
     if (feed_serves_files(server)) return feed_judge_file(page, failure);
-    tokens_init(&server->tokens, source_of_slice(&rest));
+    tokens_init(&server->tokens, slice_of(page->text, page->bytes));
     enum status status = server->dialect->read(&server->tokens, &page->envelope);
     if (status == STATUS_OK) return true;
     if (status == STATUS_TRUNCATED) return feed_fail(failure, STATUS_UNAVAILABLE, "the answer is cut off");

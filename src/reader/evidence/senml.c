@@ -156,14 +156,13 @@ static bool senml_is_it(struct tokens *tokens) {
 }
 
 enum status logs_read_senml(struct slice text, struct logs_reader reader) {
-    struct slice beginning = text;
     struct senml *senml = calloc(1, sizeof *senml);
     CHECK(senml != NULL);
     enum status status = STATUS_NOT_FOUND;
     senml->reader = reader;
-    tokens_init(&senml->tokens, source_of_slice(&beginning));
+    tokens_init(&senml->tokens, text);
     if (senml_is_it(&senml->tokens)) {
-        tokens_init(&senml->tokens, source_of_slice(&text));
+        tokens_init(&senml->tokens, text);
         senml->tokens.is_sequence = true;
         status = senml_take_all(senml);
         *reader.blame = senml->tokens.blame;

@@ -305,7 +305,7 @@ enum status records_read(struct slice text, struct slice anchor, records_visit *
     records->anchor = anchor;
     records->visit = visit;
     records->context = context;
-    tokens_init(&records->tokens, source_of_slice(&text));
+    tokens_init(&records->tokens, text);
     records->tokens.is_sequence = true;
     enum status status = records_take_all(records);
     *ret_blame = records->tokens.blame;

@@ -23,27 +23,26 @@ static size_t utf16(bool is_little, bool has_mark, uint8_t *ret_bytes) {
     return bytes;
 }
 
-/* As a reader of a file does: what is left of a piece stands before the next. */
+/* As reader/tokens.c does: `piece` bytes of room at a time. */
 static void decode_in_pieces(const uint8_t *data, size_t bytes, size_t piece) {
     struct encoding encoding = {ENCODING_UNKNOWN};
     char result[128];
-    struct writer writer = writer_of(result, sizeof result);
-    size_t from = 0;
-    for (size_t to = 0; to < bytes;) {
-        to = to + piece < bytes ? to + piece : bytes;
-        struct reader reader = reader_of(slice_of(data + from, to - from));
-        assert_int_equal(encoding_decode(&encoding, &reader, to == bytes, &writer), STATUS_OK);
-        assert_true(reader.bytes < ENCODING_BYTES_AHEAD);
-        from = to - reader.bytes;
+    struct reader reader = reader_of(slice_of(data, bytes));
+    size_t filled = 0;
+    while (reader.bytes > 0) {
+        struct writer writer = writer_of(result + filled, piece);
+        assert_int_equal(encoding_decode(&encoding, &reader, &writer), STATUS_OK);
+        assert_true(writer.bytes > 0);
+        filled += writer.bytes;
     }
-    assert_int_equal(writer.bytes, sizeof text - 1);
+    assert_int_equal(filled, sizeof text - 1);
     assert_memory_equal(result, text, sizeof text - 1);
 }
 
 static void one_text_in_each_encoding_is_the_same(void **state) {
     uint8_t bytes[128] = "\xef\xbb\xbf";
     (void)state;
-    for (size_t piece = 1; piece < 64; piece++) {
+    for (size_t piece = ENCODING_CHARACTER_BYTES_MAX; piece < 64; piece++) {
         decode_in_pieces((const uint8_t *)text, sizeof text - 1, piece);
         memcpy(bytes, "\xef\xbb\xbf", 3);
         memcpy(bytes + 3, text, sizeof text - 1);

@@ -2,15 +2,14 @@
  * decimal: ln(a / b), rounded to 1e-9, times n / (1 + (n - 1) * rho), rounded again. */
 #include "import/weigh/model.h"
 
-#include "../reader/text_source.h"
+#include "../reader/file_text.h"
 
 static struct tokens tokens;
 static struct model model;
 static struct reports reports;
 
 static enum status model_test_read_text(const char *text) {
-    struct text_source source;
-    tokens_of(&tokens, &source, slice_of_text(text), 7);
+    tokens_init(&tokens, slice_of_text(text));
     return model_read(&tokens, &model);
 }
 

@@ -1,9 +1,13 @@
 /* Block lists: what is written, what is left out, and why. Real programs load them in tests/cluster/test_combine.py. */
 #include "publish/blocklist.h"
 
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdio.h>
 #include <stdlib.h>
 
-#include "../reader/text_source.h"
+#include <cmocka.h>
+
 #include "base/prng.h"
 
 #define MD5 "d41d8cd98f00b204e9800998ecf8427e"

@@ -1,7 +1,10 @@
 /* Verdicts as indicators: only threats, and only valid patterns. */
 #include "publish/indicator.h"
 
-#include "../reader/text_source.h"
+#include <setjmp.h>
+#include <stdarg.h>
+
+#include <cmocka.h>
 
 static const struct indicator_options defaults;
 

@@ -2,8 +2,8 @@
 #ifndef TESTS_UNIT_EXCHANGE_FIXTURE_H
 #define TESTS_UNIT_EXCHANGE_FIXTURE_H
 
+#include "file_text.h"
 #include "reader/report.h"
-#include "text_source.h"
 
 static struct reports reports;
 

@@ -1,7 +1,10 @@
 /* Numbers as people write them. */
 #include "reader/field/amount.h"
 
-#include "text_source.h"
+#include <setjmp.h>
+#include <stdarg.h>
+
+#include <cmocka.h>
 
 static void amount_test_check(const char *written, bool has_decimal_comma, const char *expected) {
     char number[AMOUNT_BYTES_MAX + 1];

@@ -2,7 +2,11 @@
  * 4e-6 of it, antisymmetric, and rising. */
 #include "reader/field/logarithm.h"
 
-#include "text_source.h"
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdio.h>
+
+#include <cmocka.h>
 
 static uint128 logarithm_test_number_of(const char *digits) {
     uint128 value = 0;

@@ -6,16 +6,13 @@
 
 static struct tokens tokens;
 
-static enum status misp_test_read_pieces(struct slice text, size_t piece) {
-    struct text_source source;
+static enum status misp_test_read(struct slice text) {
     reports_free(&reports);
-    tokens_of(&tokens, &source, text, piece);
+    tokens_init(&tokens, text);
     return exchange_read_misp(&tokens, &reports);
 }
 
-static enum status misp_test_read_text(const char *text) {
-    return misp_test_read_pieces(slice_of_text(text), SIZE_MAX);
-}
+static enum status misp_test_read_text(const char *text) { return misp_test_read(slice_of_text(text)); }
 
 #define BODY                                                                                                         \
     "\"uuid\":\"s-1\",\"date_sighting\":\"1603642925\",\"type\":\"1\",\"org_id\":\"3\",\"attribute_uuid\":\"a-1\""
@@ -40,10 +37,8 @@ static void sighting_is_found_in_every_wrapping(void **state) {
     };
     (void)state;
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
-        for (size_t piece = 1; piece < 9; piece++) {
-            assert_int_equal(misp_test_read_pieces(slice_of_text(texts[i]), piece), STATUS_OK);
-            check_body("org-3");
-        }
+        assert_int_equal(misp_test_read(slice_of_text(texts[i])), STATUS_OK);
+        check_body("org-3");
     }
 }
 
@@ -58,7 +53,7 @@ static void organisation_within_names_the_source(void **state) {
 static void example_becomes_three_reports(void **state) {
     struct slice text = file_text(EXAMPLES "/misp/sightings.json");
     (void)state;
-    assert_int_equal(misp_test_read_pieces(text, 100), STATUS_OK);
+    assert_int_equal(misp_test_read(text), STATUS_OK);
     assert_int_equal(reports.count, 3);
     assert_int_equal(reports.list[1].kind, REPORT_SEEN);
     assert_true(reports.list[2].before == 1); /* the second by the same organisation */
@@ -66,7 +61,7 @@ static void example_becomes_three_reports(void **state) {
     assert_true(text_is(reports.list[1].about, "94f6b3cd-e397-46e7-9297-c5e308a4b6a9"));
     assert_true(text_is(reports.list[1].subject, "login-harbor.example"));
     for (size_t bytes = 0; bytes + 2 < text.bytes; bytes++)
-        assert_int_equal(misp_test_read_pieces(slice_of(text.data, bytes), 64), STATUS_TRUNCATED);
+        assert_int_equal(misp_test_read(slice_of(text.data, bytes)), STATUS_TRUNCATED);
     free((void *)(uintptr_t)text.data);
 }
 

@@ -1,8 +1,12 @@
 /* Times. The expected numbers are from `date -u -d ... +%s`. */
 #include "reader/field/moment.h"
 
+#include <setjmp.h>
+#include <stdarg.h>
+
+#include <cmocka.h>
+
 #include "codec/rfc3339.h"
-#include "text_source.h"
 
 static enum status rfc(const char *text, uint64_t *ret_us) { return rfc3339_read_utc(slice_of_text(text), ret_us); }
 static enum status epoch(const char *text, uint64_t *ret_us) {

@@ -1,7 +1,11 @@
 /* Lists of reports: repetitions and versions dropped, order, what came before. */
 #include "reader/report.h"
 
-#include "text_source.h"
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdio.h>
+
+#include <cmocka.h>
 
 static struct reports reports;
 

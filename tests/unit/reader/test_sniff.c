@@ -1,7 +1,10 @@
 /* What kind of file it is, by its beginning. */
 #include "reader/sniff.h"
 
-#include "text_source.h"
+#include <setjmp.h>
+#include <stdarg.h>
+
+#include <cmocka.h>
 
 static void files_are_told_apart(void **state) {
     static const struct {

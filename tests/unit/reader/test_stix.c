@@ -7,12 +7,11 @@ static struct tokens tokens;
 static uint64_t now_us;
 static enum marking widest;
 
-static enum status stix_test_read_pieces(struct slice text, size_t piece) {
-    struct text_source source;
+static enum status stix_test_read(struct slice text) {
     reports_free(&reports);
     reports.now_us = now_us;
     reports.widest = widest;
-    tokens_of(&tokens, &source, text, piece);
+    tokens_init(&tokens, text);
     return exchange_read_stix(&tokens, &reports);
 }
 
@@ -31,18 +30,16 @@ static enum status read_object(const char *fields) {
     char *first = strstr(text, "{}");
     memcpy(first, "  ", 2);
     *strchr(first, ',') = ' ';
-    return stix_test_read_pieces(slice_of_text(text), SIZE_MAX);
+    return stix_test_read(slice_of_text(text));
 }
 
-static void example_bundle_becomes_its_reports_in_pieces_of_any_size(void **state) {
+static void example_bundle_becomes_its_reports(void **state) {
     struct slice text = file_text(EXAMPLES "/stix/bundle.json");
     (void)state;
-    for (size_t piece = 1; piece < 5000; piece = piece * 3 + 1) {
-        assert_int_equal(stix_test_read_pieces(text, piece), STATUS_OK);
-        assert_int_equal(reports.count, 6);
-        assert_int_equal(reports.ignored, 2);
-        assert_int_equal(reports.subjects_count, 2);
-    }
+    assert_int_equal(stix_test_read(text), STATUS_OK);
+    assert_int_equal(reports.count, 6);
+    assert_int_equal(reports.ignored, 2);
+    assert_int_equal(reports.subjects_count, 2);
     const struct report *seen = &reports.list[4];
     assert_int_equal(reports.list[3].kind, REPORT_PUBLISHED);
     assert_int_equal(reports.list[3].confidence, 85);
@@ -66,8 +63,7 @@ static void bundle_cut_anywhere_is_refused(void **state) {
     size_t end = text.bytes;
     while (text.data[end - 1] != '}') end--;
     for (size_t bytes = 0; bytes < end; bytes++) {
-        if (stix_test_read_pieces(slice_of(text.data, bytes), 4096) != STATUS_TRUNCATED)
-            fail_msg("cut at %zu", bytes);
+        if (stix_test_read(slice_of(text.data, bytes)) != STATUS_TRUNCATED) fail_msg("cut at %zu", bytes);
     }
     free((void *)(uintptr_t)text.data);
 }
@@ -172,22 +168,19 @@ static void false_positives_of_opencti_are_some(void **state) {
 
 static void summary_counts_only_without_what_it_sums_up(void **state) {
     (void)state;
-    assert_int_equal(stix_test_read_pieces(slice_of_text(BUNDLE(SUMMARY)), SIZE_MAX), STATUS_OK);
+    assert_int_equal(stix_test_read(slice_of_text(BUNDLE(SUMMARY))), STATUS_OK);
     assert_int_equal(reports.list[0].count, 9);
-    assert_int_equal(stix_test_read_pieces(slice_of_text(BUNDLE(SUMMARY ",{" SIGHTING "," OF "}")), SIZE_MAX),
-                     STATUS_OK);
+    assert_int_equal(stix_test_read(slice_of_text(BUNDLE(SUMMARY ",{" SIGHTING "," OF "}"))), STATUS_OK);
     assert_int_equal(reports.count, 1);
     assert_int_equal(reports.list[0].count, 1);
 }
 
 static void who_agrees_that_it_is_benign_speaks_against(void **state) {
     (void)state;
-    assert_int_equal(
-        stix_test_read_pieces(
-            slice_of_text(BUNDLE("{" INDICATOR ",\"indicator_types\":[\"benign\"]},{" SIGHTING "," OF "},{" OPINION
-                                 ",\"opinion\":\"Strongly Agree\",\"object_refs\":[\"indicator--" UUID "\"]}")),
-            SIZE_MAX),
-        STATUS_OK);
+    assert_int_equal(stix_test_read(slice_of_text(
+                         BUNDLE("{" INDICATOR ",\"indicator_types\":[\"benign\"]},{" SIGHTING "," OF "},{" OPINION
+                                ",\"opinion\":\"Strongly Agree\",\"object_refs\":[\"indicator--" UUID "\"]}"))),
+                     STATUS_OK);
     assert_int_equal(reports.count, 2);
     assert_int_equal(reports.list[0].kind, REPORT_BENIGN);
     assert_int_equal(reports.list[1].kind, REPORT_STRONGLY_DISAGREE);
@@ -218,8 +211,7 @@ static void objects_come_without_a_bundle_too(void **state) {
     };
     (void)state;
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
-        if (stix_test_read_pieces(slice_of_text(texts[i]), 7) != STATUS_OK)
-            fail_msg("%s: %s", texts[i], tokens.blame.text);
+        if (stix_test_read(slice_of_text(texts[i])) != STATUS_OK) fail_msg("%s: %s", texts[i], tokens.blame.text);
         assert_int_equal(reports.count, 1);
         assert_int_equal(reports.has_more, i == 1);
     }
@@ -227,12 +219,10 @@ static void objects_come_without_a_bundle_too(void **state) {
 
 static void sighting_of_an_observable_is_about_its_value(void **state) {
     (void)state;
-    assert_int_equal(
-        stix_test_read_pieces(slice_of_text(BUNDLE("{" SIGHTING ",\"sighting_of_ref\":\"ipv4-addr--" UUID
-                                                   "\"},{\"type\":\"ipv4-addr\",\"id\":\"ipv4-addr--" UUID
-                                                   "\",\"value\":\"198.51.100.7\"}")),
-                              SIZE_MAX),
-        STATUS_OK);
+    assert_int_equal(stix_test_read(slice_of_text(BUNDLE("{" SIGHTING ",\"sighting_of_ref\":\"ipv4-addr--" UUID
+                                                         "\"},{\"type\":\"ipv4-addr\",\"id\":\"ipv4-addr--" UUID
+                                                         "\",\"value\":\"198.51.100.7\"}"))),
+                     STATUS_OK);
     assert_true(text_is(reports.list[0].subject, "198.51.100.7"));
 }
 
@@ -336,8 +326,7 @@ static void what_is_no_bundle_is_refused(void **state) {
     };
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-        if (stix_test_read_pieces(slice_of_text(rows[i].text), SIZE_MAX) != rows[i].status)
-            fail_msg("%s", rows[i].text);
+        if (stix_test_read(slice_of_text(rows[i].text)) != rows[i].status) fail_msg("%s", rows[i].text);
     }
 }
 
@@ -346,25 +335,21 @@ static void deep_nesting_is_refused_where_it_gets_too_deep(void **state) {
     (void)state;
     int bytes = snprintf(text, sizeof text, "{\"type\":\"bundle\",\"objects\":[{\"x\":");
     memset(text + bytes, '[', sizeof text - (size_t)bytes);
-    assert_int_equal(stix_test_read_pieces(slice_of(text, sizeof text), SIZE_MAX), STATUS_TOO_DEEP);
+    assert_int_equal(stix_test_read(slice_of(text, sizeof text)), STATUS_TOO_DEEP);
     assert_non_null(strstr(tokens.blame.path, "objects[0].x[0]"));
 }
 
 static void newer_version_of_a_sighting_replaces_it_and_a_conflict_is_refused(void **state) {
 #define VERSION(time, count) "{" SIGHTING "," OF ",\"modified\":\"" time "\",\"count\":" count "}"
     (void)state;
-    assert_int_equal(
-        stix_test_read_pieces(slice_of_text("{\"type\":\"bundle\",\"objects\":[" VERSION(
-                                  "2026-01-02T00:00:00Z", "5") "," VERSION("2026-01-01T00:00:00Z", "9") "]}"),
-                              SIZE_MAX),
-        STATUS_OK);
+    assert_int_equal(stix_test_read(slice_of_text("{\"type\":\"bundle\",\"objects\":[" VERSION(
+                         "2026-01-02T00:00:00Z", "5") "," VERSION("2026-01-01T00:00:00Z", "9") "]}")),
+                     STATUS_OK);
     assert_int_equal(reports.count, 1);
     assert_int_equal(reports.list[0].count, 5);
-    assert_int_equal(
-        stix_test_read_pieces(slice_of_text("{\"type\":\"bundle\",\"objects\":[\n" VERSION(
-                                  "2026-01-02T00:00:00Z", "5") ",\n" VERSION("2026-01-02T00:00:00Z", "9") "]}"),
-                              SIZE_MAX),
-        STATUS_CONFLICT);
+    assert_int_equal(stix_test_read(slice_of_text("{\"type\":\"bundle\",\"objects\":[\n" VERSION(
+                         "2026-01-02T00:00:00Z", "5") ",\n" VERSION("2026-01-02T00:00:00Z", "9") "]}")),
+                     STATUS_CONFLICT);
     assert_true(tokens.blame.line == 2 || tokens.blame.line == 3);
 }
 
@@ -382,7 +367,7 @@ static void marking_covers_parts_labels_and_sightings(void **state) {
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_teardown(marking_covers_parts_labels_and_sightings, exchange_tear_down),
-        cmocka_unit_test_teardown(example_bundle_becomes_its_reports_in_pieces_of_any_size, exchange_tear_down),
+        cmocka_unit_test_teardown(example_bundle_becomes_its_reports, exchange_tear_down),
         cmocka_unit_test_teardown(bundle_cut_anywhere_is_refused, exchange_tear_down),
         cmocka_unit_test_teardown(sighting_without_count_is_one_and_count_zero_is_not_seen, exchange_tear_down),
         cmocka_unit_test_teardown(observer_is_the_one_place_else_the_creator, exchange_tear_down),

@@ -1,17 +1,21 @@
-/* JSON as a stream: exactly the grammar, in pieces of any size, and each refusal with its place. */
+/* JSON as tokens: exactly the grammar, and each refusal with its place. */
 #include "reader/tokens.h"
 
-#include "text_source.h"
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include <cmocka.h>
 
 static struct tokens tokens;
 
 /* Reads a whole document and writes its tokens as letters, into `ret_shape` unless it is NULL. */
-static enum status shape_of_bytes(struct slice text, size_t piece, char *ret_shape) {
+static enum status shape_of_bytes(struct slice text, char *ret_shape) {
     static const char letters[] = ".{}[]ksntf0";
-    struct text_source source;
     enum token token;
     size_t count = 0;
-    tokens_of(&tokens, &source, text, piece);
+    tokens_init(&tokens, text);
     for (;;) {
         enum status status = tokens_next(&tokens, &token);
         if (ret_shape != NULL) ret_shape[count] = '\0';
@@ -21,17 +25,15 @@ static enum status shape_of_bytes(struct slice text, size_t piece, char *ret_sha
 }
 
 static enum status shape_of(const char *text, char *ret_shape) {
-    return shape_of_bytes(slice_of_text(text), SIZE_MAX, ret_shape);
+    return shape_of_bytes(slice_of_text(text), ret_shape);
 }
 
-static void document_comes_as_tokens_in_pieces_of_any_size(void **state) {
+static void document_comes_as_tokens(void **state) {
     static const char text[] = " {\"a\" : [1, -2.5e+3, true ,false,null, \"x\\u00e4\\ud83d\\ude00\"] ,\"b\":{}} \n";
     char shape[64];
     (void)state;
-    for (size_t piece = 1; piece < sizeof text; piece++) {
-        assert_int_equal(shape_of_bytes(slice_of_text(text), piece, shape), STATUS_OK);
-        assert_string_equal(shape, "{k[nntf0s]k{}}");
-    }
+    assert_int_equal(shape_of_bytes(slice_of_text(text), shape), STATUS_OK);
+    assert_string_equal(shape, "{k[nntf0s]k{}}");
 }
 
 static void marks_and_encodings_of_other_programs_change_nothing(void **state) {
@@ -40,21 +42,18 @@ static void marks_and_encodings_of_other_programs_change_nothing(void **state) {
                                "1\0}";
     char shape[64];
     (void)state;
-    for (size_t piece = 1; piece < sizeof wide; piece++) {
-        assert_int_equal(shape_of_bytes(slice_of(marked, sizeof marked - 1), piece, shape), STATUS_OK);
-        assert_string_equal(shape, "{kn}");
-        assert_int_equal(shape_of_bytes(slice_of(wide, sizeof wide), piece, shape), STATUS_OK);
-        assert_string_equal(shape, "{kn}");
-    }
+    assert_int_equal(shape_of_bytes(slice_of(marked, sizeof marked - 1), shape), STATUS_OK);
+    assert_string_equal(shape, "{kn}");
+    assert_int_equal(shape_of_bytes(slice_of(wide, sizeof wide), shape), STATUS_OK);
+    assert_string_equal(shape, "{kn}");
 }
 
 static void texts_are_decoded_and_numbers_keep_their_digits(void **state) {
     static const char text[] =
         "[\"\\\"\\\\\\/\\b\\f\\n\\r\\t\\u0041\\u00e9\\u20ac\\uD83D\\uDE00\",0.10000000000000000000000001]";
-    struct text_source source;
     enum token token;
     (void)state;
-    tokens_of(&tokens, &source, slice_of_text(text), 3);
+    tokens_init(&tokens, slice_of_text(text));
     assert_int_equal(tokens_next(&tokens, &token), STATUS_OK);
     assert_int_equal(tokens_next(&tokens, &token), STATUS_OK);
     assert_int_equal(token, TOKEN_TEXT);
@@ -131,16 +130,15 @@ static void what_is_no_json_is_refused(void **state) {
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         if (shape_of(rows[i].text, NULL) != rows[i].status) fail_msg("%s", rows[i].text);
-        if (shape_of_bytes(slice_of_text(rows[i].text), 1, NULL) != rows[i].status) fail_msg("%s", rows[i].text);
         assert_true(tokens.blame.text[0] != '\0' && tokens.blame.line >= 1);
     }
 }
 
 static void nul_byte_is_refused_wherever_it_stands(void **state) {
     (void)state;
-    assert_int_equal(shape_of_bytes(slice_of("\"a\0b\"", 5), 1, NULL), STATUS_BAD_FORMAT);
-    assert_int_equal(shape_of_bytes(slice_of("\0", 1), 1, NULL), STATUS_BAD_FORMAT);
-    assert_int_equal(shape_of_bytes(slice_of("{}\0", 3), 1, NULL), STATUS_TRAILING_BYTES);
+    assert_int_equal(shape_of_bytes(slice_of("\"a\0b\"", 5), NULL), STATUS_BAD_FORMAT);
+    assert_int_equal(shape_of_bytes(slice_of("\0", 1), NULL), STATUS_BAD_FORMAT);
+    assert_int_equal(shape_of_bytes(slice_of("{}\0", 3), NULL), STATUS_TRAILING_BYTES);
 }
 
 static void same_key_in_different_objects_is_taken(void **state) {
@@ -207,47 +205,42 @@ static void number_of_many_digits_is_refused(void **state) {
 }
 
 static void skipping_passes_over_whole_values_and_still_judges_them(void **state) {
-    struct text_source source;
     enum token token;
     (void)state;
-    tokens_of(&tokens, &source, slice_of_text("[{\"a\":[1,{\"b\":2}]},7]"), 2);
+    tokens_init(&tokens, slice_of_text("[{\"a\":[1,{\"b\":2}]},7]"));
     assert_int_equal(tokens_next(&tokens, &token), STATUS_OK);
     assert_int_equal(tokens_next(&tokens, &token), STATUS_OK);
     assert_int_equal(tokens_skip(&tokens, token), STATUS_OK);
     assert_int_equal(tokens_next(&tokens, &token), STATUS_OK);
     assert_int_equal(token, TOKEN_NUMBER);
     assert_true(tokens_text_is(&tokens, "7"));
-    tokens_of(&tokens, &source, slice_of_text("[{\"a\":[1,{\"b\":nope}]},7]"), 2);
+    tokens_init(&tokens, slice_of_text("[{\"a\":[1,{\"b\":nope}]},7]"));
     assert_int_equal(tokens_next(&tokens, &token), STATUS_OK);
     assert_int_equal(tokens_next(&tokens, &token), STATUS_OK);
     assert_int_equal(tokens_skip(&tokens, token), STATUS_BAD_FORMAT);
 }
 
-/* Endless white space, and no memory of it. */
-static enum status endless(void *context, uint8_t *data, size_t capacity, size_t *ret_bytes) {
-    uint64_t *handed = context;
-    memset(data, ' ', capacity);
-    *handed += capacity;
-    *ret_bytes = capacity;
-    return STATUS_OK;
-}
-
-static enum status broken(void *context, uint8_t *data, size_t capacity, size_t *ret_bytes) {
-    (void)context;
-    memset(data, ' ', capacity);
-    *ret_bytes = 0;
-    return STATUS_IO;
-}
-
-static void endless_source_is_given_up_and_a_broken_one_is_told(void **state) {
-    uint64_t handed = 0;
-    enum token token;
+static void text_beyond_the_limit_is_given_up(void **state) {
+    char *text = malloc(TOKENS_BYTES_MAX + 1);
     (void)state;
-    tokens_init(&tokens, (struct byte_source){endless, &handed});
-    assert_int_equal(tokens_next(&tokens, &token), STATUS_TOO_LARGE);
-    assert_true(handed <= TOKENS_BYTES_MAX + TOKENS_BUFFER_BYTES);
-    tokens_init(&tokens, (struct byte_source){broken, NULL});
-    assert_int_equal(tokens_next(&tokens, &token), STATUS_IO);
+    assert_non_null(text);
+    memset(text, ' ', TOKENS_BYTES_MAX + 1);
+    assert_int_equal(shape_of_bytes(slice_of(text, TOKENS_BYTES_MAX + 1), NULL), STATUS_TOO_LARGE);
+    free(text);
+}
+
+static void token_may_lie_across_the_end_of_the_buffer(void **state) {
+    static const char document[] = "[-2.5e+3,true,\"\xf0\x9f\x98\x80\\ud83d\\ude00\"]";
+    static char text[TOKENS_BUFFER_BYTES + sizeof document];
+    char shape[64];
+    (void)state;
+    for (size_t before = 0; before < sizeof document; before++) {
+        memset(text, ' ', sizeof text);
+        memcpy(text + TOKENS_BUFFER_BYTES - before, document, sizeof document);
+        assert_int_equal(shape_of(text, shape), STATUS_OK);
+        assert_string_equal(shape, "[nts]");
+        assert_true(tokens_text_is(&tokens, "\xf0\x9f\x98\x80\xf0\x9f\x98\x80"));
+    }
 }
 
 static void lenient_tokens_replace_what_no_string_may_hold(void **state) {
@@ -261,8 +254,7 @@ static void lenient_tokens_replace_what_no_string_may_hold(void **state) {
     enum token token;
     (void)state;
     for (size_t i = 0; i < 2 * (sizeof rows / sizeof rows[0]); i++) {
-        struct slice rest = slice_of_text(rows[i / 2][0]);
-        tokens_init(&tokens, source_of_slice(&rest));
+        tokens_init(&tokens, slice_of_text(rows[i / 2][0]));
         tokens.is_lenient = i % 2 == 1;
         assert_int_equal(tokens_next(&tokens, &token), tokens.is_lenient ? STATUS_OK : STATUS_BAD_FORMAT);
         if (tokens.is_lenient) assert_string_equal((const char *)tokens.text, rows[i / 2][1]);
@@ -272,7 +264,7 @@ static void lenient_tokens_replace_what_no_string_may_hold(void **state) {
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(lenient_tokens_replace_what_no_string_may_hold),
-        cmocka_unit_test(document_comes_as_tokens_in_pieces_of_any_size),
+        cmocka_unit_test(document_comes_as_tokens),
         cmocka_unit_test(marks_and_encodings_of_other_programs_change_nothing),
         cmocka_unit_test(texts_are_decoded_and_numbers_keep_their_digits),
         cmocka_unit_test(what_is_no_json_is_refused),
@@ -284,7 +276,8 @@ int main(void) {
         cmocka_unit_test(long_text_is_judged_to_its_end_but_kept_in_part),
         cmocka_unit_test(number_of_many_digits_is_refused),
         cmocka_unit_test(skipping_passes_over_whole_values_and_still_judges_them),
-        cmocka_unit_test(endless_source_is_given_up_and_a_broken_one_is_told),
+        cmocka_unit_test(text_beyond_the_limit_is_given_up),
+        cmocka_unit_test(token_may_lie_across_the_end_of_the_buffer),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,7 +1,10 @@
 /* Subjects: what people and programs write for one thing comes to one text, and what differs stays apart. */
 #include "subject/subject.h"
 
-#include "../reader/text_source.h"
+#include <setjmp.h>
+#include <stdarg.h>
+
+#include <cmocka.h>
 
 struct subject_test_row {
     const char *written;

@@ -1,6 +1,6 @@
-/* Texts and files as input for the tests of src/reader. */
-#ifndef TESTS_UNIT_EXCHANGE_TEXT_SOURCE_H
-#define TESTS_UNIT_EXCHANGE_TEXT_SOURCE_H
+/* Example files as input for tests. */
+#ifndef TESTS_UNIT_READER_FILE_TEXT_H
+#define TESTS_UNIT_READER_FILE_TEXT_H
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -12,7 +12,7 @@
 
 #include <cmocka.h>
 
-#include "pieces.h"
+#include "base/bytes.h"
 
 /* A whole file; the text is the caller's to free. */
 static inline struct slice file_text(const char *path) {
