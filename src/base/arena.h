@@ -18,9 +18,6 @@ void arena_init(struct arena *arena, void *region, size_t capacity);
 void *arena_take(struct arena *arena, size_t bytes);
 /* As arena_take, for a region sized with arena_rounded; CHECKs that there is room. */
 void *arena_need(struct arena *arena, size_t bytes);
-/* As arena_take, but zeroed. */
-void *arena_take_zeroed(struct arena *arena, size_t bytes);
-static inline void arena_reset(struct arena *arena) { arena->used = 0; }
 
 /* `bytes` rounded up to what arena_take uses: add these up to size a region. SIZE_MAX when it overflows. */
 size_t arena_rounded(size_t bytes);

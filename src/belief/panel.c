@@ -46,7 +46,7 @@ static void drop_reports(struct question *question, struct holder holder, struct
     *queue = QUEUE_EMPTY;
 }
 
-void panel_drop_open(struct question *question, struct holder holder) {
+static void panel_drop_open(struct question *question, struct holder holder) {
     drop_reports(question, holder, &question->panel.open);
     if (panel_lets_go(question)) drop_reports(question, holder, &question->counting);
     question->counts.open = 0;

@@ -136,7 +136,6 @@ static void check_context(const struct question_context *context) {
 uint32_t question_advance(struct question *question, struct pool *pool, const struct question_context *context,
                           uint64_t now_us) {
     check_context(context);
-    if (question->closed) return 0;
     struct holder holder = question_holder(question, pool);
     question->now_us = num_max_u64(question->now_us, question_bounded_time(now_us));
     uint32_t settled = panel_settle(question, holder, context, question->now_us);
@@ -149,13 +148,12 @@ uint32_t question_advance(struct question *question, struct pool *pool, const st
 
 void question_conclude(struct question *question, struct pool *pool, const struct question_context *context) {
     check_context(context);
-    if (!question->closed) (void)panel_settle(question, question_holder(question, pool), context, UINT64_MAX);
+    (void)panel_settle(question, question_holder(question, pool), context, UINT64_MAX);
 }
 
 enum status question_tell(struct question *question, struct pool *pool, const struct question_context *context,
                           const struct question_evidence *evidence, uint64_t now_us) {
     int64_t y[HYPOTHESES_MAX];
-    if (question->closed) return STATUS_QUESTION_CLOSED;
     (void)question_advance(question, pool, context, now_us);
     if (evidence->member >= context->members) return STATUS_UNKNOWN_MEMBER;
     TRY(question_normalise_report(question, evidence->loglik, y));
@@ -167,7 +165,6 @@ enum status question_tell(struct question *question, struct pool *pool, const st
 
 enum status question_retract(struct question *question, struct pool *pool, const struct question_context *context,
                              uint32_t member, const struct hash *observation, uint64_t now_us) {
-    if (question->closed) return STATUS_QUESTION_CLOSED;
     (void)question_advance(question, pool, context, now_us);
     if (member >= context->members) return STATUS_UNKNOWN_MEMBER;
     bool is_panel = question_is_panel(&question->parameters);
@@ -175,7 +172,6 @@ enum status question_retract(struct question *question, struct pool *pool, const
 }
 
 void question_depart(struct question *question, uint32_t member) {
-    if (question->closed) return;
     if (question_is_panel(&question->parameters))
         panel_depart(question, member);
     else
@@ -191,7 +187,7 @@ enum status question_widen(struct question *question, struct pool *pool, uint32_
 }
 
 void question_restart(struct question *question) {
-    if (!question->closed && question_is_panel(&question->parameters)) panel_restart(question);
+    if (question_is_panel(&question->parameters)) panel_restart(question);
 }
 
 bool question_would_replace(const struct question *question, uint32_t member, const struct hash *observation) {
@@ -207,7 +203,6 @@ enum status question_check_tell(const struct question *question, const struct qu
                                 uint32_t member, const struct hash *observation, const int64_t *loglik) {
     int64_t y[HYPOTHESES_MAX];
     check_context(context);
-    if (question->closed) return STATUS_QUESTION_CLOSED;
     if (member >= context->members) return STATUS_UNKNOWN_MEMBER;
     TRY(question_normalise_report(question, loglik, y));
     bool is_panel = question_is_panel(&question->parameters);
@@ -218,7 +213,6 @@ enum status question_check_tell(const struct question *question, const struct qu
 enum status question_check_retract(const struct question *question, const struct question_context *context,
                                    uint32_t member, const struct hash *observation) {
     check_context(context);
-    if (question->closed) return STATUS_QUESTION_CLOSED;
     if (member >= context->members) return STATUS_UNKNOWN_MEMBER;
     bool is_panel = question_is_panel(&question->parameters);
     return is_panel ? panel_check_retract(question, member, observation)
@@ -233,21 +227,10 @@ const int64_t *question_told_by(const struct question *question, uint32_t member
 uint64_t question_deadline_us(const struct question *question) { return question->deadline_us; }
 
 uint64_t question_next_due_us(const struct question *question) {
-    if (question->closed) return UINT64_MAX;
     uint64_t window_us = queue_next_us(&question->panel.open, &question->table);
     uint64_t life_us = queue_next_us(&question->counting, &question->table);
     return num_min_u64(question->deadline_us, num_min_u64(window_us, life_us));
 }
-
-void question_close(struct question *question, struct pool *pool) {
-    if (question->closed) return;
-    struct holder holder = question_holder(question, pool);
-    panel_drop_open(question, holder);
-    table_free(&question->table, holder);
-    question->closed = true;
-}
-
-bool question_is_closed(const struct question *question) { return question->closed; }
 
 const struct question_parameters *question_parameters(const struct question *question) {
     return &question->parameters;

@@ -161,7 +161,6 @@ enum status question_clone(const struct question *question, struct pool *pool,
 
 /* Adds evidence at block time `now_us`, after handling whatever is due (question_advance). Refusals are checked in
  * this order and leave the evidence unchanged:
- * - STATUS_QUESTION_CLOSED: the question no longer takes evidence;
  * - STATUS_UNKNOWN_MEMBER: its member >= context->members;
  * - STATUS_OVER_ITEM_LIMIT: two of the values are more than ITEM_LIMIT_QUANTA apart; a number beyond VALUE_MAX;
  * - STATUS_SEALED: panel, the observation is sealed or void; its reporters are no longer known;
@@ -175,7 +174,6 @@ enum status question_tell(struct question *question, struct pool *pool, const st
                           const struct question_evidence *evidence, uint64_t now_us) MUST_USE;
 
 /* Withdraws the member's report. Only a standing pool accepts it again. Refusals, in this order:
- * - STATUS_QUESTION_CLOSED;
  * - STATUS_UNKNOWN_MEMBER;
  * - STATUS_UNKNOWN_OBSERVATION: never reported, or already retracted;
  * - STATUS_SEALED, also for a reading that counts;
@@ -210,18 +208,12 @@ uint32_t question_advance(struct question *question, struct pool *pool, const st
 /* Ends all open windows, because the question is ending. */
 void question_conclude(struct question *question, struct pool *pool, const struct question_context *context);
 
-/* The next window end, evidence expiry or deadline; UINT64_MAX if there is none or the question is closed. The
- * machine handles the deadline, by evaluating and then closing. */
+/* The next window end, evidence expiry or deadline; UINT64_MAX if there is none. The machine handles the deadline. */
 uint64_t question_next_due_us(const struct question *question);
 /* When the window of an open observation ends; 0 for any other. */
 uint64_t question_window_end_us(const struct question *question, const struct hash *observation);
 /* Creation plus the relative deadline; UINT64_MAX: none. */
 uint64_t question_deadline_us(const struct question *question);
-
-/* Stops taking evidence and frees the reports and the table. Open observations are never sealed. The belief can still
- * be evaluated. */
-void question_close(struct question *question, struct pool *pool);
-bool question_is_closed(const struct question *question);
 
 const struct question_parameters *question_parameters(const struct question *question);
 /* The cap at scale k: max(1, c * k / 2). */

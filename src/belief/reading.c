@@ -60,7 +60,7 @@ void reading_evaluate(const struct question *question, const struct question_con
     if (result->contributors == 0) return;
     result->value = panel->sum[0];
     reading_measure(question, context, result->value, result);
-    if (!context->dates_readings || question->closed) return;
+    if (!context->dates_readings) return;
     panel_collect_kept(question, observation_at(question, panel->answer)->reports, &voices);
     result->observed_us = reading_time_us(question, &voices);
     result->counted_us = panel->answer_us;

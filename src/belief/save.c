@@ -14,7 +14,7 @@ OUTLET_COVERS(struct panel, 3 * sizeof(void *) + 8 + sizeof(void *) + 8 + 2 * si
                                 sizeof(struct expiry_queue) + 4 + 3 * sizeof(void *) + 16);
 OUTLET_COVERS(struct pooling, 3 * sizeof(void *));
 OUTLET_COVERS(struct question_counts, 40);
-OUTLET_COVERS(struct question, sizeof(struct question_parameters) + 32 + sizeof(struct question_counts) +
+OUTLET_COVERS(struct question, sizeof(struct question_parameters) + 24 + sizeof(struct question_counts) +
                                    sizeof(struct table) + sizeof(struct expiry_queue) + 4 + sizeof(struct panel) +
                                    sizeof(struct pooling));
 OUTLET_COVERS(struct observation, sizeof(struct table_entry) + sizeof(void *) + sizeof(struct wait));
@@ -144,7 +144,6 @@ static void save_panel(const struct question *question, struct outlet *outlet) {
 
 void question_save(const struct question *question, bool is_paged, struct outlet *outlet) {
     uint32_t pages = is_paged ? question_pages(question) : 0;
-    CHECK(!question->closed);
     CHECK(question->parameters.tracks_support || question->parameters.min_support == 0);
     save_parameters(&question->parameters, outlet);
     outlet_put_u64(outlet, question->now_us);

@@ -44,7 +44,6 @@ struct question {
     struct question_parameters parameters;
     uint64_t deadline_us; /* UINT64_MAX: none */
     uint64_t now_us;      /* the latest time seen */
-    bool closed;
     size_t charge;
     struct question_counts counts;
     struct table table;
@@ -96,8 +95,6 @@ uint32_t panel_settle(struct question *question, struct holder holder, const str
                       uint64_t until_us);
 /* Drops the settled observations that have expired by question->now_us, and a number's oldest beyond `readings_max`. */
 void panel_age(struct question *question, struct holder holder, uint32_t readings_max);
-/* Drops all open observations, and frees their reports and the kept ones. */
-void panel_drop_open(struct question *question, struct holder holder);
 /* Copies what the panel holds into a question whose table is copied already. On failure the copy can be freed. */
 enum status panel_clone(const struct question *question, struct holder holder, struct question *copy) MUST_USE;
 /* Call before the table is freed. */

@@ -219,10 +219,6 @@ void standing_on_proof(struct standing *standing, uint32_t member, enum standing
     if (its->proof == STANDING_PROOF_NONE) its->proof = proof;
 }
 
-void standing_reinstate(struct standing *standing, uint32_t member) {
-    member_at(standing, member)->proof = STANDING_PROOF_NONE;
-}
-
 void standing_admit(struct standing *standing, uint32_t member, uint64_t height) {
     CHECK(height <= UINT64_MAX - STANDING_PROBATION_BLOCKS);
     member_at(standing, member)->probation_end = height + STANDING_PROBATION_BLOCKS;

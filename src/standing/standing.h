@@ -95,8 +95,6 @@ void standing_on_challenge(struct standing *standing, uint32_t member, enum chal
 void standing_on_canary(struct standing *standing, uint32_t member, int32_t gain);
 /* The first reason is kept. */
 void standing_on_proof(struct standing *standing, uint32_t member, enum standing_proof proof);
-/* Clears the proof; reputation and suspicion are unchanged. */
-void standing_reinstate(struct standing *standing, uint32_t member);
 /* Starts probation at this height for a new member or key. Its history is kept, so a new key clears nothing. */
 void standing_admit(struct standing *standing, uint32_t member, uint64_t height);
 

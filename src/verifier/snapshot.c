@@ -14,12 +14,6 @@ enum status verify_snapshot_head(const struct verify_result *certified, const st
     return STATUS_OK;
 }
 
-enum status verify_snapshot_chunk(const struct verify_result *certified, uint64_t index, struct slice chunk,
-                                  const struct hash *proof, size_t proof_count) {
-    if (certified->parameters.snapshot.height == 0) return STATUS_NOT_FOUND;
-    return snapshot_chunk_check(&certified->parameters.snapshot, index, chunk, proof, proof_count);
-}
-
 enum status verify_snapshot(const struct verify_result *certified, const struct genesis *genesis, struct slice bytes,
                             struct snapshot_head *ret_head) {
     struct snapshot_head head;

@@ -251,14 +251,6 @@ enum status model_read(struct tokens *tokens, struct model *ret_model) {
     return tokens_next(tokens, &token);
 }
 
-const char *model_question_of(const struct model *model, struct slice subject) {
-    for (uint32_t i = 0; i < model->questions_count; i++) {
-        const struct model_question *question = &model->questions[i];
-        if (slice_equal(subject, slice_of(question->subject, question->subject_bytes))) return question->question;
-    }
-    return NULL;
-}
-
 /* Weighing. */
 
 static const struct model_table *model_table_of(const struct model *model, struct slice source) {

@@ -65,9 +65,6 @@ void model_default(struct model *ret_model);
  * undefined on failure. */
 enum status model_read(struct tokens *tokens, struct model *ret_model) MUST_USE;
 
-/* The question that the model names for a subject, as text; NULL: none. */
-const char *model_question_of(const struct model *model, struct slice subject);
-
 /* What a report says, in quanta: for two hypotheses one number, the log-likelihood ratio of the first; for more, k
  * numbers, 0 for the likeliest. A confidence c mixes the row with the one that says nothing, its mean:
  * c P(r | h) + (1 - c) mean. STATUS_NOT_FOUND: there is no row for this kind and source. STATUS_OVER_ITEM_LIMIT. */

@@ -137,9 +137,6 @@ static void departed_after_the_seal_then_it_stays_in_and_is_nobodys(void **state
     assert_int_equal(places_evaluate(question, &four).contributors, 3);
     assert_int_equal(question_counts(question).retracted, 0);
     assert_int_equal(places_tell(question, &four, 3, &hash, loglik), STATUS_SEALED);
-    question_close(question, &pool);
-    question_depart(question, 2);
-    assert_non_null(question_told_by(question, 2));
 }
 
 /* Two of four are no quorum; what they told is kept all the same, but under the rules 1, until they leave. */

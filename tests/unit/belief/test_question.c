@@ -226,29 +226,6 @@ static void checked_then_nothing_changes(void **state) {
     }
 }
 
-static void closed_then_refused_and_belief_stays(void **state) {
-    (void)state;
-    for (uint32_t mode = QUESTION_PANEL_1; mode <= QUESTION_POOL_1; mode++) {
-        struct question *question = ask_default(mode);
-        for (uint32_t member = 0; member < 4; member++)
-            assert_int_equal(question_test_tell(question, member, 1, 3 * NAT, 2000), STATUS_OK);
-        assert_int_equal(question_test_tell(question, 0, 2, 3 * NAT, 2000), STATUS_OK);
-        struct question_result before = question_test_evaluate(question);
-        size_t charge = question_charge(question);
-        question_close(question, &pool);
-        question_close(question, &pool);
-        assert_true(question_is_closed(question));
-        assert_true(question_charge(question) < charge);
-        struct question_result after = question_test_evaluate(question);
-        assert_true(question_test_results_equal(&before, &after));
-        assert_int_equal(question_test_tell(question, 1, 7, NAT, 2000), STATUS_QUESTION_CLOSED);
-        assert_int_equal(question_test_retract(question, 0, 2, 2000), STATUS_QUESTION_CLOSED);
-        assert_true(question_next_due_us(question) == UINT64_MAX);
-        question_free(question, &pool);
-        assert_int_equal(pool.live, 0);
-    }
-}
-
 static void everybody_reported_then_panel_seals_at_once(void **state) {
     (void)state;
     struct question *question = ask_default(QUESTION_PANEL);
@@ -843,7 +820,6 @@ int main(void) {
         cmocka_unit_test_setup(only_differences_matter_then_extreme_values_are_fine, fresh_pool),
         cmocka_unit_test_setup(retracted_then_neutral_and_never_again, fresh_pool),
         cmocka_unit_test_setup(total_beyond_its_limit_then_refused, fresh_pool),
-        cmocka_unit_test_setup(closed_then_refused_and_belief_stays, fresh_pool),
         cmocka_unit_test_setup(everybody_reported_then_panel_seals_at_once, fresh_pool),
         cmocka_unit_test_setup(window_ends_with_a_quorum_then_sealed_else_void, fresh_pool),
         cmocka_unit_test_setup(panel_refusals_then_the_evidence_stays, fresh_pool),

@@ -117,8 +117,9 @@ static void source_has_its_own_rows_and_the_rest_from_all(void **state) {
     assert_true(llr_of(REPORT_SEEN, "s", 1, 0, 100) == 2197224577);
     assert_true(llr_of(REPORT_SEEN, "s", 1, 1, 100) == 0); /* repeat 1: the second says nothing new */
     assert_true(llr_of(REPORT_AGREE, "s", 1, 0, 100) == -693147181);
-    assert_string_equal(model_question_of(&model, slice_of_text("x")), "00112233445566778899aabbccddeeff");
-    assert_null(model_question_of(&model, slice_of_text("y")));
+    assert_int_equal(model.questions_count, 1);
+    assert_true(model.questions[0].subject_bytes == 1 && model.questions[0].subject[0] == 'x');
+    assert_string_equal(model.questions[0].question, "00112233445566778899aabbccddeeff");
 }
 
 static void three_hypotheses_give_three_numbers_with_zero_for_the_likeliest(void **state) {

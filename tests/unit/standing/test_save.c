@@ -90,7 +90,6 @@ static void one_block(struct test_crowd *crowd, struct standing *const *standing
         standing_on_challenge(standings[s], member, outcome);
         standing_on_canary(standings[s], (member + 1) % MEMBERS, (int32_t)(height * 977 % 65536));
         if (height % 97 == 0) standing_admit(standings[s], member, height);
-        if (height % 61 == 0) standing_reinstate(standings[s], member);
         standing_end_block(standings[s], height, enhanced);
         alarms[s] = save_test_take_alarms(standings[s]);
     }

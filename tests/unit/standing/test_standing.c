@@ -69,20 +69,6 @@ static void proof_then_no_weight_from_the_next_block_on(void **state) {
     free(memory);
 }
 
-static void reinstated_then_full_weight_again(void **state) {
-    (void)state;
-    void *memory;
-    struct standing *standing = standing_test_standing_of(4, &memory);
-    standing_on_proof(standing, 2, STANDING_PROOF_REVEAL);
-    standing_end_block(standing, 1, false);
-    standing_reinstate(standing, 2);
-    assert_int_equal(standing_weight(standing, 2), 0);
-    standing_end_block(standing, 2, false);
-    assert_int_equal(standing_weight(standing, 2), ONE);
-    assert_int_equal(member_of(standing, 2).proof, STANDING_PROOF_NONE);
-    free(memory);
-}
-
 static void newcomer_then_half_weight_and_the_rest_over_256_blocks(void **state) {
     (void)state;
     void *memory;
@@ -505,7 +491,6 @@ int main(void) {
         cmocka_unit_test(vacant_places_then_the_same_weights_as_without_them),
         cmocka_unit_test(place_vacated_and_filled_then_nothing_is_known_of_who_comes),
         cmocka_unit_test(proof_then_no_weight_from_the_next_block_on),
-        cmocka_unit_test(reinstated_then_full_weight_again),
         cmocka_unit_test(newcomer_then_half_weight_and_the_rest_over_256_blocks),
         cmocka_unit_test(challenges_then_reputation_at_the_end_of_the_epoch),
         cmocka_unit_test(liars_then_a_fifth_of_their_weight_and_the_honest_keep_theirs),

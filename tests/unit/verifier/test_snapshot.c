@@ -79,7 +79,6 @@ static void state_certified_then_its_snapshot_is_accepted(void **state) {
     assert_true(bench->result.parameters.is_enhanced);
     assert_int_equal(verify_snapshot(&bench->result, &bench->genesis, snapshot_of(bench), &head), STATUS_OK);
     assert_int_equal(head.height, 4);
-    assert_int_equal(verify_snapshot_chunk(&bench->result, 0, snapshot_of(bench), NULL, 0), STATUS_OK);
     assert_int_equal(verify_snapshot_head(&bench->result, &bench->genesis, slice_of(bench->snapshot, 300), &head),
                      STATUS_OK);
     free(bench);
@@ -139,7 +138,6 @@ static void another_snapshot_then_refused(void **state) {
     for (size_t at = 0; at < bench->snapshot_bytes; at++) {
         bench->snapshot[at] ^= 1;
         assert_int_not_equal(verify_snapshot(&bench->result, &bench->genesis, snapshot_of(bench), &head), STATUS_OK);
-        assert_int_equal(verify_snapshot_chunk(&bench->result, 0, snapshot_of(bench), NULL, 0), STATUS_BAD_PROOF);
         bench->snapshot[at] ^= 1;
     }
     bench->snapshot_bytes--;
@@ -162,7 +160,6 @@ static void no_snapshot_named_then_not_found(void **state) {
     bench->log.state_alone = true;
     assert_int_equal(offline_snapshot_certify(bench, &for_snapshot), STATUS_OK);
     assert_int_equal(verify_snapshot(&bench->result, &bench->genesis, snapshot_of(bench), &head), STATUS_NOT_FOUND);
-    assert_int_equal(verify_snapshot_chunk(&bench->result, 0, snapshot_of(bench), NULL, 0), STATUS_NOT_FOUND);
     free(bench);
 }
 
