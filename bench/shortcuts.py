@@ -2,8 +2,8 @@
 
 usage: python3 bench/shortcuts.py build/bench/bench_shortcuts [SUBJECTS]      (default: 1000000)
 
-One group runs throughout, and each shortcut is switched off in turn (bench/shortcuts.c). Stencils are kept in memos, and
-so go with them. A saving is the difference to the turn with all shortcuts in the same round.
+One group runs throughout, and each shortcut is switched off in turn (bench/shortcuts.c). Stencils are kept in memos,
+and so go with them. A saving is the difference to the turn with all shortcuts in the same round.
 """
 
 import collections
