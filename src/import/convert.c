@@ -101,39 +101,39 @@ static bool convert_withhold_row(void *context, const struct reports *reports, s
     return report->subject.bytes > 0;
 }
 
-static enum status convert_read_all(struct work *work) {
-    const struct convert *convert = work->convert;
+/* What the mirror does for files that have one. */
+static void convert_attach_past(const struct convert *convert, struct past *past, struct reports *reports) {
+    reports->explain = past_explain;
+    reports->explain_context = past;
+    if (convert->question == NULL && convert->destination.topic != NULL &&
+        convert->destination.marking <= convert->wish.widest)
+        reports->withhold = convert_withhold_row;
+}
+
+enum status convert_read(const struct convert *convert, struct past *past, int64_t now_s, struct reports *reports) {
     struct blame blame = {0};
-    work->reports.is_page = convert->is_page && convert->source == NULL;
-    work->reports.now_us = (uint64_t)work->now_s * 1000000;
-    work->reports.widest = convert->wish.widest;
-    work->reports.guide = &convert->importer->guide;
-    work->reports.undefined = convert->unknown;
-    work->reports.explain = past_explain;
-    work->reports.explain_context = work->past;
-    work->reports.keeps_void = true;
-    if (convert_is_mirrored(convert))
-        convert_attach_mirror(work);
-    else if (convert->question == NULL && convert->destination.topic != NULL &&
-             convert->destination.marking <= convert->wish.widest)
-        work->reports.withhold = convert_withhold_row;
-    enum status status = exchange_read(convert->format, convert->text, convert->bytes, &work->reports, &blame);
+    bool is_source = convert->source != NULL;
+    reports->is_page = convert->is_page && !is_source;
+    reports->now_us = (uint64_t)now_s * 1000000;
+    reports->widest = convert->wish.widest;
+    reports->guide = &convert->importer->guide;
+    reports->undefined = convert->unknown;
+    reports->keeps_void = true;
+    if (!convert_is_mirrored(convert)) convert_attach_past(convert, past, reports);
+    enum status status = exchange_read(convert->format, convert->text, convert->bytes, reports, &blame);
     if (convert->input != NULL) input_free(convert->input);
     if (status == STATUS_NOT_FOUND && convert->replaces) return STATUS_OK;
-    if (status == STATUS_OK && work->reports.is_list && convert->source == NULL)
-        status = reports_order(&work->reports, &blame.line);
+    if (status == STATUS_OK && reports->is_list && !is_source) status = reports_order(reports, &blame.line);
     return status == STATUS_OK ? STATUS_OK : convert_refuse(convert, convert->file, status, &blame);
 }
 
-/* Sightings in a later file may give only the id. */
-static void remember_things(struct work *work) {
-    const struct reports *reports = &work->reports;
+void convert_remember_things(struct past *past, const struct reports *reports) {
     for (uint32_t i = 0; i < reports->subjects_count; i++) {
         const struct report_subject *row = &reports->subjects[i];
         struct slice id = reports_text(reports, row->id);
         struct past_thing known;
-        if (!past_thing(work->past, id, &known) || known.version_us <= row->version_us)
-            past_set_thing(work->past, id, reports_text(reports, row->subject), row->traits,
+        if (!past_thing(past, id, &known) || known.version_us <= row->version_us)
+            past_set_thing(past, id, reports_text(reports, row->subject), row->traits,
                            num_min_u64(row->version_us, reports->now_us));
     }
 }
@@ -221,25 +221,23 @@ static enum status convert_resolve_dossiers(struct work *work) {
 
 /* What was left out. */
 
-static void convert_sum_up(struct work *work) {
-    struct reports *reports = &work->reports;
-    struct tally *tally = &work->telling.tally;
+void convert_sum_up(const struct convert *convert, struct reports *reports, struct tally *tally) {
     tally_add_reports(tally, reports);
-    if (!reports->is_page) account_of_reports(reports, work->convert->model, &tally->account);
-    if (reports->is_list && work->convert->source != NULL)
+    if (!reports->is_page) account_of_reports(reports, convert->model, &tally->account);
+    if (reports->is_list && convert->source != NULL)
         account_merge_entries(&tally->account, tally->counts[TALLY_ITEMS] + tally->counts[TALLY_KNOWN]);
-    if (!work->convert->is_page || reports->table.rows > 0 || reports->remarks.count > 0)
-        account_print(&tally->account, work->convert->importer, NULL);
-    input_print_notes(work->convert->importer, work->convert->file, reports);
-    if (work->convert->importer->is_json || work->convert->is_page) return;
+    if (!convert->is_page || reports->table.rows > 0 || reports->remarks.count > 0)
+        account_print(&tally->account, convert->importer, NULL);
+    input_print_notes(convert->importer, convert->file, reports);
+    if (convert->importer->is_json || convert->is_page) return;
     if (reports->has_more)
-        importer_note(work->convert->importer,
+        importer_note(convert->importer,
                       "this is one page, and the server has more; `credimus feed` fetches them all");
-    tally_print_notes(tally, work->convert->importer);
+    tally_print_notes(tally, convert->importer);
 }
 
-static uint64_t convert_skipped(const struct work *work) {
-    return work->telling.tally.counts[TALLY_UNASKED] + work->telling.tally.counts[TALLY_UNEXPLAINED];
+static uint64_t convert_skipped(const struct tally *tally) {
+    return tally->counts[TALLY_UNASKED] + tally->counts[TALLY_UNEXPLAINED];
 }
 
 void convert_add_key(const struct reports *reports, struct report_text text, json_t *ids) {
@@ -248,36 +246,32 @@ void convert_add_key(const struct reports *reports, struct report_text text, jso
     if (id[0] != '\0') (void)json_object_set_new(ids, id, json_null());
 }
 
-static bool convert_finds_unknown(const struct work *work) {
-    const struct reports *reports = &work->reports;
-    for (uint32_t i = 0; i < reports->count && work->convert->unknown != NULL; i++) {
+bool convert_finds_unknown(const struct convert *convert, const struct reports *reports) {
+    for (uint32_t i = 0; i < reports->count && convert->unknown != NULL; i++) {
         const struct report *report = &reports->list[i];
         if (report->is_unexplained && !report->is_foreign && !report->is_recalled)
-            convert_add_key(reports, report->about, work->convert->unknown);
+            convert_add_key(reports, report->about, convert->unknown);
     }
-    return json_object_size(work->convert->unknown) > 0;
+    return json_object_size(convert->unknown) > 0;
 }
 
 /* Together. */
 
-static enum status convert_print_dry(const struct work *work, uint32_t questions) {
-    const struct telling *telling = &work->telling;
-    const uint64_t *counts = telling->tally.counts;
-    if (!work->convert->importer->is_json) telling_print(telling);
-    if (telling->is_page) return STATUS_OK;
-    if (work->convert->importer->is_json) {
+void convert_print_dry(const struct convert *convert, const struct tally *tally, uint32_t questions) {
+    const uint64_t *counts = tally->counts;
+    if (convert->is_page) return;
+    if (convert->importer->is_json) {
         (void)printf("{\"dry_run\": true, \"questions\": %u, \"skipped\": %" PRIu64, questions,
-                     convert_skipped(work) + counts[TALLY_CLOSED]);
-        tally_print_fields(&telling->tally);
+                     convert_skipped(tally) + counts[TALLY_CLOSED]);
+        tally_print_fields(tally);
         (void)puts("}");
-        return STATUS_OK;
+        return;
     }
     char asked[64] = "";
     if (counts[TALLY_ASKED] > 0)
         (void)snprintf(asked, sizeof asked, " (%" PRIu64 " new, shown with an id of zeros)", counts[TALLY_ASKED]);
-    importer_note(work->convert->importer, "dry run: would submit %" PRIu64 " item%s on %u question%s%s",
+    importer_note(convert->importer, "dry run: would submit %" PRIu64 " item%s on %u question%s%s",
                   counts[TALLY_ITEMS], tally_plural(counts[TALLY_ITEMS]), questions, tally_plural(questions), asked);
-    return STATUS_OK;
 }
 
 /* A report that has moved to a new subject is retracted from its old question, which may have closed. */
@@ -293,7 +287,7 @@ static enum status convert_finish(struct work *work) {
     if (convert_is_mirrored(work->convert))
         mirror_settle(&work->mirror);
     else
-        remember_things(work);
+        convert_remember_things(work->past, &work->reports);
     past_keep(work->past);
     telling->tally.counts[TALLY_LATE] += telling->delivery.refused;
     return telling->is_page ? STATUS_OK : deliver_report(&telling->delivery, &telling->tally);
@@ -310,27 +304,21 @@ static enum status convert_tell_reports(struct work *work) {
     if (code != STATUS_OK) return code;
     uint32_t questions = telling_sum_up(telling);
     if (!convert->is_dry && !convert->is_page && !convert->importer->is_json) telling_print_asked(telling);
-    convert_sum_up(work);
-    if (convert->is_dry) return convert_print_dry(work, questions);
+    convert_sum_up(convert, &work->reports, &telling->tally);
+    if (convert->is_dry) {
+        if (!convert->importer->is_json) telling_print(telling);
+        convert_print_dry(convert, &telling->tally, questions);
+        return STATUS_OK;
+    }
     code = telling_send(telling);
     return code == STATUS_OK ? convert_finish(work) : code;
 }
 
-static enum status convert_tell_source(struct work *work) {
-    struct telling *telling = &work->telling;
-    enum status code = source_submit(work->convert, &work->reports, work->past, &telling->delivery, &telling->tally);
-    if (code != STATUS_OK) return code;
-    convert_sum_up(work);
-    return work->convert->is_dry ? convert_print_dry(work, (uint32_t)telling->tally.counts[TALLY_ITEMS])
-                                 : convert_finish(work);
-}
-
 static enum status convert_run_steps(struct work *work) {
     const struct convert *convert = work->convert;
-    work->now_s = time(NULL);
-    past_forget_aged(work->past, work->now_s);
-    enum status code = convert_read_all(work);
-    if (code != STATUS_OK || convert_finds_unknown(work)) return code;
+    if (convert_is_mirrored(convert)) convert_attach_mirror(work);
+    enum status code = convert_read(convert, work->past, work->now_s, &work->reports);
+    if (code != STATUS_OK || convert_finds_unknown(convert, &work->reports)) return code;
     work->dossiers = (struct dossiers){
         .destination = &convert->destination, .reports = &work->reports, .past = work->past, .now_s = work->now_s};
     work->telling = (struct telling){.file = convert->file,
@@ -345,7 +333,6 @@ static enum status convert_run_steps(struct work *work) {
                                      .is_free = convert->question == NULL,
                                      .now_s = work->now_s,
                                      .delivery = deliver_begin(convert->importer, convert->ack)};
-    if (convert->source != NULL) return convert_tell_source(work);
     mirror_pass_doubts(&work->mirror, &work->reports);
     if (convert->is_page && !convert->is_dry) mirror_expect_changes(&work->mirror);
     dossiers_split(&work->dossiers);
@@ -354,7 +341,8 @@ static enum status convert_run_steps(struct work *work) {
     if (code == STATUS_OK) code = telling_check(&work->telling);
     if (code != STATUS_OK) return code;
     uint32_t own = convert_count_own(work, 0, work->reports.count);
-    bool is_passed_over = !work->reports.is_page && own > 0 && convert_skipped(work) + work->foreign == own;
+    bool is_passed_over =
+        !work->reports.is_page && own > 0 && convert_skipped(&work->telling.tally) + work->foreign == own;
     if (!is_passed_over) return convert_tell_reports(work);
     return importer_fail(
         convert->importer, STATUS_NOT_FOUND,
@@ -415,16 +403,25 @@ enum status convert_open_past(const struct convert *convert, struct past **ret_p
     return STATUS_OK;
 }
 
-enum status convert_page(const struct convert *convert, struct tally *tally) {
-    struct work work = {.convert = convert};
-    enum status code = convert_open_past(convert, &work.past);
-    if (code == STATUS_OK) code = convert_run_steps(&work);
+static enum status convert_reports(const struct convert *convert, struct past *past, int64_t now_s,
+                                   struct tally *tally) {
+    struct work work = {.convert = convert, .past = past, .now_s = now_s};
+    enum status code = convert_run_steps(&work);
     if (code == STATUS_OK) tally_add(tally, &work.telling.tally);
-    past_close(work.past);
     mirror_free(&work.mirror);
     telling_free(&work.telling);
     reports_free(&work.reports);
     free(work.dossiers.list);
+    return code;
+}
+
+enum status convert_page(const struct convert *convert, struct tally *tally) {
+    struct past *past;
+    TRY(convert_open_past(convert, &past));
+    int64_t now_s = time(NULL);
+    past_forget_aged(past, now_s);
+    enum status code = (convert->source != NULL ? source_import : convert_reports)(convert, past, now_s, tally);
+    past_close(past);
     return code;
 }
 

@@ -1,6 +1,6 @@
 /* Imports a file of reports. The whole file is read and weighed (src/reader), each subject is matched to a
  * question (import/submit/dossiers.h), known reports are dropped (import/store/past.h), and the member checks the rest in a
- * dry run. Only then is anything submitted. A named source goes its own way after reading (import/submit/source.h).
+ * dry run. Only then is anything submitted. A named source takes a shorter way (import/submit/source.h).
  *
  * Invariant: a refused file leaves nothing behind. */
 #ifndef IMPORT_CONVERT_H
@@ -62,5 +62,19 @@ enum status convert_refuse(const struct convert *convert, const char *name, enum
 enum status convert_open_past(const struct convert *convert, struct past **ret_past);
 /* Adds one of the reports' ids to the keys of `ids`. */
 void convert_add_key(const struct reports *reports, struct report_text text, json_t *ids);
+
+/* The steps that a named source shares with other files. */
+
+/* Reads the file into `reports`, which always needs reports_free. Ids from earlier files are explained by `past`, or
+ * by the mirror that the caller has attached. */
+enum status convert_read(const struct convert *convert, struct past *past, int64_t now_s, struct reports *reports);
+/* Fills `convert->unknown`, and returns whether it has any keys. */
+bool convert_finds_unknown(const struct convert *convert, const struct reports *reports);
+/* Adds what was read and left out to the tally, and tells the user. */
+void convert_sum_up(const struct convert *convert, struct reports *reports, struct tally *tally);
+/* The last line of a dry run. */
+void convert_print_dry(const struct convert *convert, const struct tally *tally, uint32_t questions);
+/* Notes what the file's ids stand for, since sightings in a later file may give only the id. */
+void convert_remember_things(struct past *past, const struct reports *reports);
 
 #endif

@@ -8,6 +8,7 @@
 #include "base/check.h"
 #include "base/decimal.h"
 #include "crypto/sha256.h"
+#include "import/submit/deliver.h"
 #include "import/submit/held.h"
 #include "import/weigh/claims.h"
 #include "reader/evidence/upload.h"
@@ -207,8 +208,8 @@ static enum status source_deliver(const struct source_change *change, struct del
     return code;
 }
 
-enum status source_submit(const struct convert *convert, const struct reports *reports, struct past *past,
-                          struct delivery *delivery, struct tally *tally) {
+static enum status source_submit(const struct convert *convert, const struct reports *reports, struct past *past,
+                                 struct delivery *delivery, struct tally *tally) {
     struct source_change change = {.convert = convert, .reports = reports, .past = past, .tally = tally};
     source_observation(convert->source, change.observation);
     enum status code = source_weigh(&change);
@@ -219,5 +220,31 @@ enum status source_submit(const struct convert *convert, const struct reports *r
     text_free(&change.line);
     claims_free(&change.claims);
     free(change.is_current);
+    return code;
+}
+
+static enum status source_tell(const struct convert *convert, struct reports *reports, struct past *past,
+                               struct tally *tally) {
+    struct delivery delivery = deliver_begin(convert->importer, convert->ack);
+    TRY(source_submit(convert, reports, past, &delivery, tally));
+    convert_sum_up(convert, reports, tally);
+    if (convert->is_dry) {
+        convert_print_dry(convert, tally, (uint32_t)tally->counts[TALLY_ITEMS]);
+        return STATUS_OK;
+    }
+    convert_remember_things(past, reports);
+    past_keep(past);
+    tally->counts[TALLY_LATE] += delivery.refused;
+    return convert->is_page ? STATUS_OK : deliver_report(&delivery, tally);
+}
+
+enum status source_import(const struct convert *convert, struct past *past, int64_t now_s, struct tally *total) {
+    struct reports reports = {0};
+    struct tally tally = {0};
+    enum status code = convert_read(convert, past, now_s, &reports);
+    if (code == STATUS_OK && !convert_finds_unknown(convert, &reports))
+        code = source_tell(convert, &reports, past, &tally);
+    if (code == STATUS_OK) tally_add(total, &tally);
+    reports_free(&reports);
     return code;
 }

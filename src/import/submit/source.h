@@ -1,7 +1,8 @@
 /* A named source: one report a subject, all on one observation (docs/use/exchange.md, "Sources"). A file is compared with
  * the group's state, and only the difference is submitted.
  *
- * Invariant: no local file decides what is submitted. Functions return as convert_file does. */
+ * Invariant: no local file decides what is submitted. Of imports.db a source needs only the lock and what ids stand for,
+ * and it notes there what it retracts. Functions return as convert_file does. */
 #ifndef IMPORT_SOURCE_H
 #define IMPORT_SOURCE_H
 
@@ -9,13 +10,10 @@
 
 /* Retracting more needs --force. A real list has been seen to drop 89 % of its entries in a day. */
 enum { SOURCE_RETRACTED_PERCENT_MAX = 95 };
-#include "import/submit/deliver.h"
-
 enum { SOURCE_NAME_BYTES_MAX = 64 };
 
-/* Submits the difference, or in a dry run prints it, and adds to the tally. */
-enum status source_submit(const struct convert *convert, const struct reports *reports, struct past *past,
-                          struct delivery *delivery, struct tally *tally);
+/* Reads the file and submits the difference, or in a dry run prints it. Adds to `total` if it succeeds. */
+enum status source_import(const struct convert *convert, struct past *past, int64_t now_s, struct tally *total);
 
 /* What the group holds of a source. */
 struct source_state {
