@@ -221,6 +221,7 @@ enum status form_take_tell(struct json *json, struct draft *draft, struct refusa
     draft->content = draft->value = draft->unit = slice_of(NULL, 0);
     tell->subject = (struct item_subject){.topic.bytes = 0};
     tell->question = (struct question_id){{0}};
+    tell->marks = (struct report_marks){.until_us = 0};
     tell->observed_us = 0;
     tell->is_value = false;
     tell->observation = slice_of_text("none");

@@ -7,7 +7,7 @@
  *   (calibration/README.md), which also learns from void observations.
  * - Rules 3: subjects, standing questions and numbers (wire/about.h); COSE algorithm -19.
  * - Rules 4: a batch's leaf omits the header's signature (wire/header.h).
- * - Rules 5: the features named below.
+ * - Rules 5 and 6: the features named below.
  *
  * Any change to what members compute needs a new or still unreleased number. Older behaviour stays, in functions named
  * after it, until no group uses it. */
@@ -17,7 +17,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-enum { RULES_FIRST = 1, RULES_NEWEST = 5 };
+enum { RULES_FIRST = 1, RULES_NEWEST = 6 };
 
 /* The first rules with each feature. */
 enum {
@@ -42,6 +42,11 @@ enum {
     RULES_SHARES = 5,       /* each member has a share of the state's budget, which a quorum can change */
     RULES_FORGETTING = 5,   /* spent questions, closed families and old readings leave the state */
     RULES_STEPS = 5,        /* expiry, and changes of members, weights and terms, are settled in bounded steps */
+
+    RULES_WITNESSES = 6, /* lists count witnesses, have covers, and bound what a minority's objections hold back */
+    RULES_ENDS =
+        6, /* a report in a list can have an end of its own, and one that was observed too long ago is refused */
+    RULES_FRESH = 6, /* members sign while there is no subject too, and no member can keep a sweep from its end */
 };
 
 /* The release with only the first rules, as the field `compat` and this variable of the environment name it. */

@@ -355,7 +355,7 @@ void machine_tell_change(struct machine *machine, uint32_t index, const struct r
     if (ports->changed == NULL) return;
     record_belief_put(&writer, RECORD_QUESTION, belief);
     ports->changed(ports->context, &(struct machine_change){belief, writer_slice(&writer),
-                                                            machine_glance(machine, index), LIST_ABSENT});
+                                                            machine_glance(machine, index), LIST_ABSENT, NULL, NULL});
 }
 
 static void append_verdict(struct machine *machine, struct question_entry *entry, const struct record_belief *belief,

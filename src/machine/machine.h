@@ -21,6 +21,7 @@
 #include "wire/record.h"
 #include "wire/roster.h"
 #include "wire/snapshot.h"
+#include "wire/topic.h"
 
 struct machine;
 
@@ -227,6 +228,9 @@ struct machine_change {
     struct slice record;              /* the same, encoded as RECORD_QUESTION */
     struct machine_question question; /* as machine_glance gives it */
     enum list_place was;              /* before the block */
+    /* A subject's entry in its list, before the block and after it; NULL for none. Inside a cover, an entry can come and go
+     * while the belief stays. */
+    const struct list_entry *before, *after;
 };
 /* `index` must be valid (checked). */
 struct machine_question machine_question(const struct machine *machine, uint64_t index);

@@ -122,6 +122,7 @@ void row_report(const struct row *row, uint32_t i, struct machine_report *ret_re
     const uint8_t *key = row->data + row_offset(row, i);
     ret_report->member = key[0];
     memcpy(ret_report->tag, key + 1, OBSERVATION_TAG_BYTES);
+    ret_report->marks = (struct report_marks){.until_us = 0};
     ret_report->told_us = row_word(row, i, 0);
     for (uint32_t j = 1; j < row->words; j++) ret_report->ratios[j - 1] = (int64_t)row_word(row, i, j);
 }

@@ -184,6 +184,7 @@ static uint64_t subjects_kept_until_us(const struct machine *machine, const stru
 struct subjects_listed {
     enum list_place was;
     struct memo *memo;
+    const struct list_entry *before, *after;
 };
 
 /* Followers hear of a row's last change while they can still read it. */
@@ -198,8 +199,12 @@ static void subjects_store(struct machine *machine, struct row *row, struct reco
     if (belief->verdict_height == machine->setting.height)
         extra->verdict_leaf = ports != NULL ? machine_append_verdict(machine, belief, ports) : 0;
     row = row_set_belief(subjects_home(machine), row, belief, extra);
-    const struct machine_change change = {belief, subjects_record(machine, listed.memo, belief),
-                                          subjects_question_of(row, belief, extra), listed.was};
+    const struct machine_change change = {belief,
+                                          subjects_record(machine, listed.memo, belief),
+                                          subjects_question_of(row, belief, extra),
+                                          listed.was,
+                                          listed.before,
+                                          listed.after};
     if (ports != NULL && ports->changed != NULL) ports->changed(ports->context, &change);
     if (!change.question.is_forgotten) {
         trie_run_add(machine->subjects.unhashed, &row->leaf, change.record, subjects_due_us(row, belief, extra));
@@ -226,8 +231,9 @@ static void subjects_settle_listed(struct machine *machine, struct topic_slot *t
     bool has_changed = subjects_date(&machine->setting, row, subjects_verdict(&belief) != verdict, &belief, &extra);
     row->flags = 0;
     if (!has_changed) return;
-    topic_relist(topic, &machine->pool, &belief.question, before, subjects_entry(&belief, &extra, &entries[1]));
-    subjects_store(machine, row, &belief, &extra, (struct subjects_listed){was, memo}, ports);
+    const struct list_entry *after = subjects_entry(&belief, &extra, &entries[1]);
+    topic_relist(topic, &machine->pool, &belief.question, before, after);
+    subjects_store(machine, row, &belief, &extra, (struct subjects_listed){was, memo, before, after}, ports);
 }
 
 static struct row *subjects_seal_round(struct machine *machine, struct row *row, bool is_decided,

@@ -54,6 +54,7 @@ struct machine_report {
     uint32_t member;
     uint8_t tag[OBSERVATION_TAG_BYTES];
     uint64_t told_us;                   /* block time; it expires one lifetime later */
+    struct report_marks marks;          /* which may end it sooner */
     int64_t ratios[HYPOTHESES_MAX - 1]; /* in a list, k - 1 log-likelihood ratios against the last hypothesis */
 };
 /* Ascending by member, then by tag. */
@@ -81,6 +82,30 @@ bool machine_opening_next(const struct machine *machine, struct hash *place, str
 typedef void machine_list_visit(void *context, const struct list_entry *entry, const struct question_id *id);
 enum status machine_list_each(const struct machine *machine, struct slice topic, machine_list_visit *visit,
                               void *context) MUST_USE;
+
+/* False if the subject has no entry. */
+bool machine_subject_entry(const struct machine *machine, uint64_t index, struct list_entry *ret_entry);
+/* The member whose objection holds the subject back and uses a place of its budget, or MEMBERS_MAX. */
+uint32_t machine_subject_holder(const struct machine *machine, uint64_t index);
+/* How many entries of a list the member's objections hold back; 0 for any other name. */
+uint32_t machine_objections_held(const struct machine *machine, struct slice topic, uint32_t member);
+
+/* What a list says about any text, whether or not somebody has reported on it. */
+struct machine_finding {
+    /* By the nearest entry, as every output has it. That is the subject's own, its twin's or a cover's; NULL if there is none. */
+    enum list_place place;
+    const struct list_entry *entry;
+    /* By the reports that count for it now. */
+    uint32_t wanted; /* witnesses */
+    struct member_set witnesses;
+    struct member_set objectors; /* also those whose objections count for nothing */
+    /* The subjects whose reports may count for it, nearest first: itself, its twin and its covers. */
+    uint32_t subjects_count;
+    uint64_t subjects[COVERS_ABOVE_MAX + 2];
+};
+/* STATUS_BAD_TYPE for a jury or a series. */
+enum status machine_list_find(const struct machine *machine, const struct item_subject *subject,
+                              struct machine_finding *ret_finding) MUST_USE;
 
 /* A subject's question record under the subjects root, and a topic's record under the topics root. */
 enum status machine_subject_proof(const struct machine *machine, uint64_t index, struct writer *ret_record,

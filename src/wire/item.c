@@ -18,6 +18,7 @@ enum {
     ASK_MODE_FIRST_POOL = 3,
     ABOUT_FIELDS = 3, /* in the ask's optional field */
     TELL_FIELDS = 6,
+    MARKS_FIELDS = 3, /* in the tell's last optional field */
     RETRACT_FIELDS = 3,
     CLOSE_FIELDS = 2,
     ANSWER_FIELDS = 3,
@@ -40,7 +41,8 @@ static const uint8_t fields_by_kind[] = {
     [ITEM_CLOSE_FAMILY] = CLOSE_FAMILY_FIELDS,
     [ITEM_TOPIC] = TOPIC_FIELDS,
 };
-static const uint8_t optional_by_kind[sizeof fields_by_kind] = {[ITEM_ASK] = 3, [ITEM_TELL] = 1, [ITEM_RETRACT] = 1};
+static const uint8_t optional_by_kind[sizeof fields_by_kind] = {
+    [ITEM_ASK] = 3, [ITEM_TELL] = 2, [ITEM_RETRACT] = 1, [ITEM_TOPIC] = 1};
 
 const char *question_mode_name(enum question_mode mode) {
     static const char *const names[] = {[MODE_PANEL] = "panel", [MODE_POOL] = "pool", [MODE_NUMBER] = "number"};
@@ -109,8 +111,17 @@ static enum status item_subject_valid(const struct item_subject *subject) {
     return is_valid ? STATUS_OK : STATUS_BAD_FORMAT;
 }
 
+static enum status item_marks_valid(const struct item_tell *tell) {
+    struct cover_key key;
+    if (tell->subject.topic.bytes == 0 || tell->is_value) return STATUS_BAD_VALUE;
+    if (tell->marks.reach >= REACHES || tell->marks.until_us > REPORT_UNTIL_MAX_US) return STATUS_BAD_VALUE;
+    if (tell->marks.reach == REACH_ITSELF) return STATUS_OK;
+    return cover_key_of(tell->subject.text, &key) == COVER_NAME ? STATUS_OK : STATUS_BAD_VALUE;
+}
+
 static enum status tell_valid(const struct item_tell *tell) {
     TRY(item_subject_valid(&tell->subject));
+    if (!report_marks_are_plain(&tell->marks)) TRY(item_marks_valid(tell));
     if (!field_text_valid(tell->observation, OBSERVATION_BYTES_MAX)) return STATUS_BAD_FORMAT;
     if (tell->loglik_count == 0) return STATUS_WRONG_HYPOTHESES;
     if (tell->is_value && tell->loglik_count != 1) return STATUS_WRONG_HYPOTHESES;
@@ -235,12 +246,17 @@ static void item_put_subject(struct writer *writer, const struct item_subject *s
     cbor_put_text(writer, subject->text);
 }
 
+static bool item_has_list_terms(const struct item_topic *topic) {
+    return !topic->is_end && !list_terms_are_plain(&topic->terms.list);
+}
+
 static void item_put_topic(struct writer *writer, const struct item_topic *topic) {
     cbor_put_text(writer, topic->name);
     if (topic->is_end)
         cbor_put_null(writer);
     else
         topic_terms_put(writer, &topic->terms);
+    if (item_has_list_terms(topic)) list_terms_put(writer, &topic->terms.list);
 }
 
 static void tell_put(struct writer *writer, const struct item_tell *tell) {
@@ -257,6 +273,11 @@ static void tell_put(struct writer *writer, const struct item_tell *tell) {
     }
     cbor_put_uint(writer, tell->observed_us);
     item_put_subject(writer, &tell->subject);
+    if (report_marks_are_plain(&tell->marks)) return;
+    cbor_put_array(writer, MARKS_FIELDS);
+    cbor_put_uint(writer, tell->marks.reach);
+    cbor_put_uint(writer, tell->marks.until_us);
+    cbor_put_uint(writer, tell->marks.is_by_hand);
 }
 
 static void item_put_reveal(struct writer *writer, const struct item *item) {
@@ -292,6 +313,8 @@ static void item_put_reconfigure(struct writer *writer, const struct reconfigure
 }
 
 static uint32_t item_optional_fields(const struct item *item) {
+    if (item->kind == ITEM_TOPIC) return item_has_list_terms(&item->topic);
+    if (item->kind == ITEM_TELL && !report_marks_are_plain(&item->tell.marks)) return 2;
     return item->kind == ITEM_ASK ? ask_optional_fields(&item->ask) : item_subject_of(item) != NULL;
 }
 
@@ -396,10 +419,25 @@ static enum status item_take_subject(struct reader *reader, uint64_t optional, s
     return field_take_text(reader, &ret_subject->text);
 }
 
-static enum status item_take_topic(struct reader *reader, struct item_topic *ret_topic) {
+static enum status item_take_marks(struct reader *reader, uint64_t optional, struct report_marks *ret_marks) {
+    uint32_t reach, is_by_hand;
+    *ret_marks = (struct report_marks){.until_us = 0};
+    if (optional < 2) return STATUS_OK;
+    TRY(cbor_take_array_exactly(reader, MARKS_FIELDS));
+    TRY(field_take_u32(reader, REACHES - 1, &reach));
+    TRY(cbor_take_uint(reader, &ret_marks->until_us));
+    TRY(field_take_u32(reader, 1, &is_by_hand));
+    ret_marks->reach = (enum reach_of_name)reach;
+    ret_marks->is_by_hand = is_by_hand == 1;
+    return STATUS_OK;
+}
+
+static enum status item_take_topic(struct reader *reader, uint64_t optional, struct item_topic *ret_topic) {
     TRY(field_take_text(reader, &ret_topic->name));
     ret_topic->is_end = cbor_next_is_null(reader);
-    return ret_topic->is_end ? cbor_take_null(reader) : topic_terms_take(reader, &ret_topic->terms);
+    if (ret_topic->is_end) return cbor_take_null(reader);
+    TRY(topic_terms_take(reader, &ret_topic->terms));
+    return optional > 0 ? list_terms_take(reader, &ret_topic->terms.list) : STATUS_OK;
 }
 
 /* A list of log-likelihoods, or a bare numeric value. */
@@ -423,7 +461,8 @@ static enum status tell_take(struct reader *reader, uint64_t optional, struct it
         ret_tell->content = (struct hash){{0}};
     }
     TRY(cbor_take_uint(reader, &ret_tell->observed_us));
-    return item_take_subject(reader, optional, &ret_tell->subject);
+    TRY(item_take_subject(reader, optional, &ret_tell->subject));
+    return item_take_marks(reader, optional, &ret_tell->marks);
 }
 
 static enum status reveal_take(struct reader *reader, struct item *ret_item) {
@@ -477,7 +516,7 @@ static enum status fields_take(struct reader *reader, uint64_t optional, struct 
     case ITEM_RECONFIGURE: return reconfigure_take(reader, &ret_item->reconfigure);
     case ITEM_REVEAL: return reveal_take(reader, ret_item);
     case ITEM_CLOSE_FAMILY: return field_take_text(reader, &ret_item->close_family.family);
-    case ITEM_TOPIC: return item_take_topic(reader, &ret_item->topic);
+    case ITEM_TOPIC: return item_take_topic(reader, optional, &ret_item->topic);
     }
     return STATUS_BAD_VALUE;
 }
@@ -687,6 +726,8 @@ enum status items_expect_within(struct slice body, uint32_t count, uint32_t chan
 }
 
 uint32_t item_rules(const struct item *item) {
+    if (item->kind == ITEM_TELL && !report_marks_are_plain(&item->tell.marks)) return RULES_WITNESSES;
+    if (item->kind == ITEM_TOPIC && item_has_list_terms(&item->topic)) return RULES_WITNESSES;
     if (item->kind == ITEM_ASK && item->ask.waits_for_all) return RULES_WAITING;
     if (item->kind == ITEM_ASK && item->ask.is_first_pool) return RULES_FIRST_POOLS;
     if (item->kind == ITEM_ASK && item->ask.min_support > 0) return RULES_TERMS;

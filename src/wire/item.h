@@ -7,6 +7,7 @@
  *     tell     [2, question, observation, [log-likelihood ...] or value, content hash or null, observed_us]
  *     retract  [3, question, observation]
  *              from rules 5 on, both may end with [topic, subject]
+ *              from rules 6 on, a tell may have after that [reach, until_us, is_by_hand (0 or 1)], unless all are 0
  *     close    [4, question]
  *     answer   [5, height, answer]
  *     level    [6, level]
@@ -14,6 +15,7 @@
  *     reveal   [8, question, salt, hypothesis or null]
  *     close_family [9, family]
  *     topic    [10, name, topic terms or null]
+ *              from rules 6 on, a list's may end with its list terms, unless they are plain
  * Log-likelihoods, priors, cap and decide_at are int64 counts of quanta (1e-9 nat). A reconfigure sets only those of
  * its last three fields that its change needs (docs/trust/protocol.md 8).
  *
@@ -30,6 +32,7 @@
 #include "crypto/sha256.h"
 #include "quorum/level.h"
 #include "wire/about.h"
+#include "wire/cover.h"
 #include "wire/terms.h"
 
 enum item_kind {
@@ -95,11 +98,24 @@ struct item_subject {
     struct slice text;  /* as in struct about */
 };
 
+/* What a report in a list can say besides its weight. All zeros: nothing. */
+struct report_marks {
+    enum reach_of_name reach; /* REACH_ITSELF unless the subject is a name (wire/cover.h) */
+    bool is_by_hand;          /* an objection that an operator made singly; a part of the budget is kept for those */
+    uint64_t until_us;        /* its end, up to REPORT_UNTIL_MAX_US, if that is before the lifetime's; 0: none */
+};
+#define REPORT_UNTIL_MAX_US ((UINT64_C(1) << 60) - 1)
+
+static inline bool report_marks_are_plain(const struct report_marks *marks) {
+    return marks->reach == REACH_ITSELF && !marks->is_by_hand && marks->until_us == 0;
+}
+
 struct item_tell {
     struct question_id question;
     struct item_subject subject;
-    struct slice observation; /* UTF-8, 1 .. OBSERVATION_BYTES_MAX, no control characters */
-    bool is_value;            /* loglik[0] is a number within +-VALUE_MAX, not a log-likelihood */
+    struct report_marks marks; /* plain unless it names its subject */
+    struct slice observation;  /* UTF-8, 1 .. OBSERVATION_BYTES_MAX, no control characters */
+    bool is_value;             /* loglik[0] is a number within +-VALUE_MAX, not a log-likelihood */
     bool has_content;
     struct hash content;  /* SHA-256 of the content, when has_content */
     uint64_t observed_us; /* microseconds since the Unix epoch; 0 if not given */

@@ -3,6 +3,7 @@
 #include "wire/field.h"
 
 enum { TERMS_FIELDS = 9, TOPIC_TERMS_FIELDS = 5, JURY_TERMS_FIELDS = 2, SERIES_TERMS_FIELDS = 4 };
+enum { LIST_TERMS_FIELDS = 3 };
 
 _Static_assert(JURY_STRENGTHS_BYTES_MAX + 16 <= (HYPOTHESES_MAX - JURY_HYPOTHESES_MAX) * (HYPOTHESIS_BYTES_MAX + 2),
                "a jury's terms are no longer than a list's");
@@ -149,6 +150,33 @@ static enum status series_terms_take(struct reader *reader, struct series_terms 
     return field_take_u32(reader, UINT32_MAX, &ret_series->relative);
 }
 
+/* Lists. */
+
+static bool list_terms_valid(const struct list_terms *list) {
+    return list->witnesses <= WITNESSES_AUTO && list->more_objections >= -OBJECTIONS_DEFAULT &&
+           list->more_objections <= OBJECTIONS_MAX - OBJECTIONS_DEFAULT;
+}
+
+void list_terms_put(struct writer *writer, const struct list_terms *list) {
+    cbor_put_array(writer, LIST_TERMS_FIELDS);
+    if (list->witnesses == WITNESSES_AUTO)
+        cbor_put_null(writer);
+    else
+        cbor_put_uint(writer, list->witnesses);
+    cbor_put_uint(writer, !list->is_exact);
+    cbor_put_uint(writer, list_terms_objections(list));
+}
+
+enum status list_terms_take(struct reader *reader, struct list_terms *ret_list) {
+    uint32_t witnesses = WITNESSES_AUTO, covers, objections;
+    TRY(cbor_take_array_exactly(reader, LIST_TERMS_FIELDS));
+    TRY(cbor_next_is_null(reader) ? cbor_take_null(reader) : field_take_u32(reader, MEMBERS_MAX, &witnesses));
+    TRY(field_take_u32(reader, 1, &covers));
+    TRY(field_take_u32(reader, OBJECTIONS_MAX, &objections));
+    *ret_list = (struct list_terms){witnesses, covers == 0, (int32_t)objections - OBJECTIONS_DEFAULT};
+    return STATUS_OK;
+}
+
 /* Topics. */
 
 const char *topic_kind_name(enum question_mode mode) {
@@ -164,6 +192,7 @@ enum status topic_terms_valid(const struct topic_terms *terms) {
     if (count > HYPOTHESES_MAX) return STATUS_TOO_MANY;
     for (uint32_t i = 0; i < count; i++)
         if (!field_text_valid(terms->hypotheses[i], HYPOTHESIS_BYTES_MAX)) return STATUS_BAD_FORMAT;
+    if (!(topic_is_list(terms) ? list_terms_valid : list_terms_are_plain)(&terms->list)) return STATUS_BAD_VALUE;
     if (topic_is_jury(terms)) TRY(jury_terms_valid(&terms->jury, count));
     if (topic_is_series(terms)) TRY(series_terms_valid(&terms->series));
     return field_texts_distinct(terms->hypotheses, count) ? terms_valid(&terms->terms, count) : STATUS_DUPLICATE;
@@ -186,6 +215,7 @@ enum status topic_terms_take(struct reader *reader, struct topic_terms *ret_term
     uint64_t fields;
     ret_terms->jury = (struct jury_terms){.is_secret = false};
     ret_terms->series = (struct series_terms){.period_s = 0};
+    ret_terms->list = (struct list_terms){.witnesses = WITNESSES_BY_TERMS};
     TRY(cbor_take_array(reader, &fields));
     if (fields < TOPIC_TERMS_FIELDS) return STATUS_BAD_VALUE;
     TRY(field_take_count(reader, HYPOTHESES_MAX, &ret_terms->hypotheses_count));

@@ -5,7 +5,9 @@
  *                  or for a pool with the arithmetic of rules 1: 1
  *     topic terms  [[hypothesis ...], mode, lifetime_us, marking, terms]
  *                  and last, for a jury: [is_secret (0 or 1), [[member's name, strength] ...]]
- *                  or for a series: [unit or null, decimals, period_s, relative tolerance] */
+ *                  or for a series: [unit or null, decimals, period_s, relative tolerance]
+ *     list terms   [witnesses or null for auto, covers (0 or 1), objections]; they stand beside the topic terms, in a proposal
+ *                  and in a topic's record */
 #ifndef WIRE_TERMS_H
 #define WIRE_TERMS_H
 
@@ -82,6 +84,27 @@ struct series_terms {
     uint32_t relative;
 };
 
+/* As `witnesses`: as many as the other terms take; as many as suit the group's size (belief/witnesses.h). */
+enum { WITNESSES_BY_TERMS = 0, WITNESSES_AUTO = MEMBERS_MAX + 1 };
+enum { OBJECTIONS_DEFAULT = 256, OBJECTIONS_MAX = 1000000 };
+
+/* What a list has from RULES_WITNESSES on. All zeros is what a list has that was adopted before. */
+struct list_terms {
+    uint32_t witnesses; /* members whose reports an entry takes, up to MEMBERS_MAX, or one of the above */
+    bool is_exact;      /* nothing counts for what it contains */
+    /* How many entries one member's objections can hold back, less OBJECTIONS_DEFAULT. */
+    int32_t more_objections;
+};
+
+static inline uint32_t list_terms_objections(const struct list_terms *list) {
+    return (uint32_t)(OBJECTIONS_DEFAULT + list->more_objections);
+}
+static inline bool list_terms_are_plain(const struct list_terms *list) {
+    return list->witnesses == WITNESSES_BY_TERMS && !list->is_exact && list->more_objections == 0;
+}
+void list_terms_put(struct writer *writer, const struct list_terms *list);
+enum status list_terms_take(struct reader *reader, struct list_terms *ret_list) MUST_USE;
+
 /* All that the subjects of a topic share. The mode says its kind: a pool is a list, of the first hypothesis; a panel is a
  * jury; a number is a series. */
 struct topic_terms {
@@ -93,6 +116,7 @@ struct topic_terms {
     struct terms terms;
     struct jury_terms jury;     /* zeros unless it is one */
     struct series_terms series; /* likewise */
+    struct list_terms list;     /* likewise; topic_terms_put leaves them out */
 };
 
 static inline bool topic_is_list(const struct topic_terms *terms) { return terms->mode == MODE_POOL; }
@@ -101,7 +125,7 @@ static inline bool topic_is_series(const struct topic_terms *terms) { return ter
 /* "list", "jury" or "series". */
 const char *topic_kind_name(enum question_mode mode);
 
-#define TOPIC_TERMS_BYTES_MAX (HYPOTHESES_MAX * (HYPOTHESIS_BYTES_MAX + 2) + TERMS_BYTES_MAX + 32)
+#define TOPIC_TERMS_BYTES_MAX (HYPOTHESES_MAX * (HYPOTHESIS_BYTES_MAX + 2) + TERMS_BYTES_MAX + 48)
 
 enum status topic_terms_valid(const struct topic_terms *terms) MUST_USE;
 void topic_terms_put(struct writer *writer, const struct topic_terms *terms);

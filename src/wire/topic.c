@@ -4,9 +4,11 @@
 #include "crypto/sha256_many.h"
 #include "wire/field.h"
 #include "wire/line.h"
-#include "wire/record.h"
 
 enum { RECORD_TOPIC_FIELDS = 6 };
+
+/* An array of three whose first is the text "list". */
+static const uint8_t record_list_start[] = {CBOR_ARRAY << 5 | 3, CBOR_TEXT << 5 | 4, 'l', 'i', 's', 't'};
 
 struct hash topic_key_of_question(const struct question_id *id) {
     struct hash key = {{0}};
@@ -25,13 +27,31 @@ void topic_keys_of_texts(const struct slice *texts, size_t count, struct hash *r
 }
 
 void record_topic_put(struct writer *writer, const struct record_topic *topic) {
-    field_put_kind(writer, RECORD_TOPIC_FIELDS + topic->later.count, RECORD_TOPIC);
+    field_put_kind(writer, topic->later.count + RECORD_TOPIC_FIELDS + (topic->witnesses > 0), RECORD_TOPIC);
     cbor_put_text(writer, topic->name);
     topic_terms_put(writer, &topic->terms);
     cbor_put_uint(writer, topic->height);
     field_put_hash(writer, &topic->list);
     cbor_put_uint(writer, topic->entries);
+    if (topic->witnesses > 0) {
+        writer_put(writer, record_list_start, sizeof record_list_start);
+        list_terms_put(writer, &topic->terms.list);
+        cbor_put_uint(writer, topic->witnesses);
+    }
     later_put(writer, &topic->later);
+}
+
+static enum status record_topic_take_later(struct reader *reader, uint64_t count, struct record_topic *topic) {
+    topic->witnesses = 0;
+    if (count > 0 && reader->bytes >= sizeof record_list_start &&
+        memcmp(reader->data, record_list_start, sizeof record_list_start) == 0) {
+        cbor_skip(reader, sizeof record_list_start);
+        TRY(list_terms_take(reader, &topic->terms.list));
+        TRY(field_take_u32(reader, MEMBERS_MAX, &topic->witnesses));
+        if (topic->witnesses == 0 || !topic_is_list(&topic->terms)) return STATUS_BAD_VALUE;
+        count--;
+    }
+    return later_take(reader, count, &topic->later);
 }
 
 enum status record_topic_read(struct slice bytes, struct record_topic *ret_topic) {
@@ -47,45 +67,103 @@ enum status record_topic_read(struct slice bytes, struct record_topic *ret_topic
     TRY(cbor_take_uint(&reader, &topic.height));
     TRY(cbor_take_hash(&reader, &topic.list));
     TRY(cbor_take_uint(&reader, &topic.entries));
-    TRY(later_take(&reader, fields - RECORD_TOPIC_FIELDS, &topic.later));
+    TRY(record_topic_take_later(&reader, fields - RECORD_TOPIC_FIELDS, &topic));
     TRY(reader_end(&reader));
     *ret_topic = topic;
     return STATUS_OK;
 }
 
+/* Entries. */
+
+const char *list_place_word(enum list_place place) {
+    static const char *const words[] = {
+        [LIST_ABSENT] = "free", [LIST_LISTED] = "decided", [LIST_DISPUTED] = "disputed"};
+    return words[place];
+}
+
+static void list_entry_put_number(struct writer *writer, const char *before, uint32_t number) {
+    writer_put_text(writer, before);
+    writer_put_decimal(writer, number);
+}
+
 void list_entry_put(struct writer *writer, const struct list_entry *entry) {
     writer_put(writer, entry->subject.data, entry->subject.bytes);
+    list_entry_put_number(writer, "\t", entry->outcome);
+    list_entry_put_number(writer, "\t", entry->support);
     writer_put_u8(writer, '\t');
-    writer_put_decimal(writer, entry->outcome);
-    writer_put_u8(writer, '\t');
-    writer_put_decimal(writer, entry->support);
-    writer_put_text(writer, entry->is_disputed ? "\tdisputed" : "\tdecided");
+    writer_put_text(writer, list_place_word(entry->is_disputed ? LIST_DISPUTED
+                                            : entry->is_free   ? LIST_ABSENT
+                                                               : LIST_LISTED));
+    if (entry->has_witnesses) list_entry_put_number(writer, "\tby=", entry->witnesses);
+    if (entry->below.is_said) {
+        writer_put_text(writer, "\tbelow=");
+        writer_put_text(writer, list_place_word(entry->below.place));
+        list_entry_put_number(writer, ",", entry->below.support);
+        list_entry_put_number(writer, ",", entry->below.witnesses);
+    }
     if (entry->later.bytes > 0) writer_put(writer, entry->later.data, entry->later.bytes);
 }
 
-/* Takes the text up to the next tab or the end, after `skip` bytes. */
-static struct slice list_entry_column(struct slice *rest, size_t skip) {
+/* Takes the text up to the next separator or the end, after `skip` bytes. */
+static struct slice list_entry_part(struct slice *rest, size_t skip, uint8_t separator) {
     size_t end = skip;
     if (rest->bytes == 0) return *rest;
-    while (end < rest->bytes && rest->data[end] != '\t') end++;
-    struct slice column = slice_of(rest->data + skip, end - skip);
+    while (end < rest->bytes && rest->data[end] != separator) end++;
+    struct slice part = slice_of(rest->data + skip, end - skip);
     *rest = slice_of(rest->data + end, rest->bytes - end);
-    return column;
+    return part;
+}
+
+static struct slice list_entry_column(struct slice *rest, size_t skip) { return list_entry_part(rest, skip, '\t'); }
+
+/* Takes the next column if it begins so, and gives the rest of it. */
+static bool list_entry_named(struct slice *rest, const char *start, struct slice *ret_value) {
+    size_t bytes = strlen(start);
+    if (rest->bytes < bytes || memcmp(rest->data, start, bytes) != 0) return false;
+    *ret_value = list_entry_column(rest, bytes);
+    return true;
+}
+
+static enum status list_entry_count(struct slice text, uint32_t most, uint32_t *ret_count) {
+    uint64_t count;
+    TRY(line_decimal(text, &count));
+    if (count > most) return STATUS_BAD_VALUE;
+    *ret_count = (uint32_t)count;
+    return STATUS_OK;
+}
+
+static enum status list_entry_state(struct slice text, enum list_place *ret_place) {
+    for (*ret_place = LIST_ABSENT; *ret_place <= LIST_DISPUTED; ++*ret_place)
+        if (slice_equal(text, slice_of_text(list_place_word(*ret_place)))) return STATUS_OK;
+    return STATUS_BAD_FORMAT;
+}
+
+static enum status list_entry_take_witnesses(struct slice *line, struct list_entry *entry) {
+    struct slice value;
+    entry->has_witnesses = list_entry_named(line, "\tby=", &value);
+    if (!entry->has_witnesses) return entry->is_free ? STATUS_BAD_FORMAT : STATUS_OK;
+    TRY(list_entry_count(value, MEMBERS_MAX, &entry->witnesses));
+    entry->below.is_said = list_entry_named(line, "\tbelow=", &value);
+    if (!entry->below.is_said) return STATUS_OK;
+    TRY(list_entry_state(list_entry_part(&value, 0, ','), &entry->below.place));
+    TRY(list_entry_count(list_entry_part(&value, 1, ','), MEMBERS_MAX, &entry->below.support));
+    return list_entry_count(list_entry_column(&value, 1), MEMBERS_MAX, &entry->below.witnesses);
 }
 
 enum status list_entry_read(struct slice line, struct list_entry *ret_entry) {
-    uint64_t outcome, support;
+    enum list_place state;
     if (line.bytes > LIST_ENTRY_BYTES_MAX) return STATUS_TOO_LARGE;
-    struct slice subject = list_entry_column(&line, 0);
-    if (!field_text_valid(subject, SUBJECT_BYTES_MAX)) return STATUS_BAD_FORMAT;
-    TRY(line_decimal(list_entry_column(&line, 1), &outcome));
-    TRY(line_decimal(list_entry_column(&line, 1), &support));
-    struct slice state = list_entry_column(&line, 1);
-    bool is_disputed = slice_equal(state, slice_of_text("disputed"));
-    if (!is_disputed && !slice_equal(state, slice_of_text("decided"))) return STATUS_BAD_FORMAT;
-    if (outcome >= (is_disputed ? 1 : HYPOTHESES_MAX) || support > MEMBERS_MAX) return STATUS_BAD_VALUE;
-    for (struct slice rest = line; rest.bytes > 0;)
-        if (!field_text_valid(list_entry_column(&rest, 1), LIST_ENTRY_BYTES_MAX)) return STATUS_BAD_FORMAT;
-    *ret_entry = (struct list_entry){subject, (uint32_t)outcome, (uint32_t)support, is_disputed, line};
+    struct list_entry entry = {.subject = list_entry_column(&line, 0)};
+    if (!field_text_valid(entry.subject, SUBJECT_BYTES_MAX)) return STATUS_BAD_FORMAT;
+    TRY(list_entry_count(list_entry_column(&line, 1), HYPOTHESES_MAX - 1, &entry.outcome));
+    TRY(list_entry_count(list_entry_column(&line, 1), MEMBERS_MAX, &entry.support));
+    TRY(list_entry_state(list_entry_column(&line, 1), &state));
+    if (state != LIST_LISTED && entry.outcome > 0) return STATUS_BAD_VALUE;
+    entry.is_disputed = state == LIST_DISPUTED;
+    entry.is_free = state == LIST_ABSENT;
+    TRY(list_entry_take_witnesses(&line, &entry));
+    for (entry.later = line; line.bytes > 0;)
+        if (!field_text_valid(list_entry_column(&line, 1), LIST_ENTRY_BYTES_MAX)) return STATUS_BAD_FORMAT;
+    *ret_entry = entry;
     return STATUS_OK;
 }

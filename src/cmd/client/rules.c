@@ -68,6 +68,8 @@ static const char *const rules_changes[RULES_NEWEST + 1] = {
     [4] = "the log's leaves for batches omit the signature, so one member can no longer split the log",
     [5] =
         "questions that imports asked become subjects of the topic threats; each member has a share of the state, and ended questions leave it",
+    [6] =
+        "in lists, networks and domains count for what lies in them, a member's objections hold back at most 256 entries, and reports can have an end",
 };
 
 void rules_print_move(const json_t *group, json_int_t rules) {

@@ -36,7 +36,7 @@ static void claims_add(struct claims *claims, struct slice subject, int64_t llr)
     uint32_t *slot = claims_slot(claims, subject);
     if (llr == 0 || *slot != 0) return;
     if (llabs(llr) > ITEM_LIMIT_QUANTA) llr = llr > 0 ? ITEM_LIMIT_QUANTA : -ITEM_LIMIT_QUANTA;
-    claims->list[claims->count++] = (struct claim){subject, llr};
+    claims->list[claims->count++] = (struct claim){subject, llr, REACH_ITSELF};
     *slot = claims->count;
 }
 

@@ -3,10 +3,13 @@
 #define IMPORT_CLAIMS_H
 
 #include "import/weigh/model.h"
+#include "wire/cover.h"
 
 struct claim {
     struct slice subject; /* canonical */
-    int64_t llr;          /* for the first hypothesis, in quanta; never 0, and within ITEM_LIMIT_QUANTA */
+    /* For the first hypothesis, in quanta, within ITEM_LIMIT_QUANTA. 0 is an exception to a cover of the same source. */
+    int64_t llr;
+    enum reach_of_name reach;
 };
 
 struct claims {
