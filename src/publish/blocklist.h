@@ -44,6 +44,7 @@ struct blocklist_choice {
     uint32_t types; /* 0: the format's usual ones */
     uint32_t min_support;
     bool takes_disputed;
+    bool has_covers; /* the nearest entry decides (record_topic_has_covers) */
 };
 
 /* Each is false for an unknown name. */

@@ -1,0 +1,59 @@
+#include "publish/filter.h"
+
+#include <libpsl.h>
+
+#include "base/check.h"
+#include "wire/cover.h"
+
+/* Blocking these would cut a machine off from itself or from its own network. */
+static const char filter_reserved_text[] = "0.0.0.0/8\n10.0.0.0/8\n100.64.0.0/10\n127.0.0.0/8\n169.254.0.0/16\n"
+                                           "172.16.0.0/12\n192.168.0.0/16\n224.0.0.0/3\n"
+                                           "::/8\nfc00::/7\nfe80::/9\nff00::/8\nlocalhost\nlocaldomain\n";
+
+static const struct {
+    const char *name, *words;
+} filter_reasons[FILTER_REASONS] = {
+    [FILTER_SPELLING] = {"not_canonical", "not in its canonical spelling"},
+    [FILTER_RESERVED] = {"reserved", "private, loopback, link-local or multicast"},
+    [FILTER_HUGE] = {"huge", "too wide a network"},
+    [FILTER_SUFFIX] = {"public_suffix", "on the Public Suffix List"},
+};
+
+const char *filter_reason_name(enum filter_reason reason) { return filter_reasons[reason].name; }
+const char *filter_reason_words(enum filter_reason reason) { return filter_reasons[reason].words; }
+
+static const struct allowlist *filter_reserved(struct filter *filter) {
+    char error[ALLOWLIST_ERROR_BYTES];
+    if (filter->reserved.networks.count == 0) {
+        MUST(allowlist_read(&filter->reserved, slice_of_text(filter_reserved_text), error));
+        allowlist_settle(&filter->reserved);
+    }
+    return &filter->reserved;
+}
+
+const struct prefixes *filter_networks(struct filter *filter) { return &filter_reserved(filter)->networks; }
+
+static bool filter_is_huge(const char *network) {
+    struct prefix prefix = prefix_of(network);
+    return prefix.bits < (prefix.is_v6 ? COVER_V6_BITS_MIN : COVER_V4_BITS_MIN);
+}
+
+static bool filter_is_suffix(struct filter *filter, const char *domain) {
+    if (filter->suffixes == NULL) filter->suffixes = psl_latest(NULL);
+    return psl_is_public_suffix(filter->suffixes, domain) != 0;
+}
+
+enum filter_reason filter_judge(struct filter *filter, struct slice text, struct subject *ret_subject) {
+    struct subject own, *subject = ret_subject != NULL ? ret_subject : &own;
+    subject_of(text, subject);
+    if (subject->bytes == 0 || !slice_equal(subject_text(subject), text)) return FILTER_SPELLING;
+    if (allowlist_covers(filter_reserved(filter), subject)) return FILTER_RESERVED;
+    if (subject->kind == SUBJECT_NETWORK && filter_is_huge(subject->text)) return FILTER_HUGE;
+    return subject->kind == SUBJECT_DOMAIN && filter_is_suffix(filter, subject->text) ? FILTER_SUFFIX : FILTER_PASSES;
+}
+
+void filter_free(struct filter *filter) {
+    psl_free(filter->suffixes);
+    allowlist_free(&filter->reserved);
+    *filter = (struct filter){0};
+}
