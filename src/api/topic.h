@@ -10,6 +10,9 @@
 #include "machine/topic_reads.h"
 #include "text/json.h"
 
+/* As the term `witnesses`. It is null if the other terms decide their number. */
+#define TOPIC_WITNESSES_AUTO "auto"
+
 /* Makes a valid item, which borrows from `name`, the JSON text, `scratch` and the machine. */
 enum status topic_form_take(struct json *json, const struct machine *machine, struct slice name,
                             uint8_t scratch[JURY_STRENGTHS_BYTES_MAX], struct item *ret_item,

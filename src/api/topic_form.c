@@ -77,6 +77,34 @@ static enum status topic_take_min_contributors(struct json *json, void *form) {
     return topic_take_count(json, 0, MEMBERS_MAX, &topic_form_terms(form)->min_contributors);
 }
 
+static enum status topic_take_witnesses(struct json *json, void *form) {
+    uint32_t *witnesses = &topic_form_topic(form)->list.witnesses;
+    struct slice text;
+    int64_t count;
+    TRY(json_take_number(json, &text));
+    if (slice_equal(text, slice_of_text(TOPIC_WITNESSES_AUTO))) {
+        *witnesses = WITNESSES_AUTO;
+        return STATUS_OK;
+    }
+    if (decimal_parse(text, 0, &count) != STATUS_OK || count < 1 || count > MEMBERS_MAX) return STATUS_BAD_VALUE;
+    *witnesses = (uint32_t)count;
+    return STATUS_OK;
+}
+
+static enum status topic_take_covers(struct json *json, void *form) {
+    bool has_covers;
+    TRY(json_take_bool(json, &has_covers));
+    topic_form_topic(form)->list.is_exact = !has_covers;
+    return STATUS_OK;
+}
+
+static enum status topic_take_objections(struct json *json, void *form) {
+    uint32_t objections;
+    TRY(topic_take_count(json, 0, OBJECTIONS_MAX, &objections));
+    topic_form_topic(form)->list.more_objections = (int32_t)objections - OBJECTIONS_DEFAULT;
+    return STATUS_OK;
+}
+
 static enum status topic_take_lifetime(struct json *json, void *form) {
     return form_take_seconds(json, 1, &topic_form_topic(form)->lifetime_us);
 }
@@ -192,16 +220,21 @@ enum {
     TOPIC_HAS_TOLERANCE = 256,
     TOPIC_HAS_RELATIVE = 512,
     TOPIC_HAS_TRACK_RECORD = 1024,
+    TOPIC_HAS_WITNESSES = 2048,
+    TOPIC_HAS_LIST_TERMS = TOPIC_HAS_WITNESSES | 4096 | 8192,
+    TOPIC_HAS_MIN_SUPPORT = 16384,
 };
 
-/* The kinds that have a term, and whether a track record is void once the term is set. */
+/* The kinds that have a term, whether a track record is void once the term is set, and whether the term has a say in how
+ * many witnesses a list's entry takes. */
 enum {
     TOPIC_OF_JURY = 1 << MODE_PANEL,
     TOPIC_OF_LIST = 1 << MODE_POOL,
     TOPIC_OF_SERIES = 1 << MODE_NUMBER,
     TOPIC_OF_ALL = 7,
     TOPIC_DECIDES = 8,
-    TOPIC_OF_ODDS = TOPIC_OF_JURY | TOPIC_OF_LIST | TOPIC_DECIDES,
+    TOPIC_ARITHMETIC = TOPIC_DECIDES | 16,
+    TOPIC_OF_ODDS = TOPIC_OF_JURY | TOPIC_OF_LIST | TOPIC_ARITHMETIC,
 };
 
 #define TOPIC_AT(field) offsetof(struct topic_terms, field), sizeof((struct topic_terms *)NULL)->field
@@ -224,14 +257,19 @@ enum {
       "expected a number from 0 to 1, with at most 6 decimals")                                                      \
     X("track_record", topic_take_track_record, TOPIC_OF_JURY, TOPIC_AT(terms.track_record),                          \
       "expected an object with the counts verdicts and right")                                                       \
+    X("witnesses", topic_take_witnesses, TOPIC_OF_LIST, TOPIC_AT(list.witnesses),                                    \
+      "expected auto, or a number of members from 1 to 256")                                                         \
+    X("covers", topic_take_covers, TOPIC_OF_LIST, TOPIC_AT(list.is_exact), "expected true or false")                 \
+    X("objections", topic_take_objections, TOPIC_OF_LIST, TOPIC_AT(list.more_objections),                            \
+      "expected a whole number from 0 to 1000000")                                                                   \
+    X("min_support", topic_take_min_support, TOPIC_OF_ALL | TOPIC_ARITHMETIC, TOPIC_AT(terms.min_support),           \
+      "expected a whole number from 0 to 256")                                                                       \
     X("cap", topic_take_cap, TOPIC_OF_ODDS, TOPIC_AT(terms.cap), "expected nats above 0, up to 50000")               \
     X("decide_at", topic_take_decide_at, TOPIC_OF_ODDS, TOPIC_AT(terms.decide_at),                                   \
       "expected nats above 0, up to 50000")                                                                          \
     X("rho", topic_take_rho, TOPIC_OF_ODDS, TOPIC_AT(terms.rho_thousandths),                                         \
       "expected a number from 0 to 1, with at most 3 decimals")                                                      \
-    X("min_margin", topic_take_min_margin, TOPIC_OF_ALL | TOPIC_DECIDES, TOPIC_AT(terms.min_margin),                 \
-      "expected a whole number from 0 to 256")                                                                       \
-    X("min_support", topic_take_min_support, TOPIC_OF_ALL | TOPIC_DECIDES, TOPIC_AT(terms.min_support),              \
+    X("min_margin", topic_take_min_margin, TOPIC_OF_ALL | TOPIC_ARITHMETIC, TOPIC_AT(terms.min_margin),              \
       "expected a whole number from 0 to 256")                                                                       \
     X("min_contributors", topic_take_min_contributors, TOPIC_OF_ALL | TOPIC_DECIDES,                                 \
       TOPIC_AT(terms.min_contributors), "expected a whole number from 0 to 256")                                     \
@@ -336,7 +374,8 @@ static enum status topic_set_tolerance(struct slice text, struct topic_terms *te
     return STATUS_OK;
 }
 
-/* A track record is of the terms that it was counted under, so it goes when one of those is set. */
+/* A track record is of the terms that it was counted under, so it goes when one of those is set. And whoever sets a list's
+ * arithmetic without naming its witnesses gets what that arithmetic takes, as before lists had witnesses. */
 static enum status topic_overlay(const struct topic_form *form, uint32_t present, struct topic_terms *terms,
                                  struct refusal *ret_refusal) {
     for (uint32_t i = 0; i < TOPIC_FIELDS_COUNT; i++) {
@@ -346,6 +385,8 @@ static enum status topic_overlay(const struct topic_form *form, uint32_t present
                                topic_kind_name(terms->mode));
         if (topic_places[i].kinds & TOPIC_DECIDES && !(present & TOPIC_HAS_TRACK_RECORD))
             terms->terms.track_record = (struct track_record){0};
+        if ((topic_places[i].kinds & TOPIC_ARITHMETIC) == TOPIC_ARITHMETIC && !(present & TOPIC_HAS_WITNESSES))
+            terms->list.witnesses = WITNESSES_BY_TERMS;
         memcpy((uint8_t *)terms + topic_places[i].at, (const uint8_t *)&form->given + topic_places[i].at,
                topic_places[i].bytes);
     }
@@ -368,6 +409,32 @@ static enum status topic_check_terms(const struct topic_form *form, uint32_t pre
     return status == STATUS_OK ? STATUS_OK : refusal_of(ret_refusal, status, "hypotheses or prior");
 }
 
+static enum status topic_check_list_terms(uint32_t present, const struct list_terms *list,
+                                          const struct roster *roster, struct refusal *ret_refusal) {
+    uint32_t heads = roster_heads(roster);
+    if (present & TOPIC_HAS_LIST_TERMS && roster->rules < RULES_WITNESSES)
+        return refusal_say(
+            ret_refusal, STATUS_OLDER_RULES,
+            "the terms witnesses, covers and objections need rules %d, to which the members can vote to move",
+            RULES_WITNESSES);
+    if (!(present & TOPIC_HAS_WITNESSES)) return STATUS_OK;
+    if (present & TOPIC_HAS_MIN_SUPPORT)
+        return refusal_say(
+            ret_refusal, STATUS_DUPLICATE,
+            "give either witnesses or min_support, not both: each says how many members an entry takes");
+    if (list->witnesses != WITNESSES_AUTO && list->witnesses > heads)
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE,
+                           "witnesses: the group has only %u member%s, so with %u nothing could ever be listed",
+                           heads, heads == 1 ? "" : "s", list->witnesses);
+    return STATUS_OK;
+}
+
+static void topic_begin_terms(enum question_mode mode, const struct roster *roster, struct topic_terms *ret_terms) {
+    topic_terms_default(mode, ret_terms);
+    bool has_witnesses = topic_is_list(ret_terms) && roster->rules >= RULES_WITNESSES;
+    ret_terms->list.witnesses = has_witnesses ? WITNESSES_AUTO : WITNESSES_BY_TERMS;
+}
+
 /* `topic` comes in as what holds now. */
 static enum status topic_set_terms(struct topic_form *form, uint32_t present, const struct roster *roster,
                                    uint8_t scratch[JURY_STRENGTHS_BYTES_MAX], struct item_topic *topic,
@@ -376,7 +443,7 @@ static enum status topic_set_terms(struct topic_form *form, uint32_t present, co
     if (present & (TOPIC_HAS_PROPOSAL | TOPIC_HAS_END | TOPIC_HAS_WITHDRAW))
         return refusal_say(ret_refusal, STATUS_BAD_VALUE,
                            "proposal, end and withdraw take no other field beside them");
-    if (topic->is_end) topic_terms_default(present & TOPIC_HAS_KIND ? form->given.mode : MODE_POOL, terms);
+    if (topic->is_end) topic_begin_terms(present & TOPIC_HAS_KIND ? form->given.mode : MODE_POOL, roster, terms);
     if (present & TOPIC_HAS_KIND && form->given.mode != terms->mode)
         return topic_explain(topic->name, STATUS_CONFLICT, ret_refusal);
     if (topic->is_end && topic_is_series(terms) && !(present & (TOPIC_HAS_TOLERANCE | TOPIC_HAS_RELATIVE)))
@@ -384,6 +451,7 @@ static enum status topic_set_terms(struct topic_form *form, uint32_t present, co
                            "a new series needs a tolerance: how far honest readings may be apart");
     topic->is_end = false;
     TRY(topic_overlay(form, present, terms, ret_refusal));
+    TRY(topic_check_list_terms(present, &terms->list, roster, ret_refusal));
     if (present & TOPIC_HAS_STRENGTHS) TRY(topic_set_strengths(form, roster, scratch, &terms->jury, ret_refusal));
     return topic_check_terms(form, present, terms, ret_refusal);
 }

@@ -34,8 +34,21 @@ static bool topic_jury_can_decide(const struct machine *machine, const struct to
     return result.decided;
 }
 
+/* Members may have left since the terms were adopted. */
+static bool topic_lacks_members(const struct topic_terms *terms, uint32_t heads, struct refusal *ret_warning) {
+    uint32_t wanted = terms->terms.min_contributors;
+    if (terms->list.witnesses != WITNESSES_AUTO && terms->list.witnesses > wanted) wanted = terms->list.witnesses;
+    if (wanted <= heads) return false;
+    (void)refusal_say(ret_warning, STATUS_BAD_VALUE,
+                      "nothing can ever be decided under these terms: an entry takes %" PRIu32
+                      " members, and the group has %" PRIu32,
+                      wanted, heads);
+    return true;
+}
+
 bool topic_warning(const struct machine *machine, const struct topic_terms *terms, struct refusal *ret_warning) {
     uint32_t heads = machine_heads(machine);
+    if (terms->list.witnesses != WITNESSES_BY_TERMS) return topic_lacks_members(terms, heads, ret_warning);
     if (!topic_is_jury(terms))
         return terms_warning(&terms->terms, terms->hypotheses_count, terms->mode, heads, ret_warning);
     if (topic_jury_can_decide(machine, terms)) return false;
@@ -73,6 +86,15 @@ static void topic_render_series(struct text *text, const struct topic_terms *ter
     terms_render_amount(text, "relative_tolerance", series->relative, SERIES_RELATIVE_DECIMALS);
 }
 
+static void topic_render_list(struct text *text, const struct list_terms *list) {
+    if (list->witnesses == WITNESSES_AUTO || list->witnesses == WITNESSES_BY_TERMS)
+        render_word(text, "witnesses", list->witnesses == WITNESSES_AUTO ? TOPIC_WITNESSES_AUTO : NULL);
+    else
+        text_format(text, ", \"witnesses\": %" PRIu32, list->witnesses);
+    text_format(text, ", \"covers\": %s, \"objections\": %" PRIu32, list->is_exact ? "false" : "true",
+                list_terms_objections(list));
+}
+
 static void topic_render_terms(struct text *text, const struct machine *machine, const struct topic_terms *terms) {
     uint8_t seconds[ABOUT_VALUE_BYTES_MAX];
     struct writer writer = writer_of(seconds, sizeof seconds);
@@ -87,6 +109,8 @@ static void topic_render_terms(struct text *text, const struct machine *machine,
     text_format(text, "], \"lifetime\": %.*s", (int)writer.bytes, (const char *)seconds);
     render_word(text, "mode", question_mode_name(terms->mode));
     render_word(text, "marking", marking_names[terms->marking]);
+    if (topic_is_list(terms) && machine_roster(machine)->rules >= RULES_WITNESSES)
+        topic_render_list(text, &terms->list);
     if (topic_is_jury(terms)) topic_render_jury(text, &terms->jury);
     if (topic_is_series(terms)) topic_render_series(text, terms);
     text_put_text(text, ", \"terms\": ");
@@ -100,6 +124,9 @@ void topic_render(struct text *text, const struct machine *machine, const struct
     text_put_text(text, "{\"topic\": ");
     text_put_string(text, topic->record.name);
     topic_render_terms(text, machine, &topic->record.terms);
+    if (topic->record.witnesses > 0)
+        text_format(text, ", \"witnesses_wanted\": %" PRIu32 ", \"withstands\": %" PRIu32, topic->record.witnesses,
+                    topic->record.witnesses - 1);
     text_format(text,
                 ", \"height\": %" PRIu64 ", \"subjects\": %" PRIu64 ", \"listed\": %" PRIu64
                 ", \"disputed\": %" PRIu64 "}",

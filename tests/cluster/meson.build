@@ -65,6 +65,7 @@ foreach name, arguments : {
   'lab': [],
   'bluebird': [],
   'why': [],
+  'list_words': [],
 }
   test('cluster ' + name, python, args: [files('test_' + name + '.py')] + arguments, env: cluster_environment,
     suite: 'cluster', depends: credimus)

@@ -133,6 +133,10 @@ static int topic_send(const struct invocation *invocation, json_t *proposal) {
 }
 
 enum {
+    OPTION_WITNESSES,
+    OPTION_EXACT,
+    OPTION_COVERS,
+    OPTION_OBJECTIONS,
     OPTION_TERMS,
     OPTION_SECRET,
     OPTION_TOLERANCE,
@@ -145,6 +149,10 @@ enum {
 };
 
 static const struct option_spec topic_options[] = {
+    {"witnesses", "N|auto", "of a list: how many members an entry takes (auto: over a third, and at least 3)", 0},
+    {"exact", NULL, "of a list: a report on a network or domain does not count for what lies in it", 0},
+    {"covers", NULL, "of a list: it does, as in a new list", 0},
+    {"objections", "N", "of a list: how many entries one member can hold back (256)", 0},
     {"terms", "FILE", "terms in JSON, as `credimus fit` writes them; other options go over them", 0},
     {"secret", NULL, "of a new jury: ballots stay secret until voting has closed", 0},
     {"tolerance", "NUMBER|PERCENT", "of a series: how far honest readings may be apart, like 0.5 or 2%", 0},
@@ -203,6 +211,13 @@ static bool topic_overrules_file(const struct invocation *invocation) {
     return false;
 }
 
+static void topic_add_list_terms(const struct invocation *invocation, json_t *proposal) {
+    evidence_set_text(proposal, "witnesses", option_text(invocation, OPTION_WITNESSES, NULL));
+    evidence_set_text(proposal, "objections", option_text(invocation, OPTION_OBJECTIONS, NULL));
+    if (option_given(invocation, OPTION_EXACT) || option_given(invocation, OPTION_COVERS))
+        MUST(json_object_set_new(proposal, "covers", json_boolean(option_given(invocation, OPTION_COVERS))));
+}
+
 static int topic_run_propose(const struct invocation *invocation) {
     static const char *const plain[] = {"kind",        "unit",       "decimals",         "cap",    "rho", "decide_at",
                                         "min_support", "min_margin", "min_contributors", "marking"};
@@ -213,8 +228,11 @@ static int topic_run_propose(const struct invocation *invocation) {
             options_duration(invocation->values[option], &duration_us) != STATUS_OK)
             return command_misuse(invocation, OPTIONS_DURATION_REFUSAL, topic_options[option].name,
                                   invocation->values[option]);
+    if (option_given(invocation, OPTION_EXACT) && option_given(invocation, OPTION_COVERS))
+        return command_misuse(invocation, "give either --exact or --covers");
     int code = topic_load_terms(invocation, &proposal);
     if (code != COMMAND_DONE) return code;
+    topic_add_list_terms(invocation, proposal);
     if (topic_overrules_file(invocation) && json_object_del(proposal, "track_record") == 0)
         (void)fprintf(stderr,
                       "credimus topic propose: the file's track record is left out, since these are other terms\n");
