@@ -114,8 +114,12 @@ void monitor_set_group(struct monitor *monitor, const struct member_set *absent,
     monitor->next_us = 0;
 }
 
+static bool monitor_watches(const struct monitor *monitor, uint32_t member) {
+    return member < monitor->members && member != monitor->self && !member_set_has(&monitor->absent, member);
+}
+
 void monitor_heard(struct monitor *monitor, uint32_t member, uint64_t now_us) {
-    if (member >= monitor->members || member == monitor->self || member_set_has(&monitor->absent, member)) return;
+    if (!monitor_watches(monitor, member)) return;
     monitor_advance(monitor, now_us);
     monitor->due_us[member] = ears_us(monitor) + monitor->reach_us;
     monitor->next_us = num_min_u64(monitor->next_us, monitor->due_us[member]);
@@ -127,6 +131,7 @@ void monitor_heard(struct monitor *monitor, uint32_t member, uint64_t now_us) {
 }
 
 uint64_t monitor_silence_us(const struct monitor *monitor, uint32_t member, uint64_t now_us) {
+    if (!monitor_watches(monitor, member)) return 0;
     uint64_t turn_us = num_max_u64(now_us, monitor->now_us) - monitor->turn_us;
     uint64_t ears_us = monitor->ears_us + num_min_u64(turn_us, turn_max_us(monitor));
     uint64_t unheard_us = ears_us + monitor->reach_us;

@@ -67,7 +67,8 @@ void monitor_set_group(struct monitor *monitor, const struct member_set *absent,
                        uint64_t now_us);
 /* Something authenticated came from `member`. O(1). */
 void monitor_heard(struct monitor *monitor, uint32_t member, uint64_t now_us);
-/* How long `member` has been silent, on the capped clock, which discounts our own long turns. O(1). */
+/* How long `member` has been silent, on the capped clock, which discounts our own long turns. 0 for a vacant
+ * place: one who has left is still heard for a while, but nothing is expected of it. O(1). */
 uint64_t monitor_silence_us(const struct monitor *monitor, uint32_t member, uint64_t now_us);
 /* Starts a turn of the loop; all frames that arrived before the previous one must have been read. Call once per turn,
  * by monitor_deadline_us. True if the level changed. O(1), or O(n) while somebody is missing, on a possible

@@ -696,6 +696,32 @@ static bool without_signatures(void *context, uint32_t from, uint32_t to, const 
     return !*(const bool *)context || frame->type != FRAME_ATTESTATION;
 }
 
+/* Member 4 never hears the last block, and only its signatures arrive, so the others' handover stays open. */
+static bool epoch_test_strands_leaver(void *context, uint32_t from, uint32_t to, const struct frame *frame) {
+    (void)context;
+    if (to == 4) return frame->type == FRAME_HELLO || frame->type == FRAME_HEARTBEAT;
+    return from == 4 || frame->type != FRAME_ATTESTATION;
+}
+
+/* It answers each greeting with its signature, which must not earn it the next. */
+static void removed_member_does_not_know_yet_then_nobody_keeps_greeting_it(void **state) {
+    (void)state;
+    struct test_cluster *cluster = cluster_new_with(THRESHOLD_DEFAULT, 5, 0, NULL);
+    (void)cluster_ask(cluster, 0, MODE_POOL, 1000);
+    cluster->carries = epoch_test_strands_leaver;
+    for (uint32_t m = 0; m < 4; m++)
+        assert_int_equal(epoch_test_propose(cluster, m, epoch_test_remove_of(4)), STATUS_OK);
+    cluster_run(cluster, 8000000);
+    assert_non_null(replica_parting_roster(cluster->nodes[0].replica));
+    assert_int_equal(cluster_status(cluster, 4).epoch, 0);
+    uint64_t greetings = cluster->frames[FRAME_HELLO];
+    const struct frame hello = {.type = FRAME_HELLO, .hello = {.chain = cluster->chain}};
+    cluster_inject(cluster, 4, 0, &hello);
+    cluster_run(cluster, 1000000);
+    assert_int_equal(cluster->frames[FRAME_HELLO], greetings);
+    cluster_free(cluster);
+}
+
 static void change_before_the_handover_is_complete_then_it_is_refused_until_it_is(void **state) {
     (void)state;
     bool lost = true;
@@ -821,6 +847,7 @@ int main(void) {
         cmocka_unit_test(added_again_then_ledger_lost_then_its_lane_begins_elsewhere),
         cmocka_unit_test(key_replaced_twice_without_a_restart_then_it_goes_on),
         cmocka_unit_test(member_removed_then_the_others_go_on_without_it),
+        cmocka_unit_test(removed_member_does_not_know_yet_then_nobody_keeps_greeting_it),
         cmocka_unit_test(dead_member_removed_then_the_rest_can_bear_a_loss_again),
         cmocka_unit_test(member_added_then_it_catches_up_and_takes_part),
         cmocka_unit_test(newcomer_at_a_place_where_somebody_spoke_then_it_has_forgotten_nothing),
