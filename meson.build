@@ -53,6 +53,7 @@ idn2 = dependency('libidn2', version: '>=2.0.5')
 unistring = compiler.find_library('unistring')
 zlib = dependency('zlib')
 psl = dependency('libpsl')
+seccomp = dependency('libseccomp', version: '>=2.5')
 cmocka = dependency('cmocka', required: get_option('tests'))
 threads = dependency('threads')
 

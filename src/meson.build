@@ -6,7 +6,7 @@ rooms = [
   'lane', 'agreement', 'belief', 'calibration', 'standing', 'partition', 'verifier',
   'machine', 'library',
   'replica',
-  'text', 'home', 'fit', 'disk',
+  'text', 'home', 'fit', 'disk', 'confine',
   'subject', 'client',
   'publish', 'reader',
   'api', 'import',

@@ -20,6 +20,7 @@ enum { NOTICEABLE_MS = 3000, REMINDER_MS = 60000 };
 
 struct client {
     CURL *curl;
+    client_relay *relay; /* instead of that */
     const void *owner;
     struct node_config config;
     client_progress *progress;
@@ -173,6 +174,16 @@ enum status client_at_url(const void *owner, const char *url, const char *token,
     return STATUS_OK;
 }
 
+struct client *client_relayed(const void *owner, const char *name, const struct node_config *config,
+                              client_relay *relay) {
+    struct client *client = client_new(owner);
+    client->relay = relay;
+    client->is_url = config == NULL;
+    if (config != NULL) client->config = *config;
+    (void)snprintf(client->base, sizeof client->base, "%s", name);
+    return client;
+}
+
 const char *client_base(const struct client *client) { return client->base; }
 
 const void *client_owner(const struct client *client) { return client->owner; }
@@ -320,6 +331,10 @@ static size_t client_take_header(char *data, size_t size, size_t count, void *co
 static enum status client_exchange(struct client *client, const char *path, struct slice body,
                                    const char *content_type, struct reply *ret_reply,
                                    struct config_detail *ret_detail) {
+    if (client->relay != NULL)
+        return client->relay(&(struct client_request){path, body, content_type, client->timeout_seconds,
+                                                      client->progress, client->progress_context},
+                             ret_reply, ret_detail);
     struct reply reply = {0};
     size_t bytes = strlen(client->base) + strlen(path) + 1;
     char *url = malloc(bytes);
@@ -349,6 +364,16 @@ static enum status client_exchange(struct client *client, const char *path, stru
     (void)curl_easy_getinfo(client->curl, CURLINFO_RESPONSE_CODE, &reply.status);
     *ret_reply = reply;
     return STATUS_OK;
+}
+
+enum status client_forward(struct client *client, const struct client_request *request, struct reply *ret_reply,
+                           struct config_detail *ret_detail) {
+    client_set_timeout(client, request->timeout_seconds);
+    client_set_progress(client, request->progress, request->progress_context);
+    enum status status =
+        client_exchange(client, request->path, request->body, request->content_type, ret_reply, ret_detail);
+    client_set_progress(client, NULL, NULL);
+    return status;
 }
 
 static void reply_parse(struct reply *reply) {

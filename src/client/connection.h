@@ -31,6 +31,19 @@ typedef void client_progress(void *context, size_t sent, size_t total);
 /* Is told what the client waits for, such as "the member to answer". */
 typedef void client_listener(const void *owner, const char *what);
 
+/* One call, as it passes from a process that has no connection to one that has. */
+struct client_request {
+    const char *path;
+    struct slice body; /* GET if `data` is NULL */
+    const char *content_type;
+    long timeout_seconds;
+    client_progress *progress; /* may be NULL */
+    void *progress_context;
+};
+/* Returns as client_call does, but leaves the reply unparsed. */
+typedef enum status client_relay(const struct client_request *request, struct reply *ret_reply,
+                                 struct config_detail *ret_detail);
+
 static inline bool client_is_url(const char *text) {
     return strncmp(text, "http://", 7) == 0 || strncmp(text, "https://", 8) == 0;
 }
@@ -45,6 +58,12 @@ enum status client_at_directory(const void *owner, const char *directory, client
                                 struct client **ret_client, struct config_detail *ret_detail) MUST_USE;
 enum status client_at_url(const void *owner, const char *url, const char *token, const char *ca,
                           struct client **ret_client, struct config_detail *ret_detail) MUST_USE;
+/* A client without a token, whose calls `relay` makes. `config` is the member's, or NULL if that is still to be met. */
+struct client *client_relayed(const void *owner, const char *name, const struct node_config *config,
+                              client_relay *relay);
+/* The other end of a relay. */
+enum status client_forward(struct client *client, const struct client_request *request, struct reply *ret_reply,
+                           struct config_detail *ret_detail) MUST_USE;
 /* What comes before each path: "https://HOST:PORT". */
 const char *client_base(const struct client *client);
 const void *client_owner(const struct client *client);

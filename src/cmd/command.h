@@ -34,8 +34,9 @@ struct command {
     const struct option_spec *options; /* ends with an unnamed entry; may be NULL */
     uint32_t arguments_min;
     uint32_t arguments_max;
-    bool json;   /* it has --json */
-    bool remote; /* uses the API, so the first argument may be a URL or omitted (cmd/options.h) */
+    bool json;     /* it has --json */
+    bool remote;   /* uses the API, so the first argument may be a URL or omitted (cmd/options.h) */
+    bool confines; /* reads foreign files in a child (cmd/confined/confined.h), and so has --sandbox */
     int (*run)(const struct invocation *invocation);
 };
 
@@ -47,11 +48,13 @@ struct option_repeat {
 /* A parsed command line. The strings point into argv. */
 struct invocation {
     const struct command *command;
+    char *const *line; /* all of argv after the program's name; set by main */
     bool json;
     bool help;
-    const char *url;   /* --url */
-    const char *token; /* --token: the file */
-    const char *ca;    /* --ca: the file */
+    bool needs_sandbox; /* --sandbox required */
+    const char *url;    /* --url */
+    const char *token;  /* --token: the file */
+    const char *ca;     /* --ca: the file */
     uint32_t arguments_count;
     const char *arguments[COMMAND_ARGUMENTS_MAX];
     const char *values[COMMAND_OPTIONS_MAX]; /* by the option's place in the table; NULL: not given */

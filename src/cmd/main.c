@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "cmd/commands.h"
+#include "cmd/lists/allow.h"
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
 #include "cmd/typo.h"
@@ -47,10 +48,10 @@ static bool main_print_family(FILE *out, const char *word) {
     return found;
 }
 
-static int main_run_command(const struct command *command, int count, char **arguments) {
+static int main_run_command(const struct command *command, int words, int count, char **arguments) {
     struct invocation invocation;
     char error[OPTIONS_ERROR_BYTES];
-    if (options_parse(command, count, arguments, &invocation, error) != STATUS_OK) {
+    if (options_parse(command, count - words, arguments + words, &invocation, error) != STATUS_OK) {
         return command_misuse(&invocation, "%s", error);
     }
     if (invocation.help) {
@@ -59,6 +60,7 @@ static int main_run_command(const struct command *command, int count, char **arg
     }
     if (config_compat() == CONFIG_COMPAT_UNKNOWN)
         return command_misuse(&invocation, COMPAT_VARIABLE " can only be " COMPAT_FIRST);
+    invocation.line = arguments;
     return command->run(&invocation);
 }
 
@@ -102,8 +104,10 @@ static int main_dispatch(int count, char **arguments) {
     }
     for (const struct command *const *at = commands; *at != NULL; at++) {
         int words = words_matched(*at, count, arguments);
-        if (words > 0) return main_run_command(*at, count - words, arguments + words);
+        if (words > 0) return main_run_command(*at, words, count, arguments);
     }
+    if (confined_is_child() && words_matched(&command_allow_list, count, arguments) > 0)
+        return main_run_command(&command_allow_list, 1, count, arguments);
     if (count == 2 && is_help(arguments[1]) && main_print_family(stdout, arguments[0])) return COMMAND_DONE;
     return main_refuse_unknown(count, arguments);
 }
@@ -123,5 +127,6 @@ static int main_flush_output(int status) {
 int main(int count, char **arguments) {
     /* A closed peer or pipe should fail the write, not kill the process. */
     (void)signal(SIGPIPE, SIG_IGN);
-    return main_flush_output(main_dispatch(count - 1, arguments + 1));
+    int skipped = count > 1 && confined_adopt(arguments[1]) ? 2 : 1;
+    return main_flush_output(main_dispatch(count - skipped, arguments + skipped));
 }

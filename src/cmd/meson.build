@@ -6,6 +6,9 @@ cmd_library_sources = files(
   'terminal/interrupt.c', 'terminal/output.c', 'terminal/pager.c', 'terminal/progress.c', 'terminal/screen.c',
   # Shared: the client of a member's API.
   'client/client.c', 'client/evidence.c', 'client/find_question.c', 'client/rules.c', 'client/succession.c',
+  # Shared: the child that reads foreign files, and its parent.
+  'confined/broker.c', 'confined/confined.c', 'confined/forwarded.c', 'confined/inside.c', 'confined/relay.c',
+  'lists/allow_fetch.c', 'lists/allow_read.c',
   # Try it on one machine.
   'try/demo.c', 'try/demo_group.c', 'try/demo_list.c', 'try/demo_story.c',
   'try/lab.c', 'try/labels.c', 'try/memory_disk.c',
@@ -45,7 +48,7 @@ cmd_library_sources = files(
 )
 cmd_deps = [compiler.find_library('m', required: false), base_dep, crypto_dep, codec_dep, quorum_dep, wire_dep,
   verifier_dep, machine_dep, ledger_dep, node_dep, sim_dep, lab_dep, jansson, curl, libuv,
-  transport_dep, abci_dep, client_dep, import_dep, fit_dep, sqlite, libcrypto]
+  transport_dep, abci_dep, client_dep, confine_dep, import_dep, fit_dep, sqlite, libcrypto]
 cmd_lib = static_library('cmd', cmd_library_sources, include_directories: source_root, dependencies: cmd_deps,
   c_args: version_argument)
 cmd_dep = declare_dependency(link_with: cmd_lib, include_directories: source_root, dependencies: cmd_deps)

@@ -19,13 +19,14 @@ enum {
     VALUE_JSON,
     VALUE_URL,
     VALUE_CA,
+    VALUE_SANDBOX,
     VALUE_TOKEN,
-    LONG_OPTIONS_MAX = COMMAND_OPTIONS_MAX + 6,
+    LONG_OPTIONS_MAX = COMMAND_OPTIONS_MAX + 7,
     HELP_COLUMN = 26,
     HELP_WIDTH_MAX = 110,
 };
 
-enum { SHARED_URL, SHARED_TOKEN, SHARED_CA, SHARED_MEMBER_CA, SHARED_JSON, SHARED_COUNT };
+enum { SHARED_URL, SHARED_TOKEN, SHARED_CA, SHARED_MEMBER_CA, SHARED_SANDBOX, SHARED_JSON, SHARED_COUNT };
 
 static const struct {
     struct option_spec spec;
@@ -36,6 +37,9 @@ static const struct {
     {{"token", "FILE", "a file holding the API token (default: the one in MEMBER_DIR)", 0}, VALUE_TOKEN},
     {{"ca", "FILE", "trust these CA certificates (PEM) for the member's URL, instead of the system's", 0}, VALUE_CA},
     {{"member-ca", "FILE", "the same as --ca, for the member's URL", 0}, VALUE_CA},
+    {{"sandbox", "optional|required",
+      "whether to go on where the process that reads files can't be fully confined (default optional)", 0},
+     VALUE_SANDBOX},
     {{"json", NULL, "print results and errors as JSON on standard output", 0}, VALUE_JSON},
 };
 
@@ -54,6 +58,7 @@ static bool options_shares(const struct command *command, uint32_t shared) {
     case SHARED_TOKEN: return command->remote;
     case SHARED_CA: return calls_member && !options_has_own(command, "ca");
     case SHARED_MEMBER_CA: return calls_member && options_has_own(command, "ca");
+    case SHARED_SANDBOX: return command->confines;
     default: return command->json;
     }
 }
@@ -130,6 +135,12 @@ static enum status options_take_option(struct invocation *invocation, int index,
     if (index == VALUE_URL) invocation->url = optarg;
     if (index == VALUE_CA) invocation->ca = optarg;
     if (index == VALUE_TOKEN) invocation->token = optarg;
+    if (index == VALUE_SANDBOX) invocation->needs_sandbox = strcmp(optarg, "required") == 0;
+    if (index == VALUE_SANDBOX && !invocation->needs_sandbox && strcmp(optarg, "optional") != 0) {
+        (void)snprintf(ret_error, OPTIONS_ERROR_BYTES, "--sandbox must be optional or required, not \"%.80s\"",
+                       optarg);
+        return STATUS_USAGE;
+    }
     if (index >= VALUE_HELP) return STATUS_OK;
     const struct option_spec *spec = &invocation->command->options[index];
     bool may_repeat = spec->value != NULL && strstr(spec->value, "...") != NULL && strchr(spec->value, '=') != NULL;

@@ -20,7 +20,7 @@ static struct slice allowlist_trimmed(const uint8_t *begin, const uint8_t *end) 
     return slice_of(begin, (size_t)(end - begin));
 }
 
-static void allowlist_keep(struct allowlist *list, enum allowlist_reach reach, const char *text) {
+void allowlist_keep(struct allowlist *list, enum allowlist_reach reach, const char *text) {
     struct allowlist_texts *texts = &list->texts[reach];
     char *copy = strdup(text);
     CHECK(copy != NULL);

@@ -23,6 +23,8 @@ struct allowlist {
 /* Adds a plain list or a MISP warninglist, in UTF-8. One bad line gives STATUS_BAD_FORMAT, because skipping it would
  * block what it was meant to protect. `ret_error` may quote the file. */
 enum status allowlist_read(struct allowlist *list, struct slice text, char ret_error[ALLOWLIST_ERROR_BYTES]) MUST_USE;
+/* Adds a copy of a text that is in its canonical form. */
+void allowlist_keep(struct allowlist *list, enum allowlist_reach reach, const char *text);
 /* Needed between the last read and the first question. */
 void allowlist_settle(struct allowlist *list);
 /* Whether one entry covers the whole subject, or the host of a URL. */

@@ -74,6 +74,11 @@ endforeach
 test('cluster library', python, args: [files('test_library.py'), shared_module('other_library', 'other_library.c')],
   env: cluster_environment, suite: 'cluster', depends: credimus)
 
+test('cluster confined', python,
+  args: [files('test_confined.py'), shared_module('intruder', 'intruder.c', include_directories: source_root,
+    dependencies: compiler.find_library('dl', required: false), override_options: ['b_sanitize=none'])],
+  env: cluster_environment, suite: 'cluster', depends: credimus)
+
 test('cluster exchange schemas', python, args: [files('test_exchange.py'), 'schemas'], env: cluster_environment,
   suite: 'cluster', depends: credimus)
 

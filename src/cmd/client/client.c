@@ -39,8 +39,17 @@ static void client_say_awaited(const void *owner, const char *what) {
                   invocation->command->name, what);
 }
 
+static client_opener *delegate;
+
+void client_delegate(client_opener *opener) { delegate = opener; }
+
 int client_open(const struct invocation *invocation, const char *directory, bool writes, struct client **ret_client) {
     struct config_detail detail;
+    if (delegate != NULL) {
+        int code = delegate(invocation, writes, ret_client);
+        if (code == COMMAND_DONE) client_set_listener(*ret_client, client_say_awaited);
+        return code;
+    }
     if (options_is_url(directory)) {
         const char *token = token_file(invocation);
         if (writes && token == NULL)

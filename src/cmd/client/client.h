@@ -10,6 +10,9 @@
  * `directory` may be a URL (cmd/options.h); the member's identity is then unknown until client_meet. Returns
  * COMMAND_DONE, or prints the error and returns the exit status. On success, release the client with client_close. */
 int client_open(const struct invocation *invocation, const char *directory, bool writes, struct client **ret_client);
+/* From now on client_open leaves it to `opener` to reach the member of the first argument. */
+typedef int client_opener(const struct invocation *invocation, bool writes, struct client **ret_client);
+void client_delegate(client_opener *opener);
 /* Like client_open, but reads no token and prints nothing on failure. */
 enum status client_open_quietly(const struct invocation *invocation, const char *directory,
                                 struct client **ret_client, struct config_detail *ret_detail) MUST_USE;

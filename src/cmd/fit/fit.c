@@ -5,10 +5,10 @@
 #include "base/check.h"
 #include "base/decimal.h"
 #include "cmd/client/evidence.h"
+#include "cmd/confined/confined.h"
 #include "cmd/fit/fitting.h"
 #include "cmd/import/engine.h"
 #include "cmd/import/guide_options.h"
-#include "cmd/terminal/output.h"
 #include "cmd/terminal/screen.h"
 #include "import/weigh/ballots.h"
 #include "wire/field.h"
@@ -230,7 +230,8 @@ static int fit_write_terms(const struct fit_job *job) {
     CHECK(text != NULL);
     size_t bytes = strlen(text);
     text[bytes++] = '\n';
-    int code = output_write(job->invocation, option_text(job->invocation, OPTION_OUTPUT, ""), slice_of(text, bytes));
+    int code =
+        confined_write(job->invocation, option_text(job->invocation, OPTION_OUTPUT, ""), slice_of(text, bytes));
     free(text);
     json_decref(terms);
     return code;
@@ -263,7 +264,7 @@ static int fit_report(struct fit_job *job) {
     return COMMAND_DONE;
 }
 
-static int fit_run(const struct invocation *invocation) {
+static int fit_work(const struct invocation *invocation) {
     struct fit_job *job = calloc(1, sizeof *job);
     CHECK(job != NULL);
     job->invocation = invocation;
@@ -281,6 +282,11 @@ static int fit_run(const struct invocation *invocation) {
     return code;
 }
 
+static int fit_run(const struct invocation *invocation) {
+    return confined_run_offline(invocation, option_text(invocation, OPTION_ANSWERS, NULL), NULL,
+                                option_text(invocation, OPTION_OUTPUT, NULL), fit_work);
+}
+
 const struct command command_fit = {
     .name = "fit",
     .arguments = "FILE...",
@@ -293,5 +299,6 @@ const struct command command_fit = {
     .arguments_min = 1,
     .arguments_max = MEMBERS_MAX,
     .json = true,
+    .confines = true,
     .run = fit_run,
 };

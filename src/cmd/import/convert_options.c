@@ -2,6 +2,7 @@
 #include "cmd/import/convert_options.h"
 
 #include "base/decimal.h"
+#include "cmd/confined/confined.h"
 #include "import/submit/source.h"
 #include "wire/field.h"
 
@@ -31,7 +32,8 @@ static int convert_read_terms(const struct invocation *invocation, struct import
                               "--rho takes a number from 0 to 1 with at most three decimals");
     int code = option_word(invocation, CONVERT_MODE, modes, "pool", &wish->mode);
     if (code != COMMAND_DONE) return code;
-    if (wish->has_rho && strcmp(wish->mode, "pool") != 0)
+    /* Both processes of a feed read the options, and one warning is enough. */
+    if (wish->has_rho && strcmp(wish->mode, "pool") != 0 && confined_is_child())
         (void)fprintf(stderr, "credimus %s: --rho has no effect in a panel\n", invocation->command->name);
     return convert_option_seconds(invocation, CONVERT_LIFETIME, WISH_LIFETIME_S, &wish->lifetime_s);
 }

@@ -2,7 +2,7 @@
 #include "cmd/import/engine.h"
 
 #include "cmd/client/client.h"
-#include "cmd/terminal/interrupt.h"
+#include "cmd/confined/confined.h"
 #include "cmd/terminal/screen.h"
 
 static void engine_note(void *context, char *sentence) {
@@ -22,7 +22,7 @@ static void engine_progress(void *context, const char *what, size_t done, size_t
 }
 
 void engine_begin(const struct invocation *invocation, struct engine_run *ret_run) {
-    static const struct importer_ports ports = {engine_note, engine_progress, interrupt_seen};
+    static const struct importer_ports ports = {engine_note, engine_progress, confined_is_interrupted};
     *ret_run = (struct engine_run){.importer = {.ports = &ports, .context = ret_run, .is_json = invocation->json},
                                    .invocation = invocation};
 }

@@ -569,5 +569,6 @@ const struct command command_export = {
     .arguments_max = 4,
     .json = true,
     .remote = true,
+    .confines = true,
     .run = export_run,
 };

@@ -3,6 +3,7 @@
 
 #include "base/check.h"
 #include "base/num.h"
+#include "cmd/confined/broker.h"
 #include "cmd/import/convert_options.h"
 #include "cmd/options.h"
 #include "cmd/terminal/interrupt.h"
@@ -218,30 +219,73 @@ static int feed_read_options(struct engine_run *run, struct feed *feed) {
     return code;
 }
 
-/* With --every, a failed run is reported and the next one resumes it. */
-static int feed_follow(const struct engine_run *run, const struct feed *feed) {
-    uint64_t pause_s;
-    interrupt_catch();
-    do {
-        int code = engine_exit(run, feed_run(feed, &pause_s));
-        (void)fflush(stdout);
-        if (feed->every_s == 0) return code;
-    } while (feed_sleep(&run->importer, num_max_u64(feed->every_s, num_min_u64(pause_s, FEED_DAY_S))));
-    return COMMAND_DONE;
-}
-
-static int feed_main(const struct invocation *invocation) {
+/* Reads the options, and hands the feed to `use`. */
+static int feed_with(const struct invocation *invocation,
+                     int (*use)(struct engine_run *run, const struct feed *feed)) {
     struct feed feed = {.url = curl_url()};
     CHECK(feed.url != NULL);
     struct engine_run run;
     engine_begin(invocation, &run);
     int code = feed_read_options(&run, &feed);
-    if (code == COMMAND_DONE) code = engine_connect(&run);
-    if (code == COMMAND_DONE) code = feed_follow(&run, &feed);
+    if (code == COMMAND_DONE) code = use(&run, &feed);
     client_close(run.importer.client);
     json_decref(feed.filter);
     curl_url_cleanup(feed.url);
     return code;
+}
+
+/* The child's result is the pause that the server has asked for. */
+static int feed_run_once(struct engine_run *run, const struct feed *feed) {
+    uint64_t pause_s;
+    uint8_t result[sizeof pause_s];
+    struct writer writer = writer_of(result, sizeof result);
+    int code = engine_connect(run);
+    if (code != COMMAND_DONE) return code;
+    confined_catch_interrupts();
+    code = engine_exit(run, feed_run(feed, &pause_s));
+    writer_put_u64(&writer, pause_s);
+    confined_tell(CONFINED_RESULT, writer_slice(&writer), slice_of(NULL, 0));
+    return code;
+}
+
+static int feed_work(const struct invocation *invocation) { return feed_with(invocation, feed_run_once); }
+
+static void feed_begin_broker(const struct invocation *invocation, struct broker *ret_broker) {
+    static const uint32_t places[] = {FEED_TAXII, FEED_MISP, FEED_LIST, FEED_AUTH, FEED_CA, FEED_CERT, CONVERT_MODEL};
+    broker_begin(invocation, ret_broker);
+    for (size_t i = 0; i < sizeof places / sizeof places[0]; i++)
+        confined_add(&ret_broker->job, option_text(invocation, places[i], NULL));
+}
+
+static uint64_t feed_asked_pause_s(const struct broker *broker) {
+    struct reader reader = channel_reader(&broker->job.result);
+    uint64_t pause_s;
+    return reader_u64(&reader, &pause_s) == STATUS_OK ? num_min_u64(pause_s, FEED_DAY_S) : 0;
+}
+
+/* With --every, a failed run is reported and the next one resumes it. Each run has a new child, which sees renewed
+ * certificates and forgets whatever a server did to the last one. */
+static int feed_follow(struct engine_run *run, const struct feed *feed) {
+    struct broker broker;
+    feed_begin_broker(run->invocation, &broker);
+    int code = broker_connect(&broker, true);
+    if (code == COMMAND_DONE) interrupt_catch();
+    while (code == COMMAND_DONE) {
+        code = broker_run(&broker, feed_work);
+        (void)fflush(stdout);
+        if (feed->every_s == 0 || broker.job.is_refused) break;
+        code = COMMAND_DONE;
+        if (!feed_sleep(&run->importer, num_max_u64(feed->every_s, feed_asked_pause_s(&broker)))) break;
+    }
+    broker_end(&broker);
+    return code;
+}
+
+static int feed_main(const struct invocation *invocation) {
+    struct broker broker;
+    if (!confined_is_child()) return feed_with(invocation, feed_follow);
+    feed_begin_broker(invocation, &broker);
+    return broker_run(&broker, feed_work);
 }
 
 const struct command command_feed = {
@@ -257,5 +301,6 @@ const struct command command_feed = {
     .arguments_max = 1,
     .json = true,
     .remote = true,
+    .confines = true,
     .run = feed_main,
 };

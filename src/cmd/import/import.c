@@ -9,9 +9,9 @@
 #include "base/decimal.h"
 #include "cmd/client/evidence.h"
 #include "cmd/command.h"
+#include "cmd/confined/broker.h"
 #include "cmd/import/convert_options.h"
 #include "cmd/options.h"
-#include "cmd/terminal/interrupt.h"
 #include "cmd/terminal/screen.h"
 #include "home/keys.h"
 #include "http/http.h"
@@ -268,19 +268,8 @@ static int import_print_dry(struct import *import) {
 /* A dry run does without a member that is unreachable, and then checks only the file. */
 static int import_connect(struct import *import) {
     struct config_detail detail;
-    struct reply reply = {0};
-    struct client *client = NULL;
-    const char *member = import->invocation->arguments[0];
     if (import->run.importer.client != NULL) return COMMAND_DONE;
-    if (!import->is_dry) return engine_connect(&import->run);
-    enum status opened = client_is_url(member)
-                             ? client_at_url(NULL, member, NULL, options_ca(import->invocation), &client, &detail)
-                             : client_open_quietly(import->invocation, member, &client, &detail);
-    bool is_there =
-        opened == STATUS_OK && client_call(client, "/healthz", slice_of(NULL, 0), NULL, &reply, &detail) == STATUS_OK;
-    reply_free(&reply);
-    client_close(client);
-    if (is_there) return engine_connect(&import->run);
+    if (!import->is_dry || broker_probe(&detail)) return engine_connect(&import->run);
     if (!import->invocation->json)
         importer_note(&import->run.importer, "the member is unreachable, so only the file was checked: %s",
                       detail.text);
@@ -417,7 +406,7 @@ static int import_send_file(struct import *import, const char *format, const str
 }
 
 static int import_follow(struct import *import, struct upload_reading *reading) {
-    interrupt_catch();
+    confined_catch_interrupts();
     if (!import->is_dry) import_begin_delivery(import);
     enum status status = pipe_follow(&import->run.importer, &import->input, reading,
                                      import->is_dry ? NULL : &import->delivery, &import->tally);
@@ -456,7 +445,7 @@ static int run_with(struct import *import, const char *format, const char *quest
     return code;
 }
 
-static int import_run(const struct invocation *invocation) {
+static int import_work(const struct invocation *invocation) {
     static const char *const formats[] = {"jsonl", "csv", "stix", "misp", NULL};
     struct import import = {.invocation = invocation, .beliefs = json_object()};
     engine_begin(invocation, &import.run);
@@ -470,6 +459,16 @@ static int import_run(const struct invocation *invocation) {
     if (code == COMMAND_DONE && asked != NULL) code = question_parse(invocation, asked, question);
     if (code == COMMAND_DONE) code = run_with(&import, format, asked != NULL ? question : NULL);
     json_decref(import.beliefs);
+    return code;
+}
+
+static int import_run(const struct invocation *invocation) {
+    struct broker broker;
+    broker_begin(invocation, &broker);
+    confined_add(&broker.job, invocation->arguments[1]);
+    confined_add(&broker.job, option_text(invocation, CONVERT_MODEL, NULL));
+    int code = broker_run(&broker, import_work);
+    broker_end(&broker);
     return code;
 }
 
@@ -493,5 +492,6 @@ const struct command command_import = {
     .arguments_max = 2,
     .json = true,
     .remote = true,
+    .confines = true,
     .run = import_run,
 };

@@ -98,7 +98,7 @@ static int combine_lists(struct engine_run *run, struct input *first) {
     if (invocation->arguments_count < 2) return command_misuse(invocation, "combining lists takes two or more files");
     struct combine *combine = calloc(1, sizeof *combine);
     CHECK(combine != NULL);
-    int code = list_output_open(invocation, &combine->output);
+    int code = list_output_open(invocation, allow_read, &combine->output);
     if (code == COMMAND_DONE && option_given(invocation, COMBINE_MIN_SUPPORT) &&
         combine->output.list.choice.min_support == 0)
         code =
@@ -153,7 +153,7 @@ static int combine_check(const struct invocation *invocation, const struct combi
     return COMMAND_DONE;
 }
 
-static int combine_run(const struct invocation *invocation) {
+static int combine_work(const struct invocation *invocation) {
     static const char *const kinds[] = {"list", "jury", "series", NULL};
     struct engine_run run;
     struct input first;
@@ -175,6 +175,14 @@ static int combine_run(const struct invocation *invocation) {
     return code;
 }
 
+static int combine_run(const struct invocation *invocation) {
+    const char *output = option_text(invocation, COMBINE_OUTPUT, NULL);
+    /* A zone's serial counts on from the file that is replaced. */
+    bool is_zone = strcmp(option_text(invocation, COMBINE_FORMAT, ""), "rpz") == 0;
+    return confined_run_offline(invocation, is_zone ? output : NULL, list_output_value(invocation, "allow"), output,
+                                combine_work);
+}
+
 const struct command command_combine = {
     .name = "combine",
     .arguments = "FILE...",
@@ -188,5 +196,6 @@ const struct command command_combine = {
     .options = options,
     .arguments_min = 1,
     .arguments_max = MEMBERS_MAX,
+    .confines = true,
     .run = combine_run,
 };

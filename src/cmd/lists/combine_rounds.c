@@ -9,6 +9,7 @@
 #include "belief/huber.h"
 #include "belief/jury.h"
 #include "belief/series.h"
+#include "cmd/confined/confined.h"
 #include "cmd/options.h"
 #include "cmd/terminal/output.h"
 #include "codec/rfc3339.h"
@@ -90,7 +91,7 @@ static int combined_end(struct combined_rounds *rounds, const char *noun, const 
     const struct invocation *invocation = rounds->run->invocation;
     MUST(fclose(rounds->out));
     const char *path = option_text(invocation, COMBINE_OUTPUT, NULL);
-    int code = path != NULL ? output_write(invocation, path, slice_of(rounds->text, rounds->bytes)) : COMMAND_DONE;
+    int code = path != NULL ? confined_write(invocation, path, slice_of(rounds->text, rounds->bytes)) : COMMAND_DONE;
     if (path == NULL) (void)fwrite(rounds->text, 1, rounds->bytes, stdout);
     free(rounds->text);
     if (code != COMMAND_DONE) return code;

@@ -1,16 +1,10 @@
 #include "cmd/lists/list_output.h"
 
-#include <dirent.h>
-#include <errno.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 
 #include "base/check.h"
-#include "cmd/import/engine.h"
 #include "cmd/options.h"
-#include "cmd/terminal/output.h"
-#include "cmd/terminal/screen.h"
-#include "home/config.h"
 
 static const struct {
     const char *key;
@@ -35,7 +29,7 @@ static uint32_t list_output_option(const struct invocation *invocation, const ch
     }
 }
 
-static const char *list_output_value(const struct invocation *invocation, const char *name) {
+const char *list_output_value(const struct invocation *invocation, const char *name) {
     return option_text(invocation, list_output_option(invocation, name), NULL);
 }
 
@@ -65,44 +59,13 @@ static int list_output_choose(const struct invocation *invocation, struct blockl
                           type);
 }
 
-/* Allow lists. */
-
-static int list_output_allow_file(struct list_output *output, const char *path) {
-    char error[ALLOWLIST_ERROR_BYTES];
-    struct input input;
-    int code = engine_load(output->invocation, path, &input);
-    if (code != COMMAND_DONE) return code;
-    enum status status = allowlist_read(&output->allowed, slice_of(input.text, input.bytes), error);
-    free(input.text);
-    if (status == STATUS_OK) return COMMAND_DONE;
-    screen_clean(error);
-    return command_refuse(output->invocation, status_name(status), "%s: %s", path, error);
-}
-
-static int list_output_allow(struct list_output *output, const char *path) {
-    char inner[CONFIG_PATH_BYTES + NAME_MAX + 2];
-    struct dirent **names;
-    if (!options_is_directory(path)) return list_output_allow_file(output, path);
-    int code = COMMAND_DONE, count = scandir(path, &names, NULL, alphasort);
-    if (count < 0)
-        return command_refuse(output->invocation, status_name(STATUS_IO), "%s can't be read: %s", path,
-                              strerror(errno));
-    for (int i = 0; i < count; i++) {
-        (void)snprintf(inner, sizeof inner, "%s/%s", path, names[i]->d_name);
-        if (code == COMMAND_DONE && names[i]->d_name[0] != '.') code = list_output_allow_file(output, inner);
-        free(names[i]);
-    }
-    free(names);
-    return code;
-}
-
-int list_output_open(const struct invocation *invocation, struct list_output *ret_output) {
+int list_output_open(const struct invocation *invocation, allow_loader *load, struct list_output *ret_output) {
     struct blocklist_choice choice = {0};
     const char *allow = list_output_value(invocation, "allow");
     *ret_output = (struct list_output){.invocation = invocation};
     int code = list_output_choose(invocation, &choice);
     ret_output->allowed.takes_text = choice.types == BLOCKLIST_TEXT;
-    if (code == COMMAND_DONE && allow != NULL) code = list_output_allow(ret_output, allow);
+    if (code == COMMAND_DONE && allow != NULL) code = load(invocation, allow, &ret_output->allowed);
     allowlist_settle(&ret_output->allowed);
     blocklist_begin(&ret_output->list, &choice, &ret_output->allowed);
     return code;
@@ -166,7 +129,7 @@ int list_output_write(struct list_output *output, struct slice topic, enum marki
     if (path != NULL && output->list.choice.format == BLOCKLIST_RPZ)
         label.serial = list_output_serial(&output->list, label, path);
     char *text = blocklist_text(&output->list, &label, &bytes);
-    int code = path != NULL ? output_write(output->invocation, path, slice_of(text, bytes)) : COMMAND_DONE;
+    int code = path != NULL ? confined_write(output->invocation, path, slice_of(text, bytes)) : COMMAND_DONE;
     /* main says why standard output failed. */
     if (path == NULL && (fwrite(text, 1, bytes, stdout) != bytes || fflush(stdout) != 0)) code = COMMAND_REFUSED;
     free(text);

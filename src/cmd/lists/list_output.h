@@ -5,6 +5,7 @@
 #define CMD_LIST_OUTPUT_H
 
 #include "cmd/command.h"
+#include "cmd/lists/allow.h"
 #include "publish/blocklist.h"
 
 #define LIST_OUTPUT_FORMATS "list|hosts|nft|rpz|suricata"
@@ -21,10 +22,13 @@ struct list_output {
     struct allowlist allowed;
 };
 
+/* One of those options by name; NULL if it was not given. */
+const char *list_output_value(const struct invocation *invocation, const char *name);
+
 /* These return COMMAND_DONE, or print the error and return the exit status. */
 
 /* Reads the options and the allow lists. The output must not move, and needs list_output_close even on failure. */
-int list_output_open(const struct invocation *invocation, struct list_output *ret_output);
+int list_output_open(const struct invocation *invocation, allow_loader *load, struct list_output *ret_output);
 /* Writes to standard output, or replaces the file of --output. With both --output and --json, the summary is one
  * object on standard output. `topic` is a valid name. */
 int list_output_write(struct list_output *output, struct slice topic, enum marking marking);

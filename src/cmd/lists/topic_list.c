@@ -38,7 +38,7 @@ int topic_list_export(const struct invocation *invocation, const char *topic) {
     struct list_output output;
     struct reply reply = {0};
     enum marking marking = MARKING_GREEN;
-    int code = list_output_open(invocation, &output);
+    int code = list_output_open(invocation, allow_fetch, &output);
     if (code == COMMAND_DONE) code = topic_list_get(invocation, topic, "/list?format=entries", &reply);
     if (code == COMMAND_DONE) {
         enum status status = topic_list_read(slice_of(reply.text, reply.bytes), &output.list, &marking);

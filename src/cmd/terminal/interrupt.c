@@ -10,10 +10,14 @@ static void interrupt_on_signal(int number) {
     interrupted = 1;
 }
 
+void interrupt_catch_signal(int number) {
+    struct sigaction action = {.sa_handler = interrupt_on_signal, .sa_flags = (int)SA_RESETHAND};
+    (void)sigaction(number, &action, NULL);
+}
+
 void interrupt_catch(void) {
     static const int SIGNALS[] = {SIGINT, SIGTERM, SIGHUP};
-    struct sigaction action = {.sa_handler = interrupt_on_signal, .sa_flags = (int)SA_RESETHAND};
-    for (size_t i = 0; i < sizeof SIGNALS / sizeof SIGNALS[0]; i++) (void)sigaction(SIGNALS[i], &action, NULL);
+    for (size_t i = 0; i < sizeof SIGNALS / sizeof SIGNALS[0]; i++) interrupt_catch_signal(SIGNALS[i]);
 }
 
 bool interrupt_seen(void) { return interrupted != 0; }

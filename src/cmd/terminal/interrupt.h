@@ -6,6 +6,8 @@
 
 /* Starts catching SIGINT, SIGTERM and SIGHUP. A repeated signal ends the process as usual. */
 void interrupt_catch(void);
+/* The same for one signal. */
+void interrupt_catch_signal(int number);
 bool interrupt_seen(void);
 
 #endif

@@ -348,7 +348,7 @@ static int verify_take_output(const struct invocation *invocation, struct list_o
                         : list_output_refuse_options(invocation);
     if (invocation->json && !has_path)
         return command_misuse(invocation, "with --json, the list needs a file: -o FILE");
-    return list_output_open(invocation, ret_output) == COMMAND_DONE ? COMMAND_DONE : COMMAND_USAGE;
+    return list_output_open(invocation, allow_fetch, ret_output) == COMMAND_DONE ? COMMAND_DONE : COMMAND_USAGE;
 }
 
 static int verify_take_policy(const struct invocation *invocation, struct verify_policy *policy) {
@@ -404,5 +404,6 @@ const struct command command_verify = {
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
+    .confines = true,
     .run = verify_run,
 };

@@ -11,7 +11,6 @@
 
 #include "base/check.h"
 #include "base/num.h"
-#include "home/owner.h"
 #include "import/store/past_sql.h"
 #include "subject/subject.h"
 
@@ -187,9 +186,14 @@ static bool put_state_folder(char ret_path[PAST_PATH_BYTES]) {
     return mkdir(ret_path, 0700) == 0 || errno == EEXIST;
 }
 
+static past_finder *past_delegated;
+
+void past_delegate(past_finder *finder) { past_delegated = finder; }
+
 bool past_path(const char *directory, const struct hash *chain, uint32_t member, char ret_path[PAST_PATH_BYTES]) {
     enum { CHAIN_BYTES = 8 };
     char hex[2 * CHAIN_BYTES + 1];
+    if (past_delegated != NULL) return past_delegated(chain, member, ret_path);
     if (directory != NULL) return snprintf(ret_path, PAST_PATH_BYTES, "%s/imports.db", directory) < PAST_PATH_BYTES;
     if (!put_state_folder(ret_path)) return false;
     size_t bytes = strlen(ret_path);
@@ -202,10 +206,9 @@ static int open_file(struct past *past, const char *path) {
     int code = sqlite3_open_v2(path, &past->database,
                                SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX, NULL);
     if (code != SQLITE_OK || sqlite3_db_readonly(past->database, "main") != 0) return SQLITE_CANTOPEN;
-    (void)chmod(path, 0600);
-    owner_give(path);
     (void)sqlite3_busy_timeout(past->database, BUSY_TIMEOUT_MS);
-    return sqlite3_exec(past->database, "PRAGMA cache_size = -16384; BEGIN IMMEDIATE", NULL, NULL, NULL);
+    return sqlite3_exec(past->database, "PRAGMA cache_size = -16384; PRAGMA temp_store = MEMORY; BEGIN IMMEDIATE",
+                        NULL, NULL, NULL);
 }
 
 /* Another group's record does not apply. */
@@ -245,7 +248,7 @@ struct past *past_open(const char *path, const struct hash *chain, bool *ret_is_
     if (code != SQLITE_OK) {
         (void)sqlite3_close(past->database);
         MUST(sqlite3_open(":memory:", &past->database));
-        past_execute_sql(past, "BEGIN");
+        past_execute_sql(past, "PRAGMA temp_store = MEMORY; BEGIN");
     }
     begin_chain(past, chain);
     past_execute_sql(past, past_additions);

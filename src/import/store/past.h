@@ -44,6 +44,9 @@ struct past *past_open(const char *path, const struct hash *chain, bool *ret_is_
  * if there is nowhere to put it. */
 enum { PAST_PATH_BYTES = 4096 };
 bool past_path(const char *directory, const struct hash *chain, uint32_t member, char ret_path[PAST_PATH_BYTES]);
+/* For a process that can't create that folder: from now on past_path asks `finder`. */
+typedef bool past_finder(const struct hash *chain, uint32_t member, char ret_path[PAST_PATH_BYTES]);
+void past_delegate(past_finder *finder);
 /* Discards unsaved changes. NULL is ignored. */
 void past_close(struct past *past);
 /* The last call before past_close. */

@@ -1,0 +1,87 @@
+/* The child's side of cmd/confined/confined.h. */
+#include "cmd/confined/inside.h"
+
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "base/check.h"
+#include "cmd/confined/confined.h"
+#include "cmd/options.h"
+#include "cmd/terminal/interrupt.h"
+#include "cmd/terminal/output.h"
+#include "confine/child.h"
+
+static struct channel inside_channel = {.socket = -1, .takes_files = true};
+
+bool confined_adopt(const char *argument) {
+    uint64_t socket;
+    if (strncmp(argument, CHILD_ARGUMENT, strlen(CHILD_ARGUMENT)) != 0 ||
+        options_number(argument + strlen(CHILD_ARGUMENT), STDERR_FILENO + 1, INT_MAX, &socket) != STATUS_OK)
+        return false;
+    inside_channel.socket = (int)socket;
+    return true;
+}
+
+bool confined_is_child(void) { return inside_channel.socket >= 0; }
+
+void confined_tell(enum confined_kind kind, struct slice head, struct slice body) {
+    enum status status = channel_send(&inside_channel, (uint8_t)kind, head, body, -1);
+    CHECK(status != STATUS_TOO_LARGE);
+    if (status != STATUS_OK) _exit(COMMAND_REFUSED);
+}
+
+struct channel_frame confined_hear(void) {
+    struct channel_frame frame;
+    enum status status = channel_receive(&inside_channel, UINT32_MAX - 1, &frame);
+    CHECK(status != STATUS_TOO_LARGE);
+    if (status != STATUS_OK) _exit(COMMAND_REFUSED);
+    return frame;
+}
+
+uint8_t confined_ask(enum confined_kind kind, struct slice body) {
+    (void)fflush(stdout); /* the parent may print too */
+    confined_tell(kind, slice_of(NULL, 0), body);
+    struct channel_frame answer = confined_hear();
+    uint8_t first = (uint8_t)answer.data[0];
+    free(answer.data);
+    return first;
+}
+
+/* Sanitizers and coverage have exit handlers that the sandbox would break. This one runs before them. */
+static void inside_exit(int status, void *context) {
+    (void)context;
+    (void)fflush(NULL);
+    _exit(status);
+}
+
+void inside_enter(const struct sandbox *sandbox) {
+    MUST(on_exit(inside_exit, NULL));
+    uint8_t missing = (uint8_t)sandbox_enter(sandbox, inside_channel.socket);
+    (void)confined_ask(CONFINED_ENTERED, slice_of(&missing, 1));
+}
+
+void confined_catch_interrupts(void) {
+    if (!confined_is_child()) {
+        interrupt_catch();
+        return;
+    }
+    interrupt_catch_signal(INSIDE_INTERRUPT);
+    (void)confined_ask(CONFINED_CATCH, slice_of(NULL, 0));
+}
+
+bool confined_is_interrupted(void) {
+    static time_t told_s;
+    struct timespec now;
+    MUST(clock_gettime(CLOCK_MONOTONIC, &now));
+    if (confined_is_child() && now.tv_sec != told_s)
+        confined_tell(CONFINED_ALIVE, slice_of(NULL, 0), slice_of(NULL, 0));
+    told_s = now.tv_sec;
+    return interrupt_seen();
+}
+
+int confined_write(const struct invocation *invocation, const char *path, struct slice bytes) {
+    return confined_is_child() ? confined_ask(CONFINED_OUTPUT, bytes) : output_write(invocation, path, bytes);
+}

@@ -1,0 +1,24 @@
+/* Allow lists are foreign files too, and `verify` runs as root on a firewall. So a confined child loads and parses
+ * them, and hands back their entries (publish/allowlist_packed.h). */
+#ifndef CMD_ALLOW_H
+#define CMD_ALLOW_H
+
+#include "cmd/command.h"
+#include "cmd/confined/confined.h"
+#include "publish/allowlist.h"
+
+/* Adds a file, a URL, "-" or a directory of files to `list`. Returns COMMAND_DONE, or prints the error and returns the
+ * exit status. */
+typedef int allow_loader(const struct invocation *invocation, const char *place, struct allowlist *list);
+
+/* Through a child. It links no reader (allow_fetch.c). */
+allow_loader allow_fetch;
+/* In this process, which is a confined child already (allow_read.c). */
+allow_loader allow_read;
+
+/* What that child runs; only it knows this command. Its result is a byte for the status, and then the entries or the
+ * error's sentence. */
+#define ALLOW_COMMAND "allow-list"
+extern const struct command command_allow_list;
+
+#endif

@@ -1,0 +1,69 @@
+/* The child's side of cmd/lists/allow.h. */
+#include <dirent.h>
+#include <errno.h>
+#include <stdlib.h>
+
+#include "cmd/import/engine.h"
+#include "cmd/lists/allow.h"
+#include "cmd/options.h"
+#include "publish/allowlist_packed.h"
+
+static enum status allow_read_file(struct importer *importer, const char *path, struct allowlist *list) {
+    char error[ALLOWLIST_ERROR_BYTES];
+    struct input input;
+    TRY(input_load(importer, path, &input));
+    enum status status = allowlist_read(list, slice_of(input.text, input.bytes), error);
+    input_free(&input);
+    return status == STATUS_OK ? STATUS_OK : importer_fail(importer, status, "%s: %s", path, error);
+}
+
+static enum status allow_read_place(struct importer *importer, const char *path, struct allowlist *list) {
+    char inner[CONFIG_PATH_BYTES + NAME_MAX + 2];
+    struct dirent **names;
+    enum status status = STATUS_OK;
+    if (!options_is_directory(path)) return allow_read_file(importer, path, list);
+    int count = scandir(path, &names, NULL, alphasort);
+    if (count < 0) return importer_fail(importer, STATUS_IO, "%s can't be read: %s", path, strerror(errno));
+    for (int i = 0; i < count; i++) {
+        (void)snprintf(inner, sizeof inner, "%s/%s", path, names[i]->d_name);
+        if (status == STATUS_OK && names[i]->d_name[0] != '.') status = allow_read_file(importer, inner, list);
+        free(names[i]);
+    }
+    free(names);
+    return status;
+}
+
+int allow_read(const struct invocation *invocation, const char *place, struct allowlist *list) {
+    struct engine_run run;
+    engine_begin(invocation, &run);
+    return engine_exit(&run, allow_read_place(&run.importer, place, list));
+}
+
+static int allow_hand_back(const struct invocation *invocation) {
+    struct allowlist list = {.takes_text = strcmp(invocation->arguments[0], "text") == 0};
+    struct engine_run run;
+    size_t bytes;
+    engine_begin(invocation, &run);
+    uint8_t status = (uint8_t)allow_read_place(&run.importer, invocation->arguments[1], &list);
+    char *packed = allowlist_pack(&list, &bytes);
+    confined_tell(CONFINED_RESULT, slice_of(&status, 1),
+                  status == STATUS_OK ? slice_of(packed, bytes) : slice_of_text(run.importer.error.text));
+    free(packed);
+    allowlist_free(&list);
+    return COMMAND_DONE;
+}
+
+static int allow_run(const struct invocation *invocation) {
+    struct confined_job job = confined_job_of(invocation);
+    confined_add_folder(&job, invocation->arguments[1]);
+    return confined_run(&job, allow_hand_back);
+}
+
+const struct command command_allow_list = {
+    .name = ALLOW_COMMAND,
+    .arguments = "text|indicators FILE",
+    .help = "Read an allow list for the parent process",
+    .arguments_min = 2,
+    .arguments_max = 2,
+    .run = allow_run,
+};

@@ -1,0 +1,66 @@
+/* What a parent forwards for its confined child. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "cmd/confined/forwarded.h"
+#include "http/router.h"
+
+/* With "x" for each key. */
+static void forwarded_test_spell(const char *pattern, char *ret_path) {
+    for (; *pattern != '\0'; pattern++) {
+        *ret_path++ = *pattern == '{' ? 'x' : *pattern;
+        if (*pattern == '{') pattern = strchr(pattern, '}');
+    }
+    *ret_path = '\0';
+}
+
+static void test_forwards_only_routes_that_a_writer_may_use(void **state) {
+    size_t found = 0, listed = 0;
+    (void)state;
+    for (const struct forwarded_route *own = forwarded_routes; own->path != NULL; own++, listed++) {
+        for (const struct route *route = routes; route->method != NULL; route++) {
+            char path[256];
+            forwarded_test_spell(route->path, path);
+            if (strcmp(route->method, own->type[0] != '\0' ? "POST" : "GET") != 0 ||
+                forwarded_find(path, own->type) != own)
+                continue;
+            assert_int_not_equal(route->role, ROLE_ADMIN);
+            assert_int_equal(own->writes, route->role == ROLE_WRITE);
+            found++;
+        }
+    }
+    assert_int_equal(found, listed);
+}
+
+static void test_refuses_other_spellings_of_a_route(void **state) {
+    static const char *const targets[] = {"",
+                                          "/v1/questions/..",
+                                          "/v1/questions/%2e%2e",
+                                          "/v1/questions/x/reveal",
+                                          "/v1/topics//reports",
+                                          "/v1/topics/a%2fb/reports",
+                                          "/v1/status#x",
+                                          "/v1/status?a b",
+                                          "/v1/status?a\r\nb: c",
+                                          "/v1/status?\x80",
+                                          "@example.org/v1/status",
+                                          "/v1/statuses",
+                                          "/v1/stat"};
+    (void)state;
+    for (size_t i = 0; i < sizeof targets / sizeof *targets; i++) assert_null(forwarded_find(targets[i], ""));
+    assert_null(forwarded_find("/v1/evidence", "application/x-ndjson\r\nHost: x"));
+    assert_non_null(forwarded_find("/v1/topics/threats/reports?observation=a%2Fb&cursor=1.2", ""));
+}
+
+int main(void) {
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_forwards_only_routes_that_a_writer_may_use),
+        cmocka_unit_test(test_refuses_other_spellings_of_a_route),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
