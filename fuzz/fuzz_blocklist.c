@@ -14,6 +14,7 @@ static void fuzz_blocklist_write(enum blocklist_format format, struct slice text
     size_t bytes;
     blocklist_begin(&list, &(struct blocklist_choice){.format = format}, allowed);
     blocklist_add(&list, &(struct list_entry){.subject = text});
+    blocklist_settle(&list);
     require(list.counts[BLOCKLIST_LISTED] == (list.rows_count > 0));
     for (size_t i = 0; i < list.rows_count; i++) {
         struct subject subject;

@@ -15,7 +15,10 @@ import { checkList, trust } from './trust.js';
 /** @import { Topic } from './model.js' */
 /** @import { Check } from './trust.js' */
 
-const FORMATS = { list: 'Plain list', hosts: 'Hosts file', nft: 'nftables sets', rpz: 'Response policy zone', suricata: 'Suricata dataset' };
+const FORMATS = {
+  list: 'Plain list', hosts: 'Hosts file', nft: 'nftables sets', ipset: 'ipset sets', rpz: 'Response policy zone', dnsmasq: 'dnsmasq rules',
+  unbound: 'Unbound zones', adblock: 'Adblock rules', rbldnsd: 'rbldnsd dataset', suricata: 'Suricata dataset',
+};
 const TYPES = { '': 'The format’s default', ip: 'Addresses', domain: 'Domains', url: 'URLs', hash: 'Hashes', email: 'Email addresses', text: 'Other text' };
 
 /** @param {string} name */

@@ -315,7 +315,9 @@ class Member:
         self,
         topic: str = "threats",
         *,
-        syntax: Literal["list", "hosts", "nft", "rpz", "suricata"] = "list",
+        syntax: Literal[
+            "list", "hosts", "nft", "rpz", "suricata", "dnsmasq", "unbound", "adblock", "ipset", "rbldnsd"
+        ] = "list",
         only: str | None = None,
         min_support: int | None = None,
         disputed: bool = False,

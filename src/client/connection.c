@@ -14,6 +14,7 @@
 #include "crypto/secret.h"
 #include "home/group_file.h"
 #include "home/keys.h"
+#include "wire/line.h"
 
 enum { TIMEOUT_SECONDS = 60, CONNECT_TIMEOUT_MS = 3000, URL_BYTES = 1024 };
 enum { NOTICEABLE_MS = 3000, REMINDER_MS = 60000 };
@@ -318,14 +319,25 @@ static void client_explain_failure(const struct client *client, CURLcode code, s
     }
 }
 
+static bool client_is_header(struct slice line, const char *name, struct slice *ret_value) {
+    size_t name_bytes = strlen(name);
+    if (line.bytes <= name_bytes + 2 || strncasecmp((const char *)line.data, name, name_bytes) != 0) return false;
+    *ret_value = slice_of(line.data + name_bytes, line.bytes - name_bytes - 2);
+    return true;
+}
+
 static size_t client_take_header(char *data, size_t size, size_t count, void *context) {
-    static const char NAME[] = "Credimus-Stale-Since: ";
-    const size_t bytes = size * count, name_bytes = sizeof NAME - 1;
-    uint64_t since_us;
-    if (bytes > name_bytes + 2 && strncasecmp(data, NAME, name_bytes) == 0 &&
-        rfc3339_read(slice_of(data + name_bytes, bytes - name_bytes - 2), &since_us) == STATUS_OK)
-        (void)rfc3339_put(since_us, RFC3339_SECONDS, ((struct reply *)context)->stale_since);
-    return bytes;
+    struct reply *reply = context;
+    struct slice line = slice_of(data, size * count), value;
+    uint64_t number;
+    if (client_is_header(line, "Credimus-Stale-Since: ", &value) && rfc3339_read(value, &number) == STATUS_OK)
+        (void)rfc3339_put(number, RFC3339_SECONDS, reply->stale_since);
+    if (client_is_header(line, "Credimus-Witnesses: ", &value) && line_decimal(value, &number) == STATUS_OK &&
+        number <= MEMBERS_MAX)
+        reply->witnesses = (uint32_t)number;
+    if (client_is_header(line, "Credimus-Covers: ", &value))
+        reply->has_covers = slice_equal(value, slice_of_text("true"));
+    return line.bytes;
 }
 
 static enum status client_exchange(struct client *client, const char *path, struct slice body,

@@ -23,6 +23,9 @@ struct reply {
     size_t bytes;
     json_t *json;
     char stale_since[RFC3339_BYTES]; /* from a member that is cut off or far behind; otherwise empty */
+    /* Of a list's topic, as in its record. */
+    uint32_t witnesses;
+    bool has_covers;
 };
 
 /* Reports the progress of an upload; called often. */

@@ -44,7 +44,8 @@ static enum status list_file_take_disputed(struct request *request, const char *
     return request->list.choice.takes_disputed || strcmp(value, "false") == 0 ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
-const struct argument_kind list_file_format = {list_file_take_format, "list, hosts, nft, rpz, suricata or entries"};
+const struct argument_kind list_file_format = {
+    list_file_take_format, "list, hosts, nft, rpz, suricata, dnsmasq, unbound, adblock, ipset, rbldnsd or entries"};
 const struct argument_kind list_file_type = {list_file_take_type,
                                              "ip, domain, url, hash, ipv4, ipv6, md5, sha1, sha256, email or text"};
 const struct argument_kind list_file_support = {list_file_take_support, "a whole number from 0 to 256"};
@@ -56,9 +57,9 @@ static struct list_file list_file_wanted(const struct request *request, const st
     char kind[TOPIC_NAME_BYTES_MAX + 80];
     const struct blocklist_choice *choice = &request->list.choice;
     struct list_file file = {.root = topic->list};
-    (void)snprintf(kind, sizeof kind, "%s %u %d %u %u %u %d", request->topic, (unsigned)topic->terms.marking,
+    (void)snprintf(kind, sizeof kind, "%s %u %d %u %u %u %d %d %u", request->topic, (unsigned)topic->terms.marking,
                    request->list.is_raw, (unsigned)choice->format, blocklist_types(choice), choice->min_support,
-                   choice->takes_disputed);
+                   choice->takes_disputed, record_topic_has_covers(topic), topic->witnesses);
     sha256_of(slice_of_text(kind), &file.kind);
     return file;
 }
@@ -83,13 +84,20 @@ static bool list_file_answer_kept(struct request *request, const struct list_fil
     return true;
 }
 
+static bool list_file_label(struct ready *ready, const char *name, const char *value) {
+    return MHD_add_response_header(ready->response, name, value) == MHD_YES;
+}
+
 /* Consumes the text. NULL if memory ran out. */
-static struct ready *list_file_ready(struct text *text, enum marking marking) {
-    char tag[ANSWER_TAG_BYTES];
+static struct ready *list_file_ready(struct text *text, const struct list_draft *draft) {
+    const struct blocklist_choice *choice = &draft->list.choice;
+    char tag[ANSWER_TAG_BYTES], witnesses[16];
     answer_tag(slice_of(text->data, text->bytes), tag);
+    (void)snprintf(witnesses, sizeof witnesses, "%u", choice->witnesses);
     struct ready *ready = ready_make(answer_response(text, "text/plain; charset=utf-8", tag), tag);
-    if (ready == NULL ||
-        MHD_add_response_header(ready->response, "Credimus-Marking", blocklist_marking(marking)) == MHD_YES)
+    if (ready == NULL || (list_file_label(ready, "Credimus-Marking", blocklist_marking(draft->marking)) &&
+                          (choice->witnesses == 0 || list_file_label(ready, "Credimus-Witnesses", witnesses)) &&
+                          (!choice->has_covers || list_file_label(ready, "Credimus-Covers", "true"))))
         return ready;
     ready_release(ready);
     return NULL;
@@ -126,6 +134,7 @@ static struct list_draft *list_file_begin(const struct request *request) {
     MUST(machine_list_each(machine, topic.record.name, list_file_copy_entry, &draft->entries));
     draft->rest = slice_of(draft->entries.data, draft->entries.bytes);
     blocklist_begin(&draft->list, &request->list.choice, NULL);
+    blocklist_choose_topic(&draft->list.choice, &topic.record);
     return draft;
 }
 
@@ -156,7 +165,7 @@ static void list_file_finish(struct request *request, struct lists *lists) {
         if (!request->list.is_raw) text.data = blocklist_text(&draft->list, &label, &text.bytes);
         ready_release(slot->ready);
         *slot = draft->file;
-        slot->ready = list_file_ready(request->list.is_raw ? &draft->entries : &text, draft->marking);
+        slot->ready = list_file_ready(request->list.is_raw ? &draft->entries : &text, draft);
     }
     if (!list_file_answer_kept(request, &draft->file))
         answer_sentence(request, STATUS_BUSY, "the list does not fit in memory");

@@ -164,10 +164,19 @@ static bool allowlist_covers_url(const struct allowlist *list, const char *url) 
     return allowlist_covers_name(list, name);
 }
 
-bool allowlist_covers(const struct allowlist *list, const struct subject *subject) {
+static bool allowlist_has_part(const struct allowlist *list, const char *text) {
     const struct allowlist_texts *parts = &list->texts[ALLOW_CONTAINING];
     for (size_t i = 0; i < parts->count; i++)
-        if (strcasestr(subject->text, parts->at[i]) != NULL) return true;
+        if (strcasestr(text, parts->at[i]) != NULL) return true;
+    return false;
+}
+
+bool allowlist_covers_below(const struct allowlist *list, const char *name) {
+    return allowlist_has_part(list, name) || allowlist_covers_name(list, name);
+}
+
+bool allowlist_covers(const struct allowlist *list, const struct subject *subject) {
+    if (allowlist_has_part(list, subject->text)) return true;
     if (subject->kind == SUBJECT_ADDRESS || subject->kind == SUBJECT_NETWORK)
         return allowlist_covers_network(list, subject->text);
     if (allowlist_has(&list->texts[ALLOW_EXACT], subject->text)) return true;

@@ -29,6 +29,8 @@ void allowlist_keep(struct allowlist *list, enum allowlist_reach reach, const ch
 void allowlist_settle(struct allowlist *list);
 /* Whether one entry covers the whole subject, or the host of a URL. */
 bool allowlist_covers(const struct allowlist *list, const struct subject *subject);
+/* Whether it covers every name below this one. */
+bool allowlist_covers_below(const struct allowlist *list, const char *name);
 void allowlist_free(struct allowlist *list);
 
 #endif

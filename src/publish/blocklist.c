@@ -1,18 +1,10 @@
 /* Decides which entries a block list gets (publish/blocklist.h). */
 #include "publish/blocklist.h"
 
-#include <libpsl.h>
-
+#include "base/num.h"
 #include "publish/blocklist_syntax.h"
+#include "publish/nesting.h"
 #include "text/array.h"
-
-/* Anything wider is the space of a whole country or carrier, not of an attacker. */
-enum { V4_BITS_MIN = 10, V6_BITS_MIN = 20 };
-
-/* Blocking these would cut a machine off from itself or from its own network. */
-static const char blocklist_reserved[] = "0.0.0.0/8\n10.0.0.0/8\n100.64.0.0/10\n127.0.0.0/8\n169.254.0.0/16\n"
-                                         "172.16.0.0/12\n192.168.0.0/16\n224.0.0.0/3\n"
-                                         "::/8\nfc00::/7\nfe80::/9\nff00::/8\nlocalhost\nlocaldomain\n";
 
 /* Choices. */
 
@@ -51,10 +43,8 @@ uint32_t blocklist_types(const struct blocklist_choice *choice) {
 
 void blocklist_begin(struct blocklist *list, const struct blocklist_choice *choice, const struct allowlist *allowed) {
     static const struct allowlist nothing;
-    char error[ALLOWLIST_ERROR_BYTES];
-    *list = (struct blocklist){.choice = *choice, .allowed = allowed != NULL ? allowed : &nothing};
-    MUST(allowlist_read(&list->reserved, slice_of_text(blocklist_reserved), error));
-    allowlist_settle(&list->reserved);
+    *list =
+        (struct blocklist){.choice = *choice, .allowed = allowed != NULL ? allowed : &nothing, .weakest = UINT32_MAX};
 }
 
 static uint32_t blocklist_type_of(const struct subject *subject) {
@@ -76,92 +66,137 @@ static uint32_t blocklist_type_of(const struct subject *subject) {
     return BLOCKLIST_TEXT;
 }
 
-static void blocklist_keep(struct blocklist *list, const char *text, uint32_t type) {
-    char *copy = strdup(text);
-    CHECK(copy != NULL);
-    list->rows = array_extended(list->rows, list->rows_count, sizeof *list->rows);
-    list->rows[list->rows_count++] = (struct blocklist_row){copy, type};
-}
-
-/* Keeps what is neither reserved nor allowed, and returns whether that is all of it. At most 129 calls deep. */
-// NOLINTNEXTLINE(misc-no-recursion)
-static bool blocklist_keep_rest(struct blocklist *list, struct prefix network) {
-    char text[PREFIX_TEXT_BYTES];
-    enum prefix_cover reserved = prefixes_cover(&list->reserved.networks, &network);
-    enum prefix_cover allowed = prefixes_cover(&list->allowed->networks, &network);
-    if (reserved == PREFIX_WITHIN || allowed == PREFIX_WITHIN) return false;
-    if (reserved == PREFIX_AROUND || allowed == PREFIX_AROUND) {
-        (void)blocklist_keep_rest(list, prefix_half(&network, false));
-        (void)blocklist_keep_rest(list, prefix_half(&network, true));
-        return false;
-    }
-    prefix_text(&network, text);
-    blocklist_keep(list, text, network.is_v6 ? BLOCKLIST_IPV6 : BLOCKLIST_IPV4);
-    return true;
-}
-
-static enum blocklist_fate blocklist_take_network(struct blocklist *list, struct prefix network) {
-    size_t before = list->rows_count;
-    if (network.bits < (network.is_v6 ? V6_BITS_MIN : V4_BITS_MIN)) return BLOCKLIST_HUGE;
-    bool is_whole = blocklist_keep_rest(list, network);
-    if (list->rows_count == before) return BLOCKLIST_ALLOWED;
-    list->cut += !is_whole;
+/* An entry for its subject, or for the names below it. BLOCKLIST_FATES if it lists nothing. */
+static enum blocklist_fate blocklist_judge_place(struct blocklist *list, struct list_below said) {
+    if (said.place == LIST_ABSENT) return BLOCKLIST_FATES;
+    if (said.place == LIST_DISPUTED && !list->choice.takes_disputed) return BLOCKLIST_DISPUTED;
+    if (said.support < list->choice.min_support) return BLOCKLIST_WEAK;
+    if (said.witnesses < list->weakest) list->weakest = said.witnesses;
     return BLOCKLIST_LISTED;
 }
 
-static bool blocklist_is_suffix(struct blocklist *list, const char *domain) {
-    if (list->suffixes == NULL) list->suffixes = psl_latest(NULL);
-    return psl_is_public_suffix(list->suffixes, domain) != 0;
-}
-
-/* Another spelling is left out rather than corrected: objections to the canonical one have not counted against it. */
-static enum blocklist_fate blocklist_take(struct blocklist *list, const struct list_entry *entry) {
+static enum blocklist_fate blocklist_judge_subject(const struct blocklist *list, const struct subject *subject,
+                                                   enum filter_reason reason) {
     const struct blocklist_syntax *syntax = &blocklist_syntaxes[list->choice.format];
-    struct subject subject;
-    if (entry->is_disputed && !list->choice.takes_disputed) return BLOCKLIST_DISPUTED;
-    if (entry->support < list->choice.min_support) return BLOCKLIST_WEAK;
-    subject_of(entry->subject, &subject);
-    uint32_t type = blocklist_type_of(&subject);
-    if (subject.bytes == 0 || !slice_equal(subject_text(&subject), entry->subject)) return BLOCKLIST_UNFIT;
-    if ((type & blocklist_types(&list->choice)) == 0) return BLOCKLIST_OTHER_TYPE;
-    if (syntax->holds != NULL && !syntax->holds(&subject)) return BLOCKLIST_UNFIT;
-    if (allowlist_covers(&list->reserved, &subject)) return BLOCKLIST_RESERVED;
-    if (type == BLOCKLIST_DOMAIN && blocklist_is_suffix(list, subject.text)) return BLOCKLIST_SUFFIX;
-    if (allowlist_covers(list->allowed, &subject)) return BLOCKLIST_ALLOWED;
-    if (subject.kind == SUBJECT_NETWORK) return blocklist_take_network(list, prefix_of(subject.text));
-    blocklist_keep(list, subject.text, type);
-    return BLOCKLIST_LISTED;
+    if (reason == FILTER_SPELLING) return BLOCKLIST_UNFIT;
+    if ((blocklist_type_of(subject) & blocklist_types(&list->choice)) == 0) return BLOCKLIST_OTHER_TYPE;
+    if (syntax->holds != NULL && !syntax->holds(subject)) return BLOCKLIST_UNFIT;
+    if (reason == FILTER_RESERVED) return BLOCKLIST_RESERVED;
+    if (reason == FILTER_SUFFIX) return BLOCKLIST_SUFFIX;
+    if (allowlist_covers(list->allowed, subject)) return BLOCKLIST_ALLOWED;
+    return reason == FILTER_HUGE ? BLOCKLIST_HUGE : BLOCKLIST_LISTED;
 }
 
-void blocklist_add(struct blocklist *list, const struct list_entry *entry) {
-    if (entry->outcome == 0) list->counts[blocklist_take(list, entry)]++;
+/* Returns the fate of the names below it. */
+static enum blocklist_fate blocklist_take_name(struct blocklist *list, const struct list_entry *entry,
+                                               const char *name, enum blocklist_fate fit, struct blocklist_row row) {
+    enum blocklist_fate fate = BLOCKLIST_FATES;
+    if (entry->below.is_said) {
+        fate = blocklist_judge_place(list, entry->below);
+        bool is_allowed_alone = fit == BLOCKLIST_ALLOWED && !allowlist_covers_below(list->allowed, name);
+        if (fate == BLOCKLIST_LISTED && !is_allowed_alone) fate = fit;
+        row.below = fate == BLOCKLIST_LISTED ? BLOCKLIST_BLOCKS : BLOCKLIST_FREES;
+    }
+    if (blocklist_syntaxes[list->choice.format].has_wildcards) {
+        if (fit != BLOCKLIST_OTHER_TYPE) nesting_add_name(list, name, row);
+        return fate;
+    }
+    if (row.itself != BLOCKLIST_BLOCKS) return fate == BLOCKLIST_LISTED ? BLOCKLIST_UNFIT : fate;
+    list->narrowed += row.below == BLOCKLIST_BLOCKS;
+    row.below = BLOCKLIST_FREES;
+    nesting_add_row(list, name, row);
+    return fate;
+}
+
+/* With covers, whatever is not written must also be cut out of what is. */
+static enum blocklist_fate blocklist_take(struct blocklist *list, const struct list_entry *entry, uint32_t rank) {
+    struct subject subject;
+    uint32_t witnesses = entry->has_witnesses ? entry->witnesses : entry->support;
+    enum blocklist_fate fate =
+        blocklist_judge_place(list, (struct list_below){true, list_entry_place(entry), entry->support, witnesses});
+    if (fate != BLOCKLIST_LISTED && !list->choice.has_covers) return fate;
+    enum filter_reason reason = filter_judge(&list->filter, entry->subject, &subject);
+    enum blocklist_fate fit = blocklist_judge_subject(list, &subject, reason);
+    if (fate == BLOCKLIST_LISTED) fate = fit;
+    if (reason == FILTER_SPELLING) return fate;
+    struct blocklist_row row = {.rank = rank,
+                                .type = blocklist_type_of(&subject),
+                                .itself = fate == BLOCKLIST_LISTED ? BLOCKLIST_BLOCKS : BLOCKLIST_FREES};
+    if (row.type == BLOCKLIST_DOMAIN && list->choice.has_covers) {
+        enum blocklist_fate below = blocklist_take_name(list, entry, subject.text, fit, row);
+        return fate != BLOCKLIST_FATES ? fate : below;
+    }
+    row.below = BLOCKLIST_FREES;
+    if (fate == BLOCKLIST_LISTED && subject.kind == SUBJECT_NETWORK)
+        nesting_add_network(list, prefix_of(subject.text), rank);
+    else if (fate == BLOCKLIST_LISTED)
+        nesting_add_row(list, subject.text, row);
+    else if (list->choice.has_covers && fit == BLOCKLIST_LISTED && (row.type & BLOCKLIST_IP) != 0)
+        prefixes_add(&list->holes, prefix_of(subject.text));
+    return fate;
+}
+
+void blocklist_add_ranked(struct blocklist *list, const struct list_entry *entry, uint32_t rank) {
+    CHECK(!list->is_settled);
+    enum blocklist_fate fate = blocklist_take(list, entry, rank);
+    if (fate != BLOCKLIST_FATES) list->counts[fate]++;
+}
+
+bool blocklist_withstands(const struct blocklist *list, uint32_t *ret_liars) {
+    if (list->choice.witnesses == 0) return false;
+    *ret_liars = (uint32_t)num_min_u64(list->choice.witnesses, num_max_u64(list->weakest, 1)) - 1;
+    return true;
 }
 
 void blocklist_free(struct blocklist *list) {
     for (size_t i = 0; i < list->rows_count; i++) free(list->rows[i].text);
     free(list->rows);
-    psl_free(list->suffixes);
-    allowlist_free(&list->reserved);
+    free(list->networks);
+    free(list->holes.at);
+    filter_free(&list->filter);
     *list = (struct blocklist){0};
 }
 
 /* The file. */
 
-static int blocklist_compare(const void *a, const void *b) {
+static int blocklist_by_text(const void *a, const void *b) {
     return strcmp(((const struct blocklist_row *)a)->text, ((const struct blocklist_row *)b)->text);
 }
 
-/* The rest of a cut network can equal another entry. */
-static void blocklist_settle(struct blocklist *list) {
-    size_t kept = 0;
-    array_sort(list->rows, list->rows_count, sizeof *list->rows, blocklist_compare);
+static int blocklist_by_rank(const void *left, const void *right) {
+    const struct blocklist_row *a = left, *b = right;
+    return a->rank != b->rank ? a->rank > b->rank ? -1 : 1 : blocklist_by_text(a, b);
+}
+
+/* The other rows block nothing of their own, but still free what they freed. */
+static void blocklist_keep_best(struct blocklist *list) {
+    size_t kept = 0, taken = 0;
+    nesting_sort(list, blocklist_by_text);
+    array_sort(list->rows, list->rows_count, sizeof *list->rows, blocklist_by_rank);
     for (size_t i = 0; i < list->rows_count; i++) {
-        if (kept > 0 && blocklist_compare(&list->rows[kept - 1], &list->rows[i]) == 0)
-            free(list->rows[i].text);
+        struct blocklist_row row = list->rows[i];
+        if ((row.itself == BLOCKLIST_BLOCKS || row.below == BLOCKLIST_BLOCKS) && ++taken > list->choice.best) {
+            if (row.itself == BLOCKLIST_BLOCKS) row.itself = BLOCKLIST_INHERITS;
+            if (row.below == BLOCKLIST_BLOCKS) row.below = BLOCKLIST_INHERITS;
+        }
+        if (row.itself == BLOCKLIST_BLOCKS || nesting_is_nested_name(list, &row))
+            list->rows[kept++] = row;
         else
-            list->rows[kept++] = list->rows[i];
+            free(row.text);
     }
     list->rows_count = kept;
+    list->counts[BLOCKLIST_LISTED] = num_min_u64(taken, list->choice.best);
+    list->spare = taken - list->counts[BLOCKLIST_LISTED];
+}
+
+void blocklist_settle(struct blocklist *list) {
+    if (list->is_settled) return;
+    list->is_settled = true;
+    nesting_cut_networks(list);
+    if (list->choice.best > 0) blocklist_keep_best(list);
+    nesting_resolve_names(list);
+    /* The rest of a cut network can equal another entry. */
+    nesting_sort(list, blocklist_by_text);
 }
 
 const char *blocklist_marking(enum marking marking) {

@@ -2,13 +2,13 @@
  *
  * Invariants: the file depends on the set of entries, not on their order. Every entry for the first hypothesis is
  * counted under exactly one fate. A subject is written only in its canonical spelling, and only to a format in which no
- * character of its kind is syntax. */
+ * character of its kind is syntax. A file never blocks more than the list does. */
 #ifndef PUBLISH_BLOCKLIST_H
 #define PUBLISH_BLOCKLIST_H
 
 #include <stdio.h>
 
-#include "publish/allowlist.h"
+#include "publish/filter.h"
 #include "wire/topic.h"
 
 enum blocklist_format {
@@ -17,8 +17,15 @@ enum blocklist_format {
     BLOCKLIST_NFT,
     BLOCKLIST_RPZ,
     BLOCKLIST_SURICATA,
+    BLOCKLIST_DNSMASQ,
+    BLOCKLIST_UNBOUND,
+    BLOCKLIST_ADBLOCK,
+    BLOCKLIST_IPSET,
+    BLOCKLIST_RBLDNSD,
     BLOCKLIST_FORMATS
 };
+#define BLOCKLIST_FORMAT_NAMES                                                                                       \
+    "list", "hosts", "nft", "rpz", "suricata", "dnsmasq", "unbound", "adblock", "ipset", "rbldnsd"
 extern const char *const blocklist_format_names[BLOCKLIST_FORMATS + 1];
 
 /* Types of subjects, as bits of a set. */
@@ -44,8 +51,16 @@ struct blocklist_choice {
     uint32_t types; /* 0: the format's usual ones */
     uint32_t min_support;
     bool takes_disputed;
-    bool has_covers; /* the nearest entry decides (record_topic_has_covers) */
+    bool has_covers;    /* the nearest entry decides (record_topic_has_covers) */
+    uint32_t witnesses; /* that the topic wants; 0: unknown */
+    uint32_t best;      /* only so many rows, those of the highest ranks; 0: all */
 };
+
+/* Sets what depends on the topic. It may follow blocklist_begin, but must precede the first entry. */
+static inline void blocklist_choose_topic(struct blocklist_choice *choice, const struct record_topic *topic) {
+    choice->has_covers = record_topic_has_covers(topic);
+    choice->witnesses = topic->witnesses;
+}
 
 /* Each is false for an unknown name. */
 bool blocklist_choose_format(struct blocklist_choice *choice, const char *name);
@@ -66,26 +81,53 @@ enum blocklist_fate {
     BLOCKLIST_FATES,
 };
 
+/* Of two sayings about the same thing, the later one here wins. */
+enum blocklist_saying { BLOCKLIST_INHERITS, BLOCKLIST_BLOCKS, BLOCKLIST_FREES };
+
+/* In a settled list no row inherits, and only names free anything. */
 struct blocklist_row {
     char *text;
+    uint32_t rank;
     uint32_t type;
+    uint8_t itself; /* enum blocklist_saying */
+    uint8_t below;
+    /* How often the names above it turn from free to blocked or back. Without this row, it is blocked if that is odd. */
+    uint8_t turns;
 };
 
 struct blocklist {
     struct blocklist_choice choice;
     const struct allowlist *allowed;
-    struct allowlist reserved;
-    struct psl_ctx_st *suffixes; /* loaded for the first domain */
+    struct filter filter;
     struct blocklist_row *rows;
     size_t rows_count;
+    /* Listed networks, and what the list frees of them. They become rows when all entries are known. */
+    struct blocklist_network {
+        struct prefix prefix;
+        uint32_t rank;
+    } * networks;
+    size_t networks_count;
+    struct prefixes holes;
+    bool is_settled;
+    uint32_t weakest; /* the fewest witnesses of a listed entry, or of the topic */
+    /* Complete once the list is settled. */
     uint64_t counts[BLOCKLIST_FATES];
-    uint64_t cut; /* networks that are listed without a part */
+    uint64_t cut;      /* networks that are listed without a part */
+    uint64_t narrowed; /* names for which the format blocks less than the list does */
+    uint64_t spare;    /* rows beyond the best */
 };
 
 /* `allowed` is settled and borrowed, or NULL. */
 void blocklist_begin(struct blocklist *list, const struct blocklist_choice *choice, const struct allowlist *allowed);
-/* Copies what it keeps. */
-void blocklist_add(struct blocklist *list, const struct list_entry *entry);
+/* Copies what it keeps. With covers it needs every entry, also those that list nothing. */
+void blocklist_add_ranked(struct blocklist *list, const struct list_entry *entry, uint32_t rank);
+static inline void blocklist_add(struct blocklist *list, const struct list_entry *entry) {
+    blocklist_add_ranked(list, entry, 0);
+}
+/* After the last entry: makes the rows distinct, sorted by text, and what the format needs. blocklist_text calls it. */
+void blocklist_settle(struct blocklist *list);
+/* How many liars can have added nothing. False if the choice has no witnesses. */
+bool blocklist_withstands(const struct blocklist *list, uint32_t *ret_liars);
 /* Accepts a zeroed list. */
 void blocklist_free(struct blocklist *list);
 

@@ -1,4 +1,4 @@
-/* The table of block list formats. Private to publish/blocklist.c. */
+/* The table of block list formats. Private to publish/blocklist.c and publish/nesting.c. */
 #ifndef PUBLISH_BLOCKLIST_SYNTAX_H
 #define PUBLISH_BLOCKLIST_SYNTAX_H
 
@@ -12,6 +12,12 @@ struct blocklist_syntax {
     bool (*holds)(const struct subject *subject);
     /* The rows are distinct and sorted. */
     void (*put)(FILE *out, const struct blocklist *list, const struct blocklist_label *label);
+    /* The rest is about names. */
+    bool has_wildcards;
+    bool stops_at_names;   /* as in DNS, a wildcard does not reach below another name that exists */
+    uint32_t wildcard_max; /* the bytes of the longest name that can have one; 0: any can */
+    /* Frees what the format can't block by this row. NULL: it can say anything. */
+    void (*narrow)(struct blocklist_row *row);
 };
 
 extern const struct blocklist_syntax blocklist_syntaxes[BLOCKLIST_FORMATS];

@@ -36,15 +36,14 @@ struct prefix prefix_half(const struct prefix *prefix, bool is_upper) {
     return half;
 }
 
-static bool prefix_contains(const struct prefix *outer, const struct prefix *inner) {
+bool prefix_contains(const struct prefix *outer, const struct prefix *inner) {
     unsigned whole = outer->bits / 8u, rest = outer->bits % 8u;
     if (outer->is_v6 != inner->is_v6 || outer->bits > inner->bits) return false;
     if (memcmp(outer->bytes, inner->bytes, whole) != 0) return false;
     return rest == 0 || (outer->bytes[whole] ^ inner->bytes[whole]) >> (8 - rest) == 0;
 }
 
-/* A network comes right before all that it contains. */
-static int prefix_compare(const void *left, const void *right) {
+int prefix_compare(const void *left, const void *right) {
     const struct prefix *a = left, *b = right;
     if (a->is_v6 != b->is_v6) return a->is_v6 ? 1 : -1;
     int order = memcmp(a->bytes, b->bytes, sizeof a->bytes);
@@ -64,7 +63,7 @@ void prefixes_settle(struct prefixes *set) {
     set->count = kept;
 }
 
-enum prefix_cover prefixes_cover(const struct prefixes *set, const struct prefix *prefix) {
+size_t prefixes_after(const struct prefixes *set, const struct prefix *prefix) {
     size_t after = 0;
     for (size_t end = set->count; after < end;) {
         size_t middle = after + (end - after) / 2;
@@ -73,6 +72,11 @@ enum prefix_cover prefixes_cover(const struct prefixes *set, const struct prefix
         else
             end = middle;
     }
+    return after;
+}
+
+enum prefix_cover prefixes_cover(const struct prefixes *set, const struct prefix *prefix) {
+    size_t after = prefixes_after(set, prefix);
     if (after > 0 && prefix_contains(&set->at[after - 1], prefix)) return PREFIX_WITHIN;
     return after < set->count && prefix_contains(prefix, &set->at[after]) ? PREFIX_AROUND : PREFIX_OUTSIDE;
 }

@@ -18,6 +18,9 @@ void prefix_text(const struct prefix *prefix, char ret_text[PREFIX_TEXT_BYTES]);
 bool prefix_is_address(const struct prefix *prefix);
 /* The lower or upper half of a network. */
 struct prefix prefix_half(const struct prefix *prefix, bool is_upper);
+bool prefix_contains(const struct prefix *outer, const struct prefix *inner);
+/* For qsort. A network comes right before all that it contains. */
+int prefix_compare(const void *left, const void *right);
 
 struct prefixes {
     struct prefix *at; /* the owner frees it */
@@ -27,6 +30,8 @@ struct prefixes {
 void prefixes_add(struct prefixes *set, struct prefix prefix);
 /* Sorts by number, IPv4 first, and drops each prefix that another one contains. */
 void prefixes_settle(struct prefixes *set);
+/* The place of the first member of a sorted set that comes after the prefix. */
+size_t prefixes_after(const struct prefixes *set, const struct prefix *prefix);
 
 enum prefix_cover { PREFIX_OUTSIDE, PREFIX_AROUND, PREFIX_WITHIN };
 /* Whether the prefix lies within a member of a settled set, or around some. */

@@ -44,7 +44,7 @@ enum {
 enum { PAGE = 500, TRIES = 3, PATH_BYTES = 4096, HEX_BYTES = 65 };
 
 static const struct option_spec options[] = {
-    {"format", "stix|csv|json|" LIST_OUTPUT_FORMATS, "default json; the last five are block lists", 0},
+    {"format", "stix|csv|json|" LIST_OUTPUT_FORMATS, "default json; all from list on are block lists", 0},
     {"output", "FILE", "file to write or overwrite (default: standard output)", 'o'},
     {"certificates", "DIR", "save each certificate as DIR/ID.cert, creating DIR if needed", 0},
     {"url", "PREFIX", "stix: link certificates as PREFIX/ID.cert (a member's URL goes in place of MEMBER_DIR)", 0},
@@ -520,7 +520,7 @@ static int export_read_filters(struct export *export) {
 }
 
 static int export_run(const struct invocation *invocation) {
-    static const char *const formats[] = {"stix", "csv", "json", "list", "hosts", "nft", "rpz", "suricata", NULL};
+    static const char *const formats[] = {"stix", "csv", "json", BLOCKLIST_FORMAT_NAMES, NULL};
     static const struct export_format writers[] = {{export_begin_stix, export_put_stix, export_end_array,
                                                     "no question qualifies as an indicator, so nothing was written"},
                                                    {export_begin_csv, export_put_csv, NULL, NULL},

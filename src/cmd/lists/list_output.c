@@ -97,13 +97,30 @@ static uint32_t list_output_serial(struct blocklist *list, struct blocklist_labe
     return label.serial;
 }
 
+static void list_output_print_liars(uint32_t liars) {
+    if (liars == 0)
+        (void)fputs("  one liar could add anything\n", stderr);
+    else
+        (void)fprintf(stderr, "  each entry has at least %u witnesses, so %u %s can add nothing\n", liars + 1, liars,
+                      liars == 1 ? "liar" : "liars");
+}
+
 static void list_output_print_summary(const struct list_output *output, enum marking marking) {
+    uint32_t liars;
     const struct blocklist *list = &output->list;
     (void)fprintf(stderr, "credimus %s: %llu listed", output->invocation->command->name,
                   (unsigned long long)list->counts[BLOCKLIST_LISTED]);
     if (list->cut > 0)
-        (void)fprintf(stderr, ", %llu with allowed or private addresses cut out", (unsigned long long)list->cut);
+        (void)fprintf(stderr, ", %llu with %sallowed or private addresses cut out", (unsigned long long)list->cut,
+                      list->holes.count > 0 ? "freed, " : "");
     (void)fprintf(stderr, ", %s\n", blocklist_marking(marking));
+    if (blocklist_withstands(list, &liars)) list_output_print_liars(liars);
+    if (list->narrowed > 0)
+        (void)fprintf(
+            stderr,
+            "  narrowed: %llu block less than the list does, as this format can't say \"below\" or \"except\" there (rpz and dnsmasq can)\n",
+            (unsigned long long)list->narrowed);
+    if (list->spare > 0) (void)fprintf(stderr, "  left out: %llu beyond the best\n", (unsigned long long)list->spare);
     for (unsigned fate = BLOCKLIST_LISTED + 1; fate < BLOCKLIST_FATES; fate++)
         if (list->counts[fate] > 0)
             (void)fprintf(stderr, "  left out: %llu %s\n", (unsigned long long)list->counts[fate],
@@ -111,15 +128,19 @@ static void list_output_print_summary(const struct list_output *output, enum mar
 }
 
 static void list_output_print_json(const struct blocklist *list, const struct blocklist_label *label) {
+    uint32_t liars;
     json_t *left_out = json_object();
     for (unsigned fate = BLOCKLIST_LISTED + 1; fate < BLOCKLIST_FATES; fate++)
         MUST(
             json_object_set_new(left_out, list_output_fates[fate].key, json_integer((json_int_t)list->counts[fate])));
-    command_print_json(json_pack("{s:s%, s:s, s:I, s:I, s:o}", "topic", label->topic.data, label->topic.bytes,
-                                 "marking", marking_names[label->marking], "listed",
-                                 (json_int_t)list->counts[BLOCKLIST_LISTED], "cut", (json_int_t)list->cut, "left_out",
-                                 left_out),
-                       0);
+    if (list->choice.best > 0)
+        MUST(json_object_set_new(left_out, "beyond_best", json_integer((json_int_t)list->spare)));
+    json_t *json = json_pack("{s:s%, s:s, s:I, s:I, s:o}", "topic", label->topic.data, label->topic.bytes, "marking",
+                             marking_names[label->marking], "listed", (json_int_t)list->counts[BLOCKLIST_LISTED],
+                             "cut", (json_int_t)list->cut, "left_out", left_out);
+    if (list->narrowed > 0) MUST(json_object_set_new(json, "narrowed", json_integer((json_int_t)list->narrowed)));
+    if (blocklist_withstands(list, &liars)) MUST(json_object_set_new(json, "withstands", json_integer(liars)));
+    command_print_json(json, 0);
 }
 
 int list_output_write(struct list_output *output, struct slice topic, enum marking marking) {

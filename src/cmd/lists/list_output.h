@@ -8,7 +8,7 @@
 #include "cmd/lists/allow.h"
 #include "publish/blocklist.h"
 
-#define LIST_OUTPUT_FORMATS "list|hosts|nft|rpz|suricata"
+#define LIST_OUTPUT_FORMATS "list|hosts|nft|rpz|suricata|dnsmasq|unbound|adblock|ipset|rbldnsd"
 /* clang-format off */
 #define LIST_OUTPUT_OPTIONS \
     {"type", "TYPE", "list only ip, domain, url or hash; also ipv4, ipv6, md5, sha1, sha256, email or text", 0}, \

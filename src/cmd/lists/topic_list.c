@@ -41,6 +41,8 @@ int topic_list_export(const struct invocation *invocation, const char *topic) {
     int code = list_output_open(invocation, allow_fetch, &output);
     if (code == COMMAND_DONE) code = topic_list_get(invocation, topic, "/list?format=entries", &reply);
     if (code == COMMAND_DONE) {
+        output.list.choice.has_covers = reply.has_covers;
+        output.list.choice.witnesses = reply.witnesses;
         enum status status = topic_list_read(slice_of(reply.text, reply.bytes), &output.list, &marking);
         code = status == STATUS_OK ? list_output_write(&output, slice_of_text(topic), marking)
                                    : command_refuse(invocation, status_name(status),

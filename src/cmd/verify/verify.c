@@ -202,6 +202,7 @@ static int check_title(const struct invocation *invocation, const struct verify_
 
 static int verify_write_list(struct verify_case *file) {
     struct list_entry entry;
+    blocklist_choose_topic(&file->output.list.choice, &file->result.topic);
     for (struct slice rest = file->result.entries, text; rest.bytes > 0;) {
         MUST(certificate_next_entry(&rest, &text, &entry));
         blocklist_add(&file->output.list, &entry);

@@ -27,6 +27,7 @@ static void blocklist_test_expect(enum blocklist_fate fate, enum blocklist_forma
         struct blocklist list;
         blocklist_begin(&list, &(struct blocklist_choice){.format = format}, &allowed);
         blocklist_add(&list, &(struct list_entry){.subject = slice_of_text(*subjects)});
+        blocklist_settle(&list);
         if (list.counts[fate] != 1) fail_msg("%s has another fate than %d", *subjects, fate);
         assert_int_equal(list.rows_count > 0, fate == BLOCKLIST_LISTED);
         blocklist_free(&list);
@@ -123,6 +124,7 @@ static void blocklist_test_cut(struct prng *prng) {
         blocklist_test_mark(is_listed, network);
         blocklist_add(&list, &(struct list_entry){.subject = slice_of_text(network)});
     }
+    blocklist_settle(&list);
     for (size_t i = 0; i < list.rows_count; i++) blocklist_test_mark(is_written, list.rows[i].text);
     for (size_t i = 0; i < 256; i++) assert_int_equal(is_written[i], is_listed[i] && !is_allowed[i]);
     blocklist_free(&list);
