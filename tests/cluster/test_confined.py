@@ -137,13 +137,13 @@ def check_failures(scene: Scene) -> None:
     assert doomed.stdout is not None and doomed.stdout.read() == "" and doomed.wait() == -signal.SIGTERM
 
 
-def check_warnings(scene: Scene, url: str) -> None:
+def check_warnings(scene: Scene, url: str, has_seccomp: bool) -> None:
     plain = scene.importing(scene.plain)
     for orders, words in ({"abi": "0"}, "without Landlock"), ({"seccomp": "none"}, "without seccomp"):
         done = scene.run(*plain, **orders)
         assert done.returncode == 0 and done.stderr.count(WARNING) == 1 and words in done.stderr, done
         assert scene.fails(words, *plain, "--sandbox", "required", **orders).stdout == ""
-    if landlock_abi() > 0:
+    if has_seccomp and landlock_abi() > 0:
         done = scene.run(*plain, "--sandbox", "required", abi="1")
         assert done.returncode == 0 and WARNING not in done.stderr, done
     assert scene.run(*plain, "--sandbox", "yes").returncode == 2
@@ -181,14 +181,15 @@ def main() -> None:
         scene = Scene(cluster)
         abci.bind(os.path.join(scene.home, "abci.sock"))
         abci.listen()
-        if "without seccomp" in scene.run(*scene.importing(scene.plain)).stderr:
+        has_seccomp = "without seccomp" not in scene.run(*scene.importing(scene.plain)).stderr
+        if not has_seccomp:
             print("skipped: this system has no seccomp, so the child's powers are not tried")
         else:
             check_powers(scene, server.root)
             check_tcp_abci(server.root)
         check_frames(scene)
         check_failures(scene)
-        check_warnings(scene, server.root)
+        check_warnings(scene, server.root, has_seccomp)
 
 
 if __name__ == "__main__":
