@@ -3,8 +3,11 @@
 from collections.abc import Iterable
 from dataclasses import KW_ONLY, dataclass
 from datetime import datetime, timezone
+from typing import Literal
 
-from ._amounts import Amount, exact, nats
+from ._amounts import Amount, Duration, exact, nats, seconds
+
+Reach = Literal["itself", "and-below", "only-below"]
 
 
 @dataclass(frozen=True)
@@ -22,6 +25,8 @@ class Evidence:
     content: str | bytes | None = None
     observed_at: datetime | None = None
     topic: str | None = None
+    reach: Reach | None = None
+    lasts: Duration | None = None
 
 
 def target_fields(question: str, topic: str | None) -> dict[str, object]:
@@ -42,6 +47,8 @@ def evidence_fields(evidence: Evidence) -> dict[str, object]:
         # msgspec writes bytes as base64.
         "content" if isinstance(evidence.content, str) else "content_base64": evidence.content,
         "observed_at": None if evidence.observed_at is None else in_utc(evidence.observed_at),
+        "reach": evidence.reach,
+        "for": None if evidence.lasts is None else exact(seconds(evidence.lasts)),
     }
 
 

@@ -12,7 +12,7 @@ from ._answers import Ack, Asked, Belief, Page, Said, Status, Written
 from ._connection import Connection, Fields, FilePath, decode, given, locate
 from ._errors import BadAnswer, Refused
 from ._events import Events
-from ._evidence import Evidence, evidence_fields, in_utc, target_fields
+from ._evidence import Evidence, Reach, evidence_fields, in_utc, target_fields
 from ._rounds import Round, Rounds
 from ._topics import Change, Changes, Found, Lookup, Moves, Overlap, Proposal, Topic, Topics
 
@@ -140,6 +140,8 @@ class Member:
         content: str | bytes | None = None,
         observed_at: datetime | None = None,
         topic: str | None = None,
+        reach: Reach | None = None,
+        lasts: Duration | None = None,
         ack: Ack = "local",
     ) -> Written:
         """Tell one observation, with exactly one of `probability`, `llr`, `loglik` and `value`.
@@ -155,11 +157,13 @@ class Member:
             content: What backs the evidence up.
             observed_at: When it was observed, with a time zone.
             topic: The subject's topic, in which a newer report on an observation replaces the older one.
+            reach: In a list, whether a report on a domain is also, or only, about the names below it.
+            lasts: In a list, how long the report counts, from `observed_at` or else from now.
             ack: How safe the evidence must be before this returns.
         """
         item = Evidence(
             question, observation, probability=probability, llr=llr, loglik=loglik, value=value, unit=unit,
-            content=content, observed_at=observed_at, topic=topic,
+            content=content, observed_at=observed_at, topic=topic, reach=reach, lasts=lasts,
         )  # fmt: skip
         return self._write_one("/v1/evidence", evidence_fields(item), ack)
 

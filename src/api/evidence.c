@@ -112,6 +112,30 @@ static enum status evidence_form_take_observed_at(struct json *json, void *form)
     return number_take_time(json, &((struct draft *)form)->item.tell.observed_us);
 }
 
+static enum status evidence_form_take_reach(struct json *json, void *form) {
+    struct slice word;
+    TRY(json_take_string(json, &word));
+    for (enum reach_of_name reach = REACH_ITSELF; reach < REACHES; reach++) {
+        ((struct draft *)form)->item.tell.marks.reach = reach;
+        if (slice_equal(word, slice_of_text(reach_names[reach]))) return STATUS_OK;
+    }
+    return STATUS_BAD_VALUE;
+}
+
+static enum status evidence_form_take_for(struct json *json, void *form) {
+    return form_take_seconds(json, 1, &((struct draft *)form)->for_us);
+}
+
+static enum status evidence_form_take_until(struct json *json, void *form) {
+    uint64_t *until_us = &((struct draft *)form)->item.tell.marks.until_us;
+    TRY(number_take_time(json, until_us));
+    return *until_us > 0 && *until_us <= REPORT_UNTIL_MAX_US ? STATUS_OK : STATUS_BAD_VALUE;
+}
+
+static enum status evidence_form_take_by_hand(struct json *json, void *form) {
+    return json_take_bool(json, &((struct draft *)form)->item.tell.marks.is_by_hand);
+}
+
 static struct item_subject *evidence_form_subject(struct draft *draft) {
     return draft->item.kind == ITEM_TELL ? &draft->item.tell.subject : &draft->item.retract.subject;
 }
@@ -154,6 +178,10 @@ enum {
     TOPIC,
     SUBJECT,
     VOTE,
+    TELL_REACH,
+    TELL_FOR,
+    TELL_UNTIL,
+    TELL_BY_HAND,
     TELL_FIELDS
 };
 
@@ -173,6 +201,11 @@ static const struct json_field tell_fields[TELL_FIELDS] = {
     [TOPIC] = {"topic", evidence_form_take_topic, false, "expected the name of a topic"},
     [SUBJECT] = {"subject", evidence_form_take_subject, false, "expected text that is not blank"},
     [VOTE] = {"vote", evidence_form_take_vote, false, "expected a hypothesis, or null to abstain"},
+    [TELL_REACH] = {"reach", evidence_form_take_reach, false, "expected itself, and-below or only-below"},
+    [TELL_FOR] = {"for", evidence_form_take_for, false, "expected a number of seconds above 0"},
+    [TELL_UNTIL] = {"until", evidence_form_take_until, false,
+                    "expected an RFC 3339 time, or microseconds since 1970"},
+    [TELL_BY_HAND] = {"by_hand", evidence_form_take_by_hand, false, "expected true or false"},
 };
 
 /* How many of the fields in `mask` are there. */
@@ -188,6 +221,22 @@ static enum status evidence_check_item(const struct item *item, struct refusal *
     return status == STATUS_OK ? STATUS_OK : refusal_of(ret_refusal, status, NULL);
 }
 
+static enum status evidence_form_check_marks(const struct draft *draft, struct refusal *ret_refusal) {
+    const struct item_tell *tell = &draft->item.tell;
+    struct cover_key key;
+    if (report_marks_are_plain(&tell->marks) && draft->for_us == 0) return STATUS_OK;
+    if (tell->subject.topic.bytes == 0 || tell->is_value)
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE,
+                           "reach, for, until and by_hand: only a list takes them, with its topic and subject");
+    if (draft->for_us > 0 && tell->marks.until_us > 0)
+        return refusal_say(ret_refusal, STATUS_DUPLICATE, "give either for or until, not both");
+    if (tell->marks.reach != REACH_ITSELF && cover_key_of(tell->subject.text, &key) != COVER_NAME)
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE,
+                           "reach: only a domain of two or more labels can stand for the names below it; "
+                           "a network always stands for its addresses");
+    return STATUS_OK;
+}
+
 static enum status evidence_form_check_tell(struct draft *draft, uint32_t present, struct refusal *ret_refusal) {
     unsigned values = count_of(present, 1u << LLR | 1u << LOGLIK | 1u << PROBABILITY | 1u << VALUE | 1u << VOTE);
     if (values == 0)
@@ -200,6 +249,7 @@ static enum status evidence_form_check_tell(struct draft *draft, uint32_t presen
         return refusal_say(ret_refusal, STATUS_BAD_VALUE, "unit: only allowed together with value");
     if (count_of(present, 1u << CONTENT | 1u << CONTENT_BASE64) > 1)
         return refusal_say(ret_refusal, STATUS_DUPLICATE, "give either content or content_base64, not both");
+    TRY(evidence_form_check_marks(draft, ret_refusal));
     return evidence_check_item(&draft->item, ret_refusal);
 }
 
@@ -222,7 +272,7 @@ enum status form_take_tell(struct json *json, struct draft *draft, struct refusa
     tell->subject = (struct item_subject){.topic.bytes = 0};
     tell->question = (struct question_id){{0}};
     tell->marks = (struct report_marks){.until_us = 0};
-    tell->observed_us = 0;
+    tell->observed_us = draft->for_us = 0;
     tell->is_value = false;
     tell->observation = slice_of_text("none");
     TRY(json_take_object(json, tell_fields, TELL_FIELDS, draft, &present, ret_refusal));

@@ -8,7 +8,8 @@
  *     close    {question}
  *
  * A tell or retract may have {topic, subject} in place of its question, whose id is then left at zeros. Such a tell may
- * have a vote, and may lack its observation, until api/round.h or form_settle_listed has judged it.
+ * have a vote, and may lack its observation, until api/round.h or form_settle_listed has judged it. In a list it may have
+ * {reach, for | until, by_hand}.
  * Amounts are in nats, durations in seconds. Invariant: a draft that comes back with STATUS_OK satisfies item_valid;
  * the replica does the checks that need the state, such as whether the question exists. */
 #ifndef API_FORM_H
@@ -34,6 +35,7 @@ struct draft {
     /* The value as written. Its decimals and unit depend on the question (form_settle_value). */
     struct slice value;
     struct slice unit; /* empty: not said */
+    uint64_t for_us;   /* how long a report counts, until api/marks.h makes an end of it; 0: not said */
     bool has_observation;
     bool has_vote;
     struct slice vote;         /* a hypothesis; with NULL data, an abstention */

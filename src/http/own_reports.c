@@ -2,6 +2,7 @@
  * ends when its work is used up, and the client asks for the rest. */
 #include <inttypes.h>
 
+#include "api/marks.h"
 #include "api/render.h"
 #include "base/check.h"
 #include "crypto/sha256.h"
@@ -72,7 +73,9 @@ static void own_reports_put(struct own_reports *page, const struct machine_subje
             if (j > 0) text_put_text(text, ", ");
             text_put_whole(text, report.ratios[j]);
         }
-        text_put_text(text, "]}");
+        text_put_text(text, "]");
+        marks_render(text, &report.marks);
+        text_put_text(text, "}");
     }
     text_put_text(text, "]}");
 }

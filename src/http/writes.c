@@ -6,6 +6,7 @@
 
 #include "api/binary.h"
 #include "api/late.h"
+#include "api/marks.h"
 #include "api/proposal.h"
 #include "api/room.h"
 #include "api/round.h"
@@ -28,6 +29,7 @@ static enum status refuse_item(const struct request *request, enum item_kind kin
         const char *sentence;
     } sentences[] = {
         {ITEM_TELL, STATUS_BAD_HASH, "content: it does not match the SHA-256 in the item before it"},
+        {ITEM_TELL, STATUS_EXPIRED, "the report has ended already, or was observed more than a lifetime ago"},
         {ITEM_RETRACT, STATUS_NOT_ALLOWED, "a vote or a reading of a series can't be retracted"},
         {ITEM_ASK, STATUS_NOT_ALLOWED,
          "the family belongs to the member that asked its first question: choose another name"},
@@ -329,15 +331,12 @@ static enum status submit_listed_ask(struct request *request, struct draft *draf
     return STATUS_OK;
 }
 
-/* The allowance for clock skew; anything later is in the future. */
-#define FUTURE_US UINT64_C(300000000)
-
 /* Checks that depend on the question. */
 static enum status settle_tell(const struct request *request, uint64_t wall_us, struct draft *draft,
                                struct refusal *ret_refusal) {
     struct item_tell *tell = &draft->item.tell;
     struct record_belief belief;
-    bool may_be_early = tell->observed_us > wall_us + FUTURE_US;
+    bool may_be_early = tell->observed_us > wall_us + MARKS_CLOCK_AHEAD_US;
     bool is_value_text = tell->is_value && draft->encoded.bytes == 0;
     if (!tell->is_value && !may_be_early) return STATUS_OK;
     if (tell->subject.topic.bytes > 0)
@@ -366,6 +365,7 @@ static enum status settle_named_subject(const struct request *request, uint64_t 
     if (item_valid(item) != STATUS_OK) return refusal_of(ret_refusal, STATUS_BAD_VALUE, "subject");
     enum status status = machine_find_topic(machine, subject->topic, ret_topic);
     if (status != STATUS_OK) return topic_explain(subject->topic, status, ret_refusal);
+    TRY(marks_settle(draft, terms, wall_us, ret_refusal));
     TRY(topic_is_list(terms) ? form_settle_listed(draft, ret_refusal)
                              : round_form_settle(draft, terms, wall_us, ret_refusal));
     draft->encoded = slice_of(NULL, 0);
@@ -432,6 +432,8 @@ static enum status submit_draft(struct request *request, struct replica_time now
         TRY(settle_named_subject(request, now.wall_us, draft, &topic, ret_refusal));
         if (!topic_is_list(&topic.record.terms))
             return submit_in_round(request, now, &topic.record.terms, draft, ret_refusal);
+        if (draft->item.kind == ITEM_TELL && request->submission.ignored.status == STATUS_OK)
+            (void)marks_warning(&draft->item.tell, &topic.record, &request->submission.ignored);
     }
     if (draft->item.kind == ITEM_TELL) TRY(settle_tell(request, now.wall_us, draft, ret_refusal));
     enum status status = is_ask ? submit_listed_ask(request, draft) : submit_item(request, now, draft);

@@ -72,7 +72,7 @@ uint64_t convert_scope(const struct convert *convert) {
                    convert->question != NULL ? convert->question : "",
                    destination->topic != NULL ? destination->topic : "", destination->height, wish->mode,
                    wish->rho_thousandths, wish->lifetime_s);
-    return convert_digest(slice_of_text(text));
+    return convert_digest(slice_of_text(text)) + wish->for_s;
 }
 
 /* A source is all in its file, and the rows of tables and lists have no versions. */
@@ -115,6 +115,8 @@ enum status convert_read(const struct convert *convert, struct past *past, int64
     bool is_source = convert->source != NULL;
     reports->is_page = convert->is_page && !is_source;
     reports->now_us = (uint64_t)now_s * 1000000;
+    reports->span_us = convert->wish.for_s * 1000000;
+    reports->has_covers = convert->destination.has_covers;
     reports->widest = convert->wish.widest;
     reports->guide = &convert->importer->guide;
     reports->undefined = convert->unknown;
@@ -225,7 +227,8 @@ void convert_sum_up(const struct convert *convert, struct reports *reports, stru
     tally_add_reports(tally, reports);
     if (!reports->is_page) account_of_reports(reports, convert->model, &tally->account);
     if (reports->is_list && convert->source != NULL)
-        account_merge_entries(&tally->account, tally->counts[TALLY_ITEMS] + tally->counts[TALLY_KNOWN]);
+        account_merge_entries(&tally->account,
+                              tally->counts[TALLY_ITEMS] + tally->counts[TALLY_KNOWN] - reports->spared);
     if (!convert->is_page || reports->table.rows > 0 || reports->remarks.count > 0)
         account_print(&tally->account, convert->importer, NULL);
     input_print_notes(convert->importer, convert->file, reports);

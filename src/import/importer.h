@@ -32,6 +32,7 @@ struct importer {
     struct client *client; /* NULL: files are only read */
     const char *directory; /* the member's; NULL: it is reached by URL */
     bool is_json;          /* results are JSON, and notes that they hold are left out */
+    bool is_exact;         /* files that are only read are read as for a topic without covers */
     struct guide guide;    /* for every file that is read */
     struct import_error error;
 };

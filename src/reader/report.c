@@ -93,6 +93,13 @@ enum status reports_add_subject(struct reports *reports, const struct report_sub
     return STATUS_OK;
 }
 
+/* A time in the future, as of a source whose clock is wrong, says nothing. */
+uint64_t reports_end_us(const struct reports *reports, const struct report *report) {
+    uint64_t end_us = report->until_us > 0 ? report->until_us : REPORT_ENDLESS;
+    bool has_span = reports->span_us > 0 && report->at_us > 0 && report->at_us <= reports->now_us;
+    return has_span ? num_min_u64(end_us, report->at_us + reports->span_us) : end_us;
+}
+
 enum status reports_tolerate(struct reports *reports, enum status status, const struct blame *blame) {
     if (status == STATUS_OK || !reports->is_page) return status;
     if (reports->invalid++ == 0) reports->first_invalid = *blame;
@@ -167,6 +174,8 @@ static enum status drop_repetitions(struct reports *reports, uint64_t *ret_line)
             *ret_line = report->line;
             TRY(reports_tolerate(reports, STATUS_CONFLICT, &conflict));
         } else {
+            if (last->version_us == report->version_us && report->reach == REACH_AND_BELOW)
+                reports->list[kept - 1].reach = REACH_AND_BELOW;
             reports->merged++;
         }
     }
@@ -322,6 +331,8 @@ static enum status find_subjects(struct reports *reports) {
         report->marking = marking_stricter(report->marking, traits.marking);
         if (report->until_us == REPORT_ENDED || reports_has_passed(reports, report->until_us))
             report_void(report, &reports->expired);
+        else if (report->kind != REPORT_REVOKED && reports_end_us(reports, report) <= reports->now_us)
+            report_void(report, &reports->outdated);
         else if (report_falls(reports, report, traits) || (traits.is_benign && !turn_round(report)))
             report_void(report, &reports->ignored);
     }

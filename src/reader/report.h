@@ -10,6 +10,7 @@
 #include <jansson.h>
 
 #include "reader/field/meaning.h"
+#include "wire/cover.h"
 
 /* Four times the largest public feeds; as much as fits into a file of TOKENS_BYTES_MAX. */
 #define REPORTS_MAX (1u << 20)
@@ -49,7 +50,8 @@ enum status report_kind_find(struct slice name, enum report_kind *ret_kind) MUST
 
 enum { CONFIDENCE_FULL = 100 };
 /* As `until_us`: it has ended, whatever the time is. */
-#define REPORT_ENDED UINT64_C(1)
+#define REPORT_ENDED   UINT64_C(1)
+#define REPORT_ENDLESS UINT64_MAX
 
 /* The source of a row that names none, and the id of every entry of a list. */
 #define REPORT_NO_SOURCE "unknown"
@@ -72,7 +74,9 @@ struct report {
     uint64_t until_us;   /* a publication ends then; 0: never */
     uint64_t line;       /* in the file */
     enum marking marking;
+    enum reach_of_name reach;
     enum row_omission omission; /* why a row is withdrawn, if its source did not say so */
+    bool is_exception;          /* it weighs nothing, and takes its subject out of a cover of the same source */
     bool is_summary;            /* it sums up others, and does not count beside them */
     bool is_withdrawn;          /* its source has withdrawn it */
     bool is_unexplained;        /* it refers to an unresolved id */
@@ -134,6 +138,7 @@ void table_notes_add(struct table_notes *notes, struct column column, enum colum
 struct reports {
     /* Set before reading. */
     uint64_t now_us;           /* what was valid until before then has expired; 0: never */
+    uint64_t span_us;          /* a report that has a time ends so long after it; 0: it doesn't */
     enum marking widest;       /* the strictest marking that is still shared */
     const struct guide *guide; /* may be NULL */
     json_t *undefined;         /* NULL, or an object whose keys become the ids of markings that nothing defines */
@@ -149,6 +154,7 @@ struct reports {
     bool keeps_void;       /* what carries no evidence stays in the list, as withdrawn */
     /* A page of a feed, which the user can't correct: it may hold no reports, and invalid objects are skipped. */
     bool is_page;
+    bool has_covers; /* reports may reach below a name, or be exceptions; otherwise each stands alone */
 
     struct report *list;
     uint32_t count;
@@ -158,15 +164,20 @@ struct reports {
     uint32_t subjects_capacity;
     uint32_t ignored;             /* irrelevant objects, such as identities and relationships */
     uint32_t expired;             /* indicators past their validity */
+    uint32_t outdated;            /* reports whose time is more than the span ago */
     uint32_t superseded;          /* reports of which there is a newer version */
     uint32_t kept_back[MARKINGS]; /* reports that are not for the group */
     uint32_t invalid;             /* objects of a page that were skipped */
     struct blame first_invalid;
     bool has_more; /* the file is one page of several */
-    /* The reports are the entries of a block list. They differ only in subject and marking, and are not ordered yet. */
+    /* The reports are the entries of a block list. They differ only in subject, reach, marking and being an exception,
+     * and are not ordered yet. */
     bool is_list;
     uint32_t exceptions; /* lines that exempt something */
     uint32_t narrower;   /* rules that block less than a whole subject */
+    uint32_t spared;     /* reports that are exceptions */
+    uint32_t uncovered;  /* entries that lose the names below them, for want of covers */
+    uint32_t suffixes;   /* the same, because they are public suffixes */
     uint32_t bad;        /* lines that were skipped */
     struct blame bad_lines[REPORTS_BAD_NAMED];
     struct omissions omitted;
@@ -194,6 +205,9 @@ enum status reports_keep(struct reports *reports, struct slice text, struct repo
 /* STATUS_TOO_MANY beyond REPORTS_MAX. */
 enum status reports_add(struct reports *reports, const struct report *report) MUST_USE;
 enum status reports_add_subject(struct reports *reports, const struct report_subject *subject) MUST_USE;
+
+/* When it stops counting, by its validity or by its time and the span; else REPORT_ENDLESS. */
+uint64_t reports_end_us(const struct reports *reports, const struct report *report);
 
 /* Takes the status of one object. In a page, a refusal is counted and becomes STATUS_OK. */
 enum status reports_tolerate(struct reports *reports, enum status status, const struct blame *blame) MUST_USE;

@@ -12,6 +12,7 @@
 #include "subject/pattern.h"
 #include "subject/url.h"
 #include "text/plain.h"
+#include "wire/cover.h"
 
 enum { HASH_HEX_BYTES = 2 * HASH_BYTES, CUT_BYTES = SUBJECT_BYTES_MAX - HASH_HEX_BYTES - 16, LOCAL_BYTES_MAX = 64 };
 
@@ -45,6 +46,13 @@ bool subject_is_shortened(struct slice text) {
     static const char mark[] = "\xe2\x80\xa6 (sha256 ";
     return text.bytes > CUT_BYTES &&
            memcmp(text.data + text.bytes - (sizeof mark + HASH_HEX_BYTES), mark, sizeof mark - 1) == 0;
+}
+
+bool subject_is_huge(struct slice text) {
+    char network[HOST_BYTES_MAX + 1];
+    struct cover_key key;
+    bool has_mask = text.bytes > 3 && (text.data[text.bytes - 2] == '/' || text.data[text.bytes - 3] == '/');
+    return has_mask && cover_key_of(text, &key) == COVER_NONE && host_network(text, network);
 }
 
 /* Kinds. */

@@ -6,6 +6,7 @@
 #include "cmd/command.h"
 #include "cmd/options.h"
 #include "text/fields.h"
+#include "wire/cover.h"
 
 enum {
     OPTION_OBSERVATION,
@@ -18,6 +19,8 @@ enum {
     OPTION_OBSERVED_AT,
     OPTION_ACK,
     OPTION_TOPIC,
+    OPTION_BELOW,
+    OPTION_FOR,
 };
 
 static const struct option_spec options[] = {
@@ -33,10 +36,12 @@ static const struct option_spec options[] = {
     {"ack", "local|available|committed|final", "the acknowledgement to wait for (default local)", 0},
     {"topic", "NAME", "QUESTION is a subject of this topic, such as an address in threats or the name of a series",
      0},
+    {"below", NULL, "in a list: the report is about the domain and all names below it", 0},
+    {"for", "TIME", "in a list: it ends so long after it was observed, like 14d (default: the topic's lifetime)", 0},
     {0},
 };
 
-static json_t *tell_request_body(const struct invocation *invocation) {
+static json_t *tell_request_body(const struct invocation *invocation, uint64_t for_us) {
     json_t *tell = json_object();
     evidence_set_text(tell, "topic", option_text(invocation, OPTION_TOPIC, NULL));
     evidence_set_text(tell, "observation", option_text(invocation, OPTION_OBSERVATION, NULL));
@@ -45,6 +50,8 @@ static json_t *tell_request_body(const struct invocation *invocation) {
     evidence_set_text(tell, "llr", option_text(invocation, OPTION_LLR, NULL));
     evidence_set_text(tell, "probability", option_text(invocation, OPTION_PROBABILITY, NULL));
     evidence_set_text(tell, "observed_at", option_text(invocation, OPTION_OBSERVED_AT, NULL));
+    if (option_given(invocation, OPTION_BELOW)) evidence_set_text(tell, "reach", reach_names[REACH_AND_BELOW]);
+    if (for_us > 0) (void)json_object_set_new(tell, "for", evidence_decimal((int64_t)for_us, 6));
     json_t *loglik = evidence_list(option_text(invocation, OPTION_LOGLIK, NULL), ',');
     if (loglik != NULL) (void)json_object_set_new(tell, "loglik", loglik);
     return tell;
@@ -85,7 +92,8 @@ static int tell_post(const struct invocation *invocation, json_t *tell, const ch
 }
 
 /* Requires exactly one measure of strength, or a value. */
-static int tell_check_options(const struct invocation *invocation) {
+static int tell_check_options(const struct invocation *invocation, uint64_t *ret_for_us) {
+    const char *span = option_text(invocation, OPTION_FOR, NULL);
     int ways = option_given(invocation, OPTION_LLR) + option_given(invocation, OPTION_LOGLIK) +
                option_given(invocation, OPTION_PROBABILITY) + option_given(invocation, OPTION_VALUE);
     if (ways != 1)
@@ -94,16 +102,21 @@ static int tell_check_options(const struct invocation *invocation) {
         return command_misuse(invocation, "missing option: --observation, a name for what you observed");
     if (option_given(invocation, OPTION_UNIT) && !option_given(invocation, OPTION_VALUE))
         return command_misuse(invocation, "--unit can only be used with --value");
-    return COMMAND_DONE;
+    if ((span != NULL || option_given(invocation, OPTION_BELOW)) && !option_given(invocation, OPTION_TOPIC))
+        return command_misuse(invocation, "--%s needs a list as --topic", span != NULL ? "for" : "below");
+    if (span != NULL && options_duration(span, ret_for_us) != STATUS_OK)
+        return command_misuse(invocation, OPTIONS_DURATION_REFUSAL, "for", span);
+    return span != NULL && *ret_for_us == 0 ? command_misuse(invocation, "--for takes a time above 0") : COMMAND_DONE;
 }
 
 static int tell_run(const struct invocation *invocation) {
     const char *ack;
     struct config_detail detail;
-    int code = tell_check_options(invocation);
+    uint64_t for_us = 0;
+    int code = tell_check_options(invocation, &for_us);
     if (code == COMMAND_DONE) code = option_word(invocation, OPTION_ACK, evidence_acks, "local", &ack);
     if (code != COMMAND_DONE) return code;
-    json_t *tell = tell_request_body(invocation);
+    json_t *tell = tell_request_body(invocation, for_us);
     const char *content = option_text(invocation, OPTION_CONTENT, NULL);
     enum status status = content != NULL ? evidence_set_content(tell, content, &detail) : STATUS_OK;
     if (status == STATUS_OK) {

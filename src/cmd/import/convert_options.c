@@ -57,18 +57,21 @@ int convert_option_marking(const struct invocation *invocation, enum marking *re
 int convert_options_read(struct engine_run *run, const char *list, struct convert *ret_convert) {
     const struct invocation *invocation = run->invocation;
     const char *source = option_text(invocation, CONVERT_SOURCE, list);
-    *ret_convert =
-        (struct convert){.importer = &run->importer,
-                         .model_file = option_text(invocation, CONVERT_MODEL, NULL),
-                         .source = source,
-                         .replaces = list != NULL || option_given(invocation, CONVERT_REPLACE),
-                         .forces = option_given(invocation, CONVERT_FORCE),
-                         .wish.asks = list != NULL || convert_options_ask(invocation),
-                         .wish.topic = option_text(invocation, CONVERT_TOPIC, source != NULL ? TOPIC_THREATS : NULL),
-                         .is_dry = option_given(invocation, CONVERT_DRY_RUN)};
+    bool has_end = option_given(invocation, CONVERT_FOR);
+    *ret_convert = (struct convert){
+        .importer = &run->importer,
+        .model_file = option_text(invocation, CONVERT_MODEL, NULL),
+        .source = source,
+        .replaces = (list != NULL && !has_end) || option_given(invocation, CONVERT_REPLACE),
+        .forces = option_given(invocation, CONVERT_FORCE),
+        .wish.asks = list != NULL || convert_options_ask(invocation),
+        .wish.topic = option_text(invocation, CONVERT_TOPIC, source != NULL || has_end ? TOPIC_THREATS : NULL),
+        .is_dry = option_given(invocation, CONVERT_DRY_RUN)};
     int code = convert_option_marking(invocation, &ret_convert->wish.widest);
     if (code == COMMAND_DONE) code = guide_options_read(invocation, CONVERT_GUIDE, &run->importer.guide);
     if (code == COMMAND_DONE) code = convert_check_source(invocation, ret_convert);
+    if (code == COMMAND_DONE) code = convert_option_seconds(invocation, CONVERT_FOR, 0, &ret_convert->wish.for_s);
     if (code != COMMAND_DONE) return code;
+    if (has_end && ret_convert->wish.for_s == 0) return command_misuse(invocation, "--for takes a time above 0");
     return convert_read_terms(invocation, &ret_convert->wish);
 }

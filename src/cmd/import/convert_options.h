@@ -12,6 +12,7 @@ enum {
     CONVERT_SOURCE,
     CONVERT_REPLACE,
     CONVERT_FORCE,
+    CONVERT_FOR,
     CONVERT_MODE,
     CONVERT_RHO,
     CONVERT_LIFETIME,
@@ -29,6 +30,7 @@ enum {
     {"source", "NAME", "the list's name: it gets one report a subject; implies --ask", 0}, \
     {"replace", NULL, "with --source: retract what the source no longer lists", 0}, \
     {"force", NULL, "retract what is no longer listed even if that is more than 95 % of it", 0}, \
+    {"for", "TIME", "reports end so long after they were last listed or observed, like 14d; implies --ask", 0}, \
     {"mode", "panel|pool", "with --ask: use panel if all members import the same feed (default pool)", 0}, \
     {"rho", "SHARE", "with --ask: how much the members' evidence overlaps, from 0 to 1 (default 0.2)", 0}, \
     {"lifetime", "TIME", "with --ask: how long evidence counts; 0 is forever (default 180d; needs rules 3)", 0}, \
@@ -40,11 +42,11 @@ enum {
 
 static inline bool convert_options_ask(const struct invocation *invocation) {
     return option_given(invocation, CONVERT_ASK) || option_given(invocation, CONVERT_TOPIC) ||
-           option_given(invocation, CONVERT_SOURCE);
+           option_given(invocation, CONVERT_SOURCE) || option_given(invocation, CONVERT_FOR);
 }
 
 /* Fills what these options say, and zeroes the rest. Returns COMMAND_DONE, or prints the error and returns
- * COMMAND_USAGE. `list` is NULL, or it implies --replace and is the default of --source. */
+ * COMMAND_USAGE. `list` is NULL, or it is the default of --source, and without --for implies --replace. */
 int convert_options_read(struct engine_run *run, const char *list, struct convert *ret_convert);
 
 /* The value of --tlp; returns as above. */

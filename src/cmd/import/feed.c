@@ -37,7 +37,7 @@ static const struct option_spec feed_options[] = {
     {"taxii", "URL", "read this TAXII 2.1 collection: https://HOST/ROOT/collections/ID/", 0},
     {"misp", "URL",
      "read the published events of this MISP server, https://HOST/, or of a static feed's manifest.json", 0},
-    {"list", "URL", "follow this block list; implies --ask and --replace", 0},
+    {"list", "URL", "follow this block list; implies --ask and, without --for, --replace", 0},
     {"filter", "JSON", "with --misp: extra restSearch conditions, such as tags or org", 0},
     {"auth", "FILE", "file with the server's bearer token, MISP key or password (mode 0600)", 0},
     {"user", "NAME", "use HTTP Basic authentication with this user name", 0},
@@ -132,7 +132,8 @@ static void feed_name_bookmark(const struct invocation *invocation, struct feed 
                                        CONVERT_RHO,
                                        CONVERT_LIFETIME,
                                        CONVERT_GUIDE + GUIDE_TIMEZONE,
-                                       CONVERT_GUIDE + GUIDE_DATES};
+                                       CONVERT_GUIDE + GUIDE_DATES,
+                                       CONVERT_FOR};
     struct sha256 sha256;
     struct hash hash;
     sha256_begin(&sha256);

@@ -346,7 +346,7 @@ static int find_format(struct import *import, const char **format) {
 static int check_options(const struct import *import, const char *format) {
     static const uint32_t converting[] = {CONVERT_MODEL,       CONVERT_ASK,      CONVERT_MODE,  CONVERT_RHO,
                                           OPTION_SKIP_UNKNOWN, CONVERT_LIFETIME, CONVERT_TOPIC, CONVERT_SOURCE,
-                                          CONVERT_REPLACE,     CONVERT_FORCE};
+                                          CONVERT_REPLACE,     CONVERT_FORCE,    CONVERT_FOR};
     const struct invocation *invocation = import->invocation;
     int64_t certain = 0;
     if (decimal_parse(slice_of_text(option_text(invocation, OPTION_CERTAIN, UPLOAD_CERTAIN_DEFAULT)), CERTAIN_SCALE,
@@ -373,7 +373,7 @@ static int check_options(const struct import *import, const char *format) {
         return command_misuse(invocation, "--no-atomic is for jsonl and csv: %s is always checked as a whole",
                               format);
     if (convert_options_ask(invocation) && option_given(invocation, OPTION_QUESTION))
-        return command_misuse(invocation, "give either --ask or --question; --topic and --source imply --ask");
+        return command_misuse(invocation, "give either --ask or --question; --topic, --source and --for imply --ask");
     return COMMAND_DONE;
 }
 

@@ -270,6 +270,12 @@ json_t *describe_item(uint32_t member, const struct item *item, struct slice byt
     if (subject == NULL) return json;
     MUST(json_object_set_new(json, "topic", text_json(subject->topic)));
     MUST(json_object_set_new(json, "subject", text_json(subject->text)));
+    if (item->kind != ITEM_TELL) return json;
+    const struct report_marks *marks = &item->tell.marks;
+    if (marks->reach != REACH_ITSELF)
+        MUST(json_object_set_new(json, "reach", json_string(reach_names[marks->reach])));
+    if (marks->until_us > 0) MUST(json_object_set_new(json, "until_us", json_integer((json_int_t)marks->until_us)));
+    if (marks->is_by_hand) MUST(json_object_set_new(json, "by_hand", json_true()));
     return json;
 }
 

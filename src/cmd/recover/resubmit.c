@@ -27,7 +27,7 @@ struct resubmitting {
     struct client *client;
     struct slice rest;
     uint64_t done;
-    uint64_t known; /* of them: the group had them already */
+    uint64_t known; /* of them: the group had them already, or they have run out since */
     uint64_t refused;
 };
 
@@ -64,7 +64,11 @@ static bool resubmit_is_known(const char *error) {
 }
 
 static void resubmit_note_refusal(struct resubmitting *run, const struct reply *reply) {
-    if (resubmit_is_known(reply_error(reply)))
+    struct reader reader = reader_of(run->rest);
+    struct item item;
+    MUST(item_take(&reader, &item, NULL));
+    bool has_run_out = item.kind == ITEM_TELL && strcmp(reply_error(reply), status_name(STATUS_EXPIRED)) == 0;
+    if (has_run_out || resubmit_is_known(reply_error(reply)))
         run->known++;
     else if (run->refused++ < RESUBMIT_NAMED)
         (void)fprintf(stderr, "credimus resubmit: item %" PRIu64 ": %s\n", run->done + 1, reply_detail(reply));

@@ -64,7 +64,8 @@ enum status deliver_post(struct delivery *delivery, const char *path, struct sli
 
 bool deliver_is_late(const json_t *refusal) {
     const char *error = reply_text(refusal, "error", "");
-    return strcmp(error, status_name(STATUS_QUESTION_CLOSED)) == 0 || strcmp(error, status_name(STATUS_SEALED)) == 0;
+    return strcmp(error, status_name(STATUS_QUESTION_CLOSED)) == 0 ||
+           strcmp(error, status_name(STATUS_SEALED)) == 0 || strcmp(error, status_name(STATUS_EXPIRED)) == 0;
 }
 
 /* A dry run stops at its first refusal, so the lines are tried a few at a time. */

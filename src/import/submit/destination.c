@@ -1,6 +1,7 @@
 /* Destinations (import/submit/destination.h). */
 #include "import/submit/destination.h"
 
+#include <inttypes.h>
 #include <math.h>
 #include <stdio.h>
 
@@ -103,7 +104,21 @@ static enum status destination_choose_topic(struct destination *destination) {
     destination->lifetime_s = destination_lifetime_s(topic);
     destination->height = reply_whole(topic, "height");
     destination->is_reversed = destination_fit(destination, topic) == FIT_REVERSED;
-    return STATUS_OK;
+    destination->has_ends = destination->rules >= RULES_WITNESSES;
+    destination->has_covers = destination->has_ends && json_is_true(json_object_get(topic, "covers")) && wish->asks &&
+                              wish->widest <= destination->marking && destination->model->questions_count == 0;
+    if (wish->for_s <= (uint64_t)destination->lifetime_s) return STATUS_OK;
+    return importer_fail(destination->importer, STATUS_BAD_VALUE,
+                         "--for is longer than the lifetime of \"%s\", which is %" PRId64
+                         " seconds; nothing was submitted",
+                         name, destination->lifetime_s);
+}
+
+struct destination_end destination_end_of(const struct destination *destination, uint64_t until_us, int64_t now_s) {
+    uint64_t for_s = destination->wish->for_s;
+    uint64_t latest_s = (uint64_t)now_s + (for_s > 0 ? for_s : (uint64_t)destination->lifetime_s);
+    bool is_sooner = destination->has_ends && until_us > 0 && until_us / 1000000 <= latest_s;
+    return is_sooner ? (struct destination_end){.until_us = until_us} : (struct destination_end){.for_s = for_s};
 }
 
 enum status destination_find(struct destination *destination) {
@@ -113,6 +128,11 @@ enum status destination_find(struct destination *destination) {
     destination->rules = reply_whole(reply.json, "rules");
     (void)snprintf(destination->member, sizeof destination->member, "%s", reply_text(reply.json, "name", ""));
     reply_free(&reply);
+    if (destination->rules < RULES_WITNESSES && destination->wish->for_s > 0)
+        return importer_fail(
+            destination->importer, STATUS_OLDER_RULES,
+            "--for needs rules %d, and the group is on rules %lld (see: credimus member propose --help)",
+            RULES_WITNESSES, destination->rules);
     if (destination->rules < RULES_TOPICS && destination->wish->topic == NULL) return STATUS_OK;
     if (destination->rules < RULES_TOPICS)
         return importer_fail(

@@ -18,6 +18,7 @@ struct import_wish {
     const char *mode;
     int64_t rho_thousandths;
     uint64_t lifetime_s;                  /* 0: forever */
+    uint64_t for_s;                       /* how long a report in the topic counts; 0: its lifetime */
     bool has_mode, has_rho, has_lifetime; /* or else it is the default */
 };
 
@@ -34,9 +35,19 @@ struct destination {
     int64_t lifetime_s;
     int64_t height; /* since which it has its terms */
     bool is_reversed;
+    bool has_ends;   /* its reports may end before its lifetime has passed */
+    bool has_covers; /* and all that the import reads goes there, so that no cover arrives without its exceptions */
 };
 
 enum status destination_find(struct destination *destination);
+
+/* When a report in the topic ends. At most one is set, and with neither it lasts the lifetime. */
+struct destination_end {
+    uint64_t until_us; /* as the file says */
+    uint64_t for_s;    /* from whenever it is sent, so it needs renewing */
+};
+/* `until_us` is the end that the file gives it, or 0 or REPORT_ENDLESS. */
+struct destination_end destination_end_of(const struct destination *destination, uint64_t until_us, int64_t now_s);
 
 /* How the hypotheses of a belief or topic fit the model's. Two may be in either order. */
 enum model_fit { FIT_NONE, FIT_SAME, FIT_REVERSED };

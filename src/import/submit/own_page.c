@@ -53,8 +53,18 @@ static enum status own_page_take_ratio(struct json *json, struct own_page *page,
     return is_first ? own_page_take_whole(json, &page->report.ratio_quanta) : own_page_skip(json, page, key, false);
 }
 
+static enum status own_page_take_reach(struct json *json, enum reach_of_name *ret_reach) {
+    struct slice word;
+    TRY(json_take_string(json, &word));
+    for (enum reach_of_name reach = REACH_ITSELF; reach < REACHES; reach++)
+        if (own_page_is(word, reach_names[reach])) *ret_reach = reach;
+    return STATUS_OK;
+}
+
 static enum status own_page_in_report(struct json *json, struct own_page *page, struct slice key, bool is_first) {
     if (own_page_is(key, "age")) return own_page_take_whole(json, &page->report.age_s);
+    if (own_page_is(key, "until_us")) return own_page_take_whole(json, &page->report.until_us);
+    if (own_page_is(key, "reach")) return own_page_take_reach(json, &page->report.reach);
     if (own_page_is(key, "ratios_quanta")) return own_page_each(json, page, '[', own_page_take_ratio);
     return own_page_skip(json, page, key, is_first);
 }
@@ -73,7 +83,7 @@ static enum status own_page_in_subject(struct json *json, struct own_page *page,
 static enum status own_page_take_subject(struct json *json, struct own_page *page, struct slice key, bool is_first) {
     (void)key;
     (void)is_first;
-    page->report = (struct own_page_report){slice_of_text(""), slice_of_text(""), 0, 0};
+    page->report = (struct own_page_report){.subject = slice_of_text(""), .question = slice_of_text("")};
     TRY(own_page_each(json, page, '{', own_page_in_subject));
     page->visit(page->context, &page->report);
     return STATUS_OK;

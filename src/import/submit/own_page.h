@@ -4,6 +4,7 @@
 #define IMPORT_OWN_PAGE_H
 
 #include "text/json.h"
+#include "wire/cover.h"
 
 /* Texts are borrowed from the page. What it lacks is empty or 0. */
 struct own_page_report {
@@ -11,6 +12,8 @@ struct own_page_report {
     struct slice question;
     int64_t age_s;
     int64_t ratio_quanta; /* the first */
+    int64_t until_us;
+    enum reach_of_name reach;
 };
 
 typedef void own_page_visit(void *context, const struct own_page_report *report);

@@ -4,19 +4,25 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <time.h>
 
 #include "base/check.h"
 #include "base/decimal.h"
-#include "crypto/sha256.h"
 #include "import/submit/deliver.h"
 #include "import/submit/held.h"
 #include "import/weigh/claims.h"
 #include "reader/evidence/upload.h"
+#include "text/scan.h"
 #include "text/text.h"
 
 enum { SOURCE_NATS_SCALE = 9 };
 /* Each request becomes a block. This many keep a member busy for some tens of milliseconds. */
 enum { SOURCE_LINES = 2 * DELIVER_LINES };
+/* Reports may run out between being compared and being sent. Those that are about to are left alone, and if the member
+ * still refuses one, the file is compared again. */
+enum { SOURCE_ENDING_S = 2, SOURCE_TRIES = 4 };
+/* The member's clock may be ahead by this much, which makes its reports seem to last longer. */
+enum { SOURCE_CLOCK_AHEAD_S = 300 };
 
 struct source_change {
     const struct convert *convert;
@@ -25,11 +31,14 @@ struct source_change {
     struct tally *tally;
     char observation[OBSERVATION_BYTES_MAX + 1];
     struct claims claims;
-    bool *is_current; /* by claim: the group has it, and it needs no renewing */
+    int64_t now_s;
+    bool *is_current;  /* by claim: the group has it, and it needs no renewing */
+    bool is_overtaken; /* by a report that has run out */
     uint64_t held;
     struct text line; /* the one that is being written */
     struct upload retractions;
     struct upload tells;
+    struct upload last_retractions; /* of exceptions, once their covers are gone or changed */
 };
 
 /* The source "unknown" is what lists were imported as without a name. */
@@ -44,34 +53,46 @@ static int64_t source_held_llr(const struct destination *destination, const stru
     return destination->is_reversed ? -report->ratio_quanta : report->ratio_quanta;
 }
 
-static bool source_is_due(const struct destination *destination, const struct own_page_report *report) {
-    return report->age_s >= destination->lifetime_s / 2;
+static bool source_is_ending(const struct destination *destination, const struct own_page_report *report,
+                             int64_t now_s) {
+    return report->age_s >= destination->lifetime_s ||
+           (report->until_us > 0 && report->until_us / 1000000 < now_s + SOURCE_ENDING_S);
+}
+
+/* Whether it has to be sent again, to get or to keep that end. */
+static bool source_is_due(const struct destination *destination, const struct own_page_report *report,
+                          struct destination_end end, int64_t now_s) {
+    int64_t left_s = report->until_us / 1000000 - now_s, for_s = (int64_t)end.for_s;
+    if (report->age_s >= destination->lifetime_s / 2) return true;
+    if (for_s == 0) return (uint64_t)report->until_us != end.until_us;
+    return left_s <= for_s / 2 || left_s > for_s + SOURCE_CLOCK_AHEAD_S;
 }
 
 /* Digests are added up, so that order doesn't matter. */
-static uint64_t source_digest(struct slice subject, int64_t llr) {
-    struct hash hash;
-    uint64_t number;
-    sha256_of(subject, &hash);
-    struct reader reader = reader_of(slice_of(hash.bytes, HASH_BYTES));
-    MUST(reader_u64(&reader, &number));
-    return number * (2 * (uint64_t)llr + 1);
+static uint64_t source_digest(struct slice subject, int64_t llr, enum reach_of_name reach) {
+    return convert_digest(subject) * (2 * ((uint64_t)llr + ((uint64_t)reach << 48)) + 1);
 }
 
 struct source_survey {
     const struct destination *destination;
+    int64_t now_s;
     struct source_state state;
 };
 
 static void source_survey_held(void *context, const struct own_page_report *report) {
     struct source_survey *survey = context;
-    survey->state.digest += source_digest(report->subject, source_held_llr(survey->destination, report));
-    survey->state.is_due |= source_is_due(survey->destination, report);
+    const struct destination *destination = survey->destination;
+    if (source_is_ending(destination, report, survey->now_s)) return;
+    /* Without --for, an end is one that the file gave. */
+    struct destination_end end = {.for_s = destination->wish->for_s};
+    if (end.for_s == 0) end.until_us = (uint64_t)report->until_us;
+    survey->state.digest += source_digest(report->subject, source_held_llr(destination, report), report->reach);
+    survey->state.is_due |= source_is_due(destination, report, end, survey->now_s);
 }
 
 enum status source_look(const struct convert *convert, struct source_state *ret_state) {
     char observation[OBSERVATION_BYTES_MAX + 1];
-    struct source_survey survey = {.destination = &convert->destination};
+    struct source_survey survey = {&convert->destination, time(NULL), {.digest = convert->destination.has_covers}};
     source_observation(convert->source, observation);
     enum status code = held_each(&convert->destination, observation, source_survey_held, &survey);
     *ret_state = survey.state;
@@ -80,8 +101,22 @@ enum status source_look(const struct convert *convert, struct source_state *ret_
 
 /* The difference. */
 
-/* A retraction has no `llr`. */
-static void source_add_line(struct source_change *change, struct slice subject, const char *llr,
+static void source_put_claim(struct source_change *change, const struct claim *claim) {
+    const struct destination *destination = &change->convert->destination;
+    struct destination_end end = destination_end_of(destination, claim->until_us, change->now_s);
+    char llr[32];
+    struct writer writer = writer_of(llr, sizeof llr);
+    decimal_put(&writer, destination->is_reversed ? -claim->llr : claim->llr, SOURCE_NATS_SCALE);
+    text_put_text(&change->line, ",\"llr\":");
+    text_put_string(&change->line, writer_slice(&writer));
+    if (claim->reach != REACH_ITSELF) text_format(&change->line, ",\"reach\":\"%s\"", reach_names[claim->reach]);
+    if (end.until_us == 0 && end.for_s == 0) return;
+    text_put_text(&change->line, end.for_s > 0 ? ",\"for\":" : ",\"until\":");
+    text_put_whole(&change->line, (int64_t)(end.for_s > 0 ? end.for_s : end.until_us));
+}
+
+/* A retraction has no claim. */
+static void source_add_line(struct source_change *change, struct slice subject, const struct claim *claim,
                             struct upload *upload) {
     struct text *line = &change->line;
     line->bytes = 0;
@@ -91,30 +126,34 @@ static void source_add_line(struct source_change *change, struct slice subject, 
     text_put_string(line, subject);
     text_put_text(line, ",\"observation\":");
     text_put_string(line, slice_of_text(change->observation));
-    if (llr != NULL) {
-        text_put_text(line, ",\"llr\":");
-        text_put_string(line, slice_of_text(llr));
-    }
+    if (claim != NULL) source_put_claim(change, claim);
     text_put_text(line, "}\n");
     CHECK(!line->failed);
     upload_add_line(upload, slice_of(line->data, line->bytes), 0);
 }
 
+static enum tally_kind source_compare(const struct source_change *change, const struct claim *claim,
+                                      const struct own_page_report *report) {
+    const struct destination *destination = &change->convert->destination;
+    struct destination_end end = destination_end_of(destination, claim->until_us, change->now_s);
+    if (claim->llr != source_held_llr(destination, report) || claim->reach != report->reach) return TALLY_REPLACED;
+    return source_is_due(destination, report, end, change->now_s) ? TALLY_RENEWED : TALLY_KNOWN;
+}
+
 static void source_compare_held(void *context, const struct own_page_report *report) {
     struct source_change *change = context;
-    const struct destination *destination = &change->convert->destination;
     struct slice text = report->subject;
     const struct claim *claim = claims_find(&change->claims, text);
-    change->held++;
+    bool is_ending = source_is_ending(&change->convert->destination, report, change->now_s);
+    change->held += !is_ending;
     if (claim != NULL) {
-        enum tally_kind kind = claim->llr != source_held_llr(destination, report) ? TALLY_REPLACED
-                               : source_is_due(destination, report)               ? TALLY_RENEWED
-                                                                                  : TALLY_KNOWN;
+        enum tally_kind kind = source_compare(change, claim, report);
         change->tally->counts[kind]++;
         change->is_current[claim - change->claims.list] = kind == TALLY_KNOWN;
     } else if (change->convert->replaces || (!change->reports->is_list && reports_mention(change->reports, text))) {
-        /* One that is expiring just now could be gone before its retraction, which would then be refused. */
-        if (report->age_s < destination->lifetime_s) source_add_line(change, text, NULL, &change->retractions);
+        if (!is_ending)
+            source_add_line(change, text, NULL,
+                            report->ratio_quanta == 0 ? &change->last_retractions : &change->retractions);
         char question[QUESTION_TEXT_BYTES];
         (void)snprintf(question, sizeof question, "%.*s", (int)report->question.bytes,
                        (const char *)report->question.data);
@@ -122,16 +161,39 @@ static void source_compare_held(void *context, const struct own_page_report *rep
     }
 }
 
-static void source_add_tells(struct source_change *change) {
-    for (uint32_t i = 0; i < change->claims.count; i++) {
-        const struct claim *claim = &change->claims.list[i];
-        char llr[32] = "";
-        struct writer writer = writer_of(llr, sizeof llr - 1);
-        change->tally->claims_digest += source_digest(claim->subject, claim->llr);
-        if (change->is_current[i]) continue;
-        decimal_put(&writer, change->convert->destination.is_reversed ? -claim->llr : claim->llr, SOURCE_NATS_SCALE);
-        source_add_line(change, claim->subject, llr, &change->tells);
+/* Whether a cover above the name is about to be sent. */
+static bool source_renews_cover(const struct source_change *change, struct slice name) {
+    for ((void)scan_until(&name, "."); name.bytes > 0; (void)scan_until(&name, ".")) {
+        const struct claim *above = claims_find(&change->claims, name);
+        if (above != NULL && above->llr != 0 && above->reach != REACH_ITSELF &&
+            !change->is_current[above - change->claims.list])
+            return true;
     }
+    return false;
+}
+
+static void source_add_tell(struct source_change *change, const struct claim *claim) {
+    uint64_t *counts = change->tally->counts;
+    bool is_current = change->is_current[claim - change->claims.list];
+    if (claim->until_us > 0 && (int64_t)(claim->until_us / 1000000) < change->now_s + SOURCE_ENDING_S &&
+        !is_current) {
+        counts[TALLY_OUTDATED]++;
+        return;
+    }
+    change->tally->claims_digest += source_digest(claim->subject, claim->llr, claim->reach);
+    if (is_current && (claim->llr != 0 || !source_renews_cover(change, claim->subject))) return;
+    counts[TALLY_KNOWN] -= is_current;
+    counts[TALLY_RENEWED] += is_current;
+    source_add_line(change, claim->subject, claim, &change->tells);
+}
+
+/* Exceptions go before their covers, and again with them, so that no cover stands without them. */
+static void source_add_tells(struct source_change *change) {
+    const struct claim *end = change->claims.list + change->claims.count;
+    for (const struct claim *claim = change->claims.list; claim < end; claim++)
+        if (claim->llr == 0) source_add_tell(change, claim);
+    for (const struct claim *claim = change->claims.list; claim < end; claim++)
+        if (claim->llr != 0) source_add_tell(change, claim);
 }
 
 static enum status source_weigh(struct source_change *change) {
@@ -153,28 +215,37 @@ static enum status source_weigh(struct source_change *change) {
 
 static enum status source_plan(struct source_change *change) {
     const struct convert *convert = change->convert;
+    change->now_s = time(NULL);
     change->is_current = calloc(change->claims.count + 1, sizeof *change->is_current);
     CHECK(change->is_current != NULL);
     enum status code = held_each(&convert->destination, change->observation, source_compare_held, change);
     if (code != STATUS_OK) return code;
-    if (convert->replaces && !convert->forces &&
-        100 * change->retractions.count > SOURCE_RETRACTED_PERCENT_MAX * change->held)
+    size_t retracted = change->retractions.count + change->last_retractions.count;
+    if (convert->replaces && !convert->forces && 100 * retracted > SOURCE_RETRACTED_PERCENT_MAX * change->held)
         return importer_fail(convert->importer, STATUS_NOT_ALLOWED,
                              "%s%s would retract %zu of the %" PRIu64
                              " entries of \"%s\"; if that is right, add --force; nothing was submitted",
-                             convert->file, change->claims.count == 0 ? " is empty, and" : "",
-                             change->retractions.count, change->held, convert->source);
+                             convert->file, change->claims.count == 0 ? " is empty, and" : "", retracted,
+                             change->held, convert->source);
     source_add_tells(change);
     change->tally->counts[TALLY_ITEMS] = change->tells.count;
-    change->tally->counts[TALLY_RETRACTED] = change->retractions.count;
+    change->tally->counts[TALLY_RETRACTED] = retracted;
     change->tally->counts[TALLY_UNEXPLAINED] = change->claims.unexplained;
     return STATUS_OK;
 }
 
 /* Sending. */
 
-static enum status source_send(const struct convert *convert, struct delivery *delivery, enum delivery_kind kind,
+static bool source_has_run_out(const struct reply *reply) {
+    static const enum status causes[] = {STATUS_EXPIRED, STATUS_UNKNOWN_OBSERVATION, STATUS_UNKNOWN_QUESTION};
+    for (size_t i = 0; i < sizeof causes / sizeof causes[0]; i++)
+        if (strcmp(reply_error(reply), status_name(causes[i])) == 0) return true;
+    return false;
+}
+
+static enum status source_send(struct source_change *change, struct delivery *delivery, enum delivery_kind kind,
                                const struct upload *upload) {
+    const struct convert *convert = change->convert;
     enum status code = STATUS_OK;
     for (size_t from = 0, to; from < upload->count && code == STATUS_OK; from = to) {
         struct reply reply;
@@ -183,6 +254,7 @@ static enum status source_send(const struct convert *convert, struct delivery *d
         code = deliver_send(delivery, kind, slice_of(upload->text + begin, upload_begin(upload, to) - begin), &reply);
         if (code != STATUS_OK) break;
         if (!deliver_is_taken(&reply)) {
+            change->is_overtaken = source_has_run_out(&reply);
             deliver_hide(delivery);
             code = importer_fail_as(convert->importer, &reply, "%s: %s; %s", convert->file, reply_detail(&reply),
                                     deliver_so_far(delivery));
@@ -193,7 +265,7 @@ static enum status source_send(const struct convert *convert, struct delivery *d
 }
 
 /* Retractions go first, since they make room. */
-static enum status source_deliver(const struct source_change *change, struct delivery *delivery) {
+static enum status source_deliver(struct source_change *change, struct delivery *delivery) {
     const struct convert *convert = change->convert;
     if (convert->is_dry) {
         if (!convert->importer->is_json && change->tells.count > 0)
@@ -201,21 +273,24 @@ static enum status source_deliver(const struct source_change *change, struct del
         return STATUS_OK;
     }
     delivery->is_paced = true;
-    deliver_show(delivery, "importing", change->retractions.count + change->tells.count);
-    enum status code = source_send(convert, delivery, DELIVER_RETRACTIONS, &change->retractions);
-    if (code == STATUS_OK) code = source_send(convert, delivery, DELIVER_EVIDENCE, &change->tells);
+    deliver_show(delivery, "importing", change->tally->counts[TALLY_RETRACTED] + change->tells.count);
+    enum status code = source_send(change, delivery, DELIVER_RETRACTIONS, &change->retractions);
+    if (code == STATUS_OK) code = source_send(change, delivery, DELIVER_EVIDENCE, &change->tells);
+    if (code == STATUS_OK) code = source_send(change, delivery, DELIVER_RETRACTIONS, &change->last_retractions);
     deliver_hide(delivery);
     return code;
 }
 
 static enum status source_submit(const struct convert *convert, const struct reports *reports, struct past *past,
-                                 struct delivery *delivery, struct tally *tally) {
+                                 struct delivery *delivery, struct tally *tally, bool *ret_is_overtaken) {
     struct source_change change = {.convert = convert, .reports = reports, .past = past, .tally = tally};
     source_observation(convert->source, change.observation);
     enum status code = source_weigh(&change);
     if (code == STATUS_OK) code = source_plan(&change);
     if (code == STATUS_OK) code = source_deliver(&change, delivery);
+    *ret_is_overtaken = change.is_overtaken;
     upload_free(&change.tells);
+    upload_free(&change.last_retractions);
     upload_free(&change.retractions);
     text_free(&change.line);
     claims_free(&change.claims);
@@ -226,7 +301,14 @@ static enum status source_submit(const struct convert *convert, const struct rep
 static enum status source_tell(const struct convert *convert, struct reports *reports, struct past *past,
                                struct tally *tally) {
     struct delivery delivery = deliver_begin(convert->importer, convert->ack);
-    TRY(source_submit(convert, reports, past, &delivery, tally));
+    bool is_overtaken = true;
+    enum status code = STATUS_OK;
+    for (unsigned tries = 0; tries < SOURCE_TRIES && is_overtaken; tries++) {
+        *tally = (struct tally){.claims_digest = convert->destination.has_covers};
+        convert->importer->error = (struct import_error){0};
+        code = source_submit(convert, reports, past, &delivery, tally, &is_overtaken);
+    }
+    TRY(code);
     convert_sum_up(convert, reports, tally);
     if (convert->is_dry) {
         convert_print_dry(convert, tally, (uint32_t)tally->counts[TALLY_ITEMS]);

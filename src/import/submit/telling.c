@@ -106,8 +106,29 @@ static uint64_t voice_of(const struct telling *telling, const struct report *rep
     return telling_hash_prefix(&sha256);
 }
 
+static struct destination_end telling_end(const struct telling *telling, const struct dossier *dossier,
+                                          const struct report *report) {
+    if (!dossier->is_in_topic) return (struct destination_end){0};
+    return destination_end_of(telling->dossiers->destination, reports_end_us(telling->reports, report),
+                              telling->now_s);
+}
+
+/* Whether its time is too long ago for the topic. */
+static bool telling_is_old(const struct telling *telling, const struct dossier *dossier,
+                           const struct report *report) {
+    const struct destination *destination = telling->dossiers->destination;
+    return dossier->is_in_topic && destination->has_ends && report->at_us > 0 &&
+           (int64_t)(report->at_us / 1000000) + destination->lifetime_s <= telling->now_s;
+}
+
+/* The time of an indicator or an opinion is when it was written, and its source stands by it as long as it serves it. */
+static bool telling_is_observed(const struct report *report) {
+    return report->object.bytes == 0 || report_kind_channel(report->kind) == CHANNEL_SIGHTING;
+}
+
 /* Covers the report's content, and its weight as a first report. */
-static uint64_t telling_digest_of(const struct telling *telling, const struct report *report) {
+static uint64_t telling_digest_of(const struct telling *telling, const struct report *report,
+                                  struct destination_end end) {
     struct sha256 sha256;
     struct report alone = *report;
     int64_t quanta[HYPOTHESES_MAX];
@@ -120,6 +141,9 @@ static uint64_t telling_digest_of(const struct telling *telling, const struct re
     telling_add_number(&sha256, report->confidence);
     if (telling_speaks(telling, report) && telling_weigh(telling, &alone, quanta, &count) == STATUS_OK)
         for (uint32_t i = 0; i < count; i++) telling_add_number(&sha256, (uint64_t)quanta[i]);
+    /* Without marks, it is what earlier releases have stored. */
+    const uint64_t marks[] = {report->reach, end.until_us, end.for_s};
+    for (size_t i = 0; i < 3 && (marks[0] | marks[1] | marks[2]) != 0; i++) telling_add_number(&sha256, marks[i]);
     return telling_hash_prefix(&sha256);
 }
 
@@ -212,6 +236,7 @@ static bool telling_is_rows(const struct telling *telling) { return strcmp(telli
 static bool telling_is_current(const struct telling *telling, const struct dossier *dossier,
                                const struct report *report, const struct past_report *before) {
     if (report->is_doubted && dossier->replaces && before->is_told) return false;
+    if (report->is_exception && telling->has_new_covers) return false;
     return report->is_recalled || before->again_s > telling->now_s;
 }
 
@@ -222,15 +247,17 @@ static bool plan_report(struct telling *telling, uint32_t dossier_index, uint32_
     struct report *report = &telling->reports->list[index];
     struct slice id = reports_text(telling->reports, report->id);
     struct past_report before = {.is_told = false};
-    struct past_report now = {.digest = telling_digest_of(telling, report),
+    struct destination_end end = telling_end(telling, dossier, report);
+    struct past_report now = {.digest = telling_digest_of(telling, report, end),
                               .voice = voice_of(telling, report),
                               .count = report->count,
                               .is_told = telling_speaks(telling, report)};
     bool is_repeated = past_find(telling->past, question, id, &before);
     bool is_same =
         is_repeated && before.digest == now.digest && (place == TELLING_ANY_PLACE || place == before.before);
-    if (is_same && telling_is_current(telling, dossier, report, &before)) {
-        telling->tally.counts[TALLY_KNOWN] += report_is_counted(report);
+    bool is_known = is_same && telling_is_current(telling, dossier, report, &before);
+    if (is_known || (now.is_told && telling_is_old(telling, dossier, report) && telling_is_observed(report))) {
+        telling->tally.counts[is_known ? TALLY_KNOWN : TALLY_OUTDATED] += report_is_counted(report);
         return before.is_told;
     }
     /* A row of a table is named after its source and time, which rows about other subjects share. */
@@ -247,6 +274,7 @@ static bool plan_report(struct telling *telling, uint32_t dossier_index, uint32_
         take_back(telling, question, id, before.revision, now.is_told ? telling->count : UINT32_MAX);
     now.revision = is_repeated ? before.revision + (now.is_told && !is_replaced ? 1 : 0) : 0;
     past_set_times(&now, telling->now_s, now.is_told ? dossier->lifetime_s : 0);
+    if (now.is_told && end.for_s > 0) past_set_times(&now, telling->now_s, (int64_t)end.for_s);
     if (is_repeated || now.is_told) past_note(telling->past, question, id, &now);
     if (now.is_told) add_item(telling, (struct telling_item){dossier_index, index, now.revision, false});
     telling->tally.counts[TALLY_REPLACED] += is_replaced && before.is_told && !is_same;
@@ -329,10 +357,11 @@ static void telling_plan_homeless(struct telling *telling, const struct dossier 
     }
 }
 
-void telling_plan(struct telling *telling, bool is_new) {
+static void telling_plan_some(struct telling *telling, bool is_new, bool is_exception) {
     for (uint32_t i = 0; i < telling->dossiers->count; i++) {
         const struct dossier *dossier = &telling->dossiers->list[i];
         char key[SUBJECT_BYTES_MAX + 1];
+        if (telling->reports->list[dossier->from].is_exception != is_exception) continue;
         if (!is_new) telling_plan_homeless(telling, dossier);
         if (dossier->is_skipped || dossier->is_new != is_new) continue;
         /* A dry run has no question yet, only what it would be about. */
@@ -342,6 +371,15 @@ void telling_plan(struct telling *telling, bool is_new) {
         telling_plan_leavers(telling, i, question);
         for (uint32_t r = dossier->from; r < dossier->to;) r = telling_plan_voice(telling, i, r, question);
     }
+}
+
+/* Exceptions are renewed with any cover, or it would outlast them. */
+void telling_plan(struct telling *telling, bool is_new) {
+    telling_plan_some(telling, is_new, false);
+    if (telling->reports->spared == 0) return;
+    for (uint32_t i = 0; i < telling->count; i++)
+        telling->has_new_covers |= telling->reports->list[telling->list[i].report].reach != REACH_ITSELF;
+    telling_plan_some(telling, is_new, true);
 }
 
 /* Lines. */
@@ -396,7 +434,9 @@ static void add_line(const struct telling *telling, const struct telling_item *i
     enum status weighed = telling_weigh(telling, report, quanta, &count);
     CHECK(weighed == STATUS_OK);
     past_name_revision(reports_text(telling->reports, report->id), item->revision, name);
-    if (dossier->is_in_topic && !is_printed)
+    struct destination_end end = telling_end(telling, dossier, report);
+    bool has_marks = report->reach != REACH_ITSELF || end.until_us > 0 || end.for_s > 0;
+    if (dossier->is_in_topic && (!is_printed || has_marks))
         telling_set_subject(line, telling->dossiers->destination->topic, dossier->subject);
     else
         evidence_set_text(line, "question",
@@ -405,8 +445,12 @@ static void add_line(const struct telling *telling, const struct telling_item *i
     telling_set_loglik(line, quanta, count, dossier->is_reversed);
     set_content(telling, line, report);
     /* The member refuses a time in the future, such as that of an expiration or of a source whose clock is wrong. */
-    if (report->at_us > 0 && report->at_us / 1000000 <= (uint64_t)telling->now_s)
+    if (report->at_us > 0 && report->at_us / 1000000 <= (uint64_t)telling->now_s &&
+        !telling_is_old(telling, dossier, report))
         MUST(json_object_set_new(line, "observed_at", json_integer((json_int_t)report->at_us)));
+    if (report->reach != REACH_ITSELF) evidence_set_text(line, "reach", reach_names[report->reach]);
+    if (end.until_us > 0) MUST(json_object_set_new(line, "until", json_integer((json_int_t)end.until_us)));
+    if (end.for_s > 0) MUST(json_object_set_new(line, "for", json_integer((json_int_t)end.for_s)));
     upload_add(upload, line, report->line);
     json_decref(line);
 }
@@ -526,9 +570,8 @@ static enum status try_items(struct telling *telling) {
         bool is_taken = deliver_is_taken(&reply);
         bool is_told = !is_taken && bad < to && is_error(&reply, STATUS_DUPLICATE_OBSERVATION) &&
                        telling->list[bad].revision < REVISIONS_MAX;
-        /* A decided question or sealed observation rejects this item, but not the rest of the file. */
-        bool is_late =
-            !is_taken && bad < to && (is_error(&reply, STATUS_SEALED) || is_error(&reply, STATUS_QUESTION_CLOSED));
+        /* A decided question, a sealed observation or its own end rejects this item, but not the rest of the file. */
+        bool is_late = !is_taken && bad < to && deliver_is_late(reply.json);
         bool is_full = telling->is_page && bad < to && is_error(&reply, STATUS_OVER_TOTAL_LIMIT);
         if (is_told) rename_item(telling, bad);
         if (is_late || is_full) telling->list[bad].is_dropped = true;

@@ -40,6 +40,7 @@ struct telling {
     uint32_t taken_count;
     uint32_t taken_capacity;
     uint32_t taken_at_once; /* in one request */
+    bool has_new_covers;    /* among the items */
     bool is_page;           /* a feed page, which one report must not hold up */
     struct tally tally;
 };

@@ -16,6 +16,7 @@ static enum row_fate account_weigh(const struct reports *reports, const struct m
     int64_t quanta[HYPOTHESES_MAX];
     uint32_t count = 0;
     report.before = 0;
+    report.is_exception = false;
     if (report.is_withdrawn || report.kind == REPORT_REVOKED) return ROW_WITHDRAWN;
     if (model_weigh(model, reports, &report, quanta, &count) != STATUS_OK) return ROW_NEITHER;
     int64_t other = count > 1 ? quanta[1] : 0;
@@ -41,15 +42,15 @@ void account_of_reports(const struct reports *reports, const struct model *model
     uint64_t *fates = account.fates;
     remarks_view(&reports->remarks, &account.remarks);
     if (reports->is_list && reports->count > 0)
-        fates[account_weigh(reports, model, reports->list[0])] = reports->count;
+        fates[account_weigh(reports, model, reports->list[0])] = reports->count - reports->spared;
     for (uint32_t i = 0; i < reports->count && !reports->is_list; i++)
         if (reports->list[i].omission == OMISSION_NONE && report_is_counted(&reports->list[i]))
             fates[account_weigh(reports, model, reports->list[i])]++;
     account_add_omitted(&account, &reports->omitted, reports->kept_back);
     fates[ROW_WITHDRAWN] += reports->is_list ? reports->exceptions : 0;
     fates[ROW_MERGED] = (uint64_t)reports->merged + reports->superseded;
-    fates[ROW_SKIPPED] +=
-        (uint64_t)reports->bad + reports->narrower + reports->ignored + reports->expired + reports->invalid;
+    fates[ROW_SKIPPED] += (uint64_t)reports->bad + reports->narrower + reports->ignored + reports->expired +
+                          reports->outdated + reports->invalid;
     for (unsigned i = 0; i < ROW_FATES && reports->table.rows == 0; i++) account.rows += fates[i];
     *ret_account = account;
 }

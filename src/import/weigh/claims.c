@@ -32,11 +32,11 @@ const struct claim *claims_find(const struct claims *claims, struct slice subjec
     return slot > 0 ? &claims->list[slot - 1] : NULL;
 }
 
-static void claims_add(struct claims *claims, struct slice subject, int64_t llr) {
-    uint32_t *slot = claims_slot(claims, subject);
-    if (llr == 0 || *slot != 0) return;
-    if (llabs(llr) > ITEM_LIMIT_QUANTA) llr = llr > 0 ? ITEM_LIMIT_QUANTA : -ITEM_LIMIT_QUANTA;
-    claims->list[claims->count++] = (struct claim){subject, llr, REACH_ITSELF};
+static void claims_add(struct claims *claims, struct claim claim) {
+    uint32_t *slot = claims_slot(claims, claim.subject);
+    if (*slot != 0) return;
+    if (llabs(claim.llr) > ITEM_LIMIT_QUANTA) claim.llr = claim.llr > 0 ? ITEM_LIMIT_QUANTA : -ITEM_LIMIT_QUANTA;
+    claims->list[claims->count++] = claim;
     *slot = claims->count;
 }
 
@@ -57,15 +57,27 @@ static enum status claims_weigh(const struct reports *reports, const struct mode
 static enum status claims_of_list(const struct reports *reports, const struct model *model, struct claims *claims,
                                   struct blame *ret_blame) {
     int64_t llr = 0;
-    if (reports->count > 0) TRY(claims_weigh(reports, model, &reports->list[0], &llr, ret_blame));
-    for (uint32_t i = 0; i < reports->count; i++)
-        claims_add(claims, reports_text(reports, reports->list[i].subject), llr);
+    if (reports->count == 0) return STATUS_OK;
+    struct report entry = reports->list[0];
+    entry.is_exception = false;
+    TRY(claims_weigh(reports, model, &entry, &llr, ret_blame));
+    for (const struct report *report = reports->list; report < reports->list + reports->count && llr != 0; report++)
+        claims_add(claims, (struct claim){.subject = reports_text(reports, report->subject),
+                                          .llr = report->is_exception ? 0 : llr,
+                                          .reach = report->reach});
     return STATUS_OK;
 }
 
-/* 2^20 weights below 2^36 can't overflow. */
+/* What the reports for one side say together. */
+struct claims_side {
+    bool is_below;
+    uint64_t until_us; /* the latest */
+};
+
+/* A claim reaches as far, and lasts as long, as any report on its side. 2^20 weights below 2^36 can't overflow. */
 static enum status claims_of_ordered(const struct reports *reports, const struct model *model, struct claims *claims,
                                      struct blame *ret_blame) {
+    struct claims_side sides[2] = {{0}};
     int64_t sum = 0;
     for (uint32_t i = 0; i < reports->count; i++) {
         const struct report *report = &reports->list[i];
@@ -73,10 +85,18 @@ static enum status claims_of_ordered(const struct reports *reports, const struct
         int64_t llr;
         TRY(claims_weigh(reports, model, report, &llr, ret_blame));
         claims->unexplained += report->is_unexplained && !report->is_foreign;
-        if (!report->is_unexplained) sum += llr;
+        if (!report->is_unexplained && llr != 0) {
+            sum += llr;
+            sides[llr > 0].is_below |= report->reach == REACH_AND_BELOW;
+            sides[llr > 0].until_us = num_max_u64(sides[llr > 0].until_us, reports_end_us(reports, report));
+        }
         if (i + 1 < reports->count && slice_equal(subject, reports_text(reports, report[1].subject))) continue;
-        claims_add(claims, subject, sum);
+        const struct claims_side *side = &sides[sum > 0];
+        if (sum != 0)
+            claims_add(claims, (struct claim){subject, sum, side->is_below ? REACH_AND_BELOW : REACH_ITSELF,
+                                              side->until_us == REPORT_ENDLESS ? 0 : side->until_us});
         sum = 0;
+        memset(sides, 0, sizeof sides);
     }
     return STATUS_OK;
 }

@@ -10,6 +10,7 @@ struct claim {
     /* For the first hypothesis, in quanta, within ITEM_LIMIT_QUANTA. 0 is an exception to a cover of the same source. */
     int64_t llr;
     enum reach_of_name reach;
+    uint64_t until_us; /* the end that the file gives it (reports_end_us); 0: none */
 };
 
 struct claims {

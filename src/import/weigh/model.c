@@ -297,7 +297,7 @@ enum status model_weigh(const struct model *model, const struct reports *reports
     }
     uint32_t count = k == 2 ? 1 : k;
     for (uint32_t h = 0; h < count; h++) {
-        int128 value = model_worth(report, table->repeat, weights[h], weights[best]);
+        int128 value = report->is_exception ? 0 : model_worth(report, table->repeat, weights[h], weights[best]);
         if (value > ITEM_LIMIT_QUANTA || value < -ITEM_LIMIT_QUANTA) return STATUS_OVER_ITEM_LIMIT;
         quanta[h] = (int64_t)value;
     }

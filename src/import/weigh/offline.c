@@ -10,7 +10,8 @@ enum status input_claims(struct importer *importer, struct input *input, struct 
     static struct model model;
     struct blame blame;
     struct tally tally = {0};
-    *ret_reports = (struct reports){.guide = &importer->guide, .now_us = (uint64_t)time(NULL) * 1000000};
+    *ret_reports = (struct reports){
+        .guide = &importer->guide, .now_us = (uint64_t)time(NULL) * 1000000, .has_covers = !importer->is_exact};
     *ret_claims = (struct claims){0};
     if (model.hypotheses_count == 0) model_default(&model);
     enum status status = exchange_read(sniff_format(slice_of(input->text, input->bytes)), input->text, input->bytes,

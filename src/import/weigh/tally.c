@@ -17,6 +17,12 @@ static const struct {
     [TALLY_BAD] = {"bad_lines", "bad line", "skipped"},
     [TALLY_EXCEPTIONS] = {"exceptions", "line", "not listed: an exception, switched off or expired"},
     [TALLY_NARROWER] = {"narrower", "rule", "skipped: not about a whole address, domain or URL"},
+    [TALLY_UNCOVERED] = {"uncovered", "domain",
+                         "reported without the names below: that takes a topic with covers (rules 6)"},
+    [TALLY_SUFFIXES] = {"public_suffixes", "domain",
+                        "reported without the names below: a public suffix, whose names belong to strangers"},
+    [TALLY_HUGE] = {"huge_networks", "network",
+                    "wider than /10, or /20 in IPv6: it counts for no address in it, and lists leave it out"},
     [TALLY_SILENT] = {"abstained", "row", "skipped: empty, unknown or failed"},
     [TALLY_REMARK] = {"doubted", "row", "skipped: a remark objects; to overrule it, add --column ignore=NAME"},
     [TALLY_TYPE] =
@@ -29,6 +35,7 @@ static const struct {
     [TALLY_UNCHOSEN] = {"unchosen", "row", "skipped: not chosen by --only"},
     [TALLY_IGNORED] = {"ignored", "object", "skipped: not evidence"},
     [TALLY_EXPIRED] = {"expired", "indicator", "skipped: expired"},
+    [TALLY_OUTDATED] = {"outdated", "report", "skipped: observed longer ago than --for or the topic's lifetime"},
     [TALLY_SUPERSEDED] = {"superseded", "report", "skipped: a newer version is known"},
     [TALLY_AMBER] = {"tlp_amber", "report", "withheld: TLP:amber (share with --tlp amber)"},
     [TALLY_AMBER_STRICT] = {"tlp_amber_strict", "report",
@@ -81,16 +88,20 @@ void tally_add_reports(struct tally *tally, const struct reports *reports) {
     left_out.counts[TALLY_BAD] = reports->bad;
     left_out.counts[TALLY_EXCEPTIONS] = reports->exceptions;
     left_out.counts[TALLY_NARROWER] = reports->narrower;
+    left_out.counts[TALLY_UNCOVERED] = reports->uncovered;
+    left_out.counts[TALLY_SUFFIXES] = reports->suffixes;
     left_out.counts[TALLY_IGNORED] = reports->ignored;
     left_out.counts[TALLY_EXPIRED] = reports->expired;
+    left_out.counts[TALLY_OUTDATED] = reports->outdated;
     left_out.counts[TALLY_SUPERSEDED] = reports->superseded;
-    left_out.understood = reports->expired + reports->superseded;
+    left_out.understood = reports->expired + reports->outdated + reports->superseded;
     for (unsigned i = 0; i < MARKINGS; i++) left_out.understood += reports->kept_back[i];
     for (uint32_t i = 0; i < reports->count; i++) {
         const struct report *report = &reports->list[i];
         left_out.understood += !report->is_recalled;
-        left_out.counts[TALLY_SHORTENED] += report_is_counted(report) && !report->is_withdrawn &&
-                                            subject_is_shortened(reports_text(reports, report->subject));
+        if (!report_is_counted(report) || report->is_withdrawn) continue;
+        left_out.counts[TALLY_SHORTENED] += subject_is_shortened(reports_text(reports, report->subject));
+        left_out.counts[TALLY_HUGE] += reports->has_covers && subject_is_huge(reports_text(reports, report->subject));
     }
     tally_add_omitted(&left_out, &reports->omitted, reports->kept_back);
     tally_add(tally, &left_out);

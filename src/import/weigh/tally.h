@@ -13,6 +13,9 @@ enum tally_kind {
     TALLY_BAD,
     TALLY_EXCEPTIONS,
     TALLY_NARROWER,
+    TALLY_UNCOVERED,
+    TALLY_SUFFIXES,
+    TALLY_HUGE,
     TALLY_SILENT, /* these six as in enum row_omission */
     TALLY_REMARK,
     TALLY_TYPE,
@@ -21,6 +24,7 @@ enum tally_kind {
     TALLY_UNCHOSEN,
     TALLY_IGNORED,
     TALLY_EXPIRED,
+    TALLY_OUTDATED,
     TALLY_SUPERSEDED,
     TALLY_AMBER,
     TALLY_AMBER_STRICT,

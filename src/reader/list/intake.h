@@ -4,9 +4,7 @@
 #ifndef READER_INTAKE_H
 #define READER_INTAKE_H
 
-#include <jansson.h>
-
-#include "reader/report.h"
+#include "reader/list/filters.h"
 #include "subject/range.h"
 #include "text/scan.h"
 
@@ -21,8 +19,11 @@ enum line_outcome {
     LINE_OUTCOMES,
 };
 
-/* What a line does with the subjects that it names. */
-enum line_effect { EFFECT_LIST, EFFECT_EXCEPT, EFFECT_EXCEPT_BELOW /* subdomains too */ };
+/* Addresses that are cut out of the entries. */
+struct intake_hole {
+    struct address_range range;
+    bool spares_narrower; /* an entry within it stays, as where the longest prefix wins */
+};
 
 struct intake {
     struct reports *reports;
@@ -30,7 +31,11 @@ struct intake {
     struct meaning comment; /* what the comment at the end of the line says */
     enum status status;     /* once the reports are full */
     uint32_t lines[LINE_OUTCOMES];
-    json_t *exceptions; /* subjects as keys; true if it covers subdomains */
+    bool is_switching_off; /* the line takes back the rule that it repeats */
+    bool has_filters;      /* some line is more than an entry, so all are in `filters` */
+    struct filters filters;
+    struct intake_hole *holes;
+    uint32_t holes_count;
 
     /* In JSON. */
     struct names keys;             /* that the reports' notes have */
@@ -59,11 +64,20 @@ void intake_count(struct intake *list, enum line_outcome outcome, struct slice l
 enum status intake_end(struct intake *list, enum status status, struct blame *blame) MUST_USE;
 
 /* Each gives LINE_BAD if the text is not of its kind. */
-enum line_outcome intake_add_host(struct intake *list, struct slice text, enum line_effect effect);
+enum line_outcome intake_add_names(struct intake *list, struct slice host, enum line_effect effect,
+                                   enum reach_of_name reach);
 enum line_outcome intake_add_addresses(struct intake *list, struct slice text, enum line_effect effect);
-enum line_outcome intake_add_url(struct intake *list, struct slice host, struct slice path, enum line_effect effect);
+enum line_outcome intake_add_url(struct intake *list, bool is_secure, struct slice host, struct slice path,
+                                 enum line_effect effect);
 /* Any indicator, as further fields qualify it. */
 enum line_outcome intake_add_any(struct intake *list, struct slice text, struct meaning meaning);
+/* An exception for the names that match. One with other characters than theirs and stars matches none. */
+struct intake_pattern {
+    struct slice text;
+    bool is_label_bound, is_important;  /* as in struct filter_pattern */
+    bool is_open_before, is_open_after; /* as if it had a star there */
+};
+void intake_add_pattern(struct intake *list, struct intake_pattern pattern);
 /* Of a set with this name: "allowed_v4" holds exceptions. */
 enum line_effect intake_effect_of(struct slice name);
 

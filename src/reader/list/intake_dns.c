@@ -1,5 +1,5 @@
 /* Block lists for resolvers: hosts files, dnsmasq, Unbound, and response policy zones. A name that is given a real
- * address may be redirected for any reason, so it is not listed. */
+ * address may be redirected for any reason, so it is not listed, and is taken out of a blocked domain. */
 #include "reader/list/intake.h"
 
 enum { RPZ_LABELS_MAX = 9, RPZ_V4_LABELS = 5 };
@@ -26,9 +26,20 @@ enum line_outcome intake_hosts(struct intake *list, struct slice line) {
         struct slice name = scan_word(&names);
         /* The machine's own name, and after it its aliases. */
         if (!scan_has(name, ".") || scan_has(name, ".localdomain") || dns_is_sinkhole(name)) break;
-        outcome = intake_worse(outcome, intake_add_host(list, name, EFFECT_LIST));
+        outcome = intake_worse(outcome, intake_add_names(list, name, EFFECT_LIST, REACH_ITSELF));
     }
     return outcome;
+}
+
+/* "*NAME" is whatever ends with NAME, also in the middle of a label. */
+static enum line_outcome dnsmasq_add(struct intake *list, struct slice name, enum line_effect effect) {
+    if (scan_prefix(&name, "*.")) return intake_add_names(list, name, effect, REACH_ONLY_BELOW);
+    if (!scan_begins(name, "*")) {
+        (void)scan_prefix(&name, ".");
+        return intake_add_names(list, name, effect, REACH_AND_BELOW);
+    }
+    if (effect != EFFECT_LIST) intake_add_pattern(list, (struct intake_pattern){.text = name});
+    return LINE_NARROWER;
 }
 
 /* "address=/NAME/.../TARGET". With "server", a target is where to ask, and "#" the usual servers. */
@@ -41,15 +52,9 @@ enum line_outcome intake_dnsmasq(struct intake *list, struct slice line) {
     struct slice target = slice_of(slash + 1, line.bytes - names.bytes - 1);
     bool blocks = target.bytes == 0 || (is_address && (scan_is(target, "#") || dns_is_sinkhole(target)));
     enum line_outcome outcome = LINE_OTHER;
-    if (is_address && !blocks) return LINE_BAD;
-    while (names.bytes > 0) {
-        struct slice name = scan_until(&names, "/");
-        (void)scan_prefix(&name, ".");
-        outcome = intake_worse(outcome, scan_begins(name, "*")
-                                            ? LINE_NARROWER
-                                            : intake_add_host(list, name, blocks ? EFFECT_LIST : EFFECT_EXCEPT));
-    }
-    return outcome;
+    enum line_effect effect = blocks ? EFFECT_LIST : is_address ? EFFECT_REDIRECT : EFFECT_SPARE;
+    while (names.bytes > 0) outcome = intake_worse(outcome, dnsmasq_add(list, scan_until(&names, "/"), effect));
+    return effect == EFFECT_REDIRECT ? LINE_BAD : outcome;
 }
 
 /* Skips a record's TTL and class. */
@@ -60,23 +65,38 @@ static struct slice dns_take_type(struct slice *rest) {
     return word;
 }
 
+/* The data of a zone of the type "redirect" answers for all names in it. */
+static enum line_outcome unbound_add_data(struct intake *list, struct slice record) {
+    struct subject name;
+    struct slice owner = scan_word(&record);
+    if (!scan_is(dns_take_type(&record), "A AAAA")) return LINE_BAD;
+    if (!dns_is_sinkhole(record)) {
+        (void)intake_add_names(list, owner, EFFECT_REDIRECT, REACH_ITSELF);
+        return LINE_BAD;
+    }
+    bool is_zone = subject_read(SUBJECT_DOMAIN, owner, &name) &&
+                   filters_have(&list->filters, subject_text(&name), EFFECT_REDIRECT);
+    return intake_add_names(list, owner, EFFECT_LIST, is_zone ? REACH_AND_BELOW : REACH_ITSELF);
+}
+
 enum line_outcome intake_unbound(struct intake *list, struct slice line) {
     if (scan_is(line, "server:")) return LINE_BOILERPLATE;
-    if (scan_prefix(&line, "local-data:")) {
-        line = scan_unquote(scan_trim(line));
-        struct slice owner = scan_word(&line);
-        bool blocks = scan_is(dns_take_type(&line), "A AAAA") && dns_is_sinkhole(line);
-        return blocks ? intake_add_host(list, owner, EFFECT_LIST) : LINE_BAD;
-    }
+    if (scan_prefix(&line, "local-data:")) return unbound_add_data(list, scan_unquote(scan_trim(line)));
     if (!scan_prefix(&line, "local-zone:")) return LINE_OTHER;
     struct slice name = scan_unquote(scan_word(&line));
     if (scan_is(line,
                 "always_nxdomain always_null always_refuse always_deny always_nodata deny refuse static inform_deny"))
-        return intake_add_host(list, name, EFFECT_LIST);
-    if (scan_is(line, "always_transparent")) return intake_add_host(list, name, EFFECT_EXCEPT);
+        return intake_add_names(list, name, EFFECT_LIST, REACH_AND_BELOW);
+    if (scan_is(line, "always_transparent")) {
+        (void)intake_add_names(list, name, EFFECT_CANCEL, REACH_ITSELF); /* it ignores its data */
+        return intake_add_names(list, name, EFFECT_SPARE, REACH_AND_BELOW);
+    }
     /* The zone's local-data says what happens. */
-    return scan_is(line, "redirect inform_redirect transparent typetransparent inform nodefault") ? LINE_BOILERPLATE
-                                                                                                  : LINE_BAD;
+    bool redirects = scan_is(line, "redirect inform_redirect");
+    if (!redirects && !scan_is(line, "transparent typetransparent inform"))
+        return scan_is(line, "nodefault") ? LINE_BOILERPLATE : LINE_BAD;
+    (void)intake_add_names(list, name, redirects ? EFFECT_REDIRECT : EFFECT_SPARE, REACH_AND_BELOW);
+    return LINE_BOILERPLATE;
 }
 
 /* "24.0.2.0.192" is 192.0.2.0/24, and "48.zz.db8.2001" is 2001:db8::/48. */
@@ -110,24 +130,23 @@ static struct slice rpz_relative(const struct intake *list, struct slice owner) 
 }
 
 static enum line_outcome rpz_add(struct intake *list, struct slice owner, enum line_effect effect) {
-    /* Publishers pair each name with its wildcard, and abuse.ch adds a name to test with. */
-    if (scan_prefix(&owner, "*."))
-        return slice_equal(owner, reports_text(list->reports, list->entry.subject)) ? LINE_BOILERPLATE
-                                                                                    : LINE_NARROWER;
+    /* abuse.ch adds a name to test with. */
     if (scan_prefix(&owner, "testentry.rpz.") || scan_is(owner, "@ localhost")) return LINE_BOILERPLATE;
     if (scan_suffix(&owner, ".rpz-ip")) return rpz_add_network(list, owner, effect);
     if (scan_suffix(&owner, ".rpz-nsdname") || scan_suffix(&owner, ".rpz-nsip") ||
         scan_suffix(&owner, ".rpz-client-ip"))
         return LINE_NARROWER;
-    return intake_add_host(list, owner, effect);
+    if (!scan_prefix(&owner, "*.")) return intake_add_names(list, owner, effect, REACH_ITSELF);
+    enum line_outcome outcome = intake_add_names(list, owner, effect, REACH_ONLY_BELOW);
+    return outcome == LINE_BAD ? LINE_NARROWER : outcome;
 }
 
 static enum line_outcome rpz_record(struct intake *list, struct slice owner, struct slice type, struct slice target) {
     owner = rpz_relative(list, owner);
     if (list->has_other_origin) return LINE_BAD;
-    if (scan_is(type, "A AAAA")) return dns_is_sinkhole(target) ? rpz_add(list, owner, EFFECT_LIST) : LINE_BAD;
-    if (scan_is(target, "rpz-passthru. rpz-tcp-only.")) return rpz_add(list, owner, EFFECT_EXCEPT);
-    return scan_is(target, ". *. rpz-drop. localhost.") ? rpz_add(list, owner, EFFECT_LIST) : LINE_BAD;
+    bool blocks = scan_is(type, "A AAAA") ? dns_is_sinkhole(target) : scan_is(target, ". *. rpz-drop. localhost.");
+    enum line_outcome outcome = rpz_add(list, owner, blocks ? EFFECT_LIST_IN_ZONE : EFFECT_SPARE_IN_ZONE);
+    return blocks || scan_is(target, "rpz-passthru. rpz-tcp-only.") ? outcome : LINE_BAD;
 }
 
 /* The first origin names the zone. Under any other, a record's name is only part of the name that it blocks. */

@@ -9,7 +9,8 @@ enum line_outcome intake_ipset(struct intake *list, struct slice line) {
     if (!scan_is(verb, "add -A del")) return LINE_OTHER;
     enum line_effect effect = intake_effect_of(scan_word(&line));
     struct slice entry = scan_word(&line);
-    if (scan_is(verb, "del") || scan_has(line, "nomatch")) effect = EFFECT_EXCEPT;
+    if (scan_has(line, "nomatch")) effect = EFFECT_SPARE;
+    if (scan_is(verb, "del")) effect = EFFECT_EXCEPT;
     return scan_has(entry, ",") ? LINE_NARROWER : intake_add_addresses(list, entry, effect);
 }
 

@@ -87,12 +87,14 @@ static enum line_outcome ids_add_contents(struct intake *list, const struct ids_
     if (found[IDS_HOST] == NULL || found[IDS_PAYLOAD] != NULL) return LINE_NARROWER;
     if (found[IDS_METHOD] != NULL && !scan_is(found[IDS_METHOD]->text, "GET")) return LINE_NARROWER;
     struct slice host = found[IDS_HOST]->text;
-    if ((scan_prefix(&host, ".") && !rule->has_dot_prefix) || scan_suffix(&host, ".") || !scan_has(host, "."))
-        return LINE_NARROWER;
-    if (found[IDS_PATH] == NULL) return intake_add_host(list, host, effect);
+    bool is_domain = scan_prefix(&host, ".");
+    if ((is_domain && !rule->has_dot_prefix) || scan_suffix(&host, ".") || !scan_has(host, ".")) return LINE_NARROWER;
+    if (found[IDS_PATH] == NULL)
+        return intake_add_names(list, host, effect,
+                                is_domain && found[IDS_HOST]->is_to_end ? REACH_AND_BELOW : REACH_ITSELF);
     struct slice path = found[IDS_PATH]->text;
     if (!found[IDS_PATH]->is_to_end || !scan_prefix(&path, "/")) return LINE_NARROWER;
-    return ids_decode(path, &writer) ? intake_add_url(list, host, writer_slice(&writer), effect) : LINE_BAD;
+    return ids_decode(path, &writer) ? intake_add_url(list, false, host, writer_slice(&writer), effect) : LINE_BAD;
 }
 
 /* Addresses or ports: a word, or a list in brackets. */
@@ -168,5 +170,5 @@ enum line_outcome intake_zeek(struct intake *list, struct slice line) {
         return intake_add_any(list, indicator, meaning);
     struct slice host = scan_until(&indicator, "/");
     list->entry.marking = marking_stricter(list->entry.marking, meaning.marking);
-    return intake_add_url(list, host, indicator, meaning_excepts(meaning) ? EFFECT_EXCEPT : EFFECT_LIST);
+    return intake_add_url(list, false, host, indicator, meaning_excepts(meaning) ? EFFECT_EXCEPT : EFFECT_LIST);
 }

@@ -14,6 +14,7 @@
 #include "reader/field/typed.h"
 #include "reader/table/table_layout.h"
 #include "subject/range.h"
+#include "subject/suffix.h"
 #include "text/plain.h"
 #include "text/scan.h"
 #include "text/words.h"
@@ -254,8 +255,8 @@ static enum status table_take_meaning(struct report_table *table, uint32_t colum
     return STATUS_OK;
 }
 
-static enum status table_add_report(struct report_table *table, struct slice subject) {
-    struct report report = {.line = table->line};
+static enum status table_add_report(struct report_table *table, struct slice subject, enum reach_of_name reach) {
+    struct report report = {.line = table->line, .reach = reach};
     struct meaning meaning = {.marking = table->marking};
     for (uint32_t i = 0; i < table->layout->width; i++) TRY(table_take_meaning(table, i, &meaning));
     meaning_settle(&meaning, reports_meanings(table->reports), subject);
@@ -303,8 +304,16 @@ static struct slice table_complete(const struct report_table *table, uint32_t co
 static enum status table_take_range(struct report_table *table, struct address_range range) {
     table->reports->table.rows--;
     for (struct subject subject; range_next(&range, &subject); table->reports->table.rows++)
-        TRY(table_add_report(table, subject_text(&subject)));
+        TRY(table_add_report(table, subject_text(&subject), REACH_ITSELF));
     return STATUS_OK;
+}
+
+static enum reach_of_name table_reach(struct reports *reports, struct slice value, const struct subject *subject) {
+    struct cover_key key;
+    if (!scan_prefix(&value, "*.") || cover_key_of(subject_text(subject), &key) != COVER_NAME) return REACH_ITSELF;
+    if (reports->has_covers && !suffix_is_public(subject_text(subject))) return REACH_AND_BELOW;
+    *(reports->has_covers ? &reports->suffixes : &reports->uncovered) += 1;
+    return REACH_ITSELF;
 }
 
 /* A comma too many may as well be part of a URL. */
@@ -333,7 +342,7 @@ static enum status table_take_subject(struct report_table *table, uint32_t colum
         if (outcome == TYPED_BAD) subject_of(value, &subject);
         if (subject.kind == SUBJECT_URL && table->sheet->record.count > table->layout->width)
             TRY(sheet_check_width(table->sheet, table->blame));
-        return table_add_report(table, subject_text(&subject));
+        return table_add_report(table, subject_text(&subject), table_reach(table->reports, value, &subject));
     }
     return STATUS_OK;
 }
@@ -353,7 +362,7 @@ static enum status table_take_subjects(struct report_table *table) {
     if (table->reports->table.rows > rows) return STATUS_OK;
     if (spare < CSV_FIELDS_MAX) return table_take_subject(table, spare);
     table->reports->table.rows++;
-    if (!layout->has[COLUMN_SUBJECT]) return table_add_report(table, slice_of_text(""));
+    if (!layout->has[COLUMN_SUBJECT]) return table_add_report(table, slice_of_text(""), REACH_ITSELF);
     table_omit(table, OMISSION_SILENT, slice_of_text("no subject"));
     return STATUS_OK;
 }

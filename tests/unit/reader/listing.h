@@ -9,8 +9,10 @@
 static struct blame blame;
 static char listed[4096];
 static struct guide guide;
+static bool has_covers;
 
-/* Fills `listed` with the claims; those for benign begin with a minus. */
+/* Fills `listed` with the claims; those for benign begin with a minus, and exceptions with "!". As in Clash, "+." stands for a
+ * name and those below it, and "." for those only. */
 static inline enum status listing_read(const char *text) {
     static struct model model;
     struct claims claims;
@@ -20,6 +22,7 @@ static inline enum status listing_read(const char *text) {
     reports_free(&reports);
     reports.now_us = UINT64_C(1790925600000000);
     reports.guide = &guide;
+    reports.has_covers = has_covers;
     enum status status = exchange_read(sniff_format(slice_of_text(text)), copy, strlen(text), &reports, &blame);
     free(copy);
     TRY(status);
@@ -28,6 +31,8 @@ static inline enum status listing_read(const char *text) {
     for (uint32_t i = 0; i < claims.count; i++) {
         if (i > 0) writer_put_text(&writer, " ");
         if (claims.list[i].llr < 0) writer_put_text(&writer, "-");
+        if (claims.list[i].llr == 0) writer_put_text(&writer, "!");
+        writer_put_text(&writer, (const char *[]){"", "+.", "."}[claims.list[i].reach]);
         writer_put(&writer, claims.list[i].subject.data, claims.list[i].subject.bytes);
         assert_ptr_equal(claims_find(&claims, claims.list[i].subject), &claims.list[i]);
     }
@@ -43,6 +48,7 @@ static inline void listing_expect(const char *text, const char *expected) {
 
 static inline int listing_tear_down(void **state) {
     guide = (struct guide){0};
+    has_covers = false;
     return exchange_tear_down(state);
 }
 
