@@ -58,41 +58,55 @@ void listing_add(struct listing *listing, uint32_t member, const int64_t *ratios
     listing->question.counts.told++;
 }
 
-bool listing_objects(const struct listing *listing, uint32_t member) {
+int64_t listing_lead(const struct listing *listing, uint32_t member) {
+    const struct question_parameters *parameters = &listing->question.parameters;
     const int64_t *totals = pooling_told_by(&listing->question, member);
-    for (uint32_t j = 1; totals != NULL && j < listing->question.parameters.hypotheses; j++)
-        if (totals[j] > totals[0]) return true;
-    return false;
+    if (totals == NULL) return 0;
+    int64_t rival = totals[1], cap = parameters->cap * parameters->hypotheses;
+    for (uint32_t j = 2; j < parameters->hypotheses; j++)
+        if (totals[j] > rival) rival = totals[j];
+    int64_t lead = totals[0] - rival;
+    return lead > cap ? cap : lead < -cap ? -cap : lead;
 }
+
+bool listing_objects(const struct listing *listing, uint32_t member) { return listing_lead(listing, member) < 0; }
 
 const struct question *listing_question(const struct listing *listing) { return &listing->question; }
 
-/* Those who object fall silent but keep their weight, which the margin counts on. Not inlined: its frame is large. */
-__attribute__((noinline)) static void listing_find_dispute(const struct listing *listing,
-                                                           const struct question_context *context,
-                                                           struct listing_result *result) {
+/* Those members keep their weight, which the margin counts on. Not inlined: its frame is large. */
+__attribute__((noinline)) static void listing_evaluate_without(const struct listing *listing,
+                                                               const struct question_context *context,
+                                                               const struct member_set *members, bool do_contribute,
+                                                               struct question_result *ret_belief) {
     struct listing rest;
-    struct question_result without;
     uint32_t k = listing->question.parameters.hypotheses;
     rest.question = listing->question;
     rest.question.pooling.totals = rest.totals;
     rest.question.pooling.live = rest.live;
     for (uint32_t m = 0; m < rest.question.pooling.members; m++) {
-        bool objects = listing_objects(listing, m);
-        rest.live[m] = objects ? 0 : listing->live[m];
-        for (uint32_t j = m * k; j < (m + 1) * k; j++) rest.totals[j] = objects ? 0 : listing->totals[j];
+        bool is_left_out = member_set_has(members, m);
+        rest.live[m] = is_left_out && !do_contribute ? 0 : listing->live[m];
+        for (uint32_t j = m * k; j < (m + 1) * k; j++) rest.totals[j] = is_left_out ? 0 : listing->totals[j];
     }
-    question_evaluate(&rest.question, context, &without);
-    result->is_disputed = without.decided && without.top == 0;
-    if (result->is_disputed) result->support = without.support;
+    question_evaluate(&rest.question, context, ret_belief);
+}
+
+void listing_evaluate_muted(const struct listing *listing, const struct question_context *context,
+                            const struct member_set *muted, struct question_result *ret_belief) {
+    listing_evaluate_without(listing, context, muted, true, ret_belief);
 }
 
 void listing_evaluate(const struct listing *listing, const struct question_context *context,
                       struct listing_result *ret_result) {
-    bool has_objection = false;
+    struct member_set objectors = {{0}};
+    struct question_result without;
     question_evaluate(&listing->question, context, &ret_result->belief);
     ret_result->is_disputed = false;
     ret_result->support = ret_result->belief.support;
-    for (uint32_t m = 0; m < context->members && !has_objection; m++) has_objection = listing_objects(listing, m);
-    if (has_objection && !ret_result->belief.decided) listing_find_dispute(listing, context, ret_result);
+    for (uint32_t m = 0; m < context->members && !ret_result->belief.decided; m++)
+        if (listing_objects(listing, m)) (void)member_set_add(&objectors, m);
+    if (member_set_count(&objectors) == 0) return;
+    listing_evaluate_without(listing, context, &objectors, false, &without);
+    ret_result->is_disputed = without.decided && without.top == 0;
+    if (ret_result->is_disputed) ret_result->support = without.support;
 }

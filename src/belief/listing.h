@@ -4,6 +4,7 @@
 #define BELIEF_LISTING_H
 
 #include "belief/question.h"
+#include "quorum/tally.h"
 #include "wire/terms.h"
 
 struct listing;
@@ -20,6 +21,8 @@ void listing_begin(struct listing *listing, const struct topic_terms *terms, uin
 void listing_add(struct listing *listing, uint32_t member, const int64_t *ratios);
 /* Whether the member's reports together favour some hypothesis over the first. */
 bool listing_objects(const struct listing *listing, uint32_t member);
+/* By how much they favour the first over every other, at scale k and up to the cap; below 0 if the member objects. */
+int64_t listing_lead(const struct listing *listing, uint32_t member);
 /* The same evidence as a question, for reading. Valid until the next subject. */
 const struct question *listing_question(const struct listing *listing);
 
@@ -30,5 +33,8 @@ struct listing_result {
 };
 void listing_evaluate(const struct listing *listing, const struct question_context *context,
                       struct listing_result *ret_result);
+/* The belief if those members had said nothing either way. */
+void listing_evaluate_muted(const struct listing *listing, const struct question_context *context,
+                            const struct member_set *muted, struct question_result *ret_belief);
 
 #endif

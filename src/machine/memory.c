@@ -92,6 +92,7 @@ static void init_setting(struct machine *machine) {
 static void init_trees(struct machine *machine) {
     epoch_init(machine);
     sweep_start(machine);
+    subjects_place_terms(machine);
     members_list(machine);
     levels_settle(machine);
     levels_update_parameters(machine);
@@ -125,7 +126,7 @@ struct machine *machine_init(void *memory, size_t bytes, const struct genesis *g
     genesis_chain(genesis, &machine->chain);
     registry_init(&machine->registry, &arena, questions_capacity(genesis->state_bytes_max));
     topic_table_init(&machine->topics, &arena, genesis->members);
-    if (genesis->rules >= RULES_TOPICS) topic_table_adopt_threats(&machine->topics, 0);
+    if (genesis->rules >= RULES_TOPICS) topic_table_adopt_threats(&machine->topics, genesis->rules, 0);
     subjects_init(&machine->subjects, &arena, genesis->state_bytes_max);
     families_init(&machine->families, &arena, genesis->members, questions_capacity(genesis->state_bytes_max));
     machine->standing = standing_init(arena_need(&arena, sizes.standing), sizes.standing, genesis->members);

@@ -9,6 +9,7 @@ struct memo *memos_find(struct memo memos[MEMOS], const struct row *row) {
     struct writer writer = writer_of(key, sizeof key);
     uint64_t hash = 0;
     writer_put_u8(&writer, row->topic);
+    writer_put_u8(&writer, row->node != NULL ? row->node->kind : COVER_NONE);
     if (!row_ratios(row, &writer)) return NULL;
     for (size_t i = 0; i < writer.bytes; i++) hash = hash * 33 + key[i];
     struct memo *memo = &memos[hash * UINT64_C(0x9e3779b97f4a7c15) >> (64 - MEMOS_BITS)];
@@ -22,6 +23,8 @@ struct memo *memos_find(struct memo memos[MEMOS], const struct row *row) {
 
 static void memo_copy(struct record_belief *to, const struct record_belief *from, uint32_t hypotheses) {
     for (uint32_t j = 0; j < hypotheses; j++) to->log_odds[j] = from->log_odds[j];
+    to->terms.min_support = from->terms.min_support;
+    to->terms.decide_at = from->terms.decide_at;
     to->status = from->status;
     to->top = from->top;
     to->contributors = from->contributors;
@@ -36,10 +39,14 @@ static void memo_copy(struct record_belief *to, const struct record_belief *from
 void memo_fill(struct memo *memo, const struct record_belief *belief, const struct row_extra *extra) {
     memo_copy(&memo->belief, belief, belief->hypotheses_count);
     memo->list_support = extra->list_support;
+    memo->is_placed = extra->is_placed;
+    memo->placement = extra->placement;
     memo->is_filled = true;
 }
 
 void memo_recall(const struct memo *memo, struct record_belief *belief, struct row_extra *extra) {
     memo_copy(belief, &memo->belief, belief->hypotheses_count);
     extra->list_support = memo->list_support;
+    extra->is_placed = memo->is_placed;
+    extra->placement = memo->placement;
 }

@@ -9,9 +9,11 @@ enum { MEMOS_BITS = 7, MEMOS = 1 << MEMOS_BITS };
 
 struct memo {
     size_t key_bytes; /* 0: unused */
-    uint8_t key[80];  /* the topic's slot, and row_ratios */
+    uint8_t key[96];  /* the topic's slot, the subject's kind, and row_ratios */
     bool is_filled;
     uint32_t list_support;
+    bool is_placed;
+    struct placement placement;
     struct record_stencil stencil;
     struct record_belief belief; /* only what follows from the reports */
 };

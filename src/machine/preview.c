@@ -13,7 +13,7 @@ static void preview_copy_once(struct preview *preview) {
 
 static struct row_home preview_home(struct preview *preview) {
     return (struct row_home){
-        &preview->pool, &preview->rows, &preview->setting.charged, NULL, &preview->accounts, NULL, NULL};
+        &preview->pool, &preview->rows, &preview->setting.charged, NULL, &preview->accounts, NULL, NULL, NULL};
 }
 
 void machine_preview_begin(struct machine *machine, const struct question_id *id) {

@@ -1,19 +1,27 @@
 /* A report is its member in one byte, its tag, and its words in eight bytes each, big-endian. The belief is a
- * sequence of CBOR integers. Both are the same in memory and in snapshots. */
+ * sequence of CBOR integers. Marks are not charged, so that nobody raises another member's account by marking a row. Both are the same in memory and in snapshots. */
 #include "machine/row.h"
 
 #include "base/check.h"
+#include "base/rules.h"
 #include "wire/field.h"
 #include "wire/round.h"
 
 enum { ROW_KEY_BYTES = 1 + OBSERVATION_TAG_BYTES };
-enum { ROW_BELIEF_BYTES_USUAL = 48, ROW_BELIEF_BYTES_MAX = 9 * (HYPOTHESES_MAX + 24) };
+enum { ROW_BELIEF_BYTES_USUAL = 56, ROW_BELIEF_BYTES_MAX = 9 * (HYPOTHESES_MAX + 36) };
+/* The word of marks has the end in its lower bits. In a snapshot, the highest bit of the count of reports says is_marked. */
+enum { ROW_BY_HAND_BIT = 60, ROW_REACH_BIT = 61 };
+#define ROW_MARKED_FLAG (UINT32_C(1) << 31)
+_Static_assert(REPORT_UNTIL_MAX_US >> ROW_BY_HAND_BIT == 0, "marks fit a word");
 
 _Static_assert(MEMBERS_MAX <= 256 && TOPICS_MAX <= 256 && HYPOTHESES_MAX < 256, "they fit a byte");
 
 /* Memory. */
 
-size_t row_report_bytes(uint32_t words) { return ROW_KEY_BYTES + 8 * (size_t)words; }
+static size_t row_report_bytes(uint32_t words) { return ROW_KEY_BYTES + 8 * (size_t)words; }
+
+/* What each of its reports takes in memory. */
+static size_t row_stride(const struct row *row) { return row_report_bytes(row->words + (uint32_t)row->is_marked); }
 
 uint64_t row_charge(uint32_t words, size_t subject_bytes, uint32_t reports) {
     return ROW_CHARGE + 8 * (uint64_t)words + subject_bytes + reports * (uint64_t)row_report_bytes(words);
@@ -21,7 +29,7 @@ uint64_t row_charge(uint32_t words, size_t subject_bytes, uint32_t reports) {
 
 /* Within the data. The belief follows the last report. */
 static size_t row_offset(const struct row *row, uint32_t report) {
-    return row->subject_bytes + report * row_report_bytes(row->words);
+    return row->subject_bytes + report * row_stride(row);
 }
 
 static size_t row_bytes(const struct row *row) {
@@ -31,7 +39,8 @@ static size_t row_bytes(const struct row *row) {
 /* What it takes from the pool at that size. There is always room for a report and a short belief, so that a new row
  * need not move twice. */
 static size_t row_room(const struct row *row, size_t bytes) {
-    return num_max_u64(bytes, offsetof(struct row, data) + row_offset(row, 1) + ROW_BELIEF_BYTES_USUAL);
+    size_t least = offsetof(struct row, data) + row->subject_bytes + row_report_bytes(row->words + 1u);
+    return num_max_u64(bytes, least + ROW_BELIEF_BYTES_USUAL);
 }
 
 static struct row *row_copy(struct row_home home, const struct row *row, size_t copied_bytes, size_t bytes) {
@@ -41,17 +50,18 @@ static struct row *row_copy(struct row_home home, const struct row *row, size_t 
     return copy;
 }
 
-/* Replaces `removed` bytes of the data with others. The caller then corrects the counts. */
+/* Replaces `removed` bytes of the data with others, or with a gap if their data is NULL. The caller then corrects the counts. */
 static struct row *row_splice(struct row_home home, struct row *row, size_t at, size_t removed, struct slice added) {
     size_t before = row_bytes(row), after = before - removed + added.bytes, head = offsetof(struct row, data) + at;
     extents_loosen(home.extents, row);
     bool fits = pool_rounded(row_room(row, before)) == pool_rounded(row_room(row, after));
     struct row *to = fits ? row : row_copy(home, row, head, after);
     if (!fits) trie_put(home.trie, home.pool, &to->leaf);
+    if (!fits && to->node != NULL) to->node->row = to;
     if (!fits && (to->flags & ROW_TOUCHED)) home.touched[to->leaf.head.tag].leaf = &to->leaf;
     if (to != row || removed != added.bytes)
         memmove(to->data + at + added.bytes, row->data + at + removed, before - head - removed);
-    if (added.bytes > 0) memcpy(to->data + at, added.data, added.bytes);
+    if (added.data != NULL) memcpy(to->data + at, added.data, added.bytes);
     if (to != row) pool_give(home.pool, row, row_room(row, before));
     extents_follow(home.extents, to);
     return to;
@@ -60,18 +70,33 @@ static struct row *row_splice(struct row_home home, struct row *row, size_t at, 
 /* Replaces the reports from `first` up to `end`. */
 static struct row *row_replace(struct row_home home, struct row *row, uint32_t first, uint32_t end,
                                struct slice reports) {
-    size_t each = row_report_bytes(row->words), removed = (end - first) * each;
+    size_t each = row_stride(row), removed = (end - first) * each;
     if (removed == 0 && reports.bytes == 0) return row;
     row = row_splice(home, row, row_offset(row, first), removed, reports);
+    *home.charged -= row->reports * row_report_bytes(row->words);
     row->reports = row->reports - (end - first) + (uint32_t)(reports.bytes / each);
+    *home.charged += row->reports * row_report_bytes(row->words);
     row->flags |= ROW_CHANGED;
-    *home.charged = *home.charged - removed + reports.bytes;
+    return row;
+}
+
+/* Gives each report a word for its marks. */
+static struct row *row_mark(struct row_home home, struct row *row) {
+    size_t plain = row_stride(row);
+    row = row_splice(home, row, row_offset(row, row->reports), 0, slice_of(NULL, 8 * (size_t)row->reports));
+    row->is_marked = true;
+    for (uint32_t i = row->reports; i > 0; i--) {
+        uint8_t *report = row->data + row_offset(row, i - 1);
+        memmove(report, row->data + row->subject_bytes + (i - 1) * plain, plain);
+        memset(report + plain, 0, 8);
+    }
     return row;
 }
 
 struct row *row_create(struct row_home home, const struct question_id *id, uint32_t topic, uint32_t words,
                        struct slice subject) {
     struct hash key = topic_key_of_question(id);
+    struct cover_key cover;
     const struct row head = {.leaf = trie_leaf_new(&key),
                              .subject_bytes = (uint16_t)subject.bytes,
                              .words = (uint8_t)words,
@@ -83,6 +108,8 @@ struct row *row_create(struct row_home home, const struct question_id *id, uint3
         trie_put_along(home.trie, home.pool, home.route, &row->leaf);
     else
         trie_put(home.trie, home.pool, &row->leaf);
+    if (home.covers != NULL && cover_key_of(subject, &cover) != COVER_NONE)
+        row->node = cover_tree_add(&home.covers[topic], home.pool, &cover, row);
     extents_add(home.extents, row);
     *home.charged += row_charge(words, subject.bytes, 0);
     return row;
@@ -90,6 +117,7 @@ struct row *row_create(struct row_home home, const struct question_id *id, uint3
 
 struct row *row_clone(struct row_home home, const struct row *row) {
     struct row *clone = row_copy(home, row, row_bytes(row), row_bytes(row));
+    clone->node = NULL;
     trie_put(home.trie, home.pool, &clone->leaf);
     return clone;
 }
@@ -98,6 +126,7 @@ void row_delete(struct row_home home, struct row *row) {
     CHECK(row->reports == 0);
     *home.charged -= row_charge(row->words, row->subject_bytes, 0);
     extents_remove(home.extents, row);
+    if (row->node != NULL) cover_tree_remove(&home.covers[row->topic], home.pool, row->node);
     trie_remove(home.trie, home.pool, &row->leaf.key);
     pool_give(home.pool, row, row_room(row, row_bytes(row)));
 }
@@ -117,12 +146,22 @@ static uint64_t row_word(const struct row *row, uint32_t report, size_t word) {
     return cbor_big_endian(bytes);
 }
 
+static struct report_marks row_marks(const struct row *row, uint32_t report) {
+    uint64_t word = row->is_marked ? row_word(row, report, row->words) : 0;
+    return (struct report_marks){(enum reach_of_name)(word >> ROW_REACH_BIT), (word >> ROW_BY_HAND_BIT & 1) != 0,
+                                 word & REPORT_UNTIL_MAX_US};
+}
+
+static uint64_t row_word_of_marks(const struct report_marks *marks) {
+    return (uint64_t)marks->reach << ROW_REACH_BIT | (uint64_t)marks->is_by_hand << ROW_BY_HAND_BIT | marks->until_us;
+}
+
 void row_report(const struct row *row, uint32_t i, struct machine_report *ret_report) {
     CHECK(i < row->reports);
     const uint8_t *key = row->data + row_offset(row, i);
     ret_report->member = key[0];
     memcpy(ret_report->tag, key + 1, OBSERVATION_TAG_BYTES);
-    ret_report->marks = (struct report_marks){.until_us = 0};
+    ret_report->marks = row_marks(row, i);
     ret_report->told_us = row_word(row, i, 0);
     for (uint32_t j = 1; j < row->words; j++) ret_report->ratios[j - 1] = (int64_t)row_word(row, i, j);
 }
@@ -146,7 +185,7 @@ static uint32_t row_seek(const struct row *row, uint32_t member, const uint8_t *
     return low;
 }
 
-static uint32_t row_first_of(const struct row *row, uint32_t member) {
+uint32_t row_first_of(const struct row *row, uint32_t member) {
     static const uint8_t least[OBSERVATION_TAG_BYTES];
     return row_seek(row, member, least);
 }
@@ -214,12 +253,14 @@ static struct row *row_make_room(struct row_home home, struct row *row, uint32_t
 }
 
 struct row *row_tell(struct row_home home, struct row *row, const struct machine_report *report) {
-    uint8_t bytes[ROW_KEY_BYTES + 8 * HYPOTHESES_MAX];
+    uint8_t bytes[ROW_KEY_BYTES + 8 * (HYPOTHESES_MAX + 1)];
     struct writer writer = writer_of(bytes, sizeof bytes);
     writer_put_u8(&writer, (uint8_t)report->member);
     writer_put(&writer, report->tag, OBSERVATION_TAG_BYTES);
     writer_put_u64(&writer, report->told_us);
     for (uint32_t j = 1; j < row->words; j++) writer_put_u64(&writer, (uint64_t)report->ratios[j - 1]);
+    if (!row->is_marked && !report_marks_are_plain(&report->marks)) row = row_mark(home, row);
+    if (row->is_marked) writer_put_u64(&writer, row_word_of_marks(&report->marks));
     bool is_known = row_has_report(row, report->member, report->tag);
     if (!is_known) {
         uint32_t count = row_count_of(row, report->member);
@@ -238,29 +279,35 @@ struct row *row_retract(struct row_home home, struct row *row, uint32_t member,
     return row_replace(home, row, at, at + 1, slice_of(NULL, 0));
 }
 
-static bool row_has_expired(const struct row *row, uint32_t report, uint64_t before_us,
-                            const struct member_set *absent) {
-    return row_word(row, report, 0) < before_us || member_set_has(absent, row->data[row_offset(row, report)]);
+static uint64_t row_end_us(const struct row *row, uint32_t report, uint64_t lifetime_us) {
+    return machine_end_us(row_word(row, report, 0), row_marks(row, report).until_us, lifetime_us);
 }
 
-struct row *row_expire(struct row_home home, struct row *row, uint64_t before_us, const struct member_set *absent) {
+static bool row_has_expired(const struct row *row, uint32_t report, uint64_t now_us, uint64_t lifetime_us,
+                            const struct member_set *absent) {
+    return (now_us > 0 && row_end_us(row, report, lifetime_us) <= now_us) ||
+           member_set_has(absent, row->data[row_offset(row, report)]);
+}
+
+struct row *row_expire(struct row_home home, struct row *row, uint64_t now_us, uint64_t lifetime_us,
+                       const struct member_set *absent) {
     uint32_t kept = 0;
-    while (kept < row->reports && !row_has_expired(row, kept, before_us, absent)) kept++;
+    while (kept < row->reports && !row_has_expired(row, kept, now_us, lifetime_us, absent)) kept++;
     if (kept == row->reports) return row;
     row_rebill_all(home, row, false);
     for (uint32_t i = kept + 1; i < row->reports; i++) {
-        if (row_has_expired(row, i, before_us, absent)) continue;
-        memcpy(row->data + row_offset(row, kept++), row->data + row_offset(row, i), row_report_bytes(row->words));
+        if (row_has_expired(row, i, now_us, lifetime_us, absent)) continue;
+        memcpy(row->data + row_offset(row, kept++), row->data + row_offset(row, i), row_stride(row));
     }
     row = row_replace(home, row, kept, row->reports, slice_of(NULL, 0));
     row_rebill_all(home, row, true);
     return row;
 }
 
-uint64_t row_oldest_us(const struct row *row) {
-    uint64_t oldest_us = UINT64_MAX;
-    for (uint32_t i = 0; i < row->reports; i++) oldest_us = num_min_u64(oldest_us, row_word(row, i, 0));
-    return oldest_us;
+uint64_t row_next_end_us(const struct row *row, uint64_t lifetime_us) {
+    uint64_t end_us = UINT64_MAX;
+    for (uint32_t i = 0; i < row->reports; i++) end_us = num_min_u64(end_us, row_end_us(row, i, lifetime_us));
+    return end_us;
 }
 
 /* The belief. */
@@ -295,6 +342,66 @@ static enum status row_unpack_round(struct reader *reader, struct record_belief 
     return STATUS_OK;
 }
 
+/* The first number of a placement has the places of both facets, and then these. */
+enum { ROW_PLACE_BITS = 2, ROW_PLACE_MASK = 3 };
+enum { ROW_SAYS_ITSELF = 16, ROW_SAYS_BELOW = 32, ROW_REACHES = 64, ROW_HAS_MORE = 128, ROW_PLACEMENT_MAX = 255 };
+
+/* The terms that were derived for the group's size are kept, because the record shows them until the row is evaluated again. */
+static void row_pack_placement(struct writer *writer, const struct record_belief *belief,
+                               const struct row_extra *extra) {
+    const struct placed_facet *itself = &extra->placement.facets[FACET_ITSELF],
+                              *below = &extra->placement.facets[FACET_BELOW];
+    bool has_more = below->support > 0 || below->witnesses > 0 || itself->holder != WITNESSES_NOBODY ||
+                    below->holder != WITNESSES_NOBODY || extra->leaving_us > 0;
+    const uint64_t more[] = {below->support, below->witnesses, itself->holder, below->holder, extra->leaving_us};
+    cbor_put_uint(writer, itself->place | below->place << ROW_PLACE_BITS | (itself->is_said ? ROW_SAYS_ITSELF : 0u) |
+                              (below->is_said ? ROW_SAYS_BELOW : 0u) | (extra->placement.reaches ? ROW_REACHES : 0u) |
+                              (has_more ? ROW_HAS_MORE : 0u));
+    cbor_put_uint(writer, itself->witnesses);
+    cbor_put_uint(writer, belief->terms.min_support);
+    cbor_put_int(writer, belief->terms.decide_at);
+    for (size_t i = 0; has_more && i < sizeof more / sizeof *more; i++) cbor_put_uint(writer, more[i]);
+}
+
+static enum status row_unpack_placement(struct reader *reader, struct record_belief *belief,
+                                        struct row_extra *extra) {
+    struct placed_facet *itself = &extra->placement.facets[FACET_ITSELF],
+                        *below = &extra->placement.facets[FACET_BELOW];
+    uint32_t *const more[] = {&below->support, &below->witnesses, &itself->holder, &below->holder};
+    uint32_t bits;
+    TRY(field_take_u32(reader, ROW_PLACEMENT_MAX, &bits));
+    *itself = (struct placed_facet){(enum list_place)(bits & ROW_PLACE_MASK), (bits & ROW_SAYS_ITSELF) != 0,
+                                    extra->list_support, 0, WITNESSES_NOBODY};
+    *below = (struct placed_facet){(enum list_place)(bits >> ROW_PLACE_BITS & ROW_PLACE_MASK),
+                                   (bits & ROW_SAYS_BELOW) != 0, 0, 0, WITNESSES_NOBODY};
+    extra->placement.reaches = (bits & ROW_REACHES) != 0;
+    extra->placement.outcome = belief->status == QUESTION_DECIDED ? belief->top : 0;
+    extra->is_placed = true;
+    TRY(field_take_u32(reader, MEMBERS_MAX, &itself->witnesses));
+    TRY(field_take_u32(reader, MEMBERS_MAX, &belief->terms.min_support));
+    TRY(cbor_take_int(reader, &belief->terms.decide_at));
+    if (belief->terms.decide_at < 1 || belief->terms.decide_at > PARAMETER_LIMIT_QUANTA) return STATUS_BAD_VALUE;
+    if (itself->place > LIST_DISPUTED || below->place > LIST_DISPUTED) return STATUS_BAD_VALUE;
+    if (!(bits & ROW_HAS_MORE)) return STATUS_OK;
+    for (size_t i = 0; i < sizeof more / sizeof *more; i++) TRY(field_take_u32(reader, MEMBERS_MAX, more[i]));
+    return cbor_take_uint(reader, &extra->leaving_us);
+}
+
+enum { ROW_IS_LEAVING = 16 };
+
+static uint8_t row_inside_of(const struct row_extra *extra) {
+    if (!extra->is_placed) return 0;
+    return (uint8_t)(placement_inside(&extra->placement, false) |
+                     placement_inside(&extra->placement, true) << ROW_PLACE_BITS |
+                     (extra->leaving_us > 0 ? ROW_IS_LEAVING : 0u));
+}
+
+enum list_place row_inside(const struct row *row, bool is_url_on_it) {
+    return (enum list_place)(row->inside >> (is_url_on_it ? ROW_PLACE_BITS : 0) & ROW_PLACE_MASK);
+}
+
+bool row_is_leaving(const struct row *row) { return (row->inside & ROW_IS_LEAVING) != 0; }
+
 static struct slice row_pack(const struct record_belief *belief, const struct row_extra *extra,
                              uint8_t bytes[ROW_BELIEF_BYTES_MAX]) {
     struct writer writer = writer_of(bytes, ROW_BELIEF_BYTES_MAX);
@@ -320,6 +427,7 @@ static struct slice row_pack(const struct record_belief *belief, const struct ro
     for (uint32_t j = 0; j < belief->hypotheses_count; j++) cbor_put_int(&writer, belief->log_odds[j]);
     field_put_threshold(&writer, belief->threshold);
     if (belief->mode != MODE_POOL) row_pack_round(&writer, belief, extra);
+    if (extra->is_placed) row_pack_placement(&writer, belief, extra);
     CHECK(writer_status(&writer) == STATUS_OK);
     return writer_slice(&writer);
 }
@@ -348,6 +456,7 @@ static enum status row_unpack(struct slice bytes, struct record_belief *belief, 
     belief->status = state == ROW_DECIDED ? QUESTION_DECIDED : QUESTION_OPEN;
     belief->is_disputed = state == ROW_DISPUTED;
     if (belief->mode != MODE_POOL) TRY(row_unpack_round(&reader, belief, extra));
+    if (belief->mode == MODE_POOL && reader.bytes > 0) TRY(row_unpack_placement(&reader, belief, extra));
     if (belief->live.low > belief->live.high || belief->safe.low > belief->safe.high) return STATUS_BAD_VALUE;
     return belief->verdict_height <= belief->height ? reader_end(&reader) : STATUS_BAD_VALUE;
 }
@@ -394,6 +503,7 @@ bool row_ratios(const struct row *row, struct writer *writer) {
         const uint8_t *report = row->data + row_offset(row, i);
         writer_put_u8(writer, report[0]);
         writer_put(writer, report + ROW_KEY_BYTES + 8, 8 * (size_t)(row->words - 1));
+        writer_put_u8(writer, (uint8_t)row_marks(row, i).reach);
     }
     return writer_status(writer) == STATUS_OK;
 }
@@ -424,21 +534,19 @@ struct row *row_set_belief(struct row_home home, struct row *row, struct record_
                            const struct row_extra *extra) {
     uint8_t bytes[ROW_BELIEF_BYTES_MAX];
     row = row_set_packed(home, row, row_pack(belief, extra, bytes));
+    row->inside = row_inside_of(extra);
     row_point_texts(row, belief);
     return row;
 }
 
 /* Snapshots. */
 
-size_t row_saved_bytes(const struct row *row) {
-    return 4 + 2 + row->reports * row_report_bytes(row->words) + row->belief_bytes;
-}
+size_t row_saved_bytes(const struct row *row) { return 4 + 2 + row->reports * row_stride(row) + row->belief_bytes; }
 
 void row_save(const struct row *row, struct outlet *outlet) {
-    outlet_put_u32(outlet, row->reports);
+    outlet_put_u32(outlet, row->reports | (row->is_marked ? ROW_MARKED_FLAG : 0));
     outlet_put_u16(outlet, row->belief_bytes);
-    outlet_put(outlet, row->data + row->subject_bytes,
-               row->reports * row_report_bytes(row->words) + row->belief_bytes);
+    outlet_put(outlet, row->data + row->subject_bytes, row->reports * row_stride(row) + row->belief_bytes);
 }
 
 static enum status row_check_reports(const struct row *row, bool has_ratios, const struct roster *roster,
@@ -449,6 +557,7 @@ static enum status row_check_reports(const struct row *row, bool has_ratios, con
         if (i > 0 && row_compare(row, i - 1, key[0], key + 1) >= 0) return STATUS_NOT_CANONICAL;
         if (i >= most && row->data[row_offset(row, i - most)] == key[0]) return STATUS_OVER_TOTAL_LIMIT;
         if (key[0] >= roster->members || row_word(row, i, 0) > now_us) return STATUS_BAD_VALUE;
+        if (row_marks(row, i).reach >= REACHES) return STATUS_BAD_VALUE;
         if (has_ratios && row_strength(row, i) > (uint64_t)ITEM_LIMIT_QUANTA) return STATUS_BAD_VALUE;
     }
     return STATUS_OK;
@@ -457,18 +566,25 @@ static enum status row_check_reports(const struct row *row, bool has_ratios, con
 enum status row_load(struct row_home home, struct row **row, const struct topic_terms *terms,
                      const struct roster *roster, uint64_t now_us, uint64_t room_bytes, struct reader *reader) {
     struct record_belief belief = {.hypotheses_count = terms->hypotheses_count, .mode = terms->mode};
-    struct row_extra extra;
+    struct row_extra extra = {.is_placed = false};
     struct slice reports, packed;
     uint32_t count;
     uint16_t belief_bytes;
-    TRY(reader_u32_to(reader, roster->members * row_reports_max(*row), &count));
+    TRY(reader_u32(reader, &count));
+    (*row)->is_marked = (count & ROW_MARKED_FLAG) != 0;
+    count &= ~ROW_MARKED_FLAG;
+    if (count > roster->members * row_reports_max(*row)) return STATUS_BAD_VALUE;
     TRY(reader_u16(reader, &belief_bytes));
-    TRY(reader_take(reader, count * row_report_bytes((*row)->words), &reports));
+    TRY(reader_take(reader, count * row_stride(*row), &reports));
     TRY(reader_take(reader, belief_bytes, &packed));
     TRY(row_unpack(packed, &belief, &extra));
-    if (reports.bytes > room_bytes) return STATUS_STATE_FULL;
+    bool may_be_placed = topic_is_list(terms) && roster->rules >= RULES_WITNESSES;
+    if ((((*row)->is_marked || extra.is_placed) && !may_be_placed) || extra.leaving_us > num_max_u64(now_us, 1))
+        return STATUS_BAD_VALUE;
+    if (count * row_report_bytes((*row)->words) > room_bytes) return STATUS_STATE_FULL;
     *row = row_set_packed(home, row_replace(home, *row, 0, 0, reports), packed);
     (*row)->flags = 0;
+    (*row)->inside = row_inside_of(&extra);
     TRY(row_check_reports(*row, topic_is_list(terms), roster, now_us));
     row_rebill_all(home, *row, true);
     return STATUS_OK;

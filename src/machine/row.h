@@ -5,13 +5,16 @@
 #ifndef MACHINE_ROW_H
 #define MACHINE_ROW_H
 
+#include "belief/hearing.h"
 #include "crypto/trie.h"
 #include "machine/accounts.h"
+#include "machine/cover_tree.h"
 #include "machine/extents.h"
 #include "machine/topic_reads.h"
 #include "quorum/tally.h"
 
-/* Covers the head, the packed belief and the trie's node. An entry in a list fits the pool's reserve. */
+/* Covers the head, the packed belief and the trie's node. An entry in a list, the nodes of the cover tree and the reports' marks fit the pool's
+ * reserve. */
 #define ROW_CHARGE 320u
 
 /* Set only while a block is executed. */
@@ -24,14 +27,17 @@ enum row_flag {
 
 struct row {
     struct trie_leaf leaf;
-    struct extent *extent; /* NULL: loose */
-    uint32_t place;        /* in it, or among the loose rows */
+    struct extent *extent;   /* NULL: loose */
+    struct cover_node *node; /* NULL: its subject has no key, or it is a preview's */
+    uint32_t place;          /* in it, or among the loose rows */
     uint32_t reports;
     uint16_t subject_bytes;
     uint16_t belief_bytes; /* 0 before its first evaluation */
     uint8_t words;         /* of each report: in a list, its time and k - 1 ratios; otherwise see machine/rounds.h */
     uint8_t topic;         /* its slot */
     uint8_t flags;
+    bool is_marked; /* each report has one more word, for its marks; once one has needed it, they keep it */
+    uint8_t inside; /* a copy of what the rows inside it need of its extra */
     uint8_t data[]; /* subject, reports, belief */
 };
 
@@ -45,10 +51,10 @@ struct row_home {
     struct accounts *accounts;      /* each reporter's holds the row as if nobody else reported on it */
     struct trie_pending *touched;   /* has each row with ROW_TOUCHED, at the tag of its leaf; NULL in a preview */
     const struct trie_route *route; /* to where a row is about to be created; NULL: it has to be searched for */
+    struct cover_node **covers;     /* the roots, by topic; NULL in a preview */
 };
 
 uint64_t row_charge(uint32_t words, size_t subject_bytes, uint32_t reports);
-size_t row_report_bytes(uint32_t words);
 
 struct row *row_create(struct row_home home, const struct question_id *id, uint32_t topic, uint32_t words,
                        struct slice subject);
@@ -67,6 +73,8 @@ static inline struct slice row_subject(const struct row *row) { return slice_of(
 
 void row_report(const struct row *row, uint32_t i, struct machine_report *ret_report);
 bool row_has_report(const struct row *row, uint32_t member, const uint8_t tag[OBSERVATION_TAG_BYTES]);
+/* The index of the member's first report, or of the next member's. */
+uint32_t row_first_of(const struct row *row, uint32_t member);
 /* False if the member has none. */
 bool row_first_report(const struct row *row, uint32_t member, struct machine_report *ret_report);
 /* Replaces the member's report with that tag or, if it has all that it may have, its weakest. */
@@ -74,12 +82,14 @@ struct row *row_tell(struct row_home home, struct row *row, const struct machine
 /* The report must be there (checked). */
 struct row *row_retract(struct row_home home, struct row *row, uint32_t member,
                         const uint8_t tag[OBSERVATION_TAG_BYTES]);
-/* Drops the reports that were told before that time, and those of absent members. */
-struct row *row_expire(struct row_home home, struct row *row, uint64_t before_us, const struct member_set *absent);
-/* Writes who reports which ratios, which is all that a list's belief depends on. False if they don't fit. */
+/* Drops the reports that have ended by `now_us`, and those of absent members. With a `now_us` of 0, none has. */
+struct row *row_expire(struct row_home home, struct row *row, uint64_t now_us, uint64_t lifetime_us,
+                       const struct member_set *absent);
+/* Writes who reports which ratios, and how far they reach, which is all that a list's belief takes from the row. False if they
+ * don't fit. */
 bool row_ratios(const struct row *row, struct writer *writer);
-/* UINT64_MAX without reports. */
-uint64_t row_oldest_us(const struct row *row);
+/* When its next report ends; UINT64_MAX without any. */
+uint64_t row_next_end_us(const struct row *row, uint64_t lifetime_us);
 
 /* What a row knows besides its record. */
 struct row_extra {
@@ -89,7 +99,17 @@ struct row_extra {
     uint32_t list_support;  /* as in struct list_entry */
     uint64_t closed_height; /* of an open round whose secret ballots are being opened; otherwise 0 */
     uint64_t until_us;      /* as in struct machine_round */
+    /* Of a list's row, once it was evaluated under RULES_WITNESSES. */
+    bool is_placed;
+    struct placement placement;
+    /* Since when it is a cover that has ended, but is still in the list (machine/covers.h); otherwise 0. Its second facet then has
+     * the numbers with which it was listed. */
+    uint64_t leaving_us;
 };
+
+/* As placement_inside; nothing if the row is not placed. */
+enum list_place row_inside(const struct row *row, bool is_url_on_it);
+bool row_is_leaving(const struct row *row);
 
 /* Texts are borrowed from the row and the topic. */
 void row_belief(const struct row *row, const struct record_topic *topic, struct record_belief *ret_belief,

@@ -14,7 +14,7 @@ uint64_t subjects_capacity(uint64_t budget) { return accounts_ceiling(budget) / 
 
 size_t subjects_bytes(uint64_t budget) {
     return arena_rounded((size_t)subjects_capacity(budget) * sizeof(struct trie_pending)) +
-           arena_rounded(listing_bytes()) + arena_rounded(sizeof(struct trie_run)) +
+           arena_rounded(hearing_bytes()) + arena_rounded(sizeof(struct trie_run)) +
            arena_rounded(MEMOS * sizeof(struct memo)) + arena_rounded(sizeof(struct subjects_import));
 }
 
@@ -36,7 +36,7 @@ void subjects_move(struct subjects *subjects, struct arena *arena, uint64_t budg
     CHECK(subjects->touched_count == 0);
     subjects->capacity = subjects_capacity(budget);
     subjects->touched = arena_need(arena, (size_t)subjects->capacity * sizeof *subjects->touched);
-    subjects->listing = arena_need(arena, listing_bytes());
+    subjects->hearing = arena_need(arena, hearing_bytes());
     subjects->memos = arena_need(arena, MEMOS * sizeof *subjects->memos);
     subjects->unhashed = arena_need(arena, sizeof *subjects->unhashed);
     subjects->import = arena_need(arena, sizeof *subjects->import);
@@ -55,7 +55,8 @@ struct row_home subjects_home(struct machine *machine) {
                              &machine->extents,
                              &machine->accounts,
                              machine->subjects.touched,
-                             NULL};
+                             NULL,
+                             machine->subjects.covers};
 }
 
 struct row *subjects_find(const struct machine *machine, const struct question_id *id) {
@@ -75,6 +76,7 @@ static void subjects_enlist(struct subjects *subjects, struct row *row) {
     if (row->flags & ROW_TOUCHED) return;
     CHECK(subjects->touched_count < subjects->capacity);
     row->flags |= ROW_TOUCHED;
+    subjects->urls_touched += row->node != NULL && row->node->kind == COVER_URL;
     row->leaf.head.tag = (uint32_t)subjects->touched_count;
     subjects->touched[subjects->touched_count++].leaf = &row->leaf;
 }
@@ -189,6 +191,14 @@ static enum status subjects_check_values(const struct item_tell *tell, uint32_t 
     return is_ratio || tell->loglik_count == hypotheses ? STATUS_OK : STATUS_WRONG_HYPOTHESES;
 }
 
+/* Before a block, its time is not known yet, but it is no earlier than the last. */
+static enum status subjects_check_times(const struct setting *setting, const struct item_tell *tell,
+                                        uint64_t lifetime_us) {
+    if (setting->rules < RULES_ENDS) return report_marks_are_plain(&tell->marks) ? STATUS_OK : STATUS_OLDER_RULES;
+    uint64_t seen_us = tell->observed_us > 0 ? tell->observed_us : setting->now_us;
+    return machine_end_us(seen_us, tell->marks.until_us, lifetime_us) > setting->now_us ? STATUS_OK : STATUS_EXPIRED;
+}
+
 enum status subjects_check(const struct machine *machine, const struct row *row, const struct question_id *id,
                            uint32_t member, const struct hashed_item *hashed) {
     const struct item *item = hashed->item;
@@ -209,6 +219,7 @@ enum status subjects_check(const struct machine *machine, const struct row *row,
         return row != NULL ? STATUS_QUESTION_EXISTS : accounts_check(&machine->setting, ACCOUNT_NOBODY, price);
     case ITEM_TELL:
         TRY(subjects_check_values(&item->tell, target.record->terms.hypotheses_count));
+        TRY(subjects_check_times(&machine->setting, &item->tell, target.record->terms.lifetime_us));
         return is_known ? STATUS_OK : accounts_check(&machine->setting, member, price);
     case ITEM_RETRACT: return is_known ? STATUS_OK : STATUS_UNKNOWN_OBSERVATION;
     default: return STATUS_NOT_ALLOWED;
@@ -222,6 +233,7 @@ static struct row *subjects_tell(const struct machine *machine, struct row_home 
     struct machine_report report = {.member = member, .told_us = machine->setting.now_us};
     if (topic_is_list(terms)) {
         int64_t last = tell->loglik_count > 1 ? tell->loglik[tell->loglik_count - 1] : 0;
+        report.marks = tell->marks;
         memcpy(report.tag, hashed->observation.bytes, OBSERVATION_TAG_BYTES);
         for (uint32_t j = 0; j + 1 < row->words; j++) report.ratios[j] = tell->loglik[j] - last;
     } else {
@@ -259,6 +271,7 @@ enum status subjects_execute(struct machine *machine, const struct question_id *
     }
     if (row != NULL) trie_put_along(home.trie, home.pool, &route, &row->leaf);
     home.route = &route;
+    machine->subjects.items++;
     subjects_enlist(&machine->subjects, subjects_apply(machine, home, row, id, member, hashed));
     return STATUS_OK;
 }
@@ -266,7 +279,7 @@ enum status subjects_execute(struct machine *machine, const struct question_id *
 void subjects_depart(struct machine *machine, const struct member_set *absent) {
     const struct trie *trie = &machine->subjects.trie;
     for (struct trie_leaf *leaf = trie_next(trie, NULL); leaf != NULL;) {
-        struct row *row = row_expire(subjects_home(machine), (struct row *)leaf, 0, absent);
+        struct row *row = row_expire(subjects_home(machine), (struct row *)leaf, 0, 0, absent);
         if (row->flags & ROW_CHANGED) subjects_touch(machine, row);
         leaf = trie_next(trie, &row->leaf.key);
     }

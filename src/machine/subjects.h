@@ -6,13 +6,13 @@
 #define MACHINE_SUBJECTS_H
 
 #include "belief/listing.h"
-#include "machine/memos.h"
+#include "machine/covers.h"
 #include "machine/rounds.h"
 #include "machine/topics.h"
 
 /* How long an empty row waits for a client that knows only its id, unless room is tight. */
 #define SUBJECT_KEPT_US (UINT64_C(3600) * 1000000)
-/* While there are subjects, block time is at most this old, so that a list's certificate can show that it is fresh. */
+/* While there are subjects, and from RULES_FRESH on always, block time is at most this old, so that a list's certificate can show that it is fresh. */
 #define SUBJECTS_PULSE_US (UINT64_C(300) * 1000000)
 
 /* What imports asked before there were topics. */
@@ -29,7 +29,11 @@ struct subjects {
     struct trie_pending *touched; /* by the block that is being executed, in order */
     uint64_t touched_count;
     uint64_t capacity;
-    struct listing *listing; /* scratch, also for reads */
+    uint64_t items; /* about subjects, that the block has executed */
+    uint64_t urls_touched;
+    uint64_t allowance; /* what is left of COVERS_STEP */
+    struct cover_node *covers[TOPICS_MAX];
+    struct hearing *hearing; /* scratch, also for reads */
     struct subjects_import *import;
     struct memo *memos;
     struct trie_run *unhashed; /* rows that were settled or admitted, until subjects_seal */
@@ -76,7 +80,14 @@ void subjects_depart(struct machine *machine, const struct member_set *absent);
 const struct record_topic *subjects_topic(const struct machine *machine, const struct row *row);
 /* The same, or its former terms if the row's belief still goes by them. */
 const struct record_topic *subjects_topic_of_belief(const struct machine *machine, const struct row *row);
-/* The reports of a list's row, in the scratch. */
+/* How many rows a sweep, and expiry, may take in this block. Items can't outrun them, since each adds one. */
+uint64_t subjects_step(const struct machine *machine);
+/* Derives what the topics' terms come to for the present members. */
+void subjects_place_terms(struct machine *machine);
+/* Fills and returns `ret_entry`, or returns NULL if the row has no entry in its list. */
+struct list_entry *subjects_entry(const struct row *row, const struct record_belief *belief,
+                                  const struct row_extra *extra, struct list_entry *ret_entry);
+/* The reports that count for a list's row, in the scratch. */
 const struct listing *subjects_unpack(const struct machine *machine, const struct row *row);
 /* Brings the row's belief up to date with its reports. False if it was, and nothing else about the row has changed. */
 bool subjects_evaluate(const struct machine *machine, const struct row *row, struct record_belief *belief,

@@ -51,7 +51,8 @@ static bool subjects_release_entry(void *context, uint32_t index) {
 
 void subjects_convert(struct machine *machine) {
     if (machine->setting.rules < RULES_TOPICS || machine->topics.used != 0) return;
-    topic_table_adopt_threats(&machine->topics, machine->setting.height + 1);
+    topic_table_adopt_threats(&machine->topics, machine->setting.rules, machine->setting.height + 1);
+    subjects_place_terms(machine);
     for (uint32_t i = 0; i < machine->registry.count; i++)
         if (machine->registry.entries[i].question != NULL) subjects_convert_entry(machine, i);
     trie_run_finish(machine->subjects.unhashed);

@@ -21,10 +21,28 @@ const struct record_topic *subjects_topic_of_belief(const struct machine *machin
     return subjects_is_unrevised(topic, row) ? &topic->former : &topic->shown.record;
 }
 
+uint64_t subjects_step(const struct machine *machine) {
+    return SETTLE_STEP + (machine->setting.rules >= RULES_FRESH ? machine->subjects.items : 0);
+}
+
+void subjects_place_terms(struct machine *machine) {
+    topic_table_place_strengths(&machine->topics, &machine->membership.roster);
+    topic_table_place_rules(&machine->topics, &machine->setting, hearing_listing(machine->subjects.hearing));
+}
+
 /* One row. */
 
+static bool subjects_has_witnesses(const struct machine *machine, const struct row *row) {
+    return subjects_topic(machine, row)->witnesses > 0;
+}
+
 const struct listing *subjects_unpack(const struct machine *machine, const struct row *row) {
-    struct listing *listing = machine->subjects.listing;
+    struct listing *listing = hearing_listing(machine->subjects.hearing);
+    if (subjects_has_witnesses(machine, row)) {
+        struct kin kin;
+        covers_find(machine, row->topic, row_subject(row), row, &kin);
+        return covers_gather(machine, &kin);
+    }
     listing_begin(listing, &subjects_topic(machine, row)->terms, machine_places(machine));
     for (uint32_t i = 0; i < row->reports; i++) {
         struct machine_report report;
@@ -38,28 +56,33 @@ static uint32_t subjects_verdict(const struct record_belief *belief) {
     return belief->status == QUESTION_DECIDED ? belief->top : HYPOTHESES_MAX;
 }
 
-static void subjects_weigh_listing(const struct machine *machine, const struct row *row, struct record_belief *belief,
-                                   struct row_extra *extra) {
-    const struct listing *listing = subjects_unpack(machine, row);
+/* `memo` may be NULL. */
+static void subjects_weigh_listing(const struct machine *machine, const struct kin *kin, struct memo *memo,
+                                   struct record_belief *belief, struct row_extra *extra) {
+    if (subjects_has_witnesses(machine, kin->row)) {
+        covers_judge(machine, kin, memo, belief, extra);
+        return;
+    }
+    const struct listing *listing = subjects_unpack(machine, kin->row);
     struct listing_result result;
     listing_evaluate(listing, &machine->setting.context, &result);
     entry_fill_numbers(&machine->setting, listing_question(listing), &result.belief, belief);
     belief->status = result.belief.decided ? QUESTION_DECIDED : QUESTION_OPEN;
     belief->is_disputed = result.is_disputed;
     extra->list_support = result.support;
+    if (memo != NULL) memo_fill(memo, belief, extra);
 }
 
 /* Returns the memo, if the row has one. */
-static struct memo *subjects_recall_listing(struct machine *machine, const struct row *row,
+static struct memo *subjects_recall_listing(struct machine *machine, const struct kin *kin,
                                             struct record_belief *belief, struct row_extra *extra) {
-    struct memo *memo = machine->subjects.touched_count > 1 ? memos_find(machine->subjects.memos, row) : NULL;
-    if (memo != NULL && memo->is_filled) {
+    bool may_share = machine->subjects.touched_count > 1 && kin->path.count == 0 && kin->twin == NULL;
+    struct memo *memo = may_share ? memos_find(machine->subjects.memos, kin->row) : NULL;
+    if (memo != NULL && memo->is_filled)
         memo_recall(memo, belief, extra);
-        return memo;
-    }
-    subjects_weigh_listing(machine, row, belief, extra);
-    if (memo != NULL) memo_fill(memo, belief, extra);
-    return memo;
+    else
+        subjects_weigh_listing(machine, kin, memo, belief, extra);
+    return memo != NULL && memo->is_filled ? memo : NULL;
 }
 
 /* False if nothing about the row has changed. */
@@ -77,16 +100,18 @@ static bool subjects_date(const struct setting *setting, const struct row *row, 
 bool subjects_evaluate(const struct machine *machine, const struct row *row, struct record_belief *belief,
                        struct row_extra *extra) {
     uint32_t verdict = subjects_verdict(belief);
+    struct kin kin;
+    covers_find(machine, row->topic, row_subject(row), row, &kin);
     if (record_belief_is_round(belief))
         (void)rounds_evaluate(machine, row, extra, belief);
     else
-        subjects_weigh_listing(machine, row, belief, extra);
+        subjects_weigh_listing(machine, &kin, NULL, belief, extra);
     return subjects_date(&machine->setting, row, subjects_verdict(belief) != verdict, belief, extra);
 }
 
-/* Fills and returns `ret_entry`, or returns NULL if the list has no entry for such a belief. */
-static const struct list_entry *subjects_entry(const struct record_belief *belief, const struct row_extra *extra,
-                                               struct list_entry *ret_entry) {
+struct list_entry *subjects_entry(const struct row *row, const struct record_belief *belief,
+                                  const struct row_extra *extra, struct list_entry *ret_entry) {
+    if (extra->is_placed) return covers_entry(row, extra, belief->about.subject, ret_entry) ? ret_entry : NULL;
     if (belief->mode != MODE_POOL || (belief->status != QUESTION_DECIDED && !belief->is_disputed)) return NULL;
     *ret_entry = (struct list_entry){.subject = belief->about.subject,
                                      .outcome = belief->is_disputed ? 0 : belief->top,
@@ -95,12 +120,13 @@ static const struct list_entry *subjects_entry(const struct record_belief *belie
     return ret_entry;
 }
 
-/* Ballots no longer expire once they are being opened. */
+/* Ballots no longer expire once they are being opened. A cover that is leaving stays due, and so holds settled_us back. */
 static uint64_t subjects_due_us(const struct row *row, const struct record_belief *belief,
                                 const struct row_extra *extra) {
+    if (extra->leaving_us > 0) return extra->leaving_us;
     if (row->reports == 0) return extra->kept_until_us;
     if (extra->closed_height > 0) return extra->until_us;
-    uint64_t expiry_us = subjects_after(row_oldest_us(row), belief->about.lifetime_us);
+    uint64_t expiry_us = row_next_end_us(row, belief->about.lifetime_us);
     return extra->until_us > 0 ? num_min_u64(expiry_us, extra->until_us) : expiry_us;
 }
 
@@ -155,7 +181,8 @@ void subjects_admit(struct machine *machine, struct row *row, const struct recor
     struct list_entry entry;
     trie_run_add(machine->subjects.unhashed, &row->leaf, subjects_record(machine, NULL, belief),
                  subjects_due_us(row, belief, extra));
-    topic_relist(topic, &machine->pool, &belief->question, NULL, subjects_entry(belief, extra, &entry));
+    topic_relist(topic, &machine->pool, &belief->question, NULL, subjects_entry(row, belief, extra, &entry));
+    if (extra->is_placed) placement_count_holders(&extra->placement, 1, topic->held);
     subjects_requeue(machine, &machine->subjects.empty, row, 0, extra->kept_until_us);
     subjects_requeue(machine, &machine->subjects.opening, row, 0, extra->closed_height);
     topic->shown.subjects++;
@@ -166,25 +193,25 @@ _Static_assert(MEMBER_SET_WORDS == 4, "that is everybody");
 
 static struct row *subjects_expire(struct machine *machine, const struct topic_slot *topic, struct row *row,
                                    bool may_age) {
-    uint64_t now_us = machine->setting.now_us, lifetime_us = topic->shown.record.terms.lifetime_us;
-    uint64_t before_us = may_age && now_us >= lifetime_us ? now_us - lifetime_us + 1 : 0;
-    return row_expire(subjects_home(machine), row, before_us,
+    return row_expire(subjects_home(machine), row, may_age ? machine->setting.now_us : 0,
+                      topic->shown.record.terms.lifetime_us,
                       topic->is_ending ? &subjects_everybody : &machine->membership.roster.absent);
 }
 
 /* 0 if the row has reports, or is to be forgotten. */
-static uint64_t subjects_kept_until_us(const struct machine *machine, const struct row *row, uint64_t before_us) {
-    uint64_t now_us = machine->setting.now_us;
+static uint64_t subjects_kept_until_us(const struct machine *machine, const struct row *row,
+                                       const struct row_extra *extra) {
+    uint64_t now_us = machine->setting.now_us, before_us = extra->kept_until_us;
     if (row->reports > 0 || machine->topics.slots[row->topic].is_ending) return 0;
     if (row->flags & ROW_KEPT) return subjects_after(now_us, SUBJECT_KEPT_US);
-    return before_us > now_us && !(row->flags & ROW_EVICTED) ? before_us : 0;
+    return before_us > now_us && !(row->flags & ROW_EVICTED) ? before_us : extra->leaving_us;
 }
 
 /* What settling a list's row has found out. All zeros for a round. */
 struct subjects_listed {
     enum list_place was;
     struct memo *memo;
-    const struct list_entry *before, *after;
+    struct list_entry *before, *after;
 };
 
 /* Followers hear of a row's last change while they can still read it. */
@@ -199,6 +226,8 @@ static void subjects_store(struct machine *machine, struct row *row, struct reco
     if (belief->verdict_height == machine->setting.height)
         extra->verdict_leaf = ports != NULL ? machine_append_verdict(machine, belief, ports) : 0;
     row = row_set_belief(subjects_home(machine), row, belief, extra);
+    if (listed.before != NULL) listed.before->subject = row_subject(row); /* it may have moved */
+    if (listed.after != NULL) listed.after->subject = row_subject(row);
     const struct machine_change change = {belief,
                                           subjects_record(machine, listed.memo, belief),
                                           subjects_question_of(row, belief, extra),
@@ -215,25 +244,30 @@ static void subjects_store(struct machine *machine, struct row *row, struct reco
 }
 
 static void subjects_settle_listed(struct machine *machine, struct topic_slot *topic, struct row *row,
-                                   const struct machine_ports *ports) {
+                                   struct kin *kin, const struct machine_ports *ports) {
     struct record_belief belief;
     struct row_extra extra;
     struct list_entry entries[2];
-    row = subjects_expire(machine, topic, row, true);
+    kin->row = row = subjects_expire(machine, topic, row, true);
     row_belief(row, &topic->shown.record, &belief, &extra);
-    const struct list_entry *before = subjects_entry(&belief, &extra, &entries[0]);
-    enum list_place was = list_place_of(&belief);
-    uint64_t kept_until_us = subjects_kept_until_us(machine, row, extra.kept_until_us);
-    subjects_requeue(machine, &machine->subjects.empty, row, extra.kept_until_us, kept_until_us);
-    extra.kept_until_us = kept_until_us;
+    const struct row_extra was = extra;
+    struct subjects_listed listed = {.was = list_place_of(&belief),
+                                     .before = subjects_entry(row, &belief, &extra, &entries[0])};
     uint32_t verdict = subjects_verdict(&belief);
-    struct memo *memo = subjects_recall_listing(machine, row, &belief, &extra);
+    listed.memo = subjects_recall_listing(machine, kin, &belief, &extra);
+    if (was.is_placed) placement_count_holders(&was.placement, -1, topic->held);
+    if (extra.is_placed) {
+        placement_count_holders(&extra.placement, 1, topic->held);
+        covers_spread(machine, kin, &was, &extra);
+    }
+    extra.kept_until_us = subjects_kept_until_us(machine, row, &extra);
+    subjects_requeue(machine, &machine->subjects.empty, row, was.kept_until_us, extra.kept_until_us);
     bool has_changed = subjects_date(&machine->setting, row, subjects_verdict(&belief) != verdict, &belief, &extra);
     row->flags = 0;
     if (!has_changed) return;
-    const struct list_entry *after = subjects_entry(&belief, &extra, &entries[1]);
-    topic_relist(topic, &machine->pool, &belief.question, before, after);
-    subjects_store(machine, row, &belief, &extra, (struct subjects_listed){was, memo, before, after}, ports);
+    listed.after = subjects_entry(row, &belief, &extra, &entries[1]);
+    topic_relist(topic, &machine->pool, &belief.question, listed.before, listed.after);
+    subjects_store(machine, row, &belief, &extra, listed, ports);
 }
 
 static struct row *subjects_seal_round(struct machine *machine, struct row *row, bool is_decided,
@@ -245,7 +279,7 @@ static struct row *subjects_seal_round(struct machine *machine, struct row *row,
     extra->kept_until_us =
         subjects_after(machine->setting.now_us, belief->about.is_number ? ROUND_KEPT_US : belief->about.lifetime_us);
     subjects_requeue(machine, &machine->subjects.empty, row, 0, extra->kept_until_us);
-    return row_expire(subjects_home(machine), row, 0, &subjects_everybody);
+    return row_expire(subjects_home(machine), row, 0, 0, &subjects_everybody);
 }
 
 /* A round that loses all its reports leaves without a verdict. Without a log, none is sealed. */
@@ -289,28 +323,40 @@ static bool subjects_is_sealed(const struct record_topic *topic, const struct ro
     return belief.is_closed;
 }
 
-static void subjects_settle_row(struct machine *machine, struct row *row, const struct machine_ports *ports) {
+static void subjects_settle_row(struct machine *machine, struct row *row, struct kin *kin,
+                                const struct machine_ports *ports) {
+    struct trie_pending *touched = &machine->subjects.touched[row->leaf.head.tag];
     struct topic_slot *topic = &machine->topics.slots[row->topic];
     bool is_unrevised = subjects_is_unrevised(topic, row);
     if (is_unrevised || topic->is_ending) row->flags |= ROW_CHANGED;
     topic->unrevised -= is_unrevised;
     if (topic_is_list(&topic->shown.record.terms))
-        subjects_settle_listed(machine, topic, row, ports);
+        subjects_settle_listed(machine, topic, row, kin, ports);
     else if (subjects_is_sealed(&topic->shown.record, row))
         subjects_settle_sealed(machine, is_unrevised ? &topic->former : &topic->shown.record, row, ports);
     else
         subjects_settle_round(machine, topic, row, ports);
+    touched->leaf = NULL;
+}
+
+/* Settles the row or, since it goes by them, first the widest one above it that is touched too. */
+static void subjects_settle_towards(struct machine *machine, struct row *row, const struct machine_ports *ports) {
+    struct kin kin;
+    covers_find(machine, row->topic, row_subject(row), row, &kin);
+    struct row *cover = covers_unsettled(&kin);
+    if (cover != NULL) covers_find(machine, cover->topic, row_subject(cover), cover, &kin);
+    subjects_settle_row(machine, cover != NULL ? cover : row, &kin, ports);
 }
 
 /* Which rows. */
 
-struct subjects_step {
+struct subjects_due {
     struct machine *machine;
-    uint32_t left;
+    uint64_t left;
 };
 
 static bool subjects_touch_due(void *context, struct trie_leaf *leaf) {
-    struct subjects_step *step = context;
+    struct subjects_due *step = context;
     subjects_touch(step->machine, (struct row *)leaf);
     return --step->left > 0;
 }
@@ -337,19 +383,23 @@ void subjects_seal(struct machine *machine) {
 
 void subjects_settle(struct machine *machine, const struct machine_ports *ports) {
     struct subjects *subjects = &machine->subjects;
-    struct subjects_step step = {machine, SETTLE_STEP};
+    struct subjects_due step = {machine, subjects_step(machine)};
     uint64_t now_us = machine->setting.now_us;
     if (subjects->due_us <= now_us) trie_each(&subjects->trie, now_us, subjects_touch_due, &step);
     subjects_touch_evicted(machine);
-    topic_table_place_strengths(&machine->topics, &machine->membership.roster);
-    if (subjects->touched_count > 1) memos_clear(subjects->memos);
+    subjects_place_terms(machine);
+    covers_touch_twins(machine);
+    subjects->allowance = COVERS_STEP + subjects->items;
+    if (subjects->touched_count > 0) memos_clear(subjects->memos);
     for (uint64_t i = 0; i < subjects->touched_count; i++) {
-        if (i + ROW_PREFETCH_AHEAD < subjects->touched_count)
+        if (i + ROW_PREFETCH_AHEAD < subjects->touched_count &&
+            subjects->touched[i + ROW_PREFETCH_AHEAD].leaf != NULL)
             row_prefetch((struct row *)subjects->touched[i + ROW_PREFETCH_AHEAD].leaf);
-        subjects_settle_row(machine, (struct row *)subjects->touched[i].leaf, ports);
+        while (subjects->touched[i].leaf != NULL)
+            subjects_settle_towards(machine, (struct row *)subjects->touched[i].leaf, ports);
     }
     machine->work += SUBJECT_WORK * subjects->touched_count;
-    subjects->touched_count = 0;
+    subjects->touched_count = subjects->urls_touched = subjects->items = 0;
     subjects_seal(machine);
 }
 
@@ -357,7 +407,8 @@ void subjects_settle(struct machine *machine, const struct machine_ports *ports)
 static bool subjects_await_epoch(const struct machine *machine) {
     const struct roster *next = machine_next_roster(machine);
     return next != NULL && next->rules >= RULES_TOPICS &&
-           (machine->topics.used == 0 || machine->subjects.trie.count > 0 || machine->next_budget != 0);
+           (machine->topics.used == 0 || machine->subjects.trie.count > 0 || machine->next_budget != 0 ||
+            next->rules >= RULES_WITNESSES);
 }
 
 uint64_t subjects_next_due_us(const struct machine *machine) {
@@ -366,6 +417,7 @@ uint64_t subjects_next_due_us(const struct machine *machine) {
     if (machine->sweep.passes > 0 || forgetting_is_behind(machine) || subjects->due_us <= now_us ||
         subjects_await_epoch(machine))
         return subjects_after(now_us, 1);
-    if (subjects->trie.count == 0) return UINT64_MAX;
-    return num_min_u64(subjects->due_us, subjects_after(now_us, SUBJECTS_PULSE_US));
+    if (subjects->trie.count == 0 && machine->setting.rules < RULES_FRESH) return UINT64_MAX;
+    uint64_t last_us = machine->setting.height > 0 ? now_us : machine->genesis.created_us;
+    return num_min_u64(subjects->due_us, subjects_after(last_us, SUBJECTS_PULSE_US));
 }

@@ -3,7 +3,7 @@
 #include "wire/field.h"
 #include "wire/round.h"
 
-OUTLET_COVERS(struct subjects, 3 * sizeof(struct trie) + 64);
+OUTLET_COVERS(struct subjects, 3 * sizeof(struct trie) + 88 + TOPICS_MAX * sizeof(void *));
 
 size_t subjects_saved_bytes(const struct row *row) { return 1 + 2 + row->subject_bytes + row_saved_bytes(row); }
 
@@ -86,7 +86,7 @@ enum status subjects_load(struct machine *machine, struct reader *reader, struct
     TRY(topic_table_load(&machine->topics, &machine->setting, machine_roster(machine), reader));
     TRY(sweep_load(&machine->sweep, machine_places(machine), machine->setting.now_us, reader));
     TRY(subjects_load_rows(machine, reader, pages));
-    topic_table_place_strengths(&machine->topics, machine_roster(machine));
+    subjects_place_terms(machine);
     subjects_seal(machine);
     return STATUS_OK;
 }

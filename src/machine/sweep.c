@@ -56,7 +56,7 @@ static bool sweep_visit_next(struct machine *machine) {
 void sweep_step(struct machine *machine) {
     struct state_sweep *sweep = &machine->sweep;
     if (topic_table_take_revision(&machine->topics)) sweep_start(machine);
-    for (uint32_t i = 0; i < SETTLE_STEP && sweep->passes > 0; i++) {
+    for (uint64_t i = 0, step = subjects_step(machine); i < step && sweep->passes > 0; i++) {
         if (sweep_visit_next(machine)) continue;
         sweep->passes--;
         sweep->since_us[0] = sweep->since_us[1];

@@ -25,6 +25,10 @@ void sweep_start(struct machine *machine);
 void sweep_watch_weights(struct machine *machine);
 /* Marks the next ones as touched. */
 void sweep_step(struct machine *machine);
+/* Whether every row was visited since sweep_start was called at that time. */
+static inline bool sweep_has_passed(const struct state_sweep *sweep, uint64_t started_us) {
+    return sweep->passes == 0 || sweep->since_us[0] > started_us;
+}
 /* The block time up to which expiry and sweeps have reached everything. */
 uint64_t sweep_settled_us(const struct machine *machine);
 

@@ -166,6 +166,101 @@ enum status machine_list_each(const struct machine *machine, struct slice topic,
     return STATUS_OK;
 }
 
+bool machine_subject_entry(const struct machine *machine, uint64_t index, struct list_entry *ret_entry) {
+    const struct row *row = subjects_row_at(index);
+    struct record_belief belief;
+    struct row_extra extra;
+    row_belief(row, subjects_topic(machine, row), &belief, &extra);
+    return subjects_entry(row, &belief, &extra, ret_entry) != NULL;
+}
+
+uint32_t machine_subject_holder(const struct machine *machine, uint64_t index) {
+    const struct row *row = subjects_row_at(index);
+    struct record_belief belief;
+    struct row_extra extra;
+    row_belief(row, subjects_topic(machine, row), &belief, &extra);
+    if (!extra.is_placed) return WITNESSES_NOBODY;
+    uint32_t holder = extra.placement.facets[FACET_ITSELF].holder;
+    return holder != WITNESSES_NOBODY ? holder : extra.placement.facets[FACET_BELOW].holder;
+}
+
+uint32_t machine_objections_held(const struct machine *machine, struct slice topic, uint32_t member) {
+    uint32_t slot;
+    CHECK(member < MEMBERS_MAX);
+    return topic_table_find(&machine->topics, topic, &slot) == STATUS_OK ? machine->topics.slots[slot].held[member]
+                                                                         : 0;
+}
+
+static const struct list_entry *topic_reads_entry(const struct topic_slot *topic, const struct row *row) {
+    if (row == NULL) return NULL;
+    struct hash key = topic_key_of_text(row_subject(row));
+    const struct topic_listed *listed = (const struct topic_listed *)trie_find(&topic->list, &key);
+    return listed != NULL ? &listed->entry : NULL;
+}
+
+/* The nearest entry above that speaks for the subject, if there is one. */
+static void topic_reads_find_cover(const struct topic_slot *topic, const struct kin *kin,
+                                   struct machine_finding *finding) {
+    for (uint32_t i = kin->path.count; i > 0 && finding->entry == NULL; i--) {
+        const struct cover_node *node = kin->path.above[i - 1];
+        const struct list_entry *entry = topic_reads_entry(topic, node->row);
+        if (entry == NULL) continue;
+        bool is_spared_host = kin->has_host && i == kin->path.count && list_entry_place(entry) != LIST_LISTED;
+        bool by_itself = node->kind == COVER_NETWORK || is_spared_host;
+        if (!by_itself && !entry->below.is_said) continue;
+        finding->entry = entry;
+        finding->place = by_itself ? list_entry_place(entry) : entry->below.place;
+    }
+}
+
+static void topic_reads_find_entry(const struct topic_slot *topic, const struct kin *kin,
+                                   struct machine_finding *finding) {
+    const struct list_entry *own = topic_reads_entry(topic, kin->row);
+    if (own == NULL) own = topic_reads_entry(topic, kin->twin);
+    if (own == NULL || (kin->kind == COVER_URL && list_entry_place(own) != LIST_LISTED))
+        topic_reads_find_cover(topic, kin, finding);
+    if (own == NULL || finding->place == LIST_LISTED) return; /* no URL is cut out of a listed domain */
+    finding->entry = own;
+    finding->place = list_entry_place(own);
+}
+
+/* Before RULES_WITNESSES, by the subject's own reports and the members' present weights. */
+static void topic_reads_find_sides(const struct machine *machine, const struct kin *kin,
+                                   struct machine_finding *finding) {
+    const struct record_topic *topic = &machine->topics.slots[kin->topic].shown.record;
+    struct list_rule rule;
+    finding->wanted = topic->witnesses;
+    if (topic->witnesses > 0) {
+        witnesses_sides(covers_gather(machine, kin), &machine->topics.list_context, &finding->witnesses,
+                        &finding->objectors);
+        return;
+    }
+    witnesses_rule(hearing_listing(machine->subjects.hearing), &topic->terms, machine_heads(machine), &rule);
+    finding->wanted = rule.witnesses;
+    if (kin->row != NULL)
+        witnesses_sides(subjects_unpack(machine, kin->row), &machine->setting.context, &finding->witnesses,
+                        &finding->objectors);
+}
+
+enum status machine_list_find(const struct machine *machine, const struct item_subject *subject,
+                              struct machine_finding *ret_finding) {
+    struct question_id id;
+    struct kin kin;
+    uint32_t slot;
+    TRY(topic_table_find(&machine->topics, subject->topic, &slot));
+    if (!topic_is_list(&machine->topics.slots[slot].shown.record.terms)) return STATUS_BAD_TYPE;
+    subjects_id(machine, slot, subject->text, &id);
+    covers_find(machine, slot, subject->text, subjects_find(machine, &id), &kin);
+    *ret_finding = (struct machine_finding){.place = LIST_ABSENT};
+    if (kin.row != NULL) ret_finding->subjects[ret_finding->subjects_count++] = subjects_index(kin.row);
+    if (kin.twin != NULL) ret_finding->subjects[ret_finding->subjects_count++] = subjects_index(kin.twin);
+    for (uint32_t i = kin.path.count; i > 0; i--)
+        ret_finding->subjects[ret_finding->subjects_count++] = subjects_index(kin.path.above[i - 1]->row);
+    topic_reads_find_entry(&machine->topics.slots[slot], &kin, ret_finding);
+    topic_reads_find_sides(machine, &kin, ret_finding);
+    return STATUS_OK;
+}
+
 /* Proofs. */
 
 enum status machine_subject_proof(const struct machine *machine, uint64_t index, struct writer *ret_record,

@@ -57,6 +57,11 @@ struct machine_report {
     struct report_marks marks;          /* which may end it sooner */
     int64_t ratios[HYPOTHESES_MAX - 1]; /* in a list, k - 1 log-likelihood ratios against the last hypothesis */
 };
+/* When a report ends that was told at that time, with that end of its own. */
+static inline uint64_t machine_end_us(uint64_t told_us, uint64_t until_us, uint64_t lifetime_us) {
+    uint64_t end_us = told_us + num_min_u64(lifetime_us, UINT64_MAX - told_us);
+    return until_us > 0 && until_us < end_us ? until_us : end_us;
+}
 /* Ascending by member, then by tag. */
 void machine_subject_report(const struct machine *machine, uint64_t index, uint32_t i,
                             struct machine_report *ret_report);

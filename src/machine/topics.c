@@ -1,6 +1,8 @@
 #include "machine/topics.h"
 
 #include "base/check.h"
+#include "base/rules.h"
+#include "belief/huber.h"
 #include "belief/jury.h"
 #include "belief/listing.h"
 #include "belief/series.h"
@@ -47,16 +49,18 @@ static void topic_adopt(struct topic_table *table, uint32_t slot, struct slice b
     topic_keep_item(bytes, topic->item, &topic->item_bytes, &topic->shown.record);
     struct hash key = topic_key_of_text(topic->shown.record.name);
     topic->shown.record.height = height;
+    topic->shown.record.witnesses = topic->rule_heads = 0;
     topic->leaf = trie_leaf_new(&key);
     topic->is_stale = true;
     table->used |= UINT64_C(1) << slot;
 }
 
-void topic_table_adopt_threats(struct topic_table *table, uint64_t height) {
+void topic_table_adopt_threats(struct topic_table *table, uint32_t rules, uint64_t height) {
     uint8_t bytes[TOPIC_ITEM_BYTES_MAX];
     struct writer writer = writer_of(bytes, sizeof bytes);
     struct item item = {.kind = ITEM_TOPIC, .topic.name = slice_of_text(TOPIC_THREATS)};
     topic_terms_threats(&item.topic.terms);
+    if (rules >= RULES_WITNESSES) item.topic.terms.list.witnesses = WITNESSES_AUTO;
     item_put(&writer, &item);
     topic_adopt(table, 0, writer_slice(&writer), height);
 }
@@ -179,6 +183,7 @@ static void topic_carry_out(struct topic_table *table, const struct hashed_item 
 enum status topic_table_propose(struct topic_table *table, const struct setting *setting, uint32_t member,
                                 const struct hashed_item *hashed) {
     TRY(topic_table_check(table, &hashed->item->topic));
+    if (item_rules(hashed->item) > setting->rules) return STATUS_OLDER_RULES;
     struct hash name = topic_key_of_text(hashed->item->topic.name);
     if (topic_holds_already(table, hashed)) {
         topic_voter_withdraw(&table->voters[member], &name);
@@ -211,13 +216,31 @@ void topic_table_place_strengths(struct topic_table *table, const struct roster 
 
 /* Lists. */
 
+void topic_table_place_rules(struct topic_table *table, const struct setting *setting, struct listing *scratch) {
+    const struct question_context *context = &setting->context;
+    if (setting->rules < RULES_WITNESSES) return;
+    table->list_context = *context;
+    table->list_context.weights = table->list_weights;
+    for (uint32_t m = 0; m < MEMBERS_MAX; m++)
+        table->list_weights[m] = m < context->members && context->weights[m] > 0 ? HUBER_WEIGHT_ONE : 0;
+    for (uint32_t slot = 0; slot < TOPICS_MAX; slot++) {
+        struct topic_slot *topic = &table->slots[slot];
+        if (!topic_table_has(table, slot) || !topic_is_list(&topic->shown.record.terms)) continue;
+        if (topic->rule_heads == context->heads) continue;
+        witnesses_rule(scratch, &topic->shown.record.terms, context->heads, &topic->rule);
+        topic->rule_heads = context->heads;
+        topic->shown.record.witnesses = topic->rule.witnesses;
+        topic->is_stale = true;
+    }
+}
+
 static void topic_unlist(struct topic_slot *topic, struct pool *pool, const struct list_entry *entry) {
     struct hash key = topic_key_of_text(entry->subject);
     struct trie_leaf *leaf = trie_find(&topic->list, &key);
     trie_remove(&topic->list, pool, &key);
     pool_give(pool, leaf, sizeof(struct topic_listed) + entry->subject.bytes);
     topic->shown.disputed -= entry->is_disputed;
-    topic->shown.listed -= !entry->is_disputed && entry->outcome == 0;
+    topic->shown.listed -= list_entry_place(entry) == LIST_LISTED;
 }
 
 static void topic_enlist(struct topic_slot *topic, struct pool *pool, const struct question_id *id,
@@ -233,17 +256,12 @@ static void topic_enlist(struct topic_slot *topic, struct pool *pool, const stru
     trie_leaf_set(&listed->leaf, writer_slice(&writer), TRIE_NEVER);
     trie_put(&topic->list, pool, &listed->leaf);
     topic->shown.disputed += entry->is_disputed;
-    topic->shown.listed += !entry->is_disputed && entry->outcome == 0;
-}
-
-static bool topic_entries_equal(const struct list_entry *a, const struct list_entry *b) {
-    if (a == NULL || b == NULL) return a == b;
-    return a->outcome == b->outcome && a->support == b->support && a->is_disputed == b->is_disputed;
+    topic->shown.listed += list_entry_place(entry) == LIST_LISTED;
 }
 
 void topic_relist(struct topic_slot *topic, struct pool *pool, const struct question_id *id,
                   const struct list_entry *before, const struct list_entry *after) {
-    if (topic_entries_equal(before, after)) return;
+    if (list_entries_equal(before, after)) return;
     if (before != NULL) topic_unlist(topic, pool, before);
     if (after != NULL) topic_enlist(topic, pool, id, after);
     topic->is_stale = true;
@@ -286,7 +304,7 @@ void topic_table_seal(struct topic_table *table, const struct setting *setting) 
 
 /* Snapshots. Each item follows a height or a time. */
 
-OUTLET_COVERS(struct topic_table, 32 + sizeof(struct trie));
+OUTLET_COVERS(struct topic_table, 32 + sizeof(struct trie) + sizeof(struct question_context) + 4 * MEMBERS_MAX);
 OUTLET_COVERS(struct topic_proposal, 88);
 
 void topic_table_save(const struct topic_table *table, struct outlet *outlet) {

@@ -6,6 +6,7 @@
 #define MACHINE_TOPICS_H
 
 #include "base/arena.h"
+#include "belief/witnesses.h"
 #include "crypto/trie.h"
 #include "machine/question_entry.h"
 #include "machine/topic_reads.h"
@@ -29,6 +30,10 @@ struct topic_slot {
     uint32_t former_bytes;
     uint8_t former_item[TOPIC_ITEM_BYTES_MAX];
     int64_t strengths[MEMBERS_MAX]; /* of a jury, by place; see topic_table_place_strengths */
+    /* Of a list under RULES_WITNESSES. */
+    struct list_rule rule;
+    uint32_t rule_heads;        /* for which it was derived; 0: the terms have changed since */
+    uint32_t held[MEMBERS_MAX]; /* by place: the subjects that its objections hold back */
 };
 
 /* A leaf of a list. It has a copy of its entry, so that reading a list visits no row. */
@@ -59,6 +64,9 @@ struct topic_table {
     uint32_t members;
     bool is_revised; /* in the block that is being executed: a topic changed or ended */
     struct trie trie;
+    /* As the setting's, but whoever has any weight counts in full; see topic_table_place_rules. */
+    struct question_context list_context;
+    uint32_t list_weights[MEMBERS_MAX];
 };
 
 _Static_assert(TOPICS_MAX == 64, "a word has a bit for each slot");
@@ -72,7 +80,7 @@ size_t topic_table_bytes(uint32_t members);
 void topic_table_init(struct topic_table *table, struct arena *arena, uint32_t members);
 /* Adds voters, up to `members`, from such an arena. */
 void topic_table_widen(struct topic_table *table, struct arena *arena, uint32_t members);
-void topic_table_adopt_threats(struct topic_table *table, uint64_t height);
+void topic_table_adopt_threats(struct topic_table *table, uint32_t rules, uint64_t height);
 /* STATUS_OLDER_RULES, STATUS_UNKNOWN_TOPIC. */
 enum status topic_table_find(const struct topic_table *table, struct slice name, uint32_t *ret_slot) MUST_USE;
 
@@ -90,6 +98,9 @@ bool topic_table_take_revision(struct topic_table *table);
 
 /* Looks up the juries' strengths for this roster, once for all rounds of a block. */
 void topic_table_place_strengths(struct topic_table *table, const struct roster *roster);
+
+/* Likewise derives the lists' rules and weights. Nothing before RULES_WITNESSES. */
+void topic_table_place_rules(struct topic_table *table, const struct setting *setting, struct listing *scratch);
 
 /* Replaces one entry of a subject with another; NULL stands for none. */
 void topic_relist(struct topic_slot *topic, struct pool *pool, const struct question_id *id,

@@ -52,6 +52,11 @@ static inline bool cover_contains(struct cover_bits outer, struct cover_bits inn
 /* An order in which each key is followed by all that it contains. */
 int cover_compare(struct cover_bits a, struct cover_bits b);
 
+/* Whether a name that contains a URL is its very host. */
+static inline bool cover_is_host(struct cover_bits name, struct cover_bits url) {
+    return url.bytes[name.count / 8] == '/';
+}
+
 /* Makes a URL's key that of its **twin**, the same URL under the other scheme. */
 static inline void cover_key_twin(struct cover_key *key) { key->bytes[key->bits / 8 - 1] ^= 1; }
 /* Writes the twin's text. False unless the subject is a URL with a key, and the twin fits a subject. */

@@ -81,6 +81,14 @@ const char *list_place_word(enum list_place place) {
     return words[place];
 }
 
+bool list_entries_equal(const struct list_entry *a, const struct list_entry *b) {
+    if (a == NULL || b == NULL) return a == b;
+    return a->outcome == b->outcome && a->support == b->support && list_entry_place(a) == list_entry_place(b) &&
+           a->has_witnesses == b->has_witnesses && a->witnesses == b->witnesses &&
+           a->below.is_said == b->below.is_said && a->below.place == b->below.place &&
+           a->below.support == b->below.support && a->below.witnesses == b->below.witnesses;
+}
+
 static void list_entry_put_number(struct writer *writer, const char *before, uint32_t number) {
     writer_put_text(writer, before);
     writer_put_decimal(writer, number);

@@ -72,6 +72,8 @@ struct list_entry {
 static inline enum list_place list_entry_place(const struct list_entry *entry) {
     return entry->is_disputed ? LIST_DISPUTED : entry->is_free || entry->outcome > 0 ? LIST_ABSENT : LIST_LISTED;
 }
+/* Of one subject, apart from later columns. NULL stands for none. */
+bool list_entries_equal(const struct list_entry *a, const struct list_entry *b);
 /* "free", "decided" or "disputed". */
 const char *list_place_word(enum list_place place);
 

@@ -4,7 +4,7 @@ foreach name : ['execute', 'preview', 'refusals', 'shares']
     suite: 'machine')
 endforeach
 machine_stage = files('stage.c')
-foreach name : ['epochs', 'levels', 'members', 'monotone', 'readings', 'room', 'rounds', 'standing', 'topics', 'extents']
+foreach name : ['covers', 'epochs', 'levels', 'members', 'monotone', 'readings', 'room', 'rounds', 'standing', 'topics', 'extents']
   test(name, executable('test_machine_' + name, 'test_' + name + '.c', machine_world, machine_stage, dependencies: [machine_dep, cmocka]),
     suite: 'machine')
 endforeach

@@ -231,7 +231,7 @@ static void the_list_follows_from_the_current_reports_alone(void **state) {
     struct prng prng = seeded_prng();
     struct topics_model model = {.seen = {0}};
     for (int run = 0; run < 20; run++) {
-        struct stage stage = stage_new(MODEL_MEMBERS);
+        struct stage stage = stage_under(RULES_TOPICS, MODEL_MEMBERS);
         memset(model.said, 0, sizeof model.said);
         for (int step = 1; step <= 45; step++) {
             topics_model_step(&model, &stage, &prng);
@@ -282,7 +282,7 @@ static void lost_weight_and_expiry_are_settled_in_steps(void **state) {
     assert_int_equal(machine_subjects_count(machine_of(&stage)), 10);
     assert_false(topics_test_is_settled(&stage));
     stage_check_snapshot(&stage, 10);
-    assert_int_equal(machine_next_due_us(machine_of(&stage)), UINT64_MAX);
+    assert_int_equal(machine_next_due_us(machine_of(&stage)), machine_time_us(machine_of(&stage)) + SUBJECTS_PULSE_US);
     stage_end(&stage);
 }
 

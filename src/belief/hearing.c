@@ -1,0 +1,203 @@
+#include "belief/hearing.h"
+
+#include "base/arena.h"
+
+/* This part of a budget is kept for objections by hand, so that a bulk import can't use it all. */
+enum { HEARING_BY_HAND_PART = 8 };
+
+/* What the reports on the subject itself say. */
+struct hearing_own {
+    uint32_t reports;
+    bool has_doubt; /* one of them is an exception or an objection */
+    bool reaches;
+    bool has_below;
+    struct member_set witnesses;
+    struct member_set objectors;
+    struct member_set by_hand;
+};
+
+struct hearing {
+    const struct hearing_case *c;
+    enum facet facet;
+    bool has_covers; /* some report from above counts */
+    struct hearing_own own;
+    /* By member: the reports that were looked at, and the sources of those that count. */
+    uint8_t looked[MEMBERS_MAX];
+    uint8_t heard[MEMBERS_MAX];
+    uint64_t sources[MEMBERS_MAX][HEARING_REPORTS_MAX];
+};
+
+size_t hearing_bytes(void) { return arena_rounded(sizeof(struct hearing)) + listing_bytes(); }
+
+struct listing *hearing_listing(struct hearing *hearing) {
+    return (struct listing *)(void *)((uint8_t *)hearing + arena_rounded(sizeof *hearing));
+}
+
+/* Gathering. */
+
+/* Above 0 if the report favours the first hypothesis over all others, below if it favours one of them over the first. */
+static int64_t hearing_lead(const struct hearing *hearing, const int64_t *ratios) {
+    int64_t rival = 0;
+    for (uint32_t j = 1; j + 1 < hearing->c->rule->terms.hypotheses_count; j++)
+        if (ratios[j] > rival) rival = ratios[j];
+    return ratios[0] - rival;
+}
+
+/* Who blocks just a host is no witness of its URLs, but who frees it, frees them. */
+static bool hearing_applies(const struct hearing *hearing, enum nearness nearness, enum reach_of_name reach,
+                            int64_t lead) {
+    if (nearness == NEAR_SUBJECT) return reach != (hearing->facet == FACET_ITSELF ? REACH_ONLY_BELOW : REACH_ITSELF);
+    if (nearness == NEAR_HOST) return reach == REACH_AND_BELOW || (reach == REACH_ITSELF && lead <= 0);
+    return reach != REACH_ITSELF || hearing->c->kind == COVER_ADDRESS || hearing->c->kind == COVER_NETWORK;
+}
+
+/* False if a nearer report of that source counts already. */
+static bool hearing_is_first(struct hearing *hearing, const struct heard_report *report) {
+    uint64_t *sources = hearing->sources[report->member];
+    uint8_t *heard = &hearing->heard[report->member];
+    for (uint32_t i = 0; i < *heard; i++)
+        if (sources[i] == report->source) return false;
+    if (*heard < HEARING_REPORTS_MAX) sources[(*heard)++] = report->source;
+    return true;
+}
+
+static void hearing_note_own(struct hearing_own *own, const struct heard_report *report, int64_t lead) {
+    own->reports++;
+    own->has_doubt |= lead <= 0;
+    if (lead != 0) (void)member_set_add(lead > 0 ? &own->witnesses : &own->objectors, report->member);
+    if (lead < 0 && report->marks->is_by_hand) (void)member_set_add(&own->by_hand, report->member);
+}
+
+bool hearing_take(struct hearing *hearing, enum nearness nearness, const struct heard_report *report) {
+    int64_t lead = hearing_lead(hearing, report->ratios);
+    uint8_t *looked = &hearing->looked[report->member];
+    bool is_own = nearness == NEAR_SUBJECT;
+    if (*looked == HEARING_REPORTS_MAX && !is_own) return false;
+    if (*looked < HEARING_REPORTS_MAX) ++*looked;
+    hearing->own.has_below |= is_own && report->marks->reach != REACH_ITSELF;
+    hearing->own.reaches |= is_own && (report->marks->reach != REACH_ITSELF || lead <= 0);
+    if (!hearing_applies(hearing, nearness, report->marks->reach, lead) || !hearing_is_first(hearing, report))
+        return true;
+    listing_add(hearing_listing(hearing), report->member, report->ratios);
+    if (!is_own)
+        hearing->has_covers = true;
+    else if (hearing->c->context->weights[report->member] > 0)
+        hearing_note_own(&hearing->own, report, lead);
+    return true;
+}
+
+void hearing_gather(struct hearing *hearing, const struct hearing_case *c, enum facet facet, bool with_covers) {
+    hearing->c = c;
+    hearing->facet = facet;
+    hearing->has_covers = false;
+    hearing->own = (struct hearing_own){.reports = 0};
+    memset(hearing->looked, 0, c->context->members);
+    memset(hearing->heard, 0, c->context->members);
+    listing_begin(hearing_listing(hearing), &c->rule->terms, c->context->members);
+    c->source(c->source_context, hearing, with_covers);
+}
+
+/* Placing. */
+
+/* A member pays once for a subject, whichever facets it holds back. `paid` has just been found to. */
+static bool hearing_has_room(const struct hearing *hearing, uint32_t member, uint32_t paid) {
+    const struct hearing_case *c = hearing->c;
+    uint32_t budget = list_terms_objections(&c->rule->terms.list);
+    if (c->kind == COVER_URL && c->inherited == LIST_LISTED) return false; /* its host is blocked in any case */
+    if (member == paid) return true;
+    if (member == c->holders[FACET_ITSELF] || member == c->holders[FACET_BELOW]) return c->held[member] <= budget;
+    if (!member_set_has(&hearing->own.by_hand, member)) budget -= budget / HEARING_BY_HAND_PART;
+    return c->held[member] < budget;
+}
+
+static void hearing_judge(struct hearing *hearing, uint32_t paid, struct question_result *ret_belief,
+                          struct finding *ret_finding) {
+    const struct member_set *direct = &hearing->own.objectors;
+    struct objections objections = {.direct = *direct, .holder = hearing->c->holders[hearing->facet]};
+    for (uint32_t m = member_set_next(direct, 0); m < MEMBERS_MAX; m = member_set_next(direct, m + 1))
+        if (hearing_has_room(hearing, m, paid)) (void)member_set_add(&objections.with_room, m);
+    witnesses_judge(hearing_listing(hearing), hearing->c->rule, hearing->c->context, &objections, ret_belief,
+                    ret_finding);
+}
+
+/* Whether the facet that was just gathered, and that has an entry's worth of reports, would also have them without its covers. */
+static bool hearing_stands_alone(struct hearing *hearing, const struct finding *with_covers) {
+    const struct member_set *side = with_covers->outcome > 0 ? &hearing->own.objectors : &hearing->own.witnesses;
+    struct question_result belief;
+    struct finding alone;
+    if (!hearing->has_covers) return true;
+    if (member_set_count(side) < (with_covers->outcome > 0 ? 1 : hearing->c->rule->witnesses)) return false;
+    hearing_gather(hearing, hearing->c, hearing->facet, false);
+    hearing_judge(hearing, WITNESSES_NOBODY, &belief, &alone);
+    return alone.place != LIST_ABSENT || alone.outcome > 0;
+}
+
+static struct placed_facet hearing_place_facet(struct hearing *hearing, const struct finding *finding) {
+    const struct hearing_case *c = hearing->c;
+    const struct hearing_own *own = &hearing->own;
+    struct placed_facet placed = {finding->place, false, finding->support, finding->witnesses, finding->holder};
+    bool lacks_witness =
+        finding->place == LIST_LISTED && hearing->has_covers && member_set_count(&own->witnesses) == 0;
+    bool is_uncut = c->kind == COVER_URL && finding->place == LIST_ABSENT && finding->outcome == 0;
+    if (own->reports == 0 || lacks_witness || is_uncut) {
+        placed.place = c->inherited;
+        return placed;
+    }
+    if (placed.place != c->inherited || placed.holder != WITNESSES_NOBODY)
+        placed.is_said = true;
+    else if (placed.place == LIST_ABSENT && c->is_in_leaving_cover && own->has_doubt)
+        placed.is_said = true;
+    else if (placed.place != LIST_ABSENT || finding->outcome > 0)
+        placed.is_said = hearing_stands_alone(hearing, finding);
+    return placed;
+}
+
+bool hearing_place(struct hearing *hearing, const struct hearing_case *c, struct question_result *ret_belief,
+                   struct finding *ret_finding, struct placement *ret_placement) {
+    struct placed_facet *itself = &ret_placement->facets[FACET_ITSELF], *below = &ret_placement->facets[FACET_BELOW];
+    hearing_gather(hearing, c, FACET_ITSELF, true);
+    const struct hearing_own own = hearing->own;
+    hearing_judge(hearing, WITNESSES_NOBODY, ret_belief, ret_finding);
+    *itself = hearing_place_facet(hearing, ret_finding);
+    *below = (struct placed_facet){.place = c->kind == COVER_NETWORK ? itself->place : c->inherited,
+                                   .holder = WITNESSES_NOBODY};
+    ret_placement->outcome = ret_finding->outcome;
+    ret_placement->reaches = c->kind == COVER_NETWORK || (c->kind == COVER_NAME && own.reaches);
+    if (c->kind != COVER_NAME || !own.has_below) return member_set_count(&own.objectors) > 0;
+    struct question_result belief;
+    struct finding finding;
+    hearing_gather(hearing, c, FACET_BELOW, true);
+    bool has_objector = member_set_count(&own.objectors) + member_set_count(&hearing->own.objectors) > 0;
+    hearing_judge(hearing, itself->holder, &belief, &finding);
+    finding.outcome = 0; /* an entry has no outcome for the names below */
+    *below = hearing_place_facet(hearing, &finding);
+    return has_objector;
+}
+
+/* Placements. */
+
+enum list_place placement_inside(const struct placement *placement, bool is_url_on_it) {
+    enum list_place below = placement->facets[FACET_BELOW].place;
+    return is_url_on_it && below == LIST_LISTED ? placement->facets[FACET_ITSELF].place : below;
+}
+
+bool placement_entry(const struct placement *placement, struct slice subject, struct list_entry *ret_entry) {
+    const struct placed_facet *itself = &placement->facets[FACET_ITSELF], *below = &placement->facets[FACET_BELOW];
+    if (!itself->is_said && !below->is_said) return false;
+    uint32_t outcome = itself->place == LIST_ABSENT ? placement->outcome : 0;
+    *ret_entry = (struct list_entry){.subject = subject,
+                                     .outcome = outcome,
+                                     .support = itself->support,
+                                     .is_disputed = itself->place == LIST_DISPUTED,
+                                     .is_free = itself->place == LIST_ABSENT && outcome == 0,
+                                     .has_witnesses = true,
+                                     .witnesses = itself->witnesses};
+    if (below->is_said) ret_entry->below = (struct list_below){true, below->place, below->support, below->witnesses};
+    return true;
+}
+
+void placement_count_holders(const struct placement *placement, int change, uint32_t held[MEMBERS_MAX]) {
+    uint32_t first = placement->facets[FACET_ITSELF].holder, second = placement->facets[FACET_BELOW].holder;
+    if (first != WITNESSES_NOBODY) held[first] += (uint32_t)change;
+    if (second != WITNESSES_NOBODY && second != first) held[second] += (uint32_t)change;
+}

@@ -1,0 +1,45 @@
+/* Rows are found by a hash, which says nothing about what contains what. This radix tree has one topic's rows by their keys
+ * (wire/cover.h), like a routing table: those above a subject lie on the way to it, and those inside it below its node.
+ *
+ * Invariants: a node without a row has two children. So the shape follows from the rows alone, and needs no saving. */
+#ifndef MACHINE_COVER_TREE_H
+#define MACHINE_COVER_TREE_H
+
+#include "base/pool.h"
+#include "wire/cover.h"
+
+struct row;
+
+struct cover_node {
+    struct cover_node *children[2]; /* by the bit after its key */
+    struct row *row;                /* NULL: it is only a fork */
+    uint16_t bits;
+    uint8_t kind; /* of its row's key */
+    uint8_t key[];
+};
+
+static inline struct cover_bits cover_node_bits(const struct cover_node *node) {
+    return (struct cover_bits){node->key, node->bits};
+}
+static inline bool cover_node_is_leaf(const struct cover_node *node) {
+    return node->children[0] == NULL && node->children[1] == NULL;
+}
+
+/* NULL if the key has a row already. The pool must have room (checked). The node stays where it is while it has the row. */
+struct cover_node *cover_tree_add(struct cover_node **root, struct pool *pool, const struct cover_key *key,
+                                  struct row *row);
+void cover_tree_remove(struct cover_node **root, struct pool *pool, struct cover_node *node);
+
+/* The nodes with rows that contain a key. */
+struct cover_path {
+    const struct cover_node *own; /* NULL: the key has no row */
+    uint32_t count;
+    const struct cover_node *above[COVERS_ABOVE_MAX]; /* widest first */
+};
+void cover_tree_search(const struct cover_node *root, struct cover_bits key, struct cover_path *ret_path);
+
+/* Visits the rows inside a node's, as long as `visit` returns true, and returns whether that was all. It must not change the tree. */
+typedef bool cover_tree_visit(void *context, struct row *row);
+bool cover_tree_each_inside(const struct cover_node *node, cover_tree_visit *visit, void *context);
+
+#endif

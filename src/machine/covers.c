@@ -1,0 +1,211 @@
+#include "machine/covers.h"
+
+#include "base/check.h"
+#include "machine/state.h"
+
+/* Kin. */
+
+static struct row *covers_twin_of(const struct cover_node *root, struct cover_bits url) {
+    struct cover_key key;
+    struct cover_path path;
+    key.bits = url.count;
+    memcpy(key.bytes, url.bytes, cover_bytes(url.count));
+    cover_key_twin(&key);
+    cover_tree_search(root, cover_bits_of(&key), &path);
+    return path.own != NULL ? path.own->row : NULL;
+}
+
+void covers_find(const struct machine *machine, uint32_t topic, struct slice subject, const struct row *row,
+                 struct kin *ret_kin) {
+    const struct cover_node *root = machine->subjects.covers[topic], *node = row != NULL ? row->node : NULL;
+    struct cover_key key;
+    ret_kin->topic = topic;
+    ret_kin->kind = COVER_NONE;
+    ret_kin->row = row;
+    ret_kin->twin = NULL;
+    ret_kin->has_host = false;
+    ret_kin->path.count = 0;
+    if (!record_topic_has_covers(&machine->topics.slots[topic].shown.record)) return;
+    ret_kin->kind = node != NULL ? (enum cover_kind)node->kind : cover_key_of(subject, &key);
+    if (ret_kin->kind == COVER_NONE) return;
+    struct cover_bits bits = node != NULL ? cover_node_bits(node) : cover_bits_of(&key);
+    cover_tree_search(root, bits, &ret_kin->path);
+    if (ret_kin->kind != COVER_URL) return;
+    ret_kin->twin = covers_twin_of(root, bits);
+    ret_kin->has_host =
+        ret_kin->path.count > 0 && cover_is_host(cover_node_bits(ret_kin->path.above[ret_kin->path.count - 1]), bits);
+}
+
+struct row *covers_unsettled(const struct kin *kin) {
+    for (uint32_t i = 0; i < kin->path.count; i++)
+        if (kin->path.above[i]->row->flags & ROW_TOUCHED) return kin->path.above[i]->row;
+    return NULL;
+}
+
+void covers_touch_twins(struct machine *machine) {
+    const struct subjects *subjects = &machine->subjects;
+    for (uint64_t i = 0, count = subjects->urls_touched > 0 ? subjects->touched_count : 0; i < count; i++) {
+        const struct row *row = (const struct row *)subjects->touched[i].leaf;
+        if (row->node == NULL || row->node->kind != COVER_URL) continue;
+        if (!record_topic_has_covers(subjects_topic(machine, row))) continue;
+        struct row *twin = covers_twin_of(subjects->covers[row->topic], cover_node_bits(row->node));
+        if (twin != NULL) subjects_touch(machine, twin);
+    }
+}
+
+/* Judging. */
+
+struct covers_court {
+    const struct machine *machine;
+    const struct kin *kin;
+    struct hearing_case c;
+};
+
+/* Another row may not have dropped its expired reports yet. */
+static void covers_hear_row(const struct covers_court *court, struct hearing *hearing, enum nearness nearness,
+                            const struct row *row) {
+    uint64_t lifetime_us = court->c.rule->terms.lifetime_us, now_us = court->machine->setting.now_us;
+    for (uint32_t i = 0; row != NULL && i < row->reports;) {
+        struct machine_report report;
+        row_report(row, i, &report);
+        struct heard_report heard = {report.member, 0, &report.marks, report.ratios};
+        memcpy(&heard.source, report.tag, sizeof heard.source);
+        bool has_ended =
+            row != court->kin->row && machine_end_us(report.told_us, report.marks.until_us, lifetime_us) <= now_us;
+        i = has_ended || hearing_take(hearing, nearness, &heard) ? i + 1 : row_first_of(row, report.member + 1);
+    }
+}
+_Static_assert(OBSERVATION_TAG_BYTES == sizeof(uint64_t), "a tag is a source, and is only compared");
+
+static void covers_hear(const void *context, struct hearing *hearing, bool with_covers) {
+    const struct covers_court *court = context;
+    const struct kin *kin = court->kin;
+    covers_hear_row(court, hearing, NEAR_SUBJECT, kin->row);
+    covers_hear_row(court, hearing, NEAR_SUBJECT, kin->twin);
+    for (uint32_t i = kin->path.count; with_covers && i > 0; i--)
+        covers_hear_row(court, hearing, kin->has_host && i == kin->path.count ? NEAR_HOST : NEAR_COVER,
+                        kin->path.above[i - 1]->row);
+}
+
+/* A row without reports is about to go, so it must end without a verdict or an entry, whatever its kin say. */
+static void covers_hear_nothing(const void *context, struct hearing *hearing, bool with_covers) {
+    (void)context;
+    (void)hearing;
+    (void)with_covers;
+}
+
+static enum list_place covers_inherited(const struct kin *kin) {
+    return kin->path.count > 0 ? row_inside(kin->path.above[kin->path.count - 1]->row, kin->has_host) : LIST_ABSENT;
+}
+
+static void covers_convene(const struct machine *machine, const struct kin *kin, struct covers_court *ret_court) {
+    const struct topic_slot *topic = &machine->topics.slots[kin->topic];
+    *ret_court = (struct covers_court){machine,
+                                       kin,
+                                       {.rule = &topic->rule,
+                                        .context = &machine->topics.list_context,
+                                        .source = covers_hear,
+                                        .source_context = ret_court,
+                                        .kind = kin->kind,
+                                        .inherited = covers_inherited(kin),
+                                        .held = topic->held}};
+    for (uint32_t i = 0; i < kin->path.count; i++)
+        ret_court->c.is_in_leaving_cover |= row_is_leaving(kin->path.above[i]->row);
+}
+
+const struct listing *covers_gather(const struct machine *machine, const struct kin *kin) {
+    struct covers_court court;
+    covers_convene(machine, kin, &court);
+    hearing_gather(machine->subjects.hearing, &court.c, FACET_ITSELF, true);
+    return hearing_listing(machine->subjects.hearing);
+}
+
+void covers_judge(const struct machine *machine, const struct kin *kin, struct memo *memo,
+                  struct record_belief *belief, struct row_extra *extra) {
+    struct hearing *hearing = machine->subjects.hearing;
+    struct covers_court court;
+    struct question_result result;
+    struct finding finding;
+    covers_convene(machine, kin, &court);
+    if (kin->row->reports == 0) court.c.source = covers_hear_nothing;
+    for (size_t i = 0; i < FACETS; i++)
+        court.c.holders[i] = extra->is_placed ? extra->placement.facets[i].holder : WITNESSES_NOBODY;
+    bool has_objector = hearing_place(hearing, &court.c, &result, &finding, &extra->placement);
+    entry_fill_numbers(&machine->setting, listing_question(hearing_listing(hearing)), &result, belief);
+    belief->items = kin->row->reports;
+    belief->status = result.decided ? QUESTION_DECIDED : QUESTION_OPEN;
+    belief->is_disputed = finding.place == LIST_DISPUTED;
+    extra->list_support = finding.support;
+    extra->is_placed = true;
+    if (memo != NULL && !has_objector) memo_fill(memo, belief, extra);
+}
+
+/* Spreading. */
+
+static bool covers_count_row(void *context, struct row *row) {
+    uint64_t *allowance = context;
+    (void)row;
+    if (*allowance == 0) return false;
+    --*allowance;
+    return true;
+}
+
+static bool covers_touch_row(void *context, struct row *row) {
+    subjects_touch(context, row);
+    return true;
+}
+
+/* All rows inside, or none. Counting them uses up the allowance too. */
+static bool covers_touch_inside(struct machine *machine, const struct cover_node *node) {
+    return cover_tree_each_inside(node, covers_count_row, &machine->subjects.allowance) &&
+           cover_tree_each_inside(node, covers_touch_row, machine);
+}
+
+/* What the rows inside have gone by so far. They saw through a row that is new, and nothing in one from older rules. */
+static enum list_place covers_was_inside(const struct kin *kin, const struct row_extra *before, bool is_url_on_it) {
+    if (before->is_placed) return placement_inside(&before->placement, is_url_on_it);
+    return kin->row->belief_bytes == 0 ? covers_inherited(kin) : LIST_ABSENT;
+}
+
+static bool covers_differs_inside(const struct kin *kin, const struct row_extra *before,
+                                  const struct row_extra *extra) {
+    if ((kin->row->flags & ROW_CHANGED) && (extra->placement.reaches || before->placement.reaches)) return true;
+    return covers_was_inside(kin, before, false) != placement_inside(&extra->placement, false) ||
+           covers_was_inside(kin, before, true) != placement_inside(&extra->placement, true);
+}
+
+static void covers_keep_numbers(const struct placed_facet *listed, struct row_extra *extra) {
+    extra->placement.facets[FACET_BELOW].support = listed->support;
+    extra->placement.facets[FACET_BELOW].witnesses = listed->witnesses;
+}
+
+void covers_spread(struct machine *machine, const struct kin *kin, const struct row_extra *before,
+                   struct row_extra *extra) {
+    const struct cover_node *node = kin->kind != COVER_NONE ? kin->row->node : NULL;
+    bool is_listed = placement_inside(&extra->placement, false) == LIST_LISTED;
+    bool has_inside = node != NULL && !cover_node_is_leaf(node) && !machine->topics.slots[kin->topic].is_ending;
+    bool has_left = before->leaving_us > 0 && (is_listed || sweep_has_passed(&machine->sweep, before->leaving_us));
+    if (has_left || !has_inside) extra->leaving_us = 0;
+    if (extra->leaving_us > 0) covers_keep_numbers(&before->placement.facets[FACET_BELOW], extra);
+    if (!has_inside || (!has_left && !covers_differs_inside(kin, before, extra))) return;
+    if (covers_touch_inside(machine, node)) {
+        extra->leaving_us = 0;
+        return;
+    }
+    sweep_start(machine);
+    if (is_listed || !before->is_placed || placement_inside(&before->placement, false) != LIST_LISTED) return;
+    extra->leaving_us = num_max_u64(machine->setting.now_us, 1);
+    covers_keep_numbers(&before->placement.facets[kin->kind == COVER_NETWORK ? FACET_ITSELF : FACET_BELOW], extra);
+}
+
+bool covers_entry(const struct row *row, const struct row_extra *extra, struct slice subject,
+                  struct list_entry *ret_entry) {
+    struct placement shown = extra->placement;
+    if (extra->leaving_us > 0) {
+        struct placed_facet listed = shown.facets[FACET_BELOW];
+        listed.place = LIST_LISTED;
+        listed.is_said = true;
+        shown.facets[row->node != NULL && row->node->kind == COVER_NAME ? FACET_BELOW : FACET_ITSELF] = listed;
+    }
+    return placement_entry(&shown, subject, ret_entry);
+}
