@@ -378,7 +378,7 @@ static void a_liar_who_flips_a_large_cover_erases_nothing(void **state) {
 static uint32_t covers_test_outrun(uint32_t rules, uint32_t most) {
     struct stage stage = covers_test_roomy(rules, 4);
     const struct state_sweep *sweep = &machine_of(&stage)->sweep;
-    uint32_t blocks = 0, next = 2 * SETTLE_STEP;
+    uint32_t blocks = 0, next = 2 * SETTLE_STEP - 100;
     covers_test_many(&stage, 0, 0, next, PLAIN);
     sweep_start(machine_of(&stage));
     for (; sweep->passes > 0 && blocks < most; blocks++) {
@@ -397,8 +397,8 @@ static uint32_t covers_test_outrun(uint32_t rules, uint32_t most) {
 
 static void new_rows_do_not_outrun_a_sweep(void **state) {
     (void)state;
-    assert_int_equal(covers_test_outrun(RULES_STEPS, 5), 5);
-    assert_in_range(covers_test_outrun(RULES_FRESH, 5), 2, 3);
+    assert_int_equal(covers_test_outrun(RULES_STEPS, 4), 4);
+    assert_int_equal(covers_test_outrun(RULES_FRESH, 4), 2);
 }
 
 /* Objections. */
