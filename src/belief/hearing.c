@@ -2,9 +2,6 @@
 
 #include "base/arena.h"
 
-/* This part of a budget is kept for objections by hand, so that a bulk import can't use it all. */
-enum { HEARING_BY_HAND_PART = 8 };
-
 /* What the reports on the subject itself say. */
 struct hearing_own {
     uint32_t reports;
@@ -106,8 +103,8 @@ static bool hearing_has_room(const struct hearing *hearing, uint32_t member, uin
     if (c->kind == COVER_URL && c->inherited == LIST_LISTED) return false; /* its host is blocked in any case */
     if (member == paid) return true;
     if (member == c->holders[FACET_ITSELF] || member == c->holders[FACET_BELOW]) return c->held[member] <= budget;
-    if (!member_set_has(&hearing->own.by_hand, member)) budget -= budget / HEARING_BY_HAND_PART;
-    return c->held[member] < budget;
+    return c->held[member] <
+           (member_set_has(&hearing->own.by_hand, member) ? budget : hearing_bulk_budget(&c->rule->terms));
 }
 
 static void hearing_judge(struct hearing *hearing, uint32_t paid, struct question_result *ret_belief,

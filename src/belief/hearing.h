@@ -13,6 +13,11 @@
 /* Covers count for a member until this many of its reports were looked at, so that no member makes a subject dear. */
 enum { HEARING_REPORTS_MAX = 64 };
 
+/* The last eighth of a member's budget is kept for objections by hand, so that a bulk import can't use it all. */
+static inline uint32_t hearing_bulk_budget(const struct topic_terms *terms) {
+    return list_terms_objections(&terms->list) - list_terms_objections(&terms->list) / 8;
+}
+
 /* A name has two facets: itself, and the names below it. Any other subject has only the first. */
 enum facet { FACET_ITSELF, FACET_BELOW, FACETS };
 

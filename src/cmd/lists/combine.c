@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "belief/hearing.h"
 #include "cmd/import/engine.h"
 #include "cmd/import/guide_options.h"
 #include "cmd/lists/combine_rounds.h"
@@ -16,7 +17,7 @@ enum { SOURCE_NAME_BYTES = 512 };
 
 static const struct option_spec options[] = {
     {"output", "FILE", "file to write or replace (default: standard output)", 'o'},
-    {"min-support", "N", "the support needed; an entry on N + 1 plain lists has N (default 2 for lists)", 0},
+    {"min-support", "N", "the support needed; an entry on N + 1 plain lists has N", 0},
     {"kind", "list|jury|series", "whether the files hold lists, votes or readings (default: as the first one does)",
      0},
     {"subject", "NAME", "votes and readings: the subject, for files that name none", 0},
@@ -28,6 +29,8 @@ static const struct option_spec options[] = {
     {"unit", "UNIT", "readings: skip those in any other", 0},
     {"decimals", "N", "readings: how many are kept (default 3)", 0},
     {"format", LIST_OUTPUT_FORMATS, "lists: default list", 0},
+    {"exact", NULL, "lists: a network or domain does not count for what lies in it", 0},
+    {"witnesses", "N", "lists: how many files an entry takes (default: more than a third, and at least 3)", 0},
     LIST_OUTPUT_OPTIONS,
     GUIDE_OPTION_SPECS,
     {0},
@@ -36,6 +39,7 @@ enum { OPTION_GUIDE = sizeof options / sizeof options[0] - 1 - GUIDE_OPTIONS };
 
 struct combine {
     struct list_output output;
+    struct topic_terms terms;
     struct reports reports[MEMBERS_MAX];
     struct claims claims[MEMBERS_MAX];
     char names[MEMBERS_MAX][SOURCE_NAME_BYTES];
@@ -77,19 +81,41 @@ static void combine_warn_of_too_few(const struct combine *combine, uint32_t coun
         (void)fprintf(stderr, "Add files, or list what all of these have with --min-support %u.\n", speaking - 1);
 }
 
+static void combine_warn_of_objections(const struct combine *combine, const struct member_set *spent) {
+    for (uint32_t i = member_set_next(spent, 0); i < MEMBERS_MAX; i = member_set_next(spent, i + 1))
+        (void)fprintf(
+            stderr,
+            "credimus combine: warning: %s holds back %u entries, which is all that one source may. To free more, give it with --allow.\n",
+            combine->names[i], hearing_bulk_budget(&combine->terms));
+}
+
 static int combine_write(const struct invocation *invocation, struct combine *combine) {
-    struct topic_terms topic;
-    uint32_t count = invocation->arguments_count;
-    topic_terms_threats(&topic);
-    uint32_t support = option_given(invocation, COMBINE_MIN_SUPPORT) ? combine->output.list.choice.min_support
-                                                                     : topic.terms.min_support;
-    /* A higher demand only filters, as it does for a group's list. */
-    if (support < topic.terms.min_support) topic.terms.min_support = support;
-    merge_sources(combine->claims, count, &topic, &combine->output.list, &combine->overlap);
-    int code = list_output_write(&combine->output, slice_of_text(TOPIC_THREATS), topic.marking);
+    uint32_t count = invocation->arguments_count, support = combine->output.list.choice.min_support;
+    struct merged merged =
+        merge_sources(combine->claims, count, &combine->terms, &combine->output.list, &combine->overlap);
+    int code = list_output_write(&combine->output, slice_of_text(TOPIC_THREATS), combine->terms.marking);
     if (code != COMMAND_DONE) return code;
     combine_print_overlap(combine, count);
-    combine_warn_of_too_few(combine, count, support);
+    combine_warn_of_too_few(combine, count, support >= merged.witnesses ? support : merged.witnesses - 1);
+    combine_warn_of_objections(combine, &merged.spent);
+    return COMMAND_DONE;
+}
+
+static int combine_choose_terms(const struct invocation *invocation, uint32_t support,
+                                struct topic_terms *ret_terms) {
+    bool has_support = option_given(invocation, COMBINE_MIN_SUPPORT);
+    uint64_t witnesses;
+    if (has_support && support == 0)
+        return command_misuse(invocation,
+                              "--min-support must be at least 1, because no source can list anything alone");
+    int code = option_number(invocation, COMBINE_WITNESSES, 1, invocation->arguments_count,
+                             has_support ? WITNESSES_BY_TERMS : WITNESSES_AUTO, &witnesses);
+    if (code != COMMAND_DONE) return code;
+    topic_terms_threats(ret_terms);
+    ret_terms->list =
+        (struct list_terms){.witnesses = (uint32_t)witnesses, .is_exact = option_given(invocation, COMBINE_EXACT)};
+    /* A higher demand only filters, as it does for a group's list. */
+    if (has_support && support < ret_terms->terms.min_support) ret_terms->terms.min_support = support;
     return COMMAND_DONE;
 }
 
@@ -99,10 +125,9 @@ static int combine_lists(struct engine_run *run, struct input *first) {
     struct combine *combine = calloc(1, sizeof *combine);
     CHECK(combine != NULL);
     int code = list_output_open(invocation, allow_read, &combine->output);
-    if (code == COMMAND_DONE && option_given(invocation, COMBINE_MIN_SUPPORT) &&
-        combine->output.list.choice.min_support == 0)
-        code =
-            command_misuse(invocation, "--min-support must be at least 1, because no source can list anything alone");
+    if (code == COMMAND_DONE)
+        code = combine_choose_terms(invocation, combine->output.list.choice.min_support, &combine->terms);
+    run->importer.is_exact = combine->terms.list.is_exact;
     for (uint32_t i = 0; i < invocation->arguments_count && code == COMMAND_DONE; i++)
         code = combine_read(run, first, combine, i);
     if (code == COMMAND_DONE) code = combine_write(invocation, combine);

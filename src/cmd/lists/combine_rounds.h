@@ -17,6 +17,8 @@ enum {
     COMBINE_UNIT,
     COMBINE_DECIMALS,
     COMBINE_FORMAT,
+    COMBINE_EXACT,
+    COMBINE_WITNESSES,
 };
 
 /* `first` is the first of the arguments, which is loaded already. Each returns the exit status. */

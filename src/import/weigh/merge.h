@@ -6,9 +6,17 @@
 #include "publish/blocklist.h"
 #include "publish/overlap.h"
 
-/* Adds the entries of 1 to MEMBERS_MAX sources of equal weight to `list`, and all their subjects to `overlap`. The
+/* Fewer sources count as a group of so many, whose other members are silent. */
+enum { MERGE_HEADS_MIN = 4 };
+
+struct merged {
+    uint32_t witnesses;      /* that an entry takes */
+    struct member_set spent; /* the sources whose objections hold back all that they may */
+};
+
+/* Adds the entries of 1 to MEMBERS_MAX sources of equal weight to `list`, which has none yet, and all their subjects to `overlap`. The
  * terms have two hypotheses and pass listing_check. */
-void merge_sources(const struct claims *sources, uint32_t count, const struct topic_terms *terms,
-                   struct blocklist *list, struct overlap *overlap);
+struct merged merge_sources(const struct claims *sources, uint32_t count, const struct topic_terms *terms,
+                            struct blocklist *list, struct overlap *overlap);
 
 #endif
