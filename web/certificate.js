@@ -5,6 +5,7 @@ import { figure, plural, sentence, timeOf } from './format.js';
 import { group, want } from './group.js';
 import { openPinning } from './pinning.js';
 import { checkCertificate, trust } from './trust.js';
+import { liarsClause } from './verify.js';
 
 /** @import { Question } from './model.js' */
 /** @import { Check } from './trust.js' */
@@ -76,10 +77,14 @@ export function checkCard({ state, says, steps, bytes }, fileName) {
 }
 
 /** Only what the certificate itself says stands beside the tick. @param {Check['list']} list */
-export function certifiedEntries({ entries, height, asOfUs }) {
-  const listed = entries.filter(({ outcome, isDisputed }) => outcome === 0 && !isDisputed).sort((a, b) => b.support - a.support);
+export function certifiedEntries({ entries, height, asOfUs, assurance }) {
+  const listed = entries.filter(({ place }) => place === 'listed').sort((a, b) => b.witnesses - a.witnesses);
+  const [covers, free] = [entries.filter(({ below }) => below?.place === 'listed').length, entries.filter(({ isFree }) => isFree).length];
   return [
-    html('p', {}, `It lists ${plural(listed.length, 'subject')} at height ${figure(height)}, as of ${timeOf(asOfUs / 1000)}.`),
-    listed.length > 0 && folded('The best supported', table(['Subject', 'Support'], listed.slice(0, ENTRIES_SHOWN).map((one) => [theirs(one.subject), figure(one.support)]))),
+    html('p', {}, `It lists ${plural(listed.length, 'subject')} at height ${figure(height)}, as of ${timeOf(asOfUs / 1000)}.`,
+      covers > 0 && ` It lists all names below ${plural(covers, 'domain')}.`, free > 0 && ` It leaves ${plural(free, 'subject')} free.`),
+    assurance && html('p', {}, `Each entry has at least ${assurance.witnesses} of ${assurance.members} members; ${liarsClause(assurance)}.`),
+    listed.length > 0 && folded('The best supported', table(['Subject', assurance ? 'Members' : 'Support'],
+      listed.slice(0, ENTRIES_SHOWN).map((one) => [theirs(one.subject), figure(one.witnesses)]))),
   ];
 }

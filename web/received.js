@@ -1,29 +1,32 @@
 // Checks a certificate that somebody has received, and says what it proves. The file never leaves the browser.
 import { certifiedEntries, checkCard } from './certificate.js';
+import { canBeCovered } from './covers.js';
 import { button, card, facts, hint, html, render, theirs } from './dom.js';
 import { ageOf, figure, sentence, timeOf } from './format.js';
 import { memory, want } from './group.js';
 import { listCheck, outcomeOf, readAndCheck, signedCheck, trust } from './trust.js';
+import { liarsClause, LIST_BYTES_MAX, TOO_LARGE } from './verify.js';
 
 /** @import { Child } from './dom.js' */
 /** @typedef {import('./trust.js').Check & {result?: any}} Finding */
 
-const FILE_BYTES_MAX = 256 << 20;
 const DAY_US = 86400e6;
 
 /** @param {File} file @returns {Promise<Finding>} */
 async function examine(file) {
-  if (file.size > FILE_BYTES_MAX) return { state: 'bad', says: 'The file is larger than any certificate.' };
+  if (file.size > LIST_BYTES_MAX) return { state: 'none', says: `The certificate was not checked: ${TOO_LARGE}.` };
   const check = await readAndCheck(async () => new Uint8Array(await file.arrayBuffer()),
     (result) => ({ ...(result.claim === 'list' ? listCheck(result) : signedCheck(result, 'this')), result }));
   return { ...check, bytes: null };
 }
 
 /** @param {any} result @returns {Record<string, Child>} */
-function claimOf({ claim, belief, subject, topic, isCalibration, checkpoint }) {
+function claimOf({ claim, belief, subject, topic, isCalibration, checkpoint, entry, assurance }) {
   const about = topic && { Topic: topic.name, Marking: `TLP:${topic.marking.toUpperCase()}` };
   if (claim === 'list') return { Proves: 'A complete list', ...about };
-  if (claim === 'absence') return { Proves: 'That a subject has no verdict', Subject: theirs(subject), ...about };
+  if (claim === 'absence') return {
+    Proves: `That a subject has no verdict${topic.hasCovers ? ', and is not blocked' : ''}`, Subject: theirs(subject), 'Freed by': entry && theirs(entry.subject),
+    Caution: !canBeCovered(subject) && 'This holds for exactly this text. If it is another spelling of a name or an address, it says nothing about that.', ...about };
   if (isCalibration) return { Proves: 'The calibration of a family', Family: theirs(belief.family) };
   if (!belief) return { Proves: `The group’s state at height ${figure(Number(checkpoint.height))}` };
   const outcome = outcomeOf(belief);
@@ -31,7 +34,8 @@ function claimOf({ claim, belief, subject, topic, isCalibration, checkpoint }) {
     Proves: outcome === null ? 'That there is no verdict' : 'A verdict', Question: theirs(belief.title),
     Subject: belief.subject && belief.subject !== belief.title && theirs(belief.subject),
     Answer: outcome === null ? belief.disputed === 1n && 'Disputed' : html('strong', {}, theirs(`${outcome} ${belief.number?.unit ?? ''}`.trim())),
-    Support: outcome !== null && belief.support > 0n && `${belief.support}`, Topic: belief.topic, ...about,
+    'Reported by': assurance?.witnesses > 0 && `${assurance.witnesses} of ${assurance.members} members; ${liarsClause(assurance)}`,
+    Support: !assurance && outcome !== null && belief.support > 0n && `${belief.support}`, Topic: belief.topic, ...about,
   };
 }
 

@@ -16,7 +16,9 @@ import { readBytes, readJson, stored, Failure } from './net.js';
  *  @property {string} marking
  *  @property {number} height
  *  @property {number} asOfUs
- *  @property {{subject: string, outcome: number, support: number, isDisputed: boolean}[]} entries */
+ *  @property {{members: number, wanted: number, witnesses: number, withstands: number} | null} assurance
+ *  @property {{subject: string, outcome: number, support: number, isDisputed: boolean, isFree: boolean, place: string, witnesses: number,
+ *    below: {place: string} | null}[]} entries */
 
 const PINNED = 'credimus.genesis';
 const PINNED_ROSTER = 'credimus.roster';
@@ -201,8 +203,8 @@ const fetchAndCheck = (path, demand, conclude) => readAndCheck(() => readBytes(p
 
 /** @type {(result: any) => Check} */
 export function listCheck(result) {
-  const { topic: { name, hypotheses, marking }, checkpoint, asOfUs, entries } = result;
-  return { ...signedCheck(result, 'this list'), list: { topic: name, hypotheses, marking, height: Number(checkpoint.height), asOfUs: Number(asOfUs), entries } };
+  const { topic: { name, hypotheses, marking }, checkpoint, asOfUs, entries, assurance } = result;
+  return { ...signedCheck(result, 'this list'), list: { topic: name, hypotheses, marking, height: Number(checkpoint.height), asOfUs: Number(asOfUs), entries, assurance } };
 }
 
 /** Fetches a question's certificate and compares it with what is shown. Throws if there is none yet.

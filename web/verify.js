@@ -3,13 +3,15 @@
 //
 // Invariant: nothing is reported that is not bound to the signed checkpoint, nothing accepted that the formats do not
 // have, and each epoch's members are believed because a quorum of those before signed for them.
+import { nearestEntry } from './covers.js';
 import { concat, listRoot, sha256, trieClimb, trieLeaf } from './trie.js';
 
 const CERTIFICATE_BYTES_MAX = 1 << 20;
-const LIST_BYTES_MAX = 256 << 20;
+export const LIST_BYTES_MAX = 256 << 20;
 const LATER_LINE_BYTES_MAX = 48 << 10;
 const LATER_FIELDS_BYTES_MAX = 6144;
 const KEY_BITS = 256;
+const LOOKUPS_MAX = 129;
 const MEMBERS_MIN = 4;
 const MEMBERS_MAX = 256;
 const HANDOVERS_MAX = 256;
@@ -19,8 +21,9 @@ const INT_MIN = -(2n ** 63n);
 const INT_MAX = 2n ** 63n - 1n;
 const UINT_MAX = 2n ** 64n - 1n;
 const APART_FROM = 2n; // the level "major"
-const RULES_NEWEST = 5;
+const RULES_NEWEST = 6;
 const VALUE_MAX = 2n ** 53n - 1n;
+export const TOO_LARGE = 'a browser can check up to 256 MiB; use credimus verify';
 
 /** Why something does not hold. */
 export class Refusal extends Error {}
@@ -230,6 +233,17 @@ const TOPIC = growing({
   kind: only(23n), name: topicName,
   shared: (value, name) => tuple(SHARED_BY_MODE[Number(value?.[1])] ?? SHARED)(value, name),
   height: uint, list: hash, count: uint });
+const LIST_FIELD = tuple({
+  word: shown(4), terms: tuple({ witnesses: orNull(upTo(256n)), covers: upTo(1n), objections: upTo(1000000n) }), wanted: number(1n, 256n) });
+
+/** From rules 6 on, a list's first later field says how many witnesses an entry takes, and whether entries cover. */
+function readTopic(bytes) {
+  const value = cborDecode(bytes);
+  const { shared, ...topic } = TOPIC(value, 'the topic');
+  const list = Array.isArray(value[6]) && value[6].length === 3 && value[6][0] === 'list' ? LIST_FIELD(value[6], 'the terms of the list') : null;
+  insist(!list || shared.mode === 1n, 'only a list has witnesses');
+  return { ...topic, ...shared, marking: MARKINGS[shared.marking], wanted: Number(list?.wanted ?? 0), hasCovers: list?.terms.covers === 1n };
+}
 
 const PARAMETERS = tuple({
   kind: only(16n), numerator: uint32, denominator: uint32, enhanced: upTo(1n),
@@ -630,20 +644,32 @@ function readVersion(bytes) {
   const match = /^credimus\/certificate\/([1-9][0-9]*)\n/.exec(String.fromCharCode(...bytes.subarray(0, 64)));
   insist(match, 'the file is not a certificate');
   const version = decimalOf(match[1], 'the version');
-  if (version > 2n) throw new NotChecked('its format is newer than this page');
+  if (version > 3n) throw new NotChecked('its format is newer than this page');
   return version;
 }
 
 const readTopicLines = (lines) => ({ topic: lines.record('topic'), topicPath: lines.path('topic-branch') });
 
-/** @type {(lines: Lines, hasTopics: boolean) => any} */
-function readClaim(lines, hasTopics) {
+/** That a subject has an entry, or none. @param {Lines} lines */
+const readLookup = (lines) => (lines.nextIs('found') ? { line: lines.value('found'), path: lines.path('found-branch') }
+  : { path: lines.path('absent-branch'), neighbour: ['neighbour-key', 'neighbour-value'].map((word) => hash(lines.record(word), word)) });
+
+/** @type {(lines: Lines, hasCovers: boolean) => object} */
+function readAbsence(lines, hasCovers) {
+  const absent = shown(400)(lines.value('absent'), 'the subject');
+  const lookups = [readLookup(lines)];
+  while (hasCovers && !lines.nextIs('state') && lookups.length < LOOKUPS_MAX) lookups.push(readLookup(lines));
+  insist(hasCovers || 'neighbour' in lookups[0], 'an absence of version 2 has no entry');
+  return { absent, lookups };
+}
+
+/** @type {(lines: Lines, hasTopics: boolean, hasCovers: boolean) => any} */
+function readClaim(lines, hasTopics, hasCovers) {
   if (hasTopics && lines.nextIs('topic')) {
     const topic = readTopicLines(lines);
-    if (!lines.nextIs('absent')) return { claim: 'list', ...topic };
-    return { claim: 'absence', ...topic, absent: shown(400)(lines.value('absent'), 'the subject'), path: lines.path('absent-branch'),
-      neighbour: ['neighbour-key', 'neighbour-value'].map((word) => hash(lines.record(word), word)) };
+    return lines.nextIs('absent') ? { claim: 'absence', ...topic, ...readAbsence(lines, hasCovers) } : { claim: 'list', ...topic };
   }
+  insist(!hasCovers, 'version 3 is only for lists and absences');
   const belief = lines.record('belief');
   if (hasTopics && !lines.nextIs('index'))
     return { claim: 'subject', belief, path: lines.path('branch'), ...(lines.nextIs('topic') && readTopicLines(lines)) };
@@ -652,12 +678,13 @@ function readClaim(lines, hasTopics) {
 }
 
 function readFile(bytes) {
-  const hasTopics = readVersion(bytes) === 2n;
-  const most = hasTopics ? LIST_BYTES_MAX : CERTIFICATE_BYTES_MAX;
-  insist(bytes.length <= most, `the file is larger than ${most >> 20} MiB`);
+  const version = readVersion(bytes);
+  const [hasTopics, hasCovers] = [version >= 2n, version === 3n];
+  insist(hasTopics || bytes.length <= CERTIFICATE_BYTES_MAX, 'the file is larger than 1 MiB');
+  if (bytes.length > LIST_BYTES_MAX) throw new NotChecked(TOO_LARGE);
   const lines = new Lines(textOf(bytes, 'the file'));
   lines.take();
-  const file = { hasTopics, ...readClaim(lines, hasTopics) };
+  const file = { hasTopics, hasCovers, ...readClaim(lines, hasTopics, hasCovers) };
   file.state = lines.record('state');
   file.stateIndex = lines.decimal('state-index');
   file.stateProof = lines.all('state-proof', PROOF_HASHES_MAX, hash);
@@ -666,7 +693,8 @@ function readFile(bytes) {
   insist(file.members.length > 0, 'there are no members');
   file.firstEpoch = hasTopics ? lines.optional('first-epoch') : 0n;
   file.handovers = lines.all('handover', hasTopics ? Infinity : HANDOVERS_MAX, (record) => record);
-  if (hasTopics) lines.all('later', Infinity, (record) => insist(record.length <= LATER_LINE_BYTES_MAX, 'a later line is too long'));
+  file.later = hasTopics ? lines.all('later', Infinity, (record) => record) : [];
+  insist(file.later.every((record) => record.length <= LATER_LINE_BYTES_MAX), 'a later line is too long');
   if (file.claim === 'list') file.entries = lines.values('entry', Infinity);
   insist(lines.take() === '', 'there is no empty line before the note');
   file.note = lines.rest;
@@ -909,32 +937,76 @@ async function stepSubject(found) {
 
 async function stepTopic(found) {
   const { file, state, belief } = found;
-  const { shared, ...topic } = file.topic ? TOPIC(cborDecode(file.topic), 'the topic') : { shared: null, name: null };
-  insist(!belief || belief.topic === topic.name, 'the belief does not come with its own topic');
-  if (!shared) return 'it belongs to no topic';
-  insist(belief || shared.mode === 1n, 'a jury or a series has no list');
+  const topic = file.topic ? readTopic(file.topic) : null;
+  insist(!belief || belief.topic === (topic?.name ?? null), 'the belief does not come with its own topic');
+  if (!topic) return 'it belongs to no topic';
+  insist(belief || topic.mode === 1n, 'a jury or a series has no list');
   await insistInTrie(await sha256(encoder.encode(topic.name)), file.topic, file.topicPath, state.topics, 'the topic');
-  found.topic = { ...topic, ...shared, marking: MARKINGS[shared.marking] };
+  // A list whose covers were just switched off can still have free entries, and so version 3.
+  insist(belief || file.hasCovers === topic.hasCovers || (file.hasCovers && file.claim === 'list' && topic.wanted > 0),
+    'its format is not the one for its topic');
+  found.topic = topic;
   return `the topic ${topic.name} and its terms are in the signed state`;
 }
 
-async function stepAbsence({ file: { absent, path, neighbour: [other, value] }, topic }) {
-  const key = await sha256(encoder.encode(absent));
+function placeOf(state) {
+  insist(['decided', 'disputed', 'free'].includes(state), 'an entry is malformed');
+  return state === 'decided' ? 'listed' : state;
+}
+
+const countOf = (text) => Number(upTo(BigInt(MEMBERS_MAX))(decimalOf(text, 'a count in an entry'), 'a count in an entry'));
+
+function readBelow(column) {
+  const parts = column.slice('below='.length).split(',');
+  insist(parts.length === 3, 'an entry is malformed');
+  return { place: placeOf(parts[0]), support: countOf(parts[1]), witnesses: countOf(parts[2]) };
+}
+
+/** An entry from before rules 6 has only its support, and at least as many witnesses. */
+function readEntry(line, { hypotheses, wanted, hasCovers }) {
+  const [subject, top, supportText, state, ...later] = line.split('\t');
+  const [place, outcome, support] = [placeOf(state), countOf(top), countOf(supportText)];
+  const by = later[0]?.startsWith('by=') ? countOf(later[0].slice(3)) : null;
+  const below = by !== null && later[1]?.startsWith('below=') ? readBelow(later[1]) : null;
+  insist(isShown(subject, 400) && later.every((column) => isShown(column, 1024)) && encoder.encode(line).length <= 1024
+    && (place !== 'free' || (by !== null && wanted > 0)), 'an entry is malformed');
+  insist(outcome === 0 || (place === 'listed' && outcome < hypotheses.length), 'an entry is out of range');
+  return { subject, outcome, support, isDisputed: place === 'disputed', isFree: place === 'free', place: outcome > 0 ? 'free' : place,
+    witnesses: by ?? support, below: hasCovers ? below : null };
+}
+
+/** The subject's entry in the signed list, or null. */
+async function provenEntry(subject, lookup, topic) {
+  insist(lookup, 'it does not prove that the subject has no verdict');
+  const key = await sha256(encoder.encode(subject));
+  if ('line' in lookup) {
+    await insistInTrie(key, encoder.encode(lookup.line), lookup.path, topic.list, 'an entry');
+    return readEntry(lookup.line, topic);
+  }
+  const { path, neighbour: [other, value] } = lookup;
   const isZero = (bytes) => bytes.every((byte) => byte === 0);
   const holds = isZero(topic.list) ? path.length === 0 && isZero(other) && isZero(value)
     : !equal(key, other) && equal(await trieClimb(key, await trieLeaf(other, value), path), topic.list);
   insist(holds, 'it does not prove that the subject has no verdict');
-  return 'the signed list has no entry for the subject';
+  return null;
 }
 
-function readEntry(line, { hypotheses }) {
-  const [subject, outcome, support, state, ...later] = line.split('\t');
-  const isDisputed = state === 'disputed';
-  insist((isDisputed || state === 'decided') && isShown(subject, 400) && later.every((column) => isShown(column, 1024))
-    && encoder.encode(line).length <= 1024, 'an entry is malformed');
-  const entry = { subject, outcome: Number(decimalOf(outcome, 'an outcome')), support: Number(decimalOf(support, 'a support')), isDisputed };
-  insist((entry.outcome === 0 || (!isDisputed && entry.outcome < hypotheses.length)) && entry.support <= MEMBERS_MAX, 'an entry is out of range');
-  return entry;
+async function stepEntry(found) {
+  const { file: { later: [first] }, topic, belief } = found;
+  if (!topic?.wanted || !first || !equal(first.subarray(0, 6), encoder.encode('found '))) return null;
+  const lines = new Lines(textOf(first, 'the entry'));
+  found.entry = await provenEntry(belief.subject, readLookup(lines), topic);
+  insist(lines.rest === '', 'the entry has trailing text');
+  return 'its entry is in the signed list';
+}
+
+async function stepAbsence(found) {
+  const { file, topic } = found;
+  const lookups = [...file.lookups];
+  const { place, entry, hasOwn } = await nearestEntry(file.absent, file.hasCovers, (subject) => provenEntry(subject, lookups.shift(), topic));
+  insist(place === 'free' && !hasOwn && lookups.length === 0, 'it does not prove that the subject has no verdict');
+  found.entry = entry;
+  return file.hasCovers ? 'the signed list has no verdict on the subject, and does not block it' : 'the signed list has no entry for the subject';
 }
 
 async function stepList(found) {
@@ -945,13 +1017,14 @@ async function stepList(found) {
   return `the ${topic.count} entries are the signed list, with nothing added or left out`;
 }
 
-/** A step that names claims is only for those. @type {[string, (found: any) => string | Promise<string>, string[]?][]} */
+/** A step that names claims is only for those, and one that says null had nothing to check.
+ *  @type {[string, (found: any) => string | Promise<string | null>, string[]?][]} */
 const STEPS = [
   ['form', stepForm], ['group', stepChain], ['epochs', stepEpochs], ['signatures', stepSignatures],
   ['threshold', stepThreshold], ['heads', stepHeads], ['state', stepState], ['members', stepMembers],
   ['partition', stepLevels], ['parameters', stepParameters], ['weight', stepWeight],
   ['belief', stepBelief, ['leaf']], ['belief', stepSubject, ['subject']], ['topic', stepTopic, ['subject', 'absence', 'list']],
-  ['absence', stepAbsence, ['absence']], ['list', stepList, ['list']],
+  ['entry', stepEntry, ['subject']], ['absence', stepAbsence, ['absence']], ['list', stepList, ['list']],
 ];
 
 /** The time up to which the claim is known to hold. An ended subject can come back under the same id. */
@@ -962,10 +1035,29 @@ function asOfUs({ file, state, belief }) {
   return measured(belief.topic && belief.standing ? belief.standing.sinceUs : state.timeUs);
 }
 
+/** The fewest members behind anything in a list, or those behind a subject, and how many liars can add nothing: a quorum of them
+ *  could sign anything. Null before rules 6. */
+function assuranceOf({ topic, entries, entry, belief, roster }) {
+  if (!topic?.wanted) return null;
+  const lessened = (least, one) => (one?.place === 'listed' ? Math.min(least, one.witnesses) : least);
+  const least = (entries ?? []).reduce((so, one) => lessened(lessened(so, one), one.below), topic.wanted);
+  const witnesses = belief ? entry?.witnesses ?? (belief.status === 1n && belief.top === 0n ? Number(belief.support) : 0) : least;
+  return { members: roster.heads, wanted: topic.wanted, witnesses, withstands: Math.max(Math.min(least, Number(quorumOf(roster.heads, roster.threshold))) - 1, 0) };
+}
+
+/** "2 liars can add nothing" or, if the group has to expect more liars than that, "3 liars could add anything".
+ *  @param {{members: number, withstands: number}} assurance */
+export function liarsClause({ members, withstands }) {
+  const isSafe = withstands > 0 && withstands >= Math.floor((members - 1) / 3);
+  const liars = isSafe ? withstands : withstands + 1;
+  return `${liars} ${liars === 1 ? 'liar' : 'liars'} ${isSafe ? 'can add nothing' : 'could add anything'}`;
+}
+
 function resultOf(found) {
-  const { file, checkpoint, state, roster, signers, needed, members, belief = null, topic = null, entries = null } = found;
+  const { file, checkpoint, state, roster, signers, needed, members, belief = null, topic = null, entries = null, entry = null } = found;
   return {
-    checkpoint, state, roster, needed, belief, members, topic, entries,
+    checkpoint, state, roster, needed, belief, members, topic, entries, entry,
+    assurance: assuranceOf(found),
     claim: belief ? 'belief' : file.claim,
     subject: file.absent ?? belief?.subject ?? null,
     asOfUs: asOfUs(found),
@@ -1034,7 +1126,8 @@ export async function verifyCertificate(bytes, genesis, trusted = genesis.roster
   for (const [step, check, claims] of STEPS) {
     if (claims && !claims.includes(found.file.claim)) continue;
     try {
-      steps.push({ step, ok: true, says: await check(found) });
+      const says = await check(found);
+      if (says !== null) steps.push({ step, ok: true, says });
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
       const reason = error.message;

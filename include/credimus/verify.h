@@ -116,7 +116,7 @@ int credimus_verify(const uint8_t *certificate, size_t certificate_size, const u
 
 /* What a certificate can prove. */
 #define CREDIMUS_BELIEF  0 /* the group's belief about a question, or about a subject of a topic */
-#define CREDIMUS_ABSENCE 1 /* a topic has no verdict and no dispute on a subject */
+#define CREDIMUS_ABSENCE 1 /* a topic has no verdict and no dispute on a subject, and no entry covers it */
 #define CREDIMUS_LIST    2 /* these are all of a topic's verdicts and disputes */
 
 /* A further result, of credimus_judge_claim only: the certificate may be valid, but it takes a newer release or a
@@ -191,8 +191,60 @@ struct credimus_entry {
     char subject[CREDIMUS_SUBJECT_SIZE];
 };
 
-/* Returns 1 with the next entry, in the order of the subjects' hashes, or 0 after the last. */
+/* Returns 1 with the next verdict or dispute, in the order of the subjects' hashes, or 0 after the last. It shows neither what
+ * an entry covers nor what is cut out of it; credimus_listing_next does. */
 int credimus_list_next(struct credimus_list *list, struct credimus_entry *entry);
+
+/* How a list stands to a subject. */
+#define CREDIMUS_FREE     0 /* not blocked, even inside a cover */
+#define CREDIMUS_LISTED   1
+#define CREDIMUS_DISPUTED 2 /* it would be listed without the members who object */
+
+/* What a certificate says about a topic's list. The counts are 0 unless it proves the whole list. */
+struct credimus_listing {
+    struct credimus_list list; /* at its first entry */
+    uint64_t entries;
+    uint64_t listed; /* decided for the first hypothesis */
+    uint64_t disputed;
+    uint64_t
+        exceptions; /* entries without verdict or dispute, which free a subject or speak for the names below it */
+    uint32_t has_covers; /* 1: the nearest entry above a subject decides about it; 0: each stands alone */
+    /* The rest is 0 before rules 6. */
+    uint32_t witnesses_wanted; /* how many members' reports an entry takes */
+    uint32_t witnesses;        /* the fewest members behind anything in the list, or those behind the one subject */
+    uint32_t withstands;       /* this many liars can add nothing */
+};
+
+/* Like credimus_judge_claim, and also writes `listing` for CREDIMUS_HOLDS. */
+int credimus_judge_listing(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis,
+                           size_t genesis_size, const uint8_t *roster, size_t roster_size,
+                           const struct credimus_demand *demand, void *scratch, size_t scratch_size,
+                           struct credimus_claim *claim, struct credimus_listing *listing, const char **fault);
+
+struct credimus_listing_entry {
+    uint32_t state;      /* of the subject, and of all of a network: CREDIMUS_FREE and so on */
+    uint32_t is_decided; /* for `outcome`; any but the first hypothesis is CREDIMUS_FREE */
+    uint32_t outcome;
+    uint32_t support;
+    uint32_t witnesses; /* of an entry from before rules 6, its support: there are at least as many */
+    uint32_t
+        has_below; /* 1: the next three are about the names and URLs below this name; 0: an entry above decides */
+    uint32_t below_state;
+    uint32_t below_support;
+    uint32_t below_witnesses;
+    char subject[CREDIMUS_SUBJECT_SIZE];
+};
+
+/* Returns 1 with the next of all entries, or 0 after the last. `place` begins as a copy of `listing->list`. */
+int credimus_listing_next(const struct credimus_listing *listing, struct credimus_list *place,
+                          struct credimus_listing_entry *entry);
+
+/* Returns CREDIMUS_LISTED if the list blocks the subject, itself or by a cover, and otherwise CREDIMUS_DISPUTED or
+ * CREDIMUS_FREE. `listing` must be that of a whole list, and `subject` spelled as the group does.
+ *
+ * `entry`  receives the entry that decides, or zeros if there is none; may be NULL */
+int credimus_listing_find(const struct credimus_listing *listing, const char *subject,
+                          struct credimus_listing_entry *entry);
 
 /* A buffer of this size holds the canonical form of any genesis. */
 #define CREDIMUS_GENESIS_SIZE 26880

@@ -20,6 +20,7 @@ from ._answers import (
     TrackRecord,
     Written,
 )
+from ._blocklist import Below, Blocklist, BlocklistEntry, Finding, State, verify_blocklist
 from ._errors import (
     BadAnswer,
     Error,
@@ -53,10 +54,11 @@ from ._verify import (
 __version__ = _version
 
 __all__ = [
-    "Ack", "Amount", "Attachment", "BadAnswer", "Belief", "CertifiedEntry", "CertifiedList", "CertifiedTerms",
-    "CertifiedTopic", "Change", "Duration", "Error", "Event", "Events", "Evidence", "Found", "InvalidCertificate",
-    "InvalidReceipt", "Member", "Move", "Moved", "Moves", "NotChecked", "Note", "Number", "Overlap", "Pending",
-    "Proposal", "Range", "Ranges", "Reading", "Refused", "Round", "Said", "Signer", "Source", "Standing", "Status",
-    "Terms", "Topic", "TrackRecord", "UnexpectedVerdict", "Unreachable", "Verdict", "Written", "verify",
-    "verify_absence", "verify_list", "verify_receipt",
+    "Ack", "Amount", "Attachment", "BadAnswer", "Belief", "Below", "Blocklist", "BlocklistEntry", "CertifiedEntry",
+    "CertifiedList", "CertifiedTerms", "CertifiedTopic", "Change", "Duration", "Error", "Event", "Events", "Evidence",
+    "Finding", "Found", "InvalidCertificate", "InvalidReceipt", "Member", "Move", "Moved", "Moves", "NotChecked",
+    "Note", "Number", "Overlap", "Pending", "Proposal", "Range", "Ranges", "Reading", "Refused", "Round", "Said",
+    "Signer", "Source", "Standing", "State", "Status", "Terms", "Topic", "TrackRecord", "UnexpectedVerdict",
+    "Unreachable", "Verdict", "Written", "verify", "verify_absence", "verify_blocklist", "verify_list",
+    "verify_receipt",
 ]  # fmt: skip

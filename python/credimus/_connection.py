@@ -2,6 +2,7 @@
 
 import hashlib
 import json
+import io
 import os
 import re
 import ssl
@@ -22,6 +23,8 @@ Fields: TypeAlias = Mapping[str, object]
 FilePath: TypeAlias = str | os.PathLike[str]
 
 ANSWER_BYTES_MAX = 64 << 20
+# A list has no bound but the state's budget, which a client can't know for sure. So it may take half of the memory.
+LIST_BYTES_MAX = max(256 << 20, os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGESIZE") // 2)
 # A member recognises a write that it has taken before, so every request can be repeated.
 RETRIES = urllib3.Retry(total=3, read=1, other=0, allowed_methods=None, backoff_factor=0.2, raise_on_status=False)
 
@@ -86,10 +89,10 @@ class Connection:
         self._pinned = ""
         self._headers = {"Content-Type": "application/json"} | ({"Authorization": f"Bearer {token}"} if token else {})
 
-    def fetch(self, path: str, query: Fields, body: object = None) -> bytes:
+    def fetch(self, path: str, query: Fields, body: object = None, *, most: int = ANSWER_BYTES_MAX) -> bytes:
         """The whole answer to a GET, or to a POST if there is a body: bytes as text, anything else as JSON."""
         response = self.open(path, query, body, {"Content-Type": "text/plain"} if isinstance(body, bytes) else None)
-        answer = self._read(response)
+        answer = self._read(response, most)
         if response.status == HTTPStatus.ACCEPTED:
             raise Pending(f"stored by the member, but not {query.get('ack')} yet; repeat the call to keep waiting")
         return answer
@@ -133,17 +136,17 @@ class Connection:
             self.pool = urllib3.PoolManager(maxsize=8, cert_reqs="CERT_NONE", assert_fingerprint=fingerprint)
             self._pinned = fingerprint
 
-    def _read(self, response: urllib3.BaseHTTPResponse) -> bytes:
-        answer = bytearray()
+    def _read(self, response: urllib3.BaseHTTPResponse, most: int = ANSWER_BYTES_MAX) -> bytes:
+        answer = io.BytesIO()  # It hands over its bytes without a copy.
         try:
             for piece in response.stream():
-                answer += piece
-                if len(answer) > ANSWER_BYTES_MAX:
+                answer.write(piece)
+                if answer.tell() > most:
                     response.close()
-                    raise BadAnswer(f"the answer from {self.url} is larger than {ANSWER_BYTES_MAX >> 20} MiB")
+                    raise BadAnswer(f"the answer from {self.url} is larger than {most >> 20} MiB")
         except urllib3.exceptions.HTTPError as why:
             raise Unreachable(f"the answer from {self.url} broke off: {why}") from why
-        return bytes(answer)
+        return answer.getvalue()
 
     def _failure(self, response: urllib3.BaseHTTPResponse) -> Error:
         with suppress(BadAnswer, KeyError):

@@ -107,6 +107,26 @@ class Entry(Structure):
     _fields_ = [*((name, c_uint32) for name in ("outcome", "support", "is_disputed")), ("subject", c_char * 401)]
 
 
+class Listing(Structure):
+    """struct credimus_listing"""
+
+    _fields_ = [
+        ("list", List),
+        *((name, c_uint64) for name in ("entries", "listed", "disputed", "exceptions")),
+        *((name, c_uint32) for name in ("has_covers", "witnesses_wanted", "witnesses", "withstands")),
+    ]
+
+
+class ListingEntry(Structure):
+    """struct credimus_listing_entry"""
+
+    _fields_ = [
+        *((name, c_uint32) for name in ("state", "is_decided", "outcome", "support", "witnesses", "has_below")),
+        *((name, c_uint32) for name in ("below_state", "below_support", "below_witnesses")),
+        ("subject", c_char * 401),
+    ]
+
+
 class Handover(Structure):
     """struct credimus_handover"""
 
@@ -126,7 +146,11 @@ class Signer(Structure):
 BUFFER = (c_char_p, c_size_t)
 
 library = CDLL(str(files("credimus") / "libcredimus.so"))
-library.credimus_judge_claim.argtypes = (*BUFFER * 3, POINTER(Demand), *BUFFER, POINTER(Claim), POINTER(c_char_p))
+library.credimus_judge_listing.argtypes = (
+    *BUFFER * 3, POINTER(Demand), *BUFFER, POINTER(Claim), POINTER(Listing), POINTER(c_char_p),
+)  # fmt: skip
+library.credimus_listing_next.argtypes = (POINTER(Listing), POINTER(List), POINTER(ListingEntry))
+library.credimus_listing_find.argtypes = (POINTER(Listing), c_char_p, POINTER(ListingEntry))
 library.credimus_list_next.argtypes = (POINTER(List), POINTER(Entry))
 library.credimus_receipt_signer.argtypes = (*BUFFER * 3, POINTER(Handover), c_size_t, POINTER(Signer))
 library.credimus_genesis_read.argtypes = (*BUFFER * 2, POINTER(c_size_t))

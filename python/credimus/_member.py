@@ -9,7 +9,7 @@ from typing import Any, Literal
 
 from ._amounts import Amount, Duration, exact, nats, places, seconds
 from ._answers import Ack, Asked, Belief, Page, Said, Status, Written
-from ._connection import Connection, Fields, FilePath, decode, given, locate
+from ._connection import LIST_BYTES_MAX, Connection, Fields, FilePath, decode, given, locate
 from ._errors import BadAnswer, Refused
 from ._events import Events
 from ._evidence import Evidence, Reach, evidence_fields, in_utc, target_fields
@@ -328,13 +328,14 @@ class Member:
     ) -> bytes:
         """A topic's list as a file, on this member's word. `only` is a type, such as "ip" or "domain"."""
         query = {"format": syntax, "type": only, "min_support": min_support, "disputed": "true" if disputed else None}
-        return self._connection.fetch(f"{_topic(topic)}/list", query)
+        return self._connection.fetch(f"{_topic(topic)}/list", query, most=LIST_BYTES_MAX)
 
     def list_certificate(
         self, topic: str = "threats", subject: str | None = None, *, first_epoch: int | None = None
     ) -> bytes:
         """The certificate of a whole list, for `verify_list`, or of one subject, for `verify` or `verify_absence`."""
-        return self._connection.fetch(f"{_topic(topic)}/certificate", {"subject": subject, "first_epoch": first_epoch})
+        query = {"subject": subject, "first_epoch": first_epoch}
+        return self._connection.fetch(f"{_topic(topic)}/certificate", query, most=LIST_BYTES_MAX)
 
     def overlap(self, topic: str = "threats") -> Overlap:
         """How far the members list the same subjects."""

@@ -1,5 +1,6 @@
 """Offline verification. libcredimus does the judging; this file converts what goes in and what comes out."""
 
+import io
 import json
 import math
 from collections.abc import Iterable
@@ -15,12 +16,11 @@ from msgspec.structs import asdict
 from . import _library
 from ._amounts import Amount, Duration, seconds
 from ._answers import Status, TrackRecord
-from ._connection import FilePath
+from ._connection import LIST_BYTES_MAX, FilePath
 from ._errors import InvalidCertificate, InvalidReceipt, NotChecked, UnexpectedVerdict
 from ._library import library
 
 FILE_BYTES_MAX = 1 << 20
-CERTIFICATE_BYTES_MAX = 256 << 20
 QUANTA_PER_NAT = 10**9
 EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 FAILURES = {
@@ -71,6 +71,7 @@ class Verdict(Struct, frozen=True):
         disputed: The subject would be listed without the members who object.
         accuracy: The one-sided 95 % lower bound of the terms' track record. None without a record or a verdict: the
             probabilities then take the members' word and assume independence.
+        witnesses: How many members report a subject of a list. None elsewhere, and before rules 6.
     """
 
     question: str
@@ -96,6 +97,7 @@ class Verdict(Struct, frozen=True):
     marking: str | None = None
     disputed: bool = False
     accuracy: Decimal | None = None
+    witnesses: int | None = None
 
 
 class CertifiedTopic(Struct, frozen=True):
@@ -123,7 +125,7 @@ class CertifiedEntry(Struct, frozen=True):
 
 
 class CertifiedList(CertifiedTopic, frozen=True):
-    """All verdicts and disputes of a topic, in the order of their hashes."""
+    """All verdicts and disputes of a topic, in the order of their hashes. `verify_blocklist` also gives covers."""
 
     entries: tuple[CertifiedEntry, ...]
 
@@ -188,7 +190,7 @@ def verify(
     demand = _demand(_library.BELIEF, policy, topic, subject, min_support)
     if min_accuracy is not None:
         demand.min_accuracy = str(min_accuracy).replace("\0", "?").encode()  # ctypes would cut it there
-    verdict = _verdict(_judge(_contents(certificate, CERTIFICATE_BYTES_MAX), genesis, roster, demand, max_age))
+    verdict = _verdict(*_judge(_certificate(certificate), genesis, roster, demand, max_age))
     if title not in (None, verdict.title) or (question is not None and question.lower() != verdict.question):
         raise UnexpectedVerdict(f"the certificate is valid, but about {verdict.title!r} ({verdict.question})")
     return verdict
@@ -204,12 +206,12 @@ def verify_absence(
     max_age: Duration | None = None,
     roster: bytes | FilePath | None = None,
 ) -> CertifiedTopic:
-    """Check offline that the topic has no verdict and no dispute on the subject; otherwise like `verify`.
+    """Check offline that the topic has no verdict and no dispute on the subject, and no cover; like `verify`.
 
     Spell the subject as the group does (see `credimus lookup`): any other spelling is absent from every list.
     """
     demand = _demand(_library.ABSENCE, _policy(None, None, 0, threshold), topic, subject)
-    return _topic(_judge(_contents(certificate, CERTIFICATE_BYTES_MAX), genesis, roster, demand, max_age))
+    return _topic(_judge(_certificate(certificate), genesis, roster, demand, max_age)[0])
 
 
 def verify_list(
@@ -222,13 +224,26 @@ def verify_list(
     roster: bytes | FilePath | None = None,
 ) -> CertifiedList:
     """Check offline that this is the topic's list, with nothing added or left out; otherwise like `verify`."""
-    file = _contents(certificate, CERTIFICATE_BYTES_MAX)  # The claim points into it.
-    claim = _judge(file, genesis, roster, _demand(_library.LIST, _policy(None, None, 0, threshold), topic), max_age)
-    found, entry, entries = _topic(claim), _library.Entry(), []
-    while library.credimus_list_next(claim.list, entry):
+    _file, found, listing = judge_list(certificate, genesis, topic, threshold, max_age, roster)
+    entry, entries = _library.Entry(), []
+    while library.credimus_list_next(listing.list, entry):
         outcome = None if entry.is_disputed or not found.hypotheses else found.hypotheses[entry.outcome]
         entries.append(CertifiedEntry(entry.subject.decode(), outcome, entry.support, bool(entry.is_disputed)))
     return CertifiedList(**asdict(found), entries=tuple(entries))
+
+
+def judge_list(
+    certificate: bytes | FilePath,
+    genesis: bytes | FilePath,
+    topic: str,
+    threshold: Fraction | str | None,
+    max_age: Duration | None,
+    roster: bytes | FilePath | None,
+) -> tuple[bytes, CertifiedTopic, _library.Listing]:
+    """The listing points into the file, so keep that."""
+    file, demand = _certificate(certificate), _demand(_library.LIST, _policy(None, None, 0, threshold), topic)
+    claim, listing = _judge(file, genesis, roster, demand, max_age)
+    return file, _topic(claim), listing
 
 
 def verify_receipt(
@@ -250,15 +265,25 @@ def verify_receipt(
     return Signer(signer.member, signer.name.decode(), signer.first_epoch, signer.last_epoch, bool(signer.is_current))
 
 
-def _contents(source: bytes | FilePath, most: int = FILE_BYTES_MAX) -> bytes:
-    """Of a file that is too large, just enough for the library to refuse it."""
+def _contents(source: bytes | FilePath, most: int = FILE_BYTES_MAX, start: bytes = b"") -> bytes:
+    """Of a file that is too large, or that lacks the `start`, just enough to tell."""
     if isinstance(source, bytes | bytearray):
         return bytes(source)
     if isinstance(source, str) and "\n" in source:
         raise TypeError("a str is taken as a path; pass a file's contents as bytes")
-    with open(source, "rb") as file:
-        head = file.read(FILE_BYTES_MAX + 1)  # A read reserves all that it may need.
-        return head + file.read(most - FILE_BYTES_MAX) if len(head) > FILE_BYTES_MAX else head
+    with open(source, "rb") as file, io.BytesIO() as contents:
+        is_wanted = contents.write(head := file.read(FILE_BYTES_MAX)) and head.startswith(start)
+        # A read reserves all that it may need.
+        while is_wanted and contents.tell() <= most and (piece := file.read(FILE_BYTES_MAX)):
+            contents.write(piece)
+        return contents.getvalue()
+
+
+def _certificate(source: bytes | FilePath) -> bytes:
+    file = _contents(source, LIST_BYTES_MAX, b"credimus/certificate/")
+    if len(file) > LIST_BYTES_MAX and not isinstance(source, bytes | bytearray):
+        raise NotChecked("the certificate was not checked: it is too large for this machine's memory")
+    return file
 
 
 def _canonical_genesis(file: bytes) -> bytes:
@@ -299,18 +324,19 @@ def _judge(
     roster: bytes | FilePath | None,
     demand: _library.Demand,
     max_age: Duration | None,
-) -> _library.Claim:
+) -> tuple[_library.Claim, _library.Listing]:
     files = file, _canonical_genesis(_contents(genesis)), None if roster is None else _contents(roster)
     buffers = [part for one in files for part in (one, len(one or b""))]
     claim, fault, scratch = _library.Claim(), c_char_p(), create_string_buffer(min(len(file), _library.SCRATCH_SIZE))
-    answer = library.credimus_judge_claim(*buffers, demand, scratch, len(scratch), claim, fault)
+    listing = _library.Listing()
+    answer = library.credimus_judge_listing(*buffers, demand, scratch, len(scratch), claim, listing, fault)
     if answer != _library.HOLDS:
         failure, summary = FAILURES[answer]
         raise failure(summary + (fault.value or b"").decode())
     as_of = _time(claim.as_of_us)
     if max_age is not None and not seconds(datetime.now(timezone.utc) - as_of) <= seconds(max_age):
         raise UnexpectedVerdict(f"the certificate is valid, but dates from {as_of.isoformat()}")
-    return claim
+    return claim, listing
 
 
 def _time(microseconds: int) -> datetime:
@@ -360,7 +386,7 @@ def _topic(claim: _library.Claim) -> CertifiedTopic:
     )
 
 
-def _verdict(claim: _library.Claim) -> Verdict:
+def _verdict(claim: _library.Claim, listing: _library.Listing) -> Verdict:
     belief, verdict = claim.belief, claim.belief.verdict
     status = get_args(Status)[verdict.status]
     outcome = verdict.outcome.decode() if status == "decided" else None
@@ -389,4 +415,5 @@ def _verdict(claim: _library.Claim) -> Verdict:
         marking=claim.marking and claim.marking.decode(),
         disputed=bool(claim.is_disputed),
         accuracy=Decimal(claim.accuracy) / 10**6 if outcome and claim.terms.track_verdicts else None,
+        witnesses=listing.witnesses if listing.witnesses_wanted else None,
     )

@@ -11,13 +11,17 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "base/num.h"
 #include "crypto/secret.h"
 #include "home/group_file.h"
 #include "home/keys.h"
+#include "wire/certificate.h"
 #include "wire/line.h"
 
 enum { TIMEOUT_SECONDS = 60, CONNECT_TIMEOUT_MS = 3000, URL_BYTES = 1024 };
 enum { NOTICEABLE_MS = 3000, REMINDER_MS = 60000 };
+/* A list's download gets further time for what has arrived, so only a slower one than this times out. */
+enum { LIST_BYTES_PER_MS = 1024 };
 
 struct client {
     CURL *curl;
@@ -29,6 +33,7 @@ struct client {
     client_listener *listener;
     const char *awaited; /* by the present call, since `called_ms` */
     uint64_t called_ms;
+    bool wants_list;  /* the present call does */
     const char *said; /* to the listener last, at `said_ms` */
     uint64_t said_ms;
     long timeout_seconds;
@@ -42,7 +47,7 @@ struct client {
 size_t reply_append(char **text, size_t *bytes, size_t bytes_max, struct slice piece) {
     if (piece.bytes > bytes_max - *bytes) return 0;
     char *grown = realloc(*text, *bytes + piece.bytes + 1);
-    CHECK(grown != NULL);
+    if (grown == NULL) return 0;
     memcpy(grown + *bytes, piece.data, piece.bytes);
     *bytes += piece.bytes;
     grown[*bytes] = '\0';
@@ -53,6 +58,27 @@ size_t reply_append(char **text, size_t *bytes, size_t bytes_max, struct slice p
 static size_t take_reply(char *data, size_t size, size_t count, void *context) {
     struct reply *reply = context;
     return reply_append(&reply->text, &reply->bytes, CLIENT_REPLY_BYTES_MAX, slice_of(data, size * count));
+}
+
+size_t reply_list_bytes_max(void) {
+    long pages = sysconf(_SC_PHYS_PAGES), page_bytes = sysconf(_SC_PAGESIZE);
+    uint64_t half = pages > 0 && page_bytes > 0 ? (uint64_t)pages * (uint64_t)page_bytes / 2 : 0;
+    return (size_t)num_min_u64(num_max_u64(half, CLIENT_REPLY_BYTES_MAX), CERTIFICATE_LIST_BYTES_MAX);
+}
+
+static size_t client_take_list(char *data, size_t size, size_t count, void *context) {
+    struct reply *reply = context;
+    size_t bytes_max =
+        reply->bytes + size * count > CLIENT_REPLY_BYTES_MAX ? reply_list_bytes_max() : CLIENT_REPLY_BYTES_MAX;
+    return reply_append(&reply->text, &reply->bytes, bytes_max, slice_of(data, size * count));
+}
+
+/* A subject in a query is escaped, so it can't match. */
+static bool client_is_list_path(const char *path) {
+    const char *resource = strrchr(path, '/');
+    return resource != NULL && strncmp(path, "/v1/topics/", 11) == 0 && resource > path + 11 &&
+           strstr(path, "subject=") == NULL &&
+           (strncmp(resource, "/certificate", 12) == 0 || strncmp(resource, "/list", 5) == 0);
 }
 
 uint64_t client_now_ms(void) {
@@ -97,7 +123,8 @@ static int report_progress(void *context, curl_off_t down_total, curl_off_t down
     (void)down_total;
     if (down == 0) client_waits_for(client, client->awaited, client->called_ms);
     if (client->progress != NULL) client->progress(client->progress_context, (size_t)up, (size_t)up_total);
-    return 0;
+    uint64_t allowed_ms = 1000 * (uint64_t)client->timeout_seconds + (uint64_t)down / LIST_BYTES_PER_MS;
+    return client->wants_list && client->timeout_seconds > 0 && client_now_ms() - client->called_ms > allowed_ms;
 }
 
 static struct client *client_new(const void *owner) {
@@ -258,7 +285,8 @@ static struct curl_slist *headers_of(const struct client *client, const char *co
 
 static void set_request(struct client *client, struct slice body) {
     CURL *curl = client->curl;
-    (void)curl_easy_setopt(curl, CURLOPT_TIMEOUT, client->timeout_seconds);
+    (void)curl_easy_setopt(curl, CURLOPT_TIMEOUT, client->wants_list ? 0L : client->timeout_seconds);
+    if (client->wants_list) (void)curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, client_take_list);
     if (body.data != NULL) {
         (void)curl_easy_setopt(curl, CURLOPT_POST, 1L);
         (void)curl_easy_setopt(curl, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)body.bytes);
@@ -266,7 +294,7 @@ static void set_request(struct client *client, struct slice body) {
     } else {
         (void)curl_easy_setopt(curl, CURLOPT_HTTPGET, 1L);
     }
-    if (client->progress != NULL || client->listener != NULL) {
+    if (client->progress != NULL || client->listener != NULL || client->wants_list) {
         (void)curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
         (void)curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, report_progress);
         (void)curl_easy_setopt(curl, CURLOPT_XFERINFODATA, client);
@@ -304,7 +332,9 @@ static void client_explain_failure(const struct client *client, CURLcode code, s
     bool is_founder = genesis_has(&config->genesis, config->member);
     const char *name = is_founder ? config->genesis.member_names[config->member] : "this member";
     if (client_explain_tls(client, code, ret_detail)) return;
-    if (config->directory[0] == '\0') {
+    if (code == CURLE_WRITE_ERROR) {
+        config_detail_set(ret_detail, "the answer from %s is too large for this machine's memory", client->base);
+    } else if (config->directory[0] == '\0') {
         config_detail_set(ret_detail, "no answer from %s (%s); check the address and that the member is running",
                           client->base, curl_easy_strerror(code));
     } else if (code == CURLE_COULDNT_CONNECT) {
@@ -354,6 +384,7 @@ static enum status client_exchange(struct client *client, const char *path, stru
     (void)snprintf(url, bytes, "%s%s", client->base, path);
     client->awaited = client_awaited_by(path);
     client->called_ms = client_now_ms();
+    client->wants_list = client_is_list_path(path);
     curl_easy_reset(client->curl);
     set_common(client->curl, url, &reply);
     set_request(client, body);
@@ -366,6 +397,7 @@ static enum status client_exchange(struct client *client, const char *path, stru
     CURLcode code = curl_easy_perform(client->curl);
     /* The member may have changed its certificate during the handshake. Nothing was sent yet. */
     if (code == CURLE_SSL_PINNEDPUBKEYNOTMATCH) code = curl_easy_perform(client->curl);
+    if (code == CURLE_ABORTED_BY_CALLBACK) code = CURLE_OPERATION_TIMEDOUT;
     curl_slist_free_all(headers);
     free(url);
     if (code != CURLE_OK) {

@@ -43,6 +43,7 @@ static struct MHD_Response *certificates_begin_download(struct slice file, struc
     download->list = list;
     list->holders++;
     memcpy(download->file, file.data, file.bytes);
+    if (list->has_free) certificate_mark_covers(download->file);
     size_t at = certificate_entries_offset(file);
     const struct MHD_IoVec parts[] = {
         {download->file, at}, {list->lines, list->bytes}, {download->file + at, file.bytes - at}};
@@ -85,6 +86,15 @@ void certificates_answer_failed(struct request *request, enum status status) {
     answer_refusal(request, &refusal);
 }
 
+static void certificates_answer_covered(struct request *request, const struct item_subject *name) {
+    struct refusal refusal;
+    (void)refusal_say(&refusal, STATUS_CONFLICT,
+                      "%.*s has no entry of its own, but it is not absent: another entry covers it; "
+                      "`credimus lookup` names that one, whose certificate you can have",
+                      (int)name->text.bytes, (const char *)name->text.data);
+    answer_refusal(request, &refusal);
+}
+
 /* A caller sees all that was executed when it asked. Once its time is up, the newest certified height will do. */
 static void certificates_answer_claim(struct request *request, struct http_claim claim, uint64_t wait_ms) {
     const struct http_backend *backend = http_backend(request->http);
@@ -95,7 +105,9 @@ static void certificates_answer_claim(struct request *request, struct http_claim
     if (request->is_late) claim.since = num_min_u64(claim.since, http_certified_height(request->http));
     enum status status = backend->certificate(backend->context, &claim, &certificate);
     if (status == STATUS_NOT_FINAL && waiting_add(request, wait_ms)) return;
-    if (status != STATUS_OK)
+    if (status == STATUS_CONFLICT && claim.name.text.bytes > 0)
+        certificates_answer_covered(request, &claim.name);
+    else if (status != STATUS_OK)
         certificates_answer_failed(request, status);
     else if (certificate.list != NULL)
         certificates_answer_list(request, &certificate);

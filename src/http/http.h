@@ -83,6 +83,7 @@ struct http_claim {
 /* The entry lines of a list, on the heap, shared by the member and by all answers that are sending them. */
 struct http_list {
     uint32_t holders;
+    bool has_free; /* entries, which only version 3 of a certificate may show */
     size_t bytes;
     uint8_t lines[];
 };

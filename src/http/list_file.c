@@ -130,6 +130,7 @@ static struct list_draft *list_file_begin(const struct request *request) {
     MUST(machine_find_topic(machine, slice_of_text(request->topic), &topic));
     draft->file = list_file_wanted(request, &topic.record);
     draft->marking = topic.record.terms.marking;
+    draft->entries.is_unbounded = true;
     if (request->list.is_raw) text_format(&draft->entries, "%s\n", blocklist_marking(draft->marking));
     MUST(machine_list_each(machine, topic.record.name, list_file_copy_entry, &draft->entries));
     draft->rest = slice_of(draft->entries.data, draft->entries.bytes);

@@ -24,6 +24,9 @@ _Static_assert(CREDIMUS_SCRATCH_SIZE == CERTIFICATE_BYTES_MAX, "it is what certi
 _Static_assert(CREDIMUS_BELIEF == (int)WANTED_BELIEF && CREDIMUS_ABSENCE == (int)WANTED_ABSENCE &&
                    CREDIMUS_LIST == (int)WANTED_LIST,
                "the public numbers are the policy's");
+_Static_assert(CREDIMUS_FREE == (int)LIST_ABSENT && CREDIMUS_LISTED == (int)LIST_LISTED &&
+                   CREDIMUS_DISPUTED == (int)LIST_DISPUTED,
+               "the public numbers are the list's");
 
 /* State shared by all entry points. */
 struct judging {
@@ -117,6 +120,36 @@ static void library_fill_claim(struct credimus_claim *claim, const struct judgin
     claim->belief.hypotheses_count = topic->hypotheses_count;
     for (uint32_t i = 0; i < topic->hypotheses_count; i++)
         library_copy_text(claim->belief.hypotheses[i], CREDIMUS_HYPOTHESIS_SIZE, topic->hypotheses[i]);
+}
+
+static void library_fill_listing(struct credimus_listing *listing, const struct verify_result *result) {
+    *listing = (struct credimus_listing){
+        .list = {result->entries.data, result->entries.bytes},
+        .entries = result->claim == CLAIM_LIST ? result->topic.entries : 0,
+        .listed = result->tally.listed,
+        .disputed = result->tally.disputed,
+        .exceptions = result->tally.free,
+        .has_covers = record_topic_has_covers(&result->topic),
+        .witnesses_wanted = result->topic.witnesses,
+        .witnesses = verify_witnesses(result),
+        .withstands = verify_withstands(result),
+    };
+}
+
+static void library_fill_entry(struct credimus_listing_entry *to, const struct list_entry *entry, bool has_covers) {
+    const struct list_below below = has_covers ? entry->below : (struct list_below){.is_said = false};
+    *to = (struct credimus_listing_entry){
+        .state = list_entry_place(entry),
+        .is_decided = !entry->is_free && !entry->is_disputed,
+        .outcome = entry->outcome,
+        .support = entry->support,
+        .witnesses = entries_witnesses(entry),
+        .has_below = below.is_said,
+        .below_state = below.place,
+        .below_support = below.support,
+        .below_witnesses = below.witnesses,
+    };
+    library_copy_text(to->subject, sizeof to->subject, entry->subject);
 }
 
 static enum status library_take_probability(const char *text, int64_t *ret_probability) {
@@ -246,10 +279,10 @@ int credimus_judge_belief(const uint8_t *certificate, size_t certificate_size, c
     return judging.answer;
 }
 
-int credimus_judge_claim(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis,
-                         size_t genesis_size, const uint8_t *roster, size_t roster_size,
-                         const struct credimus_demand *demand, void *scratch, size_t scratch_size,
-                         struct credimus_claim *claim, const char **fault) {
+int credimus_judge_listing(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis,
+                           size_t genesis_size, const uint8_t *roster, size_t roster_size,
+                           const struct credimus_demand *demand, void *scratch, size_t scratch_size,
+                           struct credimus_claim *claim, struct credimus_listing *listing, const char **fault) {
     const struct slice file = slice_of(certificate, certificate_size);
     struct judging judging;
     enum status status =
@@ -257,14 +290,50 @@ int credimus_judge_claim(const uint8_t *certificate, size_t certificate_size, co
                        demand != NULL ? *demand : library_demand_of(NULL), scratch, scratch_size);
     if (status != STATUS_OK && fault != NULL) *fault = library_fault(&judging, file, scratch, scratch_size);
     if (status == STATUS_OK) library_fill_claim(claim, &judging);
+    if (status == STATUS_OK) library_fill_listing(listing, &judging.result);
     return judging.is_unchecked ? CREDIMUS_NOT_CHECKED : judging.answer;
 }
 
-int credimus_list_next(struct credimus_list *list, struct credimus_entry *entry) {
-    struct slice rest = slice_of(list->rest, list->size), text;
+int credimus_judge_claim(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis,
+                         size_t genesis_size, const uint8_t *roster, size_t roster_size,
+                         const struct credimus_demand *demand, void *scratch, size_t scratch_size,
+                         struct credimus_claim *claim, const char **fault) {
+    struct credimus_listing listing;
+    return credimus_judge_listing(certificate, certificate_size, genesis, genesis_size, roster, roster_size, demand,
+                                  scratch, scratch_size, claim, &listing, fault);
+}
+
+static bool library_take_entry(struct credimus_list *place, struct list_entry *ret_entry) {
+    struct slice rest = slice_of(place->rest, place->size), text;
+    if (certificate_next_entry(&rest, &text, ret_entry) != STATUS_OK) return false;
+    *place = (struct credimus_list){rest.data, rest.bytes};
+    return true;
+}
+
+int credimus_listing_next(const struct credimus_listing *listing, struct credimus_list *place,
+                          struct credimus_listing_entry *entry) {
     struct list_entry read;
-    if (certificate_next_entry(&rest, &text, &read) != STATUS_OK) return 0;
-    *list = (struct credimus_list){rest.data, rest.bytes};
+    if (!library_take_entry(place, &read)) return 0;
+    library_fill_entry(entry, &read, listing->has_covers != 0);
+    return 1;
+}
+
+int credimus_listing_find(const struct credimus_listing *listing, const char *subject,
+                          struct credimus_listing_entry *entry) {
+    const bool has_covers = listing->has_covers != 0;
+    const struct nearest nearest =
+        entries_find(slice_of(listing->list.rest, listing->list.size), has_covers, slice_of_text(subject));
+    if (entry != NULL) *entry = (struct credimus_listing_entry){.state = CREDIMUS_FREE};
+    if (entry != NULL && nearest_is_found(&nearest)) library_fill_entry(entry, &nearest.entry, has_covers);
+    return (int)nearest.place;
+}
+
+/* Its callers take an entry with outcome 0 for a listed one, so it skips the free ones. */
+int credimus_list_next(struct credimus_list *list, struct credimus_entry *entry) {
+    struct list_entry read;
+    do {
+        if (!library_take_entry(list, &read)) return 0;
+    } while (read.is_free);
     *entry =
         (struct credimus_entry){.outcome = read.outcome, .support = read.support, .is_disputed = read.is_disputed};
     library_copy_text(entry->subject, sizeof entry->subject, read.subject);

@@ -284,18 +284,19 @@ enum status machine_topic_proof(const struct machine *machine, struct slice topi
 }
 
 enum status machine_absence_proof(const struct machine *machine, const struct item_subject *subject,
-                                  struct trie_absence *ret_absence) {
+                                  struct trie_absence *ret_absence, struct list_entry *ret_entry) {
     uint8_t line[LIST_ENTRY_BYTES_MAX];
     struct writer writer = writer_of(line, sizeof line);
     struct hash key = topic_key_of_text(subject->text);
     uint32_t slot;
     TRY(topic_table_find(&machine->topics, subject->topic, &slot));
     const struct trie *list = &machine->topics.slots[slot].list;
-    if (trie_find(list, &key) != NULL) return STATUS_CONFLICT;
     const struct trie_leaf *neighbour = trie_prove(list, &key, &ret_absence->path);
     ret_absence->key = ret_absence->value = (struct hash){{0}};
     if (neighbour == NULL) return STATUS_OK;
-    list_entry_put(&writer, &((const struct topic_listed *)neighbour)->entry);
+    *ret_entry = ((const struct topic_listed *)neighbour)->entry;
+    if (hash_equal(&neighbour->key, &key)) return STATUS_CONFLICT;
+    list_entry_put(&writer, ret_entry);
     ret_absence->key = neighbour->key;
     sha256_of(writer_slice(&writer), &ret_absence->value);
     return STATUS_OK;

@@ -117,8 +117,8 @@ enum status machine_subject_proof(const struct machine *machine, uint64_t index,
                                   struct trie_path *ret_path) MUST_USE;
 enum status machine_topic_proof(const struct machine *machine, struct slice topic, struct writer *ret_record,
                                 struct trie_path *ret_path) MUST_USE;
-/* That the topic's list has no entry for the subject. STATUS_CONFLICT if it has one. */
+/* That the topic's list has no entry for the subject. With STATUS_CONFLICT it has `ret_entry`, to which the path leads. */
 enum status machine_absence_proof(const struct machine *machine, const struct item_subject *subject,
-                                  struct trie_absence *ret_absence) MUST_USE;
+                                  struct trie_absence *ret_absence, struct list_entry *ret_entry) MUST_USE;
 
 #endif

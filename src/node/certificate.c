@@ -53,7 +53,7 @@ static enum status certificate_try_file(struct node *node, const struct making *
 static enum status certificate_make_file(struct node *node, struct making making, struct slice *ret_file) {
     for (;;) {
         enum status status = certificate_try_file(node, &making, ret_file);
-        if (status != STATUS_NO_SPACE || node->certificate_bytes >= CERTIFICATE_LIST_BYTES_MAX) return status;
+        if (status != STATUS_NO_SPACE || node->certificate_bytes >= CERTIFICATE_BARE_BYTES_MAX) return status;
         if (replica_certified_roster(node->replica)->rules < RULES_TOPICS) return status;
         node->certificate_bytes *= 2;
         node->pieces = realloc(node->pieces, node->certificate_bytes);
@@ -191,23 +191,32 @@ static enum status certificate_find_claim(struct node *node, const struct http_c
     return status == STATUS_TOO_EARLY ? STATUS_OK : status;
 }
 
+/* While the newest height is certified. */
+static enum status certificate_make_now(struct node *node, const struct http_claim *claim,
+                                        struct http_certificate *ret_certificate) {
+    struct certificate_capture *capture = malloc(sizeof *capture);
+    CHECK(capture != NULL);
+    const struct making making = {.capture = capture, .first_epoch = claim->first_epoch};
+    enum status status = certificate_capture_claim(node, claim, capture, &ret_certificate->list);
+    if (status == STATUS_OK) status = certificate_make_file(node, making, &ret_certificate->file);
+    free(capture);
+    return status;
+}
+
 enum status node_certificate(void *context, const struct http_claim *claim,
                              struct http_certificate *ret_certificate) {
     struct node *node = context;
     const struct machine *machine = replica_machine(node->replica);
-    struct certificate_capture capture;
     struct replica_status status;
     uint64_t leaf;
     TRY(certificate_find_claim(node, claim, &leaf));
     replica_status(node->replica, &status);
     if (status.certified_height != node->certified_height) return STATUS_NOT_FINAL;
     ret_certificate->list = NULL;
-    const struct making making = {
-        .capture = leaf > 0 ? NULL : &capture, .leaf = leaf, .first_epoch = claim->first_epoch};
+    const struct making making = {.leaf = leaf, .first_epoch = claim->first_epoch};
     if (leaf > 0) return certificate_make_file(node, making, &ret_certificate->file);
     if (status.certified_height < machine_height(machine)) return certificate_await(node, claim, ret_certificate);
-    TRY(certificate_capture_claim(node, claim, &capture, &ret_certificate->list));
-    return certificate_make_file(node, making, &ret_certificate->file);
+    return certificate_make_now(node, claim, ret_certificate);
 }
 
 enum status node_certificate_family(void *context, uint64_t leaf, uint64_t first_epoch, struct slice *ret_file) {

@@ -7,10 +7,6 @@
 #include "machine/topic_reads.h"
 #include "wire/certificate.h"
 
-#define LIST_COPY_BYTES_MAX (CERTIFICATE_LIST_BYTES_MAX - (size_t)CERTIFICATE_BYTES_MAX)
-/* No copy is begun while others of this size are held. */
-#define LIST_COPIES_BYTES_MAX CERTIFICATE_LIST_BYTES_MAX
-
 /* Copying may take a tenth of the loop's time, and run ahead of that by a burst. The debt is capped so that a caller's
  * turn comes while it still waits. */
 enum {
@@ -22,26 +18,37 @@ enum {
 
 static uint64_t list_copies_now_us(void) { return uv_hrtime() / 1000; }
 
+/* A copy that is being made. */
+struct list_draft {
+    struct http_list *list; /* NULL once memory has run out */
+    size_t capacity;
+};
+
 static void list_copies_put(void *context, const struct list_entry *entry, const struct question_id *id) {
+    struct list_draft *draft = context;
     (void)id;
-    certificate_put_entry(context, entry);
+    if (draft->list != NULL && draft->capacity - draft->list->bytes < CERTIFICATE_ENTRY_BYTES_MAX) {
+        draft->capacity += draft->capacity / 2 + CERTIFICATE_ENTRY_BYTES_MAX;
+        struct http_list *grown = realloc(draft->list, sizeof *grown + draft->capacity);
+        if (grown == NULL) free(draft->list);
+        draft->list = grown;
+    }
+    if (draft->list == NULL) return;
+    struct writer writer = writer_of(draft->list->lines + draft->list->bytes, CERTIFICATE_ENTRY_BYTES_MAX);
+    certificate_put_entry(&writer, entry);
+    CHECK(writer_status(&writer) == STATUS_OK);
+    draft->list->bytes += writer.bytes;
+    draft->list->has_free |= entry->is_free;
 }
 
-/* Takes room for the longest entries, of which only the used pages are touched, and gives back the rest. */
 static enum status list_copies_make(const struct machine *machine, const struct record_topic *topic,
                                     struct http_list **ret_list) {
-    size_t capacity = (size_t)num_min_u64(topic->entries * CERTIFICATE_ENTRY_BYTES_MAX, LIST_COPY_BYTES_MAX);
-    struct http_list *list = malloc(sizeof *list + capacity);
-    if (list == NULL) return STATUS_BUSY;
-    struct writer writer = writer_of(list->lines, capacity);
-    MUST(machine_list_each(machine, topic->name, list_copies_put, &writer));
-    if (writer_status(&writer) != STATUS_OK) {
-        free(list);
-        return STATUS_TOO_LARGE;
-    }
-    *list = (struct http_list){.holders = 1, .bytes = writer.bytes};
-    struct http_list *fitted = realloc(list, sizeof *list + writer.bytes);
-    *ret_list = fitted != NULL ? fitted : list;
+    struct list_draft draft = {calloc(1, sizeof *draft.list), 0};
+    MUST(machine_list_each(machine, topic->name, list_copies_put, &draft));
+    if (draft.list == NULL) return STATUS_BUSY;
+    draft.list->holders = 1;
+    struct http_list *fitted = realloc(draft.list, sizeof *fitted + draft.list->bytes);
+    *ret_list = fitted != NULL ? fitted : draft.list;
     return STATUS_OK;
 }
 
@@ -61,6 +68,11 @@ static struct list_copy *list_copies_find(struct list_copies *copies, const stru
     return NULL;
 }
 
+/* No copy is begun while others of this size are held. It is more than any list, so one slow reader can't take it all. */
+static uint64_t list_copies_room(const struct machine *machine) {
+    return num_max_u64(machine_room(machine, 0).budget, CERTIFICATE_BARE_BYTES_MAX);
+}
+
 static enum status list_copies_add(struct list_copies *copies, const struct machine *machine,
                                    const struct record_topic *topic, struct list_copy **ret_copy) {
     struct list_copy *vacant = NULL;
@@ -72,7 +84,7 @@ static enum status list_copies_add(struct list_copies *copies, const struct mach
         else
             held += copies->copies[i].list->bytes;
     }
-    if (vacant == NULL || held >= LIST_COPIES_BYTES_MAX) return STATUS_BUSY;
+    if (vacant == NULL || held >= list_copies_room(machine)) return STATUS_BUSY;
     uint64_t begun_us = list_copies_now_us();
     enum status status = list_copies_make(machine, topic, &vacant->list);
     uint64_t ended_us = list_copies_now_us();

@@ -22,8 +22,7 @@ struct list_copies {
 
 /* The topic's current list, borrowed until the next call. Besides the statuses of machine_find_topic:
  *     STATUS_NOT_FINAL  too much has been copied lately
- *     STATUS_BUSY       the copies that others hold leave no room
- *     STATUS_TOO_LARGE  it exceeds what a certificate may have */
+ *     STATUS_BUSY       the copies that others hold leave no room, or memory has run out */
 enum status list_copies_get(struct list_copies *copies, const struct machine *machine, struct slice topic,
                             struct http_list **ret_list) MUST_USE;
 /* Drops those that nobody holds or has asked for lately. */

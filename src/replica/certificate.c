@@ -3,10 +3,13 @@
  * Invariant: every part is of the certified height: the state record is its last leaf, and the members' records are those that it names. */
 #include "replica/certificate.h"
 
+#include <stddef.h>
+
 #include "base/check.h"
 #include "base/num.h"
 #include "machine/topic_reads.h"
 #include "wire/handover_file.h"
+#include "wire/line.h"
 
 /* Appends a copy. Overflow is checked once, at the end. */
 static struct slice certificate_piece(struct writer *pieces, struct slice bytes) {
@@ -79,6 +82,10 @@ static enum status add_belief(const struct certificate_log *log, struct writer *
     certificate->belief = certificate_piece(pieces, slice_of(capture->record, capture->bytes));
     certificate->claim = capture->claim;
     certificate->tries = capture->tries;
+    certificate->has_covers = capture->has_covers;
+    size_t at = pieces->bytes;
+    if (capture->own_lookup.bytes > 0) line_put_base64(pieces, "later", capture->own_lookup);
+    certificate->later = slice_of(pieces->data + at, pieces->bytes - at);
     certificate->index = capture->question;
     certificate->questions = capture->questions;
     certificate->proof_count = capture->proof_count;
@@ -97,43 +104,79 @@ static enum status capture_question(struct machine *machine, uint64_t question, 
     return writer_status(&writer);
 }
 
-static enum status capture_topic(const struct machine *machine, struct slice topic, struct certificate_capture *c) {
+static enum status capture_topic(const struct machine *machine, struct slice name, struct certificate_capture *c,
+                                 struct record_topic *ret_topic) {
     struct writer writer = writer_of(c->topic, sizeof c->topic);
-    TRY(machine_topic_proof(machine, topic, &writer, &c->tries.topic_path));
+    TRY(machine_topic_proof(machine, name, &writer, &c->tries.topic_path));
+    TRY(writer_status(&writer));
     c->tries.topic = writer_slice(&writer);
-    return writer_status(&writer);
+    return record_topic_read(c->tries.topic, ret_topic);
 }
 
+/* A list that writes down a proof for each lookup. */
+struct proving_list {
+    const struct machine *machine;
+    struct slice topic;
+    struct writer lines;
+};
+
+static enum status capture_lookup(void *context, struct slice subject, struct list_entry *ret_entry) {
+    struct proving_list *list = context;
+    const struct item_subject name = {list->topic, subject};
+    uint8_t text[LIST_ENTRY_BYTES_MAX];
+    struct writer writer = writer_of(text, sizeof text);
+    struct list_lookup lookup;
+    enum status status = machine_absence_proof(list->machine, &name, &lookup.proof, ret_entry);
+    if (status != STATUS_OK && status != STATUS_CONFLICT) return status;
+    if (status == STATUS_CONFLICT) list_entry_put(&writer, ret_entry);
+    lookup.entry = writer_slice(&writer);
+    certificate_put_lookup(&list->lines, &lookup);
+    TRY(writer_status(&list->lines));
+    return status == STATUS_CONFLICT ? STATUS_OK : STATUS_NOT_FOUND;
+}
+
+/* Its witnesses are in its entry, not in its record. */
 static enum status capture_subject(const struct machine *machine, uint64_t index, struct certificate_capture *c) {
+    const struct item_subject name = machine_subject(machine, index).name;
+    struct proving_list list = {machine, name.topic, writer_of(c->lookups, sizeof c->lookups)};
     struct writer writer = writer_of(c->record, sizeof c->record);
+    struct record_topic topic;
+    struct list_entry entry;
     TRY(machine_subject_proof(machine, index, &writer, &c->tries.path));
     TRY(writer_status(&writer));
     c->claim = CLAIM_SUBJECT;
     c->bytes = writer.bytes;
-    return capture_topic(machine, machine_subject(machine, index).name.topic, c);
+    TRY(capture_topic(machine, name.topic, c, &topic));
+    if (topic.witnesses > 0 && capture_lookup(&list, name.text, &entry) == STATUS_OK)
+        c->own_lookup = writer_slice(&list.lines);
+    return STATUS_OK;
 }
 
 static enum status capture_entry(const struct machine *machine, const struct item_subject *name,
-                                 struct certificate_capture *c) {
+                                 const struct record_topic *topic, struct certificate_capture *c) {
+    struct proving_list proving = {machine, name->topic, writer_of(c->lookups, sizeof c->lookups)};
+    const struct nearest_list list = {capture_lookup, &proving, record_topic_has_covers(topic)};
+    struct nearest nearest;
     struct question_id id;
     uint64_t index;
     if (name->text.bytes > sizeof c->absent) return STATUS_TOO_LARGE;
     TRY(machine_subject_id(machine, name, &id));
-    enum status status = machine_absence_proof(machine, name, &c->tries.absence);
-    if (status == STATUS_CONFLICT) {
+    TRY(nearest_find(&list, name->text, &nearest));
+    if (list.has_covers ? nearest.has_own : nearest_is_found(&nearest)) {
         TRY(machine_find_question(machine, &id, &index));
         return capture_subject(machine, index, c);
     }
-    TRY(status);
+    if (!nearest_is_absence(&nearest)) return STATUS_CONFLICT;
     c->claim = CLAIM_ABSENCE;
     memcpy(c->absent, name->text.data, name->text.bytes);
     c->tries.absent = slice_of(c->absent, name->text.bytes);
-    return capture_topic(machine, name->topic, c);
+    c->tries.lookups = writer_slice(&proving.lines);
+    return STATUS_OK;
 }
 
 enum status replica_capture(struct replica *replica, uint64_t question, struct certificate_capture *ret_capture) {
     struct machine *machine = replica_machine(replica);
-    memset(ret_capture, 0, sizeof *ret_capture);
+    memset(ret_capture, 0, offsetof(struct certificate_capture, lookups));
     TRY(machine_is_subject(question) ? capture_subject(machine, question, ret_capture)
                                      : capture_question(machine, question, ret_capture));
     ret_capture->height = machine_height(machine);
@@ -143,10 +186,12 @@ enum status replica_capture(struct replica *replica, uint64_t question, struct c
 enum status replica_capture_topic(struct replica *replica, const struct item_subject *name,
                                   struct certificate_capture *ret_capture) {
     const struct machine *machine = replica_machine(replica);
-    memset(ret_capture, 0, sizeof *ret_capture);
+    struct record_topic topic;
+    memset(ret_capture, 0, offsetof(struct certificate_capture, lookups));
     ret_capture->claim = CLAIM_LIST;
-    TRY(name->text.bytes > 0 ? capture_entry(machine, name, ret_capture)
-                             : capture_topic(machine, name->topic, ret_capture));
+    TRY(capture_topic(machine, name->topic, ret_capture, &topic));
+    if (name->text.bytes > 0) TRY(capture_entry(machine, name, &topic, ret_capture));
+    ret_capture->has_covers = !claim_has_belief(ret_capture->claim) && record_topic_has_covers(&topic);
     ret_capture->height = machine_height(machine);
     return STATUS_OK;
 }

@@ -10,6 +10,7 @@
 #include "crypto/merkle.h"
 #include "replica/replica.h"
 #include "wire/certificate.h"
+#include "wire/nearest.h"
 
 /* The log as a ledger keeps it. Leaves are borrowed until the next read. */
 struct certificate_log {
@@ -18,6 +19,9 @@ struct certificate_log {
     merkle_read *read_node;
     uint64_t first_epoch; /* earlier handovers are left out, if the version of the file allows it */
 };
+
+/* The longest search, with paths of 64 lines of 64 bytes. It takes 2^64 hashes to make one that long. */
+enum { CAPTURE_LOOKUPS_BYTES_MAX = NEAREST_LOOKUPS_MAX * (64 * 64 + LIST_ENTRY_BYTES_MAX + 128) };
 
 /* A claim about the state at one height. It points into itself, so it can't be moved. */
 struct certificate_capture {
@@ -32,14 +36,18 @@ struct certificate_capture {
     struct claim_tries tries;
     uint8_t topic[RECORD_TOPIC_BYTES_MAX];
     uint8_t absent[SUBJECT_BYTES_MAX];
+    bool has_covers;                            /* it needs version 3 */
+    struct slice own_lookup;                    /* the lines for a subject's entry; empty: none */
+    uint8_t lookups[CAPTURE_LOOKUPS_BYTES_MAX]; /* last, and touched only as far as it is used */
 };
 
 /* Captures the belief at the newest executed height. On STATUS_UNKNOWN_QUESTION or any other failure, the height of
  * `ret_capture` is 0. */
 enum status replica_capture(struct replica *replica, uint64_t question,
                             struct certificate_capture *ret_capture) MUST_USE;
-/* As above, for a subject's record if the topic's list has an entry for it, and otherwise for its absence. An empty
- * subject stands for the whole list, whose entries the caller adds to the file (certificate_entries_offset). */
+/* As above, for a subject's record if the topic's list has a verdict or a dispute on it, and otherwise for its absence;
+ * STATUS_CONFLICT if another entry covers it. An empty subject stands for the whole list, whose entries the caller adds to the
+ * file (certificate_entries_offset). */
 enum status replica_capture_topic(struct replica *replica, const struct item_subject *name,
                                   struct certificate_capture *ret_capture) MUST_USE;
 

@@ -9,7 +9,7 @@
 #include "base/num.h"
 
 static bool text_reserve(struct text *text, size_t bytes) {
-    if (text->failed || bytes > TEXT_BYTES_MAX - text->bytes) {
+    if (text->failed || bytes > (text->is_unbounded ? SIZE_MAX / 4 : TEXT_BYTES_MAX) - text->bytes) {
         text->failed = true;
         return false;
     }

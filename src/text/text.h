@@ -17,6 +17,7 @@ struct text {
     size_t bytes;
     size_t capacity;
     bool failed;
+    bool is_unbounded; /* for a whole list, which the state's budget bounds */
 };
 
 void text_put(struct text *text, const void *data, size_t bytes);

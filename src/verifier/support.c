@@ -15,3 +15,15 @@ const char *support_sentence(uint32_t support, char buffer[SUPPORT_SENTENCE_BYTE
     CHECK(writer_status(&writer) == STATUS_OK);
     return buffer;
 }
+
+const char *support_liars_clause(uint32_t withstands, uint32_t members, char buffer[SUPPORT_SENTENCE_BYTES]) {
+    bool is_safe = withstands > 0 && withstands >= (members - 1) / 3;
+    uint32_t liars = is_safe ? withstands : withstands + 1;
+    struct writer writer = writer_of(buffer, SUPPORT_SENTENCE_BYTES);
+    writer_put_decimal(&writer, liars);
+    writer_put_text(&writer, liars == 1 ? " liar " : " liars ");
+    writer_put_text(&writer, is_safe ? "can add nothing" : "could add anything");
+    writer_put_u8(&writer, 0);
+    CHECK(writer_status(&writer) == STATUS_OK);
+    return buffer;
+}

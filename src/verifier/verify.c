@@ -244,16 +244,65 @@ static enum status step_topic(struct inquiry *inquiry) {
     result->topic_name = result->has_topic ? result->topic.name : result->belief.topic;
     result->subject = result->claim == CLAIM_ABSENCE ? tries->absent : result->belief.about.subject;
     if (!result->has_topic) return STATUS_OK;
+    result->tally = entries_tally_of(&result->topic);
     /* The verdicts of a jury or a series are in no list, so its empty one proves nothing. */
     if (result->claim != CLAIM_SUBJECT && !topic_is_list(&result->topic.terms)) return STATUS_BAD_TYPE;
     const struct hash key = topic_key_of_text(result->topic.name);
     return trie_check_presence(&result->state.topics, &key, tries->topic, &tries->topic_path);
 }
 
+/* Otherwise one lookup would pass for the absence of a covered subject. A list whose covers were just switched off can still have
+ * free entries, and so version 3. */
+static enum status step_covers(struct inquiry *inquiry) {
+    const struct verify_result *result = &inquiry->result;
+    if (claim_has_belief(result->claim)) return STATUS_OK;
+    if (inquiry->certificate.has_covers == record_topic_has_covers(&result->topic)) return STATUS_OK;
+    bool is_left_over = inquiry->certificate.has_covers && result->claim == CLAIM_LIST && result->topic.witnesses > 0;
+    return is_left_over ? STATUS_OK : STATUS_CONFLICT;
+}
+
+static enum status verify_check_entry(const struct record_topic *topic, const struct list_entry *entry) {
+    if (entry->is_free && topic->witnesses == 0) return STATUS_BAD_FORMAT;
+    return entry->outcome == 0 || entry->outcome < topic->terms.hypotheses_count ? STATUS_OK : STATUS_BAD_VALUE;
+}
+
+/* The lookups that a search has not used yet. */
+struct proven_list {
+    const struct record_topic *topic;
+    struct slice rest;
+};
+
+static enum status verify_lookup(void *context, struct slice subject, struct list_entry *ret_entry) {
+    struct proven_list *list = context;
+    struct list_lookup lookup;
+    const struct hash key = topic_key_of_text(subject);
+    TRY(certificate_next_lookup(&list->rest, &lookup));
+    if (lookup.entry.bytes == 0) {
+        TRY(trie_check_absence(&list->topic->list, &key, &lookup.proof));
+        return STATUS_NOT_FOUND;
+    }
+    TRY(trie_check_presence(&list->topic->list, &key, lookup.entry, &lookup.proof.path));
+    TRY(list_entry_read(lookup.entry, ret_entry));
+    return slice_equal(ret_entry->subject, subject) ? verify_check_entry(list->topic, ret_entry) : STATUS_CONFLICT;
+}
+
+static enum status step_entry(struct inquiry *inquiry) {
+    struct verify_result *result = &inquiry->result;
+    if (result->claim != CLAIM_SUBJECT || result->topic.witnesses == 0) return STATUS_OK;
+    struct proven_list proven = {&result->topic, certificate_own_lookup(&inquiry->certificate)};
+    if (proven.rest.bytes > 0) TRY(verify_lookup(&proven, result->subject, &result->entry));
+    return proven.rest.bytes == 0 ? STATUS_OK : STATUS_BAD_FORMAT;
+}
+
 static enum status step_absence(struct inquiry *inquiry) {
-    if (inquiry->result.claim != CLAIM_ABSENCE) return STATUS_OK;
-    const struct hash key = topic_key_of_text(inquiry->result.subject);
-    return trie_check_absence(&inquiry->result.topic.list, &key, &inquiry->certificate.tries.absence);
+    struct verify_result *result = &inquiry->result;
+    if (result->claim != CLAIM_ABSENCE) return STATUS_OK;
+    struct proven_list proven = {&result->topic, inquiry->certificate.tries.lookups};
+    const struct nearest_list list = {verify_lookup, &proven, inquiry->certificate.has_covers};
+    struct nearest nearest;
+    TRY(nearest_find(&list, result->subject, &nearest));
+    result->entry = nearest.entry;
+    return proven.rest.bytes == 0 && nearest_is_absence(&nearest) ? STATUS_OK : STATUS_BAD_PROOF;
 }
 
 static enum status step_list_run(struct slice *rest, struct trie_builder *builder, struct verify_result *result) {
@@ -263,10 +312,9 @@ static enum status step_list_run(struct slice *rest, struct trie_builder *builde
     for (; count < TRIE_RUN_MAX && rest->bytes > 0; count++) {
         struct list_entry entry;
         TRY(certificate_next_entry(rest, &texts[count], &entry));
-        if (entry.outcome > 0 && entry.outcome >= result->topic.terms.hypotheses_count) return STATUS_BAD_VALUE;
+        TRY(verify_check_entry(&result->topic, &entry));
         subjects[count] = entry.subject;
-        result->listed += entry.outcome == 0 && !entry.is_disputed;
-        result->disputed += entry.is_disputed;
+        entries_count(&result->tally, &result->topic, &entry);
     }
     topic_keys_of_texts(subjects, count, keys);
     return trie_builder_add(builder, keys, texts, count);
@@ -389,6 +437,8 @@ static enum status (*const steps[VERIFY_DONE])(struct inquiry *inquiry) = {
     [VERIFY_BELIEF] = step_belief,
     [VERIFY_CURRENT] = step_current,
     [VERIFY_TOPIC] = step_topic,
+    [VERIFY_COVERS] = step_covers,
+    [VERIFY_ENTRY] = step_entry,
     [VERIFY_ABSENCE] = step_absence,
     [VERIFY_LIST] = step_list,
     [VERIFY_MORE_HEADS] = step_more_heads,

@@ -7,6 +7,7 @@
 #include <stdbool.h>
 
 #include "quorum/tally.h"
+#include "verifier/entries.h"
 #include "wire/calibrated.h"
 #include "wire/certificate.h"
 
@@ -38,7 +39,10 @@
       "this verdict is not in the log the members signed")                                                           \
     X(CURRENT, "a verdict that can change is taken from the state", "it shows a past verdict as the current one")    \
     X(TOPIC, "the topic and its terms are in the state", "its topic is not the one the members signed")              \
-    X(ABSENCE, "the subject has no entry in the topic's list", "it does not prove that the subject has no verdict")  \
+    X(COVERS, "the format is the one for the topic's covers", "its format is not the one for its topic")             \
+    X(ENTRY, "the subject's entry is in the topic's list", "its entry is not in the list the members signed")        \
+    X(ABSENCE, "the topic's list has no verdict on the subject, and does not block it",                              \
+      "it does not prove that the subject has no verdict")                                                           \
     X(LIST, "the entries are exactly those of the topic's list", "its entries are not the list the members signed")  \
     /* What holds up to here is true whatever the reader asks for; the rest is what the policy insists on. */        \
     X(MORE_HEADS, "as many members signed as the reader insists on", "fewer members signed than you asked for")      \
@@ -126,13 +130,29 @@ struct verify_result {
     bool has_topic;                      /* the next one is set */
     struct record_topic topic;
     struct slice entries; /* of a list, for certificate_next_entry; borrowed from the file */
-    uint64_t listed;      /* entries that are decided for the first hypothesis */
-    uint64_t disputed;
+    /* Of all entries of a list. Otherwise only its witnesses are set, to those that the topic takes. */
+    struct entries_tally tally;
+    /* A subject's own entry, or the one that frees an absent subject. All zeros if the certificate has none. */
+    struct list_entry entry;
 };
 
 /* Whether `belief` is set. Not for a snapshot's result. */
 static inline bool verify_has_belief(const struct verify_result *result) {
     return claim_has_belief(result->claim) && !result->is_calibration;
+}
+
+/* The fewest members behind anything in a list, or those behind a subject. Without its entry, only its support is known. */
+static inline uint32_t verify_witnesses(const struct verify_result *result) {
+    if (result->claim != CLAIM_SUBJECT || result->topic.witnesses == 0) return result->tally.witnesses;
+    if (result->entry.subject.bytes > 0) return entries_witnesses(&result->entry);
+    return result->belief.status == QUESTION_DECIDED && result->belief.top == 0 ? result->belief.support : 0;
+}
+
+/* How many liars can add nothing to the list, if its tally has witnesses. A quorum of them could sign anything. */
+static inline uint32_t verify_withstands(const struct verify_result *result) {
+    uint32_t quorum = quorum_size(roster_heads(&result->roster), result->roster.threshold);
+    uint32_t enough = result->tally.witnesses < quorum ? result->tally.witnesses : quorum;
+    return enough > 0 ? enough - 1 : 0;
 }
 
 /* A track record counts verdicts, so it says nothing about a belief that has none. */

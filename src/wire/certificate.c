@@ -7,10 +7,12 @@
 #include "codec/base64.h"
 #include "wire/field.h"
 #include "wire/line.h"
+#include "wire/nearest.h"
 
 #define CERTIFICATE_NAME "credimus/certificate/"
 
-enum { CERTIFICATE_PLAIN = 1, CERTIFICATE_TOPICS = 2, CERTIFICATE_LATER_BYTES_MAX = 48 * 1024 };
+enum { CERTIFICATE_PLAIN = 1, CERTIFICATE_TOPICS = 2, CERTIFICATE_COVERS = 3 };
+enum { CERTIFICATE_LATER_BYTES_MAX = 48 * 1024 };
 
 _Static_assert(RECORD_BELIEF_BYTES_MAX + RECORD_TOPIC_BYTES_MAX + MEMBERS_MAX * RECORD_MEMBER_BYTES_MAX +
                        HANDOVER_BYTES_MAX + CERTIFICATE_LATER_BYTES_MAX <
@@ -31,13 +33,26 @@ static void certificate_put_path(struct writer *writer, const char *word, const 
     }
 }
 
-static void certificate_put_absence(struct writer *writer, const struct claim_tries *tries) {
-    writer_put_text(writer, "absent ");
-    writer_put(writer, tries->absent.data, tries->absent.bytes);
+static void certificate_put_text(struct writer *writer, const char *word, struct slice text) {
+    writer_put_text(writer, word);
+    writer_put_u8(writer, ' ');
+    writer_put(writer, text.data, text.bytes);
     writer_put_u8(writer, '\n');
-    certificate_put_path(writer, "absent-branch", &tries->absence.path);
-    certificate_put_proof(writer, "neighbour-key", &tries->absence.key, 1);
-    certificate_put_proof(writer, "neighbour-value", &tries->absence.value, 1);
+}
+
+static void certificate_put_lines(struct writer *writer, struct slice lines) {
+    if (lines.bytes > 0) writer_put(writer, lines.data, lines.bytes);
+}
+
+void certificate_put_lookup(struct writer *writer, const struct list_lookup *lookup) {
+    if (lookup->entry.bytes > 0) {
+        certificate_put_text(writer, "found", lookup->entry);
+        certificate_put_path(writer, "found-branch", &lookup->proof.path);
+        return;
+    }
+    certificate_put_path(writer, "absent-branch", &lookup->proof.path);
+    certificate_put_proof(writer, "neighbour-key", &lookup->proof.key, 1);
+    certificate_put_proof(writer, "neighbour-value", &lookup->proof.value, 1);
 }
 
 static void certificate_put_claim(struct writer *writer, const struct certificate *certificate) {
@@ -53,17 +68,17 @@ static void certificate_put_claim(struct writer *writer, const struct certificat
     if (tries->topic.bytes == 0) return;
     line_put_base64(writer, "topic", tries->topic);
     certificate_put_path(writer, "topic-branch", &tries->topic_path);
-    if (certificate->claim == CLAIM_ABSENCE) certificate_put_absence(writer, tries);
-}
-
-static void certificate_put_lines(struct writer *writer, struct slice lines) {
-    if (lines.bytes > 0) writer_put(writer, lines.data, lines.bytes);
+    if (certificate->claim != CLAIM_ABSENCE) return;
+    certificate_put_text(writer, "absent", tries->absent);
+    certificate_put_lines(writer, tries->lookups);
 }
 
 void certificate_put(struct writer *writer, const struct certificate *certificate) {
     CHECK(certificate->members >= 1 && certificate->members <= MEMBERS_MAX && certificate->note.bytes > 0);
     writer_put_text(writer, CERTIFICATE_NAME);
-    writer_put_decimal(writer, certificate->has_topics ? CERTIFICATE_TOPICS : CERTIFICATE_PLAIN);
+    writer_put_decimal(writer, certificate->has_covers   ? CERTIFICATE_COVERS
+                               : certificate->has_topics ? CERTIFICATE_TOPICS
+                                                         : CERTIFICATE_PLAIN);
     writer_put_u8(writer, '\n');
     certificate_put_claim(writer, certificate);
     line_put_base64(writer, "state", certificate->state);
@@ -85,6 +100,8 @@ void certificate_put_entry(struct writer *writer, const struct list_entry *entry
     list_entry_put(writer, entry);
     writer_put_u8(writer, '\n');
 }
+
+void certificate_mark_covers(uint8_t *file) { file[sizeof CERTIFICATE_NAME - 1] = '0' + CERTIFICATE_COVERS; }
 
 size_t certificate_entries_offset(struct slice file) {
     struct slice rest = file, line;
@@ -156,20 +173,39 @@ static enum status certificate_take_topic(struct slice *rest, struct writer *scr
     return certificate_take_path(rest, "topic-branch", &ret_tries->topic_path);
 }
 
-static enum status certificate_take_absence(struct slice *rest, struct claim_tries *ret_tries) {
+enum status certificate_next_lookup(struct slice *rest, struct list_lookup *ret_lookup) {
+    ret_lookup->entry = slice_of(NULL, 0);
+    if (line_next_is(*rest, "found")) {
+        TRY(line_take_value(rest, "found", &ret_lookup->entry));
+        if (ret_lookup->entry.bytes == 0) return STATUS_BAD_FORMAT;
+        return certificate_take_path(rest, "found-branch", &ret_lookup->proof.path);
+    }
+    TRY(certificate_take_path(rest, "absent-branch", &ret_lookup->proof.path));
+    TRY(line_take_hash(rest, "neighbour-key", &ret_lookup->proof.key));
+    return line_take_hash(rest, "neighbour-value", &ret_lookup->proof.value);
+}
+
+static enum status certificate_take_absence(struct slice *rest, bool has_covers, struct claim_tries *ret_tries) {
+    struct list_lookup lookup;
+    uint32_t count = 0;
     TRY(line_take_value(rest, "absent", &ret_tries->absent));
     if (!field_text_valid(ret_tries->absent, SUBJECT_BYTES_MAX)) return STATUS_BAD_FORMAT;
-    TRY(certificate_take_path(rest, "absent-branch", &ret_tries->absence.path));
-    TRY(line_take_hash(rest, "neighbour-key", &ret_tries->absence.key));
-    return line_take_hash(rest, "neighbour-value", &ret_tries->absence.value);
+    const struct slice all = *rest;
+    do {
+        if (count++ == NEAREST_LOOKUPS_MAX) return STATUS_TOO_MANY;
+        TRY(certificate_next_lookup(rest, &lookup));
+    } while (has_covers && !line_next_is(*rest, "state"));
+    ret_tries->lookups = slice_of(all.data, all.bytes - rest->bytes);
+    return has_covers || lookup.entry.bytes == 0 ? STATUS_OK : STATUS_BAD_FORMAT;
 }
 
 static enum status certificate_take_claim(struct slice *rest, struct writer *scratch, struct certificate *to) {
     if (to->has_topics && line_next_is(*rest, "topic")) {
         TRY(certificate_take_topic(rest, scratch, &to->tries));
         to->claim = line_next_is(*rest, "absent") ? CLAIM_ABSENCE : CLAIM_LIST;
-        return to->claim == CLAIM_ABSENCE ? certificate_take_absence(rest, &to->tries) : STATUS_OK;
+        return to->claim == CLAIM_ABSENCE ? certificate_take_absence(rest, to->has_covers, &to->tries) : STATUS_OK;
     }
+    if (to->has_covers) return STATUS_BAD_FORMAT;
     TRY(certificate_take_record(rest, "belief", RECORD_BELIEF_BYTES_MAX, scratch, &to->belief));
     if (to->has_topics && !line_next_is(*rest, "index")) {
         to->claim = CLAIM_SUBJECT;
@@ -245,12 +281,13 @@ static uint64_t certificate_version(struct slice bytes) {
     return line_decimal(slice_of(line.data + name, line.bytes - name), &version) == STATUS_OK ? version : 0;
 }
 
-bool certificate_is_newer(struct slice bytes) { return certificate_version(bytes) > CERTIFICATE_TOPICS; }
+bool certificate_is_newer(struct slice bytes) { return certificate_version(bytes) > CERTIFICATE_COVERS; }
 
 enum status certificate_read(struct slice bytes, uint8_t *scratch, size_t scratch_bytes,
                              struct certificate *ret_certificate) {
     uint64_t version = certificate_version(bytes);
-    struct certificate certificate = {.has_topics = version == CERTIFICATE_TOPICS,
+    struct certificate certificate = {.has_topics = version == CERTIFICATE_TOPICS || version == CERTIFICATE_COVERS,
+                                      .has_covers = version == CERTIFICATE_COVERS,
                                       .spare = writer_of(scratch, scratch_bytes)};
     struct slice rest = bytes;
     struct slice line;
@@ -258,10 +295,11 @@ enum status certificate_read(struct slice bytes, uint8_t *scratch, size_t scratc
         return STATUS_TOO_LARGE;
     if (scratch_bytes < bytes.bytes && scratch_bytes < CERTIFICATE_BYTES_MAX) return STATUS_NO_SPACE;
     TRY(line_take(&rest, &line));
-    if (version != CERTIFICATE_PLAIN && version != CERTIFICATE_TOPICS) return STATUS_VERSION;
+    if (version != CERTIFICATE_PLAIN && !certificate.has_topics) return STATUS_VERSION;
     TRY(certificate_take_parts(&rest, &certificate));
     TRY(line_take(&rest, &line));
     if (line.bytes > 0 || rest.bytes == 0) return STATUS_BAD_FORMAT;
+    if (bytes.bytes - certificate.entries.bytes > CERTIFICATE_BARE_BYTES_MAX) return STATUS_TOO_LARGE;
     certificate.note = rest;
     *ret_certificate = certificate;
     return STATUS_OK;
@@ -271,6 +309,13 @@ enum status certificate_next_handover(const struct certificate *certificate, str
                                       struct slice *ret_handover) {
     struct writer scratch = certificate->spare;
     return certificate_take_record(rest, "handover", HANDOVER_BYTES_MAX, &scratch, ret_handover);
+}
+
+struct slice certificate_own_lookup(const struct certificate *certificate) {
+    struct writer scratch = certificate->spare;
+    struct slice rest = certificate->later, lines = slice_of(NULL, 0);
+    if (rest.bytes > 0) MUST(certificate_take_record(&rest, "later", CERTIFICATE_LATER_BYTES_MAX, &scratch, &lines));
+    return lines.bytes > 0 && line_next_is(lines, "found") ? lines : slice_of(NULL, 0);
 }
 
 enum status certificate_next_entry(struct slice *rest, struct slice *ret_text, struct list_entry *ret_entry) {

@@ -32,6 +32,14 @@
  *     first-epoch <n>                                     before the handovers, if the first n are left out
  *     later <base64>                                      after the handovers, zero or more: skipped
  *     entry <text>                                        then every entry of a list (wire/topic.h)
+ *
+ * Version 3 is for the lists and absences that a reader of version 2 would misread: those with covers. After `absent` it has one
+ * **lookup** for each step of the search for the subject (wire/nearest.h). That is the three kinds of line above, or
+ *
+ *     found <entry>
+ *     found-branch <bit> <hash> ...
+ *
+ * From rules 6 on, the first `later` of a subject's certificate holds such lines for its own entry, if it has one.
  */
 #ifndef WIRE_CERTIFICATE_H
 #define WIRE_CERTIFICATE_H
@@ -47,7 +55,7 @@ enum { CERTIFICATE_HANDOVERS_MAX = 256 };
 enum claim_kind {
     CLAIM_LEAF,    /* a record in the log or in the questions tree; the only claim of version 1 */
     CLAIM_SUBJECT, /* a question record in the trie of subjects */
-    CLAIM_ABSENCE, /* a topic's list has no entry for a subject */
+    CLAIM_ABSENCE, /* a topic's list neither blocks a subject nor has a verdict or a dispute on it */
     CLAIM_LIST,    /* these are all the entries of a topic's list */
 };
 static inline bool claim_has_belief(enum claim_kind kind) { return kind == CLAIM_LEAF || kind == CLAIM_SUBJECT; }
@@ -57,12 +65,19 @@ struct claim_tries {
     struct trie_path path; /* to a subject's record */
     struct slice topic;    /* its record; empty for a question that belongs to none */
     struct trie_path topic_path;
-    struct slice absent; /* the subject */
-    struct trie_absence absence;
+    struct slice absent;  /* the subject */
+    struct slice lookups; /* whole lines, for certificate_next_lookup; exactly one absence in version 2 */
+};
+
+/* That a subject has this entry in a list, or none. */
+struct list_lookup {
+    struct slice entry;        /* its text; empty: none */
+    struct trie_absence proof; /* of an entry, only the path */
 };
 
 struct certificate {
-    bool has_topics; /* version 2 */
+    bool has_topics; /* version 2 or 3 */
+    bool has_covers; /* version 3 */
     enum claim_kind claim;
     struct slice belief;
     uint64_t index;
@@ -90,12 +105,18 @@ struct certificate {
 
 /* A file of version 1, and whatever a member writes besides entries. */
 #define CERTIFICATE_BYTES_MAX (1024u * 1024)
-/* A file of version 2: about seven million addresses. */
-#define CERTIFICATE_LIST_BYTES_MAX  ((size_t)256 * 1024 * 1024)
+/* A file of a later version without entries, which grows with its handovers. */
+#define CERTIFICATE_BARE_BYTES_MAX ((size_t)256 * 1024 * 1024)
+/* With entries. Each takes more of the state's budget than its line has bytes, so every list fits. */
+#define CERTIFICATE_LIST_BYTES_MAX                                                                                   \
+    ((size_t)(STATE_BYTES_MAX < SIZE_MAX / 4 ? STATE_BYTES_MAX : SIZE_MAX / 4) + CERTIFICATE_BARE_BYTES_MAX)
 #define CERTIFICATE_ENTRY_BYTES_MAX (LIST_ENTRY_BYTES_MAX + sizeof "entry ")
 
 void certificate_put(struct writer *writer, const struct certificate *certificate);
 void certificate_put_entry(struct writer *writer, const struct list_entry *entry);
+void certificate_put_lookup(struct writer *writer, const struct list_lookup *lookup);
+/* Makes a list of version 2 one of version 3. */
+void certificate_mark_covers(uint8_t *file);
 /* Where the entries belong in a file that certificate_put wrote without them. */
 size_t certificate_entries_offset(struct slice file);
 
@@ -109,5 +130,8 @@ enum status certificate_read(struct slice bytes, uint8_t *scratch, size_t scratc
 enum status certificate_next_handover(const struct certificate *certificate, struct slice *rest,
                                       struct slice *ret_handover) MUST_USE;
 enum status certificate_next_entry(struct slice *rest, struct slice *ret_text, struct list_entry *ret_entry) MUST_USE;
+enum status certificate_next_lookup(struct slice *rest, struct list_lookup *ret_lookup) MUST_USE;
+/* The lines for a subject's own entry, valid until the next handover. Empty if there are none. */
+struct slice certificate_own_lookup(const struct certificate *certificate);
 
 #endif

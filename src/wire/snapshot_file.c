@@ -14,7 +14,7 @@ _Static_assert(sizeof FIRST_LINE + sizeof "certificate " + sizeof "snapshot " + 
                "the lines fit");
 
 void snapshot_file_put(struct writer *writer, struct slice certificate, uint64_t snapshot_bytes) {
-    CHECK(certificate.bytes > 0 && certificate.bytes <= CERTIFICATE_LIST_BYTES_MAX && snapshot_bytes > 0);
+    CHECK(certificate.bytes > 0 && certificate.bytes <= CERTIFICATE_BARE_BYTES_MAX && snapshot_bytes > 0);
     writer_put_text(writer, FIRST_LINE "\n");
     line_put_decimal(writer, "certificate", certificate.bytes);
     line_put_decimal(writer, "snapshot", snapshot_bytes);
@@ -31,7 +31,7 @@ static enum status take_lines(struct slice *rest, uint64_t *ret_certificate, uin
     TRY(line_take(rest, &line));
     if (line.bytes > 0) return STATUS_BAD_FORMAT;
     if (*ret_certificate == 0 || *ret_snapshot == 0) return STATUS_BAD_VALUE;
-    return *ret_certificate <= CERTIFICATE_LIST_BYTES_MAX ? STATUS_OK : STATUS_TOO_LARGE;
+    return *ret_certificate <= CERTIFICATE_BARE_BYTES_MAX ? STATUS_OK : STATUS_TOO_LARGE;
 }
 
 enum status snapshot_file_read(struct slice beginning, uint64_t file_bytes, struct snapshot_file *ret_file) {

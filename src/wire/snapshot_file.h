@@ -17,10 +17,10 @@
 /* The maximum length of the lines before the certificate. */
 #define SNAPSHOT_FILE_LINES_BYTES_MAX 96
 /* A prefix of this length contains the whole certificate. */
-#define SNAPSHOT_FILE_BEGINNING_BYTES (SNAPSHOT_FILE_LINES_BYTES_MAX + CERTIFICATE_LIST_BYTES_MAX)
+#define SNAPSHOT_FILE_BEGINNING_BYTES (SNAPSHOT_FILE_LINES_BYTES_MAX + CERTIFICATE_BARE_BYTES_MAX)
 
 struct snapshot_file {
-    struct slice certificate; /* 1 .. CERTIFICATE_LIST_BYTES_MAX bytes */
+    struct slice certificate; /* 1 .. CERTIFICATE_BARE_BYTES_MAX bytes */
     uint64_t snapshot_at;     /* where the snapshot begins in the file */
     uint64_t snapshot_bytes;  /* at least 1 */
 };

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
+import { nearestEntry } from '../../web/covers.js';
 import { readGenesis, readRoster, shortfallOf, verifyCertificate } from '../../web/verify.js';
 
 const claims = JSON.parse(readFileSync(process.env.CLAIMS));
@@ -12,8 +13,23 @@ async function judge({ file, roster, demand: { min_support: minSupport, min_accu
   const { ok, isChecked, result } = await verifyCertificate(new TextEncoder().encode(file), genesis, trusted);
   if (!ok) return [isChecked ? 'invalid' : 'not checked', []];
   if (shortfallOf(result, { minSupport, minAccuracy, notBeforeUs, ...pins })) return ['unexpected', []];
-  return ['holds', (result.entries ?? []).map(Object.values)];
+  return ['holds', (result.entries ?? []).filter(({ isFree }) => !isFree).map((one) => Object.values(one).slice(0, 4))];
 }
 
 for (const one of claims.cases)
   test(`${one.about}: ${one.answer}`, async () => assert.deepEqual(await judge(one), [one.answer, one.entries]));
+
+const resultOf = async (file) => (await verifyCertificate(new TextEncoder().encode(file), genesis)).result;
+
+for (const { about, file, listing, probes } of claims.cases.filter((one) => one.listing))
+  test(`${about}: its witnesses, and what it blocks`, async () => {
+    const { assurance: { witnesses, withstands }, entries, topic } = await resultOf(file);
+    assert.deepEqual({ witnesses, withstands, free: entries.filter(({ isFree }) => isFree).length, covers: topic.hasCovers }, listing);
+    for (const [probe, ...expected] of probes) {
+      const { place, entry } = await nearestEntry(probe, topic.hasCovers, async (subject) => entries.find((one) => one.subject === subject) ?? null);
+      assert.deepEqual([place, entry?.subject ?? ''], expected, probe);
+    }
+  });
+
+for (const { about, file, witnesses } of claims.cases.filter((one) => one.witnesses))
+  test(`${about}: its witnesses`, async () => assert.equal((await resultOf(file)).assurance.witnesses, witnesses));

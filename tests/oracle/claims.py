@@ -32,7 +32,7 @@ Case = dict[str, Any]
 
 def case(about: str, answer: str, file: str, roster: str | None = None, **demand: object) -> Case:
     entries = [line.split("\t") for line in re.findall(r"^entry (.*)\n", file, re.MULTILINE) if answer == HOLDS]
-    entries = [[subject, int(top), int(support), state == "disputed"] for subject, top, support, state, *_ in entries]
+    entries = [[one[0], int(one[1]), int(one[2]), one[3] == "disputed"] for one in entries if one[3] != "free"]
     return {"about": about, "answer": answer, "file": file, "roster": roster, "demand": demand, "entries": entries}
 
 
@@ -147,6 +147,118 @@ def absences() -> Iterator[Case]:
     yield case("another topic's absence", UNEXPECTED, GROUP.of_absence(UNKNOWN, "spam"), **AS_ABSENCE)
 
 
+# Lists of rules 6. The places of the probes are worked out by hand, and the oracle's search has to agree.
+COVERS = [
+    "198.51.100.0/24\t0\t2\tdecided\tby=4", "198.51.100.7\t0\t0\tfree\tby=1", "198.51.100.8\t0\t2\tdisputed\tby=3",
+    "198.51.100.128/25\t1\t2\tdecided\tby=0", "198.51.100.130\t0\t2\tdecided\tby=3",
+    "2001:db8::/32\t0\t2\tdecided\tby=3", "203.0.113.0/24\t0\t2\tdisputed\tby=3",
+    "ads.example\t0\t2\tdecided\tby=4\tbelow=decided,2,3", "ok.ads.example\t0\t0\tfree\tby=2\tbelow=free,0,2",
+    "one.ads.example\t0\t0\tfree\tby=2", "held.ads.example\t0\t2\tdisputed\tby=3", "host.example\t0\t2\tdecided\tby=3",
+    "wild.example\t0\t0\tfree\tby=0\tbelow=decided,2,3", "https://site.example/a\t0\t2\tdecided\tby=3",
+    "http://x.ads.example/ok\t1\t2\tdecided\tby=0", "https://site.example/ok\t1\t2\tdecided\tby=0",
+    "100.0.0.0/10\t0\t2\tdecided\tby=3", "2400::/20\t0\t2\tdecided\tby=3", "64.0.0.0/9\t0\t2\tdecided\tby=3",
+]  # fmt: skip
+PROBES = {
+    "listed": [
+        "198.51.100.1", "198.51.100.0/25", "198.51.100.130", "2001:db8:0:1::1", "ads.example", "a.b.ads.example",
+        "a.one.ads.example", "a.held.ads.example", "a.wild.example", "http://site.example/a", "https://ads.example:81/",
+        "http://x.ads.example/ok", "http://a.wild.example?x", "100.63.255.255", "2400:fff::",
+    ],
+    "disputed": ["198.51.100.8", "203.0.113.9", "held.ads.example", "http://held.ads.example/"],
+    "free": [
+        "198.51.100.7", "198.51.100.129", "198.51.100.0/23", "198.51.101.1", "2001:db9:0:0:1::1", "ok.ads.example",
+        "a.ok.ads.example", "one.ads.example", "a.host.example", "http://host.example/", "wild.example", "bads.example",
+        "http://wild.example/", "https://one.ads.example/", "http://site.example/ok", "http://ads.example@b.example/",
+        "ftp://ads.example/", "a@ads.example", "64.0.0.1", "100.64.0.0", "example", ".".join("a" * 126),
+        "http://" + ".".join("a" * 126) + "/", "http://site.example/".ljust(400, "a"),
+    ],
+}  # fmt: skip
+COVERED = Group({"threats": COVERS, "empty": []}, witnesses=3, has_covers=True)
+
+
+def listing(group: Group, witnesses: int, withstands: int) -> Case:
+    """What a verifier has to make of a valid list."""
+    found = {probe: group.nearest(probe) for probes in PROBES.values() for probe in probes}
+    probes = [[probe, place, (entry or "").split("\t")[0]] for probe, (place, entry, _) in found.items()]
+    free = sum(line.split("\t")[3] == "free" for line in group.lists["threats"])
+    counts = {"witnesses": witnesses, "withstands": withstands, "free": free, "covers": group.has_covers}
+    return {"listing": counts, "probes": probes}
+
+
+def covered_lists() -> Iterator[Case]:
+    file, exact = COVERED.of_list(), Group({"threats": COVERS[:1] + COVERS[2:8]}, witnesses=3)
+    yield case("a list with covers", HOLDS, file, **AS_LIST) | listing(COVERED, 3, 2)
+    yield case("a list without covers", HOLDS, exact.of_list(), **AS_LIST) | listing(exact, 3, 2)
+    for about, entries, wanted, witnesses, withstands in [
+        ("that is empty", [], 3, 3, 2), ("that takes one witness", COVERS, 1, 1, 0),
+        ("that takes more than a quorum", COVERS[:1], 4, 4, 2),
+        ("with an entry from before the move", [*COVERS, THREATS[1]], 3, 2, 1),
+        ("with a weak cover", ["a.example\t0\t2\tdecided\tby=3\tbelow=decided,1,2"], 3, 2, 1),
+    ]:  # fmt: skip
+        group = replace(COVERED, lists={"threats": entries}, witnesses=wanted)
+        yield case(f"a list {about}", HOLDS, group.of_list(), **AS_LIST) | listing(group, witnesses, withstands)
+    ended = replace(COVERED, has_covers=False)
+    left_over = ended.of_list().replace("certificate/2", "certificate/3")
+    yield case("a list whose covers have just ended", HOLDS, left_over, **AS_LIST) | listing(ended, 3, 2)
+    for about, old, new in [
+        ("a network widened", "100.0/24", "100.0/23"), ("an exception dropped", f"entry {COVERS[1]}\n", ""),
+        ("a host made a cover", COVERS[11], f"{COVERS[11]}\tbelow=decided,2,3"), ("a witness added", "by=4", "by=5"),
+        ("an exception narrowed", "\tbelow=free,0,2", ""), ("an exception listed", "\tfree\tby=1", "\tdecided\tby=1"),
+        ("a witness added below", "decided,2,3", "decided,2,4"), ("covers as version 2", "cate/3", "cate/2"),
+        ("more witnesses in the record", *(replace(COVERED, witnesses=w).topic_lines("threats") for w in (3, 4))),
+    ]:  # fmt: skip
+        yield case(about, INVALID, file.replace(old, new), **AS_LIST)
+    for columns in [
+        "0\t0\tfree", "1\t0\tfree\tby=1", "0\t2\tdecided\tby=257", "0\t2\tdecided\tby=03", "0\t2\tdecided\tby=",
+        "0\t2\tdecided\tby=3\tbelow=listed,2,3", "0\t2\tdecided\tby=3\tbelow=free,2",
+        "0\t2\tdecided\tby=3\tbelow=free,2,3,4",
+    ]:  # fmt: skip
+        signed = replace(COVERED, lists={"threats": [f"a.example\t{columns}"]})
+        yield case(f"a signed entry {columns!r}", INVALID, signed.of_list(), **AS_LIST)
+    yield case("a free entry before rules 6", INVALID, Group({"threats": COVERS[1:2]}).of_list(), **AS_LIST)
+
+
+def covered_absences() -> Iterator[Case]:
+    def absence(about: str, answer: str, subject: str, file: str) -> Case:
+        return case(f"{subject[:40]} {about}", answer, file, claim="absence", subject=subject)
+
+    for place, probes in PROBES.items():
+        for probe in probes:
+            found, _, asked = COVERED.nearest(probe)
+            assert found == place, probe
+            yield absence(f"is {place}", HOLDS if place == "free" else INVALID, probe, COVERED.of_absence(probe))
+            if len(asked) > 1:
+                yield absence("without its last lookup", INVALID, probe, COVERED.of_absence(probe, asked=asked[:-1]))
+    inside, outside, name = "198.51.100.1", "198.51.101.1", "a.b.ads.example"
+    for about, subject, file in [
+        ("as version 2", inside, COVERED.of_absence(inside, asked=[inside]).replace("cate/3", "cate/2")),
+        ("by another's exception", name, COVERED.of_absence(name, asked=[name, "ok.ads.example"])),
+        ("past its cover", name, COVERED.of_absence(name, asked=[name, "b.ads.example", "bads.example"])),
+        ("by a changed entry", name, COVERED.of_absence(name).replace("below=decided", "below=free")),
+        ("with a lookup too many", outside, COVERED.of_absence(outside, asked=[*COVERED.nearest(outside)[2], name])),
+        ("has a verdict", "198.51.100.128/25", COVERED.of_absence("198.51.100.128/25")),
+    ]:
+        yield absence(about, INVALID, subject, file)
+    empty = COVERED.of_absence(inside, "empty")
+    yield case("an absence from an empty list", HOLDS, empty, claim="absence", subject=inside, topic="empty")
+    exact = replace(COVERED, has_covers=False).of_absence(inside)
+    yield absence("without covers", HOLDS, inside, exact)
+    yield absence("without covers, as version 3", INVALID, inside, exact.replace("cate/2", "cate/3"))
+
+
+def witnessed_subjects() -> Iterator[Case]:
+    file, own = COVERED.of_subject("ads.example"), COVERED.lookup_lines("ads.example")
+    yield case("a subject with witnesses", HOLDS, file) | {"witnesses": 4}
+    yield case("a subject without its entry", HOLDS, without("later", file)) | {"witnesses": 2}
+    for about, lookup in {
+        "with a witness added": own.replace("by=4", "by=5"),
+        "with another's entry": COVERED.lookup_lines("host.example"),
+        "with text after its entry": f"{own}more\n",
+    }.items():
+        changed = file.replace(lines("later", own.encode()), lines("later", lookup.encode()))
+        yield case(f"a subject {about}", INVALID, changed)
+
+
 def every_claim() -> Iterator[Case]:
     grown = replace(GROUP, later=[7, ["x", None, [-1]], b"y"], lists={"threats": [f"{one}\tmore" for one in THREATS]})
     behind = replace(GROUP, settled_us=TIME_US - 2 * DAY_US)
@@ -166,7 +278,8 @@ def every_claim() -> Iterator[Case]:
             ("of another group", INVALID, make(replace(GROUP, name="others")), {}),
             ("with too few signatures", INVALID, without("\u2014", file), {}),
             ("with its topic's path cut", INVALID, without("topic-branch", file), {}),
-            ("in a newer format", NOT_CHECKED, file.replace("certificate/2", "certificate/3"), {}),
+            ("in a newer format", NOT_CHECKED, file.replace("certificate/2", "certificate/4"), {}),
+            ("relabelled as version 3", INVALID, file.replace("certificate/2", "certificate/3"), {}),
             ("with later fields", HOLDS, make(grown), {}),
             ("with later lines", HOLDS, head + lines("later", b"one", b"two") + end, {}),
             ("with free text as a later line", INVALID, f"{head}later {UNKNOWN}\n{end}", {}),
@@ -195,4 +308,5 @@ def epochs() -> Iterator[Case]:
 
 if __name__ == "__main__":
     cases = [*lists(), *subjects(), *logged(), *track_records(), *absences(), *every_claim(), *epochs()]
+    cases += [*covered_lists(), *covered_absences(), *witnessed_subjects()]
     Path(sys.argv[1]).write_text(json.dumps({"genesis": GROUP.genesis, "cases": cases}), encoding="utf-8")

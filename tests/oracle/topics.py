@@ -1,4 +1,4 @@
-"""Writes version 2 certificates as docs/clients/formats.md describes them, with the keys of an invented group.
+"""Writes certificates of versions 2 and 3 as docs/clients/formats.md describes them, with the keys of an invented group.
 Nothing here is
 taken from the C: a trie is hashed top down, from its definition."""
 
@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 import cbor
+import covers
 import ed25519
 import readers
 from readers import leaf, root, sha256
@@ -91,6 +92,8 @@ class Group:
     epoch: int = 0
     rules: int = 5  # of all epochs but the first
     miscount: int = 0
+    witnesses: int = 0  # that an entry takes; 0 before rules 6
+    has_covers: bool = False
     places: dict[int, int] = field(default_factory=dict)  # of the epochs that have more than four
 
     @functools.cached_property
@@ -111,7 +114,8 @@ class Group:
     def topics(self) -> Leaves:
         def record(name: str) -> list[Any]:
             terms = [HYPOTHESES, 1, 180 * DAY_US, int(name != "threats"), TERMS]
-            return [23, name, terms, 1, trie_root(self.entries(name)), len(self.lists[name]) + self.miscount]
+            more = [["list", [None, int(self.has_covers), 256], self.witnesses]] if self.witnesses else []
+            return [23, name, terms, 1, trie_root(self.entries(name)), len(self.lists[name]) + self.miscount, *more]
 
         return [(sha256(name.encode()), cbor.encode(record(name) + self.later)) for name in self.lists]
 
@@ -148,8 +152,9 @@ class Group:
 
     def file(self, claim: str, tail: str = "", first_epoch: int = 0) -> str:
         text = readers.checkpoint_text(self.chain, HEIGHT, 3, root(self.log()), self.epoch, 3, 4)
+        version = 3 if self.has_covers and claim.startswith("topic ") else 2
         return "".join([
-            "credimus/certificate/2\n", claim, lines("state", self.state(HEIGHT)), "state-index 2\n",
+            f"credimus/certificate/{version}\n", claim, lines("state", self.state(HEIGHT)), "state-index 2\n",
             lines("state-proof", *readers.path(2, self.log())), lines("parameters", PARAMETERS),
             lines("member", *self.members()), f"first-epoch {first_epoch}\n" if first_epoch else "",
             lines("handover", *map(self.handover, range(first_epoch, self.epoch))), tail, "\n", text, "\n",
@@ -167,15 +172,30 @@ class Group:
     def of_list(self, topic: str = "threats", first_epoch: int = 0) -> str:
         return self.file(self.topic_lines(topic), "".join(self.entry_lines(topic)), first_epoch)
 
+    def lookup_lines(self, subject: str, topic: str = "threats", *, as_absent: bool = False) -> str:
+        key = sha256(subject.encode())
+        path, end = search("absent-branch", self.entries(topic), key)
+        if end and end[0][0] == key and not as_absent:
+            return f"found {end[0][1].decode()}\n" + path.replace("absent-branch", "found-branch")
+        other, value = (end[0][0], sha256(end[0][1])) if end else (ZEROS, ZEROS)
+        return path + lines("neighbour-key", other) + lines("neighbour-value", value)
+
+    def nearest(self, subject: str, topic: str = "threats") -> tuple[str, str | None, list[str]]:
+        """The subject's place, the entry that decides it, and the subjects that the search looks up."""
+        entries, asked = {line.split("\t")[0]: line for line in self.lists[topic]}, []
+        if not self.has_covers:
+            return covers.place(entries[subject]) if subject in entries else "free", entries.get(subject), [subject]
+        return *covers.nearest(subject, lambda one: asked.append(one) or entries.get(one)), asked
+
     def of_subject(self, subject: str, topic: str = "threats") -> str:
         path, [(_, record)] = search("branch", self.subjects, id_of(topic, subject) + bytes(16))
-        return self.file(lines("belief", record) + path + self.topic_lines(topic))
+        entry = lines("later", self.lookup_lines(subject, topic).encode()) if self.witnesses else ""
+        return self.file(lines("belief", record) + path + self.topic_lines(topic), entry)
 
-    def of_absence(self, subject: str, topic: str = "threats") -> str:
-        path, end = search("absent-branch", self.entries(topic), sha256(subject.encode()))
-        key, value = (end[0][0], sha256(end[0][1])) if end else (ZEROS, ZEROS)
-        neighbour = lines("neighbour-key", key) + lines("neighbour-value", value)
-        return self.file(f"{self.topic_lines(topic)}absent {subject}\n{path}{neighbour}")
+    def of_absence(self, subject: str, topic: str = "threats", asked: list[str] | None = None) -> str:
+        asked = self.nearest(subject, topic)[2] if asked is None else asked
+        lookups = "".join(self.lookup_lines(one, topic, as_absent=not self.has_covers) for one in asked)
+        return self.file(f"{self.topic_lines(topic)}absent {subject}\n{lookups}")
 
     def of_logged(self) -> str:
         proof = lines("proof", *readers.path(1, self.log()))

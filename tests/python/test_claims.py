@@ -9,7 +9,7 @@ from decimal import Decimal
 from pathlib import Path
 from typing import Any
 
-from credimus import InvalidCertificate, NotChecked, UnexpectedVerdict, verify, verify_absence, verify_list
+from credimus import InvalidCertificate, NotChecked, UnexpectedVerdict, verify, verify_absence, verify_blocklist, verify_list
 
 CLAIMS = json.loads(Path(os.environ["CLAIMS"]).read_bytes())
 GENESIS = CLAIMS["genesis"].encode()
@@ -46,6 +46,28 @@ class Claims(unittest.TestCase):
         got = verify_list(FILES["the list of threats"], GENESIS)
         self.assertEqual(got.listed()[:-1], ["192.0.2.1", "192.0.2.10", "bad.example"])
         self.assertEqual(got.listed(min_support=3), ["192.0.2.1"])
+
+    def test_a_blocklist_says_what_it_withstands_and_blocks(self) -> None:
+        for case in (case for case in CLAIMS["cases"] if "listing" in case):
+            with self.subTest(case["about"]):
+                got = verify_blocklist(case["file"].encode(), GENESIS)
+                free = sum(entry.state == "free" and entry.outcome is None for entry in got)
+                counts = {"witnesses": got.witnesses, "withstands": got.withstands, "free": free, "covers": got.covers}
+                self.assertEqual((counts, len(got)), (case["listing"], len(list(got))))
+                for probe, state, subject in case["probes"]:
+                    found = got.find(probe)
+                    self.assertEqual((found.state, found.entry.subject if found.entry else ""), (state, subject), probe)
+                    self.assertEqual(got.blocks(probe), state == "listed")
+                    self.assertEqual(got.blocks(probe, disputed=True), state != "free")
+
+    def test_entries_have_their_reach_and_witnesses(self) -> None:
+        entries = verify_blocklist(FILES["a list with covers"], GENESIS)
+        got = {entry.subject.removesuffix(".example"): (entry.reach, entry.witnesses) for entry in entries}
+        expected = {"ads": ("and-below", 4), "host": ("itself", 3), "wild": ("only-below", 0), "ok.ads": (None, 2)}
+        self.assertEqual(got | expected, got)
+        self.assertIsNone(verify_blocklist(FILES["the list of threats"], GENESIS).withstands)
+        self.assertEqual(verify(FILES["a subject with witnesses"], GENESIS).witnesses, 4)
+        self.assertIsNone(verify(FILES["a pinned subject"], GENESIS).witnesses)
 
     def test_a_subject_comes_with_the_terms_of_its_topic(self) -> None:
         got = verify(FILES["a pinned subject"], GENESIS)

@@ -43,7 +43,7 @@ int snapshot_case_certify(const struct invocation *invocation, const char *what,
                           struct snapshot_case *judged) {
     const struct verify_policy policy = {.pinned = judged->pinned.trusted, .is_snapshot = true};
     enum verify_step step;
-    if (certificate.bytes == 0 || certificate.bytes > CERTIFICATE_LIST_BYTES_MAX)
+    if (certificate.bytes == 0 || certificate.bytes > CERTIFICATE_BARE_BYTES_MAX)
         return snapshot_case_refuse(invocation, what, STATUS_BAD_FORMAT, "its certificate is missing or damaged");
     enum status status = verify_certificate(certificate, &judged->genesis, &policy, judged->scratch,
                                             sizeof judged->scratch, &judged->result, &step);

@@ -51,6 +51,22 @@ static json_t *shown_terms(const struct verify_result *result) {
     return json;
 }
 
+/* Null before rules 6, and outside lists. */
+static json_t *shown_count(const struct verify_result *result, uint32_t count) {
+    return result->topic.witnesses > 0 ? json_integer(count) : json_null();
+}
+
+static void shown_add_witnesses(json_t *json, const struct verify_result *result) {
+    if (!result->has_topic || !topic_is_list(&result->topic.terms)) return;
+    MUST(json_object_update_new(json, json_pack("{s:b, s:o, s:o}", "covers", record_topic_has_covers(&result->topic),
+                                                "witnesses_wanted", shown_count(result, result->topic.witnesses),
+                                                "withstands", shown_count(result, verify_withstands(result)))));
+    if (result->claim == CLAIM_ABSENCE)
+        MUST(json_object_set_new(json, "freed_by", shown_string(result->entry.subject)));
+    else
+        MUST(json_object_set_new(json, "witnesses", shown_count(result, verify_witnesses(result))));
+}
+
 static void shown_add_claim(json_t *json, const struct verify_result *result) {
     static const char *const claims[] = {
         [CLAIM_LEAF] = "belief", [CLAIM_SUBJECT] = "belief", [CLAIM_ABSENCE] = "absence", [CLAIM_LIST] = "list"};
@@ -60,6 +76,7 @@ static void shown_add_claim(json_t *json, const struct verify_result *result) {
                              result->has_topic ? marking_names[result->topic.terms.marking] : NULL, "terms",
                              shown_terms(result), "as_of", rfc3339_put(result->as_of_us, RFC3339_MICROS, time));
     MUST(json_object_update_new(json, more));
+    shown_add_witnesses(json, result);
 }
 
 static void shown_print_terms(const struct verify_result *result) {
@@ -70,13 +87,21 @@ static void shown_print_terms(const struct verify_result *result) {
     json_decref(owner);
 }
 
+static void shown_print_list_terms(const struct verify_result *result) {
+    const struct record_topic *topic = &result->topic;
+    (void)printf("  Terms: an entry takes %u of %u members, %s, and a member may hold back %u entries.\n",
+                 topic->witnesses, roster_heads(&result->roster),
+                 record_topic_has_covers(topic) ? "covers count" : "covers don't count",
+                 list_terms_objections(&topic->terms.list));
+}
+
 static void shown_print_claim(const struct verify_result *result) {
     char time[RFC3339_BYTES];
     if (result->topic_name.bytes > 0)
         (void)printf("  topic %.*s%s%s\n", (int)result->topic_name.bytes, (const char *)result->topic_name.data,
                      result->has_topic ? ", " : "",
                      result->has_topic ? blocklist_marking(result->topic.terms.marking) : "");
-    shown_print_terms(result);
+    (result->topic.witnesses > 0 ? shown_print_list_terms : shown_print_terms)(result);
     if (result->as_of_us < result->state.time_us && result->as_of_us != result->belief.observed_us)
         (void)printf("  known to hold only up to %s\n", rfc3339_put(result->as_of_us, RFC3339_MICROS, time));
 }
@@ -246,6 +271,35 @@ static void print_report(const struct verify_result *result) {
     signers_print(result);
 }
 
+/* A subject of a list with witnesses. */
+static void shown_print_listed(const struct verify_result *result) {
+    const struct record_belief *belief = &result->belief;
+    const struct list_below *below = &result->entry.below;
+    const uint32_t members = roster_heads(&result->roster);
+    const bool has_covers = record_topic_has_covers(&result->topic);
+    char text[TITLE_BYTES_MAX + 1], clause[SUPPORT_SENTENCE_BYTES], sentence[ACCURACY_SENTENCE_BYTES];
+    (void)printf("OK  %s\n", shown_text(belief->title, text, sizeof text));
+    if (belief->status == QUESTION_DECIDED)
+        (void)printf("  decided: %s\n", shown_text(belief->hypotheses[belief->top], text, sizeof text));
+    else if (belief->is_disputed)
+        shown_print_support(belief);
+    else
+        (void)printf("  no verdict of its own%s\n", has_covers ? "; a cover may still block it" : "");
+    if (belief->is_disputed || (belief->status == QUESTION_DECIDED && belief->top == 0))
+        (void)printf("  %s%u of %u members report it; %s\n", result->entry.has_witnesses ? "" : "at least ",
+                     verify_witnesses(result), members,
+                     support_liars_clause(verify_withstands(result), members, clause));
+    if (has_covers && below->is_said)
+        (void)printf("  the names below it are %s, with %u of %u members\n",
+                     below->place == LIST_LISTED ? "listed" : list_place_word(below->place), below->witnesses,
+                     members);
+    print_standing(belief);
+    shown_print_claim(result);
+    if (verify_track_record(belief).verdicts > 0)
+        (void)printf("  %s\n", accuracy_sentence(verify_track_record(belief), sentence));
+    signers_print(result);
+}
+
 static void shown_topic_json(const struct verify_result *result) {
     const struct topic_terms *terms = &result->topic.terms;
     json_t *hypotheses = json_array();
@@ -254,26 +308,46 @@ static void shown_topic_json(const struct verify_result *result) {
     json_t *json =
         json_pack("{s:b, s:o, s:f}", "ok", 1, "hypotheses", hypotheses, "lifetime", (double)terms->lifetime_us / 1e6);
     if (result->claim == CLAIM_LIST)
-        MUST(json_object_update_new(json, json_pack("{s:I, s:I, s:I}", "entries", (json_int_t)result->topic.entries,
-                                                    "listed", (json_int_t)result->listed, "disputed",
-                                                    (json_int_t)result->disputed)));
+        MUST(json_object_update_new(
+            json, json_pack("{s:I, s:I, s:I, s:I, s:I}", "entries", (json_int_t)result->topic.entries, "listed",
+                            (json_int_t)result->tally.listed, "disputed", (json_int_t)result->tally.disputed, "free",
+                            (json_int_t)result->tally.free, "listed_below", (json_int_t)result->tally.listed_below)));
     shown_add_claim(json, result);
     signers_add(json, result);
     command_print_json(json, 0);
 }
 
-static void shown_topic_report(const struct verify_result *result) {
-    const struct topic_terms *terms = &result->topic.terms;
+static void shown_print_absence(const struct verify_result *result) {
     char text[SUBJECT_BYTES_MAX + 1];
-    if (result->claim == CLAIM_ABSENCE) {
-        (void)printf("OK  NO VERDICT on %s\n", shown_text(result->subject, text, sizeof text));
-    } else {
-        (void)printf("OK  the complete list, with nothing added or left out\n  %" PRIu64 " %s, %" PRIu64
-                     " disputed, %" PRIu64 " decided otherwise\n",
-                     result->listed,
-                     terms->hypotheses_count > 0 ? shown_text(terms->hypotheses[0], text, sizeof text) : "decided",
-                     result->disputed, result->topic.entries - result->listed - result->disputed);
-    }
+    (void)printf("OK  NO VERDICT on %s\n", shown_text(result->subject, text, sizeof text));
+    if (result->entry.subject.bytes > 0)
+        (void)printf("  the list does not block it: the entry for %s frees it\n",
+                     shown_text(result->entry.subject, text, sizeof text));
+    else if (record_topic_has_covers(&result->topic))
+        (void)printf("  the list does not block it, and no entry covers it\n");
+}
+
+static void shown_print_list(const struct verify_result *result) {
+    const struct topic_terms *terms = &result->topic.terms;
+    const struct entries_tally *tally = &result->tally;
+    const uint32_t members = roster_heads(&result->roster);
+    char text[HYPOTHESIS_BYTES_MAX + 1], clause[SUPPORT_SENTENCE_BYTES];
+    (void)printf("OK  the complete list, with nothing added or left out\n  %" PRIu64 " %s, %" PRIu64
+                 " disputed, %" PRIu64 " decided otherwise",
+                 tally->listed,
+                 terms->hypotheses_count > 0 ? shown_text(terms->hypotheses[0], text, sizeof text) : "decided",
+                 tally->disputed, result->topic.entries - tally->listed - tally->disputed - tally->free);
+    if (tally->free > 0) (void)printf(", %" PRIu64 " free", tally->free);
+    if (tally->listed_below > 0)
+        (void)printf("; the names below %" PRIu64 " of them are listed", tally->listed_below);
+    (void)putchar('\n');
+    if (result->topic.witnesses > 0)
+        (void)printf("  each entry has at least %u of %u members; %s\n", tally->witnesses, members,
+                     support_liars_clause(verify_withstands(result), members, clause));
+}
+
+static void shown_topic_report(const struct verify_result *result) {
+    (result->claim == CLAIM_ABSENCE ? shown_print_absence : shown_print_list)(result);
     shown_print_claim(result);
     signers_print(result);
 }
@@ -282,7 +356,7 @@ void shown_print(const struct verify_result *result, bool is_json) {
     if (result->is_calibration)
         (is_json ? print_calibration_json : print_calibration_report)(result);
     else if (verify_has_belief(result))
-        (is_json ? verify_print_json : print_report)(result);
+        (is_json ? verify_print_json : result->topic.witnesses > 0 ? shown_print_listed : print_report)(result);
     else
         (is_json ? shown_topic_json : shown_topic_report)(result);
 }

@@ -12,6 +12,7 @@
 #include "base/check.h"
 #include "base/decimal.h"
 #include "base/num.h"
+#include "client/connection.h"
 #include "cmd/command.h"
 #include "cmd/lists/list_output.h"
 #include "cmd/options.h"
@@ -66,8 +67,8 @@ static const struct option_spec options[] = {
     {"question", "ID", "require the question with this id", 0},
     {"topic", "NAME", "require this topic, and so the terms that the group adopted for it", 0},
     {"subject", "SUBJECT", "require a belief about this subject", 0},
-    {"absent", "SUBJECT", "require proof that this subject has no verdict in the topic (default: " TOPIC_THREATS ")",
-     0},
+    {"absent", "SUBJECT",
+     "require proof that the topic has no verdict on this subject, and no cover (default: " TOPIC_THREATS ")", 0},
     {"format", LIST_OUTPUT_FORMATS, "require the topic's complete list (default: " TOPIC_THREATS "), and print it",
      0},
     {"output", "FILE", "with --format: replace this file instead, and only if all is well", 'o'},
@@ -200,6 +201,21 @@ static int check_title(const struct invocation *invocation, const struct verify_
     return VERIFY_UNEXPECTED;
 }
 
+/* Every other spelling is absent even from a list that has the subject, and a reader would take the one for the other. */
+static int verify_check_spelling(const struct invocation *invocation, const struct verify_result *result) {
+    char text[SUBJECT_BYTES_MAX + 1], canonical[SUBJECT_BYTES_MAX + 1];
+    struct subject subject;
+    if (result->claim != CLAIM_ABSENCE) return COMMAND_DONE;
+    subject_of(result->subject, &subject);
+    if (slice_equal(subject_text(&subject), result->subject)) return COMMAND_DONE;
+    (void)command_refuse(
+        invocation, status_name(STATUS_WRONG_OUTCOME),
+        "NOT AS ASKED %s: valid, but it is about the spelling \"%s\", which no list has; it says nothing about %s",
+        invocation->arguments[0], shown_text(result->subject, text, sizeof text),
+        shown_text(subject_text(&subject), canonical, sizeof canonical));
+    return VERIFY_UNEXPECTED;
+}
+
 static int verify_write_list(struct verify_case *file) {
     struct list_entry entry;
     blocklist_choose_topic(&file->output.list.choice, &file->result.topic);
@@ -223,15 +239,21 @@ static enum status verify_judge(const struct invocation *invocation, struct veri
                               &file->result, ret_step);
 }
 
-/* A small machine may not be able to reserve room for the largest list, so only a pipe gets that. */
+/* A file says how much room it takes. A pipe gets all that this machine can give. */
+static size_t verify_room_for(const char *path) {
+    struct stat about;
+    if (stat(path, &about) != 0 || !S_ISREG(about.st_mode)) return reply_list_bytes_max();
+    return (size_t)num_min_u64(CERTIFICATE_LIST_BYTES_MAX, (uint64_t)about.st_size + (uint64_t)CERTIFICATE_BYTES_MAX);
+}
+
 static int verify_read(const struct invocation *invocation, struct verify_case *file, struct slice *ret_certificate) {
     const char *path = invocation->arguments[0];
     struct config_detail detail;
-    struct stat about;
-    size_t capacity = CERTIFICATE_LIST_BYTES_MAX, bytes = 0;
-    if (stat(path, &about) == 0 && S_ISREG(about.st_mode))
-        capacity = (size_t)num_min_u64(capacity, (uint64_t)about.st_size + (uint64_t)CERTIFICATE_BYTES_MAX);
+    size_t capacity = verify_room_for(path), bytes = 0;
     file->bytes = malloc(capacity);
+    /* A process with a limit on its address space still gets room for any ordinary list. */
+    if (file->bytes == NULL && capacity > CLIENT_REPLY_BYTES_MAX)
+        file->bytes = malloc(capacity = CLIENT_REPLY_BYTES_MAX);
     if (file->bytes == NULL)
         return command_refuse(invocation, status_name(STATUS_NO_SPACE), "%s does not fit in memory", path);
     enum status status = file_read(path, false, file->bytes, capacity, &bytes, &detail);
@@ -261,6 +283,7 @@ static int verify_check_file(const struct invocation *invocation, struct verify_
     enum status status = verify_judge(invocation, file, certificate, &step);
     if (status != STATUS_OK) return verify_refuse(invocation, file, certificate, step, status);
     code = check_title(invocation, file);
+    if (code == COMMAND_DONE) code = verify_check_spelling(invocation, &file->result);
     if (code != COMMAND_DONE) return code;
     if (file->policy.wanted == WANTED_LIST) return verify_write_list(file);
     shown_print(&file->result, invocation->json);

@@ -91,16 +91,16 @@ static void another_form_then_refused_and_untouched(void **state) {
 static void largest_numbers_then_they_fit(void **state) {
     (void)state;
     uint8_t *bytes = malloc(SNAPSHOT_FILE_BEGINNING_BYTES);
-    uint8_t *certificate = calloc(1, CERTIFICATE_LIST_BYTES_MAX);
+    uint8_t *certificate = calloc(1, CERTIFICATE_BARE_BYTES_MAX);
     assert_non_null(bytes);
     assert_non_null(certificate);
     struct writer writer = writer_of(bytes, SNAPSHOT_FILE_BEGINNING_BYTES);
     struct snapshot_file file;
     uint64_t most = UINT64_MAX - SNAPSHOT_FILE_BEGINNING_BYTES;
-    snapshot_file_put(&writer, slice_of(certificate, CERTIFICATE_LIST_BYTES_MAX), most);
+    snapshot_file_put(&writer, slice_of(certificate, CERTIFICATE_BARE_BYTES_MAX), most);
     assert_int_equal(writer_status(&writer), STATUS_OK);
     assert_int_equal(snapshot_file_read(writer_slice(&writer), writer.bytes + most, &file), STATUS_OK);
-    assert_int_equal(file.certificate.bytes, CERTIFICATE_LIST_BYTES_MAX);
+    assert_int_equal(file.certificate.bytes, CERTIFICATE_BARE_BYTES_MAX);
     assert_true(file.snapshot_bytes == most);
     free(bytes);
     free(certificate);

@@ -62,7 +62,7 @@ class Command(unittest.TestCase):
                 self.assertEqual(done.returncode, code, done.stderr)
                 self.assertIn(word, done.stderr)
                 self.assertEqual(done.stdout == "", code != 0)
-                if case["demand"].get("claim") == "list":
+                if case["demand"].get("claim") == "list" and "listing" not in case:
                     subjects = [subject for subject, top, _, disputed in case["entries"] if top == 0 and not disputed]
                     self.assertEqual(listed(done.stdout), sorted(filter(str.isascii, subjects)))
 
@@ -91,6 +91,26 @@ class Command(unittest.TestCase):
     def test_another_spelling_of_a_listed_subject_is_not_absent(self) -> None:
         self.assertEqual(self.verify(SUBJECT, "--subject", "192.0.2[.]1").returncode, 0)
         self.assertEqual(self.verify(FILES["another spelling's absence"], "--absent", "192.0.2[.]1").returncode, 3)
+        done = self.verify(FILES["another spelling's absence"])
+        self.assertEqual((done.returncode, done.stdout), (3, ""))
+        self.assertIn("says nothing about 192.0.2.1", done.stderr)
+
+    def test_witnesses_are_shown_in_members(self) -> None:
+        for case in CLAIMS["cases"]:
+            if expected := case.get("listing", {"witnesses": case["witnesses"]} if "witnesses" in case else None):
+                got = json.loads(self.verify(case["file"], "--json").stdout)
+                self.assertEqual(got | expected, got, case["about"])
+        for about, sentence in {
+            "a list with covers": "each entry has at least 3 of 4 members; 2 liars can add nothing",
+            "a list that takes one witness": "at least 1 of 4 members; 1 liar could add anything",
+            "a subject with witnesses": "\n  4 of 4 members report it; 2 liars can add nothing",
+            "a subject without its entry": "at least 2 of 4 members report it",
+            "a.ok.ads.example is free": "the entry for ok.ads.example frees it",
+        }.items():
+            shown = self.verify(FILES[about]).stdout
+            self.assertIn(sentence, shown)
+            self.assertNotIn("nats", shown)
+        self.assertIsNone(json.loads(self.verify(LIST, "--json").stdout)["withstands"])
 
     def test_terms_topic_marking_support_and_dispute_are_shown(self) -> None:
         self.assertRegex(self.verify(SUBJECT).stdout, r"(?s)any 2 members' reports.*threats, TLP:GREEN.*min-support 2")

@@ -59,6 +59,44 @@ static void each_claim_gets_its_answer_and_only_a_valid_list_has_entries(void **
     }
 }
 
+static void claims_probe(const struct credimus_listing *listing, const json_t *probe) {
+    static const char *const states[] = {"free", "listed", "disputed"};
+    struct credimus_listing_entry entry;
+    const char *subject = json_string_value(json_array_get(probe, 0));
+    const char *state = states[credimus_listing_find(listing, subject, &entry)];
+    json_t *found = json_pack("[s, s, s]", subject, state, entry.subject);
+    if (!json_equal(found, probe)) fail_msg("%s is %s by \"%s\"", subject, state, entry.subject);
+    json_decref(found);
+}
+
+static void a_listing_says_what_it_withstands_and_blocks(void **state) {
+    static const struct credimus_demand demand = {.kind = CREDIMUS_LIST};
+    size_t probed = 0;
+    (void)state;
+    for (size_t i = 0; i < json_array_size(cases); i++) {
+        const json_t *one = json_array_get(cases, i), *probes = json_object_get(one, "probes");
+        const struct slice file = slice_of_text(claims_text(one, "file"));
+        struct credimus_claim claim;
+        struct credimus_listing listing;
+        struct credimus_listing_entry entry;
+        uint64_t count = 0;
+        if (probes == NULL) continue;
+        assert_int_equal(credimus_judge_listing(file.data, file.bytes, genesis, genesis_size, NULL, 0, &demand,
+                                                scratch, sizeof scratch, &claim, &listing, NULL),
+                         CREDIMUS_HOLDS);
+        json_t *counts =
+            json_pack("{s:i, s:i, s:i, s:b}", "witnesses", (int)listing.witnesses, "withstands",
+                      (int)listing.withstands, "free", (int)listing.exceptions, "covers", (int)listing.has_covers);
+        assert_true(json_equal(counts, json_object_get(one, "listing")));
+        json_decref(counts);
+        for (struct credimus_list place = listing.list; credimus_listing_next(&listing, &place, &entry);) count++;
+        assert_int_equal(count, listing.entries);
+        for (size_t p = 0; p < json_array_size(probes); p++, probed++)
+            claims_probe(&listing, json_array_get(probes, p));
+    }
+    assert_true(probed > 0);
+}
+
 static void functions_for_verdicts_pass_no_list_and_no_absence(void **state) {
     (void)state;
     for (size_t i = 0; i < json_array_size(cases); i++) {
@@ -109,6 +147,7 @@ static void a_list_meets_no_demand_on_a_belief(void **state) {
 int main(int count, char **arguments) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(each_claim_gets_its_answer_and_only_a_valid_list_has_entries),
+        cmocka_unit_test(a_listing_says_what_it_withstands_and_blocks),
         cmocka_unit_test(functions_for_verdicts_pass_no_list_and_no_absence),
         cmocka_unit_test(a_list_meets_no_demand_on_a_belief),
     };
