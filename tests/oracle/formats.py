@@ -79,6 +79,41 @@ ITEMS = [
     ("close_family", "", cbor.encode([9, "lamps"])),
 ]
 
+# Under rules 6: a report's marks, and a list's terms. Whatever says nothing is not written.
+LIST_TERMS = [["malicious", "benign"], 1, 86400 * 10**6, 0, [[0, 0], 2297559925, 200, 1945910149, 0, 2, 1, 0, 0]]
+
+
+def report_of(subject, *marks):
+    return cbor.encode([2, POOL, "feed", [10**9], None, 0, ["threats", subject], *marks])
+
+
+def proposal_of(*terms):
+    return cbor.encode([10, "threats", LIST_TERMS, *terms])
+
+
+ITEMS += [
+    ("tell", "on a name and all below it", report_of("ads.example", [1, 0, 0])),
+    ("tell", "only below a name, by hand, with the latest end", report_of("ads.example", [2, 2**60 - 1, 1])),
+    ("tell", "on a network, with an end", report_of("192.0.2.0/24", [0, CREATED_US, 0])),
+    ("topic", "a list that has the terms of a moved group", proposal_of()),
+    ("topic", "witnesses that follow the group's size", proposal_of([None, 1, 256])),
+    ("topic", "all witnesses, no covers, no objections", proposal_of([256, 0, 0])),
+    ("topic", "the most objections", proposal_of([0, 1, 10**6])),
+]
+BAD_ITEMS = [
+    ("marks that say nothing", report_of("ads.example", [0, 0, 0])),
+    ("an unknown reach", report_of("ads.example", [3, 0, 0])),
+    ("a flag of 2", report_of("ads.example", [0, 0, 2])),
+    ("too late an end", report_of("ads.example", [0, 2**60, 0])),
+    ("a mark too few", report_of("ads.example", [1, 0])),
+    *[(f"all below {subject}", report_of(subject, [1, 0, 0])) for subject in ("com", "Ads.example", "192.0.2.0/24", "http://a.example/")],
+    ("list terms that say nothing", proposal_of([0, 1, 256])),
+    ("too many witnesses", proposal_of([257, 1, 256])),
+    ("covers of 2", proposal_of([3, 2, 256])),
+    ("too many objections", proposal_of([3, 1, 10**6 + 1])),
+    ("list terms for the end of a topic", cbor.encode([10, "threats", None, [3, 1, 256]])),
+]
+
 # --- batches ---
 
 
@@ -174,6 +209,9 @@ RECORDS = [("question", STAYS_OPEN), ("verdict", NUMBER), ("genesis", GENESIS), 
            ("genesis", epochs.GENESIS),
            ("member", epochs.member_records(0)[4]), *[("roster", epochs.roster_record(e + 1, h)) for e, (h, _) in enumerate(epochs.ENDS)]]
 
+RECORDS += [("topic", cbor.encode([23, "threats", LIST_TERMS, 1, ZEROS, 0, *more]))
+            for more in ([], [["list", [0, 1, 256], 3]], [["list", [None, 0, 0], 256], "later"])]
+
 # --- what leaves the group ---
 
 
@@ -247,6 +285,7 @@ def vectors():
                         {"salt": SALTS[1].hex(), "hypothesis": 2, "hash": commitment(SALTS[1], 2).hex()}],
         "items": [{"kind": k, "about": a, "bytes": b.hex(), "leaf": leaf(b).hex(),
                    **({"asker": 0, "question": id_of(b).hex()} if k == "ask" else {})} for k, a, b in ITEMS],
+        "bad_items": [{"about": a, "bytes": b.hex()} for a, b in BAD_ITEMS],
         "headers": [{"about": a, "bytes": h.hex(), "hash": digest.hex(), "body": body.hex()} for a, (h, digest, body) in HEADERS],
         "votes": [{"kind": k, "bytes": b.hex()} for k, b in VOTES],
         "vote_certificates": [{"about": "notarization by three", "bytes": certificate_of(2, 1, sha256(BLOCK), [0, 1, 3]).hex()},

@@ -3,3 +3,5 @@ foreach name : ['block', 'calibrated', 'certificate', 'checkpoint', 'field', 'fr
   test(name, executable('test_wire_' + name, 'test_' + name + '.c', wire_sample, dependencies: [wire_dep, cmocka]),
     suite: 'wire')
 endforeach
+test('cover', executable('test_wire_cover', 'test_cover.c', 'cover_oracle.c', wire_sample, dependencies: [wire_dep, subject_dep, cmocka]),
+  suite: 'wire')

@@ -151,7 +151,8 @@ static void a_topic_has_a_plain_name_and_distinct_hypotheses(void **state) {
 }
 
 static void an_entry_has_one_spelling(void **state) {
-    static const char *const good[] = {"a\t63\t256\tdecided", "\"a\"; {b}\t0\t0\tdisputed",
+    static const char *const good[] = {"a\t0\t0\tfree\tby=0", "a.b\t0\t2\tdisputed\tby=256\tbelow=decided,2,3\tlater",
+                                       "a\t63\t256\tdecided", "\"a\"; {b}\t0\t0\tdisputed",
                                        "a\t0\t2\tdecided\tx\ty z"};
     static const char *const bad[] = {
         "",
@@ -167,6 +168,14 @@ static void an_entry_has_one_spelling(void **state) {
         "a\t0\t2\tdecided\t\r",
         "a\nb\t0\t2\tdecided",
         "\xff\t0\t2\tdecided",
+        "a\t0\t0\tfree",
+        "a\t1\t0\tfree\tby=0",
+        "a\t0\t2\tdecided\tby=257",
+        "a\t0\t2\tdecided\tby=03",
+        "a\t0\t2\tdecided\tby=3\tbelow=",
+        "a\t0\t2\tdecided\tby=3\tbelow=free,0",
+        "a\t0\t2\tdecided\tby=3\tbelow=free,0,257",
+        "a\t0\t2\tdecided\tby=3\tbelow=free,0,0,0",
     };
     struct list_entry entry;
     (void)state;

@@ -119,15 +119,11 @@ static void commitments_then_these_hashes(void **state) {
 }
 
 static const char *kind_name(enum item_kind kind) {
-    static const char *const names[] = {[ITEM_ASK] = "ask",
-                                        [ITEM_TELL] = "tell",
-                                        [ITEM_RETRACT] = "retract",
-                                        [ITEM_CLOSE] = "close",
-                                        [ITEM_ANSWER] = "answer",
-                                        [ITEM_LEVEL] = "level",
-                                        [ITEM_REVEAL] = "reveal",
-                                        [ITEM_CLOSE_FAMILY] = "close_family",
-                                        [ITEM_RECONFIGURE] = "reconfigure"};
+    static const char *const names[] = {[ITEM_ASK] = "ask",         [ITEM_TELL] = "tell",
+                                        [ITEM_RETRACT] = "retract", [ITEM_CLOSE] = "close",
+                                        [ITEM_ANSWER] = "answer",   [ITEM_LEVEL] = "level",
+                                        [ITEM_REVEAL] = "reveal",   [ITEM_CLOSE_FAMILY] = "close_family",
+                                        [ITEM_TOPIC] = "topic",     [ITEM_RECONFIGURE] = "reconfigure"};
     return names[kind];
 }
 
@@ -159,7 +155,19 @@ static void items_then_read_and_written_the_same(void **state) {
     }
     assert_int_equal(kinds, 1u << ITEM_ASK | 1u << ITEM_TELL | 1u << ITEM_RETRACT | 1u << ITEM_CLOSE |
                                 1u << ITEM_ANSWER | 1u << ITEM_LEVEL | 1u << ITEM_RECONFIGURE | 1u << ITEM_REVEAL |
-                                1u << ITEM_CLOSE_FAMILY);
+                                1u << ITEM_CLOSE_FAMILY | 1u << ITEM_TOPIC);
+}
+
+static void bad_items_then_refused(void **state) {
+    (void)state;
+    size_t i;
+    const json_t *object;
+    json_array_foreach(vector_list_of("bad_items"), i, object) {
+        uint8_t buffer[BYTES_MAX];
+        struct item item;
+        struct reader reader = reader_of(vector_bytes_of(object, "bytes", buffer));
+        if (item_take(&reader, &item, NULL) == STATUS_OK) fail_msg("%s", vector_text_of(object, "about").data);
+    }
 }
 
 static void headers_then_signed_the_same(void **state) {
@@ -308,6 +316,12 @@ static void vector_put_roster(struct slice bytes, struct writer *writer) {
     roster_put(writer, &read);
 }
 
+static void vector_put_topic(struct slice bytes, struct writer *writer) {
+    struct record_topic topic;
+    assert_int_equal(record_topic_read(bytes, &topic), STATUS_OK);
+    record_topic_put(writer, &topic);
+}
+
 static void put_renewal(struct slice bytes, struct writer *writer) {
     struct renewal renewal;
     uint64_t last, next;
@@ -329,6 +343,7 @@ static const struct {
     {"question", vector_put_belief}, {"state", put_state},          {"member", vector_put_member},
     {"parameters", put_parameters},  {"suspicion", put_suspicion},  {"calibration", vector_put_calibration},
     {"calibrated", put_calibrated},  {"roster", vector_put_roster}, {"renewal", put_renewal},
+    {"topic", vector_put_topic},
 };
 
 static void records_then_read_and_written_the_same(void **state) {
@@ -696,6 +711,7 @@ int main(int count, char **arguments) {
         cmocka_unit_test(successor_then_the_chain),
         cmocka_unit_test(commitments_then_these_hashes),
         cmocka_unit_test(items_then_read_and_written_the_same),
+        cmocka_unit_test(bad_items_then_refused),
         cmocka_unit_test(headers_then_signed_the_same),
         cmocka_unit_test(votes_then_signed_the_same),
         cmocka_unit_test(blocks_and_proofs_then_read_and_written_the_same),
