@@ -166,7 +166,7 @@ PROBES = {
     ],
     "disputed": ["198.51.100.8", "203.0.113.9", "held.ads.example", "http://held.ads.example/"],
     "free": [
-        "198.51.100.7", "198.51.100.129", "198.51.100.0/23", "198.51.101.1", "2001:db9:0:0:1::1", "ok.ads.example",
+        "198.51.100.7", "198.51.100.129", "198.51.100.0/23", "198.51.101.1", "2001:db9::1:0:0:1", "ok.ads.example",
         "a.ok.ads.example", "one.ads.example", "a.host.example", "http://host.example/", "wild.example", "bads.example",
         "http://wild.example/", "https://one.ads.example/", "http://site.example/ok", "http://ads.example@b.example/",
         "ftp://ads.example/", "a@ads.example", "64.0.0.1", "100.64.0.0", "example", ".".join("a" * 126),

@@ -39,6 +39,7 @@ def printed(blocks, certificate, path, work):
     (work / "answer.cert").write_text(certificate, encoding="utf-8")
     shutil.copy(EXAMPLE / "genesis.json", work)
     shutil.copy(EXAMPLE / "list.cert", work)
+    shutil.copy(EXAMPLE / "absent.cert", work)
     return pages.run([block for block, _ in blocks], work, {"PATH": path, "LC_ALL": "C"}, 100)
 
 

@@ -8,6 +8,8 @@
 static bool oracle_is_ip(enum cover_kind kind) { return kind == COVER_ADDRESS || kind == COVER_NETWORK; }
 
 static enum cover_kind oracle_kind_of(const struct subject *subject) {
+    /* The deprecated ::/96 is spelled as "::192.0.2.1", which has no key. No output has such an address. */
+    if (strncmp(subject->text, "::", 2) == 0 && strchr(subject->text, '.') != NULL) return COVER_NONE;
     switch (subject->kind) {
     case SUBJECT_ADDRESS: return COVER_ADDRESS;
     case SUBJECT_NETWORK: {
