@@ -20,13 +20,22 @@ async function examine(file) {
   return { ...check, bytes: null };
 }
 
+/** @type {(subject: string, topic: any, entry: any) => Record<string, Child>} */
+const absenceOf = (subject, { hasCovers }, entry) => ({
+  Proves: `That a subject has no verdict${hasCovers ? ', and is not blocked' : ''}`, Subject: theirs(subject), 'Freed by': entry && theirs(entry.subject),
+  Caution: !canBeCovered(subject) && 'This holds for exactly this text. If it is another spelling of a name or an address, it says nothing about that.',
+});
+
+/** @type {(belief: any, assurance: any) => Record<string, Child>} */
+const backingOf = (belief, assurance) => (assurance
+  ? { 'Reported by': assurance.witnesses > 0 && `${assurance.witnesses} of ${assurance.members} members; ${liarsClause(assurance)}` }
+  : { Support: outcomeOf(belief) !== null && belief.support > 0n && `${belief.support}` });
+
 /** @param {any} result @returns {Record<string, Child>} */
 function claimOf({ claim, belief, subject, topic, isCalibration, checkpoint, entry, assurance }) {
   const about = topic && { Topic: topic.name, Marking: `TLP:${topic.marking.toUpperCase()}` };
   if (claim === 'list') return { Proves: 'A complete list', ...about };
-  if (claim === 'absence') return {
-    Proves: `That a subject has no verdict${topic.hasCovers ? ', and is not blocked' : ''}`, Subject: theirs(subject), 'Freed by': entry && theirs(entry.subject),
-    Caution: !canBeCovered(subject) && 'This holds for exactly this text. If it is another spelling of a name or an address, it says nothing about that.', ...about };
+  if (claim === 'absence') return { ...absenceOf(subject, topic, entry), ...about };
   if (isCalibration) return { Proves: 'The calibration of a family', Family: theirs(belief.family) };
   if (!belief) return { Proves: `The group’s state at height ${figure(Number(checkpoint.height))}` };
   const outcome = outcomeOf(belief);
@@ -34,8 +43,7 @@ function claimOf({ claim, belief, subject, topic, isCalibration, checkpoint, ent
     Proves: outcome === null ? 'That there is no verdict' : 'A verdict', Question: theirs(belief.title),
     Subject: belief.subject && belief.subject !== belief.title && theirs(belief.subject),
     Answer: outcome === null ? belief.disputed === 1n && 'Disputed' : html('strong', {}, theirs(`${outcome} ${belief.number?.unit ?? ''}`.trim())),
-    'Reported by': assurance?.witnesses > 0 && `${assurance.witnesses} of ${assurance.members} members; ${liarsClause(assurance)}`,
-    Support: !assurance && outcome !== null && belief.support > 0n && `${belief.support}`, Topic: belief.topic, ...about,
+    ...backingOf(belief, assurance), Topic: belief.topic, ...about,
   };
 }
 

@@ -30,7 +30,7 @@ class BlocklistEntry(Struct, frozen=True):
     Attributes:
         state: "free" cuts the subject out of a cover, also if it is decided for another hypothesis than the first.
         outcome: The hypothesis that it is decided for, if any.
-        witnesses: How many members report it. For an entry from before rules 6, its support: there are at least as many.
+        witnesses: How many members report it. An entry from before rules 6 has its support, which is no more.
         below: None if the nearest entry above decides about those names, too.
     """
 

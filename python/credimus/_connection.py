@@ -1,8 +1,8 @@
 """HTTP to one member. The token goes to that member only: no proxy is used and no redirect is followed."""
 
 import hashlib
-import json
 import io
+import json
 import os
 import re
 import ssl

@@ -19,13 +19,13 @@ enum {
 static uint64_t list_copies_now_us(void) { return uv_hrtime() / 1000; }
 
 /* A copy that is being made. */
-struct list_draft {
+struct list_copying {
     struct http_list *list; /* NULL once memory has run out */
     size_t capacity;
 };
 
 static void list_copies_put(void *context, const struct list_entry *entry, const struct question_id *id) {
-    struct list_draft *draft = context;
+    struct list_copying *draft = context;
     (void)id;
     if (draft->list != NULL && draft->capacity - draft->list->bytes < CERTIFICATE_ENTRY_BYTES_MAX) {
         draft->capacity += draft->capacity / 2 + CERTIFICATE_ENTRY_BYTES_MAX;
@@ -43,7 +43,7 @@ static void list_copies_put(void *context, const struct list_entry *entry, const
 
 static enum status list_copies_make(const struct machine *machine, const struct record_topic *topic,
                                     struct http_list **ret_list) {
-    struct list_draft draft = {calloc(1, sizeof *draft.list), 0};
+    struct list_copying draft = {calloc(1, sizeof *draft.list), 0};
     MUST(machine_list_each(machine, topic->name, list_copies_put, &draft));
     if (draft.list == NULL) return STATUS_BUSY;
     draft.list->holders = 1;

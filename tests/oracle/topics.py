@@ -1,6 +1,5 @@
-"""Writes certificates of versions 2 and 3 as docs/clients/formats.md describes them, with the keys of an invented group.
-Nothing here is
-taken from the C: a trie is hashed top down, from its definition."""
+"""Writes certificates of topics as docs/clients/formats.md describes them, with the keys of an invented group.
+Nothing here is taken from the C: a trie is hashed top down, from its definition."""
 
 import functools
 import json

@@ -9,7 +9,15 @@ from decimal import Decimal
 from pathlib import Path
 from typing import Any
 
-from credimus import InvalidCertificate, NotChecked, UnexpectedVerdict, verify, verify_absence, verify_blocklist, verify_list
+from credimus import (
+    InvalidCertificate,
+    NotChecked,
+    UnexpectedVerdict,
+    verify,
+    verify_absence,
+    verify_blocklist,
+    verify_list,
+)
 
 CLAIMS = json.loads(Path(os.environ["CLAIMS"]).read_bytes())
 GENESIS = CLAIMS["genesis"].encode()

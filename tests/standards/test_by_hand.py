@@ -19,7 +19,7 @@ import pages  # pylint: disable=wrong-import-position
 
 PAGE = SOURCE / "docs" / "clients" / "certificate-by-hand.md"
 EXAMPLE = SOURCE / "examples" / "verify"
-TOOLS = "base64 basenc cat csplit cut date head mv od printf sha256sum tail tr wc".split()
+TOOLS = "base64 basenc cat csplit cut date head mv od printf sha256sum tac tail tr wc".split()
 
 
 def tools_only(folder):
