@@ -64,14 +64,17 @@ def each_claim_is_saved_and_verified(cluster: Cluster) -> None:
         verify(cluster, fetch(cluster, f"{ROUTE}?subject={quote(subject)}"), "--absent", subject)
 
 
+def refusal_code(cluster: Cluster, path: str) -> int:
+    try:
+        cluster.members[0].request("GET", path)
+    except Refused as refusal:
+        return refusal.code
+    raise AssertionError(path)
+
+
 def a_blank_subject_and_an_unknown_topic_are_refused(cluster: Cluster) -> None:
     for path, code in ((f"{ROUTE}?subject=", 400), (f"{ROUTE}?subject=%20", 400), ("/v1/topics/no/certificate", 404)):
-        try:
-            cluster.members[0].request("GET", path)
-        except Refused as refusal:
-            assert refusal.code == code, refusal
-        else:
-            raise AssertionError(path)
+        assert refusal_code(cluster, path) == code, path
 
 
 def a_lone_url_is_not_guessed_to_be_the_member(cluster: Cluster) -> None:
@@ -106,6 +109,37 @@ def callers_see_their_writes_while_the_list_keeps_changing(cluster: Cluster) -> 
             stop.set()
         writer.result()
 
+
+def an_absence_proves_that_no_cover_blocks_the_subject(cluster: Cluster) -> None:
+    def tell(members: list[Member], subject: str, llr: int = 3, **marks: str) -> None:
+        for member in members:
+            member.tell_lines([{"topic": "threats", "subject": subject, "observation": "o", "llr": llr, **marks}], "final")
+
+    three = cluster.members[:3]
+    tell(cluster.members, "ads.example", reach="and-below")
+    tell(three, "ok.ads.example", 0, reach="and-below")
+    tell(three, "one.ads.example", 0)
+    for subject in ("198.51.100.0/24", "2a00:1::/32", "https://site.example/a", "203.0.113.0/24"):
+        tell(three, subject)
+    tell(three, "198.51.100.7", 0)
+    tell(cluster.members[3:], "198.51.100.8", -9)
+    cluster.settle()
+    whole = save(cluster, "--topic", "threats")
+    assert whole.startswith(b"credimus/certificate/3\n")
+    assert "at least 3 of 4 members; 2 liars can add nothing" in verify(cluster, whole)
+    assert "4 of 4 members report it" in verify(cluster, save(cluster, "--topic", "threats", "ads.example"))
+    for subject, freed_by in {
+        "a.ok.ads.example": "ok.ads.example", "http://one.ads.example/": "one.ads.example", "2a00:2::1": None,
+        "198.51.100.7": "198.51.100.7", "198.51.100.0/23": None, "http://site.example/b": None,
+    }.items():  # fmt: skip
+        shown = verify(cluster, fetch(cluster, f"{ROUTE}?subject={quote(subject)}"), "--absent", subject, "--json")
+        assert json.loads(shown)["freed_by"] == freed_by, shown
+    for subject in ("a.one.ads.example", "https://ads.example/", "198.51.100.1", "2a00:1::1", "http://site.example/a"):
+        assert refusal_code(cluster, f"{ROUTE}?subject={quote(subject)}") == 409, subject
+
+
+with Cluster(4, rules=6) as group:
+    an_absence_proves_that_no_cover_blocks_the_subject(group)
 
 with Cluster(4, rules=5) as group:
     each_claim_is_saved_and_verified(group)
