@@ -1,6 +1,6 @@
 // What the views of topics share: a topic's marking and terms, and the proposals to change them.
-import { card, facts, hint, html, theirList } from './dom.js';
-import { durationOf, probability, sentence } from './format.js';
+import { card, facts, folded, hint, html, theirList } from './dom.js';
+import { durationOf, plural, probability, sentence } from './format.js';
 import { readTopics } from './model.js';
 import { readJson } from './net.js';
 import { termsFacts } from './terms.js';
@@ -10,9 +10,23 @@ import { termsFacts } from './terms.js';
 /** @param {{marking: string}} topic */
 export const markingChip = ({ marking }) => html('span', { class: `chip ${marking === 'green' ? 'good' : 'warn'}` }, `TLP:${marking.toUpperCase()}`);
 
+/** A proposal doesn't know its number of witnesses yet, unless it names one. @param {Topic | Proposal['wanted']} list */
+function listTerms(list) {
+  const { witnesses, witnesses_wanted: wanted, withstands, covers, objections, lifetime } = list;
+  const rule = witnesses === 'auto' ? 'Over a third of the members, and usually at least 3' : 'As many members as the odds take';
+  const count = wanted ?? (typeof witnesses === 'number' ? witnesses : null);
+  return [facts({
+    'An entry takes': count ? `${plural(count, 'member')}${witnesses === 'auto' ? ', which follows the group’s size' : ''}` : rule,
+    Liars: withstands !== null && (withstands > 0 ? `${plural(withstands, 'liar')} can add nothing` : 'One liar could add anything'),
+    'Networks and domains': covers ? 'Cover what lies in them' : 'Count only for themselves',
+    'One member can hold back': `${objections} ${objections === 1 ? 'entry' : 'entries'}`,
+    'A report counts for': durationOf(lifetime),
+  }), folded('Odds', termsFacts(list.terms, { ...list, lifetime: 0 }))];
+}
+
 /** @param {Topic | Proposal['wanted']} topic */
 export const topicTerms = (topic) => [
-  termsFacts(topic.terms, { ...topic, number: topic.period && { unit: topic.unit } }),
+  topic.objections === null ? termsFacts(topic.terms, { ...topic, number: topic.period && { unit: topic.unit } }) : listTerms(topic),
   facts({
     Ballots: topic.kind === 'jury' && (topic.secret ? 'Secret until voting closes' : 'Open'),
     'A round lasts': topic.period && durationOf(topic.period),

@@ -1,9 +1,9 @@
 // A question's belief in words and pictures: the answer, the bars or the number, the margin, and what is missing.
-import { hint, html, svg, theirs } from './dom.js';
+import { hint, html, svg, theirList, theirs } from './dom.js';
 import { durationOf, plural, probability, sentence, timeOf } from './format.js';
 import { group, memory, nameOf } from './group.js';
 
-/** @import { Question } from './model.js' */
+/** @import { Finding, Question } from './model.js' */
 
 const QUANTA_PER_NAT = 1e9;
 
@@ -135,6 +135,28 @@ export function flipMargin(question) {
   return html('div', { class: 'margin' }, html('span', { class: 'dots', 'aria-hidden': 'true' }, dots),
     html('p', {}, html('strong', {}, !isExact && 'At least ', `${margin} of ${dots.length} members`), ' would have to lie to ',
       number ? ['move this by more than ', amount(question, number.tolerance)] : 'change this', '.'));
+}
+
+/** @param {Finding} finding */
+export const witnessCount = ({ witnesses, witnesses_wanted: wanted }) => `${witnesses}${witnesses > wanted ? ', more than' : ' of'} the ${wanted} that it takes`;
+
+/** @param {Finding} finding */
+function objectionOf({ standing, objected_by: objectors, held_by: holder }) {
+  const who = [theirList(objectors.map(nameOf)), objectors.length === 1 ? ' objects' : ' object'];
+  if (standing === 'listed') return html('p', { class: 'notice' }, who, ', but that is overruled by further witnesses, or beyond the budget for objections.');
+  if (standing === 'unlisted') return html('p', {}, who, '.');
+  return html('p', { class: 'notice warn' }, html('strong', {}, 'Disputed. '), 'It would be listed without the members who object: ',
+    theirList(objectors.map(nameOf)), '.', holder && objectors.length > 1 && [' It takes a place in the budget of ', theirs(holder), '.']);
+}
+
+/** What stands in for odds in a list. One dot for each member that reports the subject, or would still have to. @param {Finding} finding */
+export function witnessesOf(finding) {
+  const { standing, witnesses, witnesses_wanted: wanted, witnessed_by: names, objected_by: objectors } = finding;
+  const dots = Array.from({ length: Math.min(group.members.length, Math.max(witnesses, wanted)) }, (_, i) => html('i', { class: i >= witnesses && 'silent' }));
+  return [
+    html('div', { class: 'margin witnesses' }, html('span', { class: 'dots', 'aria-hidden': 'true' }, dots),
+      html('p', {}, 'Reported by members: ', html('strong', {}, witnessCount(finding)), names.length > 0 && [' (', theirList(names.map(nameOf)), ')'], '.')),
+    objectors.length > 0 ? objectionOf(finding) : witnesses >= wanted && standing === 'unlisted' && hint('Their reports are too weak for the topic’s terms.')];
 }
 
 /** @param {Question} question */

@@ -15,7 +15,7 @@ const DAY_MS = 86400000;
 const KINDS = { added: ['Added', '+', 'threat'], dropped: ['Dropped', '−', 'clear'], disputed: ['Disputed', '', 'warn'] };
 
 /** @type {(topic: string, subject: string) => string} */
-const whyAddress = (topic, subject) => `#/topics/${topic}?subject=${encodeURIComponent(subject)}`;
+export const whyAddress = (topic, subject) => `#/topics/${topic}?subject=${encodeURIComponent(subject)}`;
 
 /** @param {string} topic */
 export function whyForm(topic) {
@@ -26,7 +26,8 @@ export function whyForm(topic) {
 }
 
 /** @param {import('./model.js').Topic} topic */
-export const listFigures = ({ listed, disputed, subjects }) => facts({ Listed: figure(listed), Disputed: figure(disputed), Reported: figure(subjects) });
+export const listFigures = ({ listed, disputed, subjects, withstands }) =>
+  facts({ Listed: figure(listed), Disputed: figure(disputed), Reported: figure(subjects), 'Liars withstood': withstands !== null && figure(withstands) });
 
 /** The smallest round number that is no less. @param {number} count */
 const roundUp = (count) => [1, 2, 5, 10].map((step) => step * 10 ** Math.floor(Math.log10(count))).find((one) => one >= count);

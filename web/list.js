@@ -1,5 +1,5 @@
 // The list of questions. The member searches, filters and sorts, so the page holds one screenful however many there are.
-import { amount, answerOf, bar, calibratedLabel, hasLeader, leaderTone, statusChip } from './belief.js';
+import { amount, answerOf, bar, calibratedLabel, hasLeader, leaderTone, statusChip, witnessCount } from './belief.js';
 import { badge } from './certificate.js';
 import { button, hint, html, render, theirs } from './dom.js';
 import { choice, input, select } from './form.js';
@@ -22,7 +22,7 @@ const ORDERS = {
   unsurest: 'Least certain', margin: 'Largest margin', title: 'Title, A to Z',
 };
 const COLUMNS = {
-  Question: null, Answer: null, 'How sure': 'The probability of the answer, or the tolerance of a number',
+  Question: null, Answer: null, 'How sure': 'The probability of the answer, the tolerance of a number, or the members behind an entry',
   'Liars to flip': 'How many members would have to lie to change the answer', Status: null,
 };
 
@@ -52,15 +52,16 @@ const lastPageOf = ({ matched }) => Math.max(1, Math.ceil(matched / PAGE_ROWS));
 
 /** @param {Question} question */
 function certaintyOf(question) {
-  const { number, posterior, top } = question;
+  const { number, posterior, top, list } = question;
+  if (list) return [bar(Math.min(1, list.witnesses / list.witnesses_wanted), leaderTone(question)), plural(list.witnesses, 'member')];
   if (number?.value) return html('span', { class: 'soft' }, '± ', amount(question, number.tolerance));
   return hasLeader(question) && [bar(posterior[top], leaderTone(question)), probability(posterior[top])];
 }
 
 /** @param {Question} question */
 function listRow(question) {
-  const { question: id, title, subject, lacks, status, flip_margin: margin, in_vain: inVain } = question;
-  const notes = [subject && !title.includes(subject) && theirs(subject), lacks[0] && sentence(lacks[0].detail),
+  const { question: id, title, subject, lacks, list, status, flip_margin: margin, in_vain: inVain } = question;
+  const notes = [subject && !title.includes(subject) && theirs(subject), lacks[0] && (list ? `Reported by members: ${witnessCount(list)}.` : sentence(lacks[0].detail)),
     calibratedLabel(question), inVain > 0 && `${plural(inVain, 'report')} did not count.`].filter(Boolean);
   return html('li', { class: 'row' },
     html('div', { class: 'title' }, html('a', { id: `link-${id}`, href: `#/questions/${id}` }, theirs(title)),

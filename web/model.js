@@ -3,6 +3,7 @@
 
 const MEMBERS_MAX = 256;
 const HYPOTHESES_MAX = 64;
+const COVERS_MAX = 128;
 const BATCHES_MAX = 640;
 const NOTES_MAX = 64;
 const PAGE_MAX = 1000;
@@ -62,7 +63,15 @@ const terms = object({
   window: number, deadline: number, track_record: maybe(trackRecord), compat: maybe(text),
 });
 
+const place = oneOf('listed', 'disputed', 'unlisted');
+const finding = object({
+  standing: place, below: maybe(place), witnesses: count, witnesses_wanted: count, cover: maybe(object({ subject: text })),
+  witnessed_by: perMember({}), objected_by: perMember({}), held_by: maybe(text),
+  covers: listOf(object({ subject: text, question: questionId }), COVERS_MAX),
+});
+
 const belief = object({
+  list: maybe(finding),
   question: questionId, title: text, subject: maybe(text), asker: maybe(text), mode: oneOf('pool', 'panel', 'number'),
   status, finality: oneOf('local', 'committed', 'provisional', 'final'), outcome: maybe(text),
   family: maybe(text), canary: maybe(text), topic: maybe(topicName), terms: maybe(terms), support: maybe(count), disputed: isTrue,
@@ -94,6 +103,8 @@ const topicFields = {
   topic: topicName, hypotheses: listOf(text, HYPOTHESES_MAX), mode: text, lifetime: number, terms, warning: maybe(text),
   marking: oneOf('green', 'amber', 'amber+strict', 'red'), kind: oneOf('list', 'jury', 'series'),
   secret: isTrue, unit: maybe(text), period: maybe(count), relative_tolerance: maybe(share),
+  witnesses: maybe((value, field) => (value === 'auto' ? 'auto' : count(value, field))), covers: maybe(isTrue), objections: maybe(count),
+  witnesses_wanted: maybe(count), withstands: maybe(count),
 };
 /** `wanted` is null for a proposal to end the topic. @param {any} value */
 const proposal = (value) => ({
@@ -116,7 +127,14 @@ const foundFields = {
   subject: text, question: questionId, standing: oneOf('listed', 'disputed', 'cleared', 'open', 'unknown'), probability: maybe(share), support: count,
 };
 
-export const readLookup = object({ subjects: listOf(object({ ...foundFields, networks: listOf(object(foundFields), PAGE_MAX) }), 1) });
+export const readLookup = object({
+  subjects: listOf(object({ ...foundFields, networks: listOf(object(foundFields), PAGE_MAX), list: maybe(finding), left_out: maybe(object({ detail: text })) }), 1),
+});
+
+export const readObjections = object({
+  budget: maybe(count), members: perMember({ held: count }), next: maybe(text),
+  entries: listOf(object({ subject: text, objections: perMember({ unblock: isTrue, reason: maybe(text) }) }), PAGE_MAX),
+});
 
 export const readOverlap = object({
   listed: count,
@@ -130,6 +148,7 @@ export const readEvidence = object({
   evidence: listOf(object({
     member: count, name: text, kind: oneOf('tell', 'retract'), observation: text, executed: isTrue, wall_us: number,
     llr: maybe(number), loglik: maybe(logs), value: maybe(decimal), vote: maybe(text), held: maybe(isTrue),
+    reach: maybe(oneOf('and-below', 'only-below')), until_us: maybe(number),
     attachment: maybe(object({ state: oneOf('kept', 'erased', 'missing'), bytes: maybe(count), url: like(/^\/v1\/contents\/[\d-]+$/) })),
   })),
   counted: maybe(perMember({ loglik: logs, told_us: maybe(count) })), next: maybe(text),
@@ -186,6 +205,7 @@ export function readBatches(value) {
 /** @typedef {ReturnType<typeof readMembers>['members'][0]} Member */
 /** @typedef {ReturnType<typeof readProofs>['proofs'][0]} Proof */
 /** @typedef {ReturnType<typeof batch>} Batch */
+/** @typedef {ReturnType<typeof finding>} Finding */
 /** @typedef {ReturnType<typeof terms>} Terms */
 /** @typedef {ReturnType<typeof readRounds>['rounds']} Rounds */
 /** @typedef {ReturnType<typeof readTopics>['topics'][0]} Topic */

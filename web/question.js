@@ -1,7 +1,7 @@
 // One question's page.
-import { answerOf, backToList, basisOf, calibratedLabel, flipMargin, hasLeader, numberScale, posteriorBars, statusChip, uncounted, whatIsMissing } from './belief.js';
+import { answerOf, backToList, basisOf, calibratedLabel, flipMargin, hasLeader, numberScale, posteriorBars, statusChip, uncounted, whatIsMissing, witnessesOf } from './belief.js';
 import { certificateCard, forgeryWarning } from './certificate.js';
-import { card, facts, hint, html, render, theirList, theirs } from './dom.js';
+import { card, facts, folded, hint, html, render, theirList, theirs } from './dom.js';
 import { figure, probability, timeOf } from './format.js';
 import { logVerdict } from './group.js';
 import { historyCard } from './history.js';
@@ -32,13 +32,18 @@ const questionNotFound = () => html('div', { class: 'empty' }, html('h1', {}, 'Q
 const roundWait = ({ round }) => round && html('p', { class: 'notice' }, `Waiting for ${round.step === 'opening' ? 'the opened ballots of ' : ''}`,
   theirList(round.awaited.map(({ name }) => name)), round.until_us ? `, until ${timeOf(round.until_us / 1000)}.` : '.');
 
+/** @type {(question: Question, reports: Reports) => import('./dom.js').Child} */
+const oddsOf = (question, reports) => [
+  question.number ? numberScale(question, reports.readings(question)) : posteriorBars(question),
+  accuracyNote(question), !(question.list && question.disputed) && supportOf(question), flipMargin(question), html('p', { class: 'notice' }, calibratedLabel(question)),
+  roundWait(question), whatIsMissing(question)];
+
 /** @type {(question: Question, reports: Reports) => HTMLElement} */
 const answerCard = (question, reports) => card('belief', 'The group’s answer',
   html('p', { class: 'headline' }, html('span', {}, answerOf(question)),
-    hasLeader(question) && html('small', {}, `${probability(question.posterior[question.top])} likely`)),
-  question.number ? numberScale(question, reports.readings(question)) : posteriorBars(question),
-  accuracyNote(question), supportOf(question), flipMargin(question), html('p', { class: 'notice' }, calibratedLabel(question)),
-  roundWait(question), whatIsMissing(question), uncounted(question), basisOf(question));
+    !question.list && hasLeader(question) && html('small', {}, `${probability(question.posterior[question.top])} likely`)),
+  question.list ? [witnessesOf(question.list), folded('Odds', oddsOf(question, reports))] : oddsOf(question, reports),
+  uncounted(question), basisOf(question));
 
 /** @param {Question} question */
 const detailsCard = ({ question, mode, family, canary, threshold, height }) => card('details', 'Details', facts({

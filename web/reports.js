@@ -14,18 +14,21 @@ const CONTENT_BYTES_UNASKED = 1024;
 const PAGES_FIRST = 16;
 const PAGES_MAX = 256;
 const REST_MS = 1000; // Between two searches, so that a busy question does not keep the member searching.
+const WEAK_NATS = 1.38; // Just under 4 to 1; a plain listing is worth a little more.
+const REACHES = { 'and-below': ', with the names below', 'only-below': ', only the names below' };
 
-/** @type {(question: Question, said: Partial<Report>) => import('./dom.js').Child} */
-function claimOf(question, { kind, observation, value, vote, llr, loglik }) {
+/** @type {(question: Question, said: Partial<Report>, hasOdds?: boolean) => import('./dom.js').Child} */
+function claimOf(question, { kind, observation, value, vote, llr, loglik }, hasOdds = true) {
   if (kind === 'retract') return 'Withdrew its report';
   if (question.number) return amount(question, value ?? '–');
   if (loglik === null && llr === null) return theirs(vote ?? (observation === 'commitment' ? 'A secret ballot' : 'Abstains'));
   const logs = loglik ?? [llr, 0];
   const best = Math.max(...logs);
   const others = logs.filter((log) => log < best);
-  if (others.length === 0) return 'Can’t say';
-  return [html('strong', {}, [...question.hypotheses.keys()].filter((i) => logs[i] === best).map((i, nth) => [nth > 0 && ', ', hypothesisOf(question, i)])), ' ',
-    html('span', { class: 'soft odds', title: `Log-likelihoods: ${logs.join(', ')}` }, 'by ', odds(best - Math.max(...others)))];
+  if (others.length === 0) return hasOdds ? 'Can’t say' : 'An exception';
+  const lead = best - Math.max(...others);
+  return [html('strong', {}, [...question.hypotheses.keys()].filter((i) => logs[i] === best).map((i, nth) => [nth > 0 && ', ', hypothesisOf(question, i)])),
+    html('span', { class: 'soft odds', title: `Log-likelihoods: ${logs.join(', ')}` }, hasOdds ? ` by ${odds(lead)}` : lead < WEAK_NATS && ', weakly')];
 }
 
 /** @param {Report} report */
@@ -193,7 +196,8 @@ export class Reports {
     const hasMore = wanted.length > this.#rows || (this.#loaded.next && this.#pages < PAGES_MAX);
     const rows = newest.length > 0 && table(['Member', 'Said', 'Observation', 'When'], newest.map((report, row) => {
       const caveat = caveatOf(report);
-      return [theirs(nameOf(report)), [claimOf(question, report), caveat && [' ', html('span', { class: 'chip warn' }, caveat)]],
+      return [theirs(nameOf(report)), [claimOf(question, report, !question.list), REACHES[report.reach],
+        report.until_us && `, until ${timeOf(report.until_us / 1000)}`, caveat && [' ', html('span', { class: 'chip warn' }, caveat)]],
         [theirs(report.observation), this.#contents.of(report, row < ROWS_FIRST)],
         [html('span', { class: 'when' }, timeOf(report.wall_us / 1000)),
           mayRetract(question, report, caveat) && html('p', {}, button('Retract', () => this.#retract(question, report)))]];

@@ -7,6 +7,7 @@ import { sentence } from './format.js';
 import { want } from './group.js';
 import { Lately, listFigures, whyForm } from './lately.js';
 import { readBytes } from './net.js';
+import { Objections } from './objections.js';
 import { seriesCards } from './series.js';
 import { tellCard } from './tell.js';
 import { checkList, trust } from './trust.js';
@@ -60,7 +61,7 @@ const topicHead = (topic) => html('div', { class: 'spread' },
 export function topicView(name) {
   /** @type {Awaited<ReturnType<typeof loadTopics>>} */
   let shown;
-  const [lately, tell, certificateOf] = [new Lately(name), tellCard(), listCertificate(name)];
+  const [lately, objections, tell, certificateOf] = [new Lately(name), new Objections(name), tellCard(), listCertificate(name)];
   const [head, life, terms, certificate] = ['head', '', 'later', ''].map((kind) => html('div', { class: `stack ${kind}` }));
   const columns = html('div', { class: 'columns' }, html('div', { class: 'stack' }, html('div', { class: 'card' }, whyForm(name)), life, terms),
     html('div', { class: 'stack' }, downloadCard(name), certificate, tell.element));
@@ -73,6 +74,7 @@ export function topicView(name) {
       const fresh = await loadTopics();
       const topic = fresh.topics.find(isOwn);
       if (topic?.period) await series.load(topic.period);
+      if (topic?.kind === 'list') objections.load(topic);
       if (topic?.kind === 'list') await lately.load();
       shown = fresh;
     },
@@ -87,7 +89,7 @@ export function topicView(name) {
         render(rounds, topic.period ? series.element : hint('Its subjects are among the ', html('a', { href: '#/questions' }, 'questions'), '.'), cards);
         return;
       }
-      render(life, card('moves', 'Lately', lately.moves(), lately.chart()),
+      render(life, card('moves', 'Lately', lately.moves(), lately.chart()), objections.card(),
         card('overlap', 'Who contributes', hint('Members who import the same feed count as independent witnesses, though they are one.'), lately.shares()));
       render(terms, cards);
       render(certificate, certificateOf());

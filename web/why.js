@@ -1,6 +1,6 @@
-// Why a subject is listed or not: its verdict, who said what, and the same for the listed networks that contain it.
+// Why a subject is listed or not: its verdict, who said what, and the same for the networks and domains that contain it.
 import { loadTopics, markingChip } from './adopted.js';
-import { answerOf, basisOf, statusChip, whatIsMissing } from './belief.js';
+import { answerOf, basisOf, statusChip, whatIsMissing, witnessesOf } from './belief.js';
 import { badge, forgeryWarning } from './certificate.js';
 import { hint, html, render, theirs } from './dom.js';
 import { readLookup, readQuestion } from './model.js';
@@ -13,20 +13,24 @@ import { supportOf } from './terms.js';
 /** @typedef {ReturnType<typeof readLookup>['subjects'][0]} Found */
 
 /** @param {Found} found @returns {[tone: string, says: import('./dom.js').Child]} */
-function summaryOf({ standing, networks }) {
-  const network = networks.find((one) => one.standing === 'listed');
-  if (standing === 'listed') return ['sign threat', 'Listed'];
-  if (network) return ['sign threat', ['Listed through the network ', theirs(network.subject)]];
+function summaryOf({ standing: own, networks, list }) {
+  const standing = !list || list.standing === 'unlisted' ? own : list.standing;
+  const network = !list?.covers.length && networks.find((one) => one.standing === 'listed');
+  const cover = standing === 'listed' ? list?.cover : network;
+  if (cover) return ['sign threat', [`Listed through ${/^[\da-f.:]+\/\d+$/.test(cover.subject) ? 'the network ' : ''}`, theirs(cover.subject)]];
+  if (standing === 'listed') return ['sign threat', list?.below === 'listed' ? 'Listed, with the names below it' : 'Listed'];
+  if (list?.below === 'listed') return ['soft', 'Not itself listed, but the names below it are'];
   if (standing === 'disputed') return ['warn', 'Not listed: disputed'];
   if (standing === 'cleared') return ['sign clear', 'Not listed: cleared'];
-  return ['soft', standing === 'open' ? 'Not listed: too little evidence' : 'Not listed: nobody reports on it'];
+  return ['soft', standing !== 'unknown' || list?.witnesses ? 'Not listed: too little evidence' : 'Not listed: nobody reports on it'];
 }
 
 /** @type {(question: Question, reports: Reports) => HTMLElement} */
 const accountCard = (question, reports) => html('section', { class: 'card account', id: `account-${question.question}` },
   html('div', { class: 'spread' }, html('h2', {}, theirs(question.subject), ': ', answerOf(question)),
     html('span', { class: 'state' }, statusChip(question), badge(question))),
-  forgeryWarning(question), supportOf(question), !question.disputed && whatIsMissing(question), reports.parts(question), basisOf(question),
+  forgeryWarning(question), question.list ? witnessesOf(question.list) : [supportOf(question), !question.disputed && whatIsMissing(question)],
+  reports.parts(question), basisOf(question),
   html('p', {}, html('a', { href: `#/questions/${question.question}` }, 'History, terms and certificate')));
 
 /** A subject can lose its last report between two reads. @param {{question: string}} found */
@@ -34,6 +38,9 @@ const loadQuestion = ({ question }) => readJson(`/v1/questions/${question}`).the
   if (error.code !== 404) throw error;
   return null;
 });
+
+/** Where the list has covers, they include the networks. @param {Found} found */
+const concerned = (found) => [found.standing !== 'unknown' && found, ...(found.list?.covers.length ? found.list.covers : found.networks)].filter(Boolean);
 
 /** @param {string} address a topic's name and a query @returns {import('./app.js').View} */
 export function whyView(address) {
@@ -52,7 +59,7 @@ export function whyView(address) {
     async load() {
       const topic = (await loadTopics()).topics.find((one) => one.topic === name && one.kind === 'list');
       const [found] = topic && subject ? readLookup(await readJson(`/v1/topics/${name}/lookup?subject=${encodeURIComponent(subject)}`)).subjects : [];
-      const questions = found ? (await Promise.all([found, ...found.networks].filter((one) => one.standing !== 'unknown').map(loadQuestion))).filter(Boolean) : [];
+      const questions = found ? (await Promise.all(concerned(found).map(loadQuestion))).filter(Boolean) : [];
       for (const question of questions) {
         if (!reports.has(question.question)) reports.set(question.question, new Reports(true));
         reports.get(question.question).load(question);
@@ -66,9 +73,11 @@ export function whyView(address) {
       const { topic, found, questions } = shown;
       const [tone, says] = summaryOf(found);
       render(head, back, html('h1', {}, theirs(found.subject)),
-        html('p', { class: 'actions', id: 'standing' }, html('strong', { class: tone }, says), markingChip(topic)));
+        html('p', { class: 'actions', id: 'standing' }, html('strong', { class: tone }, says), markingChip(topic)),
+        found.left_out && html('p', { class: 'notice warn', id: 'left-out' }, `It is left out of every file: ${found.left_out.detail}.`),
+        found.standing === 'unknown' && found.list?.witnesses > 0 && witnessesOf(found.list));
       render(accounts, questions.map((one) => accountCard(one, reports.get(one.question))),
-        questions.length === 0 && html('div', { class: 'card' }, hint('No member reports on it, and no listed network contains it. Earlier reports may have expired or been retracted.')));
+        questions.length === 0 && html('div', { class: 'card' }, hint('No member reports on it, and nothing that is listed contains it. Earlier reports may have expired or been retracted.')));
       return tell.draw({ ...topic, question: found.question, subject: found.subject, isOpen: true }, []);
     },
   };

@@ -37,7 +37,7 @@ from ._evidence import Evidence
 from ._library import version as _version
 from ._member import Member
 from ._rounds import Round
-from ._topics import Change, Found, Move, Moved, Moves, Overlap, Proposal, Source, Topic
+from ._topics import Change, Cover, Found, LeftOut, ListStanding, Move, Moved, Moves, Overlap, Proposal, Source, Topic
 from ._verify import (
     CertifiedEntry,
     CertifiedList,
@@ -55,10 +55,10 @@ __version__ = _version
 
 __all__ = [
     "Ack", "Amount", "Attachment", "BadAnswer", "Belief", "Below", "Blocklist", "BlocklistEntry", "CertifiedEntry",
-    "CertifiedList", "CertifiedTerms", "CertifiedTopic", "Change", "Duration", "Error", "Event", "Events", "Evidence",
-    "Finding", "Found", "InvalidCertificate", "InvalidReceipt", "Member", "Move", "Moved", "Moves", "NotChecked",
-    "Note", "Number", "Overlap", "Pending", "Proposal", "Range", "Ranges", "Reading", "Refused", "Round", "Said",
-    "Signer", "Source", "Standing", "State", "Status", "Terms", "Topic", "TrackRecord", "UnexpectedVerdict",
-    "Unreachable", "Verdict", "Written", "verify", "verify_absence", "verify_blocklist", "verify_list",
-    "verify_receipt",
+    "CertifiedList", "CertifiedTerms", "CertifiedTopic", "Change", "Cover", "Duration", "Error", "Event", "Events",
+    "Evidence", "Finding", "Found", "InvalidCertificate", "InvalidReceipt", "LeftOut", "ListStanding", "Member",
+    "Move", "Moved", "Moves", "NotChecked", "Note", "Number", "Overlap", "Pending", "Proposal", "Range", "Ranges",
+    "Reading", "Refused", "Round", "Said", "Signer", "Source", "Standing", "State", "Status", "Terms", "Topic",
+    "TrackRecord", "UnexpectedVerdict", "Unreachable", "Verdict", "Written", "verify", "verify_absence",
+    "verify_blocklist", "verify_list", "verify_receipt",
 ]  # fmt: skip

@@ -304,7 +304,7 @@ class Member:
         return self._write_one(f"{_topic(topic)}/proposals", {"withdraw": True}, ack)
 
     def lookup(self, *subjects: str, topic: str = "threats") -> list[Found]:
-        """Where each subject stands, in the order given. Any spelling matches, but only the whole subject."""
+        """Where each subject stands, in the order given. Any spelling matches."""
         if not all(subject.strip() and not re.search(r"[\x00-\x1f\x7f-\x9f]", subject.strip()) for subject in subjects):
             raise ValueError("a subject must not be blank or contain control characters")
         found: list[Found] = []

@@ -18,6 +18,8 @@ class Topic(Struct, frozen=True):
         warning: Why nothing can be decided under them.
         strengths: In a jury, what the votes of these members are worth, in nats.
         period: Of a series' rounds, in seconds.
+        witnesses_wanted: How many members an entry of a list takes now. This and the other terms of lists need rules 6.
+        withstands: So many liars can add nothing.
     """
 
     topic: str
@@ -38,6 +40,11 @@ class Topic(Struct, frozen=True):
     period: int | None = None
     tolerance: Decimal | None = None
     relative_tolerance: Decimal | None = None
+    witnesses: int | Literal["auto"] | None = None
+    covers: bool = False
+    objections: int | None = None
+    witnesses_wanted: int | None = None
+    withstands: int | None = None
 
 
 class Proposal(Struct, frozen=True):
@@ -53,14 +60,44 @@ class Proposal(Struct, frozen=True):
     marking: str | None = None
     terms: Terms | None = None
     warning: str | None = None
+    witnesses: int | Literal["auto"] | None = None
+    covers: bool = False
+    objections: int | None = None
+
+
+class Cover(Struct, frozen=True):
+    """The entry of a network, a domain or a URL's twin that decides about another subject."""
+
+    subject: str
+    witnesses: int
+    support: int
+
+
+class ListStanding(Struct, frozen=True):
+    """What a list says about a subject, by its own reports and those of its covers, and how many members say so."""
+
+    standing: Literal["listed", "disputed", "unlisted"]
+    witnesses: int
+    witnesses_wanted: int
+    objectors: int
+    cover: Cover | None
+
+
+class LeftOut(Struct, frozen=True):
+    """Why no output has a listed subject."""
+
+    reason: str
+    detail: str
 
 
 class Found(Struct, frozen=True):
     """Where a subject stands, in its canonical spelling.
 
     Attributes:
+        standing: By its own record, so "unknown" if nobody reports on exactly this subject.
         probability: Of the first hypothesis; None if nobody reports on the subject.
         networks: The listed or disputed networks that contain it, smallest first.
+        list: Whether it is listed, also through a cover. From rules 6 on.
     """
 
     subject: str
@@ -70,6 +107,8 @@ class Found(Struct, frozen=True):
     support: int
     contributors: int
     networks: tuple["Found", ...] = ()
+    list: ListStanding | None = None
+    left_out: LeftOut | None = None
 
 
 class Source(Struct, frozen=True):

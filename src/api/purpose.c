@@ -50,7 +50,7 @@ static void purpose_put_number(struct text *text, const struct record_belief *be
     text_format(text, ", \"decimals\": %" PRIu32 ", \"tolerance\": ", belief->about.decimals);
     purpose_put_value(text, &belief->about, belief->tolerance);
     if (belief->observed_us > 0)
-        text_format(text, ", \"observed_us\": %" PRIu64, belief->observed_us);
+        text_format(text, ", \"observed_us\": %" PRIu64, text_readable(belief->observed_us));
     else
         text_put_text(text, ", \"observed_us\": null");
     if (belief->contributors == 0) {

@@ -5,6 +5,7 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "api/finding.h"
 #include "api/purpose.h"
 #include "api/round.h"
 #include "api/shortfall.h"
@@ -189,6 +190,7 @@ void render_belief(struct text *text, const struct notes *notes, const struct re
     if (notes != NULL) {
         render_asker_and_shortfall(text, notes->machine, belief);
         purpose_put_readings(text, notes->machine, belief, finality == FINALITY_LOCAL);
+        if (finality != FINALITY_LOCAL) finding_put_of_belief(text, notes->machine, belief);
         round_put(text, notes->machine, belief);
         notes_put(text, notes, belief);
     }
@@ -237,7 +239,7 @@ uint64_t render_told_seq(struct replica *replica, uint32_t member) {
     struct replica_lane lane;
     replica_status(replica, &status);
     replica_lane(replica, member, &lane);
-    return member == status.self ? num_max_u64(lane.tip.seq, replica_kept(replica).seq) : lane.tip.seq;
+    return text_readable(member == status.self ? num_max_u64(lane.tip.seq, replica_kept(replica).seq) : lane.tip.seq);
 }
 
 uint32_t render_proofs(uint32_t signed_proofs, const struct standing_member *standing) {

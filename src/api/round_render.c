@@ -52,7 +52,7 @@ void round_put(struct text *text, const struct machine *machine, const struct re
     text_format(text, "{\"step\": \"%s\", \"needed\": %" PRIu32 ", \"until_us\": ",
                 round.is_opening ? "opening" : "reporting", round.wanted);
     if (round.until_us > 0)
-        text_format(text, "%" PRIu64, round.until_us);
+        text_format(text, "%" PRIu64, text_readable(round.until_us));
     else
         text_put_text(text, "null");
     round_put_heard(text, roster, belief, &round);

@@ -36,6 +36,8 @@ void topic_motions_each(const struct machine *machine, topic_motion_visit *visit
 /* As terms_warning, for any kind. */
 bool topic_warning(const struct machine *machine, const struct topic_terms *terms, struct refusal *ret_warning);
 
+/* , "witnesses_wanted" and "withstands", of a list that has witnesses. */
+void topic_render_witnesses(struct text *text, const struct machine_topic *topic);
 void topic_render(struct text *text, const struct machine *machine, const struct machine_topic *topic);
 /* An array of the distinct proposals that wait, each with its voters. */
 void topic_render_proposals(struct text *text, const struct machine *machine);

@@ -105,7 +105,7 @@ static void topic_render_terms(struct text *text, const struct machine *machine,
         if (j > 0) text_put_text(text, ", ");
         text_put_string(text, terms->hypotheses[j]);
     }
-    decimal_put(&writer, (int64_t)terms->lifetime_us, 6);
+    decimal_put(&writer, (int64_t)text_readable(terms->lifetime_us), 6);
     text_format(text, "], \"lifetime\": %.*s", (int)writer.bytes, (const char *)seconds);
     render_word(text, "mode", question_mode_name(terms->mode));
     render_word(text, "marking", marking_names[terms->marking]);
@@ -120,13 +120,16 @@ static void topic_render_terms(struct text *text, const struct machine *machine,
     text_put_string(text, slice_of_text(warning.detail));
 }
 
+void topic_render_witnesses(struct text *text, const struct machine_topic *topic) {
+    text_format(text, ", \"witnesses_wanted\": %" PRIu32 ", \"withstands\": %" PRIu32, topic->record.witnesses,
+                topic->record.witnesses - 1);
+}
+
 void topic_render(struct text *text, const struct machine *machine, const struct machine_topic *topic) {
     text_put_text(text, "{\"topic\": ");
     text_put_string(text, topic->record.name);
     topic_render_terms(text, machine, &topic->record.terms);
-    if (topic->record.witnesses > 0)
-        text_format(text, ", \"witnesses_wanted\": %" PRIu32 ", \"withstands\": %" PRIu32, topic->record.witnesses,
-                    topic->record.witnesses - 1);
+    if (topic->record.witnesses > 0) topic_render_witnesses(text, topic);
     text_format(text,
                 ", \"height\": %" PRIu64 ", \"subjects\": %" PRIu64 ", \"listed\": %" PRIu64
                 ", \"disputed\": %" PRIu64 "}",

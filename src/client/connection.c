@@ -109,6 +109,8 @@ static const char *client_awaited_by(const char *path) {
         {"ack=available", "enough other members to store this"},
         {"/certificate", "the member to make the certificate"},
         {"/overlap", "the member to read every subject"},
+        {"/witnesses", "the member to read every subject"},
+        {"/objections", "the member to read every subject"},
         {"text=", "the member to search every question"},
     };
     for (size_t i = 0; i < sizeof waits / sizeof *waits; i++)
@@ -424,11 +426,28 @@ static void reply_parse(struct reply *reply) {
     if (reply->text != NULL) reply->json = json_loadb(reply->text, reply->bytes, JSON_REJECT_DUPLICATES, NULL);
 }
 
+/* The routes that answer with a file (docs/clients/api.md). */
+static bool client_wants_file(const char *path) {
+    static const char *const parts[] = {"/certificate", "/list",      "/contents/", "/handovers/",
+                                        "/snapshot",    "/receipts/", "/metrics"};
+    const char *topics = "/v1/topics/";
+    if (strncmp(path, topics, strlen(topics)) == 0) path = strchrnul(path + strlen(topics), '/');
+    for (size_t i = 0; i < sizeof parts / sizeof *parts; i++)
+        if (strstr(path, parts[i]) != NULL) return true;
+    return false;
+}
+
 enum status client_call(struct client *client, const char *path, struct slice body, const char *content_type,
                         struct reply *ret_reply, struct config_detail *ret_detail) {
     TRY(client_exchange(client, path, body, content_type, ret_reply, ret_detail));
     reply_parse(ret_reply);
-    return STATUS_OK;
+    if (ret_reply->json != NULL || ret_reply->status / 100 != 2 || client_wants_file(path)) return STATUS_OK;
+    /* Every field of it would read as missing or zero, and that could pass for "not listed". */
+    reply_free(ret_reply);
+    config_detail_set(ret_detail,
+                      "the answer of %s to %.*s can't be read as JSON; check that this is a Credimus member",
+                      client->base, (int)strcspn(path, "?"), path);
+    return STATUS_BAD_FORMAT;
 }
 
 enum status client_get_text(struct client *client, const char *path, struct reply *ret_reply,

@@ -92,7 +92,8 @@ uint64_t client_now_ms(void);
 void client_set_timeout(struct client *client, long seconds);
 
 /* GET if `body.data` is NULL, otherwise POST. `path` begins with '/'. Any reply, even a refusal, gives STATUS_OK;
- * release it with reply_free. Fails with STATUS_UNAVAILABLE or STATUS_TOO_LARGE, and `ret_detail` says why. */
+ * release it with reply_free. Fails with STATUS_UNAVAILABLE or STATUS_TOO_LARGE, or with STATUS_BAD_FORMAT for a success
+ * that should be JSON and isn't, and `ret_detail` says why. */
 enum status client_call(struct client *client, const char *path, struct slice body, const char *content_type,
                         struct reply *ret_reply, struct config_detail *ret_detail) MUST_USE;
 /* A GET whose reply has `json` only if it is a refusal. */

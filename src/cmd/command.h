@@ -110,6 +110,8 @@ extern const struct command command_member_learn;
 extern const struct command command_show;
 extern const struct command command_lookup;
 extern const struct command command_why;
+extern const struct command command_unblock;
+extern const struct command command_objections;
 extern const struct command command_watch;
 extern const struct command command_topic_list;
 extern const struct command command_topic_propose;

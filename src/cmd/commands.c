@@ -9,6 +9,7 @@ const struct command *const commands[] = {
     &command_feed,
     &command_lookup,
     &command_why,
+    &command_unblock,
     &command_watch,
     &command_show,
     &command_export,
@@ -66,6 +67,7 @@ const struct command *const commands[] = {
     /* auditing */
     &command_members,
     &command_overlap,
+    &command_objections,
     &command_audit,
     &command_proof_list,
     &command_proof_save,

@@ -29,6 +29,7 @@ cmd_library_sources = files(
   'ask/retract.c', 'ask/reveal.c', 'ask/show.c', 'ask/tell.c', 'ask/terms_view.c', 'ask/undecided.c',
   # Vote on topics, and look subjects up.
   'rounds/gate.c', 'rounds/round_view.c', 'rounds/series.c', 'rounds/vote.c',
+  'lists/found.c', 'lists/objections.c', 'lists/unblock.c', 'lists/witness_view.c',
   'lists/lookup.c', 'lists/topic.c', 'lists/watch.c', 'lists/why.c', 'lists/why_view.c',
   # Import files, follow feeds, export.
   'import/convert_options.c', 'import/engine.c', 'import/export.c', 'import/feed.c', 'import/import.c',

@@ -7,6 +7,7 @@
 
 #include "api/render.h"
 #include "base/num.h"
+#include "belief/witnesses.h"
 
 /* Evidence is normally ordered within a second, or a few if a leader is down. */
 #define WAITING_LONG_US UINT64_C(10000000)
@@ -234,6 +235,16 @@ static bool causes_has_objections(const struct situation *s, struct cause *ret_c
                            s->objections.held, s->objections.entries, s->objections.topic);
 }
 
+static bool causes_has_few_witnesses(const struct situation *s, struct cause *ret_cause) {
+    uint32_t witnesses = s->weakest.witnesses, heads = causes_heads_of(s);
+    return witnesses > 0 && witnesses <= witnesses_minority(heads) &&
+           causes_describe(ret_cause,
+                           "an entry of %.*s takes only %" PRIu32 " of %" PRIu32 " members, so %" PRIu32
+                           " liar%s could add anything",
+                           (int)s->weakest.topic.bytes, (const char *)s->weakest.topic.data, witnesses, heads,
+                           witnesses, witnesses == 1 ? "" : "s");
+}
+
 bool causes_state_is_old(const struct situation *situation) {
     struct cause cause;
     const struct replica_status *status = &situation->status;
@@ -276,6 +287,7 @@ static const struct {
     {"state_full", causes_state_is_full, false},
     {"state_low", causes_state_is_low, false},
     {"objections", causes_has_objections, false},
+    {"few_witnesses", causes_has_few_witnesses, false},
 };
 /* clang-format on */
 

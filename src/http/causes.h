@@ -24,6 +24,7 @@
  *     state_full    the state's common room is used up, so members have only their shares. Only in the status
  *     state_low     it soon will be. Likewise
  *     objections    objections hold back much of a list; `members`: whose. Only in the status
+ *     few_witnesses as many members as may lie could add anything to a list. Likewise
  *
  * Invariant: a cause is an observation, never a guess. The remedies are in cmd/operate/causes.c and
  * docs/operate/operations.md. */
@@ -62,9 +63,13 @@ struct situation {
         uint64_t held;
         uint64_t entries;
     } objections;
+    struct {
+        struct slice topic;
+        uint32_t witnesses; /* 0: no list has any */
+    } weakest;
 };
 
-enum { CAUSES_MAX = 23, CAUSE_DETAIL_BYTES = 160 };
+enum { CAUSES_MAX = 24, CAUSE_DETAIL_BYTES = 160 };
 
 struct cause {
     const char *name; /* static */

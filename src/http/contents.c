@@ -16,7 +16,7 @@ struct contents_walk contents_walk_of(const struct index *index, const struct re
     return walk;
 }
 
-static bool contents_seek(struct contents_walk *walk, uint64_t item) {
+bool contents_seek(struct contents_walk *walk, uint64_t item) {
     while (walk->item < item) contents_move_on(walk);
     return walk->item == item;
 }

@@ -19,6 +19,8 @@ struct contents_walk {
     struct slice content;
 };
 struct contents_walk contents_walk_of(const struct index *index, const struct replica_batch *batch);
+/* Whether the walk has come to a content of this item. Items must ascend. */
+bool contents_seek(struct contents_walk *walk, uint64_t item);
 /* , "attachment": {"state", "bytes", "url"} for a tell that names a content. Places must ascend. */
 void contents_put_attachment(struct text *text, struct contents_walk *walk, const struct cursor *place);
 

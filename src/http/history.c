@@ -83,10 +83,13 @@ static void put_tell(struct text *text, const struct record_belief *belief, cons
     }
     text_put_text(text, ", \"observed_us\": ");
     if (tell->observed_us != 0) {
-        text_format(text, "%" PRIu64, tell->observed_us);
+        text_format(text, "%" PRIu64, text_readable(tell->observed_us));
     } else {
         text_put_text(text, "null");
     }
+    if (tell->marks.reach != REACH_ITSELF) render_word(text, "reach", reach_names[tell->marks.reach]);
+    if (tell->marks.until_us > 0) text_format(text, ", \"until_us\": %" PRIu64, tell->marks.until_us);
+    if (tell->marks.is_by_hand) text_put_text(text, ", \"by_hand\": true");
 }
 
 /* False unless the question is a subject of a list, whose reports the state keeps one by one. */
@@ -137,7 +140,8 @@ static void history_put_item(struct history_portion *portion, const struct item 
     text_format(text, "%s{\"member\": %" PRIu64 ", \"name\": ", page->put++ > 0 ? ", " : "", page->at.major);
     render_name(text, roster_of_request(portion->request), (uint32_t)page->at.major);
     text_format(text, ", \"seq\": %" PRIu64 ", \"index\": %" PRIu64 ", \"wall_us\": %" PRIu64 ", \"executed\": %s",
-                page->at.minor, page->at.least, portion->wall_us, portion->is_executed ? "true" : "false");
+                text_readable(page->at.minor), page->at.least, text_readable(portion->wall_us),
+                portion->is_executed ? "true" : "false");
     text_format(text, ", \"kind\": \"%s\", \"observation\": ", is_tell ? "tell" : "retract");
     text_put_string(text, is_tell ? item->tell.observation : item->retract.observation);
     if (is_tell) put_tell(text, portion->belief, &item->tell);
@@ -368,7 +372,7 @@ static void put_deps(struct text *text, const struct header *header) {
     for (uint32_t i = 0; i < header->deps_count; i++) {
         const struct tip *dep = &header->deps[i];
         text_format(text, "%s{\"member\": %" PRIu32 ", \"seq\": %" PRIu64 ", \"hash\": ", i > 0 ? ", " : "",
-                    dep->member, dep->seq);
+                    dep->member, text_readable(dep->seq));
         text_put_hex(text, dep->hash.bytes, HASH_BYTES);
         text_put_text(text, "}");
     }
@@ -377,7 +381,7 @@ static void put_deps(struct text *text, const struct header *header) {
 
 static void put_header(struct text *text, const struct header *header, const struct hash *hash) {
     text_format(text, "{\"member\": %" PRIu32 ", \"seq\": %" PRIu64 ", \"wall_us\": %" PRIu64 ", \"hash\": ",
-                header->member, header->seq, header->wall_us);
+                header->member, text_readable(header->seq), text_readable(header->wall_us));
     text_put_hex(text, hash->bytes, HASH_BYTES);
     text_put_text(text, ", \"prev\": ");
     text_put_hex(text, header->prev.bytes, HASH_BYTES);
@@ -425,7 +429,7 @@ static void put_lanes(struct request *request, struct text *text, const struct h
         is_first = false;
         render_name(text, roster, (uint32_t)member);
         text_format(text, ", \"seq\": %" PRIu64 ", \"executed_seq\": %" PRIu64 ", \"forked\": %s, \"batches\": [",
-                    lane.tip.seq, lane.committed_seq, lane.forked ? "true" : "false");
+                    text_readable(lane.tip.seq), text_readable(lane.committed_seq), lane.forked ? "true" : "false");
         goes_on = put_newest(request, text, (uint32_t)member, &heights[member], &bytes);
         text_put_text(text, "]}");
     }

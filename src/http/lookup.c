@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "api/finding.h"
 #include "api/render.h"
 #include "base/check.h"
 #include "codec/utf8.h"
@@ -98,6 +99,27 @@ static uint32_t lookup_put_networks(struct request *request, const struct subjec
     return searches;
 }
 
+/* No output has a subject that the filter refuses, nor one that is listed only through such a cover. */
+static void lookup_put_left_out(struct lookup_run *run, struct slice subject, const struct list_entry *cover) {
+    enum filter_reason reason = filter_judge(&run->filter, subject, NULL);
+    if (reason == FILTER_PASSES && cover != NULL) reason = filter_judge(&run->filter, cover->subject, NULL);
+    if (reason == FILTER_PASSES) return;
+    text_format(&run->text, ", \"left_out\": {\"reason\": \"%s\"", filter_reason_name(reason));
+    render_word(&run->text, "detail", filter_reason_words(reason));
+    text_put_text(&run->text, "}");
+}
+
+/* Returns the number of searches. */
+static uint32_t lookup_put_finding(struct request *request, struct slice subject) {
+    const struct machine *machine = http_machine(request->http);
+    struct lookup_run *run = &request->lookup;
+    struct machine_finding finding;
+    MUST(machine_list_find(machine, &(struct item_subject){slice_of_text(request->topic), subject}, &finding));
+    finding_put(&run->text, machine, subject, &finding, run->is_single);
+    if (finding.place == LIST_LISTED) lookup_put_left_out(run, subject, finding_cover(&finding, subject));
+    return 1 + finding.subjects_count;
+}
+
 static uint32_t lookup_put_line(struct request *request, const struct subject *subject, struct question_id id) {
     struct lookup_run *run = &request->lookup;
     struct record_belief belief;
@@ -105,6 +127,10 @@ static uint32_t lookup_put_line(struct request *request, const struct subject *s
     if (run->count++ > 0) text_put_text(&run->text, ",\n");
     bool is_known = lookup_find(request, id, &belief);
     lookup_put_subject(run, subject, &belief, is_known);
+    if (run->has_witnesses)
+        searches += lookup_put_finding(request, subject_text(subject));
+    else if (is_known && list_place_of(&belief) == LIST_LISTED)
+        lookup_put_left_out(run, subject_text(subject), NULL);
     text_put_text(&run->text, ", \"networks\": [");
     if (subject->kind == SUBJECT_ADDRESS || subject->kind == SUBJECT_NETWORK)
         searches += lookup_put_networks(request, subject);
@@ -162,6 +188,8 @@ static bool lookup_begin(struct request *request) {
     struct refusal refusal;
     run->rest =
         request->subject != NULL ? slice_of_text(request->subject) : slice_of(request->body, request->body_bytes);
+    struct slice lines = scan_trim(run->rest);
+    run->is_single = lines.bytes == 0 || memchr(lines.data, '\n', lines.bytes) == NULL;
     text_put_text(&run->text, "{\"subjects\": [");
     if (lookup_check_lines(run->rest, &refusal) == STATUS_OK) return true;
     answer_refusal(request, &refusal);
@@ -174,6 +202,7 @@ void lookup_handle(struct request *request) {
     struct machine_topic topic;
     bool is_first = !request->is_long_read;
     if (!topics_find_kind(request, MODE_POOL, &topic) || (is_first && !lookup_begin(request))) return;
+    run->has_witnesses = topic.record.witnesses > 0;
     if (!(is_first && lookup_portion(request)) && !portions_run(request, lookup_portion)) return;
     if (run->count == 0 && !request->route->has_body) {
         answer_sentence(request, STATUS_BAD_FORMAT, "subject: give the subject to look up");

@@ -1,7 +1,8 @@
-/* Exact look-up of a topic's subjects, with the listed networks that contain an address (docs/use/topics.md). */
+/* Look-up of a topic's subjects: what is reported on each, and what the list says about it (docs/use/topics.md). */
 #ifndef HTTP_LOOKUP_H
 #define HTTP_LOOKUP_H
 
+#include "publish/filter.h"
 #include "text/text.h"
 #include "wire/record.h"
 
@@ -28,6 +29,9 @@ struct lookup_run {
     struct text text;
     struct slice rest;
     uint64_t count;
+    bool is_single;     /* it has one line, and gets the whole finding */
+    bool has_witnesses; /* the list has */
+    struct filter filter;
     struct lookup_numbers numbers[LOOKUP_NUMBERS_KEPT];
 };
 

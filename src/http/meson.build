@@ -2,7 +2,7 @@
 page_sources = []
 foreach name : ['index.html', 'style.css', 'icon.svg', 'activity.js', 'adopted.js', 'app.js', 'ask.js', 'belief.js',
   'causal.js', 'certificate.js', 'chart.js', 'dom.js', 'form.js', 'format.js', 'frame.js', 'group.js', 'history.js',
-  'lately.js', 'list.js', 'members.js', 'model.js', 'net.js', 'pinning.js', 'question.js', 'received.js',
+  'lately.js', 'list.js', 'members.js', 'model.js', 'net.js', 'objections.js', 'pinning.js', 'question.js', 'received.js',
   'reports.js', 'series.js', 'session.js', 'tell.js', 'terms.js', 'topic.js', 'topics.js', 'covers.js', 'trie.js', 'trust.js',
   'verify.js', 'why.js']
   page_sources += files('../../web' / name)
@@ -19,6 +19,6 @@ http_lib = static_library('http', page_files,
   'audit.c', 'caller.c',
   'server.c', 'situation.c', 'snapshots.c', 'status.c', 'stream.c', 'taxii.c', 'taxii_head.c', 'topics.c', 'lookup.c',
   'portions.c', 'read_ahead.c', 'waiting.c', 'writes.c',
-  'list_file.c', 'rounds.c', 'stances.c',
+  'list_file.c', 'rounds.c', 'stances.c', 'objections.c', 'witnesses.c',
   include_directories: source_root, dependencies: http_needs, c_args: version_argument)
 http_dep = declare_dependency(link_with: http_lib, include_directories: source_root, dependencies: http_needs)

@@ -307,6 +307,39 @@ void metrics_put_versions(struct text *text, struct replica *replica, const stru
     }
 }
 
+static void metrics_put_list(struct text *text, const char *name, const struct machine_topic *topic, uint32_t value) {
+    text_format(text, "credimus_%s{topic=\"", name);
+    text_put(text, topic->record.name.data, topic->record.name.bytes);
+    metrics_put_value(text, value, 1);
+}
+
+static void metrics_put_objections_held(struct text *text, const struct machine *machine, struct slice topic) {
+    const struct roster *roster = machine_roster(machine);
+    for (uint32_t m = 0; m < roster->members; m++) {
+        uint32_t held = machine_objections_held(machine, topic, m);
+        if (held == 0) continue;
+        text_format(text, "credimus_topic_objections_held{topic=\"%.*s\",member=\"%" PRIu32 "\",name=\"",
+                    (int)topic.bytes, (const char *)topic.data, m);
+        metrics_put_label(text, roster->names[m]);
+        metrics_put_value(text, held, 1);
+    }
+}
+
+static void metrics_put_witnesses(struct text *text, const struct machine *machine) {
+    metrics_put_head(text, "topic_witnesses", "gauge", "Members that an entry of the list takes.");
+    for (struct machine_topic topic = {0}; machine_topic_next(machine, topic.record.name, &topic);)
+        if (topic.record.witnesses > 0) metrics_put_list(text, "topic_witnesses", &topic, topic.record.witnesses);
+    metrics_put_head(text, "topic_objections_budget", "gauge", "Entries that one member's objections can hold back.");
+    for (struct machine_topic topic = {0}; machine_topic_next(machine, topic.record.name, &topic);)
+        if (topic.record.witnesses > 0)
+            metrics_put_list(text, "topic_objections_budget", &topic,
+                             list_terms_objections(&topic.record.terms.list));
+    metrics_put_head(text, "topic_objections_held", "gauge",
+                     "Entries that the member's objections hold back, if any.");
+    for (struct machine_topic topic = {0}; machine_topic_next(machine, topic.record.name, &topic);)
+        if (topic.record.witnesses > 0) metrics_put_objections_held(text, machine, topic.record.name);
+}
+
 void metrics_put_topics(struct text *text, struct replica *replica, const struct objectors *objectors) {
     static const char *const by_topic[][2] = {
         {"topic_subjects", "Subjects that somebody reports on."},
@@ -323,6 +356,7 @@ void metrics_put_topics(struct text *text, struct replica *replica, const struct
             metrics_put_value(text, values[i], 1);
         }
     }
+    metrics_put_witnesses(text, replica_machine(replica));
     metrics_put_head(text, "topic_held_back_ratio", "gauge",
                      "Share of the list that the member's objections hold back, if above a twentieth.");
     for (size_t i = 0; i < objectors->count; i++) {

@@ -117,26 +117,19 @@ static bool own_reports_look_at(void *context, uint64_t index) {
     return ++page->work < OWN_REPORTS_WORK;
 }
 
-/* A cursor is the id of the last subject that was looked at, and then 1. */
 void own_reports_handle_all(struct request *request) {
     struct own_reports page;
     struct question_id id;
     struct hash tag;
-    struct cursor next = request->from;
-    struct writer writer = writer_of(id.bytes, QUESTION_ID_BYTES);
     if (!own_reports_begin(request, &page)) return;
     if (request->observation != NULL) {
         sha256_of(slice_of_text(request->observation), &tag);
         page.tag = tag.bytes;
     }
-    writer_put_u64(&writer, next.major);
-    writer_put_u64(&writer, next.minor);
     if (machine_room(page.machine, page.self).held > 0)
-        machine_subjects_each(page.machine, next.least > 0 ? &id : NULL, own_reports_look_at, &page);
-    next.least = 1;
-    struct reader reader = reader_of(slice_of(page.last.bytes, QUESTION_ID_BYTES));
-    MUST(reader_u64(&reader, &next.major));
-    MUST(reader_u64(&reader, &next.minor));
+        machine_subjects_each(page.machine, cursor_to_id(&request->from, &id) ? &id : NULL, own_reports_look_at,
+                              &page);
+    struct cursor next = cursor_of_id(&page.last);
     own_reports_answer(request, &page, &next, page.work >= OWN_REPORTS_WORK);
 }
 

@@ -25,7 +25,7 @@ static void proofs_put_proof(struct text *text, const struct machine *machine, u
                 index, proof.member);
     render_name(text, render_roster(machine), proof.member);
     text_format(text, ", \"kind\": \"%s\", \"at\": %" PRIu64 ", \"proof\": \"", render_proof_kind(proof.kind),
-                proof.at);
+                text_readable(proof.at));
     put_base64(text, bytes);
     text_put_text(text, "\"}");
 }

@@ -94,7 +94,7 @@ static void put_change(struct text *text, const struct roster *roster, const str
         return;
     }
     if (change->change == CHANGE_BUDGET) {
-        text_format(text, ", \"budget\": %" PRIu64, change->budget);
+        text_format(text, ", \"budget\": %" PRIu64, text_readable(change->budget));
         return;
     }
     text_format(text, ", \"place\": %" PRIu32 ", \"%s\": ", change->member,

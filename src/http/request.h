@@ -14,6 +14,7 @@
 #include "http/router.h"
 #include "http/snapshots.h"
 #include "http/taxii.h"
+#include "http/witnesses.h"
 #include "index/search.h"
 
 /* Acknowledgement levels; each implies the earlier ones (docs/trust/protocol.md 2). */
@@ -59,6 +60,7 @@ struct submission {
     bool is_cut_short;           /* an item was refused; those before it were kept */
     struct refusal refusal;      /* why, at `line` and `position` */
     struct refusal ignored;      /* why an accepted item does not count, or STATUS_OK */
+    struct objections_sent objections;
     uint64_t line;
     uint64_t position;
 };
@@ -180,6 +182,7 @@ struct request {
     struct history_page evidence;
     struct lookup_run lookup;
     struct verdicts_run verdicts;
+    struct witnesses_run witnesses;
 };
 
 /* answer.c: each request is answered once. */

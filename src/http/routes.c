@@ -101,6 +101,9 @@ const struct route routes[] = {
                       {"min_support", &list_file_support, "0"}, {"disputed", &list_file_disputed, "false"}}},
     {"GET", "/v1/topics/{topic}/overlap", ROLE_READ, .handle = stances_handle_overlap, .keys = {key_topic},
         .arguments = {{"cached", &stances_cached, "false"}}},
+    {"GET", "/v1/topics/{topic}/witnesses", ROLE_READ, .handle = witnesses_handle, .keys = {key_topic}},
+    {"GET", "/v1/topics/{topic}/objections", ROLE_READ, .handle = objections_handle, .keys = {key_topic},
+        .arguments = {ROUTE_PAGED("1000")}},
     {"GET", "/v1/topics/{topic}/moves", ROLE_READ, .handle = topics_handle_moves, .keys = {key_topic}},
 
     /* The group. */

@@ -153,6 +153,8 @@ static void server_on_completed(void *context, struct MHD_Connection *connection
     text_free(&request->submission.asked);
     text_free(&request->evidence.text);
     text_free(&request->lookup.text);
+    filter_free(&request->lookup.filter);
+    text_free(&request->witnesses.text);
     text_free(&request->verdicts.text);
     search_free(request->search);
     ready_release(request->ready);

@@ -50,8 +50,8 @@ static void status_put_peers(struct text *text, struct replica *replica, struct 
             uint64_t ago_us = now.mono_us > peer.heard_us ? now.mono_us - peer.heard_us : 0;
             text_format(text, "%" PRIu64, ago_us / 1000);
         }
-        text_format(text, ", \"view\": %" PRIu64 ", \"height\": %" PRIu64 ", \"final_height\": %" PRIu64, peer.view,
-                    peer.height, peer.certified);
+        text_format(text, ", \"view\": %" PRIu64 ", \"height\": %" PRIu64 ", \"final_height\": %" PRIu64,
+                    text_readable(peer.view), text_readable(peer.height), text_readable(peer.certified));
         render_rules_known(text, peer.rules);
         status_put_way(text, backend, i);
         text_put_text(text, "}");
@@ -72,8 +72,8 @@ static void status_put_lanes(struct text *text, struct replica *replica) {
         render_open_member(text, roster, i);
         text_format(text, ", \"seq\": %" PRIu64 ", \"hash\": ", render_told_seq(replica, i));
         text_put_hex(text, lane.tip.hash.bytes, HASH_BYTES);
-        text_format(text, ", \"committed_seq\": %" PRIu64 ", \"wall_us\": %" PRIu64, lane.committed_seq,
-                    lane.wall_us);
+        text_format(text, ", \"committed_seq\": %" PRIu64 ", \"wall_us\": %" PRIu64,
+                    text_readable(lane.committed_seq), text_readable(lane.wall_us));
         text_format(text, ", \"forked\": %s, \"sealed\": %s}", status_bool(lane.forked), status_bool(lane.sealed));
     }
     text_put_text(text, "]");
@@ -164,6 +164,7 @@ static void status_put(struct text *text, const struct index *index, const struc
     text_format(text, ", \"diverged\": %s, \"disk\": \"%s\"", status_bool(status.diverged), disks[situation->disk]);
     text_format(text, ", \"wall_us\": %" PRIu64, situation->now.wall_us);
     room_put(text, machine, roster);
+    witnesses_put_lists(text, machine);
     awaited_put(text, machine, status.self);
     causes_put(text, situation, true);
     status_put_counters(text, &status.counters);
@@ -175,6 +176,7 @@ void status_handle(struct request *request) {
     struct situation situation;
     http_look(request->http, &situation);
     stances_look(request->http, &situation);
+    witnesses_look(http_machine(request->http), &situation);
     situation.room = machine_room(http_machine(request->http), situation.status.self);
     status_put(&text, http_index(request->http), &situation, &kept, http_backend(request->http));
     http_put_stale(request->http, &text);

@@ -434,6 +434,7 @@ static enum status submit_draft(struct request *request, struct replica_time now
             return submit_in_round(request, now, &topic.record.terms, draft, ret_refusal);
         if (draft->item.kind == ITEM_TELL && request->submission.ignored.status == STATUS_OK)
             (void)marks_warning(&draft->item.tell, &topic.record, &request->submission.ignored);
+        if (draft->item.kind == ITEM_TELL) objections_foresee(request, &topic.record, &draft->item.tell);
     }
     if (draft->item.kind == ITEM_TELL) TRY(settle_tell(request, now.wall_us, draft, ret_refusal));
     enum status status = is_ask ? submit_listed_ask(request, draft) : submit_item(request, now, draft);

@@ -25,6 +25,8 @@ void text_put_text(struct text *text, const char *data);
 void text_format(struct text *text, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* A JSON string: quoted and escaped. The slice is UTF-8. */
 void text_put_string(struct text *text, struct slice string);
+/* For a number that another member chose. Many parsers refuse a whole answer for one integer above 2^63 - 1. */
+static inline uint64_t text_readable(uint64_t value) { return value < INT64_MAX ? value : INT64_MAX; }
 void text_put_whole(struct text *text, int64_t value);
 /* The shortest decimal that reads back as the same number; finite ones only. */
 void text_put_double(struct text *text, double value);

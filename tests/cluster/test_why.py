@@ -55,16 +55,16 @@ def why_names_reports_networks_and_what_is_missing(cluster: Cluster) -> None:
     tell([m1], ["198.51.100.0/24", "lone.example"], content=BINARY)
     tell([m2], ["198.51.100.0/24", "lone.example"])
     retract(m2, "lone.example")
-    said = why(m3, "198.51.100.7")
-    assert "198.51.100.7 is not itself listed in threats: nobody reports on it." in said, said
+    said = why(m3, "198.51.100.7", "--odds")
+    assert "198.51.100.7 is listed in threats through 198.51.100.0/24." in said, said
     assert "198.51.100.0/24 is listed in threats: decided malicious since 2" in said and "No report from m3." in said, (
         said
     )
     assert said.count('malicious, 4.1 to 1  "feed"\n') == 3 and "1.6 to 1" not in said, said
     assert "| <script>alert(1)</script>\n      | ?[2Jsecond line\n" in said and "a content of 256 bytes" in said, said
-    assert 'malicious, 1.6 to 1  "feed"  (replaced)' in why(m3, "198.51.100.0/24", "--all")
+    assert 'malicious, weakly  "feed"  (replaced)' in why(m3, "198.51.100.0/24", "--all")
     said = why(m3, "LONE[.]example")
-    assert "lone.example is not listed in threats.\n  Not enough evidence yet" in said, said
+    assert "lone.example is not listed in threats.\n  Reported by members: 1 of the 3 that it takes" in said, said
     assert "(retracted)" in said and 'takes back  "feed"' in said, said
     assert why(m3, "other.example") == "other.example is not listed in threats: nobody reports on it.\n"
     saved = pathlib.Path(cluster.directory, "saved")

@@ -11,6 +11,7 @@
 #include "cmd/ask/undecided.h"
 #include "cmd/client/client.h"
 #include "cmd/command.h"
+#include "cmd/lists/witness_view.h"
 #include "cmd/options.h"
 #include "cmd/rounds/round_view.h"
 #include "cmd/terminal/screen.h"
@@ -28,7 +29,8 @@ enum {
     OPTION_SORT,
     OPTION_IDS,
     OPTION_TOPIC,
-    OPTION_AT
+    OPTION_AT,
+    OPTION_ODDS
 };
 
 enum { BAR_COLUMNS = 20, NAME_COLUMNS_MAX = 32, LIMIT_MAX = 1000000 };
@@ -45,6 +47,7 @@ static const struct option_spec options[] = {
     {"ids", NULL, "print only ids and titles, separated by a tab, for scripts", 0},
     {"topic", "NAME", "QUESTION is a subject of this topic", 0},
     {"at", "TIME", "in a series: the round that has this time, or was this long ago (default: the latest)", 0},
+    {"odds", NULL, "for a subject of a list, also show its odds and the terms", 0},
     {0},
 };
 
@@ -230,7 +233,9 @@ static void show_print_subject(const json_t *belief) {
     if (topic != NULL) (void)printf("  in the topic %s\n", screen_cleaned(topic, text, sizeof text));
 }
 
-static void show_print_belief(const json_t *belief, uint32_t members) {
+static void show_print_belief(const json_t *belief, uint32_t members, bool wants_odds) {
+    const json_t *finding = json_object_get(belief, "list");
+    bool has_odds = wants_odds || finding == NULL;
     char title[1024];
     char standing[1024];
     questions_standing(belief, standing, sizeof standing);
@@ -239,16 +244,17 @@ static void show_print_belief(const json_t *belief, uint32_t members) {
                  standing);
     show_print_subject(belief);
     (void)putchar('\n');
-    show_print_answer(belief, members);
+    if (finding != NULL) witness_view_print(finding);
+    if (has_odds) show_print_answer(belief, members);
     (round_view_is(belief) ? round_view_print : number_view_print_life)(belief);
     number_view_print_reading(belief);
-    show_print_support(belief);
+    if (has_odds) show_print_support(belief);
     show_print_evidence(belief, members);
     show_print_notes(belief);
     show_print_family(belief);
     show_print_opening(belief);
-    terms_view_print(belief);
-    show_print_accuracy(belief);
+    if (has_odds) terms_view_print(belief);
+    if (has_odds) show_print_accuracy(belief);
     (void)printf("  %s at threshold %s, height %lld.\n", finality_text(reply_text(belief, "finality", "?")),
                  reply_text(belief, "threshold", "?"), reply_whole(belief, "height"));
 }
@@ -263,9 +269,9 @@ static void show_print_missing(const json_t *missing) {
 }
 
 /* Prints the provisional answer and what it needs to become final. */
-static void show_print_not_final(const json_t *answer, uint32_t members) {
+static void show_print_not_final(const json_t *answer, uint32_t members, bool wants_odds) {
     const json_t *shares = json_object_get(answer, "signed");
-    show_print_belief(json_object_get(answer, "provisional"), members);
+    show_print_belief(json_object_get(answer, "provisional"), members, wants_odds);
     (void)printf("  The current threshold is %s; the newest certified height is %lld.\n",
                  reply_text(answer, "threshold", "?"), reply_whole(answer, "certified_height"));
     (void)printf("  Signed by %lld of %lld members with", reply_whole(shares, "heads"),
@@ -282,7 +288,7 @@ static int explain_refusal(const struct invocation *invocation, const struct rep
         reply_print(reply->json);
         return COMMAND_REFUSED;
     }
-    if (has_answer) show_print_not_final(reply->json, members);
+    if (has_answer) show_print_not_final(reply->json, members, option_given(invocation, OPTION_ODDS));
     return client_refuse(invocation, reply);
 }
 
@@ -299,7 +305,7 @@ static int show_one_question(const struct invocation *invocation, struct client 
     } else if (invocation->json) {
         reply_print(reply.json);
     } else {
-        show_print_belief(reply.json, members);
+        show_print_belief(reply.json, members, option_given(invocation, OPTION_ODDS));
     }
     reply_free(&reply);
     return code;

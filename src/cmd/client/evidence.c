@@ -36,16 +36,20 @@ void evidence_set_duration(json_t *object, const char *name, const char *text) {
     evidence_set_text(object, name, is_duration ? seconds : text);
 }
 
+void evidence_set_content_bytes(json_t *object, struct slice content) {
+    size_t characters = base64_encoded_bytes(content.bytes);
+    char *text = malloc(characters + 1);
+    CHECK(text != NULL);
+    base64_encode(content, text);
+    MUST(json_object_set_new(object, "content_base64", json_stringn(text, characters)));
+    free(text);
+}
+
 enum status evidence_set_content(json_t *object, const char *path, struct config_detail *ret_detail) {
     static uint8_t content[CONTENT_BYTES_MAX];
     size_t bytes;
     TRY(file_read(path, false, content, sizeof content, &bytes, ret_detail));
-    size_t characters = base64_encoded_bytes(bytes);
-    char *text = malloc(characters + 1);
-    CHECK(text != NULL);
-    base64_encode(slice_of(content, bytes), text);
-    MUST(json_object_set_new(object, "content_base64", json_stringn(text, characters)));
-    free(text);
+    evidence_set_content_bytes(object, slice_of(content, bytes));
     return STATUS_OK;
 }
 

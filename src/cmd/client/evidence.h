@@ -12,7 +12,9 @@
 json_t *evidence_list(const char *text, char separator);
 /* Like evidence_set_text, converting a duration such as "90d" or "30m" to seconds. */
 void evidence_set_duration(json_t *object, const char *name, const char *text);
-/* Sets "content_base64" to the bytes of a file, at most CONTENT_BYTES_MAX. */
+/* Sets "content_base64". */
+void evidence_set_content_bytes(json_t *object, struct slice content);
+/* The same with the bytes of a file, at most CONTENT_BYTES_MAX. */
 enum status evidence_set_content(json_t *object, const char *path, struct config_detail *ret_detail) MUST_USE;
 
 /* Posts `object` as JSON. As client_demand. */

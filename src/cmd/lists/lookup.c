@@ -1,10 +1,11 @@
-/* credimus lookup: what a topic says about exactly these subjects, one line for each. */
+/* credimus lookup: what a list says about these subjects, one line for each. */
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "base/check.h"
 #include "cmd/client/client.h"
 #include "cmd/import/engine.h"
+#include "cmd/lists/found.h"
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
 #include "http/lookup.h"
@@ -20,18 +21,39 @@ static const struct option_spec options[] = {
     {0},
 };
 
-static void lookup_print(const json_t *found) {
-    const json_t *networks = json_object_get(found, "networks");
+/* The cover that decides comes first, unless it is among the networks. */
+static void lookup_print_within(const json_t *found) {
+    const json_t *networks = json_object_get(found, "networks"), *cover = found_cover(found);
     char subject[SUBJECT_BYTES_MAX + 1];
-    (void)printf("%s\t%s\tsupport %lld\tmembers %lld",
-                 screen_cleaned(reply_text(found, "subject", "?"), subject, sizeof subject),
-                 screen_name(reply_text(found, "standing", "?")), reply_whole(found, "support"),
-                 reply_whole(found, "contributors"));
-    for (size_t i = 0; i < json_array_size(networks); i++) {
+    const char *separator = "\twithin ";
+    for (size_t i = 0; i < json_array_size(networks); i++)
+        if (json_equal(json_object_get(json_array_get(networks, i), "subject"), json_object_get(cover, "subject")))
+            cover = NULL;
+    if (cover != NULL) {
+        (void)printf("%s%s (%s)", separator,
+                     screen_cleaned(reply_text(cover, "subject", "?"), subject, sizeof subject),
+                     screen_name(found_standing(found)));
+        separator = ", ";
+    }
+    for (size_t i = 0; i < json_array_size(networks); i++, separator = ", ") {
         const json_t *network = json_array_get(networks, i);
-        (void)printf("%s%s (%s)", i > 0 ? ", " : "\twithin ", screen_name(reply_text(network, "subject", "?")),
+        (void)printf("%s%s (%s)", separator, screen_name(reply_text(network, "subject", "?")),
                      screen_name(reply_text(network, "standing", "?")));
     }
+}
+
+static void lookup_print(const json_t *found) {
+    const json_t *cover = found_cover(found), *left_out = json_object_get(found, "left_out");
+    char text[SUBJECT_BYTES_MAX + 1];
+    bool is_own = cover == NULL || strcmp(reply_text(found, "standing", ""), "unknown") != 0;
+    (void)printf("%s\t%s\tsupport %lld\tmembers %lld",
+                 screen_cleaned(reply_text(found, "subject", "?"), text, sizeof text),
+                 screen_name(found_standing(found)), reply_whole(is_own ? found : cover, "support"),
+                 is_own ? reply_whole(found, "contributors") : reply_whole(cover, "witnesses"));
+    lookup_print_within(found);
+    if (left_out != NULL)
+        (void)printf("\tleft out of every file: %s",
+                     screen_cleaned(reply_text(left_out, "detail", "?"), text, sizeof text));
     (void)printf("\n");
 }
 
@@ -97,9 +119,10 @@ const struct command command_lookup = {
     .arguments = "MEMBER_DIR SUBJECT...",
     .help = "Say whether addresses, domains, URLs or hashes are on the group's list",
     .more =
-        "A subject matches only itself, in any spelling. With -, subjects are read from standard input, one a line.\n"
+        "A subject can have any spelling. With -, subjects are read from standard input, one a line.\n"
         "Each gets one line with tabs between: the subject; listed, disputed, cleared, open or unknown; its support; "
-        "how many members report on it; and any listed networks that contain it. With --json, each line is an object.",
+        "how many members report on it or its cover; any listed networks or domain that contain it; and whether files "
+        "leave it out. With --json, each line is an object.",
     .options = options,
     .arguments_min = 2,
     .arguments_max = COMMAND_ARGUMENTS_MAX,

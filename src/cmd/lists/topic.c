@@ -6,6 +6,7 @@
 #include "cmd/ask/number_view.h"
 #include "cmd/ask/terms_view.h"
 #include "cmd/client/evidence.h"
+#include "cmd/lists/witness_view.h"
 #include "cmd/options.h"
 #include "cmd/rounds/round_view.h"
 #include "cmd/terminal/screen.h"
@@ -33,6 +34,7 @@ static void topic_print_terms(const json_t *topic) {
     number_view_print_duration(json_number_value(json_object_get(topic, "lifetime")));
     (void)printf(".\n");
     if (!is_list) round_view_print_topic(topic);
+    witness_view_print_terms(topic);
     terms_view_print(topic);
     if (strcmp(kind, "jury") == 0)
         (void)printf("  %s\n", accuracy_sentence(terms_view_track_record(topic), sentence));
@@ -107,9 +109,23 @@ static int topic_run_list(const struct invocation *invocation) {
 
 /* Voting. */
 
+/* A new topic has no reports to count, and whatever else is wrong, the proposal's own refusal will say. */
+static void topic_show_choices(struct client *client, const char *name) {
+    char path[128];
+    struct reply reply;
+    struct config_detail detail;
+    (void)snprintf(path, sizeof path, "/v1/topics/%s/witnesses", name);
+    if (client_call(client, path, slice_of(NULL, 0), NULL, &reply, &detail) != STATUS_OK) return;
+    if (reply.status / 100 == 2) witness_view_print_choices(reply.json);
+    (void)fflush(stdout);
+    reply_free(&reply);
+}
+
 static int topic_post(const struct invocation *invocation, struct client *client, const json_t *proposal) {
     char path[128];
     struct reply reply;
+    if (json_object_get(proposal, "witnesses") != NULL && !invocation->json)
+        topic_show_choices(client, invocation->arguments[1]);
     (void)snprintf(path, sizeof path, "/v1/topics/%s/proposals", invocation->arguments[1]);
     int code = evidence_post(client, path, proposal, &reply);
     if (code != COMMAND_DONE) return code;
@@ -278,6 +294,7 @@ const struct command command_topic_propose = {
     .help = "Vote for a new topic, or for new terms of one",
     .more =
         "It takes effect once a quorum has proposed the same. Reports stay, and are evaluated again.\n"
+        "With --witnesses, it first shows how many entries the list would have at each number.\n"
         "Terms that you leave out stay as they are. For a new topic, they are those in parentheses: of a list; a jury; a series.",
     .options = topic_options,
     .arguments_min = 2,

@@ -128,7 +128,7 @@ static int watch_step(struct watcher *watcher) {
     enum status status = client_call(watcher->client, path, slice_of(NULL, 0), NULL, &reply, &detail);
     if (status == STATUS_OK && reply.status == 200) {
         code = watch_take_page(watcher, &reply);
-    } else if (!is_once && (status != STATUS_OK || reply.status == 429 || reply.status >= 502)) {
+    } else if (!is_once && (status == STATUS_UNAVAILABLE || reply.status == 429 || reply.status >= 502)) {
         watch_say(watcher, status == STATUS_OK ? reply_detail(&reply) : detail.text);
         (void)usleep(WATCH_RETRY_US);
     } else {

@@ -7,23 +7,24 @@
 #include <sys/stat.h>
 
 #include "base/check.h"
-#include "cmd/client/client.h"
+#include "cmd/client/evidence.h"
+#include "cmd/lists/found.h"
 #include "cmd/options.h"
 #include "cmd/terminal/output.h"
-#include "codec/base64.h"
 #include "codec/utf8.h"
 #include "crypto/sha256.h"
 
 /* Of each member, beyond those that count. One that floods a subject must not hide the others. */
 enum { WHY_REPORTS_MAX = 4096 };
 
-enum { OPTION_TOPIC, OPTION_QUESTION, OPTION_ALL, OPTION_SAVE };
+enum { OPTION_TOPIC, OPTION_QUESTION, OPTION_ALL, OPTION_SAVE, OPTION_ODDS };
 
 static const struct option_spec options[] = {
     {"topic", "NAME", "the list to look in (default " TOPIC_THREATS ")", 0},
     {"question", NULL, "SUBJECT is any question, by its id or title", 0},
     {"all", NULL, "also show the reports that later ones have replaced", 0},
     {"save", "FOLDER", "write each content to a file there, named by its SHA-256", 0},
+    {"odds", NULL, "for a list, also show the odds of each report and of the verdict", 0},
     {0},
 };
 
@@ -109,11 +110,7 @@ static int why_keep_content(const struct invocation *invocation, json_t *report,
     if (strcmp(name, reply_text(report, "content", "")) != 0)
         return command_refuse(invocation, status_name(STATUS_CORRUPT),
                               "the member sent a content that does not match its report's hash");
-    char *encoded = malloc(base64_encoded_bytes(content.bytes) + 1);
-    CHECK(encoded != NULL);
-    base64_encode(content, encoded);
-    MUST(json_object_set_new(report, "content_base64", json_stringn(encoded, base64_encoded_bytes(content.bytes))));
-    free(encoded);
+    evidence_set_content_bytes(report, content);
     if (utf8_valid(content) && memchr(content.data, '\0', content.bytes) == NULL)
         (void)json_object_set_new(report, "content_text", json_stringn((const char *)content.data, content.bytes));
     if (folder == NULL) return COMMAND_DONE;
@@ -169,27 +166,17 @@ static int why_fill_account(const struct invocation *invocation, struct client *
     return code;
 }
 
-static int why_look_up(const struct invocation *invocation, struct client *client, json_t **ret_answer) {
-    const char *topic = option_text(invocation, OPTION_TOPIC, TOPIC_THREATS);
-    char path[128];
-    struct reply reply;
-    (void)snprintf(path, sizeof path, "/v1/topics/%s/lookup", topic);
-    int code = client_demand(client, path, slice_of_text(invocation->arguments[1]), "text/plain", &reply);
-    if (code != COMMAND_DONE) return code;
-    const json_t *subjects = json_object_get(reply.json, "subjects");
-    if (json_array_size(subjects) == 1 && json_is_object(json_array_get(subjects, 0))) {
-        *ret_answer = json_incref(json_array_get(subjects, 0));
-        why_set_text(*ret_answer, "topic", topic);
-    } else {
-        code = command_misuse(invocation, "give one subject, such as an address, a domain, a URL or a hash");
-    }
-    reply_free(&reply);
+static int why_fill_accounts(const struct invocation *invocation, struct client *client, const json_t *accounts) {
+    int code = COMMAND_DONE;
+    for (size_t i = 0; i < json_array_size(accounts) && code == COMMAND_DONE; i++)
+        code = why_fill_account(invocation, client, json_array_get(accounts, i));
     return code;
 }
 
 static int why_find(const struct invocation *invocation, struct client *client, json_t **ret_answer) {
     char question[QUESTION_TEXT_BYTES];
-    if (!option_given(invocation, OPTION_QUESTION)) return why_look_up(invocation, client, ret_answer);
+    if (!option_given(invocation, OPTION_QUESTION))
+        return found_look_up(client, option_text(invocation, OPTION_TOPIC, TOPIC_THREATS), ret_answer);
     if (option_given(invocation, OPTION_TOPIC))
         return command_misuse(invocation, "give either --topic or --question");
     int code = question_parse(invocation, invocation->arguments[1], question);
@@ -205,8 +192,8 @@ static int why_print(const struct invocation *invocation, struct client *client,
     }
     int code = client_get(client, "/v1/members", &members);
     if (code != COMMAND_DONE) return code;
-    (option_given(invocation, OPTION_QUESTION) ? why_print_question
-                                               : why_print_subject)(answer, json_object_get(members.json, "members"));
+    const struct why_view view = {json_object_get(members.json, "members"), option_given(invocation, OPTION_ODDS)};
+    (option_given(invocation, OPTION_QUESTION) ? why_print_question : why_print_subject)(answer, &view);
     reply_free(&members);
     return COMMAND_DONE;
 }
@@ -219,9 +206,9 @@ static int why_run(const struct invocation *invocation) {
     if (code == COMMAND_DONE) code = client_open(invocation, invocation->arguments[0], false, &client);
     if (code == COMMAND_DONE) code = why_find(invocation, client, &answer);
     if (code == COMMAND_DONE) code = why_fill_account(invocation, client, answer);
-    const json_t *networks = json_object_get(answer, "networks");
-    for (size_t i = 0; i < json_array_size(networks) && code == COMMAND_DONE; i++)
-        code = why_fill_account(invocation, client, json_array_get(networks, i));
+    if (code == COMMAND_DONE) code = why_fill_accounts(invocation, client, json_object_get(answer, "networks"));
+    if (code == COMMAND_DONE)
+        code = why_fill_accounts(invocation, client, json_object_get(json_object_get(answer, "list"), "covers"));
     if (code == COMMAND_DONE) code = why_print(invocation, client, answer);
     json_decref(answer);
     client_close(client);
@@ -232,8 +219,8 @@ const struct command command_why = {
     .name = "why",
     .arguments = "MEMBER_DIR SUBJECT",
     .help = "Say why a subject is listed or not: who said what and when",
-    .more = "It shows the verdict or what one lacks, and each member's reports with their supporting content. "
-            "For an address, it does the same for the listed networks that contain it.\n"
+    .more = "It counts the members for and against, and shows their reports with the supporting content. "
+            "It does the same for the networks and domains that contain the subject.\n"
             "Long and binary contents are not printed whole; use --save or --json.",
     .options = options,
     .arguments_min = 2,

@@ -6,10 +6,16 @@
 #define CMD_WHY_H
 
 #include <jansson.h>
+#include <stdbool.h>
 
-/* `answer` is a subject of a look-up, with "topic"; it and each of its "networks" have an account's fields, unless
- * nobody reports on it. `members` are those of /v1/members. */
-void why_print_subject(const json_t *answer, const json_t *members);
-void why_print_question(const json_t *account, const json_t *members);
+struct why_view {
+    const json_t *members; /* those of /v1/members */
+    bool has_odds;         /* also where members can be counted instead */
+};
+
+/* `answer` is a subject of a look-up, with "topic". It, its "networks" and the "covers" of its "list" have an account's
+ * fields, unless nobody reports on them. */
+void why_print_subject(const json_t *answer, const struct why_view *view);
+void why_print_question(const json_t *account, const struct why_view *view);
 
 #endif

@@ -7,11 +7,23 @@
 #include "cmd/ask/questions.h"
 #include "cmd/ask/undecided.h"
 #include "cmd/client/client.h"
+#include "cmd/lists/found.h"
 #include "cmd/lists/why.h"
+#include "cmd/lists/witness_view.h"
 #include "cmd/terminal/screen.h"
 #include "verifier/support.h"
 
 enum { WHY_TEXT_BYTES = 1024, WHY_CONTENT_LINES = 12, WHY_CONTENT_LINE_BYTES = 300, WHY_NAME_COLUMNS_MAX = 24 };
+
+/* Just under 4 to 1; a plain listing is worth a little more. */
+#define WHY_WEAK_ODDS 3.97
+
+/* How the reports of one account are printed. */
+struct why_table {
+    const json_t *account;
+    size_t columns; /* of the names */
+    bool has_odds;
+};
 
 static bool why_is(const json_t *object, const char *name, const char *word) {
     return strcmp(reply_text(object, name, ""), word) == 0;
@@ -28,7 +40,8 @@ static void why_print_time(const json_t *object, const char *name) {
 }
 
 /* "malicious, 3.8 to 1": the best hypothesis against the next. */
-static void why_print_claim(const json_t *belief, const json_t *said) {
+static void why_print_claim(const struct why_table *table, const json_t *said) {
+    const json_t *belief = json_object_get(table->account, "belief");
     const json_t *loglik = json_object_get(said, "loglik"), *hypotheses = json_object_get(belief, "hypotheses");
     double best = -INFINITY, second = -INFINITY;
     size_t top = 0;
@@ -49,7 +62,9 @@ static void why_print_claim(const json_t *belief, const json_t *said) {
     double odds = exp(best - second);
     (void)screen_cleaned(leader != NULL ? leader : "?", name, sizeof name);
     if (best <= second)
-        (void)printf("can't say");
+        (void)fputs(table->has_odds ? "can't say" : "an exception", stdout);
+    else if (!table->has_odds)
+        (void)printf("%s%s", name, odds < WHY_WEAK_ODDS ? ", weakly" : "");
     else if (odds > 1e6)
         (void)printf("%s, over a million to 1", name);
     else
@@ -88,14 +103,24 @@ static void why_print_name(const json_t *who, size_t columns) {
     (void)fputs("  ", stdout);
 }
 
-static void why_print_report(const json_t *belief, const json_t *report, size_t columns) {
+static void why_print_marks(const json_t *report) {
+    if (why_is(report, "reach", "and-below")) (void)fputs(", with the names below", stdout);
+    if (why_is(report, "reach", "only-below")) (void)fputs(", only the names below", stdout);
+    if (reply_whole(report, "until_us") == 0) return;
+    (void)fputs(", until ", stdout);
+    why_print_time(report, "until_us");
+}
+
+static void why_print_report(const struct why_table *table, const json_t *report) {
+    size_t columns = table->columns;
     why_print_name(report, columns);
     why_print_time(report, "wall_us");
     (void)fputs("  ", stdout);
     if (why_is(report, "kind", "retract"))
         (void)fputs("takes back", stdout);
     else
-        why_print_claim(belief, report);
+        why_print_claim(table, report);
+    why_print_marks(report);
     why_print_text("  \"", report, "observation", "\"");
     if (!why_is(report, "fate", "counts") && !why_is(report, "fate", "stands") &&
         !why_is(report, "fate", "retraction"))
@@ -105,14 +130,15 @@ static void why_print_report(const json_t *belief, const json_t *report, size_t 
 }
 
 /* The state still knows what a member's reports add up to when their batches are gone. False if it has said nothing. */
-static bool why_print_member(const json_t *account, const json_t *member, size_t columns) {
+static bool why_print_member(const struct why_table *table, const json_t *member) {
+    const json_t *account = table->account;
     const json_t *reports = json_object_get(account, "reports"), *counted = json_object_get(account, "counted");
-    const json_t *belief = json_object_get(account, "belief");
+    size_t columns = table->columns;
     long long place = reply_whole(member, "member"), shown = 0, counting = 0;
     for (size_t i = 0; i < json_array_size(reports); i++) {
         const json_t *report = json_array_get(reports, i);
         if (reply_whole(report, "member") != place) continue;
-        why_print_report(belief, report, columns);
+        why_print_report(table, report);
         shown++;
         counting += why_is(report, "fate", "counts");
     }
@@ -122,18 +148,21 @@ static bool why_print_member(const json_t *account, const json_t *member, size_t
         why_print_name(total, columns);
         why_print_time(total, "told_us");
         (void)fputs("  ", stdout);
-        why_print_claim(belief, total);
+        why_print_claim(table, total);
         (void)printf(" in all  (this member no longer stores %lld of the reports)\n",
                      reply_whole(total, "reports") - counting);
         shown++;
     }
-    if (shown > 0 && json_number_value(json_object_get(member, "weight")) < 1)
+    bool is_weighed = json_object_get(json_object_get(account, "belief"), "list") == NULL;
+    if (shown > 0 && !is_weighed && reply_text(member, "proof", NULL) != NULL)
+        (void)printf("%*s(there is a proof against this member, so it doesn't count)\n", (int)columns + 4, "");
+    if (shown > 0 && is_weighed && json_number_value(json_object_get(member, "weight")) < 1)
         (void)printf("%*s(this member has %.0f %% of the full weight now)\n", (int)columns + 4, "",
                      floor(100 * json_number_value(json_object_get(member, "weight"))));
     return shown > 0;
 }
 
-static void why_print_reports(const json_t *account, const json_t *members) {
+static void why_print_reports(const json_t *account, const json_t *members, bool has_odds) {
     bool has_spoken[MEMBERS_MAX];
     size_t count = num_min_size(json_array_size(members), MEMBERS_MAX), columns = 0, silent = 0;
     for (size_t i = 0; i < count; i++) {
@@ -141,7 +170,8 @@ static void why_print_reports(const json_t *account, const json_t *members) {
         if (wide > columns) columns = num_min_size(wide, WHY_NAME_COLUMNS_MAX);
     }
     (void)putchar('\n');
-    for (size_t i = 0; i < count; i++) has_spoken[i] = why_print_member(account, json_array_get(members, i), columns);
+    const struct why_table table = {account, columns, has_odds};
+    for (size_t i = 0; i < count; i++) has_spoken[i] = why_print_member(&table, json_array_get(members, i));
     for (size_t i = 0; i < count; i++)
         if (!has_spoken[i])
             why_print_text(silent++ > 0 ? ", " : "  No report from ", json_array_get(members, i), "name", "");
@@ -150,48 +180,81 @@ static void why_print_reports(const json_t *account, const json_t *members) {
         (void)printf("  %lld further reports that don't count are left out.\n", reply_whole(account, "omitted"));
 }
 
-static void why_print_account(const json_t *account, const json_t *members) {
-    const json_t *belief = json_object_get(account, "belief");
+static void why_print_odds(const json_t *belief) {
     char sentence[SUPPORT_SENTENCE_BYTES];
     long long support = reply_whole(belief, "support");
-    if (json_is_true(json_object_get(belief, "disputed")))
-        (void)puts("  It would be listed without the members who object.");
-    else if (!undecided_print(stdout, belief) && support > 0)
+    if (json_is_true(json_object_get(belief, "disputed"))) {
+        if (json_object_get(belief, "list") == NULL)
+            (void)puts("  It would be listed without the members who object.");
+    } else if (!undecided_print(stdout, belief) && support > 0) {
         (void)printf("  Support %lld. %s\n", support, support_sentence((uint32_t)support, sentence));
-    why_print_reports(account, members);
+    }
 }
 
-static void why_print_standing(const json_t *found, const json_t *answer, const json_t *members) {
-    const json_t *belief = json_object_get(found, "belief");
-    why_print_text("", found, "subject", "");
-    if (why_is(found, "standing", "listed") || why_is(found, "standing", "disputed"))
-        why_print_text(" is ", found, "standing", "");
+static void why_print_account(const json_t *account, const struct why_view *view) {
+    const json_t *belief = json_object_get(account, "belief"), *finding = json_object_get(belief, "list");
+    bool has_odds = view->has_odds || finding == NULL;
+    if (finding != NULL) witness_view_print(finding);
+    if (has_odds) why_print_odds(belief);
+    why_print_reports(account, view->members, has_odds);
+}
+
+/* "ads.example is listed in threats", without its end. */
+static void why_print_place(const json_t *found, const json_t *answer) {
+    const json_t *finding = json_object_get(found, "list");
+    why_print_text("", found, "subject", " is ");
+    if (found_is(found, "listed") || found_is(found, "disputed"))
+        (void)fputs(screen_name(found_standing(found)), stdout);
+    else if (found_has_below(found, "listed") ||
+             (finding == NULL && json_array_size(json_object_get(found, "networks")) > 0))
+        (void)fputs("not itself listed", stdout);
     else
-        (void)fputs(json_array_size(json_object_get(found, "networks")) > 0 ? " is not itself listed"
-                                                                            : " is not listed",
-                    stdout);
+        (void)fputs("not listed", stdout);
     why_print_text(" in ", answer, "topic", "");
+    if (found_cover(found) != NULL) why_print_text(" through ", found_cover(found), "subject", "");
+    if (found_has_below(found, "listed"))
+        (void)fputs(found_is(found, "listed") ? ", with the names below it" : ", but the names below it are", stdout);
+}
+
+static void why_print_standing(const json_t *found, const json_t *answer, const struct why_view *view) {
+    const json_t *belief = json_object_get(found, "belief"), *finding = json_object_get(found, "list");
+    bool is_reported = belief != NULL || reply_whole(finding, "witnesses") + reply_whole(finding, "objectors") > 0;
+    why_print_place(found, answer);
     if (why_is(belief, "status", "decided")) {
         why_print_text(": decided ", belief, "outcome", " since ");
         why_print_time(json_object_get(belief, "standing"), "since_us");
     }
-    (void)puts(belief != NULL ? "." : ": nobody reports on it.");
-    if (belief != NULL) why_print_account(found, members);
+    (void)puts(is_reported ? "." : ": nobody reports on it.");
+    if (json_object_get(found, "left_out") != NULL)
+        why_print_text("  But it is left out of every file: ", json_object_get(found, "left_out"), "detail", ".\n");
+    if (belief != NULL)
+        why_print_account(found, view);
+    else if (is_reported)
+        witness_view_print(finding);
 }
 
-void why_print_subject(const json_t *answer, const json_t *members) {
-    const json_t *networks = json_object_get(answer, "networks");
-    why_print_standing(answer, answer, members);
-    for (size_t i = 0; i < json_array_size(networks); i++) {
-        (void)fputs("\nIt lies in a network, and ", stdout);
-        why_print_standing(json_array_get(networks, i), answer, members);
+static const char *why_lead_to(const json_t *cover) {
+    enum cover_kind kind = found_kind(cover);
+    return kind == COVER_URL ? "It has a twin" : kind == COVER_NAME ? "It lies in a domain" : "It lies in a network";
+}
+
+/* Where the list has covers, they include the networks. */
+void why_print_subject(const json_t *answer, const struct why_view *view) {
+    const json_t *covers = json_object_get(json_object_get(answer, "list"), "covers");
+    if (json_array_size(covers) == 0) covers = json_object_get(answer, "networks");
+    why_print_standing(answer, answer, view);
+    for (size_t i = 0; i < json_array_size(covers); i++) {
+        json_t *cover = json_array_get(covers, i);
+        (void)json_object_set(cover, "list", json_object_get(json_object_get(cover, "belief"), "list"));
+        (void)printf("\n%s, and ", why_lead_to(cover));
+        why_print_standing(cover, answer, view);
     }
 }
 
-void why_print_question(const json_t *account, const json_t *members) {
+void why_print_question(const json_t *account, const struct why_view *view) {
     char standing[WHY_TEXT_BYTES];
     questions_standing(json_object_get(account, "belief"), standing, sizeof standing);
     why_print_text("", json_object_get(account, "belief"), "title", "\n");
     (void)printf("  %s\n", standing);
-    why_print_account(account, members);
+    why_print_account(account, view);
 }

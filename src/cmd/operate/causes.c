@@ -73,8 +73,11 @@ static const struct {
     {"state_full", "STATE FULL", ROOM_REMEDY, NULL},
     {"state_low", "STATE NEARLY FULL", ROOM_REMEDY, NULL},
     {"objections", "OBJECTIONS HOLD BACK A LIST",
-     "Ask the objecting member's operator why. Meanwhile, --disputed puts those entries back into your own list.",
+     "`credimus objections` shows which and why. Meanwhile, --disputed puts those entries back into your own list.",
      "objecting"},
+    {"few_witnesses", "A MINORITY COULD FORGE A LIST",
+     "To see what more witnesses cost, and to vote for them: credimus topic propose MEMBER_DIR TOPIC --witnesses auto",
+     NULL},
 };
 enum { CAUSES = sizeof table / sizeof table[0] };
 

@@ -11,6 +11,7 @@
 #include "cmd/client/client.h"
 #include "cmd/client/rules.h"
 #include "cmd/command.h"
+#include "cmd/lists/witness_view.h"
 #include "cmd/operate/causes.h"
 #include "cmd/operate/trouble.h"
 #include "cmd/options.h"
@@ -69,6 +70,17 @@ static void status_print_room(const json_t *room) {
     (void)putchar('\n');
 }
 
+static void status_print_lists(const json_t *status) {
+    const json_t *lists = json_object_get(status, "lists");
+    for (size_t i = 0; i < json_array_size(lists); i++) {
+        const json_t *list = json_array_get(lists, i);
+        (void)printf("  list %s: %lld listed; ", screen_name(reply_text(list, "topic", "?")),
+                     reply_whole(list, "listed"));
+        witness_view_print_promise(list);
+        (void)putchar('\n');
+    }
+}
+
 /* Releases before 0.2.0 don't say. */
 static const char *status_version(const json_t *member, char ret_text[NAME_BYTES]) {
     return screen_cleaned(reply_text(member, "version", "?"), ret_text, NAME_BYTES);
@@ -95,6 +107,7 @@ static void status_print_member(const struct client *client, const json_t *statu
                  reply_whole(status, "questions"), reply_whole(status, "provisional"),
                  reply_whole(status, "outstanding_batches"));
     status_print_room(json_object_get(status, "room"));
+    status_print_lists(status);
 }
 
 /* Vacant places have none. */

@@ -55,8 +55,9 @@ static int gate_wait_for_round(struct gate_wait *wait, const json_t *belief) {
 /* A member that is restarting, or has heard nothing of the subject yet, is worth waiting for. */
 static int gate_get(struct gate_wait *wait, const char *path, struct reply *ret_reply) {
     struct config_detail detail;
-    if (client_call(wait->client, path, slice_of(NULL, 0), NULL, ret_reply, &detail) != STATUS_OK)
-        return gate_wait_for(wait, detail.text);
+    enum status status = client_call(wait->client, path, slice_of(NULL, 0), NULL, ret_reply, &detail);
+    if (status == STATUS_BAD_FORMAT) return command_refuse(wait->invocation, status_name(status), "%s", detail.text);
+    if (status != STATUS_OK) return gate_wait_for(wait, detail.text);
     if (ret_reply->status == 200) return COMMAND_DONE;
     int code;
     if (strcmp(reply_text(ret_reply->json, "error", ""), status_name(STATUS_UNKNOWN_QUESTION)) == 0)

@@ -101,6 +101,10 @@ void deliver_count(struct delivery *delivery, const struct reply *reply, size_t 
                        reply_text(first, "detail", reply_text(first, "error", "?")));
     }
     delivery->refused += (uint64_t)refused;
+    if (!delivery->has_warned && reply_text(reply->json, "warning", NULL) != NULL) {
+        delivery->has_warned = true;
+        importer_note(delivery->importer, "%s", reply_text(reply->json, "warning", ""));
+    }
     /* Only the first few are named. If all of those are late, the rest are taken to be. */
     const json_t *refusals = json_object_get(reply->json, "refusals");
     size_t late = 0;

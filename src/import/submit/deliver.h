@@ -22,7 +22,8 @@ struct delivery {
     uint64_t refused;    /* accepted, but had no effect when executed */
     uint64_t late;       /* those of them that a verdict or a seal overtook */
     char why[256];       /* of the first of those */
-    bool enough;         /* all items reached `ack` */
+    bool has_warned;
+    bool enough; /* all items reached `ack` */
 };
 
 struct delivery deliver_begin(struct importer *importer, const char *ack);

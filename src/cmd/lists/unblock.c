@@ -1,0 +1,217 @@
+/* credimus unblock: "this is our mail relay". It objects to one subject as strongly as a member can, and then looks whether
+ * that worked, since an objection may be overruled, be beyond the budget, or have nothing to hold back. */
+#include <stdio.h>
+
+#include "api/finding.h"
+#include "base/check.h"
+#include "cmd/client/evidence.h"
+#include "cmd/lists/found.h"
+#include "cmd/options.h"
+#include "cmd/terminal/screen.h"
+#include "crypto/sha256.h"
+#include "text/fields.h"
+
+enum { OPTION_REASON, OPTION_UNDO, OPTION_TOPIC };
+
+static const struct option_spec options[] = {
+    {"reason", "TEXT", "why; all members see it", 0},
+    {"undo", NULL, "take this member's objection back", 0},
+    {"topic", "NAME", "the list (default " TOPIC_THREATS ")", 0},
+    {0},
+};
+
+struct unblocking {
+    const struct invocation *invocation;
+    struct client *client;
+    const char *name; /* of the topic */
+    struct reply topic;
+    json_t *before; /* the subject, looked up */
+    json_t *after;
+    bool is_beyond_budget;
+};
+
+/* Sending. */
+
+static json_t *unblock_loglik(const json_t *topic) {
+    json_t *loglik = json_pack("[i]", (int)(-ITEM_LIMIT_QUANTA / QUANTA_PER_NAT));
+    while (json_array_size(loglik) < json_array_size(json_object_get(topic, "hypotheses")))
+        MUST(json_array_append_new(loglik, json_integer(0)));
+    return loglik;
+}
+
+static void unblock_add_objection(const struct unblocking *run, json_t *item) {
+    const char *reason = option_text(run->invocation, OPTION_REASON, "");
+    MUST(json_object_set_new(item, "loglik", unblock_loglik(run->topic.json)));
+    if (*reason != '\0') evidence_set_content_bytes(item, slice_of_text(reason));
+    if (json_object_get(run->before, "list") == NULL) return; /* marks need rules 6 */
+    MUST(json_object_set_new(item, "by_hand", json_true()));
+    if (found_has_below(run->before, "listed") || found_has_below(run->before, "disputed"))
+        evidence_set_text(item, "reach", reach_names[REACH_AND_BELOW]);
+}
+
+/* A member takes a repeated retraction for a retry, so only the state can tell whether there is anything to undo. */
+static int unblock_check_undo(const struct unblocking *run) {
+    char path[128], tag[2 * OBSERVATION_TAG_BYTES + 1];
+    struct reply reply;
+    struct hash hash;
+    bool has_objection = false;
+    sha256_of(slice_of_text(OBSERVATION_UNBLOCK), &hash);
+    bytes_to_hex(hash.bytes, OBSERVATION_TAG_BYTES, tag);
+    (void)snprintf(path, sizeof path, "/v1/topics/%s/reports", run->name);
+    int code =
+        client_demand(run->client, path, slice_of_text(reply_text(run->before, "subject", "")), "text/plain", &reply);
+    if (code != COMMAND_DONE) return code;
+    const json_t *reports = json_object_get(json_array_get(json_object_get(reply.json, "subjects"), 0), "reports");
+    for (size_t i = 0; i < json_array_size(reports); i++)
+        has_objection |= strcmp(reply_text(json_array_get(reports, i), "tag", ""), tag) == 0;
+    reply_free(&reply);
+    if (has_objection) return COMMAND_DONE;
+    return command_refuse(run->invocation, status_name(STATUS_UNKNOWN_OBSERVATION),
+                          "this member has made no objection to it with `credimus unblock`; "
+                          "`credimus why` shows its reports, and `credimus retract` takes any of them back");
+}
+
+static int unblock_send(struct unblocking *run) {
+    bool undoes = option_given(run->invocation, OPTION_UNDO);
+    struct reply reply;
+    json_t *item = json_pack("{s:s, s:s}", "topic", run->name, "observation", OBSERVATION_UNBLOCK);
+    evidence_set_text(item, "subject", reply_text(run->before, "subject", ""));
+    if (!undoes) unblock_add_objection(run, item);
+    int code =
+        evidence_post(run->client, undoes ? "/v1/retract?ack=committed" : "/v1/evidence?ack=committed", item, &reply);
+    json_decref(item);
+    if (code != COMMAND_DONE) return code;
+    run->is_beyond_budget = json_object_get(reply.json, "warning") != NULL;
+    if (!evidence_ack_reached(reply_text(reply.json, "ack", "local"), "committed"))
+        code = evidence_print_accepted(run->invocation, &reply, "committed");
+    reply_free(&reply);
+    return code;
+}
+
+/* The result. */
+
+enum unblock_result {
+    UNBLOCK_HELD_BACK,
+    UNBLOCK_DROPPED,
+    UNBLOCK_NOT_LISTED,
+    UNBLOCK_TAKEN_BACK,
+    UNBLOCK_OVERRULED, /* from here on it is still blocked */
+    UNBLOCK_NO_BUDGET,
+    UNBLOCK_COVERED,
+};
+
+static const char *const unblock_result_names[] = {"held_back", "dropped",   "not_listed", "taken_back",
+                                                   "overruled", "no_budget", "covered"};
+
+static const json_t *unblock_host(const json_t *found) {
+    const json_t *cover = found_is(found, "listed") ? found_cover(found) : NULL;
+    return found_kind(found) == COVER_URL && found_kind(cover) == COVER_NAME ? cover : NULL;
+}
+
+/* The listed entry that no objection can cut the subject out of, or NULL: a URL's host, or a network in a list without
+ * covers. */
+static const json_t *unblock_obstacle(const struct unblocking *run) {
+    const json_t *networks = json_object_get(run->after, "networks");
+    if (json_is_true(json_object_get(run->topic.json, "covers"))) return unblock_host(run->after);
+    for (size_t i = 0; i < json_array_size(networks); i++)
+        if (found_is(json_array_get(networks, i), "listed")) return json_array_get(networks, i);
+    return NULL;
+}
+
+static enum unblock_result unblock_result_of(const struct unblocking *run) {
+    if (option_given(run->invocation, OPTION_UNDO)) return UNBLOCK_TAKEN_BACK;
+    if (unblock_obstacle(run) != NULL) return UNBLOCK_COVERED;
+    if (found_is(run->after, "listed") || found_has_below(run->after, "listed"))
+        return run->is_beyond_budget ? UNBLOCK_NO_BUDGET : UNBLOCK_OVERRULED;
+    if (found_is(run->after, "disputed") || found_has_below(run->after, "disputed")) return UNBLOCK_HELD_BACK;
+    return found_is(run->before, "listed") || found_has_below(run->before, "listed") ? UNBLOCK_DROPPED
+                                                                                     : UNBLOCK_NOT_LISTED;
+}
+
+static long long unblock_witnesses(const json_t *found) {
+    const json_t *finding = json_object_get(found, "list");
+    return finding != NULL ? reply_whole(finding, "witnesses") : reply_whole(found, "contributors") - 1;
+}
+
+static void unblock_print(const struct unblocking *run, enum unblock_result result) {
+    char subject[SUBJECT_BYTES_MAX + 1];
+    (void)printf("%s ", screen_cleaned(reply_text(run->after, "subject", "?"), subject, sizeof subject));
+    switch (result) {
+    case UNBLOCK_HELD_BACK:
+        (void)printf("is held back%s: the lists of %s leave it out from now on.\n",
+                     found_has_below(run->after, "disputed") ? ", with the names below it" : "", run->name);
+        break;
+    case UNBLOCK_DROPPED: (void)printf("is no longer listed in %s.\n", run->name); break;
+    case UNBLOCK_NOT_LISTED:
+        (void)printf("is not listed in %s. The objection stays, in case it should be.\n", run->name);
+        break;
+    case UNBLOCK_TAKEN_BACK:
+        (void)printf("is %s in %s. This member's objection is taken back.\n",
+                     found_is(run->after, "listed") || found_is(run->after, "disputed") ? found_standing(run->after)
+                                                                                        : "not listed",
+                     run->name);
+        break;
+    case UNBLOCK_OVERRULED:
+        (void)printf("stays listed in %s: the objection is overruled by %lld witnesses.\n", run->name,
+                     unblock_witnesses(run->after));
+        break;
+    case UNBLOCK_NO_BUDGET:
+        (void)printf(
+            "stays listed in %s: this member's budget of %lld objections is used up (see: credimus objections).\n",
+            run->name, reply_whole(run->topic.json, "objections"));
+        break;
+    case UNBLOCK_COVERED:
+        (void)printf("stays blocked: it can't be cut out of %s, which is listed in %s.\n",
+                     screen_cleaned(reply_text(unblock_obstacle(run), "subject", "?"), subject, sizeof subject),
+                     run->name);
+        break;
+    }
+    if (result >= UNBLOCK_OVERRULED) (void)puts("To keep it out of your own lists, put it into a file for --allow.");
+}
+
+static int unblock_report(const struct unblocking *run) {
+    enum unblock_result result = unblock_result_of(run);
+    evidence_set_text(run->after, "result", unblock_result_names[result]);
+    if (run->invocation->json)
+        reply_print(run->after);
+    else
+        unblock_print(run, result);
+    return result < UNBLOCK_OVERRULED ? COMMAND_DONE : COMMAND_REFUSED;
+}
+
+static int unblock_run(const struct invocation *invocation) {
+    struct unblocking run = {invocation, .name = option_text(invocation, OPTION_TOPIC, TOPIC_THREATS)};
+    char path[128];
+    if (option_given(invocation, OPTION_UNDO) && option_given(invocation, OPTION_REASON))
+        return command_misuse(invocation, "give either --reason or --undo");
+    (void)snprintf(path, sizeof path, "/v1/topics/%s", run.name);
+    int code = options_check_topic(invocation, run.name);
+    if (code == COMMAND_DONE) code = options_check_member(invocation);
+    if (code == COMMAND_DONE) code = client_open(invocation, invocation->arguments[0], true, &run.client);
+    if (code == COMMAND_DONE) code = client_get(run.client, path, &run.topic);
+    if (code == COMMAND_DONE) code = found_look_up(run.client, run.name, &run.before);
+    if (code == COMMAND_DONE && option_given(invocation, OPTION_UNDO)) code = unblock_check_undo(&run);
+    if (code == COMMAND_DONE) code = unblock_send(&run);
+    if (code == COMMAND_DONE) code = found_look_up(run.client, run.name, &run.after);
+    if (code == COMMAND_DONE) code = unblock_report(&run);
+    json_decref(run.before);
+    json_decref(run.after);
+    reply_free(&run.topic);
+    client_close(run.client);
+    return code;
+}
+
+const struct command command_unblock = {
+    .name = "unblock",
+    .arguments = "MEMBER_DIR SUBJECT",
+    .help = "Object to an entry of the group's list, so that nobody blocks it",
+    .more =
+        "It waits for the group, and says whether the entry is held back. If it is still blocked, the exit status is 1.\n"
+        "The objection lasts as long as any report in the topic. `credimus objections` shows those of all members.",
+    .options = options,
+    .arguments_min = 2,
+    .arguments_max = 2,
+    .json = true,
+    .remote = true,
+    .run = unblock_run,
+};
