@@ -1,6 +1,6 @@
 /* A pool alone lets three liars list anything in a group of any size, and lets one object to everything. From RULES_WITNESSES on, a list
  * keeps the pool's arithmetic, but derives its terms from a number of **witnesses**, and lets a minority's objections weigh as
- * one (docs/trust/belief.md, "Lists"). A witness is a member whose reports together favour the first hypothesis.
+ * one (docs/trust/belief.md, "Witnesses"). A witness is a member whose reports together favour the first hypothesis.
  *
  * Invariant: whatever a minority says, a subject that the others' reports list is listed or disputed, and it is disputed only at
  * the cost of one objector's budget. */

@@ -74,7 +74,7 @@ if __name__ == "__main__":
     if shutil.which("git") is None:
         print("skipped: git is not installed")
         sys.exit(SKIPPED)
-    check("docs/use/page.md", MARKDOWN)
+    check("docs/page.md", MARKDOWN)
     check("src/lane/lane.c", COMMENTS)
     assert lint({**FILES, "docs/README.md": "[a](guide.md#guide)\n"}) == (0, [])
     assert lint({**FILES, "docs/README.md": "# Index\n"}) == (1, ["docs/README.md:1: not in the index: docs/guide.md"])
