@@ -234,4 +234,5 @@ def main(counts: list[int]) -> None:
         measure_removal(cluster, counts[-1])
 
 
-main([int(count) for count in sys.argv[1:]] or [100000, 1000000])
+if __name__ == "__main__":
+    main([int(count) for count in sys.argv[1:]] or [100000, 1000000])
