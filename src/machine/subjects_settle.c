@@ -406,9 +406,10 @@ void subjects_settle(struct machine *machine, const struct machine_ports *ports)
 /* Even an idle group needs the first block of an epoch that brings topics or a budget, or that may change a list. */
 static bool subjects_await_epoch(const struct machine *machine) {
     const struct roster *next = machine_next_roster(machine);
-    return next != NULL && next->rules >= RULES_TOPICS &&
-           (machine->topics.used == 0 || machine->subjects.trie.count > 0 || machine->next_budget != 0 ||
-            next->rules >= RULES_WITNESSES);
+    if (next == NULL || next->rules < RULES_TOPICS) return false;
+    bool may_change_witnesses = next->rules != machine->setting.rules || roster_heads(next) != machine_heads(machine);
+    return machine->topics.used == 0 || machine->subjects.trie.count > 0 || machine->next_budget != 0 ||
+           (next->rules >= RULES_WITNESSES && may_change_witnesses);
 }
 
 uint64_t subjects_next_due_us(const struct machine *machine) {

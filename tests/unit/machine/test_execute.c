@@ -6,8 +6,7 @@
 #include <cmocka.h>
 
 #include "base/rules.h"
-#include "machine/machine.h"
-#include "machine/question_entry.h"
+#include "machine/state.h"
 #include "world.h"
 
 #define NAT QUANTA_PER_NAT
@@ -78,7 +77,7 @@ static void genesis_alone_then_the_log_is_its_leaf(void **state) {
     assert_int_equal(machine_members(world->machine), 4);
     assert_int_equal(machine_weight(world->machine, 3), 65536);
     assert_int_equal(machine_questions_count(world->machine), 0);
-    assert_true(machine_next_due_us(world->machine) == UINT64_MAX);
+    assert_int_equal(machine_next_due_us(world->machine), world->genesis.created_us + SUBJECTS_PULSE_US);
     assert_int_equal(machine_state_record(world->machine, &record, &index), STATUS_NOT_FOUND);
     end_world(world, book);
 }
@@ -350,7 +349,7 @@ static void window_ends_by_time_alone_then_the_panel_seals(void **state) {
     assert_int_equal(belief.log_odds[0], 0);
     assert_int_equal(belief.log_odds[1], -NAT);
     assert_int_equal(belief.height, machine_height(world->machine));
-    assert_true(machine_next_due_us(world->machine) == UINT64_MAX);
+    assert_int_equal(machine_next_due_us(world->machine), machine_time_us(world->machine) + SUBJECTS_PULSE_US);
     end_world(world, book);
 }
 
@@ -477,9 +476,9 @@ static void deadline_passes_then_undecided(void **state) {
     check_question_proof(world, 0);
     assert_int_equal(execute_test_belief_at(world, 0).contributors, 4);
     /* What was said is kept as long as the commitment may still be opened. */
-    assert_true(machine_next_due_us(world->machine) == 5100 + OPENING_WINDOW_US);
+    assert_int_equal(due_next_us(&world->machine->registry.due), 5100 + OPENING_WINDOW_US);
     execute_empty(world, book, 0, 5100 + OPENING_WINDOW_US);
-    assert_true(machine_next_due_us(world->machine) == UINT64_MAX);
+    assert_int_equal(machine_next_due_us(world->machine), machine_time_us(world->machine) + SUBJECTS_PULSE_US);
     check_question_proof(world, 0);
     end_world(world, book);
 }
@@ -615,6 +614,7 @@ static void fixed_script_then_the_pinned_root_of_each_rules(void **state) {
         [3] = "b4bbe8f2c679ec202d9070a547bdca7fb1533a897e315ef4bb2a26754a4d4719",
         [4] = "f07466719500b09ffeafcac236493f138333de5be0350cebfc23f4aa3b9e3b9f",
         [5] = "0f53d8c154461fd64f8f8ad4c3a1762942e30994a8071adbe4cbf6f2170e3584",
+        [6] = "9142e46304dd5a1e87cbcbb64414ac642aeb10dac523ea37601e2903941136ea",
     };
     for (uint32_t rules = RULES_FIRST; rules <= RULES_NEWEST; rules++) {
         char root[2 * HASH_BYTES + 1];

@@ -9,6 +9,7 @@
 
 #include "base/rules.h"
 #include "belief/question.h"
+#include "machine/subjects.h"
 
 #define NAT QUANTA_PER_NAT
 
@@ -106,7 +107,8 @@ static void evidence_aged_then_the_verdict_lapses_in_the_same_block_everywhere(v
     assert_int_equal(standing_test_belief_at(&stage, 0).items, 0);
     assert_int_equal(verdicts_of(&stage, &id, &last), 2);
     assert_int_equal(last.status, QUESTION_OPEN);
-    assert_true(machine_next_due_us(machine_of(&stage)) == UINT64_MAX);
+    assert_int_equal(machine_next_due_us(machine_of(&stage)),
+                     machine_time_us(machine_of(&stage)) + SUBJECTS_PULSE_US);
     /* It can be said again. */
     for (uint32_t m = 0; m < 4; m++)
         assert_int_equal(stage_say(&stage, m, make_tell(id, "feed", 9 * NAT), NULL), STATUS_OK);

@@ -141,8 +141,8 @@ static void clock_an_hour_ahead_then_its_batches_wait_and_harm_nobody(void **sta
     memset(cluster->frames, 0, sizeof cluster->frames);
     cluster_run(cluster, 60000000);
     assert_int_equal(cluster->frames[FRAME_FETCH_BATCH], 0);
-    cluster_run(cluster, UINT64_C(3500) * 1000000);
-    cluster_settle(cluster, 10000000);
+    /* The group never comes to rest: by that member's clock, the next empty batch is always due. */
+    cluster_run(cluster, UINT64_C(3510) * 1000000);
     assert_int_equal(cluster_items(cluster, 0, question), 4);
     cluster_free(cluster);
 }

@@ -7,6 +7,7 @@
 #include <cmocka.h>
 
 #include "cluster.h"
+#include "machine/subjects.h"
 #include "quorum/quorum.h"
 
 static void evidence_at_each_member_then_executed_everywhere_with_one_root(void **state) {
@@ -108,12 +109,12 @@ static void window_ends_in_an_idle_cluster_then_empty_batches_get_there(void **s
     struct record_belief belief;
     assert_int_equal(machine_belief_at(machine, 0, &belief), STATUS_OK);
     assert_int_equal(belief.contributors, 0);
-    assert_true(machine_next_due_us(machine) != UINT64_MAX);
+    assert_true(machine_next_due_us(machine) < machine_time_us(machine) + SUBJECTS_PULSE_US);
     cluster_run(cluster, 6000000);
     cluster_settle(cluster, 2000000);
     assert_int_equal(machine_belief_at(machine, 0, &belief), STATUS_OK);
     assert_int_equal(belief.contributors, 3);
-    assert_int_equal(machine_next_due_us(machine), UINT64_MAX);
+    assert_int_equal(machine_next_due_us(machine), machine_time_us(machine) + SUBJECTS_PULSE_US);
     uint64_t height = cluster_height(cluster, 0);
     cluster_run(cluster, 5000000);
     assert_int_equal(cluster_height(cluster, 0), height);
