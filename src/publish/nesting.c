@@ -96,7 +96,7 @@ bool nesting_is_nested_name(const struct blocklist *list, const struct blocklist
            blocklist_syntaxes[list->choice.format].has_wildcards;
 }
 
-/* A name that is too long for a wildcard can't be cut out of one, so the wildcard has to end above it. */
+/* A name that is too long for a wildcard can't be cut out of one, so the wildcard has to end above it. BIND judges such a name by the longest part of it that fits. */
 void nesting_add_name(struct blocklist *list, const char *name, struct blocklist_row row) {
     size_t longest = blocklist_syntaxes[list->choice.format].wildcard_max;
     if (longest == 0 || strlen(name) <= longest) {
@@ -108,7 +108,7 @@ void nesting_add_name(struct blocklist *list, const char *name, struct blocklist
         nesting_add_row(list, name, (struct blocklist_row){.rank = row.rank, .type = row.type, .itself = row.itself});
     if (row.itself != BLOCKLIST_FREES && row.below != BLOCKLIST_FREES) return;
     while (strlen(name) > longest) name = nesting_parent(name);
-    nesting_add_row(list, name, (struct blocklist_row){.type = row.type, .below = BLOCKLIST_FREES});
+    nesting_add_row(list, name, (struct blocklist_row){.type = row.type, .itself = BLOCKLIST_FREES, .below = BLOCKLIST_FREES});
 }
 
 static void nesting_add_allowed(struct blocklist *list) {

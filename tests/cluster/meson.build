@@ -49,6 +49,7 @@ foreach name, arguments : {
   'prune': [],
   'recovery': [],
   'refound': [],
+  'resolvers': [],
   'retention': [],
   'rounds': [],
   'room': [],
