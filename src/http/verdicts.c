@@ -51,15 +51,26 @@ static uint64_t verdicts_end(const struct http *http) {
                                                                                                  : 0;
 }
 
-static void verdicts_put_one(struct verdicts_run *run, const struct record_belief *belief) {
+/* Followers block what is "listed", so that word is not for what no file has. */
+static void verdicts_put_standing(struct text *text, struct filter *filter, const struct record_belief *belief) {
+    bool is_of_list = belief->topic.bytes > 0 && belief->mode == MODE_POOL;
+    bool is_listed = belief->items > 0 && list_place_of(belief) == LIST_LISTED;
+    enum filter_reason reason = is_listed ? filter_judge(filter, belief->about.subject, NULL) : FILTER_PASSES;
+    if (reason == FILTER_PASSES)
+        render_word(text, "standing", !is_of_list ? NULL : belief->items > 0 ? lookup_standing(belief) : "unknown");
+    else
+        text_format(text, ", \"standing\": \"left_out\", \"left_out\": {\"reason\": \"%s\", \"detail\": \"%s\"}",
+                    filter_reason_name(reason), filter_reason_words(reason));
+}
+
+static void verdicts_put_one(struct verdicts_run *run, struct filter *filter, const struct record_belief *belief) {
     struct text *text = &run->text;
     char time[RFC3339_BYTES];
-    bool is_of_list = belief->topic.bytes > 0 && belief->mode == MODE_POOL;
     text_put_text(text, run->count++ > 0 ? ",\n{\"topic\": " : "{\"topic\": ");
     purpose_put_string_or_null(text, belief->topic);
     text_put_text(text, ", \"subject\": ");
     purpose_put_string_or_null(text, belief->about.subject);
-    render_word(text, "standing", !is_of_list ? NULL : belief->items > 0 ? lookup_standing(belief) : "unknown");
+    verdicts_put_standing(text, filter, belief);
     render_outcome(text, belief);
     text_format(text, ", \"support\": %" PRIu32 ", \"contributors\": %" PRIu32, belief->support,
                 belief->contributors);
@@ -88,7 +99,7 @@ static bool verdicts_portion(struct request *request) {
         run->at.major++;
         if (record_belief_read(leaf, &kind, &belief) == STATUS_OK &&
             (request->topic[0] == '\0' || slice_equal(belief.topic, slice_of_text(request->topic))))
-            verdicts_put_one(run, &belief);
+            verdicts_put_one(run, &http_index(request->http)->filter, &belief);
     }
     return run->leaves >= VERDICTS_LEAVES_MAX;
 }

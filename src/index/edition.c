@@ -29,9 +29,10 @@ static struct indicator_verdict edition_describe(const struct record_belief *bel
     return verdict;
 }
 
-bool edition_is_threat(const struct record_belief *belief) {
+bool edition_is_threat(const struct record_belief *belief, struct filter *filter) {
     if (belief->status != QUESTION_DECIDED || record_belief_is_round(belief)) return false;
     struct indicator_verdict verdict = edition_describe(belief);
+    if (belief->topic.bytes > 0) verdict.filter = filter;
     return indicator_judge(&verdict, &edition_options) == INDICATOR_FITS;
 }
 
@@ -115,6 +116,22 @@ void edition_revoke(json_t *edition, uint64_t time_us, json_t *description) {
     edition_set_time(edition, "valid_until", time_us);
     MUST(json_object_set_new(edition, "revoked", json_true()));
     MUST(json_object_set_new(edition, "description", description));
+}
+
+/* Its validity keeps its length, from which renewals take their period. */
+bool edition_trim(json_t *edition, const char *pattern, uint64_t now_us) {
+    const char *old = json_string_value(json_object_get(edition, "pattern"));
+    uint64_t modified_us = edition_time(edition, "modified"), until_us = edition_time(edition, "valid_until");
+    if (old != NULL && strcmp(old, pattern) == 0) return false;
+    if (pattern[0] == '\0') {
+        edition_revoke(edition, now_us, json_string("Revoked: the list frees all of this network."));
+        return true;
+    }
+    now_us = num_max_u64(now_us, modified_us + EDITION_STEP_US);
+    edition_set_time(edition, "modified", now_us);
+    if (until_us > modified_us) edition_set_time(edition, "valid_until", now_us + (until_us - modified_us));
+    MUST(json_object_set_new(edition, "pattern", json_string(pattern)));
+    return true;
 }
 
 void edition_raise(json_t *edition, json_int_t confidence) {

@@ -197,6 +197,8 @@ void index_close(struct index *index) {
     priority_free(&index->provisional);
     mentions_free(&index->mentions);
     moves_free(&index->moves);
+    filter_free(&index->filter);
+    trimming_free(&index->publisher.trimming);
     sidecar_free(&index->timeline);
     sidecar_free(&index->publisher.collection);
     dedup_free(&index->dedup);

@@ -16,6 +16,7 @@
 #include "index/moves.h"
 #include "index/pruning.h"
 #include "index/publisher.h"
+#include "publish/filter.h"
 #include "replica/replica.h"
 
 enum index_log_level { INDEX_LOG_INFO, INDEX_LOG_WARNING };
@@ -58,6 +59,7 @@ struct index {
     uint8_t record[RECORD_BELIEF_BYTES_MAX]; /* of the ended question that was found last */
     struct mentions mentions;
     struct moves moves;
+    struct filter filter;
     struct sidecar timeline;
     struct publisher publisher;
     struct dedup dedup;

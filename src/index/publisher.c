@@ -46,7 +46,7 @@ static void publisher_reconcile(struct index *index, const struct record_belief 
     bytes_to_hex(belief->question.bytes, QUESTION_ID_BYTES, question);
     json_t *published = collection_latest(&index->publisher.collection, question, &published_height);
     bool is_live = edition_is_live(published);
-    bool is_news = height > published_height && is_live != edition_is_threat(belief);
+    bool is_news = height > published_height && is_live != edition_is_threat(belief, &index->filter);
     if (is_news && is_live) {
         const char *why = belief->status == QUESTION_DECIDED ? "the group has decided otherwise"
                                                              : "the evidence no longer supports a verdict";
@@ -85,6 +85,8 @@ static void publisher_begin_pass(struct index *index) {
     if (publisher->is_renewing) publisher->renewed_us = now_us;
     publisher->after = (struct catalog_place){(int64_t)publisher->done_height, INT64_MAX};
     publisher->live[0] = '\0';
+    publisher->is_trimming = false;
+    trimming_free(&publisher->trimming);
     recap_begin(index);
 }
 
@@ -114,6 +116,14 @@ static bool publisher_is_forgotten(struct index *index, const struct question_id
     return question.belief.topic.bytes > 0 && question.belief.verdict_height == 0;
 }
 
+/* An earlier release had no filter, and the Public Suffix List grows. */
+static bool publisher_is_left_out(struct index *index, const char *question) {
+    struct index_question found;
+    struct question_id id;
+    return form_read_question(slice_of_text(question), &id) == STATUS_OK && index_look(index, &id, &found) &&
+           edition_is_threat(&found.belief, NULL) && !edition_is_threat(&found.belief, &index->filter);
+}
+
 /* An indicator that an earlier release published without an end is in no danger of expiring, so it gets one only as the
  * group's own time goes on. */
 static void publisher_renew(struct index *index, const char *question) {
@@ -121,7 +131,11 @@ static void publisher_renew(struct index *index, const char *question) {
     json_t *published = collection_latest(&index->publisher.collection, question, &height);
     bool has_end = json_object_get(published, "valid_until") != NULL;
     uint64_t now_us = has_end ? index_now(index).wall_us : machine_time_us(index_machine(index));
-    if (edition_is_live(published) && edition_renew(published, now_us)) {
+    if (edition_is_live(published) && publisher_is_left_out(index, question)) {
+        edition_revoke(published, index_now(index).wall_us,
+                       json_string("Revoked: no block list should have this subject."));
+        publisher_add(index, json_incref(published), (struct collection_origin){question, height});
+    } else if (edition_is_live(published) && edition_renew(published, now_us)) {
         (void)edition_renew(published, index_now(index).wall_us);
         publisher_add(index, json_incref(published), (struct collection_origin){question, height});
     }
@@ -146,12 +160,24 @@ static bool publisher_visit_published(struct index *index) {
     return false;
 }
 
+/* Reading the lists is needless while neither they nor the collection have changed. */
+static bool publisher_begin_trimming(struct index *index) {
+    struct publisher *publisher = &index->publisher;
+    uint64_t height = machine_height(index_machine(index));
+    publisher->is_trimming = height != publisher->trimmed_height ||
+                             collection_newest_us(&publisher->collection) != index->store.position.published.added_us;
+    publisher->trimmed_height = height;
+    return publisher->is_trimming;
+}
+
 static bool publisher_portion(struct index *index) {
     if (!index->publisher.is_in_pass) publisher_begin_pass(index);
+    if (index->publisher.is_trimming) return trimming_step(index);
     if (!follow_reach(index, num_max_u64(index->publisher.pass_height, index->publisher.start_height),
                       CATALOG_BY_VERDICT))
         return false;
-    return recap_step(index) && publisher_visit_verdicts(index) && publisher_visit_published(index);
+    return recap_step(index) && publisher_visit_verdicts(index) && publisher_visit_published(index) &&
+           !publisher_begin_trimming(index);
 }
 
 /* A member that has lost its past may have had subscribers, and the file then remembers that. If its log is incomplete,
@@ -193,7 +219,7 @@ bool publisher_step(struct index *index) {
 }
 
 void publisher_start_over(struct index *index) {
-    index->publisher.done_height = index->store.position.published.height = 0;
+    index->publisher.done_height = index->store.position.published.height = index->publisher.trimmed_height = 0;
     index->publisher.is_in_pass = false;
 }
 
@@ -201,7 +227,7 @@ void publisher_start_over(struct index *index) {
 uint64_t publisher_request(struct publisher *publisher) {
     if (publisher->collection.error != SQLITE_OK) {
         sidecar_close(&publisher->collection);
-        publisher->done_height = publisher->renewed_us = 0;
+        publisher->done_height = publisher->renewed_us = publisher->trimmed_height = 0;
         publisher->recap = (struct recap){.started_us = UINT64_MAX};
         publisher->is_in_pass = false;
     }

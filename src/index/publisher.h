@@ -9,6 +9,7 @@
 #include "index/catalog.h"
 #include "index/collection.h"
 #include "index/recap.h"
+#include "index/trimming.h"
 
 struct index;
 
@@ -22,6 +23,9 @@ struct publisher {
     uint64_t pass_height; /* the same, once the current pass is finished */
     uint64_t renewed_us;  /* when the last pass began that looked for indicators to renew */
     struct recap recap;
+    struct trimming trimming;
+    uint64_t trimmed_height; /* of the state when trimming last began; 0: it is due */
+    bool is_trimming;        /* the rest of the pass is done */
     bool has_stepped;
     bool is_in_pass;
     bool is_renewing;

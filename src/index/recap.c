@@ -66,7 +66,7 @@ static void recap_take_verdict(struct index *index, const struct record_belief *
     bool is_recent = recap_is_recent(index, belief->verdict_time_us);
     bool has_ended = collection_mark(&index->publisher.collection, question, is_recent);
     recap->pending = recap->pending + is_recent - has_ended;
-    if (belief->verdict_time_us < recap->started_us && edition_is_threat(belief))
+    if (belief->verdict_time_us < recap->started_us && edition_is_threat(belief, &index->filter))
         recap_take_threat(index, question, belief, has_ended);
 }
 

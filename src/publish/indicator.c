@@ -78,6 +78,9 @@ static enum indicator_objection indicator_claim(const struct indicator_verdict *
     ret_claim->hypothesis = indicator_hypothesis(verdict, options->hypothesis, is_pattern);
     if (ret_claim->hypothesis == verdict->hypotheses_count) return INDICATOR_NO_HYPOTHESIS;
     if (!has_own && options->pattern == NULL) return INDICATOR_NO_PATTERN;
+    if (verdict->filter != NULL && options->pattern == NULL &&
+        filter_judge(verdict->filter, verdict->subject, NULL) != FILTER_PASSES)
+        return INDICATOR_LEFT_OUT;
     if (!(verdict->posterior[ret_claim->hypothesis] > 0.5)) return INDICATOR_NOT_BELIEVED;
     return verdict->is_decided || options->takes_undecided ? INDICATOR_FITS : INDICATOR_UNDECIDED;
 }

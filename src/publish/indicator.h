@@ -10,6 +10,7 @@
 
 #include "base/bytes.h"
 #include "base/limits.h"
+#include "publish/filter.h"
 
 enum { INDICATOR_ID_BYTES = 64 };
 
@@ -29,6 +30,7 @@ struct indicator_verdict {
     const char *certificate_sha256; /* in hex; may be NULL */
     const char *certificate_url;    /* may be NULL */
     const char *marking;            /* of its topic, one of marking_names; may be NULL */
+    struct filter *filter;          /* for a subject of a list; otherwise NULL */
 };
 
 /* The user's choices; all zero for the defaults. */
@@ -47,11 +49,12 @@ struct indicator_version {
     bool is_revoked;
 };
 
-/* Why a verdict makes no indicator. The first two hold for the whole life of a question. */
+/* Why a verdict makes no indicator. The first three hold for the whole life of a question. */
 enum indicator_objection {
     INDICATOR_FITS,
     INDICATOR_NO_HYPOTHESIS,
     INDICATOR_NO_PATTERN,
+    INDICATOR_LEFT_OUT, /* by the filter */
     INDICATOR_NOT_BELIEVED,
     INDICATOR_UNDECIDED,
 };

@@ -24,8 +24,10 @@
 #include "cmd/terminal/screen.h"
 #include "codec/rfc3339.h"
 #include "crypto/sha256.h"
+#include "publish/cutouts.h"
 #include "publish/indicator.h"
 #include "subject/pattern.h"
+#include "text/array.h"
 #include "wire/certificate.h"
 
 enum {
@@ -38,7 +40,8 @@ enum {
     OPTION_UNDECIDED,
     OPTION_INCOMPLETE,
     OPTION_TOPIC,
-    OPTION_MIN_SUPPORT
+    OPTION_MIN_SUPPORT,
+    OPTION_BEST
 };
 
 enum { PAGE = 500, TRIES = 3, PATH_BYTES = 4096, HEX_BYTES = 65 };
@@ -55,6 +58,7 @@ static const struct option_spec options[] = {
     {"allow-incomplete", NULL, "succeed even if the member lacks verdicts that the group's state has forgotten", 0},
     {"topic", "NAME", "export only this topic (default for block lists: " TOPIC_THREATS ")", 0},
     {"min-support", "N", "export only what has at least this support", 0},
+    {"best", "N", "block lists: only the N entries that matter most to this member", 0},
     LIST_OUTPUT_OPTIONS,
     {0},
 };
@@ -66,6 +70,12 @@ struct export {
     const char *chain;
     json_t *status;
     json_t *markings; /* by topic; null for one that has ended */
+    struct filter filter;
+    struct export_list {
+        char topic[TOPIC_NAME_BYTES_MAX + 1];
+        struct prefixes holes;
+    } * lists; /* those with covers, once a STIX export has met them */
+    size_t lists_count;
     uint64_t min_support;
     bool is_of_list;            /* --topic names one */
     long long incomplete_below; /* as the first page said */
@@ -89,6 +99,7 @@ struct export_format {
     bool (*put)(struct export *export, const json_t *belief);
     void (*end)(struct export *export);
     const char *if_empty; /* why nothing is written without a belief; NULL: it is */
+    bool has_patterns;
 };
 
 static int export_get(struct export *export, const char *path, struct reply *ret_reply) {
@@ -181,6 +192,14 @@ static int add_certificate(struct export *export, json_t *belief) {
     return code;
 }
 
+static int export_add_holes(struct export *export, const char *topic) {
+    export->lists = array_extended(export->lists, export->lists_count, sizeof *export->lists);
+    struct export_list *list = &export->lists[export->lists_count++];
+    *list = (struct export_list){0};
+    (void)snprintf(list->topic, sizeof list->topic, "%s", topic);
+    return topic_list_holes(export->invocation, topic, &list->holes);
+}
+
 static int export_add_marking(struct export *export, json_t *belief) {
     char path[64];
     const char *topic = reply_text(belief, "topic", "");
@@ -195,7 +214,10 @@ static int export_add_marking(struct export *export, json_t *belief) {
         if (name != NULL && strcmp(name, marking_names[MARKING_GREEN]) != 0)
             (void)fprintf(stderr, "credimus export: the topic %s is marked TLP %s\n", topic, screen_name(name));
         MUST(json_object_set_new(export->markings, topic, json_pack("s?", name)));
+        if (export->format->has_patterns && json_is_true(json_object_get(reply.json, "covers")))
+            code = export_add_holes(export, topic);
         reply_free(&reply);
+        if (code != COMMAND_DONE) return code;
     }
     json_t *marking = json_object_get(export->markings, topic);
     MUST(json_is_null(marking) ? json_object_clear(belief) : json_object_set(belief, "marking", marking));
@@ -287,7 +309,7 @@ static bool export_put_csv(struct export *export, const json_t *belief) {
 
 /* STIX 2.1. */
 
-static struct indicator_verdict export_verdict(const struct export *export, const json_t *belief) {
+static struct indicator_verdict export_verdict(struct export *export, const json_t *belief) {
     const json_t *names = json_object_get(belief, "hypotheses");
     struct indicator_verdict verdict = {
         .chain = export->chain,
@@ -301,6 +323,9 @@ static struct indicator_verdict export_verdict(const struct export *export, cons
         .certificate_sha256 = reply_text(belief, "certificate_sha256", NULL),
         .marking = reply_text(belief, "marking", NULL),
     };
+    if (reply_text(belief, "topic", NULL) != NULL &&
+        strcmp(reply_text(belief, "mode", ""), question_mode_name(MODE_POOL)) == 0)
+        verdict.filter = &export->filter;
     for (uint32_t h = 0; h < HYPOTHESES_MAX && json_is_string(json_array_get(names, h)); h++) {
         verdict.hypotheses[verdict.hypotheses_count++] = slice_of_text(json_string_value(json_array_get(names, h)));
         verdict.posterior[h] = json_number_value(json_array_get(json_object_get(belief, "posterior"), h));
@@ -308,11 +333,20 @@ static struct indicator_verdict export_verdict(const struct export *export, cons
     return verdict;
 }
 
+/* As cutouts_pattern; NULL also outside a list. */
+static char *export_cut_pattern(const struct export *export, const json_t *belief, struct slice subject) {
+    for (size_t i = 0; i < export->lists_count; i++)
+        if (strcmp(export->lists[i].topic, reply_text(belief, "topic", "")) == 0)
+            return cutouts_pattern(&export->lists[i].holes, subject);
+    return NULL;
+}
+
 /* Writes the belief's indicator and returns NULL, or returns why it has none. */
 static const char *export_indicator(struct export *export, const json_t *belief) {
     static const char *const objections[] = {
         [INDICATOR_NO_HYPOTHESIS] = "no hypothesis names a threat or matches --hypothesis",
         [INDICATOR_NO_PATTERN] = "STIX has no pattern for its subject (give one with --pattern)",
+        [INDICATOR_LEFT_OUT] = "no block list should have its subject (credimus lookup says why)",
         [INDICATOR_NOT_BELIEVED] = "the group does not believe it",
         [INDICATOR_UNDECIDED] = "it is not decided (include it with --undecided)",
     };
@@ -326,6 +360,14 @@ static const char *export_indicator(struct export *export, const json_t *belief)
     if (verdict.certificate_sha256 == NULL) return "it has no certificate yet";
     enum indicator_objection objection = indicator_judge(&verdict, &chosen);
     if (objection != INDICATOR_FITS) return objections[objection];
+    char *rest = chosen.pattern == NULL && chosen.hypothesis == NULL
+                     ? export_cut_pattern(export, belief, verdict.subject)
+                     : NULL;
+    if (rest != NULL && rest[0] == '\0') {
+        free(rest);
+        return "the list frees all of this network";
+    }
+    if (rest != NULL) chosen.pattern = rest;
     json_t *url = prefix != NULL ? json_sprintf("%s/%s.cert", prefix, verdict.question) : NULL;
     verdict.certificate_url = json_string_value(url);
     indicator_id("indicator", export->chain, verdict.question, export->time, id);
@@ -333,6 +375,7 @@ static const char *export_indicator(struct export *export, const json_t *belief)
     (void)export_put_element(export, indicator);
     json_decref(indicator);
     json_decref(url);
+    free(rest);
     return NULL;
 }
 
@@ -500,7 +543,10 @@ static int export_list(const struct invocation *invocation) {
     for (uint32_t i = OPTION_CERTIFICATES; i <= OPTION_INCOMPLETE; i++)
         if (option_given(invocation, i))
             return command_misuse(invocation, "--%s does not apply to a block list", options[i].name);
-    return topic_list_export(invocation, option_text(invocation, OPTION_TOPIC, TOPIC_THREATS));
+    uint64_t best;
+    int code = option_number(invocation, OPTION_BEST, 1, UINT32_MAX, 0, &best);
+    if (code != COMMAND_DONE) return code;
+    return topic_list_export(invocation, option_text(invocation, OPTION_TOPIC, TOPIC_THREATS), (uint32_t)best);
 }
 
 /* A mistyped topic would otherwise give an empty export. */
@@ -508,6 +554,8 @@ static int export_read_filters(struct export *export) {
     const struct invocation *invocation = export->invocation;
     const char *topic = option_text(invocation, OPTION_TOPIC, NULL);
     struct reply reply;
+    if (option_given(invocation, OPTION_BEST))
+        return command_misuse(invocation, "--best needs --format " LIST_OUTPUT_FORMATS);
     int code = list_output_refuse_options(invocation);
     if (code == COMMAND_DONE)
         code = option_number(invocation, OPTION_MIN_SUPPORT, 0, MEMBERS_MAX, 0, &export->min_support);
@@ -521,10 +569,11 @@ static int export_read_filters(struct export *export) {
 
 static int export_run(const struct invocation *invocation) {
     static const char *const formats[] = {"stix", "csv", "json", BLOCKLIST_FORMAT_NAMES, NULL};
-    static const struct export_format writers[] = {{export_begin_stix, export_put_stix, export_end_array,
-                                                    "no question qualifies as an indicator, so nothing was written"},
-                                                   {export_begin_csv, export_put_csv, NULL, NULL},
-                                                   {export_begin_json, export_put_element, export_end_array, NULL}};
+    static const struct export_format writers[] = {
+        {export_begin_stix, export_put_stix, export_end_array,
+         "no question qualifies as an indicator, so nothing was written", true},
+        {export_begin_csv, export_put_csv, NULL, NULL, false},
+        {export_begin_json, export_put_element, export_end_array, NULL, false}};
     struct export export = {.invocation = invocation};
     const char *format;
     size_t index = 0;
@@ -552,6 +601,9 @@ static int export_run(const struct invocation *invocation) {
     client_close(export.client);
     json_decref(export.status);
     json_decref(export.markings);
+    filter_free(&export.filter);
+    for (size_t i = 0; i < export.lists_count; i++) free(export.lists[i].holes.at);
+    free(export.lists);
     return code;
 }
 

@@ -3,13 +3,16 @@
 #define CMD_TOPIC_LIST_H
 
 #include "cmd/client/client.h"
+#include "subject/prefix.h"
 
-/* Both talk to the member of the first argument, and return as client_get does. */
+/* All talk to the member of the first argument, and return as client_get does. */
 
 /* GET /v1/topics/TOPIC, followed by `resource`. */
 int topic_list_get(const struct invocation *invocation, const char *topic, const char *resource,
                    struct reply *ret_reply);
-/* Writes the list as the options of cmd/lists/list_output.h say. */
-int topic_list_export(const struct invocation *invocation, const char *topic);
+/* Writes the list as the options of cmd/lists/list_output.h say. `best` is as in a blocklist_choice. */
+int topic_list_export(const struct invocation *invocation, const char *topic, uint32_t best);
+/* Fills an empty set with the list's holes, for cutouts_pattern. The caller frees them, even on failure. */
+int topic_list_holes(const struct invocation *invocation, const char *topic, struct prefixes *holes);
 
 #endif

@@ -159,7 +159,7 @@ const struct command command_watch = {
     .arguments = "MEMBER_DIR",
     .help = "Print each change of a verdict as a line of JSON",
     .more =
-        "A line is printed once a quorum has signed the change. For a list, its \"standing\" is listed, disputed, cleared, open or unknown.\n"
+        "A line is printed once a quorum has signed the change. For a list, its \"standing\" is listed, disputed, cleared, open or unknown, or left_out for what no block list should have.\n"
         "It waits for a member that is down. With --position it also survives its own restart: no change is lost, but the last ones may be repeated. "
         "A position is valid at every member. If the changes after it were pruned, the command says so and fails.",
     .options = options,
