@@ -108,6 +108,12 @@ static bool access_has_topic(const struct request *request, const struct access_
 static enum status access_rule_on_topic(const struct request *request, struct access_ruling *ruling,
                                         struct refusal *ret_refusal) {
     if (!ruling->is_for_lists || request->topic[0] == '\0') return STATUS_OK;
+    if (lists_wants_ranks(&request->list)) {
+        ruling->reason = "role";
+        return refusal_say(ret_refusal,
+                           ruling->topics == &request->http->public_lists ? STATUS_UNAUTHORIZED : STATUS_NOT_ALLOWED,
+                           "the best entries tell what this member reports, so they need a token with the role read");
+    }
     if (access_has_topic(request, ruling) && !request->rounds.has_time) return STATUS_OK;
     if (ruling->topics == &request->http->public_lists)
         return refusal_say(ret_refusal, STATUS_UNAUTHORIZED, "this is not a public list, so it needs a valid token");

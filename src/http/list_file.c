@@ -1,5 +1,5 @@
 /* GET /v1/topics/{topic}/list. A file is kept until its list's root changes, so polling costs a look-up. The ETag is
- * the hash of the file, and so the same on every member. */
+ * the hash of the file, and so the same on every member, unless it has ranks. */
 #include <stdlib.h>
 
 #include "base/check.h"
@@ -17,12 +17,15 @@ struct list_draft {
     struct text entries;
     struct slice rest; /* of them */
     struct blocklist list;
+    struct stances_kinds kinds;
+    struct text ranked; /* the entries, for format=ranked */
 };
 
 /* Arguments. */
 
 static enum status list_file_take_format(struct request *request, const char *value) {
-    request->list.is_raw = strcmp(value, "entries") == 0;
+    request->list.has_ranks = strcmp(value, "ranked") == 0;
+    request->list.is_raw = request->list.has_ranks || strcmp(value, "entries") == 0;
     return request->list.is_raw || blocklist_choose_format(&request->list.choice, value) ? STATUS_OK
                                                                                          : STATUS_BAD_VALUE;
 }
@@ -44,8 +47,18 @@ static enum status list_file_take_disputed(struct request *request, const char *
     return request->list.choice.takes_disputed || strcmp(value, "false") == 0 ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
+static enum status list_file_take_best(struct request *request, const char *value) {
+    uint64_t best;
+    TRY(line_decimal(slice_of_text(value), &best));
+    if (best == 0 || best > UINT32_MAX) return STATUS_BAD_VALUE;
+    request->list.choice.best = (uint32_t)best;
+    return STATUS_OK;
+}
+
+const struct argument_kind list_file_best = {list_file_take_best, "a whole number from 1"};
 const struct argument_kind list_file_format = {
-    list_file_take_format, "list, hosts, nft, rpz, suricata, dnsmasq, unbound, adblock, ipset, rbldnsd or entries"};
+    list_file_take_format,
+    "list, hosts, nft, rpz, suricata, dnsmasq, unbound, adblock, ipset, rbldnsd, entries or ranked"};
 const struct argument_kind list_file_type = {list_file_take_type,
                                              "ip, domain, url, hash, ipv4, ipv6, md5, sha1, sha256, email or text"};
 const struct argument_kind list_file_support = {list_file_take_support, "a whole number from 0 to 256"};
@@ -57,9 +70,10 @@ static struct list_file list_file_wanted(const struct request *request, const st
     char kind[TOPIC_NAME_BYTES_MAX + 80];
     const struct blocklist_choice *choice = &request->list.choice;
     struct list_file file = {.root = topic->list};
-    (void)snprintf(kind, sizeof kind, "%s %u %d %u %u %u %d %d %u", request->topic, (unsigned)topic->terms.marking,
-                   request->list.is_raw, (unsigned)choice->format, blocklist_types(choice), choice->min_support,
-                   choice->takes_disputed, record_topic_has_covers(topic), topic->witnesses);
+    (void)snprintf(kind, sizeof kind, "%s %u %d %u %u %u %d %d %u %d %u", request->topic,
+                   (unsigned)topic->terms.marking, request->list.is_raw, (unsigned)choice->format,
+                   blocklist_types(choice), choice->min_support, choice->takes_disputed,
+                   record_topic_has_covers(topic), topic->witnesses, request->list.has_ranks, choice->best);
     sha256_of(slice_of_text(kind), &file.kind);
     return file;
 }
@@ -109,6 +123,8 @@ static void list_file_drop_draft(struct lists *lists) {
     if (lists->draft == NULL) return;
     text_free(&lists->draft->entries);
     blocklist_free(&lists->draft->list);
+    ranking_free(&lists->draft->kinds.ranking);
+    text_free(&lists->draft->ranked);
     free(lists->draft);
     lists->draft = NULL;
 }
@@ -122,6 +138,10 @@ static void list_file_copy_entry(void *context, const struct list_entry *entry, 
     text_put(context, line, writer.bytes);
 }
 
+static struct text *list_file_raw(const struct request *request, struct list_draft *draft) {
+    return request->list.has_ranks ? &draft->ranked : &draft->entries;
+}
+
 static struct list_draft *list_file_begin(const struct request *request) {
     const struct machine *machine = http_machine(request->http);
     struct machine_topic topic;
@@ -130,8 +150,8 @@ static struct list_draft *list_file_begin(const struct request *request) {
     MUST(machine_find_topic(machine, slice_of_text(request->topic), &topic));
     draft->file = list_file_wanted(request, &topic.record);
     draft->marking = topic.record.terms.marking;
-    draft->entries.is_unbounded = true;
-    if (request->list.is_raw) text_format(&draft->entries, "%s\n", blocklist_marking(draft->marking));
+    draft->entries.is_unbounded = draft->ranked.is_unbounded = true;
+    if (request->list.is_raw) text_format(list_file_raw(request, draft), "%s\n", blocklist_marking(draft->marking));
     MUST(machine_list_each(machine, topic.record.name, list_file_copy_entry, &draft->entries));
     draft->rest = slice_of(draft->entries.data, draft->entries.bytes);
     blocklist_begin(&draft->list, &request->list.choice, NULL);
@@ -146,13 +166,22 @@ static bool list_file_portion(struct request *request) {
         lists->draft = list_file_begin(request);
     }
     struct list_draft *draft = lists->draft;
-    if (request->list.is_raw || draft->entries.failed) return true;
+    bool has_ranks = lists_wants_ranks(&request->list);
+    if ((request->list.is_raw && !has_ranks) || draft->entries.failed) return true;
+    if (has_ranks && !draft->kinds.is_whole) {
+        stances_count_kinds(request, &draft->kinds);
+        return false;
+    }
     for (unsigned i = 0; i < ENTRIES_PER_PORTION && draft->rest.bytes > 0; i++) {
         struct list_entry entry;
         struct slice line;
         MUST(line_take(&draft->rest, &line));
         MUST(list_entry_read(line, &entry));
-        blocklist_add(&draft->list, &entry);
+        uint32_t rank = has_ranks ? stances_rank(request, &draft->kinds, entry.subject) : 0;
+        if (request->list.is_raw)
+            text_format(&draft->ranked, "%u\t%.*s\n", rank, (int)line.bytes, (const char *)line.data);
+        else
+            blocklist_add_ranked(&draft->list, &entry, rank);
     }
     return draft->rest.bytes == 0;
 }
@@ -160,13 +189,13 @@ static bool list_file_portion(struct request *request) {
 static void list_file_finish(struct request *request, struct lists *lists) {
     struct list_draft *draft = lists->draft;
     struct list_file *slot = list_file_slot(lists, &draft->file.kind);
-    if (!draft->entries.failed) {
+    if (!draft->entries.failed && !draft->ranked.failed) {
         struct blocklist_label label = {slice_of_text(request->topic), draft->marking, 1};
         struct text text = {0};
         if (!request->list.is_raw) text.data = blocklist_text(&draft->list, &label, &text.bytes);
         ready_release(slot->ready);
         *slot = draft->file;
-        slot->ready = list_file_ready(request->list.is_raw ? &draft->entries : &text, draft);
+        slot->ready = list_file_ready(request->list.is_raw ? list_file_raw(request, draft) : &text, draft);
     }
     if (!list_file_answer_kept(request, &draft->file))
         answer_sentence(request, STATUS_BUSY, "the list does not fit in memory");
@@ -178,9 +207,10 @@ static void list_file_finish(struct request *request, struct lists *lists) {
 static enum status list_file_check(struct request *request, struct refusal *ret_refusal) {
     const struct blocklist_choice *choice = &request->list.choice;
     struct situation situation;
-    if (request->list.is_raw && (choice->types != 0 || choice->min_support > 0 || choice->takes_disputed))
-        return refusal_say(ret_refusal, STATUS_BAD_VALUE,
-                           "format=entries has every entry, and takes no other argument");
+    if (request->list.is_raw &&
+        (choice->types != 0 || choice->min_support > 0 || choice->takes_disputed || choice->best > 0))
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE, "format=%s has every entry, and takes no other argument",
+                           request->list.has_ranks ? "ranked" : "entries");
     if (blocklist_types(choice) == 0)
         return refusal_say(ret_refusal, STATUS_BAD_VALUE,
                            "this format can't hold this type; format=list holds every type");

@@ -70,6 +70,7 @@ void reads_handle_metrics(struct request *request) {
     metrics_put(&text, http_replica(http), http_now(http), http_metrics(http), &kept);
     metrics_put_versions(&text, http_replica(http), http_backend(http));
     metrics_put_topics(&text, http_replica(http), stances_objectors(http));
+    stances_put_metrics(&text, http);
     rounds_put_metrics(&text, http);
     answer_text(request, MHD_HTTP_OK, "text/plain; version=0.0.4; charset=utf-8", &text);
 }

@@ -1,6 +1,9 @@
 /* Which members list a topic's subjects and which object to them: GET /v1/topics/{topic}/overlap, and the objectors
  * that status and metrics name. */
+#include <inttypes.h>
+
 #include "http/arguments.h"
+#include "http/metrics.h"
 #include "http/resource.h"
 #include "publish/overlap.h"
 #include "text/array.h"
@@ -97,7 +100,16 @@ static int stances_put_json(const char *piece, size_t bytes, void *text) {
     return 0;
 }
 
-static void stances_put_overlap(struct text *text, const struct stances_scan *scan, const struct roster *roster) {
+static json_t *stances_foresight(const struct request *request) {
+    struct index *index = http_index(request->http);
+    struct foresight foresight =
+        moves_foresight(&index->store, slice_of_text(request->topic), index_now(index).wall_us);
+    return json_pack("{s:I, s:I, s:I}", "since_us", (json_int_t)foresight.since_us, "new",
+                     (json_int_t)foresight.reported, "listed_before", (json_int_t)foresight.foreseen);
+}
+
+static void stances_put_overlap(struct text *text, const struct stances_scan *scan, const struct request *request) {
+    const struct roster *roster = replica_roster(http_replica(request->http));
     const char *names[MEMBERS_MAX] = {0};
     for (uint32_t m = 0; m < roster->members; m++)
         if (roster_has(roster, m)) names[m] = roster->names[m];
@@ -109,6 +121,7 @@ static void stances_put_overlap(struct text *text, const struct stances_scan *sc
         MUST(json_object_set_new(source, "objections", json_integer((json_int_t)scan->objections[m])));
     }
     MUST(json_object_set_new(json, "listed", json_integer((json_int_t)scan->listed)));
+    MUST(json_object_set_new(json, "own", stances_foresight(request)));
     MUST(json_dump_callback(json, stances_put_json, text, 0));
     json_decref(json);
     text_put_text(text, "\n");
@@ -141,7 +154,7 @@ static bool stances_overlap_portion(struct request *request) {
     kept->height = lists->scan->height;
     kept->fresh_until_us = http_now(request->http).mono_us + lists->scan->work * OVERLAP_FRESH_US_PER_ENTRY;
     text_free(&kept->text);
-    stances_put_overlap(&kept->text, lists->scan, replica_roster(http_replica(request->http)));
+    stances_put_overlap(&kept->text, lists->scan, request);
     return true;
 }
 
@@ -159,6 +172,60 @@ void stances_handle_overlap(struct request *request) {
     struct text text = {.failed = kept->failed};
     text_put(&text, kept->data, kept->bytes);
     answer_json(request, MHD_HTTP_OK, &text);
+}
+
+void stances_put_metrics(struct text *text, struct http *http) {
+    static const char *const gauges[][2] = {
+        {"topic_own_new", "Subjects that this member began to report in the last 14 days."},
+        {"topic_own_listed_before", "Those of them that the list blocked already."},
+    };
+    struct index *index = http_index(http);
+    for (size_t i = 0; i < sizeof gauges / sizeof gauges[0]; i++) {
+        metrics_put_head(text, gauges[i][0], "gauge", gauges[i][1]);
+        for (struct machine_topic topic = {0}; machine_topic_next(http_machine(http), topic.record.name, &topic);) {
+            struct slice name = topic.record.name;
+            if (!topic_is_list(&topic.record.terms)) continue;
+            struct foresight foresight = moves_foresight(&index->store, name, index_now(index).wall_us);
+            text_format(text, "credimus_%s{topic=\"%.*s\"} %" PRIu64 "\n", gauges[i][0], (int)name.bytes,
+                        (const char *)name.data, i == 0 ? foresight.reported : foresight.foreseen);
+        }
+    }
+}
+
+/* Kinds. Like an overlap, they are counted while blocks are executed, and the topic may even end meanwhile. */
+
+/* Returns whether this member reports it too. */
+static bool stances_kind_of(const struct request *request, struct slice subject, struct member_set *ret_others) {
+    const struct item_subject name = {slice_of_text(request->topic), subject};
+    uint32_t self = http_index(request->http)->self;
+    struct machine_finding finding;
+    member_set_clear(ret_others);
+    if (machine_list_find(http_machine(request->http), &name, &finding) == STATUS_OK) *ret_others = finding.witnesses;
+    bool is_own = member_set_has(ret_others, self);
+    member_set_remove(ret_others, self);
+    return is_own;
+}
+
+void stances_count_kinds(const struct request *request, struct stances_kinds *kinds) {
+    const struct machine *machine = http_machine(request->http);
+    for (uint64_t work = 0, index; work < STANCES_PER_PORTION; work++) {
+        struct member_set others;
+        kinds->is_whole = !machine_subject_next(machine, kinds->has_last ? &kinds->last : NULL, &index);
+        if (kinds->is_whole) return;
+        struct machine_subject subject = machine_subject(machine, index);
+        kinds->last = subject.id;
+        kinds->has_last = true;
+        if (subject.reports == 0 || !slice_equal(subject.name.topic, slice_of_text(request->topic))) continue;
+        bool is_own = stances_kind_of(request, subject.name.text, &others);
+        ranking_add(&kinds->ranking, &others, is_own, 1);
+        work += subject.reports;
+    }
+}
+
+uint32_t stances_rank(const struct request *request, const struct stances_kinds *kinds, struct slice subject) {
+    struct member_set others;
+    (void)stances_kind_of(request, subject, &others);
+    return ranking_of(&kinds->ranking, &others);
 }
 
 /* Objections. A short list is counted at once, and a long one in portions, by going through the subjects. */

@@ -76,7 +76,7 @@ static void topics_put_moves(struct text *text, struct index_store *store, struc
 }
 
 void topics_handle_moves(struct request *request) {
-    static const char *const names[MOVE_KINDS] = {"added", "dropped", "disputed"};
+    static const char *const names[MOVE_KINDS_OF_LIST] = {"added", "dropped", "disputed"};
     struct index_store *store = &http_index(request->http)->store;
     uint64_t until_us = (http_now(request->http).wall_us / TOPICS_MINUTE_US + 1) * TOPICS_MINUTE_US;
     struct machine_topic topic;
@@ -84,7 +84,7 @@ void topics_handle_moves(struct request *request) {
     if (!topics_find_kind(request, MODE_POOL, &topic)) return;
     text_format(&text, "{\"since_us\": %" PRIu64 ", \"until_us\": %" PRIu64, store->position.moves_since_us,
                 until_us);
-    for (enum move_kind kind = 0; kind < MOVE_KINDS; kind++) {
+    for (enum move_kind kind = 0; kind < MOVE_KINDS_OF_LIST; kind++) {
         text_format(&text, ", \"%s\": ", names[kind]);
         topics_put_moves(&text, store, (struct moves_query){topic.record.name, kind}, until_us);
     }

@@ -108,6 +108,7 @@ static void note_evidence(struct request *request, const struct item *item) {
     const struct machine *machine = http_machine(http);
     if (item->kind != ITEM_TELL) return;
     recent_add(&http->index->recent, item);
+    moves_note_report(&http->index->moves, machine, http->self, &item->tell);
     if (s->ignored.status == STATUS_OK) (void)late_is_weightless(machine, http->self, &s->ignored);
 }
 

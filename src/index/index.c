@@ -225,7 +225,7 @@ void index_on_event(struct index *index, const struct replica_event *event) {
     if (event->kind == EVENT_BELIEF) {
         follow_note(index, event->change, event->height);
         index_note_verdict(index, event->change->belief);
-        if (follow_hears(index, event->height)) moves_note(&index->moves, event->change->belief, event->change->was);
+        if (follow_hears(index, event->height)) moves_note(&index->moves, event->change);
     }
     if (event->kind == EVENT_EXECUTED) follow_executed(index, event->height);
     if (!index->is_started) return;

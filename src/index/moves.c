@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "base/num.h"
+#include "machine/topic_reads.h"
 #include "text/array.h"
 #include "text/scan.h"
 #include "text/text.h"
@@ -36,11 +37,39 @@ static void moves_add(struct moves *moves, const struct record_belief *belief, e
     text_put_text(&topic->names[kind], "\n");
 }
 
-void moves_note(struct moves *moves, const struct record_belief *belief, enum list_place was) {
-    enum list_place is = list_place_of(belief);
+static enum list_place moves_place(const struct list_entry *entry) {
+    return entry != NULL ? list_entry_place(entry) : LIST_ABSENT;
+}
+
+void moves_note(struct moves *moves, const struct machine_change *change) {
+    enum list_place was = moves_place(change->before), is = moves_place(change->after);
     if (is == was) return;
-    if (was == LIST_LISTED) moves_add(moves, belief, MOVE_DROPPED);
-    if (is != LIST_ABSENT) moves_add(moves, belief, is == LIST_LISTED ? MOVE_ADDED : MOVE_DISPUTED);
+    if (was == LIST_LISTED) moves_add(moves, change->belief, MOVE_DROPPED);
+    if (is != LIST_ABSENT) moves_add(moves, change->belief, is == LIST_LISTED ? MOVE_ADDED : MOVE_DISPUTED);
+}
+
+static bool moves_is_accusing(const struct item_tell *tell) {
+    for (uint32_t i = 1; i < tell->loglik_count; i++)
+        if (tell->loglik[i] >= tell->loglik[0]) return false;
+    return tell->loglik_count > 1 || tell->loglik[0] > 0;
+}
+
+void moves_note_report(struct moves *moves, const struct machine *machine, uint32_t self,
+                       const struct item_tell *tell) {
+    struct item_subject subject = tell->subject;
+    struct machine_finding finding;
+    uint64_t index;
+    if (tell->is_value || tell->marks.reach == REACH_ONLY_BELOW || !moves_is_accusing(tell)) return;
+    if (subject.topic.bytes == 0) {
+        if (machine_find_question(machine, &tell->question, &index) != STATUS_OK || !machine_is_subject(index))
+            return;
+        subject = machine_subject(machine, index).name;
+    }
+    if (machine_list_find(machine, &subject, &finding) != STATUS_OK || member_set_has(&finding.witnesses, self))
+        return;
+    struct moves_of_topic *topic = moves_of(moves, subject.topic);
+    topic->counts[MOVE_REPORTED]++;
+    topic->counts[MOVE_FORESEEN] += finding.place == LIST_LISTED;
 }
 
 static sqlite3_stmt *moves_bind(struct index_store *store, enum store_statement name, struct moves_query query,
@@ -65,12 +94,13 @@ void moves_end_block(struct moves *moves, struct index_store *store, uint64_t ti
         const struct moves_of_topic *topic = &moves->topics[i];
         for (enum move_kind kind = 0; kind < MOVE_KINDS; kind++) {
             const struct moves_query query = {slice_of(topic->name, topic->name_bytes), kind};
+            const struct text *names = &topic->names[kind];
             if (topic->counts[kind] == 0) continue;
             uint64_t before = moves_total(store, query, time_us, height);
             sqlite3_stmt *put = moves_bind(store, STORE_MOVE_PUT, query, time_us, height);
             (void)sqlite3_bind_int64(put, 5, (int64_t)before);
             (void)sqlite3_bind_int64(put, 6, (int64_t)topic->counts[kind]);
-            store_bind_bytes(put, 7, slice_of(topic->names[kind].data, topic->names[kind].bytes));
+            store_bind_bytes(put, 7, names->bytes > 0 ? slice_of(names->data, names->bytes) : slice_of_text(""));
             (void)store_step(store, put);
         }
     }
@@ -102,6 +132,14 @@ uint64_t moves_count_since(struct index_store *store, struct moves_query query, 
     uint64_t before = (uint64_t)sqlite3_column_int64(row, MOVE_BEFORE);
     (void)sqlite3_reset(row);
     return moves_total(store, query, UINT64_MAX, 0) - before;
+}
+
+struct foresight moves_foresight(struct index_store *store, struct slice topic, uint64_t now_us) {
+    uint64_t since_us =
+        num_max_u64(store->position.moves_since_us, now_us - num_min_u64(now_us, MOVES_KEPT_DAYS * MOVES_DAY_US));
+    return (struct foresight){since_us,
+                              moves_count_since(store, (struct moves_query){topic, MOVE_REPORTED}, since_us),
+                              moves_count_since(store, (struct moves_query){topic, MOVE_FORESEEN}, since_us)};
 }
 
 void moves_each_named(struct index_store *store, struct moves_query query, moves_visit *visit, void *context) {

@@ -6,10 +6,19 @@
 #define INDEX_MOVES_H
 
 #include "index/store.h"
-#include "wire/record.h"
+#include "machine/machine.h"
 
 /* A listed subject that becomes disputed is also dropped, so that added less dropped is the growth of the list. */
-enum move_kind { MOVE_ADDED, MOVE_DROPPED, MOVE_DISPUTED, MOVE_KINDS };
+enum move_kind {
+    MOVE_ADDED,
+    MOVE_DROPPED,
+    MOVE_DISPUTED,
+    /* The rest is this member's own, and has no names: subjects that it has begun to report, and those of them that the list blocked already. */
+    MOVE_REPORTED,
+    MOVE_FORESEEN,
+    MOVE_KINDS,
+    MOVE_KINDS_OF_LIST = MOVE_REPORTED,
+};
 enum { MOVES_NAMED_MAX = 16, MOVES_KEPT_DAYS = 14 };
 #define MOVES_DAY_US UINT64_C(86400000000)
 
@@ -19,7 +28,11 @@ struct moves {
     size_t count;
 };
 
-void moves_note(struct moves *moves, const struct record_belief *belief, enum list_place was);
+void moves_note(struct moves *moves, const struct machine_change *change);
+/* This member has submitted the report. Only until it is executed does the state tell whether it is new, so this is counted
+ * with the next block, and not again in a replay. */
+void moves_note_report(struct moves *moves, const struct machine *machine, uint32_t self,
+                       const struct item_tell *tell);
 /* Writes the block's rows. Doing so again in a replay changes nothing. */
 void moves_end_block(struct moves *moves, struct index_store *store, uint64_t time_us, uint64_t height);
 void moves_free(struct moves *moves);
@@ -32,6 +45,13 @@ struct moves_query {
 };
 /* In the blocks from this time on. */
 uint64_t moves_count_since(struct index_store *store, struct moves_query query, uint64_t since_us);
+/* What the group does for this member, over the days that are kept. */
+struct foresight {
+    uint64_t since_us;
+    uint64_t reported;
+    uint64_t foreseen;
+};
+struct foresight moves_foresight(struct index_store *store, struct slice topic, uint64_t now_us);
 /* Visits at most MOVES_NAMED_MAX subjects, of the newest blocks first. */
 typedef void moves_visit(void *context, struct slice subject, uint64_t time_us);
 void moves_each_named(struct index_store *store, struct moves_query query, moves_visit *visit, void *context);

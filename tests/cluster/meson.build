@@ -12,6 +12,7 @@ foreach name, arguments : {
   'kill': [],
   'late': [],
   'learn': [],
+  'list_meaning': [],
   'list_out': [],
   'logs': [],
   'long_reads': [],

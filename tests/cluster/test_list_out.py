@@ -70,7 +70,7 @@ class ListOut(ListCase):
         self.report(["192.0.2.1", "evil.example", "10.0.0.1", *HOSTILE])
         self.report(["good.example"], llr="-2")
         (self.folder / "cert").write_bytes(first.get(f"{self.path}/certificate"))
-        for name in ("list", "hosts", "nft", "rpz", "suricata"):
+        for name in ("list", "hosts", "nft", "rpz", "suricata", "dnsmasq", "unbound", "adblock", "ipset", "rbldnsd"):
             self.export("--format", name, "-o", name)
             _, headers, text = fetch(f"{self.path}/list?format={name}")
             verified = self.call(

@@ -114,11 +114,13 @@ class Member(BaseHTTPRequestHandler):
     has_covers = True
 
     def do_GET(self) -> None:
-        body = "".join(f"{line}\n" for line in ["TLP:GREEN", *self.lines]).encode()
+        ranked = [f"{i % 7}\t{line}" for i, line in enumerate(self.lines)]
+        lines = ranked if self.path.endswith("=ranked") else self.lines
+        body = "".join(f"{line}\n" for line in ["TLP:GREEN", *lines]).encode()
         self.send_response(200)
         self.send_header("Content-Length", str(len(body)))
-        self.send_header("Credimus-Witnesses", "4")
         if self.has_covers:
+            self.send_header("Credimus-Witnesses", "4")
             self.send_header("Credimus-Covers", "true")
         self.end_headers()
         self.wfile.write(body)
@@ -203,7 +205,7 @@ class Resolvers(ListCase):
         deadline = time.monotonic() + 120
         while server.poll() is None and time.monotonic() < deadline:
             try:
-                if (ready or (lambda: ask(self.port, "turns.example", A) is None))():
+                if (ready or (lambda: ask(self.port, "turns.example", A, 0.5) is None))():
                     return
             except OSError:
                 pass
@@ -252,6 +254,21 @@ class Resolvers(ListCase):
         Member.has_covers = False
         self.export("rpz")
         self.assertEqual(self.read("list").splitlines()[5:], ["24.0.2.0.192.rpz-ip CNAME .", "a.example CNAME ."])
+
+    def test_a_list_with_covers_is_refused_without_its_headers(self) -> None:
+        Member.has_covers = False
+        said = self.call(CREDIMUS, "export", "http://127.0.0.1:8080", "--format", "nft", expect=1)
+        self.assertEqual((said.stdout, "Credimus-Witnesses" in said.stderr), ("", True))
+
+    def test_the_best_block_no_more_than_the_list(self) -> None:
+        self.export("adblock", "--best", "100")
+        rules = self.read("list").splitlines()
+        blocked = [name for name in self.names if adblock_blocks(rules, name)]
+        self.assertTrue(blocked and all(map(self.model.blocks_name, blocked)))
+        self.export("list", "--type", "ip", "--best", "100")
+        networks = set(map(ip_network, entries(self.read("list"))))
+        self.assertEqual(len(networks), 100)
+        self.assertTrue(all(self.model.blocks_address(a) for a in self.addresses if networks.intersection(around(a))))
 
     def test_adblock_nests_four_deep(self) -> None:
         self.assertIn("narrowed", self.export("adblock"))
@@ -333,13 +350,16 @@ class Resolvers(ListCase):
             self.assertFalse(ask(self.port, f"{subject}.bl.example", AAAA))
             return answer is not None
 
+        def is_ready() -> bool:
+            return ask(self.port, "test.bl.example", A, 0.5) is not None
+
         def has_address(address: str) -> bool:
             return is_listed(ip_address(address).reverse_pointer.rsplit(".", 2)[0])
 
         self.assertNotIn("narrowed", self.export("rbldnsd"))
         server = "rbldnsd", "-n", "-b", f"127.0.0.1/{self.port}", "bl.example:combined:list"
         # It refuses to run as root.
-        self.start("unshare", "--map-user=1000", "--map-group=1000", *server, ready=lambda: is_listed("test"))
+        self.start("unshare", "--map-user=1000", "--map-group=1000", *server, ready=is_ready)
         self.check_names(is_listed)
         self.check_addresses(has_address)
         self.assertTrue(has_address("127.0.0.2") and is_listed("2.0.0.0.0.0.f.7.f.f.f.f" + ".0" * 20))

@@ -35,6 +35,15 @@ static void overlap_view_print_table(FILE *out, const json_t *sources, const cha
     }
 }
 
+static void overlap_view_print_own(FILE *out, const json_t *own) {
+    long long count = reply_whole(own, "new"), before = reply_whole(own, "listed_before");
+    if (count <= 0 || before < 0 || before > count) return;
+    (void)fprintf(
+        out,
+        "the list already had %lld of the %lld subjects that were new to this member in the last 14 days (%d %%)\n",
+        before, count, (int)((int128)100 * before / count));
+}
+
 void overlap_view_print(FILE *out, const json_t *overlap, const char *noun) {
     char name[SHOWN_BYTES], other[SHOWN_BYTES];
     const char *separator = ":";
@@ -50,6 +59,7 @@ void overlap_view_print(FILE *out, const json_t *overlap, const char *noun) {
         separator = ",";
     }
     (void)fputc('\n', out);
+    overlap_view_print_own(out, json_object_get(overlap, "own"));
     json_array_foreach(json_object_get(overlap, "sources"), i, each) {
         if (!json_is_true(json_object_get(each, "copy"))) continue;
         (void)fprintf(out, "%s adds almost nothing to %s: if one copies the other, the same evidence counts twice\n",

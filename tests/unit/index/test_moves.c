@@ -33,12 +33,13 @@ static void moves_test_execute(struct index_store *store, uint64_t height) {
     blocks[height].time_us = BEGIN_US + height / 2 * (MOVES_DAY_US / 8);
     for (uint64_t left = prng_below(&prng, 200); left > 0; left--) {
         uint64_t list = prng_below(&prng, LISTS), was = prng_below(&prng, 3), is = prng_below(&prng, 3);
-        const struct record_belief belief = {.topic = slice_of_text(lists[list]),
-                                             .mode = MODE_POOL,
-                                             .status = is == LIST_LISTED ? QUESTION_DECIDED : QUESTION_OPEN,
-                                             .is_disputed = is == LIST_DISPUTED,
-                                             .about.subject = slice_of_text("a.example")};
-        moves_note(&moves, &belief, (enum list_place)was);
+        const struct record_belief belief = {
+            .topic = slice_of_text(lists[list]), .mode = MODE_POOL, .about.subject = slice_of_text("a.example")};
+        const struct list_entry entries[3] = {
+            [LIST_ABSENT] = {.is_free = true}, [LIST_DISPUTED] = {.is_disputed = true}};
+        moves_note(&moves, &(struct machine_change){.belief = &belief,
+                                                    .before = was == LIST_ABSENT ? NULL : &entries[was],
+                                                    .after = &entries[is]});
         for (enum move_kind kind = 0; kind < MOVE_KINDS; kind++)
             blocks[height].counts[list][kind] += steps[was][is][kind];
     }

@@ -1,0 +1,115 @@
+"""One filter and one meaning for all outputs of a list with covers, and what a list is worth to one member."""
+
+import json
+import signal
+import unittest
+from collections.abc import Iterable
+
+from blocklists import CREDIMUS, ListCase, entries
+from cluster import Cluster
+
+LEFT_OUT = {"10.0.0.1": "reserved", "8.0.0.0/8": "huge", "co.uk": "public_suffix"}
+
+
+def fetch(path: str, token: str | None = None) -> tuple[int, str]:
+    connection = first.connection()
+    connection.request("GET", path, headers={"Authorization": f"Bearer {token or first.token}"})
+    response = connection.getresponse()
+    text = response.read().decode()
+    connection.close()
+    return response.status, text
+
+
+class ListMeaning(ListCase):
+    def setUp(self) -> None:
+        super().setUp()
+        self.topic = f"list-{len(first.get('/v1/topics')['topics'])}"
+        self.path = f"/v1/topics/{self.topic}"
+        for member in cluster.members[:3]:
+            member.post(f"{self.path}/proposals", {"marking": "green"})
+        cluster.settle()
+
+    def report(self, subjects: Iterable[str], members: Iterable[int] = range(3), **fields: object) -> None:
+        items = [{"topic": self.topic, "subject": s, "observation": "feed", "llr": "2", **fields} for s in subjects]
+        for member in members:
+            cluster.members[member].tell_lines(items, "final")
+        cluster.settle()
+
+    def command(self, name: str, *options: str, expect: int = 0) -> str:
+        return self.call(CREDIMUS, name, first.directory, "--topic", self.topic, *options, expect=expect).stdout
+
+    def check_indicators(self, *expected: str) -> None:
+        exported = [o for o in json.loads(self.command("export", "--format", "stix"))["objects"] if "pattern" in o]
+        self.assertEqual(sorted(o["pattern"] for o in exported), sorted(expected))
+        known = json.loads(self.command("export"))["questions"]
+        served = json.loads(fetch("/taxii2/root/collections/verdicts/objects/?match[type]=indicator")[1])["objects"]
+        own = [o for o in served if o["external_references"][0]["external_id"] in {q["question"] for q in known}]
+        self.assertEqual(sorted(o["pattern"] for o in own if not o.get("revoked")), sorted(expected))
+
+    def test_no_output_has_what_the_filter_refuses(self) -> None:
+        self.report([*LEFT_OUT, "192.0.2.1"])
+        self.assertEqual(entries(self.command("export", "--format", "list")), ["192.0.2.1"])
+        self.check_indicators("[ipv4-addr:value = '192.0.2.1']")
+        lines = list(map(json.loads, self.command("watch", "--after", "start", "--once").splitlines()))
+        self.assertEqual([line["subject"] for line in lines if line["standing"] == "listed"], ["192.0.2.1"])
+        reasons = {line["subject"]: line["left_out"]["reason"] for line in lines if "left_out" in line}
+        self.assertEqual(reasons, LEFT_OUT)
+
+    def test_an_objection_is_cut_out_of_every_output_until_it_ends(self) -> None:
+        whole = "[ipv4-addr:value ISSUBSET '192.0.2.0/30']"
+        self.report(["192.0.2.0/30"])
+        self.check_indicators(whole)
+        self.report(["192.0.2.1"], [3], llr="-2")
+        self.check_indicators("[ipv4-addr:value = '192.0.2.0' OR ipv4-addr:value ISSUBSET '192.0.2.2/31']")
+        (self.folder / "cert").write_bytes(first.get(f"{self.path}/certificate"))
+        verify = CREDIMUS, "verify", "cert", "--topic", self.topic, "--genesis", cluster.genesis, "--format", "list"
+        verified = self.call(*verify)
+        self.assertIn("so 2 liars can add nothing", verified.stderr)
+        for text in verified.stdout, self.command("export", "--format", "list"), fetch(f"{self.path}/list")[1]:
+            self.assertEqual(entries(text), ["192.0.2.0", "192.0.2.2/31"])
+        retraction = {"topic": self.topic, "subject": "192.0.2.1", "observation": "feed"}
+        cluster.members[3].post("/v1/retract?ack=final", retraction)
+        cluster.settle()
+        self.check_indicators(whole)
+
+    def test_the_best_are_those_of_the_members_who_see_what_this_one_sees(self) -> None:
+        near, far = [f"192.0.2.{i}" for i in range(100, 120)], [f"192.0.2.{i}" for i in range(10, 30)]
+        self.report(near, [0, 2, 3])
+        self.report(far, [0, 1, 2])
+        self.report([f"198.51.100.{i}" for i in range(200)], [1, 2])
+        self.assertEqual(entries(self.command("export", "--format", "list", "--best", "20")), near)
+        self.assertEqual(entries(fetch(f"{self.path}/list?best=20")[1]), near)
+        self.assertEqual(len(entries(fetch(f"{self.path}/list?best=21")[1])), 21)
+        allow = self.write("allow", near[:5])
+        self.assertEqual(len(entries(self.command("export", "--format", "list", "--best", "20", "--allow", allow))), 20)
+        token = cluster.run("token", "add", first.directory, self.topic, "--role", "list").strip()
+        cluster.wait_until(lambda: fetch(f"{self.path}/list", token)[0] == 200, "the token is known")
+        for query in "best=20", "format=ranked":
+            self.assertEqual(fetch(f"{self.path}/list?{query}", token)[0], 403)
+        for query in "best=0", "best=x", "best=4294967296", "format=entries&best=1":
+            self.assertIn(fetch(f"{self.path}/list?{query}")[0], (400, 422))
+        self.command("export", "--best", "20", expect=2)
+
+    def test_a_member_counts_what_the_list_had_before_it_came(self) -> None:
+        def own() -> tuple[int, int]:
+            counts = first.get(f"{self.path}/overlap")["own"]
+            return counts["new"], counts["listed_before"]
+
+        self.report(["192.0.2.0/24", "198.51.100.1"], [1, 2, 3])
+        self.report(["198.51.100.2"], [1, 2])
+        attackers = ["192.0.2.7", "198.51.100.1", "198.51.100.2", "198.51.100.3"]
+        self.report(attackers, [0])
+        self.report(attackers, [0], llr="3")
+        self.report(["198.51.100.4"], [0], llr="-2")
+        self.assertEqual(own(), (4, 2))
+        self.assertIn("had 2 of the 4 subjects", self.command("overlap"))
+        first.kill(signal.SIGTERM)
+        first.start()
+        cluster.settle()
+        self.assertEqual(own(), (4, 2))
+        self.assertIn(f'credimus_topic_own_listed_before{{topic="{self.topic}"}} 2\n', fetch("/metrics")[1])
+
+
+with Cluster(4) as cluster:
+    first = cluster.members[0]
+    assert unittest.main(exit=False).result.wasSuccessful()
