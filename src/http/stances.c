@@ -104,7 +104,7 @@ static json_t *stances_foresight(const struct request *request) {
     struct index *index = http_index(request->http);
     struct foresight foresight =
         moves_foresight(&index->store, slice_of_text(request->topic), index_now(index).wall_us);
-    return json_pack("{s:I, s:I, s:I}", "since_us", (json_int_t)foresight.since_us, "new",
+    return json_pack("{s:I, s:I, s:I}", "since_us", (json_int_t)index->store.position.moves_since_us, "new",
                      (json_int_t)foresight.reported, "listed_before", (json_int_t)foresight.foreseen);
 }
 

@@ -135,10 +135,8 @@ uint64_t moves_count_since(struct index_store *store, struct moves_query query, 
 }
 
 struct foresight moves_foresight(struct index_store *store, struct slice topic, uint64_t now_us) {
-    uint64_t since_us =
-        num_max_u64(store->position.moves_since_us, now_us - num_min_u64(now_us, MOVES_KEPT_DAYS * MOVES_DAY_US));
-    return (struct foresight){since_us,
-                              moves_count_since(store, (struct moves_query){topic, MOVE_REPORTED}, since_us),
+    uint64_t since_us = now_us - num_min_u64(now_us, MOVES_KEPT_DAYS * MOVES_DAY_US);
+    return (struct foresight){moves_count_since(store, (struct moves_query){topic, MOVE_REPORTED}, since_us),
                               moves_count_since(store, (struct moves_query){topic, MOVE_FORESEEN}, since_us)};
 }
 

@@ -47,7 +47,6 @@ struct moves_query {
 uint64_t moves_count_since(struct index_store *store, struct moves_query query, uint64_t since_us);
 /* What the group does for this member, over the days that are kept. */
 struct foresight {
-    uint64_t since_us;
     uint64_t reported;
     uint64_t foreseen;
 };

@@ -72,6 +72,20 @@ class Combine(ListCase):
         self.assertEqual(entries(done.stdout), ["192.0.2.0", "192.0.2.2/31"])
         self.assertIn("left out: 1 allowed", done.stderr)
 
+    def test_the_best_are_of_the_kind_that_ones_own_file_has(self) -> None:
+        near, far = [f"192.0.2.{i}" for i in range(128, 148)], [f"192.0.2.{i}" for i in range(10, 30)]
+        unlisted = [f"198.51.100.{i}" for i in range(50)]
+        lists = {"a": near + far + unlisted, "b": near + far, "c": near, "d": far}
+        files = [self.write(name, lines) for name, lines in lists.items()]
+        for own, best in (["192.0.2.128/29"], near), (far[:3], far):
+            done = self.call(CREDIMUS, "combine", *files, "--best", "20", "--like", self.write("own", own))
+            self.assertEqual(entries(done.stdout), best)
+            self.assertIn("left out: 20 beyond the best", done.stderr)
+        both = self.write("e", unlisted), self.write("own", unlisted)
+        for more, count in (both[:1], 40), (both, 90):
+            done = self.call(CREDIMUS, "combine", *files, *more, "--best", "100", "--like", "own")
+            self.assertEqual(len(entries(done.stdout)), count)
+
     def test_a_mistake_keeps_the_old_file(self) -> None:
         self.write("out", ["old"])
         page = self.write("page", ["<!doctype html>", "<html><h1>502 Bad Gateway</h1></html>"])
@@ -83,6 +97,10 @@ class Combine(ListCase):
             (2, "a"),
             (2, "--format", "nft", "--type", "domain"),
             (2, "--min-support", "0"),
+            (2, "--best", "5"),
+            (2, "--like", "a"),
+            (2, "--best", "0", "--like", "a"),
+            (1, "--best", "5", "--like", "missing"),
         ):
             self.agreed(MIXED, "-o", "out", *options, expect=status)
             self.assertEqual(self.read("out"), "old\n")

@@ -283,7 +283,7 @@ static int fit_work(const struct invocation *invocation) {
 }
 
 static int fit_run(const struct invocation *invocation) {
-    return confined_run_offline(invocation, option_text(invocation, OPTION_ANSWERS, NULL), NULL,
+    return confined_run_offline(invocation, (const char *[2]){option_text(invocation, OPTION_ANSWERS, NULL)}, NULL,
                                 option_text(invocation, OPTION_OUTPUT, NULL), fit_work);
 }
 

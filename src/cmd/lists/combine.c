@@ -31,6 +31,8 @@ static const struct option_spec options[] = {
     {"format", LIST_OUTPUT_FORMATS, "lists: default list", 0},
     {"exact", NULL, "lists: a network or domain does not count for what lies in it", 0},
     {"witnesses", "N", "lists: how many files an entry takes (default: more than a third, and at least 3)", 0},
+    {"best", "N", "lists: only the N entries that matter most to you; needs --like", 0},
+    {"like", "FILE", "lists: what you have seen yourself; it is a witness only if it is also among the files", 0},
     LIST_OUTPUT_OPTIONS,
     GUIDE_OPTION_SPECS,
     {0},
@@ -44,10 +46,13 @@ struct combine {
     struct claims claims[MEMBERS_MAX];
     char names[MEMBERS_MAX][SOURCE_NAME_BYTES];
     struct overlap overlap;
+    uint32_t own; /* the place of --like: among the files, or just after them */
 };
 
 static int combine_read(struct engine_run *run, struct input *first, struct combine *combine, uint32_t i) {
-    const char *place = run->invocation->arguments[i];
+    const struct invocation *invocation = run->invocation;
+    const char *place =
+        i < invocation->arguments_count ? invocation->arguments[i] : option_text(invocation, COMBINE_LIKE, NULL);
     struct input input = {.text = NULL};
     /* A URL's query may hold a key. */
     (void)snprintf(combine->names[i], SOURCE_NAME_BYTES, "%.*s",
@@ -91,8 +96,8 @@ static void combine_warn_of_objections(const struct combine *combine, const stru
 
 static int combine_write(const struct invocation *invocation, struct combine *combine) {
     uint32_t count = invocation->arguments_count, support = combine->output.list.choice.min_support;
-    struct merged merged =
-        merge_sources(combine->claims, count, &combine->terms, &combine->output.list, &combine->overlap);
+    struct merged merged = merge_sources(combine->claims, count, combine->own, &combine->terms, &combine->output.list,
+                                         &combine->overlap);
     int code = list_output_write(&combine->output, slice_of_text(TOPIC_THREATS), combine->terms.marking);
     if (code != COMMAND_DONE) return code;
     combine_print_overlap(combine, count);
@@ -119,6 +124,21 @@ static int combine_choose_terms(const struct invocation *invocation, uint32_t su
     return COMMAND_DONE;
 }
 
+static int combine_choose_best(const struct invocation *invocation, struct combine *combine) {
+    const char *like = option_text(invocation, COMBINE_LIKE, NULL);
+    uint64_t best;
+    int code = option_number(invocation, COMBINE_BEST, 1, UINT32_MAX, 0, &best);
+    if (code != COMMAND_DONE) return code;
+    if ((best > 0) != (like != NULL)) return command_misuse(invocation, "--best N and --like FILE go together");
+    uint32_t own = 0;
+    while (like != NULL && own < invocation->arguments_count && strcmp(invocation->arguments[own], like) != 0) own++;
+    if (own == MEMBERS_MAX)
+        return command_misuse(invocation, "with --like, there can be at most %d other files", MEMBERS_MAX - 1);
+    combine->output.list.choice.best = (uint32_t)best;
+    combine->own = own;
+    return COMMAND_DONE;
+}
+
 static int combine_lists(struct engine_run *run, struct input *first) {
     const struct invocation *invocation = run->invocation;
     if (invocation->arguments_count < 2) return command_misuse(invocation, "combining lists takes two or more files");
@@ -127,11 +147,12 @@ static int combine_lists(struct engine_run *run, struct input *first) {
     int code = list_output_open(invocation, allow_read, &combine->output);
     if (code == COMMAND_DONE)
         code = combine_choose_terms(invocation, combine->output.list.choice.min_support, &combine->terms);
+    if (code == COMMAND_DONE) code = combine_choose_best(invocation, combine);
+    uint32_t count = invocation->arguments_count + (combine->own == invocation->arguments_count);
     run->importer.is_exact = combine->terms.list.is_exact;
-    for (uint32_t i = 0; i < invocation->arguments_count && code == COMMAND_DONE; i++)
-        code = combine_read(run, first, combine, i);
+    for (uint32_t i = 0; i < count && code == COMMAND_DONE; i++) code = combine_read(run, first, combine, i);
     if (code == COMMAND_DONE) code = combine_write(invocation, combine);
-    for (uint32_t i = 0; i < invocation->arguments_count; i++) {
+    for (uint32_t i = 0; i < count; i++) {
         claims_free(&combine->claims[i]);
         reports_free(&combine->reports[i]);
     }
@@ -204,8 +225,8 @@ static int combine_run(const struct invocation *invocation) {
     const char *output = option_text(invocation, COMBINE_OUTPUT, NULL);
     /* A zone's serial counts on from the file that is replaced. */
     bool is_zone = strcmp(option_text(invocation, COMBINE_FORMAT, ""), "rpz") == 0;
-    return confined_run_offline(invocation, is_zone ? output : NULL, list_output_value(invocation, "allow"), output,
-                                combine_work);
+    const char *const more[] = {is_zone ? output : NULL, option_text(invocation, COMBINE_LIKE, NULL)};
+    return confined_run_offline(invocation, more, list_output_value(invocation, "allow"), output, combine_work);
 }
 
 const struct command command_combine = {

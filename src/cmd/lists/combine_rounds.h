@@ -19,6 +19,8 @@ enum {
     COMBINE_FORMAT,
     COMBINE_EXACT,
     COMBINE_WITNESSES,
+    COMBINE_BEST,
+    COMBINE_LIKE,
 };
 
 /* `first` is the first of the arguments, which is loaded already. Each returns the exit status. */

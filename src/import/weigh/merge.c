@@ -8,6 +8,7 @@
 #include "belief/hearing.h"
 #include "belief/huber.h"
 #include "crypto/short_hash.h"
+#include "publish/ranking.h"
 #include "text/array.h"
 
 struct merge_pattern {
@@ -53,7 +54,9 @@ struct merge {
     struct list_rule rule;
     struct question_context context;
     struct hearing *hearing;
+    uint32_t weights[MEMBERS_MAX];
     uint32_t held[MEMBERS_MAX];
+    struct merge_ranks *ranks; /* NULL: no entry is ranked */
 };
 _Static_assert((uint64_t)MEMBERS_MAX *REPORTS_MAX <= UINT32_MAX / 4, "claims and slots are counted in 32 bits");
 
@@ -212,33 +215,89 @@ static struct placement merge_place(const struct merge_case *c) {
     return pattern->placement;
 }
 
-static void merge_list(const struct merge_row *row, const struct placement *placement, struct blocklist *list) {
+static struct merge_case merge_case_of_cover(struct merge *merge, const struct merge_cover *cover) {
+    bool is_url = cover->kind == COVER_URL;
+    return (struct merge_case){
+        merge,       cover->row,   is_url ? merge_twin(merge, cover) : NULL,
+        cover->kind, cover->above, is_url && cover->above != NULL && cover_is_host(cover->above->key, cover->key)};
+}
+
+/* Returns its cover, or NULL if the row is none. */
+static const struct merge_cover *merge_case_of_row(struct merge *merge, const struct merge_row *row,
+                                                   struct merge_case *ret_case) {
+    struct cover_key key;
+    *ret_case = (struct merge_case){.merge = merge, .row = row};
+    if (merge->covers_count == 0 || cover_key_of(row->claim->subject, &key) == COVER_NONE) return NULL;
+    const struct merge_cover *before = merge_seek(merge, cover_bits_of(&key));
+    if (before != NULL && before->row == row) {
+        *ret_case = merge_case_of_cover(merge, before);
+        return before;
+    }
+    ret_case->kind = key.kind;
+    ret_case->above = merge_climb(before, cover_bits_of(&key));
+    return NULL;
+}
+
+/* Ranking. The consumer's own claims may be no source, so they get a merge of their own, which places nothing. */
+
+struct merge_ranks {
+    struct merge merge;
+    uint32_t own;
+    struct ranking ranking;
+};
+
+/* Returns whether the consumer reports it too. */
+static bool merge_kind_of(struct merge_ranks *ranks, const struct merge_row *row, struct member_set *ret_others) {
+    struct merge *merge = &ranks->merge;
+    struct member_set objectors;
+    struct merge_case c;
+    (void)merge_case_of_row(merge, row, &c);
+    const struct hearing_case heard = {
+        .rule = &merge->rule, .context = &merge->context, .source = merge_hear, .source_context = &c, .kind = c.kind};
+    hearing_gather(merge->hearing, &heard, FACET_ITSELF, true);
+    witnesses_sides(hearing_listing(merge->hearing), &merge->context, ret_others, &objectors);
+    bool is_own = member_set_has(ret_others, ranks->own);
+    member_set_remove(ret_others, ranks->own);
+    return is_own;
+}
+
+static void merge_count_kinds(struct merge_ranks *ranks) {
+    for (uint32_t i = 0; i < ranks->merge.rows_count; i++) {
+        struct member_set others;
+        bool is_own = merge_kind_of(ranks, &ranks->merge.rows[i], &others);
+        ranking_add(&ranks->ranking, &others, is_own, 1);
+    }
+}
+
+static uint32_t merge_rank(struct merge_ranks *ranks, const struct claim *claim) {
+    struct member_set others;
+    if (ranks == NULL) return 0;
+    (void)merge_kind_of(ranks, merge_row_of(&ranks->merge, claim), &others);
+    return ranking_of(&ranks->ranking, &others);
+}
+
+/* The list. */
+
+static void merge_list(const struct merge_case *c, const struct placement *placement, struct blocklist *list) {
     struct list_entry entry;
-    if (placement_entry(placement, row->claim->subject, &entry)) blocklist_add(list, &entry);
+    if (placement_entry(placement, c->row->claim->subject, &entry))
+        blocklist_add_ranked(list, &entry, merge_rank(c->merge->ranks, c->row->claim));
 }
 
 static void merge_place_covers(struct merge *merge, struct blocklist *list) {
     for (size_t i = 0; i < merge->covers_count; i++) {
-        struct merge_cover *cover = &merge->covers[i];
-        bool is_url = cover->kind == COVER_URL;
-        cover->placement = merge_place(&(struct merge_case){
-            merge, cover->row, is_url ? merge_twin(merge, cover) : NULL, cover->kind, cover->above,
-            is_url && cover->above != NULL && cover_is_host(cover->above->key, cover->key)});
-        merge_list(cover->row, &cover->placement, list);
+        struct merge_case c = merge_case_of_cover(merge, &merge->covers[i]);
+        merge->covers[i].placement = merge_place(&c);
+        merge_list(&c, &merge->covers[i].placement, list);
     }
 }
 
 static void merge_place_others(struct merge *merge, struct blocklist *list) {
     for (const struct merge_row *row = merge->rows; row < merge->rows + merge->rows_count; row++) {
-        struct merge_case c = {.merge = merge, .row = row};
-        struct cover_key key;
-        if (merge->covers_count > 0 && cover_key_of(row->claim->subject, &key) != COVER_NONE) {
-            if (merge_bears(merge, row)) continue;
-            c.kind = key.kind;
-            c.above = merge_climb(merge_seek(merge, cover_bits_of(&key)), cover_bits_of(&key));
-        }
+        struct merge_case c;
+        if (merge_case_of_row(merge, row, &c) != NULL) continue;
         struct placement placement = merge_place(&c);
-        merge_list(row, &placement, list);
+        merge_list(&c, &placement, list);
     }
 }
 
@@ -253,31 +312,50 @@ static void merge_count_overlap(const struct merge *merge, struct overlap *overl
     }
 }
 
-struct merged merge_sources(const struct claims *sources, uint32_t count, const struct topic_terms *terms,
-                            struct blocklist *list, struct overlap *overlap) {
+static void merge_open(const struct claims *sources, uint32_t count, const struct topic_terms *terms,
+                       struct merge *ret_merge) {
     CHECK(count > 0 && count <= MEMBERS_MAX && terms->hypotheses_count == 2);
-    uint32_t weights[MEMBERS_MAX];
-    struct merge merge = merge_gather(sources, count);
-    for (uint32_t s = 0; s < count; s++) weights[s] = HUBER_WEIGHT_ONE;
-    merge.context = (struct question_context){
-        .members = count, .heads = count, .quorum = quorum_size(count, THRESHOLD_DEFAULT), .weights = weights};
-    merge.hearing = malloc(hearing_bytes());
-    CHECK(merge.hearing != NULL);
-    witnesses_rule(hearing_listing(merge.hearing), terms, count > MERGE_HEADS_MIN ? count : MERGE_HEADS_MIN,
-                   &merge.rule);
+    *ret_merge = merge_gather(sources, count);
+    for (uint32_t s = 0; s < count; s++) ret_merge->weights[s] = HUBER_WEIGHT_ONE;
+    ret_merge->context = (struct question_context){.members = count,
+                                                   .heads = count,
+                                                   .quorum = quorum_size(count, THRESHOLD_DEFAULT),
+                                                   .weights = ret_merge->weights};
+    ret_merge->hearing = malloc(hearing_bytes());
+    CHECK(ret_merge->hearing != NULL);
+    witnesses_rule(hearing_listing(ret_merge->hearing), terms, count > MERGE_HEADS_MIN ? count : MERGE_HEADS_MIN,
+                   &ret_merge->rule);
+    if (!terms->list.is_exact) merge_sort_covers(ret_merge);
+}
+
+static void merge_close(struct merge *merge) {
+    for (size_t i = 0; i < merge->covers_count; i++) free((void *)(uintptr_t)merge->covers[i].key.bytes);
+    free(merge->covers);
+    free(merge->hearing);
+    free(merge->patterns);
+    free(merge->rows);
+    free(merge->slots);
+}
+
+struct merged merge_sources(const struct claims *sources, uint32_t count, uint32_t own,
+                            const struct topic_terms *terms, struct blocklist *list, struct overlap *overlap) {
+    struct merge merge;
+    struct merge_ranks ranks = {.own = own};
+    merge_open(sources, count, terms, &merge);
+    if (list->choice.best > 0) {
+        merge_open(sources, own < count ? count : count + 1, terms, &ranks.merge);
+        merge_count_kinds(&ranks);
+        merge.ranks = &ranks;
+    }
     blocklist_choose_topic(&list->choice, &(struct record_topic){.terms = *terms, .witnesses = merge.rule.witnesses});
-    if (!terms->list.is_exact) merge_sort_covers(&merge);
     merge_place_covers(&merge, list);
     merge_place_others(&merge, list);
     merge_count_overlap(&merge, overlap);
     struct merged merged = {.witnesses = merge.rule.witnesses};
     for (uint32_t s = 0; s < count; s++)
         if (merge.held[s] >= hearing_bulk_budget(terms)) (void)member_set_add(&merged.spent, s);
-    for (size_t i = 0; i < merge.covers_count; i++) free((void *)(uintptr_t)merge.covers[i].key.bytes);
-    free(merge.covers);
-    free(merge.hearing);
-    free(merge.patterns);
-    free(merge.rows);
-    free(merge.slots);
+    ranking_free(&ranks.ranking);
+    merge_close(&ranks.merge);
+    merge_close(&merge);
     return merged;
 }

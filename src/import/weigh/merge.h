@@ -15,8 +15,9 @@ struct merged {
 };
 
 /* Adds the entries of 1 to MEMBERS_MAX sources of equal weight to `list`, which has none yet, and all their subjects to `overlap`. The
- * terms have two hypotheses and pass listing_check. */
-struct merged merge_sources(const struct claims *sources, uint32_t count, const struct topic_terms *terms,
-                            struct blocklist *list, struct overlap *overlap);
+ * terms have two hypotheses and pass listing_check. If the list takes only the best, they are those for sources[own], which
+ * may be one more after the `count` that are witnesses. */
+struct merged merge_sources(const struct claims *sources, uint32_t count, uint32_t own,
+                            const struct topic_terms *terms, struct blocklist *list, struct overlap *overlap);
 
 #endif
