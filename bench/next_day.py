@@ -2,7 +2,7 @@
 
 usage: NETWORKS=FOLDER python3 bench/next_day.py CREDIMUS
 
-Five of the lists are the victim in turn, and `combine` gets the other seven. The exit status is 1 if `--best` misses its goal.
+Five of the lists are the victim in turn, and `combine` gets the other seven. It fails if `--best` misses its goal.
 
 FOLDER has histories.txt.xz. Each line has a byte for each day with a bit for each list, the distance from the previous
 address in hex, and `/LENGTH` for a network. An address has 32 bits, and is written within 2001:db8::/32.
@@ -73,7 +73,7 @@ def hits(entries: set[Subject], addresses: Iterable[int]) -> int:
 
 def measure(folder: pathlib.Path, day: int) -> None:
     window = slice(day + 1 - MEMORY, day + 1)
-    remembered = {s: mask for s, history in histories.items() if (mask := functools.reduce(operator.or_, history[window]))}
+    remembered = {s: mask for s, h in histories.items() if (mask := functools.reduce(operator.or_, h[window]))}
     write(folder, "today", {s: histories[s][day] for s in remembered if histories[s][day]})
     write(folder, "lately", remembered)
     arrivals = {s[0]: mask for s, h in histories.items() if s[1] == 32 and (mask := h[day + 1] & ~h[day])}

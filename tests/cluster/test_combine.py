@@ -34,7 +34,8 @@ class Combine(ListCase):
             lists = [[f"host-{i}.example" for i in chance.sample(range(40 * count), 100)] for _ in range(count)]
             files = [self.write(f"m{i}", lines + lines[:5]) for i, lines in enumerate(lists)]
             seen = Counter(line for lines in lists for line in lines)
-            done = self.call(CREDIMUS, "combine", *files, *([] if support == 2 else ["--min-support", str(support)]))
+            options = [] if support == 2 and count < 10 else ["--min-support", str(support)]
+            done = self.call(CREDIMUS, "combine", *files, *options)
             self.assertEqual(entries(done.stdout), sorted(line for line in seen if seen[line] > support))
             self.assertIn(f"\n{len(seen)} subjects", done.stderr)
             self.assertRegex(done.stderr, rf"\nm0 +100 +{sum(seen[line] == 1 for line in lists[0])} %")

@@ -107,7 +107,8 @@ class ListMeaning(ListCase):
         first.start()
         cluster.settle()
         self.assertEqual(own(), (4, 2))
-        self.assertIn(f'credimus_topic_own_listed_before{{topic="{self.topic}"}} 2\n', fetch("/metrics")[1])
+        for metric, count in ("credimus_topic_own_new", 4), ("credimus_topic_own_listed_before", 2):
+            self.assertIn(f'{metric}{{topic="{self.topic}"}} {count}\n', fetch("/metrics")[1])
 
 
 with Cluster(4) as cluster:
