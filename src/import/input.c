@@ -102,4 +102,8 @@ enum status input_refuse(struct importer *importer, const char *name, enum statu
 void input_print_notes(struct importer *importer, const char *name, const struct reports *reports) {
     for (uint32_t i = 0; i < reports->bad && i < REPORTS_BAD_NAMED; i++)
         importer_note(importer, "%s:%" PRIu64 ": %s", name, reports->bad_lines[i].line, reports->bad_lines[i].text);
+    if (reports->headed > 0)
+        importer_note(importer,
+                      "%s:%" PRIu64 ": this comment is taken for a heading; exceptions under such headings: %" PRIu32,
+                      name, reports->heading_line, reports->headed);
 }

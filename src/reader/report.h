@@ -173,12 +173,15 @@ struct reports {
     /* The reports are the entries of a block list. They differ only in subject, reach, marking and being an exception,
      * and are not ordered yet. */
     bool is_list;
-    uint32_t exceptions; /* lines that exempt something */
-    uint32_t narrower;   /* rules that block less than a whole subject */
-    uint32_t spared;     /* reports that are exceptions */
-    uint32_t uncovered;  /* entries that lose the names below them, for want of covers */
-    uint32_t suffixes;   /* the same, because they are public suffixes */
-    uint32_t bad;        /* lines that were skipped */
+    uint32_t exceptions;   /* lines that exempt something */
+    uint32_t narrower;     /* rules that block less than a whole subject */
+    uint32_t cancelled;    /* entries that those take back, wholly or in part */
+    uint32_t headed;       /* subjects that are exceptions only because a comment above them says so */
+    uint64_t heading_line; /* the first such comment */
+    uint32_t spared;       /* reports that are exceptions */
+    uint32_t uncovered;    /* entries that lose the names below them, for want of covers */
+    uint32_t suffixes;     /* the same, because they are public suffixes */
+    uint32_t bad;          /* lines that were skipped */
     struct blame bad_lines[REPORTS_BAD_NAMED];
     struct omissions omitted;
     struct remarks remarks;

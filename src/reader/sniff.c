@@ -53,9 +53,16 @@ static bool sniff_is_binary(struct slice text) {
     return controls > 2 + text.bytes / 256 || scan_prefix(&text, "%PDF-");
 }
 
+bool sniff_is_privoxy(struct slice text) {
+    if (!scan_prefix(&text, "{")) return false;
+    text = scan_trim(text);
+    return scan_begins(text, "+-") || scan_prefix(&text, "{alias}") || scan_prefix(&text, "{settings}") ||
+           scan_prefix(&text, "{description}");
+}
+
 /* "[Adblock Plus]", "[2001:db8::1]:80" and STIX patterns begin like an array. */
 static bool sniff_is_json(struct slice text) {
-    if (!scan_prefix(&text, "[")) return scan_begins(text, "{");
+    if (!scan_prefix(&text, "[")) return scan_begins(text, "{") && !sniff_is_privoxy(text);
     text = scan_trim(text);
     return text.bytes == 0 || scan_begins(text, "{[]\"");
 }

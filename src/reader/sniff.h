@@ -22,5 +22,7 @@ enum { SNIFF_BYTES = 65536 };
 enum sniffed sniff_format(struct slice beginning);
 /* What to do about a format that has no reader; NULL for the others. */
 const char *sniff_refusal(enum sniffed format);
+/* Whether it begins like one of Privoxy's action files, as "{+block}" does. */
+bool sniff_is_privoxy(struct slice text);
 
 #endif

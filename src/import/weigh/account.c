@@ -47,7 +47,7 @@ void account_of_reports(const struct reports *reports, const struct model *model
         if (reports->list[i].omission == OMISSION_NONE && report_is_counted(&reports->list[i]))
             fates[account_weigh(reports, model, reports->list[i])]++;
     account_add_omitted(&account, &reports->omitted, reports->kept_back);
-    fates[ROW_WITHDRAWN] += reports->is_list ? reports->exceptions : 0;
+    fates[ROW_WITHDRAWN] += reports->is_list ? reports->exceptions + reports->cancelled : 0;
     fates[ROW_MERGED] = (uint64_t)reports->merged + reports->superseded;
     fates[ROW_SKIPPED] += (uint64_t)reports->bad + reports->narrower + reports->ignored + reports->expired +
                           reports->outdated + reports->invalid;

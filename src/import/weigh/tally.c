@@ -16,6 +16,7 @@ static const struct {
     [TALLY_INVALID] = {"invalid", "object", "skipped: invalid"},
     [TALLY_BAD] = {"bad_lines", "bad line", "skipped"},
     [TALLY_EXCEPTIONS] = {"exceptions", "line", "not listed: an exception, switched off or expired"},
+    [TALLY_CANCELLED] = {"cancelled", "rule", "cancelled, wholly or in part, by an exception"},
     [TALLY_NARROWER] = {"narrower", "rule", "skipped: not about a whole address, domain or URL"},
     [TALLY_UNCOVERED] = {"uncovered", "domain",
                          "reported without the names below: that takes a topic with covers (rules 6)"},
@@ -87,6 +88,7 @@ void tally_add_reports(struct tally *tally, const struct reports *reports) {
     left_out.counts[TALLY_INVALID] = reports->invalid;
     left_out.counts[TALLY_BAD] = reports->bad;
     left_out.counts[TALLY_EXCEPTIONS] = reports->exceptions;
+    left_out.counts[TALLY_CANCELLED] = reports->cancelled;
     left_out.counts[TALLY_NARROWER] = reports->narrower;
     left_out.counts[TALLY_UNCOVERED] = reports->uncovered;
     left_out.counts[TALLY_SUFFIXES] = reports->suffixes;

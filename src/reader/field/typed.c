@@ -3,7 +3,11 @@
 
 #include <stdio.h>
 
+#include "base/check.h"
+#include "reader/field/meaning.h"
+#include "subject/host.h"
 #include "text/scan.h"
+#include "text/text.h"
 #include "text/words.h"
 
 #define TYPED_HASHES "hash|hashes|file hash|md5|sha|sha 1|sha 2|sha 256|sha 512"
@@ -83,6 +87,41 @@ bool typed_guess(struct slice cell, struct subject *ret_subject) {
     value = cell;
     if (scan_prefix(&value, "*.")) return typed_is_plain(value, ret_subject);
     return typed_is_plain(cell, ret_subject) || typed_is_bare_url(cell, ret_subject);
+}
+
+bool typed_names_path(struct slice name) {
+    return words_are(name, "path|uri|url path|uri path|request path|request uri|http path|http uri");
+}
+
+bool typed_names_port(struct slice name) { return words_are(name, "port|dst port|destination port"); }
+
+bool typed_is_narrowed(const struct subject *host, struct slice path) {
+    struct subject other;
+    if (host->kind != SUBJECT_DOMAIN && host->kind != SUBJECT_ADDRESS) return false;
+    if (meaning_is_blank(path) || scan_has(path, "\\")) return scan_begins(path, "/");
+    if (!scan_has(scan_before(path, "?"), "://") || !subject_of_indicator(path, &other)) return true;
+    path = subject_text(&other);
+    (void)scan_until(&path, "/");
+    (void)scan_prefix(&path, "/");
+    subject_of(scan_before(path, "/?#"), &other);
+    return slice_equal(subject_text(&other), subject_text(host));
+}
+
+bool typed_narrow(struct slice cell, struct typed_place place, struct subject *subject) {
+    struct text url = {0};
+    bool is_v6 = scan_has(subject_text(subject), ":");
+    if (scan_has(scan_before(place.path, "?"), "://")) return subject_of_indicator(place.path, subject);
+    if (place.port.bytes == 0 && host_without_port(cell).bytes < cell.bytes)
+        for (place.port = cell; scan_has(place.port, ":");) (void)scan_until(&place.port, ":");
+    text_format(&url, is_v6 ? "%s://[%s]" : "%s://%s", scan_is(place.port, "443") ? "https" : "http", subject->text);
+    if (scan_only(place.port, SCAN_DIGITS) && place.port.bytes <= strlen("65535"))
+        text_format(&url, ":%.*s", (int)place.port.bytes, (const char *)place.port.data);
+    if (!scan_begins(place.path, "/")) text_put_text(&url, "/");
+    text_put(&url, place.path.data, place.path.bytes);
+    CHECK(!url.failed);
+    bool is_url = subject_read(SUBJECT_URL, slice_of(url.data, url.bytes), subject);
+    text_free(&url);
+    return is_url;
 }
 
 enum typed_outcome typed_read(struct slice type, struct slice cell, struct subject *ret_subject) {

@@ -19,6 +19,19 @@ bool typed_is_private(const struct subject *subject);
 /* As subject_of_indicator, but it also takes "Ip:192.0.2.1", "*.NAME" and "HOST/PATH", and no file's name. */
 bool typed_guess(struct slice cell, struct subject *ret_subject);
 
+/* What other cells say about where on a host a row means. Either may be empty. */
+struct typed_place {
+    struct slice port;
+    struct slice path; /* or a whole URL */
+};
+bool typed_names_path(struct slice name);
+bool typed_names_port(struct slice name);
+/* Whether the subject is a host, and the path makes a row mean less than all of it. A file's path on Windows doesn't, nor a
+ * URL on another host. */
+bool typed_is_narrowed(const struct subject *host, struct slice path);
+/* Turns such a host, which was read from `cell`, into the URL. False if that is none. */
+bool typed_narrow(struct slice cell, struct typed_place place, struct subject *subject);
+
 enum typed_outcome { TYPED_SUBJECT, TYPED_OTHER, TYPED_BAD };
 /* Reads a value of the given type. Of MISP's pairs, such as "filename|md5", the first part that is a subject counts. */
 enum typed_outcome typed_read(struct slice type, struct slice cell, struct subject *ret_subject);

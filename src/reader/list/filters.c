@@ -315,8 +315,9 @@ static bool filters_settle_entry(struct filters *filters, struct report *entry) 
     bool stays = !subject->is_settled &&
                  (filters_kind(filters, subject->text) == COVER_NAME ? filters_report(filters, subject, entry)
                                                                      : filters_block_other(filters, subject));
+    reports->merged += subject->is_settled || (stays && entry->is_exception);
+    reports->cancelled += !subject->is_settled && !stays;
     subject->is_settled = true;
-    reports->merged += !stays || entry->is_exception;
     reports->spared += stays && entry->is_exception;
     if (!stays || reports->has_covers || entry->reach == REACH_ITSELF) return stays;
     stays = entry->reach == REACH_AND_BELOW;

@@ -3,7 +3,6 @@
 
 #include <ctype.h>
 
-#include "reader/field/typed.h"
 #include "subject/host.h"
 #include "subject/suffix.h"
 #include "text/array.h"
@@ -100,7 +99,10 @@ static enum line_outcome intake_add(struct intake *list, const struct subject *s
         rule.reach = REACH_ITSELF;
     }
     list->has_allowed_some |= list->is_allowing;
-    if (list->is_allowing && effect_lists(effect)) rule.effect = EFFECT_EXCEPT_IMPORTANT;
+    if (list->is_allowing && effect_lists(effect)) {
+        rule.effect = EFFECT_EXCEPT_IMPORTANT;
+        if (list->reports->headed++ == 0) list->reports->heading_line = list->heading_line;
+    }
     bool is_entry = effect_lists(rule.effect) && !rule.is_switched_off;
     return (is_entry ? intake_add_entry : intake_add_exception)(list, subject, rule);
 }
@@ -192,6 +194,14 @@ enum line_outcome intake_add_any(struct intake *list, struct slice text, struct 
     return outcome;
 }
 
+enum line_outcome intake_add_at_path(struct intake *list, struct slice text, struct typed_place place,
+                                     struct meaning meaning) {
+    struct subject subject;
+    if (place.path.bytes == 0 || !typed_guess(text, &subject) || !typed_is_narrowed(&subject, place.path))
+        return intake_add_any(list, text, meaning);
+    return typed_narrow(text, place, &subject) ? intake_add_any(list, subject_text(&subject), meaning) : LINE_BAD;
+}
+
 enum line_effect intake_effect_of(struct slice name) {
     while (name.bytes > 0)
         if (scan_is(scan_until(&name, "-_." SCAN_DIGITS),
@@ -244,7 +254,7 @@ static void intake_cut_holes(struct intake *list) {
         if (i >= count || !intake_cut(list, reports_text(reports, list->entry.subject)))
             reports->list[kept++] = list->entry;
         else
-            reports->merged++;
+            reports->cancelled++;
     }
     reports->count = kept;
 }

@@ -4,6 +4,7 @@
 #ifndef READER_INTAKE_H
 #define READER_INTAKE_H
 
+#include "reader/field/typed.h"
 #include "reader/list/filters.h"
 #include "subject/range.h"
 #include "text/scan.h"
@@ -45,11 +46,24 @@ struct intake {
     bool has_confidence, has_allowed;
 
     /* What earlier lines have said. */
-    bool is_marked_last;                /* no entry has followed the newest marking */
-    struct slice fields;                /* Zeek's names of the columns after the type */
-    uint32_t comma_urls;                /* lines that are one URL with a comma in it */
-    bool is_allowing, has_allowed_some; /* under a heading such as "# whitelist" */
-    bool is_adblock;
+    bool is_marked_last;                      /* no entry has followed the newest marking */
+    struct slice fields;                      /* Zeek's names of the columns after the type */
+    uint32_t comma_urls;                      /* lines that are one URL with a comma in it */
+    bool is_allowing, has_allowed_some;       /* under a heading such as "# whitelist" */
+    struct slice rest;                        /* of the file */
+    uint64_t heading_line;                    /* of the one that allows */
+    bool has_looked_ahead, has_later_heading; /* such as "# blacklist" */
+    bool is_adblock, is_clash;
+    bool is_in_comment; /* of BIND, which is written as in C */
+    struct {
+        struct slice name;
+        int64_t braces; /* that are open */
+        bool is_open, is_primary, is_empty, is_elsewhere;
+    } zone;
+    struct {
+        enum { PRIVOXY_NONE, PRIVOXY_BLOCK, PRIVOXY_UNBLOCK, PRIVOXY_OTHER, PRIVOXY_SETTINGS } section;
+        bool goes_on; /* its heading, on the next line */
+    } privoxy;
     bool has_other_origin;
     bool is_in_soa;
     struct slice origin; /* of the zone, without its last dot */
@@ -71,6 +85,9 @@ enum line_outcome intake_add_url(struct intake *list, bool is_secure, struct sli
                                  enum line_effect effect);
 /* Any indicator, as further fields qualify it. */
 enum line_outcome intake_add_any(struct intake *list, struct slice text, struct meaning meaning);
+/* The same, but only the URL if the text is a host and the place has a path. */
+enum line_outcome intake_add_at_path(struct intake *list, struct slice text, struct typed_place place,
+                                     struct meaning meaning);
 /* An exception for the names that match. One with other characters than theirs and stars matches none. */
 struct intake_pattern {
     struct slice text;
@@ -88,10 +105,13 @@ typedef enum line_outcome intake_syntax(struct intake *list, struct slice line);
 /* intake_adblock.c */
 intake_syntax intake_adblock;
 /* intake_dns.c */
-intake_syntax intake_hosts, intake_dnsmasq, intake_unbound, intake_zone;
+intake_syntax intake_hosts, intake_dnsmasq, intake_unbound, intake_zone, intake_bind;
 /* intake_firewall.c */
-intake_syntax intake_ipset, intake_nft;
+intake_syntax intake_ipset, intake_nft, intake_pf;
 /* intake_ids.c */
 intake_syntax intake_rule, intake_dataset, intake_zeek;
+/* intake_proxy.c */
+intake_syntax intake_privoxy, intake_clash;
+bool intake_looks_like_clash(struct slice text);
 
 #endif

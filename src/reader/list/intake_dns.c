@@ -1,6 +1,7 @@
-/* Block lists for resolvers: hosts files, dnsmasq, Unbound, and response policy zones. A name that is given a real
+/* Block lists for resolvers: hosts files, dnsmasq, Unbound, BIND, and response policy zones. A name that is given a real
  * address may be redirected for any reason, so it is not listed, and is taken out of a blocked domain. */
 #include "reader/list/intake.h"
+#include "text/words.h"
 
 enum { RPZ_LABELS_MAX = 9, RPZ_V4_LABELS = 5 };
 
@@ -97,6 +98,57 @@ enum line_outcome intake_unbound(struct intake *list, struct slice line) {
         return scan_is(line, "nodefault") ? LINE_BOILERPLATE : LINE_BAD;
     (void)intake_add_names(list, name, redirects ? EFFECT_REDIRECT : EFFECT_SPARE, REACH_AND_BELOW);
     return LINE_BOILERPLATE;
+}
+
+/* Only the name of its file tells a blocked zone from one that the server really has. */
+static bool bind_is_empty(struct slice file) {
+    while (scan_has(file, "/")) (void)scan_until(&file, "/");
+    while (file.bytes > 0)
+        if (words_are(scan_until(&file, "._-"),
+                      "null*|block*|empty|sink*|black*|dummy|dead*|void|ad|ads|adblock*|adserver*|malware|spyware*"))
+            return true;
+    return false;
+}
+
+static void bind_take_statement(struct intake *list, struct slice words) {
+    struct slice keyword = scan_word(&words), value = scan_unquote(scan_word(&words));
+    if (!list->zone.is_open) {
+        list->zone.is_open = scan_is(keyword, "zone");
+        list->zone.name = value;
+    } else if (scan_is(keyword, "type")) {
+        list->zone.is_primary = scan_is(value, "master primary");
+        list->zone.is_elsewhere = scan_is(value, "forward slave secondary stub static-stub hint mirror");
+    } else if (scan_is(keyword, "file")) {
+        list->zone.is_empty = bind_is_empty(value);
+    }
+}
+
+static enum line_outcome bind_end_zone(struct intake *list) {
+    bool blocks = list->zone.is_primary && list->zone.is_empty, is_elsewhere = list->zone.is_elsewhere;
+    enum line_outcome outcome =
+        intake_add_names(list, list->zone.name, blocks ? EFFECT_LIST : EFFECT_SPARE, REACH_AND_BELOW);
+    memset(&list->zone, 0, sizeof list->zone);
+    return blocks ? outcome : is_elsewhere ? LINE_EXCEPTION : LINE_BAD;
+}
+
+/* 'zone "NAME" { type master; file "null.zone"; };', on one line or on several. */
+enum line_outcome intake_bind(struct intake *list, struct slice line) {
+    enum line_outcome outcome = LINE_BOILERPLATE;
+    struct slice start = line;
+    if (!list->zone.is_open &&
+        !(scan_prefix(&start, "zone ") && (scan_begins(scan_trim(start), "\"") || scan_has(start, "{"))))
+        return LINE_OTHER;
+    while (line.bytes > 0 && !scan_begins(line, "#/")) {
+        size_t bytes = 0;
+        while (bytes < line.bytes && strchr("{};", line.data[bytes]) == NULL) bytes++;
+        bind_take_statement(list, scan_before(line, "{};"));
+        uint8_t end = bytes < line.bytes ? line.data[bytes] : ';';
+        (void)scan_until(&line, "{};");
+        if (!list->zone.is_open) continue;
+        list->zone.braces += (end == '{') - (end == '}');
+        if (end == '}' && list->zone.braces <= 0) outcome = intake_worse(outcome, bind_end_zone(list));
+    }
+    return outcome;
 }
 
 /* "24.0.2.0.192" is 192.0.2.0/24, and "48.zz.db8.2001" is 2001:db8::/48. */

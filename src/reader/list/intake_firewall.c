@@ -1,5 +1,14 @@
-/* Sets of addresses for ipset and nftables. */
+/* Sets of addresses for ipset, nftables and pf. */
 #include "reader/list/intake.h"
+
+/* In pf's tables, "!" takes addresses out of a wider entry. With anything more, the line is a comment. */
+enum line_outcome intake_pf(struct intake *list, struct slice line) {
+    struct address_range range;
+    if (list->is_adblock || !scan_prefix(&line, "!")) return LINE_OTHER;
+    line = scan_before(line, "#");
+    (void)scan_suffix(&line, ",");
+    return range_read(line, &range) ? intake_add_addresses(list, line, EFFECT_SPARE) : LINE_OTHER;
+}
 
 /* "add SET ENTRY [OPTION...]", as `ipset save` writes it or as a command. */
 enum line_outcome intake_ipset(struct intake *list, struct slice line) {

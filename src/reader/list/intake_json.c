@@ -9,7 +9,7 @@
 #include "text/words.h"
 
 struct intake_object {
-    struct value subject;
+    struct value subject, path, port;
     char key[TOKENS_KEY_BYTES]; /* of the subject */
     size_t rank;                /* of the field that gave it */
     struct meaning meaning;
@@ -121,6 +121,12 @@ static enum status intake_take_field(struct intake *list, struct tokens *tokens,
     }
     list->reports->has_more |= is_paging && (token == TOKEN_TRUE || (token == TOKEN_TEXT && tokens->text_bytes > 0));
     if (token == TOKEN_TEXT && rank < INTAKE_KEYS) return intake_take_subject(tokens, name, rank, object);
+    if (token == TOKEN_TEXT && typed_names_path(key)) {
+        intake_note_key(list, name, COLUMN_PART);
+        TRY(value_take(tokens, token, &object->path));
+    }
+    if ((token == TOKEN_TEXT || token == TOKEN_NUMBER) && typed_names_port(key))
+        TRY(value_take(tokens, token, &object->port));
     if (token == TOKEN_TEXT && is_type) {
         struct slice type = guide_map(list->reports->guide, (struct column){key, 0}, tokens_text(tokens));
         object->is_wrapper |= tokens_text_is(tokens, "metadata");
@@ -175,14 +181,15 @@ static enum status intake_take_object(struct intake *list, struct tokens *tokens
     if (object.is_wrapper) return intake_end_wrapper(list, tokens, &object);
     struct slice text = object.rank < INTAKE_KEYS ? scan_trim(value_text(&object.subject)) : slice_of_text("{...}");
     if (object.has_rival) return tokens_blame(tokens, STATUS_CONFLICT, "several fields hold indicators");
-    bool is_bad = object.is_error || object.subject.is_cut || object.rank == INTAKE_KEYS;
+    bool is_bad = object.is_error || object.subject.is_cut || object.path.is_cut || object.rank == INTAKE_KEYS;
     if (!is_bad && object.unclear.text[0] != '\0' && !guide_has_columns(list->reports->guide)) {
         tokens->blame = object.unclear;
         return STATUS_BAD_VALUE;
     }
     if (!is_bad) intake_note_subject(list, &object, text);
     list->unknown += object.rank == INTAKE_KEYS;
-    intake_count(list, is_bad ? LINE_BAD : intake_add_any(list, text, object.meaning), text);
+    struct typed_place place = {value_text(&object.port), value_text(&object.path)};
+    intake_count(list, is_bad ? LINE_BAD : intake_add_at_path(list, text, place, object.meaning), text);
     return STATUS_OK;
 }
 

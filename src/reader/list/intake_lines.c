@@ -66,6 +66,16 @@ static enum line_outcome intake_several(struct intake *list, struct slice line, 
     return outcome;
 }
 
+/* "/24" is no path, and a port stands right before one. */
+static struct typed_place intake_find_place(struct slice remarks) {
+    for (struct typed_place place = {0}; remarks.bytes > 0;) {
+        place.port = place.path;
+        place.path = intake_field(&remarks);
+        if (scan_begins(place.path, "/") && !scan_only(place.path, "/" SCAN_DIGITS)) return place;
+    }
+    return (struct typed_place){0};
+}
+
 /* An entry and remarks on it, such as a score or a date. Words after a blank are a sentence, as in an error message. */
 static enum line_outcome intake_columns(struct intake *list, struct slice line) {
     struct meaning meaning = {0};
@@ -84,7 +94,7 @@ static enum line_outcome intake_columns(struct intake *list, struct slice line) 
     if (scan_only(gap, " ") && !is_number) return LINE_BAD;
     if (family != SUBJECT_TEXT || scan_has(first, "/") || scan_begins(first, "*."))
         meaning_add_words(&meaning, reports_meanings(list->reports), remarks);
-    return intake_add_any(list, first, meaning);
+    return intake_add_at_path(list, first, intake_find_place(remarks), meaning);
 }
 
 static enum line_outcome intake_plain(struct intake *list, struct slice line) {
@@ -115,9 +125,9 @@ static void intake_read_comment(struct intake *list, struct slice comment) {
 }
 
 static enum line_outcome intake_try_syntaxes(struct intake *list, struct slice line) {
-    static intake_syntax *const syntaxes[] = {intake_nft,     intake_hosts,   intake_dnsmasq, intake_unbound,
-                                              intake_zone,    intake_ipset,   intake_zeek,    intake_netblock,
-                                              intake_adblock, intake_dataset, intake_plain};
+    static intake_syntax *const syntaxes[] = {
+        intake_privoxy, intake_clash, intake_nft,      intake_hosts,   intake_dnsmasq, intake_unbound, intake_zone,
+        intake_ipset,   intake_zeek,  intake_netblock, intake_adblock, intake_dataset, intake_plain};
     enum marking marking = list->entry.marking;
     bool was_marked_last = list->is_marked_last;
     struct slice text = intake_uncomment(line);
@@ -128,6 +138,7 @@ static enum line_outcome intake_try_syntaxes(struct intake *list, struct slice l
     while (scan_begins(comment.value, "#;!/"))
         comment.value = slice_of(comment.value.data + 1, comment.value.bytes - 1);
     if (outcome == LINE_OTHER) MUST(meaning_add(&list->comment, reports_meanings(list->reports), &comment, NULL));
+    if (outcome == LINE_OTHER) outcome = intake_bind(list, line);
     for (size_t i = 0; i < sizeof syntaxes / sizeof syntaxes[0] && outcome == LINE_OTHER; i++)
         outcome = syntaxes[i](list, text);
     list->comment = (struct meaning){0};
@@ -138,28 +149,73 @@ static enum line_outcome intake_try_syntaxes(struct intake *list, struct slice l
     return outcome;
 }
 
+/* The words of a comment without the rules around them. A field with a value, as in "Whitelisted: 12", keeps both. */
+static struct slice intake_heading_of(struct slice line) {
+    while (scan_begins(line, "#;!/-=*[ \t")) line = slice_of(line.data + 1, line.bytes - 1);
+    while (line.bytes > 0 && strchr("#-=*]: \t", line.data[line.bytes - 1]) != NULL) line.bytes--;
+    return line;
+}
+
+static bool intake_heads_entries(struct slice heading) {
+    return words_are(heading, "black list|block list|deny list");
+}
+
+/* Above the first entry, such words and a colon may be a field of the header whose value follows on the next line. They are a heading
+ * if entries follow at once, or if a later one says where the blocked entries begin. */
+static bool intake_is_beyond_doubt(struct intake *list, struct slice line) {
+    struct slice rest = list->rest, next = slice_of_text("");
+    if (!scan_suffix(&line, ":") || list->lines[LINE_LISTED] > 0 || list->has_later_heading) return true;
+    while (rest.bytes > 0 && intake_heading_of(next).bytes == 0) next = scan_line(&rest);
+    if (!intake_is_comment(next)) return true;
+    for (; !list->has_looked_ahead && !list->has_later_heading && rest.bytes > 0; next = scan_line(&rest))
+        list->has_later_heading = intake_is_comment(next) && intake_heads_entries(intake_heading_of(next));
+    list->has_looked_ahead = true;
+    return list->has_later_heading;
+}
+
 /* A heading such as "# whitelist" holds until the next one below its entries. */
-static void intake_read_heading(struct intake *list, struct slice line) {
+static void intake_read_heading(struct intake *list, struct slice comment) {
     struct subject subject;
-    while (scan_begins(line, "#;!/-=*[ ")) line = slice_of(line.data + 1, line.bytes - 1);
-    line = scan_before(line, ":#]=*");
-    bool allows = words_are(line, "white list|allow list|whitelisted|allowlisted|false positives");
+    struct slice line = intake_heading_of(comment);
+    bool allows = words_are(line, "white list|allow list|whitelisted|allowlisted|false positives") &&
+                  intake_is_beyond_doubt(list, comment);
     bool is_heading = line.bytes > 0 && list->has_allowed_some && !subject_of_indicator(line, &subject);
-    if (!allows && !is_heading && !words_are(line, "black list|block list|deny list")) return;
+    if (!allows && !is_heading && !intake_heads_entries(line)) return;
     list->is_allowing = allows;
     list->has_allowed_some = false;
+    if (allows) list->heading_line = list->entry.line;
+}
+
+/* Among filters, the same mark begins a part of a URL. */
+static bool intake_is_in_long_comment(struct intake *list, struct slice line) {
+    struct slice start = line;
+    if (!list->is_in_comment && (line.data[0] != '/' || list->is_adblock || list->privoxy.section != PRIVOXY_NONE ||
+                                 !scan_prefix(&start, "/*")))
+        return false;
+    list->is_in_comment = !scan_has(start, "*/");
+    return true;
+}
+
+static bool intake_is_within(const struct intake *list) {
+    return list->braces > 0 || list->is_in_soa || list->zone.is_open || list->is_in_comment;
 }
 
 static enum line_outcome intake_line(struct intake *list, struct slice line) {
     if (line.bytes == 0) return LINE_BOILERPLATE;
+    if (intake_is_in_long_comment(list, line)) {
+        intake_read_comment(list, line);
+        return LINE_BOILERPLATE;
+    }
     if (intake_is_comment(line)) {
         intake_read_comment(list, line);
+        if (intake_pf(list, line) == LINE_EXCEPTION) return LINE_EXCEPTION;
         if (!list->is_adblock) intake_read_heading(list, line);
         if (scan_prefix(&line, "#fields\tindicator\tindicator_type\t")) list->fields = line;
         return LINE_BOILERPLATE;
     }
     if (line.data[0] == 'l' && scan_is(line, "localhost localhost.localdomain")) return LINE_BOILERPLATE;
-    bool is_alone = !list->is_adblock && list->braces == 0 && !list->is_in_soa && intake_is_bare(line);
+    bool is_alone = !list->is_adblock && !intake_is_within(list) && list->privoxy.section == PRIVOXY_NONE &&
+                    !list->is_clash && intake_is_bare(line);
     if (is_alone && !list->is_allowing && intake_add_any(list, line, (struct meaning){0}) == LINE_LISTED)
         return LINE_LISTED;
     return scan_only(line, ",;\t -=*") ? LINE_BOILERPLATE : intake_try_syntaxes(list, line);
@@ -175,15 +231,17 @@ enum status exchange_read_list(struct slice text, struct reports *reports, struc
     enum status status = STATUS_OK;
     intake_begin(&list, reports);
     list.is_adblock = intake_has_filters(text);
+    list.is_clash = intake_looks_like_clash(text);
+    list.rest = text;
     if (text.bytes > 0 && memchr(text.data, '\0', text.bytes) != NULL)
         status = blame_line(ret_blame, 0, STATUS_BAD_FORMAT,
                             "it has NUL bytes, so it is binary or was not written to its end");
-    while (text.bytes > 0 && status == STATUS_OK && list.status == STATUS_OK) {
-        struct slice line = scan_line(&text);
+    while (list.rest.bytes > 0 && status == STATUS_OK && list.status == STATUS_OK) {
+        struct slice line = scan_line(&list.rest);
         list.entry.line++;
         intake_count(&list, intake_line(&list, line), line);
     }
-    if (list.status == STATUS_OK && (list.braces > 0 || list.is_in_soa))
+    if (list.status == STATUS_OK && intake_is_within(&list))
         status =
             blame_line(ret_blame, list.entry.line, STATUS_TRUNCATED, "the file is cut off: a bracket is still open");
     if (list.comma_urls > 1 && list.comma_urls == list.lines[LINE_LISTED])

@@ -286,7 +286,7 @@ static struct slice table_complete(const struct report_table *table, uint32_t co
     struct subject subject;
     struct slice value = table->values[column];
     if (column + 1 == table->layout->width || table->layout->roles[column + 1] != COLUMN_PART ||
-        meaning_is_blank(table->values[column + 1]))
+        table->layout->is_path[column + 1] || meaning_is_blank(table->values[column + 1]))
         return value;
     struct slice part = table->values[column + 1];
     struct writer writer = writer_of(room, 2 * SUBJECT_BYTES_MAX);
@@ -306,6 +306,18 @@ static enum status table_take_range(struct report_table *table, struct address_r
     for (struct subject subject; range_next(&range, &subject); table->reports->table.rows++)
         TRY(table_add_report(table, subject_text(&subject), REACH_ITSELF));
     return STATUS_OK;
+}
+
+/* False if the row has a path that makes no URL. */
+static bool table_narrow(const struct report_table *table, struct slice value, struct subject *subject) {
+    const struct table_layout *layout = table->layout;
+    for (uint32_t i = 0; i < layout->width && layout->is_about_threats; i++) {
+        if (!layout->is_path[i] || !typed_is_narrowed(subject, table->values[i])) continue;
+        struct typed_place place = {layout->port > 0 ? table->values[layout->port - 1] : slice_of_text(""),
+                                    table->values[i]};
+        return typed_narrow(value, place, subject);
+    }
+    return true;
 }
 
 static enum reach_of_name table_reach(struct reports *reports, struct slice value, const struct subject *subject) {
@@ -330,7 +342,10 @@ static enum status table_take_subject(struct report_table *table, uint32_t colum
     enum typed_outcome outcome = typed_read(type.value, value, &subject);
     struct slice rest = guide_map_rest(table->reports->guide, type.column);
     if (outcome == TYPED_OTHER && rest.bytes > 0) outcome = typed_read(rest, value, &subject);
-    if (outcome == TYPED_BAD && !is_thing && range_read(value, &range)) return table_take_range(table, range);
+    if (outcome == TYPED_SUBJECT && !table_narrow(table, value, &subject))
+        outcome = TYPED_BAD;
+    else if (outcome == TYPED_BAD && !is_thing && range_read(value, &range))
+        return table_take_range(table, range);
     if (outcome == TYPED_OTHER) {
         table_omit(table, OMISSION_TYPE, type.value);
     } else if (outcome == TYPED_BAD && !is_thing) {
@@ -381,7 +396,7 @@ static enum status table_take_values(struct report_table *table) {
     for (uint32_t i = 0; i < width; i++) {
         table->values[i] = i < record->count ? sheet_trim(record->fields[i]) : slice_of_text("");
         if (i >= record->count || (i + 1 == width && record->count > width))
-            is_fit &= table->layout->roles[i] <= COLUMN_IGNORE;
+            is_fit &= table->layout->roles[i] <= COLUMN_IGNORE || table->layout->is_path[i];
     }
     if (!is_fit) return sheet_check_width(table->sheet, table->blame);
     if (record->count > width) {

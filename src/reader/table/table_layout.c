@@ -2,6 +2,8 @@
  * from its name. */
 #include "reader/table/table_layout.h"
 
+#include <stdlib.h>
+
 #include "reader/field/typed.h"
 #include "text/scan.h"
 #include "text/words.h"
@@ -150,7 +152,7 @@ static void layout_find_time(struct table_layout *layout) {
     }
 }
 
-/* "start,end", "ip,netmask" and "host,path" are one subject. */
+/* "start,end" and "ip,netmask" are one subject. */
 static void layout_find_part(struct table_layout *layout) {
     for (uint32_t i = 1; i < layout->width && !layout->has[COLUMN_PART] && !layout->has[COLUMN_TYPE]; i++) {
         const struct column_sample *before = &layout->sample.columns[i - 1], *sample = &layout->sample.columns[i];
@@ -160,11 +162,35 @@ static void layout_find_part(struct table_layout *layout) {
                       sample_is_most(sample, sample->kinds[SUBJECT_ADDRESS]);
         bool is_mask = words_are(name, "netmask|mask|subnet mask|prefix|prefix length|cidr|bits") &&
                        sample->kinds[SUBJECT_NETWORK] == 0;
-        bool is_path = words_are(name, "path|uri|url path") && sample_is_most(sample, sample->paths);
-        if (layout_is_free(layout, i) &&
-            (is_address ? is_end || is_mask || is_path
-                        : is_path && sample_is_most(before, before->kinds[SUBJECT_DOMAIN])))
-            table_layout_set(layout, i, COLUMN_PART);
+        if (layout_is_free(layout, i) && is_address && (is_end || is_mask)) table_layout_set(layout, i, COLUMN_PART);
+    }
+}
+
+/* By its name; or by its values, if the user calls it a part or its name leaves that open. */
+static bool layout_holds_paths(const struct table_layout *layout, uint32_t i) {
+    const struct column_sample *sample = &layout->sample.columns[i];
+    struct slice name = layout->names[i];
+    bool has_paths = sample_is_most(sample, sample->paths);
+    if (layout->roles[i] == COLUMN_PART) return layout->is_given[i] && (has_paths || typed_names_path(name));
+    return layout_is_free(layout, i) &&
+           (typed_names_path(name) || (has_paths && !words_occur(name, "file*|process*|image|mask|prefix|cidr")));
+}
+
+/* A path narrows a host wherever it stands. So does a URL on that host, unless the user has chosen the hosts. */
+static void layout_find_paths(struct table_layout *layout) {
+    bool has_hosts = false, is_chosen = false;
+    for (uint32_t i = 0; i < layout->width; i++) {
+        const uint32_t *kinds = layout->sample.columns[i].kinds;
+        if (layout->roles[i] != COLUMN_SUBJECT && layout->roles[i] != COLUMN_THING) continue;
+        has_hosts |= kinds[SUBJECT_DOMAIN] + kinds[SUBJECT_ADDRESS] > 0;
+        is_chosen |= layout->is_given[i];
+    }
+    for (uint32_t i = 0; i < layout->width; i++) {
+        bool is_free = layout_is_free(layout, i);
+        if (is_free && typed_names_port(layout->names[i])) layout->port = i + 1;
+        layout->is_path[i] = layout_holds_paths(layout, i);
+        if (layout->is_path[i] && has_hosts) table_layout_set(layout, i, COLUMN_PART);
+        layout->is_path[i] |= is_free && !is_chosen && words_are(layout->names[i], "url|full url");
     }
 }
 
@@ -211,11 +237,13 @@ enum status table_layout_find(const struct sheet *sheet, const struct slice *nam
     for (uint32_t i = 0; i < layout->width; i++)
         layout->names[i] = names != NULL ? names[i] : layout->columns[i].name;
     table_sample_take(sheet, LAYOUT_SAMPLE_ROWS, &layout->sample);
+    table_sample_complete(sheet, LAYOUT_SAMPLE_ROWS, &layout->sample);
     TRY(layout_take_given(layout, guide, ret_blame));
     layout_find_types(layout);
     layout_find_part(layout);
     for (size_t i = 0; i < LAYOUT_NAMES; i++) TRY(layout_find_named(layout, i, sheet->line, ret_blame));
     TRY(table_find_subjects(layout, sheet->line, ret_blame));
+    layout_find_paths(layout);
     layout->is_about_threats = layout->has[COLUMN_SUBJECT] || !layout->has[COLUMN_REPORT];
     for (uint32_t i = 0; i < layout->width; i++) {
         const struct column_sample *sample = &layout->sample.columns[i];
@@ -246,17 +274,51 @@ enum status table_layout_open_named(char *text, size_t bytes, const struct guide
                                                                                                 : status;
 }
 
+/* How much a row looks like a header; 0 if it has an indicator. */
+static uint32_t layout_score_header(const struct csv_record *record) {
+    struct subject subject;
+    uint32_t score = 1;
+    for (uint32_t i = 0; i < record->count; i++) {
+        struct slice name = sheet_name(record->fields[i]);
+        if (typed_guess(name, &subject)) return 0;
+        if (name.bytes == 0) continue;
+        bool is_known =
+            words_are(name, "host|hostname|fqdn") || typed_names_path(name) || meaning_role_of(name) != COLUMN_REMARK;
+        score += is_known ? 2 : 1;
+    }
+    return score;
+}
+
+/* A spreadsheet pads its title to the width of the table. Of the rows above the first indicator, the header is the fullest. */
+static uint32_t layout_count_titles(const struct sheet *sheet) {
+    enum { TITLES_MAX = 10, TITLES_BYTES = 16384 };
+    struct csv_record record;
+    struct csv csv;
+    char *copy = table_sample_copy(sheet, TITLES_BYTES, &csv);
+    uint32_t best = 0, best_score = 0, score = 1;
+    for (uint32_t i = 0; i < TITLES_MAX && score > 0 && csv_next(&csv, &record) == STATUS_OK; i++) {
+        score = layout_score_header(&record);
+        if (score <= best_score || record.count != sheet->width) continue;
+        best = i;
+        best_score = score;
+    }
+    free(copy);
+    return score == 0 ? best : 0;
+}
+
 /* A header has neither indicators nor numbers nor times. */
 enum status table_layout_open_plain(char *text, size_t bytes, const struct guide *guide, struct sheet *ret_sheet,
                                     struct table_layout *ret_layout, struct blame *ret_blame) {
     uint32_t values = 0;
     if (!sheet_open_plain(text, bytes, ret_sheet)) return STATUS_NOT_FOUND;
+    ret_sheet->csv.is_lenient = true;
+    for (uint32_t titles = layout_count_titles(ret_sheet); titles > 0; titles--)
+        ret_sheet->titles += csv_next(&ret_sheet->csv, &ret_sheet->record) == STATUS_OK;
     table_sample_take(ret_sheet, 1, &ret_layout->sample);
     for (uint32_t i = 0; i < ret_sheet->width; i++) {
         const struct column_sample *sample = &ret_layout->sample.columns[i];
         values += sample->indicators + sample->numbers + sample->times;
     }
-    ret_sheet->csv.is_lenient = true;
     if (values == 0) TRY(sheet_take_header(ret_sheet, ret_blame));
     return table_layout_find(ret_sheet, NULL, guide, ret_layout, ret_blame);
 }

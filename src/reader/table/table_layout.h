@@ -36,8 +36,12 @@ struct table_sample {
 static inline bool sample_is_most(const struct column_sample *sample, uint32_t count) {
     return 2 * count > sample->filled;
 }
+/* The rows that come next, in a copy that the caller frees, because reading unquotes in place. */
+char *table_sample_copy(const struct sheet *sheet, size_t most_bytes, struct csv *ret_csv);
 /* Looks at the rows that come next, at most `rows` of them, and leaves the sheet as it is. */
 void table_sample_take(const struct sheet *sheet, uint32_t rows, struct table_sample *ret_sample);
+/* For the columns that are empty in the sample, looks at as many of their values in all the rows. */
+void table_sample_complete(const struct sheet *sheet, uint32_t values, struct table_sample *sample);
 
 struct table_layout {
     uint32_t width;
@@ -46,6 +50,8 @@ struct table_layout {
     enum column_role roles[CSV_FIELDS_MAX];
     bool is_given[CSV_FIELDS_MAX]; /* its role, by the guide */
     bool is_spare[CSV_FIELDS_MAX]; /* a weaker hash, for rows that lack the subject's */
+    bool is_path[CSV_FIELDS_MAX];  /* where it is filled, the row is about a URL on its host */
+    uint32_t port;                 /* the column's number, or 0 */
     bool has[COLUMN_ROLES_COUNT];
     bool is_about_threats;
     bool has_guessed_time; /* which may be anything else, and so is no part of a row's id */

@@ -72,17 +72,22 @@ static void sample_add_cell(struct column_sample *sample, const struct csv_recor
         (subject.kind == SUBJECT_DOMAIN || subject.kind == SUBJECT_ADDRESS) && sample_is_host(record, cell);
 }
 
-/* On a copy, because reading unquotes in place. */
-void table_sample_take(const struct sheet *sheet, uint32_t rows, struct table_sample *ret_sample) {
-    struct csv_record record;
-    struct csv csv = sheet->csv;
-    size_t bytes = num_min_size((size_t)(csv.end - csv.at), SAMPLE_BYTES);
+char *table_sample_copy(const struct sheet *sheet, size_t most_bytes, struct csv *ret_csv) {
+    size_t bytes = num_min_size((size_t)(sheet->csv.end - sheet->csv.at), most_bytes);
     char *copy = malloc(bytes + 1);
     CHECK(copy != NULL);
+    *ret_csv = sheet->csv;
+    ret_csv->at = memcpy(copy, sheet->csv.at, bytes);
+    ret_csv->end = copy + bytes;
+    ret_csv->is_lenient = true;
+    return copy;
+}
+
+void table_sample_take(const struct sheet *sheet, uint32_t rows, struct table_sample *ret_sample) {
+    struct csv_record record;
+    struct csv csv;
+    char *copy = table_sample_copy(sheet, SAMPLE_BYTES, &csv);
     *ret_sample = (struct table_sample){0};
-    csv.at = memcpy(copy, csv.at, bytes);
-    csv.end = copy + bytes;
-    csv.is_lenient = true;
     while (ret_sample->rows < rows && csv_next(&csv, &record) == STATUS_OK) {
         if (scan_begins(record.fields[0], "#")) continue;
         ret_sample->rows++;
@@ -90,5 +95,19 @@ void table_sample_take(const struct sheet *sheet, uint32_t rows, struct table_sa
         for (uint32_t i = 0; i < record.count && i < sheet->width; i++)
             sample_add_cell(&ret_sample->columns[i], &record, sheet_trim(record.fields[i]));
     }
+    free(copy);
+}
+
+void table_sample_complete(const struct sheet *sheet, uint32_t values, struct table_sample *sample) {
+    bool is_empty[CSV_FIELDS_MAX], has_empty = false;
+    struct csv_record record;
+    struct csv csv;
+    for (uint32_t i = 0; i < sheet->width; i++) has_empty |= is_empty[i] = sample->columns[i].filled == 0;
+    if (!has_empty) return;
+    char *copy = table_sample_copy(sheet, SIZE_MAX, &csv);
+    while (csv_next(&csv, &record) == STATUS_OK)
+        for (uint32_t i = 0; i < record.count && i < sheet->width && !scan_begins(record.fields[0], "#"); i++)
+            if (is_empty[i] && sample->columns[i].filled < values)
+                sample_add_cell(&sample->columns[i], &record, sheet_trim(record.fields[i]));
     free(copy);
 }

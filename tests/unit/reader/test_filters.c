@@ -73,6 +73,25 @@ static void in_a_resolver_or_a_firewall_the_nearest_wins(void **state) {
     FILTERS_TEST(rows);
 }
 
+static void bind_and_proxies_are_read(void **state) {
+    static const struct filters_row rows[] = {
+        {"zone \"a.test\" { type master; notify no; file \"null.zone\"; };\n/*\nzone \"b.test\" {type master; file \"null\";};\n*/\n"
+         "zone \"c.test\" IN\n{\n type primary ; // why\n allow-query { any; };\n file \"/etc/bind/db.blocked\";\n};\n"
+         "zone \"x.a.test\" { type forward; forwarders { 192.0.2.53; }; };\n",
+         "+.a.test +.c.test !+.x.a.test", "a.test c.test"},
+        {"{{alias}}\nx = +block\n{ +block{ads} \\\n +handle-as-image }\n.a.test\nb.test/\nc.test/ads\n.d.\nad*.e.test\n"
+         "{+filter}\n.f.test\n{-block}\n.x.a.test\n",
+         "+.a.test b.test !+.x.a.test", "a.test b.test"},
+        {"payload:\n  - '+.a.test'\n  - \".b.test\"\n  - '*.c.test'\n  - d.test\n  - 192.0.2.0/24\n",
+         "+.a.test .b.test d.test 192.0.2.0/24", "a.test d.test 192.0.2.0/24"},
+        {"DOMAIN,x.a.test,DIRECT\nDOMAIN-SUFFIX,a.test,REJECT\nDOMAIN,b.test\nDOMAIN-KEYWORD,c.test\nIP-CIDR,192.0.2.0/24,no-resolve\n"
+         "SRC-IP-CIDR,198.51.100.0/24\n",
+         "+.a.test b.test 192.0.2.0/24 !x.a.test", "a.test b.test 192.0.2.0/24"},
+    };
+    (void)state;
+    FILTERS_TEST(rows);
+}
+
 static void no_cover_takes_in_strangers_or_secrets(void **state) {
     static const struct filters_row rows[] = {
         {"||co.uk^\n||a.co.uk^\n@@||b.co.uk^\n||*.github.io^\n||com^\n", "co.uk +.a.co.uk", "co.uk a.co.uk"},
@@ -98,6 +117,7 @@ int main(void) {
         cmocka_unit_test_teardown(each_syntax_says_how_far_it_reaches, listing_tear_down),
         cmocka_unit_test_teardown(in_an_ad_blocker_the_exception_wins, listing_tear_down),
         cmocka_unit_test_teardown(in_a_resolver_or_a_firewall_the_nearest_wins, listing_tear_down),
+        cmocka_unit_test_teardown(bind_and_proxies_are_read, listing_tear_down),
         cmocka_unit_test_teardown(no_cover_takes_in_strangers_or_secrets, listing_tear_down),
         cmocka_unit_test_teardown(what_is_lost_is_counted, listing_tear_down),
     };

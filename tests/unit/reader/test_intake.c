@@ -142,6 +142,41 @@ static void tables_are_read_by_their_content(void **state) {
         "-b.example d.example");
 }
 
+static void a_path_narrows_its_host_wherever_it_stands(void **state) {
+    static char late[65536] = "host,path,flagged\n";
+    (void)state;
+    intake_test_lists(
+        "host,port,note,path\na.example,80,x,/u\nb.example,443,x,v.php\nc.example,81,x,/w\nd.example,80,x,\n",
+        "d.example http://a.example/u http://c.example:81/w https://b.example/v.php");
+    intake_test_lists("uri,type,value\n/u,domain,a.example\n,ip,192.0.2.1\nC:\\x,ip,192.0.2.2\n",
+                      "192.0.2.1 192.0.2.2 http://a.example/u");
+    intake_test_lists(
+        "domain,url\na.example,\nb.example,\nc.example,\nd.example,https://lab.example/d\ne.example,http://e.example/u\n",
+        "a.example b.example c.example d.example http://e.example/u");
+    intake_test_lists("a.example,8080,/u\nb.example\t/v\n192.0.2.7/1/login.php\n",
+                      "http://a.example:8080/u http://b.example/v http://192.0.2.7/1/login.php");
+    intake_test_lists(
+        "[{\"path\":\"/u\",\"host\":\"a.example\",\"port\":443},{\"host\":\"b.example\",\"path\":\"\"}]",
+        "https://a.example/u b.example");
+    intake_test_lists("Weekly report,\n,\nhost,active\na.example,1\nb.example,1\nc.example,0\n",
+                      "a.example b.example");
+    size_t bytes = strlen(late);
+    for (unsigned i = 0; i < 2500; i++) bytes += (size_t)sprintf(late + bytes, "a.example,,\n");
+    (void)sprintf(late + bytes, "b.example,/u,1\nc.example,,0\n");
+    intake_test_lists(late, "a.example http://b.example/u");
+}
+
+static void a_comment_changes_other_lines_only_beyond_doubt(void **state) {
+    (void)state;
+    intake_test_lists("# False positives: write to us\n\na.example\n", "a.example");
+    intake_test_lists("# Whitelist:\n#   https://lists.example/white\na.example\n", "a.example");
+    intake_test_lists("# Whitelist:\n# our partners\na.example\n# Blacklist\nb.example\n", "b.example");
+    intake_test_lists("a.example\nb.example\n## Whitelist: ##\n# our partners\nb.example\n", "a.example");
+    assert_true(reports.headed == 1 && reports.heading_line == 3 && reports.cancelled == 1);
+    intake_test_lists("! 192.0.2.2 was removed\n192.0.2.0/29\n!192.0.2.1\n! 192.0.2.4/30 # ours\n192.0.2.5\n",
+                      "192.0.2.5 192.0.2.0 192.0.2.2/31");
+}
+
 static void a_bad_line_is_named_and_lists_nothing(void **state) {
     static const char *const lines[] = {"not an address",
                                         "192.0.2.0/33",
@@ -152,6 +187,8 @@ static void a_bad_line_is_named_and_lists_nothing(void **state) {
                                         "lists.example is down",
                                         "address=/a.example/192.0.2.7",
                                         "a.example CNAME b.example.",
+                                        "zone \"a.example\" { type master; file \"db.a.example\"; };",
+                                        "@@/^ads\\./",
                                         "\xff@a.example",
                                         "192.0.2.0/255.0.255.0",
                                         "alert ip 192.0.2.7 any -> any any (msg:"};
@@ -174,6 +211,7 @@ static void what_is_no_list_is_refused_by_its_cause(void **state) {
         {"{\"name\":\"a warninglist\",\"list\":[\"a.example\"]}", "unknown kind"},
         {"[\"192.0.2.1\",", "ends"},
         {"define bad = { 192.0.2.1,\n", "cut off"},
+        {"zone \"a.example\" { type master;\n", "cut off"},
         {"# nothing today\n", "empty"},
         {"[]", "empty"},
         {"http://a.example/,phishing\nhttp://b.example/,benign\n", "add a header"},
@@ -230,6 +268,8 @@ int main(void) {
         cmocka_unit_test_teardown(ids_rules_list_no_more_than_they_match, exchange_tear_down),
         cmocka_unit_test_teardown(json_lists_are_strings_or_objects, exchange_tear_down),
         cmocka_unit_test_teardown(tables_are_read_by_their_content, exchange_tear_down),
+        cmocka_unit_test_teardown(a_path_narrows_its_host_wherever_it_stands, exchange_tear_down),
+        cmocka_unit_test_teardown(a_comment_changes_other_lines_only_beyond_doubt, exchange_tear_down),
         cmocka_unit_test_teardown(a_bad_line_is_named_and_lists_nothing, exchange_tear_down),
         cmocka_unit_test_teardown(what_is_no_list_is_refused_by_its_cause, exchange_tear_down),
         cmocka_unit_test_teardown(addresses_are_spelled_as_the_c_library_spells_them, exchange_tear_down),
