@@ -42,7 +42,7 @@ ifeq ($(MESON_TESTTHREADS),)
 unexport MESON_TESTTHREADS
 endif
 
-.PHONY: all check blocklists browser cometbft conformance cluster-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim planted-bugs canaries lab arm64 format deb container-test deploy-test install clean help
+.PHONY: all check blocklists networks browser cometbft conformance cluster-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim planted-bugs canaries lab arm64 format deb container-test deploy-test install clean help
 .DEFAULT_GOAL := all
 
 all: ## build the binary (build/credimus), installing missing packages first
@@ -65,6 +65,9 @@ cluster-long: ## run the long network, clock, disk and crash tests (about ten mi
 
 blocklists: all ## let eight members follow recorded block lists day by day (minutes; BLOCKLISTS=FOLDER)
 	@CREDIMUS=$(BUILD)/credimus python3 -B tests/cluster/test_days.py recorded || test $$? = 77
+
+networks: all ## the same for recorded lists with networks, also with --for 14d (a quarter of an hour; NETWORKS=FOLDER)
+	@CREDIMUS=$(BUILD)/credimus python3 -B tests/cluster/test_days.py networks || test $$? = 77
 
 soak: ## run members under load and random faults for M minutes, checking for leaks (make soak M=60 SEED=7)
 	$(ENSURE) check

@@ -3,6 +3,9 @@ real clock is set."""
 import glob
 import os
 
+from cluster import ENGINE, Cluster
+
+DAY = 86400
 LIBRARIES = ["/usr/lib/*/faketime/libfaketimeMT.so.1", "/usr/lib*/faketime/libfaketimeMT.so.1"]
 
 
@@ -10,6 +13,18 @@ def library():
     """Its path, or None."""
     found = [path for pattern in LIBRARIES for path in glob.glob(pattern)]
     return found[0] if found else None
+
+
+def faked(preload: str, path: str) -> dict[str, str]:
+    """The environment of a process whose clock is off by what the file says."""
+    return {"LD_PRELOAD": preload, "FAKETIME_TIMESTAMP_FILE": path, "FAKETIME_NO_CACHE": "1",
+            "FAKETIME_DONT_FAKE_MONOTONIC": "1", "DONT_FAKE_MONOTONIC": "1", "NO_FAKE_STAT": "1"}
+
+
+def set_clock(path: str, seconds: int) -> None:
+    with open(path + ".new", "w") as file:
+        file.write(f"{seconds:+d}\n")
+    os.rename(path + ".new", path)
 
 
 class Clocks:
@@ -22,14 +37,38 @@ class Clocks:
         self.cluster = cluster
         for member in cluster.members:
             self.set(member, 0)
-            cluster.environments[member.number] = {
-                "LD_PRELOAD": self.preload, "FAKETIME_TIMESTAMP_FILE": self.path(member), "FAKETIME_NO_CACHE": "1",
-                "FAKETIME_DONT_FAKE_MONOTONIC": "1", "DONT_FAKE_MONOTONIC": "1", "NO_FAKE_STAT": "1"}
+            cluster.environments[member.number] = faked(self.preload, self.path(member))
 
     def path(self, member):
         return os.path.join(self.cluster.directory, f"m{member.number}.clock")
 
     def set(self, member, seconds):
-        with open(self.path(member) + ".new", "w") as file:
-            file.write(f"{seconds:+d}\n")
-        os.rename(self.path(member) + ".new", self.path(member))
+        set_clock(self.path(member), seconds)
+
+
+class Calendar(Cluster):
+    """A group whose members and commands share one clock, which can be moved ahead."""
+
+    def __init__(self, members: int) -> None:
+        self.variables: dict[str, str] = {}
+        self.ahead = 0
+        super().__init__(members)
+        self.clock = os.path.join(self.directory, "clock")
+        self.move_to(0)
+        self.variables = faked(library(), self.clock)
+
+    @staticmethod
+    def can_run() -> bool:
+        """CometBFT has a clock of its own."""
+        return library() is not None and ENGINE == "native"
+
+    def move_to(self, seconds: int) -> None:
+        self.ahead = seconds
+        set_clock(self.clock, seconds)
+
+    def environment(self, member: object) -> dict[str, str]:
+        return os.environ | self.variables
+
+    def command_environment(self) -> dict[str, str]:
+        """A confined command can't read the clock's file, so it is told the offset."""
+        return os.environ | self.variables | {"FAKETIME": f"{self.ahead:+d}"}

@@ -215,8 +215,13 @@ class Cluster:
         """Of a member's process; None: this one's."""
         return None
 
+    def command_environment(self) -> dict[str, str] | None:
+        """The same for commands."""
+        return None
+
     def run(self, *arguments, expect=0, text=None):
-        done = subprocess.run([self.binary, *arguments], capture_output=True, text=True, input=text, timeout=900)
+        done = subprocess.run([self.binary, *arguments], capture_output=True, text=True, input=text, timeout=900,
+                              env=self.command_environment())
         assert done.returncode == expect, f"{arguments}: exit {done.returncode}, not {expect}\n{done.stdout}{done.stderr}"
         return done.stdout if expect == 0 else done.stdout + done.stderr
 

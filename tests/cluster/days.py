@@ -3,13 +3,18 @@
 A history has one byte for each day, with a bit for each list that has the subject on that day.
 """
 
+import functools
+import ipaddress
 import lzma
+import operator
 import pathlib
 import random
 
 from cluster import Cluster
 
 LISTS = 8
+# An address in 32 bits, and the length of its network or None.
+Place = tuple[int, int | None]
 RECORDED_SIZES = (23353, 15000, 5666, 10000, 3643, 436, 38106, 1643)
 # How many subjects are on that many lists.
 RECORDED_OVERLAP = {1: 58138, 2: 11060, 3: 4522, 4: 936, 5: 51, 6: 4}
@@ -43,6 +48,61 @@ def generated(chance: random.Random, subjects: int, days: int) -> list[bytes]:
             masks.append(masks[-1] if masks and chance.random() > 1 / 3 else fresh)
         histories.append(bytes(masks))
     return histories
+
+
+def recorded_networks(folder: str) -> dict[Place, bytes]:
+    """From histories.txt.xz: on each line a history and the distance from the last address in hex, and perhaps /LENGTH."""
+    histories: dict[Place, bytes] = {}
+    number = 0
+    with lzma.open(pathlib.Path(folder, "histories.txt.xz"), "rt") as lines:
+        for history, step, kind in map(str.split, lines):
+            number += int(step, 16)
+            histories[number, int(kind[1:]) if kind.startswith("/") else None] = bytes.fromhex(history)
+    return histories
+
+
+def generated_networks(chance: random.Random, subjects: int, days: int) -> dict[Place, bytes]:
+    """Close enough together for networks to nest."""
+    histories: dict[Place, bytes] = {}
+    for history in generated(chance, subjects, days):
+        length = chance.choice([None] * 12 + [22, 24, 24, 27])
+        spare = 32 - (length or 32)
+        histories[(1 << 24 | chance.randrange(1 << 15)) >> spare << spare, length] = history
+    return histories
+
+
+@functools.cache
+def spell(place: Place) -> str:
+    first = ipaddress.IPv6Address(0x20010DB8 << 96 | place[0] << 64)
+    return str(first + 1) if place[1] is None else f"{first}/{32 + place[1]}"
+
+
+def masks_within(histories: dict[Place, bytes], day: int, days: int = 1) -> dict[Place, int]:
+    """Which lists had it on any of the last days."""
+    recent = slice(max(0, day + 1 - days), day + 1)
+    return {place: mask for place, history in histories.items() if (mask := functools.reduce(operator.or_, history[recent]))}
+
+
+def named_or_covered(masks: dict[Place, int]) -> list[str]:
+    """The subjects that three or more lists have, as they are or within a network."""
+    lengths = {length for _, length in masks if length is not None}
+
+    def witnesses(number: int, length: int | None) -> int:
+        around = (masks.get((number >> 32 - n << 32 - n, n), 0) for n in lengths if length is None or n < length)
+        return functools.reduce(operator.or_, around, masks[number, length]).bit_count()
+
+    return [spell(place) for place in masks if witnesses(*place) >= 3]
+
+
+def blocked(subjects: list[str]) -> list[tuple[int, int]]:
+    """As the fewest ranges, so that it doesn't matter how a list cuts them."""
+    ranges: list[tuple[int, int]] = []
+    for first, last in sorted((int(n[0]), int(n[-1])) for n in map(ipaddress.IPv6Network, subjects)):
+        if ranges and first <= ranges[-1][1] + 1:
+            ranges[-1] = ranges[-1][0], max(last, ranges[-1][1])
+        else:
+            ranges.append((first, last))
+    return ranges
 
 
 def like_recorded(chance: random.Random) -> list[bytes]:

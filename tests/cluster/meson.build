@@ -36,6 +36,8 @@ foreach name, arguments : {
   'meaning': [],
   'feed_order': [],
   'sources': [],
+  'marks': [],
+  'rule_lists': [],
   'jury_series': [],
   'keys': [],
   'members': [],

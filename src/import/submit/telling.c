@@ -121,10 +121,8 @@ static bool telling_is_old(const struct telling *telling, const struct dossier *
            (int64_t)(report->at_us / 1000000) + destination->lifetime_s <= telling->now_s;
 }
 
-/* The time of an indicator or an opinion is when it was written, and its source stands by it as long as it serves it. */
-static bool telling_is_observed(const struct report *report) {
-    return report->object.bytes == 0 || report_kind_channel(report->kind) == CHANNEL_SIGHTING;
-}
+/* The time of an entry or an opinion is when it was written, and its source stands by it as long as it serves it. */
+static bool telling_is_observed(const struct report *report) { return report_kind_channel(report->kind) == CHANNEL_SIGHTING; }
 
 /* Covers the report's content, and its weight as a first report. */
 static uint64_t telling_digest_of(const struct telling *telling, const struct report *report,
