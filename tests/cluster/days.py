@@ -51,7 +51,7 @@ def generated(chance: random.Random, subjects: int, days: int) -> list[bytes]:
 
 
 def recorded_networks(folder: str) -> dict[Place, bytes]:
-    """From histories.txt.xz: on each line a history and the distance from the last address in hex, and perhaps /LENGTH."""
+    """From histories.txt.xz: on each line a history and the step from the last address in hex, and any /LENGTH."""
     histories: dict[Place, bytes] = {}
     number = 0
     with lzma.open(pathlib.Path(folder, "histories.txt.xz"), "rt") as lines:
@@ -80,7 +80,9 @@ def spell(place: Place) -> str:
 def masks_within(histories: dict[Place, bytes], day: int, days: int = 1) -> dict[Place, int]:
     """Which lists had it on any of the last days."""
     recent = slice(max(0, day + 1 - days), day + 1)
-    return {place: mask for place, history in histories.items() if (mask := functools.reduce(operator.or_, history[recent]))}
+    return {
+        place: mask for place, history in histories.items() if (mask := functools.reduce(operator.or_, history[recent]))
+    }
 
 
 def named_or_covered(masks: dict[Place, int]) -> list[str]:

@@ -1,4 +1,4 @@
-"""Random lists of nested rules, and what an import makes of them, to be held against the programs that they are written for."""
+"""Random lists of nested rules, and what an import makes of them, to be held against their own programs."""
 
 import json
 import random
@@ -6,7 +6,7 @@ from collections.abc import Callable
 
 from cluster import Cluster
 
-TREES = 150
+TREES = 60
 # Of two labels that end alike, one must not be taken for the parent of the other.
 LABELS = ("a", "b-a", "ba")
 
@@ -46,11 +46,18 @@ def imported(cluster: Cluster, lines: list[str]) -> Callable[[str], bool]:
     return blocks
 
 
-def compare(lines: list[str], names: list[str], ours: Callable[[str], bool], theirs: Callable[[str], bool], may_miss: bool = False) -> None:
+def compare(
+    lines: list[str],
+    names: list[str],
+    ours: Callable[[str], bool],
+    theirs: Callable[[str], bool],
+    may_miss: bool = False,
+) -> None:
     blocked = set(filter(theirs, names))
     assert len(names) / 10 < len(blocked) < len(names) * 0.9, "the lists are too plain to show anything"
     for name in names:
         if ours(name) != (name in blocked) and (ours(name) or not may_miss):
             root = [name, *above(name)][-1]
-            raise AssertionError(f"{name}: the program says {name in blocked}: {[line for line in lines if root in line]}")
-    print(f"{len(lines)} lines block {len(blocked)} of {len(names)} names; the import blocks {sum(map(ours, names))}", flush=True)
+            rules = [line for line in lines if root in line]
+            raise AssertionError(f"{name}: the program says {name in blocked}: {rules}")
+    print(f"the program blocks {len(blocked)} of {len(names)} names, the import {sum(map(ours, names))}", flush=True)

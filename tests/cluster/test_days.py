@@ -79,8 +79,12 @@ def reports_last_for_their_time(histories: dict[days.Place, bytes], length: int,
             today = days.masks_within(histories, day)
             all_import(cluster, files_of(cluster, today), "--for", f"{span}d")
             for place, mask in today.items():
-                sent[place] = [day if mask >> i & 1 and 2 * (day - last) >= span else last for i, last in enumerate(sent[place])]
-            alive = {place: sum(1 << i for i, last in enumerate(lasts) if day - last < span) for place, lasts in sent.items()}
+                sent[place] = [
+                    day if mask >> i & 1 and 2 * (day - last) >= span else last for i, last in enumerate(sent[place])
+                ]
+            alive = {
+                place: sum(1 << i for i, last in enumerate(lasts) if day - last < span) for place, lasts in sent.items()
+            }
             expected = days.named_or_covered({place: mask for place, mask in alive.items() if mask})
             assert expected and days.blocked(days.verified(cluster, day % days.LISTS)) == days.blocked(expected), day
             print(f"day {day}: {len(expected)} are blocked with --for", flush=True)

@@ -99,7 +99,9 @@ def bad_marks_are_refused_by_name(user: Importer) -> None:
     user.refused("longer than the lifetime", "a.test\n", "--for", "181d")
     user.refused("above 0", "a.test\n", "--for", "0", status=2)
     options = "--topic", "threats", "--observation", "hand", "--llr", "1", "--ack", "committed"
-    user.cluster.run("tell", user.member.directory, "d.test", *options, "--below", "--for", "1h", "--observed-at", moment(-600))
+    user.cluster.run(
+        "tell", user.member.directory, "d.test", *options, "--below", "--for", "1h", "--observed-at", moment(-600)
+    )
     held = user.held("hand")
     assert held["co.uk"]["by_hand"] and held["d.test"]["reach"] == "and-below"
     assert 2400 < held["d.test"]["until_us"] / 1e6 - time.time() <= 3000
@@ -111,7 +113,10 @@ def a_time_in_the_file_counts(user: Importer) -> None:
     said = counts(user, table, "--ask")
     assert (said["accepted"], said["outdated"]) == (2, 1)
     said = counts(user, table, "--source", "log", "--for", "14d")
-    assert (said["accepted"], said["outdated"]) == (1, 2) and user.load(table, "--source", "log", "--for", "14d") == (0, 0)
+    assert (said["accepted"], said["outdated"]) == (1, 2) and user.load(table, "--source", "log", "--for", "14d") == (
+        0,
+        0,
+    )
     assert 12 * DAY < user.held("@log")["new.test"]["until_us"] / 1e6 - time.time() <= 13 * DAY
     valid = indicator("valid.test", valid_until=moment(DAY))
     bundle = json.dumps({"type": "bundle", "objects": [valid]})

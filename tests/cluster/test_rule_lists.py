@@ -1,4 +1,4 @@
-"""An import blocks what dnsmasq, Unbound and BIND block with the same file. They run on loopback, and ask only a stand-in.
+"""An import blocks what dnsmasq, Unbound and BIND block with the same file. They ask only a stand-in, on loopback.
 
 usage: test_rule_lists.py [SEED]
 """
@@ -13,7 +13,7 @@ from collections.abc import Callable
 
 import rule_lists
 from cluster import SKIPPED, Cluster, dice, free_base_port
-from resolvers import A, UPSTREAM, ask, start_upstream
+from resolvers import UPSTREAM, A, ask, start_upstream
 
 ZONE_HEAD = ["$TTL 60", "@ SOA localhost. root.localhost. 1 60 60 60 60", "@ NS localhost."]
 # The lines for one name; the commoner forms are repeated.
@@ -23,7 +23,10 @@ DNSMASQ = [
     *[["server=/{}/#", "local=/*.{}/"], ["local=/{}/", "server=/*.{}/#"], ["address=/{}/192.0.2.1"]],
 ]
 UNBOUND = [
-    *([f'local-zone: "{{}}" {kind}'] for kind in ("always_nxdomain", "always_null", "static", "always_transparent", "transparent")),
+    *(
+        [f'local-zone: "{{}}" {kind}']
+        for kind in ("always_nxdomain", "always_null", "static", "always_transparent", "transparent")
+    ),
     ['local-zone: "{}" redirect', 'local-data: "{} A 0.0.0.0"'],
     ['local-zone: "{}" transparent', 'local-data: "{} A 0.0.0.0"'],
     ['local-zone: "{}" static', 'local-data: "{} A 192.0.2.1"'],
@@ -52,8 +55,21 @@ class Bench:
         return str(self.folder / name)
 
     def dnsmasq(self, option: str) -> list[str]:
-        alone = "-d", "--no-resolv", "--no-hosts", "--bind-interfaces", "--listen-address=127.0.0.1", "--conf-file=/dev/null"
-        return ["dnsmasq", *alone, f"--server=127.0.0.1#{self.upstream}", f"--port={self.port}", f"{option}={self.folder}/list"]
+        alone = (
+            "-d",
+            "--no-resolv",
+            "--no-hosts",
+            "--bind-interfaces",
+            "--listen-address=127.0.0.1",
+            "--conf-file=/dev/null",
+        )
+        return [
+            "dnsmasq",
+            *alone,
+            f"--server=127.0.0.1#{self.upstream}",
+            f"--port={self.port}",
+            f"{option}={self.folder}/list",
+        ]
 
     def unbound(self, *lines: str) -> list[str]:
         own = ['username: ""', 'chroot: ""', 'directory: ""', 'pidfile: ""', "use-syslog: no", "do-ip6: no"]
@@ -63,10 +79,17 @@ class Bench:
 
     def named(self, options: str, *lines: str) -> list[str]:
         self.write("null.zone", ZONE_HEAD)
-        own = f"""directory "{self.folder}"; pid-file none; session-keyfile none; dnssec-validation no; check-names primary ignore;
+        own = f"""directory "{self.folder}"; pid-file none; session-keyfile none; dnssec-validation no;
             listen-on port {self.port} {{ 127.0.0.1; }}; listen-on-v6 {{ none; }}; notify no;
             forward only; forwarders {{ 127.0.0.1 port {self.upstream}; }};"""
-        return ["named", "-g", "-n", "1", "-c", self.write("named.conf", [f"options {{ {own} {options} }};", "controls { };", *lines])]
+        return [
+            "named",
+            "-g",
+            "-n",
+            "1",
+            "-c",
+            self.write("named.conf", [f"options {{ {own} {options} }};", "controls { };", *lines]),
+        ]
 
     def blocks(self, name: str) -> bool:
         return ask(self.port, name, A) not in (UPSTREAM[A], "192.0.2.1")
@@ -75,7 +98,11 @@ class Bench:
         trees = rule_lists.forest(self.chance)
         rules = [[line.format(name, name) for line in self.chance.choice(forms)] for names in trees for name in names]
         self.chance.shuffle(rules)
-        lines = [*head, *(line for rule in rules for line in rule), *(line.format("ready.example") for line in forms[0])]
+        lines = [
+            *head,
+            *(line for rule in rules for line in rule),
+            *(line.format("ready.example") for line in forms[0]),
+        ]
         self.write("list", lines)
         with subprocess.Popen(command, cwd=self.folder, stderr=subprocess.DEVNULL) as server:
             try:
@@ -97,8 +124,13 @@ def main() -> None:
         bench.compare(DNSMASQ, bench.dnsmasq("--conf-file"), [])
         bench.compare(UNBOUND, bench.unbound('include: "list"'), ["server:"])
         bench.compare(BIND, bench.named("", 'include "list";'), [])
-        bench.compare(RPZ, bench.named('response-policy { zone "rpz"; };', 'zone "rpz" { type primary; file "list"; };'), ZONE_HEAD)
-        bench.compare(RPZ, bench.unbound("rpz:", 'name: "rpz"', 'zonefile: "list"'), ZONE_HEAD)
+        bench.compare(
+            RPZ,
+            bench.named('response-policy { zone "rpz"; };', 'zone "rpz" { type primary; file "list"; };'),
+            ZONE_HEAD,
+        )
+        # Unbound overlooks a name that hides a wildcard if it sorts after the query, and so blocks more than BIND.
+        bench.compare(RPZ, bench.unbound("rpz:", 'name: "rpz"', 'zonefile: "list"'), ZONE_HEAD, may_miss=True)
 
 
 main()

@@ -6,6 +6,7 @@ usage: test_adblock.py [SEED]
 import random
 
 import adblock
+
 import rule_lists
 from cluster import Cluster, dice
 
@@ -16,7 +17,12 @@ PATTERNS = ["@@||b*.{}^", "@@||*a.{}^", "@@-a.{}^", "@@||a.*.{}^"]
 
 def compare(cluster: Cluster, chance: random.Random, forms: list[str], may_miss: bool) -> None:
     trees = rule_lists.forest(chance)
-    lines = [form.format(name) for names in trees for name in names for form in chance.sample(forms, chance.choice((1, 1, 2)))]
+    lines = [
+        form.format(name)
+        for names in trees
+        for name in names
+        for form in chance.sample(forms, chance.choice((1, 1, 2)))
+    ]
     filters = adblock.FilterSet()
     filters.add_filters(lines)
     engine = adblock.Engine(filters)

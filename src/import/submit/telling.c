@@ -122,7 +122,9 @@ static bool telling_is_old(const struct telling *telling, const struct dossier *
 }
 
 /* The time of an entry or an opinion is when it was written, and its source stands by it as long as it serves it. */
-static bool telling_is_observed(const struct report *report) { return report_kind_channel(report->kind) == CHANNEL_SIGHTING; }
+static bool telling_is_observed(const struct report *report) {
+    return report_kind_channel(report->kind) == CHANNEL_SIGHTING;
+}
 
 /* Covers the report's content, and its weight as a first report. */
 static uint64_t telling_digest_of(const struct telling *telling, const struct report *report,

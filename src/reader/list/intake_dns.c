@@ -117,7 +117,7 @@ static void bind_take_statement(struct intake *list, struct slice words) {
         list->zone.name = value;
     } else if (scan_is(keyword, "type")) {
         list->zone.is_primary = scan_is(value, "master primary");
-        list->zone.is_elsewhere = scan_is(value, "forward slave secondary stub static-stub hint mirror");
+        list->zone.is_elsewhere = !list->zone.is_primary;
     } else if (scan_is(keyword, "file")) {
         list->zone.is_empty = bind_is_empty(value);
     }
