@@ -6,7 +6,7 @@ from typing import Any
 
 from clocks import DAY, Calendar
 from cluster import Cluster, Refused
-from feed_servers import indicator
+from feed_servers import indicator, sighting
 from test_sources import Importer, Publisher
 
 RULES = "||a.test^\n@@||ok.a.test^\n@@||elsewhere.test^\n||*.b.test^\n0.0.0.0 c.test\n||co.uk^\n0.0.0.0/0\n"
@@ -125,6 +125,12 @@ def a_time_in_the_file_counts(user: Importer) -> None:
         assert 0 < user.held(observation)["valid.test"]["until_us"] / 1e6 - time.time() <= DAY
 
 
+def a_platform_stands_by_its_old_objects_unless_for_is_given(user: Importer) -> None:
+    bundle = json.dumps({"type": "bundle", "objects": [indicator("aged.test"), sighting("aged.test")]})
+    assert counts(user, bundle, "--for", "14d")["outdated"] == 2
+    assert user.load(bundle, "--ask") == (2, 0)
+
+
 def reports_are_renewed_after_half_their_time(cluster: Calendar) -> None:
     user, server = Importer(cluster), Publisher()
     server.text = b"feed.test\n"
@@ -152,6 +158,7 @@ def main() -> None:
             only_what_changes_is_sent,
             bad_marks_are_refused_by_name,
             a_time_in_the_file_counts,
+            a_platform_stands_by_its_old_objects_unless_for_is_given,
         ):
             print(case.__name__, flush=True)
             case(Importer(cluster))

@@ -121,9 +121,9 @@ static bool telling_is_old(const struct telling *telling, const struct dossier *
            (int64_t)(report->at_us / 1000000) + destination->lifetime_s <= telling->now_s;
 }
 
-/* The time of an entry or an opinion is when it was written, and its source stands by it as long as it serves it. */
-static bool telling_is_observed(const struct report *report) {
-    return report_kind_channel(report->kind) == CHANNEL_SIGHTING;
+/* A line of a log is history. A list's entry or a platform's object stands as long as its source serves it. */
+static bool telling_is_logged(const struct report *report) {
+    return report->object.bytes == 0 && report_kind_channel(report->kind) == CHANNEL_SIGHTING;
 }
 
 /* Covers the report's content, and its weight as a first report. */
@@ -256,7 +256,7 @@ static bool plan_report(struct telling *telling, uint32_t dossier_index, uint32_
     bool is_same =
         is_repeated && before.digest == now.digest && (place == TELLING_ANY_PLACE || place == before.before);
     bool is_known = is_same && telling_is_current(telling, dossier, report, &before);
-    if (is_known || (now.is_told && telling_is_old(telling, dossier, report) && telling_is_observed(report))) {
+    if (is_known || (now.is_told && telling_is_old(telling, dossier, report) && telling_is_logged(report))) {
         telling->tally.counts[is_known ? TALLY_KNOWN : TALLY_OUTDATED] += report_is_counted(report);
         return before.is_told;
     }
