@@ -112,8 +112,9 @@ def callers_see_their_writes_while_the_list_keeps_changing(cluster: Cluster) -> 
 
 def an_absence_proves_that_no_cover_blocks_the_subject(cluster: Cluster) -> None:
     def tell(members: list[Member], subject: str, llr: int = 3, **marks: str) -> None:
+        line = {"topic": "threats", "subject": subject, "observation": "o", "llr": llr, **marks}
         for member in members:
-            member.tell_lines([{"topic": "threats", "subject": subject, "observation": "o", "llr": llr, **marks}], "final")
+            member.tell_lines([line], "final")
 
     three = cluster.members[:3]
     tell(cluster.members, "ads.example", reach="and-below")
