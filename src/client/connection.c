@@ -335,7 +335,7 @@ static void client_explain_failure(const struct client *client, CURLcode code, s
     const char *name = is_founder ? config->genesis.member_names[config->member] : "this member";
     if (client_explain_tls(client, code, ret_detail)) return;
     if (code == CURLE_WRITE_ERROR) {
-        config_detail_set(ret_detail, "the answer from %s is too large for this machine's memory", client->base);
+        config_detail_set(ret_detail, "the answer from %s is larger than this client can take", client->base);
     } else if (config->directory[0] == '\0') {
         config_detail_set(ret_detail, "no answer from %s (%s); check the address and that the member is running",
                           client->base, curl_easy_strerror(code));

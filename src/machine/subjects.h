@@ -12,7 +12,8 @@
 
 /* How long an empty row waits for a client that knows only its id, unless room is tight. */
 #define SUBJECT_KEPT_US (UINT64_C(3600) * 1000000)
-/* While there are subjects, and from RULES_FRESH on always, block time is at most this old, so that a list's certificate can show that it is fresh. */
+/* With topics, block time is at most this old, so that a list's certificate can show that it is fresh. Before RULES_FRESH a group
+ * that has no block yet makes none for this. */
 #define SUBJECTS_PULSE_US (UINT64_C(300) * 1000000)
 
 /* What imports asked before there were topics. */

@@ -418,7 +418,8 @@ uint64_t subjects_next_due_us(const struct machine *machine) {
     if (machine->sweep.passes > 0 || forgetting_is_behind(machine) || subjects->due_us <= now_us ||
         subjects_await_epoch(machine))
         return subjects_after(now_us, 1);
-    if (subjects->trie.count == 0 && machine->setting.rules < RULES_FRESH) return UINT64_MAX;
+    uint32_t pulses_from = machine->setting.height > 0 ? RULES_TOPICS : RULES_FRESH;
+    if (subjects->trie.count == 0 && machine->setting.rules < pulses_from) return UINT64_MAX;
     uint64_t last_us = machine->setting.height > 0 ? now_us : machine->genesis.created_us;
     return num_min_u64(subjects->due_us, subjects_after(last_us, SUBJECTS_PULSE_US));
 }

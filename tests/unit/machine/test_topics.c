@@ -282,7 +282,18 @@ static void lost_weight_and_expiry_are_settled_in_steps(void **state) {
     assert_int_equal(machine_subjects_count(machine_of(&stage)), 10);
     assert_false(topics_test_is_settled(&stage));
     stage_check_snapshot(&stage, 10);
-    assert_int_equal(machine_next_due_us(machine_of(&stage)), machine_time_us(machine_of(&stage)) + SUBJECTS_PULSE_US);
+    assert_int_equal(machine_next_due_us(machine_of(&stage)),
+                     machine_time_us(machine_of(&stage)) + SUBJECTS_PULSE_US);
+    stage_end(&stage);
+}
+
+static void an_empty_list_stays_fresh_on_rules_5(void **state) {
+    (void)state;
+    struct stage stage = stage_under(RULES_TOPICS, 4);
+    assert_true(machine_next_due_us(machine_of(&stage)) == UINT64_MAX);
+    stage_wait(&stage, 10);
+    assert_int_equal(machine_next_due_us(machine_of(&stage)),
+                     machine_time_us(machine_of(&stage)) + SUBJECTS_PULSE_US);
     stage_end(&stage);
 }
 
@@ -410,6 +421,7 @@ int main(void) {
         cmocka_unit_test(one_member_can_neither_close_nor_misname_a_subject),
         cmocka_unit_test(the_list_follows_from_the_current_reports_alone),
         cmocka_unit_test(lost_weight_and_expiry_are_settled_in_steps),
+        cmocka_unit_test(an_empty_list_stays_fresh_on_rules_5),
         cmocka_unit_test(a_full_state_still_replaces_retracts_and_votes),
         cmocka_unit_test(a_flood_of_reports_displaces_only_its_authors_weakest),
         cmocka_unit_test(a_removed_member_takes_its_reports_and_votes_along),
