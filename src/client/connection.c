@@ -60,7 +60,8 @@ static size_t take_reply(char *data, size_t size, size_t count, void *context) {
     return reply_append(&reply->text, &reply->bytes, CLIENT_REPLY_BYTES_MAX, slice_of(data, size * count));
 }
 
-size_t reply_list_bytes_max(void) {
+/* A list has no bound but the state's budget, which a client can't know for sure. So it may take half of this machine's memory. */
+static size_t reply_list_bytes_max(void) {
     long pages = sysconf(_SC_PHYS_PAGES), page_bytes = sysconf(_SC_PAGESIZE);
     uint64_t half = pages > 0 && page_bytes > 0 ? (uint64_t)pages * (uint64_t)page_bytes / 2 : 0;
     return (size_t)num_min_u64(num_max_u64(half, CLIENT_REPLY_BYTES_MAX), CERTIFICATE_LIST_BYTES_MAX);

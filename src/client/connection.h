@@ -14,9 +14,6 @@ enum { QUESTION_TEXT_BYTES = 33 };
 /* More than any page of the API. */
 #define CLIENT_REPLY_BYTES_MAX ((size_t)256 * 1024 * 1024)
 
-/* A list has no bound but the state's budget, which a client can't know for sure. So it may take half of this machine's memory. */
-size_t reply_list_bytes_max(void);
-
 struct client;
 
 /* What a member answered. `text` ends with a NUL that `bytes` does not count; `json` is NULL when it is not JSON. */

@@ -12,7 +12,6 @@
 #include "base/check.h"
 #include "base/decimal.h"
 #include "base/num.h"
-#include "client/connection.h"
 #include "cmd/command.h"
 #include "cmd/lists/list_output.h"
 #include "cmd/options.h"
@@ -239,21 +238,14 @@ static enum status verify_judge(const struct invocation *invocation, struct veri
                               &file->result, ret_step);
 }
 
-/* A file says how much room it takes. A pipe gets all that this machine can give. */
-static size_t verify_room_for(const char *path) {
-    struct stat about;
-    if (stat(path, &about) != 0 || !S_ISREG(about.st_mode)) return reply_list_bytes_max();
-    return (size_t)num_min_u64(CERTIFICATE_LIST_BYTES_MAX, (uint64_t)about.st_size + (uint64_t)CERTIFICATE_BYTES_MAX);
-}
-
 static int verify_read(const struct invocation *invocation, struct verify_case *file, struct slice *ret_certificate) {
     const char *path = invocation->arguments[0];
     struct config_detail detail;
-    size_t capacity = verify_room_for(path), bytes = 0;
+    struct stat about;
+    uint64_t size = stat(path, &about) == 0 ? (uint64_t)about.st_size : 0; /* otherwise file_read says why */
+    size_t capacity = (size_t)num_min_u64(CERTIFICATE_LIST_BYTES_MAX, size + (uint64_t)CERTIFICATE_BYTES_MAX),
+           bytes = 0;
     file->bytes = malloc(capacity);
-    /* A process with a limit on its address space still gets room for any ordinary list. */
-    if (file->bytes == NULL && capacity > CLIENT_REPLY_BYTES_MAX)
-        file->bytes = malloc(capacity = CLIENT_REPLY_BYTES_MAX);
     if (file->bytes == NULL)
         return command_refuse(invocation, status_name(STATUS_NO_SPACE), "%s does not fit in memory", path);
     enum status status = file_read(path, false, file->bytes, capacity, &bytes, &detail);
