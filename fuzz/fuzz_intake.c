@@ -25,7 +25,7 @@ static void fuzz_check_claims(const struct reports *reports, const struct model 
         require(slice_equal(subject_text(&subject), claim->subject));
         if (claim->reach != REACH_ITSELF || claim->llr == 0)
             require(reports->has_covers && cover_key_of(claim->subject, &key) == COVER_NAME);
-        require(claim->llr != 0 || fuzz_is_covered(claims, claim->subject));
+        require(claim->llr != 0 || fuzz_is_covered(&claims, claim->subject));
     }
     claims_free(&claims);
 }
