@@ -9,7 +9,8 @@
 #include "subject/subject.h"
 #include "wire/certificate.h"
 
-/* A list may have to wait for its turn to be copied, and then for its certificate. */
+/* A list may have to wait for its turn to be copied, and then for its certificate. During a sweep blocks are slow, so
+ * its subjects wait as long. */
 enum { CERTIFICATES_LIST_WAIT_MS = 4 * HTTP_READ_WAIT_MS };
 
 static const char certificates_type[] = "text/plain; charset=utf-8";
@@ -139,7 +140,7 @@ void certificates_handle_topic(struct request *request) {
     subject_of(slice_of_text(request->subject), &subject);
     claim.name.text = subject_text(&subject);
     if (subject.bytes > 0)
-        certificates_answer_claim(request, claim, HTTP_READ_WAIT_MS);
+        certificates_answer_claim(request, claim, CERTIFICATES_LIST_WAIT_MS);
     else
         answer_sentence(request, STATUS_BAD_FORMAT,
                         "subject: expected text that is not blank; leave it out for the whole list");
