@@ -228,15 +228,12 @@ static void topic_reads_find_entry(const struct topic_slot *topic, const struct 
 static void topic_reads_find_sides(const struct machine *machine, const struct kin *kin,
                                    struct machine_finding *finding) {
     const struct record_topic *topic = &machine->topics.slots[kin->topic].shown.record;
-    struct list_rule rule;
     finding->wanted = topic->witnesses;
     if (topic->witnesses > 0) {
         witnesses_sides(covers_gather(machine, kin), &machine->topics.list_context, &finding->witnesses,
                         &finding->objectors);
         return;
     }
-    witnesses_rule(hearing_listing(machine->subjects.hearing), &topic->terms, machine_heads(machine), &rule);
-    finding->wanted = rule.witnesses;
     if (kin->row != NULL)
         witnesses_sides(subjects_unpack(machine, kin->row), &machine->setting.context, &finding->witnesses,
                         &finding->objectors);
