@@ -3,7 +3,7 @@ import { bar } from './belief.js';
 import { chart } from './chart.js';
 import { button, facts, hint, html, svg, table, theirs } from './dom.js';
 import { field, form, input } from './form.js';
-import { ageOf, figure, percent, sentence, timeOf } from './format.js';
+import { ageOf, figure, percent, plural, sentence, timeOf } from './format.js';
 import { want } from './group.js';
 import { readMoves, readOverlap } from './model.js';
 import { readJson } from './net.js';
@@ -27,7 +27,7 @@ export function whyForm(topic) {
 
 /** @param {import('./model.js').Topic} topic */
 export const listFigures = ({ listed, disputed, subjects, withstands }) =>
-  facts({ Listed: figure(listed), Disputed: figure(disputed), Reported: figure(subjects), 'Liars withstood': withstands !== null && figure(withstands) });
+  facts({ Listed: figure(listed), Disputed: figure(disputed), Reported: figure(subjects), Withstands: withstands !== null && plural(withstands, 'liar') });
 
 /** The smallest round number that is no less. @param {number} count */
 const roundUp = (count) => [1, 2, 5, 10].map((step) => step * 10 ** Math.floor(Math.log10(count))).find((one) => one >= count);

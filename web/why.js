@@ -12,17 +12,23 @@ import { supportOf } from './terms.js';
 /** @import { Question, Topic } from './model.js' */
 /** @typedef {ReturnType<typeof readLookup>['subjects'][0]} Found */
 
+/** Without covers, a listed network blocks its addresses whatever their own entries say. @param {Found} found */
+function listedThrough({ standing, networks, list }) {
+  if (list?.standing === 'listed') return list.cover;
+  return standing !== 'listed' && !list?.covers.length && networks.find((one) => one.standing === 'listed');
+}
+
 /** @param {Found} found @returns {[tone: string, says: import('./dom.js').Child]} */
-function summaryOf({ standing: own, networks, list }) {
-  const standing = !list || list.standing === 'unlisted' ? own : list.standing;
-  const network = !list?.covers.length && networks.find((one) => one.standing === 'listed');
-  const cover = standing === 'listed' ? list?.cover : network;
+function summaryOf(found) {
+  const { standing: byList = 'unlisted', below, witnesses } = found.list ?? {};
+  const standing = byList === 'unlisted' ? found.standing : byList;
+  const cover = listedThrough(found);
   if (cover) return ['sign threat', [`Listed through ${/^[\da-f.:]+\/\d+$/.test(cover.subject) ? 'the network ' : ''}`, theirs(cover.subject)]];
-  if (standing === 'listed') return ['sign threat', list?.below === 'listed' ? 'Listed, with the names below it' : 'Listed'];
-  if (list?.below === 'listed') return ['soft', 'Not itself listed, but the names below it are'];
+  if (standing === 'listed') return ['sign threat', below === 'listed' ? 'Listed, with the names below it' : 'Listed'];
+  if (below === 'listed') return ['soft', 'Not itself listed, but the names below it are'];
   if (standing === 'disputed') return ['warn', 'Not listed: disputed'];
   if (standing === 'cleared') return ['sign clear', 'Not listed: cleared'];
-  return ['soft', standing !== 'unknown' || list?.witnesses ? 'Not listed: too little evidence' : 'Not listed: nobody reports on it'];
+  return ['soft', standing !== 'unknown' || witnesses ? 'Not listed: too little evidence' : 'Not listed: nobody reports on it'];
 }
 
 /** @type {(question: Question, reports: Reports) => HTMLElement} */

@@ -99,7 +99,7 @@ def main():
         same_root(cluster, members)
         comes_back_with_a_snapshot(cluster, away, members[1])
         same_root(cluster, cluster.members)
-        said = cluster.run("why", away.directory, "old.example")
+        said = cluster.run("why", away.directory, "old.example", "--odds")
         assert "malicious, 2.7 to 1 in all  (this member no longer stores 1 of the reports)" in said, said
         assert early in cluster.run("watch", members[0].directory, "--after", "start", "--once")
         assert "changes would be missed" in cluster.run("watch", away.directory, "--after", "start", expect=1)

@@ -21,23 +21,38 @@ pageTest('the first view has each list with its moves and shares, and leads to w
   await see(page, '#asked', 'See all questions');
   await page.locator('.moves-disputed a').click();
   await see(page, '#standing', 'Not listed: disputed');
-  await see(page, '.account', /3 of the 3 that it takes \(m2, m3, m4\).*without the members who object: m5.*m5benignfeed/);
+  await see(page, '.account', /without the members who object.*m5benign by 20 to 1/);
   await see(page, '.account .badge.unpinned');
   await go(page, '#/');
   await lookUp(page, 'nobody.example');
   await see(page, '#standing', 'nobody reports on it');
 });
 
-pageTest('a list says what it withstands, who holds back what, and what no file has', async (page) => {
+// This world is on rules 5, so the fields of rules 6 are added to its answers.
+pageTest('a list with witnesses counts members, names its cover, and says who holds back what', async (page) => {
+  const members = [2, 3, 4].map((member) => ({ member, name: `m${member}` }));
+  const list = { standing: 'listed', witnesses: 3, witnesses_wanted: 3, witnessed_by: members, objected_by: [], covers: [] };
   await fill();
-  await api('evidence?ack=final', { topic: 'threats', subject: 'bad-0.example', observation: 'unblock', llr: '-50', content: MARKUP }, world.peers[5]);
+  await api('evidence?ack=final', { topic: 'threats', subject: 'bad-0.example', observation: 'unblock', llr: '-1', content: MARKUP }, world.peers[5]);
+  const { question } = await api('topics/threats/question?subject=bad-1.example');
+  await edit(page, 'topics', ({ topics: [threats] }) => Object.assign(threats, { witnesses: 'auto', covers: true, objections: 256, witnesses_wanted: 3, withstands: 2 }));
+  await edit(page, `questions/${question}`, (belief) => Object.assign(belief, { list }));
+  await edit(page, 'topics/threats/lookup?*', ({ subjects: [found] }) => Object.assign(found, {
+    left_out: { detail: 'on the Public Suffix List' }, list: { ...list, cover: { subject: 'bad-1.example' }, covers: [{ subject: 'bad-1.example', question }] },
+  }));
   await load(page, TOPIC);
-  await see(page, '#counts', 'Liars withstood2');
+  await see(page, '#counts', 'Withstands2 liars');
   await see(page, '#terms', /An entry takes3 members.*2 liars can add nothing.*256 entries/);
-  await see(page, '#objections', /m51 of 256.*bad-0\.examplem5<img src=x>/);
-  await edit(page, 'topics/threats/lookup?*', ({ subjects: [found] }) => Object.assign(found, { left_out: { detail: 'on the Public Suffix List' } }));
-  await lookUp(page, 'bad-1.example');
+  await see(page, '#objections', /bad-0\.examplem5<img src=x>/);
+  await lookUp(page, 'cdn.bad-1.example');
+  await see(page, '#standing', 'Listed through bad-1.example');
   await see(page, '#left-out', 'It is left out of every file: on the Public Suffix List.');
+  await see(page, '.account', /3 of the 3 that it takes \(m2, m3, m4\).*m2maliciousfeed/);
+  await page.getByRole('link', { name: 'History, terms and certificate' }).click();
+  await see(page, '#belief .witnesses', '3 of the 3 that it takes');
+  assert.equal(await page.locator('#belief .bars').isVisible(), false);
+  await page.locator('#belief').getByText('Odds', { exact: true }).click();
+  await see(page, '#belief .bars');
 });
 
 pageTest('an address shows the network that lists it, with content as text, and takes a report back', async (page) => {
@@ -48,16 +63,15 @@ pageTest('an address shows the network that lists it, with content as text, and 
   await see(page, '#account', 'Sign out');
   await lookUp(page, '192.0.2[.]7');
   await see(page, '#standing', 'Listed through the network 192.0.2.0/24');
-  await see(page, '.account', 'm2maliciousfeed');
-  await shot(page, 'cover');
+  await see(page, '.account', 'm2malicious by 4.5 to 1');
   await seeTexts(page, '.account pre', [NOTE, NOTE, NOTE]);
   await press(page, /^Show \d+ replaced/);
-  await see(page, '.account', 'm2malicious Replaced');
+  await see(page, '.account', 'm2malicious by 4.1 to 1 Replaced');
   assert.equal(await count(page, 'main script, .account td button'), 0);
   await page.locator('#field-observation').fill('scan');
   await page.locator('#tell').getByLabel('malicious', { exact: true }).check();
   await press(page, 'Add evidence');
-  await see(page, '.account', /^192\.0\.2\.7: malicious.*4, more than the 3 that it takes.*m1maliciousscan/);
+  await see(page, '.account', /^192\.0\.2\.7: Leaning malicious.*Still needed.*m1malicious by 4 to 1scan/);
   page.once('dialog', (dialog) => dialog.accept());
   await press(page, 'Retract');
   const reports = async () => (await api('topics/threats/lookup?subject=192.0.2.7')).subjects[0].standing;
@@ -84,9 +98,6 @@ pageTest('a subject links to its support and terms', async (page) => {
   await load(page, TOPIC);
   await lookUp(page, MARKUP);
   await page.getByRole('link', { name: 'History, terms and certificate' }).click();
-  await see(page, '#belief .witnesses', '3 of the 3 that it takes');
-  assert.equal(await page.locator('#belief .bars').isVisible(), false);
-  await page.locator('#belief').getByText('Odds', { exact: true }).click();
   await see(page, '#belief', 'Support 2. This holds even if any one member’s reports are thrown out.');
   await see(page, '#terms', 'Lead that decides7 to 1');
   await see(page, '.check.unpinned');
