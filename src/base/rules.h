@@ -47,6 +47,10 @@ enum {
     RULES_ENDS =
         6, /* a report in a list can have an end of its own, and one that was observed too long ago is refused */
     RULES_FRESH = 6, /* members sign while there is no subject too, and no member can keep a sweep from its end */
+
+    RULES_ANSWER_RECORDS = 6, /* a jury's verdict carries the track record of its own answer */
+    RULES_ONE_VERDICT = 6,    /* no minority seals or decides a round, and one that has left the state stays sealed */
+    RULES_STRAYING = 6,       /* a station whose readings keep missing their rounds loses weight */
 };
 
 /* The release with only the first rules, as the field `compat` and this variable of the environment name it. */

@@ -50,6 +50,8 @@ uint32_t quorum_safe(uint32_t n, struct threshold threshold);
 /* Members that may be missing while the others still decide: n - q. */
 uint32_t quorum_live(uint32_t n, struct threshold threshold);
 
+/* The most members that are fewer than a third; at least n - q, whatever the threshold. */
+static inline uint32_t quorum_minority(uint32_t n) { return (n - 1) / 3; }
 /* Whether `heads` distinct members, no more than n, are a quorum of n. */
 bool quorum_met(uint32_t heads, uint32_t n, struct threshold threshold);
 /* Whether weight / total >= t, exactly, for all 64-bit values. False if `total` is 0. */

@@ -250,6 +250,10 @@ static bool item_has_list_terms(const struct item_topic *topic) {
     return !topic->is_end && !list_terms_are_plain(&topic->terms.list);
 }
 
+static bool item_has_answers(const struct item_topic *topic) {
+    return !topic->is_end && jury_has_answers(&topic->terms);
+}
+
 static void item_put_topic(struct writer *writer, const struct item_topic *topic) {
     cbor_put_text(writer, topic->name);
     if (topic->is_end)
@@ -257,6 +261,7 @@ static void item_put_topic(struct writer *writer, const struct item_topic *topic
     else
         topic_terms_put(writer, &topic->terms);
     if (item_has_list_terms(topic)) list_terms_put(writer, &topic->terms.list);
+    if (item_has_answers(topic)) jury_answers_put(writer, &topic->terms);
 }
 
 static void tell_put(struct writer *writer, const struct item_tell *tell) {
@@ -313,7 +318,7 @@ static void item_put_reconfigure(struct writer *writer, const struct reconfigure
 }
 
 static uint32_t item_optional_fields(const struct item *item) {
-    if (item->kind == ITEM_TOPIC) return item_has_list_terms(&item->topic);
+    if (item->kind == ITEM_TOPIC) return item_has_list_terms(&item->topic) || item_has_answers(&item->topic);
     if (item->kind == ITEM_TELL && !report_marks_are_plain(&item->tell.marks)) return 2;
     return item->kind == ITEM_ASK ? ask_optional_fields(&item->ask) : item_subject_of(item) != NULL;
 }
@@ -437,7 +442,9 @@ static enum status item_take_topic(struct reader *reader, uint64_t optional, str
     ret_topic->is_end = cbor_next_is_null(reader);
     if (ret_topic->is_end) return cbor_take_null(reader);
     TRY(topic_terms_take(reader, &ret_topic->terms));
-    return optional > 0 ? list_terms_take(reader, &ret_topic->terms.list) : STATUS_OK;
+    if (optional == 0) return STATUS_OK;
+    return topic_is_jury(&ret_topic->terms) ? jury_answers_take(reader, &ret_topic->terms)
+                                            : list_terms_take(reader, &ret_topic->terms.list);
 }
 
 /* A list of log-likelihoods, or a bare numeric value. */
@@ -728,6 +735,7 @@ enum status items_expect_within(struct slice body, uint32_t count, uint32_t chan
 uint32_t item_rules(const struct item *item) {
     if (item->kind == ITEM_TELL && !report_marks_are_plain(&item->tell.marks)) return RULES_WITNESSES;
     if (item->kind == ITEM_TOPIC && item_has_list_terms(&item->topic)) return RULES_WITNESSES;
+    if (item->kind == ITEM_TOPIC && item_has_answers(&item->topic)) return RULES_ANSWER_RECORDS;
     if (item->kind == ITEM_ASK && item->ask.waits_for_all) return RULES_WAITING;
     if (item->kind == ITEM_ASK && item->ask.is_first_pool) return RULES_FIRST_POOLS;
     if (item->kind == ITEM_ASK && item->ask.min_support > 0) return RULES_TERMS;

@@ -5,7 +5,8 @@
 enum { TERMS_FIELDS = 9, TOPIC_TERMS_FIELDS = 5, JURY_TERMS_FIELDS = 2, SERIES_TERMS_FIELDS = 4 };
 enum { LIST_TERMS_FIELDS = 3 };
 
-_Static_assert(JURY_STRENGTHS_BYTES_MAX + 16 <= (HYPOTHESES_MAX - JURY_HYPOTHESES_MAX) * (HYPOTHESIS_BYTES_MAX + 2),
+_Static_assert(JURY_STRENGTHS_BYTES_MAX + 16 + 11 * JURY_HYPOTHESES_MAX <=
+                   (HYPOTHESES_MAX - JURY_HYPOTHESES_MAX) * (HYPOTHESIS_BYTES_MAX + 2 + 9),
                "a jury's terms are no longer than a list's");
 
 const char *const marking_names[MARKINGS + 1] = {"green", "amber", "amber+strict", "red", NULL};
@@ -24,6 +25,12 @@ enum status terms_valid(const struct terms *terms, uint32_t hypotheses_count) {
     return terms->rho_thousandths <= 1000 && terms->min_contributors <= MEMBERS_MAX ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
+static void terms_put_counts(struct writer *writer, struct track_record record) {
+    cbor_put_array(writer, 2);
+    cbor_put_uint(writer, record.verdicts);
+    cbor_put_uint(writer, record.right);
+}
+
 void terms_put(struct writer *writer, const struct terms *terms, uint32_t hypotheses_count) {
     bool has_last = terms->track_record.verdicts > 0 || terms->is_first_pool;
     cbor_put_array(writer, has_last ? TERMS_FIELDS + 1 : TERMS_FIELDS);
@@ -38,16 +45,17 @@ void terms_put(struct writer *writer, const struct terms *terms, uint32_t hypoth
     cbor_put_uint(writer, terms->window_us);
     cbor_put_uint(writer, terms->deadline_us);
     if (terms->is_first_pool) cbor_put_uint(writer, 1);
-    if (terms->is_first_pool || terms->track_record.verdicts == 0) return;
-    cbor_put_array(writer, 2);
-    cbor_put_uint(writer, terms->track_record.verdicts);
-    cbor_put_uint(writer, terms->track_record.right);
+    if (!terms->is_first_pool && terms->track_record.verdicts > 0) terms_put_counts(writer, terms->track_record);
+}
+
+static enum status terms_take_counts(struct reader *reader, struct track_record *ret_record) {
+    TRY(cbor_take_array_exactly(reader, 2));
+    TRY(field_take_u32(reader, UINT32_MAX, &ret_record->verdicts));
+    return field_take_u32(reader, UINT32_MAX, &ret_record->right);
 }
 
 static enum status terms_take_track_record(struct reader *reader, struct track_record *ret_record) {
-    TRY(cbor_take_array_exactly(reader, 2));
-    TRY(field_take_u32(reader, UINT32_MAX, &ret_record->verdicts));
-    TRY(field_take_u32(reader, UINT32_MAX, &ret_record->right));
+    TRY(terms_take_counts(reader, ret_record));
     return ret_record->verdicts > 0 ? STATUS_OK : STATUS_NOT_CANONICAL;
 }
 
@@ -128,6 +136,35 @@ static enum status jury_terms_take(struct reader *reader, struct jury_terms *ret
     return STATUS_OK;
 }
 
+bool jury_has_answers(const struct topic_terms *terms) {
+    if (!topic_is_jury(terms)) return false;
+    for (uint32_t j = 0; j < JURY_HYPOTHESES_MAX; j++)
+        if (terms->jury.answers[j].verdicts > 0) return true;
+    return false;
+}
+
+static bool jury_answers_add_up(const struct topic_terms *terms) {
+    uint64_t verdicts = 0, right = 0;
+    for (uint32_t j = 0; j < terms->hypotheses_count; j++) {
+        if (terms->jury.answers[j].right > terms->jury.answers[j].verdicts) return false;
+        verdicts += terms->jury.answers[j].verdicts;
+        right += terms->jury.answers[j].right;
+    }
+    return verdicts > 0 && verdicts == terms->terms.track_record.verdicts && right == terms->terms.track_record.right;
+}
+
+void jury_answers_put(struct writer *writer, const struct topic_terms *terms) {
+    cbor_put_array(writer, terms->hypotheses_count);
+    for (uint32_t j = 0; j < terms->hypotheses_count; j++) terms_put_counts(writer, terms->jury.answers[j]);
+}
+
+enum status jury_answers_take(struct reader *reader, struct topic_terms *terms) {
+    if (!topic_is_jury(terms)) return STATUS_BAD_VALUE;
+    TRY(cbor_take_array_exactly(reader, terms->hypotheses_count));
+    for (uint32_t j = 0; j < terms->hypotheses_count; j++) TRY(terms_take_counts(reader, &terms->jury.answers[j]));
+    return jury_answers_add_up(terms) ? STATUS_OK : STATUS_BAD_VALUE;
+}
+
 /* Series. */
 
 static enum status series_terms_valid(const struct series_terms *series) {
@@ -194,6 +231,7 @@ enum status topic_terms_valid(const struct topic_terms *terms) {
         if (!field_text_valid(terms->hypotheses[i], HYPOTHESIS_BYTES_MAX)) return STATUS_BAD_FORMAT;
     if (!(topic_is_list(terms) ? list_terms_valid : list_terms_are_plain)(&terms->list)) return STATUS_BAD_VALUE;
     if (topic_is_jury(terms)) TRY(jury_terms_valid(&terms->jury, count));
+    if (jury_has_answers(terms) && !jury_answers_add_up(terms)) return STATUS_BAD_VALUE;
     if (topic_is_series(terms)) TRY(series_terms_valid(&terms->series));
     return field_texts_distinct(terms->hypotheses, count) ? terms_valid(&terms->terms, count) : STATUS_DUPLICATE;
 }

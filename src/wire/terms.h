@@ -7,7 +7,8 @@
  *                  and last, for a jury: [is_secret (0 or 1), [[member's name, strength] ...]]
  *                  or for a series: [unit or null, decimals, period_s, relative tolerance]
  *     list terms   [witnesses or null for auto, covers (0 or 1), objections]; they stand beside the topic terms, in a proposal
- *                  and in a topic's record */
+ *                  and in a topic's record
+ *     answers      [[verdicts, right] ...], a jury's track record by hypothesis; they stand in the same places */
 #ifndef WIRE_TERMS_H
 #define WIRE_TERMS_H
 
@@ -69,6 +70,9 @@ struct jury_terms {
      * These are the encoded pairs, ascending by name. Names outlast keys, and don't pass to a place's next holder. */
     uint32_t strengths_count;
     struct slice strengths;
+    /* From RULES_ANSWER_RECORDS on: the track record by the answer that was given. They add up to that of the terms. All
+     * zeros: only the sum is known. topic_terms_put leaves them out. */
+    struct track_record answers[JURY_HYPOTHESES_MAX];
 };
 
 void jury_strength_put(struct writer *writer, struct slice name, int64_t strength);
@@ -124,6 +128,15 @@ static inline bool topic_is_jury(const struct topic_terms *terms) { return terms
 static inline bool topic_is_series(const struct topic_terms *terms) { return terms->mode == MODE_NUMBER; }
 /* "list", "jury" or "series". */
 const char *topic_kind_name(enum question_mode mode);
+
+bool jury_has_answers(const struct topic_terms *terms);
+/* The track record that a verdict for this hypothesis carries. */
+static inline struct track_record jury_record_of(const struct topic_terms *terms, uint32_t hypothesis) {
+    return jury_has_answers(terms) ? terms->jury.answers[hypothesis] : terms->terms.track_record;
+}
+void jury_answers_put(struct writer *writer, const struct topic_terms *terms);
+/* Into terms that were taken. STATUS_BAD_VALUE unless they are a jury's, and the records add up to theirs. */
+enum status jury_answers_take(struct reader *reader, struct topic_terms *terms) MUST_USE;
 
 #define TOPIC_TERMS_BYTES_MAX (HYPOTHESES_MAX * (HYPOTHESIS_BYTES_MAX + 2) + TERMS_BYTES_MAX + 48)
 

@@ -9,6 +9,8 @@ enum { RECORD_TOPIC_FIELDS = 6 };
 
 /* An array of three whose first is the text "list". */
 static const uint8_t record_list_start[] = {CBOR_ARRAY << 5 | 3, CBOR_TEXT << 5 | 4, 'l', 'i', 's', 't'};
+/* An array of two whose first is the text "jury". */
+static const uint8_t record_jury_start[] = {CBOR_ARRAY << 5 | 2, CBOR_TEXT << 5 | 4, 'j', 'u', 'r', 'y'};
 
 struct hash topic_key_of_question(const struct question_id *id) {
     struct hash key = {{0}};
@@ -27,7 +29,9 @@ void topic_keys_of_texts(const struct slice *texts, size_t count, struct hash *r
 }
 
 void record_topic_put(struct writer *writer, const struct record_topic *topic) {
-    field_put_kind(writer, topic->later.count + RECORD_TOPIC_FIELDS + (topic->witnesses > 0), RECORD_TOPIC);
+    bool has_answers = jury_has_answers(&topic->terms);
+    field_put_kind(writer, topic->later.count + RECORD_TOPIC_FIELDS + (topic->witnesses > 0) + has_answers,
+                   RECORD_TOPIC);
     cbor_put_text(writer, topic->name);
     topic_terms_put(writer, &topic->terms);
     cbor_put_uint(writer, topic->height);
@@ -38,14 +42,25 @@ void record_topic_put(struct writer *writer, const struct record_topic *topic) {
         list_terms_put(writer, &topic->terms.list);
         cbor_put_uint(writer, topic->witnesses);
     }
+    if (has_answers) {
+        writer_put(writer, record_jury_start, sizeof record_jury_start);
+        jury_answers_put(writer, &topic->terms);
+    }
     later_put(writer, &topic->later);
+}
+
+static bool record_topic_skip_start(struct reader *reader, struct slice start) {
+    if (reader->bytes < start.bytes || memcmp(reader->data, start.data, start.bytes) != 0) return false;
+    cbor_skip(reader, start.bytes);
+    return true;
 }
 
 static enum status record_topic_take_later(struct reader *reader, uint64_t count, struct record_topic *topic) {
     topic->witnesses = 0;
-    if (count > 0 && reader->bytes >= sizeof record_list_start &&
-        memcmp(reader->data, record_list_start, sizeof record_list_start) == 0) {
-        cbor_skip(reader, sizeof record_list_start);
+    if (count > 0 && record_topic_skip_start(reader, slice_of(record_jury_start, sizeof record_jury_start))) {
+        TRY(jury_answers_take(reader, &topic->terms));
+        count--;
+    } else if (count > 0 && record_topic_skip_start(reader, slice_of(record_list_start, sizeof record_list_start))) {
         TRY(list_terms_take(reader, &topic->terms.list));
         TRY(field_take_u32(reader, MEMBERS_MAX, &topic->witnesses));
         if (topic->witnesses == 0 || !topic_is_list(&topic->terms)) return STATUS_BAD_VALUE;

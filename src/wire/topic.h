@@ -2,7 +2,8 @@
  *
  *     subjects  question id, then 16 zeros   the question record (wire/record.h)
  *     topics    SHA-256(name)                [23, name, topic terms, height, list root, entries, later fields ...]
- *                                            from rules 6 on, a list's first later field is ["list", list terms, witnesses]
+ *                                            from rules 6 on, a list's first later field is ["list", list terms, witnesses],
+ *                                            and a jury's may be ["jury", answers]
  *     a list    SHA-256(subject)             subject TAB outcome TAB support TAB state [TAB "by=" witnesses
  *                                            [TAB "below=" state "," support "," witnesses]] [TAB later]
  *

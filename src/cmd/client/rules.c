@@ -69,7 +69,7 @@ static const char *const rules_changes[RULES_NEWEST + 1] = {
     [5] =
         "questions that imports asked become subjects of the topic threats; each member has a share of the state, and ended questions leave it",
     [6] =
-        "in lists, networks and domains count for what lies in them, a member's objections hold back at most 256 entries, and reports can have an end",
+        "in lists, networks and domains count for what lies in them, a member's objections hold back at most 256 entries, and reports can have an end; rounds take a third of the members, and a station that is always off loses weight",
 };
 
 void rules_print_move(const json_t *group, json_int_t rules) {

@@ -224,8 +224,13 @@ static void sample_topic(struct prng *prng, struct item_topic *ret_topic) {
     struct topic_terms *terms = &ret_topic->terms;
     topic_terms_default((enum question_mode)prng_below(prng, MODE_NUMBER + 1), terms);
     if (topic_is_jury(terms)) {
-        terms->jury = (struct jury_terms){prng_chance(prng, 1, 2), 2, slice_of(strengths, sizeof strengths)};
+        terms->jury = (struct jury_terms){.is_secret = prng_chance(prng, 1, 2),
+                                          .strengths_count = 2,
+                                          .strengths = slice_of(strengths, sizeof strengths)};
         if (prng_chance(prng, 1, 2)) terms->terms.track_record = (struct track_record){140, 124};
+        if (terms->terms.track_record.verdicts > 0 && prng_chance(prng, 1, 2))
+            memcpy(terms->jury.answers, (struct track_record[]){{100, 90}, {40, 34}},
+                   2 * sizeof(struct track_record));
     }
     if (topic_is_series(terms)) terms->series.relative = (uint32_t)prng_below(prng, SERIES_RELATIVE_ONE);
     ret_topic->terms.marking = (enum marking)prng_below(prng, MARKINGS);
