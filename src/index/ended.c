@@ -87,6 +87,12 @@ bool ended_get(struct index_store *store, const struct question_id *id, uint8_t 
     return ended_take_record(store, result, 4, buffer, &ret_question->belief);
 }
 
+bool ended_get_first(struct index_store *store, const struct record_belief *belief, uint64_t verdict_leaf,
+                     uint8_t buffer[RECORD_BELIEF_BYTES_MAX], struct index_question *ret_question) {
+    return record_belief_is_round(belief) && ended_get(store, &belief->question, buffer, ret_question) &&
+           (!belief->is_closed || ret_question->verdict_leaf < verdict_leaf);
+}
+
 bool ended_get_family(struct index_store *store, struct slice name, uint64_t *ret_leaf) {
     sqlite3_stmt *result = store->file.statements[STORE_FAMILY_GET];
     store_bind_bytes(result, 1, name);

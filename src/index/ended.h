@@ -21,6 +21,10 @@ void ended_put(struct catalog *catalog, const struct index_question *question);
 /* The belief's texts are in `buffer`. */
 bool ended_get(struct index_store *store, const struct question_id *id, uint8_t buffer[RECORD_BELIEF_BYTES_MAX],
                struct index_question *ret_question);
+/* The same for the first verdict on a round of which this is a later use: rules 5 let a round be opened and sealed again once
+ * the state has forgotten it. `verdict_leaf` is that of the belief. */
+bool ended_get_first(struct index_store *store, const struct record_belief *belief, uint64_t verdict_leaf,
+                     uint8_t buffer[RECORD_BELIEF_BYTES_MAX], struct index_question *ret_question);
 /* The same for a column of a result, which it resets. */
 bool ended_take_record(struct index_store *store, sqlite3_stmt *result, int column,
                        uint8_t buffer[RECORD_BELIEF_BYTES_MAX], struct record_belief *ret_belief);

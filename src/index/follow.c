@@ -115,11 +115,10 @@ static void follow_keep_ended(struct index *index, const struct machine_question
     index->follower.knows_ended = false;
 }
 
-/* An open round with the id of a sealed one. It gets no row. */
-static bool follow_is_hidden(struct index *index, const struct record_belief *belief) {
+/* A round with the id of one that was sealed before. It gets no row, and is not kept. */
+static bool follow_is_hidden(struct index *index, const struct machine_change *change) {
     struct index_question sealed;
-    return record_belief_is_round(belief) && !belief->is_closed &&
-           ended_get(&index->store, &belief->question, index->record, &sealed);
+    return ended_get_first(&index->store, change->belief, change->question.verdict_leaf, index->record, &sealed);
 }
 
 /* Most reports on a list's subject leave its verdict alone. New rules may move a question into a topic. */
@@ -147,13 +146,14 @@ void follow_note(struct index *index, const struct machine_change *change, uint6
     const struct machine_question *question = &change->question;
     const struct record_belief *belief = change->belief;
     if (!follow_hears(index, height)) return;
-    bool is_gone = question->is_forgotten || follow_is_hidden(index, belief);
+    bool is_hidden = follow_is_hidden(index, change), is_gone = question->is_forgotten || is_hidden;
     if (!is_gone && index->follower.has_room)
         timeline_add(&index->timeline, question->number, belief, machine_time_us(index_machine(index)));
     mentions_changed(index, &belief->question, (int64_t)question->number);
     follow_note_row(index, change, is_gone);
     follow_note_prefix(index, belief);
     if (question->is_forgotten) follow_note_family(index, belief->family);
+    if (is_hidden) return;
     if ((question->is_forgotten || record_belief_is_round(belief)) && ended_is_final(belief) &&
         question->verdict_leaf > 0)
         follow_keep_ended(index, question, belief);
@@ -302,14 +302,14 @@ static bool follow_read_leaf(struct index *index, uint64_t leaf) {
     }
     if (!ended_is_final(&ended.belief)) return true;
     if (index_look(index, &ended.belief.question, &known) &&
-        (!record_belief_is_round(&known.belief) || known.belief.is_closed))
+        (!record_belief_is_round(&known.belief) || (known.belief.is_closed && known.verdict_leaf <= leaf)))
         return true;
     ended_put(&index->catalog, &ended);
     follow_write(index, &(struct follow_change){ended.number, ended.belief.question});
     return true;
 }
 
-/* From the newest leaf back, so that the last use of an id is found first. */
+/* From the newest leaf back, so that the last use of an id is found first. Only a round gives way to an earlier one. */
 static void follow_read_log(struct index *index) {
     uint64_t *unread = &index->store.position.unread_leaves;
     for (unsigned i = 0; *unread > 0 && i < FOLLOW_PORTION; i++)

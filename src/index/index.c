@@ -48,11 +48,10 @@ enum status index_read_batch(const struct index *index, uint32_t member, uint64_
 
 /* Look-ups. */
 
-/* One member can open a round again once the state has forgotten it. */
-static void index_prefer_sealed(struct index *index, const struct question_id *id, struct index_question *question) {
+static void index_prefer_sealed(struct index *index, struct index_question *question) {
     struct index_question sealed;
-    if (!record_belief_is_round(&question->belief) || question->belief.is_closed) return;
-    if (ended_get(&index->store, id, index->record, &sealed)) *question = sealed;
+    if (ended_get_first(&index->store, &question->belief, question->verdict_leaf, index->record, &sealed))
+        *question = sealed;
 }
 
 bool index_look(struct index *index, const struct question_id *id, struct index_question *ret_question) {
@@ -65,7 +64,7 @@ bool index_look(struct index *index, const struct question_id *id, struct index_
         ret_question->verdict_leaf = question.verdict_leaf;
         ret_question->is_own = question.asker == index->self;
         ret_question->ended_us = question.ended_us;
-        index_prefer_sealed(index, id, ret_question);
+        index_prefer_sealed(index, ret_question);
         return true;
     }
     return ended_get(&index->store, id, index->record, ret_question);

@@ -13,6 +13,7 @@
 #include "machine/opinions.h"
 #include "machine/order.h"
 #include "machine/state.h"
+#include "standing/straying.h"
 #include "wire/proof.h"
 #include "wire/report.h"
 
@@ -441,6 +442,7 @@ static void settle_members(struct machine *machine, const struct hash *block_has
                                           .size = size,
                                           .is_enhanced = is_enhanced};
     challenge_round_end_block(&machine->challenge, machine->standing, &block, ports);
+    standing_expire_strays(machine->standing, machine->setting.now_us);
     standing_end_block(machine->standing, machine->setting.height, is_enhanced);
     append_alarms(machine, ports);
     members_update(machine);

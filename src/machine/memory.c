@@ -52,7 +52,8 @@ static struct sizes sizes_of(const struct genesis *genesis, uint32_t places) {
     return (struct sizes){
         .machine = arena_rounded(sizeof(struct machine)),
         .registry = registry_bytes(questions_capacity(genesis->state_bytes_max)),
-        .topics = topic_table_bytes(places) + subjects_bytes(genesis->state_bytes_max),
+        .topics = topic_table_bytes(places) + subjects_bytes(genesis->state_bytes_max) +
+                  arena_rounded(2 * sizeof(struct tombstones)),
         .families = families_bytes(places, questions_capacity(genesis->state_bytes_max)),
         .standing = arena_rounded(standing_bytes(places)),
         .watch = watch_bytes(places),
@@ -128,6 +129,7 @@ struct machine *machine_init(void *memory, size_t bytes, const struct genesis *g
     topic_table_init(&machine->topics, &arena, genesis->members);
     if (genesis->rules >= RULES_TOPICS) topic_table_adopt_threats(&machine->topics, genesis->rules, 0);
     subjects_init(&machine->subjects, &arena, genesis->state_bytes_max);
+    machine->tombstones = arena_need(&arena, 2 * sizeof(struct tombstones));
     families_init(&machine->families, &arena, genesis->members, questions_capacity(genesis->state_bytes_max));
     machine->standing = standing_init(arena_need(&arena, sizes.standing), sizes.standing, genesis->members);
     watch_init(&machine->watch, &arena, machine->standing, genesis->members);

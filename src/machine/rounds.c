@@ -2,9 +2,11 @@
 #include "machine/rounds.h"
 
 #include "base/check.h"
+#include "belief/backing.h"
 #include "belief/jury.h"
 #include "belief/series.h"
 #include "codec/cbor.h"
+#include "machine/round_reads.h"
 #include "machine/state.h"
 #include "wire/round.h"
 
@@ -13,6 +15,10 @@ enum { ROUND_HIDDEN = BALLOT_ABSTAINS - 1, ROUND_COMMITMENT_WORDS = HASH_BYTES /
 /* The time is a word too. A row's charge covers its log-odds by its words, so a jury has one for each. */
 uint32_t rounds_words(const struct topic_terms *terms) {
     return topic_is_jury(terms) ? terms->hypotheses_count + ROUND_COMMITMENT_WORDS : 2;
+}
+
+struct tombstones *rounds_tombstones(const struct machine *machine, const struct topic_terms *terms) {
+    return &machine->tombstones[topic_is_series(terms)];
 }
 
 static int64_t rounds_commitment_word(const struct hash *commitment, size_t i) {
@@ -107,10 +113,12 @@ static struct question_context rounds_context(const struct machine *machine) {
 void rounds_read(const struct machine *machine, const struct row *row, const struct row_extra *extra,
                  struct machine_round *ret_round) {
     const struct topic_terms *terms = &subjects_topic(machine, row)->terms;
-    *ret_round =
-        (struct machine_round){.is_opening = extra->closed_height > 0,
-                               .until_us = extra->until_us,
-                               .wanted = terms_contributors_wanted(&terms->terms, rounds_context(machine).quorum)};
+    const struct question_context context = rounds_context(machine);
+    *ret_round = (struct machine_round){.is_opening = extra->closed_height > 0,
+                                        .until_us = extra->until_us,
+                                        .wanted = machine->setting.rules >= RULES_ONE_VERDICT
+                                                      ? backing_wanted(&terms->terms, &context)
+                                                      : terms_contributors_wanted(&terms->terms, context.quorum)};
     for (uint32_t m = 0; m < machine_places(machine); m++) ret_round->values[m] = BALLOT_ABSTAINS;
     for (uint32_t i = 0; i < row->reports; i++) {
         struct machine_report report;
@@ -129,15 +137,53 @@ bool rounds_evaluate(const struct machine *machine, const struct row *row, const
     const struct question_context context = rounds_context(machine);
     struct machine_round round;
     struct question_result result;
+    const int64_t *strengths = machine->topics.slots[row->topic].strengths;
     rounds_read(machine, row, extra, &round);
     if (topic_is_series(terms))
         belief->tolerance = series_evaluate(terms, &context, &round.heard, round.values, &result);
     else
-        jury_evaluate(terms, &context, machine->topics.slots[row->topic].strengths, round.values, &result);
+        jury_evaluate(terms, &context, strengths, round.values, &result);
     entry_fill_result(&machine->setting, &result, belief);
     belief->support = result.support;
     belief->items = row->reports;
-    return result.decided;
+    if (topic_is_jury(terms)) belief->terms.track_record = jury_record_of(terms, result.top);
+    if (!result.decided || machine->setting.rules < RULES_ONE_VERDICT) return result.decided;
+    return topic_is_series(terms) ? backing_of_value(&context, &round.heard, round.values, belief->tolerance, &result)
+                                  : backing_of_verdict(&context, strengths, round.values, &result);
+}
+
+/* Stations. */
+
+/* An undecided round still shows who is far outside its range, if that range leaves any readings out. */
+void rounds_judge_readings(struct machine *machine, const struct row *row, const struct row_extra *extra,
+                           const struct record_belief *belief, bool is_decided) {
+    const struct record_interval *range = &belief->live;
+    struct machine_round round;
+    if (!belief->about.is_number || machine->setting.rules < RULES_STRAYING) return;
+    if (range->low == INT64_MIN || (!is_decided && range->members == 0)) return;
+    uint64_t periods_us =
+        subjects_topic(machine, row)->terms.series.period_s * UINT64_C(1000000) * ROUND_MISSES_KEPT_PERIODS;
+    struct judged_reading reading = {
+        .topic = belief->topic,
+        .subject = slice_of(row->data, row->subject_bytes - ROUND_TIME_BYTES),
+        .until_us = subjects_after(machine->setting.now_us, num_max_u64(periods_us, ROUND_MISSES_KEPT_US))};
+    rounds_read(machine, row, extra, &round);
+    for (uint32_t m = member_set_next(&round.heard, 0); m < MEMBERS_MAX; m = member_set_next(&round.heard, m + 1)) {
+        reading.is_miss =
+            round.values[m] < range->low - belief->tolerance || round.values[m] > range->high + belief->tolerance;
+        standing_on_reading(machine->standing, m, &reading);
+    }
+}
+
+bool machine_stray_next(const struct machine *machine, struct machine_stray *place) {
+    for (; place->next < machine_places(machine) * STRAYS_MAX; place->next++) {
+        place->member = place->next / STRAYS_MAX;
+        place->stray = &standing_straying(machine->standing, place->member)->strays[place->next % STRAYS_MAX];
+        if (!stray_is_suspect(place->stray)) continue;
+        place->next++;
+        return true;
+    }
+    return false;
 }
 
 /* Time. */

@@ -3,6 +3,7 @@
  * A round takes one report from each member, for good. It closes when all members with weight have reported, or one window
  * after enough have, so no early report can hurry it. Secret ballots then get another window to be opened. Then it is
  * sealed: its belief is final and goes into the log, and its row stays a while, without reports, to refuse late ones.
+ * From RULES_ONE_VERDICT on, a minority is never enough (belief/backing.h), and the row leaves a tombstone.
  *
  * Rounds go by the roster's own threshold. A raised one delays their certificates, but must not void them for good. */
 #ifndef MACHINE_ROUNDS_H
@@ -13,6 +14,12 @@
 /* How long the sealed round of a series stays. A jury's stays for the topic's lifetime. */
 #define ROUND_KEPT_US (UINT64_C(3600) * 1000000)
 
+/* A station's misses in a series are forgotten after this time without its readings, or after so many periods. */
+#define ROUND_MISSES_KEPT_US (UINT64_C(7) * 86400 * 1000000)
+enum { ROUND_MISSES_KEPT_PERIODS = 8 };
+
+/* Those of a topic of this kind. */
+struct tombstones *rounds_tombstones(const struct machine *machine, const struct topic_terms *terms);
 /* The words of a report in such a topic. */
 uint32_t rounds_words(const struct topic_terms *terms);
 /* `row` may be NULL. STATUS_NOT_ALLOWED for anything but a tell; STATUS_QUESTION_CLOSED; STATUS_DUPLICATE_OBSERVATION for
@@ -36,5 +43,8 @@ bool rounds_evaluate(const struct machine *machine, const struct row *row, const
 /* Moves an open round on, as far as its reports and the time allow. True if it is to be sealed. */
 bool rounds_advance(const struct machine *machine, const struct row *row, const struct record_belief *belief,
                     struct row_extra *extra);
+/* As a series' round is sealed, tells the detector of standing/straying.h about each reading. */
+void rounds_judge_readings(struct machine *machine, const struct row *row, const struct row_extra *extra,
+                           const struct record_belief *belief, bool is_decided);
 
 #endif

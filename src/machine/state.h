@@ -12,6 +12,7 @@
 #include "machine/registry.h"
 #include "machine/subjects.h"
 #include "machine/sweep.h"
+#include "machine/tombstones.h"
 #include "machine/watch.h"
 
 /* One question in memory of its own, with uncommitted items on top. */
@@ -45,6 +46,7 @@ struct machine {
     struct state_sweep sweep;
     struct topic_table topics;
     struct subjects subjects;
+    struct tombstones *tombstones; /* of juries, and then of series, whose many rounds must not push out a verdict */
     struct families families;
     struct standing *standing;
     struct watch watch;

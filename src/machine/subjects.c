@@ -208,6 +208,8 @@ enum status subjects_check(const struct machine *machine, const struct row *row,
     uint64_t price = subjects_price_of(&target);
     if (!topic_is_list(&target.record->terms)) {
         struct machine_report own;
+        if (row == NULL && tombstones_have(rounds_tombstones(machine, &target.record->terms), id))
+            return STATUS_QUESTION_CLOSED;
         TRY(rounds_check(target.record, row, target.subject, member, item));
         return row != NULL && row_first_report(row, member, &own) ? STATUS_OK
                                                                   : accounts_check(&machine->setting, member, price);

@@ -272,6 +272,7 @@ static void subjects_settle_listed(struct machine *machine, struct topic_slot *t
 
 static struct row *subjects_seal_round(struct machine *machine, struct row *row, bool is_decided,
                                        struct record_belief *belief, struct row_extra *extra) {
+    rounds_judge_readings(machine, row, extra, belief, is_decided);
     belief->is_closed = true;
     belief->status = is_decided ? QUESTION_DECIDED : QUESTION_UNDECIDED;
     belief->verdict = is_decided ? belief->value : 0;
@@ -310,6 +311,8 @@ static void subjects_settle_sealed(struct machine *machine, const struct record_
     bool stays = !(row->flags & (ROW_CHANGED | ROW_EVICTED)) && extra.kept_until_us > machine->setting.now_us;
     row->flags = 0;
     if (stays) return;
+    if (machine->setting.rules >= RULES_ONE_VERDICT)
+        tombstones_add(rounds_tombstones(machine, &topic->terms), &belief.question);
     subjects_requeue(machine, &machine->subjects.empty, row, extra.kept_until_us, 0);
     extra.kept_until_us = 0;
     subjects_store(machine, row, &belief, &extra, (struct subjects_listed){0}, ports);

@@ -19,6 +19,8 @@ void subjects_save(const struct machine *machine, struct outlet *outlet) {
     outlet_put_u64(outlet, machine->registry.next_number);
     outlet_put_u64s(outlet, machine->registry.numbers, machine->registry.count);
     topic_table_save(&machine->topics, outlet);
+    for (uint32_t kind = 0; kind < 2 && machine->setting.rules >= RULES_ONE_VERDICT; kind++)
+        tombstones_save(&machine->tombstones[kind], outlet);
     sweep_save(&machine->sweep, machine_places(machine), outlet);
     extents_save(&machine->extents, outlet);
 }
@@ -84,6 +86,8 @@ enum status subjects_load(struct machine *machine, struct reader *reader, struct
     if (machine->setting.rules < RULES_TOPICS) return machine->topics.used == 0 ? STATUS_OK : STATUS_CONFLICT;
     TRY(subjects_load_numbers(&machine->registry, reader));
     TRY(topic_table_load(&machine->topics, &machine->setting, machine_roster(machine), reader));
+    for (uint32_t kind = 0; kind < 2 && machine->setting.rules >= RULES_ONE_VERDICT; kind++)
+        TRY(tombstones_load(&machine->tombstones[kind], reader));
     TRY(sweep_load(&machine->sweep, machine_places(machine), machine->setting.now_us, reader));
     TRY(subjects_load_rows(machine, reader, pages));
     subjects_place_terms(machine);

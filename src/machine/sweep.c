@@ -20,10 +20,18 @@ static bool sweep_weight_moved(uint32_t before, uint32_t now) {
     return distance >= HUBER_WEIGHT_ONE / 16 || (distance > 0 && (now == 0 || now == HUBER_WEIGHT_ONE));
 }
 
+/* From RULES_STRAYING on, a list goes only by who has weight, and a round is weighed again before it is sealed. So a station
+ * that breaks and is mended sends no sweep through the lists. */
 void sweep_watch_weights(struct machine *machine) {
-    for (uint32_t m = 0; m < machine_places(machine); m++)
-        if (sweep_weight_moved(machine->sweep.weights[m], machine_weight(machine, m)))
-            sweep_start_if(machine, machine->subjects.trie.count > 0 || machine->registry.standing > 0);
+    bool has_moved = false, concerns_rows = machine->setting.rules < RULES_STRAYING;
+    for (uint32_t m = 0; m < machine_places(machine); m++) {
+        uint32_t before = machine->sweep.weights[m], now = machine_weight(machine, m);
+        has_moved |= sweep_weight_moved(before, now);
+        concerns_rows |= (before == 0) != (now == 0);
+    }
+    if (has_moved)
+        sweep_start_if(machine,
+                       (concerns_rows && machine->subjects.trie.count > 0) || machine->registry.standing > 0);
 }
 
 /* A question that would come out the same keeps its record. */

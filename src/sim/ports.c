@@ -44,6 +44,7 @@ static void port_batch(void *context, const struct header *header, const struct 
 static void port_leaf(void *context, uint64_t index, struct slice bytes, const struct hash *hash) {
     struct sim_member *body = context;
     body->in_height = index > 0;
+    sim_check_round_leaf(body, index, bytes);
     body->storage.persist_leaf(body->disk, index, bytes, hash);
     after_write(body);
 }

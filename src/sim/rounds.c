@@ -1,6 +1,9 @@
 /* Juries and series (--topics): what honest members vote and measure, and what must hold of sealed rounds. Honest members
- * agree, so liars may leave a round undecided, but never turn it. */
+ * agree, so liars may leave a round undecided, but never turn it. From RULES_ONE_VERDICT on, that holds under any
+ * terms, and no round is sealed twice, although these members have no index to tell them that it was. */
 #include "sim/world.h"
+
+#include <stdlib.h>
 
 #include "base/check.h"
 #include "belief/series.h"
@@ -8,6 +11,11 @@
 #include "wire/round.h"
 
 enum { SIM_ROUND_TOLERANCE = 10, SIM_ROUND_TRUTH = 1000 };
+
+struct sim_sealed {
+    struct question_id id;
+    uint64_t leaf;
+};
 
 static const char *const sim_round_topics[SIM_ROUND_TOPICS] = {"secret", "open", "series"};
 
@@ -26,6 +34,8 @@ static void sim_rounds_propose(struct sim *sim, uint64_t topic) {
     terms->jury.is_secret = topic == 0;
     terms->lifetime_us = (uint64_t)prng_between(&sim->workload, 3000000, 10000000);
     terms->terms.window_us = (uint64_t)prng_between(&sim->workload, 100000, 2000000);
+    if (sim->genesis.rules >= RULES_ONE_VERDICT)
+        terms->terms.min_contributors = (uint32_t)prng_below(&sim->workload, 2);
     if (topic_is_series(terms)) {
         terms->series.period_s = 1;
         terms->terms.decide_at = SIM_ROUND_TOLERANCE;
@@ -55,7 +65,10 @@ void sim_rounds_act(struct sim *sim) {
     uint8_t text[SIM_ROUND_BYTES];
     uint64_t topic = prng_below(&sim->workload, SIM_ROUND_TOPICS);
     bool is_known = false;
-    const struct item_subject subject = sim_round_subject(topic, sim_time(&sim->members[0]).wall_us, text);
+    uint64_t time_us = sim_time(&sim->members[0]).wall_us;
+    if (sim->genesis.rules >= RULES_ONE_VERDICT && prng_chance(&sim->workload, 1, 2))
+        time_us -= num_min_u64(time_us, prng_below(&sim->workload, 12000000));
+    const struct item_subject subject = sim_round_subject(topic, time_us, text);
     for (uint32_t m = 0; m < sim->config.members; m++)
         if (!sim->liar[m] && sim->members[m].replica != NULL && prng_chance(&sim->workload, 9, 10))
             is_known |= sim_rounds_report(sim, &sim->members[m], subject);
@@ -78,6 +91,28 @@ static void sim_rounds_check_one(struct sim_member *body, uint64_t index) {
     if (belief.about.is_number ? off < -SIM_ROUND_TOLERANCE || off > 2 + SIM_ROUND_TOLERANCE : belief.top != 0)
         sim_violation(sim, "liars have turned a round", "%.*s, at member %u", (int)belief.title.bytes,
                       belief.title.data, body->number);
+}
+
+void sim_check_round_leaf(struct sim_member *body, uint64_t index, struct slice bytes) {
+    struct sim *sim = body->sim;
+    struct record_belief belief;
+    enum record_kind kind;
+    if (!sim->config.has_topics || sim->genesis.rules < RULES_ONE_VERDICT || sim->liar[body->number]) return;
+    if (record_belief_read(bytes, &kind, &belief) != STATUS_OK || !record_belief_is_round(&belief)) return;
+    if (sim->config.changes == 0 && belief.items <= quorum_minority(sim->config.members))
+        sim_violation(sim, "a minority has sealed a round", "%.*s, at member %u", (int)belief.title.bytes,
+                      belief.title.data, body->number);
+    for (size_t i = 0; i < sim->sealed_count; i++) {
+        if (!question_id_equal(&sim->sealed[i].id, &belief.question)) continue;
+        if (sim->sealed[i].leaf != index)
+            sim_violation(sim, "a round has two verdicts", "%.*s, at member %u", (int)belief.title.bytes,
+                          belief.title.data, body->number);
+        return;
+    }
+    struct sim_sealed *more = realloc(sim->sealed, (sim->sealed_count + 1) * sizeof *more);
+    CHECK(more != NULL);
+    sim->sealed = more;
+    sim->sealed[sim->sealed_count++] = (struct sim_sealed){belief.question, index};
 }
 
 void sim_check_rounds(struct sim_member *body) {

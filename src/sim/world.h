@@ -187,6 +187,8 @@ struct sim {
     struct prng workload;
     struct prng chaos;
     struct prng accidents;
+    struct sim_sealed *sealed; /* rounds.c: the verdicts on rounds */
+    size_t sealed_count;
     uint64_t now_us;
     struct sim_event *events; /* heap */
     size_t events_count;
@@ -397,6 +399,8 @@ void sim_topics_submit(struct sim *sim, uint32_t member, const struct item *item
 struct item_subject sim_round_subject(uint64_t topic, uint64_t time_us, uint8_t ret_text[SIM_ROUND_BYTES]);
 void sim_rounds_act(struct sim *sim);
 void sim_check_rounds(struct sim_member *body);
+/* For each leaf that a member logs. */
+void sim_check_round_leaf(struct sim_member *body, uint64_t index, struct slice bytes);
 
 /* workload.c */
 enum status sim_submit(struct sim *sim, uint32_t number, const struct item *item) MUST_USE;

@@ -1,7 +1,7 @@
 standing_lib = static_library('standing',
   'challenge.c', 'collusion.c', 'copying.c', 'drift.c', 'omission.c', 'pairs.c', 'penalties.c', 'reputation.c', 'sign.c', 'standing.c',
-  'timing.c',
+  'straying.c', 'timing.c',
   include_directories: source_root,
-  dependencies: [base_dep, crypto_dep, quorum_dep])
+  dependencies: [base_dep, crypto_dep, quorum_dep, wire_dep])
 standing_dep = declare_dependency(link_with: standing_lib, include_directories: source_root,
-  dependencies: [base_dep, crypto_dep, quorum_dep])
+  dependencies: [base_dep, crypto_dep, quorum_dep, wire_dep])

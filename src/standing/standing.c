@@ -10,13 +10,14 @@
 #include "standing/omission.h"
 #include "standing/penalties.h"
 #include "standing/sign.h"
+#include "standing/straying.h"
 #include "standing/timing.h"
 
 /* A fifth of the threshold is noise. Rounded up, so that suspicion is never above four fifths. */
 #define SUSPICION_FROM 13108
 #define SUSPICION_MAX  52428
 
-_Static_assert(STANDING_FAMILIES_MAX <= 16, "a set of families is 16 bits");
+_Static_assert(STANDING_FAMILIES_MAX <= 16, "a set of families is saved in 16 bits");
 _Static_assert(STANDING_ONE - SUSPICION_MAX >= STANDING_ONE / 5, "a fifth of the weight stays");
 
 /* The detectors of one family of questions. */
@@ -40,8 +41,9 @@ struct member {
     uint32_t ratio;
     uint32_t suspicion;
     enum standing_proof proof;
-    uint16_t raised[DETECTORS]; /* bitmap of families with an active alarm */
-    uint16_t fresh[DETECTORS];  /* raised in this block and not taken yet */
+    uint32_t straying_ratio;
+    uint32_t raised[DETECTORS]; /* bitmap of families with an active alarm, and of STRAYING_FAMILY */
+    uint32_t fresh[DETECTORS];  /* raised in this block and not taken yet */
 };
 
 struct standing {
@@ -50,11 +52,13 @@ struct standing {
     bool resized;     /* since the last block */
     bool enhanced;
     bool has_few_penalties; /* RULES_FEW_PENALTIES */
+    bool has_straying;      /* RULES_STRAYING */
     uint32_t alarms;        /* fresh bits */
     uint32_t weights[MEMBERS_MAX];
     struct member member[MEMBERS_MAX];
     uint8_t *memory[STANDING_FAMILIES_MAX];
     struct family_detectors family[STANDING_FAMILIES_MAX];
+    struct straying straying[MEMBERS_MAX];
 };
 
 /* The common interface of the detectors. */
@@ -198,6 +202,21 @@ static struct member *member_at(struct standing *standing, uint32_t member) {
     return &standing->member[member];
 }
 
+void standing_on_reading(struct standing *standing, uint32_t member, const struct judged_reading *reading) {
+    CHECK(standing->has_straying && member < standing->members && !standing->member[member].is_absent);
+    straying_add(&standing->straying[member], reading);
+}
+
+void standing_expire_strays(struct standing *standing, uint64_t now_us) {
+    for (uint32_t i = 0; i < standing->members; i++)
+        if (standing->member[i].straying_ratio > 0) straying_expire(&standing->straying[i], now_us);
+}
+
+const struct straying *standing_straying(const struct standing *standing, uint32_t member) {
+    CHECK(member < MEMBERS_MAX);
+    return &standing->straying[member];
+}
+
 void standing_on_challenge(struct standing *standing, uint32_t member, enum challenge_outcome outcome) {
     static const struct {
         uint32_t good;
@@ -250,7 +269,8 @@ static void forget_detections(struct standing *standing, uint32_t member) {
         standing->alarms -= (uint32_t)__builtin_popcount(its->fresh[d]);
         its->raised[d] = its->fresh[d] = 0;
     }
-    its->ratio = its->suspicion = 0;
+    its->ratio = its->suspicion = its->straying_ratio = 0;
+    straying_expire(&standing->straying[member], UINT64_MAX);
     for (uint32_t f = 0; f < STANDING_FAMILIES_MAX; f++) {
         for (uint32_t d = 0; d < DETECTORS && standing->family[f].open; d++) {
             detectors[d].forget(&standing->family[f], member);
@@ -280,14 +300,14 @@ void standing_fill(struct standing *standing, uint32_t member, uint64_t height) 
 
 /* Raises the alarm at the threshold and clears it below half. */
 static void alarm_update(struct standing *standing, struct member *its, uint32_t d, uint32_t family, uint32_t ratio) {
-    uint16_t bit = (uint16_t)(1u << family);
+    uint32_t bit = 1u << family;
     bool raised = (its->raised[d] & bit) != 0;
     if (!raised && ratio >= (uint32_t)STANDING_ONE) {
         its->raised[d] |= bit;
         its->fresh[d] |= bit;
         standing->alarms++;
     } else if (raised && ratio < (uint32_t)STANDING_ONE / 2) {
-        its->raised[d] &= (uint16_t)~bit;
+        its->raised[d] &= ~bit;
     }
 }
 
@@ -316,6 +336,9 @@ static void ratios_of(const struct standing *standing, uint32_t member, uint32_t
             ret_family[d] = f;
         }
     }
+    if (standing->member[member].straying_ratio <= ret_ratios[DETECTOR_DRIFT]) return;
+    ret_ratios[DETECTOR_DRIFT] = standing->member[member].straying_ratio;
+    ret_family[DETECTOR_DRIFT] = STRAYING_FAMILY;
 }
 
 /* The detector with the largest ratio, DETECTORS when all are 0. */
@@ -388,6 +411,7 @@ static void standing_weigh(struct standing *standing) {
 
 void standing_begin_epoch(struct standing *standing, uint32_t rules) {
     standing->has_few_penalties = rules >= RULES_FEW_PENALTIES;
+    standing->has_straying = rules >= RULES_STRAYING;
     if (standing->has_few_penalties) standing_weigh(standing);
 }
 
@@ -412,6 +436,15 @@ static void renew_ratio(struct standing *standing, uint32_t member) {
     standing->member[member].ratio = reason == DETECTORS ? 0 : ratios[reason];
 }
 
+/* Whether its ratio has changed. */
+static bool standing_refresh_straying(struct standing *standing, uint32_t member) {
+    struct member *its = &standing->member[member];
+    uint32_t before = its->straying_ratio;
+    its->straying_ratio = straying_ratio(&standing->straying[member]);
+    alarm_update(standing, its, DETECTOR_DRIFT, STRAYING_FAMILY, its->straying_ratio);
+    return its->straying_ratio != before;
+}
+
 void standing_end_block(struct standing *standing, uint64_t height, bool enhanced) {
     forget_alarms(standing);
     bool changed = enhanced != standing->enhanced || standing->resized;
@@ -428,7 +461,7 @@ void standing_end_block(struct standing *standing, uint64_t height, bool enhance
         if (its->is_absent) continue;
         if (height % STANDING_REPUTATION_INTERVAL == 0) reputation_epoch(&its->reputation);
         its->probation_left = probation_left(its, height);
-        if (renewed) renew_ratio(standing, i);
+        if (standing_refresh_straying(standing, i) || renewed) renew_ratio(standing, i);
     }
     standing_weigh(standing);
 }
@@ -470,9 +503,9 @@ uint32_t standing_cluster(const struct standing *standing, uint32_t member, uint
 
 static bool member_take_alarm(struct member *its, enum detector *ret_detector, uint32_t *ret_family) {
     for (uint32_t d = 0; d < DETECTORS; d++) {
-        for (uint32_t f = 0; f < STANDING_FAMILIES_MAX; f++) {
+        for (uint32_t f = 0; f <= STRAYING_FAMILY; f++) {
             if ((its->fresh[d] >> f & 1) == 0) continue;
-            its->fresh[d] &= (uint16_t) ~(1u << f);
+            its->fresh[d] &= ~(1u << f);
             *ret_detector = (enum detector)d;
             *ret_family = f;
             return true;
@@ -486,7 +519,8 @@ bool standing_take_alarm(struct standing *standing, struct standing_alarm *ret_a
     for (uint32_t i = 0; i < standing->members; i++) {
         struct standing_alarm alarm = {.member = i};
         if (!member_take_alarm(&standing->member[i], &alarm.detector, &alarm.family)) continue;
-        alarm.ratio = standing->family[alarm.family].ratios[alarm.detector][i];
+        alarm.ratio = alarm.family == STRAYING_FAMILY ? standing->member[i].straying_ratio
+                                                      : standing->family[alarm.family].ratios[alarm.detector][i];
         standing->alarms--;
         *ret_alarm = alarm;
         return true;
@@ -499,9 +533,10 @@ bool standing_take_alarm(struct standing *standing, struct standing_alarm *ret_a
 OUTLET_COVERS(struct family_detectors, 8 + sizeof(struct drift) + sizeof(struct sign) + sizeof(struct collusion) +
                                            sizeof(struct timing) + sizeof(struct copying_detector) +
                                            sizeof(struct omission) + DETECTORS * MEMBERS_MAX * sizeof(uint32_t));
-OUTLET_COVERS(struct member, sizeof(struct reputation) + 32 + 2 * DETECTORS * sizeof(uint16_t));
-OUTLET_COVERS(struct standing, 16 + MEMBERS_MAX * (sizeof(uint32_t) + sizeof(struct member)) +
-                                   STANDING_FAMILIES_MAX * (sizeof(uint8_t *) + sizeof(struct family_detectors)));
+OUTLET_COVERS(struct member, sizeof(struct reputation) + 40 + 2 * DETECTORS * sizeof(uint32_t));
+OUTLET_COVERS(struct standing,
+              16 + MEMBERS_MAX * (sizeof(uint32_t) + sizeof(struct member) + sizeof(struct straying)) +
+                  STANDING_FAMILIES_MAX * (sizeof(uint8_t *) + sizeof(struct family_detectors)));
 
 static uint16_t open_families(const struct standing *standing) {
     uint32_t open = 0;
@@ -513,7 +548,7 @@ static void save_member(const struct member *its, struct outlet *outlet) {
     reputation_save(&its->reputation, outlet);
     outlet_put_u64(outlet, its->probation_end);
     outlet_put_u8(outlet, (uint8_t)its->proof);
-    for (uint32_t d = 0; d < DETECTORS; d++) outlet_put_u16(outlet, its->raised[d]);
+    for (uint32_t d = 0; d < DETECTORS; d++) outlet_put_u16(outlet, (uint16_t)its->raised[d]);
 }
 
 void standing_save(const struct standing *standing, struct outlet *outlet) {
@@ -525,6 +560,10 @@ void standing_save(const struct standing *standing, struct outlet *outlet) {
         CHECK(!standing->family[f].dirty);
         for (uint32_t d = 0; d < DETECTORS; d++) detectors[d].save(&standing->family[f], outlet);
     }
+    for (uint32_t i = 0; i < standing->members && standing->has_straying; i++) {
+        straying_save(&standing->straying[i], outlet);
+        outlet_put_flag(outlet, standing->member[i].raised[DETECTOR_DRIFT] >> STRAYING_FAMILY != 0);
+    }
 }
 
 static enum status load_member(struct member *its, struct reader *reader) {
@@ -534,19 +573,36 @@ static enum status load_member(struct member *its, struct reader *reader) {
     TRY(reader_u8(reader, &proof));
     if (proof >= STANDING_PROOFS) return STATUS_BAD_VALUE;
     its->proof = (enum standing_proof)proof;
-    for (uint32_t d = 0; d < DETECTORS; d++) TRY(reader_u16(reader, &its->raised[d]));
+    for (uint32_t d = 0; d < DETECTORS; d++) {
+        uint16_t raised;
+        TRY(reader_u16(reader, &raised));
+        its->raised[d] = raised;
+    }
     return its->is_absent && its->probation_end != 0 ? STATUS_BAD_VALUE : STATUS_OK;
 }
 
-/* Recomputes the ratios and checks the alarms: each must be set at the threshold or above, and clear below half. */
+/* An alarm must be set at the threshold or above, and clear below half. */
+static enum status alarm_check(bool is_raised, uint32_t ratio) {
+    return (is_raised ? ratio >= (uint32_t)STANDING_ONE / 2 : ratio < (uint32_t)STANDING_ONE) ? STATUS_OK
+                                                                                              : STATUS_CONFLICT;
+}
+
+static enum status standing_load_straying(struct standing *standing, uint32_t member, struct reader *reader) {
+    struct member *its = &standing->member[member];
+    bool is_raised;
+    TRY(straying_load(&standing->straying[member], reader));
+    TRY(reader_flag(reader, &is_raised));
+    its->straying_ratio = straying_ratio(&standing->straying[member]);
+    its->raised[DETECTOR_DRIFT] |= (uint32_t)is_raised << STRAYING_FAMILY;
+    return alarm_check(is_raised, its->straying_ratio);
+}
+
 static enum status restore_ratios(struct standing *standing, uint32_t number) {
     struct family_detectors *family = &standing->family[number];
     for (uint32_t d = 0; d < DETECTORS; d++) {
         for (uint32_t i = 0; i < standing->members; i++) {
             uint32_t ratio = family->open ? detectors[d].ratio(family, i, standing->enhanced) : 0;
-            bool raised = (standing->member[i].raised[d] >> number & 1) != 0;
-            if (ratio >= (uint32_t)STANDING_ONE && !raised) return STATUS_CONFLICT;
-            if (ratio < (uint32_t)STANDING_ONE / 2 && raised) return STATUS_CONFLICT;
+            TRY(alarm_check((standing->member[i].raised[d] >> number & 1) != 0, ratio));
             family->ratios[d][i] = ratio;
         }
     }
@@ -580,6 +636,7 @@ enum status standing_load(struct standing *standing, struct reader *reader, uint
     TRY(load_families(standing, reader));
     for (uint32_t i = 0; i < standing->members; i++) {
         struct member *its = &standing->member[i];
+        if (standing->has_straying) TRY(standing_load_straying(standing, i, reader));
         its->probation_left = probation_left(its, height);
         renew_ratio(standing, i);
         if (its->is_absent && its->ratio > 0) return STATUS_BAD_VALUE; /* vacant places have no state */

@@ -70,6 +70,8 @@ def main():
     folder = os.environ.get("BLUEBIRD", "")
     check_refusals()
     check_outputs()
+    stations = lab("--stations", "--quick")
+    assert stations.returncode == 0 and "framed" in stations.stdout, stations
     labels, truth = os.path.join(folder, "labels.csv"), os.path.join(folder, "truth.csv")
     if not folder:
         print("BLUEBIRD names no folder with the Bluebird data; all else was checked")

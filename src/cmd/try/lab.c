@@ -13,6 +13,7 @@
 #include "cmd/try/labels.h"
 #include "lab/check.h"
 #include "lab/precision.h"
+#include "lab/stations.h"
 #include "lab/sweep.h"
 
 enum {
@@ -29,6 +30,7 @@ enum {
     OPTION_CSV,
     OPTION_HTML,
     OPTION_CHECK,
+    OPTION_STATIONS,
     OPTION_LABELS,
     OPTION_TRUTH,
     OPTION_ADVERSARIES,
@@ -51,6 +53,7 @@ static const struct option_spec options[] = {
     {"csv", "FILE", "write all figures as CSV", 0},
     {"html", "FILE", "write a page with plots", 0},
     {"check", NULL, "check the documented bounds instead, and fail if one is broken", 0},
+    {"stations", NULL, "break and frame stations of a series instead, for a year; two days with --quick", 0},
     {"labels", "FILE", "use real answers instead: CSV with task,worker,label", 0},
     {"truth", "FILE", "the true labels: CSV with task,label", 0},
     {"adversaries", "N", "percent of workers to replace with colluding liars (default 0)", 0},
@@ -215,6 +218,14 @@ static int lab_run_check(const struct invocation *invocation) {
     return broken == 0 ? COMMAND_DONE : COMMAND_REFUSED;
 }
 
+static int lab_run_stations(const struct invocation *invocation) {
+    uint64_t seed;
+    int code = option_number(invocation, OPTION_SEED, 0, UINT32_MAX, 1, &seed);
+    if (code != COMMAND_DONE) return code;
+    uint32_t rounds = option_given(invocation, OPTION_QUICK) ? 2 * STATIONS_YEAR / 365 : STATIONS_YEAR;
+    return stations_print_table(stdout, rounds, seed) == 0 ? COMMAND_DONE : COMMAND_REFUSED;
+}
+
 static int run_precision(const struct invocation *invocation) {
     struct progress progress = progress_begin("rows", precision_rows());
     uint32_t broken = precision_run(stdout, !option_given(invocation, OPTION_QUICK), on_bound, &progress);
@@ -317,6 +328,7 @@ static int lab_run_command(const struct invocation *invocation) {
         if (option_given(invocation, of_labels[i])) return run_labels(invocation);
     }
     if (option_given(invocation, OPTION_PRECISION)) return run_precision(invocation);
+    if (option_given(invocation, OPTION_STATIONS)) return lab_run_stations(invocation);
     return option_given(invocation, OPTION_CHECK) ? lab_run_check(invocation) : run_sweep(invocation);
 }
 
