@@ -40,7 +40,8 @@ function memberRow(who) {
   return [
     [theirs(nameOf(who)), who.proof && html('p', { class: 'hint bad' }, explain(OFFENCES, who.proof))],
     connectionOf(who), meter(who.weight, 'decided'), meter(who.reputation),
-    [meter(who.suspicion, who.alarmed ? 'bad' : 'warn'), who.suspicion > 0 && hint(explain(SUSPICIONS, who.reason))],
+    [meter(who.suspicion, who.alarmed ? 'bad' : 'warn'), who.suspicion > 0 && hint(explain(SUSPICIONS, who.reason)),
+      who.straying.map((one) => hint(`Off in ${one.missed} of ${one.rounds} rounds of `, theirs(one.subject), ` (${one.topic})`))],
     meter(Math.min(1, (room.members.find(({ member }) => member === who.member)?.held ?? 0) / room.common)),
     lane && [batchNumber(lane.seq), lane.sealed ? ', sealed' : lane.forked && ', forked'],
   ];

@@ -116,8 +116,9 @@ export const readTopics = object({
   topics: listOf(object({ ...topicFields, subjects: count, listed: count, disputed: count }), PAGE_MAX), proposals: listOf(proposal, PROPOSALS_MAX),
 });
 
+const straying = listOf(object({ name: maybe(text), topic: topicName, subject: text, missed: count, rounds: count }), 1024);
 export const readRounds = object({
-  unit: maybe(text),
+  unit: maybe(text), straying,
   rounds: listOf(object({
     question: questionId, subject: text, time: like(/^[\d-]{10}T[\d:]{8}Z$/), status, value: decimal, low: maybe(decimal), high: maybe(decimal), tolerance: decimal,
   }), PAGE_MAX),
@@ -169,7 +170,7 @@ export const readStatus = object({
 
 export const readMembers = object({
   quorum: count,
-  members: perMember({ weight: share, reputation: share, suspicion: share, reason: maybe(text), alarmed: isTrue, proof: maybe(text) }),
+  members: perMember({ weight: share, reputation: share, suspicion: share, reason: maybe(text), alarmed: isTrue, straying, proof: maybe(text) }),
 });
 
 export const readProofs = object({

@@ -48,11 +48,13 @@ export function seriesCards(name) {
   } }, theirs(subject));
   /** @param {number} period */
   async function load(period) {
-    const { unit, rounds: current } = readRounds(await readJson(`/v1/topics/${name}/current`));
+    const { unit, straying, rounds: current } = readRounds(await readJson(`/v1/topics/${name}/current`));
     const subject = chosen ?? current[0]?.subject;
     const { rounds } = subject ? readRounds(await readJson(`/v1/topics/${name}/rounds?order=newest&limit=${ROUNDS_SHOWN}&subject=${encodeURIComponent(subject)}`)) : { rounds: [] };
-    render(element, rounds.length > 0 && seriesCard(unit ? `${subject}, in ${unit}` : subject, rounds, period),
-      card('current', 'Current values', subject ? table(['Series', ...ROUND_COLUMNS], current.map((one) => [choose(one.subject), ...roundRow(one)])) : hint('No round is sealed yet.')));
+    render(element, straying.map((one) => html('p', { class: 'notice warn' }, html('strong', {}, theirs(one.name ?? '?')),
+      ` was off by more than the tolerance in ${one.missed} of its last ${one.rounds} rounds of `, theirs(one.subject), '.')),
+    rounds.length > 0 && seriesCard(unit ? `${subject}, in ${unit}` : subject, rounds, period),
+    card('current', 'Current values', subject ? table(['Series', ...ROUND_COLUMNS], current.map((one) => [choose(one.subject), ...roundRow(one)])) : hint('No round is sealed yet.')));
   }
   return { element, load };
 }

@@ -2,6 +2,7 @@
 #include <inttypes.h>
 
 #include "api/render.h"
+#include "api/round.h"
 #include "base/check.h"
 
 void render_share(struct text *text, uint32_t share) { text_put_double(text, (double)share / STANDING_ONE); }
@@ -66,6 +67,7 @@ static void members_put_member(struct text *text, struct replica *replica, const
     render_word(text, "reason", standing.reason < DETECTORS ? detector_name(standing.reason) : NULL);
     text_format(text, ", \"alarmed\": %s", standing.alarmed ? "true" : "false");
     put_detectors(text, &standing);
+    round_put_straying(text, machine, member, (struct item_subject){{0}, {0}});
     render_word(text, "proof", standing.proven ? standing_proof_name(standing.proof) : NULL);
     text_format(text, ", \"probation_blocks\": %" PRIu32 ", \"level\": \"%s\"", standing.probation_left,
                 level_name(machine_member(machine, member).level));

@@ -17,6 +17,10 @@ enum status round_form_settle(struct draft *draft, const struct topic_terms *ter
 void round_put(struct text *text, const struct machine *machine, const struct record_belief *belief);
 /* What a tell says in a jury, as the field "vote". */
 void round_put_vote(struct text *text, const struct record_belief *belief, int64_t vote);
+/* The field "straying": the stations that keep missing their rounds. `member` may be MEMBERS_MAX, and either text empty, for
+ * any. */
+void round_put_straying(struct text *text, const struct machine *machine, uint32_t member,
+                        struct item_subject series);
 /* One sealed round of a series, as a short object. */
 void round_put_point(struct text *text, const struct record_belief *belief);
 

@@ -6,6 +6,7 @@
 #include "api/purpose.h"
 #include "api/render.h"
 #include "codec/rfc3339.h"
+#include "machine/round_reads.h"
 
 void round_put_vote(struct text *text, const struct record_belief *belief, int64_t vote) {
     text_put_text(text, ", \"vote\": ");
@@ -58,6 +59,28 @@ void round_put(struct text *text, const struct machine *machine, const struct re
     round_put_heard(text, roster, belief, &round);
     render_set(text, "awaited", roster, &awaited);
     text_put_text(text, "}");
+}
+
+void round_put_straying(struct text *text, const struct machine *machine, uint32_t member,
+                        struct item_subject series) {
+    const char *before = "";
+    text_put_text(text, ", \"straying\": [");
+    for (struct machine_stray one = {0}; machine_stray_next(machine, &one);) {
+        if ((member < MEMBERS_MAX && member != one.member) ||
+            (series.topic.bytes > 0 && !slice_equal(series.topic, stray_topic(one.stray))) ||
+            (series.text.bytes > 0 && !slice_equal(series.text, stray_subject(one.stray))))
+            continue;
+        text_put_text(text, before);
+        render_open_member(text, render_roster(machine), one.member);
+        text_put_text(text, ", \"topic\": ");
+        text_put_string(text, stray_topic(one.stray));
+        text_put_text(text, ", \"subject\": ");
+        text_put_string(text, stray_subject(one.stray));
+        text_format(text, ", \"missed\": %" PRIu32 ", \"rounds\": %" PRIu32 "}", one.stray->missed,
+                    one.stray->rounds);
+        before = ", ";
+    }
+    text_put_text(text, "]");
 }
 
 void round_put_point(struct text *text, const struct record_belief *belief) {

@@ -17,6 +17,9 @@
 enum status topic_form_take(struct json *json, const struct machine *machine, struct slice name,
                             uint8_t scratch[JURY_STRENGTHS_BYTES_MAX], struct item *ret_item,
                             struct refusal *ret_refusal) MUST_USE;
+/* The same for a new topic without a group, whose strengths may name anybody. */
+enum status topic_form_take_terms(struct json *json, uint8_t scratch[JURY_STRENGTHS_BYTES_MAX],
+                                  struct topic_terms *ret_terms, struct refusal *ret_refusal) MUST_USE;
 /* A sentence for a status that a topic's name or a proposal got from the machine. Returns `status`. */
 enum status topic_explain(struct slice name, enum status status, struct refusal *ret_refusal);
 

@@ -17,12 +17,24 @@ struct topic_strength {
     int64_t strength;
 };
 
+struct topic_answer {
+    struct slice hypothesis;
+    struct track_record record;
+};
+
+struct topic_records {
+    struct track_record all; /* first, so that the readers of counts take either */
+    uint32_t count;
+    struct topic_answer answers[JURY_HYPOTHESES_MAX];
+};
+
 struct topic_form {
     struct topic_terms given;
     uint32_t prior_count;
     struct question_id proposal;
     struct slice tolerance; /* as written; its scale is the series' */
     struct topic_strength strengths[MEMBERS_MAX];
+    struct topic_records records;
 };
 
 static struct topic_terms *topic_form_topic(void *form) { return &((struct topic_form *)form)->given; }
@@ -160,13 +172,35 @@ static enum status topic_take_right(struct json *json, void *record) {
     return topic_take_count(json, 0, TRACK_RECORD_MAX, &((struct track_record *)record)->right);
 }
 
-static enum status topic_take_track_record(struct json *json, void *form) {
+static enum status topic_take_by_answer(struct json *json, void *context) {
     static const struct json_field fields[] = {{"verdicts", topic_take_verdicts, true, NULL},
                                                {"right", topic_take_right, true, NULL}};
+    struct topic_records *records = context;
+    struct refusal refusal;
+    uint32_t present;
+    if (json_peek(json) != '{') return STATUS_BAD_TYPE;
+    TRY(json_take_mark(json, '{'));
+    while (json_peek(json) != '}') {
+        if (records->count == JURY_HYPOTHESES_MAX) return STATUS_TOO_MANY;
+        if (records->count > 0) TRY(json_take_mark(json, ','));
+        struct topic_answer *next = &records->answers[records->count++];
+        TRY(json_take_string(json, &next->hypothesis));
+        TRY(json_take_mark(json, ':'));
+        TRY(json_take_object(json, fields, sizeof fields / sizeof *fields, &next->record, &present, &refusal));
+    }
+    return json_take_mark(json, '}');
+}
+
+static enum status topic_take_track_record(struct json *json, void *form) {
+    static const struct json_field fields[] = {{"verdicts", topic_take_verdicts, true, NULL},
+                                               {"right", topic_take_right, true, NULL},
+                                               {"by_answer", topic_take_by_answer, false, NULL}};
+    struct topic_records *records = &((struct topic_form *)form)->records;
     struct track_record *record = &topic_form_terms(form)->track_record;
     struct refusal refusal;
     uint32_t present;
-    TRY(json_take_object(json, fields, sizeof fields / sizeof *fields, record, &present, &refusal));
+    TRY(json_take_object(json, fields, sizeof fields / sizeof *fields, records, &present, &refusal));
+    *record = records->all;
     return record->right <= record->verdicts ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
@@ -256,7 +290,7 @@ enum {
     X("relative_tolerance", topic_take_relative, TOPIC_OF_SERIES, TOPIC_AT(series.relative),                         \
       "expected a number from 0 to 1, with at most 6 decimals")                                                      \
     X("track_record", topic_take_track_record, TOPIC_OF_JURY, TOPIC_AT(terms.track_record),                          \
-      "expected an object with the counts verdicts and right")                                                       \
+      "expected the counts verdicts and right, and maybe by_answer")                                                 \
     X("witnesses", topic_take_witnesses, TOPIC_OF_LIST, TOPIC_AT(list.witnesses),                                    \
       "expected auto, or a number of members from 1 to 256")                                                         \
     X("covers", topic_take_covers, TOPIC_OF_LIST, TOPIC_AT(list.is_exact), "expected true or false")                 \
@@ -345,7 +379,7 @@ static enum status topic_set_strengths(struct topic_form *form, const struct ros
     qsort(form->strengths, count, sizeof *form->strengths, topic_strengths_compare);
     for (uint32_t i = 0; i < count; i++) {
         struct slice name = form->strengths[i].name;
-        if (!topic_is_member(roster, name))
+        if (roster->members > 0 && !topic_is_member(roster, name))
             return refusal_say(ret_refusal, STATUS_BAD_VALUE, "strengths: no member is called \"%.*s\"",
                                (int)num_min_size(name.bytes, MEMBER_NAME_BYTES_MAX), (const char *)name.data);
         if (i > 0 && slice_equal(name, form->strengths[i - 1].name))
@@ -359,6 +393,28 @@ static enum status topic_set_strengths(struct topic_form *form, const struct ros
     ret_jury->strengths_count = count;
     ret_jury->strengths = writer_slice(&writer);
     return STATUS_OK;
+}
+
+/* Older rules keep only the sum, and topic_warning says so. */
+static enum status topic_set_answers(const struct topic_records *records, uint32_t rules, struct topic_terms *terms,
+                                     struct refusal *ret_refusal) {
+    uint32_t verdicts = 0, right = 0, named = 0;
+    memset(terms->jury.answers, 0, sizeof terms->jury.answers);
+    for (const struct topic_answer *one = records->answers; one < records->answers + records->count; one++) {
+        uint32_t j = 0, count = terms->hypotheses_count;
+        while (j < count && !slice_equal(terms->hypotheses[j], one->hypothesis)) j++;
+        if (j == count || j >= JURY_HYPOTHESES_MAX || named >> j & 1 || one->record.right > one->record.verdicts)
+            return refusal_say(
+                ret_refusal, STATUS_BAD_VALUE,
+                "track_record: \"%.*s\" is no hypothesis, is named twice, or has more right than verdicts",
+                REFUSAL_QUOTE(one->hypothesis));
+        named |= 1u << j;
+        verdicts += one->record.verdicts;
+        right += one->record.right;
+        if (rules >= RULES_ANSWER_RECORDS) terms->jury.answers[j] = one->record;
+    }
+    if (named == 0 || (verdicts == records->all.verdicts && right == records->all.right)) return STATUS_OK;
+    return refusal_say(ret_refusal, STATUS_BAD_VALUE, "track_record: the counts in by_answer don't add up to it");
 }
 
 static enum status topic_set_tolerance(struct slice text, struct topic_terms *terms, struct refusal *ret_refusal) {
@@ -453,6 +509,8 @@ static enum status topic_set_terms(struct topic_form *form, uint32_t present, co
     TRY(topic_overlay(form, present, terms, ret_refusal));
     TRY(topic_check_list_terms(present, &terms->list, roster, ret_refusal));
     if (present & TOPIC_HAS_STRENGTHS) TRY(topic_set_strengths(form, roster, scratch, &terms->jury, ret_refusal));
+    if (present & TOPIC_HAS_TRACK_RECORD || terms->terms.track_record.verdicts == 0)
+        TRY(topic_set_answers(&form->records, roster->rules, terms, ret_refusal));
     return topic_check_terms(form, present, terms, ret_refusal);
 }
 
@@ -472,6 +530,19 @@ enum status topic_form_take(struct json *json, const struct machine *machine, st
         return topic_set_terms(&form, present, machine_roster(machine), scratch, &ret_item->topic, ret_refusal);
     ret_item->topic.is_end = true;
     return found == STATUS_OK ? STATUS_OK : topic_explain(name, found, ret_refusal);
+}
+
+enum status topic_form_take_terms(struct json *json, uint8_t scratch[JURY_STRENGTHS_BYTES_MAX],
+                                  struct topic_terms *ret_terms, struct refusal *ret_refusal) {
+    const struct roster nobody = {.rules = RULES_NEWEST};
+    struct topic_form form = {.prior_count = 0};
+    struct item_topic topic = {.is_end = true};
+    uint32_t present;
+    TRY(json_take_object(json, topic_fields, TOPIC_FIELDS_COUNT, &form, &present, ret_refusal));
+    if (json_end(json) != STATUS_OK) return refusal_of(ret_refusal, STATUS_TRAILING_BYTES, "after the object");
+    TRY(topic_set_terms(&form, present, &nobody, scratch, &topic, ret_refusal));
+    *ret_terms = topic.terms;
+    return STATUS_OK;
 }
 
 enum status topic_explain(struct slice name, enum status status, struct refusal *ret_refusal) {

@@ -7,6 +7,7 @@
 #include "api/late.h"
 #include "api/purpose.h"
 #include "api/render.h"
+#include "api/round_warning.h"
 #include "base/check.h"
 #include "base/decimal.h"
 #include "belief/huber.h"
@@ -50,8 +51,9 @@ bool topic_warning(const struct machine *machine, const struct topic_terms *term
     uint32_t heads = machine_heads(machine);
     if (terms->list.witnesses != WITNESSES_BY_TERMS) return topic_lacks_members(terms, heads, ret_warning);
     if (!topic_is_jury(terms))
-        return terms_warning(&terms->terms, terms->hypotheses_count, terms->mode, heads, ret_warning);
-    if (topic_jury_can_decide(machine, terms)) return false;
+        return terms_warning(&terms->terms, terms->hypotheses_count, terms->mode, heads, ret_warning) ||
+               round_warning(machine_roster(machine), terms, ret_warning);
+    if (topic_jury_can_decide(machine, terms)) return round_warning(machine_roster(machine), terms, ret_warning);
     (void)refusal_say(ret_warning, STATUS_BAD_VALUE,
                       "nothing can ever be decided under these terms, even if all %" PRIu32
                       " members vote alike; lower decide-at, or the counts of members that they ask for",
@@ -72,6 +74,16 @@ static void topic_render_jury(struct text *text, const struct jury_terms *jury) 
         if (i > 0) text_put_text(text, ", ");
         text_put_string(text, name);
         text_format(text, ": %.*s", (int)writer.bytes, (const char *)nats);
+    }
+    text_put_text(text, "}");
+}
+
+static void topic_render_answers(struct text *text, const struct topic_terms *terms) {
+    for (uint32_t j = 0; j < terms->hypotheses_count; j++) {
+        text_put_text(text, j == 0 ? ", \"track_record_by_answer\": {" : ", ");
+        text_put_string(text, terms->hypotheses[j]);
+        text_format(text, ": {\"verdicts\": %" PRIu32 ", \"right\": %" PRIu32 "}", terms->jury.answers[j].verdicts,
+                    terms->jury.answers[j].right);
     }
     text_put_text(text, "}");
 }
@@ -112,6 +124,7 @@ static void topic_render_terms(struct text *text, const struct machine *machine,
     if (topic_is_list(terms) && machine_roster(machine)->rules >= RULES_WITNESSES)
         topic_render_list(text, &terms->list);
     if (topic_is_jury(terms)) topic_render_jury(text, &terms->jury);
+    if (jury_has_answers(terms)) topic_render_answers(text, terms);
     if (topic_is_series(terms)) topic_render_series(text, terms);
     text_put_text(text, ", \"terms\": ");
     terms_render(text, &terms->terms, terms->hypotheses_count, &terms->series.measure);

@@ -10,6 +10,7 @@
 #include "http/metrics.h"
 #include "http/resource.h"
 #include "index/series.h"
+#include "machine/round_reads.h"
 #include "subject/subject.h"
 
 /* Of each topic. A scrape should not grow without end. */
@@ -103,9 +104,13 @@ static bool rounds_find_series(struct request *request, struct machine_topic *re
     return topics_find_kind(request, MODE_NUMBER, ret_topic) && rounds_are_known(request);
 }
 
-static void rounds_open_page(struct text *text, const struct machine_topic *topic) {
+/* `subject` is empty for all series of the topic. */
+static void rounds_open_page(struct request *request, struct text *text, const struct machine_topic *topic,
+                             struct slice subject) {
     text_put_text(text, "{\"unit\": ");
     purpose_put_string_or_null(text, topic->record.terms.series.measure.unit);
+    round_put_straying(text, http_machine(request->http), MEMBERS_MAX,
+                       (struct item_subject){topic->record.name, subject});
     text_put_text(text, ", \"rounds\": [");
 }
 
@@ -129,7 +134,7 @@ void rounds_handle_series(struct request *request) {
     const struct series_key key = series_key_of(topic.record.name, subject_text(&subject));
     uint64_t until_us = wanted->has_time ? wanted->at_us : UINT64_MAX;
     uint64_t time_us = wanted->is_back ? until_us : wanted->since_us;
-    rounds_open_page(&text, &topic);
+    rounds_open_page(request, &text, &topic, subject_text(&subject));
     for (uint64_t put = 0; series_find(&index->store, &key, time_us, wanted->is_back, index->record, &belief);
          put++) {
         if (belief.observed_us < wanted->since_us || belief.observed_us > until_us) break;
@@ -159,7 +164,7 @@ void rounds_handle_current(struct request *request) {
     uint64_t put = 0;
     if (!rounds_find_series(request, &topic)) return;
     struct series_key key = series_key_of(topic.record.name, slice_of_text(after));
-    rounds_open_page(&text, &topic);
+    rounds_open_page(request, &text, &topic, slice_of(NULL, 0));
     for (; put < request->limit && rounds_next_current(index, &key, &belief); put++) {
         if (put > 0) text_put_text(&text, ", ");
         round_put_point(&text, &belief);
@@ -187,6 +192,21 @@ static void rounds_put_gauge(struct text *text, const char *name, const struct r
     text_put_text(text, "\",unit=\"");
     metrics_put_label(text, unit);
     text_format(text, "\"} %.*s\n", (int)writer.bytes, (const char *)digits);
+}
+
+static void rounds_put_straying(struct text *text, const struct machine *machine) {
+    metrics_put_head(text, "series_missed_rounds", "gauge",
+                     "Rounds that a station under suspicion has missed by more than the tolerance.");
+    for (struct machine_stray one = {0}; machine_stray_next(machine, &one);) {
+        char subject[SUBJECT_BYTES_MAX + 1] = "";
+        memcpy(subject, one.stray->subject, one.stray->subject_bytes);
+        text_format(text, "credimus_series_missed_rounds{topic=\"%.*s\",subject=\"", (int)one.stray->topic_bytes,
+                    (const char *)one.stray->topic);
+        metrics_put_label(text, subject);
+        text_format(text, "\",member=\"%" PRIu32 "\",name=\"", one.member);
+        metrics_put_label(text, machine_roster(machine)->names[one.member]);
+        text_format(text, "\"} %" PRIu32 "\n", one.stray->missed);
+    }
 }
 
 void rounds_put_metrics(struct text *text, struct http *http) {
@@ -218,4 +238,5 @@ void rounds_put_metrics(struct text *text, struct http *http) {
         if (lines[g].bytes > 0) text_put(text, lines[g].data, lines[g].bytes);
         text_free(&lines[g]);
     }
+    rounds_put_straying(text, http_machine(http));
 }

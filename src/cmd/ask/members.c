@@ -5,6 +5,7 @@
 #include "cmd/client/client.h"
 #include "cmd/client/rules.h"
 #include "cmd/command.h"
+#include "cmd/rounds/round_view.h"
 #include "cmd/terminal/screen.h"
 
 enum { NAME_COLUMNS = 20, REVEALED_BYTES = 48 };
@@ -34,6 +35,13 @@ static void members_print_detectors(json_t *member, bool *is_first) {
     }
 }
 
+static void members_print_straying(const json_t *straying, bool *is_first) {
+    for (size_t i = 0; i < json_array_size(straying); i++) {
+        begin_remark(is_first);
+        round_view_print_stray(stdout, json_array_get(straying, i));
+    }
+}
+
 static void members_print_remarks(json_t *member) {
     char text[64];
     bool is_first = true;
@@ -47,6 +55,7 @@ static void members_print_remarks(json_t *member) {
         (void)printf("ALARM");
     }
     members_print_detectors(member, &is_first);
+    members_print_straying(json_object_get(member, "straying"), &is_first);
     if (strcmp(reply_text(member, "level", "connected"), "connected") != 0) {
         begin_remark(&is_first);
         (void)printf("says %s", screen_cleaned(reply_text(member, "level", "?"), text, sizeof text));

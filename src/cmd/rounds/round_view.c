@@ -81,6 +81,14 @@ void round_view_print(const json_t *belief) {
     round_view_print_wait(stdout, belief);
 }
 
+void round_view_print_stray(FILE *out, const json_t *stray) {
+    char subject[SUBJECT_BYTES_MAX + 1];
+    (void)fprintf(out, "off by more than the tolerance in %lld of its last %lld rounds of %s (topic %s)",
+                  reply_whole(stray, "missed"), reply_whole(stray, "rounds"),
+                  screen_cleaned(reply_text(stray, "subject", "?"), subject, sizeof subject),
+                  screen_name(reply_text(stray, "topic", "?")));
+}
+
 static void round_view_print_strengths(const json_t *topic) {
     const char *name, *before = "  A vote is worth the cap, except in nats: ";
     json_t *strengths = json_object_get(topic, "strengths"), *strength;
@@ -91,6 +99,17 @@ static void round_view_print_strengths(const json_t *topic) {
     if (json_object_size(strengths) > 0) (void)printf(".\n");
 }
 
+static void round_view_print_answers(const json_t *topic) {
+    const char *name, *before = "  Right verdicts by answer: ";
+    json_t *answers = json_object_get(topic, "track_record_by_answer"), *record;
+    json_object_foreach(answers, name, record) {
+        (void)printf("%s%s %lld of %lld", before, screen_name(name), reply_whole(record, "right"),
+                     reply_whole(record, "verdicts"));
+        before = ", ";
+    }
+    if (json_object_size(answers) > 0) (void)printf(".\n");
+}
+
 void round_view_print_topic(const json_t *topic) {
     char unit[UNIT_BYTES_MAX + 1];
     double relative = json_number_value(json_object_get(topic, "relative_tolerance"));
@@ -98,6 +117,7 @@ void round_view_print_topic(const json_t *topic) {
         (void)printf("  Ballots are %s.\n",
                      json_is_true(json_object_get(topic, "secret")) ? "secret until voting closes" : "open");
         round_view_print_strengths(topic);
+        round_view_print_answers(topic);
         return;
     }
     (void)printf("  A round lasts ");

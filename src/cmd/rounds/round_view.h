@@ -21,6 +21,8 @@ bool round_view_is(const json_t *belief);
 void round_view_print_wait(FILE *out, const json_t *belief);
 /* Who has said what, and that line; or that it is sealed. */
 void round_view_print(const json_t *belief);
+/* How often a station was off, and in which series, without a newline. */
+void round_view_print_stray(FILE *out, const json_t *stray);
 /* The lines of a jury or a series in the list of topics. */
 void round_view_print_topic(const json_t *topic);
 

@@ -3,6 +3,7 @@
 #include "cmd/options.h"
 #include "cmd/rounds/round_view.h"
 #include "cmd/terminal/output.h"
+#include "cmd/terminal/screen.h"
 
 enum { OPTION_TOPIC, OPTION_SINCE, OPTION_UNTIL };
 
@@ -21,6 +22,16 @@ static void series_print_round(const json_t *round, const char *unit) {
     output_put_cell(stdout, unit);
     (void)printf(",%lld,%lld,%s\r\n", reply_whole(round, "contributors"), reply_whole(round, "support"),
                  reply_text(round, "question", ""));
+}
+
+static void series_print_straying(const json_t *straying) {
+    (void)fflush(stdout);
+    for (size_t i = 0; i < json_array_size(straying); i++) {
+        const json_t *stray = json_array_get(straying, i);
+        (void)fprintf(stderr, "credimus series: warning: %s was ", screen_name(reply_text(stray, "name", "?")));
+        round_view_print_stray(stderr, stray);
+        (void)fputc('\n', stderr);
+    }
 }
 
 static void series_print_page(const struct invocation *invocation, const json_t *page, bool is_first) {
@@ -44,6 +55,7 @@ static int series_print_all(const struct invocation *invocation, struct client *
         if (code != COMMAND_DONE) return code;
         series_print_page(invocation, reply.json, is_first);
         const char *next = reply_text(reply.json, "next", NULL);
+        if (next == NULL) series_print_straying(json_object_get(reply.json, "straying"));
         size_t end = at + (size_t)snprintf(path + at, ROUND_PATH_BYTES - at, "&%s=", cursor);
         is_more = next != NULL;
         bool fits = !is_more || end + 3 * strlen(next) < ROUND_PATH_BYTES;
