@@ -116,7 +116,8 @@ int output_keep(const struct invocation *invocation, const char *path, struct sl
 
 void output_put_cell(FILE *out, const char *text) {
     (void)fputc('"', out);
-    if (text[0] != '\0' && strchr("=+-@", text[0]) != NULL) (void)fputc('\'', out);
+    bool is_number = text[0] == '-' && text[1] != '\0' && text[1 + strspn(text + 1, "0123456789.")] == '\0';
+    if (text[0] != '\0' && strchr("=+-@", text[0]) != NULL && !is_number) (void)fputc('\'', out);
     for (; *text != '\0'; text++) {
         if (*text == '"') (void)fputc('"', out);
         (void)fputc(*text, out);

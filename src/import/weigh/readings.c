@@ -6,6 +6,7 @@
 #include "base/decimal.h"
 #include "import/weigh/offline.h"
 #include "import/weigh/places.h"
+#include "quorum/quorum.h"
 #include "reader/field/amount.h"
 #include "reader/field/unit.h"
 #include "text/array.h"
@@ -48,6 +49,10 @@ static enum status readings_take(void *context, const struct plain_row *row, str
     TRY(readings_check_unit(readings, reading.subject, row, ret_blame));
     (void)snprintf(number, sizeof number, "%s", row->value);
     work->reading.rounded += amount_round(number, decimals);
+    if (amount_moved_beyond(row->value, number, readings->share))
+        return blame_line(ret_blame, row->line, STATUS_BAD_VALUE,
+                          "%s would be rounded by more than the tolerance; use more than %u --decimals", row->value,
+                          decimals);
     if (decimal_parse(slice_of_text(number), decimals, &reading.value) != STATUS_OK || reading.value > VALUE_MAX ||
         reading.value < -VALUE_MAX)
         return blame_line(ret_blame, row->line, STATUS_OVERFLOW,
@@ -95,6 +100,39 @@ void readings_settle(struct readings *readings) {
         if (kept == 0 || readings_compare(&readings->list[kept - 1], &reading) != 0) readings->list[kept++] = reading;
     }
     readings->count = kept;
+}
+
+static int readings_by_value(const void *a, const void *b) {
+    return (*(const int64_t *)a > *(const int64_t *)b) - (*(const int64_t *)a < *(const int64_t *)b);
+}
+
+static int64_t readings_spread_of_round(int64_t *values, uint32_t count) {
+    uint32_t most = quorum_size(count, THRESHOLD_DEFAULT);
+    int64_t spread = INT64_MAX;
+    array_sort(values, count, sizeof *values, readings_by_value);
+    for (uint32_t i = 0; i + most <= count; i++)
+        if (values[i + most - 1] - values[i] < spread) spread = values[i + most - 1] - values[i];
+    return spread;
+}
+
+int64_t readings_spread(const struct readings *readings) {
+    int64_t values[MEMBERS_MAX], *spreads = NULL;
+    size_t rounds = 0;
+    uint32_t count = 0;
+    for (size_t i = 0; i < readings->count; i++) {
+        const struct sensor_reading *one = &readings->list[i];
+        values[count++] = one->value;
+        if (i + 1 < readings->count && one[1].round_us == one->round_us && one[1].subject == one->subject) continue;
+        if (count > 1) {
+            spreads = array_extended(spreads, rounds, sizeof *spreads);
+            spreads[rounds++] = readings_spread_of_round(values, count);
+        }
+        count = 0;
+    }
+    array_sort(spreads, rounds, sizeof *spreads, readings_by_value);
+    int64_t spread = rounds > 0 ? spreads[rounds - 1 - rounds / 20] : -1;
+    free(spreads);
+    return spread;
 }
 
 void readings_free(struct readings *readings) {

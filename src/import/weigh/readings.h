@@ -16,9 +16,10 @@ struct sensor_reading {
     uint32_t place;  /* among all that were added */
 };
 
-/* All zeros but for the first four is empty. Names are in arrays of texts, in the order in which they first came. */
+/* All zeros but for the first five is empty. Names are in arrays of texts, in the order in which they first came. */
 struct readings {
     const struct series_terms *series; /* for its period and decimals */
+    double share;                      /* the tolerance, if it is only a share of the value; otherwise 0 */
     const char *unit;                  /* NULL: whichever the files have */
     const char *subject;               /* may be NULL: for files that name none */
     bool is_one_file;                  /* with a subject, its columns are then the sensors */
@@ -35,6 +36,9 @@ struct readings {
 enum status readings_add(struct importer *importer, struct input *input, struct readings *readings);
 /* Sorts by round, subject and sensor, and keeps a sensor's first reading in each round, as a member does. */
 void readings_settle(struct readings *readings);
+/* Once they are settled: how far apart the closest three quarters of a round's readings are, in 19 rounds of 20. -1 if no round
+ * has two. */
+int64_t readings_spread(const struct readings *readings);
 void readings_free(struct readings *readings);
 
 #endif

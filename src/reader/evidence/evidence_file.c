@@ -68,6 +68,9 @@ static enum status evidence_find_roles(struct evidence_file *file, const struct 
     for (uint32_t i = 0; i < record->count && file->reading->wants_answers && !row_has_amount(&file->row); i++)
         if (file->row.roles[i] == COLUMN_TRUTH) file->row.has[file->row.roles[i] = COLUMN_VOTE] = true;
     survey_spread(&file->survey, file->terms, &file->row);
+    /* What comes through a pipe is from now, whatever other times it mentions. */
+    if (file->reading->topic != NULL && file->reading->memory == NULL && !file->reading->is_fresh)
+        survey_find_time(&file->survey, &file->row);
     evidence_note_columns(file);
     return STATUS_OK;
 }
@@ -283,11 +286,7 @@ static enum status evidence_conclude(const struct evidence_file *file, struct bl
         return STATUS_BAD_VALUE;
     }
     if (taken > 0 || reading->omitted.counts[OMISSION_UNIT] == 0) return STATUS_OK;
-    return blame_line(
-        ret_blame, 0, STATUS_BAD_VALUE,
-        "the readings are in %s, but the %s uses %.*s; units are not converted, but --map 'UNIT=OTHER' says that two are the same",
-        reading->omitted.causes[OMISSION_UNIT].text, reading->topic != NULL ? "series" : "question",
-        (int)file->terms.unit.bytes, file->terms.unit.bytes > 0 ? (const char *)file->terms.unit.data : "");
+    return row_refuse_units(reading, reading->omitted.causes[OMISSION_UNIT].text, file->terms.unit, 0, ret_blame);
 }
 
 static enum status evidence_read(char *table, struct slice text, struct upload_reading *reading,

@@ -16,6 +16,10 @@ struct evidence_terms evidence_terms_of(const struct upload_reading *reading, co
                                    .unit = slice_of_text(unit != NULL ? unit : ""),
                                    .has_decimals = json_is_integer(decimals),
                                    .decimals = (uint32_t)json_integer_value(decimals)};
+    double steps = json_number_value(json_object_get(number, "tolerance"));
+    for (uint32_t i = 0; i < terms.decimals && i < DECIMALS_MAX; i++) steps *= 10;
+    /* The least that a tolerance can be, one step of the last decimal, stands for none. */
+    if (steps < 1.5) terms.share = json_number_value(json_object_get(number, "relative_tolerance"));
     terms.kind = json_is_object(number)                  ? EVIDENCE_READINGS
                  : json_array_size(terms.hypotheses) > 0 ? EVIDENCE_VOTES
                                                          : EVIDENCE_UNKNOWN;
@@ -60,7 +64,8 @@ static const struct {
     {"sensor|station|device|judge|rater|reviewer|annotator|worker|grader|juror|agent|member|model|source",
      COLUMN_SOURCE, WHEN_ALWAYS},
     {"confidence", COLUMN_CONFIDENCE, WHEN_VOTE},
-    {"unit|units|unit of measurement|attributes unit of measurement", COLUMN_UNIT, WHEN_READING},
+    {"unit|units|unit of measurement|attributes unit of measurement|tags unit|tags units|fields unit|uom",
+     COLUMN_UNIT, WHEN_READING},
     {"subject|quantity|entity id|parameter|variable|metric|measurement|topic", COLUMN_SUBJECT, WHEN_READING},
     {"truth|ground truth|gold|gold label|true label|known answer|correct answer", COLUMN_TRUTH, WHEN_BELIEF},
     {"subject|commit|item|item id|task|task id|sample id|test|test id|case|case id|observation|id|question id|question",

@@ -19,6 +19,8 @@
 #include "text/plain.h"
 #include "text/scan.h"
 #include "text/words.h"
+#include "wire/field.h"
+#include "wire/round.h"
 
 struct row_work {
     const struct evidence_row *row;
@@ -117,6 +119,56 @@ static enum status row_set_number(struct row_work *work, enum column_role role) 
     return STATUS_OK;
 }
 
+/* Tasmota has one unit for all temperatures of a message, and one for all pressures. Empty if there is none. */
+static struct cell row_shared_unit(const struct row_work *work, struct column column) {
+    static const char *const quantities[][2] = {{"temp unit", "temp*|dew point"},
+                                                {"pressure unit", "pressure|sea pressure"}};
+    const struct named_row *record = work->row->record;
+    for (size_t q = 0; q < sizeof quantities / sizeof *quantities && column.number == 0; q++)
+        for (uint32_t i = 0; i < record->count && words_occur(column.name, quantities[q][1]); i++)
+            if (work->row->roles[i] == COLUMN_REMARK && words_occur(record->names[i], quantities[q][0]))
+                return (struct cell){record->columns[i], COLUMN_UNIT, record->line,
+                                     guide_map(work->reading->guide, record->columns[i], record->values[i])};
+    return (struct cell){.value = slice_of_text("")};
+}
+
+/* A wrong one is refused and not skipped, or the humidity beside it would be left as the only quantity. */
+static enum status row_take_shared_unit(const struct row_work *work, struct column column, struct slice wanted,
+                                        struct slice *unit) {
+    struct cell shared = row_shared_unit(work, column);
+    if (wanted.bytes == 0) *unit = shared.value;
+    if (shared.value.bytes == 0 || wanted.bytes == 0 || unit_same(shared.value, wanted)) return STATUS_OK;
+    struct names names = {""};
+    (void)names_add(&names, shared.value);
+    return row_refuse_units(work->reading, names.text, wanted, shared.line, work->blame);
+}
+
+enum status row_refuse_units(const struct upload_reading *reading, const char *units, struct slice wanted,
+                             uint64_t line, struct blame *ret_blame) {
+    char text[sizeof ret_blame->text];
+    (void)snprintf(
+        text, sizeof text,
+        "the readings are in %s, but the %s uses %.*s; units are not converted, but --map 'UNIT=OTHER' says that two are the same",
+        units, reading->topic != NULL ? "series" : "question", (int)wanted.bytes, (const char *)wanted.data);
+    enum status status = blame_line(ret_blame, line, STATUS_BAD_VALUE, "%s", text);
+    /* That has kept only ASCII, which "°C" is not. */
+    if (field_text_valid(slice_of_text(text), sizeof text)) memcpy(ret_blame->text, text, sizeof text);
+    return status;
+}
+
+static enum status row_round(struct row_work *work, const struct cell *cell, struct evidence_terms terms,
+                             char number[AMOUNT_BYTES_MAX + 1]) {
+    char exact[AMOUNT_BYTES_MAX + 1];
+    memcpy(exact, number, strlen(number) + 1);
+    work->is_rounded = terms.has_decimals && amount_round(number, terms.decimals);
+    if (!work->is_rounded || !amount_moved_beyond(exact, number, terms.share)) return STATUS_OK;
+    (void)advice_refuse(work->blame, cell, STATUS_BAD_VALUE, "would be rounded by more than the tolerance");
+    advice_add(work->blame,
+               ", to the series' %u decimals: propose a topic with more --decimals, or an absolute --tolerance",
+               terms.decimals);
+    return STATUS_BAD_VALUE;
+}
+
 /* A value that the user has mapped is taken at its word. Percent stays percent where that is the unit. */
 static enum status row_set_value(struct row_work *work) {
     char number[AMOUNT_BYTES_MAX + 1];
@@ -140,6 +192,7 @@ static enum status row_set_value(struct row_work *work) {
         unit = guide_map(work->reading->guide, cell.column, own);
     else
         bare = cell.value;
+    if (unit.bytes == 0) TRY(row_take_shared_unit(work, cell.column, terms.unit, &unit));
     if (unit.bytes > 0 && terms.unit.bytes > 0 && !unit_same(unit, terms.unit)) {
         meaning_omit(&work->meaning, row_meanings(work), OMISSION_UNIT, utf8_valid(unit) ? unit : cell.column.name);
         return STATUS_OK;
@@ -149,7 +202,7 @@ static enum status row_set_value(struct row_work *work) {
     if (terms.kind == EVIDENCE_READINGS && !row_parse(number, &unused))
         return advice_remedy(work->blame, &cell,
                              advice_refuse(work->blame, &cell, STATUS_BAD_VALUE, "is not a number"), "skip");
-    work->is_rounded = terms.has_decimals && amount_round(number, terms.decimals);
+    TRY(row_round(work, &cell, terms, number));
     work->has_unit = unit.bytes > 0 && terms.unit.bytes > 0;
     evidence_set_text(work->tell, "value", number);
     if (work->has_unit) unit = terms.unit;
@@ -312,6 +365,22 @@ static enum status row_set_amounts(struct row_work *work) {
 
 /* Of when. */
 
+/* A device's local time, taken for UTC, is hours ahead or behind. Only for a recent reading can that be seen. */
+static enum status row_check_zone(const struct row_work *work, const struct cell *cell, uint64_t us) {
+    const uint64_t zones_us = UINT64_C(15) * 3600 * 1000000;
+    struct upload_reading *reading = work->reading;
+    struct moment_style style = guide_times(work->row->timing);
+    uint64_t apart_us = us > reading->now_us ? us - reading->now_us : reading->now_us - us, shifted_us;
+    if (style.is_zoned || apart_us <= ROUND_EARLY_US || apart_us > zones_us) return STATUS_OK;
+    style.ahead_s = 3600;
+    if (moment_in_style(cell->value, style, &shifted_us) != STATUS_OK || shifted_us == us) return STATUS_OK;
+    reading->notes.lacks_zone = true;
+    if (us < reading->now_us || reading->topic == NULL || reading->take != NULL) return STATUS_OK;
+    return advice_refuse(
+        work->blame, cell, STATUS_CONFLICT,
+        "names no zone, and is in the future if it is UTC: give the device's, as in --timezone Europe/Berlin");
+}
+
 /* A small number under a name such as "time" is a duration. Without an observation, the time names it. */
 static enum status row_set_time(struct row_work *work) {
     struct upload_reading *reading = work->reading;
@@ -321,10 +390,10 @@ static enum status row_set_time(struct row_work *work) {
     bool is_reading = json_object_get(work->tell, "value") != NULL;
     bool is_duration =
         is_guessed && scan_only(cell.value, SCAN_DIGITS ".") && scan_before(cell.value, ".").bytes < strlen("46097");
-    if (!is_duration && !meaning_is_blank(cell.value))
-        TRY(advice_take_time(work->row->timing, &cell, &us, work->blame));
-    else if (!is_reading || !reading->is_fresh)
-        return STATUS_OK;
+    bool has_time = !is_duration && !meaning_is_blank(cell.value);
+    if (!has_time && (!is_reading || !reading->is_fresh)) return STATUS_OK;
+    if (has_time) TRY(advice_take_time(work->row->timing, &cell, &us, work->blame));
+    if (has_time && is_reading) TRY(row_check_zone(work, &cell, us));
     MUST(json_object_set_new(work->tell, "observed_at", json_integer((json_int_t)us)));
     if (work->row->has[COLUMN_OBSERVATION] || json_object_get(work->tell, "observation") != NULL) return STATUS_OK;
     char name[RFC3339_BYTES];
@@ -410,7 +479,11 @@ static enum status row_check_subject(struct row_work *work) {
     (void)advice_refuse(work->blame, &cell, STATUS_CONFLICT,
                         is_reading ? "is a second quantity; choose, as with "
                                    : "is a second subject; leave out --subject, or choose one, as with ");
-    return row_advise_choice(work, &cell, first);
+    (void)row_advise_choice(work, &cell, first);
+    if (!is_reading || reading->take == NULL || cell.role != COLUMN_SUBJECT) return STATUS_CONFLICT;
+    advice_add(work->blame, ", or if these are sensors of one quantity, add ");
+    advice_column(work->blame, COLUMN_SOURCE, cell.column);
+    return STATUS_CONFLICT;
 }
 
 /* A number without a unit takes readings in any one. */

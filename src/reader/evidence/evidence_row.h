@@ -14,6 +14,7 @@ struct evidence_terms {
     struct slice unit;
     bool has_decimals;
     uint32_t decimals;
+    double share; /* a series' tolerance, if that is only a share of the value; otherwise 0 */
 };
 
 /* Those of the reading's topic, or else of `question`, which may be NULL. */
@@ -45,6 +46,10 @@ static inline bool row_has_belief(const struct evidence_row *row) {
 static inline bool row_has_amount(const struct evidence_row *row) {
     return row_has_belief(row) || row->has[COLUMN_VALUE];
 }
+
+/* Says that the readings are in these units and not in the wanted one. Returns STATUS_BAD_VALUE. */
+enum status row_refuse_units(const struct upload_reading *reading, const char *units, struct slice wanted,
+                             uint64_t line, struct blame *ret_blame);
 
 /* Appends the row or counts why not, or refuses it: STATUS_BAD_VALUE, STATUS_BAD_FORMAT, STATUS_TOO_LARGE,
  * STATUS_MISSING, STATUS_CONFLICT, STATUS_WRONG_HYPOTHESES. */

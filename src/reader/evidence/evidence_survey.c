@@ -14,7 +14,7 @@
 #include "text/scan.h"
 #include "text/words.h"
 
-enum { SURVEY_WORDS_MAX = 24 };
+enum { SURVEY_WORDS_MAX = 24, GUESSED_CELLS = 64 };
 
 /* Looking. */
 
@@ -50,11 +50,13 @@ static bool survey_is_number(struct slice value) {
 }
 
 static void survey_add_cell(struct survey_column *column, struct slice value) {
-    enum { GUESSED_CELLS = 64 };
+    uint64_t us;
     char word[WORDS_BYTES_MAX + 1];
     struct subject subject;
     if (meaning_abstains(value)) return;
     column->numbers += survey_is_number(value);
+    column->times +=
+        column->filled < GUESSED_CELLS && scan_has(value, ":") && moment_from_text(value, &us) == STATUS_OK;
     column->indicators += column->filled++ < GUESSED_CELLS && typed_guess(value, &subject);
     if (value.bytes > WORDS_BYTES_MAX || !utf8_valid(value) || memchr(value.data, '\0', value.bytes) != NULL) return;
     memcpy(word, value.data, value.bytes);
@@ -120,14 +122,14 @@ void survey_settle_order(const struct survey *survey, struct moment_style *style
     if (possible == 1 || steady == 1) *style = possible == 1 ? last_possible : last_steady;
 }
 
-/* Counters and places are numbers too. */
+/* Counters and places are numbers too, and how a sample was scored is no vote. */
 static bool survey_is_free(const struct survey_column *column) {
     struct slice name = column->column.name;
     return column->role == COLUMN_REMARK && column->filled > 0 && name.bytes > 0 &&
            !words_occur(name, "id|idx|index") &&
            !words_are(
                name,
-               "record|recno|no|nr|row|seq|sequence|unnamed 0|year|month|day|hour|minute|latitude|longitude|lat|lon");
+               "record|recno|no|nr|row|seq|sequence|unnamed 0|year|month|day|hour|minute|latitude|longitude|lat|lon|filter|metrics");
 }
 
 /* How many of its cells are votes; `ret_is_worded` unless all of them are 0 or 1. */
@@ -196,6 +198,19 @@ void survey_spread(struct survey *survey, struct evidence_terms terms, struct ev
     }
 }
 
+static bool survey_is_time(const struct survey_column *column) {
+    return column->role == COLUMN_REMARK && column->times > 0 &&
+           (column->times == column->filled || column->times == GUESSED_CELLS);
+}
+
+void survey_find_time(struct survey *survey, struct evidence_row *row) {
+    for (uint32_t i = 0; i < row->record->count && row->has[COLUMN_VALUE] && !row->has[COLUMN_TIME]; i++) {
+        const struct survey_column *column = survey_find(survey, row->record->columns[i], i);
+        if (row->roles[i] == COLUMN_REMARK && column != NULL && survey_is_time(column))
+            row->has[row->roles[i] = COLUMN_TIME] = true;
+    }
+}
+
 /* Adds the column's words that are new in any spelling; a fraction is a probability. */
 static void survey_gather(const struct survey_column *column, json_t *words) {
     const char *word;
@@ -256,6 +271,8 @@ bool survey_has_role(const struct survey *survey, enum column_role role) {
 bool survey_has_times(const struct survey *survey) {
     for (unsigned order = 0; order < SURVEY_ORDERS; order++)
         if (survey->orders[order].last_us > 0) return true;
+    for (uint32_t i = 0; i < survey->count; i++)
+        if (survey_is_time(&survey->columns[i])) return true;
     return false;
 }
 

@@ -13,7 +13,8 @@ struct survey_column {
     uint32_t filled;
     uint32_t numbers;
     uint32_t indicators;
-    json_t *words; /* the first few distinct values, and how often each came */
+    uint32_t times; /* among its first cells */
+    json_t *words;  /* the first few distinct values, and how often each came */
     bool is_spread;
 };
 
@@ -48,6 +49,9 @@ void survey_spread(struct survey *survey, struct evidence_terms terms, struct ev
 void survey_settle_order(const struct survey *survey, struct moment_style *style);
 /* NULL if no column has votes. */
 json_t *survey_hypotheses(const struct survey *survey);
+/* If a row of readings has no column that is called a time, takes the first that is full of them. */
+void survey_find_time(struct survey *survey, struct evidence_row *row);
+
 bool survey_has_role(const struct survey *survey, enum column_role role);
 bool survey_has_times(const struct survey *survey);
 bool survey_has_numbers(const struct survey *survey, enum column_role role);

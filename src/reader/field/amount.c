@@ -110,6 +110,12 @@ bool amount_round(char number[AMOUNT_BYTES_MAX + 1], uint32_t decimals) {
     return true;
 }
 
+bool amount_moved_beyond(const char *exact, const char *rounded, double share) {
+    if (share <= 0) return false;
+    double value = strtod(exact, NULL), error = strtod(rounded, NULL) - value;
+    return (error < 0 ? -error : error) > share * (value < 0 ? -value : value);
+}
+
 bool amount_is_marker(struct slice text) {
     if (scan_is(text, "inf -inf +inf infinity -infinity -nan -99.99 -99,99 #value! #div/0! --- ----")) return true;
     if (!scan_prefix(&text, "-")) return false;

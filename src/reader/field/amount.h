@@ -15,6 +15,8 @@ enum status amount_read(struct slice text, bool has_decimal_comma, char ret_text
 /* Rounds a plain decimal to `decimals` places, halves to even. Returns whether that has changed its value; what is no
  * number, or too large, stays as it is. */
 bool amount_round(char number[AMOUNT_BYTES_MAX + 1], uint32_t decimals);
+/* Whether that has moved a number by more than this share of itself. False for a share of 0. */
+bool amount_moved_beyond(const char *exact, const char *rounded, double share);
 /* Whether it is what loggers write for no value: -999, -9999.0, -99.99, INF and the like. */
 bool amount_is_marker(struct slice text);
 
