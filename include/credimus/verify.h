@@ -150,7 +150,8 @@ struct credimus_terms {
     uint32_t min_margin;
     uint32_t min_support;
     uint32_t min_contributors; /* 0: a quorum */
-    /* The track record: verdicts on known answers that the terms were not fitted to, and how many were right. */
+    /* The track record: verdicts on known answers that the terms were not fitted to, and how many were right.
+     * Under rules 6, a jury's verdict has only those for its own answer. */
     uint32_t track_verdicts;
     uint32_t track_right;
 };
@@ -182,6 +183,20 @@ int credimus_judge_claim(const uint8_t *certificate, size_t certificate_size, co
                          size_t genesis_size, const uint8_t *roster, size_t roster_size,
                          const struct credimus_demand *demand, void *scratch, size_t scratch_size,
                          struct credimus_claim *claim, const char **fault);
+
+/* How far liars could have moved a number, as decimals without the unit. In a round of a series, it holds the value of the honest
+ * members alone. An end is empty if it is unbounded, and both are if the claim has no number. */
+struct credimus_range {
+    uint32_t members; /* the liars that it allows for */
+    char low[CREDIMUS_NUMBER_SIZE];
+    char high[CREDIMUS_NUMBER_SIZE];
+};
+
+/* Like credimus_judge_claim, and also writes `range` for CREDIMUS_HOLDS. */
+int credimus_judge_range(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis,
+                         size_t genesis_size, const uint8_t *roster, size_t roster_size,
+                         const struct credimus_demand *demand, void *scratch, size_t scratch_size,
+                         struct credimus_claim *claim, struct credimus_range *range, const char **fault);
 
 /* A subject is listed if its outcome is 0 and it is not disputed. */
 struct credimus_entry {

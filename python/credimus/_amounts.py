@@ -16,6 +16,15 @@ def exact(amount: Amount | None) -> str | None:
     return None if amount is None else str(amount)
 
 
+def rounded(value: float, decimals: int, tolerance: Decimal | int, share: Decimal | int) -> str | None:
+    """The reading in a series' decimals, halves to even; None if that is further off than a relative tolerance."""
+    written, step = Decimal(str(value)), Decimal(10) ** -decimals
+    near = f"{written:.{decimals}f}"
+    # The least that a tolerance can be, one step, stands for none.
+    is_relative = share > 0 and tolerance <= step
+    return None if is_relative and abs(Decimal(near) - written) > share * abs(written) else near
+
+
 def nats(amount: Amount | None) -> str | None:
     """A log-likelihood. A float, such as math.log(3), is rounded to the nine places that the group counts."""
     return exact(amount) if amount is None or isinstance(amount, Decimal | int | str) else f"{amount:.9f}"

@@ -107,6 +107,12 @@ class Entry(Structure):
     _fields_ = [*((name, c_uint32) for name in ("outcome", "support", "is_disputed")), ("subject", c_char * 401)]
 
 
+class Range(Structure):
+    """struct credimus_range"""
+
+    _fields_ = [("members", c_uint32), ("low", c_char * 25), ("high", c_char * 25)]
+
+
 class Listing(Structure):
     """struct credimus_listing"""
 
@@ -148,6 +154,9 @@ BUFFER = (c_char_p, c_size_t)
 library = CDLL(str(files("credimus") / "libcredimus.so"))
 library.credimus_judge_listing.argtypes = (
     *BUFFER * 3, POINTER(Demand), *BUFFER, POINTER(Claim), POINTER(Listing), POINTER(c_char_p),
+)  # fmt: skip
+library.credimus_judge_range.argtypes = (
+    *BUFFER * 3, POINTER(Demand), *BUFFER, POINTER(Claim), POINTER(Range), POINTER(c_char_p),
 )  # fmt: skip
 library.credimus_listing_next.argtypes = (POINTER(Listing), POINTER(List), POINTER(ListingEntry))
 library.credimus_listing_find.argtypes = (POINTER(Listing), c_char_p, POINTER(ListingEntry))

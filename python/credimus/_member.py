@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator
 from datetime import datetime
 from typing import Any, Literal
 
-from ._amounts import Amount, Duration, exact, nats, places, seconds
+from ._amounts import Amount, Duration, exact, nats, places, rounded, seconds
 from ._answers import Ack, Asked, Belief, Page, Said, Status, Written
 from ._connection import LIST_BYTES_MAX, Connection, Fields, FilePath, decode, given, locate
 from ._errors import BadAnswer, Refused
@@ -360,9 +360,21 @@ class Member:
         observed_at: datetime | None = None,
         ack: Ack = "local",
     ) -> Written:
-        """Report a reading of a series. It belongs to the round of `observed_at`, or else of now."""
-        reading = {"topic": topic, "subject": subject, "value": exact(value), "unit": unit}
-        return self._write_one("/v1/evidence", {**reading, "observed_at": observed_at and in_utc(observed_at)}, ack)
+        """Report a reading of a series. It belongs to the round of `observed_at`, or else of now.
+
+        A float is rounded to the series' decimals, unless that would move it by more than the tolerance.
+        """
+        reading = {"topic": topic, "subject": subject, "unit": unit, "observed_at": observed_at and in_utc(observed_at)}
+        try:
+            return self._write_one("/v1/evidence", {**reading, "value": exact(value)}, ack)
+        except Refused as refusal:
+            if refusal.error != "TOO_FINE" or not isinstance(value, float):
+                raise
+            series = decode(self._connection.fetch(_topic(topic), {}), Topic)
+            near = rounded(value, series.decimals or 0, series.tolerance or 0, series.relative_tolerance or 0)
+            if near is None:
+                raise
+        return self._write_one("/v1/evidence", {**reading, "value": near}, ack)
 
     def read_subject(self, topic: str, subject: str, *, at: datetime | None = None) -> Belief:
         """The belief about a subject. In a series, that of the round `at` that time, or else the latest sealed one."""

@@ -5,7 +5,7 @@ from typing import Literal
 
 from msgspec import Struct
 
-from ._answers import Status, Terms
+from ._answers import Status, Terms, TrackRecord
 
 
 class Topic(Struct, frozen=True):
@@ -15,7 +15,7 @@ class Topic(Struct, frozen=True):
         lifetime: For how many seconds a report counts.
         marking: The TLP level, such as "green".
         height: Since which it has these terms.
-        warning: Why nothing can be decided under them.
+        warning: Why nothing can be decided under them, or what they don't protect against.
         strengths: In a jury, what the votes of these members are worth, in nats.
         period: Of a series' rounds, in seconds.
         witnesses_wanted: How many members an entry of a list takes now. This and the other terms of lists need rules 6.
@@ -45,6 +45,7 @@ class Topic(Struct, frozen=True):
     objections: int | None = None
     witnesses_wanted: int | None = None
     withstands: int | None = None
+    track_record_by_answer: dict[str, TrackRecord] | None = None
 
 
 class Proposal(Struct, frozen=True):

@@ -69,9 +69,11 @@ class Verdict(Struct, frozen=True):
         support: The fewest members without whose reports the lead would not suffice. Like `terms`, None before rules 5.
         marking: The topic's TLP level, such as "green".
         disputed: The subject would be listed without the members who object.
-        accuracy: The one-sided 95 % lower bound of the terms' track record. None without a record or a verdict: the
+        accuracy: The one-sided 95 % lower bound of this answer's track record. None without a record or a verdict: the
             probabilities then take the members' word and assume independence.
         witnesses: How many members report a subject of a list. None elsewhere, and before rules 6.
+        low: With `high`, the range of a number, also of an undecided one; None where it is unbounded. In a series it
+            holds the value of the honest members alone.
     """
 
     question: str
@@ -98,6 +100,8 @@ class Verdict(Struct, frozen=True):
     disputed: bool = False
     accuracy: Decimal | None = None
     witnesses: int | None = None
+    low: Decimal | None = None
+    high: Decimal | None = None
 
 
 class CertifiedTopic(Struct, frozen=True):
@@ -242,7 +246,7 @@ def judge_list(
 ) -> tuple[bytes, CertifiedTopic, _library.Listing]:
     """The listing points into the file, so keep that."""
     file, demand = _certificate(certificate), _demand(_library.LIST, _policy(None, None, 0, threshold), topic)
-    claim, listing = _judge(file, genesis, roster, demand, max_age)
+    claim, listing, _ = _judge(file, genesis, roster, demand, max_age)
     return file, _topic(claim), listing
 
 
@@ -324,19 +328,21 @@ def _judge(
     roster: bytes | FilePath | None,
     demand: _library.Demand,
     max_age: Duration | None,
-) -> tuple[_library.Claim, _library.Listing]:
+) -> tuple[_library.Claim, _library.Listing, _library.Range]:
     files = file, _canonical_genesis(_contents(genesis)), None if roster is None else _contents(roster)
     buffers = [part for one in files for part in (one, len(one or b""))]
     claim, fault, scratch = _library.Claim(), c_char_p(), create_string_buffer(min(len(file), _library.SCRATCH_SIZE))
-    listing = _library.Listing()
+    listing, ends = _library.Listing(), _library.Range()
     answer = library.credimus_judge_listing(*buffers, demand, scratch, len(scratch), claim, listing, fault)
+    if answer == _library.HOLDS and claim.belief.tolerance:
+        answer = library.credimus_judge_range(*buffers, demand, scratch, len(scratch), claim, ends, fault)
     if answer != _library.HOLDS:
         failure, summary = FAILURES[answer]
         raise failure(summary + (fault.value or b"").decode())
     as_of = _time(claim.as_of_us)
     if max_age is not None and not seconds(datetime.now(timezone.utc) - as_of) <= seconds(max_age):
         raise UnexpectedVerdict(f"the certificate is valid, but dates from {as_of.isoformat()}")
-    return claim, listing
+    return claim, listing, ends
 
 
 def _time(microseconds: int) -> datetime:
@@ -386,7 +392,7 @@ def _topic(claim: _library.Claim) -> CertifiedTopic:
     )
 
 
-def _verdict(claim: _library.Claim, listing: _library.Listing) -> Verdict:
+def _verdict(claim: _library.Claim, listing: _library.Listing, ends: _library.Range) -> Verdict:
     belief, verdict = claim.belief, claim.belief.verdict
     status = get_args(Status)[verdict.status]
     outcome = verdict.outcome.decode() if status == "decided" else None
@@ -416,4 +422,6 @@ def _verdict(claim: _library.Claim, listing: _library.Listing) -> Verdict:
         disputed=bool(claim.is_disputed),
         accuracy=Decimal(claim.accuracy) / 10**6 if outcome and claim.terms.track_verdicts else None,
         witnesses=listing.witnesses if listing.witnesses_wanted else None,
+        low=Decimal(ends.low.decode()) if ends.low else None,
+        high=Decimal(ends.high.decode()) if ends.high else None,
     )

@@ -38,9 +38,9 @@ cmd_library_sources = files(
   'verify/certificate.c', 'verify/pinned.c', 'verify/proof.c', 'verify/roster.c', 'verify/signers.c',
   'verify/shown.c', 'verify/verify.c',
   # Write block lists, and compare their sources.
-  'lists/combine.c', 'lists/combine_rounds.c', 'lists/list_output.c', 'lists/overlap.c', 'lists/overlap_view.c', 'lists/topic_list.c',
+  'lists/combine.c', 'lists/combine_rounds.c', 'lists/combine_terms.c', 'lists/list_output.c', 'lists/overlap.c', 'lists/overlap_view.c', 'lists/topic_list.c',
   # Measure a jury's judges.
-  'fit/fit.c', 'fit/fit_json.c', 'fit/fit_view.c',
+  'fit/fit.c', 'fit/fit_json.c', 'fit/fit_view.c', 'fit/fit_warnings.c',
   # Read, back up, restore and refound a ledger.
   'recover/backup.c', 'recover/copying.c', 'recover/describe.c', 'recover/erase.c', 'recover/founding_log.c', 'recover/last_state.c',
   'recover/leftovers.c', 'recover/log.c', 'recover/refound.c', 'recover/restore.c', 'recover/resubmit.c',

@@ -11,6 +11,12 @@ struct judge_count judges_count(const struct cases *cases, uint32_t judge) {
     return count;
 }
 
+uint32_t judges_voting(const struct cases *cases) {
+    uint32_t voters = 0;
+    for (uint32_t j = 0; j < cases->judges; j++) voters += judges_count(cases, j).votes > 0;
+    return voters;
+}
+
 uint32_t judges_best(const struct cases *cases) {
     uint32_t best = 0;
     size_t most = 0;

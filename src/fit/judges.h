@@ -10,6 +10,9 @@ struct judge_count {
 };
 struct judge_count judges_count(const struct cases *cases, uint32_t judge);
 
+/* How many have a vote at all. */
+uint32_t judges_voting(const struct cases *cases);
+
 /* The judge with the most right votes; the first of equals. */
 uint32_t judges_best(const struct cases *cases);
 

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "fit/judges.h"
 #include "wire/terms.h"
 
 enum { REGRESSION_SWEEPS_MAX = 1000 };
@@ -18,7 +19,7 @@ enum { REGRESSION_SWEEPS_MAX = 1000 };
 
 struct regression {
     const struct cases *cases;
-    double share;
+    double shares[MEMBERS_MAX]; /* the most that each may have */
     double total;
     double strengths[MEMBERS_MAX];
     double *scores; /* [case * hypotheses + hypothesis]: the sum of the strengths that vote for it */
@@ -115,7 +116,7 @@ static double regression_shift(struct regression *fit) {
     regression_rank(fit, pulls);
     for (uint32_t first = 0, last = fit->cases->judges - 1; first < last;) {
         uint32_t to = pulls[first].judge, from = pulls[last].judge;
-        double room = fit->share * fit->total - fit->strengths[to], stock = fit->strengths[from];
+        double room = fit->shares[to] * fit->total - fit->strengths[to], stock = fit->strengths[from];
         if (room > none && stock > none) {
             double direction[MEMBERS_MAX] = {[0] = 0};
             direction[to] = 1;
@@ -130,15 +131,20 @@ static double regression_shift(struct regression *fit) {
 
 void regression_fit(const struct cases *cases, double share, double *ret_strengths) {
     CHECK(cases->judges >= 1 && cases->judges <= MEMBERS_MAX && cases->hypotheses <= JURY_HYPOTHESES_MAX);
-    struct regression fit = {.cases = cases, .share = fmax(share, 1.0 / cases->judges), .total = 1};
+    struct regression fit = {.cases = cases, .total = 1};
+    uint32_t voters = judges_voting(cases);
     double equal[MEMBERS_MAX] = {0};
     fit.scores = calloc(2 * regression_cells(&fit) + 1, sizeof *fit.scores);
     CHECK(fit.scores != NULL);
     fit.moves = fit.scores + regression_cells(&fit);
-    for (uint32_t j = 0; j < cases->judges; j++) equal[j] = 1.0 / cases->judges;
+    for (uint32_t j = 0; j < cases->judges; j++) {
+        if (judges_count(cases, j).votes == 0) continue;
+        equal[j] = 1.0 / voters;
+        fit.shares[j] = fmax(share, equal[j]);
+    }
     regression_aim(&fit, equal);
     regression_go(&fit, equal, fit.total);
-    for (uint32_t sweep = 0; sweep < REGRESSION_SWEEPS_MAX; sweep++) {
+    for (uint32_t sweep = 0; sweep < REGRESSION_SWEEPS_MAX && voters > 0; sweep++) {
         double shifted = regression_shift(&fit);
         if (fmax(shifted, regression_scale(&fit)) < REGRESSION_SETTLED) break;
     }

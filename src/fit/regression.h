@@ -11,7 +11,7 @@
 #define REGRESSION_PENALTY 2.0
 
 /* Minimises the loss over strengths, in nats, that are not negative and of which none is more than `share` of their sum.
- * A share below 1 / judges counts as that. All are 0 if no such strengths do better than chance. */
+ * A judge without a vote gets none, and a share below an equal one among the others counts as that. All are 0 if no such strengths do better than chance. */
 void regression_fit(const struct cases *cases, double share, double *ret_strengths);
 
 #endif

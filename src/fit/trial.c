@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "base/prng.h"
+#include "belief/backing.h"
 #include "belief/huber.h"
 #include "belief/jury.h"
 #include "fit/judges.h"
@@ -13,12 +14,16 @@
 #include "verifier/accuracy.h"
 
 #define TRIAL_STRENGTH_STEP (QUANTA_PER_NAT / 1000)
+/* The most that one judge has by default, and fewer than a third of them together. */
+#define TRIAL_SHARE_OF_ONE      0.4
+#define TRIAL_SHARE_OF_MINORITY 0.499
 
 /* All that is learnt from the fitted cases. */
 struct trial_rules {
     int64_t strengths[MEMBERS_MAX];
     uint32_t best_judge;
     uint32_t commonest;
+    struct member_set liars; /* the strongest minority */
 };
 
 /* The shuffled cases twice over, so that whatever follows a fold is one run. Free it. */
@@ -60,12 +65,39 @@ void trial_terms(const struct cases *cases, const struct trial_plan *plan, struc
     ret_terms->terms.min_contributors = plan->min_contributors;
 }
 
-static void trial_learn(const struct cases *fitted, double share, struct trial_rules *ret_rules) {
+void trial_plan_bound_minority(struct trial_plan *plan, uint32_t judges) {
+    plan->bounds_minority = true;
+    plan->share = fmin(TRIAL_SHARE_OF_ONE, TRIAL_SHARE_OF_MINORITY / fmax(quorum_minority(judges), 1));
+}
+
+/* The first of equals. One must be left. */
+static uint32_t trial_strongest(const int64_t *strengths, uint32_t judges, const struct member_set *besides) {
+    uint32_t strongest = judges;
+    for (uint32_t j = 0; j < judges; j++)
+        if (!member_set_has(besides, j) && (strongest == judges || strengths[j] > strengths[strongest]))
+            strongest = j;
+    return strongest;
+}
+
+/* Rounding may have lifted the strongest to half. If most judges never vote, no strengths can keep the bound. */
+static void trial_trim(const struct cases *fitted, int64_t *strengths) {
+    uint32_t n = fitted->judges, minority = quorum_minority(n);
+    if (judges_voting(fitted) <= 2 * minority) return;
+    for (int64_t total = backing_of_strongest(strengths, n, n);
+         total > 0 && 2 * backing_of_strongest(strengths, n, minority) >= total; total -= TRIAL_STRENGTH_STEP)
+        strengths[trial_strongest(strengths, n, &(struct member_set){{0}})] -= TRIAL_STRENGTH_STEP;
+}
+
+static void trial_learn(const struct cases *fitted, const struct trial_plan *plan, struct trial_rules *ret_rules) {
     double strengths[MEMBERS_MAX];
     *ret_rules = (struct trial_rules){.best_judge = judges_best(fitted)};
-    regression_fit(fitted, share, strengths);
+    regression_fit(fitted, plan->share, strengths);
     for (uint32_t j = 0; j < fitted->judges; j++)
         ret_rules->strengths[j] = llround(strengths[j] * 1000) * TRIAL_STRENGTH_STEP;
+    if (plan->bounds_minority) trial_trim(fitted, ret_rules->strengths);
+    for (uint32_t i = 0; i < quorum_minority(fitted->judges); i++)
+        (void)member_set_add(&ret_rules->liars,
+                             trial_strongest(ret_rules->strengths, fitted->judges, &ret_rules->liars));
     for (uint32_t h = 1; h < fitted->hypotheses; h++)
         if (judges_count_truth(fitted, h) > judges_count_truth(fitted, ret_rules->commonest))
             ret_rules->commonest = h;
@@ -102,23 +134,60 @@ static void trial_count_verdict(struct trial_result *trial, const struct questio
     trial->unturned += result->flip_margin > 1;
 }
 
+/* The group that judges. */
+struct trial_court {
+    const struct trial_plan *plan;
+    const struct trial_rules *rules;
+    struct topic_terms terms;
+    struct question_context group;
+};
+
+static bool trial_decide(const struct trial_court *court, const struct known_case *one,
+                         struct question_result *ret_result) {
+    int64_t votes[MEMBERS_MAX];
+    for (uint32_t j = 0; j < court->group.heads; j++) votes[j] = one->votes[j] == CASE_NO_VOTE ? -1 : one->votes[j];
+    jury_evaluate(&court->terms, &court->group, court->rules->strengths, votes, ret_result);
+    return ret_result->decided && (!court->plan->bounds_minority ||
+                                   backing_of_verdict(&court->group, court->rules->strengths, votes, ret_result));
+}
+
+/* The liars join the wrong answer for which the others have most strength. */
+static void trial_judge_lies(struct trial_result *trial, const struct cases *unseen, const struct trial_court *court,
+                             const struct known_case *one) {
+    const struct trial_rules *rules = court->rules;
+    uint8_t votes[MEMBERS_MAX], wrong = one->truth == 0;
+    int64_t sums[JURY_HYPOTHESES_MAX] = {0};
+    const struct known_case lied = {votes, one->truth};
+    struct question_result result;
+    for (uint32_t j = 0; j < unseen->judges; j++)
+        if (one->votes[j] != CASE_NO_VOTE && !member_set_has(&rules->liars, j))
+            sums[one->votes[j]] += rules->strengths[j];
+    for (uint32_t h = 0; h < unseen->hypotheses; h++)
+        if (h != one->truth && sums[h] > sums[wrong]) wrong = (uint8_t)h;
+    for (uint32_t j = 0; j < unseen->judges; j++) votes[j] = member_set_has(&rules->liars, j) ? wrong : one->votes[j];
+    if (trial_decide(court, &lied, &result)) trial_count(&trial->lied, result.top, one);
+    trial_count(&trial->lied_majority, trial_majority(unseen, &lied), one);
+}
+
 static void trial_judge(struct trial_result *trial, const struct cases *unseen, const struct trial_plan *plan,
                         const struct trial_rules *rules) {
     uint32_t n = unseen->judges, weights[MEMBERS_MAX];
-    struct question_context group = {
-        .members = n, .heads = n, .quorum = quorum_size(n, THRESHOLD_DEFAULT), .weights = weights};
-    struct topic_terms terms;
-    trial_terms(unseen, plan, &terms);
+    struct trial_court court = {
+        plan, rules,
+        .group = {.members = n, .heads = n, .quorum = quorum_size(n, THRESHOLD_DEFAULT), .weights = weights}};
+    trial_terms(unseen, plan, &court.terms);
     for (uint32_t j = 0; j < n; j++) weights[j] = HUBER_WEIGHT_ONE;
     for (const struct known_case *one = unseen->list; one < unseen->list + unseen->count; one++) {
-        int64_t votes[MEMBERS_MAX];
         struct question_result result;
-        for (uint32_t j = 0; j < n; j++) votes[j] = one->votes[j] == CASE_NO_VOTE ? -1 : one->votes[j];
-        jury_evaluate(&terms, &group, rules->strengths, votes, &result);
-        if (result.decided) trial_count_verdict(trial, &result, one);
+        if (trial_decide(&court, one, &result)) {
+            trial_count_verdict(trial, &result, one);
+            trial->usual += one->truth == rules->commonest;
+        }
+        trial->known[one->truth]++;
         trial_count(&trial->majority, trial_majority(unseen, one), one);
         trial_count(&trial->best_judge, one->votes[rules->best_judge], one);
         trial_count(&trial->commonest, rules->commonest, one);
+        trial_judge_lies(trial, unseen, &court, one);
     }
     trial->judged += unseen->count;
 }
@@ -132,7 +201,7 @@ static void trial_cross_validate(const struct cases *cases, const struct trial_p
         struct cases unseen = trial_part(cases, list + from, to - from);
         struct cases others = trial_part(cases, list + to, cases->count - unseen.count);
         struct trial_rules rules;
-        trial_learn(&others, plan->share, &rules);
+        trial_learn(&others, plan, &rules);
         trial_judge(ret_trial, &unseen, plan, &rules);
     }
     free(list);
@@ -151,7 +220,7 @@ void trial_run(const struct cases *cases, const struct trial_plan *plan, struct 
     struct known_case *list = trial_shuffle(cases, plan->seed);
     struct cases held_out = trial_part(cases, list, plan->held_out);
     struct cases fitted = trial_part(cases, list + plan->held_out, cases->count - plan->held_out);
-    trial_learn(&fitted, plan->share, &rules);
+    trial_learn(&fitted, plan, &rules);
     trial_judge(ret_trial, &held_out, plan, &rules);
     memcpy(ret_trial->strengths, rules.strengths, sizeof rules.strengths);
     ret_trial->fitted = fitted.count;

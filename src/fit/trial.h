@@ -18,7 +18,9 @@ enum { TRIAL_FOLDS = 5, TRIAL_SHUFFLES = 3 };
 enum { TRIAL_BANDS = 5 };
 
 struct trial_plan {
-    double share;         /* the most that one judge has of all strength */
+    double share; /* the most that one judge has of all strength */
+    /* Fewer than a third of the judges hold less than half of it, and a verdict needs backing (belief/backing.h). */
+    bool bounds_minority;
     int64_t decide_at;    /* these three as in struct terms */
     uint32_t min_support; /* at least 1 */
     uint32_t min_contributors;
@@ -40,13 +42,21 @@ struct trial_result {
     struct trial_score all;
     struct trial_score bands[TRIAL_BANDS];
     struct trial_score outcomes[JURY_HYPOTHESES_MAX];
-    size_t supported; /* verdicts that hold without any one judge's vote */
-    size_t unturned;  /* and whatever any one judge votes */
+    size_t known[JURY_HYPOTHESES_MAX]; /* judged cases with this answer */
+    size_t usual;                      /* verdicts on cases with the commonest answer */
+    size_t supported;                  /* verdicts that hold without any one judge's vote */
+    size_t unturned;                   /* and whatever any one judge votes */
     /* Other rules, on the same cases. A tie is no verdict. */
     struct track_record majority;
     struct track_record best_judge;
     struct track_record commonest;
+    /* If the strongest judges that are fewer than a third always vote for the same wrong answer. */
+    struct track_record lied;
+    struct track_record lied_majority;
 };
+
+/* The default: a share of 0.4, or less if that many judges would hold half. */
+void trial_plan_bound_minority(struct trial_plan *plan, uint32_t judges);
 
 enum trial_obstacle { TRIAL_CLEAR, TRIAL_TOO_FEW, TRIAL_TOO_MANY, TRIAL_ONE_CLASS };
 /* Whether the cases, and those of them that would be fitted, are enough for a trial. */

@@ -279,19 +279,49 @@ int credimus_judge_belief(const uint8_t *certificate, size_t certificate_size, c
     return judging.answer;
 }
 
+/* Returns the answer. `judging` has the result if that is CREDIMUS_HOLDS. */
+static int library_judge_claim(struct judging *judging, struct slice file, struct slice genesis, struct slice roster,
+                               const struct credimus_demand *demand, void *scratch, size_t scratch_size,
+                               struct credimus_claim *claim, const char **fault) {
+    enum status status = library_verify(judging, file, genesis, roster,
+                                        demand != NULL ? *demand : library_demand_of(NULL), scratch, scratch_size);
+    if (status != STATUS_OK && fault != NULL) *fault = library_fault(judging, file, scratch, scratch_size);
+    if (status == STATUS_OK) library_fill_claim(claim, judging);
+    return judging->is_unchecked ? CREDIMUS_NOT_CHECKED : judging->answer;
+}
+
 int credimus_judge_listing(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis,
                            size_t genesis_size, const uint8_t *roster, size_t roster_size,
                            const struct credimus_demand *demand, void *scratch, size_t scratch_size,
                            struct credimus_claim *claim, struct credimus_listing *listing, const char **fault) {
-    const struct slice file = slice_of(certificate, certificate_size);
     struct judging judging;
-    enum status status =
-        library_verify(&judging, file, slice_of(genesis, genesis_size), slice_of(roster, roster_size),
-                       demand != NULL ? *demand : library_demand_of(NULL), scratch, scratch_size);
-    if (status != STATUS_OK && fault != NULL) *fault = library_fault(&judging, file, scratch, scratch_size);
-    if (status == STATUS_OK) library_fill_claim(claim, &judging);
-    if (status == STATUS_OK) library_fill_listing(listing, &judging.result);
-    return judging.is_unchecked ? CREDIMUS_NOT_CHECKED : judging.answer;
+    int answer =
+        library_judge_claim(&judging, slice_of(certificate, certificate_size), slice_of(genesis, genesis_size),
+                            slice_of(roster, roster_size), demand, scratch, scratch_size, claim, fault);
+    if (answer == CREDIMUS_HOLDS) library_fill_listing(listing, &judging.result);
+    return answer;
+}
+
+static void library_fill_end(char to[CREDIMUS_NUMBER_SIZE], const struct record_belief *belief, int64_t end) {
+    struct writer writer = writer_of((uint8_t *)to, ABOUT_VALUE_BYTES_MAX);
+    if (belief->about.is_number && belief->contributors > 0 && end != INT64_MIN && end != INT64_MAX)
+        about_put_value(&writer, &belief->about, end);
+}
+
+int credimus_judge_range(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis,
+                         size_t genesis_size, const uint8_t *roster, size_t roster_size,
+                         const struct credimus_demand *demand, void *scratch, size_t scratch_size,
+                         struct credimus_claim *claim, struct credimus_range *range, const char **fault) {
+    struct judging judging;
+    int answer =
+        library_judge_claim(&judging, slice_of(certificate, certificate_size), slice_of(genesis, genesis_size),
+                            slice_of(roster, roster_size), demand, scratch, scratch_size, claim, fault);
+    if (answer != CREDIMUS_HOLDS) return answer;
+    const struct record_belief *belief = &judging.result.belief;
+    *range = (struct credimus_range){.members = belief->about.is_number ? belief->live.members : 0};
+    library_fill_end(range->low, belief, belief->live.low);
+    library_fill_end(range->high, belief, belief->live.high);
+    return answer;
 }
 
 int credimus_judge_claim(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis,

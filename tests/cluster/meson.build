@@ -39,6 +39,7 @@ foreach name, arguments : {
   'marks': [],
   'rule_lists': [],
   'jury_series': [],
+  'true_rounds': [],
   'keys': [],
   'members': [],
   'mending': [],

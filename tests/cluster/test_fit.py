@@ -66,6 +66,49 @@ def the_report_finds_the_copy_and_the_guesser(folder: Path) -> None:
     assert f"of {record['verdicts']} such verdicts, {record['right']} were right" in shown and "●" in shown, shown
 
 
+def judged(skills: list[float], answers: list[str]) -> list[Row]:
+    """A judge without skill abstains."""
+    dice, other = random.Random(5), {"pass": "fail", "fail": "pass"}
+    votes = [[(truth if dice.random() < p else other[truth]) if p else "abstain" for p in skills] for truth in answers]
+    return [
+        {"commit": f"c{i}", "judge": f"m{m}", "vote": vote, "truth": truth}
+        for i, truth in enumerate(answers)
+        for m, vote in enumerate(votes[i])
+    ]
+
+
+def a_minority_never_holds_half_by_default(folder: Path) -> None:
+    for count in 4, 7, 8, 16, 40:
+        few = (count - 1) // 3
+        votes = save(folder / "votes.csv", judged([0.95] * few + [0.56] * (count - few), ["pass", "fail"] * 30))
+        report = report_of(votes)
+        strengths = sorted(map(Decimal, report["terms"]["strengths"].values()), reverse=True)
+        assert 2 * sum(strengths[:few]) < sum(strengths), strengths
+        assert "can't outvote" in str(report_of(votes, "--max-share", "1")["warnings"])
+    report = report_of(save(folder / "votes.csv", judged([0.9, 0.6, 0.6, 0.6, 0.6, 0], ["pass", "fail"] * 50)))
+    shares = [judge["share"] for judge in report["judges"]]
+    assert shares[5] == 0 and max(shares) < 0.401 and "m5 has no vote" in str(report["warnings"]), report
+
+
+def a_jury_without_skill_is_named(folder: Path) -> None:
+    report = report_of(save(folder / "votes.csv", judged([0.78] * 4, (["pass"] + ["fail"] * 15) * 25)))
+    assert 'no better than always saying "fail"' in report["warnings"][0], report["warnings"]
+    assert "nearly of one class" in report["warnings"][1], report["warnings"]
+    assert report_of(save(folder / "votes.csv", made_up(200)))["warnings"] == []
+
+
+def combine_decides_by_fitted_terms(folder: Path) -> None:
+    rows, path = made_up(140), folder / "terms.json"
+    terms = report_of(save(folder / "known.csv", rows[:FITTED]), "-o", path)["terms"]
+    command = [BINARY, "combine", str(folder / "new.csv"), "--terms", str(path)]
+    save(folder / "new.csv", rows[FITTED:])
+    done = subprocess.run(command, capture_output=True, text=True, check=True)
+    outcomes = [row["outcome"] or None for row in csv.DictReader(done.stdout.splitlines())]
+    assert outcomes == [verdict_of(terms, [row[f"m{m}"] for m in range(4)]) for row in rows[FITTED:]], outcomes
+    save(folder / "new.csv", [row | {"m9": "pass"} for row in rows[FITTED:]])
+    assert 'no strength to the judge "m9"' in subprocess.run(command, capture_output=True, text=True).stderr
+
+
 def a_row_for_each_vote_gives_the_same_terms(folder: Path) -> None:
     rows = made_up(60)
     long = [{"task": row["commit"], "worker": f"m{m}", "label": row[f"m{m}"]} for row in rows for m in range(4)]
@@ -101,7 +144,8 @@ def verdict_of(terms: dict[str, Any], votes: list[str]) -> str | None:
     first, second = terms["hypotheses"]
     signs = [(vote == first) - (vote == second) for vote in votes]
     lead = sum(sign * Decimal(terms["strengths"][f"m{m}"]) for m, sign in enumerate(signs))
-    if abs(lead) < Decimal(terms["decide_at"]) or 4 * signs.count(0) > len(signs):
+    backers = signs.count(1 if lead > 0 else -1)
+    if abs(lead) < Decimal(terms["decide_at"]) or 4 * signs.count(0) > len(signs) or 3 * backers < len(signs):
         return None
     return first if lead > 0 else second
 
@@ -110,9 +154,11 @@ def twenty_splits_of_real_judges(votes: Path, count: int) -> None:
     splits = [(votes, "--hold-out", count - FITTED, "--seed", seed) for seed in range(1, SPLITS + 1)]
     usual = [report_of(*split) for split in splits]
     rules = {"fitted": [report["jury"] for report in usual]}
-    for options in "--max-share 1", "--max-share 0.25", "--decide-at 1.1":
+    for options in "--max-share 0.4", "--max-share 1", "--decide-at 1.1":
         rules[f"fitted, `{options}`"] = [report_of(*split, *options.split())["jury"] for split in splits]
     rules |= {name.replace("_", " "): [report[name] for report in usual] for name in ("majority", "best_judge")}
+    for name in "fitted", "fitted, `--max-share 0.4`", "majority":
+        rules[f"{name}, the strongest two lying"] = [result["minority_lying"] for result in rules[name]]
     fields = "decided", "observed", "claimed", "right_of_all", "support_above_1", "margin_above_1"
     means = {}
     for name, results in rules.items():
@@ -121,14 +167,15 @@ def twenty_splits_of_real_judges(votes: Path, count: int) -> None:
         cells = [f"{statistics.mean(v):.1f} ± {statistics.stdev(v):.1f}" if v else "" for v in columns.values()]
         print("|", " | ".join([name, *cells]), "|")
     fitted = means["fitted"]
-    assert fitted["right_of_all"] >= 84 and abs(fitted["claimed"] - fitted["observed"]) <= 4, fitted
+    assert fitted["decided"] >= 90 and fitted["observed"] >= 83, fitted
+    assert abs(fitted["claimed"] - fitted["observed"]) <= 4 and means["fitted, `--max-share 0.4`"]["right_of_all"] >= 84
 
 
 def through_a_group(folder: Path, known: list[Row], unseen: list[Row], judges: list[str]) -> None:
     """The group's verdicts are those of a plain sum of the strengths, and carry the track record."""
     path, names = folder / "terms.json", [f"--member={judge}=m{m}" for m, judge in enumerate(judges)]
     report = report_of(save(folder / "known.csv", known), "-o", path, *names)
-    terms, bound = report["terms"], report["jury"]["at_least"]
+    terms = report["terms"]
     record = f"Track record: of {terms['track_record']['verdicts']} such verdicts"
     with Cluster(len(judges)) as cluster:
         first = cluster.members[0]
@@ -146,6 +193,8 @@ def through_a_group(folder: Path, known: list[Row], unseen: list[Row], judges: l
         assert outcomes == [verdict_of(terms, [row[judge] for judge in judges]) for row in unseen], outcomes
         decided = next(i for i, outcome in enumerate(outcomes) if outcome is not None)
         gate = "gate", first.directory, f"s{decided}", "--topic", "review", "--genesis", cluster.genesis
+        own = next(one for one in report["outcomes"] if one["hypothesis"] == outcomes[decided])
+        bound, record = own["at_least"], f"Track record: of {own['verdicts']} such verdicts, {own['right']} were"
         gate += (f"--expect={outcomes[decided]}", "--min-accuracy")
         assert record in cluster.run("show", first.directory, beliefs[decided]["question"])
         assert record in cluster.run(*gate, f"{bound:.6f}")
@@ -160,6 +209,9 @@ def main() -> None:
         if sys.argv[1:] != ["llmbar"]:
             the_report_finds_the_copy_and_the_guesser(folder)
             a_row_for_each_vote_gives_the_same_terms(folder)
+            a_minority_never_holds_half_by_default(folder)
+            a_jury_without_skill_is_named(folder)
+            combine_decides_by_fitted_terms(folder)
             what_cannot_be_fitted_is_refused_by_name(folder)
             through_a_group(folder, made_up(140)[:FITTED], made_up(140)[FITTED:], ["m0", "m1", "m2", "m3"])
             return

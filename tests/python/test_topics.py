@@ -92,6 +92,14 @@ class Topics(unittest.TestCase):
         self.assertEqual([(one.time, one.value) for one in rounds], [(hours[1], 1), (hours[2], 2)])
         self.assertEqual(first.read_subject("sea", "waves").question, rounds[1].question)
         self.assertEqual(first.read_subject("sea", "waves", at=hours[0]).outcome, "0.0")
+        later = datetime(2020, 1, 2, tzinfo=timezone.utc)
+        self.assertRaises(Refused, first.measure, "sea", "waves", "21.4375", observed_at=later)
+        for member, value in zip(members, (21.4375, 21.5, 21.5, 21.6), strict=True):
+            member.measure("sea", "waves", value, observed_at=later)
+        cluster.settle()
+        *_, last = first.rounds("sea", "waves")
+        verdict = verify(first.certificate(last.question), cluster.genesis)
+        self.assertEqual((str(verdict.value), verdict.low, verdict.high), ("21.5", last.low, last.high))
 
     def second(self) -> None:
         cluster.settle()

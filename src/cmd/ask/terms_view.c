@@ -1,6 +1,7 @@
 #include "cmd/ask/terms_view.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "cmd/ask/number_view.h"
@@ -37,6 +38,18 @@ struct track_record terms_view_track_record(const json_t *owner) {
     return (struct track_record){(uint32_t)verdicts, (uint32_t)right};
 }
 
+/* Where the tolerance is a share of the value, decide_at is only the least that it can be. */
+static void terms_view_print_tolerance(const json_t *owner, double decide_at, double cap) {
+    const char *own = reply_text(json_object_get(owner, "number"), "tolerance", "0");
+    double share = terms_view_value(owner, "relative_tolerance");
+    if (share > 0)
+        (void)printf("tolerance %g %% of the value but at least %.15g", 100 * share, decide_at);
+    else if (strtod(own, NULL) > decide_at)
+        (void)printf("a relative tolerance, which is %.15g in this round", strtod(own, NULL));
+    else
+        (void)printf("tolerance %.15g, cap %.15g", decide_at, cap);
+}
+
 void terms_view_print(const json_t *owner) {
     const json_t *terms = json_object_get(owner, "terms");
     const char *mode = reply_text(owner, "mode", "");
@@ -46,7 +59,7 @@ void terms_view_print(const json_t *owner) {
     if (!json_is_object(terms)) return;
     (void)printf("  Terms: ");
     if (strcmp(mode, "number") == 0) {
-        (void)printf("tolerance %.15g, cap %.15g", decide_at, cap);
+        terms_view_print_tolerance(owner, decide_at, cap);
     } else {
         terms_view_print_prior(terms);
         (void)printf(", cap %.4g nats, decide-at %.4g nats", cap, decide_at);

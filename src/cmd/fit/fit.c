@@ -10,7 +10,9 @@
 #include "cmd/import/engine.h"
 #include "cmd/import/guide_options.h"
 #include "cmd/terminal/screen.h"
+#include "fit/judges.h"
 #include "import/weigh/ballots.h"
+#include "quorum/quorum.h"
 #include "wire/field.h"
 
 enum {
@@ -33,7 +35,8 @@ static const struct option_spec options[] = {
     {"output", "FILE", "write the terms, for `credimus topic propose --terms`", 'o'},
     {"hypotheses", "A,B,...", "the jury's answers (default: as the first file has them)", 0},
     {"member", "JUDGE=MEMBER...", "the member that casts this judge's votes (default: the one of the same name)", 0},
-    {"max-share", "SHARE", "the most that one member has of all strength, up to 1 (default 0.4)", 0},
+    {"max-share", "SHARE",
+     "the most that one member has of all strength, up to 1 (default: under a third hold under half)", 0},
     {"decide-at", "NATS", "the lead needed for a verdict (default 0.1)", 0},
     {"min-support", "N", "a verdict must hold without the votes of any N - 1 members (default 1)", 0},
     {"min-contributors", "N", "the votes needed for a verdict (default: three quarters of the judges)", 0},
@@ -193,7 +196,7 @@ static int fit_check_cases(const struct fit_job *job) {
     case TRIAL_ONE_CLASS:
         return command_refuse(
             invocation, status_name(STATUS_BAD_VALUE),
-            "answers of one class only: fitting takes at least %d each of two different answers, or a judge that always says the same would look perfect",
+            "answers of one class only, or nearly: fitting takes at least %d each of two different answers, or a judge that always says the same would look perfect",
             TRIAL_RARER_MIN);
     case TRIAL_CLEAR: break;
     }
@@ -208,12 +211,16 @@ static void fit_try(const struct cases *cases, struct trial_plan plan, struct fi
 static void fit_try_variants(struct fitting *fitting) {
     /* The default, and about 2, 3 and 9 to 1. */
     static const int64_t leads[] = {100000000, 693000000, 1100000000, 2200000000};
-    static const double shares[FITTING_VARIANTS_MAX] = {1, 0.5, 0.4, 0.25, 0};
+    static const double shares[FITTING_VARIANTS_MAX - 1] = {1, 0.5, 0.4, 0.25, 0};
     const struct cases *cases = &fitting->cases;
-    double equal = 1.0 / cases->judges;
+    double equal = 1.0 / judges_voting(cases), own = fitting->plan.share;
+    bool is_default = fitting->plan.bounds_minority;
     for (size_t i = 0; i == 0 || shares[i - 1] > equal; i++) {
         struct trial_plan plan = fitting->plan;
         plan.share = fmax(shares[i], equal);
+        plan.bounds_minority = is_default && plan.share == own;
+        if (is_default && i > 0 && shares[i - 1] > own && own > plan.share)
+            fit_try(cases, fitting->plan, &fitting->shares);
         fit_try(cases, plan, &fitting->shares);
     }
     for (size_t i = 0; i < sizeof leads / sizeof leads[0]; i++) {
@@ -240,13 +247,21 @@ static int fit_write_terms(const struct fit_job *job) {
 static int fit_report(struct fit_job *job) {
     struct fitting *fitting = &job->fitting;
     int64_t total = 0;
-    fitting->plan.share = fmax(fitting->plan.share, 1.0 / fitting->cases.judges);
+    if (!option_given(job->invocation, OPTION_MAX_SHARE))
+        trial_plan_bound_minority(&fitting->plan, fitting->cases.judges);
+    fitting->plan.share = fmax(fitting->plan.share, 1.0 / judges_voting(&fitting->cases));
     trial_run(&fitting->cases, &fitting->plan, &fitting->trial);
     for (uint32_t j = 0; j < fitting->cases.judges; j++) total += fitting->trial.strengths[j];
     if (total == 0)
         return command_refuse(
             job->invocation, status_name(STATUS_BAD_VALUE),
             "these judges do no better than chance; check the answers, or allow a higher --max-share");
+    if (fitting->trial.all.record.verdicts == 0 && fitting->plan.bounds_minority &&
+        fitting->plan.min_contributors > 0 &&
+        fitting->plan.min_contributors <= quorum_minority(fitting->cases.judges))
+        return command_refuse(
+            job->invocation, status_name(STATUS_BAD_VALUE),
+            "these terms would decide nothing: a verdict takes the votes of a third of the judges, whatever --min-contributors says");
     if (fitting->trial.all.record.verdicts == 0)
         return command_refuse(
             job->invocation, status_name(STATUS_BAD_VALUE),
@@ -260,6 +275,10 @@ static int fit_report(struct fit_job *job) {
         return COMMAND_DONE;
     }
     fitting_print(report);
+    (void)fflush(stdout);
+    const json_t *warnings = json_object_get(report, "warnings");
+    for (size_t i = 0; i < json_array_size(warnings); i++)
+        (void)fprintf(stderr, "credimus fit: warning: %s\n", json_string_value(json_array_get(warnings, i)));
     json_decref(report);
     return COMMAND_DONE;
 }

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "belief/backing.h"
 #include "cmd/fit/fitting.h"
 #include "fit/judges.h"
 #include "text/fields.h"
@@ -14,9 +15,21 @@ static json_t *fitting_ratio(double part, double whole) { return whole > 0 ? jso
 
 static json_t *fitting_nats(int64_t quanta) { return evidence_decimal(quanta, 9); }
 
+static json_t *fitting_counts_json(struct track_record record) {
+    return json_pack("{s:i, s:i}", "verdicts", (int)record.verdicts, "right", (int)record.right);
+}
+
+static json_t *fitting_track_record_json(const struct fitting *fitting) {
+    json_t *json = fitting_counts_json(fitting->trial.all.record), *answers = json_object();
+    for (uint32_t h = 0; h < fitting->cases.hypotheses; h++)
+        MUST(json_object_set_new(answers, fitting->hypotheses[h],
+                                 fitting_counts_json(fitting->trial.outcomes[h].record)));
+    MUST(json_object_set_new(json, "by_answer", answers));
+    return json;
+}
+
 json_t *fitting_terms_json(const struct fitting *fitting) {
     struct topic_terms topic;
-    struct track_record record = fitting->trial.all.record;
     json_t *hypotheses = json_array(), *strengths = json_object();
     trial_terms(&fitting->cases, &fitting->plan, &topic);
     for (uint32_t h = 0; h < fitting->cases.hypotheses; h++)
@@ -24,12 +37,11 @@ json_t *fitting_terms_json(const struct fitting *fitting) {
     for (uint32_t j = 0; j < fitting->cases.judges; j++)
         MUST(json_object_set_new(strengths, fitting->members[j], fitting_nats(fitting->trial.strengths[j])));
     const struct terms *terms = &topic.terms;
-    return json_pack("{s:s, s:o, s:o, s:o, s:i, s:o, s:i, s:i, s:i, s:{s:i, s:i}}", "kind",
-                     topic_kind_name(topic.mode), "hypotheses", hypotheses, "strengths", strengths, "cap",
-                     fitting_nats(terms->cap), "rho", (int)terms->rho_thousandths, "decide_at",
-                     fitting_nats(terms->decide_at), "min_margin", (int)terms->min_margin, "min_support",
-                     (int)terms->min_support, "min_contributors", (int)terms->min_contributors, "track_record",
-                     "verdicts", (int)record.verdicts, "right", (int)record.right);
+    return json_pack("{s:s, s:o, s:o, s:o, s:i, s:o, s:i, s:i, s:i, s:o}", "kind", topic_kind_name(topic.mode),
+                     "hypotheses", hypotheses, "strengths", strengths, "cap", fitting_nats(terms->cap), "rho",
+                     (int)terms->rho_thousandths, "decide_at", fitting_nats(terms->decide_at), "min_margin",
+                     (int)terms->min_margin, "min_support", (int)terms->min_support, "min_contributors",
+                     (int)terms->min_contributors, "track_record", fitting_track_record_json(fitting));
 }
 
 static json_t *fitting_record_json(struct track_record record, size_t judged) {
@@ -53,6 +65,7 @@ static json_t *fitting_trial_json(const struct trial_plan *plan, const struct tr
                                                 (double)plan->decide_at / (double)QUANTA_PER_NAT, "support_above_1",
                                                 fitting_ratio((double)trial->supported, verdicts), "margin_above_1",
                                                 fitting_ratio((double)trial->unturned, verdicts))));
+    MUST(json_object_set_new(json, "minority_lying", fitting_record_json(trial->lied, trial->judged)));
     return json;
 }
 
@@ -125,9 +138,17 @@ static json_t *fitting_outcomes_json(const struct fitting *fitting) {
         json_t *outcome = fitting_score_json(fitting->trial.outcomes[h], fitting->trial.judged);
         MUST(json_object_update_new(outcome, json_pack("{s:s, s:I}", "hypothesis", fitting->hypotheses[h], "known",
                                                        (json_int_t)judges_count_truth(&fitting->cases, h))));
+        MUST(json_object_set_new(outcome, "judged", json_integer((json_int_t)fitting->trial.known[h])));
         MUST(json_array_append_new(json, outcome));
     }
     return json;
+}
+
+static json_t *fitting_minority_json(const struct fitting *fitting) {
+    uint32_t n = fitting->cases.judges, minority = quorum_minority(n);
+    return json_pack("{s:i, s:o}", "judges", (int)minority, "share",
+                     fitting_ratio((double)backing_of_strongest(fitting->trial.strengths, n, minority),
+                                   (double)backing_of_strongest(fitting->trial.strengths, n, n)));
 }
 
 json_t *fitting_json(const struct fitting *fitting) {
@@ -144,5 +165,9 @@ json_t *fitting_json(const struct fitting *fitting) {
                   "calibration", fitting_bands_json(trial), "by_max_share", fitting_variants_json(&fitting->shares),
                   "by_decide_at", fitting_variants_json(&fitting->leads), "terms", fitting_terms_json(fitting));
     CHECK(json != NULL);
+    MUST(json_object_set_new(json_object_get(json, "majority"), "minority_lying",
+                             fitting_record_json(trial->lied_majority, trial->judged)));
+    MUST(json_object_set_new(json, "minority", fitting_minority_json(fitting)));
+    MUST(json_object_set_new(json, "warnings", fitting_warnings(fitting)));
     return json;
 }

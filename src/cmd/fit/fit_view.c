@@ -101,6 +101,47 @@ static void fit_view_rules(const json_t *report) {
         (void)printf("  Of %lld verdicts for \"%s\", %lld were right.\n", reply_whole(outcome, "verdicts"),
                      screen_name(reply_text(outcome, "hypothesis", "")), reply_whole(outcome, "right"));
     }
+    for (size_t h = 0; h < json_array_size(outcomes); h++) {
+        const json_t *outcome = json_array_get(outcomes, h);
+        (void)printf("  Of %lld known answers \"%s\", %lld were caught.\n", reply_whole(outcome, "judged"),
+                     screen_name(reply_text(outcome, "hypothesis", "")), reply_whole(outcome, "right"));
+    }
+}
+
+static void fit_view_lying(const char *label, const json_t *rule) {
+    (void)printf("  %-18s", label);
+    fit_view_percents(json_object_get(rule, "minority_lying"), 12,
+                      (const char *[]){"decided", "observed", "right_of_all", NULL});
+    (void)putchar('\n');
+}
+
+/* The price of the default is what the freest terms get right beyond it. */
+static void fit_view_minority(const json_t *report) {
+    const json_t *minority = json_object_get(report, "minority"), *jury = json_object_get(report, "jury");
+    const json_t *unbounded = json_array_get(json_object_get(report, "by_max_share"), 0);
+    if (reply_whole(minority, "judges") == 0) return;
+    (void)printf("\nIf the strongest %lld of %zu always lied, with %.1f %% of the strength\n",
+                 reply_whole(minority, "judges"), json_array_size(json_object_get(report, "judges")),
+                 100 * fit_view_number(minority, "share"));
+    (void)printf("  %-18s     DECIDED       RIGHT      OF ALL\n", "RULE");
+    fit_view_lying("these terms", jury);
+    fit_view_lying("majority", json_object_get(report, "majority"));
+    fit_view_lying("--max-share 1", unbounded);
+    (void)printf(
+        "  The cost of limiting shares, if nobody lies: %.1f %% of all are right, and %.1f %% with --max-share 1.\n",
+        100 * fit_view_number(jury, "right_of_all"), 100 * fit_view_number(unbounded, "right_of_all"));
+}
+
+static void fit_view_answers(const json_t *outcomes) {
+    (void)printf("A verdict carries the record of its own answer, which --min-accuracy judges:\n");
+    for (size_t h = 0; h < json_array_size(outcomes); h++) {
+        const json_t *outcome = json_array_get(outcomes, h);
+        struct track_record record = {(uint32_t)reply_whole(outcome, "verdicts"),
+                                      (uint32_t)reply_whole(outcome, "right")};
+        uint32_t thousandths = accuracy_bound(record) / (ACCURACY_ONE / 1000);
+        (void)printf("  \"%s\": %u of %u, at least %u.%u %%\n", screen_name(reply_text(outcome, "hypothesis", "")),
+                     record.right, record.verdicts, thousandths / 10, thousandths % 10);
+    }
 }
 
 static long fit_view_column(const json_t *band, const char *name) {
@@ -152,6 +193,7 @@ void fitting_print(const json_t *report) {
     fit_view_judges(judges, columns);
     fit_view_errors(json_object_get(report, "errors"), columns);
     fit_view_rules(report);
+    fit_view_minority(report);
     fit_view_calibration(report);
     (void)printf("\nWhat other terms would give\n");
     fit_view_variants(report, "by_max_share", "max_share", "--max-share");
@@ -159,4 +201,5 @@ void fitting_print(const json_t *report) {
     (void)printf(
         "  SUPPORT 2+: verdicts that hold without any one judge. MARGIN 2+: whatever any one judge votes.\n");
     (void)printf("\n%s\n", accuracy_sentence(record, sentence));
+    fit_view_answers(json_object_get(report, "outcomes"));
 }

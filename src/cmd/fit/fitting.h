@@ -6,7 +6,7 @@
 
 #include "fit/trial.h"
 
-enum { FITTING_VARIANTS_MAX = 5 };
+enum { FITTING_VARIANTS_MAX = 6 };
 
 /* The trial again, with one thing changed. */
 struct fitting_variants {
@@ -30,6 +30,9 @@ struct fitting {
 /* fit_json.c. The terms, as `topic propose --terms` reads them, and the whole report. */
 json_t *fitting_terms_json(const struct fitting *fitting);
 json_t *fitting_json(const struct fitting *fitting);
+
+/* fit_warnings.c. What the terms would mislead about, as an array of sentences. */
+json_t *fitting_warnings(const struct fitting *fitting);
 
 /* fit_view.c. Prints a report that fitting_json has made. */
 void fitting_print(const json_t *report);

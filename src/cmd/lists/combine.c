@@ -23,6 +23,7 @@ static const struct option_spec options[] = {
     {"subject", "NAME", "votes and readings: the subject, for files that name none", 0},
     {"min-contributors", "N", "votes and readings: how many judges or sensors are needed (default: three quarters)",
      0},
+    {"terms", "FILE", "votes and readings: decide by these, as `credimus fit` writes them", 0},
     {"hypotheses", "A,B,...", "votes: what they are on (default: as in the first file)", 0},
     {"tolerance", "NUMBER|PERCENT", "readings: how far honest ones may be apart, like 0.5 or 2%", 0},
     {"period", "TIME", "readings: the length of a round (default 1m)", 0},
@@ -141,7 +142,10 @@ static int combine_choose_best(const struct invocation *invocation, struct combi
 
 static int combine_lists(struct engine_run *run, struct input *first) {
     const struct invocation *invocation = run->invocation;
-    if (invocation->arguments_count < 2) return command_misuse(invocation, "combining lists takes two or more files");
+    if (invocation->arguments_count < 2)
+        return command_misuse(
+            invocation,
+            "combining lists takes two or more files; if this one holds votes or readings, add --kind jury or --kind series");
     struct combine *combine = calloc(1, sizeof *combine);
     CHECK(combine != NULL);
     int code = list_output_open(invocation, allow_read, &combine->output);
@@ -199,6 +203,13 @@ static int combine_check(const struct invocation *invocation, const struct combi
     return COMMAND_DONE;
 }
 
+static int combine_check_terms(const struct invocation *invocation) {
+    for (uint32_t option = COMBINE_HYPOTHESES; option < OPTION_GUIDE; option++)
+        if (option_given(invocation, option))
+            return command_misuse(invocation, "--%s can't be given with --terms", options[option].name);
+    return COMMAND_DONE;
+}
+
 static int combine_work(const struct invocation *invocation) {
     static const char *const kinds[] = {"list", "jury", "series", NULL};
     struct engine_run run;
@@ -215,8 +226,9 @@ static int combine_work(const struct invocation *invocation) {
     if (code == COMMAND_DONE) code = engine_exit(&run, input_load(&run.importer, invocation->arguments[0], &first));
     if (code != COMMAND_DONE) return code;
     const struct combine_kind *kind = combine_find_kind(&run, &first);
-    code = combine_check(invocation, kind);
-    if (code == COMMAND_DONE) code = kind->run(&run, &first);
+    bool has_terms = option_given(invocation, COMBINE_TERMS);
+    code = has_terms ? combine_check_terms(invocation) : combine_check(invocation, kind);
+    if (code == COMMAND_DONE) code = (has_terms ? combine_by_terms : kind->run)(&run, &first);
     input_free(&first);
     return code;
 }
@@ -225,7 +237,8 @@ static int combine_run(const struct invocation *invocation) {
     const char *output = option_text(invocation, COMBINE_OUTPUT, NULL);
     /* A zone's serial counts on from the file that is replaced. */
     bool is_zone = strcmp(option_text(invocation, COMBINE_FORMAT, ""), "rpz") == 0;
-    const char *const more[] = {is_zone ? output : NULL, option_text(invocation, COMBINE_LIKE, NULL)};
+    const char *const more[] = {is_zone ? output : option_text(invocation, COMBINE_TERMS, NULL),
+                                option_text(invocation, COMBINE_LIKE, NULL)};
     return confined_run_offline(invocation, more, list_output_value(invocation, "allow"), output, combine_work);
 }
 
@@ -238,7 +251,7 @@ const struct command command_combine = {
         "The result is what a group would list if each member imported one of them. "
         "Standard error shows what was left out and how far the sources overlap. "
         "If one of them can't be read, nothing is written.\n"
-        "Files of votes or readings give, as CSV, what a jury or a series would decide under its default terms, with a member for each judge or sensor.",
+        "Files of votes or readings give, as CSV, what a jury or a series would decide under its default terms or --terms, with a member for each judge or sensor.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = MEMBERS_MAX,

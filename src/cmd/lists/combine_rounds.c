@@ -6,10 +6,12 @@
 
 #include "base/check.h"
 #include "base/decimal.h"
+#include "belief/backing.h"
 #include "belief/huber.h"
 #include "belief/jury.h"
 #include "belief/series.h"
 #include "cmd/confined/confined.h"
+#include "cmd/lists/combine_terms.h"
 #include "cmd/options.h"
 #include "cmd/terminal/output.h"
 #include "codec/rfc3339.h"
@@ -23,7 +25,9 @@
 struct combined_rounds {
     struct engine_run *run;
     struct topic_terms terms;
+    bool has_own_terms; /* from --terms */
     uint32_t weights[MEMBERS_MAX];
+    int64_t strengths[MEMBERS_MAX];
     struct question_context context;
     uint64_t count, decided, thin; /* rounds; the thin ones have too few contributors */
     FILE *out;
@@ -31,14 +35,14 @@ struct combined_rounds {
     size_t bytes;
 };
 
-static int combined_read_terms(struct combined_rounds *rounds, enum question_mode mode) {
+static int combined_read_terms(struct combined_rounds *rounds) {
     const struct invocation *invocation = rounds->run->invocation;
     struct terms *terms = &rounds->terms.terms;
     uint64_t support, contributors = 0;
-    topic_terms_default(mode, &rounds->terms);
     int code = option_number(invocation, COMBINE_MIN_SUPPORT, 1, MEMBERS_MAX, terms->min_support, &support);
     if (code == COMMAND_DONE)
-        code = option_number(invocation, COMBINE_MIN_CONTRIBUTORS, 0, MEMBERS_MAX, 0, &contributors);
+        code = option_number(invocation, COMBINE_MIN_CONTRIBUTORS, 0, MEMBERS_MAX, terms->min_contributors,
+                             &contributors);
     if (code != COMMAND_DONE) return code;
     terms->min_support = (uint32_t)support;
     terms->min_contributors = (uint32_t)contributors;
@@ -77,7 +81,7 @@ static int combined_begin(struct combined_rounds *rounds, size_t members, const 
 }
 
 static uint32_t combined_wanted(const struct combined_rounds *rounds) {
-    return terms_contributors_wanted(&rounds->terms.terms, rounds->context.quorum);
+    return backing_wanted(&rounds->terms.terms, &rounds->context);
 }
 
 static void combined_end_row(struct combined_rounds *rounds, const struct question_result *result) {
@@ -128,17 +132,18 @@ static const char *combined_name(const json_t *names, size_t place) {
 
 /* Takes the ballots on one subject from `*at` on. */
 static void combined_put_verdict(struct combined_rounds *rounds, const struct ballots *ballots, size_t *at) {
-    int64_t strengths[MEMBERS_MAX], votes[MEMBERS_MAX];
+    int64_t votes[MEMBERS_MAX];
     uint32_t counts[JURY_HYPOTHESES_MAX] = {0}, subject = ballots->list[*at].subject;
     struct question_result result;
-    for (uint32_t m = 0; m < rounds->context.members; m++) strengths[m] = rounds->terms.terms.cap, votes[m] = -1;
+    for (uint32_t m = 0; m < rounds->context.members; m++) votes[m] = -1;
     for (; *at < ballots->count && ballots->list[*at].subject == subject; ++*at) {
         struct ballot ballot = ballots->list[*at];
         if (ballot.vote == PLAIN_NO_VOTE) continue;
         votes[ballot.judge] = ballot.vote;
         counts[ballot.vote]++;
     }
-    jury_evaluate(&rounds->terms, &rounds->context, strengths, votes, &result);
+    jury_evaluate(&rounds->terms, &rounds->context, rounds->strengths, votes, &result);
+    result.decided &= backing_of_verdict(&rounds->context, rounds->strengths, votes, &result);
     output_put_cell(rounds->out, combined_name(ballots->subjects, subject));
     (void)fprintf(rounds->out, ",%s,", result.decided ? "decided" : "undecided");
     output_put_cell(rounds->out, result.decided ? combined_name(ballots->hypotheses, result.top) : "");
@@ -147,11 +152,13 @@ static void combined_put_verdict(struct combined_rounds *rounds, const struct ba
 }
 
 static int combined_write_votes(struct combined_rounds *rounds, struct ballots *ballots) {
-    size_t count = json_array_size(ballots->hypotheses);
+    size_t count = json_array_size(ballots->hypotheses), members;
     if (count > JURY_HYPOTHESES_MAX)
         return command_refuse(rounds->run->invocation, status_name(STATUS_TOO_MANY),
                               "a jury has at most %d hypotheses, and the votes name %zu", JURY_HYPOTHESES_MAX, count);
-    int code = combined_begin(rounds, json_array_size(ballots->judges), "judges");
+    int code =
+        combine_terms_seat(rounds->run->invocation, &rounds->terms, ballots->judges, rounds->strengths, &members);
+    if (code == COMMAND_DONE) code = combined_begin(rounds, members, "judges");
     if (code != COMMAND_DONE) return code;
     rounds->terms.hypotheses_count = (uint32_t)count;
     (void)fputs("subject,status,outcome", rounds->out);
@@ -182,14 +189,23 @@ static int combined_read_hypotheses(const struct invocation *invocation, json_t 
                : command_misuse(invocation, "--hypotheses takes two or more names, like pass,fail");
 }
 
-int combine_votes(struct engine_run *run, struct input *first) {
-    struct combined_rounds rounds = {.run = run};
+static json_t *combined_hypotheses_of(const struct topic_terms *terms) {
+    json_t *names = json_array();
+    for (uint32_t h = 0; h < terms->hypotheses_count; h++)
+        MUST(json_array_append_new(
+            names, json_stringn((const char *)terms->hypotheses[h].data, terms->hypotheses[h].bytes)));
+    return names;
+}
+
+static int combined_run_votes(struct combined_rounds *rounds, struct input *first) {
+    struct engine_run *run = rounds->run;
     struct combined_votes votes = {{.subject = option_text(run->invocation, COMBINE_SUBJECT, NULL)},
                                    run->invocation->arguments_count == 1};
-    int code = combined_read_terms(&rounds, MODE_PANEL);
+    if (rounds->has_own_terms) votes.ballots.hypotheses = combined_hypotheses_of(&rounds->terms);
+    int code = combined_read_terms(rounds);
     if (code == COMMAND_DONE) code = combined_read_hypotheses(run->invocation, &votes.ballots.hypotheses);
     if (code == COMMAND_DONE) code = combined_add_files(run, first, combined_add_votes, &votes);
-    if (code == COMMAND_DONE) code = combined_write_votes(&rounds, &votes.ballots);
+    if (code == COMMAND_DONE) code = combined_write_votes(rounds, &votes.ballots);
     ballots_free(&votes.ballots);
     return code;
 }
@@ -221,7 +237,8 @@ static void combined_put_round(struct combined_rounds *rounds, const struct read
         (void)member_set_add(&heard, readings->list[*at].sensor);
         values[readings->list[*at].sensor] = readings->list[*at].value;
     }
-    (void)series_evaluate(&rounds->terms, &rounds->context, &heard, values, &result);
+    int64_t tolerance = series_evaluate(&rounds->terms, &rounds->context, &heard, values, &result);
+    result.decided &= backing_of_value(&rounds->context, &heard, values, tolerance, &result);
     (void)fprintf(rounds->out, "%s,", rfc3339_put(first.round_us, RFC3339_SECONDS, time));
     output_put_cell(rounds->out, combined_name(readings->subjects, first.subject));
     (void)fprintf(rounds->out, ",%s", result.decided ? "decided" : "undecided");
@@ -233,6 +250,24 @@ static void combined_put_round(struct combined_rounds *rounds, const struct read
     combined_end_row(rounds, &result);
 }
 
+/* `spread` is from readings_spread. It is rounded up to two digits. */
+static int combined_ask_tolerance(const struct invocation *invocation, const struct series_terms *series,
+                                  int64_t spread) {
+    char hint[160] = "", number[ABOUT_VALUE_BYTES_MAX];
+    struct writer writer = writer_of(number, sizeof number);
+    int64_t step = 1;
+    while (spread / step >= 100) step *= 10;
+    decimal_put(&writer, spread > 0 ? (spread + step - 1) / step * step : 1, series->measure.decimals);
+    if (spread >= 0)
+        (void)snprintf(hint, sizeof hint,
+                       "; in 19 rounds of 20, three quarters of these would agree with --tolerance %.*s%s",
+                       (int)writer.bytes, number, spread == 0 ? ", but more --decimals may tell them apart" : "");
+    return command_misuse(
+        invocation,
+        "readings need --tolerance: how far honest ones may be apart, like 0.5 or 2%%, with at most %u decimals%s",
+        series->measure.decimals, hint);
+}
+
 static int combined_read_series(const struct invocation *invocation, struct topic_terms *terms) {
     struct series_terms *series = &terms->series;
     struct slice text = slice_of_text(option_text(invocation, COMBINE_TOLERANCE, ""));
@@ -242,13 +277,11 @@ static int combined_read_series(const struct invocation *invocation, struct topi
     if (code != COMMAND_DONE) return code;
     series->measure.decimals = (uint32_t)decimals;
     bool is_share = scan_suffix(&text, "%");
-    if (decimal_parse(text, is_share ? SERIES_RELATIVE_DECIMALS - 2 : series->measure.decimals, &tolerance) !=
-            STATUS_OK ||
-        tolerance < 1 || tolerance > (is_share ? SERIES_RELATIVE_ONE : PARAMETER_LIMIT_QUANTA))
-        return command_misuse(
-            invocation,
-            "readings need --tolerance: how far honest ones may be apart, like 0.5 or 2%%, with at most %u decimals",
-            series->measure.decimals);
+    bool is_valid = decimal_parse(text, is_share ? SERIES_RELATIVE_DECIMALS - 2 : series->measure.decimals,
+                                  &tolerance) == STATUS_OK &&
+                    tolerance >= 1 && tolerance <= (is_share ? SERIES_RELATIVE_ONE : PARAMETER_LIMIT_QUANTA);
+    if (!is_valid && option_given(invocation, COMBINE_TOLERANCE))
+        return combined_ask_tolerance(invocation, series, -1);
     series->relative = is_share ? (uint32_t)tolerance : 0;
     terms->terms.decide_at = is_share ? 1 : tolerance;
     terms->terms.cap = series_cap(terms->terms.decide_at);
@@ -260,27 +293,69 @@ static int combined_read_series(const struct invocation *invocation, struct topi
     return COMMAND_DONE;
 }
 
+static int combined_write_readings(struct combined_rounds *rounds, struct readings *readings) {
+    struct engine_run *run = rounds->run;
+    size_t count = readings->count;
+    readings_settle(readings);
+    if (!rounds->has_own_terms && !option_given(run->invocation, COMBINE_TOLERANCE))
+        return combined_ask_tolerance(run->invocation, readings->series, readings_spread(readings));
+    int code = combined_begin(rounds, json_array_size(readings->sensors), "sensors");
+    if (code != COMMAND_DONE) return code;
+    if (readings->count < count)
+        importer_note(&run->importer,
+                      "readings left out, since only a sensor's first in a round counts: %zu (--period)",
+                      count - readings->count);
+    if (rounds->context.quorum == rounds->context.heads)
+        importer_note(
+            &run->importer,
+            "with fewer than four sensors none can be left out, so low and high don't allow for a faulty one");
+    (void)fputs("time,subject,status,value,low,high,unit,contributors,support\r\n", rounds->out);
+    for (size_t at = 0; at < readings->count;) combined_put_round(rounds, readings, &at);
+    return combined_end(rounds, "rounds", "sensors");
+}
+
+static int combined_run_readings(struct combined_rounds *rounds, struct input *first) {
+    const struct invocation *invocation = rounds->run->invocation;
+    const struct series_terms *series = &rounds->terms.series;
+    char unit[UNIT_BYTES_MAX + 1] = "";
+    if (series->measure.unit.bytes > 0) memcpy(unit, series->measure.unit.data, series->measure.unit.bytes);
+    struct readings readings = {.series = series,
+                                .unit = option_text(invocation, COMBINE_UNIT, unit[0] != '\0' ? unit : NULL),
+                                .subject = option_text(invocation, COMBINE_SUBJECT, NULL),
+                                .is_one_file = invocation->arguments_count == 1};
+    int code = combined_read_terms(rounds);
+    if (code == COMMAND_DONE && !rounds->has_own_terms) code = combined_read_series(invocation, &rounds->terms);
+    if (rounds->terms.terms.decide_at == 1) readings.share = (double)series->relative / SERIES_RELATIVE_ONE;
+    if (code == COMMAND_DONE) code = combined_add_files(rounds->run, first, combined_add_readings, &readings);
+    if (code == COMMAND_DONE) code = combined_write_readings(rounds, &readings);
+    readings_free(&readings);
+    return code;
+}
+
+/* Whose terms. */
+
+int combine_votes(struct engine_run *run, struct input *first) {
+    struct combined_rounds rounds = {.run = run};
+    topic_terms_default(MODE_PANEL, &rounds.terms);
+    return combined_run_votes(&rounds, first);
+}
+
 int combine_readings(struct engine_run *run, struct input *first) {
     struct combined_rounds rounds = {.run = run};
-    struct readings readings = {.series = &rounds.terms.series,
-                                .unit = option_text(run->invocation, COMBINE_UNIT, NULL),
-                                .subject = option_text(run->invocation, COMBINE_SUBJECT, NULL),
-                                .is_one_file = run->invocation->arguments_count == 1};
-    int code = combined_read_terms(&rounds, MODE_NUMBER);
-    if (code == COMMAND_DONE) code = combined_read_series(run->invocation, &rounds.terms);
-    if (code == COMMAND_DONE) code = combined_add_files(run, first, combined_add_readings, &readings);
-    if (code == COMMAND_DONE) code = combined_begin(&rounds, json_array_size(readings.sensors), "sensors");
-    if (code == COMMAND_DONE) {
-        size_t count = readings.count;
-        readings_settle(&readings);
-        if (readings.count < count)
-            importer_note(&run->importer,
-                          "readings left out, since only a sensor's first in a round counts: %zu (--period)",
-                          count - readings.count);
-        (void)fputs("time,subject,status,value,low,high,unit,contributors,support\r\n", rounds.out);
-        for (size_t at = 0; at < readings.count;) combined_put_round(&rounds, &readings, &at);
-        code = combined_end(&rounds, "rounds", "sensors");
-    }
-    readings_free(&readings);
+    topic_terms_default(MODE_NUMBER, &rounds.terms);
+    return combined_run_readings(&rounds, first);
+}
+
+int combine_by_terms(struct engine_run *run, struct input *first) {
+    struct combine_terms *terms = calloc(1, sizeof *terms);
+    CHECK(terms != NULL);
+    int code = combine_terms_load(run->invocation, option_text(run->invocation, COMBINE_TERMS, ""), terms);
+    const char *kind = topic_kind_name(terms->topic.mode);
+    struct combined_rounds rounds = {.run = run, .terms = terms->topic, .has_own_terms = true};
+    if (code == COMMAND_DONE && strcmp(option_text(run->invocation, COMBINE_KIND, kind), kind) != 0)
+        code = command_misuse(run->invocation, "these are the terms of a %s, which --kind contradicts", kind);
+    if (code == COMMAND_DONE)
+        code = (topic_is_jury(&rounds.terms) ? combined_run_votes : combined_run_readings)(&rounds, first);
+    free(terms);
     return code;
 }

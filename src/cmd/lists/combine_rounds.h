@@ -11,6 +11,7 @@ enum {
     COMBINE_KIND,
     COMBINE_SUBJECT,
     COMBINE_MIN_CONTRIBUTORS,
+    COMBINE_TERMS,
     COMBINE_HYPOTHESES,
     COMBINE_TOLERANCE,
     COMBINE_PERIOD,
@@ -26,5 +27,7 @@ enum {
 /* `first` is the first of the arguments, which is loaded already. Each returns the exit status. */
 int combine_votes(struct engine_run *run, struct input *first);
 int combine_readings(struct engine_run *run, struct input *first);
+/* Either, as the file of --terms says. */
+int combine_by_terms(struct engine_run *run, struct input *first);
 
 #endif

@@ -7,6 +7,7 @@
 #include "cmd/options.h"
 #include "cmd/rounds/round_view.h"
 #include "cmd/terminal/output.h"
+#include "cmd/terminal/screen.h"
 #include "cmd/verify/pinned.h"
 #include "cmd/verify/verify.h"
 
@@ -19,7 +20,8 @@ static const struct option_spec options[] = {
     {"topic", "NAME", "the jury", 0},
     {"genesis", "FILE", "the group's genesis.json, from a source you trust", 0},
     {"expect", "HYPOTHESIS", "the verdict that passes (default: pass)", 0},
-    {"min-accuracy", "P", "require a track record which shows that at least this share of verdicts is right", 0},
+    {"min-accuracy", "P", "require a track record which shows that at least this share of such verdicts is right", 0},
+    {"min-probability", "P", "require at least this claimed probability, like 0.9", 0},
     {"min-margin", "M", "require that at least this many members would have had to lie to change it", 0},
     {"min-support", "N", "require a verdict with at least this support", 0},
     {"max-age", "TIME", "require a verdict no older than this", 0},
@@ -33,6 +35,7 @@ enum { GATE_AGAIN = -1 };
 struct gate_wait {
     const struct invocation *invocation;
     struct client *client;
+    bool knows_jury;
     char said[sizeof(struct config_detail)]; /* what it is waiting for */
 };
 
@@ -64,22 +67,55 @@ static int gate_get(struct gate_wait *wait, const char *path, struct reply *ret_
         code = gate_wait_for(wait, "Waiting for the first vote.");
     else if (ret_reply->status == 429 || ret_reply->status >= 502)
         code = gate_wait_for(wait, "Waiting for the member, or for the signatures on the verdict.");
+    else if (strcmp(reply_text(ret_reply->json, "error", ""), status_name(STATUS_UNKNOWN_TOPIC)) == 0)
+        code = command_misuse(wait->invocation,
+                              "the group has no topic \"%s\"; `credimus topic list` shows those that it has",
+                              option_text(wait->invocation, OPTION_TOPIC, ""));
     else
         code = client_refuse(wait->invocation, ret_reply);
     reply_free(ret_reply);
     return code;
 }
 
+static int gate_check_jury(const struct invocation *invocation, const json_t *topic) {
+    const char *expect = option_text(invocation, OPTION_EXPECT, "pass");
+    const json_t *hypotheses = json_object_get(topic, "hypotheses");
+    char names[256] = "";
+    if (strcmp(reply_text(topic, "kind", ""), "jury") != 0)
+        return command_misuse(invocation, "this topic is not a jury; use certificate and verify");
+    for (size_t i = 0; i < json_array_size(hypotheses); i++) {
+        const char *name = json_string_value(json_array_get(hypotheses, i));
+        size_t used = strlen(names);
+        if (name == NULL) continue;
+        if (strcmp(name, expect) == 0) return COMMAND_DONE;
+        (void)snprintf(names + used, sizeof names - used, "%s%s", used > 0 ? ", " : "", screen_name(name));
+    }
+    return command_misuse(invocation, "this jury never says \"%s\"; give --expect with one of: %s",
+                          screen_name(expect), names);
+}
+
+/* A job that is set up wrongly must not look like a verdict, nor wait for one. */
+static int gate_look_at_jury(struct gate_wait *wait) {
+    char path[ROUND_PATH_BYTES];
+    struct reply reply;
+    if (wait->knows_jury) return COMMAND_DONE;
+    (void)snprintf(path, sizeof path, "/v1/topics/%s", option_text(wait->invocation, OPTION_TOPIC, ""));
+    int code = gate_get(wait, path, &reply);
+    if (code != COMMAND_DONE) return code;
+    wait->knows_jury = true;
+    code = gate_check_jury(wait->invocation, reply.json);
+    reply_free(&reply);
+    return code;
+}
+
 static int gate_look(struct gate_wait *wait, const char *path, struct reply *ret_certificate) {
     char certificate[64];
     struct reply reply;
-    int code = gate_get(wait, path, &reply);
+    int code = gate_look_at_jury(wait);
+    if (code == COMMAND_DONE) code = gate_get(wait, path, &reply);
     if (code != COMMAND_DONE) return code;
     (void)snprintf(certificate, sizeof certificate, "/v1/certificates/%.32s", reply_text(reply.json, "question", ""));
-    if (strcmp(reply_text(reply.json, "mode", ""), "panel") != 0)
-        code = command_misuse(wait->invocation, "this topic is not a jury; use certificate and verify");
-    else if (strcmp(reply_text(reply.json, "status", ""), "open") == 0)
-        code = gate_wait_for_round(wait, reply.json);
+    if (strcmp(reply_text(reply.json, "status", ""), "open") == 0) code = gate_wait_for_round(wait, reply.json);
     reply_free(&reply);
     return code == COMMAND_DONE ? gate_get(wait, certificate, ret_certificate) : code;
 }
@@ -145,7 +181,7 @@ const struct command command_gate = {
     .help = "Wait for a jury's verdict, then fetch its certificate and verify it",
     .more = "Exit status 0: the group certified the expected verdict, and it meets your requirements.\n"
             "1: there was no verdict in time, or no valid certificate.\n"
-            "2: a usage error.\n"
+            "2: a usage error, such as a topic or an answer that the group does not have.\n"
             "3: the jury decided otherwise or could not decide, or a requirement is not met.",
     .options = options,
     .arguments_min = 2,

@@ -35,6 +35,15 @@ static json_t *shown_string(struct slice text) {
     return text.bytes > 0 ? json_stringn((const char *)text.data, text.bytes) : json_null();
 }
 
+/* As text, so that nothing rounds it; null for an unbounded end. */
+static json_t *shown_amount(const struct record_belief *belief, int64_t amount) {
+    uint8_t bytes[ABOUT_VALUE_BYTES_MAX];
+    struct writer writer = writer_of(bytes, sizeof bytes);
+    if (amount == INT64_MIN || amount == INT64_MAX) return json_null();
+    about_put_value(&writer, &belief->about, amount);
+    return shown_string(writer_slice(&writer));
+}
+
 /* As the API has them; null for a record from before rules 5. */
 static json_t *shown_terms(const struct verify_result *result) {
     const struct record_belief *belief = &result->belief;
@@ -83,6 +92,10 @@ static void shown_print_terms(const struct verify_result *result) {
     enum question_mode mode = verify_has_belief(result) ? result->belief.mode : result->topic.terms.mode;
     json_t *owner = json_pack("{s:s, s:o, s:o}", "mode", question_mode_name(mode), "topic",
                               shown_string(result->topic_name), "terms", shown_terms(result));
+    if (verify_has_belief(result) && result->belief.about.is_number)
+        MUST(json_object_set_new(
+            owner, "number",
+            json_pack("{s:o}", "tolerance", shown_amount(&result->belief, result->belief.tolerance))));
     terms_view_print(owner);
     json_decref(owner);
 }
@@ -142,6 +155,10 @@ static void verify_add_number(json_t *json, const struct record_belief *belief) 
     rfc3339_put(belief->observed_us, RFC3339_MICROS, time);
     MUST(json_object_set_new(json, "observed_at", belief->observed_us > 0 ? json_string(time) : json_null()));
     MUST(json_object_del(json, "probability"));
+    bool has_range = belief->contributors > 0;
+    MUST(json_object_set_new(json, "tolerance", shown_amount(belief, belief->tolerance)));
+    MUST(json_object_set_new(json, "low", has_range ? shown_amount(belief, belief->live.low) : json_null()));
+    MUST(json_object_set_new(json, "high", has_range ? shown_amount(belief, belief->live.high) : json_null()));
     MUST(json_object_set_new(json, "unit", json_string(shown_text(belief->about.unit, unit, sizeof unit))));
 }
 
@@ -202,7 +219,8 @@ static void print_number(const struct record_belief *belief) {
     char time[RFC3339_BYTES];
     (void)printf("  %s: ", render_status_name(belief->status));
     print_amount(belief, belief->status == QUESTION_DECIDED ? belief->verdict : belief->value);
-    (void)printf(", within ");
+    bool is_loose = record_belief_is_round(belief) && belief->status != QUESTION_DECIDED;
+    (void)printf(is_loose ? ", which is not known to the tolerance of " : ", within ");
     print_amount(belief, belief->tolerance);
     (void)putchar('\n');
     if (belief->observed_us > 0)

@@ -61,7 +61,7 @@ static const struct option_spec options[] = {
      0},
     {"min-support", "N", "require a verdict with at least this support; with --format, leave out entries with less",
      0},
-    {"min-accuracy", "P", "require a verdict whose terms have a track record of at least this, with 95 % confidence",
+    {"min-accuracy", "P", "require a track record for this verdict's answer of at least this, with 95 % confidence",
      0},
     {"question", "ID", "require the question with this id", 0},
     {"topic", "NAME", "require this topic, and so the terms that the group adopted for it", 0},
@@ -126,7 +126,8 @@ static void verify_put_accuracy(const struct record_belief *belief, const char *
         (void)snprintf(ret_text, bytes, "the question is %s, and only a verdict has an accuracy",
                        render_status_name(belief->status));
     else if (record.verdicts == 0)
-        (void)snprintf(ret_text, bytes, "its terms have no track record; `credimus fit` measures one");
+        (void)snprintf(ret_text, bytes,
+                       "its terms have no track record for this answer; `credimus fit` measures one");
     else
         (void)snprintf(ret_text, bytes,
                        "its track record of %u right in %u shows an accuracy of at least %.6f and you asked for %s",
