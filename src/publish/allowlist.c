@@ -160,7 +160,8 @@ static bool allowlist_covers_url(const struct allowlist *list, const char *url) 
     if (user_end != NULL) begin = user_end + 1;
     struct slice host = host_without_port(slice_of(begin, (size_t)(end - begin)));
     if (host_address(host, name)) return allowlist_covers_network(list, name);
-    (void)snprintf(name, sizeof name, "%.*s", (int)host.bytes, (const char *)host.data);
+    (void)snprintf(name, sizeof name, "%.*s", (int)host.bytes - (host.bytes > 0 && host.data[host.bytes - 1] == '.'),
+                   (const char *)host.data);
     return allowlist_covers_name(list, name);
 }
 

@@ -95,6 +95,7 @@ static enum blocklist_fate blocklist_take_name(struct blocklist *list, const str
         fate = blocklist_judge_place(list, entry->below);
         bool is_allowed_alone = fit == BLOCKLIST_ALLOWED && !allowlist_covers_below(list->allowed, name);
         if (fate == BLOCKLIST_LISTED && !is_allowed_alone) fate = fit;
+        if (fate == BLOCKLIST_LISTED && filter_is_suffix(&list->filter, name)) fate = BLOCKLIST_SUFFIX;
         row.below = fate == BLOCKLIST_LISTED ? BLOCKLIST_BLOCKS : BLOCKLIST_FREES;
     }
     if (blocklist_syntaxes[list->choice.format].has_wildcards) {

@@ -1,14 +1,17 @@
 #include "publish/filter.h"
 
 #include <libpsl.h>
+#include <stdio.h>
 
 #include "base/check.h"
+#include "subject/host.h"
 #include "wire/cover.h"
 
 /* Blocking these would cut a machine off from itself or from its own network. */
-static const char filter_reserved_text[] = "0.0.0.0/8\n10.0.0.0/8\n100.64.0.0/10\n127.0.0.0/8\n169.254.0.0/16\n"
-                                           "172.16.0.0/12\n192.168.0.0/16\n224.0.0.0/3\n"
-                                           "::/8\nfc00::/7\nfe80::/9\nff00::/8\nlocalhost\nlocaldomain\n";
+static const char filter_reserved_text[] =
+    "0.0.0.0/8\n10.0.0.0/8\n100.64.0.0/10\n127.0.0.0/8\n169.254.0.0/16\n"
+    "172.16.0.0/12\n192.168.0.0/16\n224.0.0.0/3\n"
+    "::/8\nfc00::/7\nfe80::/9\nff00::/8\nlocalhost\nlocaldomain\nlocal\nhome.arpa\n";
 
 static const struct {
     const char *name, *words;
@@ -38,9 +41,18 @@ static bool filter_is_huge(const char *network) {
     return prefix.bits < (prefix.is_v6 ? COVER_V6_BITS_MIN : COVER_V4_BITS_MIN);
 }
 
-static bool filter_is_suffix(struct filter *filter, const char *domain) {
+bool filter_is_suffix(struct filter *filter, const char *domain) {
     if (filter->suffixes == NULL) filter->suffixes = psl_latest(NULL);
     return psl_is_public_suffix(filter->suffixes, domain) != 0;
+}
+
+/* A company's rule such as "*.compute-1.amazonaws.com" makes a suffix of each machine that it rents out. The rule shows in
+ * a sibling that no list can name. */
+static bool filter_is_rented(const struct filter *filter, const char *domain) {
+    char sibling[HOST_BYTES_MAX + 1];
+    (void)snprintf(sibling, sizeof sibling, "_%s", strchr(domain, '.'));
+    return psl_is_public_suffix2(filter->suffixes, domain, PSL_TYPE_ICANN) == 0 &&
+           psl_is_public_suffix(filter->suffixes, sibling) != 0;
 }
 
 enum filter_reason filter_judge(struct filter *filter, struct slice text, struct subject *ret_subject) {
@@ -49,7 +61,8 @@ enum filter_reason filter_judge(struct filter *filter, struct slice text, struct
     if (subject->bytes == 0 || !slice_equal(subject_text(subject), text)) return FILTER_SPELLING;
     if (allowlist_covers(filter_reserved(filter), subject)) return FILTER_RESERVED;
     if (subject->kind == SUBJECT_NETWORK && filter_is_huge(subject->text)) return FILTER_HUGE;
-    return subject->kind == SUBJECT_DOMAIN && filter_is_suffix(filter, subject->text) ? FILTER_SUFFIX : FILTER_PASSES;
+    bool is_suffix = subject->kind == SUBJECT_DOMAIN && filter_is_suffix(filter, subject->text);
+    return is_suffix && !filter_is_rented(filter, subject->text) ? FILTER_SUFFIX : FILTER_PASSES;
 }
 
 void filter_free(struct filter *filter) {

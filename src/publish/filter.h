@@ -24,6 +24,8 @@ struct filter {
 
 /* Why no output has this subject of a list. `ret_subject` gets its canonical spelling, and may be NULL. */
 enum filter_reason filter_judge(struct filter *filter, struct slice text, struct subject *ret_subject);
+/* Whether the names below belong to many owners, so that no output blocks them all. The name itself may still pass. */
+bool filter_is_suffix(struct filter *filter, const char *domain);
 /* The private and reserved networks, settled. Outputs cut them out of wider ones. */
 const struct prefixes *filter_networks(struct filter *filter);
 void filter_free(struct filter *filter);

@@ -5,6 +5,8 @@
 #include <idn2.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistr.h>
+#include <uniwidth.h>
 
 enum { LABEL_BYTES_MAX = 63, PORT_DIGITS_MAX = 5, V4_BYTES = 4, V6_BYTES = 16 };
 
@@ -37,11 +39,25 @@ static bool is_name(const char *name) {
     return label > 0 && labels > 1 && has_letter;
 }
 
+/* libidn2 is slow to refuse a long label. Each character that takes room in print takes a byte or more in ASCII, and
+ * three others are dots too. */
+static bool host_label_may_fit(const char *label) {
+    size_t printed = 0;
+    ucs4_t code;
+    for (const uint8_t *at = (const uint8_t *)label; (at = u8_next(&code, at)) != NULL;) {
+        bool is_dot = code == 0x3002 || code == 0xff0e || code == 0xff61;
+        printed = is_dot ? 0 : printed + (uc_width(code, "UTF-8") > 0);
+        if (printed > LABEL_BYTES_MAX) return false;
+    }
+    return true;
+}
+
 /* Appends one label in ASCII (RFC 5891, with the mapping of Unicode TR 46). Browsers also resolve symbols, which only
  * the transitional rules allow. */
 static bool host_put_label(struct writer *host, const char *label) {
     uint8_t *ascii = NULL;
     bool is_plain = host_is_plain(slice_of_text(label));
+    if (!is_plain && !host_label_may_fit(label)) return false;
     if (!is_plain &&
         idn2_lookup_u8((const uint8_t *)label, &ascii, IDN2_NFC_INPUT | IDN2_NONTRANSITIONAL) != IDN2_OK &&
         idn2_lookup_u8((const uint8_t *)label, &ascii, IDN2_NFC_INPUT | IDN2_TRANSITIONAL) != IDN2_OK)
@@ -180,6 +196,32 @@ static bool host_put_address(const struct address *address, char ret_host[HOST_B
 bool host_address(struct slice text, char ret_host[HOST_BYTES_MAX + 1]) {
     struct address address;
     return read_address(text, &address) && host_is_whole(&address) && host_put_address(&address, ret_host);
+}
+
+/* Hexadecimal after "0x", octal after "0", or decimal. */
+static bool host_read_loose_number(const char *text, uint64_t *ret_number) {
+    bool is_hex = text[0] == '0' && (text[1] | 0x20) == 'x';
+    const char *digits = is_hex ? text + 2 : text;
+    const char *valid = is_hex ? "0123456789abcdefABCDEF" : text[0] == '0' ? "01234567" : "0123456789";
+    if (text[0] == '\0' || digits[strspn(digits, valid)] != '\0') return false;
+    *ret_number = strtoull(digits, NULL, is_hex ? 16 : text[0] == '0' ? 8 : 10);
+    return true;
+}
+
+bool host_loose_address(struct slice text, char ret_host[HOST_BYTES_MAX + 1]) {
+    char ascii[HOST_BYTES_MAX + 1];
+    uint8_t bytes[V4_BYTES];
+    uint64_t number = 0;
+    size_t count = 0;
+    if (text.bytes == 0 || (text.data[0] > '9' && text.data[0] < 0x80)) return false;
+    if (memchr(text.data, '\0', text.bytes) != NULL || !to_ascii(text, ascii) || ascii[0] == '\0') return false;
+    if (ascii[strlen(ascii) - 1] == '.') ascii[strlen(ascii) - 1] = '\0';
+    for (char *rest = ascii; rest != NULL; bytes[count++] = (uint8_t)number)
+        if (count == V4_BYTES || number > UINT8_MAX || !host_read_loose_number(strsep(&rest, "."), &number))
+            return false;
+    for (size_t i = V4_BYTES; i >= count; i--, number >>= 8) bytes[i - 1] = (uint8_t)number;
+    if (number == 0) host_put_v4(bytes, ret_host);
+    return number == 0;
 }
 
 bool host_network(struct slice text, char ret_host[HOST_BYTES_MAX + 1]) {

@@ -2,8 +2,9 @@
 #include "subject/url.h"
 
 #include "subject/host.h"
+#include "text/scan.h"
 
-enum { SCHEME_BYTES_MAX = 32 };
+enum { SCHEME_BYTES_MAX = 32, URL_HOST_BYTES_MAX = 4 * HOST_BYTES_MAX };
 
 static const struct {
     const char *scheme;
@@ -76,12 +77,28 @@ static bool put_local_name(struct writer *writer, struct slice host) {
         if (!is_unreserved(host.data[i])) return false;
         writer_put_u8(writer, is_letter(host.data[i]) ? host.data[i] | 0x20 : host.data[i]);
     }
-    return host.bytes > 0;
+    return host.bytes > 0 && host.bytes <= HOST_BYTES_MAX;
 }
 
-static bool put_host(struct writer *writer, struct slice host) {
+/* Browsers decode a host's escapes, but none may become a delimiter. Empty if it is too long. */
+static struct slice url_unescaped_host(struct slice host, uint8_t ret_plain[URL_HOST_BYTES_MAX]) {
+    struct writer plain = writer_of(ret_plain, URL_HOST_BYTES_MAX);
+    for (size_t i = 0; i < host.bytes; i++) {
+        uint8_t meant;
+        bool is_code = host.data[i] == '%' && i + 2 < host.bytes &&
+                       bytes_from_hex(slice_of(host.data + i + 1, 2), &meant, 1) == STATUS_OK &&
+                       (meant >= 0x80 || is_unreserved(meant));
+        writer_put_u8(&plain, is_code ? meant : host.data[i]);
+        if (is_code) i += 2;
+    }
+    return slice_of(ret_plain, writer_status(&plain) == STATUS_OK ? plain.bytes : 0);
+}
+
+static bool put_host(struct writer *writer, struct slice written, bool is_for_browsers) {
     char name[HOST_BYTES_MAX + 1];
-    if (host_address(host, name)) {
+    uint8_t plain[URL_HOST_BYTES_MAX];
+    struct slice host = is_for_browsers ? url_unescaped_host(written, plain) : written;
+    if (host_address(host, name) || (is_for_browsers && host_loose_address(host, name))) {
         bool has_colons = strchr(name, ':') != NULL;
         if (has_colons) writer_put_u8(writer, '[');
         writer_put_text(writer, name);
@@ -114,7 +131,7 @@ static bool put_authority(struct writer *writer, struct slice authority, size_t 
     struct slice host = slice_of(authority.data, has_colon ? colon - 1 : authority.bytes);
     if (host.bytes > 2 && host.data[0] == '[' && host.data[host.bytes - 1] == ']')
         host = slice_of(host.data + 1, host.bytes - 2);
-    if (!put_host(writer, host)) return false;
+    if (!put_host(writer, host, row < SCHEMES)) return false;
     while (port.bytes > 1 && port.data[0] == '0') port = slice_of(port.data + 1, port.bytes - 1);
     if (port.bytes == 0 || (row < SCHEMES && slice_equal(port, slice_of_text(schemes[row].port)))) return true;
     writer_put_u8(writer, ':');
@@ -146,8 +163,10 @@ bool url_put(struct writer *writer, struct slice text) {
     struct slice rest = text;
     size_t row;
     if (!take_scheme(writer, &rest, &row)) return false;
-    if (!put_authority(writer, url_take_until(&rest, "/?#"), row)) return false;
+    /* To a browser, the host of "http://evil.example\@shop.example/" is evil.example. */
+    if (!put_authority(writer, url_take_until(&rest, row < SCHEMES ? "/?#\\" : "/?#"), row)) return false;
     size_t begin = writer->bytes;
+    if (scan_prefix(&rest, "\\")) writer_put_u8(writer, '/');
     put_part(writer, url_take_until(&rest, "?#"));
     if (writer->bytes == begin && row < SCHEMES) writer_put_u8(writer, '/');
     if (writer_status(writer) != STATUS_OK) return false;

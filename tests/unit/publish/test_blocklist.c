@@ -41,9 +41,11 @@ static void dangerous_subjects_are_never_listed_but_their_neighbours_are(void **
     (void)state;
     EXPECT(RESERVED, LIST, "", "0.0.0.0", "10.1.2.3", "127.0.0.1", "169.254.0.1", "172.31.255.255", "192.168.0.0/24",
            "100.64.0.1", "224.0.0.1", "255.255.255.255", "::1", "fd00::1", "fe80::1", "ff02::1",
-           "localhost.localdomain", "http://localhost/", "http://a@10.0.0.1:81/x", "http://[::1]/");
+           "localhost.localdomain", "http://localhost/", "http://a@10.0.0.1:81/x", "http://[::1]/", "printer.local",
+           "wpad.home.arpa", "http://localhost./");
     EXPECT(HUGE, LIST, "", "0.0.0.0/0", "8.0.0.0/9", "::/0", "2000::/19");
-    EXPECT(SUFFIX, LIST, "", "co.uk", "github.io");
+    EXPECT(SUFFIX, LIST, "", "co.uk", "github.io", "co.ck", "s3.amazonaws.com");
+    EXPECT(LISTED, LIST, "", "ec2-203-0-113-7.compute-1.amazonaws.com");
     EXPECT(LISTED, LIST, "", "172.32.0.0", "223.255.255.255", "8.0.0.0/10", "2000::/20", "192.0.2.1", "2001:db8::1",
            "a.example", "example.co.uk", "example.github.io", "http://10.0.0.1@a.example/", "a@b.example");
 }
