@@ -233,8 +233,9 @@ enum http_disk node_disk(void *context) {
     if (node->disk_looked_us == 0 || now_us > node->disk_looked_us + DISK_LOOK_EVERY_US) {
         struct statvfs disk;
         node->disk_looked_us = now_us;
-        node->disk_low =
-            statvfs(node->config->directory, &disk) == 0 && (uint64_t)disk.f_bavail * disk.f_frsize < DISK_LOW_BYTES;
+        /* A file system without a size, such as ramfs, says 0 blocks of 0. */
+        node->disk_low = statvfs(node->config->directory, &disk) == 0 && disk.f_blocks > 0 &&
+                         (uint64_t)disk.f_bavail * disk.f_frsize < DISK_LOW_BYTES;
     }
     return node->disk_low ? HTTP_DISK_LOW : HTTP_DISK_ROOM;
 }
