@@ -1,4 +1,4 @@
-reader_deps = [subject_dep, zlib]
+reader_deps = [subject_dep, zlib, libzip]
 reader_lib = static_library('reader',
   'exchange.c', 'report.c', 'sniff.c', 'tokens.c', 'unpack.c',
   'evidence/evidence_file.c', 'evidence/evidence_roles.c', 'evidence/evidence_row.c', 'evidence/evidence_survey.c',

@@ -73,8 +73,8 @@ const char *sniff_refusal(enum sniffed format) {
             "this is XML, which is not read; if it is STIX 1, convert it with: pip install stix2-elevator; stix2_elevator FILE",
         [SNIFFED_HTML] = "this is an HTML page, perhaps a server's error message or login form",
         [SNIFFED_SPREADSHEET] =
-            "this is a spreadsheet or a ZIP archive; save the sheet as CSV, or unpack the archive; for a log of inspect_ai, use: inspect log dump FILE",
-        [SNIFFED_COMPRESSED] = "this is compressed, and not just with gzip; unpack it first",
+            "this is a spreadsheet or a ZIP archive of several files; save the sheet as CSV, or unpack the archive; for a log of inspect_ai, use: inspect log dump FILE",
+        [SNIFFED_COMPRESSED] = "this is compressed, and not just with gzip or ZIP; unpack it first",
         [SNIFFED_BINARY] = "this is a file of an unknown kind, and not text"};
     return refusals[format];
 }

@@ -1,4 +1,5 @@
-/* Turns a file's bytes into its text: undoes gzip, converts UTF-16 and drops a byte-order mark. */
+/* Turns a file's bytes into its text: undoes gzip or a ZIP archive of one file, converts UTF-16 and drops a
+ * byte-order mark. */
 #ifndef READER_UNPACK_H
 #define READER_UNPACK_H
 
