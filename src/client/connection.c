@@ -1,4 +1,4 @@
-/* The API client, over libcurl. Proxy settings and redirects are ignored, so only the member sees the token. Replies
+/* The API client, over libcurl. The usual proxy settings and redirects are ignored, so only the member sees the token. Replies
  * are limited in size before they are parsed. */
 #include "client/connection.h"
 
@@ -39,6 +39,7 @@ struct client {
     long timeout_seconds;
     char base[URL_BYTES / 2]; /* what comes before each path */
     bool is_url;              /* there is no directory */
+    const char *proxy;        /* NULL: none */
     bool has_met;
     char error[CURL_ERROR_SIZE];
     char trust[CONFIG_RESOLVED_BYTES]; /* the file of authorities, or the directory's TLS_SERVED_FILE; empty: none */
@@ -186,6 +187,17 @@ static enum status client_take_authorities(struct client *client, const char *ca
     return STATUS_OK;
 }
 
+/* Through a proxy, HTTPS is a tunnel. */
+static enum status client_take_proxy(struct client *client, bool has_token, struct config_detail *ret_detail) {
+    const char *proxy = getenv(CLIENT_PROXY_VARIABLE);
+    if (proxy == NULL || *proxy == '\0') return STATUS_OK;
+    client->proxy = proxy;
+    if (!has_token || strncmp(client->base, "https://", 8) == 0) return STATUS_OK;
+    config_detail_set(ret_detail, "the proxy in " CLIENT_PROXY_VARIABLE " would see the token for %s; use https://",
+                      client->base);
+    return STATUS_USAGE;
+}
+
 enum status client_at_url(const void *owner, const char *url, const char *token, const char *ca,
                           struct client **ret_client, struct config_detail *ret_detail) {
     struct client *client = client_new(owner);
@@ -194,6 +206,7 @@ enum status client_at_url(const void *owner, const char *url, const char *token,
     if (status != STATUS_OK)
         config_detail_set(ret_detail, "%s is not a valid API address; use http://HOST:PORT or https://HOST[/PATH]",
                           url);
+    if (status == STATUS_OK) status = client_take_proxy(client, token != NULL, ret_detail);
     if (status == STATUS_OK && ca != NULL) status = client_take_authorities(client, ca, ret_detail);
     if (status == STATUS_OK && token != NULL) status = token_load(token, client->config.token, ret_detail);
     if (status != STATUS_OK) {
@@ -247,9 +260,12 @@ void client_set_progress(struct client *client, client_progress *progress, void 
 void client_set_timeout(struct client *client, long seconds) { client->timeout_seconds = seconds; }
 
 /* Options common to all requests. */
-static void set_common(CURL *curl, const char *url, struct reply *reply) {
+static void set_common(const struct client *client, const char *url, struct reply *reply) {
+    CURL *curl = client->curl;
     (void)curl_easy_setopt(curl, CURLOPT_URL, url);
-    (void)curl_easy_setopt(curl, CURLOPT_NOPROXY, "*");
+    (void)curl_easy_setopt(curl, CURLOPT_PROXY, client->proxy);
+    (void)curl_easy_setopt(curl, CURLOPT_NOPROXY, client->proxy != NULL ? "" : "*");
+    (void)curl_easy_setopt(curl, CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
     (void)curl_easy_setopt(curl, CURLOPT_FOLLOWLOCATION, 0L);
     (void)curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
     (void)curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_TIMEOUT_MS);
@@ -337,6 +353,9 @@ static void client_explain_failure(const struct client *client, CURLcode code, s
     if (client_explain_tls(client, code, ret_detail)) return;
     if (code == CURLE_WRITE_ERROR) {
         config_detail_set(ret_detail, "the answer from %s is larger than this client can take", client->base);
+    } else if (client->proxy != NULL) {
+        config_detail_set(ret_detail, "no answer from %s through the proxy in " CLIENT_PROXY_VARIABLE " (%s)",
+                          client->base, curl_easy_strerror(code));
     } else if (config->directory[0] == '\0') {
         config_detail_set(ret_detail, "no answer from %s (%s); check the address and that the member is running",
                           client->base, curl_easy_strerror(code));
@@ -389,7 +408,7 @@ static enum status client_exchange(struct client *client, const char *path, stru
     client->called_ms = client_now_ms();
     client->wants_list = client_is_list_path(path);
     curl_easy_reset(client->curl);
-    set_common(client->curl, url, &reply);
+    set_common(client, url, &reply);
     set_request(client, body);
     client_set_trust(client);
     (void)curl_easy_setopt(client->curl, CURLOPT_ERRORBUFFER, client->error);

@@ -14,6 +14,9 @@ enum { QUESTION_TEXT_BYTES = 33 };
 /* More than any page of the API. */
 #define CLIENT_REPLY_BYTES_MAX ((size_t)256 * 1024 * 1024)
 
+/* The proxy for members that are given by URL. It is no option, since its URL may hold a password. */
+#define CLIENT_PROXY_VARIABLE "CREDIMUS_PROXY"
+
 struct client;
 
 /* What a member answered. `text` ends with a NUL that `bytes` does not count; `json` is NULL when it is not JSON. */
