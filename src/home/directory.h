@@ -1,6 +1,6 @@
 /* The lock on a member's directory, and the marker files that record what its ledger can't:
  *
- *     started        the member has run: a missing ledger is then amnesia, not a first start
+ *     started        the member has run: a missing ledger is then amnesia, not a first start. Each amnesia renews its date
  *     forgetful      recovery from amnesia is unfinished, and must resume after a crash
  *     lane-closed    its used sequence numbers are unknown; stays until the lane is renewed or gets a new key
  *

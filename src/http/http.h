@@ -97,12 +97,13 @@ struct http_certificate {
 
 /* How much history the ledger holds. */
 struct http_kept {
-    uint64_t from;           /* the first height whose block and batches are kept */
-    uint64_t snapshot;       /* the height of the newest snapshot that is kept; 0: none */
-    uint64_t damaged;        /* rows that fail their hashes and are being refetched */
-    uint64_t mended;         /* rows repaired since startup */
-    uint64_t scrubbed;       /* log leaves checked by the current scan for damage */
-    uint64_t scrub_ended_us; /* wall time when the last full scan finished; 0: never */
+    uint64_t from;               /* the first height whose block and batches are kept */
+    uint64_t snapshot;           /* the height of the newest snapshot that is kept; 0: none */
+    uint64_t damaged;            /* rows that fail their hashes and are being refetched */
+    uint64_t mended;             /* rows repaired since startup */
+    uint64_t scrubbed;           /* log leaves checked by the current scan for damage */
+    uint64_t scrub_ended_us;     /* wall time when the last full scan finished; 0: never */
+    uint64_t remembers_since_us; /* what it accepted before then may have been lost with its ledger */
 };
 
 /* The state of the connection to a peer. */

@@ -161,6 +161,7 @@ static void status_put(struct text *text, const struct index *index, const struc
                 machine_questions_count(machine), status.outstanding, status.waiting);
     text_format(text, ", \"recovering\": %s, \"votes_from_view\": %" PRIu64 ", \"lane_closed\": %s",
                 status_bool(status.recovering), status.votes_from, status_bool(status.lane_closed));
+    text_format(text, ", \"remembers_since_us\": %" PRIu64, kept->remembers_since_us);
     text_format(text, ", \"diverged\": %s, \"disk\": \"%s\"", status_bool(status.diverged), disks[situation->disk]);
     text_format(text, ", \"wall_us\": %" PRIu64, situation->now.wall_us);
     room_put(text, machine, roster);

@@ -268,7 +268,8 @@ void node_kept(void *context, struct http_kept *ret_kept) {
                                    .damaged = health.damaged,
                                    .mended = health.mended,
                                    .scrubbed = health.scrubbed,
-                                   .scrub_ended_us = health.scrub_ended_us};
+                                   .scrub_ended_us = health.scrub_ended_us,
+                                   .remembers_since_us = node->remembers_since_us};
     if (ledger_find_snapshot(node->ledger, INT64_MAX, &newest) == STATUS_OK) ret_kept->snapshot = newest.height;
 }
 

@@ -2,6 +2,7 @@
  *
  * Two of them hold a key in hex, and apply only to that key. Invariant: a marker is durable before anything that
  * depends on it is signed; an unreadable one counts as set. */
+#include <fcntl.h>
 #include <inttypes.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -63,7 +64,20 @@ static enum status leave_key_mark(struct node *node, const char *name) {
     return leave_mark(node, name, text);
 }
 
+/* The date of the marker STARTED_FILE says since when the member has kept all that it accepted. */
+static void marks_date_memory(struct node *node, bool has_forgotten) {
+    char path[CONFIG_PATH_BYTES];
+    struct stat found;
+    bool is_dated = config_path(node->config->directory, STARTED_FILE, path, sizeof path) == STATUS_OK &&
+                    (!has_forgotten || utimensat(AT_FDCWD, path, NULL, 0) == 0) && stat(path, &found) == 0 &&
+                    found.st_mtim.tv_sec > 0;
+    node->remembers_since_us = is_dated
+                                   ? (uint64_t)found.st_mtim.tv_sec * 1000000 + (uint64_t)found.st_mtim.tv_nsec / 1000
+                                   : node_now(node).wall_us;
+}
+
 static enum status leave_amnesia_marks(struct node *node) {
+    marks_date_memory(node, true);
     TRY(leave_key_mark(node, LANE_CLOSED_FILE));
     if (!node->forgetful) return STATUS_OK;
     node_log(LOG_WARNING, "the ledger may be older than what was signed: asking the others before signing anything");
@@ -146,6 +160,7 @@ enum status node_look_for_amnesia(struct node *node, bool recover, enum replica_
     node->forgetful = key_mark_exists(node, FORGETFUL_FILE) || recover || lost || is_in_doubt(node, read, &kept);
     TRY(bridge_look_for_amnesia(node->bridge, mark_exists(node, STARTED_FILE), recover));
     TRY(leave_mark(node, STARTED_FILE, "this member has signed; its ledger must not be lost\n"));
+    marks_date_memory(node, false);
     *ret_memory = node->forgetful ? MEMORY_LOST : lane_closed ? MEMORY_LANE_LOST : MEMORY_WHOLE;
     if (*ret_memory != MEMORY_WHOLE) TRY(leave_amnesia_marks(node));
     ledger_settle_doubt(node->ledger);

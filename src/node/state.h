@@ -96,6 +96,7 @@ struct node {
     struct announcer announcer;
     bool lacked_past;            /* as last logged */
     struct ledger_health health; /* as last logged */
+    uint64_t remembers_since_us; /* its first start, or its last amnesia */
     bool forgetful;              /* amnesia: the mark is on the disk */
     bool lane_moved;             /* our lane was closed or renewed; the markers need updating */
     struct old_key old_key;
