@@ -401,6 +401,8 @@ enum status convert_open_past(const struct convert *convert, struct past **ret_p
         return importer_fail(convert->importer, STATUS_BUSY,
                              "another import is running for this member; try again when it has finished; "
                              "nothing was submitted");
+    if (convert->destination.remembers_since_us > 0)
+        past_heed_memory(*ret_past, convert->destination.remembers_since_us);
     if (!is_kept && !convert->importer->is_json)
         importer_note(convert->importer, "can't write %s, so the next run will start from scratch", path);
     return STATUS_OK;

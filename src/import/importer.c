@@ -4,6 +4,8 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "import/secrets.h"
+
 static void importer_describe(struct importer *importer, enum status status, const char *name, const char *format,
                               va_list arguments) __attribute__((format(printf, 4, 0)));
 static void importer_describe(struct importer *importer, enum status status, const char *name, const char *format,
@@ -11,6 +13,7 @@ static void importer_describe(struct importer *importer, enum status status, con
     struct import_error error = {.status = status};
     (void)snprintf(error.name, sizeof error.name, "%s", name);
     (void)vsnprintf(error.text, sizeof error.text, format, arguments);
+    secrets_hide(error.text);
     importer->error = error;
 }
 
@@ -36,6 +39,7 @@ void importer_note(const struct importer *importer, const char *format, ...) {
     va_start(arguments, format);
     (void)vsnprintf(sentence, sizeof sentence, format, arguments);
     va_end(arguments);
+    secrets_hide(sentence);
     importer->ports->note(importer->context, sentence);
 }
 

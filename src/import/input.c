@@ -11,6 +11,7 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "import/feed/feed_server.h"
+#include "import/secrets.h"
 #include "reader/unpack.h"
 
 enum { INPUT_FIRST_BYTES = 65536, INPUT_TIMEOUT_S = 300 };
@@ -61,7 +62,8 @@ static enum status input_download(struct importer *importer, const char *url, st
     if (host[strcspn(host, "@/?#")] == '@')
         return importer_fail(importer, STATUS_USAGE,
                              "other users can see credentials in a URL; use `credimus feed --user NAME --auth FILE`");
-    (void)snprintf(input->name, sizeof input->name, "%.*s", (int)strcspn(url, "?#"), url);
+    secrets_name_place(url, input->name, sizeof input->name);
+    secrets_add_url(url);
     enum status code = feed_server_open(importer, &dialect, &access, &server);
     if (code != STATUS_OK) return code;
     bool is_there = feed_server_fetch(server, &(struct feed_request){.url = url}, &page, &failure);

@@ -10,7 +10,7 @@
 #define INPUT_STANDARD "standard input"
 
 struct input {
-    char name[PATH_MAX]; /* for messages: a URL loses its query, which may hold a key */
+    char name[PATH_MAX]; /* for messages: a URL loses what may be a key */
     char *text;          /* whole and unpacked (reader/unpack.h); the caller frees it */
     size_t bytes;
 };

@@ -31,6 +31,7 @@ foreach name, arguments : {
   'ended': [],
   'exchange': [],
   'feed': [],
+  'feed_manners': [],
   'fit': [],
   'growth': [],
   'meaning': [],

@@ -148,7 +148,7 @@ def broken_page_submits_nothing_and_is_resumed(reader: Reader) -> None:
         reader.fails(words, *server.options, *TWO)
         assert len(reader.questions("broken.example")) == 2 and reader.questions("half.example") == []
     assert elsewhere.requests == []
-    reader.run(*server.options, *TWO, objects=4, items=3)
+    reader.run(*server.options, *TWO, "--now", objects=4, items=3)
     elsewhere.faults = [silence]
     reader.fails("--timeout", *elsewhere.options, "--timeout", "1")
 

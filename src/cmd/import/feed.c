@@ -9,6 +9,7 @@
 #include "cmd/terminal/interrupt.h"
 #include "crypto/sha256.h"
 #include "import/feed/feed_run.h"
+#include "import/secrets.h"
 
 enum {
     FEED_TAXII = CONVERT_OPTIONS,
@@ -28,6 +29,9 @@ enum {
     FEED_TIMEOUT,
     FEED_RETRIES,
     FEED_KEEP_VANISHED,
+    FEED_AUTH_HEADER,
+    FEED_INTERVAL,
+    FEED_NOW,
 };
 
 enum { FEED_DAY_S = 86400, FEED_PAGES_MAX = 1000000 };
@@ -37,9 +41,9 @@ static const struct option_spec feed_options[] = {
     {"taxii", "URL", "read this TAXII 2.1 collection: https://HOST/ROOT/collections/ID/", 0},
     {"misp", "URL",
      "read the published events of this MISP server, https://HOST/, or of a static feed's manifest.json", 0},
-    {"list", "URL", "follow this block list; implies --ask and, without --for, --replace", 0},
+    {"list", "URL", "follow this block list, which may be a file; implies --ask and, without --for, --replace", 0},
     {"filter", "JSON", "with --misp: extra restSearch conditions, such as tags or org", 0},
-    {"auth", "FILE", "file with the server's bearer token, MISP key or password (mode 0600)", 0},
+    {"auth", "FILE", "file with the server's token, key or password (mode 0600); it replaces {key} in the URL", 0},
     {"user", "NAME", "use HTTP Basic authentication with this user name", 0},
     {"ca", "FILE", "trust these CA certificates instead of the system's (PEM)", 0},
     {"cert", "FILE", "client certificate and its key (PEM)", 0},
@@ -52,6 +56,9 @@ static const struct option_spec feed_options[] = {
     {"timeout", "TIME", "limit for each request (default 2m)", 0},
     {"retries", "N", "how often to repeat a failed request (default 5)", 0},
     {"keep-vanished", NULL, "don't retract what is no longer on the server, which keeps only recent reports", 0},
+    {"auth-header", "NAME", "send the key of --auth in this header instead of Authorization", 0},
+    {"interval", "TIME", "do nothing if this feed was fetched less than this long ago", 0},
+    {"now", NULL, "ignore --interval, and a pause that the server has asked for", 0},
     {0},
 };
 
@@ -64,7 +71,36 @@ static bool feed_url_has(CURLU *url, CURLUPart part, const char *word) {
     return goes_on;
 }
 
+static bool feed_has_key_in_host(const char *url) {
+    const char *host = strstr(url, "://") + 3;
+    return memmem(host, strcspn(host, "/?"), FEED_KEY_MARK, strlen(FEED_KEY_MARK)) != NULL;
+}
+
+/* NULL unless --list names a file. */
+static const char *feed_path(const struct invocation *invocation) {
+    const char *place = option_text(invocation, FEED_LIST, NULL);
+    if (place != NULL && strncmp(place, "file:///", 8) == 0) return place + 7;
+    return place != NULL && strstr(place, "://") == NULL ? place : NULL;
+}
+
+static int feed_check_path(const struct invocation *invocation, const char *path) {
+    static const uint32_t of_servers[] = {FEED_AUTH, FEED_CA, FEED_CERT};
+    if (path[0] != '/' && !option_given(invocation, CONVERT_SOURCE))
+        return command_misuse(
+            invocation,
+            "--list takes a URL that starts with https://, or a file; a relative path needs --source NAME");
+    if (strcmp(path, "-") == 0)
+        return command_misuse(invocation, "a feed can't follow standard input; use `credimus import`");
+    for (size_t i = 0; i < sizeof of_servers / sizeof of_servers[0]; i++)
+        if (option_given(invocation, of_servers[i]))
+            return command_misuse(invocation, "--%s needs a URL", feed_options[of_servers[i]].name);
+    return COMMAND_DONE;
+}
+
 static int feed_read_url(const struct invocation *invocation, const char *url, struct feed *feed) {
+    if (feed->path != NULL) return feed_check_path(invocation, feed->path);
+    if (options_is_url(url) && feed_has_key_in_host(url))
+        return command_misuse(invocation, FEED_KEY_MARK " can only stand in the URL's path or query");
     if (!options_is_url(url) || curl_url_set(feed->url, CURLUPART_URL, url, 0) != CURLUE_OK)
         return command_misuse(invocation, "the feed's address must be a URL that starts with https://");
     if (feed_url_has(feed->url, CURLUPART_USER, "") || feed_url_has(feed->url, CURLUPART_PASSWORD, ""))
@@ -95,14 +131,32 @@ static int feed_read_filter(const struct invocation *invocation, struct feed *fe
     return COMMAND_DONE;
 }
 
-static int feed_read_access(const struct invocation *invocation, struct feed_access *access) {
-    *access = (struct feed_access){.secret_file = option_text(invocation, FEED_AUTH, NULL),
-                                   .user = option_text(invocation, FEED_USER, NULL),
-                                   .ca_file = option_text(invocation, FEED_CA, NULL),
-                                   .certificate_file = option_text(invocation, FEED_CERT, NULL)};
+static int feed_check_secret(const struct invocation *invocation, const struct feed_access *access) {
+    static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_";
+    const char *header = access->header;
     if (access->user != NULL && access->secret_file == NULL)
         return command_misuse(invocation, "--user needs --auth FILE with the password");
-    int code = convert_option_seconds(invocation, FEED_TIMEOUT, 120, &access->timeout_s);
+    if ((header != NULL || access->is_in_url) && access->secret_file == NULL)
+        return command_misuse(invocation, "%s needs --auth FILE with the key",
+                              header != NULL ? "--auth-header" : FEED_KEY_MARK);
+    if ((access->user != NULL) + (header != NULL) + access->is_in_url > 1)
+        return command_misuse(invocation,
+                              "the secret goes to one place: give --user, --auth-header or " FEED_KEY_MARK);
+    if (header != NULL &&
+        (header[0] == '\0' || header[strspn(header, letters)] != '\0' || strlen(header) > FEED_HEADER_NAME_BYTES_MAX))
+        return command_misuse(invocation, "--auth-header takes only the name of a header, such as Auth-Key");
+    return COMMAND_DONE;
+}
+
+static int feed_read_access(const struct invocation *invocation, const char *url, struct feed_access *access) {
+    *access = (struct feed_access){.secret_file = option_text(invocation, FEED_AUTH, NULL),
+                                   .user = option_text(invocation, FEED_USER, NULL),
+                                   .header = option_text(invocation, FEED_AUTH_HEADER, NULL),
+                                   .is_in_url = strstr(url, FEED_KEY_MARK) != NULL,
+                                   .ca_file = option_text(invocation, FEED_CA, NULL),
+                                   .certificate_file = option_text(invocation, FEED_CERT, NULL)};
+    int code = feed_check_secret(invocation, access);
+    if (code == COMMAND_DONE) code = convert_option_seconds(invocation, FEED_TIMEOUT, 120, &access->timeout_s);
     if (code != COMMAND_DONE) return code;
     if (access->timeout_s == 0 || access->timeout_s > FEED_DAY_S)
         return command_misuse(invocation, "--timeout must be between 1s and 1d");
@@ -113,6 +167,10 @@ static int feed_read_pace(const struct invocation *invocation, struct feed *feed
     int code = convert_option_seconds(invocation, FEED_RESCAN, FEED_RESCAN_USUAL, &feed->rescan_s);
     if (code == COMMAND_DONE) code = convert_option_seconds(invocation, FEED_SINCE, 0, &feed->since_s);
     if (code == COMMAND_DONE) code = convert_option_seconds(invocation, FEED_EVERY, 0, &feed->every_s);
+    if (code == COMMAND_DONE) code = convert_option_seconds(invocation, FEED_INTERVAL, 0, &feed->interval_s);
+    feed->is_urgent = option_given(invocation, FEED_NOW);
+    if (code == COMMAND_DONE && feed->is_urgent && feed->every_s > 0)
+        return command_misuse(invocation, "--now is for one run, and can't be used with --every");
     if (code == COMMAND_DONE) code = option_number(invocation, FEED_PAGE_SIZE, 1, 10000, 1000, &feed->page_size);
     /* A manifest says where it ends. */
     uint64_t pages = feed->protocol == &feed_events ? FEED_PAGES_MAX : 1000;
@@ -200,14 +258,17 @@ static int feed_read_options(struct engine_run *run, struct feed *feed) {
                      : is_taxii              ? &feed_taxii
                      : feed_is_manifest(url) ? &feed_events
                                              : &feed_misp;
+    feed->path = feed_path(invocation);
     int code = feed_check_kind(invocation);
     if (code == COMMAND_DONE)
         code = convert_options_read(run, is_list ? feed_name_source(url, feed) : NULL, &feed->convert);
     if (code == COMMAND_DONE) code = feed_read_url(invocation, url, feed);
     if (code == COMMAND_DONE) code = feed_read_filter(invocation, feed);
-    if (code == COMMAND_DONE) code = feed_read_access(invocation, &feed->access);
+    if (code == COMMAND_DONE) code = feed_read_access(invocation, url, &feed->access);
     if (code == COMMAND_DONE) code = feed_read_pace(invocation, feed);
-    (void)snprintf(feed->name, sizeof feed->name, "%.*s", (int)strcspn(url, "?#"), url);
+    secrets_name_place(feed->path != NULL ? feed->path : url, feed->name, sizeof feed->name);
+    secrets_add_url(url);
+    feed->address = convert_digest(slice_of_text(url));
     feed->convert.file = feed->name;
     feed->convert.format = feed->protocol->format;
     feed->convert.skips = true;
@@ -252,8 +313,10 @@ static int feed_run_once(struct engine_run *run, const struct feed *feed) {
 static int feed_work(const struct invocation *invocation) { return feed_with(invocation, feed_run_once); }
 
 static void feed_begin_broker(const struct invocation *invocation, struct broker *ret_broker) {
-    static const uint32_t places[] = {FEED_TAXII, FEED_MISP, FEED_LIST, FEED_AUTH, FEED_CA, FEED_CERT, CONVERT_MODEL};
+    static const uint32_t places[] = {FEED_TAXII, FEED_MISP, FEED_AUTH, FEED_CA, FEED_CERT, CONVERT_MODEL};
+    const char *path = feed_path(invocation);
     broker_begin(invocation, ret_broker);
+    confined_add(&ret_broker->job, path != NULL ? path : option_text(invocation, FEED_LIST, NULL));
     for (size_t i = 0; i < sizeof places / sizeof places[0]; i++)
         confined_add(&ret_broker->job, option_text(invocation, places[i], NULL));
 }

@@ -14,7 +14,7 @@ static enum status allow_read_file(struct importer *importer, const char *path, 
     TRY(input_load(importer, path, &input));
     enum status status = allowlist_read(list, slice_of(input.text, input.bytes), error);
     input_free(&input);
-    return status == STATUS_OK ? STATUS_OK : importer_fail(importer, status, "%s: %s", path, error);
+    return status == STATUS_OK ? STATUS_OK : importer_fail(importer, status, "%s: %s", input.name, error);
 }
 
 static enum status allow_read_place(struct importer *importer, const char *path, struct allowlist *list) {

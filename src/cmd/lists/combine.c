@@ -10,6 +10,7 @@
 #include "cmd/lists/overlap_view.h"
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
+#include "import/secrets.h"
 #include "import/weigh/merge.h"
 #include "import/weigh/offline.h"
 
@@ -55,9 +56,7 @@ static int combine_read(struct engine_run *run, struct input *first, struct comb
     const char *place =
         i < invocation->arguments_count ? invocation->arguments[i] : option_text(invocation, COMBINE_LIKE, NULL);
     struct input input = {.text = NULL};
-    /* A URL's query may hold a key. */
-    (void)snprintf(combine->names[i], SOURCE_NAME_BYTES, "%.*s",
-                   (int)strcspn(place, options_is_url(place) ? "?#" : ""), place);
+    secrets_name_place(place, combine->names[i], SOURCE_NAME_BYTES);
     screen_clean(combine->names[i]);
     enum status status = i > 0 ? input_load(&run->importer, place, &input) : STATUS_OK;
     if (status == STATUS_OK)

@@ -1,4 +1,4 @@
-/* Follows a list at a URL as one source (import/submit/source.h).
+/* Follows a list at a URL or in a file as one source (import/submit/source.h).
  *
  * The bookmark has the header that asks whether the file has changed, and the digest of what that file claimed. The
  * header is sent only while the group holds exactly that, so a stale bookmark or a lost report costs one download. */
@@ -22,11 +22,20 @@ static bool feed_list_import(struct feed_run *run, const struct feed_page *page)
                      json_pack("{s:s,s:I}", "condition", condition, "digest", (json_int_t)run->tally.claims_digest));
 }
 
+static bool feed_list_read_file(struct feed_run *run) {
+    struct input input;
+    if (input_load(run->convert.importer, run->feed->path, &input) != STATUS_OK) return false;
+    bool is_done = feed_list_import(run, &(struct feed_page){.text = input.text, .bytes = input.bytes});
+    input_free(&input);
+    return is_done;
+}
+
 static bool feed_list_read(struct feed_run *run) {
     char condition[FEED_CONDITION_BYTES];
     struct feed_request request = {0};
     struct source_state held;
     struct feed_page page;
+    if (run->feed->path != NULL) return feed_list_read_file(run);
     (void)snprintf(condition, sizeof condition, "%s", reply_text(run->bookmark, "condition", ""));
     if (condition[0] != '\0') {
         if (source_look(&run->convert, &held) != STATUS_OK) return false;

@@ -43,10 +43,16 @@ bool feed_fetch(struct feed_run *run, CURLU *url, struct feed_request request, s
     return is_there;
 }
 
-/* A file that was modified in the second of the answer may change again under the same date (RFC 9110, 8.8.2.2). */
+/* A file that was modified in the second of the answer may change again under the same date (RFC 9110, 8.8.2.2).
+ * Apache adds a suffix to the tag of what it compresses, and then knows the tag only without it. */
 void feed_condition(const struct feed_page *page, char ret_condition[FEED_CONDITION_BYTES]) {
+    bool has_tag = field_text_valid(slice_of_text(page->tag), FEED_TAG_BYTES);
+    const char *suffix = strstr(page->tag, "-gzip\"");
     ret_condition[0] = '\0';
-    if (field_text_valid(slice_of_text(page->tag), FEED_TAG_BYTES))
+    if (has_tag && suffix != NULL)
+        (void)snprintf(ret_condition, FEED_CONDITION_BYTES, "If-None-Match: %s, %.*s\"", page->tag,
+                       (int)(suffix - page->tag), page->tag);
+    else if (has_tag)
         (void)snprintf(ret_condition, FEED_CONDITION_BYTES, "If-None-Match: %s", page->tag);
     else if (field_text_valid(slice_of_text(page->modified), FEED_TIME_BYTES) &&
              curl_getdate(page->modified, NULL) < page->date_s)
@@ -131,7 +137,7 @@ bool feed_save(struct feed_run *run, json_t *fields) {
     struct past *past;
     MUST(json_object_update_new(run->bookmark, fields));
     if (run->feed->convert.is_dry || feed_is_baffled(run)) return true;
-    if (convert_open_past(&run->feed->convert, &past) != STATUS_OK) return false;
+    if (convert_open_past(&run->convert, &past) != STATUS_OK) return false;
     char *text = json_dumps(run->bookmark, JSON_COMPACT);
     CHECK(text != NULL);
     past_set_bookmark(past, run->feed->key, text);
@@ -168,7 +174,7 @@ static bool feed_load(struct feed_run *run) {
     struct past *past;
     json_int_t now_s = time(NULL), stamp;
     json_int_t scope = run->convert.source == NULL ? (json_int_t)convert_scope(&run->convert) : 0;
-    if (convert_open_past(&feed->convert, &past) != STATUS_OK) return false;
+    if (convert_open_past(&run->convert, &past) != STATUS_OK) return false;
     (void)past_bookmark(past, feed->key, text);
     run->bookmark = json_loads(text, 0, NULL);
     if (feed_starts_afresh(run, scope, now_s)) {
@@ -218,8 +224,13 @@ static void feed_print(const struct feed_run *run, bool is_complete) {
     if (convert->importer->is_json) {
         (void)printf("{\"complete\": %s, \"dry_run\": %s, \"pages\": %" PRIu64 ", \"objects\": %" PRIu64,
                      is_complete ? "true" : "false", convert->is_dry ? "true" : "false", run->pages, run->objects);
+        if (run->due_in_s > 0) (void)printf(", \"due_in\": %" PRIu64, run->due_in_s);
         tally_print_fields(&run->tally);
         (void)puts("}");
+        return;
+    }
+    if (run->due_in_s > 0) {
+        (void)printf("%s: not due for another %" PRIu64 " s (--interval)\n", convert->file, run->due_in_s);
         return;
     }
     tally_print_notes(&run->tally, convert->importer);
@@ -245,14 +256,21 @@ static enum status feed_report(struct feed_run *run, bool is_complete) {
                                                             : "; the next run resumes from here");
 }
 
+static bool feed_read(struct feed_run *run) {
+    if (convert_begin(&run->convert) != STATUS_OK || !feed_pace_admit(run)) return false;
+    if (run->due_in_s > 0) return true;
+    bool is_complete = feed_load(run) && run->feed->protocol->read(run) && feed_finish(run);
+    feed_pace_note(run);
+    return is_complete;
+}
+
 enum status feed_run(const struct feed *feed, uint64_t *ret_pause_s) {
     struct feed_run run = {.feed = feed, .convert = feed->convert};
     *ret_pause_s = 0;
     enum status code = feed_server_open(feed->convert.importer, &feed->protocol->dialect, &feed->access, &run.server);
     if (code != STATUS_OK) return code;
     run.seen = json_object();
-    code = feed_report(&run, convert_begin(&run.convert) == STATUS_OK && feed_load(&run) &&
-                                 feed->protocol->read(&run) && feed_finish(&run));
+    code = feed_report(&run, feed_read(&run));
     (void)fflush(stdout);
     *ret_pause_s = run.failure.retry_after_s;
     convert_end(&run.convert);

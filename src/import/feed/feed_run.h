@@ -30,14 +30,18 @@ extern const struct feed_protocol feed_list;
 struct feed {
     const struct feed_protocol *protocol;
     CURLU *url;
-    json_t *filter; /* MISP's; an object */
+    const char *path; /* instead of that, of a list on this machine */
+    json_t *filter;   /* MISP's; an object */
     struct feed_access access;
     struct convert convert;
-    char name[256];    /* for messages: the URL without its query, which may hold a key */
-    uint64_t every_s;  /* 0: once */
-    uint64_t since_s;  /* how far back a full read goes; 0: all the way */
-    uint64_t rescan_s; /* FEED_RESCAN_USUAL: by the lifetime */
-    char source[9];    /* of a list that --source doesn't name */
+    char name[FEED_NAME_BYTES]; /* for messages */
+    uint64_t every_s;           /* 0: once */
+    uint64_t interval_s;        /* the least time between two runs that reach the server */
+    bool is_urgent;             /* it heeds neither that nor a stored pause */
+    uint64_t address;           /* a digest of the URL */
+    uint64_t since_s;           /* how far back a full read goes; 0: all the way */
+    uint64_t rescan_s;          /* FEED_RESCAN_USUAL: by the lifetime */
+    char source[9];             /* of a list that --source doesn't name */
     uint64_t page_size;
     uint64_t pages_max;
     char key[2 * HASH_BYTES + 1]; /* of the bookmark */
@@ -55,6 +59,7 @@ struct feed_run {
     json_t *seen;          /* digests of pages, as keys */
     json_t *found;         /* as keys, the ids of the reports that a search has found */
     bool is_found_partial; /* the server can't search */
+    uint64_t due_in_s;     /* not 0: the run came too early, and did nothing */
     uint64_t pages;
     uint64_t objects;
     struct tally tally;
@@ -85,8 +90,13 @@ bool feed_is_baffled(const struct feed_run *run);
 bool feed_save(struct feed_run *run, json_t *fields);
 
 /* The header that asks whether the file has changed since this answer; empty: there is none. */
-enum { FEED_CONDITION_BYTES = FEED_TAG_BYTES + 32 };
+enum { FEED_CONDITION_BYTES = 2 * FEED_TAG_BYTES + 32 };
 void feed_condition(const struct feed_page *page, char ret_condition[FEED_CONDITION_BYTES]);
+
+/* Before the first request: fails during the server's pause, and sets `due_in_s` during the feed's interval. */
+bool feed_pace_admit(struct feed_run *run);
+/* After the last: stores what the next run has to heed. */
+void feed_pace_note(const struct feed_run *run);
 
 /* How to ask a server whether it still has reports. */
 struct feed_search {

@@ -14,13 +14,12 @@
 #include "crypto/secret.h"
 #include "home/keys.h"
 #include "import/importer.h"
+#include "import/secrets.h"
 #include "reader/unpack.h"
 
 enum {
-    FEED_SECRET_BYTES_MAX = 8192,    /* a JSON Web Token with many claims */
     FEED_HEADER_BYTES_MAX = 1 << 16, /* older libcurl keeps any amount */
     FEED_DOUBLINGS_MAX = 6,          /* pauses grow from 1 s to 64 s */
-    FEED_PAUSE_S_MAX = 300,          /* a longer Retry-After ends the run */
     FEED_REDIRECTS_MAX = 5,
     FEED_QUOTED_BYTES = 200, /* of the server's own error message */
 };
@@ -31,6 +30,8 @@ struct feed_server {
     const struct feed_access *access;
     CURL *curl;
     struct curl_slist *headers;
+    char *url_key; /* the secret, escaped, if it goes into URLs */
+    bool has_served;
     struct tokens tokens;
     char error[CURL_ERROR_SIZE];
 };
@@ -48,13 +49,15 @@ static size_t feed_take_body(char *data, size_t size, size_t count, void *contex
     return reply_append(&page->text, &page->bytes, page->bytes_max, slice_of(data, size * count));
 }
 
-/* Copies the value if the line is the header `name`, which includes the colon. */
+/* Copies the value if the line is the header `name`, which includes the colon. One that doesn't fit is left
+ * empty. */
 static bool feed_copy_header(struct slice line, const char *name, char *ret_value, size_t capacity) {
     size_t from = strlen(name);
     if (line.bytes < from || strncasecmp((const char *)line.data, name, from) != 0) return false;
     while (from < line.bytes && line.data[from] <= ' ') from++;
     while (from < line.bytes && line.data[line.bytes - 1] <= ' ') line.bytes--;
-    (void)snprintf(ret_value, capacity, "%.*s", (int)(line.bytes - from), (const char *)line.data + from);
+    size_t bytes = line.bytes - from < capacity ? line.bytes - from : 0;
+    (void)snprintf(ret_value, capacity, "%.*s", (int)bytes, (const char *)line.data + from);
     return true;
 }
 
@@ -105,22 +108,31 @@ static const char *feed_secret_line(char *text, size_t bytes) {
 }
 
 static void feed_use_secret(struct feed_server *server, const char *secret) {
-    char line[FEED_SECRET_BYTES_MAX + 64];
-    if (server->access->user != NULL) {
-        (void)curl_easy_setopt(server->curl, CURLOPT_USERNAME, server->access->user);
+    const struct feed_access *access = server->access;
+    char line[SECRET_BYTES_MAX + FEED_HEADER_NAME_BYTES_MAX + 16];
+    secrets_add(slice_of_text(secret));
+    if (access->is_in_url) {
+        server->url_key = curl_easy_escape(server->curl, secret, 0);
+        CHECK(server->url_key != NULL);
+        secrets_add(slice_of_text(server->url_key));
+        return;
+    }
+    if (access->user != NULL) {
+        (void)curl_easy_setopt(server->curl, CURLOPT_USERNAME, access->user);
         (void)curl_easy_setopt(server->curl, CURLOPT_PASSWORD, secret);
         return;
     }
-    (void)snprintf(line, sizeof line, "Authorization: %s%s", server->dialect->scheme, secret);
+    (void)snprintf(line, sizeof line, "%s: %s%s", access->header != NULL ? access->header : "Authorization",
+                   access->header != NULL ? "" : server->dialect->scheme, secret);
     feed_add_header(server, line);
     crypto_wipe(line, sizeof line);
 }
 
 static enum status feed_load_secret(struct feed_server *server, const char *path) {
-    char text[FEED_SECRET_BYTES_MAX + 1];
+    char text[SECRET_BYTES_MAX + 1];
     struct config_detail detail;
     size_t bytes;
-    enum status status = file_read(path, true, text, FEED_SECRET_BYTES_MAX, &bytes, &detail);
+    enum status status = file_read(path, true, text, SECRET_BYTES_MAX, &bytes, &detail);
     if (status != STATUS_OK) return importer_fail(server->importer, status, "%s", detail.text);
     const char *secret = feed_secret_line(text, bytes);
     if (secret != NULL) feed_use_secret(server, secret);
@@ -180,8 +192,12 @@ void feed_server_close(struct feed_server *server) {
     for (struct curl_slist *header = server->headers; header != NULL; header = header->next)
         crypto_wipe(header->data, strlen(header->data));
     curl_slist_free_all(server->headers);
+    if (server->url_key != NULL) crypto_wipe(server->url_key, strlen(server->url_key));
+    curl_free(server->url_key);
     free(server);
 }
+
+bool feed_server_has_served(const struct feed_server *server) { return server->has_served; }
 
 /* Judging an answer. Each of these returns false for a failure. */
 
@@ -214,19 +230,52 @@ static bool feed_judge_transfer(const struct feed_server *server, CURLcode code,
     return feed_fail(failure, STATUS_UNAVAILABLE, "%s", error);
 }
 
+/* NULL unless the last answer was a redirect. */
+static const char *feed_location(const struct feed_server *server) {
+    char *location = NULL;
+    return curl_easy_getinfo(server->curl, CURLINFO_REDIRECT_URL, &location) == CURLE_OK ? location : NULL;
+}
+
+static bool feed_steps_down(const struct feed_server *server, const char *location) {
+    char *asked = NULL;
+    (void)curl_easy_getinfo(server->curl, CURLINFO_EFFECTIVE_URL, &asked);
+    return asked != NULL && strncasecmp(asked, "https://", 8) == 0 && strncasecmp(location, "http://", 7) == 0;
+}
+
+bool feed_may_be_redirected(const struct feed_dialect *dialect, const struct feed_access *access) {
+    return dialect->read == NULL && (access->secret_file == NULL || access->is_in_url) &&
+           access->certificate_file == NULL;
+}
+
+static bool feed_follows(const struct feed_server *server, const char *location) {
+    return location != NULL && feed_may_be_redirected(server->dialect, server->access) && client_is_url(location) &&
+           !feed_steps_down(server, location);
+}
+
+static bool feed_refuse_redirect(const struct feed_server *server, const char *location,
+                                 struct feed_failure *failure) {
+    char name[FEED_NAME_BYTES];
+    secrets_name_place(location, name, sizeof name);
+    if (feed_steps_down(server, location))
+        return feed_fail(failure, STATUS_NOT_ALLOWED, "the server redirects from HTTPS to HTTP, to %s", name);
+    if (feed_follows(server, location))
+        return feed_fail(failure, STATUS_NOT_ALLOWED, "the server redirects more than %d times, last to %s",
+                         FEED_REDIRECTS_MAX, name);
+    return feed_fail(
+        failure, STATUS_NOT_ALLOWED,
+        "the server redirects to %s; if you trust that address, use it instead (curl -i shows all of it)", name);
+}
+
 static bool feed_judge_status(const struct feed_server *server, const struct feed_page *page,
                               struct feed_failure *failure) {
     long status = 0;
-    char *location = NULL;
     curl_off_t wait_s = 0;
     (void)curl_easy_getinfo(server->curl, CURLINFO_RESPONSE_CODE, &status);
     (void)curl_easy_getinfo(server->curl, CURLINFO_RETRY_AFTER, &wait_s);
     if (status == 200) return true;
     if (status == 429 && wait_s <= 0) wait_s = (curl_off_t)page->reset_s;
     failure->retry_after_s = wait_s > 0 ? (uint64_t)wait_s : 0;
-    if (curl_easy_getinfo(server->curl, CURLINFO_REDIRECT_URL, &location) == CURLE_OK && location != NULL)
-        return feed_fail(failure, STATUS_NOT_ALLOWED,
-                         "the server redirects to %.300s; if you trust that address, use it instead", location);
+    if (feed_location(server) != NULL) return feed_refuse_redirect(server, feed_location(server), failure);
     if (status == 401 || status == 403)
         return feed_fail(failure, STATUS_UNAUTHORIZED, "access denied (HTTP %ld); check --auth and --user", status);
     if (status == 404) return feed_fail(failure, STATUS_NOT_FOUND, "not found (HTTP 404); check the URL");
@@ -262,21 +311,23 @@ static bool feed_judge_body(struct feed_server *server, struct feed_page *page, 
 
 /* Fetching. */
 
-/* Where a public file has moved, unless that is a step down from HTTPS. */
-static const char *feed_moved_to(const struct feed_server *server, const char *url) {
-    char *location = NULL;
-    if (!feed_serves_files(server) || server->access->secret_file != NULL || server->access->certificate_file != NULL)
-        return NULL;
-    if (curl_easy_getinfo(server->curl, CURLINFO_REDIRECT_URL, &location) != CURLE_OK || location == NULL)
-        return NULL;
-    bool is_plain = strncmp(url, "http://", 7) == 0 && strncmp(location, "http://", 7) == 0;
-    return is_plain || strncmp(location, "https://", 8) == 0 ? location : NULL;
+/* The caller frees it. libcurl may have escaped the braces. */
+static char *feed_url_with_key(const struct feed_server *server, const char *url) {
+    static const char escaped[] = "%7Bkey%7D";
+    char *whole;
+    const char *mark = strstr(url, FEED_KEY_MARK) != NULL ? FEED_KEY_MARK : escaped;
+    const char *at = server->url_key != NULL ? strcasestr(url, mark) : NULL;
+    int printed = at == NULL ? asprintf(&whole, "%s", url)
+                             : asprintf(&whole, "%.*s%s%s", (int)(at - url), url, server->url_key, at + strlen(mark));
+    CHECK(printed > 0);
+    return whole;
 }
 
 static CURLcode feed_transfer(struct feed_server *server, const struct feed_request *request,
                               struct feed_page *page) {
     struct curl_slist conditional = {request->condition, server->headers};
-    const char *url = request->url;
+    char *first = feed_url_with_key(server, request->url);
+    const char *url = first;
     CURLcode code = CURLE_OK;
     long status = 0;
     (void)curl_easy_setopt(server->curl, CURLOPT_HTTPHEADER,
@@ -288,9 +339,12 @@ static CURLcode feed_transfer(struct feed_server *server, const struct feed_requ
         *page = (struct feed_page){.date_s = time(NULL), .bytes_max = feed_bytes_max(server)};
         (void)curl_easy_setopt(server->curl, CURLOPT_URL, url);
         code = curl_easy_perform(server->curl);
-        url = feed_moved_to(server, request->url);
+        url = feed_follows(server, feed_location(server)) ? feed_location(server) : NULL;
     }
+    crypto_wipe(first, strlen(first));
+    free(first);
     (void)curl_easy_getinfo(server->curl, CURLINFO_RESPONSE_CODE, &status);
+    server->has_served |= status == 200 || status == 304;
     page->is_unchanged = status == 304 && request->condition != NULL;
     return code;
 }

@@ -1,6 +1,6 @@
 /* The server of a feed, over libcurl: credentials, TLS, limits and back-off.
  *
- * Invariants: credentials go to the given URL's host only, because only a file that is fetched without any may be
+ * Invariants: credentials go to the given URL's host only, because a request that would carry them along is never
  * redirected. A page that is handed out arrived whole, in time and within the size limit, and is a well-formed envelope
  * or an unpacked file. */
 #ifndef IMPORT_FEED_SERVER_H
@@ -12,7 +12,13 @@
 /* After decompression. A thousand objects take 1 to 5 MiB. */
 #define FEED_PAGE_BYTES_MAX ((size_t)32 << 20)
 
-enum { FEED_TIME_BYTES = 48, FEED_TAG_BYTES = 128, FEED_WHY_BYTES = 1024 };
+enum { FEED_TIME_BYTES = 48, FEED_TAG_BYTES = 128, FEED_WHY_BYTES = 1024, FEED_NAME_BYTES = 256 };
+enum { FEED_HEADER_NAME_BYTES_MAX = 64 };
+/* A longer Retry-After ends the run. */
+enum { FEED_PAUSE_S_MAX = 300 };
+
+/* Where a URL takes the secret. */
+#define FEED_KEY_MARK "{key}"
 
 /* How to talk to one kind of server. */
 struct feed_dialect {
@@ -25,6 +31,8 @@ struct feed_dialect {
 struct feed_access {
     const char *secret_file; /* a token, or the user's password */
     const char *user;
+    const char *header; /* that takes the secret as it is, instead of Authorization */
+    bool is_in_url;     /* the secret replaces FEED_KEY_MARK, and goes into no header */
     const char *ca_file;
     const char *certificate_file;
     uint64_t timeout_s;
@@ -63,6 +71,8 @@ struct feed_failure {
 bool feed_fail(struct feed_failure *failure, enum status status, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
+bool feed_may_be_redirected(const struct feed_dialect *dialect, const struct feed_access *access);
+
 struct feed_server;
 
 /* Reads the secret. The arguments outlive the
@@ -70,6 +80,8 @@ struct feed_server;
 enum status feed_server_open(struct importer *importer, const struct feed_dialect *dialect,
                              const struct feed_access *access, struct feed_server **ret_server);
 void feed_server_close(struct feed_server *server);
+/* Whether it has sent a page, even a bad one, or said that the page is unchanged. */
+bool feed_server_has_served(const struct feed_server *server);
 
 /* Fetches a page, with retries. Its text is the caller's to free. False: there is no page, and `ret_failure` says why. */
 bool feed_server_fetch(struct feed_server *server, const struct feed_request *request, struct feed_page *ret_page,

@@ -10,7 +10,7 @@
 #include "import/submit/source.h"
 
 /* So few may well vanish together. */
-enum { SWEEP_UNGUARDED_MAX = 20, SWEEP_PORTION = 4096 };
+enum { SWEEP_PORTION = 4096 };
 
 static json_t *sweep_next(struct past *past, const struct feed_run *run, const char *after, size_t most,
                           char ret_last[OBSERVATION_BYTES_MAX + 1]) {
@@ -84,7 +84,7 @@ bool feed_sweep(struct feed_run *run, const struct feed_search *search) {
     if (convert_open_past(&run->convert, &past) != STATUS_OK) return false;
     struct served_counts counts = served_count(past, run->feed->identity, time(NULL));
     past_close(past);
-    if (counts.missing <= SWEEP_UNGUARDED_MAX || run->convert.forces ||
+    if (counts.missing <= SOURCE_UNGUARDED_MAX || run->convert.forces ||
         100 * counts.missing <= SOURCE_RETRACTED_PERCENT_MAX * counts.all)
         return counts.missing == 0 || sweep_remove(run);
     importer_note(run->convert.importer,

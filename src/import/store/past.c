@@ -62,6 +62,9 @@ static const char past_additions[] =
     "CREATE TABLE IF NOT EXISTS served (id TEXT, feed INTEGER, part TEXT, stamp INTEGER, seen,"
     " PRIMARY KEY (id, feed)) WITHOUT ROWID;"
     "CREATE TABLE IF NOT EXISTS part (feed INTEGER, name TEXT, stamp INTEGER, PRIMARY KEY (feed, name)) WITHOUT ROWID;"
+    "CREATE TABLE IF NOT EXISTS memory (since INTEGER);"
+    "CREATE TABLE IF NOT EXISTS pause (address INTEGER PRIMARY KEY, paused INTEGER, pause INTEGER);"
+    "CREATE TABLE IF NOT EXISTS polled (feed TEXT PRIMARY KEY, at INTEGER) WITHOUT ROWID;"
     "CREATE TRIGGER IF NOT EXISTS said_gone AFTER DELETE ON said WHEN NOT EXISTS (SELECT 1 FROM said WHERE id = old.id)"
     " BEGIN DELETE FROM served WHERE id = old.id; END;";
 
@@ -271,6 +274,18 @@ void past_keep_so_far(struct past *past) {
     past_execute_sql(past, "PRAGMA locking_mode = EXCLUSIVE");
     past_keep(past);
     past_execute_sql(past, "BEGIN IMMEDIATE");
+}
+
+/* No topic's terms have the height -2, so its subjects are compared again. Feeds are read from their beginning. */
+void past_heed_memory(struct past *past, uint64_t since_us) {
+    static const char doubt[] = "UPDATE report SET again = 0; UPDATE compared SET height = -2; DELETE FROM feed";
+    _Static_assert(PAST_DOUBTED == 0, "the statement sets it");
+    sqlite3_stmt *row = PAST_QUERY(past, "SELECT since = ?1 FROM memory", PAST_NUMBER(since_us));
+    bool is_known = past_step(past, row), is_same = is_known && past_number_at(row, 0) != 0;
+    (void)sqlite3_reset(row);
+    if (is_same) return;
+    if (is_known) past_execute_sql(past, doubt);
+    PAST_RUN(past, "REPLACE INTO memory (rowid, since) VALUES (1, ?1)", PAST_NUMBER(since_us));
 }
 
 /* Reports. */

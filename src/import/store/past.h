@@ -30,6 +30,8 @@ struct past_report {
     int64_t ends_s;
 };
 #define PAST_NEVER INT64_MAX
+/* As `again_s`: the member may have lost the report, or its retraction, before the group had it. */
+#define PAST_DOUBTED 0
 
 /* Sets those two for a report that was told at `told_s`. A lifetime of 0 is forever. */
 void past_set_times(struct past_report *report, int64_t told_s, int64_t lifetime_s);
@@ -53,6 +55,9 @@ void past_close(struct past *past);
 void past_keep(struct past *past);
 /* Saves the changes so far, and keeps the lock. */
 void past_keep_so_far(struct past *past);
+
+/* `since_us` is when the member last lost part of its ledger. If that is news, all that was submitted is doubted. */
+void past_heed_memory(struct past *past, uint64_t since_us);
 
 /* Drops expired reports, as if they had never been submitted. */
 void past_forget_aged(struct past *past, int64_t now_s);

@@ -126,6 +126,7 @@ enum status destination_find(struct destination *destination) {
     enum status code = importer_get(destination->importer, "/v1/status", &reply);
     if (code != STATUS_OK) return code;
     destination->rules = reply_whole(reply.json, "rules");
+    destination->remembers_since_us = (uint64_t)reply_whole(reply.json, "remembers_since_us");
     (void)snprintf(destination->member, sizeof destination->member, "%s", reply_text(reply.json, "name", ""));
     reply_free(&reply);
     if (destination->rules < RULES_WITNESSES && destination->wish->for_s > 0)

@@ -28,6 +28,7 @@ struct destination {
     const struct model *model;
     /* The rest is filled by destination_find. */
     long long rules;
+    uint64_t remembers_since_us; /* as in the member's status; 0: it doesn't say */
     char member[MEMBER_NAME_BYTES_MAX + 1];
     json_t *topics;    /* all of the group's; the caller releases it */
     const char *topic; /* NULL: reports go to questions, and what follows is not set */

@@ -12,6 +12,7 @@
 #include "import/submit/held.h"
 #include "import/weigh/claims.h"
 #include "reader/evidence/upload.h"
+#include "subject/subject.h"
 #include "text/scan.h"
 #include "text/text.h"
 
@@ -140,6 +141,21 @@ static enum tally_kind source_compare(const struct source_change *change, const 
     return source_is_due(destination, report, end, change->now_s) ? TALLY_RENEWED : TALLY_KNOWN;
 }
 
+/* The member would take a spelling of an older release for today's, which is another subject. */
+static void source_add_retraction(struct source_change *change, const struct own_page_report *report) {
+    struct upload *upload = report->ratio_quanta == 0 ? &change->last_retractions : &change->retractions;
+    struct subject subject;
+    subject_of(report->subject, &subject);
+    if (slice_equal(subject_text(&subject), report->subject)) {
+        source_add_line(change, report->subject, NULL, upload);
+        return;
+    }
+    json_t *line = json_pack("{s:s%,s:s}", "question", (const char *)report->question.data, report->question.bytes,
+                             "observation", change->observation);
+    upload_add(upload, line, 0);
+    json_decref(line);
+}
+
 static void source_compare_held(void *context, const struct own_page_report *report) {
     struct source_change *change = context;
     struct slice text = report->subject;
@@ -151,9 +167,7 @@ static void source_compare_held(void *context, const struct own_page_report *rep
         change->tally->counts[kind]++;
         change->is_current[claim - change->claims.list] = kind == TALLY_KNOWN;
     } else if (change->convert->replaces || (!change->reports->is_list && reports_mention(change->reports, text))) {
-        if (!is_ending)
-            source_add_line(change, text, NULL,
-                            report->ratio_quanta == 0 ? &change->last_retractions : &change->retractions);
+        if (!is_ending) source_add_retraction(change, report);
         char question[QUESTION_TEXT_BYTES];
         (void)snprintf(question, sizeof question, "%.*s", (int)report->question.bytes,
                        (const char *)report->question.data);
@@ -213,6 +227,12 @@ static enum status source_weigh(struct source_change *change) {
     return status == STATUS_OK ? STATUS_OK : convert_refuse(convert, convert->file, status, &blame);
 }
 
+/* Entries may all be new, and a short list may come to nothing. No bytes at all are what a failed download leaves. */
+static bool source_is_emptied(const struct source_change *change) {
+    return (change->held > SOURCE_UNGUARDED_MAX || change->convert->bytes == 0) &&
+           100 * (uint64_t)change->claims.count < (100 - SOURCE_RETRACTED_PERCENT_MAX) * change->held;
+}
+
 static enum status source_plan(struct source_change *change) {
     const struct convert *convert = change->convert;
     change->now_s = time(NULL);
@@ -221,7 +241,7 @@ static enum status source_plan(struct source_change *change) {
     enum status code = held_each(&convert->destination, change->observation, source_compare_held, change);
     if (code != STATUS_OK) return code;
     size_t retracted = change->retractions.count + change->last_retractions.count;
-    if (convert->replaces && !convert->forces && 100 * retracted > SOURCE_RETRACTED_PERCENT_MAX * change->held)
+    if (convert->replaces && !convert->forces && source_is_emptied(change))
         return importer_fail(convert->importer, STATUS_NOT_ALLOWED,
                              "%s%s would retract %zu of the %" PRIu64
                              " entries of \"%s\"; if that is right, add --force; nothing was submitted",

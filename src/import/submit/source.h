@@ -8,8 +8,9 @@
 
 #include "import/convert.h"
 
-/* Retracting more needs --force. A real list has been seen to drop 89 % of its entries in a day. */
-enum { SOURCE_RETRACTED_PERCENT_MAX = 95 };
+/* Shrinking by more needs --force, unless few entries are at stake. A real list has been seen to drop 89 % of its entries
+ * in a day. */
+enum { SOURCE_RETRACTED_PERCENT_MAX = 95, SOURCE_UNGUARDED_MAX = 20 };
 enum { SOURCE_NAME_BYTES_MAX = 64 };
 
 /* Reads the file and submits the difference, or in a dry run prints it. Adds to `total` if it succeeds. */

@@ -213,7 +213,8 @@ static void telling_adopt(const struct telling *telling, const struct dossier *d
     struct slice id = reports_text(telling->reports, report->id);
     struct past_report there;
     if (dossier->is_in_topic || dossier->is_new || (report->object.bytes == 0 && !report->is_moved)) return;
-    if (report->is_doubted || !past_find(telling->past, dossier->question, id, &there))
+    if (report->is_doubted || !past_find(telling->past, dossier->question, id, &there) ||
+        there.again_s == PAST_DOUBTED)
         past_adopt(telling->past, dossier->question, id);
 }
 
@@ -269,7 +270,10 @@ static bool plan_report(struct telling *telling, uint32_t dossier_index, uint32_
         telling->tally.counts[TALLY_REISSUED] += report_is_counted(report);
         return false;
     }
-    bool is_replaced = dossier->replaces && now.is_told;
+    /* What may be lost is sent under its old name, by which the member knows a duplicate. */
+    bool may_be_lost = is_repeated && before.is_told && before.again_s == PAST_DOUBTED;
+    bool is_replaced = (dossier->replaces || (is_same && may_be_lost)) && now.is_told;
+    if (may_be_lost && before.revision > 0) take_back(telling, question, id, before.revision - 1, UINT32_MAX);
     if (before.is_told && !is_replaced)
         take_back(telling, question, id, before.revision, now.is_told ? telling->count : UINT32_MAX);
     now.revision = is_repeated ? before.revision + (now.is_told && !is_replaced ? 1 : 0) : 0;
