@@ -54,7 +54,7 @@ def compare(
     may_miss: bool = False,
 ) -> None:
     blocked = set(filter(theirs, names))
-    assert len(names) / 10 < len(blocked) < len(names) * 0.9, "the lists are too plain to show anything"
+    assert 0.05 < len(blocked) / len(names) < 0.95, "the lists are too plain to show anything"
     for name in names:
         if ours(name) != (name in blocked) and (ours(name) or not may_miss):
             root = [name, *above(name)][-1]

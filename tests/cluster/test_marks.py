@@ -136,11 +136,13 @@ def reports_are_renewed_after_half_their_time(cluster: Calendar) -> None:
     server.text = b"feed.test\n"
     feed = "--list", server.root, "--allow-http", "--source", "web", "--for", "14d", "--rescan", "100d"
     first, second = "||a.test^\n@@||ok.a.test^\ngone.test\n", "||a.test^\n@@||ok.a.test^\n||ok.b.a.test^\n"
-    for day, text, sent, fetched in (0, first, 3, 1), (6, second, 1, 0), (8, second, 2, 1), (14, second, 1, 0):
+    for day, text, sent, fetched in (0, first, 3, 1), (6, second, 1, 1), (8, second, 2, 1), (14, second, 1, 0):
         cluster.move_to(day * DAY)
         assert user.load(text, *FORTNIGHT) == (sent, 0), day
         assert user.load(text, "--for", "14d") == (sent + (day in (6, 14)), 0), day
-        user.run(*feed, items=fetched, pages=fetched)
+        user.run(*feed, items=int(day in (0, 8)), pages=fetched)
+        if day == 0:
+            user.adopt("threats", objections=100)  # after which imports.db is compared with the state
         cluster.settle()
     server.text = b"other.test\n"
     user.run(*feed, items=1, taken_back=0)

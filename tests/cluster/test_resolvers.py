@@ -11,8 +11,6 @@ import itertools
 import os
 import re
 import shutil
-import socket
-import struct
 import subprocess
 import sys
 import threading
@@ -25,20 +23,14 @@ from ipaddress import IPv4Network, IPv6Network, ip_address, ip_network
 
 from blocklists import CREDIMUS, ListCase, entries
 from cluster import dice
+from resolvers import AAAA, UPSTREAM, A, ask, start_upstream
+from rule_lists import LABELS, above
 
 Network = IPv4Network | IPv6Network
-A, AAAA, NXDOMAIN = 1, 28, 3
 STUB_PORT = 5300
-UPSTREAM = {A: "203.0.113.1", AAAA: "2001:db8:ffff::1"}
 TREES = 60
-# Of two labels that end alike, one must not be taken for the parent of the other.
-LABELS = ("a", "b-a", "ba")
 # Whether it blocks, with --min-support 2, and how an entry says it.
 SAYINGS = [(True, "decided", 2)] * 4 + [(False, "free", 0), (False, "disputed", 2), (False, "decided", 1)]
-
-
-def above(name: str) -> list[str]:
-    return [name.split(".", i)[-1] for i in range(1, name.count("."))]
 
 
 @dataclass
@@ -129,36 +121,6 @@ class Member(BaseHTTPRequestHandler):
         pass
 
 
-def serve_upstream(stub: socket.socket) -> None:
-    """Every name exists. One that begins with x and an address in hex has that address."""
-    while True:
-        query, sender = stub.recvfrom(4096)
-        end = query.index(0, 12) + 5
-        kind, label = struct.unpack_from("!H", query, end - 4)[0], query[13 : 13 + query[12]].decode().lower()
-        record = b""
-        if kind in UPSTREAM:
-            data = bytes.fromhex(label[1:]) if label.startswith("x") else ip_address(UPSTREAM[kind]).packed
-            record = struct.pack("!HHHIH", 0xC00C, kind, 1, 60, len(data)) + data
-        stub.sendto(query[:2] + struct.pack("!5H", 0x8180, 1, bool(record), 0, 0) + query[12:end] + record, sender)
-
-
-def ask(port: int, name: str, kind: int, patience: float = 30) -> str | None:
-    """The one address in the answer, None for NXDOMAIN, or "" for a name without one."""
-    labels = b"".join(bytes([len(label)]) + label.encode() for label in name.split("."))
-    query = struct.pack("!6H", 1, 0x100, 1, 0, 0, 0) + labels + struct.pack("!BHH", 0, kind, 1)
-    with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as client:
-        client.settimeout(patience)
-        client.connect(("127.0.0.1", port))
-        client.send(query)
-        reply = client.recv(4096)
-    if reply[3] & 15 == NXDOMAIN:
-        return None
-    if reply[3] & 15 != 0:
-        raise ConnectionError(f"{name}: response code {reply[3] & 15}")
-    found = re.search(struct.pack("!HH", kind, 1) + rb"....\0(\x04.{4}|\x10.{16})", reply[len(query) :], re.DOTALL)
-    return str(ip_address(found[1][1:])) if found and reply[7] > 0 else ""
-
-
 def adblock_blocks(rules: list[str], name: str) -> bool:
     """The strongest rule wins: an exception beats a plain rule, and $important beats both."""
     patterns = {f"|{name}^", f"||{name}^", *(f"||{star}{n}^" for n in above(name) for star in ("", "*."))}
@@ -180,9 +142,7 @@ class Resolvers(ListCase):
         cls.names = sorted(known | {f"new.{name}" for name in known} | {f"a.new.{name}" for name in cls.model.below})
         cls.addresses = [address for tree in range(TREES) for address in addresses_of(tree)]
         threading.Thread(target=HTTPServer(("127.0.0.1", 8080), Member).serve_forever, daemon=True).start()
-        stub = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
-        stub.bind(("127.0.0.1", STUB_PORT))
-        threading.Thread(target=serve_upstream, args=[stub], daemon=True).start()
+        start_upstream(STUB_PORT)
 
     def setUp(self) -> None:
         super().setUp()

@@ -40,6 +40,7 @@ BIND = [
     ['zone "{}" {{ type master; file "null.zone"; }};'],
     ['zone "{}" IN {{', "    type primary;", '    file "null.zone"; // why', "}};"],
     ['/* zone "{}" {{', 'type master; file "null.zone"; }}; */'],
+    *[['// zone "{}" {{ type master; file "null.zone"; }};']] * 2,
 ]
 
 
@@ -92,7 +93,10 @@ class Bench:
         ]
 
     def blocks(self, name: str) -> bool:
-        return ask(self.port, name, A) not in (UPSTREAM[A], "192.0.2.1")
+        """BIND fails for a zone that it is still loading."""
+        answers: list[str | None] = []
+        self.cluster.wait_until(lambda: not answers.append(ask(self.port, name, A)), f"an answer for {name}")
+        return answers[0] not in (UPSTREAM[A], "192.0.2.1")
 
     def compare(self, forms: list[list[str]], command: list[str], head: list[str], may_miss: bool = False) -> None:
         trees = rule_lists.forest(self.chance)

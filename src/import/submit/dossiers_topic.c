@@ -30,7 +30,9 @@ static void dossier_compare(const struct dossiers *dossiers, const char *questio
     while (past_next_told(dossiers->past, question, id, &report)) {
         past_name_revision(slice_of_text(id), report.revision, observation);
         const json_t *held = held_report(subject, observation);
-        past_set_times(&report, dossiers->now_s - reply_whole(held, "age"), dossiers->destination->lifetime_s);
+        int64_t told_s = dossiers->now_s - reply_whole(held, "age"), lasts_s = dossiers->destination->lifetime_s;
+        int64_t own_s = reply_whole(held, "until_us") / 1000000 - told_s;
+        past_set_times(&report, told_s, own_s > 0 && own_s < lasts_s ? own_s : lasts_s);
         if (held != NULL)
             past_note(dossiers->past, question, slice_of_text(id), &report);
         else

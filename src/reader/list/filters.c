@@ -251,10 +251,14 @@ static enum status filters_apply_pattern(struct filters *filters, const struct f
     uint16_t effect = pattern->is_important ? FILTERS_BIT(EXCEPT_IMPORTANT) : FILTERS_BIT(EXCEPT);
     uint16_t barred = pattern->is_important ? FILTERS_LISTING : FILTERS_ORDINARY;
     struct filter_subject *subject;
-    if (has_domain) TRY(filters_enter(filters, domain, &subject));
-    if (has_domain) subject->barred |= barred;
+    if (has_domain) {
+        TRY(filters_enter(filters, domain, &subject));
+        subject->barred |= barred;
+        if (pattern->is_secret) filters_keep_secret(filters, domain);
+    }
     text.bytes -= tail.bytes;
-    for (subject = filters->subjects; subject < filters->subjects + filters->count; subject++) {
+    for (uint32_t i = 0; i < filters->count; i++) {
+        subject = &filters->subjects[i];
         struct slice name = reports_text(filters->reports, subject->text);
         if (!filters_end_with(name, tail)) continue;
         if (has_domain) subject->barred |= barred;

@@ -37,6 +37,7 @@ struct filter_pattern {
     struct report_text text; /* in lower case; "*" stands for anything, also dots */
     bool is_label_bound;     /* it matches from the start of any label, not only of the name */
     bool is_important;
+    bool is_secret;
 };
 
 /* All zeros, but for `reports`, is an empty table. */

@@ -129,7 +129,9 @@ enum line_outcome intake_add_names(struct intake *list, struct slice host, enum 
 void intake_add_pattern(struct intake *list, struct intake_pattern pattern) {
     char text[HOST_BYTES_MAX + 2];
     struct writer writer = writer_of(text, sizeof text);
-    struct filter_pattern kept = {.is_label_bound = pattern.is_label_bound, .is_important = pattern.is_important};
+    struct filter_pattern kept = {.is_label_bound = pattern.is_label_bound,
+                                  .is_important = pattern.is_important,
+                                  .is_secret = list->entry.marking > list->reports->widest};
     if (pattern.text.bytes == 0 || pattern.text.bytes > HOST_BYTES_MAX) return;
     /* Without a star, it is all that ends in a label such as "com". */
     bool is_top = !pattern.is_open_before && !pattern.is_open_after && !scan_has(pattern.text, "*");

@@ -96,6 +96,7 @@ static void no_cover_takes_in_strangers_or_secrets(void **state) {
     static const struct filters_row rows[] = {
         {"||co.uk^\n||a.co.uk^\n@@||b.co.uk^\n||*.github.io^\n||com^\n", "co.uk +.a.co.uk", "co.uk a.co.uk"},
         {"||a.test^\n||b.test^\n@@||x.a.test^ # TLP:RED\n", "a.test +.b.test", "a.test b.test"},
+        {"||a.test^\n@@||i*.x.a.test^ # TLP:RED\n", "a.test", "a.test"},
         {"||a.test^\n@@||x.a.test^\n! TLP:RED\n", "", ""},
     };
     (void)state;
