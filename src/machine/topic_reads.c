@@ -3,6 +3,7 @@
 #include "base/check.h"
 #include "crypto/sha256.h"
 #include "machine/state.h"
+#include "wire/nearest.h"
 
 /* Topics. */
 
@@ -191,37 +192,38 @@ uint32_t machine_objections_held(const struct machine *machine, struct slice top
                                                                          : 0;
 }
 
-static const struct list_entry *topic_reads_entry(const struct topic_slot *topic, const struct row *row) {
-    if (row == NULL) return NULL;
-    struct hash key = topic_key_of_text(row_subject(row));
+static const struct list_entry *topic_reads_entry(const struct topic_slot *topic, struct slice subject) {
+    struct hash key = topic_key_of_text(subject);
     const struct topic_listed *listed = (const struct topic_listed *)trie_find(&topic->list, &key);
     return listed != NULL ? &listed->entry : NULL;
 }
 
-/* The nearest entry above that speaks for the subject, if there is one. */
-static void topic_reads_find_cover(const struct topic_slot *topic, const struct kin *kin,
-                                   struct machine_finding *finding) {
-    for (uint32_t i = kin->path.count; i > 0 && finding->entry == NULL; i--) {
-        const struct cover_node *node = kin->path.above[i - 1];
-        const struct list_entry *entry = topic_reads_entry(topic, node->row);
-        if (entry == NULL) continue;
-        bool is_spared_host = kin->has_host && i == kin->path.count && list_entry_place(entry) != LIST_LISTED;
-        bool by_itself = node->kind == COVER_NETWORK || is_spared_host;
-        if (!by_itself && !entry->below.is_said) continue;
-        finding->entry = entry;
-        finding->place = by_itself ? list_entry_place(entry) : entry->below.place;
+struct topic_reads_search {
+    const struct topic_slot *topic;
+    const struct machine_finding *finding;
+};
+
+/* Only the finding's subjects can have an entry, and comparing with those few is quicker than hashing. */
+static enum status topic_reads_look(void *context, struct slice subject, struct list_entry *ret_entry) {
+    const struct topic_reads_search *search = context;
+    for (uint32_t i = 0; i < search->finding->subjects_count; i++) {
+        if (!slice_equal(row_subject(subjects_row_at(search->finding->subjects[i])), subject)) continue;
+        const struct list_entry *entry = topic_reads_entry(search->topic, subject);
+        if (entry == NULL) break;
+        *ret_entry = *entry;
+        return STATUS_OK;
     }
+    return STATUS_NOT_FOUND;
 }
 
-static void topic_reads_find_entry(const struct topic_slot *topic, const struct kin *kin,
+static void topic_reads_find_entry(const struct topic_slot *topic, const struct kin *kin, struct slice subject,
                                    struct machine_finding *finding) {
-    const struct list_entry *own = topic_reads_entry(topic, kin->row);
-    if (own == NULL) own = topic_reads_entry(topic, kin->twin);
-    if (own == NULL || (kin->kind == COVER_URL && list_entry_place(own) != LIST_LISTED))
-        topic_reads_find_cover(topic, kin, finding);
-    if (own == NULL || finding->place == LIST_LISTED) return; /* no URL is cut out of a listed domain */
-    finding->entry = own;
-    finding->place = list_entry_place(own);
+    struct topic_reads_search search = {topic, finding};
+    const struct nearest_list list = {topic_reads_look, &search, kin->path.count > 0 || kin->twin != NULL};
+    struct nearest nearest;
+    MUST(nearest_find(&list, subject, &nearest));
+    finding->place = nearest.place;
+    if (nearest_is_found(&nearest)) finding->entry = topic_reads_entry(topic, nearest.entry.subject);
 }
 
 /* Before RULES_WITNESSES, by the subject's own reports and the members' present weights. */
@@ -253,7 +255,7 @@ enum status machine_list_find(const struct machine *machine, const struct item_s
     if (kin.twin != NULL) ret_finding->subjects[ret_finding->subjects_count++] = subjects_index(kin.twin);
     for (uint32_t i = kin.path.count; i > 0; i--)
         ret_finding->subjects[ret_finding->subjects_count++] = subjects_index(kin.path.above[i - 1]->row);
-    topic_reads_find_entry(&machine->topics.slots[slot], &kin, ret_finding);
+    topic_reads_find_entry(&machine->topics.slots[slot], &kin, subject->text, ret_finding);
     topic_reads_find_sides(machine, &kin, ret_finding);
     return STATUS_OK;
 }
