@@ -142,7 +142,7 @@ static struct placed_facet hearing_place_facet(struct hearing *hearing, const st
     }
     if (placed.place != c->inherited || placed.holder != WITNESSES_NOBODY)
         placed.is_said = true;
-    else if (placed.place == LIST_ABSENT && c->is_in_leaving_cover && own->has_doubt)
+    else if (c->is_cover_in_transit && (placed.place != LIST_ABSENT || own->has_doubt))
         placed.is_said = true;
     else if (placed.place != LIST_ABSENT || finding->outcome > 0)
         placed.is_said = hearing_stands_alone(hearing, finding);

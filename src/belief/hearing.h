@@ -69,7 +69,7 @@ struct hearing_case {
     const void *source_context;
     enum cover_kind kind;      /* COVER_NONE in a list without covers */
     enum list_place inherited; /* from the nearest subject above, by placement_inside */
-    bool is_in_leaving_cover;  /* the list still blocks a cover that has ended */
+    bool is_cover_in_transit;  /* one above it has begun or ended, and the list does not show that yet */
     const uint32_t *held;      /* by member: how many subjects its objections hold back, with this one as it was */
     uint32_t holders[FACETS];  /* as it was */
 };

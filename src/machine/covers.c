@@ -110,7 +110,7 @@ static void covers_convene(const struct machine *machine, const struct kin *kin,
                                         .inherited = covers_inherited(kin),
                                         .held = topic->held}};
     for (uint32_t i = 0; i < kin->path.count; i++)
-        ret_court->c.is_in_leaving_cover |= row_is_leaving(kin->path.above[i]->row);
+        ret_court->c.is_cover_in_transit |= row_is_in_transit(kin->path.above[i]->row);
 }
 
 const struct listing *covers_gather(const struct machine *machine, const struct kin *kin) {
@@ -179,33 +179,58 @@ static void covers_keep_numbers(const struct placed_facet *listed, struct row_ex
     extra->placement.facets[FACET_BELOW].witnesses = listed->witnesses;
 }
 
+static enum facet covers_facet_inside(enum cover_kind kind) {
+    return kind == COVER_NAME ? FACET_BELOW : FACET_ITSELF;
+}
+
+static void covers_set_transit(struct row_extra *extra, uint64_t since_us, enum transit transit) {
+    extra->transit_us = since_us;
+    extra->transit = transit;
+}
+
+/* A cover from older rules is in the list already, and one that only inherits its place needs no entry. */
+static void covers_begin_transit(const struct machine *machine, const struct kin *kin, const struct row_extra *before,
+                                 struct row_extra *extra) {
+    enum facet facet = covers_facet_inside(kin->kind);
+    enum list_place was = covers_was_inside(kin, before, false), is = placement_inside(&extra->placement, false);
+    uint64_t now_us = num_max_u64(machine->setting.now_us, 1);
+    if (before->is_placed && was == LIST_LISTED && is != LIST_LISTED) {
+        covers_set_transit(extra, now_us, TRANSIT_LISTED);
+        covers_keep_numbers(&before->placement.facets[facet], extra);
+    }
+    if (!before->is_placed && kin->row->belief_bytes > 0) return;
+    if (was == LIST_ABSENT && is != LIST_ABSENT && extra->placement.facets[facet].is_said)
+        covers_set_transit(extra, now_us, before->placement.facets[facet].is_said ? TRANSIT_FREE : TRANSIT_UNSAID);
+}
+
+/* A transit also ends when the cover is again what the list has. */
 void covers_spread(struct machine *machine, const struct kin *kin, const struct row_extra *before,
                    struct row_extra *extra) {
     const struct cover_node *node = kin->kind != COVER_NONE ? kin->row->node : NULL;
-    bool is_listed = placement_inside(&extra->placement, false) == LIST_LISTED;
+    enum list_place shown = before->transit == TRANSIT_LISTED ? LIST_LISTED : LIST_ABSENT;
     bool has_inside = node != NULL && !cover_node_is_leaf(node) && !machine->topics.slots[kin->topic].is_ending;
-    bool has_left = before->leaving_us > 0 && (is_listed || sweep_has_passed(&machine->sweep, before->leaving_us));
-    if (has_left || !has_inside) extra->leaving_us = 0;
-    if (extra->leaving_us > 0) covers_keep_numbers(&before->placement.facets[FACET_BELOW], extra);
-    if (!has_inside || (!has_left && !covers_differs_inside(kin, before, extra))) return;
+    bool is_back = before->transit_us > 0 && placement_inside(&extra->placement, false) == shown;
+    bool is_through = is_back || (before->transit_us > 0 && sweep_has_passed(&machine->sweep, before->transit_us));
+    if (is_through || !has_inside) covers_set_transit(extra, 0, 0);
+    if (extra->transit_us > 0 && shown == LIST_LISTED)
+        covers_keep_numbers(&before->placement.facets[FACET_BELOW], extra);
+    if (!has_inside || (!is_through && !covers_differs_inside(kin, before, extra))) return;
     if (covers_touch_inside(machine, node)) {
-        extra->leaving_us = 0;
+        covers_set_transit(extra, 0, 0);
         return;
     }
     sweep_start(machine);
-    if (is_listed || !before->is_placed || placement_inside(&before->placement, false) != LIST_LISTED) return;
-    extra->leaving_us = num_max_u64(machine->setting.now_us, 1);
-    covers_keep_numbers(&before->placement.facets[kin->kind == COVER_NETWORK ? FACET_ITSELF : FACET_BELOW], extra);
+    if (before->transit_us == 0) covers_begin_transit(machine, kin, before, extra);
 }
 
 bool covers_entry(const struct row *row, const struct row_extra *extra, struct slice subject,
                   struct list_entry *ret_entry) {
     struct placement shown = extra->placement;
-    if (extra->leaving_us > 0) {
-        struct placed_facet listed = shown.facets[FACET_BELOW];
-        listed.place = LIST_LISTED;
-        listed.is_said = true;
-        shown.facets[row->node != NULL && row->node->kind == COVER_NAME ? FACET_BELOW : FACET_ITSELF] = listed;
+    if (extra->transit_us > 0) {
+        struct placed_facet inside = shown.facets[FACET_BELOW];
+        inside.place = extra->transit == TRANSIT_LISTED ? LIST_LISTED : LIST_ABSENT;
+        inside.is_said = extra->transit != TRANSIT_UNSAID;
+        shown.facets[covers_facet_inside(row->node != NULL ? (enum cover_kind)row->node->kind : COVER_NONE)] = inside;
     }
     return placement_entry(&shown, subject, ret_entry);
 }

@@ -2,8 +2,10 @@
  * change of a cover changes all inside it, which may be a million rows (docs/trust/protocol.md 5, "Covers").
  *
  * Rows inside a changed cover are settled in the same block as long as the block's allowance lasts, and otherwise by a sweep.
- * Invariant: a cover that ends stays in the list until they all are, so a subject that is listed before and after never goes
- * missing in between. */
+ * A cover that begins or ends is **in transit** until then: the list has it as it was, and the rows inside get the entries that
+ * they need either way.
+ *
+ * Invariant: a cover that ends takes nothing with it that is still listed, and one that begins blocks none of its exceptions. */
 #ifndef MACHINE_COVERS_H
 #define MACHINE_COVERS_H
 
@@ -31,7 +33,7 @@ const struct listing *covers_gather(const struct machine *machine, const struct 
 /* Brings the belief and the placement up to date. `memo` may be NULL, and is filled if the row's reports alone have decided. */
 void covers_judge(const struct machine *machine, const struct kin *kin, struct memo *memo,
                   struct record_belief *belief, struct row_extra *extra);
-/* After that, has the rows inside follow, and decides whether the cover is leaving. `before` is the extra as it was. */
+/* After that, has the rows inside follow, and decides whether the cover is in transit. `before` is the extra as it was. */
 void covers_spread(struct machine *machine, const struct kin *kin, const struct row_extra *before,
                    struct row_extra *extra);
 /* The entry of a row that is placed; false if it has none. */

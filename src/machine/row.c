@@ -352,8 +352,8 @@ static void row_pack_placement(struct writer *writer, const struct record_belief
     const struct placed_facet *itself = &extra->placement.facets[FACET_ITSELF],
                               *below = &extra->placement.facets[FACET_BELOW];
     bool has_more = below->support > 0 || below->witnesses > 0 || itself->holder != WITNESSES_NOBODY ||
-                    below->holder != WITNESSES_NOBODY || extra->leaving_us > 0;
-    const uint64_t more[] = {below->support, below->witnesses, itself->holder, below->holder, extra->leaving_us};
+                    below->holder != WITNESSES_NOBODY || extra->transit_us > 0;
+    const uint64_t more[] = {below->support, below->witnesses, itself->holder, below->holder, extra->transit_us};
     cbor_put_uint(writer, itself->place | below->place << ROW_PLACE_BITS | (itself->is_said ? ROW_SAYS_ITSELF : 0u) |
                               (below->is_said ? ROW_SAYS_BELOW : 0u) | (extra->placement.reaches ? ROW_REACHES : 0u) |
                               (has_more ? ROW_HAS_MORE : 0u));
@@ -361,6 +361,7 @@ static void row_pack_placement(struct writer *writer, const struct record_belief
     cbor_put_uint(writer, belief->terms.min_support);
     cbor_put_int(writer, belief->terms.decide_at);
     for (size_t i = 0; has_more && i < sizeof more / sizeof *more; i++) cbor_put_uint(writer, more[i]);
+    if (extra->transit_us > 0) cbor_put_uint(writer, extra->transit);
 }
 
 static enum status row_unpack_placement(struct reader *reader, struct record_belief *belief,
@@ -384,23 +385,27 @@ static enum status row_unpack_placement(struct reader *reader, struct record_bel
     if (itself->place > LIST_DISPUTED || below->place > LIST_DISPUTED) return STATUS_BAD_VALUE;
     if (!(bits & ROW_HAS_MORE)) return STATUS_OK;
     for (size_t i = 0; i < sizeof more / sizeof *more; i++) TRY(field_take_u32(reader, MEMBERS_MAX, more[i]));
-    return cbor_take_uint(reader, &extra->leaving_us);
+    uint32_t transit = 0;
+    TRY(cbor_take_uint(reader, &extra->transit_us));
+    if (extra->transit_us > 0) TRY(field_take_u32(reader, TRANSIT_FREE, &transit));
+    extra->transit = (enum transit)transit;
+    return STATUS_OK;
 }
 
-enum { ROW_IS_LEAVING = 16 };
+enum { ROW_IS_IN_TRANSIT = 16 };
 
 static uint8_t row_inside_of(const struct row_extra *extra) {
     if (!extra->is_placed) return 0;
     return (uint8_t)(placement_inside(&extra->placement, false) |
                      placement_inside(&extra->placement, true) << ROW_PLACE_BITS |
-                     (extra->leaving_us > 0 ? ROW_IS_LEAVING : 0u));
+                     (extra->transit_us > 0 ? ROW_IS_IN_TRANSIT : 0u));
 }
 
 enum list_place row_inside(const struct row *row, bool is_url_on_it) {
     return (enum list_place)(row->inside >> (is_url_on_it ? ROW_PLACE_BITS : 0) & ROW_PLACE_MASK);
 }
 
-bool row_is_leaving(const struct row *row) { return (row->inside & ROW_IS_LEAVING) != 0; }
+bool row_is_in_transit(const struct row *row) { return (row->inside & ROW_IS_IN_TRANSIT) != 0; }
 
 static struct slice row_pack(const struct record_belief *belief, const struct row_extra *extra,
                              uint8_t bytes[ROW_BELIEF_BYTES_MAX]) {
@@ -580,7 +585,7 @@ enum status row_load(struct row_home home, struct row **row, const struct topic_
     TRY(reader_take(reader, belief_bytes, &packed));
     TRY(row_unpack(packed, &belief, &extra));
     bool may_be_placed = topic_is_list(terms) && roster->rules >= RULES_WITNESSES;
-    if ((((*row)->is_marked || extra.is_placed) && !may_be_placed) || extra.leaving_us > num_max_u64(now_us, 1))
+    if ((((*row)->is_marked || extra.is_placed) && !may_be_placed) || extra.transit_us > num_max_u64(now_us, 1))
         return STATUS_BAD_VALUE;
     if (count * row_report_bytes((*row)->words) > room_bytes) return STATUS_STATE_FULL;
     *row = row_set_packed(home, row_replace(home, *row, 0, 0, reports), packed);

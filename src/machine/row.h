@@ -91,6 +91,13 @@ bool row_ratios(const struct row *row, struct writer *writer);
 /* When its next report ends; UINT64_MAX without any. */
 uint64_t row_next_end_us(const struct row *row, uint64_t lifetime_us);
 
+/* What the list says about all inside a cover in transit. */
+enum transit {
+    TRANSIT_LISTED, /* it has ended; its second facet has the numbers with which it was listed */
+    TRANSIT_UNSAID, /* it has begun */
+    TRANSIT_FREE,   /* likewise, and was cut out of another */
+};
+
 /* What a row knows besides its record. */
 struct row_extra {
     uint64_t number;        /* as in struct machine_question */
@@ -102,14 +109,14 @@ struct row_extra {
     /* Of a list's row, once it was evaluated under RULES_WITNESSES. */
     bool is_placed;
     struct placement placement;
-    /* Since when it is a cover that has ended, but is still in the list (machine/covers.h); otherwise 0. Its second facet then has
-     * the numbers with which it was listed. */
-    uint64_t leaving_us;
+    /* Since when it is a cover whose change the list does not show yet (machine/covers.h); otherwise 0. */
+    uint64_t transit_us;
+    enum transit transit; /* 0 if it is not */
 };
 
 /* As placement_inside; nothing if the row is not placed. */
 enum list_place row_inside(const struct row *row, bool is_url_on_it);
-bool row_is_leaving(const struct row *row);
+bool row_is_in_transit(const struct row *row);
 
 /* Texts are borrowed from the row and the topic. */
 void row_belief(const struct row *row, const struct record_topic *topic, struct record_belief *ret_belief,

@@ -120,10 +120,10 @@ struct list_entry *subjects_entry(const struct row *row, const struct record_bel
     return ret_entry;
 }
 
-/* Ballots no longer expire once they are being opened. A cover that is leaving stays due, and so holds settled_us back. */
+/* Ballots no longer expire once they are being opened. A cover in transit stays due, and so holds settled_us back. */
 static uint64_t subjects_due_us(const struct row *row, const struct record_belief *belief,
                                 const struct row_extra *extra) {
-    if (extra->leaving_us > 0) return extra->leaving_us;
+    if (extra->transit_us > 0) return extra->transit_us;
     if (row->reports == 0) return extra->kept_until_us;
     if (extra->closed_height > 0) return extra->until_us;
     uint64_t expiry_us = row_next_end_us(row, belief->about.lifetime_us);
@@ -204,7 +204,7 @@ static uint64_t subjects_kept_until_us(const struct machine *machine, const stru
     uint64_t now_us = machine->setting.now_us, before_us = extra->kept_until_us;
     if (row->reports > 0 || machine->topics.slots[row->topic].is_ending) return 0;
     if (row->flags & ROW_KEPT) return subjects_after(now_us, SUBJECT_KEPT_US);
-    return before_us > now_us && !(row->flags & ROW_EVICTED) ? before_us : extra->leaving_us;
+    return before_us > now_us && !(row->flags & ROW_EVICTED) ? before_us : extra->transit_us;
 }
 
 /* What settling a list's row has found out. All zeros for a round. */

@@ -374,6 +374,33 @@ static void a_liar_who_flips_a_large_cover_erases_nothing(void **state) {
     stage_end(&stage);
 }
 
+/* The network has one honest witness, who makes some exceptions. */
+static void a_large_cover_that_begins_blocks_none_of_its_exceptions(void **state) {
+    (void)state;
+    enum { PADDING = 2 * COVERS_STEP, WATCHED = 16 };
+    struct stage stage = covers_test_roomy(RULES_NEWEST, 7);
+    covers_test_many(&stage, 6, WATCHED, PADDING, PLAIN);
+    covers_test_many(&stage, 0, 0, WATCHED, 0);
+    covers_test_say(&stage, 0, 1, "198.64.0.0/10", PLAIN);
+    covers_test_say(&stage, 1, 3, "198.127.0.1", PLAIN);
+    covers_test_say(&stage, 5, 6, "198.64.0.0/10", PLAIN);
+    while (machine_of(&stage)->sweep.passes > 0) empty_block(&stage, 0);
+    covers_test_say(&stage, 6, 7, "198.64.0.0/10", PLAIN);
+    uint64_t begun_us = machine_time_us(machine_of(&stage));
+    stage_check_snapshot(&stage, 0);
+    do {
+        for (uint32_t i = 0; i < WATCHED; i++)
+            assert_int_equal(covers_test_place(&stage, covers_test_address(i)), LIST_ABSENT);
+        assert_int_equal(covers_test_place(&stage, "198.127.0.1"), LIST_LISTED);
+        if (covers_test_settled_us(&stage) >= begun_us)
+            assert_int_equal(covers_test_place(&stage, "198.127.0.2"), LIST_LISTED);
+        empty_block(&stage, 0);
+    } while (covers_test_settled_us(&stage) < machine_time_us(machine_of(&stage)));
+    assert_int_equal(covers_test_place(&stage, "198.127.0.2"), LIST_LISTED);
+    assert_int_equal(covers_test_topic(&stage).record.entries, 1 + WATCHED);
+    stage_end(&stage);
+}
+
 /* Puts a step of new rows just ahead of the sweep in each block, and gives the blocks that the sweep then takes, up to `most`. */
 static uint32_t covers_test_outrun(uint32_t rules, uint32_t most) {
     struct stage stage = covers_test_roomy(rules, 4);
@@ -531,6 +558,7 @@ int main(void) {
         cmocka_unit_test(a_listed_cover_leaves_no_room_for_padding),
         cmocka_unit_test(what_is_too_wide_or_misspelt_covers_nothing),
         cmocka_unit_test(a_liar_who_flips_a_large_cover_erases_nothing),
+        cmocka_unit_test(a_large_cover_that_begins_blocks_none_of_its_exceptions),
         cmocka_unit_test(new_rows_do_not_outrun_a_sweep),
         cmocka_unit_test(a_minority_weighs_as_one_and_a_third_in_full),
         cmocka_unit_test(an_objection_covers_only_with_more_than_a_third),
