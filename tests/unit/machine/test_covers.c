@@ -465,6 +465,19 @@ static void an_objection_covers_only_with_more_than_a_third(void **state) {
     stage_end(&stage);
 }
 
+static void a_disputed_host_disputes_only_urls_that_were_blocked(void **state) {
+    (void)state;
+    const struct report_marks below = {.reach = REACH_AND_BELOW};
+    struct stage stage = stage_new(4);
+    covers_test_say(&stage, 0, 3, "www.a.example", PLAIN);
+    covers_test_say(&stage, 3, 4, "www.a.example", -STRONG);
+    assert_int_equal(covers_test_place(&stage, "www.a.example"), LIST_DISPUTED);
+    assert_int_equal(covers_test_place(&stage, "http://www.a.example/x"), LIST_ABSENT);
+    covers_test_all(&stage, 0, 3, covers_test_tell(&stage, "a.example", "list", PLAIN, below));
+    assert_int_equal(covers_test_place(&stage, "http://www.a.example/x"), LIST_DISPUTED);
+    stage_end(&stage);
+}
+
 static void a_bulk_of_objections_leaves_room_for_those_by_hand(void **state) {
     (void)state;
     enum { ENTRIES = 400, IN_BULK = OBJECTIONS_DEFAULT / 8 * 7 };
@@ -562,6 +575,7 @@ int main(void) {
         cmocka_unit_test(new_rows_do_not_outrun_a_sweep),
         cmocka_unit_test(a_minority_weighs_as_one_and_a_third_in_full),
         cmocka_unit_test(an_objection_covers_only_with_more_than_a_third),
+        cmocka_unit_test(a_disputed_host_disputes_only_urls_that_were_blocked),
         cmocka_unit_test(a_bulk_of_objections_leaves_room_for_those_by_hand),
         cmocka_unit_test(a_report_runs_out_at_its_end),
         cmocka_unit_test(a_group_that_moves_keeps_its_number_and_gets_covers),
