@@ -10,7 +10,7 @@ rooms = [
   'subject', 'client',
   'publish', 'reader',
   'api', 'import',
-  'index',
+  'index', 'oracle',
   'ledger', 'transport', 'http', 'sim', 'lab', 'abci',
   'node',
   'cmd',

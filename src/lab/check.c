@@ -5,6 +5,8 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "base/rules.h"
+#include "lab/lists.h"
 #include "lab/precision.h"
 #include "lab/sweep.h"
 
@@ -26,6 +28,7 @@ struct bench {
     double liars_share;
     uint64_t broken;
     uint32_t lowest_honest;
+    struct list_figures lists;
 };
 
 static void lab_check_describe(char ret_about[ABOUT_BYTES], const char *format, ...)
@@ -312,6 +315,41 @@ static double suspected_labels(struct bench *bench, char ret_about[ABOUT_BYTES])
     return lab_check_suspected(bench, 16, EVIDENCE_LABELS, ret_about);
 }
 
+static const struct list_figures *lab_check_lists(struct bench *bench, char ret_about[ABOUT_BYTES]) {
+    if (bench->lists.runs == 0) bench->lists = lists_run_all(RULES_NEWEST, false, bench->is_full);
+    lab_check_describe(ret_about, "the worst of %llu runs; 7, 10, 16 and 25 members, of which a minority lies",
+                       (unsigned long long)bench->lists.runs);
+    return &bench->lists;
+}
+
+static double lab_check_list_added(struct bench *bench, char ret_about[ABOUT_BYTES]) {
+    return (double)lab_check_lists(bench, ret_about)->faults[LIST_ADDED];
+}
+static double lab_check_list_erased(struct bench *bench, char ret_about[ABOUT_BYTES]) {
+    return (double)lab_check_lists(bench, ret_about)->faults[LIST_ERASED];
+}
+static double lab_check_list_held(struct bench *bench, char ret_about[ABOUT_BYTES]) {
+    return (double)lab_check_lists(bench, ret_about)->held;
+}
+static double lab_check_list_misread(struct bench *bench, char ret_about[ABOUT_BYTES]) {
+    return (double)lab_check_lists(bench, ret_about)->faults[LIST_MISREAD];
+}
+
+/* A run that ends unsettled was not judged in full. */
+static double lab_check_list_stalled(struct bench *bench, char ret_about[ABOUT_BYTES]) {
+    const struct list_figures *figures = lab_check_lists(bench, ret_about);
+    lab_check_describe(ret_about, "it was at most %llu blocks behind", (unsigned long long)figures->lag);
+    return (double)(figures->faults[LIST_STALLED] + figures->unsettled);
+}
+
+static double lab_check_list_moved(struct bench *bench, char ret_about[ABOUT_BYTES]) {
+    const struct list_figures figures = lists_run_all(RULES_TOPICS, true, bench->is_full);
+    uint64_t faults = figures.unsettled;
+    for (uint32_t f = 0; f < LIST_FAULTS; f++) faults += figures.faults[f];
+    lab_check_describe(ret_about, "in %llu runs", (unsigned long long)figures.runs);
+    return (double)faults;
+}
+
 static const struct lab_check_row {
     const char *what;
     double (*measure)(struct bench *bench, char ret_about[ABOUT_BYTES]);
@@ -339,6 +377,12 @@ static const struct lab_check_row {
     {"false alarms a 1000 members and 10^4 observations", suspected_16, BELOW, 1},
     {"", suspected_100, BELOW, 1},
     {"", suspected_labels, BELOW, 1},
+    {"subjects blocked without an honest witness", lab_check_list_added, AT_MOST, 0},
+    {"subjects with enough of them that a list lacks", lab_check_list_erased, AT_MOST, 0},
+    {"entries that one liar holds back", lab_check_list_held, AT_MOST, 256},
+    {"look-ups that differ from the list", lab_check_list_misread, AT_MOST, 0},
+    {"blocks that a list is unsettled beyond two sweeps", lab_check_list_stalled, AT_MOST, 0},
+    {"any of these while a group moves on from rules 5", lab_check_list_moved, AT_MOST, 0},
 };
 
 static bool lab_check_bound_holds(const struct lab_check_row *row, double value) {

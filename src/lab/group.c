@@ -80,14 +80,14 @@ static size_t emitted_count(const struct group *group) { return group->batches.b
 
 /* Setup and teardown. */
 
-static void fill_genesis(uint32_t members, struct genesis *ret_genesis) {
+static void fill_genesis(uint32_t members, uint32_t rules, struct genesis *ret_genesis) {
     memset(ret_genesis, 0, sizeof *ret_genesis);
     (void)snprintf(ret_genesis->name, sizeof ret_genesis->name, "lab");
     ret_genesis->created_us = 1;
     ret_genesis->threshold = THRESHOLD_DEFAULT;
     ret_genesis->members = members;
     ret_genesis->state_bytes_max = STATE_BYTES;
-    ret_genesis->rules = RULES_NEWEST;
+    ret_genesis->rules = rules;
     for (uint32_t m = 0; m < members; m++) {
         uint8_t seed[ED25519_SEED_BYTES] = {(uint8_t)m, 1};
         uint8_t secret[SECRET_BYTES];
@@ -103,11 +103,15 @@ static void group_keep_leaf(struct group *group, struct slice bytes) {
 }
 
 struct group *group_new(uint32_t members) {
+    return group_new_by(members, RULES_NEWEST);
+}
+
+struct group *group_new_by(uint32_t members, uint32_t rules) {
     struct group *group = calloc(1, sizeof *group);
     struct genesis *genesis = calloc(1, sizeof *genesis);
     uint8_t *bytes = malloc(GENESIS_BYTES_MAX);
     CHECK(group != NULL && genesis != NULL && bytes != NULL && members >= MEMBERS_MIN && members <= MEMBERS_MAX);
-    fill_genesis(members, genesis);
+    fill_genesis(members, rules, genesis);
     group->members = members;
     group->memory_bytes = machine_bytes(genesis);
     group->memory = region_take(group->memory_bytes);
@@ -131,6 +135,11 @@ void group_free(struct group *group) {
 
 void group_listen(struct group *group, struct group_ears ears) { group->ears = ears; }
 const struct machine *group_machine(const struct group *group) { return group->machine; }
+
+const struct roster *group_roster(const struct group *group) {
+    const struct roster *next = machine_next_roster(group->machine);
+    return next != NULL ? next : machine_roster(group->machine);
+}
 
 /* Batches. */
 
@@ -261,6 +270,14 @@ static void fill_entries(const struct group *group, struct block *block) {
     }
 }
 
+/* A new key's lane begins in its epoch. */
+static void group_follow_keys(struct group *group) {
+    const struct roster *now = machine_roster(group->machine), *next = group_roster(group);
+    for (uint32_t m = 0; m < group->members; m++)
+        if (memcmp(now->keys[m], next->keys[m], KEY_BYTES) != 0)
+            group->lanes[m] = (struct group_lane){.seq = seq_base(next->epoch)};
+}
+
 void group_block(struct group *group) {
     static struct block block;
     size_t count = emitted_count(group);
@@ -269,6 +286,7 @@ void group_block(struct group *group) {
     struct machine_ports ports = {
         group, group_read_batch, group_on_leaf, group_read_leaf, group_on_refused, NULL, NULL, NULL};
     memset(&block, 0, sizeof block);
+    block.epoch = group_roster(group)->epoch;
     block.view = height;
     block.height = height;
     fill_entries(group, &block);
@@ -281,6 +299,7 @@ void group_block(struct group *group) {
     }
     group->last_read = 0;
     machine_execute(group->machine, &block, &block_hash, batches, count, &ports, &group->checkpoint);
+    group_follow_keys(group);
     group->bytes.bytes = 0;
     group->batches.bytes = 0;
     group->deps.bytes = 0;

@@ -19,9 +19,13 @@ struct group_ears {
 
 /* A group with the default threshold. Aborts if out of memory. */
 struct group *group_new(uint32_t members);
+/* The same, beginning by these rules instead of the newest. */
+struct group *group_new_by(uint32_t members, uint32_t rules);
 void group_free(struct group *group);
 void group_listen(struct group *group, struct group_ears ears);
 const struct machine *group_machine(const struct group *group);
+/* That of the next block. */
+const struct roster *group_roster(const struct group *group);
 
 /* Adds an item to the batch that is being filled for `member`; returns the id of the question when it is an ask. */
 struct question_id group_say(struct group *group, uint32_t member, const struct item *item);

@@ -12,6 +12,7 @@
 #include "cmd/terminal/progress.h"
 #include "cmd/try/labels.h"
 #include "lab/check.h"
+#include "lab/lists.h"
 #include "lab/precision.h"
 #include "lab/stations.h"
 #include "lab/sweep.h"
@@ -36,6 +37,7 @@ enum {
     OPTION_ADVERSARIES,
     OPTION_CANARIES,
     OPTION_PRECISION,
+    OPTION_LISTS,
 };
 enum { PANELS_DEFAULT = 300, PANELS_QUICK = 60, PANELS_MAX = 10000000, SEEDS_DEFAULT = 3, SEEDS_MAX = 100000 };
 
@@ -59,6 +61,7 @@ static const struct option_spec options[] = {
     {"adversaries", "N", "percent of workers to replace with colluding liars (default 0)", 0},
     {"canaries", "N", "percent of the tasks that are canaries (default 0)", 0},
     {"precision", NULL, "measure the combined effect of many tiny lies instead; takes seconds with --quick", 0},
+    {"lists", NULL, "attack a list instead, under rules 5 and the newest; takes seconds with --quick", 0},
     {0},
 };
 
@@ -234,6 +237,10 @@ static int run_precision(const struct invocation *invocation) {
     return broken == 0 ? COMMAND_DONE : COMMAND_REFUSED;
 }
 
+static int lab_run_lists(const struct invocation *invocation) {
+    return lists_print_table(stdout, !option_given(invocation, OPTION_QUICK)) == 0 ? COMMAND_DONE : COMMAND_REFUSED;
+}
+
 /* Real answers. */
 
 struct sums {
@@ -327,6 +334,7 @@ static int lab_run_command(const struct invocation *invocation) {
     for (size_t i = 0; i < sizeof of_labels / sizeof *of_labels; i++) {
         if (option_given(invocation, of_labels[i])) return run_labels(invocation);
     }
+    if (option_given(invocation, OPTION_LISTS)) return lab_run_lists(invocation);
     if (option_given(invocation, OPTION_PRECISION)) return run_precision(invocation);
     if (option_given(invocation, OPTION_STATIONS)) return lab_run_stations(invocation);
     return option_given(invocation, OPTION_CHECK) ? lab_run_check(invocation) : run_sweep(invocation);

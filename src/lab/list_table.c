@@ -1,0 +1,50 @@
+/* Runs on lists, over all attacks and sizes of groups. */
+#include <inttypes.h>
+
+#include "base/rules.h"
+#include "lab/lists.h"
+
+enum { LIST_SIZES = 4, LIST_SEEDS = 5 };
+
+/* In the short form, attacks take turns at the larger sizes, and bulky ones get none. */
+static void list_table_run(uint32_t attack, struct list_config config, bool is_full, struct list_figures *figures) {
+    static const uint32_t sizes[LIST_SIZES] = {7, 10, 16, 25};
+    config.attack = list_attack_at(attack);
+    for (uint32_t i = 0; i < LIST_SIZES; i++) {
+        if (!is_full && i != (config.attack->is_bulky || config.moves ? 1 : attack % LIST_SIZES)) continue;
+        config.members = sizes[i];
+        for (config.seed = 1; config.seed <= (is_full ? LIST_SEEDS : 1); config.seed++)
+            lists_run(&config, config.moves || config.rules >= RULES_WITNESSES ? stderr : NULL, figures);
+    }
+}
+
+struct list_figures lists_run_all(uint32_t rules, bool moves, bool is_full) {
+    struct list_figures figures = {0};
+    for (uint32_t i = 0; list_attack_at(i) != NULL; i++)
+        list_table_run(i, (struct list_config){.rules = rules, .moves = moves}, is_full, &figures);
+    return figures;
+}
+
+static void list_table_print(FILE *out, const struct list_figures *figures) {
+    (void)fprintf(out, " | %6" PRIu64 " %6" PRIu64 " %6" PRIu64 " %6" PRIu64 " %4" PRIu64, figures->owed,
+                  figures->faults[LIST_ADDED], figures->faults[LIST_ERASED], figures->held, figures->lag);
+}
+
+uint64_t lists_print_table(FILE *out, bool is_full) {
+    static const char columns[] = " |   owed  added erased   held  lag";
+    uint64_t faults = 0;
+    (void)fprintf(out, "%-12s | rules %-26d | rules %d\n", "", RULES_TOPICS, RULES_NEWEST);
+    (void)fprintf(out, "%-12s%s%s\n", "attack", columns, columns);
+    for (uint32_t i = 0; list_attack_at(i) != NULL; i++) {
+        struct list_figures before = {0}, now = {0};
+        list_table_run(i, (struct list_config){.rules = RULES_TOPICS}, is_full, &before);
+        list_table_run(i, (struct list_config){.rules = RULES_NEWEST}, is_full, &now);
+        (void)fprintf(out, "%-12s", list_attack_at(i)->name);
+        list_table_print(out, &before);
+        list_table_print(out, &now);
+        (void)fputc('\n', out);
+        (void)fflush(out);
+        for (uint32_t f = 0; f < LIST_FAULTS; f++) faults += now.faults[f];
+    }
+    return faults;
+}
