@@ -133,7 +133,7 @@ static enum status certificates_prove_topic(struct sim_member *body, const struc
 static void look_at_topic(struct sim_member *body, uint64_t height) {
     const struct machine *machine = replica_machine(body->replica);
     uint64_t turn = height + body->number, sample = turn / TOPIC_EVERY;
-    struct item_subject name = sim_subject(sample, sample / 2);
+    struct item_subject name = sim_subject(body->sim, sample, sample / 2);
     struct machine_topic topic;
     struct verify_result result;
     if (turn % TOPIC_EVERY != 0 || machine_height(machine) != height || !sim_handed_over(body->replica)) return;

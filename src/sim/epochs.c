@@ -61,8 +61,9 @@ static struct reconfigure epochs_planned(const struct sim *sim) {
     bool is_growing = sim->config.grows && now->heads < sim->config.members;
     if (is_growing) change.change = CHANGE_ADD;
     if (!is_growing && place == 0 && sim->config.has_topics && sim->config.seed % 3 == 0)
-        return (struct reconfigure){
-            .epoch = epoch, .change = CHANGE_BUDGET, .budget = STATE_BYTES_MIN * (3 - epoch / cycle_of(sim) % 2)};
+        return (struct reconfigure){.epoch = epoch,
+                                    .change = CHANGE_BUDGET,
+                                    .budget = sim->genesis.state_bytes_max * (3 - epoch / cycle_of(sim) % 2)};
     if (change.change == CHANGE_THRESHOLD) {
         change.threshold = threshold_compare(now->base, sim->config.threshold) == 0 ? (struct threshold){7, 10}
                                                                                     : sim->config.threshold;

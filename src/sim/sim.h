@@ -83,6 +83,7 @@ struct sim_config {
     const char *attack;   /* from sim/attacks; NULL: liars switch attacks every few seconds */
     struct slice choices; /* a fuzzer's bytes, each of which shifts one choice of the improviser */
     bool has_topics;      /* members also report in topics, vote on them, and attach contents */
+    bool is_crowded;      /* with topics: a network has more subjects than one block settles */
     bool prunes;          /* every other member forgets which batches it executed, as after pruning */
     bool is_external;     /* a stand-in for CometBFT orders the blocks */
     bool grows;           /* the genesis lacks the vacant places, and the first `changes` fill them all */
@@ -114,6 +115,8 @@ struct sim_report {
     uint64_t settled_views; /* views needed to settle after healing */
     uint64_t certificates;  /* certificate files of honest members that were verified offline */
     uint64_t listed;        /* entries of lists that were checked, over all members and heights */
+    uint64_t owed;          /* subjects that the oracle required of lists, over all heights */
+    uint64_t held;          /* likewise, entries that a liar held back */
     uint64_t rounds;        /* likewise, decided rounds of juries and series */
     struct hash root;       /* of the highest height: the fingerprint of the run */
 };

@@ -25,7 +25,8 @@ void sim_check_state(struct sim_member *body) {
     /* The state enters an epoch only with its first block. */
     if (body->checked_height == machine_height(machine) || machine_next_roster(machine) != NULL) return;
     body->checked_height = machine_height(machine);
-    sim_check_topics(body);
+    sim_check_lists(body);
+    sim_check_rounds(body);
     for (uint32_t m = 0; m < sim->config.members; m++) {
         struct machine_lane executed;
         struct replica_lane held;

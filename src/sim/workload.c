@@ -158,7 +158,7 @@ static uint64_t draw_deadline_us(struct sim *sim) {
 void sim_on_submit(struct sim *sim, uint32_t member) {
     if (sim->quiet) return;
     submit_later(sim, member);
-    if (sim->config.has_topics) sim_topics_act(sim);
+    if (sim->config.has_topics) sim_topics_act(sim, member);
     if (prng_chance(&sim->workload, 1, 8)) workload_reveal(sim, member);
     if (prng_chance(&sim->workload, 1, 80)) workload_close_family(sim, member);
     char text[64];

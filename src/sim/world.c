@@ -96,7 +96,7 @@ static void make_genesis(struct sim *sim) {
     genesis->threshold = sim->config.threshold;
     genesis->vacant = sim->config.grows ? 0 : sim->config.vacant;
     genesis->members = sim->config.members - sim->config.vacant + genesis->vacant;
-    genesis->state_bytes_max = STATE_BYTES_MIN;
+    genesis->state_bytes_max = STATE_BYTES_MIN * (sim->config.is_crowded ? 32 : 1);
     genesis->rules = sim->config.rules;
     genesis->engine = sim->config.is_external ? ENGINE_COMETBFT : ENGINE_NATIVE;
     for (uint32_t i = 0; i < genesis_heads(genesis); i++) {
@@ -210,6 +210,7 @@ void sim_close(struct sim *sim) {
     sim_epochs_close(sim);
     sim_lose_nothing(sim);
     sim_certificates_close(sim);
+    sim_lists_close(sim);
     void *pieces[] = {sim->members, sim->liar, sim->lost,    sim->clock_us, sim->drift,  sim->drift_us, sim->side,
                       sim->faults,  sim->said, sim->blocked, sim->queues,   sim->events, sim->finals,   sim->sealed};
     for (size_t i = 0; i < sizeof pieces / sizeof *pieces; i++) free(pieces[i]);

@@ -12,8 +12,9 @@
 #define SIM_EPOCH_US UINT64_C(1700000000000000)
 /* How long an observation is shared. */
 #define SIM_SHARED_SIGHT_US UINT64_C(5000000)
-/* Subjects are named s0, s1 and so on. */
 enum { SIM_SUBJECTS = 8, SIM_TOPICS = 3, SIM_ROUND_TOPICS = 3, SIM_ROUND_BYTES = 48 };
+/* Before rules 6, the terms of a list always take one member more. */
+enum { SIM_LIARS_TOLERATED = 2 };
 
 enum event_kind {
     ON_TIMER,
@@ -234,6 +235,9 @@ struct sim {
     struct certificate_room *room; /* certificate buffers, allocated on first use */
     struct sim_engine *engine;     /* NULL under the native one */
     enum sim_watch watch;
+    struct list_oracle *oracles[SIM_TOPICS]; /* allocated on first use */
+    uint64_t oracles_height;                 /* the newest that they have seen */
+    uint32_t crowd;                          /* subjects of it that were submitted */
 
     struct sim_report report;
 };
@@ -388,12 +392,18 @@ void sim_engine_overhear(struct sim_engine *engine, struct flying *lie);
 void sim_on_round(struct sim *sim);
 
 /* topics.c */
+/* Whether the group has rules 6, or is going to. */
+bool sim_has_covers(const struct sim *sim);
 /* Any numbers will do. */
-struct item_subject sim_subject(uint64_t topic, uint64_t subject);
-void sim_topics_act(struct sim *sim);
-void sim_check_topics(struct sim_member *body);
+struct item_subject sim_subject(const struct sim *sim, uint64_t topic, uint64_t subject);
+bool sim_is_left_to_liars(const struct sim *sim, struct slice subject);
+void sim_topics_act(struct sim *sim, uint32_t member);
 /* Refusals are expected: a topic may have ended, or a report expired. */
 void sim_topics_submit(struct sim *sim, uint32_t member, const struct item *item);
+
+/* lists.c */
+void sim_check_lists(struct sim_member *body);
+void sim_lists_close(struct sim *sim);
 
 /* rounds.c: the same for juries and series. */
 struct item_subject sim_round_subject(uint64_t topic, uint64_t time_us, uint8_t ret_text[SIM_ROUND_BYTES]);

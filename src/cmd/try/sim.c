@@ -33,6 +33,7 @@ enum {
     OPTION_ATTACK,
     OPTION_ACCIDENTS,
     OPTION_TOPICS,
+    OPTION_CROWD,
     OPTION_PRUNE,
     OPTION_UPGRADE,
     OPTION_EXTERNAL,
@@ -70,6 +71,7 @@ static const struct option_spec options[] = {
     {"accidents", "N", "ledgers lost, damaged or rolled back per minute, never more at once than the group tolerates",
      0},
     {"topics", NULL, "members also report in topics, change and end them, and attach contents", 0},
+    {"crowd", NULL, "as --topics, and one network has more subjects than a block settles", 0},
     {"prune", NULL, "every other member forgets which batches it executed, as after pruning", 0},
     {"upgrade", NULL, "the first of the --changes moves from --rules to the newest", 0},
     {"external", NULL, "a stand-in for CometBFT orders the blocks", 0},
@@ -224,7 +226,8 @@ static int read_config(const struct invocation *invocation, struct sim_config *r
     if (code != COMMAND_DONE) return code;
     if (members + vacant > MEMBERS_MAX)
         return command_misuse(invocation, "members and vacant places together can't exceed %d", MEMBERS_MAX);
-    c->has_topics = option_given(invocation, OPTION_TOPICS);
+    c->is_crowded = option_given(invocation, OPTION_CROWD);
+    c->has_topics = c->is_crowded || option_given(invocation, OPTION_TOPICS);
     c->is_external = option_given(invocation, OPTION_EXTERNAL);
     c->prunes = option_given(invocation, OPTION_PRUNE);
     c->upgrades = option_given(invocation, OPTION_UPGRADE);

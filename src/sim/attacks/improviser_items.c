@@ -79,7 +79,7 @@ static void improvise_ask(struct improviser *x, struct item_ask *ask) {
                              .about.is_number = drawn.mode == MODE_NUMBER};
     memcpy(ask->hypotheses, drawn.hypotheses, sizeof ask->hypotheses);
     memcpy(ask->prior, terms->prior, sizeof ask->prior);
-    ask->title = improvise_name(x, "s", improvise_below(x, SIM_SUBJECTS));
+    ask->title = sim_subject(x->sim, 0, improvise_below(x, SIM_SUBJECTS)).text;
     commitment_of(salt, improvise_opening(x), &ask->commitment);
     if (improvise_below(x, 2) == 0) {
         ask->about.subject = ask->title;
@@ -106,7 +106,7 @@ static struct record_belief improvise_question(struct improviser *x) {
 
 static struct item_subject improvise_subject_name(struct improviser *x) {
     uint64_t topic = improvise_below(x, SIM_TOPICS);
-    return sim_subject(topic, improvise_below(x, SIM_SUBJECTS));
+    return sim_subject(x->sim, topic, improvise_below(x, SIM_SUBJECTS));
 }
 
 /* Turns the question into a subject, which it may name wrongly or not at all. */
@@ -140,6 +140,24 @@ static void improvise_round(struct improviser *x, struct item_tell *tell) {
     if (tell->has_content && !improvise_is_odd(x)) tell->loglik[0] = BALLOT_ABSTAINS;
 }
 
+/* Its end may be the block's time, the next that is due, or the end of the lifetime. */
+static void improvise_marks(struct improviser *x, struct item_tell *tell) {
+    struct machine_topic topic = {.subjects = 0};
+    struct cover_key key;
+    uint64_t now_us = machine_time_us(improvise_machine(x));
+    if (cover_key_of(tell->subject.text, &key) == COVER_NAME || improvise_is_odd(x))
+        tell->marks.reach = (enum reach_of_name)improvise_below(x, REACHES);
+    tell->marks.is_by_hand = improvise_below(x, 2) == 0;
+    if (machine_find_topic(improvise_machine(x), tell->subject.topic, &topic) != STATUS_OK ||
+        improvise_below(x, 2) == 0)
+        return;
+    uint64_t lifetime_us = topic.record.terms.lifetime_us, due_us = machine_next_due_us(improvise_machine(x));
+    uint64_t edge_us =
+        IMPROVISE_AMONG(x, uint64_t, now_us, now_us + 200000, due_us, now_us + lifetime_us, REPORT_UNTIL_MAX_US - 1);
+    tell->marks.until_us = edge_us - 1 + improvise_below(x, 3);
+    if (improvise_is_odd(x)) tell->observed_us = now_us - lifetime_us - 1 + improvise_below(x, 3);
+}
+
 static void improvise_tell(struct improviser *x, struct item_tell *tell) {
     if (x->sim->config.has_topics && improvise_below(x, 4) == 0) {
         improvise_round(x, tell);
@@ -159,6 +177,10 @@ static void improvise_tell(struct improviser *x, struct item_tell *tell) {
                                           : IMPROVISE_AMONG(x, int64_t, 0, 0, -most);
     for (uint32_t j = 0; j < tell->loglik_count; j++)
         tell->loglik[j] = base + IMPROVISE_AMONG(x, int64_t, 0, 1, most, most);
+    if (!sim_has_covers(x->sim) || tell->subject.topic.bytes == 0) return;
+    /* From few sources, so that it replaces and retracts its own reports, and covers come and go. */
+    if (!improvise_is_odd(x)) tell->observation = improvise_name(x, "source ", improvise_below(x, 2));
+    if (improvise_below(x, 4) != 0) improvise_marks(x, tell);
 }
 
 static void improvise_retract(struct improviser *x, struct item *item) {
@@ -187,6 +209,15 @@ static void improvise_change(struct improviser *x, struct reconfigure *change) {
     change->epoch = improvise_number(x, epoch);
 }
 
+static void improvise_list_terms(struct improviser *x, struct list_terms *list) {
+    uint32_t heads = machine_heads(improvise_machine(x));
+    list->witnesses =
+        IMPROVISE_AMONG(x, uint32_t, WITNESSES_BY_TERMS, 1, heads, heads + 1, MEMBERS_MAX, WITNESSES_AUTO);
+    list->is_exact = improvise_is_odd(x);
+    list->more_objections =
+        IMPROVISE_AMONG(x, int32_t, 0, 1, OBJECTIONS_DEFAULT, OBJECTIONS_MAX) - OBJECTIONS_DEFAULT;
+}
+
 /* It seconds a waiting proposal, or makes its own. */
 static void improvise_topic(struct improviser *x, struct item *item) {
     struct item_topic *topic = &item->topic;
@@ -197,6 +228,7 @@ static void improvise_topic(struct improviser *x, struct item *item) {
                                       : improvise_subject_name(x).topic;
     topic->is_end = improvise_is_odd(x);
     improvise_terms(x, &topic->terms);
+    if (sim_has_covers(x->sim) && topic_is_list(&topic->terms)) improvise_list_terms(x, &topic->terms.list);
     if (topic_is_jury(&topic->terms)) topic->terms.jury.is_secret = improvise_is_odd(x);
     if (!topic_is_series(&topic->terms)) return;
     topic->terms.hypotheses_count = 0;
