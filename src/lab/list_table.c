@@ -4,7 +4,7 @@
 #include "base/rules.h"
 #include "lab/lists.h"
 
-enum { LIST_SIZES = 4, LIST_SEEDS = 5 };
+enum { LIST_SIZES = 4, LIST_SEEDS = 2 };
 
 /* In the short form, attacks take turns at the larger sizes, and bulky ones get none. */
 static void list_table_run(uint32_t attack, struct list_config config, bool is_full, struct list_figures *figures) {
