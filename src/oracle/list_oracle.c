@@ -17,8 +17,6 @@ enum oracle_facet { ORACLE_ITSELF, ORACLE_BELOW, ORACLE_URLS, ORACLE_FACETS };
 
 struct list_oracle {
     struct grounds grounds;
-    uint64_t sources[ORACLE_SOURCES_MAX];
-    uint32_t sources_count;
     uint64_t looks;
     uint64_t height;                     /* at the last look */
     bool had_covers;                     /* likewise */
@@ -64,7 +62,7 @@ const char *list_fault_text(enum list_fault fault) {
     return texts[fault];
 }
 
-/* Reports. Once stored, a source is its place in `sources`. */
+/* Reports. */
 
 static struct ground *oracle_probe(struct list_oracle *oracle, struct slice subject) {
     struct ground *ground = grounds_find(&oracle->grounds, subject);
@@ -73,18 +71,9 @@ static struct ground *oracle_probe(struct list_oracle *oracle, struct slice subj
     return ground;
 }
 
-static uint32_t oracle_source_place(struct list_oracle *oracle, uint64_t source) {
-    for (uint32_t i = 0; i < oracle->sources_count; i++)
-        if (oracle->sources[i] == source) return i;
-    CHECK(oracle->sources_count < ORACLE_SOURCES_MAX);
-    oracle->sources[oracle->sources_count] = source;
-    return oracle->sources_count++;
-}
-
 void list_oracle_tell(struct list_oracle *oracle, struct slice subject, struct oracle_report report) {
     struct ground *ground = oracle_probe(oracle, subject);
     uint32_t i = 0;
-    report.source = oracle_source_place(oracle, report.source);
     while (i < ground->reports_count &&
            (ground->reports[i].member != report.member || ground->reports[i].source != report.source))
         i++;
@@ -101,7 +90,8 @@ void list_oracle_retract_all(struct list_oracle *oracle) {
 /* What the honest members say: of each source, the nearest report counts. */
 
 struct oracle_tally {
-    uint64_t heard[MEMBERS_MAX]; /* sources, as bits */
+    uint8_t heard[MEMBERS_MAX];
+    uint64_t sources[MEMBERS_MAX][ORACLE_SOURCES_MAX]; /* the first that were heard */
     struct member_set listing;
     struct member_set hinting;
     bool has_objection;
@@ -121,14 +111,20 @@ static bool oracle_reaches(const struct ground *ground, enum oracle_facet facet,
     return report->reach != (facet == ORACLE_ITSELF ? REACH_ONLY_BELOW : REACH_ITSELF);
 }
 
+static bool oracle_is_nearest(struct oracle_tally *tally, const struct oracle_report *report) {
+    uint8_t *heard = &tally->heard[report->member];
+    for (uint32_t i = 0; i < *heard; i++)
+        if (tally->sources[report->member][i] == report->source) return false;
+    if (*heard < ORACLE_SOURCES_MAX) tally->sources[report->member][(*heard)++] = report->source;
+    return true;
+}
+
 static void oracle_hear(const struct oracle_look *look, const struct ground *ground, enum oracle_facet facet,
                         struct oracle_tally *tally) {
     for (uint32_t i = 0; i < ground->reports_count; i++) {
         const struct oracle_report *report = &ground->reports[i];
-        uint64_t source = UINT64_C(1) << report->source;
-        if (report->end_us <= look->now_us || (tally->heard[report->member] & source) != 0) continue;
-        if (!oracle_reaches(ground, facet, report)) continue;
-        tally->heard[report->member] |= source;
+        if (report->end_us <= look->now_us || !oracle_reaches(ground, facet, report)) continue;
+        if (!oracle_is_nearest(tally, report)) continue;
         tally->has_objection |= report->word == ORACLE_OBJECTION;
         if (report->word >= ORACLE_HINT)
             member_set_add(report->word == ORACLE_HINT ? &tally->hinting : &tally->listing, report->member);
@@ -159,7 +155,14 @@ static struct oracle_opinion oracle_either(struct oracle_opinion a, struct oracl
                                    a.sure < b.sure ? a.sure : b.sure};
 }
 
-/* A URL may follow its twin, its host or the names below that. It is never cut out of a listed domain. */
+static bool oracle_has_own_listing(const struct oracle_look *look, const struct ground *ground) {
+    for (uint32_t i = 0; i < ground->reports_count; i++)
+        if (ground->reports[i].word == ORACLE_LISTING && ground->reports[i].end_us > look->now_us) return true;
+    return false;
+}
+
+/* A URL may follow its twin or, unless somebody lists it, its host and the names below that. It is never cut out of a listed
+ * domain. */
 static struct oracle_opinion oracle_opinion_of(const struct oracle_look *look, const struct ground *ground,
                                                enum oracle_facet facet) {
     struct oracle_opinion opinion = oracle_count(look, ground, facet);
@@ -171,7 +174,7 @@ static struct oracle_opinion oracle_opinion_of(const struct oracle_look *look, c
     struct oracle_opinion both =
         oracle_either(opinion, oracle_either(below, oracle_count(look, host, ORACLE_ITSELF)));
     both.has_witness = opinion.has_witness || below.has_witness;
-    if (ground->reports_count > 0 && ground != host) both.sure = opinion.sure;
+    if (ground != host && oracle_has_own_listing(look, ground)) both.sure = opinion.sure;
     return both;
 }
 
@@ -296,7 +299,7 @@ static bool oracle_note_changes(const struct oracle_look *look) {
         for (const struct oracle_report *r = ground->reports;
              r != NULL && r < ground->reports + ground->reports_count; r++)
             if (r->end_us > look->now_us)
-                digest = oracle_mix(digest, r->source << 24 | r->member << 8 | r->word << 4 | r->reach << 1 | 1);
+                digest = oracle_mix(digest + r->source, r->member << 8 | r->word << 4 | r->reach << 1 | 1);
         ground->has_changed = digest != ground->digest;
         ground->digest = digest;
         has_changed |= ground->has_changed;

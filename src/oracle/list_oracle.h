@@ -20,7 +20,7 @@ enum oracle_word {
 
 struct oracle_report {
     uint32_t member;
-    uint64_t source; /* any number; there are at most 64 different ones (checked) */
+    uint64_t source; /* any number */
     enum oracle_word word;
     enum reach_of_name reach;
     uint64_t end_us; /* from this block time on, it counts no more */

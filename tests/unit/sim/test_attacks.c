@@ -67,7 +67,7 @@ static void subjects_get_listed_beside_an_improviser_under_both_engines(void **s
                                           .run_us = 8000000};
         struct sim_report report;
         assert_true(sim_run(&config, memory_disk(), &report));
-        assert_true(report.listed > 0 && report.certificates > 0);
+        assert_true(report.listed > 0 && report.owed > 0 && report.certificates > 0);
     }
 }
 
