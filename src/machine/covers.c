@@ -188,12 +188,13 @@ static void covers_set_transit(struct row_extra *extra, uint64_t since_us, enum 
     extra->transit = transit;
 }
 
-/* A cover from older rules is in the list already, and one that only inherits its place needs no entry. */
+/* A cover from older rules is in the list already, and one that only inherits its place goes with the cover above. */
 static void covers_begin_transit(const struct machine *machine, const struct kin *kin, const struct row_extra *before,
                                  struct row_extra *extra) {
     enum facet facet = covers_facet_inside(kin->kind);
     enum list_place was = covers_was_inside(kin, before, false), is = placement_inside(&extra->placement, false);
     uint64_t now_us = num_max_u64(machine->setting.now_us, 1);
+    if (!before->placement.facets[facet].is_said && !extra->placement.facets[facet].is_said) return;
     if (before->is_placed && was == LIST_LISTED && is != LIST_LISTED) {
         covers_set_transit(extra, now_us, TRANSIT_LISTED);
         covers_keep_numbers(&before->placement.facets[facet], extra);

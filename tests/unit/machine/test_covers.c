@@ -401,6 +401,19 @@ static void a_large_cover_that_begins_blocks_none_of_its_exceptions(void **state
     stage_end(&stage);
 }
 
+static void a_large_cover_that_ends_takes_those_along_that_inherited_its_place(void **state) {
+    (void)state;
+    struct stage stage = covers_test_roomy(RULES_NEWEST, 4);
+    covers_test_say(&stage, 0, 3, "198.64.0.0/10", PLAIN);
+    covers_test_say(&stage, 0, 1, "198.64.0.0/16", PLAIN);
+    covers_test_many(&stage, 0, 0, 2 * COVERS_STEP, PLAIN);
+    covers_test_all(&stage, 2, 3, covers_test_retract(&stage, "198.64.0.0/10", "list"));
+    uint64_t ended_us = machine_time_us(machine_of(&stage));
+    while (covers_test_settled_us(&stage) < ended_us) empty_block(&stage, 0);
+    assert_int_equal(covers_test_place(&stage, "198.64.255.1"), LIST_ABSENT);
+    stage_end(&stage);
+}
+
 /* Puts a step of new rows just ahead of the sweep in each block, and gives the blocks that the sweep then takes, up to `most`. */
 static uint32_t covers_test_outrun(uint32_t rules, uint32_t most) {
     struct stage stage = covers_test_roomy(rules, 4);
@@ -572,6 +585,7 @@ int main(void) {
         cmocka_unit_test(what_is_too_wide_or_misspelt_covers_nothing),
         cmocka_unit_test(a_liar_who_flips_a_large_cover_erases_nothing),
         cmocka_unit_test(a_large_cover_that_begins_blocks_none_of_its_exceptions),
+        cmocka_unit_test(a_large_cover_that_ends_takes_those_along_that_inherited_its_place),
         cmocka_unit_test(new_rows_do_not_outrun_a_sweep),
         cmocka_unit_test(a_minority_weighs_as_one_and_a_third_in_full),
         cmocka_unit_test(an_objection_covers_only_with_more_than_a_third),
