@@ -156,9 +156,10 @@ static bool covers_touch_row(void *context, struct row *row) {
 }
 
 /* All rows inside, or none. Counting them uses up the allowance too. */
-static bool covers_touch_inside(struct machine *machine, const struct cover_node *node) {
-    return cover_tree_each_inside(node, covers_count_row, &machine->subjects.allowance) &&
-           cover_tree_each_inside(node, covers_touch_row, machine);
+static bool covers_touch_inside(struct machine *machine, const struct cover_node *node, bool only_follows) {
+    bool fits = cover_tree_each_inside(node, covers_count_row, &machine->subjects.allowance) ||
+                (only_follows && cover_tree_each_inside(node, covers_count_row, &machine->subjects.reserve));
+    return fits && cover_tree_each_inside(node, covers_touch_row, machine);
 }
 
 /* What the rows inside have gone by so far. They saw through a row that is new, and nothing in one from older rules. */
@@ -216,7 +217,7 @@ void covers_spread(struct machine *machine, const struct kin *kin, const struct 
     if (extra->transit_us > 0 && shown == LIST_LISTED)
         covers_keep_numbers(&before->placement.facets[FACET_BELOW], extra);
     if (!has_inside || (!is_through && !covers_differs_inside(kin, before, extra))) return;
-    if (covers_touch_inside(machine, node)) {
+    if (covers_touch_inside(machine, node, !(kin->row->flags & ROW_CHANGED) && before->transit_us == 0)) {
         covers_set_transit(extra, 0, 0);
         return;
     }

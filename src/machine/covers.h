@@ -13,6 +13,8 @@
 
 /* Rows that a block settles for changed covers, and one more for each of its items. */
 enum { COVERS_STEP = 8192 };
+/* Further ones for covers that a sweep has reached. They would otherwise wait for the next, behind a liar's large cover. */
+enum { COVERS_RESERVE = 2048 };
 
 /* The rows whose reports can count for a subject. */
 struct kin {

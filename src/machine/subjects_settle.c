@@ -393,6 +393,7 @@ void subjects_settle(struct machine *machine, const struct machine_ports *ports)
     subjects_place_terms(machine);
     covers_touch_twins(machine);
     subjects->allowance = COVERS_STEP + subjects->items;
+    subjects->reserve = COVERS_RESERVE;
     if (subjects->touched_count > 0) memos_clear(subjects->memos);
     for (uint64_t i = 0; i < subjects->touched_count; i++) {
         if (i + ROW_PREFETCH_AHEAD < subjects->touched_count &&
