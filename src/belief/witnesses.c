@@ -1,12 +1,13 @@
 #include "belief/witnesses.h"
 
 #include "belief/huber.h"
+#include "quorum/quorum.h"
 
 /* The rule. */
 
 uint32_t witnesses_default(uint32_t heads) {
     if (heads <= 3) return heads == 1 ? 1 : 2;
-    return (uint32_t)num_max_u64(3, witnesses_minority(heads) + 1);
+    return (uint32_t)num_max_u64(3, quorum_minority(heads) + 1);
 }
 
 static bool witnesses_suffice(struct listing *scratch, const struct topic_terms *terms, uint32_t heads,
@@ -56,7 +57,7 @@ void witnesses_rule(struct listing *scratch, const struct topic_terms *terms, ui
                     struct list_rule *ret_rule) {
     uint32_t wanted = terms->list.witnesses == WITNESSES_AUTO ? witnesses_default(heads) : terms->list.witnesses;
     ret_rule->terms = *terms;
-    ret_rule->minority = witnesses_minority(heads);
+    ret_rule->minority = quorum_minority(heads);
     if (wanted != WITNESSES_BY_TERMS) witnesses_derive(scratch, heads, wanted, &ret_rule->terms);
     uint64_t fewest = witnesses_fewest(scratch, ret_rule->terms, heads);
     ret_rule->witnesses = (uint32_t)num_min_u64(num_max_u64(fewest, wanted), MEMBERS_MAX);

@@ -12,8 +12,6 @@
 
 #define WITNESSES_NOBODY MEMBERS_MAX
 
-/* The most members that are less than a third. */
-static inline uint32_t witnesses_minority(uint32_t heads) { return (heads - 1) / 3; }
 /* What WITNESSES_AUTO stands for: more than a minority, and three as soon as a group can spare a member. */
 uint32_t witnesses_default(uint32_t heads);
 

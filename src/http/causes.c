@@ -237,7 +237,7 @@ static bool causes_has_objections(const struct situation *s, struct cause *ret_c
 
 static bool causes_has_few_witnesses(const struct situation *s, struct cause *ret_cause) {
     uint32_t witnesses = s->weakest.witnesses, heads = causes_heads_of(s);
-    return witnesses > 0 && witnesses <= witnesses_minority(heads) &&
+    return witnesses > 0 && witnesses <= quorum_minority(heads) &&
            causes_describe(ret_cause,
                            "an entry of %.*s takes only %" PRIu32 " of %" PRIu32 " members, so %" PRIu32
                            " liar%s could add anything",

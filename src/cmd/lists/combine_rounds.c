@@ -293,18 +293,13 @@ static int combined_read_series(const struct invocation *invocation, struct topi
     return COMMAND_DONE;
 }
 
-static int combined_write_readings(struct combined_rounds *rounds, struct readings *readings) {
+static int combined_write_readings(struct combined_rounds *rounds, const struct readings *readings, size_t repeated) {
     struct engine_run *run = rounds->run;
-    size_t count = readings->count;
-    readings_settle(readings);
-    if (!rounds->has_own_terms && !option_given(run->invocation, COMBINE_TOLERANCE))
-        return combined_ask_tolerance(run->invocation, readings->series, readings_spread(readings));
     int code = combined_begin(rounds, json_array_size(readings->sensors), "sensors");
     if (code != COMMAND_DONE) return code;
-    if (readings->count < count)
+    if (repeated > 0)
         importer_note(&run->importer,
-                      "readings left out, since only a sensor's first in a round counts: %zu (--period)",
-                      count - readings->count);
+                      "readings left out, since only a sensor's first in a round counts: %zu (--period)", repeated);
     if (rounds->context.quorum == rounds->context.heads)
         importer_note(
             &run->importer,
@@ -326,8 +321,13 @@ static int combined_run_readings(struct combined_rounds *rounds, struct input *f
     int code = combined_read_terms(rounds);
     if (code == COMMAND_DONE && !rounds->has_own_terms) code = combined_read_series(invocation, &rounds->terms);
     if (rounds->terms.terms.decide_at == 1) readings.share = (double)series->relative / SERIES_RELATIVE_ONE;
-    if (code == COMMAND_DONE) code = combined_add_files(rounds->run, first, combined_add_readings, &readings);
-    if (code == COMMAND_DONE) code = combined_write_readings(rounds, &readings);
+    if (code != COMMAND_DONE) return code;
+    code = combined_add_files(rounds->run, first, combined_add_readings, &readings);
+    size_t count = readings.count;
+    readings_settle(&readings);
+    if (!rounds->has_own_terms && !option_given(invocation, COMBINE_TOLERANCE))
+        code = combined_ask_tolerance(invocation, series, code == COMMAND_DONE ? readings_spread(&readings) : -1);
+    if (code == COMMAND_DONE) code = combined_write_readings(rounds, &readings, count - readings.count);
     readings_free(&readings);
     return code;
 }
