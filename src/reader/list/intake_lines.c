@@ -124,6 +124,10 @@ static void intake_read_comment(struct intake *list, struct slice comment) {
     list->entry.marking = marking_stricter(list->entry.marking, marking);
 }
 
+static bool intake_is_within(const struct intake *list) {
+    return list->braces > 0 || list->is_in_soa || list->zone.is_open || list->is_in_comment;
+}
+
 static enum line_outcome intake_try_syntaxes(struct intake *list, struct slice line) {
     static intake_syntax *const syntaxes[] = {
         intake_privoxy, intake_clash, intake_nft,      intake_hosts,   intake_dnsmasq, intake_unbound, intake_zone,
@@ -138,6 +142,8 @@ static enum line_outcome intake_try_syntaxes(struct intake *list, struct slice l
     while (scan_begins(comment.value, "#;!/"))
         comment.value = slice_of(comment.value.data + 1, comment.value.bytes - 1);
     if (outcome == LINE_OTHER) MUST(meaning_add(&list->comment, reports_meanings(list->reports), &comment, NULL));
+    /* The commonest line of the longest lists need not be tried in every syntax. */
+    if (scan_begins(text, "|") && !intake_is_within(list)) outcome = intake_adblock(list, text);
     if (outcome == LINE_OTHER) outcome = intake_bind(list, line);
     for (size_t i = 0; i < sizeof syntaxes / sizeof syntaxes[0] && outcome == LINE_OTHER; i++)
         outcome = syntaxes[i](list, text);
@@ -194,10 +200,6 @@ static bool intake_is_in_long_comment(struct intake *list, struct slice line) {
         return false;
     list->is_in_comment = !scan_has(start, "*/");
     return true;
-}
-
-static bool intake_is_within(const struct intake *list) {
-    return list->braces > 0 || list->is_in_soa || list->zone.is_open || list->is_in_comment;
 }
 
 static enum line_outcome intake_line(struct intake *list, struct slice line) {
