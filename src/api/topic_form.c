@@ -526,8 +526,11 @@ enum status topic_form_take(struct json *json, const struct machine *machine, st
     if (json_end(json) != STATUS_OK) return refusal_of(ret_refusal, STATUS_TRAILING_BYTES, "after the object");
     if (present == TOPIC_HAS_WITHDRAW) return STATUS_OK;
     if (present == TOPIC_HAS_PROPOSAL) return topic_find_proposal(machine, &form.proposal, ret_item, ret_refusal);
+    /* Once the next epoch is decided, that is where this will be executed. */
+    const struct roster *next = machine_next_roster(machine);
     if (present != TOPIC_HAS_END)
-        return topic_set_terms(&form, present, machine_roster(machine), scratch, &ret_item->topic, ret_refusal);
+        return topic_set_terms(&form, present, next != NULL ? next : machine_roster(machine), scratch,
+                               &ret_item->topic, ret_refusal);
     ret_item->topic.is_end = true;
     return found == STATUS_OK ? STATUS_OK : topic_explain(name, found, ret_refusal);
 }
