@@ -22,7 +22,9 @@ enum column_role meaning_role_of(struct slice name) {
          "to ids|is active|is enabled|is malicious|is phish*|is malware|is threat|is valid"},
         {COLUMN_REVOKED, "revoked|deleted|expired|removed|disabled|retracted|benign|legitimate|fp|allowed|simulated",
          "false positive|whitelist*|allowlist*|is revoked|is deleted|is expired|is benign|is legit*|is safe"},
-        {COLUMN_EXPIRY, "revoked at|deleted at|removed at|delisted at|end date|ends at|valid till|blocked until",
+        {COLUMN_EXPIRY,
+         "revoked at|deleted at|removed at|delisted at|end date|ends at|valid till|blocked until|delete date|deletion date|"
+         "date deleted|removal date|date removed|data wykreslenia",
          "valid until|valid to|expires|expiry|expire|expiration*"},
         {COLUMN_VERDICT, "action|result|status|assessment|decision|judgement|judgment|conclusion",
          "classification|verdict|disposition|reputation|recommended action|ioc status|indicator status"},
@@ -278,6 +280,8 @@ static bool meaning_add_value(struct meaning *meaning, struct meaning_reader rea
         if (scan_only(scan_before(cell->value, "/%"), "0.") ||
             words_are(cell->value, "skip|none|clean|safe|benign|no risk"))
             meaning_omit(meaning, reader, OMISSION_SILENT, slice_of_text("a score of 0"));
+        /* Mastodon's severities below "suspend". */
+        if (words_are(cell->value, "silence|limit|noop")) meaning_omit(meaning, reader, OMISSION_SILENT, cell->value);
         meaning_mark(meaning, marking_of_protocols(meaning_markings(reader), cell->value));
         return !scan_begins(cell->value, "-");
     case COLUMN_STATUS:

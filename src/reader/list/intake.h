@@ -102,6 +102,8 @@ enum line_effect intake_effect_of(struct slice name);
 static inline enum line_outcome intake_worse(enum line_outcome a, enum line_outcome b) { return a > b ? a : b; }
 
 typedef enum line_outcome intake_syntax(struct intake *list, struct slice line);
+/* intake_access.c */
+intake_syntax intake_access, intake_ipfilter;
 /* intake_adblock.c */
 intake_syntax intake_adblock;
 /* intake_dns.c */

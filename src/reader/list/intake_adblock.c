@@ -44,7 +44,9 @@ static struct adblock_filter adblock_parse(struct slice line) {
     else if (scan_prefix(body, "|") || scan_prefix(body, "://"))
         filter.anchor = ADBLOCK_AT_START;
     filter.is_ended = scan_suffix(body, "^|") || scan_suffix(body, "^") || scan_suffix(body, "|");
-    if (scan_before(*body, "/").bytes + 1 == body->bytes) filter.is_ended = scan_suffix(body, "/");
+    /* "HOST/" begins every URL on the host, but "HOST/^" is only its first page. */
+    if (!filter.is_ended && scan_before(*body, "/").bytes + 1 == body->bytes)
+        filter.is_ended = scan_suffix(body, "/");
     return filter;
 }
 
@@ -69,7 +71,8 @@ static enum line_outcome adblock_add_host(struct intake *list, const struct adbl
     enum reach_of_name reach = is_below                             ? REACH_ONLY_BELOW
                                : filter->anchor == ADBLOCK_AT_START ? REACH_ITSELF
                                                                     : REACH_AND_BELOW;
-    enum line_outcome outcome = scan_suffix(&host, ".") ? LINE_BAD : intake_add_names(list, host, effect, reach);
+    bool is_cut = scan_suffix(&host, ".") || (!filter->is_ended && scan_suffix(&host, "-"));
+    enum line_outcome outcome = is_cut ? LINE_BAD : intake_add_names(list, host, effect, reach);
     bool is_open = !filter->is_ended || (filter->anchor == ADBLOCK_ANYWHERE && !is_below);
     if (filter->is_exception && !filter->is_bad && (outcome == LINE_BAD || is_open))
         intake_add_pattern(

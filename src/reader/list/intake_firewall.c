@@ -4,10 +4,15 @@
 /* In pf's tables, "!" takes addresses out of a wider entry. With anything more, the line is a comment. */
 enum line_outcome intake_pf(struct intake *list, struct slice line) {
     struct address_range range;
+    bool is_close = line.bytes > 1 && line.data[1] > ' ';
     if (list->is_adblock || !scan_prefix(&line, "!")) return LINE_OTHER;
     line = scan_before(line, "#");
     (void)scan_suffix(&line, ",");
-    return range_read(line, &range) ? intake_add_addresses(list, line, EFFECT_SPARE) : LINE_OTHER;
+    if (range_read(line, &range)) return intake_add_addresses(list, line, EFFECT_SPARE);
+    /* rbldnsd takes a name out of a wildcard so. Without one, it is an entry that was commented out. */
+    bool is_excepted =
+        list->has_filters && is_close && intake_add_names(list, line, EFFECT_SPARE, REACH_ITSELF) != LINE_BAD;
+    return is_excepted ? LINE_EXCEPTION : LINE_OTHER;
 }
 
 /* "add SET ENTRY [OPTION...]", as `ipset save` writes it or as a command. */

@@ -129,9 +129,10 @@ static bool intake_is_within(const struct intake *list) {
 }
 
 static enum line_outcome intake_try_syntaxes(struct intake *list, struct slice line) {
-    static intake_syntax *const syntaxes[] = {
-        intake_privoxy, intake_clash, intake_nft,      intake_hosts,   intake_dnsmasq, intake_unbound, intake_zone,
-        intake_ipset,   intake_zeek,  intake_netblock, intake_adblock, intake_dataset, intake_plain};
+    static intake_syntax *const syntaxes[] = {intake_privoxy, intake_clash,    intake_nft,      intake_hosts,
+                                              intake_dnsmasq, intake_unbound,  intake_zone,     intake_ipset,
+                                              intake_zeek,    intake_netblock, intake_ipfilter, intake_access,
+                                              intake_adblock, intake_dataset,  intake_plain};
     enum marking marking = list->entry.marking;
     bool was_marked_last = list->is_marked_last;
     struct slice text = intake_uncomment(line);

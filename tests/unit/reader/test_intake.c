@@ -27,6 +27,28 @@ static void plain_lists_may_have_comments_and_remarks(void **state) {
         "a.example d.example");
 }
 
+static void what_a_publisher_lets_through_is_not_listed(void **state) {
+    (void)state;
+    intake_test_lists(
+        "192.000.002.000 - 192.000.002.255 , 000 , Some Net\n198.051.100.007 - 198.051.100.007 , 200 , Ours\n",
+        "192.0.2.0/24");
+    intake_test_lists(
+        "192.0.2.1 REJECT spam\n192.0.2.2 OK\n198.51.100.0/24\tpermit\na.example\tREJECT\nb.example\tOK\n"
+        "c.example\tHOLD\nme@d.example\tDUNNO\n",
+        "192.0.2.1 a.example");
+    intake_test_lists("\t192.0.2.1\t\t0;\n\t192.0.2.2\t\t1;\n", "192.0.2.2");
+    intake_test_lists(
+        "#domain,#severity,#reject_media\na.example,suspend,false\nb.example,silence,true\nc.example,noop,false\n",
+        "a.example");
+    intake_test_lists("PozycjaRejestru\tAdresDomeny\tDataWpisu\tDataWykreslenia\n"
+                      "1\ta.example\t2020-03-23T22:11:29\t2020-04-01T00:00:00\n2\tb.example\t2020-03-23T22:11:29\t\n",
+                      "b.example");
+    has_covers = true;
+    intake_test_lists(".a.example\n!good.a.example\n! other.a.example\n", "+.a.example !good.a.example");
+    intake_test_lists("||a.example/$doc\n||b.example/^$doc\n||c.example-$doc\n", "+.a.example");
+    has_covers = false;
+}
+
 static void ranges_become_networks(void **state) {
     (void)state;
     intake_test_lists("192.0.2.3 - 192.0.2.8\nSome Net:198.51.100.0-198.51.100.255\n203.0.113.0/255.255.255.128\n",
@@ -260,6 +282,7 @@ static void networks_cover_exactly_their_range(void **state) {
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_teardown(plain_lists_may_have_comments_and_remarks, exchange_tear_down),
+        cmocka_unit_test_teardown(what_a_publisher_lets_through_is_not_listed, exchange_tear_down),
         cmocka_unit_test_teardown(ranges_become_networks, exchange_tear_down),
         cmocka_unit_test_teardown(hosts_files_lose_their_boilerplate, exchange_tear_down),
         cmocka_unit_test_teardown(filters_list_only_whole_hosts, exchange_tear_down),
