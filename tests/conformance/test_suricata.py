@@ -1,4 +1,4 @@
-"""Suricata 7 or later loads each type of dataset, and alerts on exactly the listed packets of a capture file."""
+"""Suricata 7.0.3 or later loads each type of dataset, and alerts on exactly the listed packets of a capture file."""
 
 import hashlib
 import ipaddress
@@ -19,7 +19,7 @@ CONFIGURATION = [
 ]
 RULES = {
     "ip": "ip.src; dataset:isset,ip,type ip,load ip.set",
-    "domain": "dns.query; dataset:isset,domain,type string,load domain.set",
+    "domain": "dns.query; to_lowercase; dataset:isset,domain,type string,load domain.set",
     "hash": "dns.query; to_sha256; dataset:isset,hash,type sha256,load hash.set",
     "md5": "dns.query; to_md5; dataset:isset,md5,type md5,load md5.set",
     "url": "dns.query; dataset:isset,url,type string,load url.set",
@@ -43,6 +43,7 @@ QUERIES = [
     ("192.0.2.10", "good.example", None),
     ("2001:db8::2", "not-evil.example", None),
     ("192.0.2.2", "evil.example", "domain"),
+    ("192.0.2.2", "Evil.Example", "domain"),
     ("192.0.2.2", URL, "url"),
     ("192.0.2.2", "long.example", "hash"),
     ("192.0.2.2", "short.example", "md5"),
@@ -97,5 +98,5 @@ class Suricata(ListCase):
 
 
 if shutil.which("suricata") is None:
-    sys.exit("this test needs Suricata 7 or later: apt-get install suricata (on Debian 12, from bookworm-backports)")
+    sys.exit("this test needs Suricata 7.0.3 or later: apt-get install suricata (on Debian 12, from bookworm-backports)")
 unittest.main()
