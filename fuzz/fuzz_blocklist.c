@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "codec/utf8.h"
+#include "import/allowed.h"
 #include "publish/blocklist.h"
 #include "publish/cutouts.h"
 #include "require.h"
@@ -91,13 +92,18 @@ static void fuzz_blocklist_cut(const struct list_entry *entries, size_t count) {
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
-    char error[ALLOWLIST_ERROR_BYTES];
+    struct blame blame = {0};
+    uint32_t narrower;
     struct allowlist allowed = {0};
     struct list_entry entries[FUZZ_ENTRIES_MAX];
     struct slice rest = slice_of(data, bytes), subject;
     size_t count = fuzz_blocklist_entries(rest, entries);
     if (!utf8_valid(rest) || line_take(&rest, &subject) != STATUS_OK) return 0;
-    if (allowlist_read(&allowed, rest, error) != STATUS_OK) require(error[0] != '\0');
+    char *text = malloc(rest.bytes + 1);
+    require(text != NULL);
+    memcpy(text, rest.data, rest.bytes);
+    if (allowed_read(&allowed, text, rest.bytes, &narrower, &blame) != STATUS_OK) require(blame.text[0] != '\0');
+    free(text);
     allowlist_settle(&allowed);
     for (enum blocklist_format format = 0; format < BLOCKLIST_FORMATS; format++) {
         struct blocklist_choice choice = {.format = format, .has_covers = true, .best = (uint32_t)(bytes % 7)};

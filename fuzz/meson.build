@@ -8,7 +8,7 @@ fuzz_targets = {
   'fuzz_cose': {'sources': [], 'dependencies': [codec_dep]},
   'fuzz_note': {'sources': [], 'dependencies': [codec_dep]},
   'fuzz_block': {'sources': [], 'dependencies': [wire_dep]},
-  'fuzz_blocklist': {'sources': [], 'dependencies': [publish_dep]},
+  'fuzz_blocklist': {'sources': [], 'dependencies': [import_dep]},
   'fuzz_certificate': {'sources': fuzz_samples, 'dependencies': [verifier_dep]},
   'fuzz_chunk': {'sources': [], 'dependencies': [index_dep]},
   'fuzz_claim': {'sources': ['../tests/unit/wire/sample.c'], 'dependencies': [verifier_dep]},

@@ -1,145 +1,104 @@
 /* Allow lists (publish/allowlist.h). */
 #include "publish/allowlist.h"
 
-#include <jansson.h>
+#include <ctype.h>
+#include <fnmatch.h>
 #include <stdio.h>
-#include <strings.h>
 
-#include "base/num.h"
 #include "subject/host.h"
-#include "subject/range.h"
 #include "text/array.h"
 
-enum { QUOTED_BYTES_MAX = 80 };
+/* Entries. */
 
-static bool allowlist_is_blank(uint8_t byte) { return byte == ' ' || byte == '\t' || byte == '\r' || byte == '\n'; }
-
-static struct slice allowlist_trimmed(const uint8_t *begin, const uint8_t *end) {
-    while (begin < end && allowlist_is_blank(*begin)) begin++;
-    while (begin < end && allowlist_is_blank(end[-1])) end--;
-    return slice_of(begin, (size_t)(end - begin));
-}
-
-void allowlist_keep(struct allowlist *list, enum allowlist_reach reach, const char *text) {
-    struct allowlist_texts *texts = &list->texts[reach];
-    char *copy = strdup(text);
+static void allowlist_append(struct allowlist_texts *texts, const char *text, size_t bytes, uint8_t kinds) {
+    char *copy = strndup(text, bytes);
     CHECK(copy != NULL);
     texts->at = array_extended(texts->at, texts->count, sizeof *texts->at);
-    texts->at[texts->count++] = copy;
+    texts->at[texts->count++] = (struct substring){copy, kinds};
 }
 
-static bool allowlist_add_range(struct allowlist *list, struct slice text) {
-    struct address_range range;
-    struct subject part;
-    if (!range_read(text, &range)) return false;
-    while (range_next(&range, &part)) prefixes_add(&list->networks, prefix_of(part.text));
-    return true;
+void allowlist_keep(struct allowlist *list, enum allowlist_reach reach, const char *text, uint8_t kinds) {
+    struct allowlist_texts *texts = &list->texts[reach];
+    allowlist_append(texts, text, strlen(text), kinds);
+    for (char *at = texts->at[texts->count - 1].text; reach != ALLOW_EXACT && *at != '\0'; at++)
+        *at = (char)tolower((unsigned char)*at);
 }
 
-/* "*.example.org", ".example.org" or, where names reach below themselves anyway, a single label. */
-static bool allowlist_add_suffix(struct allowlist *list, const char *text, enum allowlist_reach reach) {
-    char below[SUBJECT_BYTES_MAX + 8], name[HOST_BYTES_MAX + 1];
-    size_t mark = strncmp(text, "*.", 2) == 0 ? 2 : text[0] == '.';
-    (void)snprintf(below, sizeof below, "x.%s", text + mark);
-    if ((mark == 0 && reach != ALLOW_BELOW) || !host_domain(slice_of_text(below), name)) return false;
-    allowlist_keep(list, ALLOW_BELOW, name + 2);
-    return true;
+void allowlist_keep_network(struct allowlist *list, struct prefix network, uint8_t kinds) {
+    if ((kinds & ALLOW_KIND(SUBJECT_ADDRESS)) != 0) prefixes_add(&list->networks, network);
+    if ((kinds & ALLOW_KIND(SUBJECT_URL)) != 0) prefixes_add(&list->url_networks, network);
 }
 
-/* `reach` is that of a domain. False if the entry is only free text. */
-static bool allowlist_add(struct allowlist *list, struct slice text, enum allowlist_reach reach) {
-    struct subject subject;
-    bool is_indicator = subject_of_indicator(text, &subject);
-    if (subject.kind == SUBJECT_ADDRESS || subject.kind == SUBJECT_NETWORK)
-        prefixes_add(&list->networks, prefix_of(subject.text));
-    else
-        allowlist_keep(list, subject.kind == SUBJECT_DOMAIN ? reach : ALLOW_EXACT, subject.text);
-    return is_indicator || allowlist_add_range(list, text) || allowlist_add_suffix(list, subject.text, reach);
+static int allowlist_compare(const void *a, const void *b) {
+    return strcmp(((const struct substring *)a)->text, ((const struct substring *)b)->text);
 }
 
-static enum status allowlist_refuse(const char *unit, size_t number, struct slice entry, char *ret_error) {
-    (void)snprintf(ret_error, ALLOWLIST_ERROR_BYTES,
-                   "%s %zu is not an address, network, range, domain, URL or hash: %.*s", unit, number,
-                   (int)num_min_size(entry.bytes, QUOTED_BYTES_MAX), (const char *)entry.data);
-    return STATUS_BAD_FORMAT;
-}
-
-/* A comment begins a word, since URLs contain both signs. */
-static struct slice allowlist_uncommented(const uint8_t *begin, const uint8_t *end) {
-    const uint8_t *at = begin;
-    while (at < end && !((*at == '#' || *at == ';') && (at == begin || allowlist_is_blank(at[-1])))) at++;
-    return allowlist_trimmed(begin, at);
-}
-
-static enum status allowlist_read_plain(struct allowlist *list, struct slice text, char *ret_error) {
-    for (size_t at = 0, line = 1; at < text.bytes; line++) {
-        size_t end = at;
-        while (end < text.bytes && text.data[end] != '\n' && text.data[end] != '\r') end++;
-        struct slice entry = allowlist_uncommented(text.data + at, text.data + end);
-        if (entry.bytes > 0 && !allowlist_add(list, entry, ALLOW_BELOW) && !list->takes_text)
-            return allowlist_refuse("line", line, entry, ret_error);
-        at = end + (end + 1 < text.bytes && memcmp(text.data + end, "\r\n", 2) == 0 ? 2 : 1);
+/* Equal texts become one entry. */
+static void allowlist_sort(struct allowlist_texts *texts) {
+    size_t kept = 0;
+    array_sort(texts->at, texts->count, sizeof *texts->at, allowlist_compare);
+    for (size_t i = 0; i < texts->count; i++) {
+        if (kept == 0 || allowlist_compare(&texts->at[kept - 1], &texts->at[i]) != 0) {
+            texts->at[kept++] = texts->at[i];
+            continue;
+        }
+        texts->at[kept - 1].marks |= texts->at[i].marks;
+        free(texts->at[i].text);
     }
-    return STATUS_OK;
+    texts->count = kept;
 }
 
-static enum status allowlist_read_warnings(struct allowlist *list, const json_t *document, char *ret_error) {
-    const json_t *entries = json_object_get(document, "list");
-    const char *type = json_string_value(json_object_get(document, "type"));
-    if (type == NULL) type = "string";
-    bool is_cidr = strcmp(type, "cidr") == 0, is_part = strcmp(type, "substring") == 0;
-    bool is_host = strcmp(type, "hostname") == 0;
-    if (!json_is_array(entries)) {
-        (void)snprintf(ret_error, ALLOWLIST_ERROR_BYTES,
-                       "this JSON has no \"list\", so it is not a MISP warninglist");
-        return STATUS_BAD_FORMAT;
-    }
-    if (!is_cidr && !is_part && !is_host && strcmp(type, "string") != 0) {
-        (void)snprintf(ret_error, ALLOWLIST_ERROR_BYTES,
-                       "a warninglist's type must be cidr, hostname, string or substring, not \"%.40s\"", type);
-        return STATUS_BAD_FORMAT;
-    }
-    for (size_t i = 0; i < json_array_size(entries); i++) {
-        const char *entry = json_string_value(json_array_get(entries, i));
-        if (entry == NULL) return allowlist_refuse("entry", i + 1, slice_of_text("it is not a string"), ret_error);
-        if (entry[0] == '\0') continue;
-        if (is_part)
-            allowlist_keep(list, ALLOW_CONTAINING, entry);
-        else if (!allowlist_add(list, slice_of_text(entry), is_host ? ALLOW_BELOW : ALLOW_EXACT) && is_cidr)
-            return allowlist_refuse("entry", i + 1, slice_of_text(entry), ret_error);
-    }
-    return STATUS_OK;
+static void allowlist_free_texts(struct allowlist_texts *texts) {
+    for (size_t i = 0; i < texts->count; i++) free(texts->at[i].text);
+    free(texts->at);
 }
 
-enum status allowlist_read(struct allowlist *list, struct slice text, char ret_error[ALLOWLIST_ERROR_BYTES]) {
-    json_error_t error;
-    if (text.bytes == 0) return STATUS_OK;
-    struct slice content = allowlist_trimmed(text.data, text.data + text.bytes);
-    if (content.bytes == 0 || content.data[0] != '{') return allowlist_read_plain(list, text, ret_error);
-    json_t *document = json_loadb((const char *)text.data, text.bytes, JSON_REJECT_DUPLICATES, &error);
-    if (document == NULL) {
-        (void)snprintf(ret_error, ALLOWLIST_ERROR_BYTES, "line %d is not valid JSON: %s", error.line, error.text);
-        return STATUS_BAD_FORMAT;
+/* The longest piece between the stars of each pattern. */
+static void allowlist_index_patterns(struct allowlist *list) {
+    const struct allowlist_texts *patterns = &list->texts[ALLOW_MATCHING];
+    struct allowlist_texts parts = {0};
+    for (size_t i = 0; i < patterns->count; i++) {
+        const char *longest = patterns->at[i].text;
+        for (const char *at = longest; (at = strchr(at, '*')) != NULL;)
+            if (strcspn(++at, "*") > strcspn(longest, "*")) longest = at;
+        allowlist_append(&parts, longest, strcspn(longest, "*"), patterns->at[i].marks);
     }
-    enum status status = allowlist_read_warnings(list, document, ret_error);
-    json_decref(document);
-    return status;
+    allowlist_sort(&parts);
+    substrings_build(&list->pattern_parts, parts.at, parts.count);
+    allowlist_free_texts(&parts);
 }
-
-static int allowlist_compare(const void *a, const void *b) { return strcmp(*(char *const *)a, *(char *const *)b); }
 
 void allowlist_settle(struct allowlist *list) {
     prefixes_settle(&list->networks);
-    for (size_t i = 0; i < ALLOW_REACHES; i++)
-        array_sort(list->texts[i].at, list->texts[i].count, sizeof(char *), allowlist_compare);
+    prefixes_settle(&list->url_networks);
+    for (size_t i = 0; i < ALLOW_REACHES; i++) allowlist_sort(&list->texts[i]);
+    substrings_build(&list->parts, list->texts[ALLOW_CONTAINING].at, list->texts[ALLOW_CONTAINING].count);
+    allowlist_index_patterns(list);
 }
 
-static bool allowlist_has(const struct allowlist_texts *texts, const char *text) {
-    return texts->count > 0 && bsearch(&text, texts->at, texts->count, sizeof text, allowlist_compare) != NULL;
+void allowlist_free(struct allowlist *list) {
+    for (size_t i = 0; i < ALLOW_REACHES; i++) allowlist_free_texts(&list->texts[i]);
+    free(list->networks.at);
+    free(list->url_networks.at);
+    substrings_free(&list->parts);
+    substrings_free(&list->pattern_parts);
+    *list = (struct allowlist){0};
 }
 
-static bool allowlist_covers_name(const struct allowlist *list, const char *name) {
-    while (!allowlist_has(&list->texts[ALLOW_BELOW], name)) {
+/* Questions. `kind` is the bit of the subject that is asked about. */
+
+static int allowlist_compare_key(const void *key, const void *entry) {
+    return strcmp(key, ((const struct substring *)entry)->text);
+}
+
+static bool allowlist_has(const struct allowlist_texts *texts, const char *text, uint8_t kind) {
+    const struct substring *found =
+        texts->count > 0 ? bsearch(text, texts->at, texts->count, sizeof *found, allowlist_compare_key) : NULL;
+    return found != NULL && (found->marks & kind) != 0;
+}
+
+static bool allowlist_has_above(const struct allowlist *list, const char *name, uint8_t kind) {
+    while (!allowlist_has(&list->texts[ALLOW_BELOW], name, kind)) {
         name = strchr(name, '.');
         if (name == NULL) return false;
         name++;
@@ -147,10 +106,23 @@ static bool allowlist_covers_name(const struct allowlist *list, const char *name
     return true;
 }
 
-static bool allowlist_covers_network(const struct allowlist *list, const char *text) {
-    if (list->networks.count == 0) return false;
+static bool allowlist_matches(const struct allowlist *list, const char *name, uint8_t kind) {
+    const struct allowlist_texts *patterns = &list->texts[ALLOW_MATCHING];
+    if ((substrings_find(&list->pattern_parts, name) & kind) == 0) return false;
+    for (size_t i = 0; i < patterns->count; i++)
+        if ((patterns->at[i].marks & kind) != 0 && fnmatch(patterns->at[i].text, name, FNM_NOESCAPE) == 0)
+            return true;
+    return false;
+}
+
+static bool allowlist_covers_name(const struct allowlist *list, const char *name, uint8_t kind) {
+    return allowlist_has_above(list, name, kind) || allowlist_matches(list, name, kind);
+}
+
+static bool allowlist_covers_network(const struct prefixes *networks, const char *text) {
+    if (networks->count == 0) return false;
     struct prefix prefix = prefix_of(text);
-    return prefixes_cover(&list->networks, &prefix) == PREFIX_WITHIN;
+    return prefixes_cover(networks, &prefix) == PREFIX_WITHIN;
 }
 
 static bool allowlist_covers_url(const struct allowlist *list, const char *url) {
@@ -159,37 +131,25 @@ static bool allowlist_covers_url(const struct allowlist *list, const char *url) 
     const char *user_end = memrchr(begin, '@', (size_t)(end - begin));
     if (user_end != NULL) begin = user_end + 1;
     struct slice host = host_without_port(slice_of(begin, (size_t)(end - begin)));
-    if (host_address(host, name)) return allowlist_covers_network(list, name);
-    (void)snprintf(name, sizeof name, "%.*s", (int)host.bytes - (host.bytes > 0 && host.data[host.bytes - 1] == '.'),
-                   (const char *)host.data);
-    return allowlist_covers_name(list, name);
+    if (host_address(host, name)) return allowlist_covers_network(&list->url_networks, name);
+    if (host.bytes > 0 && host.data[host.bytes - 1] == '.') host.bytes--;
+    (void)snprintf(name, sizeof name, "%.*s", (int)host.bytes, (const char *)host.data);
+    return allowlist_covers_name(list, name, ALLOW_KIND(SUBJECT_URL));
 }
 
-static bool allowlist_has_part(const struct allowlist *list, const char *text) {
-    const struct allowlist_texts *parts = &list->texts[ALLOW_CONTAINING];
-    for (size_t i = 0; i < parts->count; i++)
-        if (strcasestr(text, parts->at[i]) != NULL) return true;
-    return false;
-}
-
+/* A pattern that matches a star in the place of a label matches any labels there. */
 bool allowlist_covers_below(const struct allowlist *list, const char *name) {
-    return allowlist_has_part(list, name) || allowlist_covers_name(list, name);
+    char any[HOST_BYTES_MAX + 3];
+    (void)snprintf(any, sizeof any, "*.%s", name);
+    return (substrings_find(&list->parts, any + 1) & ALLOW_KIND(SUBJECT_DOMAIN)) != 0 ||
+           allowlist_covers_name(list, any, ALLOW_KIND(SUBJECT_DOMAIN));
 }
 
 bool allowlist_covers(const struct allowlist *list, const struct subject *subject) {
-    if (allowlist_has_part(list, subject->text)) return true;
-    if (subject->kind == SUBJECT_ADDRESS || subject->kind == SUBJECT_NETWORK)
-        return allowlist_covers_network(list, subject->text);
-    if (allowlist_has(&list->texts[ALLOW_EXACT], subject->text)) return true;
+    uint8_t kind = ALLOW_KIND(subject->kind == SUBJECT_NETWORK ? SUBJECT_ADDRESS : subject->kind);
+    if ((substrings_find(&list->parts, subject->text) & kind) != 0) return true;
+    if (kind == ALLOW_KIND(SUBJECT_ADDRESS)) return allowlist_covers_network(&list->networks, subject->text);
+    if (allowlist_has(&list->texts[ALLOW_EXACT], subject->text, kind)) return true;
     if (subject->kind == SUBJECT_URL) return allowlist_covers_url(list, subject->text);
-    return subject->kind == SUBJECT_DOMAIN && allowlist_covers_name(list, subject->text);
-}
-
-void allowlist_free(struct allowlist *list) {
-    for (size_t i = 0; i < ALLOW_REACHES; i++) {
-        for (size_t j = 0; j < list->texts[i].count; j++) free(list->texts[i].at[j]);
-        free(list->texts[i].at);
-    }
-    free(list->networks.at);
-    *list = (struct allowlist){0};
+    return subject->kind == SUBJECT_DOMAIN && allowlist_covers_name(list, subject->text, kind);
 }

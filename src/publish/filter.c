@@ -3,15 +3,14 @@
 #include <libpsl.h>
 #include <stdio.h>
 
-#include "base/check.h"
 #include "subject/host.h"
 #include "wire/cover.h"
 
 /* Blocking these would cut a machine off from itself or from its own network. */
-static const char filter_reserved_text[] =
-    "0.0.0.0/8\n10.0.0.0/8\n100.64.0.0/10\n127.0.0.0/8\n169.254.0.0/16\n"
-    "172.16.0.0/12\n192.168.0.0/16\n224.0.0.0/3\n"
-    "::/8\nfc00::/7\nfe80::/9\nff00::/8\nlocalhost\nlocaldomain\nlocal\nhome.arpa\n";
+static const char *const filter_reserved_networks[] = {
+    "0.0.0.0/8",      "10.0.0.0/8",  "100.64.0.0/10", "127.0.0.0/8", "169.254.0.0/16", "172.16.0.0/12",
+    "192.168.0.0/16", "224.0.0.0/3", "::/8",          "fc00::/7",    "fe80::/9",       "ff00::/8"};
+static const char *const filter_reserved_names[] = {"localhost", "localdomain", "local", "home.arpa"};
 
 static const struct {
     const char *name, *words;
@@ -26,11 +25,12 @@ const char *filter_reason_name(enum filter_reason reason) { return filter_reason
 const char *filter_reason_words(enum filter_reason reason) { return filter_reasons[reason].words; }
 
 static const struct allowlist *filter_reserved(struct filter *filter) {
-    char error[ALLOWLIST_ERROR_BYTES];
-    if (filter->reserved.networks.count == 0) {
-        MUST(allowlist_read(&filter->reserved, slice_of_text(filter_reserved_text), error));
-        allowlist_settle(&filter->reserved);
-    }
+    if (filter->reserved.networks.count > 0) return &filter->reserved;
+    for (size_t i = 0; i < sizeof filter_reserved_networks / sizeof *filter_reserved_networks; i++)
+        allowlist_keep_network(&filter->reserved, prefix_of(filter_reserved_networks[i]), ALLOW_ANY_KIND);
+    for (size_t i = 0; i < sizeof filter_reserved_names / sizeof *filter_reserved_names; i++)
+        allowlist_keep(&filter->reserved, ALLOW_BELOW, filter_reserved_names[i], ALLOW_ANY_KIND);
+    allowlist_settle(&filter->reserved);
     return &filter->reserved;
 }
 

@@ -108,7 +108,8 @@ void nesting_add_name(struct blocklist *list, const char *name, struct blocklist
         nesting_add_row(list, name, (struct blocklist_row){.rank = row.rank, .type = row.type, .itself = row.itself});
     if (row.itself != BLOCKLIST_FREES && row.below != BLOCKLIST_FREES) return;
     while (strlen(name) > longest) name = nesting_parent(name);
-    nesting_add_row(list, name, (struct blocklist_row){.type = row.type, .itself = BLOCKLIST_FREES, .below = BLOCKLIST_FREES});
+    nesting_add_row(list, name,
+                    (struct blocklist_row){.type = row.type, .itself = BLOCKLIST_FREES, .below = BLOCKLIST_FREES});
 }
 
 static void nesting_add_allowed(struct blocklist *list) {
@@ -118,8 +119,9 @@ static void nesting_add_allowed(struct blocklist *list) {
         struct blocklist_row row = {.type = BLOCKLIST_DOMAIN, .itself = BLOCKLIST_FREES};
         if (reach != ALLOW_EXACT) row.below = BLOCKLIST_FREES;
         for (size_t i = 0; i < texts->count; i++) {
-            const char *text = texts->at[i] + (reach == ALLOW_CONTAINING && texts->at[i][0] == '.');
-            if (host_domain(slice_of_text(text), name)) nesting_add_name(list, name, row);
+            const char *text = texts->at[i].text + (reach == ALLOW_CONTAINING && texts->at[i].text[0] == '.');
+            bool is_for_names = (texts->at[i].marks & ALLOW_KIND(SUBJECT_DOMAIN)) != 0;
+            if (is_for_names && host_domain(slice_of_text(text), name)) nesting_add_name(list, name, row);
         }
     }
 }

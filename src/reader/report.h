@@ -135,6 +135,17 @@ struct table_notes {
 /* Notes what a column was taken for. */
 void table_notes_add(struct table_notes *notes, struct column column, enum column_role role);
 
+/* Hears what the lines of a list name, for a caller to whom they mean something else than blocking. */
+struct subject;
+struct rule_listener {
+    void (*subject)(struct rule_listener *listener, const struct subject *subject, enum reach_of_name reach,
+                    bool is_exception);
+    /* An exception with stars. */
+    void (*pattern)(struct rule_listener *listener, struct slice pattern, bool covers_below);
+    /* After those, for each line that is no comment or frame. Returns whether it is good after all. */
+    bool (*line)(struct rule_listener *listener, uint64_t number, struct slice line, bool is_valid);
+};
+
 struct reports {
     /* Set before reading. */
     uint64_t now_us;           /* what was valid until before then has expired; 0: never */
@@ -150,8 +161,9 @@ struct reports {
     enum status (*recall)(void *context, struct reports *reports);
     /* Sees each report that is dropped for its marking. True: it has put a withdrawal in its place, which stays. */
     bool (*withhold)(void *context, const struct reports *reports, struct report *report);
-    void *explain_context; /* of all three */
-    bool keeps_void;       /* what carries no evidence stays in the list, as withdrawn */
+    void *explain_context;          /* of all three */
+    struct rule_listener *listener; /* NULL, or it gets a list's entries instead */
+    bool keeps_void;                /* what carries no evidence stays in the list, as withdrawn */
     /* A page of a feed, which the user can't correct: it may hold no reports, and invalid objects are skipped. */
     bool is_page;
     bool has_covers; /* reports may reach below a name, or be exceptions; otherwise each stands alone */

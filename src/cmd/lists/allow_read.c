@@ -6,15 +6,21 @@
 #include "cmd/import/engine.h"
 #include "cmd/lists/allow.h"
 #include "cmd/options.h"
+#include "import/allowed.h"
 #include "publish/allowlist_packed.h"
 
 static enum status allow_read_file(struct importer *importer, const char *path, struct allowlist *list) {
-    char error[ALLOWLIST_ERROR_BYTES];
     struct input input;
+    struct blame blame = {0};
+    uint32_t narrower;
     TRY(input_load(importer, path, &input));
-    enum status status = allowlist_read(list, slice_of(input.text, input.bytes), error);
+    enum status status = allowed_read(list, input.text, input.bytes, &narrower, &blame);
     input_free(&input);
-    return status == STATUS_OK ? STATUS_OK : importer_fail(importer, status, "%s: %s", input.name, error);
+    if (status != STATUS_OK) return input_refuse(importer, input.name, STATUS_BAD_FORMAT, &blame, "");
+    if (narrower > 0)
+        importer_note(importer, "%s: skipped %u rule%s about less than a whole address, domain or URL", input.name,
+                      (unsigned)narrower, narrower == 1 ? "" : "s");
+    return STATUS_OK;
 }
 
 static enum status allow_read_place(struct importer *importer, const char *path, struct allowlist *list) {

@@ -21,6 +21,9 @@ void intake_begin(struct intake *ret_list, struct reports *reports) {
 }
 
 void intake_count(struct intake *list, enum line_outcome outcome, struct slice line) {
+    struct rule_listener *listener = list->reports->listener;
+    if (listener != NULL && outcome != LINE_BOILERPLATE)
+        outcome = listener->line(listener, list->entry.line, line, outcome != LINE_BAD) ? LINE_LISTED : LINE_BAD;
     list->lines[outcome]++;
     if (outcome == LINE_BAD) reports_note_bad(list->reports, list->entry.line, line);
 }
@@ -98,6 +101,11 @@ static enum line_outcome intake_add(struct intake *list, const struct subject *s
         if (reach == REACH_ONLY_BELOW) return effect_lists(effect) ? LINE_NARROWER : LINE_EXCEPTION;
         rule.reach = REACH_ITSELF;
     }
+    if (list->reports->listener != NULL) {
+        if (!rule.is_switched_off && effect != EFFECT_CANCEL)
+            list->reports->listener->subject(list->reports->listener, subject, rule.reach, !effect_lists(effect));
+        return effect_lists(effect) ? LINE_LISTED : LINE_EXCEPTION;
+    }
     list->has_allowed_some |= list->is_allowing;
     if (list->is_allowing && effect_lists(effect)) {
         rule.effect = EFFECT_EXCEPT_IMPORTANT;
@@ -142,6 +150,10 @@ void intake_add_pattern(struct intake *list, struct intake_pattern pattern) {
     }
     if (pattern.is_open_after) writer_put_text(&writer, "*");
     if (is_top && !pattern.is_label_bound) return;
+    if (list->reports->listener != NULL) {
+        list->reports->listener->pattern(list->reports->listener, writer_slice(&writer), pattern.is_label_bound);
+        return;
+    }
     intake_begin_filters(list);
     if (list->status == STATUS_OK) list->status = reports_keep(list->reports, writer_slice(&writer), &kept.text);
     if (list->status == STATUS_OK) filters_add_pattern(&list->filters, kept);
@@ -183,7 +195,8 @@ static enum line_outcome intake_add_text(struct intake *list, struct slice text,
 enum line_outcome intake_add_any(struct intake *list, struct slice text, struct meaning meaning) {
     enum marking marking = list->entry.marking;
     meaning_settle(&meaning, reports_meanings(list->reports), text);
-    if (meaning.omission != OMISSION_NONE && !meaning.is_benign && !meaning.is_withdrawn) {
+    bool is_omitted = meaning.omission != OMISSION_NONE && !meaning.is_benign && !meaning.is_withdrawn;
+    if (is_omitted && list->reports->listener == NULL) {
         list->reports->omitted.counts[meaning.omission]++;
         return LINE_OMITTED;
     }

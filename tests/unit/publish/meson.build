@@ -1,6 +1,6 @@
 foreach name : ['blocklist', 'indicator']
   test('publish ' + name,
     executable('test_publish_' + name, 'test_' + name + '.c',
-      dependencies: [publish_dep, cmocka]),
+      dependencies: [import_dep, cmocka]),
     suite: 'publish')
 endforeach

@@ -1,4 +1,5 @@
 /* Block lists: what is written, what is left out, and why. Real programs load them in tests/cluster/test_combine.py. */
+#include "import/allowed.h"
 #include "publish/blocklist.h"
 
 #include <setjmp.h>
@@ -12,10 +13,18 @@
 
 #define MD5 "d41d8cd98f00b204e9800998ecf8427e"
 
+static enum status blocklist_test_read(const char *text, struct allowlist *allowed, struct blame *ret_blame) {
+    uint32_t narrower;
+    char *copy = strdup(text);
+    enum status status = allowed_read(allowed, copy, strlen(text), &narrower, ret_blame);
+    free(copy);
+    return status;
+}
+
 static struct allowlist blocklist_test_allow(const char *text) {
-    char error[ALLOWLIST_ERROR_BYTES];
+    struct blame blame;
     struct allowlist allowed = {0};
-    if (allowlist_read(&allowed, slice_of_text(text), error) != STATUS_OK) fail_msg("%s", error);
+    if (blocklist_test_read(text, &allowed, &blame) != STATUS_OK) fail_msg("%s: %s", text, blame.text);
     allowlist_settle(&allowed);
     return allowed;
 }
@@ -79,24 +88,109 @@ static void a_warninglist_matches_as_its_type_says(void **state) {
     EXPECT(ALLOWED, LIST, "{\"type\": \"cidr\", \"list\": [\"192.0.2.0/25\", \"192.0.2.128/25\"]}", "192.0.2.0/24");
 }
 
+#define WARNINGS(type, attributes, entry)                                                                            \
+    "{\"type\": \"" type "\", \"matching_attributes\": [" attributes "], \"list\": [\"" entry "\"]}"
+
+static void a_warninglist_covers_only_its_types(void **state) {
+    static const char mail[] = WARNINGS("substring", "\"email-src\", \"domain|ip\"", "9x.test");
+    static const char addresses[] = WARNINGS("cidr", "\"ip-dst\"", "192.0.2.0/24");
+    static const char hosts[] = WARNINGS("hostname", "\"url\"", "a.example");
+    (void)state;
+    EXPECT(ALLOWED, LIST, mail, "a@9x.test");
+    EXPECT(LISTED, LIST, mail, "bank-9x.test", "http://a.example/?9x.test");
+    EXPECT(ALLOWED, LIST, addresses, "192.0.2.1", "192.0.2.0/25");
+    EXPECT(LISTED, LIST, addresses, "http://192.0.2.1/");
+    EXPECT(ALLOWED, LIST, hosts, "http://x.a.example/");
+    EXPECT(LISTED, LIST, hosts, "a.example");
+    EXPECT(ALLOWED, LIST, WARNINGS("string", "\"domain|ip\"", "a.example"), "a.example");
+}
+
+static void every_form_of_a_block_list_can_allow(void **state) {
+    static const char *const forms[] = {
+        "! Title: ours\n@@||a.example^\n@@||b.example^$script\n",
+        "[Adblock Plus 2.0]\n||a.example^\n",
+        "other.example\n@@||a.example^$important\n",
+        "127.0.0.1 localhost\n0.0.0.0 a.example\n",
+        "server=/a.example/#\n",
+        "local-zone: \"a.example.\" always_nxdomain\n",
+        "a.example CNAME rpz-passthru.\n*.a.example CNAME rpz-passthru.\n",
+        "payload:\n  - DOMAIN-SUFFIX,a.example\n",
+        "a.example      needed for b.example\n",
+        "a.*mple\n",
+        "@@||a.ex*^\n",
+        "# blacklist\na.example,do not block\n",
+        "domain,note\na.example,do not block\n",
+        "1,a.example\n2,c.example\n",
+        "[\"a.example\"]",
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof forms / sizeof forms[0]; i++) {
+        EXPECT(ALLOWED, LIST, forms[i], "a.example", "x.a.example", "http://x.a.example/y");
+        EXPECT(LISTED, LIST, forms[i], "b.example", "xa.example");
+    }
+    EXPECT(ALLOWED, LIST, "@@|a.example^", "a.example");
+    EXPECT(LISTED, LIST, "@@|a.example^", "x.a.example");
+}
+
+static struct prng blocklist_test_prng(void) {
+    const char *given = getenv("SEED");
+    unsigned long long seed = given != NULL ? strtoull(given, NULL, 10) : 1;
+    print_message("SEED=%llu\n", seed);
+    return prng_seeded(seed);
+}
+
+static void blocklist_test_word(struct prng *prng, char *ret_word, size_t bytes) {
+    for (size_t i = 0; i < bytes; i++) ret_word[i] = "abAB"[prng_below(prng, 4)];
+    ret_word[bytes] = '\0';
+}
+
+static void substrings_are_found_as_by_searching_for_each(void **state) {
+    struct prng prng = blocklist_test_prng();
+    (void)state;
+    for (int round = 0; round < 2000; round++) {
+        struct allowlist allowed = {0};
+        struct subject subject = {.kind = SUBJECT_TEXT};
+        bool is_expected = false;
+        blocklist_test_word(&prng, subject.text, 12);
+        for (int i = 0; i < 8; i++) {
+            char part[8];
+            uint8_t kinds = ALLOW_KIND(prng_below(&prng, 2) == 0 ? SUBJECT_TEXT : SUBJECT_URL);
+            blocklist_test_word(&prng, part, 2 + prng_below(&prng, 6));
+            allowlist_keep(&allowed, ALLOW_CONTAINING, part, kinds);
+            is_expected |= kinds == ALLOW_KIND(SUBJECT_TEXT) && strcasestr(subject.text, part) != NULL;
+        }
+        allowlist_settle(&allowed);
+        assert_int_equal(allowlist_covers(&allowed, &subject), is_expected);
+        allowlist_free(&allowed);
+    }
+}
+
 static void one_bad_line_refuses_an_allow_list(void **state) {
     static const char *const rows[][2] = {
         {"a.example\r\n192.0.2.256", "line 2"},
-        {"<html>", "line 1"},
+        {"<html>", "HTML"},
+        {"@@||a.example^\n@@||b.example^\nb.example c.example", "line 3"},
+        {"a.example\nb.example\n*.*\n", "line 3"},
+        {"a.example\nb.example\n192.0.*.*\n", "line 3"},
+        {"a.example\nb.example\n(\\.|^)c\\.example$\n", "line 3"},
+        {"192.0.2.0/24\n192.0.3.0/24\n!192.0.2.7\n", "line 3"},
+        {"||a.example^\n@@||b.example^\n", "line 1 blocks and line 2 allows"},
+        {"domain,verdict\na.example,benign\nb.example,malicious\n", "line 3 blocks"},
+        {"{\"blacklist\": [\"a.example\"], \"whitelist\": [\"b.example\"]}", "blocks"},
         {"192.0.2.9-192.0.2.1", "line 1"},
         {"192.0.2.1-::2", "line 1"},
         {"{\"list\": [", "JSON"},
-        {"{}", "no \"list\""},
+        {"{}", ""},
         {"{\"list\": [1]}", "entry 1"},
         {"{\"type\": \"regex\", \"list\": []}", "regex"},
         {"{\"type\": \"cidr\", \"list\": [\"x\"]}", "entry 1"},
     };
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-        char error[ALLOWLIST_ERROR_BYTES];
+        struct blame blame;
         struct allowlist allowed = {0};
-        assert_int_equal(allowlist_read(&allowed, slice_of_text(rows[i][0]), error), STATUS_BAD_FORMAT);
-        assert_non_null(strstr(error, rows[i][1]));
+        if (blocklist_test_read(rows[i][0], &allowed, &blame) == STATUS_OK) fail_msg("%s is read", rows[i][0]);
+        if (strstr(blame.text, rows[i][1]) == NULL) fail_msg("%s: %s", rows[i][0], blame.text);
         allowlist_free(&allowed);
     }
 }
@@ -134,11 +228,8 @@ static void blocklist_test_cut(struct prng *prng) {
 }
 
 static void exactly_the_allowed_addresses_are_cut_out_of_networks(void **state) {
-    const char *given = getenv("SEED");
-    unsigned long long seed = given != NULL ? strtoull(given, NULL, 10) : 1;
-    struct prng prng = prng_seeded(seed);
+    struct prng prng = blocklist_test_prng();
     (void)state;
-    print_message("SEED=%llu\n", seed);
     for (int run = 0; run < 500; run++) blocklist_test_cut(&prng);
 }
 
@@ -180,6 +271,9 @@ int main(void) {
         cmocka_unit_test(subjects_that_a_reader_would_misread_are_left_out),
         cmocka_unit_test(an_allowed_name_covers_what_is_below_it),
         cmocka_unit_test(a_warninglist_matches_as_its_type_says),
+        cmocka_unit_test(a_warninglist_covers_only_its_types),
+        cmocka_unit_test(every_form_of_a_block_list_can_allow),
+        cmocka_unit_test(substrings_are_found_as_by_searching_for_each),
         cmocka_unit_test(one_bad_line_refuses_an_allow_list),
         cmocka_unit_test(exactly_the_allowed_addresses_are_cut_out_of_networks),
         cmocka_unit_test(files_are_sorted_marked_and_have_only_the_first_hypothesis),

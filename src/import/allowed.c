@@ -1,0 +1,274 @@
+#include "import/allowed.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+
+#include "base/check.h"
+#include "base/num.h"
+#include "publish/allowlist_packed.h"
+#include "reader/exchange.h"
+#include "subject/host.h"
+#include "subject/range.h"
+#include "text/scan.h"
+
+enum { ALLOWED_QUOTED_BYTES = 60 };
+
+#define ALLOWED_LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
+
+/* Entries. */
+
+struct allowed_target {
+    struct allowlist *list;     /* NULL: entries are only judged */
+    enum allowlist_reach reach; /* of a domain */
+    uint8_t kinds;
+};
+
+static void allowed_keep_subject(struct allowed_target to, const struct subject *subject) {
+    if (to.list == NULL) return;
+    if (subject->kind == SUBJECT_ADDRESS || subject->kind == SUBJECT_NETWORK)
+        allowlist_keep_network(to.list, prefix_of(subject->text), to.kinds);
+    else
+        allowlist_keep(to.list, subject->kind == SUBJECT_DOMAIN ? to.reach : ALLOW_EXACT, subject->text, to.kinds);
+}
+
+static bool allowed_add_range(struct allowed_target to, struct slice text) {
+    struct address_range range;
+    struct subject part;
+    if (!range_read(text, &range)) return false;
+    while (range_next(&range, &part)) allowed_keep_subject(to, &part);
+    return true;
+}
+
+/* "*.example.org", ".example.org" or, where names reach below themselves anyway, a single label. */
+static bool allowed_add_suffix(struct allowed_target to, const char *text) {
+    char below[SUBJECT_BYTES_MAX + 8], name[HOST_BYTES_MAX + 1];
+    size_t mark = strncmp(text, "*.", 2) == 0 ? 2 : text[0] == '.';
+    (void)snprintf(below, sizeof below, "x.%s", text + mark);
+    if ((mark == 0 && to.reach != ALLOW_BELOW) || !host_domain(slice_of_text(below), name)) return false;
+    if (to.list != NULL) allowlist_keep(to.list, ALLOW_BELOW, name + 2, to.kinds);
+    return true;
+}
+
+/* False if the entry is only free text, which is kept all the same. */
+static bool allowed_add(struct allowed_target to, struct slice text) {
+    struct subject subject;
+    bool is_indicator = subject_of_indicator(text, &subject);
+    allowed_keep_subject(to, &subject);
+    return is_indicator || allowed_add_range(to, text) || allowed_add_suffix(to, subject.text);
+}
+
+static bool allowed_is_entry(struct slice text) {
+    return allowed_add((struct allowed_target){.reach = ALLOW_EXACT}, text);
+}
+
+static enum status allowed_refuse(struct blame *ret_blame, const char *unit, uint64_t number, struct slice text) {
+    return blame_line(ret_blame, 0, STATUS_BAD_FORMAT,
+                      "%s %" PRIu64 " is not an address, network, range, domain, URL or hash: %.*s", unit, number,
+                      (int)num_min_size(text.bytes, ALLOWED_QUOTED_BYTES), (const char *)text.data);
+}
+
+/* Plain lists. */
+
+/* A comment begins a word, since URLs contain both signs. */
+static struct slice allowed_uncommented(struct slice line) {
+    for (size_t at = 0; at < line.bytes; at++)
+        if ((line.data[at] == '#' || line.data[at] == ';') && (at == 0 || line.data[at - 1] <= ' '))
+            return scan_trim(slice_of(line.data, at));
+    return line;
+}
+
+/* False at the first line that is no entry, unless any text is one. */
+static bool allowed_read_plain(struct allowlist *list, struct slice text) {
+    while (text.bytes > 0) {
+        struct slice entry = allowed_uncommented(scan_line(&text));
+        struct allowed_target to = {list, ALLOW_BELOW, ALLOW_ANY_KIND};
+        if (entry.bytes > 0 && !allowed_add(to, entry) && list == NULL) return false;
+    }
+    return true;
+}
+
+/* Warninglists. */
+
+/* By MISP's name of a type of attribute. Any that is unknown here is imported as text or as a pattern. */
+static uint8_t allowed_kinds_of(struct slice type) {
+    if (scan_is(type, "all")) return ALLOW_ANY_KIND;
+    if (scan_is(type, "ip ip-src ip-dst")) return ALLOW_KIND(SUBJECT_ADDRESS);
+    if (scan_is(type, "domain hostname")) return ALLOW_KIND(SUBJECT_DOMAIN);
+    if (scan_is(type, "url uri link")) return ALLOW_KIND(SUBJECT_URL);
+    if (scan_has(type, "email")) return ALLOW_KIND(SUBJECT_EMAIL);
+    uint8_t other = ALLOW_KIND(SUBJECT_TEXT) | ALLOW_KIND(SUBJECT_PATTERN);
+    return scan_has(type, "md5") || scan_has(type, "sha") ? other | ALLOW_KIND(SUBJECT_HASH) : other;
+}
+
+/* A list for "domain|ip" is not one for domains, unless it names nothing but such pairs. */
+static uint8_t allowed_kinds(const json_t *types) {
+    uint8_t singles = 0, pairs = 0;
+    for (size_t i = 0; i < json_array_size(types); i++) {
+        const json_t *type = json_array_get(types, i);
+        struct slice rest = slice_of(json_string_value(type), json_string_length(type));
+        uint8_t *kinds = scan_has(rest, "|") ? &pairs : &singles;
+        while (rest.bytes > 0) *kinds |= allowed_kinds_of(scan_until(&rest, "|"));
+    }
+    return singles != 0 ? singles : pairs != 0 ? pairs : ALLOW_ANY_KIND;
+}
+
+static enum status allowed_read_warnings(struct allowlist *list, const json_t *document, struct blame *ret_blame) {
+    const json_t *entries = json_object_get(document, "list");
+    const char *type = json_string_value(json_object_get(document, "type"));
+    if (type == NULL) type = "string";
+    bool is_cidr = strcmp(type, "cidr") == 0, is_part = strcmp(type, "substring") == 0;
+    struct allowed_target to = {list, strcmp(type, "hostname") == 0 ? ALLOW_BELOW : ALLOW_EXACT,
+                                allowed_kinds(json_object_get(document, "matching_attributes"))};
+    if (!is_cidr && !is_part && to.reach != ALLOW_BELOW && strcmp(type, "string") != 0)
+        return blame_line(ret_blame, 0, STATUS_BAD_FORMAT,
+                          "a warninglist's type must be cidr, hostname, string or substring, not \"%.40s\"", type);
+    for (size_t i = 0; i < json_array_size(entries); i++) {
+        const char *entry = json_string_value(json_array_get(entries, i));
+        if (entry != NULL && entry[0] == '\0') continue;
+        if (entry != NULL && is_part) allowlist_keep(list, ALLOW_CONTAINING, entry, to.kinds);
+        if (entry != NULL && (is_part || allowed_add(to, slice_of_text(entry)) || !is_cidr)) continue;
+        return allowed_refuse(ret_blame, "entry", i + 1, slice_of_text(entry != NULL ? entry : "it is not a string"));
+    }
+    return STATUS_OK;
+}
+
+/* STATUS_NOT_FOUND if it is something else. */
+static enum status allowed_try_warnings(struct allowlist *list, struct slice text, struct blame *ret_blame) {
+    json_error_t error;
+    if (!scan_begins(scan_trim(text), "{") || !scan_has(text, "\"list\"")) return STATUS_NOT_FOUND;
+    json_t *document = json_loadb((const char *)text.data, text.bytes, JSON_REJECT_DUPLICATES, &error);
+    if (document == NULL)
+        return blame_line(ret_blame, 0, STATUS_BAD_FORMAT, "line %d is not valid JSON: %s", error.line, error.text);
+    enum status status = json_is_array(json_object_get(document, "list"))
+                             ? allowed_read_warnings(list, document, ret_blame)
+                             : STATUS_NOT_FOUND;
+    json_decref(document);
+    return status;
+}
+
+/* The forms of block lists. A file of nothing but rules that block, or of nothing but exceptions, names what is allowed. One
+ * with both could mean either. */
+
+struct allowed_rules {
+    struct rule_listener listener;         /* first, for its calls */
+    struct allowlist heard;                /* it counts only if the file turns out to be a list */
+    bool is_json;                          /* where a value alone doesn't show which kind it is */
+    bool has_listed, has_excepted;         /* the current line */
+    uint64_t listing_line, excepting_line; /* the first ones; 0: none */
+    uint32_t narrower;
+    struct blame first_bad;
+};
+
+/* A name covers those below it, unless an exception is for it alone. */
+static void allowed_hear_subject(struct rule_listener *listener, const struct subject *subject,
+                                 enum reach_of_name reach, bool is_exception) {
+    struct allowed_rules *rules = (struct allowed_rules *)listener;
+    bool is_exact = is_exception && reach == REACH_ITSELF;
+    allowed_keep_subject((struct allowed_target){&rules->heard, is_exact ? ALLOW_EXACT : ALLOW_BELOW, ALLOW_ANY_KIND},
+                         subject);
+    *(is_exception ? &rules->has_excepted : &rules->has_listed) = true;
+}
+
+/* A pattern without letters would free every name, or was meant for addresses. */
+static bool allowed_add_pattern(struct allowlist *list, struct slice pattern, bool covers_below) {
+    char below[HOST_BYTES_MAX + 5];
+    if (pattern.bytes > HOST_BYTES_MAX + 2 || !scan_only(pattern, ALLOWED_LETTERS SCAN_DIGITS "-_.*") ||
+        scan_only(pattern, SCAN_DIGITS "-_.*") || !scan_has(pattern, "*"))
+        return false;
+    (void)snprintf(below, sizeof below, "*.%.*s", (int)pattern.bytes, (const char *)pattern.data);
+    allowlist_keep(list, ALLOW_MATCHING, below + 2, ALLOW_ANY_KIND);
+    if (covers_below) allowlist_keep(list, ALLOW_MATCHING, below, ALLOW_ANY_KIND);
+    return true;
+}
+
+static void allowed_hear_pattern(struct rule_listener *listener, struct slice pattern, bool covers_below) {
+    struct allowed_rules *rules = (struct allowed_rules *)listener;
+    rules->has_excepted |= allowed_add_pattern(&rules->heard, pattern, covers_below);
+}
+
+/* What only allow lists have: stars within a name, and words after an entry. A second entry there would be lost. */
+static bool allowed_add_loosely(struct allowlist *list, struct slice line) {
+    struct allowed_target to = {list, ALLOW_BELOW, ALLOW_ANY_KIND};
+    struct slice rest = allowed_uncommented(line), first = scan_word(&rest);
+    if (rest.bytes > 0 && (!scan_begins(rest, ALLOWED_LETTERS "(") || !scan_has(first, ".") ||
+                           allowed_is_entry(scan_before(rest, "," SCAN_BLANKS))))
+        return false;
+    if (allowed_add((struct allowed_target){.reach = ALLOW_BELOW}, first)) return allowed_add(to, first);
+    return allowed_add_pattern(list, first, true);
+}
+
+static bool allowed_hear_line(struct rule_listener *listener, uint64_t number, struct slice line, bool is_valid) {
+    struct allowed_rules *rules = (struct allowed_rules *)listener;
+    bool is_taken = rules->has_listed || rules->has_excepted || allowed_add_loosely(&rules->heard, line);
+    bool is_negation = rules->has_excepted && scan_begins(line, "!");
+    if (rules->has_excepted && rules->excepting_line == 0) rules->excepting_line = number;
+    if (rules->has_listed && rules->listing_line == 0 &&
+        (rules->is_json || !allowed_is_entry(allowed_uncommented(line))))
+        rules->listing_line = number;
+    rules->has_listed = rules->has_excepted = false;
+    rules->narrower += !is_taken && is_valid;
+    bool is_good = !is_negation && (is_taken || is_valid);
+    if (!is_good && rules->first_bad.text[0] == '\0') (void)allowed_refuse(&rules->first_bad, "line", number, line);
+    return is_good;
+}
+
+/* The rows of a table, or the objects of STIX and MISP. What would keep a row off a block list is the reason why it is here. */
+static void allowed_take_reports(struct allowed_rules *rules, const struct reports *reports) {
+    allowlist_free(&rules->heard);
+    *rules = (struct allowed_rules){0};
+    for (const struct report *report = reports->list; report < reports->list + reports->count; report++) {
+        bool is_spared = report->omission == OMISSION_REMARK || report->omission == OMISSION_PRIVATE;
+        if ((report->is_withdrawn && !is_spared) || report->is_unexplained) continue;
+        bool is_exception = report->kind == REPORT_BENIGN || report->kind == REPORT_FALSE_POSITIVE;
+        if (!is_exception && report->kind != REPORT_PUBLISHED) continue;
+        uint64_t *first = is_exception ? &rules->excepting_line : &rules->listing_line;
+        if (*first == 0 && !is_spared) *first = num_max_u64(report->line, 1);
+        (void)allowed_add((struct allowed_target){&rules->heard, ALLOW_BELOW, ALLOW_ANY_KIND},
+                          reports_text(reports, report->subject));
+    }
+}
+
+static enum status allowed_judge(const struct allowed_rules *rules, const struct reports *reports, enum status status,
+                                 struct blame *ret_blame) {
+    if (reports->bad > 0) *ret_blame = reports->is_list ? rules->first_bad : reports->bad_lines[0];
+    if (reports->bad > 0) return STATUS_BAD_FORMAT;
+    if (status != STATUS_NOT_FOUND || rules->is_json) TRY(status);
+    if (rules->listing_line == 0 || rules->excepting_line == 0) return STATUS_OK;
+    return blame_line(ret_blame, 0, STATUS_BAD_FORMAT,
+                      "line %" PRIu64 " blocks and line %" PRIu64
+                      " allows, so it is unclear what this allow list frees; keep one kind",
+                      rules->listing_line, rules->excepting_line);
+}
+
+static enum status allowed_read_rules(struct allowlist *list, char *text, size_t bytes, uint32_t *ret_narrower,
+                                      struct blame *ret_blame) {
+    enum sniffed format = sniff_format(slice_of(text, bytes));
+    struct allowed_rules rules = {.listener = {allowed_hear_subject, allowed_hear_pattern, allowed_hear_line},
+                                  .is_json = format != SNIFFED_TABLE};
+    struct reports reports = {.listener = &rules.listener,
+                              .widest = MARKING_RED,
+                              .keeps_void = true,
+                              .now_us = (uint64_t)time(NULL) * 1000000};
+    enum status status = exchange_read(format, text, bytes, &reports, ret_blame);
+    if (status == STATUS_OK && !reports.is_list) allowed_take_reports(&rules, &reports);
+    status = allowed_judge(&rules, &reports, status, ret_blame);
+    char *packed = allowlist_pack(&rules.heard, &bytes);
+    if (status == STATUS_OK) MUST(allowlist_unpack(list, slice_of(packed, bytes)));
+    free(packed);
+    *ret_narrower = rules.narrower;
+    allowlist_free(&rules.heard);
+    reports_free(&reports);
+    return status;
+}
+
+enum status allowed_read(struct allowlist *list, char *text, size_t bytes, uint32_t *ret_narrower,
+                         struct blame *ret_blame) {
+    struct slice whole = slice_of(text, bytes);
+    *ret_narrower = 0;
+    enum status status = allowed_try_warnings(list, whole, ret_blame);
+    if (status != STATUS_NOT_FOUND) return status;
+    if ((list->takes_text || allowed_read_plain(NULL, whole)) && allowed_read_plain(list, whole)) return STATUS_OK;
+    return allowed_read_rules(list, text, bytes, ret_narrower, ret_blame);
+}
