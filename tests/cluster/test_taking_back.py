@@ -153,7 +153,7 @@ def attribute_falls_with_its_sightings(reader: Reader) -> None:
 def misp_is_read_to_the_end_despite_filters_and_rate_limit(reader: Reader) -> None:
     server = Misp()
     rows = [server.add(f"h{i}.limit.example", 9000, decayed=4 <= i < 12) for i in range(24)]
-    options = (*server.options, "--page-size", "2", "--filter", '{"excludeDecayed": 1}', "--now", *RESCAN)
+    options = (*server.options, "--page-size", "2", "--filter", '{"excludeDecayed": 1}', *RESCAN)
     for run in range(2):
         server.allowance = 5
         reader.fails("pause of 900 s", *options)

@@ -44,14 +44,15 @@ void feed_pace_note(const struct feed_run *run) {
     struct past *past;
     struct import_error error = run->convert.importer->error;
     bool has_served = feed->path != NULL || feed_server_has_served(run->server);
+    uint64_t pause_s = run->failure.asks_for_pause ? run->failure.retry_after_s : 0;
     bool begins_interval = feed->interval_s > 0 && has_served && !run->convert.is_dry;
-    if (!begins_interval && run->failure.retry_after_s == 0 && !feed->is_urgent) return;
+    if (!begins_interval && pause_s == 0 && !feed->is_urgent) return;
     enum status status = convert_open_past(&run->convert, &past);
     run->convert.importer->error = error;
     if (status != STATUS_OK) return;
-    if (has_served || run->failure.retry_after_s > 0)
+    if (has_served || pause_s > 0)
         PAST_RUN(past, "REPLACE INTO pause VALUES (?1, ?2, ?3)", PAST_NUMBER(feed->address), PAST_NUMBER(time(NULL)),
-                 PAST_NUMBER(run->failure.retry_after_s));
+                 PAST_NUMBER(pause_s));
     if (begins_interval)
         PAST_RUN(past, "REPLACE INTO polled VALUES (?1, ?2)", PAST_TEXT(slice_of_text(feed->key)),
                  PAST_NUMBER(time(NULL)));

@@ -273,6 +273,7 @@ static bool feed_judge_status(const struct feed_server *server, const struct fee
     (void)curl_easy_getinfo(server->curl, CURLINFO_RESPONSE_CODE, &status);
     (void)curl_easy_getinfo(server->curl, CURLINFO_RETRY_AFTER, &wait_s);
     if (status == 200) return true;
+    failure->asks_for_pause = wait_s > 0;
     if (status == 429 && wait_s <= 0) wait_s = (curl_off_t)page->reset_s;
     failure->retry_after_s = wait_s > 0 ? (uint64_t)wait_s : 0;
     if (feed_location(server) != NULL) return feed_refuse_redirect(server, feed_location(server), failure);

@@ -64,6 +64,7 @@ struct feed_page {
 struct feed_failure {
     enum status status; /* STATUS_UNAVAILABLE and STATUS_TOO_OFTEN are worth another try */
     uint64_t retry_after_s;
+    bool asks_for_pause; /* by Retry-After; otherwise that is only when a quota starts afresh */
     char why[FEED_WHY_BYTES];
 };
 
