@@ -320,7 +320,7 @@ static char *feed_url_with_key(const struct feed_server *server, const char *url
     const char *at = server->url_key != NULL ? strcasestr(url, mark) : NULL;
     int printed = at == NULL ? asprintf(&whole, "%s", url)
                              : asprintf(&whole, "%.*s%s%s", (int)(at - url), url, server->url_key, at + strlen(mark));
-    CHECK(printed > 0);
+    CHECK(printed > 0 && whole != NULL);
     return whole;
 }
 
