@@ -107,6 +107,11 @@ bool typed_is_narrowed(const struct subject *host, struct slice path) {
     return slice_equal(subject_text(&other), subject_text(host));
 }
 
+bool typed_is_one_port(const struct subject *host, struct slice port) {
+    return host->kind == SUBJECT_DOMAIN && port.bytes > 0 && scan_only(port, SCAN_DIGITS) &&
+           !scan_is(port, "0 80 443");
+}
+
 bool typed_narrow(struct slice cell, struct typed_place place, struct subject *subject) {
     struct text url = {0};
     bool is_v6 = scan_has(subject_text(subject), ":");

@@ -29,7 +29,10 @@ bool typed_names_port(struct slice name);
 /* Whether the subject is a host, and the path makes a row mean less than all of it. A file's path on Windows doesn't, nor a
  * URL on another host. */
 bool typed_is_narrowed(const struct subject *host, struct slice path);
-/* Turns such a host, which was read from `cell`, into the URL. False if that is none. */
+/* Whether a row without a path is about one service of a name, as on a tunnel's shared host. The web's ports stand for the whole name,
+ * and an address is one machine whatever the port. */
+bool typed_is_one_port(const struct subject *host, struct slice port);
+/* Turns a host that a path narrows, and that was read from `cell`, into the URL. False if that is none. */
 bool typed_narrow(struct slice cell, struct typed_place place, struct subject *subject);
 
 enum typed_outcome { TYPED_SUBJECT, TYPED_OTHER, TYPED_BAD };

@@ -212,8 +212,10 @@ enum line_outcome intake_add_any(struct intake *list, struct slice text, struct 
 enum line_outcome intake_add_at_path(struct intake *list, struct slice text, struct typed_place place,
                                      struct meaning meaning) {
     struct subject subject;
-    if (place.path.bytes == 0 || !typed_guess(text, &subject) || !typed_is_narrowed(&subject, place.path))
+    if (place.path.bytes + place.port.bytes == 0 || !typed_guess(text, &subject))
         return intake_add_any(list, text, meaning);
+    if (place.path.bytes == 0 || !typed_is_narrowed(&subject, place.path))
+        return typed_is_one_port(&subject, place.port) ? LINE_NARROWER : intake_add_any(list, text, meaning);
     return typed_narrow(text, place, &subject) ? intake_add_any(list, subject_text(&subject), meaning) : LINE_BAD;
 }
 

@@ -320,6 +320,15 @@ static bool table_narrow(const struct report_table *table, struct slice value, s
     return true;
 }
 
+static enum status table_check_port(const struct report_table *table, const struct subject *subject) {
+    if (table->layout->port == 0 || !table->layout->is_about_threats) return STATUS_OK;
+    struct cell port = table_cell_at(table, table->layout->port - 1);
+    if (!typed_is_one_port(subject, port.value)) return STATUS_OK;
+    enum status status = advice_refuse(table->blame, &port, STATUS_BAD_VALUE,
+                                       "is one port of a name, and a list would block all of it");
+    return advice_remedy(table->blame, &port, status, NULL);
+}
+
 static enum reach_of_name table_reach(struct reports *reports, struct slice value, const struct subject *subject) {
     struct cover_key key;
     if (!scan_prefix(&value, "*.") || cover_key_of(subject_text(subject), &key) != COVER_NAME) return REACH_ITSELF;
@@ -357,6 +366,7 @@ static enum status table_take_subject(struct report_table *table, uint32_t colum
         if (outcome == TYPED_BAD) subject_of(value, &subject);
         if (subject.kind == SUBJECT_URL && table->sheet->record.count > table->layout->width)
             TRY(sheet_check_width(table->sheet, table->blame));
+        TRY(table_check_port(table, &subject));
         return table_add_report(table, subject_text(&subject), table_reach(table->reports, value, &subject));
     }
     return STATUS_OK;
