@@ -155,7 +155,7 @@ static bool trial_decide(const struct trial_court *court, const struct known_cas
 static void trial_judge_lies(struct trial_result *trial, const struct cases *unseen, const struct trial_court *court,
                              const struct known_case *one) {
     const struct trial_rules *rules = court->rules;
-    uint8_t votes[MEMBERS_MAX], wrong = one->truth == 0;
+    uint8_t votes[MEMBERS_MAX] = {0}, wrong = one->truth == 0;
     int64_t sums[JURY_HYPOTHESES_MAX] = {0};
     const struct known_case lied = {votes, one->truth};
     struct question_result result;

@@ -184,6 +184,16 @@ pageTest('a series shows its current value and a chart, and a round verifies', a
   await see(page, '.check.unpinned');
 });
 
+pageTest('a series and the members name a station that is off', async (page) => {
+  const straying = [{ member: 2, name: 'm2', topic: 'sea', subject: MARKUP, missed: 8, rounds: 9 }];
+  await edit(page, 'topics/sea/current', (json) => Object.assign(json, { straying }));
+  await edit(page, 'members*', (json) => Object.assign(json.members[2], { straying }));
+  await load(page, '#/topics/sea');
+  await see(page, '.notice.warn', /m2 was off by more than the tolerance in 8 of its last 9 rounds of <img src=x>/);
+  await load(page, '#/members');
+  await see(page, 'td', /Off in 8 of 9 rounds of <img src=x>/);
+});
+
 pageTest('an open round of a jury says whom it waits for, and shows no secret ballot', async (page) => {
   await adopt('review', { kind: 'jury', secret: true });
   await api('evidence?ack=final', { topic: 'review', subject: 'c1', vote: 'fail' }, world.peers[2]);
