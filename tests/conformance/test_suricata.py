@@ -98,5 +98,5 @@ class Suricata(ListCase):
 
 
 if shutil.which("suricata") is None:
-    sys.exit("this test needs Suricata 7.0.3 or later: apt-get install suricata (on Debian 12, from bookworm-backports)")
+    sys.exit("this needs Suricata 7.0.3 or later: apt-get install suricata (on Debian 12, from bookworm-backports)")
 unittest.main()
