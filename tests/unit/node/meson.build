@@ -14,5 +14,5 @@ test('node witness',
   suite: 'node')
 test('node list_copies',
   executable('test_node_list_copies', 'test_list_copies.c', dependencies: [node_dep, cmocka],
-    link_args: '-Wl,--wrap=uv_hrtime,--wrap=machine_find_topic,--wrap=machine_list_each'),
+    link_args: '-Wl,--wrap=uv_hrtime,--wrap=machine_find_topic,--wrap=machine_list_each,--wrap=machine_room'),
   suite: 'node')

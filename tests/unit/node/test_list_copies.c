@@ -17,6 +17,7 @@ static struct list_copies copies;
 __typeof__(uv_hrtime) __wrap_uv_hrtime;
 __typeof__(machine_find_topic) __wrap_machine_find_topic;
 __typeof__(machine_list_each) __wrap_machine_list_each;
+__typeof__(machine_room) __wrap_machine_room;
 
 uint64_t __wrap_uv_hrtime(void) { return now_ms * 1000000; }
 
@@ -34,6 +35,12 @@ enum status __wrap_machine_list_each(const struct machine *machine, struct slice
     now_ms += walk_ms;
     visit(context, &(struct list_entry){.subject = topic, .support = version}, NULL);
     return STATUS_OK;
+}
+
+struct machine_room __wrap_machine_room(const struct machine *machine, uint32_t member) {
+    (void)machine;
+    (void)member;
+    return (struct machine_room){.budget = STATE_BYTES_DEFAULT};
 }
 // NOLINTEND(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp)
 
