@@ -63,7 +63,7 @@ class Verify(unittest.TestCase):
         for _ in range(300):
             file = bytearray(GOOD)
             file[chance.randrange(len(file))] ^= 1 << chance.randrange(8)
-            is_newer = re.match(rb"credimus/certificate/[3-9]\n", file)
+            is_newer = re.match(rb"credimus/certificate/[4-9]\n", file)
             self.assertRaises(credimus.NotChecked if is_newer else InvalidCertificate, verify, file, GENESIS)
 
     def test_the_structures_are_laid_out_as_in_the_header(self) -> None:
