@@ -4,38 +4,58 @@
 
 _Static_assert(8 * COVER_KEY_BYTES_MAX <= UINT16_MAX, "a node can count a key's bits");
 
+/* Marking so many takes about a millisecond. */
+enum { COVER_MARKS_MAX = 16384 };
+
 static size_t cover_node_bytes(uint32_t bits) { return offsetof(struct cover_node, key) + cover_bytes(bits); }
 
 /* Its last byte may have further bits, which nothing reads. */
-static struct cover_node *cover_node_new(struct pool *pool, struct cover_bits key) {
+static struct cover_node *cover_node_new(struct pool *pool, struct cover_bits key, bool is_inside) {
     struct cover_node *node = pool_take(pool, cover_node_bytes(key.count));
     CHECK(node != NULL);
     node->bits = (uint16_t)key.count;
+    node->is_inside = is_inside;
     memcpy(node->key, key.bytes, cover_bytes(key.count));
     return node;
 }
 
 /* Finds or makes the node of a key. Where the key leaves the tree, a node goes in above what is there. */
 static struct cover_node *cover_tree_reach(struct cover_node **link, struct pool *pool, struct cover_bits key) {
+    bool is_inside = false;
     while (*link != NULL) {
         struct cover_node *node = *link;
         uint32_t shared = cover_shared(cover_node_bits(node), key);
         if (shared < node->bits) {
-            *link = cover_node_new(pool, (struct cover_bits){key.bytes, shared});
+            *link = cover_node_new(pool, (struct cover_bits){key.bytes, shared}, is_inside);
             (*link)->children[cover_bit(cover_node_bits(node), shared)] = node;
         }
         if (shared == key.count) return *link;
+        is_inside = (*link)->is_inside || (*link)->row != NULL;
         link = &(*link)->children[cover_bit(key, shared)];
     }
-    return *link = cover_node_new(pool, key);
+    return *link = cover_node_new(pool, key, is_inside);
 }
 
-struct cover_node *cover_tree_add(struct cover_node **root, struct pool *pool, const struct cover_key *key,
+/* False if more than `left` nodes below it were unmarked. No deeper than a key has bits. */
+// NOLINTNEXTLINE(misc-no-recursion)
+static bool cover_tree_mark_below(struct cover_node *node, uint32_t *left) {
+    for (size_t i = 0; i < 2; i++) {
+        struct cover_node *child = node->children[i];
+        if (child == NULL || child->is_inside) continue;
+        if (--*left == 0 || !cover_tree_mark_below(child, left)) return false;
+        child->is_inside = true;
+    }
+    return true;
+}
+
+struct cover_node *cover_tree_add(struct cover_tree *tree, struct pool *pool, const struct cover_key *key,
                                   struct row *row) {
-    struct cover_node *node = cover_tree_reach(root, pool, cover_bits_of(key));
+    struct cover_node *node = cover_tree_reach(&tree->root, pool, cover_bits_of(key));
     if (node->row != NULL) return NULL;
     node->row = row;
-    node->kind = (uint8_t)key->kind;
+    node->kind = key->kind & 127u;
+    uint32_t left = COVER_MARKS_MAX;
+    tree->has_unmarked = tree->has_unmarked || !cover_tree_mark_below(node, &left);
     return node;
 }
 
@@ -47,8 +67,8 @@ static void cover_tree_prune(struct cover_node **link, struct pool *pool) {
     pool_give(pool, node, cover_node_bytes(node->bits));
 }
 
-void cover_tree_remove(struct cover_node **root, struct pool *pool, struct cover_node *node) {
-    struct cover_node **link = root, **parent = NULL;
+void cover_tree_remove(struct cover_tree *tree, struct pool *pool, struct cover_node *node) {
+    struct cover_node **link = &tree->root, **parent = NULL;
     while (*link != node) {
         parent = link;
         link = &(*link)->children[cover_bit(cover_node_bits(node), (*link)->bits)];
@@ -59,10 +79,10 @@ void cover_tree_remove(struct cover_node **root, struct pool *pool, struct cover
 }
 
 /* Forks are passed unchecked: a wrong turn shows at the next row. */
-void cover_tree_search(const struct cover_node *root, struct cover_bits key, struct cover_path *ret_path) {
+void cover_tree_search(const struct cover_tree *tree, struct cover_bits key, struct cover_path *ret_path) {
     ret_path->own = NULL;
     ret_path->count = 0;
-    for (const struct cover_node *node = root; node != NULL && node->bits <= key.count;) {
+    for (const struct cover_node *node = tree->root; node != NULL && node->bits <= key.count;) {
         if (node->row != NULL && !cover_contains(cover_node_bits(node), key)) return;
         if (node->bits == key.count) {
             ret_path->own = node->row != NULL ? node : NULL;

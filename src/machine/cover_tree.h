@@ -14,9 +14,21 @@ struct cover_node {
     struct cover_node *children[2]; /* by the bit after its key */
     struct row *row;                /* NULL: it is only a fork */
     uint16_t bits;
-    uint8_t kind; /* of its row's key */
+    unsigned kind : 7;  /* of its row's key */
+    bool is_inside : 1; /* a row is or was above it, and then all below it say so too */
     uint8_t key[];
 };
+
+/* All zeros is empty. */
+struct cover_tree {
+    struct cover_node *root;
+    bool has_unmarked; /* a cover has had too many nodes to tell them all that they are inside it */
+};
+
+/* Most rows lie in no other, and this spares them the search. It affects only speed. */
+static inline bool cover_tree_may_be_inside(const struct cover_tree *tree, const struct cover_node *node) {
+    return node->is_inside || tree->has_unmarked;
+}
 
 static inline struct cover_bits cover_node_bits(const struct cover_node *node) {
     return (struct cover_bits){node->key, node->bits};
@@ -26,9 +38,9 @@ static inline bool cover_node_is_leaf(const struct cover_node *node) {
 }
 
 /* NULL if the key has a row already. The pool must have room (checked). The node stays where it is while it has the row. */
-struct cover_node *cover_tree_add(struct cover_node **root, struct pool *pool, const struct cover_key *key,
+struct cover_node *cover_tree_add(struct cover_tree *tree, struct pool *pool, const struct cover_key *key,
                                   struct row *row);
-void cover_tree_remove(struct cover_node **root, struct pool *pool, struct cover_node *node);
+void cover_tree_remove(struct cover_tree *tree, struct pool *pool, struct cover_node *node);
 
 /* The nodes with rows that contain a key. */
 struct cover_path {
@@ -36,7 +48,7 @@ struct cover_path {
     uint32_t count;
     const struct cover_node *above[COVERS_ABOVE_MAX]; /* widest first */
 };
-void cover_tree_search(const struct cover_node *root, struct cover_bits key, struct cover_path *ret_path);
+void cover_tree_search(const struct cover_tree *tree, struct cover_bits key, struct cover_path *ret_path);
 
 /* Visits the rows inside a node's, as long as `visit` returns true, and returns whether that was all. It must not change the tree. */
 typedef bool cover_tree_visit(void *context, struct row *row);

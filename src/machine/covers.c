@@ -5,19 +5,20 @@
 
 /* Kin. */
 
-static struct row *covers_twin_of(const struct cover_node *root, struct cover_bits url) {
+static struct row *covers_twin_of(const struct cover_tree *tree, struct cover_bits url) {
     struct cover_key key;
     struct cover_path path;
     key.bits = url.count;
     memcpy(key.bytes, url.bytes, cover_bytes(url.count));
     cover_key_twin(&key);
-    cover_tree_search(root, cover_bits_of(&key), &path);
+    cover_tree_search(tree, cover_bits_of(&key), &path);
     return path.own != NULL ? path.own->row : NULL;
 }
 
 void covers_find(const struct machine *machine, uint32_t topic, struct slice subject, const struct row *row,
                  struct kin *ret_kin) {
-    const struct cover_node *root = machine->subjects.covers[topic], *node = row != NULL ? row->node : NULL;
+    const struct cover_tree *tree = &machine->subjects.covers[topic];
+    const struct cover_node *node = row != NULL ? row->node : NULL;
     struct cover_key key;
     ret_kin->topic = topic;
     ret_kin->kind = COVER_NONE;
@@ -29,9 +30,9 @@ void covers_find(const struct machine *machine, uint32_t topic, struct slice sub
     ret_kin->kind = node != NULL ? (enum cover_kind)node->kind : cover_key_of(subject, &key);
     if (ret_kin->kind == COVER_NONE) return;
     struct cover_bits bits = node != NULL ? cover_node_bits(node) : cover_bits_of(&key);
-    cover_tree_search(root, bits, &ret_kin->path);
+    if (node == NULL || cover_tree_may_be_inside(tree, node)) cover_tree_search(tree, bits, &ret_kin->path);
     if (ret_kin->kind != COVER_URL) return;
-    ret_kin->twin = covers_twin_of(root, bits);
+    ret_kin->twin = covers_twin_of(tree, bits);
     ret_kin->has_host =
         ret_kin->path.count > 0 && cover_is_host(cover_node_bits(ret_kin->path.above[ret_kin->path.count - 1]), bits);
 }
@@ -48,7 +49,7 @@ void covers_touch_twins(struct machine *machine) {
         const struct row *row = (const struct row *)subjects->touched[i].leaf;
         if (row->node == NULL || row->node->kind != COVER_URL) continue;
         if (!record_topic_has_covers(subjects_topic(machine, row))) continue;
-        struct row *twin = covers_twin_of(subjects->covers[row->topic], cover_node_bits(row->node));
+        struct row *twin = covers_twin_of(&subjects->covers[row->topic], cover_node_bits(row->node));
         if (twin != NULL) subjects_touch(machine, twin);
     }
 }

@@ -9,7 +9,7 @@ struct memo *memos_find(struct memo memos[MEMOS], const struct row *row) {
     struct writer writer = writer_of(key, sizeof key);
     uint64_t hash = 0;
     writer_put_u8(&writer, row->topic);
-    writer_put_u8(&writer, row->node != NULL ? row->node->kind : COVER_NONE);
+    writer_put_u8(&writer, (uint8_t)(row->node != NULL ? row->node->kind : COVER_NONE));
     if (!row_ratios(row, &writer)) return NULL;
     for (size_t i = 0; i < writer.bytes; i++) hash = hash * 33 + key[i];
     struct memo *memo = &memos[hash * UINT64_C(0x9e3779b97f4a7c15) >> (64 - MEMOS_BITS)];

@@ -34,7 +34,7 @@ struct subjects {
     uint64_t urls_touched;
     uint64_t allowance; /* what is left of COVERS_STEP */
     uint64_t reserve;   /* more of it, for covers that only follow a change elsewhere */
-    struct cover_node *covers[TOPICS_MAX];
+    struct cover_tree covers[TOPICS_MAX];
     struct hearing *hearing; /* scratch, also for reads */
     struct subjects_import *import;
     struct memo *memos;

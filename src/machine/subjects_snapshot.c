@@ -3,7 +3,7 @@
 #include "wire/field.h"
 #include "wire/round.h"
 
-OUTLET_COVERS(struct subjects, 3 * sizeof(struct trie) + 96 + TOPICS_MAX * sizeof(void *));
+OUTLET_COVERS(struct subjects, 3 * sizeof(struct trie) + 96 + TOPICS_MAX * sizeof(struct cover_tree));
 
 size_t subjects_saved_bytes(const struct row *row) { return 1 + 2 + row->subject_bytes + row_saved_bytes(row); }
 
