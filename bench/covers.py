@@ -29,13 +29,14 @@ def fill(cluster: Cluster, count: int) -> None:
     await_rest(cluster)
 
 
-def await_rest(cluster: Cluster) -> None:
-    """Until no block has come for a second."""
+def await_rest(cluster: Cluster, listed: int = 0) -> None:
+    """Until so many entries are listed, and no block has come for a second."""
     member, heights = cluster.members[0], collections.deque[int](maxlen=20)
 
     def is_resting() -> bool:
         heights.append(member.get("/v1/status")["height"])
-        return len(heights) == heights.maxlen and heights[0] == heights[-1]
+        is_quiet = len(heights) == heights.maxlen and heights[0] == heights[-1]
+        return is_quiet and member.get("/v1/topics/threats")["listed"] == listed
 
     cluster.wait_until(is_resting, "the sweep ends", 3600)
     await_page(member)
@@ -44,7 +45,7 @@ def await_rest(cluster: Cluster) -> None:
 def list_network(cluster: Cluster, llr: str) -> None:
     for member in cluster.members[1:]:
         member.tell_lines([line(NETWORK, llr)], "committed")
-    await_rest(cluster)
+    await_rest(cluster, int(llr != "0"))
 
 
 def change_terms(cluster: Cluster, days: int) -> None:
