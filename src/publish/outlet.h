@@ -1,0 +1,25 @@
+/* A follower learns of a list change by change, and must get each to a file, a firewall or a bouncer without going through the
+ * whole list again. An **outlet** is one such destination. It is told only what has been verified, entry by entry, and applies
+ * the filter, the allow list and the nesting itself (publish/blocklist.h), so that all outlets block the same. */
+#ifndef PUBLISH_OUTLET_H
+#define PUBLISH_OUTLET_H
+
+#include "publish/blocklist.h"
+
+/* The first member of an outlet's own structure. Entries and subjects are borrowed for the call. */
+struct outlet {
+    /* The whole list follows: at the start, and when the topic's terms or the allow list have changed. `allowed` may be NULL,
+     * and lasts until the next call. Consumers keep what they have until `commit`. */
+    void (*begin)(struct outlet *outlet, const struct blocklist_choice *choice, const struct allowlist *allowed);
+    /* A new entry, or one that takes the place of its subject's. */
+    void (*put)(struct outlet *outlet, const struct list_entry *entry);
+    void (*drop)(struct outlet *outlet, struct slice subject);
+    /* What it was told is a certified list: makes it take effect. Does not wait for another program. */
+    void (*commit)(struct outlet *outlet);
+    /* Why consumers lack the last commit, for people; NULL if they have it, or are about to. An outlet retries by itself. */
+    const char *(*trouble)(const struct outlet *outlet);
+    /* Leaves consumers with what they have, and frees the outlet. */
+    void (*close)(struct outlet *outlet);
+};
+
+#endif
