@@ -13,6 +13,7 @@ fuzz_targets = {
   'fuzz_chunk': {'sources': [], 'dependencies': [index_dep]},
   'fuzz_claim': {'sources': ['../tests/unit/wire/sample.c'], 'dependencies': [verifier_dep]},
   'fuzz_cover': {'sources': ['../tests/unit/wire/cover_oracle.c'], 'dependencies': [wire_dep, subject_dep]},
+  'fuzz_delta': {'sources': [], 'dependencies': [wire_dep]},
   'fuzz_ed25519': {'sources': [], 'dependencies': [crypto_dep]},
   'fuzz_envelope': {'sources': [], 'dependencies': [reader_dep]},
   'fuzz_frame': {'sources': [], 'dependencies': [wire_dep]},

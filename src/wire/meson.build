@@ -1,4 +1,4 @@
-wire_lib = static_library('wire', 'about.c', 'block.c', 'certificate.c', 'checkpoint.c', 'cover.c', 'field.c', 'frame.c', 'genesis.c', 'handover.c', 'handover_file.c', 'hashed_item.c', 'header.c',
+wire_lib = static_library('wire', 'about.c', 'block.c', 'certificate.c', 'checkpoint.c', 'cover.c', 'delta.c', 'field.c', 'frame.c', 'genesis.c', 'handover.c', 'handover_file.c', 'hashed_item.c', 'header.c',
   'item.c', 'line.c', 'proof.c', 'record.c', 'renewal.c', 'report.c', 'roster.c', 'roster_file.c', 'snapshot.c', 'snapshot_file.c', 'calibrated.c', 'vote.c',
   'later.c', 'log_piece.c', 'nearest.c', 'round.c', 'terms.c', 'topic.c',
   include_directories: source_root,

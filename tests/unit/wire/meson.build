@@ -1,5 +1,5 @@
 wire_sample = files('sample.c')
-foreach name : ['block', 'calibrated', 'certificate', 'checkpoint', 'field', 'frame', 'genesis', 'header', 'item', 'proof', 'record', 'renewal', 'roster', 'snapshot', 'snapshot_file', 'topic', 'vote']
+foreach name : ['block', 'calibrated', 'certificate', 'checkpoint', 'delta', 'field', 'frame', 'genesis', 'header', 'item', 'proof', 'record', 'renewal', 'roster', 'snapshot', 'snapshot_file', 'topic', 'vote']
   test(name, executable('test_wire_' + name, 'test_' + name + '.c', wire_sample, dependencies: [wire_dep, cmocka]),
     suite: 'wire')
 endforeach
