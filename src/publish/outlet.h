@@ -7,19 +7,21 @@
 #include "publish/blocklist.h"
 
 /* The first member of an outlet's own structure. Entries and subjects are borrowed for the call. */
-struct outlet {
+struct list_outlet {
     /* The whole list follows: at the start, and when the topic's terms or the allow list have changed. `allowed` may be NULL,
      * and lasts until the next call. Consumers keep what they have until `commit`. */
-    void (*begin)(struct outlet *outlet, const struct blocklist_choice *choice, const struct allowlist *allowed);
+    void (*begin)(struct list_outlet *outlet, const struct blocklist_choice *choice, const struct allowlist *allowed);
     /* A new entry, or one that takes the place of its subject's. */
-    void (*put)(struct outlet *outlet, const struct list_entry *entry);
-    void (*drop)(struct outlet *outlet, struct slice subject);
+    void (*put)(struct list_outlet *outlet, const struct list_entry *entry);
+    void (*drop)(struct list_outlet *outlet, struct slice subject);
     /* What it was told is a certified list: makes it take effect. Does not wait for another program. */
-    void (*commit)(struct outlet *outlet);
+    void (*commit)(struct list_outlet *outlet);
     /* Why consumers lack the last commit, for people; NULL if they have it, or are about to. An outlet retries by itself. */
-    const char *(*trouble)(const struct outlet *outlet);
-    /* Leaves consumers with what they have, and frees the outlet. */
-    void (*close)(struct outlet *outlet);
+    const char *(*trouble)(const struct list_outlet *outlet);
+    /* Whether the last commit is still on its way, and has neither arrived nor failed. May be NULL: never. */
+    bool (*is_busy)(const struct list_outlet *outlet);
+    /* Leaves consumers with what they have, and frees the outlet. The loop runs on until its handles have closed. */
+    void (*close)(struct list_outlet *outlet);
 };
 
 #endif
