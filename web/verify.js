@@ -13,6 +13,8 @@ const LATER_FIELDS_BYTES_MAX = 6144;
 const KEY_BITS = 256;
 const LOOKUPS_MAX = 129;
 const MEMBERS_MIN = 4;
+const PLACES_MIN = 4;
+const RULES_SMALL_GROUPS = 6;
 const MEMBERS_MAX = 256;
 const HANDOVERS_MAX = 256;
 const PROOF_HASHES_MAX = 64;
@@ -271,8 +273,8 @@ const CALIBRATION = (value, name) => // version 1 is not written
 
 const ROSTER_1 = {
   kind: only(20n), epoch: uint, height: uint, threshold,
-  places: number(BigInt(MEMBERS_MIN), BigInt(MEMBERS_MAX)),
-  members: listOf(tuple({ place: upTo(255n), name: properName, key: hash }), MEMBERS_MIN, MEMBERS_MAX) };
+  places: number(BigInt(PLACES_MIN), BigInt(MEMBERS_MAX)),
+  members: listOf(tuple({ place: upTo(255n), name: properName, key: hash }), 1, MEMBERS_MAX) };
 const ROSTER = (value, name) => // rules 1 are not written
   tuple(value?.length === 7 ? { ...ROSTER_1, rules: number(2n, 2n ** 32n - 1n) } : ROSTER_1)(value, name);
 
@@ -548,6 +550,10 @@ function genesisForm(vacant, rules, predecessor, engine = 'native') {
   return vacant > 0n ? [1n, vacant] : [1n];
 }
 
+function membersMin(rules, engine = 'native') {
+  return rules >= RULES_SMALL_GROUPS && engine === 'native' ? 1 : MEMBERS_MIN;
+}
+
 /** Reads genesis.json or a group file. Gives name, members, the roster of the first epoch and the chain id in hex; throws a Refusal. */
 export async function readGenesis(text) {
   insist(text.length <= CERTIFICATE_BYTES_MAX, 'the genesis is too large');
@@ -559,9 +565,9 @@ export async function readGenesis(text) {
   insist(isWithin(json.state_bytes_max, 2 ** 20, 2 ** 36), 'state_bytes_max is out of range');
   insist(typeof json.threshold === 'string', 'the genesis has no threshold');
   const inForce = thresholdOf(json.threshold, 'the threshold of the genesis');
-  insist(Array.isArray(json.members) && isWithin(json.members.length, MEMBERS_MIN, MEMBERS_MAX),
-    'a genesis has 4 to 256 members');
+  insist(Array.isArray(json.members) && isWithin(json.members.length, 1, MEMBERS_MAX), 'a genesis has 1 to 256 members');
   insist(isWithin(vacant, 0, MEMBERS_MAX - json.members.length), 'the genesis has more than 256 places');
+  insist(json.members.length + vacant >= PLACES_MIN, 'the genesis has fewer than 4 places');
   insist(isWithin(rules, 1, 2 ** 32 - 1), 'the rules of the genesis must be a positive number');
   if (rules > RULES_NEWEST) throw new NotChecked(`the genesis uses rules ${rules}, which need a newer release`);
   const predecessor = after === undefined ? null : readPredecessor(after);
@@ -570,7 +576,7 @@ export async function readGenesis(text) {
   insist(!isVacant(json.members.at(-1)), 'the member list ends with a vacant place');
   const places = await Promise.all(json.members.map((member, i) => isVacant(member) ? null : readMember(member, i)));
   const members = places.filter((one) => one !== null);
-  insist(members.length >= MEMBERS_MIN, 'a genesis has 4 to 256 members');
+  insist(members.length >= membersMin(rules, engine), 'fewer than 4 members take rules 6 and the native engine');
   const [version, ...tail] = genesisForm(BigInt(vacant), BigInt(rules), predecessor, engine);
   const record = [0n, version, json.name, createdUs(json.created),
     [inForce.numerator, inForce.denominator], places.map((one) => one && [one.name, one.key]), BigInt(json.state_bytes_max), ...tail];
@@ -767,6 +773,7 @@ async function rosterFrom(record, before, isNext = true) {
   const { epoch, height, threshold: inForce, places: count, members, rules = 1n } = ROSTER(cborDecode(record), 'the roster');
   insist(placesFollow(Number(count), Number(rules), before.places.length) && epoch > before.epoch && (!isNext || epoch === before.epoch + 1n),
     isNext ? 'the next roster does not follow' : 'the roster is not from a later epoch of this group');
+  insist(members.length >= membersMin(Number(rules)), 'a roster of fewer than 4 members takes rules 6');
   const places = Array(Number(count)).fill(null);
   let from = 0n;
   for (const { place, name, key } of members) {

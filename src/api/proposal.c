@@ -264,8 +264,11 @@ enum status proposal_explain(const struct roster *roster, const struct reconfigu
     case STATUS_TOO_MANY:
         return refusal_say(ret_refusal, status, "key: the group has reached its limit of key changes");
     case STATUS_BAD_VALUE:
-        return refusal_say(ret_refusal, status, "member: the group has %" PRIu32 " members and needs at least %d",
-                           roster_heads(roster), MEMBERS_MIN);
+        if (roster_heads(roster) == 1) return refusal_say(ret_refusal, status, "member: the last member can't leave");
+        return refusal_say(ret_refusal, status,
+                           "member: the group has %" PRIu32
+                           " members and needs at least %d; fewer take rules %d and the native engine",
+                           roster_heads(roster), MEMBERS_MIN, RULES_SMALL_GROUPS);
     default: return refusal_of(ret_refusal, status, NULL);
     }
 }

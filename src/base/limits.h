@@ -4,9 +4,12 @@
 
 #include <stdint.h>
 
-/* Fewer than 4 members tolerate no fault at 3/4; member numbers and head counts fit one byte and small arrays. */
+/* Fewer than 4 members can spare nobody: they are a small group, which needs RULES_SMALL_GROUPS. Member numbers and head
+ * counts fit one byte and small arrays. */
 #define MEMBERS_MIN 4
 #define MEMBERS_MAX 256
+/* A small group always has a vacant place, at which a newcomer can catch up before it counts. */
+#define PLACES_MIN MEMBERS_MIN
 /* A name is one key name of a signed note: short enough for one line of a table. */
 #define MEMBER_NAME_BYTES_MAX 64
 

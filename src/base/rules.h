@@ -51,6 +51,8 @@ enum {
     RULES_ANSWER_RECORDS = 6, /* a jury's verdict carries the track record of its own answer */
     RULES_ONE_VERDICT = 6,    /* no minority seals or decides a round, and one that has left the state stays sealed */
     RULES_STRAYING = 6,       /* a station whose readings keep missing their rounds loses weight */
+
+    RULES_SMALL_GROUPS = 6, /* a group can have one, two or three members, who must all sign */
 };
 
 /* The release with only the first rules, as the field `compat` and this variable of the environment name it. */

@@ -56,8 +56,9 @@ static enum status member_from_json(const char *path, json_t *json, uint32_t ind
 static enum status members_from_json(const char *path, json_t *members, struct genesis *genesis,
                                      struct config_detail *ret_detail) {
     size_t count = json_array_size(members);
-    if (!json_is_array(members) || count < MEMBERS_MIN || count > MEMBERS_MAX) {
-        config_detail_set(ret_detail, "%s: \"members\" must be an array of %u to %u members", path, MEMBERS_MIN,
+    uint32_t least = genesis_members_min(genesis->rules, genesis->engine);
+    if (!json_is_array(members) || count < least || count > MEMBERS_MAX) {
+        config_detail_set(ret_detail, "%s: \"members\" must be an array of %u to %u members", path, least,
                           MEMBERS_MAX);
         return STATUS_BAD_VALUE;
     }
@@ -72,9 +73,10 @@ static enum status members_from_json(const char *path, json_t *members, struct g
 static enum status vacant_from_json(const char *path, json_int_t vacant, struct genesis *genesis,
                                     struct config_detail *ret_detail) {
     json_int_t room = (json_int_t)(MEMBERS_MAX - genesis->members);
-    if (vacant < 0 || vacant > room) {
-        config_detail_set(ret_detail, "%s: \"vacant\" must be from 0 to %lld, so that there are %u places at most",
-                          path, (long long)room, MEMBERS_MAX);
+    uint32_t least = genesis_vacant_for(genesis->members, 0);
+    if (vacant < least || vacant > room) {
+        config_detail_set(ret_detail, "%s: \"vacant\" must be from %u to %lld, so that there are %u to %u places",
+                          path, least, (long long)room, PLACES_MIN, MEMBERS_MAX);
         return STATUS_BAD_VALUE;
     }
     genesis->vacant = (uint32_t)vacant;

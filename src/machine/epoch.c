@@ -9,6 +9,9 @@ static enum status epoch_check_state(const struct machine *machine, const struct
     const struct roster *roster = membership_coming(&machine->membership);
     uint64_t budget = machine->next_budget != 0 ? machine->next_budget : machine->setting.budget;
     if (change->change == CHANGE_ADD && machine->accounts.of[change->member].subjects > 0) return STATUS_HANDING_OVER;
+    if (change->change == CHANGE_REMOVE &&
+        roster_heads(roster) <= genesis_members_min(roster->rules, machine->genesis.engine))
+        return STATUS_BAD_VALUE;
     /* More places can triple the charge, which must stay below the ceiling of the largest budget. */
     if (change->member == roster->members && machine->setting.charged > STATE_BYTES_MAX / 2) return STATUS_STATE_FULL;
     if (change->change != CHANGE_BUDGET) return STATUS_OK;

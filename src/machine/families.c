@@ -18,7 +18,7 @@ static size_t run_bytes(uint32_t members, uint32_t answers) {
     struct calibration_input input = {
         .members = members,
         .labels = HYPOTHESES_MAX,
-        .questions = (uint32_t)num_min_u64(answers / MEMBERS_MIN, CALIBRATION_QUESTIONS_MAX),
+        .questions = (uint32_t)num_min_u64(answers / PLACES_MIN, CALIBRATION_QUESTIONS_MAX),
         .entry_count = answers,
     };
     return calibration_bytes(&input);
@@ -27,7 +27,7 @@ static size_t run_bytes(uint32_t members, uint32_t answers) {
 static size_t labels_bytes(uint32_t answers) { return arena_rounded(answers * sizeof(struct calibration_label)); }
 
 static size_t canaries_bytes(uint32_t answers) {
-    return arena_rounded(answers / MEMBERS_MIN * sizeof(struct calibration_canary));
+    return arena_rounded(answers / PLACES_MIN * sizeof(struct calibration_canary));
 }
 
 static size_t scratch_bytes(uint32_t members, uint32_t answers) {
@@ -499,7 +499,7 @@ static enum status families_load_question(struct families *families, struct regi
     const struct item_ask ask = {
         .hypotheses_count = belief.hypotheses_count, .mode = belief.mode, .family = belief.family};
     if (ask.family.bytes == 0) return STATUS_CONFLICT;
-    TRY(families_check_ask_for(families, asker, &ask, MEMBERS_MIN));
+    TRY(families_check_ask_for(families, asker, &ask, PLACES_MIN));
     setting->charged += families_charge(families, &ask);
     return families_add(families, registry, index, asker, &ask) == number ? STATUS_OK : STATUS_CONFLICT;
 }

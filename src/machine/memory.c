@@ -48,7 +48,7 @@ static size_t memory_preview_bytes(uint64_t budget) { return arena_rounded(2 * m
 
 static struct sizes sizes_of(const struct genesis *genesis, uint32_t places) {
     CHECK(genesis->state_bytes_max >= STATE_BYTES_MIN && genesis->state_bytes_max <= STATE_BYTES_MAX);
-    CHECK(places >= MEMBERS_MIN && places <= MEMBERS_MAX);
+    CHECK(places >= PLACES_MIN && places <= MEMBERS_MAX);
     return (struct sizes){
         .machine = arena_rounded(sizeof(struct machine)),
         .registry = registry_bytes(questions_capacity(genesis->state_bytes_max)),

@@ -12,6 +12,7 @@
 #include <stdint.h>
 
 #include "base/bytes.h"
+#include "base/limits.h"
 #include "base/status.h"
 
 /* A share of the members, or of their weight: numerator / denominator. */
@@ -50,6 +51,8 @@ uint32_t quorum_safe(uint32_t n, struct threshold threshold);
 /* Members that may be missing while the others still decide: n - q. */
 uint32_t quorum_live(uint32_t n, struct threshold threshold);
 
+/* A small group has fewer than four members. Every threshold then asks for all of them. */
+static inline bool quorum_is_small(uint32_t n) { return n < MEMBERS_MIN; }
 /* The most members that are fewer than a third; at least n - q, whatever the threshold. */
 static inline uint32_t quorum_minority(uint32_t n) { return (n - 1) / 3; }
 /* Whether `heads` distinct members, no more than n, are a quorum of n. */

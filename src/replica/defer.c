@@ -55,8 +55,15 @@ void replica_on_early_votes(struct replica *r, uint32_t member, bool are_underst
 static bool defer_suits(const struct replica_peer *peer) { return peer->rules != 0 && peer->understands_early_votes; }
 
 bool replica_may_defer(const struct replica *r, struct replica_time now) {
+    if (r->queue_count > 0 && replica_saves_first(r, agreement_final_height(r->agreement))) return false;
     if (r->must_commit || now.mono_us >= r->commit_due_us || r->own.filled.items > 0) return false;
     for (uint32_t m = 0; m < r->members; m++)
         if (m != r->self && keyring_has(&r->keyring, m) && !defer_suits(&r->known[m])) return false;
     return true;
+}
+
+/* A finalization normally holds the votes of others, who answer only what has left here. A member that is alone needs
+ * nobody, and could show a certificate for a block that a crash then replaces. */
+bool replica_saves_first(const struct replica *r, uint64_t height) {
+    return r->heads == 1 && r->signer != NULL && !r->restoring && height > r->saved_height;
 }

@@ -94,6 +94,7 @@ static void drop_queue(struct replica *r) {
     }
     cut_copy(&r->final_cut, &r->executed_cut);
     memset(r->goals, 0, sizeof r->goals);
+    r->saving_height = r->saved_height = machine_height(r->machine);
 }
 
 /* --- lanes --- */

@@ -254,6 +254,7 @@ void replica_queue_drop_first(struct replica *r) {
 bool replica_execute_next(struct replica *r) {
     if (r->queue_count == 0 || r->diverged || r->arriving.is_needed) return false;
     struct queued_block *queued = &r->queue[r->queue_first];
+    if (replica_saves_first(r, queued->height)) return false;
     struct hash hash;
     enum status status = block_read(slice_of_kept(queued->bytes), &r->chain, r->block, &hash);
     CHECK(status == STATUS_OK);

@@ -64,7 +64,7 @@ static bool all_answered(const struct replica *r) {
 /* On an ordinary start we count towards the quorum; with fewer, nothing could be decided anyway. With amnesia we
  * don't count, except that if q = n the n - 1 others must do. */
 static uint32_t answers_needed(const struct replica *r) {
-    return r->forgot && r->quorum < r->heads ? r->quorum : r->quorum - 1;
+    return r->forgot && (r->quorum < r->heads || r->heads == 1) ? r->quorum : r->quorum - 1;
 }
 
 static void finish_when_ready(struct replica *r) {

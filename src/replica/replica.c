@@ -142,7 +142,7 @@ void replica_start(struct replica *r, struct replica_time now, enum replica_memo
     r->restoring = false;
     r->now = now;
     r->is_unread = memory == MEMORY_UNREAD;
-    r->forgot = memory == MEMORY_LOST || r->own_lost;
+    r->forgot = memory == MEMORY_LOST || r->own_lost || (memory == MEMORY_LANE_LOST && r->heads == 1);
     r->recovering = memory != MEMORY_NEW || r->own_lost;
     r->lane_closed = memory == MEMORY_LANE_LOST || r->forgot;
     r->recover_nonce = replica_nonce(r);
@@ -173,6 +173,7 @@ void replica_flush(struct replica *r, struct replica_time now) {
     replica_ack(r);
     replica_serve_flush(r);
     replica_settle(r);
+    r->saving_height = agreement_final_height(r->agreement);
     r->commit_due_us = 0;
     r->must_commit = false;
 }
@@ -193,6 +194,7 @@ static void send_heartbeat(struct replica *r) {
 void replica_on_tick(struct replica *r, struct replica_time now) {
     r->now = now;
     if (r->diverged) return;
+    r->saved_height = r->saving_height; /* no tick comes between a flush and its commit */
     if (now.mono_us >= r->heartbeat_at_us) {
         send_heartbeat(r);
         replica_save_certified(r);
@@ -223,6 +225,7 @@ void replica_on_tick(struct replica *r, struct replica_time now) {
 
 uint64_t replica_deadline_us(const struct replica *r) {
     if (r->diverged) return UINT64_MAX;
+    if (replica_saves_first(r, r->saving_height)) return r->now.mono_us;
     uint64_t deadline = num_min_u64(r->heartbeat_at_us, r->engine->deadline_us(r));
     if (r->commit_due_us != 0) deadline = num_min_u64(deadline, r->commit_due_us);
     if (r->recovering && !r->is_unread) deadline = num_min_u64(deadline, r->recover_at_us);

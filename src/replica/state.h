@@ -334,7 +334,11 @@ struct replica {
 
     bool started;
     bool restoring;
-    bool took_up;     /* started from a snapshot, so earlier blocks were not seen */
+    bool took_up; /* started from a snapshot, so earlier blocks were not seen */
+    /* A member that is alone executes only what it has saved (defer.c). */
+    uint64_t saving_height; /* the newest final block at the last flush */
+    uint64_t saved_height;
+
     bool recovering;  /* waiting for recovery replies; nothing is signed meanwhile */
     bool forgot;      /* amnesia, known or presumed */
     bool is_unread;   /* MEMORY_UNREAD; `recovering` then never ends */
@@ -374,6 +378,8 @@ struct replica {
 
 /* defer.c: what a step wrote, sent and reported */
 void replica_defer_write(struct replica *r);
+/* Whether a final block must be saved before it is executed. */
+bool replica_saves_first(const struct replica *r, uint64_t height);
 void replica_defer_vote(struct replica *r, bool is_reserved);
 void replica_defer_frame(struct replica *r, enum frame_type type);
 void replica_defer_event(struct replica *r, enum replica_event_kind kind);

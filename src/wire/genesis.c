@@ -65,7 +65,8 @@ static enum status places_valid(const struct genesis *genesis) {
         if (is_vacant && memcmp(genesis->keys[i], nothing, KEY_BYTES) != 0) return STATUS_BAD_VALUE;
         if (!is_vacant && !field_name_valid(name_slice(genesis->member_names[i]))) return STATUS_BAD_FORMAT;
     }
-    return genesis_count(genesis) >= MEMBERS_MIN ? STATUS_OK : STATUS_BAD_VALUE;
+    return genesis_count(genesis) >= genesis_members_min(genesis->rules, genesis->engine) ? STATUS_OK
+                                                                                          : STATUS_BAD_VALUE;
 }
 
 static enum status predecessor_valid(const struct genesis *genesis) {
@@ -80,7 +81,8 @@ static enum status form_valid(const struct genesis *genesis) {
     if (!field_text_valid(name_slice(genesis->name), MEMBER_NAME_BYTES_MAX)) return STATUS_BAD_FORMAT;
     TRY(threshold_check(genesis->threshold));
     if (genesis->members > MEMBERS_MAX) return STATUS_TOO_MANY;
-    if (genesis->vacant > genesis->members || genesis_heads(genesis) < MEMBERS_MIN) return STATUS_BAD_VALUE;
+    if (genesis->vacant > genesis->members || genesis->members < PLACES_MIN) return STATUS_BAD_VALUE;
+    if (genesis_heads(genesis) < genesis_members_min(genesis->rules, genesis->engine)) return STATUS_BAD_VALUE;
     TRY(places_valid(genesis));
     if (!members_distinct(genesis)) return STATUS_DUPLICATE;
     if (!rules_known(genesis->rules)) return genesis->rules == 0 ? STATUS_BAD_VALUE : STATUS_NEWER_RULES;

@@ -44,6 +44,15 @@ const char *engine_name(enum engine engine);
 /* STATUS_BAD_VALUE for any other name. */
 enum status engine_parse(struct slice name, enum engine *ret_engine) MUST_USE;
 
+/* The fewest members that a group can have. CometBFT's small groups would have no way back from a lost ledger. */
+static inline uint32_t genesis_members_min(uint32_t rules, enum engine engine) {
+    return rules >= RULES_SMALL_GROUPS && engine == ENGINE_NATIVE ? 1 : MEMBERS_MIN;
+}
+/* The vacant places that follow `listed` ones if `wanted` are asked for: at least enough to make PLACES_MIN. */
+static inline uint32_t genesis_vacant_for(uint32_t listed, uint32_t wanted) {
+    return listed + wanted < PLACES_MIN ? PLACES_MIN - listed : wanted;
+}
+
 struct genesis {
     char name[MEMBER_NAME_BYTES_MAX + 1]; /* of the group */
     uint64_t created_us;

@@ -43,6 +43,11 @@ struct keyring roster_keyring(const struct roster *roster) {
         .keys = (const uint8_t(*)[KEY_BYTES])roster->keys, .members = roster->members, .absent = roster->absent};
 }
 
+/* A roster does not name its engine, so the state checks that (machine/epoch.c). */
+static uint32_t roster_members_min(const struct roster *roster) {
+    return genesis_members_min(roster->rules, ENGINE_NATIVE);
+}
+
 /* Changes. */
 
 bool roster_can_grow(const struct roster *roster) {
@@ -90,7 +95,7 @@ enum status roster_check(const struct roster *roster, const struct reconfigure *
     if (change->change == CHANGE_BUDGET) return STATUS_OK;
     TRY(check_place(roster, change));
     if (change->change != CHANGE_REMOVE) return check_distinct(roster, change);
-    return roster_heads(roster) > MEMBERS_MIN ? STATUS_OK : STATUS_BAD_VALUE;
+    return roster_heads(roster) > roster_members_min(roster) ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
 void roster_apply(struct roster *roster, const struct reconfigure *change, uint64_t height) {
@@ -167,7 +172,6 @@ static enum status roster_take_member(struct reader *reader, struct roster *ret_
 static enum status roster_take_members(struct reader *reader, struct roster *ret_roster) {
     uint32_t count;
     TRY(field_take_count(reader, ret_roster->members, &count));
-    if (count < MEMBERS_MIN) return STATUS_BAD_VALUE;
     for (uint32_t m = 0; m < ret_roster->members; m++) member_set_add(&ret_roster->absent, m);
     for (uint32_t i = 0, from = 0, place = 0; i < count; i++, from = place + 1)
         TRY(roster_take_member(reader, ret_roster, from, &place));
@@ -193,8 +197,9 @@ enum status roster_read(struct slice bytes, struct roster *ret_roster) {
     TRY(cbor_take_array_exactly(&reader, 2));
     TRY(field_take_threshold(&reader, &ret_roster->threshold));
     TRY(field_take_u32(&reader, MEMBERS_MAX, &ret_roster->members));
-    if (ret_roster->members < MEMBERS_MIN) return STATUS_BAD_VALUE;
+    if (ret_roster->members < PLACES_MIN) return STATUS_BAD_VALUE;
     TRY(roster_take_members(&reader, ret_roster));
     if (has_rules) TRY(roster_take_rules(&reader, &ret_roster->rules));
+    if (roster_heads(ret_roster) < roster_members_min(ret_roster)) return STATUS_BAD_VALUE;
     return reader_end(&reader);
 }

@@ -28,6 +28,7 @@ struct roster {
 void roster_of(const struct genesis *genesis, struct roster *ret_roster);
 /* The member count. */
 uint32_t roster_heads(const struct roster *roster);
+static inline bool roster_is_small(const struct roster *roster) { return quorum_is_small(roster_heads(roster)); }
 bool roster_has(const struct roster *roster, uint32_t member);
 /* Whether a member can be added at place `members`, which doubles the places, up to MEMBERS_MAX. */
 bool roster_can_grow(const struct roster *roster);
@@ -42,7 +43,7 @@ struct keyring roster_keyring(const struct roster *roster);
  *     STATUS_CONFLICT        it adds a member at an occupied place
  *     STATUS_DUPLICATE       the name or the key is another member's, or nothing changes
  *     STATUS_STALE           the group already uses newer rules
- *     STATUS_BAD_VALUE       fewer than MEMBERS_MIN members would be left */
+ *     STATUS_BAD_VALUE       fewer members would be left than the rules allow */
 enum status roster_check(const struct roster *roster, const struct reconfigure *change) MUST_USE;
 /* Applies a change that roster_check accepts, giving the roster of the epoch that starts after `height`. */
 void roster_apply(struct roster *roster, const struct reconfigure *change, uint64_t height);
@@ -50,7 +51,7 @@ bool reconfigure_equal(const struct reconfigure *a, const struct reconfigure *b)
 
 #define RECORD_EPOCH_BYTES_MAX (MEMBERS_MAX * (MEMBER_NAME_BYTES_MAX + KEY_BYTES + 12) + 64)
 void roster_put(struct writer *writer, const struct roster *roster);
-/* Strict: names, keys and threshold as in a genesis, at least MEMBERS_MIN members, epoch and height >= 1. Accepts any
+/* Strict: names, keys, threshold and the numbers of members and places as in a genesis, epoch and height >= 1. Accepts any
  * rules, so check rules_known before using them. `ret_roster` is undefined on failure. */
 enum status roster_read(struct slice bytes, struct roster *ret_roster) MUST_USE;
 

@@ -4,6 +4,7 @@ cluster_environment = environment({'CREDIMUS': credimus.full_path()})
 foreach name, arguments : {
   'abci': [],
   'access': [],
+  'alone': [],
   'anywhere': [],
   'api': [],
   'awaited': [],

@@ -143,7 +143,7 @@ def refusals(cluster: Cluster, old: str, new: str) -> None:
     refused("missing option: --genesis FILE", backup, there, expect=2)
     refused("another chain", backup, there, "--genesis", os.path.join(successor, "genesis.json"))
     refused("checking the copy", bad, there, "--genesis", cluster.genesis)
-    refused("at least four", old, there, "--without", "m1")
+    refused("nobody is left", old, there, "--without", "m0,m1,m2,m3")
     refused("is not a member", old, there, "--without", "nobody")
     # The same from a backup, though another member made it.
     cluster.run("refound", backup, there, "--genesis", cluster.genesis)

@@ -176,13 +176,14 @@ static int group_found(struct founding *founding) {
         return command_refuse(invocation, status_name(STATUS_NOT_FOUND),
                               "no member's line found in the input; "
                               "`credimus member new` prints one, and it begins with credimus-member:");
-    if (founding->count < MEMBERS_MIN)
+    if (founding->count < genesis_members_min(RULES_NEWEST, founding->group.genesis.engine))
         return command_refuse(invocation, status_name(STATUS_BAD_VALUE),
-                              "a group needs at least %d members, but only %u %s given", MEMBERS_MIN, founding->count,
-                              founding->count == 1 ? "line was" : "lines were");
+                              "a group on CometBFT needs at least %d members, but only %u %s given", MEMBERS_MIN,
+                              founding->count, founding->count == 1 ? "line was" : "lines were");
     uint32_t room = MEMBERS_MAX - founding->count;
     code = option_number(invocation, OPTION_VACANT, 0, room, num_min_size(founding->count, room), &vacant);
-    return code == COMMAND_DONE ? group_write_founded(founding, (uint32_t)vacant) : code;
+    return code == COMMAND_DONE ? group_write_founded(founding, genesis_vacant_for(founding->count, (uint32_t)vacant))
+                                : code;
 }
 
 static int group_run_new(const struct invocation *invocation) {
@@ -298,10 +299,11 @@ const struct command command_group_new = {
     .name = "group new",
     .arguments = "FILE [CARD...]",
     .help = "Found a group from the lines that its members sent you",
-    .more = "Each CARD is a line printed by `credimus member new`; you need at least 4. "
-            "With no CARD, the lines are read from standard input: "
-            "paste the whole chat, and everything else in it is ignored.\nSend FILE to every member. "
-            "It contains no secrets.",
+    .more =
+        "Each CARD is a line printed by `credimus member new`; one is enough to start, and it takes four to bear an outage. "
+        "With no CARD, the lines are read from standard input: "
+        "paste the whole chat, and everything else in it is ignored.\nSend FILE to every member. "
+        "It contains no secrets.",
     .options = new_options,
     .arguments_min = 1,
     .arguments_max = COMMAND_ARGUMENTS_MAX,

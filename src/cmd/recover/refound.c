@@ -261,8 +261,10 @@ static int choose_members(struct refounding *refounding) {
     refounding->heir.after.state_bytes = 1; /* not known yet */
     enum status status = genesis_valid(&refounding->heir);
     if (status == STATUS_OK) return COMMAND_DONE;
+    const char *too_few =
+        genesis_count(&refounding->heir) == 0 ? "nobody is left" : "on CometBFT it takes at least four";
     return command_refuse(refounding->invocation, status_name(status), "these members can't form a group: %s",
-                          status == STATUS_BAD_VALUE ? "a group needs at least four" : status_text(status));
+                          status == STATUS_BAD_VALUE ? too_few : status_text(status));
 }
 
 /* --- the files --- */

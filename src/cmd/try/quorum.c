@@ -37,7 +37,6 @@ static int quorum_print_table(uint32_t n, struct threshold threshold) {
                  raised.denominator, quorum_size(n, raised), n);
     (void)printf("\n%u %s can stop the group, visibly; it takes %u to make it decide two opposite things.\n",
                  live + 1, live == 0 ? "absent member" : "absent members", safe + 1);
-    if (n < MEMBERS_MIN) (void)printf("A group has %u to %u members.\n", MEMBERS_MIN, MEMBERS_MAX);
     return COMMAND_DONE;
 }
 

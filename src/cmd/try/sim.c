@@ -50,7 +50,7 @@ enum { MEMBERS_DEFAULT = 4, SEED_DEFAULT = 1, SECONDS_DEFAULT = 60, LOSS_DEFAULT
 enum { SECONDS_MAX = 1000000, SEEDS_MAX = 1000000 };
 
 static const struct option_spec options[] = {
-    {"members", "N", "4 to 256 (default 4)", 0},
+    {"members", "N", "1 to 256 (default 4)", 0},
     {"seed", "S", "the same seed gives the same run (default 1)", 0},
     {"seeds", "N", "run this many consecutive seeds (default 1)", 0},
     {"seconds", "T", "virtual seconds to run before everything is healed (default 60)", 0},

@@ -107,8 +107,8 @@ static void plan_genesis(const struct testnet_plan *plan, struct node_config *co
     (void)snprintf(genesis->name, sizeof genesis->name, "testnet");
     genesis->created_us = command_wall_us();
     genesis->threshold = plan->threshold;
-    genesis->members = plan->members + plan->vacant;
-    genesis->vacant = plan->vacant;
+    genesis->vacant = genesis_vacant_for(plan->members, plan->vacant);
+    genesis->members = plan->members + genesis->vacant;
     genesis->state_bytes_max = STATE_BYTES_DEFAULT;
     genesis->engine = plan->engine;
     genesis->rules = plan->rules != 0 ? plan->rules : RULES_NEWEST;
@@ -153,7 +153,7 @@ int testnet_plan_from(const struct invocation *invocation, uint32_t members_opti
     struct testnet_plan plan = {.directory = invocation->arguments[0]};
     uint64_t members;
     uint64_t port;
-    int code = option_number(invocation, members_option, MEMBERS_MIN, MEMBERS_MAX, TESTNET_MEMBERS_DEFAULT, &members);
+    int code = option_number(invocation, members_option, 1, MEMBERS_MAX, TESTNET_MEMBERS_DEFAULT, &members);
     if (code != COMMAND_DONE) return code;
     code = option_number(invocation, base_port_option, 1, UINT16_MAX - TESTNET_API_PORT_OFFSET - members + 1,
                          TESTNET_PORT_DEFAULT, &port);
@@ -169,7 +169,7 @@ int testnet_plan_from(const struct invocation *invocation, uint32_t members_opti
 enum { OPTION_MEMBERS, OPTION_THRESHOLD, OPTION_BASE_PORT, OPTION_NAMES, OPTION_VACANT, OPTION_RULES, OPTION_ENGINE };
 
 static const struct option_spec options[] = {
-    {"members", "N", "4 to 256 (default 4)", 0},
+    {"members", "N", "1 to 256 (default 4)", 0},
     {"threshold", "FRACTION", "above 2/3 and at most 1 (default 3/4)", 0},
     {"base-port", "P", "member i listens on P + i, its API on P + 1000 + i (default 7100)", 0},
     {"names", "A,B,...", "names of the members (default m0,m1,...)", 0},
@@ -197,10 +197,17 @@ static int testnet_run(const struct invocation *invocation) {
     code = option_number(invocation, OPTION_RULES, rules_min, RULES_NEWEST, RULES_NEWEST, &rules);
     if (code != COMMAND_DONE) return code;
     plan.rules = (uint32_t)rules;
+    if (plan.members < genesis_members_min(plan.rules, plan.engine))
+        return command_misuse(invocation, "fewer than %d members take rules %d and the native engine", MEMBERS_MIN,
+                              RULES_SMALL_GROUPS);
     enum status status = testnet_create(&plan, &detail);
     if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
-    (void)printf("%s: genesis.json and %u members, m0 to m%u\nstart them: credimus testnet up %s\n", plan.directory,
-                 plan.members, plan.members - 1, plan.directory);
+    if (plan.members == 1)
+        (void)printf("%s: genesis.json and one member, m0\nstart it: credimus testnet up %s\n", plan.directory,
+                     plan.directory);
+    else
+        (void)printf("%s: genesis.json and %u members, m0 to m%u\nstart them: credimus testnet up %s\n",
+                     plan.directory, plan.members, plan.members - 1, plan.directory);
     return COMMAND_DONE;
 }
 

@@ -125,7 +125,8 @@ static enum status model_check_place(const struct membership_test_model *model,
     if (said->place >= PLACES) return STATUS_UNKNOWN_MEMBER;
     if (said->change == CHANGE_ADD && model->there[said->place]) return STATUS_CONFLICT;
     if (said->change != CHANGE_ADD && !model->there[said->place]) return STATUS_UNKNOWN_MEMBER;
-    if (said->change == CHANGE_REMOVE) return model_heads(model) == 4 ? STATUS_BAD_VALUE : STATUS_OK;
+    if (said->change == CHANGE_REMOVE)
+        return model_heads(model) == (model->rules >= 6 ? 1 : 4) ? STATUS_BAD_VALUE : STATUS_OK;
     for (uint32_t m = 0; m < PLACES; m++) {
         if (!model->there[m]) continue;
         if (model->key[m] == said->key) return STATUS_DUPLICATE;
