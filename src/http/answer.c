@@ -127,6 +127,10 @@ struct MHD_Response *answer_response(struct text *text, const char *type, const 
     return answer_describe(response, type, tag);
 }
 
+struct ready *ready_of_text(struct text *text, const char *type, const char *tag) {
+    return ready_make(answer_response(text, type, tag), tag);
+}
+
 struct MHD_Response *answer_describe(struct MHD_Response *response, const char *type, const char *tag) {
     const char *policy = page_policy(type);
     if (answer_add_header(response, MHD_HTTP_HEADER_CONTENT_TYPE, type) && answer_add_common_headers(response, tag) &&

@@ -39,7 +39,7 @@ bool cache_answer(struct request *request, struct text *text, bool is_final) {
     cached->certified_height = http->certified_height;
     cached->is_final = is_final;
     answer_tag(slice_of(text->data, text->bytes), tag);
-    cached->ready = ready_make(answer_response(text, "application/json", tag), tag);
+    cached->ready = ready_of_text(text, "application/json", tag);
     if (cached->ready == NULL) return false;
     answer_ready(request, cached->ready);
     return true;

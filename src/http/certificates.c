@@ -100,7 +100,11 @@ static void certificates_answer_covered(struct request *request, const struct it
 static void certificates_answer_claim(struct request *request, struct http_claim claim, uint64_t wait_ms) {
     const struct http_backend *backend = http_backend(request->http);
     struct http_certificate certificate;
-    if (!request->is_waiting) request->asked_height = machine_height(http_machine(request->http));
+    if (!request->has_asked) {
+        request->has_asked = true;
+        request->asked_height = machine_height(http_machine(request->http));
+        waiting_renew(request, wait_ms);
+    }
     claim.since = request->asked_height;
     claim.first_epoch = request->epoch;
     if (request->is_late) claim.since = num_min_u64(claim.since, http_certified_height(request->http));
@@ -122,10 +126,21 @@ void certificates_handle_question(struct request *request) {
         certificates_answer_claim(request, (struct http_claim){.question = request->id}, HTTP_READ_WAIT_MS);
 }
 
+/* False: the request is refused. */
+static bool certificates_check_since(struct request *request) {
+    const struct deltas_wanted *delta = &request->delta;
+    if (delta->has_since && (request->subject != NULL || request->rounds.has_time))
+        answer_sentence(request, STATUS_BAD_VALUE, "since: only a whole list has deltas; leave out subject and at");
+    else if (delta->may_wait && !delta->has_since)
+        answer_sentence(request, STATUS_BAD_VALUE, "wait: needs since, the height of the list that you have");
+    return !request->is_answered;
+}
+
 void certificates_handle_topic(struct request *request) {
     struct http_claim claim = {.name.topic = slice_of_text(request->topic)};
     struct machine_topic topic;
     struct subject subject;
+    if (!certificates_check_since(request)) return;
     if (!(request->subject == NULL ? topics_find_kind(request, MODE_POOL, &topic)
                                    : topics_find_named(request, &topic)))
         return;
@@ -134,7 +149,8 @@ void certificates_handle_topic(struct request *request) {
         return;
     }
     if (request->subject == NULL) {
-        certificates_answer_claim(request, claim, CERTIFICATES_LIST_WAIT_MS);
+        if (!request->delta.has_since || !deltas_handle(request))
+            certificates_answer_claim(request, claim, CERTIFICATES_LIST_WAIT_MS);
         return;
     }
     subject_of(slice_of_text(request->subject), &subject);

@@ -31,6 +31,7 @@
 #include "http/https.h"
 #include "index/index.h"
 #include "replica/replica.h"
+#include "text/text.h"
 
 /* The default limit on a body. */
 #define HTTP_BODY_BYTES_MAX ((size_t)16 * 1024 * 1024)
@@ -95,6 +96,13 @@ struct http_certificate {
     struct http_list *list; /* NULL unless it proves one */
 };
 
+/* The heights that a delta covers. */
+struct http_span {
+    uint64_t since;  /* the lowest from which the list stayed as the caller has it */
+    uint64_t height; /* the newest certified one */
+    bool has_news;   /* an entry or the topic's record has changed between them */
+};
+
 /* How much history the ledger holds. */
 struct http_kept {
     uint64_t from;               /* the first height whose block and batches are kept */
@@ -150,6 +158,12 @@ struct http_backend {
      * STATUS_BUSY: too many lists are being sent. STATUS_TOO_LARGE: no verifier would read this list. */
     enum status (*certificate)(void *context, const struct http_claim *claim,
                                struct http_certificate *ret_certificate);
+    /* What has become of a list since that height. STATUS_NOT_FOUND: too long ago for a delta. STATUS_TOO_EARLY: it is not
+     * certified here. STATUS_NOT_FINAL: as above. */
+    enum status (*span)(void *context, struct slice topic, uint64_t since, struct http_span *ret_span);
+    /* The delta of the span that was just found, into an empty text. Fails as `certificate` does. */
+    enum status (*delta)(void *context, struct slice topic, const struct http_span *span, uint64_t first_epoch,
+                         struct text *ret_delta);
     /* A receipt (docs/clients/receipts.md) and the entry that it is about; both are borrowed until the next call. NULL: this
      * member makes none. STATUS_TOO_EARLY: the question has no verdict. STATUS_NOT_FOUND: no such batch is executed.
      * STATUS_NOT_FINAL: no certified checkpoint covers it yet. */

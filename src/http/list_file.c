@@ -108,7 +108,7 @@ static struct ready *list_file_ready(struct text *text, const struct list_draft 
     char tag[ANSWER_TAG_BYTES], witnesses[16];
     answer_tag(slice_of(text->data, text->bytes), tag);
     (void)snprintf(witnesses, sizeof witnesses, "%u", choice->witnesses);
-    struct ready *ready = ready_make(answer_response(text, "text/plain; charset=utf-8", tag), tag);
+    struct ready *ready = ready_of_text(text, "text/plain; charset=utf-8", tag);
     if (ready == NULL || (list_file_label(ready, "Credimus-Marking", blocklist_marking(draft->marking)) &&
                           (choice->witnesses == 0 || list_file_label(ready, "Credimus-Witnesses", witnesses)) &&
                           (!choice->has_covers || list_file_label(ready, "Credimus-Covers", "true"))))

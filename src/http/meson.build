@@ -19,6 +19,6 @@ http_lib = static_library('http', page_files,
   'audit.c', 'caller.c',
   'server.c', 'situation.c', 'snapshots.c', 'status.c', 'stream.c', 'taxii.c', 'taxii_head.c', 'topics.c', 'lookup.c',
   'portions.c', 'read_ahead.c', 'waiting.c', 'writes.c',
-  'list_file.c', 'rounds.c', 'stances.c', 'objections.c', 'witnesses.c',
+  'deltas.c', 'list_file.c', 'rounds.c', 'stances.c', 'objections.c', 'witnesses.c',
   include_directories: source_root, dependencies: http_needs, c_args: version_argument)
 http_dep = declare_dependency(link_with: http_lib, include_directories: source_root, dependencies: http_needs)

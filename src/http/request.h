@@ -5,6 +5,7 @@
 #include <microhttpd.h>
 
 #include "api/cursor.h"
+#include "http/deltas.h"
 #include "http/http.h"
 #include "http/lists.h"
 #include "http/lookup.h"
@@ -130,6 +131,7 @@ struct request {
     struct receipts_wanted receipt; /* of the route of receipts */
     struct snapshots_wanted chunk;  /* of the route of chunks */
     struct lists_wanted list;       /* of the route of lists */
+    struct deltas_wanted delta;
     struct rounds_wanted rounds;
     bool is_taxii;
     struct taxii_wanted taxii;
@@ -173,6 +175,7 @@ struct request {
     bool is_long_read; /* it waits for its next portion */
     bool has_begun;    /* its first portion is done */
     uint64_t deadline_ms;
+    bool has_asked;
     uint64_t asked_height; /* the newest executed one when it asked for a certificate or a list */
     struct request *next;
     struct request *previous;
@@ -196,6 +199,8 @@ void answer_problem(struct request *request, const struct refusal *refusal, stru
 void answer_ready(struct request *request, struct ready *ready);
 /* Consumes the text. NULL if memory runs out. */
 struct MHD_Response *answer_response(struct text *text, const char *type, const char *tag);
+/* The same, to be shared. */
+struct ready *ready_of_text(struct text *text, const char *type, const char *tag);
 /* Adds the headers of every answer. If memory runs out, it destroys the response and returns NULL. */
 struct MHD_Response *answer_describe(struct MHD_Response *response, const char *type, const char *tag);
 void answer_tag(struct slice text, char ret_tag[ANSWER_TAG_BYTES]);
@@ -225,6 +230,8 @@ void access_handle_token(struct request *request);
 
 /* waiting.c: suspends the request until there is news. False if it is late or too many are waiting: answer it now. */
 bool waiting_add(struct request *request, uint64_t wait_ms);
+/* If it is waiting, its time begins anew. */
+void waiting_renew(struct request *request, uint64_t wait_ms);
 /* The request waits until the index is rebuilt, or is answered. */
 void waiting_for_index(struct request *request);
 

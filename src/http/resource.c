@@ -17,6 +17,9 @@ struct index *http_index(const struct http *http) {
 struct lists *http_lists(struct http *http) {
     return &http->lists;
 }
+struct deltas *http_deltas(struct http *http) {
+    return &http->deltas;
+}
 struct certified *http_certified(struct http *http) {
     return &http->certified;
 }

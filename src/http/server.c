@@ -257,6 +257,7 @@ static void server_on_handle_closed(uv_handle_t *handle) {
     https_identity_release(http->identity);
     events_free(&http->events);
     cache_free(http);
+    deltas_free(&http->deltas);
     list_file_free(&http->lists);
     stances_free(&http->lists);
     if (http->closed != NULL) http->closed(http->closed_context);

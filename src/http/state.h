@@ -91,6 +91,7 @@ struct http {
     struct events events;
     struct streams streams;
     struct lists lists;
+    struct deltas deltas;
     struct certified certified; /* those of this run, for lists */
     struct cached cache[CACHE_SLOTS];
     uint8_t content[CONTENT_BYTES_MAX]; /* decoded content of the item that is being read */

@@ -35,6 +35,12 @@ bool waiting_add(struct request *request, uint64_t wait_ms) {
     return true;
 }
 
+void waiting_renew(struct request *request, uint64_t wait_ms) {
+    if (!request->is_waiting || request->http->is_closing) return;
+    request->is_late = false;
+    request->deadline_ms = uv_now(request->http->loop) + wait_ms;
+}
+
 void waiting_for_index(struct request *request) {
     request->http->awaits_index = true;
     http_hurry(request->http);

@@ -227,6 +227,40 @@ enum status node_certificate_family(void *context, uint64_t leaf, uint64_t first
     return certificate_make_file(node, (struct making){.leaf = leaf, .first_epoch = first_epoch}, ret_file);
 }
 
+/* --- deltas --- */
+
+void node_note_changes(struct node *node, const struct replica_event *event) {
+    if (event->kind == EVENT_BELIEF) list_changes_note(&node->changes, event->height, event->change);
+    if (event->kind == EVENT_EXECUTED)
+        list_changes_end_block(&node->changes, replica_machine(node->replica), node->certified_height);
+}
+
+/* Each waiting follower asks this at each height, so it looks at nothing but the journal. */
+enum status node_span(void *context, struct slice topic, uint64_t since, struct http_span *ret_span) {
+    const struct node *node = context;
+    if (since > node->certified_height) return STATUS_TOO_EARLY;
+    return list_changes_span(&node->changes, topic, since, node->certified_height, ret_span);
+}
+
+enum status node_delta(void *context, struct slice topic, const struct http_span *span, uint64_t first_epoch,
+                       struct text *ret_delta) {
+    struct node *node = context;
+    struct certificate_capture *capture = malloc(sizeof *capture);
+    struct slice file;
+    CHECK(capture != NULL);
+    enum status status = list_changes_capture(&node->changes, topic, span->height, capture);
+    if (status == STATUS_OK)
+        status = certificate_make_file(node, (struct making){.capture = capture, .first_epoch = first_epoch}, &file);
+    free(capture);
+    TRY(status);
+    ret_delta->is_unbounded = true;
+    list_changes_put(&node->changes, topic, span, ret_delta);
+    text_put(ret_delta, file.data, file.bytes);
+    if (!ret_delta->failed) return STATUS_OK;
+    text_free(ret_delta);
+    return STATUS_BUSY;
+}
+
 /* --- snapshots (docs/trust/protocol.md 9) --- */
 
 /* Whether the ledger has the snapshot that the state names. STATUS_NOT_FOUND. */
@@ -276,4 +310,5 @@ void node_kept(void *context, struct http_kept *ret_kept) {
 void node_certificate_free(struct node *node) {
     for (uint32_t i = 0; i < WANTED_MAX; i++) wanted_drop(&node->wanted[i]);
     list_copies_free(&node->lists);
+    list_changes_free(&node->changes);
 }

@@ -340,6 +340,7 @@ static enum status open_replica(struct node *node) {
         &(struct turn_host){
             .context = node, .commit = node_commit_turn, .durable = node_on_durable, .deferred = node_on_deferred});
     note_certified(node);
+    list_changes_end_block(&node->changes, replica_machine(node->replica), node->certified_height);
     node->roster_moved = false;
     if (status == STATUS_OK) node_take_key(node);
     if (status == STATUS_OK) return STATUS_OK;
@@ -402,6 +403,8 @@ static enum status open_http(struct node *node) {
                                          .open = backend_open,
                                          .certificate = node_certificate,
                                          .certificate_family = node_certificate_family,
+                                         .span = node_span,
+                                         .delta = node_delta,
                                          .receipt = node_receipt,
                                          .snapshot = node_snapshot,
                                          .snapshot_chunk = node_snapshot_chunk,

@@ -136,12 +136,14 @@ static void on_event(void *context, const struct replica_event *event) {
     case EVENT_BATCH_EXECUTED:
     case EVENT_BELIEF: break;
     }
+    node_note_changes(node, event);
     if (node->index != NULL) index_on_event(node->index, event);
     if (node->http != NULL) http_on_event(node->http, event);
 }
 
 static void ports_on_replayed(void *context, const struct replica_event *event) {
     struct node *node = context;
+    node_note_changes(node, event);
     if (node->index != NULL) index_on_event(node->index, event);
 }
 

@@ -13,6 +13,7 @@
 #include "ledger/snapshot.h"
 #include "node/announce.h"
 #include "node/cometbft/bridge.h"
+#include "node/list_changes.h"
 #include "node/list_copies.h"
 #include "node/notify.h"
 #include "node/turn.h"
@@ -122,6 +123,7 @@ struct node {
 
     struct wanted *wanted[WANTED_MAX]; /* owned, or NULL */
     struct list_copies lists;
+    struct list_changes changes;
     size_t certificate_bytes; /* of the next two: CERTIFICATE_BYTES_MAX or more */
     uint8_t *certificate;
     uint8_t *pieces; /* decoded parts of it: records, note */
@@ -244,6 +246,11 @@ void node_arrival_free(struct node *node);
 
 /* certificate.c */
 enum status node_certificate(void *context, const struct http_claim *claim, struct http_certificate *ret_certificate);
+enum status node_span(void *context, struct slice topic, uint64_t since, struct http_span *ret_span);
+enum status node_delta(void *context, struct slice topic, const struct http_span *span, uint64_t first_epoch,
+                       struct text *ret_delta);
+/* Keeps the journals of the lists, also during the replay. */
+void node_note_changes(struct node *node, const struct replica_event *event);
 enum status node_certificate_family(void *context, uint64_t leaf, uint64_t first_epoch, struct slice *ret_file);
 enum status node_receipt(void *context, const struct http_entry *entry, struct slice *ret_receipt,
                          struct slice *ret_entry); /* receipt.c */

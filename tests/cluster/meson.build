@@ -26,6 +26,7 @@ foreach name, arguments : {
   'combine': [],
   'damage': [],
   'days': [],
+  'deltas': [],
   'demo': [],
   'disk': [],
   'epochs': [],

@@ -23,6 +23,7 @@
 #include "verifier/accuracy.h"
 #include "verifier/probability.h"
 #include "verifier/verify.h"
+#include "wire/delta.h"
 
 #include "codec/rfc3339.h"
 
@@ -92,6 +93,10 @@ struct verify_case {
 static int verify_refuse_invalid(const struct invocation *invocation, struct verify_case *file,
                                  struct slice certificate, enum verify_step step, enum status status) {
     const char *path = invocation->arguments[0], *error = status_name(status);
+    if (delta_is_named(certificate))
+        return command_refuse(
+            invocation, error,
+            "REFUSED %s: this is a delta, which only a follower can apply; fetch the list without since", path);
     if (verify_is_foreign(certificate, &file->genesis, file->scratch, sizeof file->scratch))
         return command_refuse(invocation, error,
                               "REFUSED %s: this certificate belongs to another group; check --genesis", path);
