@@ -38,6 +38,7 @@ fuzz_targets = {
   'fuzz_manifest': {'sources': [], 'dependencies': [reader_dep]},
   'fuzz_misp': {'sources': [], 'dependencies': [reader_dep]},
   'fuzz_model': {'sources': [], 'dependencies': [import_dep]},
+  'fuzz_notice': {'sources': [], 'dependencies': [wire_dep]},
   'fuzz_proof': {'sources': ['../tests/unit/wire/sample.c'], 'dependencies': [wire_dep]},
   'fuzz_record': {'sources': ['../tests/unit/wire/sample.c'], 'dependencies': [wire_dep]},
   'fuzz_replica': {'sources': ['replica_mutate.c', 'replica_world.c', '../tests/scenario/signature_memo.c'],

@@ -107,6 +107,7 @@ extern const struct command command_group_show;
 extern const struct command command_member_list;
 extern const struct command command_member_propose;
 extern const struct command command_member_learn;
+extern const struct command command_member_move;
 extern const struct command command_show;
 extern const struct command command_lookup;
 extern const struct command command_why;

@@ -47,6 +47,7 @@ const struct command *const commands[] = {
     &command_member_list,
     &command_member_propose,
     &command_group_save,
+    &command_member_move,
     &command_member_learn,
     /* running a member */
     &command_start,

@@ -15,7 +15,7 @@ cmd_library_sources = files(
   'try/processes.c', 'try/quorum.c', 'try/sim.c', 'try/testnet.c', 'try/testnet_up.c',
   # Found a group and change its members.
   'group/card.c', 'group/fingerprint.c', 'group/group.c', 'group/group_about.c', 'group/joining.c', 'group/key.c',
-  'group/member.c', 'group/member_learn.c',
+  'group/member.c', 'group/member_learn.c', 'group/moving.c',
   # Run a member and diagnose it.
   'operate/causes.c', 'operate/config.c', 'operate/debug.c', 'operate/reach.c', 'operate/redact.c', 'operate/start.c',
   'operate/status.c', 'operate/tar.c', 'operate/trouble.c',

@@ -260,6 +260,23 @@ static enum status readers_take(const struct config_source *source, const json_t
     return STATUS_BAD_VALUE;
 }
 
+const char *const config_dial_names[CONFIG_DIAL_COUNT] = {[CONFIG_DIAL_NEAR] = "near",
+                                                          [CONFIG_DIAL_PUBLIC] = "public",
+                                                          [CONFIG_DIAL_ANY] = "any",
+                                                          [CONFIG_DIAL_NONE] = "none"};
+
+static enum status config_take_dial(const struct config_source *source, const json_t *value,
+                                    struct node_config *config, struct config_detail *ret_detail) {
+    for (unsigned i = 0; json_is_string(value) && i < CONFIG_DIAL_COUNT; i++) {
+        if (strcmp(json_string_value(value), config_dial_names[i]) != 0) continue;
+        config->dial_announced = (enum config_dial)i;
+        return STATUS_OK;
+    }
+    config_detail_set(ret_detail, "%s, line %u: \"dial_announced\" must be \"near\", \"public\", \"any\" or \"none\"",
+                      source->path, source->line);
+    return STATUS_BAD_VALUE;
+}
+
 bool config_take_topics(const json_t *json, struct token_topics *ret_topics) {
     struct token_topics topics = {0};
     if (!json_is_array(json) || json_array_size(json) > TOKEN_TOPICS_MAX) return false;
@@ -369,6 +386,7 @@ const struct config_key_about config_keys[CONFIG_KEYS] = {
     [CONFIG_LISTEN] = {"listen", true, true},
     [CONFIG_API] = {"api", true, true},
     [CONFIG_PEERS] = {"peers", true, false},
+    [CONFIG_DIAL] = {"dial_announced", false, false},
     [CONFIG_LOG_LEVEL] = {"log_level", false, false},
     [CONFIG_LOG_FORMAT] = {"log_format", false, false},
     [CONFIG_REQUESTS] = {"requests_per_second", false, false},
@@ -384,6 +402,7 @@ static take_value *const takers[CONFIG_KEYS] = {
     [CONFIG_LISTEN] = listen_take,
     [CONFIG_API] = api_take,
     [CONFIG_PEERS] = peers_take,
+    [CONFIG_DIAL] = config_take_dial,
     [CONFIG_LOG_LEVEL] = log_level_take,
     [CONFIG_LOG_FORMAT] = log_format_take,
     [CONFIG_REQUESTS] = requests_take,
@@ -465,8 +484,9 @@ static enum status config_from_json(struct config_source *source, json_t *json, 
         config->lines[key] = source->line;
         TRY(takers[key](source, value, config, ret_detail));
     }
-    /* A place that the group got later has its own address among the peers. */
-    if (config->member >= node_config_places(config)) {
+    /* A place that the group got later has its own entry among the peers. */
+    if (config->member >= config->genesis.members &&
+        config->member >= json_array_size(json_object_get(json, "peers"))) {
         config_detail_set(
             ret_detail,
             "%s, line %u: \"member\" is %u, but the genesis has places 0 to %u, and \"peers\" has no address for a later one there",
@@ -681,18 +701,18 @@ static json_t *config_tls_json(const char *certificate, const char *key) {
     return json_pack("{s:s, s:s}", "certificate", certificate, "key", key);
 }
 
-enum status node_config_add_tls(const struct node_config *config, const char *certificate, const char *key,
-                                struct config_detail *ret_detail) {
+/* Takes the reference to `changes`, an object. */
+static enum status config_amend(const struct node_config *config, json_t *changes, struct config_detail *ret_detail) {
     char path[CONFIG_PATH_BYTES];
     struct stat about;
     size_t bytes;
-    TRY(config_path_in(config, CONFIG_FILE, path, ret_detail));
     char *text = malloc(CONFIG_BYTES_MAX);
     CHECK(text != NULL);
-    enum status status = file_read_text(path, text, CONFIG_BYTES_MAX, &bytes, ret_detail);
+    enum status status = config_path_in(config, CONFIG_FILE, path, ret_detail);
+    if (status == STATUS_OK) status = file_read_text(path, text, CONFIG_BYTES_MAX, &bytes, ret_detail);
     json_t *json = status == STATUS_OK ? json_loadb(text, bytes, JSON_REJECT_DUPLICATES, NULL) : NULL;
     free(text);
-    if (json_object_set_new(json, "tls", config_tls_json(certificate, key)) == 0 && stat(path, &about) == 0) {
+    if (json_object_update_new(json, changes) == 0 && stat(path, &about) == 0) {
         text = json_dumps(json, JSON_INDENT(2));
         CHECK(text != NULL);
         status = file_replace(path, about.st_mode & 0777, slice_of_text(text), ret_detail);
@@ -705,23 +725,40 @@ enum status node_config_add_tls(const struct node_config *config, const char *ce
     return status;
 }
 
+enum status node_config_add_tls(const struct node_config *config, const char *certificate, const char *key,
+                                struct config_detail *ret_detail) {
+    return config_amend(config, json_pack("{s:o}", "tls", config_tls_json(certificate, key)), ret_detail);
+}
+
 uint32_t node_config_places(const struct node_config *config) {
     uint32_t places = MEMBERS_MAX;
-    while (places > config->genesis.members && config->peers[places - 1][0] == '\0') places--;
+    while (places > config->genesis.members && places > config->member + 1 && config->peers[places - 1][0] == '\0')
+        places--;
     return places;
 }
 
-enum status node_config_write(const struct node_config *config, struct config_detail *ret_detail) {
-    char path[CONFIG_PATH_BYTES];
-    TRY(config_path_in(config, CONFIG_FILE, path, ret_detail));
+static json_t *config_peers_json(const struct node_config *config) {
     json_t *peers = json_array();
     for (uint32_t i = 0; i < node_config_places(config); i++) {
         const char *peer = config->peers[i];
         MUST(json_array_append_new(peers, peer[0] != '\0' ? json_string(peer) : json_null()));
     }
+    return peers;
+}
+
+enum status node_config_save_addresses(const struct node_config *config, struct config_detail *ret_detail) {
+    json_t *changes = json_pack("{s:s, s:o}", "listen", config->listen, "peers", config_peers_json(config));
+    return config_amend(config, changes, ret_detail);
+}
+
+enum status node_config_write(const struct node_config *config, struct config_detail *ret_detail) {
+    char path[CONFIG_PATH_BYTES];
+    TRY(config_path_in(config, CONFIG_FILE, path, ret_detail));
     json_t *json = json_pack("{s:I, s:s, s:s, s:o}", "member", (json_int_t)config->member, "listen", config->listen,
-                             "api", config->api, "peers", peers);
+                             "api", config->api, "peers", config_peers_json(config));
     CHECK(json != NULL);
+    if (config->lines[CONFIG_DIAL] != 0)
+        MUST(json_object_set_new(json, "dial_announced", json_string(config_dial_names[config->dial_announced])));
     if (config->lines[CONFIG_LOG_LEVEL] != 0)
         MUST(json_object_set_new(json, "log_level", json_string(log_level_name(config->log_level))));
     if (config->lines[CONFIG_LOG_FORMAT] != 0)

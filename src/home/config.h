@@ -11,11 +11,13 @@
  *     token-read     read-only API token for remote clients; optional; mode 0600
  *     tokens.json    the hashes of named tokens (home/token_file.h); optional; mode 0600
  *     handovers      proof of the current roster (`credimus member learn`, wire/handover_file.h); optional
+ *     addresses      where the members say they are (node/address_book.h); optional
  *     ledger.db      everything the member has signed and agreed to (ledger/ledger.h)
  *
  *     {"member": 0, "listen": "127.0.0.1:7100", "api": "127.0.0.1:8100",
  *      "peers": ["127.0.0.1:7100", null, ...],                  one per place in the genesis; null: unknown;
  *                                                               trailing vacant places may be omitted
+ *      "dial_announced": "near",                                optional: near, public, any, none
  *      "log_level": "info", "log_format": "text",               optional: debug, info, warning, error; text, json
  *      "requests_per_second": 0,                                optional: per address, http/http.h
  *      "retain": 0,                                             optional: blocks kept, or "90d", or "20GB"
@@ -84,6 +86,7 @@ enum config_key {
     CONFIG_LISTEN,
     CONFIG_API,
     CONFIG_PEERS,
+    CONFIG_DIAL,
     CONFIG_LOG_LEVEL,
     CONFIG_LOG_FORMAT,
     CONFIG_REQUESTS,
@@ -108,6 +111,11 @@ enum config_readers { CONFIG_READERS_PEOPLE, CONFIG_READERS_MACHINE, CONFIG_READ
 enum { CONFIG_RETAIN_TEXT_BYTES = 32 };
 void config_retain_text(struct retention retention, char ret_text[CONFIG_RETAIN_TEXT_BYTES]);
 const char *config_readers_name(enum config_readers readers);
+
+/* Which of the addresses that members announce are dialled. Near ones are public, or as far inside as an address in
+ * "peers" or a member that has connected. */
+enum config_dial { CONFIG_DIAL_NEAR, CONFIG_DIAL_PUBLIC, CONFIG_DIAL_ANY, CONFIG_DIAL_NONE, CONFIG_DIAL_COUNT };
+extern const char *const config_dial_names[CONFIG_DIAL_COUNT];
 
 /* How a member and its CometBFT node reach each other. Empty with the native engine. */
 struct config_cometbft {
@@ -140,6 +148,7 @@ struct node_config {
     char listen[CONFIG_ADDRESS_BYTES];             /* for the other members */
     char api[CONFIG_ADDRESS_BYTES];                /* for clients of this machine */
     char peers[MEMBERS_MAX][CONFIG_ADDRESS_BYTES]; /* empty: none is known */
+    enum config_dial dial_announced;
     struct token_topics public_lists;
     struct config_tls tls;
     struct config_cometbft cometbft;
@@ -180,7 +189,7 @@ enum status node_config_load_public(const char *directory, struct node_config *r
  * genesis is accepted: it may belong to a later epoch or a future member. */
 enum status node_config_check_key(const struct node_config *config, const char *path, const uint8_t key[KEY_BYTES],
                                   struct config_detail *ret_detail) MUST_USE;
-/* Those of the genesis, and later ones up to the last with an address. */
+/* Those of the genesis, and later ones up to this member's and the last with an address. */
 uint32_t node_config_places(const struct node_config *config);
 /* Reads the handovers beside config.json into `learned`; if they are missing or invalid, it is the genesis roster.
  * STATUS_NOT_FOUND when there are none, STATUS_IO, STATUS_TOO_LARGE, or what handover_file_follow says. */
@@ -195,6 +204,9 @@ enum status node_config_write(const struct node_config *config, struct config_de
 /* Adds "tls" to config.json, and keeps the rest. As file_replace. */
 enum status node_config_add_tls(const struct node_config *config, const char *certificate, const char *key,
                                 struct config_detail *ret_detail) MUST_USE;
+
+/* Writes `listen` and `peers` to config.json, and keeps the rest. As file_replace. */
+enum status node_config_save_addresses(const struct node_config *config, struct config_detail *ret_detail) MUST_USE;
 
 /* Reads genesis.json:
  *     {"credimus": 1, "name": "indicators", "created": "2026-01-02T03:04:05.000006Z", "threshold": "3/4",

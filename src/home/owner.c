@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 /* Any of these makes a directory a member's; the first file of a new one is among them. */
-static const char *const owner_marks[] = {"key", "config.json", "joining.json"};
+static const char *const owner_marks[] = {"key", "config.json", "joining.json", "joining.json.part"};
 /* Its deepest files are in cometbft/config. */
 static const char *const owner_ways_up[] = {".", "..", "../.."};
 

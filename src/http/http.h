@@ -116,11 +116,12 @@ struct http_kept {
 
 /* The state of the connection to a peer. */
 struct http_peer {
-    const char *trouble;    /* why it is down (web/openapi.yaml); NULL if it is up or the reason is unknown */
-    const char *address;    /* the address it announced, or NULL; printable ASCII, borrowed until the next call */
-    const char *version;    /* the release it claims, or NULL; needs no escaping, and is borrowed likewise */
-    bool knows_clock;       /* the next one is known */
-    int64_t clock_ahead_us; /* how far its clock was ahead of this one's when they linked */
+    const char *trouble;       /* why it is down (web/openapi.yaml); NULL if it is up or the reason is unknown */
+    const char *address;       /* the address it announced, or NULL; printable ASCII, borrowed until the next call */
+    const char *version;       /* the release it claims, or NULL; needs no escaping, and is borrowed likewise */
+    bool trouble_is_announced; /* it was dialled at `address` */
+    bool knows_clock;          /* the next one is known */
+    int64_t clock_ahead_us;    /* how far its clock was ahead of this one's when they linked */
 };
 
 /* The server's interface to its member. All calls are made on the loop and, unless noted, during a request; `replica`
@@ -180,7 +181,9 @@ struct http_backend {
     void (*kept)(void *context, struct http_kept *ret_kept);
     /* The named tokens as they are at this moment, borrowed until the next call; also called from a timer. NULL: none. */
     const struct token_table *(*tokens)(void *context);
-    /* NULL: nothing is known of any. */
+    /* Has the member reread its directory after this request. NULL: it has none. */
+    void (*reload)(void *context);
+    /* Of this member, only the address. NULL: nothing is known of any. */
     void (*peer)(void *context, uint32_t member, struct http_peer *ret_peer);
 };
 

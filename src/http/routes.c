@@ -117,6 +117,7 @@ const struct route routes[] = {
 
     /* This member. */
     {"GET", "/v1/status", ROLE_READ, .handle = status_handle, .is_volatile = true},
+    {"POST", "/v1/reload", ROLE_ADMIN, .handle = status_handle_reload, .is_volatile = true},
     {"GET", "/v1/token", ROLE_LIST, .handle = access_handle_token, .is_volatile = true},
     {"GET", "/metrics", ROLE_READ, .handle = reads_handle_metrics, .is_volatile = true, .is_probe = true},
     {"GET", "/healthz", ROLE_NONE, .handle = reads_handle_health, .is_volatile = true, .is_probe = true},

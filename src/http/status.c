@@ -21,6 +21,8 @@ static void status_put_way(struct text *text, const struct http_backend *backend
     if (backend->peer != NULL) backend->peer(backend->context, member, &peer);
     text_put_text(text, ", \"trouble\": ");
     status_put_text_or_null(text, peer.trouble);
+    text_put_text(text, ", \"trouble_at\": ");
+    status_put_text_or_null(text, peer.trouble != NULL && peer.trouble_is_announced ? peer.address : NULL);
     text_put_text(text, ", \"address\": ");
     status_put_text_or_null(text, peer.address);
     text_put_text(text, ", \"version\": ");
@@ -29,6 +31,13 @@ static void status_put_way(struct text *text, const struct http_backend *backend
         text_format(text, ", \"clock_ahead_ms\": %" PRId64, peer.clock_ahead_us / 1000);
     else
         text_put_text(text, ", \"clock_ahead_ms\": null");
+}
+
+static void status_put_address(struct text *text, const struct http_backend *backend, uint32_t self) {
+    struct http_peer own = {0};
+    if (backend->peer != NULL) backend->peer(backend->context, self, &own);
+    text_put_text(text, ", \"address\": ");
+    status_put_text_or_null(text, own.address);
 }
 
 static void status_put_peers(struct text *text, struct replica *replica, struct replica_time now, uint32_t self,
@@ -151,6 +160,7 @@ static void status_put(struct text *text, const struct index *index, const struc
     text_format(text, ", \"final_height\": %" PRIu64 ", \"agreed_height\": %" PRIu64, status.certified_height,
                 status.finalized_height);
     text_format(text, ", \"kept_from\": %" PRIu64 ", \"snapshot_height\": %" PRIu64, kept->from, kept->snapshot);
+    status_put_address(text, backend, status.self);
     status_put_peers(text, replica, situation->now, status.self, backend);
     status_put_lanes(text, replica);
     status_put_partition(text, replica, situation->now);
@@ -183,4 +193,12 @@ void status_handle(struct request *request) {
     http_put_stale(request->http, &text);
     text_put_text(&text, "}\n");
     answer_json(request, MHD_HTTP_OK, &text);
+}
+
+void status_handle_reload(struct request *request) {
+    const struct http_backend *backend = http_backend(request->http);
+    struct text text = {0};
+    if (backend->reload != NULL) backend->reload(backend->context);
+    text_put_text(&text, "{}\n");
+    answer_json(request, MHD_HTTP_ACCEPTED, &text);
 }

@@ -106,6 +106,7 @@ void node_transport_follow(struct node *node) {
     if (status != STATUS_OK) node_log(LOG_ERROR, "can't use this member's key for TLS: %s", status_text(status));
     status = transport_set_members(node->transport, peers, fill_peers(node));
     if (status != STATUS_OK) node_log(LOG_ERROR, "can't set up connections to the members: %s", status_text(status));
+    node_gossip_follow(node);
 }
 
 void node_tell_membership(const struct node *node) {
@@ -134,11 +135,14 @@ void node_follow_roster(struct node *node) {
 void node_peer(void *context, uint32_t member, struct http_peer *ret_peer) {
     static struct transport_peer_info info;
     const struct node *node = context;
+    const struct notice *notice = &node->addresses.notices[member];
+    const char *announced = notice->address[0] != '\0' ? notice->address : NULL;
     transport_peer_info(node->transport, member, &info);
     *ret_peer = (struct http_peer){.trouble = peer_info_trouble(&info, &node->config->chain),
                                    .knows_clock = info.has_words,
                                    .clock_ahead_us = info.ahead_us,
-                                   .address = peer_info_address(&info),
+                                   .trouble_is_announced = info.is_announced,
+                                   .address = notice->serial > 0 ? announced : peer_info_address(&info),
                                    .version = info.version[0] != '\0' ? info.version : NULL};
 }
 

@@ -166,7 +166,11 @@ static void node_on_timer(uv_timer_t *timer) {
 
 static void node_on_transport_frame(void *context, uint32_t from, struct slice frame) {
     struct node *node = context;
-    if (!node->closing) turn_on_frame(&node->turn, node_now(node), from, frame);
+    if (node->closing) return;
+    if (notices_are_meant(frame))
+        node_gossip_take(node, from, frame);
+    else
+        turn_on_frame(&node->turn, node_now(node), from, frame);
 }
 
 static void node_on_transport_link(void *context, uint32_t member, bool up) {
@@ -174,6 +178,7 @@ static void node_on_transport_link(void *context, uint32_t member, bool up) {
     if (node->closing) return;
     node_log(LOG_INFO, "link to %s is %s", node_member_name(node, member), up ? "up" : "down");
     if (up) node_note_peer_info(node, member);
+    if (up) node_gossip_greet(node, member);
     if (up) replica_on_rules(node->replica, member, transport_rules(node->transport, member));
     if (up) replica_on_early_votes(node->replica, member, transport_early_votes(node->transport, member));
     turn_on_link(&node->turn, node_now(node), member, up);
@@ -303,6 +308,7 @@ static void node_stop(struct node *node, int exit_status) {
     node_close_handle((uv_handle_t *)&node->prepare);
     node_close_handle((uv_handle_t *)&node->interrupted);
     node_close_handle((uv_handle_t *)&node->terminated);
+    node_gossip_close(node);
     node_service_close(node);
 }
 
@@ -410,6 +416,7 @@ static enum status open_http(struct node *node) {
                                          .snapshot_chunk = node_snapshot_chunk,
                                          .kept = node_kept,
                                          .tokens = backend_tokens,
+                                         .reload = node_reload_soon,
                                          .peer = node_peer};
     const struct http_config config = {.loop = node->loop,
                                        .host = host,
@@ -434,14 +441,15 @@ static enum status open_http(struct node *node) {
 
 static void node_open_handles(struct node *node) {
     MUST(uv_timer_init(node->loop, &node->timer));
+    MUST(uv_timer_init(node->loop, &node->gossip));
     MUST(uv_timer_init(node->loop, &node->tidy));
     MUST(uv_timer_init(node->loop, &node->idle));
     MUST(uv_timer_init(node->loop, &node->writeback));
     MUST(uv_prepare_init(node->loop, &node->prepare));
     MUST(uv_signal_init(node->loop, &node->interrupted));
     MUST(uv_signal_init(node->loop, &node->terminated));
-    node->timer.data = node->tidy.data = node->idle.data = node->writeback.data = node->prepare.data =
-        node->interrupted.data = node->terminated.data = node;
+    node->timer.data = node->gossip.data = node->tidy.data = node->idle.data = node->writeback.data =
+        node->prepare.data = node->interrupted.data = node->terminated.data = node;
     node_scrub_open(node);
     node_service_open(node);
 }
@@ -479,6 +487,7 @@ static enum status node_start(struct node *node, bool recover) {
              config_has_tls(node->config) ? "https" : "http", node->config->api);
     node_tell_membership(node);
     node_tell_replaced(node);
+    node_gossip_begin(node);
     node_scrub_begin(node);
     node_tidy_soon(node);
     node_service_ready(node);

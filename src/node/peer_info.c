@@ -45,6 +45,7 @@ const char *peer_info_trouble(const struct transport_peer_info *info, const stru
         [TROUBLE_STRANGER] = "stranger",
         [TROUBLE_OTHER_KEY] = "other_key",
         [TROUBLE_REFUSED] = "refused",
+        [TROUBLE_OUT_OF_SCOPE] = "out_of_scope",
     };
     if (info->trouble != TROUBLE_NONE) return words[info->trouble];
     return info->has_words && is_of_another_group(chain, info->words) ? "other_group" : NULL;

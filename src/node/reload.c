@@ -19,6 +19,7 @@ static bool has_changed(const struct node_config *old, const struct node_config 
     case CONFIG_LISTEN: return strcmp(old->listen, fresh->listen) != 0;
     case CONFIG_API: return strcmp(old->api, fresh->api) != 0;
     case CONFIG_PEERS: return memcmp(old->peers, fresh->peers, sizeof old->peers) != 0;
+    case CONFIG_DIAL: return old->dial_announced != fresh->dial_announced;
     case CONFIG_LOG_LEVEL: return old->log_level != fresh->log_level;
     case CONFIG_LOG_FORMAT: return old->log_format != fresh->log_format;
     case CONFIG_REQUESTS: return old->requests_per_second != fresh->requests_per_second;
@@ -44,7 +45,8 @@ static void reload_apply_setting(struct node *node, struct node_config *fresh, e
         node_log(LOG_WARNING, "\"%s\" in %s has changed: restart to apply it", config_keys[key].name, CONFIG_FILE);
         return;
     }
-    if (key == CONFIG_PEERS) take_peers(node, fresh);
+    if (key == CONFIG_DIAL) config->dial_announced = fresh->dial_announced;
+    if (key == CONFIG_PEERS || key == CONFIG_DIAL) take_peers(node, fresh);
     if (key == CONFIG_LOG_LEVEL) config->log_level = fresh->log_level;
     if (key == CONFIG_LOG_FORMAT) config->log_format = fresh->log_format;
     if (key == CONFIG_REQUESTS) config->requests_per_second = fresh->requests_per_second;

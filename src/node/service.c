@@ -56,6 +56,11 @@ static void on_hangup(uv_signal_t *handle, int number) {
     service_report(node);
 }
 
+void node_reload_soon(void *context) {
+    (void)context;
+    MUST(raise(SIGHUP));
+}
+
 void node_service_open(struct node *node) {
     MUST(uv_signal_init(node->loop, &node->hangup));
     MUST(uv_timer_init(node->loop, &node->tell));

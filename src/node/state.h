@@ -11,6 +11,7 @@
 #include "ledger/ledger.h"
 #include "ledger/lost.h"
 #include "ledger/snapshot.h"
+#include "node/address_book.h"
 #include "node/announce.h"
 #include "node/cometbft/bridge.h"
 #include "node/list_changes.h"
@@ -80,6 +81,10 @@ struct node {
     /* A failed start removes a ledger it created, or the next start would trust it. */
     bool drops_ledger;
     struct transport *transport;
+    struct address_book addresses;
+    uv_timer_t gossip;    /* gossip.c */
+    uint32_t gossip_peer; /* the last to get the whole book */
+    bool addresses_unsaved;
     struct index *index;
     struct http *http;
     struct token_watch tokens;
@@ -175,6 +180,14 @@ void node_tell_membership(const struct node *node);
 /* Updates links and markers once the end of an epoch is durable. May close and open links. */
 void node_follow_roster(struct node *node);
 
+/* gossip.c: once the transport is open; when the roster, the key or the configuration has changed; when a link is up. */
+void node_gossip_begin(struct node *node);
+void node_gossip_follow(struct node *node);
+void node_gossip_greet(struct node *node, uint32_t member);
+void node_gossip_close(struct node *node);
+/* A message of notices. */
+void node_gossip_take(struct node *node, uint32_t from, struct slice message);
+
 /* marks.c: detects amnesia: the ledger is missing although the member has run, its WAL is damaged, it is behind the
  * witness (node/witness.h), `recover` is set, or an earlier recovery is unfinished. The markers are durable on
  * return. */
@@ -197,6 +210,8 @@ void node_lane_follow(struct node *node);
 void node_service_open(struct node *node);
 void node_service_ready(struct node *node);
 void node_service_close(struct node *node);
+/* As SIGHUP does, in a later turn. */
+void node_reload_soon(void *context);
 
 /* idle.c: after each commit. */
 void node_await_idle(struct node *node);

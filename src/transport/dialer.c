@@ -21,7 +21,21 @@ static void dialer_on_connected(uv_connect_t *request, int result) {
     link_begin(link);
 }
 
+static struct transport_way *dialer_way_of(const struct link *link) {
+    return link->is_announced ? &link->peer->announced : &link->peer->listed;
+}
+
+static bool dialer_may_reach(const struct transport *transport, const struct sockaddr *address) {
+    return (scope_of(address) & (transport->scopes | (transport->follows_links ? transport->link_scopes : 0))) != 0;
+}
+
+/* The scope is that of the address that a name has led to, so DNS is no way round it. */
 static void dialer_connect(struct link *link, const struct sockaddr *address) {
+    if (link->is_announced && !dialer_may_reach(link->transport, address)) {
+        link->peer->info.trouble = TROUBLE_OUT_OF_SCOPE;
+        link_end(link, STATUS_OK);
+        return;
+    }
     if (uv_tcp_connect(&link->connect, &link->tcp, address, dialer_on_connected) != 0) link_end(link, STATUS_OK);
 }
 
@@ -37,7 +51,9 @@ static const struct sockaddr *dialer_choose(const struct addrinfo *addresses, un
 
 static void dialer_on_resolved(uv_getaddrinfo_t *request, int result, struct addrinfo *addresses) {
     struct link *link = request->data;
-    if (link->state != LINK_ENDED && result == 0) dialer_connect(link, dialer_choose(addresses, link->peer->dials));
+    if (link->is_announced) link->transport->resolves_announced = false;
+    if (link->state != LINK_ENDED && result == 0)
+        dialer_connect(link, dialer_choose(addresses, dialer_way_of(link)->dials));
     if (link->state != LINK_ENDED && result != 0) {
         link->peer->info.trouble = TROUBLE_NO_HOST;
         link_end(link, STATUS_OK);
@@ -46,38 +62,61 @@ static void dialer_on_resolved(uv_getaddrinfo_t *request, int result, struct add
     link_release(link);
 }
 
+/* Announced names are looked up one at a time. Slow name servers could otherwise hold all of libuv's threads. */
 static void dialer_resolve(struct link *link) {
-    const struct transport_peer *peer = link->peer;
+    struct transport *transport = link->transport;
+    const struct transport_way *way = dialer_way_of(link);
     const struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_protocol = IPPROTO_TCP};
     char port[8];
-    (void)snprintf(port, sizeof port, "%u", (unsigned int)peer->port);
-    if (uv_getaddrinfo(peer->transport->loop, &link->resolve, dialer_on_resolved, peer->host, port, &hints) != 0) {
+    (void)snprintf(port, sizeof port, "%u", (unsigned int)way->port);
+    if ((link->is_announced && transport->resolves_announced) ||
+        uv_getaddrinfo(transport->loop, &link->resolve, dialer_on_resolved, way->host, port, &hints) != 0) {
         link_end(link, STATUS_OK);
         return;
     }
+    transport->resolves_announced |= link->is_announced;
     link->parts += 1;
+}
+
+void dialer_set_way(struct transport_way *way, const char *host, uint16_t port) {
+    int bytes = snprintf(way->host, sizeof way->host, "%s", host);
+    way->port = (size_t)bytes < sizeof way->host ? port : 0;
+}
+
+static bool dialer_takes_announced(const struct transport_peer *peer) {
+    const struct transport_way *listed = &peer->listed, *announced = &peer->announced;
+    if (announced->port == 0 || listed->port == 0) return announced->port != 0;
+    return peer->announced_is_next && (listed->port != announced->port || strcmp(listed->host, announced->host) != 0);
 }
 
 void dialer_dial(struct transport_peer *peer) {
     struct transport *transport = peer->transport;
-    if (transport->closing || !peer->known) return;
-    if (peer->link != NULL || peer->attempt != NULL || peer->host == NULL || peer->port == 0) return;
+    if (transport->closing || !peer->known || peer->link != NULL || peer->attempt != NULL) return;
+    if (peer->listed.port == 0 && peer->announced.port == 0) return;
     struct link *link = link_new(transport, peer);
     if (link == NULL) {
         dialer_schedule(peer, false);
         return;
     }
     peer->attempt = link;
-    peer->dials += 1;
+    link->is_announced = dialer_takes_announced(peer);
+    peer->announced_is_next = !link->is_announced;
+    struct transport_way *way = dialer_way_of(link);
+    way->dials += 1;
     struct sockaddr_in ip4;
     struct sockaddr_in6 ip6;
-    if (uv_ip4_addr(peer->host, peer->port, &ip4) == 0) {
+    if (uv_ip4_addr(way->host, way->port, &ip4) == 0) {
         dialer_connect(link, (const struct sockaddr *)&ip4);
-    } else if (uv_ip6_addr(peer->host, peer->port, &ip6) == 0) {
+    } else if (uv_ip6_addr(way->host, way->port, &ip6) == 0) {
         dialer_connect(link, (const struct sockaddr *)&ip6);
     } else {
         dialer_resolve(link);
     }
+}
+
+void dialer_resume(struct transport_peer *peer) {
+    bool is_due = peer->redial_ready && uv_is_active((uv_handle_t *)&peer->redial) != 0;
+    if (peer->link == NULL && peer->attempt == NULL && !is_due) dialer_schedule(peer, false);
 }
 
 void dialer_begin(struct transport_peer *peer) {

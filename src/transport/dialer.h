@@ -5,6 +5,7 @@
 #define TRANSPORT_DIALER_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
 struct transport_peer;
 
@@ -25,5 +26,12 @@ void dialer_stop(struct transport_peer *peer);
 
 /* Closes the timer. */
 void dialer_close(struct transport_peer *peer);
+
+/* Port 0, or a host that does not fit: nowhere. */
+struct transport_way;
+void dialer_set_way(struct transport_way *way, const char *host, uint16_t port);
+
+/* Schedules a dial if the peer has neither a link nor a dial, running or due. */
+void dialer_resume(struct transport_peer *peer);
 
 #endif

@@ -129,6 +129,7 @@ static void link_note_address(struct link *link) {
         bool is_ip6 = name.ss_family == AF_INET6;
         (void)(is_ip6 ? uv_ip6_name(ip6, host, sizeof host) : uv_ip4_name(ip4, host, sizeof host));
         port = ntohs(is_ip6 ? ip6->sin6_port : ip4->sin_port);
+        link->scope = scope_of((const struct sockaddr *)&name);
     }
     (void)snprintf(link->address, sizeof link->address, "%s %u", host, port);
 }

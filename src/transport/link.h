@@ -12,6 +12,7 @@
 #include "transport/frames.h"
 #include "transport/pipe.h"
 #include "transport/queue.h"
+#include "transport/scope.h"
 #include "transport/tls.h"
 
 struct transport_peer;
@@ -31,6 +32,8 @@ struct link {
     struct transport_peer *peer; /* dialled, or claimed by an accepted connection; NULL before it claims one */
     enum link_state state;
     bool dialled;        /* by this member */
+    bool is_announced;   /* dialled at the address that the peer announced */
+    enum scope scope;    /* of the other end, once connected */
     enum status verdict; /* on the peer's key, when it was refused */
     enum tls_identity identity;
     size_t parts;          /* open libuv handles and requests; the last frees the link */

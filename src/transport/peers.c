@@ -1,7 +1,6 @@
 #include "transport/peers.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "base/check.h"
 #include "transport/dialer.h"
@@ -62,24 +61,13 @@ void peers_init(struct transport *transport) {
 }
 
 /* Resets the backoff, so that a new or changed member is dialled at once. */
-static void peers_set_one(struct transport_peer *peer, const struct transport_member *member, char *host) {
+static void peers_set_one(struct transport_peer *peer, const struct transport_member *member) {
     bool known_key = peer->known && memcmp(peer->key, member->key, KEY_BYTES) == 0;
     if (peer->known && !known_key) peer->stale = true;
-    free(peer->host);
-    peer->host = host;
-    peer->port = member->port;
+    dialer_set_way(&peer->listed, member->host != NULL ? member->host : "", member->host != NULL ? member->port : 0);
     memcpy(peer->key, member->key, KEY_BYTES);
     peer->known = true;
     peer->backoff_ms = peer->transport->reconnect_min_ms;
-}
-
-static bool peers_copy_hosts(const struct transport_member *members, size_t members_count, char **ret_hosts) {
-    for (size_t index = 0; index < members_count; index++) {
-        if (members[index].host == NULL) continue;
-        ret_hosts[index] = strdup(members[index].host);
-        if (ret_hosts[index] == NULL) return false;
-    }
-    return true;
 }
 
 static bool peers_listed(const struct transport_member *members, size_t members_count, uint32_t number) {
@@ -90,8 +78,7 @@ static bool peers_listed(const struct transport_member *members, size_t members_
 }
 
 /* Applies the list without callbacks; links that must end are only marked. */
-static void peers_apply(struct transport *transport, const struct transport_member *members, size_t members_count,
-                        char *const *hosts) {
+static void peers_apply(struct transport *transport, const struct transport_member *members, size_t members_count) {
     for (uint32_t number = 0; number < MEMBERS_MAX; number++) {
         struct transport_peer *peer = &transport->peers[number];
         if (!peer->known || peers_listed(members, members_count, number)) continue;
@@ -101,27 +88,18 @@ static void peers_apply(struct transport *transport, const struct transport_memb
     }
     transport->members_count = 0;
     for (size_t index = 0; index < members_count; index++) {
-        if (members[index].number == transport->self) {
-            free(hosts[index]);
-            continue;
-        }
-        peers_set_one(&transport->peers[members[index].number], &members[index], hosts[index]);
+        if (members[index].number == transport->self) continue;
+        peers_set_one(&transport->peers[members[index].number], &members[index]);
         transport->members_count += 1;
     }
 }
 
-enum status peers_set(struct transport *transport, const struct transport_member *members, size_t members_count) {
-    char *hosts[MEMBERS_MAX] = {NULL};
-    if (!peers_copy_hosts(members, members_count, hosts)) {
-        for (size_t index = 0; index < members_count; index++) free(hosts[index]);
-        return STATUS_IO;
-    }
-    peers_apply(transport, members, members_count, hosts);
+void peers_set(struct transport *transport, const struct transport_member *members, size_t members_count) {
+    peers_apply(transport, members, members_count);
     /* The callbacks may set the members again, or close: the table is now consistent. */
     for (uint32_t number = 0; number < MEMBERS_MAX; number++) {
         if (transport->peers[number].stale) peers_disconnect(&transport->peers[number]);
     }
-    return STATUS_OK;
 }
 
 void peers_dial(struct transport *transport) {
@@ -136,10 +114,6 @@ void peers_close(struct transport *transport) {
         peers_disconnect(peer);
         dialer_close(peer);
     }
-}
-
-void peers_free(struct transport *transport) {
-    for (uint32_t number = 0; number < MEMBERS_MAX; number++) free(transport->peers[number].host);
 }
 
 /* An incoming connection is identified by its key alone. */
@@ -178,6 +152,8 @@ void peers_on_link_up(struct link *link) {
     if (peer->attempt == link) peer->attempt = NULL;
     CHECK(peer->link == NULL);
     peer->link = link;
+    link->transport->link_scopes |= link->scope;
+    if (link->dialled) peer->announced_is_next = link->is_announced;
     peer->up_at_ms = uv_now(link->transport->loop);
     peer->rules = tls_peer_rules(link->session);
     peer->early_votes = tls_peer_early_votes(link->session);
@@ -190,7 +166,10 @@ void peers_on_link_end(struct link *link, enum link_state before) {
     struct transport_peer *peer = link->peer;
     if (peer == NULL) return;
     if (before == LINK_HANDSHAKING || before == LINK_GREETING) peer->stats.handshake_failures += 1;
-    if (peer->attempt == link) peer->attempt = NULL;
+    if (peer->attempt == link) {
+        peer->attempt = NULL;
+        peer->info.is_announced = link->is_announced;
+    }
     bool was_up = peer->link == link;
     if (was_up) {
         peer->link = NULL;

@@ -12,19 +12,14 @@ enum status peers_check(uint32_t self, const uint8_t self_key[KEY_BYTES], const 
 /* Numbers the table's entries; call first. */
 void peers_init(struct transport *transport);
 
-/* Installs a validated list: ends the links of those that left or changed their key. Does not dial. IO: no memory,
- * nothing changed. */
-enum status peers_set(struct transport *transport, const struct transport_member *members,
-                      size_t members_count) MUST_USE;
+/* Installs a validated list: ends the links of those that left or changed their key. Does not dial. */
+void peers_set(struct transport *transport, const struct transport_member *members, size_t members_count);
 
 /* Dials everyone who ought to be dialled and is not. */
 void peers_dial(struct transport *transport);
 
 /* Ends every link and every attempt, and lets go of the timers. */
 void peers_close(struct transport *transport);
-
-/* Frees the table's memory once it is no longer in use. */
-void peers_free(struct transport *transport);
 
 /* The peer with this number; NULL if unknown or ourselves. */
 struct transport_peer *peers_find(struct transport *transport, uint32_t number);

@@ -12,22 +12,29 @@
 /* One read of a socket; shared by all links, since what is read is consumed before the next read. */
 #define INPUT_BYTES ((size_t)256 * 1024)
 
+/* Where a peer may be dialled. */
+struct transport_way {
+    char host[TRANSPORT_HOST_BYTES];
+    uint16_t port;      /* 0: nowhere */
+    unsigned int dials; /* a name's addresses are tried in turn */
+};
+
 struct transport_peer {
     struct transport *transport;
     uint32_t number;
     bool known; /* a member now */
     bool stale; /* its connections date from an older member list */
     uint8_t key[KEY_BYTES];
-    char *host; /* owned; NULL: not reachable */
-    uint16_t port;
-    struct link *link;    /* up, or NULL */
-    struct link *attempt; /* being dialled, or NULL */
+    struct transport_way listed;
+    struct transport_way announced;
+    bool announced_is_next; /* if it has both */
+    struct link *link;      /* up, or NULL */
+    struct link *attempt;   /* being dialled, or NULL */
     struct transport_peer_info info;
     uint32_t rules;             /* newest supported, as of its last link; 0: never linked */
     bool early_votes;           /* supported, as of that link */
     uint64_t up_at_ms;          /* when the link came up, by the loop's clock */
     uint64_t backoff_ms;        /* before the next dial but one */
-    unsigned int dials;         /* a name's addresses are tried in turn */
     enum tls_identity identity; /* to be shown with the next dial */
     uv_timer_t redial;
     bool redial_ready; /* the timer has been handed to libuv */
@@ -56,6 +63,10 @@ struct transport {
     struct link *half_open_newest;
     size_t half_open;
     size_t members_count; /* other members */
+    unsigned scopes;      /* transport_set_scopes */
+    unsigned link_scopes;
+    bool follows_links;
+    bool resolves_announced; /* such a look-up is under way */
     uint8_t input[INPUT_BYTES];
     struct transport_peer peers[MEMBERS_MAX];
 };

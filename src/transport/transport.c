@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "base/num.h"
+#include "transport/dialer.h"
 #include "transport/listener.h"
 #include "transport/peers.h"
 #include "transport/state.h"
@@ -37,7 +38,6 @@ void transport_release(struct transport *transport) {
     void (*closed)(void *) = transport->closed;
     void *context = transport->closed_context;
     tls_close(&transport->tls);
-    peers_free(transport);
     free(transport);
     if (closed != NULL) closed(context);
 }
@@ -99,9 +99,8 @@ static enum status transport_prepare(struct transport *transport, const struct t
         return status;
     }
     TRY(peers_check(config->self, transport->key, config->members, config->members_count, ret_detail, detail_bytes));
-    enum status set = peers_set(transport, config->members, config->members_count);
-    if (set != STATUS_OK) (void)snprintf(ret_detail, detail_bytes, "no memory");
-    return set;
+    peers_set(transport, config->members, config->members_count);
+    return STATUS_OK;
 }
 
 enum status transport_open(const struct transport_config *config, struct transport **ret_transport, char *ret_detail,
@@ -115,7 +114,6 @@ enum status transport_open(const struct transport_config *config, struct transpo
     enum status status = transport_prepare(transport, config, ret_detail, detail_bytes);
     if (status != STATUS_OK) {
         tls_close(&transport->tls);
-        peers_free(transport);
         free(transport);
         return status;
     }
@@ -141,9 +139,20 @@ uint16_t transport_port(const struct transport *transport) {
 enum status transport_set_members(struct transport *transport, const struct transport_member *members,
                                   size_t members_count) {
     TRY(peers_check(transport->self, transport->key, members, members_count, NULL, 0));
-    TRY(peers_set(transport, members, members_count));
+    peers_set(transport, members, members_count);
     peers_dial(transport);
     return STATUS_OK;
+}
+
+void transport_set_announced(struct transport *transport, uint32_t member, const char *host, uint16_t port) {
+    CHECK(member < MEMBERS_MAX);
+    dialer_set_way(&transport->peers[member].announced, host, port);
+    if (port != 0) dialer_resume(&transport->peers[member]);
+}
+
+void transport_set_scopes(struct transport *transport, unsigned scopes, bool follows_links) {
+    transport->scopes = scopes;
+    transport->follows_links = follows_links;
 }
 
 enum status transport_set_identity(struct transport *transport, const uint8_t *secret, const uint8_t *spare) {
@@ -163,7 +172,7 @@ void transport_peer_info(const struct transport *transport, uint32_t member, str
     if (member >= MEMBERS_MAX || !transport->peers[member].known) return;
     const struct transport_peer *peer = &transport->peers[member];
     *ret_info = peer->info;
-    bool is_reachable = peer->host != NULL && peer->port != 0;
+    bool is_reachable = peer->listed.port != 0 || peer->announced.port != 0;
     if (peer->link == NULL && !is_reachable) ret_info->trouble = TROUBLE_NO_ADDRESS;
 }
 

@@ -28,6 +28,7 @@
 #include "base/bytes.h"
 #include "base/limits.h"
 #include "base/status.h"
+#include "transport/scope.h"
 
 /* Default limit of a peer's bulk queue: four maximum-size frames. */
 #define TRANSPORT_QUEUE_BYTES ((size_t)4 * FRAME_BYTES_MAX)
@@ -114,10 +115,18 @@ enum status transport_open(const struct transport_config *config, struct transpo
 uint16_t transport_port(const struct transport *transport);
 
 /* Replaces the members (protocol section 8: a new epoch). Links of members that are gone or have another key go down;
- * new ones are dialled; a changed address counts from the next dial. BAD_VALUE, DUPLICATE, BAD_KEY, IO as
+ * new ones are dialled; a changed address counts from the next dial. BAD_VALUE, DUPLICATE, BAD_KEY as
  * transport_open: nothing changes. */
 enum status transport_set_members(struct transport *transport, const struct transport_member *members,
                                   size_t members_count) MUST_USE;
+
+/* Sets the address that a member itself has announced; port 0: none. It is dialled in turn with the one in the member
+ * list, and no more often than that one alone would be. It outlasts changes of the list. */
+enum { TRANSPORT_HOST_BYTES = 272 };
+void transport_set_announced(struct transport *transport, uint32_t member, const char *host, uint16_t port);
+/* Announced addresses are dialled only within these scopes; at first in none. With `follows_links`, the scopes in which
+ * members have proved their keys count as well. */
+void transport_set_scopes(struct transport *transport, unsigned scopes, bool follows_links);
 
 /* Sets the keys for new connections; existing links stay up. `spare` may be NULL. Around a key change, peers know this
  * member by its old or new key depending on their epoch, so after one is refused the next connection presents the
@@ -131,17 +140,19 @@ void transport_set_words(struct transport *transport, const char *words);
 
 /* Why there is no link to a member. */
 enum transport_trouble {
-    TROUBLE_NONE,       /* there is one, or nothing is known yet */
-    TROUBLE_NO_ADDRESS, /* no known address, and it has not dialled us */
-    TROUBLE_NO_HOST,    /* its name does not resolve */
-    TROUBLE_CLOSED,     /* its host answers, and nobody listens on the port */
-    TROUBLE_SILENT,     /* no answer at all */
-    TROUBLE_STRANGER,   /* something else listens there */
-    TROUBLE_OTHER_KEY,  /* the listener has a different key */
-    TROUBLE_REFUSED,    /* it rejects this member's key */
+    TROUBLE_NONE,         /* there is one, or nothing is known yet */
+    TROUBLE_NO_ADDRESS,   /* no known address, and it has not dialled us */
+    TROUBLE_NO_HOST,      /* its name does not resolve */
+    TROUBLE_CLOSED,       /* its host answers, and nobody listens on the port */
+    TROUBLE_SILENT,       /* no answer at all */
+    TROUBLE_STRANGER,     /* something else listens there */
+    TROUBLE_OTHER_KEY,    /* the listener has a different key */
+    TROUBLE_REFUSED,      /* it rejects this member's key */
+    TROUBLE_OUT_OF_SCOPE, /* the address that it announced may not be dialled */
 };
 struct transport_peer_info {
     enum transport_trouble trouble;
+    bool is_announced;                 /* the trouble is with the announced address */
     bool has_words;                    /* the next two are those of the last link */
     int64_t ahead_us;                  /* how far its clock was ahead of this one's, less the time of the handshake */
     char words[TRANSPORT_WORDS_BYTES]; /* its self-description */

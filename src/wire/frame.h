@@ -34,7 +34,8 @@
  *     27 fetch piece  [27, end, top]                       answered by 28
  *     28 piece        [28, end, piece of the log]          empty if the sender lacks it (wire/log_piece.h)
  *
- * Those from 20 on are sent only to members that support rules 2, and from 27 on, rules 5.
+ * Those from 20 on are sent only to members that support rules 2, and from 27 on, rules 5. Number 0 is taken by
+ * wire/notice.h.
  */
 #ifndef WIRE_FRAME_H
 #define WIRE_FRAME_H

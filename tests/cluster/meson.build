@@ -5,6 +5,7 @@ foreach name, arguments : {
   'abci': [],
   'access': [],
   'alone': [],
+  'addresses': [],
   'anywhere': [],
   'api': [],
   'awaited': [],

@@ -183,6 +183,7 @@ class NetCluster(Cluster):
         peers = [f"{address(m)}:{PORT}" for m in self.network.members]
         if delays:
             peers = [None if m < member.number else f"127.0.0.1:{PORT + 1 + m}" if m > member.number else peers[m] for m in self.network.members]
+            member.config.update(dial_announced="none")
         member.config.update(listen=f"{address(member.number)}:{PORT}", api=f"{address(member.number)}:{API_PORT}", peers=peers)
         with open(os.path.join(member.directory, "config.json"), "w") as file:
             json.dump(member.config, file)

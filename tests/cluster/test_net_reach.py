@@ -4,6 +4,7 @@ their own, one fault each."""
 
 import json
 import os
+import signal
 import subprocess
 
 import network
@@ -50,7 +51,8 @@ def expect_words(said: dict[str, str], words: dict[str, str]) -> None:
 
 def while_it_is_stopped(cluster: network.NetCluster, clocks: Clocks | None) -> None:
     asks, others = cluster.members[ASKS], cluster.members[:ASKS]
-    asks.kill()
+    cluster.wait_until(lambda: all(peer["address"] for peer in asks.status()["peers"]), "it has all addresses")
+    asks.kill(signal.SIGTERM)
     expect_words(checked(cluster, asks, 0), {m: "" for m in ("m0", "m1", "m2", "m3")})
     if clocks is not None:
         clocks.set(others[1], HOUR)
@@ -65,6 +67,8 @@ def while_it_is_stopped(cluster: network.NetCluster, clocks: Clocks | None) -> N
     cluster.network.heal()
     others[3].kill()
     asks.configure(peers=[*asks.config["peers"][:2], asks.config["peers"][1], *asks.config["peers"][3:]])
+    expect_words(checked(cluster, asks, 1), {"m2": ""})  # at the address that it announced
+    asks.configure(dial_announced="none")
     expect_words(
         checked(cluster, asks, 1), {"m0": "", "m1": "", "m2": "an unexpected key", "m3": "nothing is listening"}
     )

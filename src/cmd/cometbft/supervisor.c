@@ -63,7 +63,9 @@ static void supervisor_take_roster(struct roster *roster, const json_t *answer) 
     }
 }
 
+/* The node knows no scopes, so it gets no announced address if the operator has narrowed them. */
 static void supervisor_take_addresses(struct node_config *config, const json_t *peers) {
+    if (config->dial_announced == CONFIG_DIAL_PUBLIC || config->dial_announced == CONFIG_DIAL_NONE) return;
     for (size_t i = 0; i < json_array_size(peers); i++) {
         char host[CONFIG_ADDRESS_BYTES];
         uint16_t port;

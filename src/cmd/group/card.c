@@ -57,9 +57,9 @@ static bool card_take_word(struct slice word, struct card *ret_card) {
     if (memcmp(check, tail + KEY_BYTES, CHECK_BYTES) != 0 || !take_last(&rest, &address)) return false;
     struct slice name = slice_of(rest.data + PREFIX_BYTES, rest.bytes - PREFIX_BYTES);
     memcpy(ret_card->key, tail, KEY_BYTES);
-    return note_name_valid(name) && card_copy_text(name, ret_card->name, sizeof ret_card->name) &&
-           card_copy_text(address, ret_card->address, sizeof ret_card->address) &&
-           config_address_split(ret_card->address, host, &port) == STATUS_OK;
+    if (!note_name_valid(name) || !card_copy_text(name, ret_card->name, sizeof ret_card->name)) return false;
+    return address.bytes == 0 || (card_copy_text(address, ret_card->address, sizeof ret_card->address) &&
+                                  config_address_split(ret_card->address, host, &port) == STATUS_OK);
 }
 
 /* The position of the prefix, or the end of the text if it is missing. */

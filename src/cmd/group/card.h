@@ -3,6 +3,7 @@
  *
  *     credimus-member:NAME/HOST:PORT/<64 hex digits of the key><8 hex digits of a checksum>
  *
+ * HOST:PORT is empty for a member that can't be dialled.
  * The checksum is the start of the SHA-256 of everything before it. It catches truncation and autocorrection but
  * proves nothing; for that, people compare the group's fingerprint (cmd/group/fingerprint.h). */
 #ifndef CMD_CARD_H

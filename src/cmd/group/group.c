@@ -11,7 +11,6 @@
 #include "cmd/group/card.h"
 #include "cmd/group/group_about.h"
 #include "cmd/options.h"
-#include "cmd/terminal/screen.h"
 #include "codec/note.h"
 
 /* A whole day's chat. */
@@ -61,7 +60,7 @@ static int add_card(struct founding *founding, const struct card *card) {
             return command_refuse(
                 invocation, status_name(STATUS_DUPLICATE),
                 "there are two different lines for %s; ask which one is right, and leave out the other", card->name);
-        if (has_key || has_address)
+        if (has_key || (has_address && card->address[0] != '\0'))
             return command_refuse(invocation, status_name(STATUS_DUPLICATE), "%s and %s have the same %s",
                                   group->genesis.member_names[i], card->name, has_key ? "key" : "address");
     }
@@ -244,18 +243,12 @@ static int group_take_addresses(struct group_saving *saving) {
     return COMMAND_DONE;
 }
 
-/* A newcomer's own address is always unknown. Two members connect only if one has the other's. */
+/* A newcomer's own address is always unknown, and it learns the rest from the first member that it reaches. */
 static void group_warn_of_addresses(const struct group_file *group) {
-    uint32_t unknown = 0;
     for (uint32_t i = 0; i < group->roster.members; i++)
-        unknown += roster_has(&group->roster, i) && group->addresses[i][0] == '\0';
-    if (unknown < 2) return;
-    (void)fprintf(stderr,
-                  "credimus group save: these members are not connected here, so the file lacks their addresses:");
-    for (uint32_t i = 0; i < group->roster.members; i++)
-        if (roster_has(&group->roster, i) && group->addresses[i][0] == '\0')
-            (void)fprintf(stderr, " %s", screen_name(group->roster.names[i]));
-    (void)fprintf(stderr, ". To reach each other, they need them under \"peers\" in config.json\n");
+        if (roster_has(&group->roster, i) && group->addresses[i][0] != '\0') return;
+    (void)fprintf(stderr, "credimus group save: no member has an address, so the new one can't find the group. "
+                          "Give one: credimus member move DIR HOST\n");
 }
 
 static int group_save(struct group_saving *saving) {

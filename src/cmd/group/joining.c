@@ -1,16 +1,18 @@
 /* credimus member new, card and join: turn an empty directory into a member without editing any file. The member's
  * addresses are kept in joining.json, so its card can be printed again. */
+#include "cmd/group/joining.h"
+
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include <uv.h>
 
 #include "base/check.h"
 #include "base/num.h"
 #include "cmd/cometbft/settings.h"
-#include "cmd/group/card.h"
 #include "cmd/group/group_about.h"
 #include "cmd/options.h"
 #include "cmd/terminal/output.h"
@@ -18,16 +20,10 @@
 #include "codec/note.h"
 #include "crypto/secret.h"
 #include "home/keys.h"
+#include "transport/scope.h"
 
 #define JOINING_FILE "joining.json"
 enum { JOINING_BYTES_MAX = 8192 };
-
-/* What a new member says about itself. */
-struct newcomer {
-    struct card card;
-    char listen[CONFIG_ADDRESS_BYTES];
-    char api[CONFIG_ADDRESS_BYTES];
-};
 
 static int joining_fail(const struct invocation *invocation, enum status status, const struct config_detail *detail) {
     return command_refuse(invocation, status_name(status), "%s", detail->text);
@@ -41,7 +37,7 @@ static int joining_path_of(const struct invocation *invocation, const char *name
 
 /* --- member new --- */
 
-enum { OPTION_ADDRESS, OPTION_NAME, OPTION_LISTEN, OPTION_API };
+enum { OPTION_ADDRESS, OPTION_NAME, OPTION_LISTEN, OPTION_API, OPTION_NO_ADDRESS };
 
 static const struct option_spec new_options[] = {
     {"address", "HOST[:PORT]", "where the other members reach this one (default port 7100)", 0},
@@ -49,6 +45,7 @@ static const struct option_spec new_options[] = {
     {"listen", "HOST:PORT", "where to listen for other members (default: all interfaces, on the port of --address)",
      0},
     {"api", "HOST:PORT", "where to serve the API and web page (default 127.0.0.1, port + 1000)", 0},
+    {"no-address", NULL, "instead of --address: this member is behind NAT, and dials the others", 0},
     {0},
 };
 
@@ -73,31 +70,47 @@ static int joining_take_name(const struct invocation *invocation, char ret_name[
     return COMMAND_DONE;
 }
 
-/* Accepts "host", "host:port", or an IPv6 address with or without brackets. */
-static enum status complete_address(const char *text, char ret_address[CONFIG_ADDRESS_BYTES], uint16_t *ret_port) {
+uint16_t joining_port_of(const char *address) {
+    char host[CONFIG_ADDRESS_BYTES];
+    uint16_t port;
+    return config_address_split(address, host, &port) == STATUS_OK ? port : 0;
+}
+
+static bool joining_is_unreachable(const char *host) {
+    uint8_t bytes[16];
+    bool is_number = uv_inet_pton(AF_INET, host, bytes) == 0 || uv_inet_pton(AF_INET6, host, bytes) == 0;
+    return is_number ? scope_of_host(host) == SCOPE_NONE : host[strspn(host, "0123456789.")] == '\0';
+}
+
+int joining_take_address(const struct invocation *invocation, const char *text, uint16_t port,
+                         char ret_address[CONFIG_ADDRESS_BYTES]) {
     char host[CONFIG_ADDRESS_BYTES];
     bool is_bare_ip6 = text[0] != '[' && strchr(text, ':') != strrchr(text, ':');
-    (void)snprintf(ret_address, CONFIG_ADDRESS_BYTES, "%s", text);
-    if (config_address_split(ret_address, host, ret_port) == STATUS_OK) return STATUS_OK;
-    int bytes =
-        snprintf(ret_address, CONFIG_ADDRESS_BYTES, is_bare_ip6 ? "[%s]:%u" : "%s:%u", text, TESTNET_PORT_DEFAULT);
-    if (bytes >= CONFIG_ADDRESS_BYTES) return STATUS_TOO_LARGE;
-    return config_address_split(ret_address, host, ret_port);
+    int bytes = joining_port_of(text) != 0
+                    ? snprintf(ret_address, CONFIG_ADDRESS_BYTES, "%s", text)
+                    : snprintf(ret_address, CONFIG_ADDRESS_BYTES, is_bare_ip6 ? "[%s]:%u" : "%s:%u", text, port);
+    if (bytes >= CONFIG_ADDRESS_BYTES || config_address_split(ret_address, host, &port) != STATUS_OK)
+        return command_misuse(invocation, "\"%.80s\" is not an address like alpha.example or 192.0.2.1:7100", text);
+    if (joining_is_unreachable(host))
+        (void)fprintf(stderr,
+                      "warning: other members can't reach a host at %s. "
+                      "Give its name or public address, or --no-address if it has none (credimus member move)\n",
+                      host);
+    return COMMAND_DONE;
 }
 
-static int joining_take_address(const struct invocation *invocation, char ret_address[CONFIG_ADDRESS_BYTES],
-                                uint16_t *ret_port) {
+static int joining_take_announced(const struct invocation *invocation, char ret_address[CONFIG_ADDRESS_BYTES]) {
     const char *text = option_text(invocation, OPTION_ADDRESS, NULL);
-    if (text == NULL)
-        return command_misuse(
-            invocation,
-            "missing option: --address HOST, the name or address at which other members can reach this host");
-    if (complete_address(text, ret_address, ret_port) == STATUS_OK) return COMMAND_DONE;
-    return command_misuse(invocation, "\"%.80s\" is not an address like alpha.example or 192.0.2.1:7100", text);
+    if (option_given(invocation, OPTION_NO_ADDRESS))
+        return text == NULL ? COMMAND_DONE : command_misuse(invocation, "give either --address or --no-address");
+    if (text != NULL) return joining_take_address(invocation, text, TESTNET_PORT_DEFAULT, ret_address);
+    return command_misuse(
+        invocation,
+        "missing option: --address HOST, the name or address at which other members can reach this host, or --no-address");
 }
 
-static int joining_take_own(const struct invocation *invocation, uint32_t option, const char *otherwise,
-                            char ret_address[CONFIG_ADDRESS_BYTES]) {
+int joining_take_own(const struct invocation *invocation, uint32_t option, const char *otherwise,
+                     char ret_address[CONFIG_ADDRESS_BYTES]) {
     char host[CONFIG_ADDRESS_BYTES];
     uint16_t port;
     const char *text = option_text(invocation, option, otherwise);
@@ -110,10 +123,13 @@ static int joining_take_own(const struct invocation *invocation, uint32_t option
 
 static int joining_take_newcomer(const struct invocation *invocation, struct newcomer *newcomer) {
     char listen[32], api[32];
-    uint16_t port = 0;
     int code = joining_take_name(invocation, newcomer->card.name);
-    if (code == COMMAND_DONE) code = joining_take_address(invocation, newcomer->card.address, &port);
+    if (code == COMMAND_DONE) code = joining_take_announced(invocation, newcomer->card.address);
     if (code != COMMAND_DONE) return code;
+    uint16_t port =
+        joining_port_of(option_given(invocation, OPTION_NO_ADDRESS) ? option_text(invocation, OPTION_LISTEN, "")
+                                                                    : newcomer->card.address);
+    if (port == 0) port = TESTNET_PORT_DEFAULT;
     bool is_ip6 = newcomer->card.address[0] == '[';
     unsigned api_port = port <= UINT16_MAX - TESTNET_API_PORT_OFFSET ? port + TESTNET_API_PORT_OFFSET
                                                                      : port - TESTNET_API_PORT_OFFSET;
@@ -138,32 +154,41 @@ static int joining_make_directory(const struct invocation *invocation) {
         directory, directory);
 }
 
-static enum status write_newcomer(const struct newcomer *newcomer, const char *path,
-                                  struct config_detail *ret_detail) {
+int joining_save(const struct invocation *invocation, const struct newcomer *newcomer) {
+    char path[CONFIG_PATH_BYTES];
+    struct config_detail detail;
+    int code = joining_path_of(invocation, JOINING_FILE, path);
+    if (code != COMMAND_DONE) return code;
     json_t *json = json_pack("{s:s, s:s, s:s, s:s}", "name", newcomer->card.name, "address", newcomer->card.address,
                              "listen", newcomer->listen, "api", newcomer->api);
-    CHECK(json != NULL);
-    return json_file_create(path, 0600, json, ret_detail);
+    if (json == NULL) return command_misuse(invocation, "an address is not valid UTF-8");
+    char *text = json_dumps(json, JSON_INDENT(2));
+    CHECK(text != NULL);
+    enum status status = file_replace(path, 0600, slice_of_text(text), &detail);
+    free(text);
+    json_decref(json);
+    return status == STATUS_OK ? COMMAND_DONE : joining_fail(invocation, status, &detail);
 }
 
 static int print_card(const struct invocation *invocation, const struct card *card) {
     char text[CARD_BYTES];
     card_put(card, text);
-    (void)printf(invocation->json ? "{\"card\": \"%s\"}\n" : "%s\n", text);
+    if (invocation->json)
+        command_print_json(json_pack("{s:s}", "card", text), 0);
+    else
+        (void)printf("%s\n", text);
     return COMMAND_DONE;
 }
 
 /* The key is written last, so an interrupted command can simply be run again. */
 static int make_newcomer(const struct invocation *invocation, struct newcomer *newcomer) {
-    char joining[CONFIG_PATH_BYTES], token[CONFIG_PATH_BYTES], key[CONFIG_PATH_BYTES];
+    char token[CONFIG_PATH_BYTES], key[CONFIG_PATH_BYTES];
     struct config_detail detail;
-    int code = joining_path_of(invocation, JOINING_FILE, joining);
+    int code = joining_save(invocation, newcomer);
     if (code == COMMAND_DONE) code = joining_path_of(invocation, TOKEN_FILE, token);
     if (code == COMMAND_DONE) code = joining_path_of(invocation, KEY_FILE, key);
     if (code != COMMAND_DONE) return code;
-    (void)unlink(joining);
-    enum status status = write_newcomer(newcomer, joining, &detail);
-    if (status == STATUS_OK) status = token_create(token, &detail);
+    enum status status = token_create(token, &detail);
     if (status == STATUS_CONFLICT) status = STATUS_OK; /* somebody's own */
     if (status == STATUS_OK) status = key_create(key, newcomer->card.key, &detail);
     if (status != STATUS_OK) return joining_fail(invocation, status, &detail);
@@ -198,8 +223,6 @@ static enum status joining_take_text(const json_t *json, const char *name, const
 
 static enum status read_newcomer(const char *path, struct newcomer *newcomer, struct config_detail *ret_detail) {
     static const char *const names[] = {"address", "listen", "api"};
-    char host[CONFIG_ADDRESS_BYTES];
-    uint16_t port;
     json_t *json;
     TRY(json_file_load(path, JOINING_BYTES_MAX, &json, ret_detail));
     char *const addresses[] = {newcomer->card.address, newcomer->listen, newcomer->api};
@@ -207,7 +230,8 @@ static enum status read_newcomer(const char *path, struct newcomer *newcomer, st
         joining_take_text(json, "name", path, newcomer->card.name, sizeof newcomer->card.name, ret_detail);
     for (size_t i = 0; status == STATUS_OK && i < 3; i++) {
         status = joining_take_text(json, names[i], path, addresses[i], CONFIG_ADDRESS_BYTES, ret_detail);
-        if (status != STATUS_OK || config_address_split(addresses[i], host, &port) == STATUS_OK) continue;
+        if (status != STATUS_OK || joining_port_of(addresses[i]) != 0 || (i == 0 && addresses[i][0] == '\0'))
+            continue;
         config_detail_set(ret_detail, "%s: \"%s\" is not an address like 192.0.2.1:7100", path, names[i]);
         status = STATUS_BAD_FORMAT;
     }
@@ -215,8 +239,7 @@ static enum status read_newcomer(const char *path, struct newcomer *newcomer, st
     return status;
 }
 
-/* Loads the key and the settings given to `member new`. */
-static int load_newcomer(const struct invocation *invocation, struct newcomer *newcomer) {
+int joining_load(const struct invocation *invocation, struct newcomer *newcomer) {
     char path[CONFIG_PATH_BYTES];
     uint8_t secret[SECRET_BYTES];
     struct config_detail detail;
@@ -241,9 +264,26 @@ static int load_newcomer(const struct invocation *invocation, struct newcomer *n
     return status == STATUS_OK ? code : joining_fail(invocation, status, &detail);
 }
 
+bool joining_is_done(const char *directory) {
+    char path[CONFIG_PATH_BYTES];
+    return config_path(directory, CONFIG_FILE, path, sizeof path) == STATUS_OK && access(path, F_OK) == 0;
+}
+
+static int joining_take_current(const struct invocation *invocation, char ret_address[CONFIG_ADDRESS_BYTES]) {
+    struct config_detail detail;
+    struct node_config *config = malloc(sizeof *config);
+    CHECK(config != NULL);
+    enum status status = node_config_load_public(invocation->arguments[0], config, &detail);
+    if (status == STATUS_OK) memcpy(ret_address, config->peers[config->member], CONFIG_ADDRESS_BYTES);
+    free(config);
+    return status == STATUS_OK ? COMMAND_DONE : joining_fail(invocation, status, &detail);
+}
+
 static int run_card(const struct invocation *invocation) {
     struct newcomer newcomer = {0};
-    int code = load_newcomer(invocation, &newcomer);
+    int code = joining_load(invocation, &newcomer);
+    if (code == COMMAND_DONE && joining_is_done(invocation->arguments[0]))
+        code = joining_take_current(invocation, newcomer.card.address);
     return code == COMMAND_DONE ? print_card(invocation, &newcomer.card) : code;
 }
 
@@ -322,12 +362,10 @@ static int joining_print(const struct joining *joining) {
 
 static int joining_join(struct joining *joining) {
     const struct invocation *invocation = joining->invocation;
-    char path[CONFIG_PATH_BYTES];
     struct config_detail detail;
-    int code = load_newcomer(invocation, &joining->newcomer);
-    if (code == COMMAND_DONE) code = joining_path_of(invocation, CONFIG_FILE, path);
+    int code = joining_load(invocation, &joining->newcomer);
     if (code != COMMAND_DONE) return code;
-    if (access(path, F_OK) == 0)
+    if (joining_is_done(invocation->arguments[0]))
         return command_refuse(
             invocation, status_name(STATUS_CONFLICT),
             "%s has already joined a group (credimus group show %s); use a separate directory for each group",

@@ -9,7 +9,7 @@
 #include "cmd/client/evidence.h"
 #include "cmd/client/rules.h"
 #include "cmd/command.h"
-#include "cmd/group/card.h"
+#include "cmd/group/moving.h"
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
 #include "text/fields.h"
@@ -289,6 +289,14 @@ static int member_propose(const struct invocation *invocation, struct client *cl
     return code;
 }
 
+static void member_note_card(const struct invocation *invocation, struct client *client) {
+    struct config_detail detail;
+    struct card card;
+    if (strcmp(invocation->arguments[1], "add") == 0 &&
+        card_read(invocation->arguments[2], &card, &detail) == STATUS_OK)
+        moving_note_newcomer(invocation, client, &card);
+}
+
 static int run_propose(const struct invocation *invocation) {
     const char *ack;
     struct client *client;
@@ -299,6 +307,7 @@ static int run_propose(const struct invocation *invocation) {
     if (code == COMMAND_DONE) {
         code = client_meet(client);
         if (code == COMMAND_DONE) code = member_propose(invocation, client, request, ack);
+        if (code == COMMAND_DONE) member_note_card(invocation, client);
         client_close(client);
     }
     json_decref(request);

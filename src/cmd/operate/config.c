@@ -282,6 +282,7 @@ static void value_of(const struct node_config *config, enum config_key key, char
     case CONFIG_LOG_LEVEL: (void)snprintf(ret_value, VALUE_BYTES, "%s", log_level_name(config->log_level)); return;
     case CONFIG_LOG_FORMAT: (void)snprintf(ret_value, VALUE_BYTES, "%s", log_format_name(config->log_format)); return;
     case CONFIG_REQUESTS: (void)snprintf(ret_value, VALUE_BYTES, "%u", config->requests_per_second); return;
+    case CONFIG_DIAL: (void)snprintf(ret_value, VALUE_BYTES, "%s", config_dial_names[config->dial_announced]); return;
     case CONFIG_RETAIN: config_retain_text(config->retain, ret_value); return;
     case CONFIG_READERS: (void)snprintf(ret_value, VALUE_BYTES, "%s", config_readers_name(config->readers)); return;
     case CONFIG_PUBLIC_LISTS:

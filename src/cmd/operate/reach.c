@@ -12,6 +12,7 @@
 #include "cmd/client/client.h"
 #include "cmd/terminal/screen.h"
 #include "home/directory.h"
+#include "node/address_book.h"
 #include "node/peer_info.h"
 
 /* A handshake may take 5 s, and a peer that should dial us is dialled after 30 minimum back-offs. */
@@ -36,7 +37,7 @@ static void take_peer(const struct node_config *config, const json_t *peer, stru
     (void)screen_cleaned(reply_text(peer, "name", "?"), row->name, sizeof row->name);
     row->problem[0] = '\0';
     if (word != NULL)
-        trouble_put(word, address, row->problem);
+        trouble_put(word, reply_text(peer, "trouble_at", address), row->problem);
     else if (!json_is_true(json_object_get(peer, "link")))
         (void)snprintf(row->problem, sizeof row->problem, "not connected yet; try again in a few seconds");
     else if (json_is_integer(clock))
@@ -66,6 +67,7 @@ static int reach_ask_member(const struct invocation *invocation, const char *dir
 
 struct reach_probe {
     struct node_config config;
+    struct address_book book;
     uv_loop_t loop;
     uv_timer_t timer;
     struct transport *transport;
@@ -88,12 +90,20 @@ static void list_members(struct reach_probe *probe) {
     }
 }
 
+/* Trouble with one of two addresses settles nothing. */
+static bool reach_has_two_ways(const struct reach_probe *probe, uint32_t member) {
+    const char *announced = probe->book.notices[member].address, *listed = probe->config.peers[member];
+    return probe->config.dial_announced != CONFIG_DIAL_NONE && announced[0] != '\0' && listed[0] != '\0' &&
+           strcmp(announced, listed) != 0;
+}
+
 static bool reach_is_settled(const struct reach_probe *probe) {
     for (size_t i = 0; i < probe->count; i++) {
         struct transport_peer_info info;
         uint32_t number = probe->members[i].number;
         transport_peer_info(probe->transport, number, &info);
-        if (!transport_link_up(probe->transport, number) && info.trouble == TROUBLE_NONE) return false;
+        if (transport_link_up(probe->transport, number)) continue;
+        if (info.trouble == TROUBLE_NONE || reach_has_two_ways(probe, number)) return false;
     }
     return true;
 }
@@ -108,8 +118,8 @@ static void reach_take_rows(const struct reach_probe *probe, struct reach_row *r
     for (size_t i = 0; i < probe->count; i++) {
         struct transport_peer_info info;
         uint32_t number = probe->members[i].number;
-        const char *address = probe->config.peers[number];
         transport_peer_info(probe->transport, number, &info);
+        const char *address = info.is_announced ? probe->book.notices[number].address : probe->config.peers[number];
         const char *word = peer_info_trouble(&info, &probe->config.chain);
         if (word == NULL && !transport_link_up(probe->transport, number)) word = "silent";
         (void)screen_cleaned(probe->config.learned.names[number], rows[i].name, sizeof rows[i].name);
@@ -143,6 +153,7 @@ static int run_probe(const struct invocation *invocation, struct reach_probe *pr
     probe->timer.data = probe;
     enum status status = reach_open_transport(probe, detail);
     if (status == STATUS_OK) {
+        address_book_apply(&probe->book, &probe->config, probe->transport);
         MUST(uv_timer_start(&probe->timer, on_look, LOOK_EVERY_MS, LOOK_EVERY_MS));
         (void)uv_run(&probe->loop, UV_RUN_DEFAULT);
         reach_take_rows(probe, rows);
@@ -163,6 +174,8 @@ static int try_others(const struct invocation *invocation, const char *directory
     enum status status = node_config_load(directory, &probe->config, &detail);
     int code = COMMAND_DONE;
     if (status == STATUS_OK) {
+        enum status loaded = address_book_load(&probe->book, &probe->config, &detail);
+        (void)loaded; /* a member would start without it too */
         list_members(probe);
         code = run_probe(invocation, probe, rows);
         *ret_count = (uint32_t)probe->count;

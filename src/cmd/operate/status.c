@@ -129,7 +129,7 @@ static void print_troubles(const struct client *client, const json_t *status) {
         const char *word = reply_text(peer, "trouble", NULL);
         long long place = reply_whole(peer, "member");
         if (word == NULL || place < 0 || place >= MEMBERS_MAX) continue;
-        trouble_put(word, client_config(client)->peers[place], text);
+        trouble_put(word, reply_text(peer, "trouble_at", client_config(client)->peers[place]), text);
         (void)printf("  %s: %s\n", screen_cleaned(reply_text(peer, "name", "?"), name, sizeof name), text);
     }
 }

@@ -11,13 +11,14 @@ static const struct {
     const char *sentence;
 } table[] = {
     {"no_address",
-     "its address is unknown%s; it will connect by itself once it is running and can reach this member"},
+     "it has announced no address%s, so it must dial this member: is it running, and can it reach this one?"},
     {"no_host", "the host name in %s does not resolve: check the spelling and DNS"},
     {"closed", "its host answers, but nothing is listening at %s: is the member running, and on that port?"},
     {"silent", "no answer from %s: a firewall is blocking it, the address is wrong, or the host is down"},
     {"stranger", "something other than a member is listening at %s: is the port right?"},
     {"other_key", "the member at %s has an unexpected key: it is a different member, or its key has changed"},
     {"refused", "the member at %s rejects this member's key: its group was founded without it, or has replaced it"},
+    {"out_of_scope", "it announces %s, which \"dial_announced\" rules out: if that is right, add it to \"peers\""},
     {"other_group", "the member at %s has a different genesis: compare the fingerprints (credimus group show DIR)"},
 };
 

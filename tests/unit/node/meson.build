@@ -1,4 +1,4 @@
-foreach name : ['notify', 'salts']
+foreach name : ['address_book', 'notify', 'salts']
   test('node ' + name,
     executable('test_node_' + name, 'test_' + name + '.c', dependencies: [node_dep, cmocka]),
     suite: 'node')

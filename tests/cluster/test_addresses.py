@@ -1,0 +1,123 @@
+"""Addresses spread by themselves: to a member behind NAT that did not vote, through others while the group is halted,
+and over a restart. With $CREDIMUS_OLD, also beside a member of that release."""
+
+import json
+import os
+import signal
+
+from cluster import Cluster, Member, Refused, free_base_port
+from roster import in_epoch, log_of
+
+
+def peer(member: Member, other: Member) -> dict:
+    return next((each for each in member.status()["peers"] if each["member"] == other.number), {})
+
+
+def await_link(cluster: Cluster, member: Member, other: Member) -> None:
+    cluster.wait_until(lambda: peer(member, other).get("link"), f"m{member.number} is linked to m{other.number}", 60)
+
+
+def card_of(cluster: Cluster, member: Member) -> str:
+    return json.loads(cluster.run("member", "card", member.directory, "--json"))["card"]
+
+
+def a_newcomer_reaches_a_member_behind_nat(cluster: Cluster) -> None:
+    hidden, voters = cluster.members[0], cluster.members[1:]
+    assert "is telling the others" in cluster.run("member", "move", hidden.directory, "--no-address")
+    for voter in voters:
+        cluster.wait_until(lambda v=voter: peer(v, hidden)["address"] is None, "the address is withdrawn")
+    port, directory = free_base_port(1), os.path.join(cluster.directory, "m4")
+    cluster.run("member", "new", directory, "--no-address", "--listen", f"127.0.0.1:{port}")
+    assert "has changed" in cluster.run("member", "move", directory, "127.0.0.1")
+    card = cluster.run("member", "card", directory).strip()
+    assert f"m4/127.0.0.1:{port}/" in card, card
+    for voter in voters:
+        cluster.run("member", "propose", voter.directory, "add", card)
+    in_epoch(cluster, cluster.members, 1)
+    cluster.wait_until(lambda: hidden.get("/v1/handovers/0"), "the handover is signed")
+    file = os.path.join(cluster.directory, "five.json")
+    cluster.run("group", "save", hidden.directory, file)
+    cluster.run("member", "join", directory, file)
+    newcomer = Member(cluster, 4)
+    assert newcomer.config["peers"][0] is None, newcomer.config
+    cluster.members.append(newcomer)
+    newcomer.start()
+    await_link(cluster, hidden, newcomer)
+
+
+def a_move_spreads_while_the_group_is_halted(cluster: Cluster) -> None:
+    hidden, *absent, relay, mover = cluster.members
+    for member in (*absent, mover):
+        member.kill()
+    address = f"127.0.0.1:{free_base_port(1)}"
+    assert "when it starts" in cluster.run("member", "move", mover.directory, address, "--listen", address)
+    assert f"/{address}/" in card_of(cluster, mover)
+    mover.start()
+    await_link(cluster, hidden, mover)
+    assert peer(hidden, mover)["address"] == peer(relay, mover)["address"] == address
+
+
+def addresses_survive_a_restart_and_obey_the_operator(cluster: Cluster) -> None:
+    hidden, *_, relay, mover = cluster.members
+    relay.kill()
+    hidden.kill(signal.SIGTERM)
+    hidden = cluster.members[0] = Member(cluster, 0)
+    hidden.configure(dial_announced="public")
+    hidden.start()
+    cluster.wait_until(lambda: peer(hidden, mover).get("trouble") == "out_of_scope", "it keeps off the loopback")
+    assert f"m4: it announces {peer(hidden, mover)['address']}" in cluster.run("status", hidden.directory)
+    hidden.configure(dial_announced="near")
+    hidden.post("/v1/reload", {})
+    await_link(cluster, hidden, mover)
+
+
+def a_voter_without_an_address_keeps_the_card(cluster: Cluster) -> None:
+    voter, address = cluster.members[0], f"127.0.0.1:{free_base_port(1)}"
+    cluster.run("member", "move", voter.directory, "--no-address")
+    card = cluster.run("member", "new", os.path.join(cluster.directory, "late"), "--address", address).strip()
+    cluster.run("member", "propose", voter.directory, "add", card)
+    assert Member(cluster, 0).config["peers"][5] == address
+
+
+def mistakes_change_nothing(cluster: Cluster) -> None:
+    member = cluster.members[1]
+    for wrong in ([], ["127.0.0.1", "--no-address"], ["a b"], ["bücher.example"], ["127.0.0.1", "--listen", "7100"]):
+        cluster.run("member", "move", member.directory, *wrong, expect=2)
+    assert Member(cluster, 1).config == member.config
+    try:
+        member.post("/v1/reload", {}, token=False)
+    except Refused as refused:
+        assert refused.code == 401, refused
+    else:
+        raise AssertionError("a reload needs no token")
+
+
+class Mixed(Cluster):
+    def command(self, member: Member, *options: str) -> list[str]:
+        return [os.environ["CREDIMUS_OLD"] if member.number == 3 else self.binary, "start", member.directory, *options]
+
+
+def an_old_release_is_sent_no_notice() -> None:
+    with Mixed(4, rules=5) as cluster:
+        first, second, _, old = cluster.members
+        cluster.run("member", "move", first.directory, "--no-address")
+        cluster.wait_until(lambda: peer(second, first)["address"] is None, "the address is withdrawn")
+        first.ask(title="After the move?", hypotheses=["yes", "no"], mode="pool")
+        cluster.settle()
+        assert old.status()["counters"]["frames_refused"] == 0
+        assert peer(first, old)["address"] == old.config["listen"]
+
+
+def main() -> None:
+    with Cluster(4, vacant=2) as cluster:
+        mistakes_change_nothing(cluster)
+        a_newcomer_reaches_a_member_behind_nat(cluster)
+        a_voter_without_an_address_keeps_the_card(cluster)
+        a_move_spreads_while_the_group_is_halted(cluster)
+        addresses_survive_a_restart_and_obey_the_operator(cluster)
+        assert not any("refused addresses" in log_of(member) for member in cluster.members)
+    if "CREDIMUS_OLD" in os.environ:
+        an_old_release_is_sent_no_notice()
+
+
+main()
