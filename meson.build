@@ -55,6 +55,7 @@ zlib = dependency('zlib')
 libzip = dependency('libzip', version: '>=1.7')
 psl = dependency('libpsl')
 seccomp = dependency('libseccomp', version: '>=2.5')
+mnl = dependency('libmnl', version: '>=1.0.4')
 cmocka = dependency('cmocka', required: get_option('tests'))
 threads = dependency('threads')
 

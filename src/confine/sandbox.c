@@ -45,13 +45,13 @@ static void sandbox_close_files(const struct sandbox *sandbox, int kept) {
     (void)open("/dev/null", O_RDONLY | O_CLOEXEC);
 }
 
-/* Root keeps what it takes to read another user's input. */
-static void sandbox_drop_capabilities(void) {
+void sandbox_keep_capabilities(uint32_t kept) {
     struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3};
-    struct __user_cap_data_struct held[2] = {0}, kept[2] = {0};
+    struct __user_cap_data_struct held[2] = {0}, left[2] = {0};
     (void)syscall(SYS_capget, &header, held);
-    kept[0].effective = kept[0].permitted = held[0].effective & (1U << CAP_DAC_OVERRIDE | 1U << CAP_DAC_READ_SEARCH);
-    (void)syscall(SYS_capset, &header, kept);
+    left[0].effective = left[0].permitted = held[0].effective & kept;
+    (void)syscall(SYS_capset, &header, left);
+    (void)prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
 }
 
 /* Landlock. What is newer than its first version is spelled out, since the headers may be older than the kernel. */
@@ -148,8 +148,8 @@ static long sandbox_landlock(const struct sandbox *sandbox) {
 
 unsigned sandbox_enter(const struct sandbox *sandbox, int kept) {
     sandbox_close_files(sandbox, kept);
-    sandbox_drop_capabilities();
-    (void)prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
+    /* Root keeps what it takes to read another user's input. */
+    sandbox_keep_capabilities(1U << CAP_DAC_OVERRIDE | 1U << CAP_DAC_READ_SEARCH);
     long abi = sandbox_landlock(sandbox);
     unsigned missing = abi == 0 ? SANDBOX_NO_FILES : 0;
     if (abi < SANDBOX_ABI_PORTS && sandbox->has_network && sandbox_closes_any(sandbox)) missing |= SANDBOX_NO_PORTS;

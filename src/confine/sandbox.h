@@ -24,5 +24,8 @@ enum { SANDBOX_NO_FILES = 1, SANDBOX_NO_PORTS = 2, SANDBOX_NO_CALLS = 4 };
 /* Also closes the descriptors that are neither standard output or error, nor `kept`, nor one of the paths; standard
  * input is kept if a path is "-". The process must have one thread. Returns what is missing. */
 unsigned sandbox_enter(const struct sandbox *sandbox, int kept);
+/* Gives up all capabilities but these, which are bits by their numbers. No program that it runs gets more, even as root. Other
+ * threads keep theirs, so there must be none. */
+void sandbox_keep_capabilities(uint32_t kept);
 
 #endif

@@ -4,6 +4,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/netlink.h>
 #include <netinet/in.h>
 #include <sched.h>
 #include <seccomp.h>
@@ -129,6 +130,19 @@ bool syscalls_load(bool has_network) {
     /* Its flags are out of a filter's sight, and this makes the C library fall back on clone. */
     syscalls_add(filter, SCMP_ACT_ERRNO(ENOSYS), "clone3", 0, NULL);
     if (has_network) syscalls_allow_network(filter);
+    bool is_loaded = seccomp_load(filter) == 0;
+    seccomp_release(filter);
+    return is_loaded;
+}
+
+bool syscalls_load_for_netfilter(void) {
+    static const char *const calls[] = {
+        "read",  "write",        "send",    "sendto",          "recv",       "recvfrom", "poll",
+        "ppoll", "ppoll_time64", "madvise", "restart_syscall", "exit_group", "close"};
+    scmp_filter_ctx filter = seccomp_init(SCMP_ACT_ERRNO(EPERM));
+    if (filter == NULL) return false;
+    for (size_t i = 0; i < sizeof calls / sizeof *calls; i++) syscalls_add(filter, SCMP_ACT_ALLOW, calls[i], 0, NULL);
+    syscalls_allow_socket(filter, "socket", AF_NETLINK, SOCK_RAW, NETLINK_NETFILTER);
     bool is_loaded = seccomp_load(filter) == 0;
     seccomp_release(filter);
     return is_loaded;

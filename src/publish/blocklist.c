@@ -75,6 +75,11 @@ static enum blocklist_fate blocklist_judge_place(struct blocklist *list, struct 
     return BLOCKLIST_LISTED;
 }
 
+static enum blocklist_fate blocklist_judge_itself(struct blocklist *list, const struct list_entry *entry) {
+    uint32_t witnesses = entry->has_witnesses ? entry->witnesses : entry->support;
+    return blocklist_judge_place(list, (struct list_below){true, list_entry_place(entry), entry->support, witnesses});
+}
+
 static enum blocklist_fate blocklist_judge_subject(const struct blocklist *list, const struct subject *subject,
                                                    enum filter_reason reason) {
     const struct blocklist_syntax *syntax = &blocklist_syntaxes[list->choice.format];
@@ -112,9 +117,7 @@ static enum blocklist_fate blocklist_take_name(struct blocklist *list, const str
 /* With covers, whatever is not written must also be cut out of what is. */
 static enum blocklist_fate blocklist_take(struct blocklist *list, const struct list_entry *entry, uint32_t rank) {
     struct subject subject;
-    uint32_t witnesses = entry->has_witnesses ? entry->witnesses : entry->support;
-    enum blocklist_fate fate =
-        blocklist_judge_place(list, (struct list_below){true, list_entry_place(entry), entry->support, witnesses});
+    enum blocklist_fate fate = blocklist_judge_itself(list, entry);
     if (fate != BLOCKLIST_LISTED && !list->choice.has_covers) return fate;
     enum filter_reason reason = filter_judge(&list->filter, entry->subject, &subject);
     enum blocklist_fate fit = blocklist_judge_subject(list, &subject, reason);
@@ -141,6 +144,18 @@ void blocklist_add_ranked(struct blocklist *list, const struct list_entry *entry
     CHECK(!list->is_settled);
     enum blocklist_fate fate = blocklist_take(list, entry, rank);
     if (fate != BLOCKLIST_FATES) list->counts[fate]++;
+}
+
+bool blocklist_judge_addresses(struct blocklist *list, const struct list_entry *entry, struct prefix *ret_prefix,
+                               enum blocklist_saying *ret_saying) {
+    struct subject subject;
+    enum filter_reason reason = filter_judge(&list->filter, entry->subject, &subject);
+    if (blocklist_judge_subject(list, &subject, reason) != BLOCKLIST_LISTED) return false;
+    if ((blocklist_type_of(&subject) & BLOCKLIST_IP) == 0) return false;
+    *ret_prefix = prefix_of(subject.text);
+    *ret_saying = list->choice.has_covers ? BLOCKLIST_FREES : BLOCKLIST_INHERITS;
+    if (blocklist_judge_itself(list, entry) == BLOCKLIST_LISTED) *ret_saying = BLOCKLIST_BLOCKS;
+    return true;
 }
 
 bool blocklist_withstands(const struct blocklist *list, uint32_t *ret_liars) {

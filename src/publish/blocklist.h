@@ -124,6 +124,10 @@ void blocklist_add_ranked(struct blocklist *list, const struct list_entry *entry
 static inline void blocklist_add(struct blocklist *list, const struct list_entry *entry) {
     blocklist_add_ranked(list, entry, 0);
 }
+/* What an entry says about its addresses, for a caller that does the nesting itself; the list keeps nothing. False if no
+ * entry for this subject can say anything: it is no address or network, or is left out. */
+bool blocklist_judge_addresses(struct blocklist *list, const struct list_entry *entry, struct prefix *ret_prefix,
+                               enum blocklist_saying *ret_saying);
 /* After the last entry: makes the rows distinct, sorted by text, and what the format needs. blocklist_text calls it. */
 void blocklist_settle(struct blocklist *list);
 /* How many liars can have added nothing. False if the choice has no witnesses. */

@@ -1,0 +1,27 @@
+/* Bouncers narrow what they ask for with the parameters of CrowdSec's API. All our decisions are bans of one origin and one
+ * scenario, so most filters leave either everything or nothing. */
+#ifndef ENFORCE_BOUNCER_QUERY_H
+#define ENFORCE_BOUNCER_QUERY_H
+
+#include "base/status.h"
+#include "subject/prefix.h"
+
+#define BOUNCER_ORIGIN "credimus"
+
+/* Starts zeroed but for the scenario. */
+struct bouncer_query {
+    const char *scenario; /* the topic */
+    bool is_startup;
+    bool skips_addresses;
+    bool skips_networks;
+    bool skips_all;
+    bool has_subject;
+    bool has_other_subject; /* such as a country */
+    struct prefix subject;
+};
+
+/* Takes one decoded parameter, and passes over unknown ones, as later bouncers will send them. STATUS_BAD_VALUE. */
+enum status bouncer_query_take(struct bouncer_query *query, struct slice name, struct slice value) MUST_USE;
+bool bouncer_query_wants(const struct bouncer_query *query, const struct prefix *piece);
+
+#endif

@@ -1,0 +1,25 @@
+/* CrowdSec has modules for firewalls, web servers and proxies, its **bouncers**, which ask a local server whom to turn away. This
+ * outlet is such a server (docs/use/enforce.md). A bouncer believes its server, so it should be the consumer's own follower. */
+#ifndef ENFORCE_BOUNCERS_H
+#define ENFORCE_BOUNCERS_H
+
+#include <uv.h>
+
+#include "publish/outlet.h"
+
+enum { BOUNCERS_DETAIL_BYTES = 512 };
+
+/* The texts are borrowed for the outlet's life. */
+struct bouncers_settings {
+    int listener;          /* a socket, which it takes even if it fails */
+    const char *keys_path; /* enforce/bouncer_keys.h */
+    const char *directory; /* for DECISIONS_FILE */
+    const char *topic;     /* a valid name */
+    uint64_t lease_s;      /* at least 1 */
+};
+
+/* STATUS_BAD_VALUE for the keys, STATUS_IO. */
+enum status bouncers_open(uv_loop_t *loop, const struct bouncers_settings *settings, struct list_outlet **ret_outlet,
+                          char ret_detail[BOUNCERS_DETAIL_BYTES]) MUST_USE;
+
+#endif

@@ -1,0 +1,33 @@
+/* The child that changes the firewall should have next to nothing to parse. So the follower sends it **orders** of one size, and
+ * gets answers of one size. Both run the same program on the same machine; nothing here is stored. */
+#ifndef ENFORCE_FIREWALL_ORDER_H
+#define ENFORCE_FIREWALL_ORDER_H
+
+#include "subject/prefix.h"
+
+enum firewall_verb {
+    FIREWALL_RESET = 1, /* makes what is missing, and empties the sets */
+    FIREWALL_ADD,
+    FIREWALL_REMOVE,
+    FIREWALL_COMMIT, /* is answered */
+};
+
+struct firewall_order {
+    enum firewall_verb verb;
+    struct prefix piece; /* zero unless it is added or removed */
+};
+enum { FIREWALL_ORDER_BYTES = 19 };
+
+void firewall_order_put(struct writer *writer, const struct firewall_order *order);
+/* STATUS_TRUNCATED; STATUS_BAD_VALUE, also for a network that is too wide for any list. */
+enum status firewall_order_read(struct reader *reader, struct firewall_order *ret_order) MUST_USE;
+
+/* An answer is one byte: 0, an errno, or one of these. The first answer says whether the child can work at all. */
+enum {
+    FIREWALL_NO_TABLE = 252,
+    FIREWALL_UNFIT,      /* a set of that name has another type or other flags */
+    FIREWALL_CHANGED,    /* another program has replaced or emptied something */
+    FIREWALL_INTERRUPTS, /* the same, but it answers no order */
+};
+
+#endif

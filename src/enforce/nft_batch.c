@@ -1,0 +1,256 @@
+/* The messages are those of linux/netfilter/nf_tables.h; `nft --debug=netlink` shows the same for a rule in words. */
+#include "enforce/nft_batch.h"
+
+#include <arpa/inet.h>
+#include <linux/netfilter.h>
+#include <linux/netfilter/nf_tables.h>
+#include <linux/netfilter/nfnetlink.h>
+#include <linux/rtnetlink.h>
+#include <netinet/icmp6.h>
+#include <netinet/ip.h>
+#include <netinet/ip6.h>
+
+/* The numbers by which nft knows a key's type. */
+enum { NFT_TYPE_IPV4 = 7, NFT_TYPE_IPV6 = 8 };
+/* Before connection tracking, so that a flood leaves no state. */
+enum { NFT_PRIORITY_RAW = -300, NFT_LOOPBACK_INDEX = 1 };
+/* An attribute's length has 16 bits. */
+enum { NFT_ELEMENTS_BYTES_MAX = 32768 };
+
+unsigned nft_set_of(const struct prefix *piece) {
+    return (piece->is_v6 ? NFT_SET_IS_V6 : 0U) | (prefix_is_address(piece) ? 0U : NFT_SET_OF_NETWORKS);
+}
+uint32_t nft_set_flags(unsigned set) { return (set & NFT_SET_OF_NETWORKS) != 0 ? NFT_SET_INTERVAL : 0; }
+uint32_t nft_set_key_bytes(unsigned set) { return (set & NFT_SET_IS_V6) != 0 ? 16 : 4; }
+
+/* Messages. */
+
+static void nft_put_number(struct nlmsghdr *message, uint16_t type, uint32_t number) {
+    mnl_attr_put_u32(message, type, htonl(number));
+}
+
+static void nft_put_value(struct nlmsghdr *message, uint16_t type, const void *data, size_t bytes) {
+    struct nlattr *value = mnl_attr_nest_start(message, type);
+    mnl_attr_put(message, NFTA_DATA_VALUE, bytes, data);
+    mnl_attr_nest_end(message, value);
+}
+
+static struct nlmsghdr *nft_put_header(void *data, uint16_t type, uint16_t flags, uint8_t family) {
+    struct nlmsghdr *message = mnl_nlmsg_put_header(data);
+    message->nlmsg_type = type;
+    message->nlmsg_flags = NLM_F_REQUEST | flags;
+    struct nfgenmsg *header = mnl_nlmsg_put_extra_header(message, sizeof *header);
+    *header = (struct nfgenmsg){family, NFNETLINK_V0, family == AF_UNSPEC ? htons(NFNL_SUBSYS_NFTABLES) : 0};
+    return message;
+}
+
+/* Every kind of message has the table as its first attribute, and a set as its second. */
+struct nlmsghdr *nft_batch_request(void *data, const struct nft_names *names, uint16_t type, uint16_t flags,
+                                   unsigned set) {
+    struct nlmsghdr *message = nft_put_header(data, NFNL_SUBSYS_NFTABLES << 8 | type, flags, NFPROTO_INET);
+    mnl_attr_put_strz(message, NFTA_SET_TABLE, names->table);
+    if (set < NFT_SETS) mnl_attr_put_strz(message, NFTA_SET_NAME, names->sets[set]);
+    return message;
+}
+
+size_t nft_batch_bytes(const struct nft_batch *batch) { return batch->bytes + batch->open->nlmsg_len; }
+
+/* Returns the place of the next one. */
+static void *nft_close_message(struct nft_batch *batch) {
+    if (batch->elements != NULL) mnl_attr_nest_end(batch->open, batch->elements);
+    batch->elements = NULL;
+    batch->bytes = nft_batch_bytes(batch);
+    return batch->data + batch->bytes;
+}
+
+static struct nlmsghdr *nft_open_message(struct nft_batch *batch, uint16_t type, uint16_t flags, unsigned set) {
+    batch->open = nft_batch_request(nft_close_message(batch), batch->names, type, flags, set);
+    return batch->open;
+}
+
+void nft_batch_guard(struct nft_batch *batch, uint32_t generation) {
+    nft_put_number(nft_put_header(batch->data, NFNL_MSG_BATCH_BEGIN, 0, AF_UNSPEC), NFNL_BATCH_GENID, generation);
+}
+
+void nft_batch_begin(struct nft_batch *batch) {
+    *batch = (struct nft_batch){.names = batch->names, .data = batch->data, .open = (void *)batch->data};
+    nft_batch_guard(batch, 0);
+}
+
+void nft_batch_end(struct nft_batch *batch) {
+    batch->open = nft_put_header(nft_close_message(batch), NFNL_MSG_BATCH_END, 0, AF_UNSPEC);
+}
+
+/* Tables and sets. */
+
+void nft_batch_make_table(struct nft_batch *batch) {
+    (void)nft_open_message(batch, NFT_MSG_NEWTABLE, NLM_F_CREATE, NFT_SETS);
+}
+
+void nft_batch_make_set(struct nft_batch *batch, unsigned set) {
+    struct nlmsghdr *message = nft_open_message(batch, NFT_MSG_NEWSET, NLM_F_CREATE, set);
+    nft_put_number(message, NFTA_SET_FLAGS, nft_set_flags(set));
+    nft_put_number(message, NFTA_SET_KEY_TYPE, (set & NFT_SET_IS_V6) != 0 ? NFT_TYPE_IPV6 : NFT_TYPE_IPV4);
+    nft_put_number(message, NFTA_SET_KEY_LEN, nft_set_key_bytes(set));
+    nft_put_number(message, NFTA_SET_ID, set + 1);
+}
+
+void nft_batch_empty_set(struct nft_batch *batch, unsigned set) {
+    (void)nft_open_message(batch, NFT_MSG_DELSETELEM, 0, set);
+}
+
+static void nft_put_element(struct nlmsghdr *message, const struct prefix *key, bool is_end) {
+    struct nlattr *element = mnl_attr_nest_start(message, NFTA_LIST_ELEM);
+    if (is_end) nft_put_number(message, NFTA_SET_ELEM_FLAGS, NFT_SET_ELEM_INTERVAL_END);
+    nft_put_value(message, NFTA_SET_ELEM_KEY, key->bytes, key->is_v6 ? 16 : 4);
+    mnl_attr_nest_end(message, element);
+}
+
+/* An interval ends at the first address that is not in it. */
+static struct prefix nft_next_network(struct prefix network) {
+    unsigned last = network.bits - 1U, carry = 0x80U >> last % 8;
+    for (unsigned i = last / 8 + 1; i-- > 0; carry >>= 8) {
+        carry += network.bytes[i];
+        network.bytes[i] = (uint8_t)carry;
+    }
+    return network;
+}
+
+void nft_batch_change(struct nft_batch *batch, const struct prefix *piece, bool adds) {
+    unsigned set = nft_set_of(piece);
+    uint16_t type = adds ? NFT_MSG_NEWSETELEM : NFT_MSG_DELSETELEM;
+    if (batch->elements == NULL || batch->elements_set != set || NFNL_MSG_TYPE(batch->open->nlmsg_type) != type ||
+        batch->open->nlmsg_len > NFT_ELEMENTS_BYTES_MAX) {
+        struct nlmsghdr *message = nft_open_message(batch, type, adds ? NLM_F_CREATE | NLM_F_EXCL : 0, set);
+        batch->elements = mnl_attr_nest_start(message, NFTA_SET_ELEM_LIST_ELEMENTS);
+        batch->elements_set = set;
+    }
+    nft_put_element(batch->open, piece, false);
+    if (prefix_is_address(piece)) return;
+    struct prefix end = nft_next_network(*piece);
+    nft_put_element(batch->open, &end, true);
+}
+
+/* Rules. Each is a row of expressions, which load a value into one register and compare it. */
+
+struct nft_expression {
+    const char *name;
+    struct {
+        uint16_t type; /* 0: no more */
+        uint32_t number;
+    } fields[5];
+};
+
+/* Leaves the expression open for further fields. */
+static struct nlattr *nft_open_expression(struct nlmsghdr *message, const struct nft_expression *expression,
+                                          struct nlattr **ret_fields) {
+    struct nlattr *element = mnl_attr_nest_start(message, NFTA_LIST_ELEM);
+    mnl_attr_put_strz(message, NFTA_EXPR_NAME, expression->name);
+    *ret_fields = mnl_attr_nest_start(message, NFTA_EXPR_DATA);
+    for (size_t i = 0; expression->fields[i].type != 0; i++)
+        nft_put_number(message, expression->fields[i].type, expression->fields[i].number);
+    return element;
+}
+
+static void nft_put_expression(struct nlmsghdr *message, struct nft_expression expression) {
+    struct nlattr *fields, *element = nft_open_expression(message, &expression, &fields);
+    mnl_attr_nest_end(message, fields);
+    mnl_attr_nest_end(message, element);
+}
+
+static void nft_load_meta(struct nlmsghdr *message, uint32_t key) {
+    nft_put_expression(message, (struct nft_expression){"meta", {{NFTA_META_DREG, NFT_REG_1}, {NFTA_META_KEY, key}}});
+}
+
+static void nft_load_payload(struct nlmsghdr *message, uint32_t base, uint32_t offset, uint32_t bytes) {
+    nft_put_expression(message, (struct nft_expression){"payload",
+                                                        {{NFTA_PAYLOAD_DREG, NFT_REG_1},
+                                                         {NFTA_PAYLOAD_BASE, base},
+                                                         {NFTA_PAYLOAD_OFFSET, offset},
+                                                         {NFTA_PAYLOAD_LEN, bytes}}});
+}
+
+static void nft_compare(struct nlmsghdr *message, uint32_t how, const void *data, size_t bytes) {
+    struct nft_expression expression = {"cmp", {{NFTA_CMP_SREG, NFT_REG_1}, {NFTA_CMP_OP, how}}};
+    struct nlattr *fields, *element = nft_open_expression(message, &expression, &fields);
+    nft_put_value(message, NFTA_CMP_DATA, data, bytes);
+    mnl_attr_nest_end(message, fields);
+    mnl_attr_nest_end(message, element);
+}
+
+static void nft_look_up(struct nlmsghdr *message, const char *set) {
+    struct nft_expression expression = {"lookup", {{NFTA_LOOKUP_SREG, NFT_REG_1}}};
+    struct nlattr *fields, *element = nft_open_expression(message, &expression, &fields);
+    mnl_attr_put_strz(message, NFTA_LOOKUP_SET, set);
+    mnl_attr_nest_end(message, fields);
+    mnl_attr_nest_end(message, element);
+}
+
+static struct nlattr *nft_open_rule(struct nft_batch *batch) {
+    struct nlmsghdr *message = nft_open_message(batch, NFT_MSG_NEWRULE, NLM_F_CREATE | NLM_F_APPEND, NFT_SETS);
+    mnl_attr_put_strz(message, NFTA_RULE_CHAIN, NFT_CHAIN);
+    return mnl_attr_nest_start(message, NFTA_RULE_EXPRESSIONS);
+}
+
+static void nft_close_rule(struct nlmsghdr *message, struct nlattr *rule, uint32_t verdict) {
+    struct nft_expression expression = {"immediate", {{NFTA_IMMEDIATE_DREG, NFT_REG_VERDICT}}};
+    struct nlattr *fields, *element = nft_open_expression(message, &expression, &fields);
+    struct nlattr *data = mnl_attr_nest_start(message, NFTA_IMMEDIATE_DATA);
+    struct nlattr *inner = mnl_attr_nest_start(message, NFTA_DATA_VERDICT);
+    nft_put_number(message, NFTA_VERDICT_CODE, verdict);
+    struct nlattr *const open[] = {inner, data, fields, element, rule};
+    for (size_t i = 0; i < sizeof open / sizeof open[0]; i++) mnl_attr_nest_end(message, open[i]);
+}
+
+/* iif lo accept */
+static void nft_spare_loopback(struct nft_batch *batch) {
+    struct nlattr *rule = nft_open_rule(batch);
+    nft_load_meta(batch->open, NFT_META_IIF);
+    nft_compare(batch->open, NFT_CMP_EQ, &(uint32_t){NFT_LOOPBACK_INDEX}, 4);
+    nft_close_rule(batch->open, rule, NF_ACCEPT);
+}
+
+/* icmpv6 type 135-136 accept. Otherwise a host whose own /64 is listed would lose its router. */
+static void nft_spare_neighbours(struct nft_batch *batch) {
+    struct nlattr *rule = nft_open_rule(batch);
+    nft_load_meta(batch->open, NFT_META_L4PROTO);
+    nft_compare(batch->open, NFT_CMP_EQ, &(uint8_t){IPPROTO_ICMPV6}, 1);
+    nft_load_payload(batch->open, NFT_PAYLOAD_TRANSPORT_HEADER, 0, 1);
+    nft_compare(batch->open, NFT_CMP_GTE, &(uint8_t){ND_NEIGHBOR_SOLICIT}, 1);
+    nft_compare(batch->open, NFT_CMP_LTE, &(uint8_t){ND_NEIGHBOR_ADVERT}, 1);
+    nft_close_rule(batch->open, rule, NF_ACCEPT);
+}
+
+/* ip saddr @SET fib saddr type != local counter drop */
+static void nft_drop_sources(struct nft_batch *batch, unsigned set) {
+    bool is_v6 = (set & NFT_SET_IS_V6) != 0;
+    struct nlattr *rule = nft_open_rule(batch);
+    struct nlmsghdr *message = batch->open;
+    nft_load_meta(message, NFT_META_NFPROTO);
+    nft_compare(message, NFT_CMP_EQ, &(uint8_t){is_v6 ? NFPROTO_IPV6 : NFPROTO_IPV4}, 1);
+    nft_load_payload(message, NFT_PAYLOAD_NETWORK_HEADER,
+                     is_v6 ? offsetof(struct ip6_hdr, ip6_src) : offsetof(struct iphdr, saddr),
+                     nft_set_key_bytes(set));
+    nft_look_up(message, batch->names->sets[set]);
+    nft_put_expression(message, (struct nft_expression){"fib",
+                                                        {{NFTA_FIB_DREG, NFT_REG_1},
+                                                         {NFTA_FIB_RESULT, NFT_FIB_RESULT_ADDRTYPE},
+                                                         {NFTA_FIB_FLAGS, NFTA_FIB_F_SADDR}}});
+    nft_compare(message, NFT_CMP_NEQ, &(uint32_t){RTN_LOCAL}, 4);
+    nft_put_expression(message, (struct nft_expression){.name = "counter"});
+    nft_close_rule(message, rule, NF_DROP);
+}
+
+void nft_batch_make_chain(struct nft_batch *batch) {
+    struct nlmsghdr *message = nft_open_message(batch, NFT_MSG_NEWCHAIN, NLM_F_CREATE, NFT_SETS);
+    mnl_attr_put_strz(message, NFTA_CHAIN_NAME, NFT_CHAIN);
+    mnl_attr_put_strz(message, NFTA_CHAIN_TYPE, "filter");
+    struct nlattr *hook = mnl_attr_nest_start(message, NFTA_CHAIN_HOOK);
+    nft_put_number(message, NFTA_HOOK_HOOKNUM, NF_INET_PRE_ROUTING);
+    nft_put_number(message, NFTA_HOOK_PRIORITY, (uint32_t)NFT_PRIORITY_RAW);
+    mnl_attr_nest_end(message, hook);
+    mnl_attr_put_strz(nft_open_message(batch, NFT_MSG_DELRULE, 0, NFT_SETS), NFTA_RULE_CHAIN, NFT_CHAIN);
+    nft_spare_loopback(batch);
+    nft_spare_neighbours(batch);
+    for (unsigned set = 0; set < NFT_SETS; set++) nft_drop_sources(batch, set);
+}

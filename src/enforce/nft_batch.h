@@ -1,0 +1,54 @@
+/* The kernel changes nftables in transactions, each a **batch** of netlink messages. This spells the few that a follower needs.
+ * libnftables would spare us that, but it reads every network of a set back before it changes one (docs/develop/decisions.md). */
+#ifndef ENFORCE_NFT_BATCH_H
+#define ENFORCE_NFT_BATCH_H
+
+#include <libmnl/libmnl.h>
+
+#include "subject/prefix.h"
+
+/* Single addresses go into hash tables, which stay fast at any size. */
+enum { NFT_SET_IS_V6 = 1, NFT_SET_OF_NETWORKS = 2, NFT_SETS = 4 };
+enum { NFT_NAME_BYTES = 96 };
+#define NFT_CHAIN "block"
+
+/* All in the family inet. */
+struct nft_names {
+    char table[NFT_NAME_BYTES];
+    char sets[NFT_SETS][NFT_NAME_BYTES];
+};
+
+/* A batch with this much room takes any one of the calls below, and its end. */
+enum { NFT_BATCH_ROOM_BYTES = 8192 };
+
+struct nft_batch {
+    const struct nft_names *names;
+    uint8_t *data; /* aligned for any type */
+    size_t bytes;  /* before the open message */
+    struct nlmsghdr *open;
+    struct nlattr *elements; /* of the open message, while more may join them */
+    unsigned elements_set;
+};
+
+unsigned nft_set_of(const struct prefix *piece);
+uint32_t nft_set_flags(unsigned set);
+uint32_t nft_set_key_bytes(unsigned set);
+
+/* A lone request about the table, or about one of its sets if `set` is below NFT_SETS. */
+struct nlmsghdr *nft_batch_request(void *data, const struct nft_names *names, uint16_t type, uint16_t flags,
+                                   unsigned set);
+
+void nft_batch_begin(struct nft_batch *batch);
+size_t nft_batch_bytes(const struct nft_batch *batch);
+void nft_batch_make_table(struct nft_batch *batch);
+void nft_batch_make_set(struct nft_batch *batch, unsigned set);
+/* The chain that drops what comes from the sets' addresses, with no other rules than ours. */
+void nft_batch_make_chain(struct nft_batch *batch);
+void nft_batch_empty_set(struct nft_batch *batch, unsigned set);
+/* The batch fails if the piece is there already, or is missing. */
+void nft_batch_change(struct nft_batch *batch, const struct prefix *piece, bool adds);
+void nft_batch_end(struct nft_batch *batch);
+/* The kernel will refuse the batch with ERESTART unless the rule set is still of this generation. 0: of any. */
+void nft_batch_guard(struct nft_batch *batch, uint32_t generation);
+
+#endif

@@ -1,0 +1,158 @@
+/* The real kernel, in a network namespace that this program makes, with nft as the other program and as the judge. */
+#include <errno.h>
+#include <fcntl.h>
+#include <jansson.h>
+#include <sched.h>
+#include <unistd.h>
+
+#include "crowd.h"
+#include "enforce/firewall_order.h"
+#include "enforce/nft_sets.h"
+
+#define NFT "PATH=$PATH:/usr/sbin:/sbin nft "
+
+static struct nft_sets sets = {.names = {"t", {"a4", "a6", "n4", "n6"}}};
+
+/* NOLINTNEXTLINE(cert-env33-c) */
+#define NFT_RUN(commands) assert_int_equal(system(NFT "'" commands "'"), 0)
+
+static void nft_test_take_element(json_t *element, struct prefixes *held) {
+    char text[PREFIX_TEXT_BYTES];
+    const char *address = json_string_value(element);
+    int bits = 0;
+    if (address == NULL)
+        assert_int_equal(json_unpack(element, "{s:{s:s,s:i}}", "prefix", "addr", &address, "len", &bits), 0);
+    (void)snprintf(text, sizeof text, bits > 0 ? "%s/%d" : "%s", address, bits);
+    prefixes_add(held, prefix_of(text));
+}
+
+static struct prefixes nft_test_held(void) {
+    struct prefixes held = {0};
+    FILE *listing = popen(NFT "--json list table inet t", "r"); /* NOLINT(cert-env33-c) */
+    json_t *root = json_loadf(listing, 0, NULL), *objects = json_object_get(root, "nftables");
+    assert_int_equal(pclose(listing), 0);
+    for (size_t i = 0; i < json_array_size(objects); i++) {
+        json_t *elements = json_object_get(json_object_get(json_array_get(objects, i), "set"), "elem");
+        for (size_t j = 0; j < json_array_size(elements); j++)
+            nft_test_take_element(json_array_get(elements, j), &held);
+    }
+    json_decref(root);
+    return held;
+}
+
+static void nft_test_fill(bool owns_table) {
+    struct prefix address = prefix_of("192.0.2.1"), network = prefix_of("2001:db8::/64");
+    sets.owns_table = owns_table;
+    assert_int_equal(nft_sets_reset(&sets), 0);
+    assert_int_equal(nft_sets_change(&sets, &address, true), 0);
+    assert_int_equal(nft_sets_change(&sets, &network, true), 0);
+    assert_int_equal(nft_sets_commit(&sets), 0);
+    assert_int_equal(nft_sets_check(&sets), 0);
+}
+
+static void the_kernel_holds_what_a_file_would_block(void **state) {
+    static struct crowd crowd;
+    struct blocked blocked;
+    size_t bytes_max = sets.batch_bytes_max;
+    (void)state;
+    blocked_init(&blocked);
+    crowd = (struct crowd){.prng = seeded_prng(), .outlet = &blocked.outlet};
+    crowd_begin(&crowd);
+    sets.owns_table = true;
+    assert_int_equal(nft_sets_reset(&sets), 0);
+    for (size_t round = 1; round <= 300; round++) {
+        sets.batch_bytes_max = round % 7 == 0 ? NFT_BATCH_ROOM_BYTES + 1024 : bytes_max;
+        crowd_step(&crowd, 24);
+        blocked_commit(&blocked);
+        struct blocked_changes changes = blocked_take(&blocked);
+        for (size_t i = 0; i < changes.count; i++)
+            assert_int_equal(nft_sets_change(&sets, &changes.at[i].piece, changes.at[i].step > 0), 0);
+        assert_int_equal(nft_sets_commit(&sets), 0);
+        free(changes.at);
+        if (round % 20 != 0) continue;
+        struct prefixes held = nft_test_held();
+        crowd_assert_blocks(&crowd, &held);
+        free(held.at);
+    }
+    allowlist_free(&crowd.allowed);
+    blocked_free(&blocked);
+}
+
+#define NFT_NOTICES(commands, answer)                                                                                \
+    do {                                                                                                             \
+        nft_test_fill(true);                                                                                         \
+        NFT_RUN(commands);                                                                                           \
+        assert_int_equal(nft_sets_check(&sets), answer);                                                             \
+    } while (0)
+
+static void it_notices_what_others_take_away(void **state) {
+    (void)state;
+    NFT_NOTICES("add table inet other; add table ip t; flush table inet other", 0);
+    NFT_NOTICES("flush ruleset", FIREWALL_CHANGED);
+    NFT_NOTICES("flush set inet t a4", FIREWALL_CHANGED);
+    NFT_NOTICES("flush set inet t n6", FIREWALL_CHANGED);
+    NFT_NOTICES("flush chain inet t block", FIREWALL_CHANGED);
+    nft_test_fill(true);
+    /* NOLINTNEXTLINE(cert-env33-c) */
+    assert_int_equal(system("{ echo flush ruleset; " NFT "list ruleset; } | " NFT "-f -"), 0);
+    assert_int_equal(nft_sets_check(&sets), FIREWALL_CHANGED);
+    nft_test_fill(true);
+}
+
+static void an_address_never_goes_into_a_set_of_intervals(void **state) {
+    struct prefix address = prefix_of("192.0.2.2");
+    (void)state;
+    NFT_RUN("flush ruleset");
+    sets.owns_table = false;
+    assert_int_equal(nft_sets_reset(&sets), FIREWALL_NO_TABLE);
+    NFT_RUN("add table inet t");
+    nft_test_fill(false);
+    assert_int_equal(nft_sets_change(&sets, &address, true), 0);
+    NFT_RUN("delete set inet t a4; add set inet t a4 { type ipv4_addr; flags interval; }");
+    assert_int_equal(nft_sets_commit(&sets), FIREWALL_UNFIT);
+    assert_int_equal(nft_sets_reset(&sets), FIREWALL_UNFIT);
+    struct prefixes held = nft_test_held();
+    assert_int_equal(held.count, 1);
+    free(held.at);
+    NFT_RUN("flush ruleset");
+}
+
+static void a_batch_for_an_earlier_generation_is_refused(void **state) {
+    struct prefix address = prefix_of("192.0.2.2");
+    struct {
+        struct nlmsghdr header;
+        struct nlmsgerr refusal;
+    } answer;
+    (void)state;
+    nft_test_fill(true);
+    nft_batch_change(&sets.batch, &address, true);
+    nft_batch_end(&sets.batch);
+    nft_batch_guard(&sets.batch, sets.generation);
+    NFT_RUN("add table inet other");
+    assert_true(send(sets.socket, sets.batch.data, nft_batch_bytes(&sets.batch), 0) > 0);
+    assert_int_equal(recv(sets.socket, &answer, sizeof answer, 0), sizeof answer);
+    assert_int_equal(answer.refusal.error, -ERESTART);
+}
+
+static bool nft_test_enter(void) {
+    char map[32];
+    int bytes = snprintf(map, sizeof map, "0 %u 1", geteuid());
+    if (unshare(CLONE_NEWNET) == 0) return true;
+    if (unshare(CLONE_NEWUSER | CLONE_NEWNET) != 0) return false;
+    return write(open("/proc/self/uid_map", O_WRONLY | O_CLOEXEC), map, (size_t)bytes) == bytes;
+}
+
+int main(void) {
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(the_kernel_holds_what_a_file_would_block),
+        cmocka_unit_test(it_notices_what_others_take_away),
+        cmocka_unit_test(an_address_never_goes_into_a_set_of_intervals),
+        cmocka_unit_test(a_batch_for_an_earlier_generation_is_refused),
+    };
+    /* NOLINTNEXTLINE(cert-env33-c) */
+    if (!nft_test_enter() || system(NFT "list ruleset") != 0 || nft_sets_open(&sets) != 0) {
+        (void)puts("skipped: this takes nft, and a network namespace, so root or user namespaces");
+        return 77;
+    }
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
