@@ -187,6 +187,8 @@ def the_firewall_follows_the_group(hosts: dict[str, Host], lists: Path) -> None:
         network.call("ip", "address", "add", f"{source}/32", "dev", "hub")
     firewall.type(f"ip route add default via {HUB}")
     assert let_in(firewall, sources) == ["192.0.2.44", "192.0.2.91"]
+    firewall.type("nft -f /etc/nftables.conf")
+    assert let_in(firewall, sources) == ["192.0.2.44", "192.0.2.91"], "a reload of the rules keeps the list"
     # The next day, beta drops one address and adds another, and the firewall's first member is down.
     hosts["alpha"].systemctl("stop", "credimus@alpha")
     (lists / "beta.txt").write_text("192.0.2.44\n198.51.100.77\n")
