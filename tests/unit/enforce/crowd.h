@@ -13,7 +13,7 @@ static const char *const crowd_others[] = {
     "10.0.0.1",  "192.128.0.0/10", "::/0",         "a.example",     "198.051.100.1"};
 enum { CROWD_PLACES = 4, CROWD_OTHERS = 10, CROWD_ENTRIES_MAX = CROWD_PLACES * 128 + CROWD_OTHERS };
 
-struct crowd {
+struct crowded {
     struct prng prng;
     struct list_outlet *outlet;
     struct blocklist_choice choice;
@@ -25,20 +25,20 @@ struct crowd {
     size_t count;
 };
 
-static inline struct prefix crowd_prefix(struct crowd *crowd) {
+static inline struct prefix crowd_prefix(struct crowded *crowd) {
     struct prefix prefix = prefix_of(crowd_places[prng_below(&crowd->prng, CROWD_PLACES)]);
     for (uint64_t depth = prng_below(&crowd->prng, 9); depth > 0 && !prefix_is_address(&prefix); depth--)
         prefix = prefix_half(&prefix, prng_chance(&crowd->prng, 1, 2));
     return prefix;
 }
 
-static inline struct list_entry crowd_entry_at(const struct crowd *crowd, size_t i) {
+static inline struct list_entry crowd_entry_at(const struct crowded *crowd, size_t i) {
     struct list_entry entry = crowd->entries[i].entry;
     entry.subject = slice_of_text(crowd->entries[i].subject);
     return entry;
 }
 
-static inline void crowd_tell_all(struct crowd *crowd) {
+static inline void crowd_tell_all(struct crowded *crowd) {
     crowd->outlet->begin(crowd->outlet, &crowd->choice, &crowd->allowed);
     for (size_t i = 0; i < crowd->count; i++) {
         struct list_entry entry = crowd_entry_at(crowd, i);
@@ -47,7 +47,7 @@ static inline void crowd_tell_all(struct crowd *crowd) {
 }
 
 /* With other terms and another allow list. */
-static inline void crowd_begin(struct crowd *crowd) {
+static inline void crowd_begin(struct crowded *crowd) {
     struct prng *prng = &crowd->prng;
     allowlist_free(&crowd->allowed);
     for (uint64_t i = prng_below(prng, 3); i > 0; i--)
@@ -63,7 +63,7 @@ static inline void crowd_begin(struct crowd *crowd) {
 }
 
 /* Keeps the list at about `size` entries. */
-static inline void crowd_change(struct crowd *crowd, size_t size) {
+static inline void crowd_change(struct crowded *crowd, size_t size) {
     struct prng *prng = &crowd->prng;
     struct crowd_entry new = {.entry = {.support = (uint32_t)prng_below(prng, 6),
                                         .is_free = prng_chance(prng, 1, 4),
@@ -85,7 +85,7 @@ static inline void crowd_change(struct crowd *crowd, size_t size) {
     crowd->outlet->put(crowd->outlet, &entry);
 }
 
-static inline void crowd_step(struct crowd *crowd, size_t size) {
+static inline void crowd_step(struct crowded *crowd, size_t size) {
     if (prng_chance(&crowd->prng, 1, 40)) crowd_begin(crowd);
     for (uint64_t i = prng_below(&crowd->prng, 3) + 1; i > 0; i--) crowd_change(crowd, size);
 }
@@ -107,7 +107,7 @@ static inline void crowd_merge(struct prefixes *set) {
 }
 
 /* What a file of the list blocks, merged. */
-static inline struct prefixes crowd_expected(const struct crowd *crowd) {
+static inline struct prefixes crowd_expected(const struct crowded *crowd) {
     struct prefixes set = {0};
     struct blocklist list;
     blocklist_begin(&list, &crowd->choice, &crowd->allowed);
@@ -122,7 +122,7 @@ static inline struct prefixes crowd_expected(const struct crowd *crowd) {
     return set;
 }
 
-static inline void crowd_assert_blocks(const struct crowd *crowd, const struct prefixes *held) {
+static inline void crowd_assert_blocks(const struct crowded *crowd, const struct prefixes *held) {
     struct prefixes expected = crowd_expected(crowd), merged = {0};
     for (size_t i = 0; i < held->count; i++) prefixes_add(&merged, held->at[i]);
     crowd_merge(&merged);

@@ -15,7 +15,7 @@ static void blocked_test_apply(struct prefixes *held, struct blocked_changes cha
     free(changes.at);
 }
 
-static void blocked_test_find(struct crowd *crowd, const struct blocked *blocked, const struct prefixes *held) {
+static void blocked_test_find(struct crowded *crowd, const struct blocked *blocked, const struct prefixes *held) {
     struct prefix wanted = crowd_prefix(crowd), found, widest = {.bits = UINT8_MAX};
     for (size_t i = 0; i < held->count; i++)
         if (prefix_contains(&held->at[i], &wanted) && held->at[i].bits < widest.bits) widest = held->at[i];
@@ -24,12 +24,12 @@ static void blocked_test_find(struct crowd *crowd, const struct blocked *blocked
 }
 
 static void changes_lead_to_what_a_file_would_block(void **state) {
-    static struct crowd crowd;
+    static struct crowded crowd;
     struct blocked blocked;
     struct prefixes held = {0};
     (void)state;
     blocked_init(&blocked);
-    crowd = (struct crowd){.prng = seeded_prng(), .outlet = &blocked.outlet};
+    crowd = (struct crowded){.prng = seeded_prng(), .outlet = &blocked.outlet};
     crowd_begin(&crowd);
     for (size_t round = 0; round < 3000; round++) {
         crowd_step(&crowd, 2U << (round / 200 % 5));

@@ -18,7 +18,7 @@ struct bouncer_model {
 };
 
 static struct bouncer_world {
-    struct crowd crowd;
+    struct crowded crowd;
     struct blocked blocked;
     struct decisions decisions;
     char path[64];

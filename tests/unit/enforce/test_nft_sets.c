@@ -51,12 +51,12 @@ static void nft_test_fill(bool owns_table) {
 }
 
 static void the_kernel_holds_what_a_file_would_block(void **state) {
-    static struct crowd crowd;
+    static struct crowded crowd;
     struct blocked blocked;
     size_t bytes_max = sets.batch_bytes_max;
     (void)state;
     blocked_init(&blocked);
-    crowd = (struct crowd){.prng = seeded_prng(), .outlet = &blocked.outlet};
+    crowd = (struct crowded){.prng = seeded_prng(), .outlet = &blocked.outlet};
     crowd_begin(&crowd);
     sets.owns_table = true;
     assert_int_equal(nft_sets_reset(&sets), 0);
