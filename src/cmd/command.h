@@ -89,6 +89,8 @@ extern const struct command command_gate;
 extern const struct command command_series;
 extern const struct command command_import;
 extern const struct command command_feed;
+extern const struct command command_report;
+extern const struct command command_allow;
 extern const struct command command_export;
 extern const struct command command_combine;
 extern const struct command command_overlap;

@@ -7,6 +7,7 @@ const struct command *const commands[] = {
     /* every day */
     &command_import,
     &command_feed,
+    &command_report,
     &command_lookup,
     &command_why,
     &command_unblock,
@@ -57,6 +58,7 @@ const struct command *const commands[] = {
     &command_token_list,
     &command_token_revoke,
     &command_token_new,
+    &command_allow,
     &command_tls_new,
     &command_key_new,
     &command_key_next,

@@ -31,6 +31,8 @@ cmd_library_sources = files(
   'rounds/gate.c', 'rounds/round_view.c', 'rounds/series.c', 'rounds/vote.c',
   'lists/found.c', 'lists/objections.c', 'lists/unblock.c', 'lists/witness_view.c',
   'lists/lookup.c', 'lists/topic.c', 'lists/watch.c', 'lists/why.c', 'lists/why_view.c',
+  # Report from hosts.
+  'report/allow.c', 'report/courier.c', 'report/listener.c', 'report/report.c',
   # Import files, follow feeds, export.
   'import/convert_options.c', 'import/engine.c', 'import/export.c', 'import/feed.c', 'import/import.c',
   'import/guide_options.c',

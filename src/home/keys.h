@@ -8,6 +8,8 @@
 #ifndef HOME_KEYS_H
 #define HOME_KEYS_H
 
+#include <sys/stat.h>
+
 #include "base/bytes.h"
 #include "base/status.h"
 #include "home/config.h"
@@ -46,6 +48,11 @@ enum status file_replace(const char *path, unsigned mode, struct slice bytes,
                          struct config_detail *ret_detail) MUST_USE;
 /* Syncs the file's directory, making a link or unlink durable. STATUS_TOO_LARGE, STATUS_IO. */
 enum status file_sync_name(const char *path) MUST_USE;
+/* Whether two looks at a path have found the same file, with the same bytes. */
+static inline bool file_is_unchanged(const struct stat *a, const struct stat *b) {
+    return a->st_dev == b->st_dev && a->st_ino == b->st_ino && a->st_size == b->st_size &&
+           a->st_ctim.tv_sec == b->st_ctim.tv_sec && a->st_ctim.tv_nsec == b->st_ctim.tv_nsec;
+}
 /* Opens a file for reading. With `secret`, refuses one as key_load does. STATUS_NOT_FOUND, STATUS_IO,
  * STATUS_NOT_ALLOWED. */
 enum status file_open(const char *path, bool secret, int *ret_file, struct config_detail *ret_detail) MUST_USE;

@@ -36,19 +36,17 @@ static const char *token_file_take_token(json_t *json, struct api_token *token, 
         return error->text;
     if (!token_name_valid(name)) return "name";
     (void)snprintf(token->name, sizeof token->name, "%s", name);
-    if (!token_file_find_word(role_names, role, &at)) return "role";
-    token->role = (enum role)(ROLE_LIST + at);
+    if (!token_take_role(role, token)) return "role";
     if (bytes_from_hex(slice_of_text(hash), token->hash.bytes, HASH_BYTES) != STATUS_OK) return "sha256";
     if (!token_file_take_time(created, &token->created_us)) return "created";
     if (!token_file_take_time(expires, &token->expires_us)) return "expires";
     if (!token_file_take_time(revoked, &token->revoked_us)) return "revoked";
-    if (marking != NULL && (token->role != ROLE_LIST || !token_file_find_word(marking_names, marking, &at)))
+    if (marking != NULL && (!token_has_marking(token) || !token_file_find_word(marking_names, marking, &at)))
         return "marking";
     token->marking = marking != NULL ? (enum marking)at : MARKING_GREEN;
-    if (topics == NULL) return NULL;
-    return token->role == ROLE_LIST && config_take_topics(topics, &token->topics) && token->topics.count > 0
-               ? NULL
-               : "topics";
+    if (topics == NULL) return token->role == ROLE_REPORT ? "topics" : NULL;
+    return token_has_scope(token) && config_take_topics(topics, &token->topics) && token->topics.count > 0 ? NULL
+                                                                                                           : "topics";
 }
 
 static enum status token_file_take_all(const char *path, json_t *json, struct token_table *table,
@@ -117,9 +115,9 @@ static json_t *token_file_time(uint64_t time_us) {
 
 json_t *token_file_describe(const struct api_token *token) {
     json_t *json = json_pack("{s:s, s:s, s:o, s:o*, s:o*, s:s*, s:o*}", "name", token->name, "role",
-                             role_name(token->role), "created", token_file_time(token->created_us), "expires",
+                             token_role_name(token), "created", token_file_time(token->created_us), "expires",
                              token_file_time(token->expires_us), "revoked", token_file_time(token->revoked_us),
-                             "marking", token->role == ROLE_LIST ? marking_names[token->marking] : NULL, "topics",
+                             "marking", token_has_marking(token) ? marking_names[token->marking] : NULL, "topics",
                              token->topics.count > 0 ? config_topics_json(&token->topics) : NULL);
     CHECK(json != NULL);
     return json;
@@ -145,11 +143,6 @@ enum status token_file_save(const char *path, const struct token_table *table, s
 
 /* Watching. */
 
-static bool token_watch_is_same(const struct stat *a, const struct stat *b) {
-    return a->st_dev == b->st_dev && a->st_ino == b->st_ino && a->st_size == b->st_size &&
-           a->st_ctim.tv_sec == b->st_ctim.tv_sec && a->st_ctim.tv_nsec == b->st_ctim.tv_nsec;
-}
-
 void token_watch_free(struct token_watch *watch) {
     if (watch->held != NULL) (void)fclose(watch->held);
     free(watch->table.at);
@@ -163,7 +156,7 @@ const struct token_table *token_watch_look(struct token_watch *watch, const stru
     struct stat about;
     config_file_resolve(config, TOKENS_FILE, path);
     if (stat(path, &about) != 0) about = (struct stat){0};
-    bool is_same = token_watch_is_same(&about, &watch->seen);
+    bool is_same = file_is_unchanged(&about, &watch->seen);
     if (is_same && !watch->must_retry) return &watch->table;
     uint64_t changes = watch->table.changes + 1;
     token_watch_free(watch);

@@ -4,9 +4,25 @@
 #include <stdlib.h>
 #include <string.h>
 
-const char *const role_names[] = {"list", "read", "write", "admin", NULL};
+const char *const role_names[] = {"list", "read", "report", "write", "admin", NULL};
 const char *const role_files[ROLE_ADMIN + 1] = {
     [ROLE_READ] = "token-read", [ROLE_WRITE] = "token-write", [ROLE_ADMIN] = "token"};
+
+const char *token_role_name(const struct api_token *token) {
+    return token->has_list_too ? TOKEN_BOTH_ROLES : role_name(token->role);
+}
+
+bool token_take_role(const char *name, struct api_token *token) {
+    token->has_list_too = strcmp(name, TOKEN_BOTH_ROLES) == 0;
+    for (token->role = ROLE_ADMIN; token->role > ROLE_NONE; token->role--)
+        if (token->has_list_too ? token->role == ROLE_REPORT : strcmp(name, role_name(token->role)) == 0) return true;
+    return false;
+}
+
+bool token_may(const struct api_token *token, enum role needed) {
+    if (token->role != ROLE_REPORT) return token->role >= needed;
+    return needed == ROLE_REPORT || (needed == ROLE_LIST && token->has_list_too);
+}
 
 enum token_state token_state_at(const struct api_token *token, uint64_t now_us) {
     if (token->revoked_us != 0) return TOKEN_REVOKED;
@@ -21,7 +37,7 @@ const char *token_state_name(enum token_state state) {
 bool token_name_valid(const char *name) {
     size_t bytes = strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789-_.@");
     for (unsigned role = ROLE_READ; role <= ROLE_ADMIN; role++)
-        if (strcmp(name, role_files[role]) == 0) return false;
+        if (role_files[role] != NULL && strcmp(name, role_files[role]) == 0) return false;
     return name[0] >= 'a' && name[bytes] == '\0' && bytes <= TOKEN_NAME_BYTES_MAX;
 }
 

@@ -52,7 +52,7 @@ static enum status access_check_stranger(const struct request *request, struct r
 
 /* What admits a request, or why nothing does. */
 struct access_ruling {
-    bool is_for_lists; /* it may see only lists, and only these: */
+    bool is_for_lists; /* it may see or report to only lists, and only these: */
     const struct token_topics *topics;
     enum marking marking;
     const char *reason; /* for the audit log */
@@ -62,7 +62,7 @@ static enum status access_rule_on_token(const struct request *request, const str
                                         struct access_ruling *ruling, struct refusal *ret_refusal) {
     enum token_state state = token_state_at(token, token->expires_us != 0 ? http_now(request->http).wall_us : 0);
     enum role needed = request->route->role;
-    *ruling = (struct access_ruling){token->role == ROLE_LIST, &token->topics, token->marking,
+    *ruling = (struct access_ruling){token_has_scope(token), &token->topics, token->marking,
                                      state == TOKEN_VALID     ? "role"
                                      : state == TOKEN_EXPIRED ? "expired token"
                                                               : "revoked token"};
@@ -70,13 +70,13 @@ static enum status access_rule_on_token(const struct request *request, const str
         return refusal_say(ret_refusal, STATUS_UNAUTHORIZED, "the token \"%s\" is %s%s", token->name,
                            token_state_name(state),
                            request->submission.accepted > 0 ? ", but what it has written may still count" : "");
-    if (token->role >= needed) return STATUS_OK;
+    if (token_may(token, needed)) return STATUS_OK;
     if (request->caller.has_file)
         return refusal_say(ret_refusal, STATUS_NOT_ALLOWED,
                            "this is the %s token, but the request needs the %s token", role_name(token->role),
-                           role_name(needed));
+                           role_name(needed == ROLE_REPORT ? ROLE_WRITE : needed));
     return refusal_say(ret_refusal, STATUS_NOT_ALLOWED, "the token \"%s\" has the role %s, but the request needs %s",
-                       token->name, role_name(token->role), role_name(needed));
+                       token->name, token_role_name(token), role_name(needed));
 }
 
 static enum status access_rule(struct request *request, struct access_ruling *ruling, struct refusal *ret_refusal) {
@@ -100,7 +100,8 @@ static bool access_has_topic(const struct request *request, const struct access_
         is_named |= strcmp(ruling->topics->names[i], request->topic) == 0;
     return is_named &&
            machine_find_topic(http_machine(request->http), slice_of_text(request->topic), &topic) == STATUS_OK &&
-           topic_is_list(&topic.record.terms) && topic.record.terms.marking <= ruling->marking;
+           topic_is_list(&topic.record.terms) &&
+           (request->route->role == ROLE_REPORT || topic.record.terms.marking <= ruling->marking);
 }
 
 /* The refusal is the same whether or not the topic exists. With a time, a certificate would be that of a subject's
@@ -118,6 +119,9 @@ static enum status access_rule_on_topic(const struct request *request, struct ac
     if (ruling->topics == &request->http->public_lists)
         return refusal_say(ret_refusal, STATUS_UNAUTHORIZED, "this is not a public list, so it needs a valid token");
     ruling->reason = "topic";
+    if (request->route->role == ROLE_REPORT)
+        return refusal_say(ret_refusal, STATUS_NOT_ALLOWED,
+                           "this is not among the lists that the token \"%s\" may report to", request->caller.name);
     return refusal_say(ret_refusal, STATUS_NOT_ALLOWED,
                        "this is not among the lists that the token \"%s\" may see, by name and marking",
                        request->caller.name);
@@ -185,7 +189,7 @@ static void access_put_token(struct text *text, const struct api_token *token) {
     text_format(text, ", \"name\": \"%s\"", token->name);
     if (token->expires_us != 0)
         text_format(text, ", \"expires\": \"%s\"", rfc3339_put(token->expires_us, RFC3339_SECONDS, time));
-    if (token->role == ROLE_LIST) text_format(text, ", \"marking\": \"%s\"", marking_names[token->marking]);
+    if (token_has_marking(token)) text_format(text, ", \"marking\": \"%s\"", marking_names[token->marking]);
     for (uint32_t i = 0; i < token->topics.count; i++)
         text_format(text, "%s\"%s\"", i == 0 ? ", \"topics\": [" : ", ", token->topics.names[i]);
     if (token->topics.count > 0) text_put_text(text, "]");
@@ -205,7 +209,7 @@ void access_handle_token(struct request *request) {
     if (token == NULL)
         text_put_text(&text, "{\"role\": null");
     else
-        text_format(&text, "{\"role\": \"%s\"", role_name(token->role));
+        text_format(&text, "{\"role\": \"%s\"", token_role_name(token));
     if (token != NULL && !request->caller.has_file) access_put_token(&text, token);
     text_put_text(&text, "}\n");
     answer_json(request, MHD_HTTP_OK, &text);

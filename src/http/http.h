@@ -204,7 +204,7 @@ struct http_config {
     struct https_identity *identity;    /* the server becomes a holder; NULL: plain HTTP */
     const struct http_backend *backend; /* copied */
     struct index *index;                /* borrowed until http_close returns */
-    const char *audit_directory;        /* NULL: there is no audit log */
+    const char *audit_directory;        /* the member's; NULL: no audit log, and sightings stay in memory */
     enum http_readers readers;
     struct token_topics public_lists; /* anybody may read these as ROLE_LIST does, while they are TLP:GREEN */
     bool asks_first_pools;            /* as if every ask had the field `compat` */

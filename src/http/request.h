@@ -6,6 +6,7 @@
 
 #include "api/cursor.h"
 #include "http/deltas.h"
+#include "http/hosts.h"
 #include "http/http.h"
 #include "http/lists.h"
 #include "http/lookup.h"
@@ -133,6 +134,7 @@ struct request {
     struct lists_wanted list;       /* of the route of lists */
     struct deltas_wanted delta;
     struct rounds_wanted rounds;
+    struct hosts_wanted hosts;
     bool is_taxii;
     struct taxii_wanted taxii;
     enum ack ack;

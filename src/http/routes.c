@@ -30,6 +30,12 @@ const struct route routes[] = {
     {"POST", "/v1/items", ROLE_ADMIN, .handle = writes_handle_items, .arguments = {ROUTE_ACK("local"), ROUTE_ATOMIC}},
     {"POST", "/v1/proposals", ROLE_ADMIN, .handle = writes_handle_proposal, .arguments = {ROUTE_ACK("committed")}},
 
+    /* This member's hosts. */
+    {"POST", "/v1/topics/{topic}/sightings", ROLE_REPORT, .handle = hosts_handle_sightings, .keys = {key_topic},
+        .arguments = {{"for", &hosts_for, "1209600"}, {"ipv6", &hosts_ipv6, "64"}}},
+    {"POST", "/v1/hosts/{host}/retract", ROLE_WRITE, .handle = hosts_handle_take_back, .keys = {hosts_key}},
+    {"GET", "/v1/sources", ROLE_READ, .handle = hosts_handle_sources, .is_volatile = true},
+
     /* Questions. */
     {"GET", "/v1/questions", ROLE_READ, .handle = questions_handle_list,
         .arguments = {ROUTE_FROM, ROUTE_PAGED("100"), {"offset", &argument_from, "0"},

@@ -152,6 +152,7 @@ static void server_on_completed(void *context, struct MHD_Connection *connection
     text_free(&request->text);
     text_free(&request->submission.asked);
     text_free(&request->evidence.text);
+    text_free(&request->hosts.answer);
     text_free(&request->lookup.text);
     filter_free(&request->lookup.filter);
     text_free(&request->witnesses.text);
@@ -258,6 +259,7 @@ static void server_on_handle_closed(uv_handle_t *handle) {
     events_free(&http->events);
     cache_free(http);
     deltas_free(&http->deltas);
+    hosts_free(&http->hosts);
     list_file_free(&http->lists);
     stances_free(&http->lists);
     if (http->closed != NULL) http->closed(http->closed_context);
@@ -270,7 +272,7 @@ static void server_close_handle(struct http *http, uv_handle_t *handle) {
 }
 
 /* The handles whose initialisation can't fail. */
-enum { HANDLES_CERTAIN = 5 };
+enum { HANDLES_CERTAIN = 6 };
 
 static void close_handles(struct http *http) {
     server_close_handle(http, (uv_handle_t *)&http->timer);
@@ -278,6 +280,7 @@ static void close_handles(struct http *http) {
     server_close_handle(http, (uv_handle_t *)&http->prepare);
     server_close_handle(http, (uv_handle_t *)&http->pulse);
     server_close_handle(http, (uv_handle_t *)&http->idle);
+    server_close_handle(http, (uv_handle_t *)&http->hosts.timer);
     if (http->handles > HANDLES_CERTAIN) server_close_handle(http, (uv_handle_t *)&http->poll);
 }
 
@@ -319,7 +322,7 @@ static bool server_open_handles(struct http *http) {
 static void init_handles(struct http *http) {
     int failed = uv_timer_init(http->loop, &http->timer) | uv_timer_init(http->loop, &http->deadlines) |
                  uv_prepare_init(http->loop, &http->prepare) | uv_timer_init(http->loop, &http->pulse) |
-                 uv_idle_init(http->loop, &http->idle);
+                 uv_idle_init(http->loop, &http->idle) | uv_timer_init(http->loop, &http->hosts.timer);
     CHECK(failed == 0); /* libuv documents no failure of these */
     http->timer.data = http->deadlines.data = http->prepare.data = http->poll.data = http->pulse.data = http;
     http->idle.data = http;
@@ -400,6 +403,7 @@ enum status http_open(const struct http_config *config, struct http **ret_http, 
     CHECK(http != NULL);
     http->port = port;
     init_handles(http);
+    hosts_open(http, config->audit_directory);
     http->daemon = start_daemon(http, listener);
     if (http->daemon == NULL || !server_open_handles(http)) {
         (void)snprintf(ret_detail, detail_bytes, "the HTTP server cannot be started on port %u of %s", port, host);

@@ -92,6 +92,7 @@ struct http {
     struct streams streams;
     struct lists lists;
     struct deltas deltas;
+    struct hosts hosts;
     struct certified certified; /* those of this run, for lists */
     struct cached cache[CACHE_SLOTS];
     uint8_t content[CONTENT_BYTES_MAX]; /* decoded content of the item that is being read */

@@ -165,6 +165,7 @@ void http_committed(struct http *http, struct replica_place own) {
     }
     uint64_t since_us;
     (void)http_is_stale(http, &since_us); /* notes how long it was current, also while nobody reads */
+    hosts_on_commit(http);
     stream_publish(http);
     bool has_streams = stream_settle(http);
     http_hurry(http);

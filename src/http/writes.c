@@ -860,6 +860,10 @@ static bool writes_have_quorum(const struct http *http) {
 
 void writes_resume(struct request *request) {
     struct submission *s = &request->submission;
+    if (request->hosts.awaits_record) {
+        hosts_resume(request);
+        return;
+    }
     carry_settle(request);
     if (s->existed && !s->is_executed) (void)writes_find_question(request);
     if (s->is_void && !s->is_adrift) {

@@ -54,6 +54,7 @@ foreach name, arguments : {
   'owner': [],
   'partition': [],
   'pipe': [],
+  'report': [],
   'prune': [],
   'recovery': [],
   'refound': [],

@@ -14,7 +14,7 @@ from concurrent.futures import ThreadPoolExecutor
 from cluster import Cluster, Member
 
 SOURCE = pathlib.Path(__file__).resolve().parents[2] / "src" / "http"
-ROLES = ["list", "read", "write", "admin"]
+ROLES = ["list", "read", "report", "write", "admin"]
 REMOTE = {"Via": "1.1 proxy"}
 
 # The decisions, apart from the table of routes. Any other GET needs `read`, and any other method at least `write`.
@@ -22,7 +22,8 @@ OPEN = {"/healthz", "/readyz", "/v1/problems/{error}", "/", "/web/{file}"}
 FOR_LISTS = {"/v1/topics/{topic}/list", "/v1/topics/{topic}/certificate", "/v1/genesis", "/v1/handovers/{epoch}",
              "/v1/token"}
 READS_WITH_A_BODY = {"/v1/lookup", "/v1/topics/{topic}/lookup", "/v1/topics/{topic}/reports"}
-FOR_WRITERS = {"/v1/questions", "/v1/evidence", "/v1/retract", "/v1/close"}
+FOR_WRITERS = {"/v1/questions", "/v1/evidence", "/v1/retract", "/v1/close", "/v1/hosts/{host}/retract"}
+FOR_HOSTS = "/v1/topics/{topic}/sightings"
 
 
 def all_routes() -> list[tuple[str, str]]:
@@ -41,7 +42,11 @@ def needed_for(method: str, path: str) -> str | None:
         return None if path in OPEN else "list" if path in FOR_LISTS else "read"
     if path in READS_WITH_A_BODY or path.startswith("/taxii2/"):
         return "read"
-    return "write" if path in FOR_WRITERS else "admin"
+    return "report" if path == FOR_HOSTS else "write" if path in FOR_WRITERS else "admin"
+
+
+def may(role: str, needed: str) -> bool:
+    return needed in role.split(",") if role.startswith("report") else ROLES.index(role) >= ROLES.index(needed)
 
 
 def call(member: Member, path: str, token: str | None, method: str = "GET", body: bytes | None = None,
@@ -98,6 +103,7 @@ def every_route_admits_exactly_its_callers(cluster: Cluster) -> None:
     member = cluster.members[1]
     expired = add(cluster, "old", "admin", "--expires", "2s", at=1)
     callers = {add(cluster, f"a-{role}", role, at=1): role for role in ROLES} | {member.token: "admin"}
+    callers[add(cluster, "both", "report,list", at=1)] = "report,list"
     for role in ("read", "write"):
         callers[cluster.run("token", "new", f"{member.directory}/token-{role}").strip()] = role
     member.reload("token-read has changed")
@@ -110,11 +116,11 @@ def every_route_admits_exactly_its_callers(cluster: Cluster) -> None:
             needed = needed_for(method, route)
             path = re.sub(r"\{.*?\}", "0", route.replace("{topic}", "threats"))
             strangers = None if needed is None or (is_public and needed == "list") else 401
-            cases = [(token, headers, 403 if needed and ROLES.index(role) < ROLES.index(needed) else None)
+            cases = [(token, headers, 403 if needed and not may(role, needed) else None)
                      for token, role in callers.items() for headers in (REMOTE, {}) if not is_public]
             cases += [(token, headers, needed and 401) for token in (expired, revoked) for headers in (REMOTE, {})]
             cases += [(None, REMOTE, strangers), ("0" * 64, REMOTE, 401 if route == "/v1/token" else strangers),
-                      (None, {}, 401 if needed in ("write", "admin") else None)]
+                      (None, {}, 401 if needed in ("report", "write", "admin") else None)]
             for token, headers, wanted in cases:
                 code, text = call(member, path, token, method, None if method == "GET" else b"?", headers)
                 assert code == wanted if wanted else code not in (401, 403), (method, path, token, headers, code, text)

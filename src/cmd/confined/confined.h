@@ -24,6 +24,7 @@ enum confined_kind {
     CONFINED_PAST_PATH,
     CONFINED_PAST_OPEN,
     CONFINED_PAST_REMOVE,
+    CONFINED_SIGHTINGS, /* cmd/report/listener.h */
     /* From the parent. */
     CONFINED_ANSWER,
     CONFINED_PROGRESS,

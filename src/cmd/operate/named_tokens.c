@@ -88,9 +88,10 @@ static struct api_token *roll_find(const struct roll *roll, const char *name) {
 enum { OPTION_ROLE, OPTION_EXPIRES, OPTION_TOPICS, OPTION_TLP, OPTION_OUTPUT };
 
 static const struct option_spec token_add_options[] = {
-    {"role", "list|read|write|admin", "what it may do; required", 0},
+    {"role", "list|read|report|report,list|write|admin", "what it may do; required", 0},
     {"expires", "TIME", "when it stops working, like 90d or 2027-01-01T00:00:00Z (default: never)", 0},
-    {"topics", "A,B", "for the role list: only these topics (default: any)", 0},
+    {"topics", "A,B",
+     "for the roles list and report: only these topics (default: any for list, " TOPIC_THREATS " for report)", 0},
     {"tlp", "green|amber|amber+strict|red",
      "for the role list: the strictest marking that it may see (default green)", 0},
     {"output", "FILE", "write the token to this new file, with mode 0600, instead of printing it", 'o'},
@@ -115,9 +116,13 @@ static int token_take_expiry(const struct invocation *invocation, struct api_tok
 }
 
 static int token_take_scope(const struct invocation *invocation, struct api_token *token) {
-    const char *rest = option_text(invocation, OPTION_TOPICS, NULL), *marking;
-    if (token->role != ROLE_LIST && (rest != NULL || option_given(invocation, OPTION_TLP)))
-        return command_misuse(invocation, "--topics and --tlp need --role list; the other roles see everything");
+    const char *rest = option_text(invocation, OPTION_TOPICS, token->role == ROLE_REPORT ? TOPIC_THREATS : NULL),
+               *marking;
+    if ((!token_has_scope(token) && rest != NULL) ||
+        (!token_has_marking(token) && option_given(invocation, OPTION_TLP)))
+        return command_misuse(
+            invocation,
+            "--topics and --tlp need --role list; report takes only --topics, and the other roles see everything");
     int code = option_word(invocation, OPTION_TLP, marking_names, marking_names[MARKING_GREEN], &marking);
     while (code == COMMAND_DONE && marking_names[token->marking] != marking) token->marking++;
     while (code == COMMAND_DONE && rest != NULL) {
@@ -132,7 +137,7 @@ static int token_take_scope(const struct invocation *invocation, struct api_toke
 }
 
 static int token_take_options(const struct invocation *invocation, struct api_token *token) {
-    const char *name = invocation->arguments[1], *role;
+    const char *name = invocation->arguments[1], *role = option_text(invocation, OPTION_ROLE, NULL);
     if (!token_name_valid(name))
         return command_misuse(
             invocation,
@@ -140,11 +145,9 @@ static int token_take_options(const struct invocation *invocation, struct api_to
             TOKEN_NAME_BYTES_MAX - 1);
     *token = (struct api_token){.role = ROLE_LIST, .created_us = command_wall_us()};
     (void)snprintf(token->name, sizeof token->name, "%s", name);
-    int code = option_word(invocation, OPTION_ROLE, role_names, NULL, &role);
-    if (code != COMMAND_DONE) return code;
-    if (role == NULL) return command_misuse(invocation, "missing option: --role list, read, write or admin");
-    while (role_name(token->role) != role) token->role++;
-    code = token_take_expiry(invocation, token);
+    if (role == NULL) return command_misuse(invocation, "missing option: --role list, read, report, write or admin");
+    if (!token_take_role(role, token)) return option_word(invocation, OPTION_ROLE, role_names, NULL, &role);
+    int code = token_take_expiry(invocation, token);
     return code == COMMAND_DONE ? token_take_scope(invocation, token) : code;
 }
 
@@ -189,7 +192,7 @@ static void token_print_added(const struct invocation *invocation, const struct 
         if (output == NULL) MUST(json_object_set_new(json, "token", json_string(secret)));
         command_print_json(json, 0);
     } else if (output != NULL) {
-        (void)printf("%s holds the %s token \"%s\", which works from now on\n", output, role_name(token->role),
+        (void)printf("%s holds the %s token \"%s\", which works from now on\n", output, token_role_name(token),
                      token->name);
     } else {
         (void)printf("%s\n", secret);
@@ -217,7 +220,7 @@ static int roll_revoke(struct roll *roll, const char *name) {
     const struct invocation *invocation = roll->invocation;
     struct api_token *token = roll_find(roll, name);
     for (unsigned role = ROLE_READ; role <= ROLE_ADMIN; role++)
-        if (strcmp(name, role_files[role]) == 0)
+        if (role_files[role] != NULL && strcmp(name, role_files[role]) == 0)
             return command_refuse(
                 invocation, status_name(STATUS_BAD_VALUE),
                 "%s is a token file; replace it with `credimus token new %s/%s`, and reload the member", name,
@@ -258,7 +261,7 @@ static json_t *roll_describe(struct roll *roll) {
     for (unsigned role = ROLE_ADMIN; role >= ROLE_READ; role--) {
         char path[CONFIG_PATH_BYTES];
         const char *name = role_files[role];
-        if (config_path(roll->invocation->arguments[0], name, path, sizeof path) == STATUS_OK &&
+        if (name != NULL && config_path(roll->invocation->arguments[0], name, path, sizeof path) == STATUS_OK &&
             access(path, F_OK) == 0)
             MUST(json_object_set_new(
                 rows, name,
@@ -273,14 +276,16 @@ static json_t *roll_describe(struct roll *roll) {
     return rows;
 }
 
-static void token_print_row(const json_t *row, int columns) {
+static void token_print_row(const json_t *row, int columns, int role_columns) {
     const json_t *topics = json_object_get(row, "topics");
     const char *marking = reply_text(row, "marking", NULL);
-    (void)printf("%-*s  %-5s  %-7s  %-20s  %-*s", columns, reply_text(row, "name", ""), reply_text(row, "role", ""),
-                 reply_text(row, "state", ""), reply_text(row, "revoked", reply_text(row, "expires", "-")),
-                 marking != NULL ? 22 : 0, reply_text(row, "last_used", "-"));
+    (void)printf("%-*s  %-*s  %-7s  %-20s  %-*s", columns, reply_text(row, "name", ""), role_columns,
+                 reply_text(row, "role", ""), reply_text(row, "state", ""),
+                 reply_text(row, "revoked", reply_text(row, "expires", "-")),
+                 marking != NULL || topics != NULL ? 22 : 0, reply_text(row, "last_used", "-"));
     for (size_t i = 0; i < json_array_size(topics); i++)
-        (void)printf("%s, ", json_string_value(json_array_get(topics, i)));
+        (void)printf("%s%s", json_string_value(json_array_get(topics, i)),
+                     marking != NULL || i + 1 < json_array_size(topics) ? ", " : "");
     if (marking != NULL) (void)printf("%sup to %s", topics == NULL ? "any, " : "", marking);
     (void)putchar('\n');
 }
@@ -288,13 +293,18 @@ static void token_print_row(const json_t *row, int columns) {
 static void token_print_rows(json_t *rows, bool is_json) {
     json_t *list = json_array(), *row;
     const char *name;
-    int columns = (int)strlen("NAME");
+    int columns = (int)strlen("NAME"), role_columns = (int)strlen("admin");
     json_object_foreach(rows, name, row) {
         MUST(json_array_append(list, row));
         if ((int)strlen(name) > columns) columns = (int)strlen(name);
+        if ((int)strlen(reply_text(row, "role", "")) > role_columns)
+            role_columns = (int)strlen(reply_text(row, "role", ""));
     }
-    if (!is_json) (void)printf("%-*s  ROLE   STATE    %-20s  %-20s  TOPICS\n", columns, "NAME", "UNTIL", "LAST USED");
-    for (size_t i = 0; !is_json && i < json_array_size(list); i++) token_print_row(json_array_get(list, i), columns);
+    if (!is_json)
+        (void)printf("%-*s  %-*s  STATE    %-20s  %-20s  TOPICS\n", columns, "NAME", role_columns, "ROLE", "UNTIL",
+                     "LAST USED");
+    for (size_t i = 0; !is_json && i < json_array_size(list); i++)
+        token_print_row(json_array_get(list, i), columns, role_columns);
     if (is_json) command_print_json(json_pack("{s:O}", "tokens", list), 0);
     json_decref(list);
 }
@@ -319,7 +329,8 @@ const struct command command_token_add = {
     .arguments = "MEMBER_DIR NAME",
     .help = "Create a named API token with a role, and print it",
     .more = "The role list sees only block lists and their certificates. read sees everything, reports too. "
-            "write also asks, reports and retracts. admin also votes and reveals.\n"
+            "write also asks, reports and retracts. admin also votes and reveals. "
+            "report can only send sightings, and report,list is for a host that also blocks.\n"
             "The token works at once. The member keeps only its hash, so it can't be shown again.",
     .options = token_add_options,
     .arguments_min = 2,
@@ -332,7 +343,8 @@ const struct command command_token_revoke = {
     .name = "token revoke",
     .arguments = "MEMBER_DIR NAME",
     .help = "Revoke a named API token at once",
-    .more = "Its event streams and waiting requests end too. What it has written stays; `credimus audit` shows that.",
+    .more = "Its event streams and waiting requests end too. What it has written stays; `credimus audit` shows that. "
+            "To end a host's sightings too, run `credimus report --take-back`.",
     .arguments_min = 2,
     .arguments_max = 2,
     .json = true,

@@ -1,0 +1,59 @@
+/* Takes a host's sightings to its member by way of the spool (client/spool.h), and tells the user what became of them. */
+#ifndef CMD_COURIER_H
+#define CMD_COURIER_H
+
+#include "client/connection.h"
+#include "client/spool.h"
+#include "cmd/command.h"
+#include "publish/sighting.h"
+
+/* Where sightings go, and on which terms. It is the label of their spool, so `--flush` needs no settings of its own. Texts are
+ * borrowed, and paths are absolute. */
+struct courier_address {
+    const char *member;
+    const char *token; /* NULL: that of the member's directory */
+    const char *ca;    /* may be NULL */
+    const char *topic;
+    uint64_t for_s;
+    uint8_t ipv6_bits;
+};
+
+/* Of one command. */
+struct courier_tally {
+    uint64_t fates[SIGHTING_FATES];
+    uint64_t lost;   /* neither sent nor spooled */
+    bool is_waiting; /* something is left in a spool */
+    bool is_denied;  /* for a reason that won't pass by itself */
+    char error[32];  /* that reason's name */
+    struct config_detail trouble;
+    /* Refused lines are named only up to a rate. */
+    uint64_t minute_ms;
+    uint64_t refused_in_minute;
+};
+
+struct courier {
+    const struct invocation *invocation;
+    struct courier_address address;
+    struct courier_tally *tally;
+    bool is_patient; /* nobody waits for this process, so it sends all that is spooled, however long that takes */
+    struct client *client;
+    struct filter filter;
+    bool has_spool;
+    struct spool spool;
+    bool is_away; /* the user was told so */
+    bool is_losing;
+    uint64_t retry_ms;
+};
+
+/* The caller frees it. NULL if it is too long, or not UTF-8. */
+char *courier_label(const struct courier_address *address);
+/* The address borrows from the result, which is a new reference. NULL if it is no such label. */
+json_t *courier_read_label(const char *label, struct courier_address *ret_address);
+
+/* Loads the token. The statuses of client_at_url and client_at_directory. */
+enum status courier_connect(struct courier *courier, struct config_detail *ret_detail) MUST_USE;
+/* Judges, spools and sends these lines, and what is left from before. */
+void courier_carry(struct courier *courier, struct slice lines);
+void courier_close(struct courier *courier);
+
+#endif

@@ -1,0 +1,14 @@
+/* What a detector logs is largely written by the attacker. So a confined child (cmd/confined/confined.h) reads standard input,
+ * and hands sightings to the parent, which has the token and judges each line again. */
+#ifndef CMD_LISTENER_H
+#define CMD_LISTENER_H
+
+#include "cmd/report/courier.h"
+#include "reader/field/guide.h"
+
+/* The parent's side: carries what comes until the input ends. Returns the child's exit status. */
+int listener_run(struct courier *courier);
+/* The child's side. */
+int listener_read(const struct invocation *invocation, const struct guide *guide);
+
+#endif

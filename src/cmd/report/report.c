@@ -1,0 +1,322 @@
+/* credimus report: what a host has seen, to its member (docs/use/report.md). */
+#include <inttypes.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "base/check.h"
+#include "cmd/client/client.h"
+#include "cmd/confined/confined.h"
+#include "cmd/options.h"
+#include "cmd/report/listener.h"
+#include "text/text.h"
+
+#define REPORT_SPOOL_VARIABLE "CREDIMUS_SPOOL"
+#define REPORT_SPOOL_OF_ROOT  "/var/spool/credimus"
+
+enum {
+    OPTION_TOPIC,
+    OPTION_FOR,
+    OPTION_IPV6,
+    OPTION_COLUMN,
+    OPTION_ONLY,
+    OPTION_TIMEZONE,
+    OPTION_SPOOL,
+    OPTION_FLUSH,
+    OPTION_TAKE_BACK
+};
+
+static const struct option_spec options[] = {
+    {"topic", "NAME", "the list to report to (default " TOPIC_THREATS ")", 0},
+    {"for", "TIME", "a report ends so long after its subject was seen (default 14d)", 0},
+    {"ipv6", "BITS", "widen IPv6 addresses to networks of this length, from 48 to 128 (default 64)", 0},
+    {"column", "ROLE=NAME...",
+     "with -: take a column, by name, number or JSON path, as subject or time, or ignore it", 0},
+    {"only", "COLUMN=VALUE...", "with -: read only the events with this value", 0},
+    {"timezone", "ZONE", "with -: zone of times that name none, like +02:00 or Europe/Berlin (default UTC)", 0},
+    {"spool", "DIR", "where sightings wait for the member (default: " REPORT_SPOOL_VARIABLE ", or see below)", 0},
+    {"flush", NULL, "send what waits in the spool, for whichever member; takes no arguments", 0},
+    {"take-back", "TOKEN_NAME", "end all that this token has reported; takes no subjects, and needs the role write",
+     0},
+    {0},
+};
+
+/* Settings. */
+
+static const char *report_variable(const char *name) {
+    const char *value = getenv(name);
+    return value != NULL && *value != '\0' ? value : NULL;
+}
+
+static enum status report_prepare_spool(const struct invocation *invocation, char ret_directory[CONFIG_PATH_BYTES],
+                                        struct config_detail *ret_detail) {
+    const char *base = option_text(invocation, OPTION_SPOOL, report_variable(REPORT_SPOOL_VARIABLE)), *rest = "";
+    if (base == NULL && geteuid() == 0) base = REPORT_SPOOL_OF_ROOT;
+    if (base == NULL && (base = report_variable("XDG_STATE_HOME")) != NULL) rest = "/credimus/spool";
+    if (base == NULL && (base = report_variable("HOME")) != NULL) rest = "/.local/state/credimus/spool";
+    if (base != NULL && *base != '\0' &&
+        snprintf(ret_directory, CONFIG_PATH_BYTES, "%s%s", base, rest) < CONFIG_PATH_BYTES)
+        return spool_prepare(ret_directory, ret_detail);
+    config_detail_set(ret_detail, "there is no place for a spool; name a directory with --spool");
+    return STATUS_NOT_FOUND;
+}
+
+/* Links are kept, since a renewed token is often a new target. */
+static const char *report_absolute(const char *path, char ret_path[CONFIG_RESOLVED_BYTES]) {
+    char here[CONFIG_PATH_BYTES];
+    if (path == NULL || path[0] == '/' || options_is_url(path) || getcwd(here, sizeof here) == NULL) return path;
+    return snprintf(ret_path, CONFIG_RESOLVED_BYTES, "%s/%s", here, path) < CONFIG_RESOLVED_BYTES ? ret_path : path;
+}
+
+static int report_take_terms(const struct invocation *invocation, struct courier_address *address) {
+    const char *length = option_text(invocation, OPTION_FOR, NULL);
+    uint64_t for_us = SIGHTING_FOR_DEFAULT_S * UINT64_C(1000000), bits = 0;
+    if (length != NULL && options_duration(length, &for_us) != STATUS_OK)
+        return command_misuse(invocation, OPTIONS_DURATION_REFUSAL, "for", length);
+    address->for_s = for_us / 1000000;
+    if (address->for_s == 0 || address->for_s > UINT32_MAX)
+        return command_misuse(invocation, "--for must lie between a second and 100 years");
+    int code = option_number(invocation, OPTION_IPV6, SIGHTING_IPV6_BITS_MIN, 128, SIGHTING_IPV6_BITS_DEFAULT, &bits);
+    address->ipv6_bits = (uint8_t)bits;
+    address->topic = option_text(invocation, OPTION_TOPIC, TOPIC_THREATS);
+    return code == COMMAND_DONE ? options_check_topic(invocation, address->topic) : code;
+}
+
+static int report_take_guide(const struct invocation *invocation, struct guide *guide) {
+    const char *zone = option_text(invocation, OPTION_TIMEZONE, NULL);
+    for (const struct option_repeat *at = invocation->repeats; at < invocation->repeats + invocation->repeats_count;
+         at++) {
+        if (at->option == OPTION_ONLY && !guide_add_choice(guide, at->value))
+            return command_misuse(invocation, "--only takes COLUMN=VALUE, not \"%s\"", at->value);
+        if (at->option != OPTION_COLUMN) continue;
+        enum column_role role =
+            guide_add_column(guide, at->value) ? guide->columns.list[guide->columns.count - 1].role : COLUMN_REMARK;
+        if (role != COLUMN_SUBJECT && role != COLUMN_TIME && role != COLUMN_IGNORE)
+            return command_misuse(invocation,
+                                  "--column takes ROLE=NAME, not \"%s\"; the roles are subject, time and ignore",
+                                  at->value);
+    }
+    if (zone == NULL || moment_set_zone(&guide->times, zone)) return COMMAND_DONE;
+    return command_misuse(
+        invocation, "--timezone takes UTC, an offset like +02:00, or a name like Europe/Berlin, not \"%s\"", zone);
+}
+
+/* Results. */
+
+static uint64_t report_refused(const struct courier_tally *tally) {
+    uint64_t refused = 0;
+    for (enum sighting_fate fate = SIGHTING_TAKEN + 1; fate < SIGHTING_FATES; fate++) refused += tally->fates[fate];
+    return refused;
+}
+
+static void report_print_json(const struct courier_tally *tally) {
+    json_t *reasons = json_object();
+    for (enum sighting_fate fate = SIGHTING_TAKEN + 1; fate < SIGHTING_FATES; fate++)
+        if (tally->fates[fate] > 0)
+            MUST(
+                json_object_set_new(reasons, sighting_fate_name(fate), json_integer((json_int_t)tally->fates[fate])));
+    json_t *json = json_pack("{s:I, s:I, s:o, s:I, s:b}", "accepted", (json_int_t)tally->fates[SIGHTING_TAKEN],
+                             "refused", (json_int_t)report_refused(tally), "reasons", reasons, "lost",
+                             (json_int_t)tally->lost, "spooled", tally->is_waiting);
+    if (tally->is_denied) {
+        (void)json_object_set_new(json, "error", json_string(tally->error));
+        (void)json_object_set_new(json, "detail", json_string(tally->trouble.text));
+    }
+    command_print_json(json, 0);
+}
+
+static void report_print(const struct invocation *invocation, const struct courier_tally *tally) {
+    if (invocation->json) {
+        report_print_json(tally);
+        return;
+    }
+    (void)printf("%" PRIu64 " reported", tally->fates[SIGHTING_TAKEN]);
+    for (enum sighting_fate fate = SIGHTING_TAKEN + 1; fate < SIGHTING_FATES; fate++)
+        if (tally->fates[fate] > 0)
+            (void)printf("; %" PRIu64 " refused as %s", tally->fates[fate], sighting_fate_words(fate));
+    if (tally->lost > 0) (void)printf("; %" PRIu64 " lost", tally->lost);
+    (void)printf("%s\n", tally->is_waiting ? "; more wait in the spool" : "");
+}
+
+/* --flush */
+
+struct report_flush {
+    const struct invocation *invocation;
+    char directory[CONFIG_PATH_BYTES];
+    struct courier_tally tally;
+    bool is_waiting;
+    json_t *visited; /* labels */
+};
+
+static void report_discard(struct spool *spool) {
+    struct slice lines;
+    if (spool_hold(spool, 0) != STATUS_OK) return;
+    while (spool_next(spool, &lines) == STATUS_OK && spool_drop(spool) == STATUS_OK) continue;
+    spool_release(spool);
+}
+
+/* So the spool of a member or a token that is gone for good goes too. */
+static void report_flush_one(void *context, const char *label, uint64_t changed_s) {
+    struct report_flush *flush = context;
+    struct courier courier = {
+        .invocation = flush->invocation, .tally = &flush->tally, .is_patient = true, .has_spool = true};
+    if (json_object_get(flush->visited, label) != NULL) return;
+    (void)json_object_set_new(flush->visited, label, json_true());
+    json_t *texts = courier_read_label(label, &courier.address);
+    courier.spool = spool_of(flush->directory, label);
+    if (texts == NULL) {
+        (void)fprintf(stderr, "credimus report: the spool %s does not say where it goes; remove it\n",
+                      courier.spool.stem);
+    } else if (spool_is_empty(&courier.spool) || changed_s + courier.address.for_s < command_wall_us() / 1000000) {
+        if (!spool_is_empty(&courier.spool))
+            (void)fprintf(stderr, "credimus report: all in the spool %s is too old, and is dropped\n",
+                          courier.spool.stem);
+        report_discard(&courier.spool);
+    } else {
+        courier_carry(&courier, slice_of(NULL, 0));
+    }
+    flush->is_waiting |= !spool_is_empty(&courier.spool);
+    courier_close(&courier);
+    json_decref(texts);
+}
+
+static int report_flush(const struct invocation *invocation) {
+    struct report_flush flush = {.invocation = invocation};
+    struct config_detail detail;
+    enum status status = report_prepare_spool(invocation, flush.directory, &detail);
+    if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
+    flush.visited = json_object();
+    unsigned strange = spool_each(flush.directory, report_flush_one, &flush);
+    json_decref(flush.visited);
+    if (strange > 0)
+        (void)fprintf(stderr, "credimus report: files in %s that are damaged, or of a newer release: %u\n",
+                      flush.directory, strange);
+    flush.tally.is_waiting = flush.is_waiting || strange > 0;
+    report_print(invocation, &flush.tally);
+    return flush.tally.is_waiting ? COMMAND_REFUSED : COMMAND_DONE;
+}
+
+/* --take-back */
+
+static int report_take_back(const struct invocation *invocation) {
+    const char *name = option_text(invocation, OPTION_TAKE_BACK, "");
+    char escaped[3 * TOKEN_NAME_BYTES_MAX + 1], path[sizeof escaped + 32];
+    struct client *client = NULL;
+    struct reply reply = {0};
+    if (*name < 'a' || strlen(name) > TOKEN_NAME_BYTES_MAX)
+        return command_misuse(invocation, "--take-back takes a token's name, as `credimus token list` shows it");
+    path_escape(name, escaped);
+    (void)snprintf(path, sizeof path, "/v1/hosts/%s/retract", escaped);
+    int code = client_open(invocation, invocation->arguments[0], true, &client);
+    if (code == COMMAND_DONE) code = client_demand(client, path, slice_of("", 0), "text/plain", &reply);
+    if (code == COMMAND_DONE && invocation->json) reply_print(reply.json);
+    if (code == COMMAND_DONE && !invocation->json)
+        (void)printf("%lld taken back; what other hosts of this member have seen too stays reported\n",
+                     reply_whole(reply.json, "taken_back"));
+    reply_free(&reply);
+    client_close(client);
+    return code;
+}
+
+/* Reporting. */
+
+static int report_carry_arguments(struct courier *courier) {
+    const struct invocation *invocation = courier->invocation;
+    struct text lines = {0};
+    for (uint32_t i = 1; i < invocation->arguments_count; i++) {
+        const char *subject = invocation->arguments[i];
+        bool is_one = subject[strspn(subject, " ")] != '\0' && subject[strspn(subject, " ")] != '#' &&
+                      strpbrk(subject, "\t\r\n") == NULL;
+        if (is_one)
+            text_format(&lines, "%s\n", subject);
+        else
+            text_format(&lines, "\tsubject %" PRIu32 ": it is blank, a comment, or more than one line\n", i);
+    }
+    CHECK(!lines.failed);
+    courier_carry(courier, slice_of(lines.data, lines.bytes));
+    text_free(&lines);
+    return COMMAND_DONE;
+}
+
+/* A ban is worth a try even without a spool. */
+static int report_open(struct courier *courier) {
+    const struct invocation *invocation = courier->invocation;
+    char directory[CONFIG_PATH_BYTES];
+    struct config_detail detail;
+    if (options_is_url(courier->address.member) && courier->address.token == NULL)
+        return command_misuse(invocation, "this command needs a token: add --token FILE; "
+                                          "`credimus token add MEMBER_DIR NAME --role report` makes one");
+    enum status status = courier_connect(courier, &detail);
+    if (status == STATUS_USAGE) return command_misuse(invocation, "%s", detail.text);
+    if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
+    char *label = courier_label(&courier->address);
+    config_detail_set(&detail, "a spool can't hold paths that are so long, or not UTF-8");
+    courier->has_spool = label != NULL && report_prepare_spool(invocation, directory, &detail) == STATUS_OK;
+    if (courier->has_spool)
+        courier->spool = spool_of(directory, label);
+    else
+        (void)fprintf(stderr, "credimus report: warning: %s; sightings get only one try\n", detail.text);
+    free(label);
+    return COMMAND_DONE;
+}
+
+static int report_send(const struct invocation *invocation, bool is_piped) {
+    char paths[3][CONFIG_RESOLVED_BYTES];
+    const char *token = invocation->token;
+    if (token == NULL && options_is_url(invocation->arguments[0])) token = report_variable(OPTIONS_TOKEN_VARIABLE);
+    struct courier_tally tally = {.lost = 0};
+    struct courier courier = {.invocation = invocation,
+                              .address = {report_absolute(invocation->arguments[0], paths[0]),
+                                          report_absolute(token, paths[1]),
+                                          report_absolute(options_ca(invocation), paths[2])},
+                              .tally = &tally,
+                              .is_patient = is_piped};
+    int code = report_take_terms(invocation, &courier.address);
+    if (code == COMMAND_DONE) code = options_check_member(invocation);
+    if (code == COMMAND_DONE) code = report_open(&courier);
+    if (code == COMMAND_DONE) code = is_piped ? listener_run(&courier) : report_carry_arguments(&courier);
+    courier_close(&courier);
+    if (code != COMMAND_DONE) return code;
+    report_print(invocation, &tally);
+    return report_refused(&tally) + tally.lost > 0 || tally.is_denied ? COMMAND_REFUSED : COMMAND_DONE;
+}
+
+static int report_run(const struct invocation *invocation) {
+    bool flushes = option_given(invocation, OPTION_FLUSH), takes_back = option_given(invocation, OPTION_TAKE_BACK);
+    bool is_piped = false;
+    struct guide guide = {0};
+    for (uint32_t i = 0; i < invocation->arguments_count; i++) is_piped |= strcmp(invocation->arguments[i], "-") == 0;
+    int code = report_take_guide(invocation, &guide);
+    if (code != COMMAND_DONE) return code;
+    if (confined_is_child()) return listener_read(invocation, &guide);
+    if (flushes + takes_back + (invocation->arguments_count > 1) > 1 || (is_piped && invocation->arguments_count > 2))
+        return command_misuse(invocation, "give only one of: subjects, -, --flush and --take-back");
+    if (guide_has_columns(&guide) && !is_piped)
+        return command_misuse(invocation, "--column and --only need - as the subject");
+    if (flushes) return report_flush(invocation);
+    if (invocation->arguments_count < (takes_back ? 1 : 2))
+        return command_misuse(
+            invocation,
+            "missing argument: the arguments are a member's directory or URL (or set " OPTIONS_MEMBER_VARIABLE
+            "), then subjects or -");
+    return takes_back ? report_take_back(invocation) : report_send(invocation, is_piped);
+}
+
+const struct command command_report = {
+    .name = "report",
+    .arguments = "MEMBER_DIR [SUBJECT...]",
+    .help = "Report attackers that this host has seen",
+    .more =
+        "A subject is an address, network, domain, URL or hash. With -, standard input is followed: one subject a line, "
+        "or, with --column, a table or one JSON event a line. The member makes one witness of all its hosts, "
+        "and each report ends by itself.\n"
+        "While the member is away, sightings wait in a spool: " REPORT_SPOOL_OF_ROOT " for root, and otherwise "
+        "~/.local/state/credimus/spool. The next report sends them, and so does --flush.\n"
+        "The exit status is 0 if all is reported or spooled, and 1 if a subject or the token is refused.",
+    .options = options,
+    .arguments_min = 0,
+    .arguments_max = COMMAND_ARGUMENTS_MAX,
+    .json = true,
+    .remote = true,
+    .confines = true,
+    .run = report_run,
+};

@@ -1,0 +1,178 @@
+/* The record of sightings says what this member should be reporting, and the group's state what it does report. This file
+ * compares the two for each subject that is due, submits a **correction** where they differ, and compares again once that is
+ * executed. It remembers nothing of its own, so a crash, a restarted lane or a full state only delay it.
+ *
+ * Before rules 6 a report can't carry its end. The sweep then ends the sighting, and the same comparison retracts it. */
+#include "base/check.h"
+#include "base/num.h"
+#include "base/rules.h"
+#include "crypto/sha256.h"
+#include "http/state.h"
+#include "publish/sighting.h"
+
+enum {
+    /* Subjects in one turn: some milliseconds. */
+    TELLING_PORTION = 2048,
+    /* Leaves three quarters of the member's queue to other writers. */
+    TELLING_AWAITED_MAX = OWN_ITEMS_MAX / 4,
+    /* Every batch makes a block at every member. So many go at once, and then one in each period, unless it is full. */
+    TELLING_BATCHES_AT_ONCE = 32,
+    TELLING_PERIOD_MS = 250,
+    /* A report is renewed once that gains this part of the time that is then left. */
+    TELLING_RENEWAL_PARTS = 4,
+    /* A member that is so many blocks behind can't tell what it reports. */
+    TELLING_LAG_MAX = 8,
+};
+
+/* That of an entry in an imported list: 4 to 1. */
+#define TELLING_QUANTA INT64_C(1386294361)
+
+struct telling_round {
+    struct http *http;
+    const struct machine *machine;
+    const struct allowlist *allowed;
+    struct replica_time now;
+    struct hash observation;
+    bool has_ends;
+    uint64_t submitted;
+};
+
+static bool telling_find_report(const struct telling_round *round, const struct question_id *id,
+                                struct machine_report *ret_report) {
+    uint64_t index;
+    if (machine_find_question(round->machine, id, &index) != STATUS_OK || !machine_is_subject(index)) return false;
+    for (uint32_t i = 0, count = machine_subject(round->machine, index).reports; i < count; i++) {
+        machine_subject_report(round->machine, index, i, ret_report);
+        if (ret_report->member > round->http->self) break;
+        if (ret_report->member == round->http->self &&
+            memcmp(ret_report->tag, round->observation.bytes, OBSERVATION_TAG_BYTES) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* 0: there should be no report. */
+static uint64_t telling_wanted_end_us(const struct telling_round *round, const struct sighted *sighted,
+                                      uint64_t lifetime_us) {
+    struct subject subject;
+    uint64_t now_us = round->now.wall_us, until_s = sighted_until_s(sighted);
+    if (until_s <= now_us / 1000000) return 0;
+    if (round->http->hosts.allowed.seen.st_size > 0) {
+        subject_of(sighted_name(sighted).text, &subject);
+        if (sighting_is_allowed(round->allowed, &subject)) return 0;
+    }
+    return num_min_u64(until_s, (now_us + lifetime_us) / 1000000) * 1000000;
+}
+
+/* False if the state needs no correction. `id` is the subject's. */
+static bool telling_correct(const struct telling_round *round, const struct sighted *sighted,
+                            const struct topic_terms *terms, const struct question_id *id, struct item *ret_item) {
+    const struct slice observation = slice_of_text(HOSTS_OBSERVATION);
+    struct machine_report report = {0};
+    uint64_t lifetime_us = terms->lifetime_us > 0 ? terms->lifetime_us : QUESTION_DURATION_MAX_US;
+    uint64_t now_us = round->now.wall_us, wanted_us = telling_wanted_end_us(round, sighted, lifetime_us);
+    uint64_t end_us = telling_find_report(round, id, &report)
+                          ? machine_end_us(report.told_us, report.marks.until_us, lifetime_us)
+                          : 0;
+    if (wanted_us <= now_us) {
+        ret_item->kind = ITEM_RETRACT;
+        ret_item->retract.question = *id;
+        ret_item->retract.subject = sighted_name(sighted);
+        ret_item->retract.observation = observation;
+        return end_us > now_us;
+    }
+    bool is_short = end_us + (wanted_us - now_us) / TELLING_RENEWAL_PARTS < wanted_us;
+    if (!is_short && report.marks.until_us <= wanted_us) return false;
+    ret_item->kind = ITEM_TELL;
+    ret_item->tell = (struct item_tell){.question = *id,
+                                        .subject = sighted_name(sighted),
+                                        .marks.until_us = round->has_ends ? wanted_us : 0,
+                                        .observation = observation,
+                                        .loglik_count = terms->hypotheses_count == 2 ? 1 : terms->hypotheses_count,
+                                        .loglik = {TELLING_QUANTA}};
+    return true;
+}
+
+static enum status telling_submit(struct telling_round *round, const struct item *item) {
+    struct http *http = round->http;
+    uint8_t bytes[ITEM_BYTES_MAX];
+    struct writer writer = writer_of(bytes, sizeof bytes);
+    struct dedup_place place;
+    TRY(item_valid(item));
+    item_put(&writer, item);
+    const struct hashed_item hashed = {item, writer_slice(&writer), round->observation, 0};
+    TRY(replica_submit_hashed(http_replica(http), round->now, &hashed, slice_of(NULL, 0), &place.seq, &place.index));
+    recall_submitted(http->index, &hashed, place);
+    if (item->kind == ITEM_TELL) moves_note_report(&http->index->moves, round->machine, http->self, &item->tell);
+    http->hosts.awaited_seq = place.seq;
+    round->submitted++;
+    return STATUS_OK;
+}
+
+static void telling_compare(struct telling_round *round, struct sighted *sighted) {
+    struct sightings *record = round->http->hosts.record;
+    const struct item_subject name = sighted_name(sighted);
+    struct machine_topic topic;
+    struct question_id id;
+    struct item item;
+    bool is_list = machine_find_topic(round->machine, name.topic, &topic) == STATUS_OK &&
+                   topic_is_list(&topic.record.terms) && machine_subject_id(round->machine, &name, &id) == STATUS_OK;
+    if (!is_list || !telling_correct(round, sighted, &topic.record.terms, &id, &item))
+        sightings_settle(record, sighted);
+    else if (!sighted_was_corrected(sighted) && telling_submit(round, &item) == STATUS_OK)
+        sightings_await(record, sighted);
+    else
+        sightings_put_off(sighted);
+}
+
+/* Whether the state shows what this member has said, but for what is in its lane. */
+static bool telling_is_possible(struct http *http, const struct replica_status *status) {
+    enum status why;
+    uint64_t since_us;
+    return http->backend.accepting(http->backend.context, &why) && status->is_member && !status->is_asking &&
+           !status->lane_closed && status->abandoned == 0 &&
+           status->finalized_height <= status->checkpoint.height + TELLING_LAG_MAX && !http_is_stale(http, &since_us);
+}
+
+static bool telling_is_executed(const struct http *http, const struct replica_status *status) {
+    struct replica_lane lane;
+    replica_lane(http_replica(http), http->self, &lane);
+    return lane.committed_seq >= http->hosts.awaited_seq || status->outstanding + status->waiting == 0;
+}
+
+static void telling_do_portion(struct http *http, const struct allowlist *allowed) {
+    struct hosts *hosts = &http->hosts;
+    struct telling_round round = {.http = http,
+                                  .machine = http_machine(http),
+                                  .allowed = allowed,
+                                  .now = http_now(http),
+                                  .has_ends = replica_roster(http_replica(http))->rules >= RULES_ENDS};
+    sha256_of(slice_of_text(HOSTS_OBSERVATION), &round.observation);
+    recall_queue(http->index);
+    dedup_mark(&http->index->dedup);
+    for (uint32_t i = 0; i < TELLING_PORTION && sightings_due_count(hosts->record) > 0; i++)
+        telling_compare(&round, sightings_take_due(hosts->record));
+    if (round.submitted == 0) return;
+    uint64_t now_ms = uv_now(http->loop);
+    hosts->paid_until_ms = num_min_u64(num_max_u64(hosts->paid_until_ms, now_ms) + TELLING_PERIOD_MS,
+                                       now_ms + (uint64_t)(TELLING_BATCHES_AT_ONCE + 1) * TELLING_PERIOD_MS);
+    http->metrics.items_accepted += round.submitted;
+    http->backend.submitted(http->backend.context);
+}
+
+uint64_t hosts_tell(struct http *http, const struct allowlist *allowed) {
+    struct hosts *hosts = &http->hosts;
+    struct replica_status status;
+    if (sightings_due_count(hosts->record) + sightings_awaited_count(hosts->record) == 0) return UINT64_MAX;
+    replica_status(http_replica(http), &status);
+    if (!telling_is_possible(http, &status)) return UINT64_MAX;
+    bool is_executed = telling_is_executed(http, &status);
+    if (is_executed) sightings_review_awaited(hosts->record);
+    size_t awaited = sightings_awaited_count(hosts->record), due = sightings_due_count(hosts->record);
+    uint64_t free_ms = uv_now(http->loop) + (uint64_t)TELLING_BATCHES_AT_ONCE * TELLING_PERIOD_MS;
+    if (due == 0 || (!is_executed && (due < TELLING_PORTION || awaited == 0 || awaited >= TELLING_AWAITED_MAX)))
+        return UINT64_MAX;
+    if (due < TELLING_PORTION && hosts->paid_until_ms > free_ms) return hosts->paid_until_ms - free_ms;
+    telling_do_portion(http, allowed);
+    return sightings_due_count(hosts->record) > 0 ? 1 : UINT64_MAX;
+}

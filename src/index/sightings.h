@@ -1,0 +1,83 @@
+/* To the group a member is one witness, however many of its hosts have seen an attacker. So only the member can know which
+ * host said what, and until when. This is that record. It can't be derived from the ledger, and is what a host's request
+ * waits for; http/hosts_telling.c then makes the member's reports agree with it.
+ *
+ * It is held in memory, and sightings.db has one row for each host and subject, appended in the order of arrival.
+ *
+ * Invariant: a sighting that has ended keeps its row until the group's state no longer needs correcting for it. So
+ * comparing all subjects with the state after a start finishes whatever a crash has interrupted. */
+#ifndef INDEX_SIGHTINGS_H
+#define INDEX_SIGHTINGS_H
+
+#include "home/tokens.h"
+#include "wire/item.h"
+
+#define SIGHTINGS_FILE "sightings.db"
+
+/* A token that has reported, by its name. */
+struct sighting_host {
+    char name[TOKEN_NAME_BYTES_MAX + 1];
+    int64_t row;
+    uint64_t live;       /* sightings */
+    uint64_t live_bytes; /* what they would take of the group's state */
+    uint64_t success_s;  /* when a request of it was last taken */
+    uint64_t stored_success_s;
+    uint64_t paid_until_us; /* monotonic; for the limit on its rate, and not stored */
+    struct sighting_host *next;
+};
+
+/* In bytes of the group's state. */
+struct sightings_room {
+    uint64_t of_host;
+    uint64_t of_all;
+};
+
+struct sightings;
+/* A subject, with all its sightings. */
+struct sighted;
+
+/* Touches no file yet. `directory` NULL: the record is kept in memory. */
+struct sightings *sightings_open(const char *directory);
+void sightings_close(struct sightings *record);
+/* Reads the file unless that is done, and makes all its subjects due. False if it can't be used, which is logged; a later
+ * call tries again. Only after true may the functions below be called. */
+bool sightings_load(struct sightings *record, uint64_t now_s);
+bool sightings_is_dirty(const struct sightings *record);
+/* After a failure everything in memory is dropped, and the record needs loading again. */
+bool sightings_commit(struct sightings *record);
+
+/* In the order of their names. */
+const struct sighting_host *sightings_hosts(const struct sightings *record);
+/* A new one if need be. */
+struct sighting_host *sightings_host(struct sightings *record, const char *name);
+void sightings_note_success(struct sightings *record, struct sighting_host *host, uint64_t now_s);
+/* Makes the subject due. An earlier sighting by the host is only prolonged, and only by more than `slack_s`. False if there
+ * is no room. */
+bool sightings_add(struct sightings *record, struct sighting_host *host, const struct item_subject *subject,
+                   uint64_t until_s, uint64_t slack_s, struct sightings_room room);
+/* Ends all that the host has said, and returns how many sightings those were. */
+uint64_t sightings_take_back(struct sightings *record, const char *name);
+/* For once a second: ends what has run out, and makes due what was put off. It passes all subjects within a minute. */
+void sightings_sweep(struct sightings *record, uint64_t now_s);
+
+/* A subject is *due* while its report may differ from the record. Each that is taken goes to one of the three functions
+ * after this one. NULL: none is due. */
+struct sighted *sightings_take_due(struct sightings *record);
+/* The state agrees. The subject may be freed. */
+void sightings_settle(struct sightings *record, struct sighted *sighted);
+/* A correction is on its way. */
+void sightings_await(struct sightings *record, struct sighted *sighted);
+void sightings_put_off(struct sighted *sighted);
+/* The awaited ones become due; or all do. */
+void sightings_review_awaited(struct sightings *record);
+void sightings_review_all(struct sightings *record);
+size_t sightings_due_count(const struct sightings *record);
+size_t sightings_awaited_count(const struct sightings *record);
+
+struct item_subject sighted_name(const struct sighted *sighted);
+/* When its last sighting ends; 0 if all have been ended. */
+uint64_t sighted_until_s(const struct sighted *sighted);
+/* Whether a correction was executed, and nothing has changed here since. Another would fare no better. */
+bool sighted_was_corrected(const struct sighted *sighted);
+
+#endif

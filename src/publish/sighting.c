@@ -1,0 +1,96 @@
+#include "publish/sighting.h"
+
+#include "base/num.h"
+#include "codec/rfc3339.h"
+#include "text/scan.h"
+#include "wire/field.h"
+#include "wire/line.h"
+
+static const struct {
+    const char *name, *words;
+} sighting_fates[SIGHTING_FATES] = {
+    [SIGHTING_TAKEN] = {"taken", "taken"},
+    [SIGHTING_UNREADABLE] = {"unreadable", "not an address, network, domain, URL or hash, or a bad time"},
+    [SIGHTING_RESERVED] = {"reserved", "private, loopback, link-local or multicast"},
+    [SIGHTING_HUGE] = {"huge", "too wide a network"},
+    [SIGHTING_SUFFIX] = {"public_suffix", "on the Public Suffix List"},
+    [SIGHTING_ALLOWED] = {"allowed", "on the member's allow list"},
+    [SIGHTING_OLD] = {"too_old", "seen longer ago than its report would last"},
+    [SIGHTING_NO_ROOM] = {"no_room", "beyond the live reports that the member keeps for this token"},
+};
+
+const char *sighting_fate_name(enum sighting_fate fate) { return sighting_fates[fate].name; }
+const char *sighting_fate_words(enum sighting_fate fate) { return sighting_fates[fate].words; }
+
+/* Blanks are kept, since a line that begins with a tab has no subject. */
+bool sighting_next_line(struct slice *rest, uint64_t *number, struct slice *ret_line) {
+    while (rest->bytes > 0) {
+        const uint8_t *end = memchr(rest->data, '\n', rest->bytes);
+        struct slice line = slice_of(rest->data, end != NULL ? (size_t)(end - rest->data) : rest->bytes);
+        size_t taken = line.bytes + (end != NULL);
+        *rest = slice_of(rest->data + taken, rest->bytes - taken);
+        ++*number;
+        (void)scan_suffix(&line, "\r");
+        if (scan_trim(line).bytes == 0 || scan_begins(scan_trim(line), "#")) continue;
+        *ret_line = line;
+        return true;
+    }
+    return false;
+}
+
+static bool sighting_take_time(struct slice text, uint64_t now_s, uint64_t *ret_seen_s) {
+    uint64_t time = now_s;
+    if (text.bytes > 0 && line_decimal(text, &time) != STATUS_OK) {
+        if (rfc3339_read(text, &time) != STATUS_OK) return false;
+        time /= 1000000;
+    }
+    *ret_seen_s = num_min_u64(time, now_s);
+    return true;
+}
+
+static bool sighting_is_ip(const struct subject *subject) {
+    return subject->kind == SUBJECT_ADDRESS || subject->kind == SUBJECT_NETWORK;
+}
+
+bool sighting_is_allowed(const struct allowlist *allowed, const struct subject *subject) {
+    if (allowed == NULL) return false;
+    if (allowlist_covers(allowed, subject)) return true;
+    if (subject->kind != SUBJECT_NETWORK) return false;
+    struct prefix network = prefix_of(subject->text);
+    return prefixes_cover(&allowed->networks, &network) != PREFIX_OUTSIDE;
+}
+
+/* An address stays as it is if one of its neighbours is allowed. */
+static void sighting_widen(const struct sighting_terms *terms, struct subject *subject) {
+    char text[PREFIX_TEXT_BYTES];
+    struct subject wide;
+    if (!sighting_is_ip(subject) || strchr(subject->text, ':') == NULL) return;
+    struct prefix prefix = prefix_of(subject->text);
+    if (!prefix_is_address(&prefix) || terms->ipv6_bits >= prefix.bits) return;
+    for (unsigned bit = terms->ipv6_bits; bit < prefix.bits; bit++)
+        prefix.bytes[bit / 8] &= (uint8_t) ~(0x80U >> bit % 8);
+    prefix.bits = terms->ipv6_bits;
+    prefix_text(&prefix, text);
+    subject_of(slice_of_text(text), &wide);
+    if (!sighting_is_allowed(terms->allowed, &wide)) *subject = wide;
+}
+
+enum sighting_fate sighting_judge(const struct sighting_terms *terms, struct slice line,
+                                  struct sighting *ret_sighting) {
+    static const enum sighting_fate filtered[FILTER_REASONS] = {[FILTER_PASSES] = SIGHTING_TAKEN,
+                                                                [FILTER_SPELLING] = SIGHTING_UNREADABLE,
+                                                                [FILTER_RESERVED] = SIGHTING_RESERVED,
+                                                                [FILTER_HUGE] = SIGHTING_HUGE,
+                                                                [FILTER_SUFFIX] = SIGHTING_SUFFIX};
+    struct subject *subject = &ret_sighting->subject;
+    struct slice time = line, text = scan_until(&time, "\t");
+    if (!field_text_valid(text, SIGHTING_LINE_BYTES_MAX) || !subject_of_indicator(text, subject) ||
+        subject->kind == SUBJECT_TEXT || subject->kind == SUBJECT_PATTERN ||
+        !sighting_take_time(scan_trim(time), terms->now_s, &ret_sighting->seen_s))
+        return SIGHTING_UNREADABLE;
+    enum sighting_fate fate = filtered[filter_judge(terms->filter, subject_text(subject), NULL)];
+    if (fate != SIGHTING_TAKEN) return fate;
+    if (sighting_is_allowed(terms->allowed, subject)) return SIGHTING_ALLOWED;
+    sighting_widen(terms, subject);
+    return terms->now_s - ret_sighting->seen_s < terms->for_s ? SIGHTING_TAKEN : SIGHTING_OLD;
+}

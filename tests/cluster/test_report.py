@@ -1,0 +1,316 @@
+"""Sightings, from a host's command to the group's list (docs/use/report.md)."""
+
+import concurrent.futures
+import json
+import os
+import pathlib
+import signal
+import subprocess
+import time
+from collections.abc import Callable
+
+from cluster import Cluster, Member, Refused
+from hosts import Host, lines_of, reported, sources
+
+DAY = 86400
+
+
+def standing(member: Member, subject: str) -> str:
+    return member.get(f"/v1/topics/threats/lookup?subject={subject}")["subjects"][0]["list"]["standing"]
+
+
+def left_of(report: dict) -> float:
+    return report["until_us"] / 1e6 - time.time()
+
+
+def refusal(call: Callable[[], object]) -> Refused:
+    try:
+        call()
+    except Refused as refused:
+        return refused
+    raise AssertionError("it was not refused")
+
+
+def own_batches(member: Member) -> int:
+    return member.status()["lanes"][member.number]["seq"]
+
+
+def restart(cluster: Cluster, member: Member) -> None:
+    member.start()
+    cluster.wait_until(lambda: cluster.answers(member), "the member answers")
+
+
+def hosts_of_one_member_are_one_witness(cluster: Cluster) -> None:
+    first, second, third = cluster.members[:3]
+    own = [Host(first, f"web{i}") for i in range(3)]
+    for i, host in enumerate(own):
+        assert host.report("198.51.100.1", f"2001:db8:1:2::{i + 1}").stdout == "2 reported\n"
+    reports = reported(first)
+    assert reports.keys() == {"198.51.100.1", "2001:db8:1:2::/64"}
+    assert 14 * DAY - 300 < left_of(reports["198.51.100.1"]) <= 14 * DAY
+    assert standing(first, "198.51.100.1") != "listed"
+    Host(second, "mail").report("198.51.100.1", "2001:db8:1:2::ff")
+    cluster.run("report", third.directory, "198.51.100.1", "2001:db8:1:2::7", "--spool", own[0].spool)
+    for subject in ("198.51.100.1", "2001:db8:1:2::abc"):
+        cluster.wait_until(lambda subject=subject: standing(first, subject) == "listed", f"{subject} is listed")
+
+    # The answer is the same for what is listed, what a sibling has seen, and what is new.
+    answers = [
+        Host(first, f"spy{i}").post(subject)
+        for i, subject in enumerate(("198.51.100.1", "198.51.100.2", "198.51.100.2"))
+    ]
+    assert answers[0] == answers[1] == answers[2]
+    own[0].report("2001:db8:9::1", "--ipv6", "128")
+    assert "2001:db8:9::1" in reported(first)
+
+
+def reports_are_renewed_sparingly_and_end(cluster: Cluster) -> None:
+    member = cluster.members[1]
+    host, other, now = Host(member, "renewer"), Host(member, "sibling"), int(time.time())
+    host.post(f"192.0.2.1\t{now - 5 * DAY}")
+    end, batches = reported(member)["192.0.2.1"]["until_us"], own_batches(member)
+    assert end == (now + 9 * DAY) * 10**6
+    for who, ago in ((host, 5), (host, 4), (other, 3), (host, 6)):
+        assert who.post(f"192.0.2.1\t{now - ago * DAY}")["accepted"] == 1
+    assert (reported(member)["192.0.2.1"]["until_us"], own_batches(member)) == (end, batches)
+    host.post(f"192.0.2.1\t{now + 100 * DAY}")
+    assert 13 * DAY < left_of(reported(member)["192.0.2.1"]) <= 14 * DAY
+    assert host.post("192.0.2.2", "?for=999999999")["for"] == 180 * DAY
+    other.report("192.0.2.3", "--for", "2s")
+    cluster.wait_until(lambda: sources(member)["sibling"]["reports"] == 1, "the short report ends")
+
+
+def bad_lines_are_named_and_harm_nobody(cluster: Cluster) -> None:
+    member = cluster.members[3]
+    host = Host(member, "sloppy")
+    allow = pathlib.Path(cluster.directory, "allow.txt")
+    host.post("203.0.113.9\n203.0.113.99")
+    assert reported(member).keys() == {"203.0.113.9", "203.0.113.99"}
+    allow.write_text("203.0.113.9\n2001:db8:5::1\nshop.example\n")
+    cluster.run("allow", member.directory, str(allow))
+    cluster.wait_until(lambda: "203.0.113.9" not in reported(member), "what is allowed is taken back")
+    lines = {
+        b"10.0.0.1": "reserved",
+        b"fe80::1": "reserved",
+        b"0.0.0.0/0": "huge",
+        b"co.uk": "public_suffix",
+        b"Failed password for root": "unreadable",
+        b"\xff\x00\x1b[2J": "unreadable",
+        b"\t192.0.2.8": "unreadable",
+        b"192.0.2.8\tyesterday": "unreadable",
+        b"192.0.2.8\t2001-01-01T00:00:00Z": "too_old",
+        b"x" * 9999: "unreadable",
+        b"203.0.113.9": "allowed",
+        b"203.0.113.0/24": "allowed",
+        b"www.shop.example": "allowed",
+        b"evil[.]example\r": None,
+        b"# a comment": None,
+        b"2001:db8:5::2": None,
+    }
+    answer = host.post(b"\n".join(lines))
+    assert {r["line"]: r["reason"] for r in answer["refusals"]} == {
+        i + 1: why for i, why in enumerate(lines.values()) if why
+    }, answer
+    assert (answer["accepted"], answer["refused"], answer["reasons"]["allowed"]) == (2, 13, 3)
+    assert reported(member).keys() == {"203.0.113.99", "evil.example", "2001:db8:5::2"}
+
+    done = host.report("10.0.0.1", "203.0.113.9", "192.0.2.9\n192.0.2.10", "192.0.2.11", "--json", expect=1)
+    assert json.loads(done.stdout)["reasons"] == {"reserved": 1, "allowed": 1, "unreadable": 1}, done.stdout
+    assert (
+        "refused 10.0.0.1: private" in done.stderr and "refused 203.0.113.9: on the member's allow list" in done.stderr
+    )
+    assert refusal(lambda: host.post("192.0.2.1\n" * 1000000)).code == 413
+    flood = "10.0.0.1\n" * 10000
+    assert refusal(lambda: [host.post(flood) for _ in range(100)]).code == 429
+    assert Host(member, "calm").post("192.0.2.12")["accepted"] == 1
+    said = host.report("-", text="nonsense\n" * 50000, expect=1)
+    assert "50000 refused" in said.stdout and said.stderr.count("\n") < 30
+
+    hidden = [
+        refusal(lambda: Host(member, "narrow", "--topics", "other").post("192.0.2.1")),
+        refusal(lambda: host.post("192.0.2.1", topic="missing")),
+    ]
+    assert [refused.code for refused in hidden] == [403, 403]
+    path = pathlib.Path(member.directory, "allowed")
+    path.write_bytes(path.read_bytes()[:-14])
+    assert refusal(lambda: host.post("203.0.113.9")).code == 503
+    cluster.run("allow", member.directory, "/dev/null")
+    cluster.wait_until(lambda: "203.0.113.9" in reported(member), "it is no longer allowed")
+
+
+def one_token_is_taken_back(cluster: Cluster) -> None:
+    member = cluster.members[2]
+    bad, good = Host(member, "broken-into"), Host(member, "honest")
+    assert sources(member)["honest"] == {
+        "name": "honest",
+        "kind": "host",
+        "token": "valid",
+        "reports": 0,
+        "last_success_us": None,
+    }
+    before = reported(member).keys()
+    good.post("192.0.2.20\n192.0.2.21", f"?for={DAY}")
+    bad.post("".join(f"198.18.{i // 250}.{i % 250}\n" for i in range(3000)) + "192.0.2.21", f"?for={100 * DAY}")
+    assert len(reported(member)) == len(before) + 3002 and left_of(reported(member)["192.0.2.21"]) > 99 * DAY
+    cluster.run("token", "revoke", member.directory, bad.name)
+    member.kill()
+    restart(cluster, member)
+    source = sources(member)[bad.name]
+    assert (source["token"], source["reports"]) == ("revoked", 3001) and abs(
+        source["last_success_us"] / 1e6 - time.time()
+    ) < 300
+    good.report("--take-back", bad.name, expect=1)
+    assert "no record" in cluster.run("report", member.directory, "--take-back", "nobody", expect=1)
+    assert cluster.run("report", member.directory, "--take-back", bad.name).startswith("3001 taken back")
+    member.kill()
+    restart(cluster, member)
+    reports = reported(member)
+    assert reports.keys() - before == {"192.0.2.20", "192.0.2.21"} and 0 < left_of(reports["192.0.2.21"]) <= DAY
+    assert sources(member)[bad.name]["reports"] == 0
+
+
+def the_spool_outlasts_an_outage(cluster: Cluster) -> None:
+    member = cluster.members[3]
+    host = Host(member, "patient")
+    member.kill()
+    subjects = [f"192.0.2.{i}" for i in range(100, 112)]
+    with concurrent.futures.ThreadPoolExecutor(6) as pool:
+        assert all("wait in the spool" in done.stdout for done in pool.map(host.report, subjects))
+    host.flush(expect=1)
+    for name in host.spooled():
+        with open(name, "a") as file:
+            file.write("192.0.2.19")  # what a crash has left of 192.0.2.199
+    host.report("192.0.2.112", "--for", "1h")
+    host.report("192.0.2.113")
+    pipe = subprocess.Popen(
+        host.command("-", "--for", "2h"),
+        stdin=subprocess.PIPE,
+        stdout=subprocess.DEVNULL,
+        stderr=subprocess.PIPE,
+        text=True,
+    )
+    print("192.0.2.114", file=pipe.stdin, flush=True)
+    cluster.wait_until(lambda: "wait in the spool" in pipe.stderr.readline(), "the pipe says that the member is away")
+    restart(cluster, member)
+    cluster.wait_until(lambda: "192.0.2.114" in reported(member), "an open pipe sends what it has spooled")
+    pipe.communicate()
+    assert host.flush() == "14 reported\n" and host.spooled() == []
+    reports = reported(member)
+    assert (
+        {*subjects, "192.0.2.113"} <= reports.keys()
+        and "192.0.2.19" not in reports
+        and left_of(reports["192.0.2.112"]) <= 3600
+    )
+
+    # A refused token loses nothing either, and a spool that can never be sent goes in the end.
+    cluster.run("token", "revoke", member.directory, host.name)
+    assert "revoked" in host.report("192.0.2.115", expect=1).stderr
+    host.flush(expect=1)
+    for name in host.spooled():
+        os.utime(name, (time.time() - 15 * DAY,) * 2)
+    host.flush()
+    assert host.spooled() == []
+    os.chmod(host.spool, 0o777)
+    assert "only this user" in host.flush(expect=1)
+
+
+def the_record_waits_for_the_group(cluster: Cluster) -> None:
+    member, host = cluster.members[0], Host(cluster.members[0], "lonely")
+    for other in cluster.members[2:]:
+        other.process.send_signal(signal.SIGSTOP)
+    assert [host.post(f"192.0.2.{i}")["accepted"] for i in (130, 131)] == [1, 1]
+    cluster.run("report", member.directory, "--take-back", host.name)
+    host.post("192.0.2.132")
+    member.kill()
+    restart(cluster, member)
+    for other in cluster.members[2:]:
+        other.process.send_signal(signal.SIGCONT)
+    assert {subject for subject in reported(member) if subject.startswith("192.0.2.13")} == {"192.0.2.132"}
+
+    member.kill(signal.SIGTERM)
+    record = pathlib.Path(member.directory, "sightings.db")
+    record.write_bytes(b"damage" * 1000)
+    restart(cluster, member)
+    assert refusal(lambda: host.post("192.0.2.133")).code == 503 and member.status()
+    record.unlink()
+    cluster.wait_until(lambda: host.post("192.0.2.133"), "a new record is begun")
+
+
+def logs_are_read_by_their_columns(cluster: Cluster) -> None:
+    member = cluster.members[1]
+    host, before = Host(member, "ids"), reported(member).keys()
+    now = time.strftime("%Y-%m-%dT%H:%M:%S.000000+0000", time.gmtime())
+    alert = {
+        "timestamp": now,
+        "flow_id": 1,
+        "event_type": "alert",
+        "dest_ip": "192.0.2.200",
+        "alert": {"action": "allowed", "severity": 1},
+    }
+    events = [
+        alert | {"src_ip": "192.0.2.50"},
+        alert | {"src_ip": "192.0.2.51", "event_type": "dns"},
+        alert | {"src_ip": "192.0.2.52", "alert": {"severity": 3}},
+        {"event_type": "stats"},
+        alert,
+        alert | {"src_ip": "192.0.2.53", "timestamp": "2020-01-01T00:00:00.000000+0000"},
+        alert | {"src_ip": "192.0.2.54\n192.0.2.55"},
+    ]
+    text = (
+        lines_of(events)
+        + '{"src_ip": "192.0.2.56", "ev\n'
+        + "y" * (3 << 20)
+        + "\n"
+        + json.dumps(alert | {"src_ip": "192.0.2.57"})
+    )
+    done = host.report("-", "--column", "subject=src_ip", "--only", "alert.severity=1", "--json", text=text, expect=1)
+    assert json.loads(done.stdout)["reasons"] == {"unreadable": 4, "too_old": 1}, done
+    assert "line 5: it has no subject" in done.stderr and "line 9: it is longer" in done.stderr
+    host.report(
+        "-",
+        "--column",
+        "subject=ip",
+        "--only",
+        "action=ban",
+        text='id,ip,reason,action\n1,192.0.2.58,"a, b",ban\n2,192.0.2.59,c,pass\n',
+    )
+    host.report("-", "--column", "subject=2", text="x\t192.0.2.60\n")
+    host.report(
+        "-", "--column", "subject=hits[].ip", text=lines_of([{"hits": [{"ip": "192.0.2.61"}, {"ip": "192.0.2.62"}]}])
+    )
+    assert (
+        "check --only"
+        in host.report("-", "--column", "subject=src_ip", "--only", "typo=1", text=lines_of(events)).stderr
+    )
+    assert "--column subject=" in host.report("-", text=lines_of(events), expect=1).stderr
+    assert "no column" in host.report("-", "--column", "subject=address", text="id,ip\n1,192.0.2.63\n", expect=1).stderr
+    assert reported(member).keys() - before == {f"192.0.2.{i}" for i in (50, 57, 58, 60, 61, 62)}
+
+
+def on_rules_5_the_member_ends_reports_itself() -> None:
+    with Cluster(4, rules=5) as cluster:
+        member = cluster.members[0]
+        host = Host(member, "old")
+        host.post("192.0.2.1", "?for=2")
+        host.post("192.0.2.2")
+        cluster.wait_until(lambda: "192.0.2.2" in reported(member), "the report arrives")
+        member.kill()
+        restart(cluster, member)
+        cluster.wait_until(lambda: reported(member).keys() == {"192.0.2.2"}, "the short report is retracted")
+        assert "until_us" not in reported(member)["192.0.2.2"]
+
+
+def main() -> None:
+    with Cluster(4) as cluster:
+        hosts_of_one_member_are_one_witness(cluster)
+        reports_are_renewed_sparingly_and_end(cluster)
+        bad_lines_are_named_and_harm_nobody(cluster)
+        one_token_is_taken_back(cluster)
+        logs_are_read_by_their_columns(cluster)
+        the_spool_outlasts_an_outage(cluster)
+        the_record_waits_for_the_group(cluster)
+    on_rules_5_the_member_ends_reports_itself()
+
+
+if __name__ == "__main__":
+    main()
