@@ -9,7 +9,7 @@ rooms = [
   'text', 'home', 'fit', 'disk', 'confine',
   'subject', 'client',
   'publish', 'reader',
-  'api', 'import', 'enforce',
+  'api', 'import', 'follow', 'enforce',
   'index', 'oracle',
   'ledger', 'transport', 'http', 'sim', 'lab', 'abci',
   'node',

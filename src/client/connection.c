@@ -16,12 +16,16 @@
 #include "home/group_file.h"
 #include "home/keys.h"
 #include "wire/certificate.h"
+#include "wire/field.h"
 #include "wire/line.h"
 
 enum { TIMEOUT_SECONDS = 60, CONNECT_TIMEOUT_MS = 3000, URL_BYTES = 1024 };
 enum { NOTICEABLE_MS = 3000, REMINDER_MS = 60000 };
 /* A list's download gets further time for what has arrived, so only a slower one than this times out. */
 enum { LIST_BYTES_PER_MS = 1024 };
+
+enum { FILE_DATE, FILE_MODIFIED, FILE_TAG, FILE_HEADERS };
+enum { FILE_HEADER_BYTES = CLIENT_CONDITION_BYTES - 32 };
 
 struct client {
     CURL *curl;
@@ -39,7 +43,14 @@ struct client {
     long timeout_seconds;
     char base[URL_BYTES / 2]; /* what comes before each path */
     bool is_url;              /* there is no directory */
-    const char *proxy;        /* NULL: none */
+    bool is_any_server;
+    struct client_file {
+        const char *condition; /* NULL but during client_get_file */
+        size_t bytes_max;
+        struct reply *reply;
+        char headers[FILE_HEADERS][FILE_HEADER_BYTES];
+    } file;
+    const char *proxy; /* NULL: none */
     bool has_met;
     char error[CURL_ERROR_SIZE];
     char trust[CONFIG_RESOLVED_BYTES]; /* the file of authorities, or the directory's TLS_SERVED_FILE; empty: none */
@@ -73,6 +84,12 @@ static size_t client_take_list(char *data, size_t size, size_t count, void *cont
     size_t bytes_max =
         reply->bytes + size * count > CLIENT_REPLY_BYTES_MAX ? reply_list_bytes_max() : CLIENT_REPLY_BYTES_MAX;
     return reply_append(&reply->text, &reply->bytes, bytes_max, slice_of(data, size * count));
+}
+
+static size_t client_take_file(char *data, size_t size, size_t count, void *context) {
+    const struct client *client = context;
+    return reply_append(&client->file.reply->text, &client->file.reply->bytes, client->file.bytes_max,
+                        slice_of(data, size * count));
 }
 
 /* A subject in a query is escaped, so it can't match. */
@@ -172,11 +189,12 @@ static enum status take_url(const char *url, struct client *client) {
     while (bytes > before && url[bytes - 1] == '/') bytes--;
     size_t address = strcspn(url + before, "/");
     if (bytes >= sizeof client->base || address >= CONFIG_ADDRESS_BYTES) return STATUS_TOO_LARGE;
-    if (is_plain && before + address < bytes) return STATUS_BAD_FORMAT; /* only a proxy has a path prefix */
+    bool is_member = is_plain && !client->is_any_server;
+    if (is_member && before + address < bytes) return STATUS_BAD_FORMAT; /* only a proxy has a path prefix */
     (void)snprintf(client->base, sizeof client->base, "%.*s", (int)bytes, url);
     (void)snprintf(client->config.api, sizeof client->config.api, "%.*s", (int)address, url + before);
     if (config_address_split(client->config.api, host, &port) == STATUS_OK) return STATUS_OK;
-    return is_plain || address == 0 || strchr(client->config.api, ':') != NULL ? STATUS_BAD_FORMAT : STATUS_OK;
+    return is_member || address == 0 || strchr(client->config.api, ':') != NULL ? STATUS_BAD_FORMAT : STATUS_OK;
 }
 
 static enum status client_take_authorities(struct client *client, const char *ca, struct config_detail *ret_detail) {
@@ -198,9 +216,9 @@ static enum status client_take_proxy(struct client *client, bool has_token, stru
     return STATUS_USAGE;
 }
 
-enum status client_at_url(const void *owner, const char *url, const char *token, const char *ca,
-                          struct client **ret_client, struct config_detail *ret_detail) {
-    struct client *client = client_new(owner);
+/* Frees the client on failure. */
+static enum status client_aim(struct client *client, const char *url, const char *token, const char *ca,
+                              struct client **ret_client, struct config_detail *ret_detail) {
     client->is_url = true;
     enum status status = take_url(url, client) == STATUS_OK ? STATUS_OK : STATUS_USAGE;
     if (status != STATUS_OK)
@@ -216,6 +234,18 @@ enum status client_at_url(const void *owner, const char *url, const char *token,
     connect_client(client);
     *ret_client = client;
     return STATUS_OK;
+}
+
+enum status client_at_url(const void *owner, const char *url, const char *token, const char *ca,
+                          struct client **ret_client, struct config_detail *ret_detail) {
+    return client_aim(client_new(owner), url, token, ca, ret_client, ret_detail);
+}
+
+enum status client_at_server(const char *url, const char *token, const char *ca, struct client **ret_client,
+                             struct config_detail *ret_detail) {
+    struct client *client = client_new(NULL);
+    client->is_any_server = true;
+    return client_aim(client, url, token, ca, ret_client, ret_detail);
 }
 
 struct client *client_relayed(const void *owner, const char *name, const struct node_config *config,
@@ -299,6 +329,8 @@ static struct curl_slist *headers_of(const struct client *client, const char *co
         (void)snprintf(line, sizeof line, "Content-Type: %s", content_type);
         headers = curl_slist_append(headers, line);
     }
+    if (client->file.condition != NULL && client->file.condition[0] != '\0')
+        headers = curl_slist_append(headers, client->file.condition);
     return headers;
 }
 
@@ -392,6 +424,37 @@ static size_t client_take_header(char *data, size_t size, size_t count, void *co
     return line.bytes;
 }
 
+static size_t client_take_file_header(char *data, size_t size, size_t count, void *context) {
+    static const char *const names[FILE_HEADERS] = {"Date: ", "Last-Modified: ", "ETag: "};
+    struct client *client = context;
+    struct slice value;
+    for (size_t i = 0; i < FILE_HEADERS; i++)
+        if (client_is_header(slice_of(data, size * count), names[i], &value) &&
+            field_text_valid(value, FILE_HEADER_BYTES - 1))
+            (void)snprintf(client->file.headers[i], FILE_HEADER_BYTES, "%.*s", (int)value.bytes,
+                           (const char *)value.data);
+    return size * count;
+}
+
+static void client_set_file(struct client *client, struct reply *reply) {
+    client->file.reply = reply;
+    (void)curl_easy_setopt(client->curl, CURLOPT_WRITEFUNCTION, client_take_file);
+    (void)curl_easy_setopt(client->curl, CURLOPT_WRITEDATA, client);
+    (void)curl_easy_setopt(client->curl, CURLOPT_HEADERFUNCTION, client_take_file_header);
+    (void)curl_easy_setopt(client->curl, CURLOPT_HEADERDATA, client);
+    (void)curl_easy_setopt(client->curl, CURLOPT_ACCEPT_ENCODING, "gzip");
+}
+
+/* A file can change again within its second, and the tags of many servers are no finer. The date comes first, because Apache
+ * does not recognise the tag of a file that it has packed. */
+static void client_note_condition(const struct client *client, struct reply *reply) {
+    const char *modified = client->file.headers[FILE_MODIFIED], *tag = client->file.headers[FILE_TAG];
+    if (modified[0] == '\0' && tag[0] != '\0')
+        (void)snprintf(reply->condition, sizeof reply->condition, "If-None-Match: %s", tag);
+    if (modified[0] != '\0' && curl_getdate(modified, NULL) < curl_getdate(client->file.headers[FILE_DATE], NULL))
+        (void)snprintf(reply->condition, sizeof reply->condition, "If-Modified-Since: %s", modified);
+}
+
 static enum status client_exchange(struct client *client, const char *path, struct slice body,
                                    const char *content_type, struct reply *ret_reply,
                                    struct config_detail *ret_detail) {
@@ -414,6 +477,7 @@ static enum status client_exchange(struct client *client, const char *path, stru
     (void)curl_easy_setopt(client->curl, CURLOPT_ERRORBUFFER, client->error);
     (void)curl_easy_setopt(client->curl, CURLOPT_HEADERFUNCTION, client_take_header);
     (void)curl_easy_setopt(client->curl, CURLOPT_HEADERDATA, &reply);
+    if (client->file.condition != NULL) client_set_file(client, &reply);
     struct curl_slist *headers = headers_of(client, content_type);
     (void)curl_easy_setopt(client->curl, CURLOPT_HTTPHEADER, headers);
     CURLcode code = curl_easy_perform(client->curl);
@@ -475,6 +539,15 @@ enum status client_get_text(struct client *client, const char *path, struct repl
     TRY(client_exchange(client, path, slice_of(NULL, 0), NULL, ret_reply, ret_detail));
     if (ret_reply->status / 100 != 2) reply_parse(ret_reply);
     return STATUS_OK;
+}
+
+enum status client_get_file(struct client *client, const char *path, const char *condition, size_t bytes_max,
+                            struct reply *ret_reply, struct config_detail *ret_detail) {
+    client->file = (struct client_file){.condition = condition, .bytes_max = bytes_max};
+    enum status status = client_get_text(client, path, ret_reply, ret_detail);
+    client->file.condition = NULL;
+    if (status == STATUS_OK) client_note_condition(client, ret_reply);
+    return status;
 }
 
 void reply_free(struct reply *reply) {

@@ -17,6 +17,9 @@ enum { QUESTION_TEXT_BYTES = 33 };
 /* The proxy for members that are given by URL. It is no option, since its URL may hold a password. */
 #define CLIENT_PROXY_VARIABLE "CREDIMUS_PROXY"
 
+/* A header that asks for a file only if it has changed, with a NUL. */
+enum { CLIENT_CONDITION_BYTES = 160 };
+
 struct client;
 
 /* What a member answered. `text` ends with a NUL that `bytes` does not count; `json` is NULL when it is not JSON. */
@@ -29,6 +32,7 @@ struct reply {
     /* Of a list's topic, as in its record. */
     uint32_t witnesses;
     bool has_covers;
+    char condition[CLIENT_CONDITION_BYTES]; /* for the next client_get_file of this path; may be empty */
 };
 
 /* Reports the progress of an upload; called often. */
@@ -64,6 +68,9 @@ enum status client_at_directory(const void *owner, const char *directory, client
                                 struct client **ret_client, struct config_detail *ret_detail) MUST_USE;
 enum status client_at_url(const void *owner, const char *url, const char *token, const char *ca,
                           struct client **ret_client, struct config_detail *ret_detail) MUST_USE;
+/* For client_get_file. Any web server will do, so "http://HOST[:PORT][/PATH]" is taken too. */
+enum status client_at_server(const char *url, const char *token, const char *ca, struct client **ret_client,
+                             struct config_detail *ret_detail) MUST_USE;
 /* A client without a token, whose calls `relay` makes. `config` is the member's, or NULL if that is still to be met. */
 struct client *client_relayed(const void *owner, const char *name, const struct node_config *config,
                               client_relay *relay);
@@ -99,6 +106,9 @@ enum status client_call(struct client *client, const char *path, struct slice bo
 /* A GET whose reply has `json` only if it is a refusal. */
 enum status client_get_text(struct client *client, const char *path, struct reply *ret_reply,
                             struct config_detail *ret_detail) MUST_USE;
+/* The same for at most `bytes_max`, which may arrive packed. With the `condition` of an earlier reply, the status may be 304. */
+enum status client_get_file(struct client *client, const char *path, const char *condition, size_t bytes_max,
+                            struct reply *ret_reply, struct config_detail *ret_detail) MUST_USE;
 void reply_free(struct reply *reply);
 /* For libcurl's write callbacks: appends `piece` and a NUL to a body on the heap. Returns the bytes taken, or 0 if the
  * body would exceed `bytes_max`. */

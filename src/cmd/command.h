@@ -122,6 +122,7 @@ extern const struct command command_topic_vote;
 extern const struct command command_topic_end;
 extern const struct command command_certificate;
 extern const struct command command_verify;
+extern const struct command command_follow;
 extern const struct command command_status;
 extern const struct command command_proof_list;
 extern const struct command command_roster_save;

@@ -16,6 +16,7 @@ const struct command *const commands[] = {
     &command_export,
     &command_certificate,
     &command_verify,
+    &command_follow,
     &command_status,
     /* trying it out */
     &command_demo,

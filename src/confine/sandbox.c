@@ -45,6 +45,12 @@ static void sandbox_close_files(const struct sandbox *sandbox, int kept) {
     (void)open("/dev/null", O_RDONLY | O_CLOEXEC);
 }
 
+void sandbox_close_all_but(int kept) { sandbox_close_files(&(struct sandbox){0}, kept); }
+
+/* Root keeps what it takes to read another user's input, and to replace his output. */
+#define SANDBOX_READING (1U << CAP_DAC_OVERRIDE | 1U << CAP_DAC_READ_SEARCH)
+#define SANDBOX_WRITING (SANDBOX_READING | 1U << CAP_CHOWN | 1U << CAP_FOWNER)
+
 void sandbox_keep_capabilities(uint32_t kept) {
     struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3};
     struct __user_cap_data_struct held[2] = {0}, left[2] = {0};
@@ -127,13 +133,16 @@ static void sandbox_allow_ports(int ruleset, const struct sandbox *sandbox) {
             (void)syscall(SYS_landlock_add_rule, ruleset, SANDBOX_RULE_PORT, &rule, 0);
 }
 
+static uint64_t sandbox_file_rights(long abi) {
+    return (UINT64_C(1) << (13 + (abi >= 2) + (abi >= 3) + (abi >= 5))) - 1;
+}
+
 /* Returns the version of Landlock that is in force, or 0. */
 static long sandbox_landlock(const struct sandbox *sandbox) {
     long abi = syscall(SYS_landlock_create_ruleset, NULL, 0, LANDLOCK_CREATE_RULESET_VERSION);
     if (abi < 1) return 0;
-    unsigned file_rights = 13U + (abi >= 2) + (abi >= 3) + (abi >= 5);
     bool is_online = sandbox->has_network, picks_ports = is_online && sandbox_closes_any(sandbox);
-    struct sandbox_ruleset handled = {.files = (UINT64_C(1) << file_rights) - 1};
+    struct sandbox_ruleset handled = {.files = sandbox_file_rights(abi)};
     if (abi >= SANDBOX_ABI_PORTS)
         handled.network = SANDBOX_TCP_BIND | (picks_ports || !is_online ? SANDBOX_TCP_CONNECT : 0);
     if (abi >= SANDBOX_ABI_SCOPES) handled.scopes = SANDBOX_SCOPE_SOCKETS | SANDBOX_SCOPE_SIGNALS;
@@ -148,10 +157,30 @@ static long sandbox_landlock(const struct sandbox *sandbox) {
 
 unsigned sandbox_enter(const struct sandbox *sandbox, int kept) {
     sandbox_close_files(sandbox, kept);
-    /* Root keeps what it takes to read another user's input. */
-    sandbox_keep_capabilities(1U << CAP_DAC_OVERRIDE | 1U << CAP_DAC_READ_SEARCH);
+    sandbox_keep_capabilities(SANDBOX_READING);
     long abi = sandbox_landlock(sandbox);
     unsigned missing = abi == 0 ? SANDBOX_NO_FILES : 0;
     if (abi < SANDBOX_ABI_PORTS && sandbox->has_network && sandbox_closes_any(sandbox)) missing |= SANDBOX_NO_PORTS;
     return syscalls_load(sandbox->has_network) ? missing : missing | SANDBOX_NO_CALLS;
+}
+
+static void sandbox_allow_writing(int ruleset, const char *path, uint64_t access) {
+    struct landlock_path_beneath_attr rule = {.allowed_access = access, .parent_fd = open(path, O_PATH | O_CLOEXEC)};
+    if (rule.parent_fd < 0) return;
+    (void)syscall(SYS_landlock_add_rule, ruleset, LANDLOCK_RULE_PATH_BENEATH, &rule, 0);
+    (void)close(rule.parent_fd);
+}
+
+/* A child may have to mute itself. */
+void sandbox_limit_writing(const char *const *folders, size_t count) {
+    const uint64_t reading = LANDLOCK_ACCESS_FS_EXECUTE | LANDLOCK_ACCESS_FS_READ_FILE | LANDLOCK_ACCESS_FS_READ_DIR;
+    sandbox_keep_capabilities(SANDBOX_WRITING);
+    long abi = syscall(SYS_landlock_create_ruleset, NULL, 0, LANDLOCK_CREATE_RULESET_VERSION);
+    const struct sandbox_ruleset handled = {.files = sandbox_file_rights(abi) & ~reading};
+    int ruleset = abi >= 1 ? (int)syscall(SYS_landlock_create_ruleset, &handled, sizeof handled, 0) : -1;
+    if (ruleset < 0) return;
+    for (size_t i = 0; i < count; i++) sandbox_allow_writing(ruleset, folders[i], handled.files);
+    sandbox_allow_writing(ruleset, "/dev/null", LANDLOCK_ACCESS_FS_WRITE_FILE);
+    (void)syscall(SYS_landlock_restrict_self, ruleset, 0);
+    (void)close(ruleset);
 }

@@ -28,4 +28,10 @@ unsigned sandbox_enter(const struct sandbox *sandbox, int kept);
  * threads keep theirs, so there must be none. */
 void sandbox_keep_capabilities(uint32_t kept);
 
+/* For a process that must go on writing files and starting children. It keeps no capability but those over files, can gain none,
+ * and with Landlock can change nothing outside these directories. It must have one thread. */
+void sandbox_limit_writing(const char *const *folders, size_t count);
+/* For a child that is only forked: closes all but `kept`, standard output and standard error. */
+void sandbox_close_all_but(int kept);
+
 #endif

@@ -261,7 +261,7 @@ static enum status step_covers(struct inquiry *inquiry) {
     return is_left_over ? STATUS_OK : STATUS_CONFLICT;
 }
 
-static enum status verify_check_entry(const struct record_topic *topic, const struct list_entry *entry) {
+enum status verify_check_entry(const struct record_topic *topic, const struct list_entry *entry) {
     if (entry->is_free && topic->witnesses == 0) return STATUS_BAD_FORMAT;
     return entry->outcome == 0 || entry->outcome < topic->terms.hypotheses_count ? STATUS_OK : STATUS_BAD_VALUE;
 }
@@ -323,6 +323,7 @@ static enum status step_list_run(struct slice *rest, struct trie_builder *builde
 static enum status step_list(struct inquiry *inquiry) {
     struct verify_result *result = &inquiry->result;
     if (result->claim != CLAIM_LIST) return STATUS_OK;
+    if (inquiry->policy->is_bare) return inquiry->certificate.entries.bytes == 0 ? STATUS_OK : STATUS_BAD_FORMAT;
     struct trie_builder builder = {0};
     struct hash root;
     result->entries = inquiry->certificate.entries;

@@ -97,6 +97,8 @@ struct verify_policy {
     uint32_t min_margin;        /* minimum flip margin; 0 accepts any, and calibrations */
     int64_t min_probability;    /* of the leading hypothesis (verifier/probability.h); 0: any, and calibrations */
     bool is_snapshot;           /* expect a state-only certificate, for a snapshot */
+    /* Expect a list's certificate without its entries, as in a delta. The caller compares those with the topic's record. */
+    bool is_bare;
     enum verify_wanted wanted;
     /* Each is compared byte by byte, unless its data is NULL. */
     struct slice topic;
@@ -173,6 +175,9 @@ static inline struct track_record verify_track_record(const struct record_belief
 enum status verify_certificate(struct slice file, const struct genesis *genesis, const struct verify_policy *policy,
                                uint8_t *scratch, size_t scratch_bytes, struct verify_result *ret_result,
                                enum verify_step *ret_step) MUST_USE;
+
+/* Whether this topic's list can have such an entry. STATUS_BAD_FORMAT, STATUS_BAD_VALUE. */
+enum status verify_check_entry(const struct record_topic *topic, const struct list_entry *entry) MUST_USE;
 
 /* Whether a certificate claims to be from a different group. This verifies nothing; it only helps to explain a
  * refusal that came before the groups were compared. `scratch` as above. */

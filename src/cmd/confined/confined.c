@@ -94,16 +94,12 @@ static void confined_describe_gaps(unsigned missing, struct writer *writer) {
     }
 }
 
-/* This frame comes before the child has read anything, so it is the one that can be believed. */
-static bool confined_judge_sandbox(struct confined_parent *parent, unsigned missing) {
+bool confined_accepts(const struct invocation *invocation, unsigned missing) {
     static bool has_warned;
-    const struct invocation *invocation = parent->job->invocation;
     char gaps[512] = "";
     struct writer writer = writer_of(gaps, sizeof gaps - 1);
-    parent->has_entered = true;
-    confined_describe_gaps(parent->job->needs_ports ? missing : missing & ~(unsigned)SANDBOX_NO_PORTS, &writer);
-    parent->job->is_refused = writer.bytes > 0 && invocation->needs_sandbox;
-    if (parent->job->is_refused) {
+    confined_describe_gaps(missing, &writer);
+    if (writer.bytes > 0 && invocation->needs_sandbox) {
         (void)command_refuse(
             invocation, status_name(STATUS_NOT_ALLOWED),
             "--sandbox is required, but this system can't fully confine the process that reads files: %s", gaps);
@@ -114,7 +110,16 @@ static bool confined_judge_sandbox(struct confined_parent *parent, unsigned miss
                       "credimus %s: warning: this system can't fully confine the process that reads files: %s\n",
                       invocation->command->name, gaps);
     has_warned |= writer.bytes > 0;
-    return confined_answer_code(parent, COMMAND_DONE);
+    return true;
+}
+
+/* This frame comes before the child has read anything, so it is the one that can be believed. */
+static bool confined_judge_sandbox(struct confined_parent *parent, unsigned missing) {
+    struct confined_job *job = parent->job;
+    parent->has_entered = true;
+    job->is_refused =
+        !confined_accepts(job->invocation, job->needs_ports ? missing : missing & ~(unsigned)SANDBOX_NO_PORTS);
+    return !job->is_refused && confined_answer_code(parent, COMMAND_DONE);
 }
 
 static bool confined_serve_frame(struct confined_parent *parent, struct channel_frame *frame) {

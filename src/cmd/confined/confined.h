@@ -63,6 +63,8 @@ int confined_run(struct confined_job *job, int (*work)(const struct invocation *
 /* The same for a command that needs no member: its arguments, `more` and `folder` are read, and `output` is written. */
 int confined_run_offline(const struct invocation *invocation, const char *const more[2], const char *folder,
                          const char *output, int (*work)(const struct invocation *invocation));
+/* Warns once of what a child's sandbox lacks. False, after the error, if --sandbox forbids that. */
+bool confined_accepts(const struct invocation *invocation, unsigned missing);
 /* For `serve`. False if the child has gone. */
 bool confined_answer(const struct channel *channel, struct slice head, struct slice body, int file);
 
@@ -71,6 +73,8 @@ bool confined_answer(const struct channel *channel, struct slice head, struct sl
 /* For main: true if this first argument makes the process a child. */
 bool confined_adopt(const char *argument);
 bool confined_is_child(void);
+/* For a child that has a protocol of its own. */
+int confined_socket(void);
 void confined_tell(enum confined_kind kind, struct slice head, struct slice body);
 /* The next frame from the parent. */
 struct channel_frame confined_hear(void);

@@ -27,6 +27,8 @@ bool confined_adopt(const char *argument) {
 
 bool confined_is_child(void) { return inside_channel.socket >= 0; }
 
+int confined_socket(void) { return inside_channel.socket; }
+
 void confined_tell(enum confined_kind kind, struct slice head, struct slice body) {
     enum status status = channel_send(&inside_channel, (uint8_t)kind, head, body, -1);
     CHECK(status != STATUS_TOO_LARGE);

@@ -97,6 +97,13 @@ static uint32_t list_output_serial(struct blocklist *list, struct blocklist_labe
     return label.serial;
 }
 
+char *list_output_text(struct blocklist *list, struct slice topic, enum marking marking, const char *path,
+                       size_t *ret_bytes) {
+    struct blocklist_label label = {topic, marking, 1};
+    if (path != NULL && list->choice.format == BLOCKLIST_RPZ) label.serial = list_output_serial(list, label, path);
+    return blocklist_text(list, &label, ret_bytes);
+}
+
 static void list_output_print_liars(uint32_t liars) {
     if (liars == 0)
         (void)fputs("  one liar could add anything\n", stderr);
@@ -147,9 +154,7 @@ int list_output_write(struct list_output *output, struct slice topic, enum marki
     struct blocklist_label label = {topic, marking, 1};
     const char *path = list_output_value(output->invocation, "output");
     size_t bytes;
-    if (path != NULL && output->list.choice.format == BLOCKLIST_RPZ)
-        label.serial = list_output_serial(&output->list, label, path);
-    char *text = blocklist_text(&output->list, &label, &bytes);
+    char *text = list_output_text(&output->list, topic, marking, path, &bytes);
     int code = path != NULL ? confined_write(output->invocation, path, slice_of(text, bytes)) : COMMAND_DONE;
     /* main says why standard output failed. */
     if (path == NULL && (fwrite(text, 1, bytes, stdout) != bytes || fflush(stdout) != 0)) code = COMMAND_REFUSED;

@@ -32,6 +32,9 @@ int list_output_open(const struct invocation *invocation, allow_loader *load, st
 /* Writes to standard output, or replaces the file of --output. With both --output and --json, the summary is one
  * object on standard output. `topic` is a valid name. */
 int list_output_write(struct list_output *output, struct slice topic, enum marking marking);
+/* The text that is to replace the file at `path`, which may be NULL. The caller frees it. */
+char *list_output_text(struct blocklist *list, struct slice topic, enum marking marking, const char *path,
+                       size_t *ret_bytes);
 /* For a run that writes no list: refuses any of LIST_OUTPUT_OPTIONS. */
 int list_output_refuse_options(const struct invocation *invocation);
 

@@ -1,0 +1,144 @@
+/* Joins the parts of a follower (follow/follower.h). A change goes to the journal first, so that no outlet is ahead of what a
+ * restart finds. All that may wait is done once a second. */
+#include "follow/follower.h"
+
+#include <inttypes.h>
+
+#include "base/check.h"
+#include "base/num.h"
+#include "home/log.h"
+
+enum { FOLLOWER_TICK_MS = 1000, FOLLOWER_ENDING_TICK_MS = 5 };
+
+uint64_t follower_age_us(const struct list_follower *follower) {
+    const struct copy_facts *facts = copy_facts(follower->copy);
+    uint64_t now_us = turns_wall_us();
+    return facts->height > 0 ? now_us - num_min_u64(now_us, facts->as_of_us) : UINT64_MAX;
+}
+
+static bool follower_is_expired(const struct list_follower *follower) {
+    return follower_age_us(follower) > follower->expire_us;
+}
+
+uint32_t follower_parts(const struct list_follower *follower, struct follower_part ret_parts[FOLLOWER_PARTS_MAX]) {
+    const char *state = follower->journal.trouble.text;
+    uint32_t count = 0;
+    ret_parts[count++] = (struct follower_part){"state", state[0] != '\0' ? state : NULL};
+    ret_parts[count++] = (struct follower_part){"allow", follower->allow_trouble};
+    if (follower->mirror != NULL)
+        ret_parts[count++] = (struct follower_part){"mirror", mirror_trouble(follower->mirror)};
+    for (uint32_t i = 0; i < follower->outlets.count; i++) {
+        const struct outlets_place *place = &follower->outlets.places[i];
+        ret_parts[count++] = (struct follower_part){place->name, place->outlet->trouble(place->outlet)};
+    }
+    return count;
+}
+
+/* Returns whether all are well. */
+static bool follower_watch_parts(struct list_follower *follower) {
+    struct follower_part parts[FOLLOWER_PARTS_MAX];
+    bool are_well = true;
+    for (uint32_t i = 0, count = follower_parts(follower, parts); i < count; i++) {
+        bool is_troubled = parts[i].trouble != NULL;
+        if (is_troubled != follower->is_troubled[i])
+            node_log(is_troubled ? LOG_ERROR : LOG_INFO, "%s: %s", parts[i].name,
+                     is_troubled ? parts[i].trouble : "it works again");
+        follower->is_troubled[i] = is_troubled;
+        are_well &= !is_troubled;
+    }
+    return are_well;
+}
+
+static void follower_watch_age(struct list_follower *follower) {
+    char time[RFC3339_BYTES];
+    const struct copy_facts *facts = copy_facts(follower->copy);
+    if (facts->height == 0) return;
+    bool is_expired = follower_is_expired(follower);
+    bool is_stale = is_expired || follower_age_us(follower) > follower->settings.max_age_us;
+    bool turns = is_expired != follower->outlets.is_expired;
+    if (is_stale && (turns || !follower->is_stale))
+        node_log(LOG_ERROR, "the list dates from %s, %s", rfc3339_put(facts->as_of_us, RFC3339_SECONDS, time),
+                 is_expired ? "and has expired: nothing is blocked (--expire)"
+                            : "which is too long ago (--max-age); it stays in force");
+    if (!is_stale && follower->is_stale) node_log(LOG_INFO, "the list is fresh again");
+    follower->is_stale = is_stale;
+    if (turns || !follower->outlets.has_begun) outlets_show_all(&follower->outlets, is_expired);
+}
+
+static void follower_tend(struct list_follower *follower, bool is_last) {
+    journal_tend(&follower->journal, follower->copy);
+    if (follower->mirror != NULL) mirror_tend(follower->mirror, follower->copy, uv_now(follower->tick.loop), is_last);
+}
+
+static void follower_on_tick(uv_timer_t *timer) {
+    struct list_follower *follower = timer->data;
+    follower_watch_age(follower);
+    follower_tend(follower, false);
+    (void)follower_watch_parts(follower);
+    follower->on_tick(follower);
+}
+
+static void follower_on_ending_tick(uv_timer_t *timer) {
+    const struct list_follower *follower = timer->data;
+    if (!outlets_are_busy(&follower->outlets)) uv_stop(timer->loop);
+}
+
+/* What the sources say. */
+
+static void follower_on_news(void *context, const struct copy_outcome *outcome, const char *url) {
+    struct list_follower *follower = context;
+    const struct copy_facts *facts = copy_facts(follower->copy);
+    journal_note(&follower->journal, follower->copy, outcome);
+    if (!follower->settings.is_once) outlets_show_news(&follower->outlets, outcome, follower_is_expired(follower));
+    if (follower->mirror != NULL) mirror_note(follower->mirror, outcome);
+    follower->changes += outcome->subjects_count;
+    node_log(outcome->is_anew ? LOG_INFO : LOG_DEBUG, "height %" PRIu64 " from %s: %" PRIu64 " entries",
+             facts->height, url, facts->entries);
+    if (!outcome->is_anew && facts->epoch != outcome->before.epoch)
+        node_log(LOG_INFO, "the group has changed its members or keys: epoch %" PRIu64, facts->epoch);
+}
+
+static void follower_on_entered(void *context, unsigned missing) {
+    struct list_follower *follower = context;
+    if (follower->has_failed || follower->accepts_sandbox(follower, missing)) return;
+    follower->has_failed = true;
+    uv_stop(follower->tick.loop);
+}
+
+/* Without an answer the outlets get the stored list, since a reboot empties a firewall. */
+static void follower_on_done(void *context, bool has_answer) {
+    struct list_follower *follower = context;
+    follower->is_ending = true;
+    follower_watch_age(follower);
+    follower->has_failed |= !has_answer || follower->is_stale || copy_facts(follower->copy)->height == 0;
+    MUST(uv_timer_start(&follower->tick, follower_on_ending_tick, 0, FOLLOWER_ENDING_TICK_MS));
+}
+
+static const struct turns_listener follower_listener = {follower_on_news, follower_on_entered, follower_on_done};
+
+void follower_allow(struct list_follower *follower, const struct allowlist *allowed) {
+    follower->outlets.allowed = allowed;
+    if (follower->outlets.has_begun) outlets_show_all(&follower->outlets, follower->outlets.is_expired);
+}
+
+bool follower_run(struct list_follower *follower, uv_loop_t *loop) {
+    const struct copy_facts *facts = copy_facts(follower->copy);
+    bool is_once = follower->settings.is_once;
+    MUST(uv_timer_init(loop, &follower->tick));
+    follower->tick.data = follower;
+    journal_load(&follower->journal, follower->copy);
+    if (facts->height > 0)
+        node_log(LOG_INFO, "height %" PRIu64 " from %s: %" PRIu64 " entries", facts->height,
+                 follower->journal.directory, facts->entries);
+    if (!is_once) follower_watch_age(follower);
+    follower_tend(follower, false);
+    follower->turns = turns_start(loop, &follower->settings, follower->copy, &follower_listener, follower);
+    if (!is_once) MUST(uv_timer_start(&follower->tick, follower_on_tick, FOLLOWER_TICK_MS, FOLLOWER_TICK_MS));
+    (void)uv_run(loop, UV_RUN_DEFAULT);
+    follower_tend(follower, true);
+    bool are_well = follower_watch_parts(follower);
+    if (is_once) follower->on_tick(follower);
+    turns_close(follower->turns);
+    uv_close((uv_handle_t *)&follower->tick, NULL);
+    return !follower->has_failed && (!is_once || (follower->is_ending && are_well));
+}

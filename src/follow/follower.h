@@ -1,0 +1,52 @@
+/* A **follower** keeps a verified copy of one topic's list, without key or vote, and passes each change on to its outlets, its
+ * state directory and its mirror (docs/use/follow.md). It also watches the list's age: an old list is kept and raises an alarm,
+ * and one that has expired blocks nothing, as routers treat expired RPKI data (RFC 8210). */
+#ifndef FOLLOW_FOLLOWER_H
+#define FOLLOW_FOLLOWER_H
+
+#include "follow/journal.h"
+#include "follow/mirror.h"
+#include "follow/outlets.h"
+#include "follow/turns.h"
+
+/* What can fail by itself. */
+enum { FOLLOWER_PARTS_MAX = OUTLETS_MAX + 3 };
+struct follower_part {
+    const char *name;
+    const char *trouble; /* NULL: none */
+};
+
+struct list_follower {
+    /* Set by the caller. */
+    struct turns_settings settings;
+    uint64_t expire_us; /* UINT64_MAX: never */
+    struct verified_copy *copy;
+    struct journal journal;
+    struct outlets outlets;
+    struct list_mirror *mirror;                      /* may be NULL */
+    const char *allow_trouble;                       /* why the allow list is not the one on disk; NULL if it is */
+    void (*on_tick)(struct list_follower *follower); /* once a second */
+    /* Is told what a fetcher's sandbox lacks, and returns whether to go on. */
+    bool (*accepts_sandbox)(struct list_follower *follower, unsigned missing);
+
+    struct turns *turns;
+    uv_timer_t tick;
+    uint64_t changes;
+    bool is_stale;
+    bool is_ending;
+    bool has_failed;
+    bool is_troubled[FOLLOWER_PARTS_MAX]; /* as last logged */
+};
+
+/* Loads the state and follows until uv_stop, or with `is_once` until the outlets have what the sources have. False if that has
+ * failed, or left a list that is too old. Afterwards the caller closes what it has set. */
+bool follower_run(struct list_follower *follower, uv_loop_t *loop);
+/* Gives the outlets another allow list. The old one may then be freed. */
+void follower_allow(struct list_follower *follower, const struct allowlist *allowed);
+
+/* UINT64_MAX without a list. One from the future is new. */
+uint64_t follower_age_us(const struct list_follower *follower);
+/* Returns how many there are. */
+uint32_t follower_parts(const struct list_follower *follower, struct follower_part ret_parts[FOLLOWER_PARTS_MAX]);
+
+#endif

@@ -1,0 +1,34 @@
+/* What is blocked is not always the copy: nothing is, once that has expired. This stands between the list and all its outlets
+ * (publish/outlet.h), and is the one place that decides what they are shown. */
+#ifndef FOLLOW_OUTLETS_H
+#define FOLLOW_OUTLETS_H
+
+#include "follow/copy.h"
+#include "publish/outlet.h"
+
+enum { OUTLETS_MAX = 4 };
+
+struct outlets {
+    const struct verified_copy *copy;
+    struct blocklist_choice choice;
+    const struct allowlist *allowed;
+    struct outlets_place {
+        const char *name; /* in the log and the metrics */
+        struct list_outlet *outlet;
+    } places[OUTLETS_MAX];
+    uint32_t count;
+    bool has_begun;
+    bool is_expired;
+};
+
+void outlets_add(struct outlets *outlets, const char *name, struct list_outlet *outlet);
+/* Shows them everything anew, if there is a list. */
+void outlets_show_all(struct outlets *outlets, bool is_expired);
+/* After COPY_NEWER. */
+void outlets_show_news(struct outlets *outlets, const struct copy_outcome *outcome, bool is_expired);
+/* For an outlet that keeps no copy: what it was shown at the last commit. */
+void outlets_each(const struct outlets *outlets, copy_visit *visit, void *context);
+bool outlets_are_busy(const struct outlets *outlets);
+void outlets_close(struct outlets *outlets);
+
+#endif

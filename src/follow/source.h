@@ -1,0 +1,58 @@
+/* A follower is given URLs, and is not told what is behind them: a member that waits and sends deltas, a member of 0.2.0, a mirror,
+ * or one static file. A **source** finds that out, and decides what to ask next. It does no I/O. */
+#ifndef FOLLOW_SOURCE_H
+#define FOLLOW_SOURCE_H
+
+#include "client/connection.h"
+#include "follow/copy.h"
+#include "follow/head.h"
+
+enum { SOURCE_PATH_BYTES = TOPIC_NAME_BYTES_MAX + 128, SOURCE_WHY_BYTES = 512 };
+
+enum source_step { SOURCE_HEAD, SOURCE_CHANGES, SOURCE_LIST, SOURCE_DELTA };
+
+/* All zeros knows nothing yet. */
+struct list_source {
+    enum source_step step;
+    bool is_mirror;
+    bool lacks_deltas;
+    struct mirror_head head;
+    uint64_t from, to; /* of the last request; only a mirror promises `to` */
+    /* Headers that spare us what we have seen. */
+    char head_condition[CLIENT_CONDITION_BYTES];
+    char list_condition[CLIENT_CONDITION_BYTES];
+};
+
+struct source_request {
+    char path[SOURCE_PATH_BYTES];
+    const char *condition; /* may be empty */
+};
+
+struct source_answer {
+    unsigned status; /* of HTTP */
+    const char *condition;
+    struct slice body; /* of an error: the server's words, if any */
+};
+
+enum source_verdict {
+    SOURCE_GO_ON,   /* there is more to ask now */
+    SOURCE_CURRENT, /* we have all that it has, and it can be asked for more at once */
+    SOURCE_IDLE,    /* likewise, but only after a pause */
+    SOURCE_FAILED,
+    SOURCE_REFUSED, /* it sent what no honest source would */
+};
+
+struct source_result {
+    enum source_verdict verdict;
+    struct copy_outcome outcome;
+    char why[SOURCE_WHY_BYTES];
+};
+
+struct source_request source_ask(struct list_source *source, const struct verified_copy *copy, struct slice topic,
+                                 bool waits);
+/* The list may have moved on since the request. `not_before_us` is for copy_take. After SOURCE_FAILED or SOURCE_REFUSED, zero
+ * the source. */
+struct source_result source_hear(struct list_source *source, struct verified_copy *copy,
+                                 const struct source_answer *answer, uint64_t not_before_us);
+
+#endif

@@ -1,0 +1,254 @@
+/* Which source is asked when (follow/turns.h). Every event ends in turns_arrange, which starts what is due and sets the one timer.
+ * A request is never cut short because a turn has ended, so a slow download finishes beside the two. */
+#include "follow/turns.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <time.h>
+
+#include "base/check.h"
+#include "base/num.h"
+#include "home/log.h"
+
+/* A scout's turn, in intervals. */
+enum { TURNS_INTERVALS = 4 };
+/* After failures the pause doubles, up to a turn. */
+enum { TURNS_RETRY_MS = 250 };
+/* A source without deltas is asked so seldom that its answers stay below this rate. */
+enum { TURNS_BYTES_PER_MS = 64 };
+/* The leader's lead when there is no list yet, so that it is seldom downloaded twice. */
+enum { TURNS_LEAD_MS = 500 };
+
+struct turns_place {
+    struct turns *turns;
+    const struct fetcher_target *target;
+    struct list_source source;
+    struct turns_record record;
+    struct fetcher *fetcher; /* NULL while it rests */
+    bool is_asked;
+    bool is_midway; /* it has said SOURCE_GO_ON */
+    bool is_done;   /* with `is_once` */
+    uint64_t asked_ms;
+    uint64_t due_ms;
+    uint64_t retry_ms;
+};
+
+struct turns {
+    const struct turns_settings *settings;
+    struct verified_copy *copy;
+    const struct turns_listener *listener;
+    void *context;
+    uv_timer_t timer;
+    struct turns_place *leader, *scout; /* the same only if there is one source */
+    uint64_t turn_ends_ms;
+    uint32_t answers;    /* with `is_once` */
+    uint64_t give_up_ms; /* on the second of them */
+    uint32_t count;
+    struct turns_place places[];
+};
+
+uint64_t turns_wall_us(void) {
+    struct timespec now;
+    MUST(clock_gettime(CLOCK_REALTIME, &now));
+    return (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
+}
+
+static uint64_t turns_now_ms(const struct turns *turns) { return uv_now(turns->timer.loop); }
+
+static uint64_t turns_turn_ms(const struct turns *turns) {
+    return turns->settings->interval_ms * (turns->settings->is_once ? 1 : TURNS_INTERVALS);
+}
+
+/* Places. */
+
+static void turns_rest(struct turns_place *place) {
+    if (place->fetcher != NULL) fetcher_close(place->fetcher);
+    place->fetcher = NULL;
+    place->is_asked = false;
+}
+
+/* The next one in the round that can be asked now, or else the one that can be asked first. */
+static void turns_pass_on(struct turns *turns) {
+    uint64_t now_ms = turns_now_ms(turns), soonest_ms = UINT64_MAX;
+    size_t from = (size_t)(turns->scout - turns->places);
+    for (size_t step = 1; step <= turns->count; step++) {
+        struct turns_place *place = &turns->places[(from + step) % turns->count];
+        uint64_t due_ms = num_max_u64(place->due_ms, now_ms);
+        if (place == turns->leader || place->is_done || due_ms >= soonest_ms) continue;
+        soonest_ms = due_ms;
+        turns->scout = place;
+    }
+    turns->turn_ends_ms = now_ms + turns_turn_ms(turns);
+}
+
+/* When leader and scout take turns at being first, the scout's turn still ends. */
+static void turns_promote(struct turns *turns, struct turns_place *place) {
+    if (place == turns->scout) turns->scout = turns->leader;
+    turns->leader = place;
+}
+
+static void turns_leave(struct turns_place *place) {
+    struct turns *turns = place->turns;
+    place->is_done = turns->settings->is_once;
+    turns_rest(place);
+    if (place == turns->leader) turns_promote(turns, turns->scout);
+    if (place == turns->scout) turns_pass_on(turns);
+}
+
+static void turns_fail(struct turns_place *place, const char *why, bool is_refusal) {
+    struct turns *turns = place->turns;
+    if (!place->record.is_failing || (is_refusal && place->record.refusals == 0))
+        node_log(LOG_WARNING, "%s: %s", place->target->url, why);
+    place->record.is_failing = true;
+    place->record.failures++;
+    place->record.refusals += is_refusal;
+    place->source = (struct list_source){0};
+    place->is_midway = false;
+    place->retry_ms = num_min_u64(num_max_u64(2 * place->retry_ms, TURNS_RETRY_MS), turns_turn_ms(turns));
+    place->due_ms = turns_now_ms(turns) + place->retry_ms;
+    turns_leave(place);
+}
+
+static void turns_succeed(struct turns_place *place, enum source_verdict verdict, size_t bytes) {
+    struct turns *turns = place->turns;
+    place->is_midway = verdict == SOURCE_GO_ON;
+    if (place->is_midway) return;
+    if (place->record.is_failing) node_log(LOG_INFO, "%s: it answers again", place->target->url);
+    place->record.is_failing = false;
+    place->retry_ms = 0;
+    if (verdict == SOURCE_IDLE)
+        place->due_ms = place->asked_ms + num_max_u64(turns->settings->interval_ms,
+                                                      place->source.is_mirror ? 0 : bytes / TURNS_BYTES_PER_MS);
+    if (!turns->settings->is_once) return;
+    if (turns->answers++ == 0) turns->give_up_ms = turns_now_ms(turns) + turns->settings->interval_ms;
+    turns_leave(place);
+}
+
+/* What fetchers say. */
+
+static void turns_arrange_soon(struct turns *turns);
+
+static void turns_on_entered(void *context, unsigned missing) {
+    const struct turns *turns = ((struct turns_place *)context)->turns;
+    turns->listener->on_entered(turns->context, missing);
+}
+
+static void turns_on_failure(void *context, const char *why) {
+    struct turns_place *place = context;
+    turns_fail(place, why, false);
+    turns_arrange_soon(place->turns);
+}
+
+static void turns_on_answer(void *context, const struct source_answer *answer) {
+    struct turns_place *place = context;
+    struct turns *turns = place->turns;
+    uint64_t now_us = turns_wall_us();
+    struct source_result result =
+        source_hear(&place->source, turns->copy, answer, now_us - num_min_u64(now_us, turns->settings->max_age_us));
+    place->is_asked = false;
+    place->record.bytes += answer->body.bytes;
+    if (result.outcome.verdict == COPY_NEWER) {
+        turns_promote(turns, place);
+        turns->listener->on_news(turns->context, &result.outcome, place->target->url);
+    }
+    if (result.verdict == SOURCE_FAILED || result.verdict == SOURCE_REFUSED)
+        turns_fail(place, result.why, result.verdict == SOURCE_REFUSED);
+    else
+        turns_succeed(place, result.verdict, answer->body.bytes);
+    turns_arrange_soon(turns);
+}
+
+static const struct fetcher_listener turns_fetcher_listener = {turns_on_entered, turns_on_answer, turns_on_failure};
+
+/* Asking. */
+
+static void turns_ask(struct turns_place *place) {
+    struct turns *turns = place->turns;
+    const struct turns_settings *settings = turns->settings;
+    place->asked_ms = turns_now_ms(turns);
+    if (place->fetcher == NULL)
+        place->fetcher =
+            fetcher_start(turns->timer.loop, settings->line, place->target, &turns_fetcher_listener, place);
+    if (place->fetcher == NULL) {
+        turns_on_failure(place, strerror(errno));
+        return;
+    }
+    const struct source_request request =
+        source_ask(&place->source, turns->copy, settings->topic, !settings->is_once);
+    place->is_asked = true;
+    fetcher_ask(place->fetcher, &request);
+}
+
+/* Returns when it needs attention. */
+static uint64_t turns_tend(struct turns_place *place) {
+    const struct turns *turns = place->turns;
+    bool has_turn = place == turns->leader || place == turns->scout;
+    if (place->is_asked || place->is_done) return UINT64_MAX;
+    if (!has_turn && !place->is_midway) {
+        turns_rest(place);
+        return UINT64_MAX;
+    }
+    if (place->due_ms <= turns_now_ms(turns)) turns_ask(place);
+    return place->is_asked ? UINT64_MAX : place->due_ms;
+}
+
+static bool turns_are_done(const struct turns *turns) {
+    uint32_t done = 0;
+    for (uint32_t i = 0; i < turns->count; i++) done += turns->places[i].is_done;
+    return done == turns->count || turns->answers >= 2 || turns_now_ms(turns) >= turns->give_up_ms;
+}
+
+static void turns_arrange(uv_timer_t *timer) {
+    struct turns *turns = timer->data;
+    uint64_t now_ms = turns_now_ms(turns);
+    if (turns_are_done(turns)) {
+        for (uint32_t i = 0; i < turns->count; i++) turns_rest(&turns->places[i]);
+        turns->listener->on_done(turns->context, turns->answers > 0);
+        return;
+    }
+    if (now_ms >= turns->turn_ends_ms) turns_pass_on(turns);
+    uint64_t next_ms = num_min_u64(turns->turn_ends_ms, turns->give_up_ms);
+    for (uint32_t i = 0; i < turns->count; i++) next_ms = num_min_u64(next_ms, turns_tend(&turns->places[i]));
+    if (!uv_is_active((uv_handle_t *)timer))
+        MUST(uv_timer_start(timer, turns_arrange, next_ms - num_min_u64(next_ms, now_ms), 0));
+}
+
+static void turns_arrange_soon(struct turns *turns) { MUST(uv_timer_start(&turns->timer, turns_arrange, 0, 0)); }
+
+struct turns *turns_start(uv_loop_t *loop, const struct turns_settings *settings, struct verified_copy *copy,
+                          const struct turns_listener *listener, void *context) {
+    struct turns *turns = calloc(1, sizeof *turns + settings->targets_count * sizeof *turns->places);
+    CHECK(turns != NULL && settings->targets_count > 0);
+    *turns =
+        (struct turns){settings, copy, listener, context, .give_up_ms = UINT64_MAX, .count = settings->targets_count};
+    for (uint32_t i = 0; i < turns->count; i++)
+        turns->places[i] = (struct turns_place){.turns = turns, .target = &settings->targets[i]};
+    uv_update_time(loop);
+    MUST(uv_timer_init(loop, &turns->timer));
+    turns->timer.data = turns;
+    turns->leader = turns->scout = turns->places;
+    turns_pass_on(turns);
+    if (copy_facts(copy)->height == 0 && turns->scout != turns->leader)
+        turns->scout->due_ms = turns_now_ms(turns) + TURNS_LEAD_MS;
+    turns_arrange_soon(turns);
+    return turns;
+}
+
+const struct turns_record *turns_record(const struct turns *turns, uint32_t source) {
+    return &turns->places[source].record;
+}
+
+void turns_renew(struct turns *turns) {
+    for (uint32_t i = 0; i < turns->count; i++) {
+        turns_rest(&turns->places[i]);
+        turns->places[i].due_ms = 0;
+    }
+    turns_arrange_soon(turns);
+}
+
+static void turns_on_closed(uv_handle_t *handle) { free(handle->data); }
+
+void turns_close(struct turns *turns) {
+    for (uint32_t i = 0; i < turns->count; i++) turns_rest(&turns->places[i]);
+    uv_close((uv_handle_t *)&turns->timer, turns_on_closed);
+}
