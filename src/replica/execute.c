@@ -3,6 +3,9 @@
 #include "base/check.h"
 #include "replica/state.h"
 
+/* So many changed beliefs are 20 to 50 ms of work. The rest is for the several turns that an answer to a client takes. */
+enum { REST_AFTER_CHANGES = 2048, REST_US = 1000 };
+
 /* Three size classes (blocks without proofs, blocks with them, certificates) keep freed memory reusable, so a full
  * queue always fits. */
 static size_t execute_block_bytes(uint32_t members, size_t bytes) {
@@ -115,6 +118,7 @@ static void execute_on_refused(void *context, uint32_t member, uint64_t seq, uin
 
 static void execute_on_changed(void *context, const struct machine_change *change) {
     struct execution *e = context;
+    e->replica->changed++;
     replica_event(e->replica, &(struct replica_event){.kind = EVENT_BELIEF, .height = e->height, .change = change});
 }
 
@@ -248,6 +252,16 @@ void replica_queue_drop_first(struct replica *r) {
     pool_give(&r->pool, queued->finalization.data, execute_certificate_bytes(r->members));
     r->queue_first = (r->queue_first + 1) % EXECUTION_QUEUE_MAX;
     r->queue_count--;
+}
+
+/* The others can finalize several large blocks without us. Between those, clients and peers get their turn. An external
+ * engine hands over one block at a time, and waits for it. */
+bool replica_is_resting(const struct replica *r) { return r->engine->is_native && r->changed >= REST_AFTER_CHANGES; }
+
+/* Only a later input can tell when the block was done. */
+void replica_rest_tick(struct replica *r) {
+    if (replica_is_resting(r) && r->rest_until_us == 0) r->rest_until_us = r->now.mono_us + REST_US;
+    if (r->now.mono_us >= r->rest_until_us) r->changed = r->rest_until_us = 0;
 }
 
 /* Executes the next final block when its batches are here. False: nothing was done. */

@@ -301,7 +301,7 @@ void replica_settle(struct replica *r) {
     if (r->restoring) return;
     for (int round = 0; round < SETTLE_ROUNDS_MAX && !r->diverged; round++) {
         if (r->retry) replica_retry_held(r);
-        while (replica_execute_next(r)) {
+        while (!replica_is_resting(r) && replica_execute_next(r)) {
         }
         if (r->diverged || !r->lanes_moved) break;
         r->lanes_moved = false;

@@ -193,6 +193,7 @@ static void send_heartbeat(struct replica *r) {
 
 void replica_on_tick(struct replica *r, struct replica_time now) {
     r->now = now;
+    replica_rest_tick(r);
     if (r->diverged) return;
     r->saved_height = r->saving_height; /* no tick comes between a flush and its commit */
     if (now.mono_us >= r->heartbeat_at_us) {
@@ -227,6 +228,7 @@ uint64_t replica_deadline_us(const struct replica *r) {
     if (r->diverged) return UINT64_MAX;
     if (replica_saves_first(r, r->saving_height)) return r->now.mono_us;
     uint64_t deadline = num_min_u64(r->heartbeat_at_us, r->engine->deadline_us(r));
+    if (replica_is_resting(r)) deadline = num_min_u64(deadline, r->rest_until_us);
     if (r->commit_due_us != 0) deadline = num_min_u64(deadline, r->commit_due_us);
     if (r->recovering && !r->is_unread) deadline = num_min_u64(deadline, r->recover_at_us);
     deadline = num_min_u64(deadline, monitor_deadline_us(&r->monitor));

@@ -279,6 +279,8 @@ struct replica {
     struct queued_block queue[EXECUTION_QUEUE_MAX];
     uint32_t queue_first;
     uint32_t queue_count;
+    uint64_t changed;              /* beliefs, since execution last rested */
+    uint64_t rest_until_us;        /* 0: no rest has begun */
     struct machine_batch *batches; /* scratch of one execution */
     size_t batches_count;
 
@@ -657,6 +659,9 @@ void replica_look_for_work(struct replica *r);
 size_t replica_queue_bytes(uint32_t members);
 void replica_finalized(void *context, const struct agreement_block *block, struct slice finalization);
 bool replica_execute_next(struct replica *r);
+/* After a large block, execution rests for a moment. Ticks begin and end that. */
+bool replica_is_resting(const struct replica *r);
+void replica_rest_tick(struct replica *r);
 void replica_queue_drop_first(struct replica *r);
 enum status replica_queue_block(struct replica *r, const struct hash *hash, const struct block *block,
                                 struct slice bytes, struct slice finalization);

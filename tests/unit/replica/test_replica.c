@@ -121,6 +121,75 @@ static void window_ends_in_an_idle_cluster_then_empty_batches_get_there(void **s
     cluster_free(cluster);
 }
 
+enum { LATE_MEMBER = 3, LATE_FRAMES_MAX = 512, LARGE_BLOCK = 2050 };
+
+struct late_frames {
+    struct parcel parcels[LATE_FRAMES_MAX];
+    size_t count;
+};
+
+static bool keep_for_later(void *context, uint32_t from, uint32_t to, const struct frame *frame) {
+    static uint8_t bytes[FRAME_BYTES_MAX];
+    struct late_frames *late = context;
+    struct writer writer = writer_of(bytes, sizeof bytes);
+    if (to != LATE_MEMBER) return true;
+    frame_put(&writer, frame);
+    struct slice written = writer_slice(&writer);
+    assert_true(late->count < LATE_FRAMES_MAX);
+    late->parcels[late->count++] = (struct parcel){
+        .from = from, .bytes = written.bytes, .data = memcpy(test_malloc(written.bytes), bytes, written.bytes)};
+    return false;
+}
+
+static void report_a_large_block(struct test_cluster *cluster, int64_t ratio) {
+    for (uint32_t i = 0; i < LARGE_BLOCK; i++) {
+        char subject[32];
+        struct item item = cluster_make_tell((struct question_id){{0}}, "list");
+        (void)snprintf(subject, sizeof subject, "s%u.example", i);
+        item.tell.loglik[0] = ratio;
+        item.tell.subject = (struct item_subject){slice_of_text(TOPIC_THREATS), slice_of_text(subject)};
+        struct machine *machine = replica_machine(cluster->nodes[0].replica);
+        assert_int_equal(machine_subject_id(machine, &item.tell.subject, &item.tell.question), STATUS_OK);
+        uint8_t bytes[ITEM_BYTES_MAX];
+        struct writer writer = writer_of(bytes, sizeof bytes);
+        uint64_t seq;
+        uint32_t index;
+        item_put(&writer, &item);
+        assert_int_equal(replica_submit(cluster->nodes[0].replica, cluster_time(&cluster->nodes[0]),
+                                        writer_slice(&writer), slice_of(NULL, 0), &seq, &index),
+                         STATUS_OK);
+    }
+    cluster_turn(&cluster->nodes[0]);
+}
+
+static void large_blocks_arrive_together_then_execution_rests_between_them(void **state) {
+    (void)state;
+    static struct late_frames late;
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct cluster_node *node = &cluster->nodes[LATE_MEMBER];
+    (void)cluster_ask(cluster, 0, MODE_POOL, 1000);
+    uint64_t before = node->events[EVENT_BELIEF];
+    cluster->carries = keep_for_later;
+    cluster->context = &late;
+    for (uint32_t block = 0; block < 3; block++) {
+        report_a_large_block(cluster, 1 + block);
+        while (cluster->nodes[0].events[EVENT_BELIEF] < before + (block + 1) * LARGE_BLOCK)
+            cluster_run(cluster, 1000);
+    }
+    cluster->carries = NULL;
+    for (size_t i = 0; i < late.count; i++) {
+        const struct parcel *parcel = &late.parcels[i];
+        cluster_inject_bytes(cluster, LATE_MEMBER, parcel->from, slice_of(parcel->data, parcel->bytes));
+        test_free(parcel->data);
+    }
+    assert_int_equal(node->events[EVENT_BELIEF] - before, LARGE_BLOCK);
+    cluster_run(cluster, 1500);
+    assert_int_equal(node->events[EVENT_BELIEF] - before, 2 * LARGE_BLOCK);
+    cluster_settle(cluster, 5000000);
+    assert_int_equal(node->events[EVENT_BELIEF] - before, 3 * LARGE_BLOCK);
+    cluster_free(cluster);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(evidence_at_each_member_then_executed_everywhere_with_one_root),
@@ -129,6 +198,7 @@ int main(void) {
         cmocka_unit_test(one_member_down_then_the_others_go_on),
         cmocka_unit_test(two_members_down_then_nothing_is_final_until_one_is_back),
         cmocka_unit_test(window_ends_in_an_idle_cluster_then_empty_batches_get_there),
+        cmocka_unit_test(large_blocks_arrive_together_then_execution_rests_between_them),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
