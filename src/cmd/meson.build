@@ -30,7 +30,7 @@ cmd_library_sources = files(
   # Vote on topics, and look subjects up.
   'rounds/gate.c', 'rounds/round_view.c', 'rounds/series.c', 'rounds/vote.c',
   'lists/found.c', 'lists/objections.c', 'lists/unblock.c', 'lists/witness_view.c',
-  'lists/lookup.c', 'lists/topic.c', 'lists/watch.c', 'lists/why.c', 'lists/why_view.c',
+  'lists/lookup.c', 'lists/topic.c', 'lists/watch.c', 'lists/watch_entries.c', 'lists/why.c', 'lists/why_view.c',
   # Report from hosts.
   'report/allow.c', 'report/courier.c', 'report/listener.c', 'report/report.c',
   # Import files, follow feeds, export.

@@ -55,6 +55,28 @@ class ListMeaning(ListCase):
         reasons = {line["subject"]: line["left_out"]["reason"] for line in lines if "left_out" in line}
         self.assertEqual(reasons, LEFT_OUT)
 
+    def test_watched_entries_tell_exceptions_and_the_names_below(self) -> None:
+        def watch() -> list[dict[str, object]]:
+            return list(map(json.loads, self.command("watch", "--entries", "--once", "--position", "at").splitlines()))
+
+        def standings(lines: list[dict[str, object]]) -> dict[object, tuple[object, object]]:
+            return {line["subject"]: (line["standing"], line.get("below")) for line in lines}
+
+        self.report(["192.0.2.0/30", "10.0.0.1"])
+        self.report(["ads.example"], reach="and-below")
+        first_lines = watch()
+        self.assertEqual(first_lines[0]["standing"], "reset")
+        self.assertEqual(standings(first_lines[1:]), {
+            "192.0.2.0/30": ("listed", None), "10.0.0.1": ("left_out", None), "ads.example": ("listed", "listed")})
+        self.assertEqual([line["position"] for line in first_lines], ["0"] * 3 + [str(first_lines[0]["height"])])
+        self.report(["192.0.2.1"], [3], llr="-2")
+        self.report(["www.ads.example"], range(3), llr="0")
+        self.assertEqual(standings(watch()), {"192.0.2.1": ("disputed", None), "www.ads.example": ("unlisted", None)})
+        self.assertEqual(watch(), [])
+        self.report(["192.0.2.1"], [3], llr="2")
+        self.assertEqual(standings(watch()), {"192.0.2.1": ("gone", None)})
+        self.command("watch", "--entries", "--after", "now", expect=2)
+
     def test_an_objection_is_cut_out_of_every_output_until_it_ends(self) -> None:
         whole = "[ipv4-addr:value ISSUBSET '192.0.2.0/30']"
         self.report(["192.0.2.0/30"])

@@ -1,28 +1,34 @@
-/* credimus watch: certified changes of verdicts, as JSON lines.
+/* credimus watch: certified changes of verdicts, or of a list's entries, as JSON lines.
  *
  * Invariant: the stored position is never ahead of what was written, so a change may be repeated but is never lost. */
 #include <errno.h>
+#include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <unistd.h>
 
 #include "api/cursor.h"
 #include "cmd/client/client.h"
+#include "cmd/lists/watch_entries.h"
 #include "cmd/options.h"
 #include "cmd/terminal/output.h"
 #include "cmd/terminal/screen.h"
 #include "home/keys.h"
+#include "wire/line.h"
 
 enum { WATCH_POSITION_BYTES = 64 };
 /* A busy group would otherwise cost a request and a sync for each block. */
 enum { WATCH_REST_US = 200000, WATCH_RETRY_US = 500000 };
 
-enum { OPTION_TOPIC, OPTION_POSITION, OPTION_AFTER, OPTION_ONCE };
+enum { OPTION_TOPIC, OPTION_POSITION, OPTION_AFTER, OPTION_ONCE, OPTION_ENTRIES };
 
 static const struct option_spec options[] = {
     {"topic", "NAME", "only this topic's subjects", 0},
     {"position", "FILE", "go on from the position in this file, and keep it up to date", 0},
     {"after", "POSITION", "where to begin without that file: now (the default), start, or a line's position", 0},
     {"once", NULL, "end after the newest change, and don't wait for a member that is down", 0},
+    {"entries", NULL, "print a list's entries instead, with exceptions and the names below; begins with all of them",
+     0},
     {0},
 };
 
@@ -32,20 +38,29 @@ struct watcher {
     char position[WATCH_POSITION_BYTES];
     char trouble[sizeof(struct config_detail)]; /* what it has said that it waits for; empty: nothing */
     bool is_done;
+    struct filter filter;
 };
 
-static bool watch_is_position(const char *text) {
+/* For entries it is a height. */
+static bool watch_is_position(const struct watcher *watcher, const char *text) {
     struct cursor cursor;
+    uint64_t height;
+    if (option_given(watcher->invocation, OPTION_ENTRIES))
+        return line_decimal(slice_of_text(text), &height) == STATUS_OK;
     return cursor_read(text, &cursor) == STATUS_OK;
 }
 
 static int watch_find_position(struct watcher *watcher) {
     const struct invocation *invocation = watcher->invocation;
     const char *path = option_text(invocation, OPTION_POSITION, NULL);
-    const char *after = option_text(invocation, OPTION_AFTER, "now");
+    bool is_of_entries = option_given(invocation, OPTION_ENTRIES);
+    const char *after = option_text(invocation, OPTION_AFTER, is_of_entries ? "start" : "now");
     struct config_detail detail;
     size_t bytes;
-    if (strcmp(after, "now") != 0 && strcmp(after, "start") != 0 && !watch_is_position(after))
+    if (is_of_entries && strcmp(after, "now") == 0)
+        return command_misuse(invocation,
+                              "an entry means nothing without those around it, so --entries can't begin now");
+    if (strcmp(after, "now") != 0 && strcmp(after, "start") != 0 && !watch_is_position(watcher, after))
         return command_misuse(invocation, "--after takes now, start or the position of a line, not \"%s\"", after);
     if (path == NULL || (access(path, F_OK) != 0 && errno == ENOENT)) {
         (void)snprintf(watcher->position, sizeof watcher->position, "%s", after);
@@ -54,7 +69,7 @@ static int watch_find_position(struct watcher *watcher) {
     enum status status = file_read(path, false, watcher->position, sizeof watcher->position - 1, &bytes, &detail);
     if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
     watcher->position[strcspn(watcher->position, "\r\n")] = '\0';
-    if (watch_is_position(watcher->position)) return COMMAND_DONE;
+    if (watch_is_position(watcher, watcher->position)) return COMMAND_DONE;
     return command_refuse(invocation, status_name(STATUS_BAD_FORMAT), "%s holds no position; remove it to begin anew",
                           path);
 }
@@ -62,6 +77,9 @@ static int watch_find_position(struct watcher *watcher) {
 static int watch_move_to(struct watcher *watcher, const char *position) {
     const char *path = option_text(watcher->invocation, OPTION_POSITION, NULL);
     char line[WATCH_POSITION_BYTES + 1];
+    if (fflush(stdout) != 0 || ferror(stdout))
+        return command_refuse(watcher->invocation, status_name(STATUS_IO), "the output can't be written: %s",
+                              strerror(errno));
     bool is_stored = path == NULL || (strcmp(watcher->position, position) == 0 && access(path, F_OK) == 0);
     (void)snprintf(watcher->position, sizeof watcher->position, "%s", position);
     (void)snprintf(line, sizeof line, "%s\n", position);
@@ -81,14 +99,12 @@ static void watch_say(struct watcher *watcher, const char *trouble) {
 static int watch_take_page(struct watcher *watcher, const struct reply *reply) {
     const json_t *verdicts = json_object_get(reply->json, "verdicts");
     const char *position = reply_text(reply->json, "position", "");
-    if (!json_is_array(verdicts) || !watch_is_position(position)) return client_refuse(watcher->invocation, reply);
+    if (!json_is_array(verdicts) || !watch_is_position(watcher, position))
+        return client_refuse(watcher->invocation, reply);
     for (size_t i = 0; i < json_array_size(verdicts); i++) {
         (void)json_dumpf(json_array_get(verdicts, i), stdout, JSON_ENSURE_ASCII);
         (void)putchar('\n');
     }
-    if (fflush(stdout) != 0 || ferror(stdout))
-        return command_refuse(watcher->invocation, status_name(STATUS_IO), "the output can't be written: %s",
-                              strerror(errno));
     bool is_stuck = strcmp(position, watcher->position) == 0 &&
                     reply_whole(reply->json, "final_height") < reply_whole(reply->json, "height");
     if (reply->stale_since[0] != '\0')
@@ -104,30 +120,59 @@ static int watch_take_page(struct watcher *watcher, const struct reply *reply) {
     return code;
 }
 
+static int watch_take_entries(struct watcher *watcher, const struct reply *reply) {
+    char position[WATCH_POSITION_BYTES];
+    uint64_t height;
+    enum status status = watch_entries_print(slice_of(reply->text, reply->bytes),
+                                             strtoull(watcher->position, NULL, 10), &watcher->filter, &height);
+    if (status != STATUS_OK)
+        return command_refuse(watcher->invocation, status_name(status), "the member's answer is not a list");
+    watch_say(watcher, reply->stale_since[0] != '\0' ? "this member is cut off or far behind" : "");
+    watcher->is_done = option_given(watcher->invocation, OPTION_ONCE);
+    (void)snprintf(position, sizeof position, "%" PRIu64, height);
+    return watch_move_to(watcher, position);
+}
+
 static int watch_refuse(const struct watcher *watcher, const struct reply *reply) {
     bool is_lost = strcmp(reply_error(reply), status_name(STATUS_NOT_FOUND)) == 0 ||
                    strcmp(reply_error(reply), status_name(STATUS_CONFLICT)) == 0;
-    if (!is_lost) return client_refuse(watcher->invocation, reply);
+    if (!is_lost || option_given(watcher->invocation, OPTION_ENTRIES))
+        return client_refuse(watcher->invocation, reply);
     return command_refuse(
         watcher->invocation, reply_error(reply),
         "%s. To go on regardless, watch from now, without the old position, and then fetch the whole list",
         reply_detail(reply));
 }
 
-static int watch_step(struct watcher *watcher) {
-    const char *topic = option_text(watcher->invocation, OPTION_TOPIC, NULL);
-    bool is_once = option_given(watcher->invocation, OPTION_ONCE);
+/* "now" is turned into a position at once, and the end of a trouble is seen at once. */
+static enum status watch_ask(const struct watcher *watcher, struct reply *ret_reply,
+                             struct config_detail *ret_detail) {
+    const struct invocation *invocation = watcher->invocation;
+    const char *topic = option_text(invocation, OPTION_TOPIC, NULL);
     char path[WATCH_POSITION_BYTES + TOPIC_NAME_BYTES_MAX + 64];
+    bool has_position = watch_is_position(watcher, watcher->position);
+    const char *wait =
+        has_position && !option_given(invocation, OPTION_ONCE) && watcher->trouble[0] == '\0' ? "true" : "false";
+    if (!option_given(invocation, OPTION_ENTRIES)) {
+        (void)snprintf(path, sizeof path, "/v1/verdicts?after=%s&wait=%s%s%s", watcher->position, wait,
+                       topic != NULL ? "&topic=" : "", topic != NULL ? topic : "");
+        return client_call(watcher->client, path, slice_of(NULL, 0), NULL, ret_reply, ret_detail);
+    }
+    int bytes = snprintf(path, sizeof path, "/v1/topics/%s/certificate", topic != NULL ? topic : TOPIC_THREATS);
+    if (has_position && strcmp(watcher->position, "0") != 0)
+        (void)snprintf(path + bytes, sizeof path - (size_t)bytes, "?since=%s&wait=%s", watcher->position, wait);
+    return client_get_text(watcher->client, path, ret_reply, ret_detail);
+}
+
+static int watch_step(struct watcher *watcher) {
+    bool is_once = option_given(watcher->invocation, OPTION_ONCE);
     struct config_detail detail;
     struct reply reply = {0};
     int code = COMMAND_DONE;
-    /* "now" is turned into a position at once, and the end of a trouble is seen at once. */
-    bool may_wait = !is_once && watch_is_position(watcher->position) && watcher->trouble[0] == '\0';
-    (void)snprintf(path, sizeof path, "/v1/verdicts?after=%s&wait=%s%s%s", watcher->position,
-                   may_wait ? "true" : "false", topic != NULL ? "&topic=" : "", topic != NULL ? topic : "");
-    enum status status = client_call(watcher->client, path, slice_of(NULL, 0), NULL, &reply, &detail);
+    enum status status = watch_ask(watcher, &reply, &detail);
     if (status == STATUS_OK && reply.status == 200) {
-        code = watch_take_page(watcher, &reply);
+        code = option_given(watcher->invocation, OPTION_ENTRIES) ? watch_take_entries(watcher, &reply)
+                                                                 : watch_take_page(watcher, &reply);
     } else if (!is_once && (status == STATUS_UNAVAILABLE || reply.status == 429 || reply.status >= 502)) {
         watch_say(watcher, status == STATUS_OK ? reply_detail(&reply) : detail.text);
         (void)usleep(WATCH_RETRY_US);
@@ -146,11 +191,11 @@ static int watch_run(const struct invocation *invocation) {
     if (code == COMMAND_DONE) code = client_open(invocation, invocation->arguments[0], false, &watcher.client);
     if (code == COMMAND_DONE && !option_given(invocation, OPTION_ONCE)) {
         client_set_listener(watcher.client, NULL);
-        if (isatty(STDERR_FILENO))
-            (void)fputs("credimus watch: waiting for changes of verdicts; Ctrl-C ends it\n", stderr);
+        if (isatty(STDERR_FILENO)) (void)fputs("credimus watch: waiting for changes; Ctrl-C ends it\n", stderr);
     }
     while (code == COMMAND_DONE && !watcher.is_done) code = watch_step(&watcher);
     client_close(watcher.client);
+    filter_free(&watcher.filter);
     return code;
 }
 
@@ -160,6 +205,7 @@ const struct command command_watch = {
     .help = "Print each change of a verdict as a line of JSON",
     .more =
         "A line is printed once a quorum has signed the change. For a list, its \"standing\" is listed, disputed, cleared, open or unknown, or left_out for what no block list should have.\n"
+        "With --entries it is listed, disputed, unlisted, left_out or gone, and the nearest entry decides; after reset, the whole list follows.\n"
         "It waits for a member that is down. With --position it also survives its own restart: no change is lost, but the last ones may be repeated. "
         "A position is valid at every member. If the changes after it were pruned, the command says so and fails.",
     .options = options,
