@@ -1,6 +1,6 @@
 // Which genesis the page verifies against: one that the user pinned, optionally with the roster of a later epoch, or
 // else the member's own. Also compares what the page shows with what a certificate says.
-import { readGenesis, readRoster, shortfallOf, verifyCertificate, whyNotHere, thresholdText, Refusal } from './verify.js';
+import { readGenesis, readRoster, shortfallOf, smallGroup, verifyCertificate, whyNotHere, thresholdText, Refusal } from './verify.js';
 import { readBytes, readJson, stored, Failure } from './net.js';
 
 /** @typedef {object} Check
@@ -167,7 +167,9 @@ function posteriorOf({ logOdds }) {
 
 /** @type {(result: any, what: string) => Check} */
 export function signedCheck({ signers, needed, roster, checkpoint }, what) {
-  const by = `${signers.length} of ${roster.heads} members signed ${what}; the ${thresholdText(checkpoint.threshold)} threshold requires ${needed}.`;
+  const small = smallGroup(roster.heads);
+  const by = small ? `${signers.length} of ${roster.heads} signed ${what}. ${small}`
+    : `${signers.length} of ${roster.heads} members signed ${what}; the ${thresholdText(checkpoint.threshold)} threshold requires ${needed}.`;
   return trust.isPinned ? { state: 'good', says: by }
     : { state: 'unpinned', says: `${by} The member list comes from this server until you pin the group.` };
 }

@@ -1060,6 +1060,15 @@ export function liarsClause({ members, withstands }) {
   return `${liars} ${liars === 1 ? 'liar' : 'liars'} ${isSafe ? 'can add nothing' : 'could add anything'}`;
 }
 
+/** What a group of one, two or three withstands; null for a larger one. @param {number} members */
+export function smallGroup(members) {
+  return [
+    'One member decides alone: all of this is its word, and stands still while it is down.',
+    'Both members must sign: neither can forge a certificate, but the list freezes while either is down.',
+    'All three members must sign: no two can forge a certificate, but the list freezes while any is down.',
+  ][members - 1] ?? null;
+}
+
 function resultOf(found) {
   const { file, checkpoint, state, roster, signers, needed, members, belief = null, topic = null, entries = null, entry = null } = found;
   return {

@@ -299,6 +299,10 @@ int credimus_receipt_signer(const uint8_t *receipt, size_t receipt_size, const u
                             const uint8_t *genesis, size_t genesis_size, const struct credimus_handover *handovers,
                             size_t handovers_count, struct credimus_signer *signer);
 
+/* Returns a sentence on what a group of one, two or three `members` withstands, to be shown with its verdicts; NULL for a
+ * larger group. The string is static. */
+const char *credimus_small_group(uint32_t members);
+
 /* Returns the message for an error code. The string is static and never NULL. */
 const char *credimus_verify_text(int reason);
 /* Returns the name of an error code, such as "BELOW_THRESHOLD". Names are stable across versions, but codes are not.

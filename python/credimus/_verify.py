@@ -54,6 +54,11 @@ class CertifiedTerms(Struct, frozen=True):
     track_record: TrackRecord | None = None
 
 
+def _small_group(members: int) -> str | None:
+    sentence: bytes | None = library.credimus_small_group(members)
+    return None if sentence is None else sentence.decode()
+
+
 class Verdict(Struct, frozen=True):
     """What a valid certificate proves.
 
@@ -103,6 +108,11 @@ class Verdict(Struct, frozen=True):
     low: Decimal | None = None
     high: Decimal | None = None
 
+    @property
+    def small_group(self) -> str | None:
+        """What a group of one, two or three members withstands, in a sentence; None for a larger one."""
+        return _small_group(self.members)
+
 
 class CertifiedTopic(Struct, frozen=True):
     """The topic in which an absence or a list was proven. The attributes are those of a `Verdict`."""
@@ -117,6 +127,11 @@ class CertifiedTopic(Struct, frozen=True):
     height: int
     time: datetime
     as_of: datetime
+
+    @property
+    def small_group(self) -> str | None:
+        """What a group of one, two or three members withstands, in a sentence; None for a larger one."""
+        return _small_group(self.members)
 
 
 class CertifiedEntry(Struct, frozen=True):

@@ -79,7 +79,7 @@ void agreement_vote(struct agreement *a, uint64_t now_us, uint64_t number, enum 
     struct view *view = agreement_view_open(a, number);
     if (view == NULL || view->voted[kind] || !agreement_may_sign(a, number)) return;
     CHECK(!(kind == VOTE_FINALIZE && view->voted[VOTE_NULLIFY]));
-    if (!PLANTED_BUG(NULLIFY_AFTER_FINALIZE)) CHECK(!(kind == VOTE_NULLIFY && view->voted[VOTE_FINALIZE]));
+    if (!PLANTED_BUG(NULLIFY_AFTER_FINALIZE)) CHECK(!(kind == VOTE_NULLIFY && agreement_is_bound(a, view)));
     struct vote vote = {.epoch = a->config.epoch, .view = number, .kind = kind, .member = a->config.self};
     if (kind != VOTE_NULLIFY) vote.block = *block;
     vote_sign(&vote, &a->config.chain, a->config.secret);
@@ -199,7 +199,7 @@ void agreement_begin_epoch(struct agreement *a, uint64_t now_us, const struct ag
     a->final_hash = epoch->hash;
     a->finalization_view = a->notarized_view = a->pending_view = 0;
     a->fetch = (struct fetch_turn){0};
-    a->unmuted_view = a->reserved_view = a->abstains_to = 0;
+    a->unmuted_view = a->forgot_below = a->reserved_view = a->abstains_to = 0;
     a->muted = muted;
     a->armed = a->fired = a->nothing_to_build = false;
     a->work = false;
@@ -256,7 +256,8 @@ void agreement_mute(struct agreement *a) { a->muted = true; }
 
 void agreement_unmute(struct agreement *a, uint64_t now_us, uint64_t view) {
     a->muted = false;
-    a->unmuted_view = num_max_u64(a->unmuted_view, view);
+    a->forgot_below = num_max_u64(a->forgot_below, view);
+    if (!agreement_is_small(a)) a->unmuted_view = num_max_u64(a->unmuted_view, view);
     a->armed = false;
     a->fired = false;
     agreement_advance(a, now_us);

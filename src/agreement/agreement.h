@@ -102,7 +102,8 @@ enum status agreement_restore_vote(struct agreement *agreement, const struct vot
 void agreement_start(struct agreement *agreement, uint64_t now_us, bool muted);
 /* Nothing is signed from now on until agreement_unmute. */
 void agreement_mute(struct agreement *agreement);
-/* Resumes signing from `view`, which must be above every forgotten vote (docs/trust/protocol.md 2, amnesia). */
+/* Resumes signing from `view`, which must be above every forgotten vote (docs/trust/protocol.md 2, amnesia). A small group
+ * can't reach that view without this member, which therefore signs in the lower ones too. */
 void agreement_unmute(struct agreement *agreement, uint64_t now_us, uint64_t view);
 /* The first view in which this member signs; 0 while it remembers all its votes. */
 uint64_t agreement_signs_from(const struct agreement *agreement);

@@ -103,7 +103,7 @@ void agreement_arm(struct agreement *a, uint64_t now_us) {
 /* Rule 4. Never after a finalize vote in the same view. */
 static void view_timer_nullify(struct agreement *a, uint64_t now_us, const char *reason) {
     const struct view *view = agreement_view_at(a, a->view);
-    if (view != NULL && (view->voted[VOTE_NULLIFY] || view->voted[VOTE_FINALIZE])) return;
+    if (view != NULL && (view->voted[VOTE_NULLIFY] || agreement_is_bound(a, view))) return;
     if (!agreement_may_sign(a, a->view)) return;
     agreement_trace(a, TRACE_VIEW_GIVEN_UP, a->view, (struct agreement_trace){.reason = reason});
     agreement_vote(a, now_us, a->view, VOTE_NULLIFY, NULL);

@@ -3,6 +3,7 @@
  * Invariant: a vote is kept at most once for each view of the window, kind and member. */
 #include "agreement/state.h"
 #include "base/check.h"
+#include "base/num.h"
 
 static struct vote kept_vote(const struct agreement *a, const struct view *view, enum vote_kind kind,
                              uint32_t member) {
@@ -106,13 +107,18 @@ void agreement_act_on_votes(struct agreement *a, uint64_t now_us, const struct v
     CHECK(taken == STATUS_OK);
 }
 
+static void votes_remind_of(struct agreement *a, const struct vote *own) {
+    bool is_expected = own->view < num_max_u64(a->unmuted_view, a->forgot_below) ||
+                       (own->kind == VOTE_NOTARIZE && own->view <= a->abstains_to);
+    if (!is_expected && a->host.reminded != NULL) a->host.reminded(a->host.context);
+}
+
 /* As agreement_keep_vote. A forgotten vote of ours is also persisted, so that we never contradict it. */
 enum status agreement_keep_received(struct agreement *a, const struct vote *vote) {
     TRY(agreement_keep_vote(a, vote));
     if (vote->member != a->config.self) return STATUS_OK;
     a->host.persist_vote(a->host.context, vote);
-    bool is_expected = vote->view < a->unmuted_view || (vote->kind == VOTE_NOTARIZE && vote->view <= a->abstains_to);
-    if (!is_expected && a->host.reminded != NULL) a->host.reminded(a->host.context);
+    votes_remind_of(a, vote);
     return STATUS_OK;
 }
 

@@ -82,6 +82,7 @@ struct agreement {
 
     bool muted;
     uint64_t unmuted_view;  /* nothing is signed in lower views: votes in them may have been forgotten */
+    uint64_t forgot_below;  /* our votes in lower views may come back from others */
     uint64_t reserved_view; /* notarize votes up to it may leave before they are durable */
     uint64_t abstains_to;   /* no notarize vote up to this view: it was reserved before the start */
     bool work;
@@ -205,5 +206,15 @@ void agreement_shorten_timer(struct agreement *a);
 /* on_block.c */
 void agreement_ask_block(struct agreement *a, uint64_t now_us, enum ask why, const struct hash *hash);
 void agreement_ask_views(struct agreement *a, uint64_t now_us, uint64_t gap);
+
+static inline bool agreement_is_small(const struct agreement *a) {
+    return quorum_is_small(keyring_heads(&a->config.keyring));
+}
+
+/* Whether our finalize vote forbids a nullify vote. One that was cast here took us past its view, so in the current one it is
+ * a forgotten vote that came back. Its notarization may be lost, and a small group could not end the view without us. */
+static inline bool agreement_is_bound(const struct agreement *a, const struct view *view) {
+    return view->voted[VOTE_FINALIZE] && !(agreement_is_small(a) && view->number == a->view);
+}
 
 #endif

@@ -57,6 +57,8 @@ static void awaited_describe_change(const struct roster *roster, const struct re
     case CHANGE_ADD:
     case CHANGE_KEY:
     case CHANGE_REMOVE: awaited_describe_member(roster, change, awaited); return;
+    case CHANGE_WITHDRAW:
+    case CHANGE_READY: return; /* they are never kept */
     case CHANGE_THRESHOLD:
         verb = "set the threshold to";
         AWAITED_SAY(value, "%" PRIu32 "/%" PRIu32, change->threshold.numerator, change->threshold.denominator);

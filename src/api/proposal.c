@@ -6,11 +6,12 @@
 #include "api/number.h"
 #include "crypto/ed25519.h"
 
-#define CHANGES ((unsigned)CHANGE_BUDGET + 1)
+#define CHANGES ((unsigned)CHANGE_WITHDRAW + 1)
 
-static const char *const change_names[CHANGES] = {
-    [CHANGE_ADD] = "add",     [CHANGE_REMOVE] = "remove", [CHANGE_KEY] = "key", [CHANGE_THRESHOLD] = "threshold",
-    [CHANGE_RULES] = "rules", [CHANGE_BUDGET] = "budget"};
+static const char *const change_names[CHANGES] = {[CHANGE_ADD] = "add",          [CHANGE_REMOVE] = "remove",
+                                                  [CHANGE_KEY] = "key",          [CHANGE_THRESHOLD] = "threshold",
+                                                  [CHANGE_RULES] = "rules",      [CHANGE_BUDGET] = "budget",
+                                                  [CHANGE_WITHDRAW] = "withdraw"};
 
 const char *proposal_change_name(enum change change) {
     return change >= CHANGE_ADD && (unsigned)change < CHANGES ? change_names[change] : "unknown";
@@ -104,7 +105,7 @@ enum {
 
 static const struct json_field fields[FIELDS] = {
     [FIELD_CHANGE] = {"change", proposal_form_take_change, true,
-                      "expected add, remove, key, threshold, rules or budget"},
+                      "expected add, remove, key, threshold, rules, budget or withdraw"},
     [FIELD_PLACE] = {"place", proposal_form_take_place, false, NULL},
     [FIELD_NAME] = {"name", proposal_form_take_name, false, "expected text of 1 to 64 bytes"},
     [FIELD_MEMBER] = {"member", proposal_form_take_member, false, NULL},
@@ -183,6 +184,8 @@ static enum status proposal_form_find_place(const struct roster *roster, const s
     switch (form->change.change) {
     case CHANGE_THRESHOLD:
     case CHANGE_BUDGET:
+    case CHANGE_WITHDRAW:
+    case CHANGE_READY:
     case CHANGE_RULES: return STATUS_OK;
     case CHANGE_REMOVE:
     case CHANGE_KEY: return proposal_form_find_member(roster, form->member, ret_place, ret_refusal);
@@ -250,7 +253,18 @@ enum status proposal_explain(const struct roster *roster, const struct reconfigu
         return refusal_say(ret_refusal, STATUS_NOT_ALLOWED,
                            "this member's key is not in the roster of epoch %" PRIu64 ", so it can't propose changes",
                            roster->epoch);
+    case STATUS_NOT_FOUND:
+        return refusal_say(ret_refusal, STATUS_CONFLICT, "this member has no proposal to withdraw");
+    case STATUS_FORKED:
+        if (change->change != CHANGE_REMOVE) return refusal_of(ret_refusal, status, NULL);
+        return refusal_say(
+            ret_refusal, status,
+            "member: three would be left, who must all sign, but there is a proof against one of them; remove that one");
     case STATUS_OLDER_RULES:
+        if (change->change == CHANGE_WITHDRAW)
+            return refusal_say(ret_refusal, status,
+                               "a proposal can be withdrawn once the group has moved to rules %d",
+                               RULES_SMALL_GROUPS);
         return refusal_say(ret_refusal, status, "budget: it can be changed once the group has moved to rules %d",
                            RULES_SHARES);
     case STATUS_KEY_USED: return refusal_of(ret_refusal, status, "key");

@@ -105,6 +105,7 @@ extern const struct command command_member_card;
 extern const struct command command_member_join;
 extern const struct command command_group_new;
 extern const struct command command_group_save;
+extern const struct command command_group_continue;
 extern const struct command command_group_show;
 extern const struct command command_member_list;
 extern const struct command command_member_propose;

@@ -86,6 +86,7 @@ const struct command *const commands[] = {
     &command_snapshot_verify,
     &command_snapshot_restore,
     &command_refound,
+    &command_group_continue,
     &command_resubmit,
     &command_erase,
     /* simulation */

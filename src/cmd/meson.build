@@ -47,7 +47,7 @@ cmd_library_sources = files(
   'fit/fit.c', 'fit/fit_json.c', 'fit/fit_view.c', 'fit/fit_warnings.c',
   # Read, back up, restore and refound a ledger.
   'recover/backup.c', 'recover/copying.c', 'recover/describe.c', 'recover/erase.c', 'recover/founding_log.c', 'recover/last_state.c',
-  'recover/leftovers.c', 'recover/log.c', 'recover/refound.c', 'recover/restore.c', 'recover/resubmit.c',
+  'recover/continue.c', 'recover/leftovers.c', 'recover/log.c', 'recover/refound.c', 'recover/restore.c', 'recover/resubmit.c',
   'recover/snapshot_case.c',
   'recover/snapshot_restore.c', 'recover/snapshot_save.c', 'recover/snapshot_verify.c',
 )

@@ -16,6 +16,8 @@
 #define STARTED_FILE     "started"
 #define FORGETFUL_FILE   "forgetful"
 #define LANE_CLOSED_FILE "lane-closed"
+/* What the member had accepted beyond its old group's last state, until it has submitted that to the successor. */
+#define CARRIED_FILE "carried.items"
 
 /* Locks the directory (flock) until directory_release or the end of the process. STATUS_LOCKED: another process runs
  * the member, even one whose ledger was moved away, or restores it. STATUS_IO. */

@@ -86,14 +86,41 @@ static enum status group_file_take_handovers(const char *path, const char *text,
     return STATUS_OK;
 }
 
+enum status group_file_add_newcomer(struct group_file *group, const json_t *json, const char *place_name) {
+    const json_t *place = json_object_get(json, place_name);
+    const char *key = json_string_value(json_object_get(json, "key"));
+    json_int_t member = json_is_integer(place) ? json_integer_value(place) : -1;
+    if (group->newcomers_count == GROUP_NEWCOMERS_MAX) return STATUS_TOO_MANY;
+    if (key == NULL || member < 0 || member >= group->roster.members || roster_has(&group->roster, (uint32_t)member))
+        return STATUS_BAD_VALUE;
+    struct group_newcomer *newcomer = &group->newcomers[group->newcomers_count];
+    TRY(bytes_from_hex(slice_of_text(key), newcomer->key, KEY_BYTES));
+    newcomer->member = (uint32_t)member;
+    group->newcomers_count++;
+    return STATUS_OK;
+}
+
+static enum status group_file_take_newcomers(const char *path, const json_t *newcomers, struct group_file *group,
+                                             struct config_detail *ret_detail) {
+    enum status status = json_is_array(newcomers) ? STATUS_OK : STATUS_BAD_TYPE;
+    for (size_t i = 0; status == STATUS_OK && i < json_array_size(newcomers); i++)
+        status = group_file_add_newcomer(group, json_array_get(newcomers, i), "member");
+    if (status != STATUS_OK)
+        config_detail_set(
+            ret_detail,
+            "%s: \"newcomers\" must be an array of up to %d vacant places with keys; ask for the file again", path,
+            GROUP_NEWCOMERS_MAX);
+    return status;
+}
+
 static enum status group_file_take_group(const char *path, json_t *json, struct group_file *group,
                                          struct config_detail *ret_detail) {
     json_int_t version;
-    json_t *genesis, *addresses;
+    json_t *genesis, *addresses, *newcomers = NULL;
     const char *handovers = NULL;
     json_error_t error;
-    if (json_unpack_ex(json, &error, 0, "{s:I, s:o, s:o, s?s !}", GROUP_MARK, &version, "genesis", &genesis,
-                       "addresses", &addresses, "handovers", &handovers) != 0) {
+    if (json_unpack_ex(json, &error, 0, "{s:I, s:o, s:o, s?s, s?o !}", GROUP_MARK, &version, "genesis", &genesis,
+                       "addresses", &addresses, "handovers", &handovers, "newcomers", &newcomers) != 0) {
         config_detail_set(ret_detail, "%s: %s", path, error.text);
         return STATUS_BAD_FORMAT;
     }
@@ -105,6 +132,7 @@ static enum status group_file_take_group(const char *path, json_t *json, struct 
     genesis_chain(&group->genesis, &group->chain);
     roster_of(&group->genesis, &group->roster);
     if (handovers != NULL) TRY(group_file_take_handovers(path, handovers, group, ret_detail));
+    if (newcomers != NULL) TRY(group_file_take_newcomers(path, newcomers, group, ret_detail));
     return group_file_take_addresses(path, addresses, group, ret_detail);
 }
 
@@ -131,6 +159,17 @@ enum status group_file_load(const char *path, struct group_file **ret_group, str
     return status;
 }
 
+static json_t *group_file_newcomers_json(const struct group_file *group) {
+    char key[2 * KEY_BYTES + 1];
+    json_t *newcomers = json_array();
+    for (uint32_t i = 0; i < group->newcomers_count; i++) {
+        bytes_to_hex(group->newcomers[i].key, KEY_BYTES, key);
+        MUST(json_array_append_new(newcomers,
+                                   json_pack("{s:i, s:s}", "member", (int)group->newcomers[i].member, "key", key)));
+    }
+    return newcomers;
+}
+
 enum status group_file_write(const char *path, const struct group_file *group, struct config_detail *ret_detail) {
     json_t *addresses = json_array();
     for (uint32_t i = 0; i < num_max_u64(group->genesis.members, group->roster.members); i++) {
@@ -142,6 +181,7 @@ enum status group_file_write(const char *path, const struct group_file *group, s
     CHECK(json != NULL);
     if (group->handovers != NULL && group->handovers[0] != '\0')
         MUST(json_object_set_new(json, "handovers", json_string(group->handovers)));
+    if (group->newcomers_count > 0) MUST(json_object_set_new(json, "newcomers", group_file_newcomers_json(group)));
     return json_file_create(path, 0644, json, ret_detail);
 }
 

@@ -8,6 +8,7 @@
 #include "api/render.h"
 #include "base/num.h"
 #include "belief/witnesses.h"
+#include "codec/rfc3339.h"
 
 /* Evidence is normally ordered within a second, or a few if a leader is down. */
 #define WAITING_LONG_US UINT64_C(10000000)
@@ -94,6 +95,7 @@ static bool is_copied(const struct situation *s, struct cause *ret_cause) {
 /* A member that forgot can't remind others. Even if the quorum is everybody, one may forget, because all the others
  * can remind it. Without a reachable quorum there is no telling: the missing members may remember. */
 static bool is_memory_lost(const struct situation *s, struct cause *ret_cause) {
+    if (roster_is_small(s->roster)) return false;
     uint32_t count = member_set_count(&s->forgetful) + s->status.recovering;
     uint32_t most = spare_of(s) > 0 ? spare_of(s) : 1;
     if (count <= most || !has_quorum(s)) return false;
@@ -103,6 +105,41 @@ static bool is_memory_lost(const struct situation *s, struct cause *ret_cause) {
                            " members%s have lost track of what they signed, and the group tolerates only %" PRIu32
                            " at a time",
                            count, s->status.recovering ? ", this one among them," : "", most);
+}
+
+static bool causes_is_stranded(const struct situation *s, struct cause *ret_cause) {
+    return s->status.is_stranded &&
+           causes_describe(ret_cause, "%s, so it signs nothing: it might contradict a certificate that it gave out",
+                           causes_heads_of(s) == 1
+                               ? "its ledger is lost, damaged or old, and it knows no other member"
+                               : "all members have lost track of what they signed");
+}
+
+static bool causes_is_uncertifiable(const struct situation *s, struct cause *ret_cause) {
+    ret_cause->members = s->convicted;
+    return member_set_count(&s->convicted) > 0 &&
+           causes_describe(ret_cause,
+                           "all members must sign, but the signature of one who was caught cheating does not count");
+}
+
+static bool causes_awaits_newcomer(const struct situation *s, struct cause *ret_cause) {
+    const struct reconfigure *change = &s->admission.change;
+    char until[RFC3339_BYTES];
+    if (s->admission.height == 0 || change->change != CHANGE_ADD) return false;
+    const char *state = s->newcomer.link_up ? "is catching up, or can't reach every member" : "is not connected";
+    if (change->member == s->status.self) {
+        state = "has to catch up and hear every member first";
+        ret_cause->members = s->unheard;
+    }
+    return causes_describe(ret_cause, "%.*s is admitted until %s, and %s", (int)change->name.bytes,
+                           (const char *)change->name.data,
+                           rfc3339_put(s->admission.until_us, RFC3339_SECONDS, until), state);
+}
+
+static bool causes_awaits_key(const struct situation *s, struct cause *ret_cause) {
+    return s->admission.height != 0 && s->admission.change.change == CHANGE_KEY &&
+           causes_describe(ret_cause, "all have voted for a new key of %s, which has not shown that it holds it",
+                           s->roster->names[s->admission.change.member]);
 }
 
 static bool causes_is_behind(const struct situation *s, struct cause *ret_cause) {
@@ -270,6 +307,7 @@ static const struct {
     {"disk_full", is_disk_full, true},
     {"disk_low", is_disk_low, false},
     {"file_lost", causes_has_lost_file, false},
+    {"nobody_remembers", causes_is_stranded, true},
     {"mending", causes_is_mending, false},
     {"no_engine", is_without_engine, false},
     {"engine_stuck", causes_engine_is_stuck, false},
@@ -284,6 +322,9 @@ static const struct {
     {"lane_waiting", is_lane_waiting, false},
     {"not_ordered", is_not_ordered, false},
     {"behind", causes_is_catching_up, false},
+    {"uncertifiable", causes_is_uncertifiable, false},
+    {"newcomer_awaited", causes_awaits_newcomer, false},
+    {"key_awaited", causes_awaits_key, false},
     {"state_full", causes_state_is_full, false},
     {"state_low", causes_state_is_low, false},
     {"objections", causes_has_objections, false},

@@ -56,7 +56,10 @@ struct situation {
     bool is_acknowledged;         /* the oldest of them is */
     bool knows_clocks;            /* of the others */
     int64_t clock_ahead_us;       /* of theirs, then */
-    struct machine_room room;     /* zeros, except for the status */
+    struct member_set convicted;
+    struct machine_admission admission; /* its height is 0 if there is none */
+    struct replica_peer newcomer;       /* at the admitted place */
+    struct machine_room room;           /* zeros, except for the status */
     struct {
         struct member_set members;
         const char *topic; /* where one of them holds back the most; NULL if there are none */
@@ -69,7 +72,7 @@ struct situation {
     } weakest;
 };
 
-enum { CAUSES_MAX = 24, CAUSE_DETAIL_BYTES = 160 };
+enum { CAUSES_MAX = 28, CAUSE_DETAIL_BYTES = 160 };
 
 struct cause {
     const char *name; /* static */

@@ -109,7 +109,16 @@ static void put_change(struct text *text, const struct roster *roster, const str
     text_put_hex(text, change->key, KEY_BYTES);
 }
 
-/* A change passes as soon as it has a quorum, so every listed one still lacks votes. */
+/* Of four, the three who would remain must all agree. */
+static uint32_t proposals_missing(const struct roster *roster, const struct reconfigure *change,
+                                  const struct member_set *proposers, uint32_t needed) {
+    uint32_t count = member_set_count(proposers);
+    if (change->change == CHANGE_REMOVE && roster_heads(roster) == MEMBERS_MIN && needed < MEMBERS_MIN)
+        count -= member_set_has(proposers, change->member);
+    return needed > count ? needed - count : 0;
+}
+
+/* A change passes as soon as it has its votes, so every listed one lacks some, or waits for its key to be ready. */
 static void put_proposals(struct text *text, const struct machine *machine, const struct roster *roster,
                           uint32_t needed) {
     bool is_first = true;
@@ -117,14 +126,16 @@ static void put_proposals(struct text *text, const struct machine *machine, cons
         struct reconfigure change;
         if (machine_proposal(machine, m, &change) != STATUS_OK) continue;
         struct member_set proposers = proposal_backers(machine, m, &change);
-        uint32_t count = member_set_count(&proposers);
-        if (count == 0) continue;
+        struct machine_admission admission;
+        if (member_set_count(&proposers) == 0) continue;
         if (!is_first) text_put_text(text, ", ");
         is_first = false;
         put_change(text, roster, &change);
         proposals_put_members(text, "proposers", roster, &proposers, true);
         proposals_put_members(text, "others", roster, &proposers, false);
-        text_format(text, ", \"missing\": %" PRIu32 "}", needed > count ? needed - count : 0);
+        if (machine_admission(machine, &admission))
+            text_format(text, ", \"admitted_until_us\": %" PRIu64, admission.until_us);
+        text_format(text, ", \"missing\": %" PRIu32 "}", proposals_missing(roster, &change, &proposers, needed));
     }
 }
 

@@ -70,6 +70,15 @@ static uint32_t rules_proposed(const struct machine *machine, const struct roste
     return newest;
 }
 
+void http_look_at_small_group(struct http *http, struct situation *s) {
+    struct replica *replica = http_replica(http);
+    const struct machine *machine = replica_machine(replica);
+    if (!roster_is_small(s->roster) || machine_next_roster(machine) != NULL) return;
+    for (uint32_t m = 0; m < s->roster->members; m++)
+        if (roster_has(s->roster, m) && machine_member(machine, m).proof != 0) (void)member_set_add(&s->convicted, m);
+    if (machine_admission(machine, &s->admission)) replica_peer(replica, s->admission.change.member, &s->newcomer);
+}
+
 void http_look(struct http *http, struct situation *ret_situation) {
     struct replica *replica = http_replica(http);
     struct replica_reach reach;

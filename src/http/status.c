@@ -5,6 +5,7 @@
 #include "api/render.h"
 #include "api/room.h"
 #include "http/resource.h"
+#include "verifier/support.h"
 
 static const char *status_bool(bool value) { return value ? "true" : "false"; }
 
@@ -149,6 +150,7 @@ static void status_put(struct text *text, const struct index *index, const struc
     render_name(text, roster, status.self);
     text_format(text, ", \"is_member\": %s, \"heads\": %" PRIu32 ", \"places\": %" PRIu32,
                 status_bool(status.is_member), roster_heads(roster), roster->members);
+    if (roster_is_small(roster)) render_word(text, "small_group", support_small_group(roster_heads(roster)));
     text_put_text(text, ", \"chain\": ");
     text_put_hex(text, machine_chain(machine)->bytes, HASH_BYTES);
     text_format(text, ", \"epoch\": %" PRIu64 ", \"view\": %" PRIu64 ", \"rules\": %" PRIu32, status.epoch,
@@ -186,6 +188,7 @@ void status_handle(struct request *request) {
     struct http_kept kept = http_kept(request->http);
     struct situation situation;
     http_look(request->http, &situation);
+    http_look_at_small_group(request->http, &situation);
     stances_look(request->http, &situation);
     witnesses_look(http_machine(request->http), &situation);
     situation.room = machine_room(http_machine(request->http), situation.status.self);

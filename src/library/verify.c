@@ -5,6 +5,7 @@
 #include "base/decimal.h"
 #include "verifier/accuracy.h"
 #include "verifier/probability.h"
+#include "verifier/support.h"
 #include "verifier/verify.h"
 #include "wire/roster_file.h"
 
@@ -382,6 +383,8 @@ int credimus_verify(const uint8_t *certificate, size_t certificate_size, const u
     if (status == STATUS_OK) library_fill_verdict(verdict, &judging);
     return (int)status;
 }
+
+const char *credimus_small_group(uint32_t members) { return support_small_group(members); }
 
 static bool library_knows_reason(int reason) { return reason >= 0 && reason < (int)STATUS_COUNT; }
 

@@ -5,13 +5,20 @@
 #include "base/check.h"
 #include "machine/state.h"
 
+/* A small group's certificates take all of its members, and none with a proof against it. */
+static enum status epoch_check_removal(const struct machine *machine, const struct roster *roster, uint32_t leaver) {
+    uint32_t left = roster_heads(roster) - 1;
+    if (left < genesis_members_min(roster->rules, machine->genesis.engine)) return STATUS_BAD_VALUE;
+    for (uint32_t m = 0; m < roster->members && left == MEMBERS_MIN - 1; m++)
+        if (m != leaver && roster_has(roster, m) && machine_member(machine, m).proof != 0) return STATUS_FORKED;
+    return STATUS_OK;
+}
+
 static enum status epoch_check_state(const struct machine *machine, const struct reconfigure *change) {
     const struct roster *roster = membership_coming(&machine->membership);
     uint64_t budget = machine->next_budget != 0 ? machine->next_budget : machine->setting.budget;
     if (change->change == CHANGE_ADD && machine->accounts.of[change->member].subjects > 0) return STATUS_HANDING_OVER;
-    if (change->change == CHANGE_REMOVE &&
-        roster_heads(roster) <= genesis_members_min(roster->rules, machine->genesis.engine))
-        return STATUS_BAD_VALUE;
+    if (change->change == CHANGE_REMOVE) TRY(epoch_check_removal(machine, roster, change->member));
     /* More places can triple the charge, which must stay below the ceiling of the largest budget. */
     if (change->member == roster->members && machine->setting.charged > STATE_BYTES_MAX / 2) return STATUS_STATE_FULL;
     if (change->change != CHANGE_BUDGET) return STATUS_OK;
@@ -19,14 +26,21 @@ static enum status epoch_check_state(const struct machine *machine, const struct
     return change->budget == budget ? STATUS_DUPLICATE : STATUS_OK;
 }
 
-enum status epoch_check(const struct machine *machine, uint32_t member, const struct reconfigure *change) {
-    TRY(membership_check(&machine->membership, member, change));
+static enum status epoch_check_at(const struct machine *machine, uint32_t member, const struct reconfigure *change,
+                                  struct membership_moment moment) {
+    TRY(membership_check(&machine->membership, member, change, moment));
     return epoch_check_state(machine, change);
 }
 
+enum status epoch_check(const struct machine *machine, uint32_t member, const struct reconfigure *change) {
+    const struct membership_moment next = {&machine->chain, machine->setting.height + 1, machine->setting.now_us};
+    return epoch_check_at(machine, member, change, next);
+}
+
 enum status epoch_propose(struct machine *machine, uint32_t member, const struct reconfigure *change) {
-    if (!machine->membership.is_decided) TRY(epoch_check(machine, member, change));
-    TRY(membership_propose(&machine->membership, member, change, machine->setting.height));
+    const struct membership_moment moment = {&machine->chain, machine->setting.height, machine->setting.now_us};
+    if (!machine->membership.is_decided) TRY(epoch_check_at(machine, member, change, moment));
+    TRY(membership_propose(&machine->membership, member, change, moment));
     if (machine->membership.is_decided) machine->next_budget = change->budget;
     return STATUS_OK;
 }

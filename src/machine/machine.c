@@ -517,6 +517,7 @@ void machine_execute(struct machine *machine, const struct block *block, const s
     order_batches(batches, batches_count, machine->order);
     machine->setting.now_us = block_time_us(machine, block, batches, batches_count);
     machine->setting.height = block->height;
+    membership_expire(&machine->membership, machine->setting.now_us);
     machine->view = block->view;
     machine->block = *block_hash;
     machine->work += (uint64_t)machine_heads(machine) * SNAPSHOT_SIGNATURE;

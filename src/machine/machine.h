@@ -124,6 +124,16 @@ uint32_t machine_heads(const struct machine *machine);
 /* The member's proposed roster change (docs/trust/protocol.md 8): STATUS_UNKNOWN_MEMBER, STATUS_NOT_FOUND. The name is
  * valid until the next execution. */
 enum status machine_proposal(const struct machine *machine, uint32_t member, struct reconfigure *ret_change) MUST_USE;
+/* A key that all members of a small group have proposed, and whose holder is not ready yet (wire/readiness.h). */
+struct machine_admission {
+    struct reconfigure change; /* its name is valid until the next execution */
+    uint64_t height;           /* at which it was admitted */
+    uint64_t until_us;
+};
+/* False if there is none. */
+bool machine_admission(const struct machine *machine, struct machine_admission *ret_admission);
+/* Whether conflicting votes in that epoch would be misbehaviour, judged for the next block. They are not in a small group. */
+bool machine_votes_bind(const struct machine *machine, uint64_t epoch);
 /* The effect of the members' partition levels (docs/trust/protocol.md 6) at the last executed height. */
 struct machine_partition {
     struct threshold threshold; /* in force: raised, or the roster's own */

@@ -24,6 +24,18 @@ const struct merkle_frontier *machine_handover_log(const struct machine *machine
 
 uint32_t machine_heads(const struct machine *machine) { return roster_heads(&machine->membership.roster); }
 
+bool machine_admission(const struct machine *machine, struct machine_admission *ret_admission) {
+    const struct membership *membership = &machine->membership;
+    if (membership_admitted(membership, &ret_admission->change) != STATUS_OK) return false;
+    ret_admission->height = membership->admission.height;
+    ret_admission->until_us = membership->admission.until_us;
+    return true;
+}
+
+bool machine_votes_bind(const struct machine *machine, uint64_t epoch) {
+    return membership_votes_bind(&machine->membership, epoch);
+}
+
 enum status machine_proposal(const struct machine *machine, uint32_t member, struct reconfigure *ret_change) {
     if (!roster_has(&machine->membership.roster, member)) return STATUS_UNKNOWN_MEMBER;
     return membership_proposal(&machine->membership, member, ret_change);

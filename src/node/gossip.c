@@ -19,7 +19,7 @@ static bool gossip_reaches(const struct node *node, uint32_t member) {
 static struct slice gossip_message(const struct node *node, const struct member_set *only) {
     static uint8_t message[NOTICES_BYTES_MAX];
     struct writer writer = writer_of(message, sizeof message);
-    bool has_any = address_book_put(&writer, &node->addresses, node_link_roster(node), only) > 0;
+    bool has_any = address_book_put(&writer, &node->addresses, node_peer_roster(node), only) > 0;
     return slice_of(message, has_any ? writer.bytes : 0);
 }
 
@@ -80,7 +80,7 @@ void node_gossip_begin(struct node *node) {
 }
 
 void node_gossip_follow(struct node *node) {
-    address_book_follow(&node->addresses, node_link_roster(node), node->config->member);
+    address_book_follow(&node->addresses, node_peer_roster(node), node->config->member);
     address_book_apply(&node->addresses, node->config, node->transport);
     /* A link may be older than this member's place in the roster. */
     (void)member_set_add(&node->addresses.news, node->config->member);
@@ -95,7 +95,7 @@ void node_gossip_close(struct node *node) {
 void node_gossip_greet(struct node *node, uint32_t member) { gossip_send(node, member, gossip_message(node, NULL)); }
 
 void node_gossip_take(struct node *node, uint32_t from, struct slice message) {
-    enum status status = address_book_take(&node->addresses, &node->config->chain, node_link_roster(node), from,
+    enum status status = address_book_take(&node->addresses, &node->config->chain, node_peer_roster(node), from,
                                            message, uv_now(node->loop));
     if (status != STATUS_OK && status != STATUS_BUSY)
         node_log(LOG_WARNING, "refused addresses from %s: %s", node_member_name(node, from), status_text(status));

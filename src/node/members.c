@@ -67,17 +67,43 @@ const struct roster *node_link_roster(const struct node *node) {
     return learned->epoch > roster->epoch ? learned : roster;
 }
 
-/* The roster's other members, and one whose handover is incomplete. Those without an address must dial us. */
+static struct machine_admission members_admission(const struct node *node) {
+    struct machine_admission admission;
+    bool is_any = machine_admission(replica_machine(node->replica), &admission);
+    return is_any && admission.change.change == CHANGE_ADD ? admission : (struct machine_admission){.height = 0};
+}
+
+bool node_guests_have_changed(const struct node *node) {
+    return (node->is_parting && replica_parting_roster(node->replica) == NULL) ||
+           node->admitted_height != members_admission(node).height;
+}
+
+const struct roster *node_peer_roster(const struct node *node) {
+    static struct roster widened;
+    const struct roster *roster = node_link_roster(node);
+    const struct machine_admission admission = members_admission(node);
+    if (admission.height == 0 || admission.change.epoch != roster->epoch) return roster;
+    widened = *roster;
+    roster_apply(&widened, &admission.change, roster->height);
+    widened.epoch = roster->epoch;
+    return &widened;
+}
+
+/* The other peers, and a member whose handover is incomplete. Those without an address must dial us. */
 static size_t fill_peers(struct node *node) {
-    const struct roster *current = node_link_roster(node), *parting = replica_parting_roster(node->replica);
+    const struct roster *current = node_peer_roster(node), *parting = replica_parting_roster(node->replica);
+    const struct roster *known = node_link_roster(node);
+    bool is_newcomer = roster_is_small(known) && !roster_has(known, node->config->member);
     size_t count = 0;
     node->is_parting = parting != NULL && roster_heads(parting) > roster_heads(current);
+    node->admitted_height = members_admission(node).height;
     for (uint32_t i = 0; i < current->members; i++) {
         const struct roster *roster = node->is_parting && !roster_has(current, i) ? parting : current;
         if (i == node->config->member || !roster_has(roster, i)) continue;
         struct transport_member *peer = &peers[count++];
         bool has_address = config_address_split(node->config->peers[i], hosts[i], &peer->port) == STATUS_OK;
         peer->number = i;
+        peer->is_unaware = is_newcomer;
         peer->host = has_address ? hosts[i] : NULL;
         memcpy(peer->key, roster->keys[i], KEY_BYTES);
     }

@@ -86,6 +86,7 @@ static void node_on_durable(void *context) {
     if (node->roster_moved) node_take_key(node);
     if (node->lane_moved) node_lane_follow(node);
     node_end_old_key(node);
+    node_keep_handovers(node);
     node_note_reach(node);
     node_tell_health(node);
     node_release(node);
@@ -131,10 +132,11 @@ static void node_on_turn(uv_prepare_t *handle) {
     enum turn_state before = node->turn.state;
     if (node->closing) return;
     bridge_resume(node->bridge);
+    node_carry_on(node);
     if (node->mending->height > 0) turn_touched(&node->turn); /* nothing is deferred, so it can restart at any turn */
     if (http_is_watched(node->http) && node_has_new_certificate(node)) turn_touched(&node->turn);
     turn_end(&node->turn, node_now(node));
-    if (node->is_parting && replica_parting_roster(node->replica) == NULL) node->roster_moved = true;
+    if (node_guests_have_changed(node)) node->roster_moved = true;
     if (node->roster_moved && turn_is_open(&node->turn)) {
         node_follow_roster(node);
         turn_end(&node->turn, node_now(node)); /* the replica has just seen links go down */
@@ -458,6 +460,7 @@ static enum status open_all(struct node *node) {
     TRY(open_ledger(node));
     node->drops_ledger = ledger_is_new(node->ledger);
     TRY(node_found(node));
+    TRY(node_carried_open(node));
     node_index_open(node);
     TRY(open_replica(node));
     TRY(node_open_transport(node));
@@ -505,6 +508,7 @@ static void free_node(struct node *node) {
     free(node->outbox);
     free(node->outbox_data);
     node_arrival_free(node);
+    node_carried_close(node);
     node_certificate_free(node);
     free(node->certificate);
     free(node->pieces);

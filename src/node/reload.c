@@ -117,6 +117,7 @@ static bool take_keys(struct node *node, const struct node_config *fresh) {
 static bool take_learned(struct node *node, const struct node_config *fresh) {
     if (fresh->learned.epoch <= node->config->learned.epoch) return false;
     node->config->learned = fresh->learned;
+    replica_learn(node->replica, &fresh->learned);
     node_transport_follow(node);
     node_log(LOG_INFO, "%s lead to epoch %" PRIu64 ": its members may now connect", HANDOVERS_FILE,
              fresh->learned.epoch);

@@ -171,6 +171,7 @@ static enum status restore_make_replica(struct node *node) {
     struct replica_config config = {.genesis = &node->config->genesis,
                                     .self = node->config->member,
                                     .secret = node->config->secret,
+                                    .learned = &node->config->learned,
                                     .wants_key_tables = true,
                                     .wants_history = node->wants_history};
     if (node->config->has_next_secret) config.next_secret = node->config->next_secret;

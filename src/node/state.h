@@ -32,6 +32,15 @@ struct outbox_frame {
 /* Different claims that can await their certificates together; more wait for a turn (certificate.c). */
 enum { WANTED_MAX = 128 };
 
+/* Progress through CARRIED_FILE (carried.c). */
+struct carried {
+    uint8_t *file; /* NULL: there is none */
+    struct reader rest;
+    uint64_t last_seq; /* of the batch with the last item that was taken */
+    uint64_t taken;
+    uint64_t refused;
+};
+
 /* Progress in retiring the previous key (old_key.c); zeroed on rotation. */
 struct old_key {
     bool has_begun;
@@ -106,8 +115,11 @@ struct node {
     bool forgetful;              /* amnesia: the mark is on the disk */
     bool lane_moved;             /* our lane was closed or renewed; the markers need updating */
     struct old_key old_key;
-    bool roster_moved; /* an epoch ended; the new roster has yet to be applied */
-    bool is_parting;   /* a removed member keeps its link until the handover is complete */
+    struct carried carried;
+    uint64_t handovers_again_ms; /* the next attempt to save them, in the loop's time */
+    bool roster_moved;           /* an epoch ended; the new roster has yet to be applied */
+    uint64_t admitted_height;    /* of the admission that the links know of; 0: none */
+    bool is_parting;             /* a removed member keeps its link until the handover is complete */
     int exit_status;
 
     struct outbox_frame *outbox;
@@ -157,6 +169,14 @@ const char *node_member_name(const struct node *node, uint32_t member);
 const uint8_t *node_own_key(const struct node *node);
 /* Switches to the next key, in memory and on disk, once the roster lists it. */
 void node_take_key(struct node *node);
+/* carried.c: node_carry_on submits what the member has room for, at the end of each turn. */
+enum status node_carried_open(struct node *node) MUST_USE;
+void node_carry_on(struct node *node);
+void node_carried_close(struct node *node);
+
+/* handovers.c: called after each durable turn. */
+void node_keep_handovers(struct node *node);
+
 /* old_key.c: destroys the previous key once it is no longer needed. Called after each durable turn. */
 void node_end_old_key(struct node *node);
 /* Saves the previous key's salts if another rotation displaces it first. */
@@ -178,6 +198,10 @@ void node_transport_follow(struct node *node);
 /* Logs it if we are not in the roster. */
 void node_tell_membership(const struct node *node);
 /* Updates links and markers once the end of an epoch is durable. May close and open links. */
+/* The same with an admitted newcomer, who has links and an address before it counts. Valid until the next call. */
+const struct roster *node_peer_roster(const struct node *node);
+/* Whether the links lag behind a handover that has been completed, or an admission that has begun or ended. */
+bool node_guests_have_changed(const struct node *node);
 void node_follow_roster(struct node *node);
 
 /* gossip.c: once the transport is open; when the roster, the key or the configuration has changed; when a link is up. */

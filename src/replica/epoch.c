@@ -12,11 +12,13 @@ static bool is_key_of(const uint8_t secret[SECRET_BYTES], const uint8_t key[KEY_
     return memcmp(secret + SECRET_BYTES - KEY_BYTES, key, KEY_BYTES) == 0;
 }
 
-const uint8_t *replica_secret_in(const struct replica *r, const struct roster *roster) {
-    if (!roster_has(roster, r->self)) return NULL;
-    const uint8_t *key = roster->keys[r->self];
+const uint8_t *replica_secret_of(const struct replica *r, const uint8_t key[KEY_BYTES]) {
     if (is_key_of(r->secret, key)) return r->secret;
     return r->has_next_secret && is_key_of(r->next_secret, key) ? r->next_secret : NULL;
+}
+
+const uint8_t *replica_secret_in(const struct replica *r, const struct roster *roster) {
+    return roster_has(roster, r->self) ? replica_secret_of(r, roster->keys[r->self]) : NULL;
 }
 
 const uint8_t *replica_secret_of_ended(const struct replica *r) {
@@ -128,6 +130,7 @@ static void change_lanes(struct replica *r) {
         bool before = roster_has(&r->previous, m), after = roster_has(&r->roster, m);
         if (before && !after) close_lane(r, m);
         if (after && memcmp(r->previous.keys[m], r->roster.keys[m], KEY_BYTES) != 0) reopen_lane(r, m);
+        if (quorum_is_small(r->heads)) replica_drop_vote_proofs(r, m);
     }
 }
 
@@ -149,7 +152,8 @@ static void look_at_memory(struct replica *r, uint64_t last_view) {
         replica_lane_began(r);
         r->available_seq = r->lanes.lanes[r->self].base.seq;
     }
-    if (r->lane_closed && !replica_signed_before(r, last_view))
+    /* A small group's replies may all come from members that left with this epoch. */
+    if (r->lane_closed && (roster_is_small(&r->previous) || !replica_signed_before(r, last_view)))
         replica_forget(r);
     else
         r->recover_view = 0;

@@ -53,7 +53,7 @@ enum status replica_check_proof_epoch(const struct replica *r, struct slice byte
         return proof.at <= seq_base(since) ? STATUS_STALE : replica_check_seq_epoch(r, proof.member, proof.at);
     struct reader reader = reader_of(proof.a);
     TRY(vote_take(&reader, &vote));
-    if (vote.epoch < since) return STATUS_STALE;
+    if (vote.epoch < since || !machine_votes_bind(r->machine, vote.epoch)) return STATUS_STALE;
     return vote.epoch > r->roster.epoch ? STATUS_WRONG_EPOCH : STATUS_OK;
 }
 
@@ -155,6 +155,15 @@ void replica_drop_proofs(struct replica *r, uint32_t member) {
     struct peer_state *peer = &r->peers[member];
     while (peer->proofs > 0)
         pool_give(&r->pool, (void *)(uintptr_t)peer->proof[--peer->proofs].bytes.data, PROOF_BYTES_MAX);
+}
+
+void replica_drop_vote_proofs(struct replica *r, uint32_t member) {
+    struct peer_state *peer = &r->peers[member];
+    for (uint32_t i = peer->proofs; i-- > 0;) {
+        if (peer->proof[i].fork || peer->proof[i].in_chain) continue;
+        pool_give(&r->pool, (void *)(uintptr_t)peer->proof[i].bytes.data, PROOF_BYTES_MAX);
+        peer->proof[i] = peer->proof[--peer->proofs];
+    }
 }
 
 void replica_pass_over_liars(struct replica *r) {

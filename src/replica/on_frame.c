@@ -180,6 +180,7 @@ static frame_handler *const handlers[FRAME_TYPE_COUNT] = {
     [FRAME_LEAF] = frame_on_leaf,
     [FRAME_FETCH_PIECE] = replica_on_fetch_piece,
     [FRAME_PIECE] = replica_on_piece,
+    [FRAME_READY] = replica_on_ready,
 };
 
 /* Refuses frames that could finalize blocks while the execution backlog is full, or a snapshot is expected. The
@@ -248,18 +249,39 @@ static bool frame_may_name_new_place(const struct replica *r, uint32_t from, enu
            (r->known[from].height > machine_height(r->machine) || replica_growth_is_proposed(r));
 }
 
-/* A member that has just left is heard for the handover's sake: its signature or the whole, and its
- * requests for the last blocks. */
-static bool frame_is_parting(struct replica *r, uint32_t from, struct slice bytes) {
+/* What a member that is behind needs, and can check whoever sends it. */
+static bool frame_brings_history(enum frame_type type) {
+    switch (type) {
+    case FRAME_HELLO:
+    case FRAME_HEARTBEAT:
+    case FRAME_BATCH:
+    case FRAME_CERTIFICATE:
+    case FRAME_BLOCK:
+    case FRAME_RANGE:
+    case FRAME_HANDOVER:
+    case FRAME_SNAPSHOT: return true;
+    default: return false;
+    }
+}
+
+/* Three kinds of peers are heard although the roster lacks them, and nothing that they say is counted. A member that has
+ * just left gives its signature on the handover, and asks for the last blocks. An admitted newcomer catches up. And all of
+ * a later epoch's members may have come after ours. */
+static bool frame_is_from_guest(struct replica *r, uint32_t from, struct slice bytes) {
     const struct roster *parting = replica_parting_roster(r);
-    if (parting == NULL || !roster_has(parting, from) || PLANTED_BUG(LEAVER_NOT_HEARD)) return false;
-    if (frame_read(bytes, r->frame) != STATUS_OK) return false;
-    return r->frame->type == FRAME_ATTESTATION || r->frame->type == FRAME_HANDOVER || is_question(r->frame->type);
+    bool is_parting = parting != NULL && roster_has(parting, from) && !PLANTED_BUG(LEAVER_NOT_HEARD);
+    bool is_admitted = replica_admits(r, from), is_ahead = from < r->members && r->roster.epoch < r->learned_epoch;
+    if ((!is_parting && !is_admitted && !is_ahead) || frame_read(bytes, r->frame) != STATUS_OK) return false;
+    enum frame_type type = r->frame->type;
+    if (is_parting && (type == FRAME_ATTESTATION || type == FRAME_HANDOVER || is_question(type))) return true;
+    if (is_admitted && (type == FRAME_HELLO || type == FRAME_HEARTBEAT || type == FRAME_READY || is_question(type)))
+        return true;
+    return is_ahead && frame_brings_history(type);
 }
 
 void replica_on_frame(struct replica *r, struct replica_time now, uint32_t from, struct slice bytes) {
     if (from == r->self || r->diverged) return;
-    if (!keyring_has(&r->keyring, from) && !frame_is_parting(r, from, bytes)) return;
+    if (!keyring_has(&r->keyring, from) && !frame_is_from_guest(r, from, bytes)) return;
     r->now = now;
     r->counters.frames_in++;
     if (replica_ignores(r, from)) {

@@ -23,6 +23,7 @@ void replica_status(const struct replica *r, struct replica_status *ret_status) 
                                           .recovering = r->recovering && r->forgot,
                                           .is_mending = r->is_unread,
                                           .votes_from = agreement_signs_from(r->agreement),
+                                          .is_stranded = replica_is_stranded(r),
                                           .forgetful = replica_is_forgetful(r),
                                           .lane_closed = r->lane_closed,
                                           .is_copied = r->copied_us != 0 && r->now.mono_us < r->copied_us + COPIED_US,

@@ -13,6 +13,11 @@
  * newest one that the peer holds, and counts only once that is back in the lane. After q replies, the member waits
  * briefly for the rest.
  *
+ * A small group has no certificate without this member, so it must go on voting where the others are. That is safe while
+ * one honest member remembers, since every certificate holds its vote; and conflicting votes convict nobody there. All the
+ * others must reply, if only that they forgot too, and the member first executes all that those who remember have. Alone,
+ * it has nobody to ask, and waits for a successor.
+ *
  * Invariant: a restart may skip amnesia only once no forgotten view can still be voted in
  * (replica_status.forgetful). */
 #include "base/check.h"
@@ -35,6 +40,7 @@ static uint64_t signed_view(const struct replica *r) { return r->recover_view ==
 
 bool replica_is_forgetful(const struct replica *r) {
     if (r->recovering) return r->forgot;
+    if (quorum_is_small(r->heads)) return false;
     /* Only executed blocks stay final across a restart. */
     return signed_view(r) > 0 && (r->queue_count > 0 || agreement_final_view(r->agreement) < signed_view(r));
 }
@@ -56,7 +62,7 @@ static uint32_t recover_answer_count(const struct replica *r) {
 
 static bool all_answered(const struct replica *r) {
     for (uint32_t m = 0; m < r->members; m++) {
-        if (m != r->self && r->known[m].link_up && !r->peers[m].recovered) return false;
+        if (m != r->self && r->known[m].link_up && !r->peers[m].recovered && !replica_admits(r, m)) return false;
     }
     return true;
 }
@@ -64,11 +70,30 @@ static bool all_answered(const struct replica *r) {
 /* On an ordinary start we count towards the quorum; with fewer, nothing could be decided anyway. With amnesia we
  * don't count, except that if q = n the n - 1 others must do. */
 static uint32_t answers_needed(const struct replica *r) {
-    return r->forgot && (r->quorum < r->heads || r->heads == 1) ? r->quorum : r->quorum - 1;
+    return r->forgot && r->quorum < r->heads ? r->quorum : r->quorum - 1;
+}
+
+/* A founder that replays its group's history is alone at first, and would fork it by going on from there. */
+static bool recover_suffices_in_small(const struct replica *r) {
+    if (r->roster.epoch < r->learned_epoch) return false;
+    for (uint32_t m = 0; m < r->members; m++)
+        if (m != r->self && roster_has(&r->roster, m) && !r->peers[m].recovered && !r->peers[m].forgot_too)
+            return false;
+    return !r->forgot || recover_answer_count(r) > 0;
+}
+
+bool replica_is_stranded(const struct replica *r) {
+    if (r->roster.epoch < r->learned_epoch) return r->learned_alone;
+    if (!quorum_is_small(r->heads) || r->signer == NULL) return false;
+    for (uint32_t m = 0; m < r->members; m++)
+        if (m != r->self && roster_has(&r->roster, m) && (!r->peers[m].forgot_too || r->peers[m].recovered))
+            return false;
+    return r->forgot || (r->is_unread && r->heads == 1);
 }
 
 static void finish_when_ready(struct replica *r) {
-    if (recover_answer_count(r) < answers_needed(r)) return;
+    if (quorum_is_small(r->heads) ? !recover_suffices_in_small(r) : recover_answer_count(r) < answers_needed(r))
+        return;
     if (r->recover_done_us == 0) r->recover_done_us = r->now.mono_us;
     if (!all_answered(r) && r->now.mono_us < r->recover_done_us + RECOVER_US) return;
     r->recovering = false;
@@ -84,7 +109,7 @@ void replica_forget(struct replica *r) {
     r->recovering = true;
     r->recover_view = r->recover_done_us = 0;
     r->recover_at_us = r->recover_since_us = r->now.mono_us;
-    for (uint32_t m = 0; m < r->members; m++) r->peers[m].recovered = false;
+    for (uint32_t m = 0; m < r->members; m++) r->peers[m].recovered = r->peers[m].forgot_too = false;
     agreement_mute(r->agreement);
 }
 
@@ -140,8 +165,18 @@ static void note_question(struct replica *r, uint32_t from) {
     if (r->now.mono_us >= peer->asks_since_us + ASKS_LONG_US) r->known[from].forgot_us = r->now.mono_us;
 }
 
+static void recover_say_forgot_too(struct replica *r, uint32_t to, uint64_t nonce) {
+    r->out->type = FRAME_RECOVERED;
+    r->out->recovered.nonce = nonce;
+    r->out->recovered.tip = (struct tip){.member = to};
+    r->out->recovered.epoch = r->roster.epoch;
+    r->out->recovered.view = r->out->recovered.signed_view = 0;
+    replica_send_frame(r, to, r->out);
+}
+
 enum status replica_on_recover(struct replica *r, uint32_t from, uint64_t nonce) {
     note_question(r, from);
+    if (r->forgot && quorum_is_small(r->heads)) recover_say_forgot_too(r, from, nonce);
     if ((r->forgot && !r->engine_remembers) || r->is_unread)
         return STATUS_BUSY; /* we don't know how far we were ourselves */
     struct peer_state *peer = &r->peers[from];
@@ -178,12 +213,18 @@ static bool lane_is_back(const struct replica *r, const struct tip *tip) {
 static bool tells_of_votes(const struct replica *r, uint64_t view, uint64_t voted) {
     uint64_t own_view = agreement_view(r->agreement);
     if (!r->forgot) return !agreement_is_behind(r->agreement, view);
+    if (quorum_is_small(r->heads) && (agreement_is_behind(r->agreement, view) || r->queue_count > 0)) return false;
     return view <= own_view && voted <= own_view + r->members;
 }
 
 enum status replica_on_recovered(struct replica *r, uint32_t from, const struct frame *frame) {
     if (!r->recovering || r->is_unread || frame->recovered.nonce != r->recover_nonce) return STATUS_STALE;
     const struct tip *tip = &frame->recovered.tip;
+    if (frame->recovered.view == 0 && quorum_is_small(r->heads)) {
+        r->peers[from].forgot_too = r->forgot;
+        return STATUS_OK;
+    }
+    r->peers[from].forgot_too = false;
     if (frame->recovered.epoch < r->roster.epoch) return STATUS_STALE;
     if (frame->recovered.epoch > r->roster.epoch) return STATUS_MISSING;
     if (tip->member != r->self) return STATUS_BAD_VALUE;

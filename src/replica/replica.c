@@ -11,7 +11,8 @@
 #define HEARTBEAT_DEFAULT_US UINT64_C(250000)
 
 static uint32_t replica_first_places(const struct replica_config *config) {
-    return (uint32_t)num_max_u64(config->genesis->members, config->self + 1);
+    uint32_t places = config->learned != NULL ? config->learned->members : 0;
+    return (uint32_t)num_max_u64(num_max_u64(config->genesis->members, places), config->self + 1);
 }
 
 size_t replica_bytes(const struct replica_config *config) {
@@ -107,6 +108,7 @@ struct replica *replica_init(void *memory, size_t bytes, const struct replica_co
     if (r->has_next_secret) memcpy(r->next_secret, config->next_secret, SECRET_BYTES);
     r->delta_us = config->delta_us != 0 ? config->delta_us : DELTA_DEFAULT_US;
     r->heartbeat_us = config->heartbeat_us != 0 ? config->heartbeat_us : HEARTBEAT_DEFAULT_US;
+    if (config->learned != NULL) replica_learn(r, config->learned);
     r->wants_history = config->wants_history;
     r->leaves_lane_alone = config->leaves_lane_alone;
     r->ports = *ports;
@@ -205,6 +207,7 @@ void replica_on_tick(struct replica *r, struct replica_time now) {
         replica_answer_challenge(r);
         replica_tell_time(r);
         replica_wait_tick(r);
+        replica_admit_tick(r);
         replica_renew_tick(r);
         replica_leftovers_tick(r);
         contents_ask(r);
@@ -237,6 +240,12 @@ uint64_t replica_deadline_us(const struct replica *r) {
     deadline = num_min_u64(deadline, replica_serve_deadline_us(r));
     deadline = num_min_u64(deadline, replica_backfill_deadline_us(r));
     return num_min_u64(deadline, r->wants_due_us);
+}
+
+void replica_learn(struct replica *r, const struct roster *roster) {
+    if (roster->epoch <= r->learned_epoch) return;
+    r->learned_epoch = roster->epoch;
+    r->learned_alone = roster_heads(roster) == 1 && roster_has(roster, r->self);
 }
 
 void replica_on_rules(struct replica *r, uint32_t member, uint32_t newest) {

@@ -21,6 +21,8 @@ struct replica_config {
     const uint8_t *next_secret;
     /* Secret of the previous key, used only to sign its epoch's handover. Copied; may be NULL. */
     const uint8_t *old_secret;
+    /* The newest roster that handovers have proven to a member whose ledger is behind it; may be NULL. */
+    const struct roster *learned;
     bool wants_key_tables;  /* worthwhile when running for more than a few blocks */
     bool wants_history;     /* a newcomer fetches the full history, if peers still have it */
     bool leaves_lane_alone; /* for a simulated liar, whose batches and renewals are signed elsewhere */
@@ -95,6 +97,8 @@ void replica_on_frame(struct replica *replica, struct replica_time now, uint32_t
 void replica_on_link(struct replica *replica, struct replica_time now, uint32_t member, bool up);
 /* The member supports all rules up to `newest` (base/rules.h). */
 void replica_on_rules(struct replica *replica, uint32_t member, uint32_t newest);
+/* Handovers have proven that the group has come to this roster, as `learned` in the configuration does. */
+void replica_learn(struct replica *replica, const struct roster *roster);
 /* Whether its release waits for a notarized block to be available. Nothing is deferred until that is true of all. */
 void replica_on_early_votes(struct replica *replica, uint32_t member, bool are_understood);
 void replica_on_tick(struct replica *replica, struct replica_time now);
@@ -212,6 +216,7 @@ struct replica_status {
     bool recovering; /* asking after amnesia, which takes q replies */
     /* First view it may vote in after recovering from amnesia; otherwise 0. */
     uint64_t votes_from;
+    bool is_stranded; /* every member of its small group has amnesia, so only a successor can go on */
     bool forgetful;   /* while set, a restart must assume amnesia again */
     bool lane_closed; /* after amnesia, until the lane is renewed */
     bool is_copied;   /* another process recently signed with our key */

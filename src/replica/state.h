@@ -146,6 +146,7 @@ struct peer_state {
     uint32_t proofs;
     struct stored_proof proof[PROOFS_PER_MEMBER_MAX];
     bool recovered;                /* its recovery reply has counted */
+    bool forgot_too;               /* it replied that it has amnesia itself */
     uint64_t asked_us;             /* its last recovery request; 0 never */
     uint64_t asks_since_us;        /* start of that series of requests */
     uint64_t recover_answered_us;  /* our last recovery reply to it */
@@ -347,9 +348,12 @@ struct replica {
     bool lane_closed; /* after amnesia, until the lane is renewed */
     /* This process renewed the lane after amnesia, so no peer should hold anything newer. */
     bool is_sure;
-    uint64_t copied_us; /* when one did anyway; 0: never */
-    bool diverged;      /* stopped following the group */
-    bool outdated;      /* because of the next epoch's rules */
+    uint64_t copied_us;     /* when one did anyway; 0: never */
+    bool diverged;          /* stopped following the group */
+    bool outdated;          /* because of the next epoch's rules */
+    uint64_t learned_epoch; /* the group is known to have reached it */
+    bool learned_alone;     /* and to have only this member there */
+    uint64_t ready_said_us; /* when this member last passed on a readiness, monotonic */
     uint64_t recover_nonce;
     uint64_t recover_at_us;
     uint64_t recover_since_us; /* start of recovery */
@@ -432,6 +436,8 @@ void replica_open_ballots(struct replica *r);
 void replica_tell_time(struct replica *r);
 
 /* epoch.c */
+/* The current or next secret, if it is that key's; NULL. */
+const uint8_t *replica_secret_of(const struct replica *r, const uint8_t key[KEY_BYTES]);
 /* The secret for this member's key in that roster, current or next; NULL if it has neither. */
 const uint8_t *replica_secret_in(const struct replica *r, const struct roster *roster);
 /* The same for the previous epoch, trying the old key too. Unlike a vote, a handover is safe to sign twice. */
@@ -475,6 +481,12 @@ void replica_taken_back(struct replica *r, const struct tip *tip);
 void replica_leftovers_tick(struct replica *r);
 /* Drops leftovers signed with a key that is no longer the member's. */
 void replica_drop_leftovers(struct replica *r, uint32_t member);
+
+/* admit.c */
+/* Whether the place is that of an admitted newcomer. */
+bool replica_admits(const struct replica *r, uint32_t place);
+void replica_admit_tick(struct replica *r);
+enum status replica_on_ready(struct replica *r, uint32_t from, const struct frame *frame);
 
 /* wait.c */
 enum status replica_on_wait(struct replica *r, uint32_t from, const struct frame *frame);
@@ -693,6 +705,8 @@ void replica_proof_void(struct replica *r, struct slice bytes);
 /* After replay: works out whether a block before the snapshot carried this stored proof. */
 void replica_proof_restored(struct replica *r, struct slice bytes);
 /* Drops a member's proofs once they can't be verified. */
+/* Those that no block has carried yet, which a small group would refuse. */
+void replica_drop_vote_proofs(struct replica *r, uint32_t member);
 void replica_drop_proofs(struct replica *r, uint32_t member);
 void replica_fork_seen(struct replica *r, struct slice header, const struct hash *rival);
 void replica_votes_seen(void *context, const struct vote *a, const struct vote *b);
@@ -703,6 +717,7 @@ void replica_pass_over_liars(struct replica *r);
 /* recover.c */
 bool replica_is_forgetful(const struct replica *r);
 /* Ends amnesia once no forgotten vote can matter. */
+bool replica_is_stranded(const struct replica *r);
 void replica_recover_settle(struct replica *r);
 /* Whether all forgotten votes are known to be below `view` in the current epoch. */
 bool replica_signed_before(const struct replica *r, uint64_t view);

@@ -24,8 +24,8 @@ enum {
     PLACES_KEPT = 5,
 };
 
-/* A challenge answer is the largest automatic item. */
-enum { SAID_BYTES_MAX = 64 };
+/* A readiness is the largest automatic item. */
+enum { SAID_BYTES_MAX = 128 };
 
 bool replica_may_write(const struct replica *r) {
     const struct lane *lane = &r->lanes.lanes[r->self];

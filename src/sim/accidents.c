@@ -3,7 +3,7 @@
  *
  * The group tolerates at most n - q members with amnesia at once, so an accident that would exceed that is postponed.
  * An old copy can be detected only by peers that hold what it lacks, so it waits until every quorum has such a peer.
- * Liars have no accidents. */
+ * A small group needs one honest member that remembers. Liars have no accidents. */
 #include <stdlib.h>
 
 #include "base/check.h"
@@ -16,10 +16,14 @@ enum { SHORTEST_MS = 1, DOUBLINGS = 14, TOGETHER_US = 300000, DOWN_US = 4000000 
 /* How many honest members may have amnesia at once, given that liars need not reply. Uses the strictest epoch, since
  * another may begin before they recover. */
 static uint32_t accidents_tolerated(const struct sim *sim) {
+    uint32_t heads = sim_newest_epoch(sim)->heads;
+    if (sim_is_small(sim) && sim->liars == 0) return sim->config.changes == 0 && heads > 1 ? heads - 1 : 1;
     return sim->always_live > sim->liars ? sim->always_live - sim->liars : 0;
 }
 
-bool sim_heals_alone(const struct sim *sim) { return sim->config.accidents > 0 && accidents_tolerated(sim) > 0; }
+bool sim_heals_alone(const struct sim *sim) {
+    return (sim->config.accidents > 0 || sim_is_small(sim)) && accidents_tolerated(sim) > 0;
+}
 
 static bool is_without_memory(const struct sim_member *body) {
     if (body->replica == NULL)
@@ -56,9 +60,22 @@ static bool is_known_to_enough(const struct sim_member *body) {
     return know > sim_live(sim);
 }
 
+/* In this epoch and the next. A lone member's loss ends all work, so with changes only every fourth seed has it. */
+static bool accidents_leave_a_witness(struct sim *sim) {
+    if (sim->liars == 0 && (sim->config.changes == 0 || sim->config.seed % 4 == 0)) return true;
+    for (uint64_t e = sim->newest_epoch; e <= sim->newest_epoch + (sim->config.changes > 0); e++) {
+        const struct sim_epoch *epoch = sim_epoch(sim, e);
+        uint32_t honest = 0;
+        for (uint32_t m = 0; m < sim->config.members; m++)
+            honest += !sim->liar[m] && !member_set_has(&epoch->absent, m);
+        if (honest < 2) return false;
+    }
+    return true;
+}
+
 bool sim_accident_waits(const struct sim_member *body, enum sim_start how) {
     if (body->sim->config.accidents == 0 || !sim_honest(body)) return false;
-    if (is_one_too_many(body)) return true;
+    if (is_one_too_many(body) || (sim_is_small(body->sim) && !accidents_leave_a_witness(body->sim))) return true;
     return how == START_CLONE && body->replica != NULL && !is_known_to_enough(body);
 }
 

@@ -141,7 +141,8 @@ void sim_audit_sent(struct sim_member *body, struct slice bytes) {
     if (!audit_may_leave(body, &vote))
         sim_violation(body->sim, "a vote leaves before it is durable or reserved", "member %u in view %llu",
                       body->number, (unsigned long long)vote.view);
-    if (vote_contradicts(&body->sim->said[body->number], &vote))
+    bool is_excused = body->sim->lost[body->number] && quorum_is_small(sim_epoch(body->sim, vote.epoch)->heads);
+    if (vote_contradicts(&body->sim->said[body->number], &vote) && !is_excused)
         sim_violation(body->sim, "an honest member contradicts itself", "member %u in view %llu", body->number,
                       (unsigned long long)vote.view);
 }
@@ -196,6 +197,7 @@ static void heard_vote(struct sim_member *body, const struct vote *vote) {
     replica_status(body->replica, &status);
     if (vote->epoch != status.epoch || vote->view < status.view || vote->view >= status.view + VIEWS_AHEAD_MAX)
         return;
+    if (roster_is_small(replica_roster(body->replica))) return;
     const struct keyring keyring = roster_keyring(replica_roster(body->replica));
     if (vote_verify(vote, &sim->chain, &keyring) != STATUS_OK) return;
     struct said *heard = &body->heard_since[vote->member];

@@ -4,6 +4,7 @@
  * The cycle is threshold 7/10, the genesis threshold, then a key replacement. With --topics, every third
  * seed changes the budget instead of the first threshold. With --vacant, each cycle also adds a
  * member at the first vacant place and later removes one; with --grow, all newcomers come first and stay.
+ * A group that is founded small instead fills all its places, replaces a key, shrinks back, and replaces another.
  * A newcomer has an empty disk and a fresh key. Liars keep
  * their places, and all but the improviser their keys. */
 #include <stdio.h>
@@ -24,7 +25,26 @@ static const enum change moving_members[] = {CHANGE_THRESHOLD, CHANGE_ADD, CHANG
                                              CHANGE_REMOVE};
 enum { FIXED = 3, MOVING = 5 };
 
+bool sim_is_small(const struct sim *sim) { return quorum_is_small(sim->config.members - sim->config.vacant); }
+
+/* Liars who join never leave. */
+static uint32_t epochs_low_tide(const struct sim *sim) {
+    uint32_t founders = sim->config.members - sim->config.vacant, heads = founders;
+    for (uint32_t m = founders; m < sim->config.members; m++) heads += sim->liar[m];
+    return heads;
+}
+
+static enum change epochs_tide(const struct sim *sim, uint64_t epoch) {
+    uint32_t heads = sim->epochs[epoch]->heads;
+    enum change last = epoch > 0 ? sim->epochs[epoch - 1]->change.change : CHANGE_ADD;
+    if (heads == sim->config.members)
+        return last == CHANGE_KEY && heads > epochs_low_tide(sim) ? CHANGE_REMOVE : CHANGE_KEY;
+    if (last == CHANGE_REMOVE) return heads > epochs_low_tide(sim) ? CHANGE_REMOVE : CHANGE_KEY;
+    return CHANGE_ADD;
+}
+
 static uint64_t cycle_of(const struct sim *sim) {
+    if (sim_is_small(sim)) return 1;
     return sim->config.vacant == 0 || sim->config.grows ? FIXED : MOVING;
 }
 
@@ -60,7 +80,8 @@ static struct reconfigure epochs_planned(const struct sim *sim) {
         return (struct reconfigure){.change = CHANGE_RULES, .rules = RULES_NEWEST};
     bool is_growing = sim->config.grows && now->heads < sim->config.members;
     if (is_growing) change.change = CHANGE_ADD;
-    if (!is_growing && place == 0 && sim->config.has_topics && sim->config.seed % 3 == 0)
+    if (sim_is_small(sim)) change.change = epochs_tide(sim, epoch);
+    if (!is_growing && !sim_is_small(sim) && place == 0 && sim->config.has_topics && sim->config.seed % 3 == 0)
         return (struct reconfigure){.epoch = epoch,
                                     .change = CHANGE_BUDGET,
                                     .budget = sim->genesis.state_bytes_max * (3 - epoch / cycle_of(sim) % 2)};
@@ -105,6 +126,8 @@ static void add_next(struct sim *sim) {
         next->since[member] = sim->epochs_count;
         break;
     case CHANGE_RULES:
+    case CHANGE_WITHDRAW:
+    case CHANGE_READY:
     case CHANGE_BUDGET: break;
     }
     sim->epochs = realloc(sim->epochs, (sim->epochs_count + 1) * sizeof *sim->epochs);
@@ -152,6 +175,16 @@ bool sim_counts(const struct sim *sim, uint32_t member) {
     return !sim->liar[member] && !member_set_has(&sim_newest_epoch(sim)->absent, member);
 }
 
+bool sim_is_stranded(const struct sim *sim) {
+    for (uint32_t m = 0; m < sim->config.members && sim_newest_epoch(sim)->heads == 1; m++) {
+        struct replica_status status;
+        if (!sim_counts(sim, m) || sim->members[m].replica == NULL) continue;
+        replica_status(sim->members[m].replica, &status);
+        return sim->lost[m] && status.forgetful;
+    }
+    return false;
+}
+
 uint32_t sim_live(const struct sim *sim) {
     const struct sim_epoch *newest = sim_newest_epoch(sim);
     return quorum_live(newest->heads, newest->base);
@@ -172,12 +205,16 @@ uint32_t sim_always_live(struct sim *sim) {
 /* Members link by their epoch's roster; one that joins or returns is given the roster it joined under. */
 bool sim_knows(const struct sim *sim, uint32_t member, uint32_t peer) {
     if (sim->config.vacant == 0) return true;
-    return !member_set_has(&sim->epochs[sim->members[member].link_epoch]->absent, peer);
+    const struct sim_epoch *epoch = sim->epochs[sim->members[member].link_epoch];
+    bool is_invited =
+        quorum_is_small(epoch->heads) && epoch->change.change == CHANGE_ADD && epoch->change.member == peer;
+    return is_invited || !member_set_has(&epoch->absent, peer);
 }
 
 static void schedule_change(struct sim *sim, const struct reconfigure *change) {
     bool comes = change->change == CHANGE_ADD;
-    if (!comes && change->change != CHANGE_REMOVE) return;
+    if (comes ? sim->called_for > change->epoch : change->change != CHANGE_REMOVE) return;
+    if (comes) sim->called_for = change->epoch + 1;
     uint64_t after_us = 1 + prng_below(&sim->workload, comes ? COMES_AFTER_US : LEAVES_AFTER_US);
     sim_schedule(sim, (struct sim_event){.at_us = sim->now_us + after_us,
                                          .kind = comes ? ON_COMING : ON_GOING,
@@ -189,6 +226,8 @@ void sim_follow_epoch(struct sim_member *body) {
     struct sim *sim = body->sim;
     if (sim->config.changes == 0 || body->replica == NULL) return;
     uint64_t epoch = replica_roster(body->replica)->epoch;
+    struct machine_admission admission;
+    if (machine_admission(replica_machine(body->replica), &admission)) schedule_change(sim, &admission.change);
     if (epoch <= body->link_epoch) return;
     sim_epoch(sim, epoch);
     for (; sim_honest(body) && sim->newest_epoch < epoch; sim->newest_epoch++)
@@ -224,13 +263,14 @@ static void epochs_add_member(struct sim_member *body, uint64_t epoch) {
     body->remembers = MEMORY_WHOLE;
     body->generation = sim_epoch(sim, epoch)->generations[body->number];
     body->is_gone = false;
-    sim_set_link_epoch(body, epoch);
+    body->came_for = epoch;
+    sim_set_link_epoch(body, epoch - quorum_is_small(sim->epochs[epoch - 1]->heads));
     sim_body_restart(body);
 }
 
 void sim_on_coming_or_going(struct sim *sim, const struct sim_event *event) {
     struct sim_member *body = &sim->members[event->body];
-    uint64_t since = sim_newest_epoch(sim)->since[event->body];
+    uint64_t since = num_max_u64(sim_newest_epoch(sim)->since[event->body], body->came_for);
     if (event->kind == ON_COMING) {
         epochs_add_member(body, event->extra);
     } else if (!epochs_may_leave(sim, event->extra)) {

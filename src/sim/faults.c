@@ -71,7 +71,8 @@ void sim_draw_faults(struct sim *sim) {
     uint32_t count = (uint32_t)num_min_u64(SIM_FAULTS_MAX, config->run_us * config->faults.per_minute / 60000000);
     sim->faults = calloc(count + 1, sizeof *sim->faults);
     CHECK(sim->faults != NULL);
-    bool may_lose_disk = config->byzantine < quorum_safe(config->members, config->threshold);
+    uint32_t heads = sim_is_small(sim) ? config->members - config->vacant : config->members;
+    bool may_lose_disk = config->byzantine < quorum_safe(heads, config->threshold);
     uint32_t victim = may_lose_disk ? draw_victim(sim) : 0;
     for (uint32_t i = 0; i < count; i++) {
         struct sim_fault *fault = &sim->faults[i];

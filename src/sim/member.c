@@ -131,6 +131,8 @@ static struct replica *body_boot(struct sim_member *body) {
     struct replica_config config = sim->replica_config;
     struct replica_ports ports = sim_ports_of(body);
     uint8_t secrets[3][SECRET_BYTES];
+    const struct roster learned = {.epoch = body->link_epoch, .members = sim->config.members};
+    if (sim_is_small(sim)) config.learned = &learned; /* the daemon keeps the handovers beside its key */
     config.self = body->number;
     config.leaves_lane_alone = sim_attacker_owns_lane(body);
     memset(body->pruned, 0, sizeof body->pruned);

@@ -227,7 +227,7 @@ bool sim_settle(struct sim *sim, uint64_t limit_us) {
         if (live && !sim->config.is_external) check_views(sim, view); /* only the native engine has views */
         return sim->report.violation == NULL;
     }
-    if (!live || !is_live(sim)) return true;
+    if (!live || !is_live(sim) || sim_is_stranded(sim)) return true;
     tell_where_they_stand(sim);
     if (all_done(sim, &duty)) blame_lost_item(sim);
     sim_violation(sim, "no progress after the network healed", "within %llu ms",
@@ -259,7 +259,7 @@ static bool is_silent(struct sim *sim) {
 }
 
 bool sim_idle(struct sim *sim) {
-    if (sim->liars > 0) return true;
+    if (sim->liars > 0 || sim_is_stranded(sim)) return true;
     if (!is_calm(sim) && !sim_run_until(sim, sim->now_us + CALM_US)) return false;
     /* Counts cover only the current second. First let empty batches pass the last window, and late votes arrive. */
     if (!sim_run_until(sim, sim->now_us + IDLE_US)) return false;

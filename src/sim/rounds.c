@@ -99,7 +99,7 @@ void sim_check_round_leaf(struct sim_member *body, uint64_t index, struct slice 
     enum record_kind kind;
     if (!sim->config.has_topics || sim->genesis.rules < RULES_ONE_VERDICT || sim->liar[body->number]) return;
     if (record_belief_read(bytes, &kind, &belief) != STATUS_OK || !record_belief_is_round(&belief)) return;
-    if (sim->config.changes == 0 && belief.items <= quorum_minority(sim->config.members))
+    if (sim->config.changes == 0 && belief.items <= quorum_minority(sim->config.members - sim->config.vacant))
         sim_violation(sim, "a minority has sealed a round", "%.*s, at member %u", (int)belief.title.bytes,
                       belief.title.data, body->number);
     for (size_t i = 0; i < sim->sealed_count; i++) {

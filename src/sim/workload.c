@@ -124,16 +124,18 @@ static void change_later(struct sim *sim) {
     sim_schedule(sim, (struct sim_event){.at_us = sim->now_us + pause_us, .kind = ON_CHANGE});
 }
 
-/* Every running honest member proposes to end its epoch. Refusals are expected. */
+/* Every running honest member proposes to end its epoch. A small group needs its liars too, and some change their minds. Refusals are expected. */
 void sim_on_change(struct sim *sim) {
     if (sim->quiet) return;
     change_later(sim);
     for (uint32_t m = 0; m < sim->config.members; m++) {
         struct item item = {.kind = ITEM_RECONFIGURE};
         struct replica_status status;
-        if (sim->liar[m] || sim->members[m].replica == NULL) continue;
+        if ((sim->liar[m] && !sim_is_small(sim)) || sim->members[m].replica == NULL) continue;
         replica_status(sim->members[m].replica, &status);
         item.reconfigure = sim_epoch(sim, status.epoch)->change;
+        if (sim_is_small(sim) && prng_chance(&sim->workload, 1, 10))
+            item.reconfigure = (struct reconfigure){.epoch = status.epoch, .change = CHANGE_WITHDRAW};
         enum status submitted = sim_submit(sim, m, &item);
         (void)submitted;
     }

@@ -95,6 +95,7 @@ static void make_genesis(struct sim *sim) {
     genesis->created_us = SIM_EPOCH_US;
     genesis->threshold = sim->config.threshold;
     genesis->vacant = sim->config.grows ? 0 : sim->config.vacant;
+    if (sim_is_small(sim)) genesis->vacant = genesis_vacant_for(sim->config.members - sim->config.vacant, 0);
     genesis->members = sim->config.members - sim->config.vacant + genesis->vacant;
     genesis->state_bytes_max = STATE_BYTES_MIN * (sim->config.is_crowded ? 32 : 1);
     genesis->rules = sim->config.rules;
@@ -146,6 +147,7 @@ static void draw_liars(struct sim *sim) {
     uint32_t heads = sim->config.members - sim->config.vacant;
     for (uint32_t count = 0; count < sim->config.byzantine; count++) {
         uint32_t member = (uint32_t)prng_below(&sim->chaos, heads);
+        if (count + 1 >= heads) member = count + 1; /* one founder stays honest, so the rest are newcomers */
         while (sim->liar[member]) member = (member + 1) % heads;
         bool mixed = sim->config.attack == NULL;
         bool twins = mixed ? prng_chance(&sim->chaos, 1, 4) : sim_attack_has_twin(sim->config.attack);
@@ -193,6 +195,7 @@ struct sim *sim_open(const struct sim_config *config, const struct sim_disk *dis
     for (uint32_t i = 0; i < config->members; i++) sim_body_open(sim, i, i);
     for (uint32_t i = config->members - config->vacant; i < config->members; i++) sim->members[i].is_gone = true;
     draw_liars(sim);
+    if (sim_is_small(sim) && config->changes > 0) sim_epoch(sim, 0); /* whom it invites */
     plan_faults(sim);
     for (uint32_t i = 0; i < sim->bodies; i++) sim_body_restart(&sim->members[i]);
     sim_start_workload(sim);

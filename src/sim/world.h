@@ -140,6 +140,7 @@ struct sim_member {
     uint32_t generation;                /* of its key, which outlives its disk */
     uint64_t flip;                      /* seed for a bit flip; 0: none */
     uint64_t link_epoch;                /* whose roster governs its links */
+    uint64_t came_for;                  /* the first epoch in which it was to be a member */
     bool is_gone;                       /* it has left, or has not joined yet */
     bool *proven;                       /* members that it has a proof against */
     struct said *heard_since;           /* by liar: what it heard in this life */
@@ -213,6 +214,7 @@ struct sim {
     bool quiet; /* no more faults and submissions */
     struct sim_epoch **epochs;
     uint64_t epochs_count;
+    uint64_t called_for;         /* the newest epoch for which an admitted newcomer was started */
     uint64_t newest_epoch;       /* that an honest member is in */
     uint32_t always_live;        /* absences tolerated in every epoch */
     struct final_height *finals; /* by height - 1 */
@@ -364,6 +366,10 @@ const struct hash *sim_said_batch(const struct sim *sim, uint32_t member, uint64
 void sim_epochs_open(struct sim *sim);
 void sim_epochs_close(struct sim *sim);
 const struct sim_epoch *sim_epoch(struct sim *sim, uint64_t epoch);
+/* Whether the group is founded by fewer than four. */
+bool sim_is_small(const struct sim *sim);
+/* Whether a member has lost its ledger with nobody left to remind it. Nothing more may be signed then. */
+bool sim_is_stranded(const struct sim *sim);
 const struct sim_epoch *sim_newest_epoch(const struct sim *sim);
 uint32_t sim_leader(struct sim *sim, uint64_t epoch, uint64_t view);
 /* Honest, and a member in the newest epoch. */

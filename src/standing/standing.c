@@ -4,6 +4,7 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "base/rules.h"
+#include "quorum/quorum.h"
 #include "standing/collusion.h"
 #include "standing/copying.h"
 #include "standing/drift.h"
@@ -412,6 +413,10 @@ static void standing_weigh(struct standing *standing) {
 void standing_begin_epoch(struct standing *standing, uint32_t rules) {
     standing->has_few_penalties = rules >= RULES_FEW_PENALTIES;
     standing->has_straying = rules >= RULES_STRAYING;
+    /* A small group chose its newcomers unanimously, and its lists need their whole weight. */
+    for (uint32_t i = 0; i < standing->members && rules >= RULES_SMALL_GROUPS && quorum_is_small(standing->heads);
+         i++)
+        standing->member[i].probation_end = standing->member[i].probation_left = 0;
     if (standing->has_few_penalties) standing_weigh(standing);
 }
 

@@ -120,7 +120,7 @@ void dialer_resume(struct transport_peer *peer) {
 }
 
 void dialer_begin(struct transport_peer *peer) {
-    if (peer->number > peer->transport->self)
+    if (peer->is_to_dial)
         dialer_dial(peer);
     else if (peer->link == NULL && peer->attempt == NULL)
         dialer_schedule(peer, false);
@@ -130,8 +130,7 @@ static void dialer_on_redial(uv_timer_t *timer) { dialer_dial(timer->data); }
 
 /* A random 75 to 100 % of the backoff. The accepting side waits long enough for its peer to dial first. */
 static uint64_t dialer_next_wait_ms(struct transport_peer *peer) {
-    bool is_to_dial = peer->number > peer->transport->self;
-    uint64_t whole = is_to_dial ? peer->backoff_ms : PATIENCE_WAITS * peer->transport->reconnect_min_ms;
+    uint64_t whole = peer->is_to_dial ? peer->backoff_ms : PATIENCE_WAITS * peer->transport->reconnect_min_ms;
     uint64_t spread = num_min_u64(whole / 4, UINT32_MAX - 1);
     peer->backoff_ms = num_min_u64(2 * whole, peer->transport->reconnect_max_ms);
     return whole - randombytes_uniform((uint32_t)spread + 1);

@@ -66,6 +66,7 @@ static void peers_set_one(struct transport_peer *peer, const struct transport_me
     if (peer->known && !known_key) peer->stale = true;
     dialer_set_way(&peer->listed, member->host != NULL ? member->host : "", member->host != NULL ? member->port : 0);
     memcpy(peer->key, member->key, KEY_BYTES);
+    peer->is_to_dial = member->number > peer->transport->self || member->is_unaware;
     peer->known = true;
     peer->backoff_ms = peer->transport->reconnect_min_ms;
 }

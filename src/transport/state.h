@@ -22,8 +22,9 @@ struct transport_way {
 struct transport_peer {
     struct transport *transport;
     uint32_t number;
-    bool known; /* a member now */
-    bool stale; /* its connections date from an older member list */
+    bool is_to_dial; /* by us, rather than the other way round */
+    bool known;      /* a member now */
+    bool stale;      /* its connections date from an older member list */
     uint8_t key[KEY_BYTES];
     struct transport_way listed;
     struct transport_way announced;

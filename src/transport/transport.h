@@ -49,6 +49,7 @@ struct transport_member {
     uint8_t key[KEY_BYTES];
     const char *host;
     uint16_t port;
+    bool is_unaware; /* it may not know where to dial, so we dial first whatever its number */
 };
 
 /* Called on the loop, never from inside transport_send. A callback may call anything of this header, transport_close

@@ -27,3 +27,14 @@ const char *support_liars_clause(uint32_t withstands, uint32_t members, char buf
     CHECK(writer_status(&writer) == STATUS_OK);
     return buffer;
 }
+
+const char *support_small_group(uint32_t members) {
+    switch (members) {
+    case 1: return "One member decides alone: all of this is its word, and stands still while it is down.";
+    case 2:
+        return "Both members must sign: neither can forge a certificate, but the list freezes while either is down.";
+    case 3:
+        return "All three members must sign: no two can forge a certificate, but the list freezes while any is down.";
+    default: return NULL;
+    }
+}

@@ -10,5 +10,7 @@ enum { SUPPORT_SENTENCE_BYTES = 80 };
 const char *support_sentence(uint32_t support, char buffer[SUPPORT_SENTENCE_BYTES]);
 /* "2 liars can add nothing" or, if the group has to expect more liars than the list withstands, "3 liars could add anything". */
 const char *support_liars_clause(uint32_t withstands, uint32_t members, char buffer[SUPPORT_SENTENCE_BYTES]);
+/* What a group of one, two or three members withstands; NULL for a larger one. Static storage. */
+const char *support_small_group(uint32_t members);
 
 #endif

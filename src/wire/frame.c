@@ -461,6 +461,16 @@ static enum status piece_frame_take(struct reader *reader, struct frame *ret_fra
     return ret_frame->piece.bytes.bytes <= LOG_PIECE_BYTES_MAX ? STATUS_OK : STATUS_TOO_LARGE;
 }
 
+/* 29 ready */
+
+static void ready_frame_put(struct writer *writer, const struct frame *frame) {
+    readiness_put(writer, &frame->ready);
+}
+
+static enum status ready_frame_take(struct reader *reader, struct frame *ret_frame) {
+    return readiness_take(reader, &ret_frame->ready);
+}
+
 /* `fields` counts the type itself. */
 static const struct codec {
     const char *name;
@@ -496,6 +506,7 @@ static const struct codec {
     [FRAME_LEAF] = {"leaf", 3, leaf_put, leaf_take},
     [FRAME_FETCH_PIECE] = {"fetch piece", 3, fetch_piece_put, fetch_piece_take},
     [FRAME_PIECE] = {"piece", 3, piece_frame_put, piece_frame_take},
+    [FRAME_READY] = {"ready", 2, ready_frame_put, ready_frame_take},
 };
 
 void frame_put(struct writer *writer, const struct frame *frame) {

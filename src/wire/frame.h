@@ -33,6 +33,7 @@
  *     26 leaf         [26, index, leaf of the log]
  *     27 fetch piece  [27, end, top]                       answered by 28
  *     28 piece        [28, end, piece of the log]          empty if the sender lacks it (wire/log_piece.h)
+ *     29 ready        [29, readiness]                      from a newcomer to a small group (wire/readiness.h)
  *
  * Those from 20 on are sent only to members that support rules 2, and from 27 on, rules 5. Number 0 is taken by
  * wire/notice.h.
@@ -45,6 +46,7 @@
 #include "wire/certificate.h"
 #include "wire/checkpoint.h"
 #include "wire/log_piece.h"
+#include "wire/readiness.h"
 #include "wire/vote.h"
 
 enum frame_type {
@@ -76,6 +78,7 @@ enum frame_type {
     FRAME_LEAF,
     FRAME_FETCH_PIECE,
     FRAME_PIECE,
+    FRAME_READY,
     FRAME_TYPE_COUNT,
 };
 
@@ -153,7 +156,7 @@ struct frame {
             uint64_t nonce;
             struct tip tip;
             uint64_t epoch; /* the sender's; applies to both views */
-            uint64_t view;  /* the sender's */
+            uint64_t view;  /* the sender's; 0: it has amnesia too, which only a small group says */
             /* The last view that the sender may have signed in: above `view` after amnesia. */
             uint64_t signed_view;
         } recovered;
@@ -162,6 +165,7 @@ struct frame {
         struct slice handover; /* encoded; read with handover_read */
         struct renewal renewal;
         uint64_t wait;
+        struct readiness ready;
         struct member_set missed;
         struct {
             uint64_t height;

@@ -135,8 +135,7 @@ static bool item_opening_valid(uint32_t hypothesis) {
     return hypothesis < HYPOTHESES_MAX || hypothesis == OPENING_ORDINARY;
 }
 
-static bool has_key(enum change change) { return change == CHANGE_ADD || change == CHANGE_KEY; }
-static bool has_place(enum change change) { return has_key(change) || change == CHANGE_REMOVE; }
+static bool has_place(enum change change) { return change_brings_key(change) || change == CHANGE_REMOVE; }
 
 /* Nobody can go back to the first rules. */
 static bool rules_fit(const struct reconfigure *r) {
@@ -150,12 +149,13 @@ static bool item_budget_fits(const struct reconfigure *r) {
 /* The fields that the change needs, and no others. */
 static enum status reconfigure_valid(const struct reconfigure *r) {
     static const uint8_t nothing[KEY_BYTES];
-    if (r->change < CHANGE_ADD || r->change > CHANGE_BUDGET || r->member >= MEMBERS_MAX) return STATUS_BAD_VALUE;
+    if (r->change < CHANGE_ADD || r->change > CHANGE_READY || r->member >= MEMBERS_MAX) return STATUS_BAD_VALUE;
     if ((!has_place(r->change) && r->member != 0) || !rules_fit(r) || !item_budget_fits(r)) return STATUS_BAD_VALUE;
+    if ((r->change == CHANGE_READY) != (r->readiness.height > 0)) return STATUS_BAD_VALUE;
     if ((r->change == CHANGE_ADD) != (r->name.bytes > 0)) return STATUS_BAD_VALUE;
     if (r->change == CHANGE_ADD && !field_name_valid(r->name)) return STATUS_BAD_FORMAT;
-    if (!has_key(r->change) && memcmp(r->key, nothing, KEY_BYTES) != 0) return STATUS_BAD_VALUE;
-    if (has_key(r->change)) TRY(ed25519_key_check_stored(r->key));
+    if (!change_brings_key(r->change) && memcmp(r->key, nothing, KEY_BYTES) != 0) return STATUS_BAD_VALUE;
+    if (change_brings_key(r->change)) TRY(ed25519_key_check_stored(r->key));
     if (r->change == CHANGE_THRESHOLD) return threshold_check(r->threshold);
     return r->threshold.numerator == 0 && r->threshold.denominator == 0 ? STATUS_OK : STATUS_BAD_VALUE;
 }
@@ -300,7 +300,7 @@ static void item_put_reconfigure(struct writer *writer, const struct reconfigure
     cbor_put_uint(writer, r->change);
     cbor_put_uint(writer, r->member);
     field_put_optional_text(writer, r->name);
-    if (has_key(r->change)) {
+    if (change_brings_key(r->change)) {
         cbor_put_bytes(writer, slice_of(r->key, KEY_BYTES));
     } else {
         cbor_put_null(writer);
@@ -312,6 +312,8 @@ static void item_put_reconfigure(struct writer *writer, const struct reconfigure
         cbor_put_uint(writer, r->rules);
     } else if (r->change == CHANGE_BUDGET) {
         cbor_put_uint(writer, r->budget);
+    } else if (r->change == CHANGE_READY) {
+        readiness_put(writer, &r->readiness);
     } else {
         cbor_put_null(writer);
     }
@@ -491,17 +493,18 @@ static enum status reconfigure_take(struct reader *reader, struct reconfigure *r
     uint32_t change;
     *ret_reconfigure = (struct reconfigure){0};
     TRY(cbor_take_uint(reader, &ret_reconfigure->epoch));
-    TRY(field_take_u32(reader, CHANGE_BUDGET, &change));
+    TRY(field_take_u32(reader, CHANGE_READY, &change));
     ret_reconfigure->change = (enum change)change;
     TRY(field_take_u32(reader, MEMBERS_MAX - 1, &ret_reconfigure->member));
     TRY(field_take_optional_text(reader, &ret_reconfigure->name));
-    if (has_key(ret_reconfigure->change)) {
+    if (change_brings_key(ret_reconfigure->change)) {
         TRY(cbor_take_bytes_exactly(reader, ret_reconfigure->key, KEY_BYTES));
     } else {
         TRY(cbor_take_null(reader));
     }
     if (ret_reconfigure->change == CHANGE_RULES) return field_take_u32(reader, UINT32_MAX, &ret_reconfigure->rules);
     if (ret_reconfigure->change == CHANGE_BUDGET) return cbor_take_uint(reader, &ret_reconfigure->budget);
+    if (ret_reconfigure->change == CHANGE_READY) return readiness_take(reader, &ret_reconfigure->readiness);
     if (ret_reconfigure->change != CHANGE_THRESHOLD) return cbor_take_null(reader);
     TRY(cbor_take_array_exactly(reader, 2));
     return field_take_threshold(reader, &ret_reconfigure->threshold);
@@ -740,6 +743,7 @@ uint32_t item_rules(const struct item *item) {
     if (item->kind == ITEM_ASK && item->ask.is_first_pool) return RULES_FIRST_POOLS;
     if (item->kind == ITEM_ASK && item->ask.min_support > 0) return RULES_TERMS;
     if (item->kind == ITEM_ASK) return about_is_plain(&item->ask.about) ? RULES_FIRST : RULES_SUBJECTS;
+    if (item->kind == ITEM_RECONFIGURE && !change_is_proposal(item->reconfigure.change)) return RULES_SMALL_GROUPS;
     if (item->kind == ITEM_RECONFIGURE && item->reconfigure.change == CHANGE_BUDGET) return RULES_SHARES;
     if (item->kind == ITEM_TOPIC && !item->topic.is_end && !topic_is_list(&item->topic.terms)) return RULES_ROUNDS;
     if (item->kind == ITEM_TOPIC || item_subject_of(item) != NULL) return RULES_TOPICS;

@@ -33,6 +33,7 @@
 #include "quorum/level.h"
 #include "wire/about.h"
 #include "wire/cover.h"
+#include "wire/readiness.h"
 #include "wire/terms.h"
 
 enum item_kind {
@@ -132,7 +133,10 @@ enum change {
     CHANGE_KEY = 3,
     CHANGE_THRESHOLD = 4,
     CHANGE_RULES = 5,
-    CHANGE_BUDGET = 6
+    CHANGE_BUDGET = 6,
+    /* From RULES_SMALL_GROUPS on. These two are no proposals, but act on them. */
+    CHANGE_WITHDRAW = 7, /* takes back the member's proposal */
+    CHANGE_READY = 8     /* completes the admission of a key (wire/readiness.h) */
 };
 
 /* A change that takes effect once q members propose it (docs/trust/protocol.md 8). */
@@ -145,7 +149,11 @@ struct reconfigure {
     struct threshold threshold; /* 0/0 unless it is what changes */
     uint32_t rules;             /* 0, or new rules from 2 up, even if unsupported here */
     uint64_t budget;            /* 0, or the state's, STATE_BYTES_MIN .. STATE_BYTES_MAX */
+    struct readiness readiness; /* zeros, except for CHANGE_READY */
 };
+
+static inline bool change_is_proposal(enum change change) { return change <= CHANGE_BUDGET; }
+static inline bool change_brings_key(enum change change) { return change == CHANGE_ADD || change == CHANGE_KEY; }
 
 /* A vote to adopt, change or end a topic. */
 struct item_topic {

@@ -89,6 +89,7 @@ static enum status roster_check_rules(const struct roster *roster, uint32_t rule
 
 enum status roster_check(const struct roster *roster, const struct reconfigure *change) {
     if (change->epoch != roster->epoch) return STATUS_WRONG_EPOCH;
+    if (!change_is_proposal(change->change)) return STATUS_BAD_VALUE;
     if (change->change == CHANGE_THRESHOLD)
         return threshold_compare(change->threshold, roster->threshold) == 0 ? STATUS_DUPLICATE : STATUS_OK;
     if (change->change == CHANGE_RULES) return roster_check_rules(roster, change->rules);
@@ -116,7 +117,9 @@ void roster_apply(struct roster *roster, const struct reconfigure *change, uint6
     case CHANGE_KEY: memcpy(roster->keys[m], change->key, KEY_BYTES); break;
     case CHANGE_THRESHOLD: roster->threshold = change->threshold; break;
     case CHANGE_RULES: roster->rules = change->rules; break;
-    case CHANGE_BUDGET: break; /* verifiers need not know it, so only the state does */
+    case CHANGE_BUDGET: /* verifiers need not know it, so only the state does */
+    case CHANGE_WITHDRAW:
+    case CHANGE_READY: break;
     }
     roster->epoch++;
     roster->height = height;

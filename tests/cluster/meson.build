@@ -4,7 +4,6 @@ cluster_environment = environment({'CREDIMUS': credimus.full_path()})
 foreach name, arguments : {
   'abci': [],
   'access': [],
-  'alone': [],
   'addresses': [],
   'anywhere': [],
   'api': [],
@@ -39,6 +38,7 @@ foreach name, arguments : {
   'growth': [],
   'meaning': [],
   'feed_order': [],
+  'small': [],
   'sources': [],
   'marks': [],
   'rule_lists': [],

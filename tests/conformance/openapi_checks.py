@@ -10,7 +10,8 @@ from schemathesis import Case, CheckContext, HookContext, Response
 # Rules of web/openapi.yaml that depend on other fields, on arithmetic or on the group's state, by their refusals.
 PROSE_ERRORS = {"TOO_FINE", "OVER_ITEM_LIMIT", "WRONG_HYPOTHESES", "WANTS_HYPOTHESES", "BAD_KEY", "NEWER_RULES"}
 PROSE_DETAILS = re.compile(
-    r"is blank|^canary: the true|^prior: expected|^subject: expected|^threshold:|^place: expected|needs at least 4|last member"
+    r"is blank|^canary: the true|^prior: expected|^subject: expected|^threshold:|^place: expected|needs at least 4"
+    r"|last member"
     r"|^name: expected 1 to|^does not fit the family|^this format can't hold|^format=entries has"
     r"|^the same proposal is on its way|has no such term$|^strengths: no member|^track_record: "
     r"|^tolerance: expected|^a new series needs|^vote: only a jury"

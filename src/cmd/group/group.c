@@ -243,6 +243,25 @@ static int group_take_addresses(struct group_saving *saving) {
     return COMMAND_DONE;
 }
 
+/* A small group's newcomer needs the file before it is in the roster. */
+static int group_take_newcomers(struct group_saving *saving) {
+    struct reply reply;
+    if (!roster_is_small(&saving->group.roster)) return COMMAND_DONE;
+    int code = client_get(saving->succession.client, "/v1/proposals", &reply);
+    if (code != COMMAND_DONE) return code;
+    const json_t *proposals = json_object_get(reply.json, "proposals");
+    for (size_t i = 0; code == COMMAND_DONE && i < json_array_size(proposals); i++) {
+        const json_t *proposal = json_array_get(proposals, i);
+        if (strcmp(reply_text(proposal, "change", ""), "add") != 0) continue;
+        enum status status = group_file_add_newcomer(&saving->group, proposal, "place");
+        if (status != STATUS_OK)
+            code = command_refuse(saving->succession.invocation, status_name(status),
+                                  "the members have just changed; try again");
+    }
+    reply_free(&reply);
+    return code;
+}
+
 /* A newcomer's own address is always unknown, and it learns the rest from the first member that it reaches. */
 static void group_warn_of_addresses(const struct group_file *group) {
     for (uint32_t i = 0; i < group->roster.members; i++)
@@ -268,6 +287,7 @@ static int group_save(struct group_saving *saving) {
     group->roster = saving->succession.roster;
     group->handovers = saving->text;
     code = group_take_addresses(saving);
+    if (code == COMMAND_DONE) code = group_take_newcomers(saving);
     if (code == COMMAND_DONE) group_warn_of_addresses(group);
     if (code != COMMAND_DONE) return code;
     enum status status = group_file_write(invocation->arguments[1], group, &detail);

@@ -3,6 +3,7 @@
 #include "base/check.h"
 #include "cmd/group/fingerprint.h"
 #include "cmd/terminal/screen.h"
+#include "verifier/support.h"
 
 enum { NAME_COLUMNS_MAX = 32, TEXT_BYTES = CONFIG_ADDRESS_BYTES };
 
@@ -20,9 +21,9 @@ void group_about_print(FILE *out, const struct group_file *group) {
     const struct roster *roster = &group->roster;
     uint32_t heads = roster_heads(roster);
     size_t columns = name_columns(roster);
-    (void)fprintf(out, "group \"%s\": %u members, room for %u more%s\n",
-                  screen_cleaned(group->genesis.name, text, sizeof text), heads, roster->members - heads,
-                  group->genesis.engine == ENGINE_COMETBFT ? ", on CometBFT" : "");
+    (void)fprintf(out, "group \"%s\": %u member%s, room for %u more%s\n",
+                  screen_cleaned(group->genesis.name, text, sizeof text), heads, heads == 1 ? "" : "s",
+                  roster->members - heads, group->genesis.engine == ENGINE_COMETBFT ? ", on CometBFT" : "");
     for (uint32_t i = 0; i < roster->members; i++) {
         const char *address = group->addresses[i][0] != '\0' ? group->addresses[i] : "no address known";
         if (!roster_has(roster, i)) continue;
@@ -30,6 +31,7 @@ void group_about_print(FILE *out, const struct group_file *group) {
         screen_print_cell(out, screen_cleaned(roster->names[i], text, sizeof text), columns);
         (void)fprintf(out, "  %s\n", screen_cleaned(address, text, sizeof text));
     }
+    if (quorum_is_small(heads)) (void)fprintf(out, "%s\n", support_small_group(heads));
 }
 
 void group_about_print_fingerprint(FILE *out, const struct group_file *group) {
@@ -58,5 +60,7 @@ json_t *group_about_json(const struct group_file *group) {
                   fingerprint, "engine", engine_name(group->genesis.engine), "epoch", (json_int_t)roster->epoch,
                   "vacant", (int)(roster->members - roster_heads(roster)), "members", members);
     CHECK(json != NULL);
+    if (roster_is_small(roster))
+        MUST(json_object_set_new(json, "small_group", json_string(support_small_group(roster_heads(roster)))));
     return json;
 }

@@ -304,6 +304,11 @@ static int joining_find_place(struct joining *joining) {
         joining->config.member = i;
         return COMMAND_DONE;
     }
+    for (uint32_t i = 0; i < joining->group->newcomers_count; i++) {
+        if (memcmp(joining->group->newcomers[i].key, joining->newcomer.card.key, KEY_BYTES) != 0) continue;
+        joining->config.member = joining->group->newcomers[i].member;
+        return COMMAND_DONE;
+    }
     card_put(&joining->newcomer.card, card);
     return command_refuse(
         joining->invocation, status_name(STATUS_UNKNOWN_MEMBER),
@@ -351,10 +356,13 @@ static int joining_print(const struct joining *joining) {
         command_print_json(json, 0);
         return COMMAND_DONE;
     }
-    (void)printf("%s has joined ", joining->newcomer.card.name);
+    bool is_member = roster_has(&joining->group->roster, joining->config.member);
+    (void)printf("%s %s ", joining->newcomer.card.name, is_member ? "has joined" : "is about to join");
     group_about_print(stdout, joining->group);
     group_about_print_fingerprint(stdout, joining->group);
     (void)printf("if the fingerprints match, start the member: credimus start %s\n", invocation->arguments[0]);
+    if (!is_member)
+        (void)printf("it takes its place once all members have voted for it, and it has caught up with them\n");
     if (joining->config.genesis.engine == ENGINE_COMETBFT)
         (void)printf("and beside it, its node: credimus cometbft start %s\n", invocation->arguments[0]);
     return COMMAND_DONE;

@@ -12,6 +12,7 @@
 #include "cmd/group/moving.h"
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
+#include "codec/rfc3339.h"
 #include "text/fields.h"
 
 enum { NAME_COLUMNS = 20, TEXT_BYTES = 512 };
@@ -53,13 +54,27 @@ static void member_print_names(const json_t *members) {
                      screen_cleaned(reply_text(json_array_get(members, i), "name", "?"), text, sizeof text));
 }
 
+/* False if the proposal is no admission. */
+static bool member_print_admission(const json_t *proposal) {
+    char until[RFC3339_BYTES];
+    long long until_us = reply_whole(proposal, "admitted_until_us");
+    if (until_us <= 0) return false;
+    bool is_newcomer = strcmp(reply_text(proposal, "change", ""), "add") == 0;
+    (void)printf("admitted until %s: %s\n", rfc3339_put((uint64_t)until_us, RFC3339_SECONDS, until),
+                 is_newcomer ? "the newcomer takes its place once it has started and caught up; "
+                               "send it the file of `credimus group save`"
+                             : "the key is replaced once its member has loaded it as key.next (SIGHUP)");
+    return true;
+}
+
 static void member_print_proposal(const json_t *proposal, long long needed) {
     const json_t *proposers = json_object_get(proposal, "proposers");
     (void)printf("  ");
     member_print_change(proposal);
     (void)printf("\n    %zu of the %lld votes needed, from ", json_array_size(proposers), needed);
     member_print_names(proposers);
-    (void)putchar('\n');
+    (void)printf(reply_whole(proposal, "admitted_until_us") > 0 ? "\n    " : "\n");
+    (void)member_print_admission(proposal);
 }
 
 static void member_print_proposals(const json_t *answer) {
@@ -142,6 +157,7 @@ static const struct verb {
     {"threshold", "threshold", {"threshold", NULL}, "threshold FRACTION"},
     {"rules", "rules", {"rules", NULL}, "rules NUMBER"},
     {"budget", "budget", {"budget", NULL}, "budget SIZE"},
+    {"withdraw", "withdraw", {NULL, NULL}, "withdraw"},
 };
 
 static const struct verb *find_verb(const char *name) {
@@ -187,10 +203,11 @@ static int member_draft_proposal(const struct invocation *invocation, json_t *re
     const struct verb *verb = find_verb(invocation->arguments[1]);
     uint64_t place;
     if (verb == NULL)
-        return command_misuse(invocation,
-                              "unknown change \"%.40s\"; use add, remove, replace-key, threshold, rules or budget",
-                              invocation->arguments[1]);
-    uint32_t wanted = verb->fields[1] != NULL ? 2 : 1;
+        return command_misuse(
+            invocation,
+            "unknown change \"%.40s\"; use add, remove, replace-key, threshold, rules, budget or withdraw",
+            invocation->arguments[1]);
+    uint32_t wanted = (uint32_t)(verb->fields[0] != NULL) + (verb->fields[1] != NULL);
     bool is_card = wanted == 2 && invocation->arguments_count == 3 && card_is_meant(invocation->arguments[2]);
     if (!is_card && invocation->arguments_count != 2 + wanted)
         return command_misuse(invocation, "expected: MEMBER_DIR %s", verb->usage);
@@ -237,7 +254,9 @@ static void member_print_outcome(const json_t *answer, const json_t *own, long l
     }
     (void)printf("proposed: ");
     member_print_change(own);
-    (void)printf("\n%zu of the %lld votes needed; run the same command on %lld more of ",
+    (void)putchar('\n');
+    if (member_print_admission(own)) return;
+    (void)printf("%zu of the %lld votes needed; run the same command on %lld more of ",
                  json_array_size(json_object_get(own, "proposers")), reply_whole(answer, "needed"),
                  reply_whole(own, "missing"));
     member_print_names(json_object_get(own, "others"));
@@ -257,6 +276,9 @@ static int show_outcome(const struct invocation *invocation, struct client *clie
         CHECK(json != NULL);
         reply_print(json);
         json_decref(json);
+    } else if (own == NULL && strcmp(invocation->arguments[1], "withdraw") == 0 &&
+               reply_whole(reply.json, "epoch") == epoch) {
+        (void)printf("withdrawn; the group stays as it was\n");
     } else {
         member_print_outcome(reply.json, own, epoch);
     }
@@ -327,16 +349,16 @@ const struct command command_member_list = {
 
 const struct command command_member_propose = {
     .name = "member propose",
-    .arguments = "MEMBER_DIR VERB WHAT [KEY]",
+    .arguments = "MEMBER_DIR VERB [WHAT] [KEY]",
     .help = "Propose a change of members, keys, threshold, rules or budget",
     .more =
         "The change is one of `add CARD`, `remove NAME`, `replace-key CARD`, `threshold FRACTION`, `rules NUMBER` or `budget SIZE`. "
         "CARD is the line printed by `credimus member new`; NAME KEY also works.\n"
         "It takes effect, and a new epoch begins, once a quorum has proposed the same change. "
-        "Only each member's latest proposal counts. "
+        "Only each member's latest proposal counts, and `withdraw` takes it back. "
         "Keys can't be reused, and newer rules are refused until every member is known to support them.",
     .options = propose_options,
-    .arguments_min = 3,
+    .arguments_min = 2,
     .arguments_max = 4,
     .json = true,
     .remote = true,

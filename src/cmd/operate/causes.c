@@ -33,6 +33,10 @@ static const struct {
      "Put back the key, genesis.json or config.json before the member restarts. "
      "For a file of the ledger, stop it cleanly and start it again: it fetches what is lost. Check the disk.",
      NULL},
+    {"nobody_remembers", "NOBODY REMEMBERS WHAT WAS SIGNED",
+     "If the group has other members by now, fetch them: credimus member learn DIR --url URL. "
+     "Otherwise stop the member, and go on as a successor: credimus group continue DIR [--from BACKUP]",
+     NULL},
     {"mending", "REPAIRING ITS LEDGER", "It resumes once a member that has that height answers. Check the disk.",
      NULL},
     {"no_engine", "NO COMETBFT NODE",
@@ -52,7 +56,8 @@ static const struct {
     {"recovering", "FORGOT WHAT IT SIGNED",
      "Start the missing members. It will resume once enough of them have answered.", "no answer from"},
     {"no_quorum", "TOO FEW MEMBERS",
-     "Start the other members, or repair the network between them. Everything acknowledged is safe.",
+     "Start the other members, or repair the network between them. Everything acknowledged is safe. "
+     "If they are gone for good, stop this one and run: credimus group continue DIR --without NAMES",
      "not heard from"},
     {"votes_later", "NOT VOTING YET",
      "Just wait. Under rules 1, sending evidence to the other members shortens the wait.", NULL},
@@ -70,6 +75,16 @@ static const struct {
     {"not_ordered", "EVIDENCE IS NOT ORDERED",
      "Too few members are voting. Run credimus status on the others to see why.", NULL},
     {"behind", "CATCHING UP", "Just wait.", NULL},
+    {"uncertifiable", "NO MORE CERTIFICATES",
+     "Vote to remove it, which takes its own vote too. Otherwise stop this member and run: credimus group continue DIR --without NAME",
+     "caught"},
+    {"newcomer_awaited", "WAITING FOR A NEWCOMER",
+     "It joins with the file of `credimus group save`, and starts; it must reach every member. "
+     "The group works meanwhile. To call it off: credimus member propose DIR withdraw",
+     "not heard from"},
+    {"key_awaited", "WAITING FOR A NEW KEY",
+     "That member loads key.next on SIGHUP. The old key works meanwhile. To call it off: credimus member propose DIR withdraw",
+     NULL},
     {"state_full", "STATE FULL", ROOM_REMEDY, NULL},
     {"state_low", "STATE NEARLY FULL", ROOM_REMEDY, NULL},
     {"objections", "OBJECTIONS HOLD BACK A LIST",

@@ -96,6 +96,9 @@ static void status_print_member(const struct client *client, const json_t *statu
     if (!is_member)
         (void)printf(
             "  NOT A MEMBER in this epoch: its key is not in the roster, so it follows the log but signs nothing\n");
+    char sentence[160];
+    const char *small = reply_text(status, "small_group", NULL);
+    if (small != NULL) (void)printf("  %s\n", screen_cleaned(small, sentence, sizeof sentence));
     (void)printf("  version %s, rules %lld\n", status_version(status, name), reply_whole(status, "rules"));
     (void)printf("  chain %s\n", reply_text(status, "chain", "?"));
     (void)printf("  epoch %lld, view %lld, height %lld, certified %lld at threshold %s\n",

@@ -101,11 +101,18 @@ static const char *change_name(enum change change) {
     case CHANGE_THRESHOLD: return "threshold";
     case CHANGE_RULES: return "rules";
     case CHANGE_BUDGET: return "budget";
+    case CHANGE_WITHDRAW: return "withdraw";
+    case CHANGE_READY: return "ready";
     }
     return "unknown";
 }
 
 static void print_reconfigure(FILE *out, const struct reconfigure *change) {
+    if (!change_is_proposal(change->change)) {
+        (void)fputs(change->change == CHANGE_READY ? "says that the admitted key is ready" : "withdraws its proposal",
+                    out);
+        return;
+    }
     (void)fprintf(out, "proposes to end epoch %llu: %s", (unsigned long long)change->epoch,
                   change_name(change->change));
     if (change->change == CHANGE_THRESHOLD) {
@@ -238,6 +245,7 @@ static json_t *reconfigure_json(const struct reconfigure *change) {
         MUST(json_object_set_new(json, "budget", json_integer((json_int_t)change->budget)));
         return json;
     }
+    if (!change_is_proposal(change->change)) return json;
     MUST(json_object_set_new(json, "place", json_integer(change->member)));
     if (change->name.bytes > 0) MUST(json_object_set_new(json, "name", text_json(change->name)));
     if (has_key) MUST(json_object_set_new(json, "key", json_string(key)));

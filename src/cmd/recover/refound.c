@@ -3,6 +3,8 @@
  *
  * Invariants: the same source and options give the same bytes; the source is not modified; the new directory is
  * complete or absent. */
+#include "cmd/recover/refound.h"
+
 #include <errno.h>
 #include <inttypes.h>
 #include <jansson.h>
@@ -37,6 +39,7 @@ static const struct option_spec options[] = {
 };
 
 struct refounding {
+    const struct refound_plan *plan;
     const struct invocation *invocation;
     const char *source;
     const char *directory; /* of the successor */
@@ -120,8 +123,8 @@ static int refound_collect_leftovers(struct refounding *refounding, const char *
 }
 
 static int refound_take_ledger(struct refounding *refounding, const char *place, struct copy *copy) {
-    bool uncertified = option_given(refounding->invocation, OPTION_UNCERTIFIED);
-    int code = last_state_of_ledger(&refounding->state, place, copy->ledger, copy->member, uncertified);
+    int code =
+        last_state_of_ledger(&refounding->state, place, copy->ledger, copy->member, refounding->plan->is_uncertified);
     if (code != COMMAND_DONE) return code;
     refound_begin_log(refounding);
     return refound_collect_leftovers(refounding, place, copy);
@@ -145,7 +148,7 @@ static int look_also(struct refounding *refounding, const char *place, struct co
 static int refound_look_at_others(struct refounding *refounding) {
     char places[LIST_BYTES];
     char *rest = places;
-    (void)snprintf(places, sizeof places, "%s", option_text(refounding->invocation, OPTION_ALSO, ""));
+    (void)snprintf(places, sizeof places, "%s", refounding->plan->also);
     for (char *place = strtok_r(places, ",", &rest); place != NULL; place = strtok_r(NULL, ",", &rest)) {
         int code = with_ledger(refounding, place, look_also);
         if (code != COMMAND_DONE) return code;
@@ -157,7 +160,7 @@ static int refound_look_at_others(struct refounding *refounding) {
 
 static int load_genesis(struct refounding *refounding) {
     const struct invocation *invocation = refounding->invocation;
-    const char *given = option_text(invocation, OPTION_GENESIS, NULL);
+    const char *given = refounding->plan->genesis;
     char path[CONFIG_PATH_BYTES];
     struct config_detail detail;
     bool is_member = options_is_directory(refounding->source);
@@ -192,7 +195,8 @@ static int refound_take_snapshot(struct refounding *refounding) {
     refounding->judged = calloc(1, sizeof *refounding->judged);
     CHECK(refounding->judged != NULL);
     refounding->judged->genesis = refounding->genesis;
-    int code = pinned_load(invocation, OPTION_ROSTER, &refounding->genesis, &refounding->judged->pinned);
+    int code =
+        pinned_load(invocation, refounding->plan->roster_option, &refounding->genesis, &refounding->judged->pinned);
     if (code == COMMAND_DONE) code = snapshot_case_read(invocation, refounding->source, refounding->judged);
     if (code == COMMAND_DONE) code = last_state_of_snapshot(&refounding->state, refounding->judged);
     if (code == COMMAND_DONE) refound_begin_log(refounding);
@@ -226,7 +230,7 @@ static int refound_leave_out(struct refounding *refounding) {
     char names[LIST_BYTES];
     char *rest = names;
     struct genesis *heir = &refounding->heir;
-    (void)snprintf(names, sizeof names, "%s", option_text(refounding->invocation, OPTION_WITHOUT, ""));
+    (void)snprintf(names, sizeof names, "%s", refounding->plan->without);
     for (char *name = strtok_r(names, ",", &rest); name != NULL; name = strtok_r(NULL, ",", &rest)) {
         uint32_t member;
         if (!refound_find_member(heir, name, &member)) return refuse_name(refounding, name);
@@ -240,7 +244,7 @@ static int refound_leave_out(struct refounding *refounding) {
 static int replace_keys(struct refounding *refounding) {
     char pairs[LIST_BYTES];
     char *rest = pairs;
-    (void)snprintf(pairs, sizeof pairs, "%s", option_text(refounding->invocation, OPTION_KEYS, ""));
+    (void)snprintf(pairs, sizeof pairs, "%s", refounding->plan->keys);
     for (char *name = strtok_r(pairs, ",", &rest); name != NULL; name = strtok_r(NULL, ",", &rest)) {
         char *key = strrchr(name, '=');
         uint32_t member;
@@ -300,16 +304,20 @@ static int write_genesis(const struct refounding *refounding) {
                                : command_refuse(refounding->invocation, status_name(status), "%s", detail.text);
 }
 
-static void lost_path(const struct refounding *refounding, uint32_t member, enum leftover_file file,
+static void lost_path(const char *directory, uint32_t member, enum leftover_file file,
                       char ret_path[CONFIG_PATH_BYTES]) {
     char name[32];
     (void)snprintf(name, sizeof name, "lost-%" PRIu32 ".%s", member, file == LEFTOVER_ITEMS ? "items" : "jsonl");
-    refound_path_of(refounding, name, ret_path);
+    MUST(config_path(directory, name, ret_path, CONFIG_PATH_BYTES));
+}
+
+void refound_lost_path(const char *directory, uint32_t member, char ret_path[CONFIG_PATH_BYTES]) {
+    lost_path(directory, member, LEFTOVER_ITEMS, ret_path);
 }
 
 static FILE *open_lost(void *context, uint32_t member, enum leftover_file file) {
     char path[CONFIG_PATH_BYTES];
-    lost_path(context, member, file, path);
+    lost_path(((const struct refounding *)context)->directory, member, file, path);
     return fopen(path, "wx");
 }
 
@@ -327,18 +335,18 @@ static int close_lost(struct refounding *refounding) {
                                      "can't save the leftover items in %s", refounding->directory);
 }
 
-static void remove_all(const struct refounding *refounding) {
+void refound_remove(const char *directory) {
+    static const char *const names[] = {FOUNDING_FILE, FOUNDING_LOG_FILE, GENESIS_FILE};
     char path[CONFIG_PATH_BYTES];
     for (uint32_t i = 0; i < MEMBERS_MAX * LEFTOVER_FILES; i++) {
-        lost_path(refounding, i / LEFTOVER_FILES, (enum leftover_file)(i % LEFTOVER_FILES), path);
+        lost_path(directory, i / LEFTOVER_FILES, (enum leftover_file)(i % LEFTOVER_FILES), path);
         (void)unlink(path);
     }
-    refound_path_of(refounding, FOUNDING_FILE, path);
-    (void)unlink(path);
-    (void)unlink(refounding->log_path);
-    refound_path_of(refounding, GENESIS_FILE, path);
-    (void)unlink(path);
-    (void)rmdir(refounding->directory);
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        MUST(config_path(directory, names[i], path, sizeof path));
+        (void)unlink(path);
+    }
+    (void)rmdir(directory);
 }
 
 /* --- what is said --- */
@@ -371,7 +379,7 @@ static void print_lost(const struct refounding *refounding) {
         if (leftovers->items[m] + leftovers->proposals[m] == 0) continue;
         if (!is_any) (void)printf("Not included in that state, and lost unless it is submitted again:\n");
         is_any = true;
-        lost_path(refounding, m, LEFTOVER_ITEMS, path);
+        refound_lost_path(refounding->directory, m, path);
         (void)printf("  %s: evidence %" PRIu64 ", questions %" PRIu64, refound_name_of(refounding, m),
                      leftovers->evidence[m], leftovers->questions[m]);
         uint64_t others = leftovers->items[m] - leftovers->evidence[m] - leftovers->questions[m];
@@ -436,20 +444,18 @@ static int refound_run_in_directory(struct refounding *refounding) {
         return command_refuse(refounding->invocation, status_name(errno == EEXIST ? STATUS_CONFLICT : STATUS_IO),
                               "%s cannot be created: %s", refounding->directory, strerror(errno));
     code = refound_make_successor(refounding);
-    if (code == COMMAND_DONE) {
-        refound_print(refounding);
-    } else {
-        remove_all(refounding);
-    }
+    if (code != COMMAND_DONE) refound_remove(refounding->directory);
+    if (code == COMMAND_DONE && !refounding->plan->is_quiet) refound_print(refounding);
     return code;
 }
 
-static int refound_run(const struct invocation *invocation) {
+int refound_make(const struct refound_plan *plan) {
     struct refounding *refounding = calloc(1, sizeof *refounding);
     CHECK(refounding != NULL);
-    refounding->invocation = invocation;
-    refounding->source = invocation->arguments[0];
-    refounding->directory = invocation->arguments[1];
+    refounding->plan = plan;
+    refounding->invocation = plan->invocation;
+    refounding->source = plan->source;
+    refounding->directory = plan->directory;
     refounding->leftovers.open = open_lost;
     refounding->leftovers.context = refounding;
     int code = refound_run_in_directory(refounding);
@@ -458,6 +464,18 @@ static int refound_run(const struct invocation *invocation) {
     if (refounding->judged != NULL) snapshot_case_free(refounding->judged);
     free(refounding);
     return code;
+}
+
+static int refound_run(const struct invocation *invocation) {
+    return refound_make(&(struct refound_plan){.invocation = invocation,
+                                               .source = invocation->arguments[0],
+                                               .directory = invocation->arguments[1],
+                                               .genesis = option_text(invocation, OPTION_GENESIS, NULL),
+                                               .also = option_text(invocation, OPTION_ALSO, ""),
+                                               .without = option_text(invocation, OPTION_WITHOUT, ""),
+                                               .keys = option_text(invocation, OPTION_KEYS, ""),
+                                               .roster_option = OPTION_ROSTER,
+                                               .is_uncertified = option_given(invocation, OPTION_UNCERTIFIED)});
 }
 
 const struct command command_refound = {

@@ -206,8 +206,7 @@ static int read_config(const struct invocation *invocation, struct sim_config *r
     const char *network = "lan";
     uint64_t bandwidth, members, seconds, faults, loss, every, changes, rules, byzantine, accidents, vacant;
     struct sim_config *c = ret_config;
-    int code = sim_option_number(invocation, OPTION_MEMBERS, MEMBERS_MIN, MEMBERS_MAX, MEMBERS_DEFAULT, &members,
-                                 COMMAND_DONE);
+    int code = sim_option_number(invocation, OPTION_MEMBERS, 1, MEMBERS_MAX, MEMBERS_DEFAULT, &members, COMMAND_DONE);
     code = sim_option_number(invocation, OPTION_SEED, 0, UINT64_MAX, SEED_DEFAULT, &c->seed, code);
     code = sim_option_number(invocation, OPTION_SECONDS, 1, SECONDS_MAX, SECONDS_DEFAULT, &seconds, code);
     code = sim_option_number(invocation, OPTION_VIEWS, 0, UINT32_MAX, 0, &c->heights, code);
@@ -221,7 +220,8 @@ static int read_config(const struct invocation *invocation, struct sim_config *r
     code = sim_option_number(invocation, OPTION_ACCIDENTS, 0, 600, 0, &accidents, code);
     code = sim_option_number(invocation, OPTION_SHRINK, 0, 100000, 200, ret_runs, code);
     if (code == COMMAND_DONE)
-        code = sim_option_number(invocation, OPTION_BYZANTINE, 0, members - 1, 0, &byzantine, code);
+        code = sim_option_number(invocation, OPTION_BYZANTINE, 0, members > 1 ? members - 1 : changes > 0, 0,
+                                 &byzantine, code);
     if (code == COMMAND_DONE) code = option_word(invocation, OPTION_NETWORK, networks, "lan", &network);
     if (code != COMMAND_DONE) return code;
     if (members + vacant > MEMBERS_MAX)
@@ -236,8 +236,11 @@ static int read_config(const struct invocation *invocation, struct sim_config *r
     c->grows = option_given(invocation, OPTION_GROW);
     if (c->grows && (changes == 0 || (rules < RULES_GROWTH && !c->upgrades)))
         return command_misuse(invocation, "--grow needs --changes, and with older --rules also --upgrade");
-    c->members = (uint32_t)(members + vacant);
-    c->vacant = (uint32_t)vacant;
+    if (members < genesis_members_min((uint32_t)rules, c->is_external ? ENGINE_COMETBFT : ENGINE_NATIVE))
+        return command_misuse(invocation, "fewer than %d members take rules %d and the native engine", MEMBERS_MIN,
+                              RULES_SMALL_GROUPS);
+    c->vacant = genesis_vacant_for((uint32_t)members, (uint32_t)vacant);
+    c->members = (uint32_t)members + c->vacant;
     c->rules = (uint32_t)rules;
     c->run_us = seconds * 1000000;
     c->network = strcmp(network, "wan") == 0 ? NETWORK_WAN : NETWORK_LAN;

@@ -6,6 +6,7 @@
 #include "base/check.h"
 #include "codec/rfc3339.h"
 #include "home/config.h"
+#include "verifier/support.h"
 
 static json_t *signers_json(const struct verify_result *result) {
     json_t *signers = json_array();
@@ -31,6 +32,8 @@ void signers_add(json_t *json, const struct verify_result *result) {
                    result->checkpoint.threshold.denominator);
     MUST(json_object_set_new(json, "threshold", json_string(threshold)));
     MUST(json_object_set_new(json, "apart", json_integer(result->apart)));
+    const char *small = support_small_group(roster_heads(&result->roster));
+    if (small != NULL) MUST(json_object_set_new(json, "small_group", json_string(small)));
 }
 
 void signers_print(const struct verify_result *result) {
@@ -44,7 +47,10 @@ void signers_print(const struct verify_result *result) {
     }
     (void)printf("\n  height %llu, %s, log of %llu leaves\n", (unsigned long long)result->checkpoint.height, time,
                  (unsigned long long)result->checkpoint.size);
-    if (threshold_compare(result->checkpoint.threshold, result->roster.threshold) > 0)
+    const char *small = support_small_group(roster_heads(&result->roster));
+    if (small != NULL)
+        (void)printf("  %s\n", small);
+    else if (threshold_compare(result->checkpoint.threshold, result->roster.threshold) > 0)
         (void)printf("  issued during a partition, at the threshold %u/%u: %u members reported the partition\n",
                      result->checkpoint.threshold.numerator, result->checkpoint.threshold.denominator, result->apart);
 }

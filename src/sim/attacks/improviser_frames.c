@@ -234,6 +234,9 @@ bool improvise_frame(struct improviser *x, struct frame *frame) {
             log_gap_of(0, LOG_GAP_FLOOR + 1 + improvise_number(x, improvise_status(x).checkpoint.size) % INT32_MAX);
         break;
     case FRAME_PIECE: frame->piece.end = improvise_number(x, frame->piece.end); break;
+    case FRAME_READY:
+        frame->ready.height = 1 + improvise_number(x, improvise_status(x).checkpoint.height) % INT64_MAX;
+        break;
     case FRAME_TYPE_COUNT: return false;
     }
     return true;

@@ -199,12 +199,24 @@ static void improvise_answer(struct improviser *x, struct item *item) {
     if (x->mood.is_reckless) item->answer.digest = improvise_hash(x, item->answer.digest);
 }
 
+/* It withdraws, or says with its own key that somebody is ready. */
+static void improvise_sequel(struct improviser *x, struct reconfigure *change) {
+    const struct replica_status status = improvise_status(x);
+    const struct readiness_subject subject = {&x->sim->chain, status.epoch, change->member};
+    uint64_t height = improvise_number(x, status.checkpoint.height);
+    *change = (struct reconfigure){.change = CHANGE_WITHDRAW};
+    if (height > 0 && improvise_below(x, 2) == 0)
+        *change = (struct reconfigure){.change = CHANGE_READY,
+                                       .readiness = readiness_sign(subject, height, improvise_secret(x))};
+}
+
 static void improvise_change(struct improviser *x, struct reconfigure *change) {
     uint64_t epoch = improvise_status(x).epoch;
     *change = sim_epoch(x->sim, improvise_is_odd(x) ? improvise_below(x, epoch + 5) : epoch)->change;
     change->member = improvise_member(x, change->member);
     if (improvise_is_odd(x))
         *change = (struct reconfigure){.change = CHANGE_RULES, .rules = (uint32_t)improvise_number(x, RULES_NEWEST)};
+    if (sim_is_small(x->sim) && improvise_is_odd(x)) improvise_sequel(x, change);
     if (change->change == CHANGE_BUDGET) change->budget = improvise_number(x, change->budget);
     change->epoch = improvise_number(x, epoch);
 }
@@ -260,6 +272,8 @@ struct slice improvise_items(struct improviser *x, uint32_t rules, uint32_t *ret
     for (uint64_t left = improvise_below(x, ITEMS_MAX + 1); left > 0; left--) {
         struct item *item = memset(&items[count], 0, sizeof *item);
         item->kind = (enum item_kind)(ITEM_ASK + improvise_below(x, ITEM_TOPIC));
+        if (sim_is_small(x->sim) && improvise_below(x, 4) == 0)
+            item->kind = ITEM_RECONFIGURE; /* nothing changes without it */
         if ((x->mood.items >> item->kind & 1) == 0) item->kind = ITEM_TELL;
         improvise_item(x, item);
         count += item_valid(item) == STATUS_OK && item_rules(item) <= rules;

@@ -13,7 +13,7 @@ foreach name : ['refound', 'snapshot']
   test(name, executable('test_machine_' + name, 'test_' + name + '.c', machine_world, machine_workload, dependencies: [machine_dep, cmocka]),
     suite: 'machine')
 endforeach
-foreach name : ['due', 'bitset', 'question_entry', 'membership', 'order']
+foreach name : ['admission', 'due', 'bitset', 'question_entry', 'membership', 'order']
   test(name, executable('test_machine_' + name, 'test_' + name + '.c', dependencies: [machine_dep, cmocka]),
     suite: 'machine')
 endforeach

@@ -62,11 +62,17 @@ static struct reconfigure membership_test_change_of(const struct membership_test
     return change;
 }
 
+static const struct hash membership_test_chain = {{7}};
+
+static struct membership_moment membership_test_at(uint64_t height) {
+    return (struct membership_moment){&membership_test_chain, height, height * 1000};
+}
+
 static enum status membership_test_propose(struct membership *membership, uint32_t member,
                                            const struct membership_test_said *said, uint64_t height) {
     char name[16];
     struct reconfigure change = membership_test_change_of(said, name, sizeof name);
-    enum status status = membership_propose(membership, member, &change, height);
+    enum status status = membership_propose(membership, member, &change, membership_test_at(height));
     memset(name, 'x', sizeof name); /* whoever kept it by reference has lost it */
     return status;
 }
@@ -75,7 +81,7 @@ static enum status membership_test_check(const struct membership *membership, ui
                                          const struct membership_test_said *said) {
     char name[16];
     struct reconfigure change = membership_test_change_of(said, name, sizeof name);
-    return membership_check(membership, member, &change);
+    return membership_check(membership, member, &change, membership_test_at(1));
 }
 
 /* The naive one. */
@@ -165,6 +171,12 @@ static enum status model_propose(struct membership_test_model *model, uint32_t m
         equal += newest != NULL && membership_test_same(newest, said);
     }
     model->over = equal * model->threshold.denominator >= model_heads(model) * model->threshold.numerator;
+    for (uint32_t m = 0; m < PLACES && said->change == CHANGE_REMOVE && model_heads(model) <= 4; m++) {
+        const struct membership_test_said *newest = model_newest(model, m);
+        if (model->there[m] && m != said->place) model->over &= newest != NULL && membership_test_same(newest, said);
+    }
+    /* Nobody gets ready here; test_admission.c has that. */
+    if (model_heads(model) < 4 && (said->change == CHANGE_ADD || said->change == CHANGE_KEY)) model->over = false;
     model->decided = *said;
     return STATUS_OK;
 }
@@ -185,6 +197,8 @@ static void model_begin(struct membership_test_model *model) {
         break;
     case CHANGE_THRESHOLD: model->threshold = said->threshold; break;
     case CHANGE_RULES: model->rules = said->rules; break;
+    case CHANGE_WITHDRAW:
+    case CHANGE_READY:
     case CHANGE_BUDGET: break;
     }
     model->epoch++;

@@ -488,6 +488,10 @@ void sample_frame(struct prng *prng, enum frame_type type, uint8_t *contents, st
         to->piece.end = sample_u64(prng);
         to->piece.bytes = prng_chance(prng, 1, 4) ? slice_of(NULL, 0) : sample_blob(prng);
         break;
+    case FRAME_READY:
+        to->ready.height = 1 + sample_u64(prng) / 2;
+        for (size_t i = 0; i < SIGNATURE_BYTES; i++) to->ready.signature[i] = (uint8_t)prng_next(prng);
+        break;
     case FRAME_TYPE_COUNT: break;
     }
 }

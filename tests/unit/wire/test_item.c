@@ -356,6 +356,8 @@ static struct item valid_reconfigure(enum change change) {
     case CHANGE_THRESHOLD: item.reconfigure.threshold = (struct threshold){4, 5}; break;
     case CHANGE_RULES: item.reconfigure.rules = 2; break;
     case CHANGE_BUDGET: item.reconfigure.budget = 1 << 30; break;
+    case CHANGE_WITHDRAW: break;
+    case CHANGE_READY: item.reconfigure.readiness.height = 5; break;
     }
     return item;
 }
@@ -365,9 +367,16 @@ static void reconfigures_put_then_the_pinned_bytes_and_strict(void **state) {
     static const struct {
         enum change change;
         const char *hex;
-    } rows[] = {{CHANGE_ADD, ADD_HEX},     {CHANGE_REMOVE, REMOVE_HEX},
-                {CHANGE_KEY, KEY_HEX},     {CHANGE_THRESHOLD, THRESHOLD_HEX},
-                {CHANGE_RULES, RULES_HEX}, {CHANGE_BUDGET, "8707030600f6f61a40000000"}};
+    } rows[] = {{CHANGE_ADD, ADD_HEX},
+                {CHANGE_REMOVE, REMOVE_HEX},
+                {CHANGE_KEY, KEY_HEX},
+                {CHANGE_THRESHOLD, THRESHOLD_HEX},
+                {CHANGE_RULES, RULES_HEX},
+                {CHANGE_BUDGET, "8707030600f6f61a40000000"},
+                {CHANGE_WITHDRAW, "8707030700f6f6f6"},
+                {CHANGE_READY, "8707030800f6f682055840"
+                               "0000000000000000000000000000000000000000000000000000000000000000"
+                               "0000000000000000000000000000000000000000000000000000000000000000"}};
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         uint8_t buffer[256];
         uint8_t expected[256];
@@ -425,6 +434,8 @@ static void reconfigure_of_threshold_or_rules_with_other_fields_then_refused(voi
     RECONFIGURE(CHANGE_BUDGET, r->budget = STATE_BYTES_MAX, STATUS_OK);
     RECONFIGURE(CHANGE_BUDGET, r->budget = STATE_BYTES_MAX + 1, STATUS_BAD_VALUE);
     RECONFIGURE(CHANGE_BUDGET, r->budget = STATE_BYTES_MIN - 1, STATUS_BAD_VALUE);
+    RECONFIGURE(CHANGE_READY, r->readiness.height = 0, STATUS_BAD_VALUE);
+    RECONFIGURE(CHANGE_WITHDRAW, r->readiness.height = 1, STATUS_BAD_VALUE);
     RECONFIGURE(CHANGE_RULES, r->budget = STATE_BYTES_MIN, STATUS_BAD_VALUE);
     RECONFIGURE(CHANGE_RULES, r->rules = 1, STATUS_BAD_VALUE);
     RECONFIGURE(CHANGE_RULES, r->rules = 0, STATUS_BAD_VALUE);
