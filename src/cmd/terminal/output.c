@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <libgen.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -35,21 +36,46 @@ static int output_refuse(const struct output_file *output, const char *what) {
                           what, strerror(errno));
 }
 
+/* In a folder like /tmp, anybody could have put a file there to be given the next one. */
+static bool output_is_planted(const char *path, const struct stat *old) {
+    char copy[CONFIG_PATH_BYTES];
+    struct stat folder;
+    (void)snprintf(copy, sizeof copy, "%s", path);
+    return old->st_uid != geteuid() && (stat(dirname(copy), &folder) != 0 || (folder.st_mode & S_ISVTX) != 0);
+}
+
+/* Who could read the old file can read the new one, as far as this process can arrange that, and nobody else. */
+static bool output_inherit(const struct output_file *output, const struct stat *old) {
+    mode_t mode = old->st_mode & 0777;
+    struct stat own;
+    if (fstat(output->file, &own) != 0) return false;
+    if (own.st_gid != old->st_gid && fchown(output->file, (uid_t)-1, old->st_gid) != 0)
+        mode &= (mode_t)~S_IRWXG | (mode & S_IRWXO) << 3;
+    if (fchmod(output->file, mode) != 0) return false;
+    return own.st_uid == old->st_uid || fchown(output->file, old->st_uid, (gid_t)-1) == 0 || errno == EPERM ||
+           errno == EINVAL;
+}
+
 /* A terminal, a pipe or /dev/stdout is written directly, not replaced. */
 static int output_open(struct output_file *output) {
-    struct stat about;
-    if (stat(output->path, &about) == 0 && !S_ISREG(about.st_mode) && !S_ISDIR(about.st_mode)) {
+    struct stat about, link;
+    bool exists = stat(output->path, &about) == 0;
+    if (exists && !S_ISREG(about.st_mode) && !S_ISDIR(about.st_mode)) {
         output->file = open(output->path, O_WRONLY | O_CLOEXEC | O_NOCTTY);
         return output->file >= 0 ? COMMAND_DONE : output_refuse(output, "can't be written");
     }
     int bytes = snprintf(output->temporary, sizeof output->temporary, "%s.%ld.tmp", output->path, (long)getpid());
     if (bytes >= (int)sizeof output->temporary)
         return command_misuse(output->invocation, "the output path is too long");
-    output->file = open(output->temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0644);
+    bool inherits =
+        lstat(output->path, &link) == 0 && S_ISREG(link.st_mode) && !output_is_planted(output->path, &link);
+    mode_t mode = inherits ? 0600 : exists ? (about.st_mode | 0600) & 0644 : 0644;
+    output->file = open(output->temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, mode);
     if (output->file < 0) return output_refuse(output, "cannot be created");
     output_catch_signals(output);
+    if (inherits && !output_inherit(output, &link)) return output_refuse(output, "can't be written");
     owner_give(output->temporary);
-    return fchmod(output->file, 0644) == 0 ? COMMAND_DONE : output_refuse(output, "can't be written");
+    return COMMAND_DONE;
 }
 
 struct output_file output_of(const struct invocation *invocation, const char *path) {

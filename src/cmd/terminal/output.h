@@ -9,8 +9,8 @@
 #include "cmd/command.h"
 #include "home/config.h"
 
-/* Writes to a temporary name first, so the file is always complete and a failure keeps the old one. Returns
- * COMMAND_DONE, or prints the error and returns the exit status. */
+/* Writes to a temporary name first, so the file is always complete and a failure keeps the old one. It has the old one's
+ * mode, owner and group, or else 0644 less the umask. Returns COMMAND_DONE, or prints the error and returns the exit status. */
 int output_write(const struct invocation *invocation, const char *path, struct slice bytes);
 
 /* The same in pieces. Nothing is created before the first one, and an interruption leaves nothing behind. */
