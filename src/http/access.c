@@ -135,8 +135,10 @@ static enum status access_refuse(struct request *request, const char *reason, co
 
 enum status access_check(struct request *request, struct refusal *ret_refusal) {
     struct access_ruling ruling = {0};
-    if (access_rule(request, &ruling, ret_refusal) == STATUS_OK) return STATUS_OK;
-    return access_refuse(request, ruling.reason, ret_refusal);
+    if (access_rule(request, &ruling, ret_refusal) != STATUS_OK)
+        return access_refuse(request, ruling.reason, ret_refusal);
+    request->caller.is_for_lists = ruling.is_for_lists;
+    return STATUS_OK;
 }
 
 enum status access_check_again(struct request *request, struct refusal *ret_refusal) {
@@ -168,10 +170,7 @@ static bool access_has_news(struct http *http) {
 
 bool access_sweep(struct http *http) {
     if (!access_has_news(http)) return false;
-    for (struct request *request = http->waiting, *next; request != NULL; request = next) {
-        next = request->next;
-        if (!access_holds(request)) waiting_release(request);
-    }
+    waiting_check_all(http);
     stream_check_all(http);
     return true;
 }

@@ -60,6 +60,15 @@ void answer_sentence(struct request *request, enum status status, const char *se
     answer_refusal(request, &refusal);
 }
 
+void answer_over_share(struct request *request, const char *resource) {
+    struct refusal refusal;
+    (void)refusal_say(&refusal, STATUS_BUSY,
+                      "this %s has used up its share of the member's %s; try again in a moment",
+                      request->caller.name[0] != '\0' ? "token" : "address", resource);
+    share_note_refusal(&request->share);
+    answer_refusal(request, &refusal);
+}
+
 void answer_ready(struct request *request, struct ready *ready) {
     CHECK(!request->is_answered);
     request->is_answered = true;
@@ -128,7 +137,10 @@ struct MHD_Response *answer_response(struct text *text, const char *type, const 
 }
 
 struct ready *ready_of_text(struct text *text, const char *type, const char *tag) {
-    return ready_make(answer_response(text, type, tag), tag);
+    size_t bytes = text->bytes;
+    struct ready *ready = ready_make(answer_response(text, type, tag), tag);
+    if (ready != NULL) ready->bytes = bytes;
+    return ready;
 }
 
 struct MHD_Response *answer_describe(struct MHD_Response *response, const char *type, const char *tag) {
@@ -160,12 +172,20 @@ static struct MHD_Response *too_large(struct request *request) {
     return NULL;
 }
 
+/* Many clients send a password only when they are asked for one, and some read only the first challenge. */
+static bool answer_add_challenges(struct MHD_Response *response, const struct request *request) {
+    if (request->route != NULL && request->route->takes_basic &&
+        !answer_add_header(response, MHD_HTTP_HEADER_WWW_AUTHENTICATE, "Basic realm=\"Credimus lists\""))
+        return false;
+    return answer_add_header(response, MHD_HTTP_HEADER_WWW_AUTHENTICATE, "Bearer");
+}
+
 /* Headers that only some answers need: authentication, allowed methods, retry time, encoding. */
 static bool add_by_code(struct MHD_Response *response, const struct request *request) {
     unsigned code = request->code;
     for (unsigned i = 0; i < request->headers_count; i++)
         if (!answer_add_header(response, request->headers[i].name, request->headers[i].value)) return false;
-    if (code == MHD_HTTP_UNAUTHORIZED) return answer_add_header(response, MHD_HTTP_HEADER_WWW_AUTHENTICATE, "Bearer");
+    if (code == MHD_HTTP_UNAUTHORIZED) return answer_add_challenges(response, request);
     if (code == MHD_HTTP_SERVICE_UNAVAILABLE || code == MHD_HTTP_TOO_MANY_REQUESTS || request->is_temporary)
         return answer_add_header(response, MHD_HTTP_HEADER_RETRY_AFTER, "1");
     if (code == MHD_HTTP_OK && request->is_packed)
@@ -176,8 +196,6 @@ static bool add_by_code(struct MHD_Response *response, const struct request *req
 /* A response for this request only; the caller destroys it. */
 static struct MHD_Response *response_of(struct request *request) {
     if (request->text.failed) return too_large(request);
-    if (request->ready == NULL && is_tagged(request))
-        answer_tag(slice_of(request->text.data, request->text.bytes), request->tag);
     if (has_tag_already(request)) {
         text_free(&request->text);
         return answer_not_modified(request);
@@ -204,8 +222,22 @@ static enum MHD_Result answer_queue(struct request *request, struct MHD_Response
     return MHD_queue_response(request->connection, request->code, response);
 }
 
+/* A write has happened, so its answer is never taken back. */
+static bool answer_fits_share(struct request *request) {
+    const struct ready *ready = request->ready;
+    if (request->share.role < SHARE_READ || has_tag_already(request)) return true;
+    return ready != NULL ? share_hold_answer(&request->share, ready->body, ready->bytes)
+                         : share_hold_answer(&request->share, request, request->text.bytes);
+}
+
 enum MHD_Result answer_send(struct request *request) {
     CHECK(request->is_answered);
+    if (request->ready == NULL && !request->text.failed && is_tagged(request))
+        answer_tag(slice_of(request->text.data, request->text.bytes), request->tag);
+    if (!answer_fits_share(request)) {
+        answer_withdraw(request);
+        answer_over_share(request, "memory");
+    }
     if (request->ready != NULL && !has_tag_already(request)) return answer_queue(request, request->ready->response);
     struct MHD_Response *response = response_of(request);
     if (response == NULL) return MHD_NO;

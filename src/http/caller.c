@@ -59,9 +59,27 @@ const struct api_token *caller_identify(struct request *request) {
     return token;
 }
 
+/* Shares. */
+
+static enum share_role caller_share_role(const struct request *request) {
+    const struct route *route = request->route;
+    if (request->is_answered || route->role == ROLE_NONE) return SHARE_GUEST;
+    if (route->role > ROLE_READ) return route->role == ROLE_REPORT ? SHARE_REPORT : SHARE_WRITE;
+    if (route->is_stream) return SHARE_STREAM;
+    if (!request->caller.is_for_lists) return SHARE_READ;
+    return request->caller.name[0] != '\0' ? SHARE_LIST : SHARE_PUBLIC;
+}
+
+void caller_join(struct request *request) {
+    uint64_t key = guard_number_of(origin_address(request->connection));
+    if (request->caller.name[0] != '\0') memcpy(&key, request->caller.hash.bytes, sizeof key);
+    request->share = share_join(&request->http->shares, caller_share_role(request), key, uv_hrtime());
+}
+
 /* The audit log. */
 
-static const char *caller_spell_address(const struct sockaddr *address, char ret_text[INET6_ADDRSTRLEN]) {
+const char *caller_spell_address(const struct request *request, char ret_text[INET6_ADDRSTRLEN]) {
+    const struct sockaddr *address = origin_address(request->connection);
     struct sockaddr_in v4;
     struct sockaddr_in6 v6;
     if (address != NULL && address->sa_family == AF_INET) {
@@ -80,7 +98,7 @@ struct audit_time caller_audit_time(const struct http *http) {
 static void caller_note(const struct request *request, enum audit_kind kind, struct audit_entry entry) {
     char address[INET6_ADDRSTRLEN];
     entry.token = request->caller.name;
-    entry.address = caller_spell_address(origin_address(request->connection), address);
+    entry.address = caller_spell_address(request, address);
     entry.forwarded_for = head_value(request, "X-Forwarded-For");
     entry.method = request->method;
     entry.path = request->path;

@@ -19,7 +19,7 @@ static void carry_lane(struct http *http) {
     if (!replica_is_resubmitting(http_replica(http)) || http->abandoned.last <= http->executed_seq)
         http->abandoned.first = http->executed_seq + 1;
     http->abandoned.last = lane.begun;
-    for (struct request *request = http->waiting; request != NULL; request = request->next) {
+    for (struct request *request = http->writes.first; request != NULL; request = request->next) {
         struct submission *s = &request->submission;
         if (!s->is_placed || s->is_executed) continue;
         s->is_void = s->seq < lane.begun;
@@ -68,7 +68,7 @@ void carry_on_event(struct http *http, const struct replica_event *event) {
         carry_lane(http);
         return;
     }
-    for (struct request *request = http->waiting; request != NULL; request = request->next) {
+    for (struct request *request = http->writes.first; request != NULL; request = request->next) {
         struct submission *s = &request->submission;
         if (s->is_placed && !s->is_executed) (event->kind == EVENT_QUEUE_MOVED ? carry_queue : carry_item)(s, event);
     }

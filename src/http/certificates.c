@@ -33,6 +33,7 @@ void http_list_release(struct http_list *list) {
 
 static void certificates_end_download(void *context) {
     struct certificates_download *download = context;
+    download->list->downloads--;
     http_list_release(download->list);
     free(download);
 }
@@ -43,6 +44,7 @@ static struct MHD_Response *certificates_begin_download(struct slice file, struc
     if (download == NULL) return NULL;
     download->list = list;
     list->holders++;
+    list->downloads++;
     memcpy(download->file, file.data, file.bytes);
     if (list->has_free) certificate_mark_covers(download->file);
     size_t at = certificate_entries_offset(file);
@@ -60,10 +62,14 @@ static void certificates_answer_list(struct request *request, const struct http_
     char tag[ANSWER_TAG_BYTES];
     answer_tag(certificate->file, tag);
     struct ready *ready = ready_make(certificates_begin_download(certificate->file, certificate->list, tag), tag);
-    if (ready != NULL)
-        answer_ready(request, ready);
-    else
+    if (ready == NULL) {
         answer_status(request, STATUS_BUSY, NULL);
+        return;
+    }
+    /* Only the entries are shared, and the rest is small unless it has many handovers. */
+    if (certificate->file.bytes <= SHARE_SMALL_BYTES) ready->body = certificate->list;
+    ready->bytes = certificate->list->bytes + certificate->file.bytes;
+    answer_ready(request, ready);
     ready_release(ready);
 }
 
@@ -141,6 +147,8 @@ void certificates_handle_topic(struct request *request) {
     struct machine_topic topic;
     struct subject subject;
     if (!certificates_check_since(request)) return;
+    /* Later ones mean the same, but would each have a file of their own. */
+    request->epoch = num_min_u64(request->epoch, replica_roster(http_replica(request->http))->epoch);
     if (!(request->subject == NULL ? topics_find_kind(request, MODE_POOL, &topic)
                                    : topics_find_named(request, &topic)))
         return;

@@ -82,7 +82,7 @@ static bool deltas_await_news(struct request *request) {
     if (wanted->stage == DELTAS_BEGUN) waiting_renew(request, DELTAS_WAIT_MS);
     wanted->stage = DELTAS_AWAITS_NEWS;
     if (waiting_add(request, DELTAS_WAIT_MS)) return true;
-    if (!request->is_late) answer_status(request, STATUS_BUSY, NULL);
+    if (!request->is_late) answer_over_share(request, "waiting places");
     return request->is_answered;
 }
 
@@ -104,6 +104,7 @@ bool deltas_handle(struct request *request) {
     struct deltas_wanted *wanted = &request->delta;
     struct http_span span;
     if (wanted->stage == DELTAS_IS_WHOLE) return false;
+    if (!request->is_waiting) followers_note(request);
     enum status status = backend->span(backend->context, slice_of_text(request->topic), wanted->since, &span);
     if (status == STATUS_NOT_FOUND) {
         wanted->stage = DELTAS_IS_WHOLE;

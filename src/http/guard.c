@@ -86,9 +86,9 @@ void guard_sweep(struct guard *guard, uint64_t now_ms) {
     guard_sweep_list(guard, &guard->bodies, now_ms, GUARD_BODY_MS);
 }
 
-/* An IPv4 address, or the /64 prefix of an IPv6 one, since a client controls its whole prefix. */
-static uint64_t guard_number_of(const struct sockaddr *address) {
+uint64_t guard_number_of(const struct sockaddr *address) {
     uint64_t number = 0;
+    if (address == NULL) return 0;
     if (address->sa_family == AF_INET) {
         struct sockaddr_in v4;
         memcpy(&v4, address, sizeof v4);
@@ -97,12 +97,12 @@ static uint64_t guard_number_of(const struct sockaddr *address) {
     if (address->sa_family != AF_INET6) return 0;
     struct sockaddr_in6 v6;
     memcpy(&v6, address, sizeof v6);
-    memcpy(&number, v6.sin6_addr.s6_addr, sizeof number);
+    memcpy(&number, v6.sin6_addr.s6_addr + (IN6_IS_ADDR_V4MAPPED(&v6.sin6_addr) ? 8 : 0), sizeof number);
     return number;
 }
 
 static bool guard_spend(struct bucket *buckets, uint64_t rate, const struct sockaddr *address, uint64_t now_ms) {
-    uint64_t number = address != NULL ? guard_number_of(address) : 0;
+    uint64_t number = guard_number_of(address);
     struct bucket *bucket = &buckets[number * UINT64_C(0x9e3779b97f4a7c15) >> 54];
     /* The bucket drains by a thousandth of the rate each millisecond. */
     uint64_t passed_ms = now_ms - bucket->at_ms;

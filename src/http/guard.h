@@ -2,7 +2,8 @@
  *
  * - A connection has GUARD_HEAD_MS from its beginning, or from its last answer, to the end of a request's head, however
  *   little by little the bytes come, and GUARD_BODY_MS for the body; libmicrohttpd alone would only see that they come.
- * - When nearly all connections are taken, the one that has waited longest without a request makes room for a new one.
+ * - When nearly all connections are taken, the one that has waited longest without a request makes room for a new one. A
+ *   request without a place (http/shares.h) counts as none.
  * - Requests and TLS handshakes of one address are counted in buckets that fill at a rate.
  *
  * A connection is ended with shutdown(), so libmicrohttpd sees it as closed by the client. */
@@ -69,6 +70,8 @@ void guard_sweep(struct guard *guard, uint64_t now_ms);
 /* Ends this one; NULL is ignored. */
 void guard_shut(struct guard *guard, struct guard_link *link);
 
+/* An IPv4 address, or the /64 prefix of an IPv6 one, since a client controls its whole prefix. 0 for NULL. */
+uint64_t guard_number_of(const struct sockaddr *address);
 /* Counts one request; false if the address is over its rate. `is_local`: the address is this machine's. */
 bool guard_admits(struct guard *guard, const struct sockaddr *address, bool is_local, uint64_t now_ms);
 /* The same for a new TLS connection: 100 a second from another machine, or more if its requests may exceed the default. */

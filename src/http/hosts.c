@@ -41,7 +41,7 @@ static void hosts_refuse_unusable(struct request *request) {
 static bool hosts_commit(struct http *http) {
     if (!sightings_is_dirty(http->hosts.record)) return false;
     bool is_durable = sightings_commit(http->hosts.record), is_any = false;
-    for (struct request *request = http->waiting; request != NULL; request = request->next) {
+    for (struct request *request = http->writes.first; request != NULL; request = request->next) {
         if (!request->hosts.awaits_record || request->is_answered) continue;
         if (is_durable)
             answer_json(request, MHD_HTTP_OK, &request->hosts.answer);

@@ -6,7 +6,7 @@
  *
  * Invariants: a submission is answered only when it has reached its `ack`, and is at least durable in this member's
  * lane. Every request gets a status code; a refused one gets problem details (RFC 9457) and changes nothing. Memory
- * is bounded by HTTP_WAITING_MAX suspended requests and one budget for all bodies.
+ * and time are bounded for each role and caller (http/shares.h).
  *
  * routes.c lists the routes, and web/openapi.yaml describes them in full. Nothing
  * that is answered, counted or logged tells a canary from an ordinary question before it is revealed.
@@ -35,16 +35,16 @@
 
 /* The default limit on a body. */
 #define HTTP_BODY_BYTES_MAX ((size_t)16 * 1024 * 1024)
-/* The limit on all bodies together, in multiples of the largest. */
+/* The limit on all bodies of one token's writes, in multiples of the largest. */
 #define HTTP_BODIES_MAX 8
-/* Concurrent event streams; fewer if the file limit is low. */
+/* These are of one caller, while it is alone and the file limit is high enough. Event streams: */
 #define HTTP_STREAMS_MAX 10000
-/* Connections other than streams. */
-#define HTTP_CONNECTIONS_MAX 2048
+/* Writes, or reads, in progress. */
+#define HTTP_WAITING_MAX 1024
+/* Requests of a token with the role `list`, which many followers may share. */
+#define HTTP_FOLLOWERS_MAX 2048
 /* File descriptors reserved for the rest of the process. */
 #define HTTP_FILES_SPARED 512
-/* Suspended requests. Fewer than connections, so that health and status can always be answered. */
-#define HTTP_WAITING_MAX 1024
 /* How long a read waits for a certificate, and a write for the acknowledgement it asked for. */
 #define HTTP_READ_WAIT_MS  2000
 #define HTTP_WRITE_WAIT_MS 30000
@@ -84,7 +84,8 @@ struct http_claim {
 /* The entry lines of a list, on the heap, shared by the member and by all answers that are sending them. */
 struct http_list {
     uint32_t holders;
-    bool has_free; /* entries, which only version 3 of a certificate may show */
+    uint32_t downloads; /* among them */
+    bool has_free;      /* entries, which only version 3 of a certificate may show */
     size_t bytes;
     uint8_t lines[];
 };

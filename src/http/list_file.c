@@ -69,7 +69,7 @@ const struct argument_kind list_file_disputed = {list_file_take_disputed, "true 
 static struct list_file list_file_wanted(const struct request *request, const struct record_topic *topic) {
     char kind[TOPIC_NAME_BYTES_MAX + 80];
     const struct blocklist_choice *choice = &request->list.choice;
-    struct list_file file = {.root = topic->list};
+    struct list_file file = {.root = topic->list, .height = machine_height(http_machine(request->http))};
     (void)snprintf(kind, sizeof kind, "%s %u %d %u %u %u %d %d %u %d %u", request->topic,
                    (unsigned)topic->terms.marking, request->list.is_raw, (unsigned)choice->format,
                    blocklist_types(choice), choice->min_support, choice->takes_disputed,
@@ -88,11 +88,12 @@ static struct list_file *list_file_slot(struct lists *lists, const struct hash *
     return oldest;
 }
 
+/* A file that was begun after the request came will do, or a list that keeps changing would be built for each who waits. */
 static bool list_file_answer_kept(struct request *request, const struct list_file *wanted) {
     struct lists *lists = http_lists(request->http);
     struct list_file *file = list_file_slot(lists, &wanted->kind);
-    if (file->ready == NULL || !hash_equal(&file->kind, &wanted->kind) || !hash_equal(&file->root, &wanted->root))
-        return false;
+    if (file->ready == NULL || !hash_equal(&file->kind, &wanted->kind)) return false;
+    if (!hash_equal(&file->root, &wanted->root) && file->height < request->asked_height) return false;
     file->used = ++lists->uses;
     answer_ready(request, file->ready);
     return true;
@@ -232,6 +233,7 @@ void list_file_handle(struct request *request) {
         }
         if (!topics_find_kind(request, MODE_POOL, &topic)) return;
         struct list_file wanted = list_file_wanted(request, &topic.record);
+        if (!request->is_waiting) request->asked_height = wanted.height;
         if (list_file_answer_kept(request, &wanted)) return;
     }
     if (portions_run(request, list_file_portion)) list_file_finish(request, http_lists(request->http));

@@ -31,6 +31,7 @@ struct lists {
     struct list_file {
         struct hash kind; /* of the topic's name, its marking and the request */
         struct hash root; /* of the list */
+        uint64_t height;  /* at which it had that root */
         uint64_t used;    /* in `uses` */
         struct ready *ready;
     } files[LIST_FILES_MAX];

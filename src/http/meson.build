@@ -18,7 +18,7 @@ http_lib = static_library('http', page_files,
   'contents.c', 'handshake.c', 'https.c', 'own_reports.c', 'verdicts.c',
   'audit.c', 'caller.c', 'hosts.c', 'hosts_telling.c',
   'server.c', 'situation.c', 'snapshots.c', 'status.c', 'stream.c', 'taxii.c', 'taxii_head.c', 'topics.c', 'lookup.c',
-  'portions.c', 'read_ahead.c', 'waiting.c', 'writes.c',
-  'deltas.c', 'list_file.c', 'rounds.c', 'stances.c', 'objections.c', 'witnesses.c',
+  'portions.c', 'shares.c', 'read_ahead.c', 'waiting.c', 'writes.c',
+  'deltas.c', 'followers.c', 'list_file.c', 'rounds.c', 'stances.c', 'objections.c', 'witnesses.c',
   include_directories: source_root, dependencies: http_needs, c_args: version_argument)
 http_dep = declare_dependency(link_with: http_lib, include_directories: source_root, dependencies: http_needs)

@@ -367,3 +367,31 @@ void metrics_put_topics(struct text *text, struct replica *replica, const struct
         metrics_put_value(text, objector->held, (double)objector->entries);
     }
 }
+
+static void metrics_put_by_role(struct text *text, const struct metric *metric, const uint64_t values[SHARE_ROLES]) {
+    metrics_put_head(text, metric->name, metric->type, metric->help);
+    for (enum share_role role = 0; role < SHARE_ROLES; role++)
+        text_format(text, "credimus_%s{role=\"%s\"} %" PRIu64 "\n", metric->name, share_role_name(role),
+                    values[role]);
+}
+
+void metrics_put_consumers(struct text *text, const struct share_quotas *shares, const struct deltas *deltas) {
+    static const struct metric by_role[] = {
+        {"http_share_places", "gauge", "Requests in progress, by the role that they count for.", 0},
+        {"http_share_bytes", "gauge", "Bodies and large answers that are under way.", 0},
+        {"http_share_refusals_total", "counter", "Requests refused because their caller had used up its share.", 0},
+    };
+    const struct metric metrics[] = {
+        {"deltas_built_total", "counter", "Deltas built for followers.", deltas->built},
+        {"deltas_sent_total", "counter", "Deltas sent to followers.", deltas->sent},
+        {"deltas_missed_total", "counter", "Followers that were too far behind for a delta.", deltas->whole},
+    };
+    uint64_t values[sizeof by_role / sizeof *by_role][SHARE_ROLES];
+    for (size_t role = 0; role < SHARE_ROLES; role++) {
+        values[0][role] = shares->quotas[role].all.places;
+        values[1][role] = shares->quotas[role].all.bytes;
+        values[2][role] = shares->quotas[role].refusals;
+    }
+    for (size_t i = 0; i < sizeof by_role / sizeof *by_role; i++) metrics_put_by_role(text, &by_role[i], values[i]);
+    metrics_put_all(text, metrics, sizeof metrics / sizeof *metrics);
+}

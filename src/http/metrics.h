@@ -3,8 +3,10 @@
 #ifndef HTTP_METRICS_H
 #define HTTP_METRICS_H
 
+#include "http/deltas.h"
 #include "http/http.h"
 #include "http/lists.h"
+#include "http/shares.h"
 #include "replica/replica.h"
 #include "text/text.h"
 
@@ -34,6 +36,7 @@ struct metrics_http {
 void metrics_put(struct text *text, struct replica *replica, struct replica_time now, const struct metrics_http *http,
                  const struct http_kept *kept);
 void metrics_put_versions(struct text *text, struct replica *replica, const struct http_backend *backend);
+void metrics_put_consumers(struct text *text, const struct share_quotas *shares, const struct deltas *deltas);
 void metrics_put_topics(struct text *text, struct replica *replica, const struct objectors *objectors);
 
 /* For metrics that other files write: the lines before a family, and the escaped value of a label. */

@@ -15,6 +15,7 @@ struct ready *ready_make(struct MHD_Response *response, const char *tag) {
         return NULL;
     }
     ready->response = response;
+    ready->body = ready;
     ready->holders = 1;
     (void)snprintf(ready->tag, sizeof ready->tag, "%s", tag);
     return ready;

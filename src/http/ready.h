@@ -7,6 +7,7 @@
 #ifndef HTTP_READY_H
 #define HTTP_READY_H
 
+#include <stddef.h>
 #include <stdint.h>
 
 /* "..." around 32 hex digits, NUL included. */
@@ -16,6 +17,8 @@ struct MHD_Response;
 
 struct ready {
     struct MHD_Response *response;
+    const void *body;           /* the same for all responses that share their memory */
+    size_t bytes;               /* of that */
     uint32_t holders;           /* above 0 */
     char tag[ANSWER_TAG_BYTES]; /* or empty */
 };

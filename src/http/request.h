@@ -6,6 +6,7 @@
 
 #include "api/cursor.h"
 #include "http/deltas.h"
+#include "http/followers.h"
 #include "http/hosts.h"
 #include "http/http.h"
 #include "http/lists.h"
@@ -14,6 +15,7 @@
 #include "http/ready.h"
 #include "http/receipts.h"
 #include "http/router.h"
+#include "http/shares.h"
 #include "http/snapshots.h"
 #include "http/taxii.h"
 #include "http/witnesses.h"
@@ -104,6 +106,7 @@ struct caller {
     struct hash hash;
     char name[TOKEN_NAME_BYTES_MAX + 1]; /* empty: none that is known */
     bool has_file;                       /* it is that of a token file */
+    bool is_for_lists;                   /* it may use only lists */
     bool is_watched; /* it was admitted by a named token or to a public list, which may end at any time */
 };
 
@@ -114,6 +117,7 @@ struct request {
     const char *method;
     const char *path;
     struct caller caller;
+    struct share share;
     const struct route *route;        /* NULL: none was found */
     struct question_id id;            /* of routes with a question */
     uint8_t family[FAMILY_BYTES_MAX]; /* of routes with a family: its name */
@@ -174,9 +178,11 @@ struct request {
     /* While it waits. */
     bool is_waiting;
     bool is_late;      /* the time is up: it must be answered now */
+    bool is_paused;    /* it has not been handled yet, because its caller owes time */
     bool is_long_read; /* it waits for its next portion */
     bool has_begun;    /* its first portion is done */
     uint64_t deadline_ms;
+    uint64_t news_seen;
     bool has_asked;
     uint64_t asked_height; /* the newest executed one when it asked for a certificate or a list */
     struct request *next;
@@ -210,6 +216,8 @@ void answer_refusal(struct request *request, const struct refusal *refusal);
 void answer_status(struct request *request, enum status status, const char *what);
 /* A refusal with a custom message. */
 void answer_sentence(struct request *request, enum status status, const char *sentence);
+/* Refuses for now, because the caller has used up its share of this. */
+void answer_over_share(struct request *request, const char *resource);
 /* Takes back an answer that has not been sent, if there is one. */
 void answer_withdraw(struct request *request);
 enum MHD_Result answer_send(struct request *request);
@@ -219,6 +227,9 @@ enum MHD_Result answer_send(struct request *request);
 void head_read(struct request *request, const char *method, const char *path, const char *version);
 /* A header of the request, or NULL. */
 const char *head_value(const struct request *request, const char *name);
+
+/* caller.c: the peer's address as text, or NULL if it is unknown. */
+const char *caller_spell_address(const struct request *request, char ret_text[INET6_ADDRSTRLEN]);
 
 /* access.c: each refusal is noted in the audit log. */
 /* Whether the caller may use the route at all; */
@@ -230,7 +241,7 @@ enum status access_check_rate(struct request *request, struct refusal *ret_refus
 bool access_may_be_proxied(const struct request *request);
 void access_handle_token(struct request *request);
 
-/* waiting.c: suspends the request until there is news. False if it is late or too many are waiting: answer it now. */
+/* waiting.c: suspends the request until there is news. False if it is late or has no place: answer it now. */
 bool waiting_add(struct request *request, uint64_t wait_ms);
 /* If it is waiting, its time begins anew. */
 void waiting_renew(struct request *request, uint64_t wait_ms);

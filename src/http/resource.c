@@ -20,6 +20,10 @@ struct lists *http_lists(struct http *http) {
 struct deltas *http_deltas(struct http *http) {
     return &http->deltas;
 }
+struct followers *http_followers(struct http *http) {
+    return &http->followers;
+}
+const struct share_quotas *http_shares(const struct http *http) { return &http->shares; }
 struct certified *http_certified(struct http *http) {
     return &http->certified;
 }

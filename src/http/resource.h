@@ -48,6 +48,8 @@ size_t http_body_bytes_max(const struct http *http);
 const struct metrics_http *http_metrics(struct http *http);
 struct lists *http_lists(struct http *http);
 struct deltas *http_deltas(struct http *http);
+struct followers *http_followers(struct http *http);
+const struct share_quotas *http_shares(const struct http *http);
 struct certified *http_certified(struct http *http);
 /* Schedules pending background work. */
 void http_hurry(struct http *http);

@@ -37,6 +37,7 @@ struct route {
     bool has_body;    /* a read that keeps its body until it is answered */
     bool is_volatile; /* its answers get no ETag */
     bool takes_basic; /* a read by appliances that can send a token only as a password */
+    bool is_stream;   /* its answer has no end */
     bool is_probe;    /* for monitoring: never rate-limited, and open to the services of this machine */
 };
 

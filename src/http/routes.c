@@ -59,7 +59,7 @@ const struct route routes[] = {
     {"GET", "/v1/verdicts", ROLE_READ, .handle = verdicts_handle, .is_volatile = true,
         .arguments = {{"after", &verdicts_after, "now"}, {"topic", &verdicts_topic, NULL},
                       {"wait", &verdicts_wait, "false"}, {"limit", &argument_limit, "1000"}}},
-    {"GET", "/v1/events", ROLE_READ, .handle = stream_handle, .is_volatile = true,
+    {"GET", "/v1/events", ROLE_READ, .handle = stream_handle, .is_volatile = true, .is_stream = true,
         .arguments = {{"types", &argument_types, NULL}, {"question", &argument_question, NULL}}},
 
     /* Topics. */
@@ -124,6 +124,7 @@ const struct route routes[] = {
     /* This member. */
     {"GET", "/v1/status", ROLE_READ, .handle = status_handle, .is_volatile = true},
     {"POST", "/v1/reload", ROLE_ADMIN, .handle = status_handle_reload, .is_volatile = true},
+    {"GET", "/v1/followers", ROLE_READ, .handle = followers_handle, .is_volatile = true},
     {"GET", "/v1/token", ROLE_LIST, .handle = access_handle_token, .is_volatile = true},
     {"GET", "/metrics", ROLE_READ, .handle = reads_handle_metrics, .is_volatile = true, .is_probe = true},
     {"GET", "/healthz", ROLE_NONE, .handle = reads_handle_health, .is_volatile = true, .is_probe = true},

@@ -31,7 +31,9 @@ enum { PUMPS_AT_END = 4 };
 /* Bodies. */
 
 static void free_body(struct request *request) {
+    if (request->body == NULL) return;
     request->http->bodies_bytes -= request->body_capacity;
+    (void)share_hold_body(&request->share, 0);
     free(request->body);
     request->body = NULL;
     request->body_bytes = request->body_capacity = 0;
@@ -46,7 +48,7 @@ static enum status reserve_body(struct request *request, size_t bytes) {
     while (capacity < wanted) capacity *= 2;
     if (capacity > http->body_bytes_max) capacity = http->body_bytes_max;
     size_t added = capacity - request->body_capacity;
-    if (added > HTTP_BODIES_MAX * http->body_bytes_max - http->bodies_bytes) return STATUS_BUSY;
+    if (!share_hold_body(&request->share, capacity)) return STATUS_BUSY;
     uint8_t *body = realloc(request->body, capacity);
     if (body == NULL) return STATUS_BUSY;
     request->body = body;
@@ -67,8 +69,8 @@ static enum MHD_Result take_body(struct request *request, const char *data, size
             return MHD_YES;
         }
         (void)refusal_say(&refusal, status,
-                          "%s: a body has at most %zu bytes, and all bodies in progress at most %d times that",
-                          status_text(status), request->http->body_bytes_max, HTTP_BODIES_MAX);
+                          "%s: a body has at most %zu bytes, and a caller's bodies in progress share its memory",
+                          status_text(status), request->http->body_bytes_max);
         refusal.code = MHD_HTTP_CONTENT_TOO_LARGE;
         request->is_temporary = status == STATUS_BUSY;
         answer_refusal(request, &refusal);
@@ -95,9 +97,11 @@ static enum MHD_Result server_begin_request(struct http *http, struct MHD_Connec
     const union MHD_ConnectionInfo *info = MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT);
     request->link = info != NULL ? info->socket_context : NULL;
     *ret_request = request;
-    guard_expect_body(&http->guard, request->link, uv_now(http->loop));
     request->is_proxied = origin_is_proxied(connection, version);
     head_read(request, method, path, version);
+    caller_join(request);
+    (request->share.has_place ? guard_expect_body : guard_expect_head)(&http->guard, request->link,
+                                                                       uv_now(http->loop));
     return request->is_answered && (request->ends_connection || announces_much(request)) ? answer_send(request)
                                                                                          : MHD_YES;
 }
@@ -108,7 +112,7 @@ static void server_handle_request(struct request *request) {
         caller_note_write(request);
     } else {
         caller_note_read(request);
-        request->route->handle(request);
+        waiting_begin_read(request);
     }
     if (!request->route->has_body || request->is_answered) free_body(request);
     CHECK(request->is_answered != request->is_waiting);
@@ -124,7 +128,7 @@ static enum MHD_Result server_on_request(void *context, struct MHD_Connection *c
         *bytes = 0;
         return take_body(request, data, taken);
     }
-    guard_expect_nothing(&request->http->guard, request->link);
+    if (request->share.has_place) guard_expect_nothing(&request->http->guard, request->link);
     /* Time has passed, for the body or while the request waited. */
     if (access_holds(request) && !request->is_answered) server_handle_request(request);
     if (request->is_answered) return answer_send(request);
@@ -158,6 +162,7 @@ static void server_on_completed(void *context, struct MHD_Connection *connection
     text_free(&request->witnesses.text);
     text_free(&request->verdicts.text);
     search_free(request->search);
+    share_leave(&request->share);
     ready_release(request->ready);
     free(request);
     *state = NULL;
@@ -260,6 +265,7 @@ static void server_on_handle_closed(uv_handle_t *handle) {
     cache_free(http);
     deltas_free(&http->deltas);
     hosts_free(&http->hosts);
+    followers_free(&http->followers);
     list_file_free(&http->lists);
     stances_free(&http->lists);
     if (http->closed != NULL) http->closed(http->closed_context);
@@ -272,7 +278,7 @@ static void server_close_handle(struct http *http, uv_handle_t *handle) {
 }
 
 /* The handles whose initialisation can't fail. */
-enum { HANDLES_CERTAIN = 6 };
+enum { HANDLES_CERTAIN = 7 };
 
 static void close_handles(struct http *http) {
     server_close_handle(http, (uv_handle_t *)&http->timer);
@@ -281,6 +287,7 @@ static void close_handles(struct http *http) {
     server_close_handle(http, (uv_handle_t *)&http->pulse);
     server_close_handle(http, (uv_handle_t *)&http->idle);
     server_close_handle(http, (uv_handle_t *)&http->hosts.timer);
+    server_close_handle(http, (uv_handle_t *)&http->round);
     if (http->handles > HANDLES_CERTAIN) server_close_handle(http, (uv_handle_t *)&http->poll);
 }
 
@@ -322,7 +329,8 @@ static bool server_open_handles(struct http *http) {
 static void init_handles(struct http *http) {
     int failed = uv_timer_init(http->loop, &http->timer) | uv_timer_init(http->loop, &http->deadlines) |
                  uv_prepare_init(http->loop, &http->prepare) | uv_timer_init(http->loop, &http->pulse) |
-                 uv_idle_init(http->loop, &http->idle) | uv_timer_init(http->loop, &http->hosts.timer);
+                 uv_idle_init(http->loop, &http->idle) | uv_timer_init(http->loop, &http->hosts.timer) |
+                 uv_idle_init(http->loop, &http->round);
     CHECK(failed == 0); /* libuv documents no failure of these */
     http->timer.data = http->deadlines.data = http->prepare.data = http->poll.data = http->pulse.data = http;
     http->idle.data = http;
@@ -348,7 +356,7 @@ static void server_set_access(struct http *http, const struct http_config *confi
 static uint64_t files_of_process(void) {
     struct rlimit limit;
     if (getrlimit(RLIMIT_NOFILE, &limit) != 0) return 0;
-    rlim_t wanted = HTTP_STREAMS_MAX + HTTP_CONNECTIONS_MAX + HTTP_FILES_SPARED;
+    rlim_t wanted = (rlim_t)shares_connections_wanted() + HTTP_FILES_SPARED;
     if (limit.rlim_cur < wanted) {
         limit.rlim_cur = limit.rlim_max < wanted ? limit.rlim_max : wanted;
         if (setrlimit(RLIMIT_NOFILE, &limit) != 0 && getrlimit(RLIMIT_NOFILE, &limit) != 0) return 0;
@@ -356,13 +364,11 @@ static uint64_t files_of_process(void) {
     return limit.rlim_cur;
 }
 
-/* Ordinary connections get their share first, so that streams can't lock requests out. */
 static void set_limits(struct http *http, const struct http_config *config) {
     uint64_t files = files_of_process();
     uint64_t connections = files > HTTP_FILES_SPARED ? files - HTTP_FILES_SPARED : files / 2;
-    uint64_t streams = connections > HTTP_CONNECTIONS_MAX ? connections - HTTP_CONNECTIONS_MAX : connections / 4;
-    http->streams.most = (uint32_t)num_min_u64(streams, HTTP_STREAMS_MAX);
-    connections = num_min_u64(connections, (uint64_t)HTTP_CONNECTIONS_MAX + http->streams.most);
+    connections = num_min_u64(connections, shares_connections_wanted());
+    shares_init(&http->shares, (uint32_t)connections, http->body_bytes_max);
     guard_init(&http->guard, (uint32_t)connections, config->requests_per_second);
 }
 

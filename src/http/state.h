@@ -17,7 +17,14 @@ struct streams {
     struct stream *awake; /* the next to be woken in this round; NULL: no round is under way */
     bool is_behind;       /* something was published since the round began */
     uint32_t count;
-    uint32_t most;
+};
+
+/* Waiting requests, oldest first. */
+struct waiting_queue {
+    struct request *first;
+    struct request *last;
+    struct request *awake; /* the next to be looked at in this round; NULL: no round is under way */
+    bool is_behind;        /* there was news since the round began */
 };
 
 /* A token whose reading is in the audit log. */
@@ -48,7 +55,7 @@ struct http {
     uv_timer_t pulse;     /* background work: waking streams, closing idle connections, reading back */
     uv_prepare_t prepare; /* answers waiting requests at the end of each turn */
     uv_idle_t idle;       /* runs while a long read waits */
-    uint64_t yielded_ns;  /* when the last portion of one ended */
+    uv_idle_t round;      /* runs while waiting reads are being looked at */
     unsigned handles;     /* of the loop, not closed yet */
     bool is_closing;
     void (*closed)(void *context);
@@ -76,8 +83,14 @@ struct http {
 
     struct replica_time current; /* when this member last knew that it was up to date; zeros: not since its start */
 
-    struct request *waiting;
+    struct waiting_queue writes;
+    struct waiting_queue reads[SHARE_ROLES]; /* from SHARE_READ on */
     uint32_t waiting_count;
+    uint64_t news;             /* how often there was any for reads */
+    struct request *long_read; /* the one whose turn it is, or NULL */
+    uint32_t long_reads_count; /* among those that wait */
+    uint64_t yielded_ns;       /* when the last portion of one ended */
+    struct share_quotas shares;
     size_t bodies_bytes; /* capacity of all bodies */
     struct metrics_http metrics;
     struct guard guard;
@@ -93,6 +106,7 @@ struct http {
     struct lists lists;
     struct deltas deltas;
     struct hosts hosts;
+    struct followers followers;
     struct certified certified; /* those of this run, for lists */
     struct cached cache[CACHE_SLOTS];
     uint8_t content[CONTENT_BYTES_MAX]; /* decoded content of the item that is being read */
@@ -108,6 +122,8 @@ void http_pump(struct http *http);
 const struct token_table *caller_table(const struct http *http);
 /* Sets the request's caller. Its token may have expired, and is borrowed as the table is; NULL: none that is known. */
 const struct api_token *caller_identify(struct request *request);
+/* Once its head is read: gives the request its share. */
+void caller_join(struct request *request);
 struct audit_time caller_audit_time(const struct http *http);
 void caller_note_refusal(const struct request *request, const char *reason, const struct refusal *refusal);
 void caller_note_write(const struct request *request);
@@ -157,12 +173,24 @@ void carry_repeated(struct request *request, uint64_t seq);
 /* Ends `is_adrift` once everything is resubmitted. If `is_void` remains, the items were lost on the way. */
 void carry_settle(struct request *request);
 
+/* portions.c */
+/* Goes on with the long reads, if any are waiting. */
+void portions_wake(struct http *http);
+/* The request no longer waits. */
+void portions_forget(struct request *request);
+
 /* waiting.c */
+/* Handles a new read, or pauses it while its caller owes time. */
+void waiting_begin_read(struct request *request);
+/* Runs a read's handler, at its caller's cost. */
+void waiting_handle(struct request *request);
+/* Ends those whose callers would be refused now; the daemon has to run afterwards. */
+void waiting_check_all(struct http *http);
 void waiting_note_refusal(struct submission *submission, const struct replica_event *event);
 void waiting_remove(struct request *request);
 /* Resumes an answered request; the daemon has to run afterwards. */
 void waiting_release(struct request *request);
-/* Rechecks the waiting requests; true if any was answered. */
+/* Rechecks the waiting writes, and some of the reads; true if any was answered. */
 bool waiting_settle(struct http *http);
 /* Times out and answers all of them, on shutdown. */
 void waiting_end(struct http *http);

@@ -277,13 +277,8 @@ static struct stream *stream_begin(struct request *request) {
 }
 
 void stream_handle(struct request *request) {
-    struct http *http = request->http;
-    struct refusal refusal;
-    if (http->streams.count >= http->streams.most || http->is_closing) {
-        (void)refusal_say(&refusal, STATUS_BUSY,
-                          "%" PRIu32 " event streams are open, which is the limit; try again later",
-                          http->streams.count);
-        answer_refusal(request, &refusal);
+    if (!request->share.has_place || request->http->is_closing) {
+        answer_over_share(request, "event streams");
         return;
     }
     struct stream *stream = stream_begin(request);

@@ -1,37 +1,58 @@
-/* Requests that wait for news. Invariant: a request is suspended exactly while it is in the list, and the list never
- * holds more than HTTP_WAITING_MAX. */
+/* Requests that wait for news. Invariant: a request is suspended exactly while it is in a queue, and only one that has a place
+ * (http/shares.h) is.
+ *
+ * Writes are answered as soon as there is news. Reads are looked at in rounds, a few of each role in a turn of the loop, so that
+ * the member goes on voting and writing while it answers a thousand followers. */
 #include "base/check.h"
 #include "http/state.h"
 
 enum { DEADLINES_EVERY_MS = 50 };
 /* Less than the 30 s after which many clients give up. */
-enum { INDEX_WAIT_MS = 20000 };
+enum { INDEX_WAIT_MS = 20000, PAUSE_WAIT_MS = 20000 };
+/* What a role's reads get in one turn: about 200 microseconds, for this many looks or answers. */
+enum { ROUND_LOOKS = 256, ROUND_ANSWERS = 8 };
+
+static struct waiting_queue *waiting_queue_of(const struct request *request) {
+    return request->share.role < SHARE_READ ? &request->http->writes : &request->http->reads[request->share.role];
+}
+
+/* True if any has something to be looked at. */
+static bool waiting_mark_late(struct waiting_queue *queue, uint64_t now_ms) {
+    bool is_any = false;
+    for (struct request *request = queue->first; request != NULL; request = request->next) {
+        request->is_late |= request->deadline_ms <= now_ms;
+        is_any |= request->is_late || request->is_paused;
+    }
+    queue->is_behind |= is_any;
+    return is_any;
+}
+
+static void waiting_mark_all_late(struct http *http, uint64_t now_ms) {
+    http->has_news |= waiting_mark_late(&http->writes, now_ms);
+    for (size_t role = SHARE_READ; role < SHARE_ROLES; role++) (void)waiting_mark_late(&http->reads[role], now_ms);
+}
 
 static void on_deadlines(uv_timer_t *timer) {
     struct http *http = timer->data;
-    uint64_t now_ms = uv_now(http->loop);
-    for (struct request *request = http->waiting; request != NULL; request = request->next) {
-        if (request->deadline_ms > now_ms) continue;
-        request->is_late = true;
-        http->has_news = true;
-    }
+    waiting_mark_all_late(http, uv_now(http->loop));
+    portions_wake(http);
 }
 
 bool waiting_add(struct request *request, uint64_t wait_ms) {
     struct http *http = request->http;
+    struct waiting_queue *queue = waiting_queue_of(request);
     if (request->is_waiting) return !request->is_late;
-    if (request->is_late || http->is_closing || http->waiting_count == HTTP_WAITING_MAX) return false;
-    if (http->waiting_count == 0) {
+    if (request->is_late || http->is_closing || !request->share.has_place) return false;
+    if (http->waiting_count++ == 0) {
         int started = uv_timer_start(&http->deadlines, on_deadlines, DEADLINES_EVERY_MS, DEADLINES_EVERY_MS);
         CHECK(started == 0);
     }
     request->is_waiting = true;
     request->deadline_ms = uv_now(http->loop) + wait_ms;
-    request->previous = NULL;
-    request->next = http->waiting;
-    if (http->waiting != NULL) http->waiting->previous = request;
-    http->waiting = request;
-    http->waiting_count++;
+    request->next = NULL;
+    request->previous = queue->last;
+    *(queue->last != NULL ? &queue->last->next : &queue->first) = request;
+    queue->last = request;
     return true;
 }
 
@@ -50,16 +71,14 @@ void waiting_for_index(struct request *request) {
 
 void waiting_remove(struct request *request) {
     struct http *http = request->http;
+    struct waiting_queue *queue = waiting_queue_of(request);
     if (!request->is_waiting) return;
-    if (request->next != NULL) request->next->previous = request->previous;
-    if (request->previous != NULL) {
-        request->previous->next = request->next;
-    } else {
-        http->waiting = request->next;
-    }
-    request->is_waiting = false;
-    http->waiting_count--;
-    if (http->waiting_count == 0) (void)uv_timer_stop(&http->deadlines);
+    if (queue->awake == request) queue->awake = request->next;
+    *(request->next != NULL ? &request->next->previous : &queue->last) = request->previous;
+    *(request->previous != NULL ? &request->previous->next : &queue->first) = request->next;
+    request->is_waiting = request->is_paused = false;
+    portions_forget(request);
+    if (--http->waiting_count == 0) (void)uv_timer_stop(&http->deadlines);
 }
 
 void waiting_release(struct request *request) {
@@ -67,18 +86,73 @@ void waiting_release(struct request *request) {
     MHD_resume_connection(request->connection);
 }
 
-bool waiting_settle(struct http *http) {
-    bool has_news_for_reads = http->has_news_for_reads;
+/* Reads. */
+
+void waiting_handle(struct request *request) {
+    uint64_t begun_ns = uv_hrtime();
+    request->news_seen = request->http->news;
+    request->route->handle(request);
+    share_spend(&request->share, request->has_begun ? SHARE_LONG : SHARE_QUICK, begun_ns, uv_hrtime());
+}
+
+void waiting_begin_read(struct request *request) {
+    if (request->route->is_probe || share_has_time(&request->share, SHARE_QUICK, uv_hrtime())) {
+        waiting_remove(request); /* a handler must not take a pause for a wait of its own */
+        waiting_handle(request);
+    } else if (waiting_add(request, PAUSE_WAIT_MS)) {
+        request->is_paused = true;
+    } else {
+        answer_over_share(request, "time");
+    }
+}
+
+static void waiting_look_at(struct request *request) {
+    if (request->is_paused)
+        waiting_begin_read(request);
+    else if (request->is_late || (request->news_seen != request->http->news && !request->is_long_read))
+        waiting_handle(request);
+}
+
+/* The current round finishes before the next begins. True if any was answered. */
+static bool waiting_go_round(struct waiting_queue *queue) {
+    unsigned answers = 0;
+    if (queue->awake == NULL && queue->is_behind) {
+        queue->awake = queue->first;
+        queue->is_behind = false;
+    }
+    for (unsigned looks = 0; queue->awake != NULL && looks < ROUND_LOOKS && answers < ROUND_ANSWERS; looks++) {
+        struct request *request = queue->awake;
+        queue->awake = request->next;
+        waiting_look_at(request);
+        if (request->is_answered) waiting_release(request);
+        answers += request->is_answered;
+    }
+    return answers > 0;
+}
+
+/* It only keeps the loop from sleeping. */
+static void waiting_on_round(uv_idle_t *idle) { (void)idle; }
+
+static bool waiting_settle_reads(struct http *http) {
+    bool is_any_ready = false, is_more = false;
+    http->news += http->has_news_for_reads;
+    for (struct waiting_queue *queue = http->reads + SHARE_READ; queue < http->reads + SHARE_ROLES; queue++) {
+        queue->is_behind |= http->has_news_for_reads;
+        is_any_ready |= waiting_go_round(queue);
+        is_more |= queue->awake != NULL || queue->is_behind;
+    }
+    http->has_news_for_reads = false;
+    (void)(is_more ? uv_idle_start(&http->round, waiting_on_round) : uv_idle_stop(&http->round));
+    return is_any_ready;
+}
+
+static bool waiting_settle_writes(struct http *http) {
     bool is_any_ready = false;
     if (!http->has_news) return false;
-    http->has_news = http->has_news_for_reads = false;
-    for (struct request *request = http->waiting, *next; request != NULL; request = next) {
+    http->has_news = false;
+    for (struct request *request = http->writes.first, *next; request != NULL; request = next) {
         next = request->next;
-        if (request->route->role > ROLE_READ) {
-            writes_resume(request);
-        } else if ((has_news_for_reads && !request->is_long_read) || request->is_late) {
-            request->route->handle(request);
-        }
+        writes_resume(request);
         if (!request->is_answered) continue;
         waiting_release(request);
         is_any_ready = true;
@@ -86,12 +160,32 @@ bool waiting_settle(struct http *http) {
     return is_any_ready;
 }
 
+bool waiting_settle(struct http *http) {
+    bool has_writes = waiting_settle_writes(http);
+    return waiting_settle_reads(http) || has_writes;
+}
+
+static void waiting_check_queue(const struct waiting_queue *queue) {
+    for (struct request *request = queue->first, *next; request != NULL; request = next) {
+        next = request->next;
+        if (!access_holds(request)) waiting_release(request);
+    }
+}
+
+void waiting_check_all(struct http *http) {
+    waiting_check_queue(&http->writes);
+    for (size_t role = SHARE_READ; role < SHARE_ROLES; role++) waiting_check_queue(&http->reads[role]);
+}
+
 void waiting_end(struct http *http) {
-    for (struct request *request = http->waiting; request != NULL; request = request->next) request->is_late = true;
-    http->has_news = true;
-    (void)waiting_settle(http);
+    waiting_mark_all_late(http, UINT64_MAX);
+    do {
+        (void)waiting_settle(http);
+    } while (uv_is_active((uv_handle_t *)&http->round));
     CHECK(http->waiting_count == 0);
 }
+
+/* Writes. */
 
 void waiting_note_refusal(struct submission *s, const struct replica_event *event) {
     if (s->refused_count < REFUSALS_NAMED) {
@@ -104,7 +198,7 @@ void waiting_note_refusal(struct submission *s, const struct replica_event *even
 
 /* Events are only noted: what an answer says, and whether it may be given yet, depends on all that one step did. */
 static void note_refused(struct http *http, const struct replica_event *event) {
-    for (struct request *request = http->waiting; request != NULL; request = request->next) {
+    for (struct request *request = http->writes.first; request != NULL; request = request->next) {
         struct submission *s = &request->submission;
         if (!s->is_placed || event->seq < s->first_seq || event->seq > s->seq) continue;
         if (event->seq == s->first_seq && event->item < s->first_index) continue;
@@ -116,7 +210,7 @@ static void note_refused(struct http *http, const struct replica_event *event) {
 /* The first event at or after the last item gives its height. */
 static void note_executed(struct http *http, const struct replica_event *event) {
     if (event->seq > http->executed_seq) http->executed_seq = event->seq;
-    for (struct request *request = http->waiting; request != NULL; request = request->next) {
+    for (struct request *request = http->writes.first; request != NULL; request = request->next) {
         struct submission *s = &request->submission;
         if (!s->is_placed || s->is_executed || s->is_adrift || s->is_void) continue;
         if (event->seq < s->seq || event->seq < s->awaited_seq) continue;

@@ -690,9 +690,11 @@ void writes_handle_proposal(struct request *request) {
 bool writes_admit(struct request *request) {
     const struct http *http = request->http;
     enum status why = STATUS_BUSY;
-    if (http->waiting_count < HTTP_WAITING_MAX && http->backend.accepting(http->backend.context, &why)) return true;
-    answer_status(request, why, NULL);
-    return false;
+    if (!request->share.has_place)
+        answer_over_share(request, "waiting places");
+    else if (!http->backend.accepting(http->backend.context, &why))
+        answer_status(request, why, NULL);
+    return !request->is_answered;
 }
 
 void writes_handle_ask(struct request *request) {

@@ -52,11 +52,15 @@ static enum status list_copies_make(const struct machine *machine, const struct 
     return STATUS_OK;
 }
 
-static void list_copies_drop(struct list_copies *copies, uint64_t idle_us) {
+/* Downloads keep an outdated copy at their callers' cost (http/shares.h), so that they take no room here. `renewed` is the topic
+ * that gets a new one, or NULL. */
+static void list_copies_drop(struct list_copies *copies, const struct hash *renewed) {
     uint64_t now_us = list_copies_now_us();
     for (uint32_t i = 0; i < LIST_COPIES_MAX; i++) {
         struct list_copy *copy = &copies->copies[i];
-        if (copy->list == NULL || copy->list->holders > 1 || now_us - copy->asked_us < idle_us) continue;
+        if (copy->list == NULL || copy->list->holders > 1 + copy->list->downloads) continue;
+        bool is_in_the_way = renewed != NULL && (copy->list->downloads == 0 || hash_equal(&copy->topic, renewed));
+        if (!is_in_the_way && now_us - copy->asked_us < LIST_KEPT_US) continue;
         http_list_release(copy->list);
         copy->list = NULL;
     }
@@ -68,7 +72,7 @@ static struct list_copy *list_copies_find(struct list_copies *copies, const stru
     return NULL;
 }
 
-/* No copy is begun while others of this size are held. It is more than any list, so one slow reader can't take it all. */
+/* No copy is begun while others of this size are held. It is more than all current lists take. */
 static uint64_t list_copies_room(const struct machine *machine) {
     return num_max_u64(machine_room(machine, 0).budget, CERTIFICATE_BARE_BYTES_MAX);
 }
@@ -77,7 +81,8 @@ static enum status list_copies_add(struct list_copies *copies, const struct mach
                                    const struct record_topic *topic, struct list_copy **ret_copy) {
     struct list_copy *vacant = NULL;
     size_t held = 0;
-    list_copies_drop(copies, 0);
+    const struct hash name = topic_key_of_text(topic->name);
+    list_copies_drop(copies, &name);
     for (uint32_t i = 0; i < LIST_COPIES_MAX; i++) {
         if (copies->copies[i].list == NULL)
             vacant = &copies->copies[i];
@@ -90,6 +95,7 @@ static enum status list_copies_add(struct list_copies *copies, const struct mach
     uint64_t ended_us = list_copies_now_us();
     uint64_t paid_us = num_max_u64(copies->paid_us, begun_us) + LIST_COST_FACTOR * (ended_us - begun_us);
     copies->paid_us = num_min_u64(paid_us, ended_us + LIST_DEBT_US_MAX);
+    vacant->topic = name;
     vacant->root = topic->list;
     *ret_copy = vacant;
     return status;
@@ -107,7 +113,7 @@ enum status list_copies_get(struct list_copies *copies, const struct machine *ma
     return STATUS_OK;
 }
 
-void list_copies_expire(struct list_copies *copies) { list_copies_drop(copies, LIST_KEPT_US); }
+void list_copies_expire(struct list_copies *copies) { list_copies_drop(copies, NULL); }
 
 void list_copies_free(struct list_copies *copies) {
     for (uint32_t i = 0; i < LIST_COPIES_MAX; i++) http_list_release(copies->copies[i].list);

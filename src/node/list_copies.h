@@ -5,10 +5,11 @@
 
 #include "http/http.h"
 
-/* One for each topic, and as many older ones that slow callers are still reading. */
+/* One for each topic, and as many older ones that wait for their certificates. */
 enum { LIST_COPIES_MAX = 2 * TOPICS_MAX };
 
 struct list_copy {
+    struct hash topic; /* of its name */
     struct hash root;
     struct http_list *list; /* held; NULL: the slot is free */
     uint64_t asked_us;

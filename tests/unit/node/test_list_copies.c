@@ -81,6 +81,18 @@ static void slow_callers_keep_their_lists_but_only_so_many(void **state) {
     for (uint32_t i = 1; i < LIST_COPIES_MAX; i++) http_list_release(held[i]);
 }
 
+static void downloads_of_outdated_lists_take_no_room(void **state) {
+    struct http_list *held[2 * LIST_COPIES_MAX];
+    (void)state;
+    for (version = 0; version < 2 * LIST_COPIES_MAX; version++) {
+        assert_int_equal(copies_test_get(&held[version]), STATUS_OK);
+        held[version]->holders++;
+        held[version]->downloads++;
+    }
+    list_copies_free(&copies);
+    for (uint32_t i = 0; i < 2 * LIST_COPIES_MAX; i++) http_list_release(held[i]);
+}
+
 static void copying_a_changing_list_takes_a_bounded_share_of_the_time(void **state) {
     struct http_list *list;
     (void)state;
@@ -96,6 +108,7 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_teardown(an_unchanged_list_is_copied_again_only_after_nobody_asked, copies_test_reset),
         cmocka_unit_test_teardown(slow_callers_keep_their_lists_but_only_so_many, copies_test_reset),
+        cmocka_unit_test_teardown(downloads_of_outdated_lists_take_no_room, copies_test_reset),
         cmocka_unit_test_teardown(copying_a_changing_list_takes_a_bounded_share_of_the_time, copies_test_reset),
     };
     return cmocka_run_group_tests_name("list_copies", tests, NULL, NULL);

@@ -1,0 +1,139 @@
+#include "http/followers.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "api/render.h"
+#include "base/check.h"
+#include "codec/rfc3339.h"
+#include "crypto/sha256.h"
+#include "http/metrics.h"
+#include "http/resource.h"
+
+/* One that waits for changes comes back every 20 seconds. */
+enum { FOLLOWERS_SILENT_US = 60 * 1000000 };
+
+/* Visits. */
+
+static struct follower_visit **followers_set_of(struct followers *followers, const struct follower_name *name) {
+    struct hash hash;
+    uint32_t number;
+    sha256_of(slice_of(name, sizeof *name), &hash);
+    memcpy(&number, hash.bytes, sizeof number);
+    size_t set = name->token[0] != '\0' ? number % FOLLOWERS_NAMED_SETS
+                                        : FOLLOWERS_NAMED_SETS + number % FOLLOWERS_ANONYMOUS_SETS;
+    return followers->slots + set * FOLLOWERS_SET_SLOTS;
+}
+
+/* In a full set a token replaces a follower of its own if it can, so that one with many addresses forgets mostly itself. */
+static bool followers_goes_first(const struct follower_visit *a, const struct follower_visit *b, const char *token) {
+    bool is_a_own = strcmp(a->name.token, token) == 0, is_b_own = strcmp(b->name.token, token) == 0;
+    return is_a_own != is_b_own ? is_a_own : a->last_mono_us < b->last_mono_us;
+}
+
+static struct follower_visit *followers_slot_of(struct followers *followers, const struct follower_name *name) {
+    struct follower_visit **set = followers_set_of(followers, name), **slot = set;
+    for (struct follower_visit **at = set; at < set + FOLLOWERS_SET_SLOTS && *slot != NULL; at++) {
+        if (*at != NULL && memcmp(&(*at)->name, name, sizeof *name) == 0) return *at;
+        if (*at == NULL || followers_goes_first(*at, *slot, name->token)) slot = at;
+    }
+    followers->forgotten += *slot != NULL;
+    if (*slot == NULL) *slot = malloc(sizeof **slot);
+    CHECK(*slot != NULL);
+    **slot = (struct follower_visit){.name = *name};
+    return *slot;
+}
+
+void followers_note(const struct request *request) {
+    const struct replica_time now = http_now(request->http);
+    struct follower_name name = {0};
+    memcpy(name.topic, request->topic, strlen(request->topic));
+    memcpy(name.token, request->caller.name, strlen(request->caller.name));
+    (void)caller_spell_address(request, name.address);
+    struct follower_visit *visit = followers_slot_of(http_followers(request->http), &name);
+    if (visit->visits++ == 0) visit->first_us = now.wall_us;
+    visit->height = request->delta.since;
+    visit->last_us = now.wall_us;
+    visit->last_mono_us = now.mono_us;
+}
+
+void followers_free(struct followers *followers) {
+    for (size_t i = 0; i < FOLLOWERS_MAX; i++) free(followers->slots[i]);
+}
+
+/* What readers see. */
+
+enum follower_state { FOLLOWER_CURRENT, FOLLOWER_BEHIND, FOLLOWER_SILENT, FOLLOWER_STATES };
+static const char *const follower_state_names[FOLLOWER_STATES] = {"current", "behind", "silent"};
+
+/* A follower that is ahead of this member lacks nothing that this member knows of. */
+static enum follower_state followers_state_of(struct http *http, const struct follower_visit *visit) {
+    const struct http_backend *backend = http_backend(http);
+    struct http_span span;
+    if (http_now(http).mono_us - visit->last_mono_us > FOLLOWERS_SILENT_US) return FOLLOWER_SILENT;
+    enum status status = backend->span(backend->context, slice_of_text(visit->name.topic), visit->height, &span);
+    return status == STATUS_NOT_FOUND || (status == STATUS_OK && span.has_news) ? FOLLOWER_BEHIND : FOLLOWER_CURRENT;
+}
+
+static int followers_compare(const void *first, const void *second) {
+    const struct follower_visit *const *a = first, *const *b = second;
+    return memcmp(&(*a)->name, &(*b)->name, sizeof(struct follower_name));
+}
+
+/* By topic, token and address. The caller frees the array. */
+static const struct follower_visit **followers_sorted(const struct followers *followers, size_t *ret_count) {
+    const struct follower_visit **visits = calloc(FOLLOWERS_MAX, sizeof(struct follower_visit *));
+    size_t count = 0;
+    CHECK(visits != NULL);
+    for (size_t i = 0; i < FOLLOWERS_MAX; i++)
+        if (followers->slots[i] != NULL) visits[count++] = followers->slots[i];
+    qsort(visits, count, sizeof(struct follower_visit *), followers_compare);
+    *ret_count = count;
+    return visits;
+}
+
+static void followers_put_one(struct text *text, struct http *http, const struct follower_visit *visit) {
+    char time[RFC3339_BYTES];
+    text_format(text, "{\"topic\": \"%s\"", visit->name.topic);
+    render_word(text, "token", visit->name.token[0] != '\0' ? visit->name.token : NULL);
+    render_word(text, "address", visit->name.address[0] != '\0' ? visit->name.address : NULL);
+    render_word(text, "state", follower_state_names[followers_state_of(http, visit)]);
+    render_word(text, "first_visit", rfc3339_put(visit->first_us, RFC3339_SECONDS, time));
+    render_word(text, "last_visit", rfc3339_put(visit->last_us, RFC3339_SECONDS, time));
+    text_format(text, ", \"height\": %" PRIu64 ", \"visits\": %" PRIu64 "}", text_readable(visit->height),
+                visit->visits);
+}
+
+void followers_handle(struct request *request) {
+    const struct followers *followers = http_followers(request->http);
+    struct text text = {0};
+    size_t count;
+    const struct follower_visit **visits = followers_sorted(followers, &count);
+    text_put_text(&text, "{\"followers\": [");
+    for (size_t i = 0; i < count; i++) {
+        if (i > 0) text_put_text(&text, ",\n");
+        followers_put_one(&text, request->http, visits[i]);
+    }
+    free(visits);
+    text_format(&text, "], \"forgotten\": %" PRIu64 ", \"final_height\": %" PRIu64 "}\n", followers->forgotten,
+                http_certified_height(request->http));
+    answer_json(request, MHD_HTTP_OK, &text);
+}
+
+/* Tokens and addresses are no labels: there may be thousands, and local services read metrics without a token. */
+void followers_put_metrics(struct text *text, struct http *http) {
+    uint64_t states[FOLLOWER_STATES] = {0};
+    size_t count;
+    const struct follower_visit **visits = followers_sorted(http_followers(http), &count);
+    metrics_put_head(text, "followers", "gauge", "Followers of a list, by what their last visit showed.");
+    for (size_t i = 0; i < count; i++) {
+        const char *topic = visits[i]->name.topic;
+        states[followers_state_of(http, visits[i])]++;
+        if (i + 1 < count && strcmp(topic, visits[i + 1]->name.topic) == 0) continue;
+        for (size_t state = 0; state < FOLLOWER_STATES; state++)
+            text_format(text, "credimus_followers{topic=\"%s\",state=\"%s\"} %" PRIu64 "\n", topic,
+                        follower_state_names[state], states[state]);
+        memset(states, 0, sizeof states);
+    }
+    free(visits);
+}

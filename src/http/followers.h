@@ -1,0 +1,47 @@
+/* An operator wants to know which firewalls have stopped following, and which lag. So a member remembers each follower's last
+ * visit: any admitted request with `since`. A follower is a token at an address, for one topic. Its height is what it claims.
+ *
+ * Visits are in memory, and bounded. Callers without a token have a table of their own, so they can push nobody else out. */
+#ifndef HTTP_FOLLOWERS_H
+#define HTTP_FOLLOWERS_H
+
+#include <netinet/in.h>
+
+#include "home/tokens.h"
+#include "text/text.h"
+
+struct http;
+struct request;
+
+/* A follower has a slot in one set, which its hash chooses. */
+enum { FOLLOWERS_SET_SLOTS = 16, FOLLOWERS_NAMED_SETS = 512, FOLLOWERS_ANONYMOUS_SETS = 128 };
+enum { FOLLOWERS_MAX = FOLLOWERS_SET_SLOTS * (FOLLOWERS_NAMED_SETS + FOLLOWERS_ANONYMOUS_SETS) };
+
+struct follower_name {
+    char topic[TOPIC_NAME_BYTES_MAX + 1];
+    char token[TOKEN_NAME_BYTES_MAX + 1]; /* empty: none */
+    char address[INET6_ADDRSTRLEN];       /* empty: unknown */
+};
+
+struct follower_visit {
+    struct follower_name name; /* filled up with zeros */
+    uint64_t height;
+    uint64_t first_us; /* by the wall clock */
+    uint64_t last_us;
+    uint64_t last_mono_us;
+    uint64_t visits;
+};
+
+/* Starts zeroed. */
+struct followers {
+    struct follower_visit *slots[FOLLOWERS_MAX]; /* owned, or NULL */
+    uint64_t forgotten;                          /* to make room */
+};
+
+void followers_note(const struct request *request);
+/* GET /v1/followers */
+void followers_handle(struct request *request);
+void followers_put_metrics(struct text *text, struct http *http);
+void followers_free(struct followers *followers);
+
+#endif
