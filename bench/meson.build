@@ -3,6 +3,8 @@ bench_micro = executable('bench_micro', 'micro.c', dependencies: [wire_dep, cryp
 # What the tables of docs/trust/evaluation.md, "Detectors", are printed by.
 bench_detectors = executable('bench_detectors', 'detectors.c',
   dependencies: [standing_dep, belief_dep, base_dep, compiler.find_library('m')], build_by_default: false)
+# The crowd of bench/followers.py.
+bench_followers = executable('bench_followers', 'followers.c', build_by_default: false)
 bench_machine = executable('bench_machine', 'machine.c', dependencies: [lab_dep], build_by_default: false)
 bench_worst = executable('bench_worst', 'worst.c', dependencies: [lab_dep], build_by_default: false)
 bench_start = executable('bench_start', 'start.c', 'history.c', dependencies: [home_dep, ledger_dep, replica_dep, jansson],
