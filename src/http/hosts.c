@@ -59,7 +59,7 @@ void hosts_resume(struct request *request) {
 static uint64_t hosts_work(struct http *http) {
     struct hosts *hosts = &http->hosts;
     if (!sightings_load(hosts->record, hosts_now_s(http))) return HOSTS_TICK_MS;
-    const struct allowlist *allowed = allow_watch_look(&hosts->allowed, hosts->directory);
+    const struct allowlist *allowed = own_allowlist_look(&hosts->allowed, hosts->directory);
     if (allowed == NULL) return HOSTS_TICK_MS;
     if (hosts->allowed.has_changed) sightings_review_all(hosts->record);
     hosts->allowed.has_changed = false;
@@ -223,7 +223,7 @@ void hosts_handle_sightings(struct request *request) {
                                          .for_s = num_min_u64(request->hosts.for_s, lifetime_us / 1000000),
                                          .ipv6_bits = request->hosts.ipv6_bits,
                                          .filter = &hosts->filter,
-                                         .allowed = allow_watch_look(&hosts->allowed, hosts->directory)};
+                                         .allowed = own_allowlist_look(&hosts->allowed, hosts->directory)};
     if (terms.allowed == NULL) {
         hosts_refuse_unusable(request);
         return;

@@ -8,7 +8,7 @@
 #include <uv.h>
 
 #include "http/router.h"
-#include "index/allow_watch.h"
+#include "index/own_allowlist.h"
 #include "index/sightings.h"
 #include "publish/filter.h"
 
@@ -20,7 +20,7 @@ struct http;
 struct hosts {
     struct sightings *record;
     char *directory; /* NULL: the member has none */
-    struct allow_watch allowed;
+    struct own_allowlist allowed;
     struct filter filter;
     uv_timer_t timer;
     uint64_t swept_ms;

@@ -1,9 +1,9 @@
-/* credimus allow: sets what a member never reports for its hosts (index/allow_watch.h). */
+/* credimus allow: sets what a member never reports for its hosts (index/own_allowlist.h). */
 #include <stdlib.h>
 
 #include "cmd/lists/allow.h"
 #include "cmd/options.h"
-#include "index/allow_watch.h"
+#include "index/own_allowlist.h"
 
 static size_t allow_count(const struct allowlist *list) {
     size_t count = list->networks.count;
@@ -14,7 +14,7 @@ static size_t allow_count(const struct allowlist *list) {
 static int allow_store(const struct invocation *invocation, struct allowlist *list) {
     struct config_detail detail;
     allowlist_settle(list);
-    enum status status = allow_watch_save(invocation->arguments[0], list, &detail);
+    enum status status = own_allowlist_save(invocation->arguments[0], list, &detail);
     if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
     if (invocation->json)
         command_print_json(json_pack("{s:I}", "entries", (json_int_t)allow_count(list)), 0);

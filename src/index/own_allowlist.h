@@ -3,8 +3,8 @@
  * the form of publish/allowlist_packed.h.
  *
  * Invariant: while the file is there but can't be read, no sighting is taken. */
-#ifndef INDEX_ALLOW_WATCH_H
-#define INDEX_ALLOW_WATCH_H
+#ifndef INDEX_OWN_ALLOWLIST_H
+#define INDEX_OWN_ALLOWLIST_H
 
 #include <sys/stat.h>
 
@@ -14,7 +14,7 @@
 #define ALLOWED_FILE "allowed"
 
 /* Starts zeroed. */
-struct allow_watch {
+struct own_allowlist {
     struct allowlist list;
     struct stat seen; /* zeros: there was no file */
     bool is_damaged;
@@ -23,9 +23,9 @@ struct allow_watch {
 
 /* The list as the file has it now, at the cost of one stat if nothing has changed. NULL if it is damaged, which is logged.
  * Without a directory the list is empty. */
-const struct allowlist *allow_watch_look(struct allow_watch *watch, const char *directory);
+const struct allowlist *own_allowlist_look(struct own_allowlist *watch, const char *directory);
 /* As file_replace. */
-enum status allow_watch_save(const char *directory, const struct allowlist *list,
-                             struct config_detail *ret_detail) MUST_USE;
+enum status own_allowlist_save(const char *directory, const struct allowlist *list,
+                               struct config_detail *ret_detail) MUST_USE;
 
 #endif
