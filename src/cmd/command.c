@@ -1,6 +1,7 @@
 /* Output and errors common to all commands. */
 #include "cmd/command.h"
 
+#include <inttypes.h>
 #include <jansson.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -11,11 +12,29 @@
 
 enum { SENTENCE_BYTES = 4096 };
 
-void command_print_json(json_t *json, size_t flags) {
-    CHECK(json != NULL);
+void command_print_kept_json(const json_t *json, size_t flags) {
     (void)json_dumpf(json, stdout, flags);
     (void)putchar('\n');
+}
+
+void command_print_json(json_t *json, size_t flags) {
+    CHECK(json != NULL);
+    command_print_kept_json(json, flags);
     json_decref(json);
+}
+
+void command_print_numbered_json(const char *field, uint64_t number, json_t *json) {
+    CHECK(json != NULL);
+    (void)printf("{\"%s\": %" PRIu64 ", ", field, number);
+    (void)json_dumpf(json, stdout, JSON_EMBED);
+    (void)puts("}");
+    json_decref(json);
+}
+
+json_t *command_json_text(const char *text) {
+    char cleaned[SENTENCE_BYTES];
+    json_t *json = json_string(text);
+    return json != NULL ? json : json_string(screen_cleaned(text, cleaned, sizeof cleaned));
 }
 
 /* Messages quote users, files and members, so they are sanitised for the terminal. */

@@ -146,8 +146,15 @@ extern const struct command command_config_show;
 extern const struct command command_debug_bundle;
 extern const struct command command_completion;
 
-/* Prints `json`, which must not be NULL, on one line and releases it. `flags` are those of json_dumpf. */
+/* The one writer of --json (scripts/lint-c). Prints `json`, which must not be NULL, on one line and releases it. `flags`
+ * are those of json_dumpf. */
 void command_print_json(json_t *json, size_t flags);
+/* The same for a value that the caller keeps. */
+void command_print_kept_json(const json_t *json, size_t flags);
+/* The same for an object that is not empty, with a first field that may be too large for a json_int_t. */
+void command_print_numbered_json(const char *field, uint64_t number, json_t *json);
+/* A JSON string of any bytes, such as a path. If they are not UTF-8, they are cleaned as for the screen. */
+json_t *command_json_text(const char *text);
 /* Prints an error and returns COMMAND_REFUSED. `error` is the stable name (status_name); the message says what
  * happened and what to do next. */
 int command_refuse(const struct invocation *invocation, const char *error, const char *format, ...)

@@ -264,10 +264,10 @@ void convert_print_dry(const struct convert *convert, const struct tally *tally,
     const uint64_t *counts = tally->counts;
     if (convert->is_page) return;
     if (convert->importer->is_json) {
-        (void)printf("{\"dry_run\": true, \"questions\": %u, \"skipped\": %" PRIu64, questions,
-                     convert_skipped(tally) + counts[TALLY_CLOSED]);
-        tally_print_fields(tally);
-        (void)puts("}");
+        uint64_t skipped = convert_skipped(tally) + counts[TALLY_CLOSED];
+        tally_print_json(tally, convert->importer,
+                         json_pack("{s:b, s:I, s:I}", "dry_run", true, "questions", (json_int_t)questions, "skipped",
+                                   (json_int_t)skipped));
         return;
     }
     char asked[64] = "";
@@ -432,5 +432,7 @@ enum status convert_page(const struct convert *convert, struct tally *tally) {
 
 enum status convert_file(const struct convert *convert) {
     struct tally printed = {0};
-    return convert_page(convert, &printed);
+    TRY(convert_page(convert, &printed));
+    if (!convert->is_dry && !convert->importer->is_json) tally_print_change(&printed, convert->importer);
+    return STATUS_OK;
 }

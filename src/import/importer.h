@@ -24,6 +24,8 @@ struct importer_ports {
     /* A total of 0 ends it. */
     void (*progress)(void *context, const char *what, size_t done, size_t total);
     bool (*is_interrupted)(void);
+    /* What a run came to, if results are JSON. Takes the reference. */
+    void (*result)(json_t *json);
 };
 
 struct importer {

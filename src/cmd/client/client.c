@@ -135,10 +135,7 @@ int client_get(struct client *client, const char *path, struct reply *ret_reply)
     return client_demand(client, path, slice_of(NULL, 0), NULL, ret_reply);
 }
 
-void reply_print(const json_t *json) {
-    (void)json_dumpf(json, stdout, 0);
-    (void)putchar('\n');
-}
+void reply_print(const json_t *json) { command_print_kept_json(json, 0); }
 
 static int client_fetch_identity(struct client *client, bool wants_place) {
     struct config_detail detail;

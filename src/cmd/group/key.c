@@ -9,7 +9,10 @@
 static int print_key(const struct invocation *invocation, const uint8_t key[KEY_BYTES]) {
     char hex[2 * KEY_BYTES + 1];
     bytes_to_hex(key, KEY_BYTES, hex);
-    (void)printf(invocation->json ? "{\"key\": \"%s\"}\n" : "%s\n", hex);
+    if (invocation->json)
+        command_print_json(json_pack("{s:s}", "key", hex), 0);
+    else
+        (void)puts(hex);
     return COMMAND_DONE;
 }
 

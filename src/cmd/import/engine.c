@@ -21,8 +21,10 @@ static void engine_progress(void *context, const char *what, size_t done, size_t
     progress_at(&run->progress, done);
 }
 
+static void engine_result(json_t *json) { command_print_json(json, 0); }
+
 void engine_begin(const struct invocation *invocation, struct engine_run *ret_run) {
-    static const struct importer_ports ports = {engine_note, engine_progress, confined_is_interrupted};
+    static const struct importer_ports ports = {engine_note, engine_progress, confined_is_interrupted, engine_result};
     *ret_run = (struct engine_run){.importer = {.ports = &ports, .context = ret_run, .is_json = invocation->json},
                                    .invocation = invocation};
 }

@@ -514,8 +514,9 @@ static int export_deliver(struct export *export) {
     MUST(fclose(export->out));
     free(export->piece);
     if (code == COMMAND_DONE && export->output.path != NULL && export->invocation->json)
-        (void)printf("{\"questions\": %zu, \"passed\": %u, \"bytes\": %zu}\n", export->questions, export->passed,
-                     export->bytes);
+        command_print_json(json_pack("{s:I, s:I, s:I}", "questions", (json_int_t) export->questions, "passed",
+                                     (json_int_t) export->passed, "bytes", (json_int_t) export->bytes),
+                           0);
     return code;
 }
 

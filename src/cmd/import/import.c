@@ -253,9 +253,8 @@ static int judge_lines(const struct import *import) {
 static int import_print_dry(struct import *import) {
     import_print_notes(import);
     if (import->invocation->json) {
-        (void)printf("{\"dry_run\": true, \"questions\": 0, \"skipped\": 0");
-        tally_print_fields(&import->tally);
-        (void)puts("}");
+        tally_print_json(&import->tally, &import->run.importer,
+                         json_pack("{s:b, s:i, s:i}", "dry_run", true, "questions", 0, "skipped", 0));
         return COMMAND_DONE;
     }
     if (import->upload.bytes > 0) (void)fwrite(import->upload.text, 1, import->upload.bytes, stdout);

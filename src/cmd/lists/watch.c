@@ -101,10 +101,8 @@ static int watch_take_page(struct watcher *watcher, const struct reply *reply) {
     const char *position = reply_text(reply->json, "position", "");
     if (!json_is_array(verdicts) || !watch_is_position(watcher, position))
         return client_refuse(watcher->invocation, reply);
-    for (size_t i = 0; i < json_array_size(verdicts); i++) {
-        (void)json_dumpf(json_array_get(verdicts, i), stdout, JSON_ENSURE_ASCII);
-        (void)putchar('\n');
-    }
+    for (size_t i = 0; i < json_array_size(verdicts); i++)
+        command_print_kept_json(json_array_get(verdicts, i), JSON_ENSURE_ASCII);
     bool is_stuck = strcmp(position, watcher->position) == 0 &&
                     reply_whole(reply->json, "final_height") < reply_whole(reply->json, "height");
     if (reply->stale_since[0] != '\0')

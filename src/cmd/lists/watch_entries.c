@@ -22,9 +22,7 @@ static void watch_entries_put(const struct watch_page *page, json_t *subject, js
     (void)json_object_update_new(line, json_pack("{s:b, s:I, s:o}", "covers", record_topic_has_covers(&page->topic),
                                                  "height", (json_int_t)page->height, "position",
                                                  json_sprintf("%" PRIu64, is_last ? page->height : page->since)));
-    (void)json_dumpf(line, stdout, JSON_ENSURE_ASCII);
-    (void)putchar('\n');
-    json_decref(line);
+    command_print_json(line, JSON_ENSURE_ASCII);
 }
 
 static const char *watch_entries_standing(enum list_place place, bool is_left_out) {

@@ -300,8 +300,8 @@ static int write_bundle(struct bundle *bundle) {
     enum status status = file_create(output, 0600, slice_of(bundle->tar.data, bundle->tar.bytes), &detail);
     if (status != STATUS_OK) return command_refuse(bundle->invocation, status_name(status), "%s", detail.text);
     if (bundle->invocation->json) {
-        json_t *json = json_pack("{s:s, s:I, s:I}", "file", output, "bytes", (json_int_t)bundle->tar.bytes,
-                                 "redacted", (json_int_t)bundle->redacted);
+        json_t *json = json_pack("{s:o, s:I, s:I}", "file", command_json_text(output), "bytes",
+                                 (json_int_t)bundle->tar.bytes, "redacted", (json_int_t)bundle->redacted);
         command_print_json(json, 0);
     } else {
         (void)printf("%s: %zu bytes; secrets found and redacted: %" PRIu64 "\n", output, bundle->tar.bytes,

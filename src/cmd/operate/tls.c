@@ -130,8 +130,8 @@ static void issuing_print(struct issuing *issuing, bool is_json) {
     if (is_json) {
         json_t *list = json_array();
         for (uint32_t i = 0; i < names->count; i++) MUST(json_array_append_new(list, json_string(names->names[i])));
-        command_print_json(json_pack("{s:o, s:s, s:o?, s:b}", "names", list, "expires", until, "ca",
-                                     json_string(issuing_path(issuing, TLS_AUTHORITY_FILE)), "needs_restart",
+        command_print_json(json_pack("{s:o, s:s, s:o, s:b}", "names", list, "expires", until, "ca",
+                                     command_json_text(issuing_path(issuing, TLS_AUTHORITY_FILE)), "needs_restart",
                                      is_first),
                            0);
         return;

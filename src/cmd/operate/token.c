@@ -64,7 +64,10 @@ static int token_run(const struct invocation *invocation) {
     struct config_detail detail;
     enum status status = token_replace_file(invocation->arguments[0], token, &detail);
     if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
-    (void)printf(invocation->json ? "{\"token\": \"%s\"}\n" : "%s\n", token);
+    if (invocation->json)
+        command_print_json(json_pack("{s:s}", "token", token), 0);
+    else
+        (void)puts(token);
     crypto_wipe(token, sizeof token);
     return COMMAND_DONE;
 }

@@ -19,8 +19,8 @@ static void backup_print(const struct invocation *invocation, const struct ledge
                      copied->checked.leaves, copied->checked.contents);
         return;
     }
-    json_t *json = json_pack("{s:s, s:I, s:I, s:I, s:I, s:I}", "file", invocation->arguments[1], "height",
-                             (json_int_t)copied->height, "bytes", (json_int_t)copied->bytes, "batches",
+    json_t *json = json_pack("{s:o, s:I, s:I, s:I, s:I, s:I}", "file", command_json_text(invocation->arguments[1]),
+                             "height", (json_int_t)copied->height, "bytes", (json_int_t)copied->bytes, "batches",
                              (json_int_t)copied->checked.batches, "leaves", (json_int_t)copied->checked.leaves,
                              "contents", (json_int_t)copied->checked.contents);
     command_print_json(json, JSON_COMPACT);

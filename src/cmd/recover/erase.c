@@ -91,9 +91,10 @@ static int erase_print(const struct erasing *erasing, const struct ledger_erased
     if (!invocation->json) {
         print_erased(erased);
     } else {
-        (void)printf("{\"erased\": %" PRIu64 ", \"bytes\": %" PRIu64 ", \"erased_before\": %" PRIu64
-                     ", \"elsewhere\": %" PRIu64 "}\n",
-                     erased->contents, erased->bytes, erased->before, erased->elsewhere);
+        command_print_json(json_pack("{s:I, s:I, s:I, s:I}", "erased", (json_int_t)erased->contents, "bytes",
+                                     (json_int_t)erased->bytes, "erased_before", (json_int_t)erased->before,
+                                     "elsewhere", (json_int_t)erased->elsewhere),
+                           0);
     }
     return COMMAND_DONE;
 }

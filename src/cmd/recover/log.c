@@ -286,12 +286,15 @@ static int check_ledger(struct log_walk *walk) {
                               walk->config.ledger_path, checked.findings);
     }
     if (status != STATUS_OK) return explain_open(walk, status, "");
-    (void)printf(walk->invocation->json
-                     ? "{\"heights\": %" PRIu64 ", \"batches\": %" PRIu64 ", \"contents\": %" PRIu64
-                       ", \"leaves\": %" PRIu64 ", \"others\": %" PRIu64 "}\n"
-                     : "all good: %" PRIu64 " heights, %" PRIu64 " batches, %" PRIu64 " contents, %" PRIu64
-                       " leaves and %" PRIu64 " other records match their hashes and signatures\n",
-                 checked.heights, checked.batches, checked.contents, checked.leaves, checked.others);
+    if (walk->invocation->json)
+        command_print_json(json_pack("{s:I, s:I, s:I, s:I, s:I}", "heights", (json_int_t)checked.heights, "batches",
+                                     (json_int_t)checked.batches, "contents", (json_int_t)checked.contents, "leaves",
+                                     (json_int_t)checked.leaves, "others", (json_int_t)checked.others),
+                           0);
+    else
+        (void)printf("all good: %" PRIu64 " heights, %" PRIu64 " batches, %" PRIu64 " contents, %" PRIu64
+                     " leaves and %" PRIu64 " other records match their hashes and signatures\n",
+                     checked.heights, checked.batches, checked.contents, checked.leaves, checked.others);
     return COMMAND_DONE;
 }
 

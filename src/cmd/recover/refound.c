@@ -398,10 +398,10 @@ static void refound_print(const struct refounding *refounding) {
     bytes_to_hex(heir->after.chain.bytes, HASH_BYTES, old);
     bytes_to_hex(chain.bytes, HASH_BYTES, new);
     if (refounding->invocation->json) {
-        json_t *json = json_pack("{s:s, s:s, s:i, s:{s:s, s:I}, s:o, s:b}", "directory", refounding->directory,
-                                 "chain", new, "members", (int)genesis_count(heir), "after", "chain", old, "height",
-                                 (json_int_t)heir->after.height, "lost", lost_json(refounding), "whole_log",
-                                 refounding->log.end <= LOG_GAP_FLOOR);
+        json_t *json = json_pack(
+            "{s:o, s:s, s:i, s:{s:s, s:I}, s:o, s:b}", "directory", command_json_text(refounding->directory), "chain",
+            new, "members", (int)genesis_count(heir), "after", "chain", old, "height", (json_int_t)heir->after.height,
+            "lost", lost_json(refounding), "whole_log", refounding->log.end <= LOG_GAP_FLOOR);
         command_print_json(json, JSON_COMPACT);
         return;
     }

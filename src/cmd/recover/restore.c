@@ -34,8 +34,8 @@ static void restore_print(const struct restore_job *restoring, const struct ledg
             restoring->config.ledger_path, name, copied->height, copied->bytes);
         return;
     }
-    json_t *json = json_pack("{s:s, s:s, s:I, s:I}", "file", restoring->config.ledger_path, "name", name, "height",
-                             (json_int_t)copied->height, "bytes", (json_int_t)copied->bytes);
+    json_t *json = json_pack("{s:o, s:s, s:I, s:I}", "file", command_json_text(restoring->config.ledger_path), "name",
+                             name, "height", (json_int_t)copied->height, "bytes", (json_int_t)copied->bytes);
     command_print_json(json, JSON_COMPACT);
 }
 

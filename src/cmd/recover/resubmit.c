@@ -127,7 +127,8 @@ static int resubmit_report(const struct resubmitting *run) {
                               "question, run this again after that member",
                               run->refused, run->done);
     if (run->invocation->json)
-        (void)printf("{\"accepted\": %" PRIu64 ", \"duplicates\": %" PRIu64 "}\n", taken, run->known);
+        command_print_json(
+            json_pack("{s:I, s:I}", "accepted", (json_int_t)taken, "duplicates", (json_int_t)run->known), 0);
     else
         (void)printf("%" PRIu64 " items committed, %" PRIu64 " were there already\n", taken, run->known);
     return COMMAND_DONE;

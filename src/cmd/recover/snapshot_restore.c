@@ -207,8 +207,8 @@ static void snapshot_restore_print(const struct snapshot_restore_job *restoring)
     uint64_t height = restoring->judged->head.height;
     bool must_ask = is_forgetful(restoring);
     if (restoring->invocation->json) {
-        json_t *json = json_pack("{s:s, s:i, s:I, s:b}", "file", config->ledger_path, "member", (int)config->member,
-                                 "height", (json_int_t)height, "forgetful", must_ask);
+        json_t *json = json_pack("{s:o, s:i, s:I, s:b}", "file", command_json_text(config->ledger_path), "member",
+                                 (int)config->member, "height", (json_int_t)height, "forgetful", must_ask);
         command_print_json(json, JSON_COMPACT);
         return;
     }

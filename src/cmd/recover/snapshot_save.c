@@ -111,8 +111,8 @@ static void snapshot_save_print(const struct snapshot_save_job *saving) {
                      path, named->height, saving->judged->file_bytes, path);
         return;
     }
-    json_t *json = json_pack("{s:s, s:I, s:I}", "file", path, "height", (json_int_t)named->height, "bytes",
-                             (json_int_t)saving->judged->file_bytes);
+    json_t *json = json_pack("{s:o, s:I, s:I}", "file", command_json_text(path), "height", (json_int_t)named->height,
+                             "bytes", (json_int_t)saving->judged->file_bytes);
     command_print_json(json, JSON_COMPACT);
 }
 

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/check.h"
 #include "base/limits.h"
 #include "base/planted_bug.h"
 #include "cmd/command.h"
@@ -100,14 +101,21 @@ static int run_script(const char *path) {
 /* --- what a run came to --- */
 
 static void sim_print_json(const struct sim_report *report, uint64_t seed, const char *root) {
-    printf("{\"seed\": %" PRIu64 ", \"ok\": %s, \"violation\": \"%s\", \"virtual_us\": %" PRIu64
-           ", \"events\": %" PRIu64 ", \"frames\": %" PRIu64 ", \"bytes\": %" PRIu64 ", \"heights\": %" PRIu64
-           ", \"submitted\": %" PRIu64 ", \"nullified\": %" PRIu64 ", \"faults\": %" PRIu64 ", \"crashes\": %" PRIu64
-           ", \"lies\": %" PRIu64 ", \"proofs\": %" PRIu64 ", \"settled_views\": %" PRIu64 ", \"root\": \"%s\"}\n",
-           seed, report->violation == NULL ? "true" : "false", report->violation != NULL ? report->violation : "",
-           report->virtual_us, report->events, report->frames, report->bytes, report->heights, report->submitted,
-           report->nullified, report->faults, report->crashes, report->lies, report->proofs, report->settled_views,
-           root);
+    const struct {
+        const char *field;
+        uint64_t count;
+    } counts[] = {{"virtual_us", report->virtual_us}, {"events", report->events},
+                  {"frames", report->frames},         {"bytes", report->bytes},
+                  {"heights", report->heights},       {"submitted", report->submitted},
+                  {"nullified", report->nullified},   {"faults", report->faults},
+                  {"crashes", report->crashes},       {"lies", report->lies},
+                  {"proofs", report->proofs},         {"settled_views", report->settled_views}};
+    json_t *json = json_pack("{s:b, s:o}", "ok", report->violation == NULL, "violation",
+                             command_json_text(report->violation != NULL ? report->violation : ""));
+    for (size_t i = 0; i < sizeof counts / sizeof *counts; i++)
+        MUST(json_object_set_new(json, counts[i].field, json_integer((json_int_t)counts[i].count)));
+    MUST(json_object_set_new(json, "root", json_string(root)));
+    command_print_numbered_json("seed", seed, json);
     fflush(stdout); /* so that a reader knows which seed is next */
 }
 

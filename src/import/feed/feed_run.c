@@ -222,11 +222,10 @@ static void feed_print(const struct feed_run *run, bool is_complete) {
     const struct convert *convert = &run->feed->convert;
     const uint64_t *counts = run->tally.counts;
     if (convert->importer->is_json) {
-        (void)printf("{\"complete\": %s, \"dry_run\": %s, \"pages\": %" PRIu64 ", \"objects\": %" PRIu64,
-                     is_complete ? "true" : "false", convert->is_dry ? "true" : "false", run->pages, run->objects);
-        if (run->due_in_s > 0) (void)printf(", \"due_in\": %" PRIu64, run->due_in_s);
-        tally_print_fields(&run->tally);
-        (void)puts("}");
+        tally_print_json(&run->tally, convert->importer,
+                         json_pack("{s:b, s:b, s:I, s:I, s:o*}", "complete", is_complete, "dry_run", convert->is_dry,
+                                   "pages", (json_int_t)run->pages, "objects", (json_int_t)run->objects, "due_in",
+                                   run->due_in_s > 0 ? json_integer((json_int_t)run->due_in_s) : NULL));
         return;
     }
     if (run->due_in_s > 0) {

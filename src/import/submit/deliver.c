@@ -144,29 +144,32 @@ const char *deliver_so_far(const struct delivery *delivery) {
                : "part of the file was submitted; import it again for the rest";
 }
 
+/* Programs read the line on standard output, so it keeps its beginning. */
+static void deliver_print(const struct delivery *delivery) {
+    (void)printf("%" PRIu64 " item%s accepted: %s", delivery->accepted, tally_plural(delivery->accepted),
+                 evidence_ack_text(delivery->enough ? delivery->ack : "local"));
+    if (delivery->accepted == 0 && delivery->retracted > 0)
+        (void)printf("; %" PRIu64 " retracted", delivery->retracted);
+    (void)putchar('\n');
+    if (delivery->duplicates > 0)
+        importer_note(delivery->importer, "%" PRIu64 " %s", delivery->duplicates,
+                      delivery->is_series ? "in rounds for which this member has a reading already"
+                                          : "already submitted, unchanged");
+    if (delivery->refused > 0)
+        importer_note(delivery->importer, "%" PRIu64 " of them had no effect: %s", delivery->refused, delivery->why);
+    if (!delivery->enough)
+        importer_note(delivery->importer, "stored, but not all %s yet (see: credimus status)", delivery->ack);
+}
+
 enum status deliver_report(const struct delivery *delivery, const struct tally *tally) {
-    if (delivery->importer->is_json) {
-        (void)printf("{\"accepted\": %" PRIu64 ", \"refused\": %" PRIu64 ", \"duplicates\": %" PRIu64
-                     ", \"retracted\": %" PRIu64 ", \"ack\": \"%s\", \"reached\": %s",
-                     delivery->accepted, delivery->refused, delivery->duplicates, delivery->retracted, delivery->ack,
-                     delivery->enough ? "true" : "false");
-        tally_print_fields(tally);
-        (void)puts("}");
-    } else {
-        (void)printf("%" PRIu64 " item%s accepted: %s\n", delivery->accepted, delivery->accepted == 1 ? "" : "s",
-                     evidence_ack_text(delivery->enough ? delivery->ack : "local"));
-        if (delivery->duplicates > 0)
-            importer_note(delivery->importer, "%" PRIu64 " %s", delivery->duplicates,
-                          delivery->is_series ? "in rounds for which this member has a reading already"
-                                              : "already submitted, unchanged");
-        if (delivery->refused > 0) {
-            importer_note(delivery->importer, "%" PRIu64 " of them had no effect: %s", delivery->refused,
-                          delivery->why);
-        }
-        if (!delivery->enough) {
-            importer_note(delivery->importer, "stored, but not all %s yet (see: credimus status)", delivery->ack);
-        }
-    }
+    if (delivery->importer->is_json)
+        tally_print_json(tally, delivery->importer,
+                         json_pack("{s:I, s:I, s:I, s:I, s:s, s:b}", "accepted", (json_int_t)delivery->accepted,
+                                   "refused", (json_int_t)delivery->refused, "duplicates",
+                                   (json_int_t)delivery->duplicates, "retracted", (json_int_t)delivery->retracted,
+                                   "ack", delivery->ack, "reached", delivery->enough));
+    else
+        deliver_print(delivery);
     return delivery->enough && delivery->refused == delivery->late
                ? STATUS_OK
                : importer_fail(delivery->importer, STATUS_NOT_FINAL, "%s", "");

@@ -139,9 +139,8 @@ void account_print(const struct import_account *account, const struct importer *
     account_print_fates(account, importer, before);
 }
 
-void account_print_field(const struct import_account *account) {
+json_t *account_json(const struct import_account *account) {
     const struct table_notes *notes = &account->notes;
-    if (account->noun == NULL) return;
     json_t *json = json_pack("{s:I,s:s,s:s,s:s}", "rows", (json_int_t)account->rows, "columns", notes->columns,
                              "ignored_columns", notes->further.text, "other_indicators", notes->rivals.text);
     CHECK(json != NULL);
@@ -154,7 +153,5 @@ void account_print_field(const struct import_account *account) {
     if (notes->form != NULL) MUST(json_object_set_new(json, "format", json_string(notes->form)));
     for (unsigned i = 0; i < ROW_FATES; i++)
         MUST(json_object_set_new(json, account_fates[i], json_integer((json_int_t)account->fates[i])));
-    (void)fputs(", \"reading\": ", stdout);
-    (void)json_dumpf(json, stdout, 0);
-    json_decref(json);
+    return json;
 }

@@ -29,7 +29,7 @@ void account_merge_entries(struct import_account *account, uint64_t distinct);
 void account_print(const struct import_account *account, const struct importer *importer, const char *file);
 /* Those of them that say how it is read, each after `before`. */
 void account_print_columns(const struct import_account *account, const struct importer *importer, const char *before);
-/* On standard output, as a further field of a JSON object. */
-void account_print_field(const struct import_account *account);
+/* A new reference; the account must have a noun. */
+json_t *account_json(const struct import_account *account);
 
 #endif

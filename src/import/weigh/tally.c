@@ -4,6 +4,8 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "base/check.h"
+#include "base/num.h"
 #include "subject/subject.h"
 
 static const struct {
@@ -140,14 +142,22 @@ void tally_print_notes(const struct tally *tally, struct importer *importer) {
             tally->restrictions.text);
 }
 
-void tally_print_fields(const struct tally *tally) {
+void tally_print_change(const struct tally *tally, struct importer *importer) {
+    const uint64_t *counts = tally->counts;
+    char updated[48] = "";
+    uint64_t resent = counts[TALLY_REPLACED] + counts[TALLY_RENEWED];
+    if (counts[TALLY_REPLACED] > 0)
+        (void)snprintf(updated, sizeof updated, ", %" PRIu64 " updated", counts[TALLY_REPLACED]);
+    importer_note(importer, "%" PRIu64 " added, %" PRIu64 " removed%s, %" PRIu64 " unchanged",
+                  counts[TALLY_ITEMS] - num_min_u64(resent, counts[TALLY_ITEMS]), counts[TALLY_RETRACTED], updated,
+                  counts[TALLY_KNOWN] + counts[TALLY_RENEWED]);
+}
+
+void tally_print_json(const struct tally *tally, const struct importer *importer, json_t *head) {
     for (unsigned i = 0; i < TALLY_KINDS; i++)
-        (void)printf(", \"%s\": %" PRIu64, tally_kinds[i].field, tally->counts[i]);
-    json_t *restrictions = json_string(tally->restrictions.text);
-    if (json_string_length(restrictions) > 0) {
-        (void)fputs(", \"unknown_markings\": ", stdout);
-        (void)json_dumpf(restrictions, stdout, JSON_ENCODE_ANY);
-    }
-    json_decref(restrictions);
-    account_print_field(&tally->account);
+        MUST(json_object_set_new(head, tally_kinds[i].field, json_integer((json_int_t)tally->counts[i])));
+    if (tally->restrictions.text[0] != '\0')
+        (void)json_object_set_new(head, "unknown_markings", json_string(tally->restrictions.text));
+    if (tally->account.noun != NULL) MUST(json_object_set_new(head, "reading", account_json(&tally->account)));
+    importer->ports->result(head);
 }

@@ -67,8 +67,10 @@ void tally_add(struct tally *tally, const struct tally *more);
 
 /* One line on standard error for each count that is not zero. */
 void tally_print_notes(const struct tally *tally, struct importer *importer);
-/* All counts on standard output, as further fields of a JSON object. */
-void tally_print_fields(const struct tally *tally);
+/* One more, to end with: how many of the member's reports were added, removed and unchanged. */
+void tally_print_change(const struct tally *tally, struct importer *importer);
+/* The result in JSON: the fields of `head`, whose reference it takes, and then all counts. */
+void tally_print_json(const struct tally *tally, const struct importer *importer, json_t *head);
 
 static inline const char *tally_plural(uint64_t count) { return count == 1 ? "" : "s"; }
 
