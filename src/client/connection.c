@@ -13,6 +13,7 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "crypto/secret.h"
+#include "home/directory.h"
 #include "home/group_file.h"
 #include "home/keys.h"
 #include "wire/certificate.h"
@@ -392,8 +393,9 @@ static void client_explain_failure(const struct client *client, CURLcode code, s
         config_detail_set(ret_detail, "no answer from %s (%s); check the address and that the member is running",
                           client->base, curl_easy_strerror(code));
     } else if (code == CURLE_COULDNT_CONNECT) {
-        config_detail_set(ret_detail, "%s does not answer at %s; is it running? (credimus start %s)", name,
-                          config->api, config->directory);
+        char start[DIRECTORY_COMMAND_BYTES];
+        directory_start_command(config->directory, false, start);
+        config_detail_set(ret_detail, "%s does not answer at %s; is it running? (%s)", name, config->api, start);
     } else if (code == CURLE_OPERATION_TIMEDOUT) {
         config_detail_set(ret_detail, "%s did not answer at %s in time; the request may or may not have gone through",
                           name, config->api);

@@ -31,9 +31,11 @@ struct command {
     const char *arguments;             /* as in the help: "MEMBER_DIR [QUESTION]" */
     const char *help;                  /* one line */
     const char *more;                  /* longer description; may be NULL */
+    const char *exit_statuses;         /* a line for each; NULL: the usual three */
     const struct option_spec *options; /* ends with an unnamed entry; may be NULL */
     uint32_t arguments_min;
     uint32_t arguments_max;
+    bool is_main;  /* on the one screen of `credimus help`, which leaves 65 columns for `help` */
     bool json;     /* it has --json */
     bool remote;   /* uses the API, so the first argument may be a URL or omitted (cmd/options.h) */
     bool confines; /* reads foreign files in a child (cmd/confined/confined.h), and so has --sandbox */

@@ -24,9 +24,18 @@ static bool is_help(const char *word) {
     return strcmp(word, "help") == 0 || strcmp(word, "--help") == 0 || strcmp(word, "-h") == 0;
 }
 
+#define MAIN_USAGE "usage: credimus COMMAND [arguments] [options]\n\n"
+
+/* It must fit 24 lines of 80 columns. */
 static void main_print_commands(FILE *out) {
-    (void)fprintf(out,
-                  "usage: credimus COMMAND [arguments] [options]\n\n"
+    (void)fprintf(out, MAIN_USAGE "Share one block list among servers and organisations, with proof.\n\n");
+    for (const struct command *const *at = commands; *at != NULL; at++)
+        if ((*at)->is_main) (void)fprintf(out, "  %-11s  %s\n", (*at)->name, (*at)->help);
+    (void)fprintf(out, "\n`credimus help all` lists every command; `credimus help COMMAND` explains one.\n");
+}
+
+static void main_print_all(FILE *out) {
+    (void)fprintf(out, MAIN_USAGE
                   "Pool signed evidence, agree on one answer, and see how many liars it would take to change it.\n");
     for (const struct command *const *at = commands; *at != NULL; at++) {
         const char *heading = commands_heading(*at);
@@ -64,19 +73,37 @@ static int main_run_command(const struct command *command, int words, int count,
     return command->run(&invocation);
 }
 
+/* Words that people try for a command of another name. They go before typing errors: "block" is close to its opposite. */
+static const char *main_find_synonym(const char *word) {
+    static const struct {
+        const char *word;
+        const char *command;
+    } synonyms[] = {
+        {"version", "--version"}, {"list", "export"},      {"block", "report"},  {"ban", "report"},
+        {"unban", "unblock"},     {"allow", "unblock"},    {"add", "import"},    {"remove", "retract"},
+        {"delete", "retract"},    {"check", "lookup"},     {"search", "lookup"}, {"init", "member new"},
+        {"join", "member join"},  {"move", "member move"}, {"run", "start"},     {"serve", "start"},
+    };
+    for (size_t i = 0; i < sizeof synonyms / sizeof *synonyms; i++)
+        if (strcmp(word, synonyms[i].word) == 0) return synonyms[i].command;
+    return NULL;
+}
+
 static int main_refuse_unknown(int count, char **arguments) {
     char both[128], shown[128];
     (void)snprintf(both, sizeof both, "%s %s", arguments[0], count > 1 ? arguments[1] : "");
     struct typo one = {.typed = arguments[0]}, two = {.typed = both};
     for (const struct command *const *at = commands; *at != NULL; at++)
         typo_offer(strchr((*at)->name, ' ') != NULL ? &two : &one, (*at)->name);
+    const char *synonym = main_find_synonym(arguments[0]);
+    if (synonym != NULL) one.nearest = synonym;
     if (two.nearest == NULL && main_print_family(stderr, arguments[0])) return COMMAND_USAGE;
-    const struct typo *typo = two.nearest != NULL ? &two : &one;
+    const struct typo *typo = two.nearest != NULL && synonym == NULL ? &two : &one;
     (void)fprintf(stderr, "credimus: unknown command \"%s\"; ", screen_cleaned(typo->typed, shown, sizeof shown));
     if (typo->nearest != NULL)
         (void)fprintf(stderr, "did you mean `credimus %s`?\n", typo->nearest);
     else
-        (void)fprintf(stderr, "`credimus help` lists them\n");
+        (void)fprintf(stderr, "`credimus help all` lists them\n");
     return COMMAND_USAGE;
 }
 
@@ -84,6 +111,10 @@ static int main_help(int count, char **arguments) {
     for (const struct command *const *at = commands; count > 0 && *at != NULL; at++) {
         if (words_matched(*at, count, arguments) != count) continue;
         options_print_help(stdout, *at);
+        return COMMAND_DONE;
+    }
+    if (count == 1 && strcmp(arguments[0], "all") == 0) {
+        main_print_all(stdout);
         return COMMAND_DONE;
     }
     if (count > 0 && main_print_family(stdout, arguments[0])) return COMMAND_DONE;

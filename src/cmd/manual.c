@@ -221,10 +221,9 @@ static void write_command(const char *sources, const char *folder, const struct 
     }
     put_options(out, command);
     put_fragment(out, sources, name, false);
-    (void)fprintf(out, ".Sh EXIT STATUS\n0 success, 1 refused or check failed, 2 usage error");
-    (void)fprintf(out, strstr(command->more != NULL ? command->more : "", "xit status") != NULL
-                           ? "; see above for details.\n"
-                           : ".\n");
+    (void)fprintf(out, ".Sh EXIT STATUS\n");
+    put_text(out, command->exit_statuses != NULL ? command->exit_statuses : OPTIONS_EXIT_STATUSES ".");
+    (void)fputc('\n', out);
     put_fragment(out, sources, name, true);
     (void)fprintf(out, ".Sh SEE ALSO\n.Xr credimus 1 ,\n.Xr credimus 5\n");
     close_page(out, name);

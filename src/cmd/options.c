@@ -222,7 +222,10 @@ static const char *options_member_of(const struct invocation *invocation, int co
     if (!options_takes_member(invocation->command)) return NULL;
     if (invocation->url != NULL) return invocation->url;
     if (usual == NULL || *usual == '\0' || count >= (int)invocation->command->arguments_max) return NULL;
-    bool is_given = count > 0 && (options_is_url(arguments[0]) || options_is_directory(arguments[0]));
+    if (count == 0) return usual;
+    /* A URL is a subject or a file if an argument would be missing otherwise. */
+    bool is_short = count + 1 == (int)invocation->command->arguments_min && strcmp(arguments[0], usual) != 0;
+    bool is_given = options_is_url(arguments[0]) ? !is_short : options_is_directory(arguments[0]);
     return is_given ? NULL : usual;
 }
 
@@ -237,6 +240,14 @@ static void options_name_missing(const struct command *command, uint32_t count, 
     }
     (void)snprintf(ret_error, OPTIONS_ERROR_BYTES, "missing argument: %.*s%s", (int)strcspn(at, " "), at,
                    command->remote ? ", a member's directory or URL (or set " OPTIONS_MEMBER_VARIABLE ")" : "");
+}
+
+static void options_name_extra(const struct command *command, const char *extra,
+                               char ret_error[OPTIONS_ERROR_BYTES]) {
+    struct stat about;
+    bool is_file = strstr(command->arguments, "FILE") != NULL && (options_is_url(extra) || stat(extra, &about) == 0);
+    (void)snprintf(ret_error, OPTIONS_ERROR_BYTES, "unexpected argument \"%.80s\"; %s", extra,
+                   is_file ? "run the command once for each file" : "text with spaces needs quotes");
 }
 
 static enum status take_arguments(struct invocation *invocation, int count, char **arguments,
@@ -255,8 +266,7 @@ static enum status take_arguments(struct invocation *invocation, int count, char
         return STATUS_USAGE;
     }
     if (count + (int)taken > (int)command->arguments_max) {
-        (void)snprintf(ret_error, OPTIONS_ERROR_BYTES, "unexpected argument \"%.80s\"; text with spaces needs quotes",
-                       arguments[command->arguments_max - taken]);
+        options_name_extra(command, arguments[command->arguments_max - taken], ret_error);
         return STATUS_USAGE;
     }
     for (int i = 0; i < count; i++) invocation->arguments[taken++] = arguments[i];
@@ -317,7 +327,9 @@ void options_print_help(FILE *out, const struct command *command) {
         print_option(out, spec->name, spec->value, spec->letter, spec->help);
     }
     print_option(out, "help", NULL, 'h', "show this help");
-    (void)fprintf(out, "\nexit status: 0 success, 1 refused or check failed, 2 usage error\n");
+    (void)fputs(command->exit_statuses != NULL ? "\nexit status:\n" : "\nexit status: " OPTIONS_EXIT_STATUSES "\n",
+                out);
+    if (command->exit_statuses != NULL) screen_print_wrapped(out, command->exit_statuses, 0, options_help_width());
 }
 
 const char *option_text(const struct invocation *invocation, uint32_t option, const char *otherwise) {

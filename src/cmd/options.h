@@ -35,6 +35,7 @@ const struct option_spec *options_at(const struct command *command, uint32_t num
 enum status options_parse(const struct command *command, int count, char **arguments,
                           struct invocation *ret_invocation, char ret_error[OPTIONS_ERROR_BYTES]) MUST_USE;
 
+#define OPTIONS_EXIT_STATUSES "0 success, 1 refused or check failed, 2 usage error"
 void options_print_help(FILE *out, const struct command *command);
 
 /* The n-th option's value, or `otherwise` when it was not given. */

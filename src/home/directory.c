@@ -4,6 +4,8 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <sys/file.h>
 #include <unistd.h>
 
@@ -46,6 +48,20 @@ enum status directory_hold(const char *directory, int *ret_hold, struct config_d
 
 void directory_release(int hold) {
     if (hold >= 0) (void)close(hold);
+}
+
+void directory_start_command(const char *directory, bool is_node, char ret_command[DIRECTORY_COMMAND_BYTES]) {
+    static const char services[] = "/var/lib/credimus/";
+    char *resolved = realpath(directory, NULL);
+    const char *path = resolved != NULL ? resolved : directory;
+    const char *name = strncmp(path, services, sizeof services - 1) == 0 ? path + sizeof services - 1 : "";
+    if (name[0] != '\0' && strchr(name, '/') == NULL)
+        (void)snprintf(ret_command, DIRECTORY_COMMAND_BYTES, "systemctl enable --now credimus%s@%s",
+                       is_node ? "-cometbft" : "", name);
+    else
+        (void)snprintf(ret_command, DIRECTORY_COMMAND_BYTES, "credimus %sstart %s", is_node ? "cometbft " : "",
+                       directory);
+    free(resolved);
 }
 
 static enum status directory_leave_mark(const char *directory, size_t mark, uint32_t *left,

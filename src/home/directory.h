@@ -25,6 +25,11 @@ enum status directory_hold(const char *directory, int *ret_hold, struct config_d
 /* -1 is ignored. */
 void directory_release(int hold);
 
+/* The command that starts a directory's member or, with `is_node`, its CometBFT node. Where the packaged units look for
+ * members, that is systemctl's. */
+enum { DIRECTORY_COMMAND_BYTES = CONFIG_PATH_BYTES + 64 };
+void directory_start_command(const char *directory, bool is_node, char ret_command[DIRECTORY_COMMAND_BYTES]);
+
 /* Bits for the markers a call created. */
 enum { MARK_STARTED = 1, MARK_FORGETFUL = 2, MARK_LANE_CLOSED = 4 };
 

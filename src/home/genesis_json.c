@@ -144,6 +144,13 @@ static enum status genesis_from_json(const char *path, json_t *json, struct gene
     json_t *after = NULL;
     const char *engine = engine_name(ENGINE_NATIVE);
     json_error_t error;
+    if (json_object_get(json, "credimus") == NULL)
+        return genesis_json_refuse(
+            path,
+            json_object_get(json, "peers") != NULL
+                ? "this is a member's configuration; the genesis is beside it, in " GENESIS_FILE
+                : "this is no genesis or group file: it has no field \"credimus\"",
+            STATUS_BAD_FORMAT, ret_detail);
     if (json_unpack_ex(json, &error, 0, "{s:I, s:s%, s:s%, s:s%, s:I, s:o, s?I, s?I, s?o, s?s !}", "credimus",
                        &version, "name", &texts[0], &bytes[0], "created", &texts[1], &bytes[1], "threshold",
                        &texts[2], &bytes[2], "state_bytes_max", &state_bytes, "members", &members, "vacant", &vacant,

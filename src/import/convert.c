@@ -433,6 +433,7 @@ enum status convert_page(const struct convert *convert, struct tally *tally) {
 enum status convert_file(const struct convert *convert) {
     struct tally printed = {0};
     TRY(convert_page(convert, &printed));
-    if (!convert->is_dry && !convert->importer->is_json) tally_print_change(&printed, convert->importer);
+    if (convert->question == NULL && !convert->is_dry && !convert->importer->is_json)
+        tally_print_change(&printed, convert->importer);
     return STATUS_OK;
 }

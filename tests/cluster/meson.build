@@ -34,6 +34,7 @@ foreach name, arguments : {
   'exchange': [],
   'feed': [],
   'feed_manners': [],
+  'first_steps': [],
   'fit': [],
   'growth': [],
   'meaning': [],

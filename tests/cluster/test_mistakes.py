@@ -59,7 +59,13 @@ OTHERS = [
     ("member lst", 2, "did you mean `credimus member list`?"),
     ("help shw", 2, "did you mean `credimus show`?"),
     ("member", 2, "credimus member propose MEMBER_DIR"),
-    ("frobnicate", 2, "`credimus help` lists them"),
+    ("frobnicate", 2, "`credimus help all` lists them"),
+    ("version", 2, "did you mean `credimus --version`?"),
+    ("list", 2, "did you mean `credimus export`?"),
+    ("block 192.0.2.1", 2, "did you mean `credimus report`?"),
+    ("import m0 junk junk", 2, "once for each file"),
+    ("import m0 /dev/null --source daily --replace", 1, "add --force"),
+    ("verify rain.cert --genesis m0/config.json", 2, "the genesis is beside it"),
     ("show m0 --opn", 2, "did you mean --open?"),
     ("show m0 -xy", 2, "unknown option -x"),
     ("show m0 --open=1", 2, "--open takes no value"),
@@ -125,7 +131,7 @@ COMPLETERS = {
 def missing_arguments(cluster: Cluster) -> list[tuple[str, int, str]]:
     """Taken from the help, so that a new command is tried too."""
     rows = []
-    for name in re.findall(r"^  (\w+(?: \w+)?)  ", cluster.run("help"), re.M):
+    for name in re.findall(r"^  (\w+(?: \w+)?)  ", cluster.run("help", "all"), re.M):
         first = cluster.run(*name.split(), "--help").split(name, 1)[1].split()[0]
         if not first.startswith("["):
             rows.append((name, 2, f"missing argument: {first}"))

@@ -19,7 +19,7 @@ def output(*arguments):
 
 def commands():
     """{"key new": {"--json", "--help", "-h"}, ...}"""
-    names = re.findall(r"^  (\S+(?: \S+)?)  ", output("help"), re.M)
+    names = re.findall(r"^  (\S+(?: \S+)?)  ", output("help", "all"), re.M)
     assert len(names) > 20 and len(set(names)) == len(names), names
     found = {}
     for name in names:

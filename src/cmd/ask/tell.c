@@ -5,6 +5,8 @@
 #include "cmd/client/evidence.h"
 #include "cmd/command.h"
 #include "cmd/options.h"
+#include "cmd/terminal/screen.h"
+#include "subject/subject.h"
 #include "text/fields.h"
 #include "wire/cover.h"
 
@@ -74,6 +76,17 @@ static int name_reading(struct client *client, json_t *tell) {
     return COMMAND_DONE;
 }
 
+/* Any text can be a subject, but in the list of threats it is most likely a slip. */
+static void tell_warn_of_text(const struct invocation *invocation) {
+    struct subject subject;
+    if (strcmp(option_text(invocation, OPTION_TOPIC, ""), TOPIC_THREATS) != 0) return;
+    if (!subject_of_indicator(slice_of_text(invocation->arguments[1]), &subject))
+        (void)fprintf(
+            stderr,
+            "credimus tell: warning: \"%s\" is no address, network, domain, URL, email address or hash, so nothing will block it\n",
+            screen_name(invocation->arguments[1]));
+}
+
 static int tell_post(const struct invocation *invocation, json_t *tell, const char *ack) {
     char path[64];
     struct client *client;
@@ -86,6 +99,7 @@ static int tell_post(const struct invocation *invocation, json_t *tell, const ch
     if (code == COMMAND_DONE) {
         code = evidence_print_accepted(invocation, &reply, ack);
         reply_free(&reply);
+        if (!invocation->json) tell_warn_of_text(invocation);
     }
     client_close(client);
     return code;

@@ -233,8 +233,9 @@ static int supervisor_serve(struct supervisor *supervisor) {
 }
 
 static int supervisor_report_home(struct supervisor *supervisor) {
-    (void)printf("%s is ready; start the node: credimus cometbft start %s\n", supervisor->home,
-                 supervisor->config.directory);
+    char start[DIRECTORY_COMMAND_BYTES];
+    directory_start_command(supervisor->config.directory, true, start);
+    (void)printf("%s is ready; start the node: %s\n", supervisor->home, start);
     return COMMAND_DONE;
 }
 

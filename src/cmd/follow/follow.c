@@ -329,6 +329,7 @@ const struct command command_follow = {
     .options = options,
     .arguments_min = 1,
     .arguments_max = TURNS_SOURCES_MAX,
+    .is_main = true,
     .confines = true,
     .run = follow_run,
 };

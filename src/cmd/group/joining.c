@@ -19,6 +19,7 @@
 #include "cmd/try/testnet.h"
 #include "codec/note.h"
 #include "crypto/secret.h"
+#include "home/directory.h"
 #include "home/keys.h"
 #include "transport/scope.h"
 
@@ -349,6 +350,7 @@ static int write_config(struct joining *joining) {
 }
 
 static int joining_print(const struct joining *joining) {
+    char start[DIRECTORY_COMMAND_BYTES];
     const struct invocation *invocation = joining->invocation;
     if (invocation->json) {
         json_t *json = group_about_json(joining->group);
@@ -360,11 +362,12 @@ static int joining_print(const struct joining *joining) {
     (void)printf("%s %s ", joining->newcomer.card.name, is_member ? "has joined" : "is about to join");
     group_about_print(stdout, joining->group);
     group_about_print_fingerprint(stdout, joining->group);
-    (void)printf("if the fingerprints match, start the member: credimus start %s\n", invocation->arguments[0]);
+    directory_start_command(invocation->arguments[0], false, start);
+    (void)printf("if the fingerprints match, start the member: %s\n", start);
     if (!is_member)
         (void)printf("it takes its place once all members have voted for it, and it has caught up with them\n");
-    if (joining->config.genesis.engine == ENGINE_COMETBFT)
-        (void)printf("and beside it, its node: credimus cometbft start %s\n", invocation->arguments[0]);
+    directory_start_command(invocation->arguments[0], true, start);
+    if (joining->config.genesis.engine == ENGINE_COMETBFT) (void)printf("and beside it, its node: %s\n", start);
     return COMMAND_DONE;
 }
 

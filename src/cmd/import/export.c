@@ -611,7 +611,7 @@ static int export_run(const struct invocation *invocation) {
 const struct command command_export = {
     .name = "export",
     .arguments = "MEMBER_DIR [QUESTION [QUESTION [QUESTION]]]",
-    .help = "Export the group's verdicts as a block list, STIX, CSV or JSON",
+    .help = "Write the group's block list, or verdicts as STIX, CSV or JSON",
     .more =
         "A block list is taken on this member's word; `credimus verify` writes one from a certificate. "
         "The other formats have all questions unless you name some. "
@@ -620,6 +620,7 @@ const struct command command_export = {
     .options = options,
     .arguments_min = 1,
     .arguments_max = 4,
+    .is_main = true,
     .json = true,
     .remote = true,
     .confines = true,

@@ -355,7 +355,7 @@ static int feed_main(const struct invocation *invocation) {
 const struct command command_feed = {
     .name = "feed",
     .arguments = "MEMBER_DIR",
-    .help = "Keep a member in step with a block list, a TAXII 2.1 collection or a MISP server",
+    .help = "Keep importing a block list, a TAXII collection or a MISP server",
     .more = "Give --list, --taxii or --misp. "
             "Each run fetches what is new and imports it page by page, as `credimus import` would. "
             "A run that is stopped resumes where it left off. "
@@ -363,6 +363,7 @@ const struct command command_feed = {
     .options = feed_options,
     .arguments_min = 1,
     .arguments_max = 1,
+    .is_main = true,
     .json = true,
     .remote = true,
     .confines = true,

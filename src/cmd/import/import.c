@@ -18,6 +18,7 @@
 #include "import/pipe.h"
 #include "import/submit/deliver.h"
 #include "reader/evidence/upload.h"
+#include "reader/exchange.h"
 #include "reader/sniff.h"
 #include "text/scan.h"
 
@@ -58,9 +59,10 @@ struct import {
     const char *ack;
     bool atomic;
     bool is_dry;
-    bool is_followed;  /* a pipe that is still open */
-    json_t *topic;     /* a jury or series; NULL for anything else */
-    bool is_converted; /* reports, which a model weighs */
+    bool is_followed;   /* a pipe that is still open */
+    json_t *topic;      /* a jury or series; NULL for anything else */
+    bool is_plain_list; /* given without options, so it implies --ask */
+    bool is_converted;  /* reports, which a model weighs */
     struct upload upload;
     struct engine_run run;
     json_t *beliefs; /* by question; null for one that could not be fetched */
@@ -210,15 +212,15 @@ static int read_lines(struct import *import, const char *format, struct upload_r
     bool is_csv = strcmp(format, "csv") == 0;
     enum status status = is_csv ? upload_from_csv(text, bytes, &reading, &import->upload, &blame)
                                 : upload_from_json(text, bytes, &reading, &import->upload, &blame);
-    if (status != STATUS_OK) {
-        bool has_other_columns = import->topic == NULL && strstr(blame.text, "unknown kind") != NULL;
-        return engine_exit(
-            &import->run,
-            input_refuse(&import->run.importer, import->input.name, status, &blame,
-                         has_other_columns
-                             ? "; a list or a table of reports needs --model or --ask; nothing was submitted"
-                             : "; nothing was submitted"));
-    }
+    if (status != STATUS_OK && import->topic == NULL && strstr(blame.text, "unknown kind") != NULL)
+        return command_refuse(
+            import->invocation, status_name(status),
+            "%s:%llu: if this is a block list or a table of reports, add --source NAME, --ask or --model. "
+            "As evidence, %s; nothing was submitted",
+            import->input.name, (unsigned long long)blame.line, blame.text);
+    if (status != STATUS_OK)
+        return engine_exit(&import->run, input_refuse(&import->run.importer, import->input.name, status, &blame,
+                                                      "; nothing was submitted"));
     tally_add_evidence(&import->tally, &reading);
     import->certain_votes = reading.votes;
     if (reading.notes.rows > 0) return COMMAND_DONE;
@@ -309,6 +311,41 @@ static int import_load(struct import *import) {
     return engine_exit(&import->run, pipe_load(&import->run.importer, &import->input, &import->is_followed));
 }
 
+/* Readers change the text, so each trial has a copy. */
+static char *import_copy_text(const struct input *input) {
+    char *copy = malloc(input->bytes + 1);
+    CHECK(copy != NULL);
+    memcpy(copy, input->text, input->bytes);
+    copy[input->bytes] = '\0';
+    return copy;
+}
+
+static bool import_has_evidence_header(const struct import *import) {
+    char *copy = import_copy_text(&import->input);
+    bool has_header = upload_has_header(copy, import->input.bytes);
+    free(copy);
+    return has_header;
+}
+
+/* Whether the file is a block list, and neither it nor any option speaks of evidence. */
+static bool import_is_plain_list(const struct import *import, enum sniffed sniffed) {
+    const struct invocation *invocation = import->invocation;
+    struct reports reports = {
+        .guide = &import->run.importer.guide, .now_us = command_wall_us(), .widest = MARKING_RED};
+    struct blame blame = {0};
+    for (uint32_t option = CONVERT_GUIDE; option < OPTION_ACK; option++)
+        if (option_given(invocation, option)) return false;
+    if (import->topic != NULL || import->is_followed || (sniffed != SNIFFED_TABLE && sniffed != SNIFFED_JSON))
+        return false;
+    if (sniffed == SNIFFED_TABLE && import_has_evidence_header(import)) return false;
+    char *copy = import_copy_text(&import->input);
+    bool is_list =
+        exchange_read(sniffed, copy, import->input.bytes, &reports, &blame) == STATUS_OK && reports.is_list;
+    reports_free(&reports);
+    free(copy);
+    return is_list;
+}
+
 /* Takes the format from --format or the file's content. For an unsupported file, says how to convert it. */
 static int find_format(struct import *import, const char **format) {
     static const char *const found[] = {[SNIFFED_EVIDENCE] = "jsonl",
@@ -322,7 +359,9 @@ static int find_format(struct import *import, const char **format) {
     bool wants_reports = import_wants_reports(import);
     if (input->bytes == 0 && !option_given(invocation, OPTION_FORMAT) && !option_given(invocation, CONVERT_FORCE) &&
         (convert_options_ask(invocation) || (dot != NULL && strcmp(dot, ".csv") == 0)))
-        return command_refuse(invocation, status_name(STATUS_TRUNCATED), "%s is empty", input->name);
+        return command_refuse(
+            invocation, status_name(STATUS_TRUNCATED), "%s is empty%s", input->name,
+            option_given(invocation, CONVERT_REPLACE) ? "; to retract all that the source lists, add --force" : "");
     enum sniffed sniffed = sniff_format(slice_of(input->text, input->bytes));
     if (sniff_refusal(sniffed) != NULL)
         return command_refuse(invocation, status_name(STATUS_BAD_FORMAT), "%s: %s; nothing was submitted",
@@ -334,8 +373,9 @@ static int find_format(struct import *import, const char **format) {
     }
     *format = found[sniffed];
     import->sniffed = sniffed;
+    import->is_plain_list = !wants_reports && import_is_plain_list(import, sniffed);
     import->is_converted =
-        sniffed == SNIFFED_STIX || sniffed == SNIFFED_MISP ||
+        import->is_plain_list || sniffed == SNIFFED_STIX || sniffed == SNIFFED_MISP ||
         (wants_reports && (sniffed != SNIFFED_EVIDENCE ||
                            (option_given(invocation, CONVERT_GUIDE + GUIDE_COLUMN) && input->bytes > 0)));
     return COMMAND_DONE;
@@ -384,6 +424,7 @@ static int import_convert(struct import *import, const char *question) {
         return command_misuse(invocation, "--force needs --replace");
     if (code == COMMAND_DONE) code = engine_connect(&import->run);
     if (code != COMMAND_DONE) return code;
+    convert.wish.asks |= import->is_plain_list;
     convert.file = import->input.name;
     convert.text = import->input.text;
     convert.bytes = import->input.bytes;
@@ -477,11 +518,12 @@ const struct command command_import = {
     .help = "Submit a block list, STIX, MISP, votes, readings or evidence",
     .more =
         "FILE may be gzipped, a URL, or - for standard input.\n"
+        "A plain block list needs no option. With --source NAME --replace, what it no longer has is retracted.\n"
         "Evidence is JSON or CSV with an observation and one of llr, loglik, probability, vote or value; "
         "question, content and observed_at are optional.\n"
         "A jury or series as --topic takes votes or readings: also from promptfoo, inspect_ai, Label Studio, loggers' tables, line protocol and SenML. "
         "A pipe of evidence that stays open is followed line by line.\n"
-        "Reports are STIX 2, MISP or, with --model or --ask, a block list or CSV with subject, source, report and time. "
+        "Reports are STIX 2, MISP or, with --model or --ask, CSV with subject, source, report and time. "
         "A model weighs each report, which then goes to its subject in the topic.\n"
         "Columns are found by their names and values, and the reading is shown; --column, --map and --only correct it.\n"
         "Importing again submits only what is new or changed. "
@@ -489,6 +531,7 @@ const struct command command_import = {
     .options = options,
     .arguments_min = 2,
     .arguments_max = 2,
+    .is_main = true,
     .json = true,
     .remote = true,
     .confines = true,

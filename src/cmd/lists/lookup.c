@@ -117,7 +117,7 @@ static int lookup_run(const struct invocation *invocation) {
 const struct command command_lookup = {
     .name = "lookup",
     .arguments = "MEMBER_DIR SUBJECT...",
-    .help = "Say whether addresses, domains, URLs or hashes are on the group's list",
+    .help = "Say whether addresses, domains, URLs or hashes are listed",
     .more =
         "A subject can have any spelling. With -, subjects are read from standard input, one a line.\n"
         "Each gets one line with tabs between: the subject; listed, disputed, cleared, open or unknown; its support; "
@@ -126,6 +126,7 @@ const struct command command_lookup = {
     .options = options,
     .arguments_min = 2,
     .arguments_max = COMMAND_ARGUMENTS_MAX,
+    .is_main = true,
     .json = true,
     .remote = true,
     .run = lookup_run,

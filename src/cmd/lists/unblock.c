@@ -211,6 +211,7 @@ const struct command command_unblock = {
     .options = options,
     .arguments_min = 2,
     .arguments_max = 2,
+    .is_main = true,
     .json = true,
     .remote = true,
     .run = unblock_run,

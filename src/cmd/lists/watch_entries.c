@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "cmd/command.h"
 #include "wire/delta.h"
 
 struct watch_page {

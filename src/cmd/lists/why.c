@@ -225,6 +225,7 @@ const struct command command_why = {
     .options = options,
     .arguments_min = 2,
     .arguments_max = 2,
+    .is_main = true,
     .json = true,
     .remote = true,
     .run = why_run,

@@ -47,7 +47,7 @@ static void print_partition(const json_t *status) {
         (void)printf("%s%s", i > 0 ? ", " : ", does not hear ", screen_cleaned(name, text, sizeof text));
     }
     (void)printf("\n");
-    if (apart > 0) (void)printf("  %lld members report a partition\n", apart);
+    if (apart > 0) (void)printf("  %lld %s a partition\n", apart, apart == 1 ? "member reports" : "members report");
     if (strcmp(reply_text(status, "threshold", ""), reply_text(status, "base_threshold", "")) != 0)
         (void)printf("  the threshold is raised from %s: verdicts are provisional until enough members have signed\n",
                      reply_text(status, "base_threshold", "?"));
@@ -70,15 +70,40 @@ static void status_print_room(const json_t *room) {
     (void)putchar('\n');
 }
 
-static void status_print_lists(const json_t *status) {
-    const json_t *lists = json_object_get(status, "lists");
-    for (size_t i = 0; i < json_array_size(lists); i++) {
-        const json_t *list = json_array_get(lists, i);
-        (void)printf("  list %s: %lld listed; ", screen_name(reply_text(list, "topic", "?")),
-                     reply_whole(list, "listed"));
+static void status_print_list(const json_t *list) {
+    (void)printf("list %s: %lld listed, %lld disputed, of %lld reported", screen_name(reply_text(list, "topic", "?")),
+                 reply_whole(list, "listed"), reply_whole(list, "disputed"), reply_whole(list, "subjects"));
+    if (json_object_get(list, "witnesses_wanted") != NULL) {
+        (void)fputs("\n  ", stdout);
         witness_view_print_promise(list);
-        (void)putchar('\n');
     }
+    (void)putchar('\n');
+}
+
+/* Earlier releases and rules have no topics. */
+static void status_print_lists(struct client *client) {
+    struct config_detail detail;
+    struct reply reply;
+    if (client_call(client, "/v1/topics", slice_of(NULL, 0), NULL, &reply, &detail) != STATUS_OK) return;
+    const json_t *topics = json_object_get(reply.json, "topics");
+    size_t count = 0;
+    for (size_t i = 0; i < json_array_size(topics); i++) {
+        if (strcmp(reply_text(json_array_get(topics, i), "kind", "list"), "list") != 0) continue;
+        status_print_list(json_array_get(topics, i));
+        count++;
+    }
+    if (count > 0) (void)putchar('\n');
+    reply_free(&reply);
+}
+
+/* A group that only keeps lists has nothing to say here. */
+static void status_print_work(const json_t *status) {
+    long long questions = reply_whole(status, "questions"), provisional = reply_whole(status, "provisional"),
+              waiting = reply_whole(status, "outstanding_batches");
+    if (questions > 0 || provisional > 0 || waiting > 0)
+        (void)printf("  %lld question%s, %lld verdict%s provisional, %lld own batch%s waiting\n", questions,
+                     questions == 1 ? "" : "s", provisional, provisional == 1 ? "" : "s", waiting,
+                     waiting == 1 ? "" : "es");
 }
 
 /* Releases before 0.2.0 don't say. */
@@ -106,11 +131,8 @@ static void status_print_member(const struct client *client, const json_t *statu
                  reply_whole(status, "final_height"), reply_text(status, "threshold", "?"));
     (void)printf("  root  %s\n", reply_text(status, "root", "?"));
     print_partition(status);
-    (void)printf("  %lld questions, %lld verdicts provisional, %lld own batches waiting\n",
-                 reply_whole(status, "questions"), reply_whole(status, "provisional"),
-                 reply_whole(status, "outstanding_batches"));
+    status_print_work(status);
     status_print_room(json_object_get(status, "room"));
-    status_print_lists(status);
 }
 
 /* Vacant places have none. */
@@ -177,8 +199,9 @@ static void status_print_awaited(const json_t *status) {
     }
 }
 
-static void print_one(const struct client *client, const json_t *status) {
+static void print_one(struct client *client, const json_t *status) {
     const struct causes_witness witness = {reply_text(status, "name", "?"), status};
+    status_print_lists(client);
     status_print_member(client, status);
     causes_print(stdout, &witness, 1);
     status_print_awaited(status);
@@ -409,11 +432,12 @@ static int status_run(const struct invocation *invocation) {
 const struct command command_status = {
     .name = "status",
     .arguments = "MEMBER_DIR",
-    .help = "Show a member's health, progress and connections",
+    .help = "Show the list's size, and a member's health and connections",
     .more = "--cluster prints one row per member, and exits with status 1 if any of them does not answer.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,
+    .is_main = true,
     .json = true,
     .remote = true,
     .run = status_run,

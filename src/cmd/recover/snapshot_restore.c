@@ -212,14 +212,16 @@ static void snapshot_restore_print(const struct snapshot_restore_job *restoring)
         command_print_json(json, JSON_COMPACT);
         return;
     }
+    char start[DIRECTORY_COMMAND_BYTES];
+    directory_start_command(config->directory, false, start);
     (void)printf(
-        "%s: a ledger that begins after height %" PRIu64 ", all verified. %s; start it with: credimus start %s\n",
+        "%s: a ledger that begins after height %" PRIu64 ", all verified. %s; start it with: %s\n",
         config->ledger_path, height,
         must_ask
             ? "The member has run before: "
               "at startup it will ask the others what it has signed since, then vote and accept evidence again (under rules 1 it only votes)"
             : "The member has never run: it will fetch the later blocks and join in",
-        config->directory);
+        start);
 }
 
 static int snapshot_restore_ledger(struct snapshot_restore_job *restoring) {

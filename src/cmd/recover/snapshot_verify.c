@@ -83,9 +83,9 @@ const struct command command_snapshot_verify = {
     .name = "snapshot verify",
     .arguments = "FILE --genesis FILE",
     .help = "Check a snapshot file offline, using only the genesis",
-    .more = "Exit status 0: enough of the group's members signed this snapshot.\n"
-            "1: the snapshot is invalid or unreadable.\n"
-            "2: nothing was checked, because of a usage error or an unusable genesis.",
+    .exit_statuses = "0: enough of the group's members signed this snapshot.\n"
+                     "1: the snapshot is invalid or unreadable.\n"
+                     "2: nothing was checked, because of a usage error or an unusable genesis.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,

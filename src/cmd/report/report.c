@@ -315,6 +315,7 @@ const struct command command_report = {
     .options = options,
     .arguments_min = 0,
     .arguments_max = COMMAND_ARGUMENTS_MAX,
+    .is_main = true,
     .json = true,
     .remote = true,
     .confines = true,

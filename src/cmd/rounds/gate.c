@@ -179,10 +179,10 @@ const struct command command_gate = {
     .name = "gate",
     .arguments = "MEMBER_DIR SUBJECT",
     .help = "Wait for a jury's verdict, then fetch its certificate and verify it",
-    .more = "Exit status 0: the group certified the expected verdict, and it meets your requirements.\n"
-            "1: there was no verdict in time, or no valid certificate.\n"
-            "2: a usage error, such as a topic or an answer that the group does not have.\n"
-            "3: the jury decided otherwise or could not decide, or a requirement is not met.",
+    .exit_statuses = "0: the group certified the expected verdict, and it meets your requirements.\n"
+                     "1: there was no verdict in time, or no valid certificate.\n"
+                     "2: a usage error, such as a topic or an answer that the group does not have.\n"
+                     "3: the jury decided otherwise or could not decide, or a requirement is not met.",
     .options = options,
     .arguments_min = 2,
     .arguments_max = 2,

@@ -118,10 +118,11 @@ static int certificate_run(const struct invocation *invocation) {
 const struct command command_certificate = {
     .name = "certificate",
     .arguments = "MEMBER_DIR [QUESTION|SUBJECT]",
-    .help = "Save the certificate of a question, family or topic to a file",
+    .help = "Save the certificate of a list, question or family to a file",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 2,
+    .is_main = true,
     .json = true,
     .remote = true,
     .run = certificate_run,

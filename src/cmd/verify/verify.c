@@ -418,13 +418,14 @@ const struct command command_verify = {
     .name = "verify",
     .arguments = "FILE.cert --genesis FILE",
     .help = "Check a certificate offline, using only the genesis",
-    .more = "Exit status 0: enough of the group's members signed it, and it meets your requirements.\n"
-            "1: the certificate is invalid or unreadable.\n"
-            "2: nothing was checked, because of a usage error, an unusable genesis or a newer format.\n"
-            "3: it is valid, but does not meet your requirements.",
+    .exit_statuses = "0: enough of the group's members signed it, and it meets your requirements.\n"
+                     "1: the certificate is invalid or unreadable.\n"
+                     "2: nothing was checked, because of a usage error, an unusable genesis or a newer format.\n"
+                     "3: it is valid, but does not meet your requirements.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,
+    .is_main = true,
     .json = true,
     .confines = true,
     .run = verify_run,

@@ -42,8 +42,7 @@ struct source_change {
     struct upload last_retractions; /* of exceptions, once their covers are gone or changed */
 };
 
-/* The source "unknown" is what lists were imported as without a name. */
-static void source_observation(const char *name, char ret_observation[OBSERVATION_BYTES_MAX + 1]) {
+void source_observation(const char *name, char ret_observation[OBSERVATION_BYTES_MAX + 1]) {
     bool is_nameless = strcmp(name, REPORT_NO_SOURCE) == 0;
     (void)snprintf(ret_observation, OBSERVATION_BYTES_MAX + 1, "%s%s", is_nameless ? "" : "@",
                    is_nameless ? REPORT_LISTED : name);

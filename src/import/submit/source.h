@@ -23,4 +23,7 @@ struct source_state {
 };
 enum status source_look(const struct convert *convert, struct source_state *ret_state);
 
+/* The observation of a source's reports. The source "unknown" is what lists are imported as without a name. */
+void source_observation(const char *name, char ret_observation[OBSERVATION_BYTES_MAX + 1]);
+
 #endif

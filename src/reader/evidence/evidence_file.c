@@ -138,6 +138,14 @@ static uint32_t evidence_judge_header(void *context, const struct csv_record *re
     return found;
 }
 
+bool upload_has_header(char *text, size_t bytes) {
+    static const struct guide unguided;
+    struct upload_reading reading = {.guide = &unguided};
+    struct sheet sheet;
+    struct blame blame;
+    return sheet_open_judged(text, bytes, evidence_judge_header, &reading, &sheet, &blame) == STATUS_OK;
+}
+
 /* Without any known name, either the guide gives columns by number and there is no header, or it names judges. */
 static enum status evidence_open_table(struct evidence_file *file, char *text, size_t bytes, struct sheet *ret_sheet,
                                        struct blame *ret_blame) {

@@ -90,6 +90,8 @@ enum status upload_from_json(const char *text, size_t bytes, struct upload_readi
 /* Any other text: lines of readings, or a table with the same names. The parts of a loglik are separated by ';' or '|'. */
 enum status upload_from_csv(char *text, size_t bytes, struct upload_reading *reading, struct upload *ret_upload,
                             struct blame *ret_blame) MUST_USE;
+/* Whether the text has a header row that upload_from_csv knows without a guide. It may be modified. */
+bool upload_has_header(char *text, size_t bytes);
 /* Between these two, the texts that are read are pieces of one file, which must agree with each other. */
 void upload_remember(struct upload_reading *reading);
 void upload_forget(struct upload_reading *reading);

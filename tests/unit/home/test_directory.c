@@ -83,9 +83,21 @@ static void no_place_for_a_mark_then_none_is_left(void **state) {
     assert_int_equal(left, 77);
 }
 
+static void a_packaged_member_is_started_by_its_unit(void **state) {
+    char command[DIRECTORY_COMMAND_BYTES];
+    (void)state;
+    directory_start_command("/var/lib/credimus/no-such-member", false, command);
+    assert_string_equal(command, "systemctl enable --now credimus@no-such-member");
+    directory_start_command("/var/lib/credimus/no-such-member", true, command);
+    assert_string_equal(command, "systemctl enable --now credimus-cometbft@no-such-member");
+    directory_start_command("/var/lib/credimus/no-such-group/m0", false, command);
+    assert_string_equal(command, "credimus start /var/lib/credimus/no-such-group/m0");
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(held_then_locked_for_everybody_until_released),
+        cmocka_unit_test(a_packaged_member_is_started_by_its_unit),
         cmocka_unit_test(no_directory_then_refused),
         cmocka_unit_test(restored_then_all_three_marks_and_taken_back_none),
         cmocka_unit_test(mark_that_was_there_then_it_stays_when_the_others_go),
