@@ -251,9 +251,19 @@ static void server_on_readable(uv_poll_t *poll, int status, int events) {
     server_serve(poll->data);
 }
 
+/* Where turns are long and few, a few answers in each would take seconds to reach all followers. So a round may go on for half
+ * the time that the rest of the turn took, up to a limit. */
+enum { ROUND_SHARE = 2, ROUND_TURN_NS_MAX = 10000000 };
+
 static void server_on_prepare(uv_prepare_t *prepare) {
     struct http *http = prepare->data;
-    if (waiting_settle(http)) http_pump(http);
+    uint64_t now_ns = uv_hrtime(), until_ns = now_ns;
+    if (http->round_left_ns > 0)
+        until_ns += num_min_u64((now_ns - http->round_left_ns) / ROUND_SHARE, ROUND_TURN_NS_MAX);
+    do {
+        if (waiting_settle(http)) http_pump(http);
+    } while (waiting_is_in_round(http) && uv_hrtime() < until_ns);
+    http->round_left_ns = waiting_is_in_round(http) ? uv_hrtime() : 0;
 }
 
 static void server_on_handle_closed(uv_handle_t *handle) {

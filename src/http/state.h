@@ -87,6 +87,7 @@ struct http {
     struct waiting_queue reads[SHARE_ROLES]; /* from SHARE_READ on */
     uint32_t waiting_count;
     uint64_t news;             /* how often there was any for reads */
+    uint64_t round_left_ns;    /* when the last turn left a round unfinished; 0: it did not */
     struct request *long_read; /* the one whose turn it is, or NULL */
     uint32_t long_reads_count; /* among those that wait */
     uint64_t yielded_ns;       /* when the last portion of one ended */
@@ -192,6 +193,8 @@ void waiting_remove(struct request *request);
 void waiting_release(struct request *request);
 /* Rechecks the waiting writes, and some of the reads; true if any was answered. */
 bool waiting_settle(struct http *http);
+/* Whether there are more reads to look at. */
+bool waiting_is_in_round(const struct http *http);
 /* Times out and answers all of them, on shutdown. */
 void waiting_end(struct http *http);
 

@@ -9,7 +9,7 @@
 enum { DEADLINES_EVERY_MS = 50 };
 /* Less than the 30 s after which many clients give up. */
 enum { INDEX_WAIT_MS = 20000, PAUSE_WAIT_MS = 20000 };
-/* What a role's reads get in one turn: about 200 microseconds, for this many looks or answers. */
+/* What a role's reads get at a time: about 200 microseconds, for this many looks or answers. */
 enum { ROUND_LOOKS = 256, ROUND_ANSWERS = 8 };
 
 static struct waiting_queue *waiting_queue_of(const struct request *request) {
@@ -146,6 +146,8 @@ static bool waiting_settle_reads(struct http *http) {
     return is_any_ready;
 }
 
+bool waiting_is_in_round(const struct http *http) { return uv_is_active((const uv_handle_t *)&http->round) != 0; }
+
 static bool waiting_settle_writes(struct http *http) {
     bool is_any_ready = false;
     if (!http->has_news) return false;
@@ -181,7 +183,7 @@ void waiting_end(struct http *http) {
     waiting_mark_all_late(http, UINT64_MAX);
     do {
         (void)waiting_settle(http);
-    } while (uv_is_active((uv_handle_t *)&http->round));
+    } while (waiting_is_in_round(http));
     CHECK(http->waiting_count == 0);
 }
 

@@ -24,6 +24,7 @@ foreach name, arguments : {
   'canary': [],
   'clone': [],
   'combine': [],
+  'consumers': [],
   'damage': [],
   'days': [],
   'deltas': [],

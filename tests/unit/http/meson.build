@@ -1,4 +1,4 @@
-foreach name : ['causes', 'guard', 'origin', 'receipts', 'router']
+foreach name : ['causes', 'guard', 'origin', 'receipts', 'router', 'shares']
   test(name, executable('test_http_' + name, 'test_' + name + '.c', dependencies: [http_dep, cmocka, maths]),
     suite: 'http')
 endforeach
