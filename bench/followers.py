@@ -2,8 +2,8 @@
 
 usage: python3 bench/followers.py BUILD_FOLDER [FOLLOWERS [ENTRIES [SECONDS]]]      (default: 1000 100000 10)
 
-It needs the targets `credimus` and `bench/bench_followers`. The writes are single reports at random times, so they meet the
-followers' answers as often as real ones would. Followers share one token, and run on the members' machine.
+It needs the targets `credimus` and `bench/bench_followers`. The writes are single reports at random times, so they meet
+the followers' answers as often as real ones would. Followers share one token, and run on the members' machine.
 """
 
 import contextlib
@@ -42,8 +42,8 @@ def fill(cluster: Cluster, members: list[Member], subjects: list[str]) -> None:
 def crowd(program: Path, member: Member, token: str, followers: int) -> Iterator[list[Answer]]:
     """The list has the answers once the block is left."""
     answers: list[Answer] = []
-    arguments = (member.connection().port, followers, member.status()["final_height"])
-    with subprocess.Popen([program, *map(str, arguments)], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
+    command = [str(word) for word in (program, member.connection().port, followers, member.status()["final_height"])]
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
         assert process.stdin is not None and process.stdout is not None
         print(token, file=process.stdin, flush=True)
         assert process.stdout.readline() == "ready\n"
@@ -109,13 +109,14 @@ def measure(cluster: Cluster, program: Path, token: str, followers: int, seconds
 
 def main(folder: Path, followers: int = 1000, entries: int = 100000, seconds: int = 10) -> None:
     seen: dict[str, dict[str, list[float]]] = defaultdict(lambda: defaultdict(list))
+    program = folder / "bench" / "bench_followers"
     with Cluster(4, binary=str(folder / "credimus")) as cluster:
         token = Path(cluster.directory, "followers.token")
         cluster.run("token", "add", cluster.members[0].directory, "followers", "--role", "list", "-o", str(token))
         fill(cluster, cluster.members[:3], [f"2a00:{n >> 16:x}:{n & 65535:x}::1" for n in range(entries)])
         for turn in range(ROUNDS):
             for count in (1, followers):
-                figures = measure(cluster, folder / "bench" / "bench_followers", token.read_text().strip(), count, seconds, turn)
+                figures = measure(cluster, program, token.read_text().strip(), count, seconds, turn)
                 print(f"round {turn + 1}, {count} waiting: a final write takes "
                       f"{figures['ms for a write with ack=final, median']:.1f} ms", flush=True)
                 for what, figure in figures.items():

@@ -21,7 +21,7 @@ services:
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
     ulimits:
-      nofile: 16384
+      nofile: 32768
       core: 0
     healthcheck:
       test: [CMD, credimus, status, .]

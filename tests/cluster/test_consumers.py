@@ -1,4 +1,4 @@
-"""What one consumer can take from a member, and what is left for the others. tests/unit/http/test_shares.c has the arithmetic."""
+"""What one consumer can take from a member, and what is left for the others."""
 
 import contextlib
 import itertools
@@ -63,7 +63,8 @@ def at_rest(member: Member) -> Iterator[contextlib.ExitStack]:
     """Everything must be given back once the connections are closed."""
     with contextlib.ExitStack() as stack:
         yield stack
-    names = [f'credimus_http_share_{what}{{role="{role}"}}' for what in ("places", "bytes") for role in ("list", "public")]
+    kinds = itertools.product(("places", "bytes"), ("list", "public"))
+    names = [f'credimus_http_share_{what}{{role="{role}"}}' for what, role in kinds]
     Cluster.wait_until(lambda: not any(metric(member, name) for name in names), "the shares are given back")
 
 
@@ -117,7 +118,8 @@ def a_client_that_waits_to_be_asked_for_its_password_gets_the_list(member: Membe
     url = f"http://127.0.0.1:{member.connection().port}{ROUTE}/list"
     passwords = urllib.request.HTTPPasswordMgrWithDefaultRealm()
     passwords.add_password(None, url, "firewall", token)
-    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPBasicAuthHandler(passwords))
+    handlers = urllib.request.ProxyHandler({}), urllib.request.HTTPBasicAuthHandler(passwords)
+    opener = urllib.request.build_opener(*handlers)
     assert b"first.example" in opener.open(urllib.request.Request(url, headers={"Via": "1.1 proxy"}), timeout=60).read()
 
 

@@ -60,9 +60,9 @@ def verify(cluster: Cluster, file: bytes, *options: str, expect: int = 0) -> str
         return said
 
 
-def tell(members: list[Member], subjects: list[str], observation: str = "o", llr: int = 3, ack: str = "final") -> None:
+def tell(members: list[Member], subjects: list[str], llr: int = 3, ack: str = "final") -> None:
     for member in members:
-        member.tell_lines([{"topic": "threats", "subject": s, "observation": observation, "llr": llr} for s in subjects], ack)
+        member.tell_lines([{"topic": "threats", "subject": s, "observation": "o", "llr": llr} for s in subjects], ack)
 
 
 def retract(members: list[Member], subject: str) -> None:
