@@ -158,7 +158,7 @@ model: ## let Spin search the model of the agreement, as it is and with planted 
 	$(ENSURE) model
 	@scripts/model
 
-sim: ## sweep SEEDS seeds of the simulator over groups of 4 to 25 members, with liars and faults (make sim SEEDS=1000)
+sim: ## sweep SEEDS seeds of the simulator over groups of 1 to 25 members, with liars and faults (make sim SEEDS=1000)
 	$(ENSURE) check
 	$(WITH_TESTS)
 	@$(NINJA) $(BUILD) tests/scenario/sweep

@@ -12,7 +12,8 @@
 #define FORGETTERS 2 /* the first so many lose their ledgers once */
 #endif
 
-byte notarize[3], finalize[3], nullify[3];
+byte notarize[3], nullify[3];
+byte finalize; /* who knows of its own finalize vote; those of others forbid nothing */
 byte ever_finalized, ever_nullified; /* who has signed that, whoever holds it now */
 byte forgot, crashed;
 bool twice, stuck;
@@ -26,7 +27,7 @@ bool twice, stuck;
 #define MAY_VOTE true
 #endif
 #ifdef BOUND_BY_REMINDER
-#define MAY_NULLIFY ((finalize[_pid] & ME) == 0)
+#define MAY_NULLIFY ((finalize & ME) == 0)
 #else
 #define MAY_NULLIFY true
 #endif
@@ -45,8 +46,8 @@ end:
         printf("  view 1: member %d votes to notarize\n", _pid)
     }
     :: d_step {
-        MAY_VOTE && notarize[_pid] == ALL && ((finalize[_pid] | nullify[_pid]) & ME) == 0 ->
-        finalize[_pid] = finalize[_pid] | ME;
+        MAY_VOTE && notarize[_pid] == ALL && ((finalize | nullify[_pid]) & ME) == 0 ->
+        finalize = finalize | ME;
         ever_finalized = ever_finalized | ME;
         printf("  view 1: member %d votes to finalize\n", _pid);
         JUDGE
@@ -59,18 +60,18 @@ end:
         JUDGE
     }
     :: TELL_ALL(notarize)
-    :: TELL_ALL(finalize)
+    :: d_step { (ever_finalized & ~finalize & ME) != 0 -> finalize = finalize | ME }
     :: TELL_ALL(nullify)
     :: d_step {
         _pid < FORGETTERS && (forgot & ME) == 0 ->
         forgot = forgot | ME;
         notarize[_pid] = 0;
-        finalize[_pid] = 0;
+        finalize = finalize & ~ME;
         nullify[_pid] = 0;
         printf("  view 1: member %d loses its ledger\n", _pid)
     }
     :: d_step {
-        _pid == 2 && ((crashed | finalize[_pid] | nullify[_pid]) & ME) == 0 ->
+        _pid == 2 && ((crashed | finalize | nullify[_pid]) & ME) == 0 ->
         crashed = crashed | ME;
         notarize[_pid] = 0;
         printf("  view 1: member %d crashes, and abstains\n", _pid)

@@ -12,6 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from cluster import Cluster, Member
+from following import Follower, source
 from roster import in_epoch, key_of, settled, wait_for_log
 from small import admit, causes, join, listed, new_card, ready, report, restart, vote
 
@@ -138,12 +139,29 @@ def two_of_three_forget_and_then_one_vanishes() -> None:
         assert listed(cluster, pair[1], own_genesis(pair[0])) == {"before.example", "after.example", "frozen.example"}
 
 
+def a_newcomer_meets_no_founder() -> None:
+    """It has to take the history from a member that its genesis does not name."""
+    with Cluster(1, engine="native") as cluster:
+        founder = cluster.members[0]
+        heir = admit(cluster, [founder])
+        report([heir], "kept.example")
+        vote(cluster, [founder, heir], "remove", "m0")
+        wait_for_log(founder, "does not recognise this member's key")
+        founder.kill()
+        assert listed(cluster, heir) == {"kept.example"}
+        newcomer = admit(cluster, [heir])
+        report([newcomer], "kept.example", ack="final")
+        assert newcomer.config["member"] == 0 and listed(cluster, newcomer) == {"kept.example"}
+
+
 def a_lone_member_loses_its_ledger() -> None:
     with Cluster(1, engine="native") as cluster:
         member, backup = cluster.members[0], os.path.join(cluster.directory, "backup")
         report([member], "saved.example", ack="final")
         cluster.run("backup", member.directory, backup)
         report([member], "unsaved.example", ack="final")
+        follower = Follower(cluster, "follower")
+        follower.once(source(member))
         lose_ledger(member)
         cluster.refused(member.directory, "--from", "group", "continue", member.directory)
         member.start()
@@ -155,6 +173,10 @@ def a_lone_member_loses_its_ledger() -> None:
         member.start()
         wait_for_log(member, "were submitted again")
         assert listed(cluster, member, own_genesis(member)) == {"saved.example", "waiting.example"}
+        assert "another group" in follower.once(source(member), expect=1) and "unsaved.example" in follower.listed()
+        shutil.copy(own_genesis(member), cluster.genesis)
+        follower.once(source(member))
+        assert set(follower.listed()) == {"saved.example", "waiting.example"}
 
         lose_ledger(member)
         cluster.run("group", "continue", member.directory, "--empty")
@@ -169,6 +191,7 @@ STORIES: list[Callable[[], None]] = [
     a_newcomer_that_never_starts,
     the_founder_loses_its_ledger,
     two_of_three_forget_and_then_one_vanishes,
+    a_newcomer_meets_no_founder,
     a_lone_member_loses_its_ledger,
 ]
 

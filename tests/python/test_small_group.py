@@ -1,11 +1,13 @@
 """A real group grows from one member to five and shrinks to two, while all report. One member has no address. Nothing
-acknowledged is lost, and at each size all four verifiers accept a certificate with the first genesis."""
+acknowledged is lost, and at each size all four verifiers accept a certificate with the first genesis.
+A follower keeps up without a change."""
 
 import itertools
 import signal
 import threading
 
 from cluster import Cluster, Member
+from following import Follower, source
 from roster import in_epoch, log_of, settled
 from small import admit, causes, ready, report, vote
 from verifiers import verified_list
@@ -30,7 +32,7 @@ class Load(threading.Thread):
             self.failure = failure
 
 
-def check_size(cluster: Cluster, group: list[Member], load: Load) -> None:
+def check_size(cluster: Cluster, group: list[Member], load: Load, follower: Follower) -> None:
     """An entry takes one, two, two, three and three witnesses, among those who are members now."""
     size, numbers = len(group), {member.number for member in group}
     with load.lock:
@@ -38,6 +40,7 @@ def check_size(cluster: Cluster, group: list[Member], load: Load) -> None:
         settled(cluster, group)
         wanted = {s for s, by in load.reporters.items() if len(by & numbers) >= (0, 1, 2, 2, 3, 3)[size]}
         members, listed = verified_list(cluster, group[0], marker)
+        cluster.wait_until(lambda: set(follower.listed()) == listed, "the follower has the same list")
     assert load.failure is None, load.failure
     assert members == size and {s for s in listed if s.startswith("load-")} == wanted, (size, listed ^ wanted)
     assert ("small_group" in group[-1].status()) == (size < 4)
@@ -59,21 +62,22 @@ def leave(cluster: Cluster, group: list[Member], leaver: Member, load: Load) -> 
 
 
 def main() -> None:
-    with Cluster(1, engine="native") as cluster:
+    with Cluster(1, engine="native") as cluster, Follower(cluster, "follower") as follower:
         group = list(cluster.members)
         ready(cluster, *group)
+        follower.start(source(group[0]), "-o", str(follower.output))
         load = Load(group)
         load.start()
-        check_size(cluster, group, load)
+        check_size(cluster, group, load, follower)
         while len(group) < 5:
             newcomer = admit(cluster, group, is_hidden=len(group) == 1)
             with load.lock:
                 group.append(newcomer)
-            check_size(cluster, group, load)
+            check_size(cluster, group, load, follower)
         assert group[0].status()["places"] == 8
-        for leaver in (group[0], group[3], group[2]):  # the founder first
+        for leaver in (group[2], group[3], group[4]):
             leave(cluster, group, leaver, load)
-            check_size(cluster, group, load)
+            check_size(cluster, group, load, follower)
         load.stop.set()
         load.join()
         for member in group:
