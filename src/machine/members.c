@@ -57,6 +57,8 @@ void members_list(struct machine *machine) {
     for (uint32_t m = 0; m < machine_places(machine); m++) {
         struct hash leaf;
         machine->shown[m] = members_standing_of(machine, m);
+        /* A snapshot's roster is loaded before its standing, in which a founder that has left still has weight. */
+        if (!roster_has(&machine->membership.roster, m)) machine->shown[m].weight = 0;
         leaf_of(machine, m, &leaf);
         MUST(merkle_tree_append(&machine->members, &leaf));
     }

@@ -64,6 +64,8 @@ static bool member_done(const struct sim *sim, uint32_t member, const struct dut
     struct replica_status status;
     if (replica == NULL) return false;
     replica_status(replica, &status);
+    struct machine_admission admission;
+    if (sim->liars == 0 && machine_admission(replica_machine(replica), &admission)) return false;
     if (sim_heals_alone(sim) && (status.lane_closed || status.view < status.votes_from)) return false;
     uint64_t height = sim->liars == 0 ? sim->finals_count : duty->height;
     if (status.recovering || status.checkpoint.height < height || !sim_handed_over(replica)) return false;
@@ -258,8 +260,17 @@ static bool is_silent(struct sim *sim) {
     return true;
 }
 
+/* A newcomer whose admission was withdrawn would go on asking, but the daemon has no link with it. It may not have come yet. */
+static bool progress_send_guests_home(struct sim *sim) {
+    if (!sim_run_until(sim, sim->now_us + IDLE_US)) return false;
+    for (uint32_t m = 0; m < sim->config.members; m++)
+        if (sim->members[m].came_for > sim->newest_epoch) sim_crash(sim, m);
+    return true;
+}
+
 bool sim_idle(struct sim *sim) {
     if (sim->liars > 0 || sim_is_stranded(sim)) return true;
+    if (sim->called_for > sim->newest_epoch && !progress_send_guests_home(sim)) return false;
     if (!is_calm(sim) && !sim_run_until(sim, sim->now_us + CALM_US)) return false;
     /* Counts cover only the current second. First let empty batches pass the last window, and late votes arrive. */
     if (!sim_run_until(sim, sim->now_us + IDLE_US)) return false;

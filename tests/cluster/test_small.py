@@ -159,7 +159,8 @@ def a_lone_member_loses_its_ledger() -> None:
         member, backup = cluster.members[0], os.path.join(cluster.directory, "backup")
         report([member], "saved.example", ack="final")
         cluster.run("backup", member.directory, backup)
-        report([member], "unsaved.example", ack="final")
+        for count in range(8):  # the follower gets further than the successor will
+            report([member], "unsaved.example", f"{count}.example", ack="final")
         follower = Follower(cluster, "follower")
         follower.once(source(member))
         lose_ledger(member)

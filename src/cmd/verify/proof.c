@@ -119,6 +119,8 @@ struct proof_case {
     struct hash chain;
     struct pinned pinned;
     struct roster roster; /* by whose keys it is judged */
+    struct roster voters; /* the nearest known to the epoch of conflicting votes */
+    uint64_t vote_epoch;
     uint8_t file[PROOF_FILE_BYTES_MAX];
     uint8_t bytes[PROOF_BYTES_MAX];
     uint8_t handovers[HANDOVER_FILE_BYTES_MAX];
@@ -150,6 +152,10 @@ static int proof_report(const struct invocation *invocation, const struct proof_
     } else {
         (void)printf("PROVEN  %s %s %" PRIu64 "\n  no honest member does that; both signatures are valid\n", name,
                      what, proof->at);
+        if (proof->kind == PROOF_VOTE && file->voters.epoch != file->vote_epoch)
+            (void)printf("  unless the group had fewer than four members in epoch %" PRIu64
+                         ", which --handovers shows\n",
+                         file->vote_epoch);
     }
     return COMMAND_DONE;
 }
@@ -183,6 +189,20 @@ static enum status judge_in_any_epoch(struct proof_case *file, struct slice proo
     }
 }
 
+/* In a small group an honest member may vote twice after losing its ledger (docs/trust/protocol.md 2). */
+static bool proof_may_be_of_small_group(struct proof_case *file, const struct proof *proof) {
+    struct reader reader = reader_of(proof->a);
+    struct vote vote;
+    if (proof->kind != PROOF_VOTE) return false;
+    MUST(vote_take(&reader, &vote));
+    file->vote_epoch = vote.epoch;
+    file->voters = file->roster;
+    struct slice handovers = skip_lines(slice_of(file->handovers, file->handovers_bytes), file->roster.epoch);
+    for (struct roster next = file->roster; next.epoch < vote.epoch; file->voters = next)
+        if (handover_file_next(&handovers, &file->chain, file->scratch, &next) != STATUS_OK) break;
+    return roster_is_small(&file->voters);
+}
+
 static enum status proof_load_file(const struct invocation *invocation, struct proof_case *file,
                                    size_t *ret_file_bytes, struct config_detail *ret_detail) {
     const char *handovers = option_text(invocation, OPTION_HANDOVERS, NULL);
@@ -207,6 +227,11 @@ static int proof_check_file(const struct invocation *invocation, struct proof_ca
     uint64_t lines = 0;
     bool is_lost = false;
     if (status == STATUS_OK) status = judge_in_any_epoch(file, bytes, &proof, &lines, &is_lost);
+    if (status == STATUS_OK && proof_may_be_of_small_group(file, &proof))
+        return command_refuse(
+            invocation, status_name(STATUS_NOT_PROOF),
+            "REFUSED %s: conflicting votes prove nothing in a group of fewer than four%s", invocation->arguments[0],
+            file->voters.epoch != file->vote_epoch ? "; if it was larger in their epoch, add --handovers FILE" : "");
     if (status == STATUS_OK) return proof_report(invocation, file, &proof);
     if (is_lost)
         return command_refuse(invocation, status_name(status), "%s, line %" PRIu64 ": %s",

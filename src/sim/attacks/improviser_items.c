@@ -272,12 +272,14 @@ struct slice improvise_items(struct improviser *x, uint32_t rules, uint32_t *ret
     for (uint64_t left = improvise_below(x, ITEMS_MAX + 1); left > 0; left--) {
         struct item *item = memset(&items[count], 0, sizeof *item);
         item->kind = (enum item_kind)(ITEM_ASK + improvise_below(x, ITEM_TOPIC));
-        if (sim_is_small(x->sim) && improvise_below(x, 4) == 0)
-            item->kind = ITEM_RECONFIGURE; /* nothing changes without it */
         if ((x->mood.items >> item->kind & 1) == 0) item->kind = ITEM_TELL;
         improvise_item(x, item);
         count += item_valid(item) == STATUS_OK && item_rules(item) <= rules;
     }
+    /* A small group can't change without it. */
+    if (sim_is_small(x->sim) && x->sim->config.changes > 0 && count < ITEMS_MAX && improvise_below(x, 2) == 0)
+        items[count++] = (struct item){.kind = ITEM_RECONFIGURE,
+                                       .reconfigure = sim_epoch(x->sim, improvise_status(x).epoch)->change};
     size_t from = x->pieces.bytes;
     cbor_put_array(&x->pieces, count);
     for (uint32_t i = 0; i < count; i++) item_put(&x->pieces, &items[i]);

@@ -55,6 +55,25 @@ static void all_is_well_then_no_cause(void **state) {
     causes_test_expect(well(), "");
 }
 
+static void small_group_then_its_own_causes(void **state) {
+    (void)state;
+    static struct roster pair = {.threshold = {3, 4}, .members = 4, .absent = {{12}}};
+    char name[MEMBER_NAME_BYTES_MAX];
+    struct situation s = well();
+    s.roster = &pair;
+    causes_test_expect(s, "");
+    s.admission = (struct machine_admission){
+        .change = {.change = CHANGE_ADD, .member = 2, .name = slice_of(memset(name, 'n', sizeof name), sizeof name)},
+        .height = 5};
+    s.newcomer.link_up = true;
+    causes_test_expect(s, "newcomer_awaited");
+    s.admission.change.change = CHANGE_KEY;
+    s.convicted = causes_test_set_of(1);
+    causes_test_expect(s, "uncertifiable key_awaited");
+    s.status.recovering = s.status.is_stranded = true;
+    causes_test_expect(s, "nobody_remembers");
+}
+
 static void disk_or_another_state_then_named(void **state) {
     (void)state;
     struct situation s = well();
@@ -243,6 +262,7 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(all_is_well_then_no_cause),
         cmocka_unit_test(a_quiet_engine_is_stuck_only_while_the_others_are_ahead),
+        cmocka_unit_test(small_group_then_its_own_causes),
         cmocka_unit_test(disk_or_another_state_then_named),
         cmocka_unit_test(rules_that_it_does_not_know_then_named_before_and_after),
         cmocka_unit_test(fewer_heard_than_a_quorum_then_named),
