@@ -42,7 +42,7 @@ static void sandbox_close_files(const struct sandbox *sandbox, int kept) {
     if (listing != NULL) (void)closedir(listing);
     if (fcntl(STDIN_FILENO, F_GETFD) < 0 || sandbox_names(sandbox, STDIN_FILENO)) return;
     (void)close(STDIN_FILENO);
-    (void)open("/dev/null", O_RDONLY | O_CLOEXEC);
+    (void)open("/dev/null", O_RDONLY); /* programs that it runs need one too */
 }
 
 void sandbox_close_all_but(int kept) { sandbox_close_files(&(struct sandbox){0}, kept); }

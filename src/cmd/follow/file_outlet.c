@@ -93,13 +93,22 @@ static uv_poll_t *file_outlet_poll(struct file_outlet *file, int descriptor) {
 
 static void file_outlet_on_due(uv_timer_t *timer);
 
+/* rbldnsd and web servers tell a new file by its size and the second of its time. So no two files share a second, even by the
+ * kernel's coarse clock. */
+static uint64_t file_outlet_rest_of_second_ms(void) {
+    enum { COARSE_MS = 20 };
+    return 1000 - command_wall_us() / 1000 % 1000 + COARSE_MS;
+}
+
 static void file_outlet_pause(struct file_outlet *file, bool has_failed) {
+    uint64_t pause_ms = num_max_u64(file->pause_ms, file_outlet_rest_of_second_ms());
     if (!has_failed) file->trouble[0] = '\0';
     file->retry_ms =
         has_failed ? num_min_u64(num_max_u64(2 * file->retry_ms, FILE_OUTLET_RETRY_MS_MIN), FILE_OUTLET_RETRY_MS_MAX)
                    : 0;
     file->phase = FILE_OUTLET_PAUSING;
-    MUST(uv_timer_start(&file->timer, file_outlet_on_due, num_max_u64(file->pause_ms, file->retry_ms), 0));
+    uv_update_time(file->site.loop);
+    MUST(uv_timer_start(&file->timer, file_outlet_on_due, num_max_u64(pause_ms, file->retry_ms), 0));
 }
 
 static void file_outlet_on_loaded(uv_poll_t *poll, int error, int events) {
