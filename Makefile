@@ -42,7 +42,7 @@ ifeq ($(MESON_TESTTHREADS),)
 unexport MESON_TESTTHREADS
 endif
 
-.PHONY: all check blocklists networks browser cometbft conformance cluster-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim planted-bugs canaries lab arm64 format deb container-test deploy-test install clean help
+.PHONY: all check interop blocklists networks browser cometbft conformance cluster-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim planted-bugs canaries lab arm64 format deb container-test deploy-test install clean help
 .DEFAULT_GOAL := all
 
 all: ## build the binary (build/credimus), installing missing packages first
@@ -62,6 +62,10 @@ cluster-long: ## run the long network, clock, disk and crash tests (about ten mi
 	$(WITH_TESTS)
 	@$(NINJA) $(BUILD) credimus tests/cluster/credimus-next
 	@CREDIMUS_LONG=yes scripts/run-tests $(BUILD) --suite net --setup=long
+
+interop: all ## enforce a list with real fail2ban, CrowdSec's bouncer, BIND, Unbound and rbldnsd (a minute; downloads the first two)
+	@scripts/unpack-interop $(BUILD)/interop
+	@CREDIMUS=$(BUILD)/credimus CREDIMUS_INTEROP=$(BUILD)/interop python3 -B tests/cluster/test_interop.py || test $$? = 77
 
 blocklists: all ## let eight members follow recorded block lists day by day (minutes; BLOCKLISTS=FOLDER)
 	@CREDIMUS=$(BUILD)/credimus python3 -B tests/cluster/test_days.py recorded || test $$? = 77

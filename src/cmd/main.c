@@ -9,6 +9,7 @@
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
 #include "cmd/typo.h"
+#include "enforce/firewall_child.h"
 #include "home/config.h"
 
 /* How many arguments make up the command's name: 1 or 2, or 0 if they don't match. */
@@ -139,6 +140,8 @@ static int main_dispatch(int count, char **arguments) {
     }
     if (confined_is_child() && words_matched(&command_allow_list, count, arguments) > 0)
         return main_run_command(&command_allow_list, 1, count, arguments);
+    if (confined_is_child() && count > 1 && strcmp(arguments[0], FIREWALL_CHILD_WORD) == 0)
+        firewall_child_run(confined_socket(), arguments[1], arguments[2]);
     if (count == 2 && is_help(arguments[1]) && main_print_family(stdout, arguments[0])) return COMMAND_DONE;
     return main_refuse_unknown(count, arguments);
 }

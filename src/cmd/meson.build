@@ -42,7 +42,7 @@ cmd_library_sources = files(
   # Write block lists, and compare their sources.
   'lists/combine.c', 'lists/combine_rounds.c', 'lists/combine_terms.c', 'lists/list_output.c', 'lists/overlap.c', 'lists/overlap_view.c', 'lists/topic_list.c',
   # Follow a list.
-  'follow/allow_watch.c', 'follow/file_outlet.c', 'follow/follow.c', 'follow/hook.c',
+  'follow/address_outlets.c', 'follow/allow_watch.c', 'follow/file_outlet.c', 'follow/follow.c', 'follow/hook.c',
   # Measure a jury's judges.
   'fit/fit.c', 'fit/fit_json.c', 'fit/fit_view.c', 'fit/fit_warnings.c',
   # Read, back up, restore and refound a ledger.
@@ -53,7 +53,7 @@ cmd_library_sources = files(
 )
 cmd_deps = [compiler.find_library('m', required: false), base_dep, crypto_dep, codec_dep, quorum_dep, wire_dep,
   verifier_dep, machine_dep, ledger_dep, node_dep, sim_dep, lab_dep, jansson, curl, libuv,
-  transport_dep, abci_dep, client_dep, confine_dep, import_dep, follow_dep, fit_dep, sqlite, libcrypto]
+  transport_dep, abci_dep, client_dep, confine_dep, enforce_dep, import_dep, follow_dep, fit_dep, sqlite, libcrypto]
 cmd_lib = static_library('cmd', cmd_library_sources, include_directories: source_root, dependencies: cmd_deps,
   c_args: version_argument)
 cmd_dep = declare_dependency(link_with: cmd_lib, include_directories: source_root, dependencies: cmd_deps)

@@ -30,6 +30,7 @@ struct bouncers_connection {
 struct bouncers {
     struct blocked blocked;
     struct bouncers_settings settings;
+    char scenario[TOPIC_NAME_BYTES_MAX + 1];
     struct decisions decisions;
     struct bouncer_keys keys;
     struct MHD_Daemon *daemon;
@@ -251,7 +252,7 @@ static enum MHD_Result bouncers_admit(struct bouncers *bouncers, struct MHD_Conn
     if (request == NULL) return MHD_NO;
     bouncers_give(bouncers, place, key);
     request->caller.key = key;
-    request->query.scenario = bouncers->settings.topic;
+    request->query.scenario = bouncers->scenario;
     bouncers_name_caller(connection, &request->caller);
     (void)MHD_get_connection_values_n(connection, MHD_GET_ARGUMENT_KIND, bouncers_on_parameter, request);
     *ret_state = request;
@@ -374,12 +375,13 @@ static void bouncers_join_loop(struct bouncers *bouncers, uv_loop_t *loop) {
 enum status bouncers_open(uv_loop_t *loop, const struct bouncers_settings *settings, struct list_outlet **ret_outlet,
                           char ret_detail[BOUNCERS_DETAIL_BYTES]) {
     struct bouncers *bouncers = calloc(1, sizeof *bouncers);
-    CHECK(bouncers != NULL && settings->lease_s > 0);
+    CHECK(bouncers != NULL && settings->lease_s > 0 && topic_name_valid(settings->topic));
     blocked_init(&bouncers->blocked);
     bouncers->blocked.outlet.commit = bouncers_on_commit;
     bouncers->blocked.outlet.trouble = bouncers_trouble;
     bouncers->blocked.outlet.close = bouncers_on_close;
     bouncers->settings = *settings;
+    memcpy(bouncers->scenario, settings->topic.data, settings->topic.bytes);
     bouncers->keys.path = settings->keys_path;
     enum status status = bouncers_start(bouncers);
     if (status != STATUS_OK) {

@@ -14,7 +14,7 @@ struct bouncers_settings {
     int listener;          /* a socket, which it takes even if it fails */
     const char *keys_path; /* enforce/bouncer_keys.h */
     const char *directory; /* for DECISIONS_FILE */
-    const char *topic;     /* a valid name */
+    struct slice topic;    /* a valid name */
     uint64_t lease_s;      /* at least 1 */
 };
 

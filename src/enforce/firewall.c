@@ -4,14 +4,12 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <linux/capability.h>
 #include <stdlib.h>
 #include <unistd.h>
 
 #include "base/check.h"
 #include "base/num.h"
 #include "confine/child.h"
-#include "confine/sandbox.h"
 #include "enforce/blocked.h"
 #include "enforce/firewall_child.h"
 #include "enforce/firewall_order.h"
@@ -47,7 +45,7 @@ static void firewall_explain(int answer, char ret_detail[FIREWALL_DETAIL_BYTES])
     if (answer == FIREWALL_UNFIT)
         why = "a set is declared with another type or other flags; only those for networks have `flags interval`";
     if (answer == FIREWALL_CHANGED || answer == ERESTART) why = "another program keeps changing the rule set";
-    (void)snprintf(ret_detail, FIREWALL_DETAIL_BYTES, "nftables can't be changed: %s", why);
+    (void)snprintf(ret_detail, FIREWALL_DETAIL_BYTES, "the firewall can't be changed: %s", why);
 }
 
 /* Orders. */
@@ -218,8 +216,6 @@ enum status firewall_open(uv_loop_t *loop, const struct firewall_settings *setti
         firewall_explain(answer, ret_detail);
         return STATUS_UNAVAILABLE;
     }
-    sandbox_keep_capabilities(1U << CAP_CHOWN | 1U << CAP_DAC_OVERRIDE | 1U << CAP_DAC_READ_SEARCH |
-                              1U << CAP_FOWNER | 1U << CAP_NET_BIND_SERVICE);
     *ret_outlet = &firewall_new(loop, &child)->blocked.outlet;
     return STATUS_OK;
 }

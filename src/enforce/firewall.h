@@ -16,9 +16,8 @@ struct firewall_settings {
         table; /* of the family inet; NULL: a table of its own, "credimus_" and the name, that drops the sets' addresses */
 };
 
-/* Starts the child, and then gives up this process's capabilities but for those over files and low ports; so there must be no
- * other thread yet. If the child ever dies, the process exits with 1, since only a new one can have another.
- * STATUS_BAD_VALUE for a name, STATUS_UNAVAILABLE. */
+/* Starts the child, after which the caller gives up CAP_NET_ADMIN. So if the child ever dies, the process exits with 1: only a new
+ * one can have another. STATUS_BAD_VALUE for a name, STATUS_UNAVAILABLE. */
 enum status firewall_open(uv_loop_t *loop, const struct firewall_settings *settings, struct list_outlet **ret_outlet,
                           char ret_detail[FIREWALL_DETAIL_BYTES]) MUST_USE;
 

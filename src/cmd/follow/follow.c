@@ -50,6 +50,12 @@ static const struct option_spec options[] = {
     {"output", "FILE", "keep the list in this file", 'o'},
     {"format", LIST_OUTPUT_FORMATS, "the format of that file (default: list)", 0},
     {"hook", "COMMAND", "run this shell command when that file has changed, and at the start; $LIST names it", 0},
+    {"nftables", NULL, "drop packets from listed addresses, in a table of its own; takes CAP_NET_ADMIN", 0},
+    {"nftables-table", "TABLE", "instead only fill sets in this table of the family inet, for your own rules", 0},
+    {"nftables-name", "NAME", "name the table and the sets after this (default: the topic)", 0},
+    {"bouncers", "ADDRESS", "answer CrowdSec's bouncers here, like 127.0.0.1:8081", 0},
+    {"bouncer-keys", "FILE", "their keys, one a line", 0},
+    {"bouncer-lease", "TIME", "how long they keep a decision that is not renewed (default: 24h)", 0},
     {"min-support", "N", "leave out entries with less support", 0},
     LIST_OUTPUT_OPTIONS,
     {0},
@@ -60,6 +66,8 @@ static const struct {
     const char *name;
     outlet_opener *open;
 } follow_outlet_kinds[] = {
+    {"nftables", nftables_outlet_open},
+    {"bouncers", bouncers_outlet_open},
     {"file", file_outlet_open},
 };
 

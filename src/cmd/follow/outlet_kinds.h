@@ -23,6 +23,6 @@ struct outlet_site {
  * prints the error and returns the exit status. */
 typedef int outlet_opener(const struct outlet_site *site, struct list_outlet **ret_outlet);
 
-outlet_opener file_outlet_open;
+outlet_opener nftables_outlet_open, bouncers_outlet_open, file_outlet_open;
 
 #endif

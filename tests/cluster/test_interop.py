@@ -1,0 +1,208 @@
+"""Other people's programs at both ends of the live path, in network namespaces with nothing but this test's hosts:
+Debian's fail2ban and CrowdSec's firewall bouncer (scripts/unpack-interop), and the recipes of docs/use/enforce.md.
+
+usage: test_interop.py [NAME...]      (default: all)
+"""
+
+import os
+import re
+import shlex
+import shutil
+import sys
+import time
+import urllib.request
+from ipaddress import ip_network
+from pathlib import Path
+
+import network
+from firewalls import ROOT, Machine, Site, recipe, unpacked
+from resolvers import A, ask, start_upstream
+
+ATTACKER, BYSTANDER = "192.0.2.66", "192.0.2.67"
+
+
+def need(*programs: str) -> None:
+    for program in programs:
+        if shutil.which(program) is None:
+            network.skip(f"{program} is missing: scripts/install-deps resolvers")
+
+
+def local_recipe(host: Machine, language: str, containing: str = "") -> str:
+    """With the host's folder in the place of those below /var."""
+    return re.sub(r"/var/\w+/\w+", str(host.folder), recipe(language, containing))
+
+
+def follow_recipe(host: Machine, containing: str) -> list[str]:
+    """Returns its further lines."""
+    first, *rest = local_recipe(host, "sh", containing).splitlines()
+    host.follow(*shlex.split(first.split("...")[1]))
+    return rest
+
+
+def start_fail2ban(host: Machine, lasting: str) -> None:
+    """With Debian's jail for sshd and its ban by nftables, and our packaged action."""
+    folder, (url, token) = host.folder / "fail2ban", host.site.access(host.number, "report")
+    shutil.copytree(unpacked("etc/fail2ban"), folder)
+    action = (ROOT / "packaging/fail2ban/credimus.conf.in").read_text()
+    (folder / "action.d/credimus.conf").write_text(action.replace("@bindir@/credimus", host.site.binary))
+    files = "".join(f"{name} = {folder / name}\n" for name in ("socket", "pidfile", "dbfile"))
+    (folder / "fail2ban.local").write_text(f"[Definition]\nlogtarget = STDERR\n{files}")
+    settings = f'member="{url}", token="{token}", for="{lasting}", options="--spool {host.folder}/spool"'
+    jail = f"[DEFAULT]\nbanaction = nftables\naction = %(action_)s\n  credimus[{settings}]\n"
+    (folder / "jail.local").write_text(f"{jail}[sshd]\nbackend = polling\nlogpath = {host.folder}/auth\n")
+    (host.folder / "auth").touch()
+    modules = f"PYTHONPATH={unpacked('usr/lib/python3/dist-packages')}"
+    host.start("fail2ban", "env", modules, unpacked("usr/bin/fail2ban-server"), "-c", str(folder), "-xf", "start")
+
+
+def fail_logins(host: Machine, *addresses: str) -> None:
+    host.await_log("Jail 'sshd' started", "fail2ban")
+    lines = (f"Failed password for root from {address} port {4000 + n} ssh2" for address in addresses for n in range(5))
+    with (host.folder / "auth").open("a") as log:
+        log.writelines(f"{time.strftime('%b %e %H:%M:%S')} mail sshd[100]: {line}\n" for line in lines)
+    for address in addresses:
+        host.await_log(f"Ban {address}", "fail2ban")
+
+
+def try_fail2ban(site: Site) -> None:
+    *hosts, wall = site.machines
+    attackers = [ATTACKER, "2001:db8:66::99"]
+    for host in hosts:
+        start_fail2ban(host, "20s")
+    wall.follow("--nftables")
+    site.tell("203.0.113.1")
+    wall.await_verdicts(["203.0.113.1"])
+    for host in hosts[:2]:
+        fail_logins(host, ATTACKER, BYSTANDER, f"2001:db8:66::{host.number + 1}")
+    assert wall.lets_in(*attackers) == attackers
+    fail_logins(hosts[2], ATTACKER, "2001:db8:66::3")
+    wall.await_verdicts(attackers, [BYSTANDER])
+    print("three members' hosts have banned it, and the fourth's firewall drops it", flush=True)
+    wall.run("nft", "flush", "ruleset")
+    wall.await_verdicts(attackers, [BYSTANDER])
+    wall.stop()
+    wall.run("nft", "flush", "ruleset")
+    assert wall.lets_in(*attackers) == attackers
+    wall.run("nft", "-f", "-", text=network.ruleset(["meta l4proto tcp drop"]))
+    wall.follow("--nftables")
+    wall.await_verdicts(attackers, [BYSTANDER])
+    print("also after a reload, and after a restart out of the members' reach", flush=True)
+    wall.run("nft", "delete", "table", "inet", "faults")
+    wall.await_verdicts(["203.0.113.1"], attackers)
+    assert not any("Unban" in host.log("fail2ban") for host in hosts), "the reports have ended by themselves"
+
+
+def try_bouncer(site: Site) -> None:
+    wall = site.machines[0]
+    site.tell(ATTACKER, "2001:db8::1", "198.51.100.0/24", "198.51.100.0")
+    wall.follow_for_bouncers("--bouncer-lease", "4s")
+    bouncer = wall.start_bouncer("200ms")
+    wall.await_verdicts([ATTACKER, "2001:db8::1", "198.51.100.0"], [BYSTANDER])
+    time.sleep(5)
+    wall.await_verdicts([ATTACKER, "2001:db8::1", "198.51.100.0"], [BYSTANDER])
+    print("its decisions have outlasted their lease", flush=True)
+    wall.stop()
+    wall.await_verdicts(passed=[ATTACKER, "2001:db8::1"])
+    wall.follow_for_bouncers("--bouncer-lease", "366d")
+    wall.await_verdicts([ATTACKER, "2001:db8::1", "198.51.100.0"])
+    wall.processes["follower"].kill()
+    wall.processes["follower"].wait()
+    site.retract("198.51.100.0/24")
+    site.retract(ATTACKER)
+    site.tell(BYSTANDER)
+    wall.follow_for_bouncers("--bouncer-lease", "366d")
+    wall.await_verdicts([BYSTANDER, "198.51.100.0", "2001:db8::1"], [ATTACKER])
+    assert bouncer.poll() is None
+
+
+def try_transfer(site: Site) -> None:
+    def is_refused(name: str) -> bool:
+        with resolver.entered():
+            return ask(53, name, A, 1) is None
+
+    need("named", "rndc", "unbound")
+    host, resolver = site.machines[:2]
+    host.run("ip", "address", "add", "192.0.2.53/24", "dev", "eth0")
+    resolver.run("ip", "address", "add", "192.0.2.54/24", "dev", "eth0")
+    with resolver.entered():
+        upstream = start_upstream()
+    network.call("mount", "-t", "tmpfs", "tmpfs", "/etc/bind")
+    network.call("rndc-confgen", "-a")
+    site.tell("evil.example", *(f"host{n}.example" for n in range(200)))
+    follow_recipe(host, "rpz")
+    site.wait_until((host.folder / "threats.rpz").exists, "the zone is written")
+    options = 'directory "."; pid-file none; session-keyfile none; recursion no; dnssec-validation no;'
+    options += " listen-on { 192.0.2.53; }; listen-on-v6 { none; }; notify-delay 0;"
+    Path("/etc/bind/named.conf").write_text(f"options {{ {options} }};\n{local_recipe(host, 'bind')}")
+    host.start("named", "named", "-g", "-n", "1", "-c", "/etc/bind/named.conf")
+    host.await_log("running\n", "named")
+    settings = [
+        'username: ""',
+        'chroot: ""',
+        'directory: ""',
+        'pidfile: ""',
+        "use-syslog: no",
+        "do-not-query-localhost: no",
+    ]
+    settings += ["interface: 127.0.0.1", "do-ip6: no"]
+    settings += ["forward-zone:", 'name: "."', f"forward-addr: 127.0.0.1@{upstream}"]
+    (resolver.folder / "unbound.conf").write_text("\n".join([recipe("unbound"), "server:", *settings, ""]))
+    resolver.start("unbound", "unbound", "-d", "-c", "unbound.conf")
+    site.wait_until(lambda: is_refused("evil.example"), "Unbound has the zone")
+    assert not is_refused("new.example")
+    site.tell("new.example")
+    site.retract("evil.example")
+    site.wait_until(lambda: is_refused("new.example") and not is_refused("evil.example"), "Unbound has the changes")
+    assert "Assertion" not in host.log(), "the hook needs a standard input"
+    assert "IXFR ended" in host.log("named").replace("AXFR-style IXFR", ""), host.log("named")
+
+
+def try_dnsbl(site: Site) -> None:
+    def is_listed(name: str) -> bool:
+        with host.entered():
+            return bool(ask(5353, f"{name}.bl.example.org", A, 1) == "127.0.0.2")
+
+    need("rbldnsd")
+    host = site.machines[0]
+    site.tell(ATTACKER)
+    (server,) = follow_recipe(host, "rbldnsd")
+    site.wait_until((host.folder / "threats").exists, "the list is written")
+    # It refuses to run as root.
+    host.start("rbldnsd", "unshare", "--map-user=1000", "--map-group=1000", *server.split())
+    site.wait_until(lambda: is_listed("66.2.0.192"), "rbldnsd has the list")
+    site.tell(BYSTANDER)
+    site.retract(ATTACKER)
+    site.wait_until(lambda: is_listed("67.2.0.192") and not is_listed("66.2.0.192"), "rbldnsd has the changes")
+
+
+def try_table(site: Site) -> None:
+    def fetched() -> list[str]:
+        with host.entered(), urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url) as table:
+            return [str(ip_network(line)) for line in table.read().decode().splitlines() if line[0] != "#"]
+
+    host, url = site.machines[0], "http://127.0.0.1:8000/threats.txt"
+    site.tell(ATTACKER, "evil.example", "2001:db8::/64")
+    follow_recipe(host, "/var/www")
+    host.start("web", sys.executable, "-m", "http.server", "--bind", "127.0.0.1")
+    site.wait_until(lambda: fetched() == [f"{ATTACKER}/32", "2001:db8::/64"], "the table is served")
+    site.retract(ATTACKER)
+    site.wait_until(lambda: fetched() == ["2001:db8::/64"], "the table follows the list")
+
+
+def main(names: list[str]) -> None:
+    trials = {
+        "fail2ban": try_fail2ban,
+        "bouncer": try_bouncer,
+        "table": try_table,
+        "dnsbl": try_dnsbl,
+        "transfer": try_transfer,
+    }
+    network.enter()
+    os.umask(0o022)
+    for name in names or trials:
+        with Site(4) as site:
+            trials[name](site)
+        print(f"{name}: as it should be", flush=True)
+
+
+main(sys.argv[1:])
