@@ -79,8 +79,11 @@ def check_story():
     for words in ("1. Eight members", "decided: malicious", "members would have to lie", "PROVEN  m0", "from 1 to 0", "provisional: decided",
                   "Missing: m0, m7.", "the verdict is final at all 8 members", "OK  Is 198.51.100.77", "REFUSED forged.cert",
                   "9000 (lies), 21.4", "the group's answer is 21.", "of them had said instead, it would be 21.",
-                  "198.51.100.77 203.0.113.9 login-harbor.example", "REFUSED shortened.cert", "9. What to try next"):
+                  "198.51.100.77 203.0.113.9 login-harbor.example", "REFUSED shortened.cert", "10. What to try next"):
         assert words in said or words in " ".join(said.split()), f"{words!r} is missing in:\n{said}"
+    plain = " ".join(said.split())
+    has_host = os.access("/dev/net/tun", os.W_OK) and subprocess.run(["unshare", "-rn", "/usr/sbin/nft", "add table inet t"]).returncode == 0
+    assert "203.0.113.66 is dropped" in plain or (not has_host and "to show that, the demo needs" in plain), said
     assert "\033" not in said, "colours are for terminals"
 
 
@@ -112,12 +115,12 @@ def check_member_lost():
     os.kill(demo.note_children(8)[4], signal.SIGKILL)
     said = demo.end(1)
     # Whether its end is noticed, or that it does not answer, is a matter of when.
-    assert re.search("m4 (ended unexpectedly, by signal 9|does not answer)", said) and "9. What" not in said, said
+    assert re.search("m4 (ended unexpectedly, by signal 9|does not answer)", said) and "10. What" not in said, said
 
 
 def try_commands(said):
     """All that it proposes to try works, as it is printed; what needs members that run, when they run."""
-    lines = said.split("9. What to try next")[1].splitlines()
+    lines = said.split("10. What to try next")[1].splitlines()
     commands = [line.split("#")[0].split()[1:] for line in lines if line.startswith(f"    {BINARY} ")]
     assert len(commands) >= 5, said
     groups = []

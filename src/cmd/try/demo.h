@@ -17,8 +17,11 @@ enum {
     DEMO_MEMBERS = 8,
     DEMO_COPY = DEMO_MEMBERS, /* the slot of the process with the copied key */
     DEMO_PROCESSES = DEMO_MEMBERS + 1,
+    DEMO_FOLLOWER = DEMO_PROCESSES, /* the slots of those that need no port of their own */
+    DEMO_RELAY,
     DEMO_ARGUMENTS_MAX = 8
 };
+#define DEMO_FOLLOWER_FOLDER "firewall"
 
 struct demo {
     const struct invocation *invocation;
@@ -34,6 +37,7 @@ struct demo {
     struct client *clients[DEMO_PROCESSES]; /* NULL until they are needed */
     char question[QUESTION_TEXT_BYTES];     /* the one that the chapter is about */
     uint32_t teller;                        /* the member that reports on it next */
+    const struct demo_host *host;           /* during its chapter */
     uint32_t rounds;                        /* how often m0 and its copy have spoken */
 };
 
@@ -45,7 +49,7 @@ int demo_create(struct demo *demo);
 /* Gives the copy everything that m0 has signed so far. */
 int demo_copy_ledger(struct demo *demo);
 int demo_start(struct demo *demo, uint32_t place);
-/* A member's directory, or that of the copy. */
+/* A member's directory, or that of the copy or the follower. */
 void demo_directory(const struct demo *demo, uint32_t place, char ret_path[CONFIG_PATH_BYTES]);
 void demo_close_clients(struct demo *demo);
 
@@ -67,6 +71,9 @@ int demo_fail(const struct demo *demo, const char *format, ...) __attribute__((f
 /* Runs a command of this program in the demo's directory, its output indented below the command line. Ends the story unless
  * the exit status is `expected`. The words end with NULL. */
 int demo_run(struct demo *demo, int expected, const char *const words[DEMO_ARGUMENTS_MAX]);
+/* Its parts, for a command that goes on running. The second is for a child, and returns only if it fails. */
+void demo_print_command(const struct demo *demo, const char *const words[DEMO_ARGUMENTS_MAX]);
+void demo_exec(const char *const words[DEMO_ARGUMENTS_MAX]);
 /* A paragraph, broken into lines. Control characters are not printed. */
 void demo_say(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
@@ -77,5 +84,7 @@ int demo_tell(struct demo *demo);
 int demo_write_file(struct demo *demo, const char *name, struct slice bytes);
 /* demo_list.c */
 int demo_tell_list(struct demo *demo);
+/* demo_live.c */
+int demo_tell_live(struct demo *demo);
 
 #endif

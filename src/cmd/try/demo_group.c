@@ -25,8 +25,9 @@
 enum { WAIT_SECONDS = 180, LOOK_MS = 100, CALL_SECONDS = 30, COLUMNS = 100, INDENT = 2, SECRET_FILE_BYTES = 256 };
 
 void demo_directory(const struct demo *demo, uint32_t place, char ret_path[CONFIG_PATH_BYTES]) {
-    enum status status = place == DEMO_COPY
-                             ? config_path(demo->directory, "m0-copy", ret_path, CONFIG_PATH_BYTES)
+    enum status status = place >= DEMO_COPY
+                             ? config_path(demo->directory, place == DEMO_COPY ? "m0-copy" : DEMO_FOLLOWER_FOLDER,
+                                           ret_path, CONFIG_PATH_BYTES)
                              : testnet_member_directory(demo->directory, place, ret_path, CONFIG_PATH_BYTES);
     CHECK(status == STATUS_OK);
 }
@@ -220,16 +221,20 @@ int demo_wait(struct demo *demo, const char *what, bool (*holds)(struct demo *de
 
 /* --- commands and paragraphs --- */
 
+void demo_exec(const char *const words[DEMO_ARGUMENTS_MAX]) {
+    char *arguments[DEMO_ARGUMENTS_MAX + 2] = {strdup("credimus")};
+    for (size_t i = 0; i < DEMO_ARGUMENTS_MAX && words[i] != NULL; i++) arguments[i + 1] = strdup(words[i]);
+    (void)execv("/proc/self/exe", arguments);
+}
+
 /* In the child. Returns only when that fails. */
 static void become_command(const struct demo *demo, int output, pid_t parent,
                            const char *const words[DEMO_ARGUMENTS_MAX]) {
-    char *arguments[DEMO_ARGUMENTS_MAX + 2] = {strdup("credimus")};
-    for (size_t i = 0; i < DEMO_ARGUMENTS_MAX && words[i] != NULL; i++) arguments[i + 1] = strdup(words[i]);
     if (dup2(output, STDOUT_FILENO) < 0 || dup2(output, STDERR_FILENO) < 0) return;
     if (chdir(demo->directory) != 0 || setpgid(0, 0) != 0) return;
     if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent) return;
     processes_restore_signals(&demo->processes);
-    (void)execv("/proc/self/exe", arguments);
+    demo_exec(words);
 }
 
 static void print_indented(int input) {
@@ -244,7 +249,7 @@ static void print_indented(int input) {
     (void)fclose(file);
 }
 
-static void print_command_line(const struct demo *demo, const char *const words[DEMO_ARGUMENTS_MAX]) {
+void demo_print_command(const struct demo *demo, const char *const words[DEMO_ARGUMENTS_MAX]) {
     (void)printf("\n  %s$ credimus", demo->has_colour ? "\033[36m" : "");
     for (size_t i = 0; i < DEMO_ARGUMENTS_MAX && words[i] != NULL; i++) (void)printf(" %s", words[i]);
     (void)printf("%s\n", demo->has_colour ? "\033[0m" : "");
@@ -255,7 +260,7 @@ int demo_run(struct demo *demo, int expected, const char *const words[DEMO_ARGUM
     int ends[2];
     int how = 0;
     pid_t parent = getpid();
-    print_command_line(demo, words);
+    demo_print_command(demo, words);
     if (pipe2(ends, O_CLOEXEC) != 0) return demo_fail(demo, "cannot create a pipe: %s", strerror(errno));
     pid_t process = fork();
     if (process == 0) {

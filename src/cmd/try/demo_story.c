@@ -599,6 +599,7 @@ static const struct {
     {"A certificate, and a forgery", certificate_is_judged},
     {"A number, and a wild lie", number_is_told},
     {"Block lists in, one certified list out", demo_tell_list},
+    {"Three see an attacker, and a firewall drops it", demo_tell_live},
     {"What to try next", what_next},
 };
 enum { CHAPTERS = sizeof chapters / sizeof chapters[0] };

@@ -50,31 +50,40 @@ static bool processes_log_into(const char *directory) {
     return file >= 0 && dup2(file, STDOUT_FILENO) >= 0 && dup2(file, STDERR_FILENO) >= 0 && write_number(directory);
 }
 
-/* In the child. Returns only when it fails. */
-static void processes_become(const struct processes *processes, const struct process_plan *plan, pid_t parent) {
-    const char *const *words = plan->arguments;
+/* In the child. */
+static bool processes_prepare(const struct processes *processes, const struct process_plan *plan, pid_t parent) {
     int nothing = open("/dev/null", O_RDONLY | O_CLOEXEC);
-    if (nothing < 0 || dup2(nothing, STDIN_FILENO) < 0) return;
-    if (setpgid(0, 0) != 0 || prctl(PR_SET_PDEATHSIG, processes->parent_signal) != 0 || getppid() != parent) return;
-    if (plan->log_directory != NULL && !processes_log_into(plan->log_directory)) return;
-    if (plan->working_directory != NULL && chdir(plan->working_directory) != 0) return;
+    if (nothing < 0 || dup2(nothing, STDIN_FILENO) < 0) return false;
+    if (setpgid(0, 0) != 0 || prctl(PR_SET_PDEATHSIG, processes->parent_signal) != 0 || getppid() != parent)
+        return false;
+    if (plan->log_directory != NULL && !processes_log_into(plan->log_directory)) return false;
+    if (plan->working_directory != NULL && chdir(plan->working_directory) != 0) return false;
     processes_restore_signals(processes);
-    (void)execl(plan->program != NULL ? plan->program : "/proc/self/exe", words[0], words[1], words[2], words[3],
-                (char *)NULL);
+    return true;
 }
 
-bool processes_spawn(struct processes *processes, uint32_t place, const struct process_plan *plan) {
+static _Noreturn void processes_fail(const struct process_plan *plan) {
+    perror(plan->arguments[0]);
+    _exit(COMMAND_REFUSED);
+}
+
+pid_t processes_fork(struct processes *processes, uint32_t place, const struct process_plan *plan) {
     CHECK(place < PROCESSES_MAX && processes->ids[place] == 0);
     pid_t parent = getpid();
     (void)fflush(NULL);
     pid_t process = fork();
-    if (process == 0) {
-        processes_become(processes, plan, parent);
-        perror(plan->arguments[0]);
-        _exit(COMMAND_REFUSED);
-    }
+    if (process == 0 && !processes_prepare(processes, plan, parent)) processes_fail(plan);
     if (process > 0) processes->ids[place] = process;
-    return process > 0;
+    return process;
+}
+
+bool processes_spawn(struct processes *processes, uint32_t place, const struct process_plan *plan) {
+    const char *const *words = plan->arguments;
+    pid_t process = processes_fork(processes, place, plan);
+    if (process != 0) return process > 0;
+    (void)execl(plan->program != NULL ? plan->program : "/proc/self/exe", words[0], words[1], words[2], words[3],
+                (char *)NULL);
+    processes_fail(plan);
 }
 
 bool processes_start(struct processes *processes, uint32_t place, const char *directory) {

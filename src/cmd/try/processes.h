@@ -42,6 +42,8 @@ int processes_next_signal(const struct processes *processes, int wait_ms);
 
 /* False, with errno set, if the process can't be created. */
 bool processes_spawn(struct processes *processes, uint32_t place, const struct process_plan *plan);
+/* The same without the program, and with the result of fork. */
+pid_t processes_fork(struct processes *processes, uint32_t place, const struct process_plan *plan);
 /* Spawns `credimus start` on a member's directory, which also takes its log. */
 bool processes_start(struct processes *processes, uint32_t place, const char *directory);
 /* Collects one exited process: its place and its waitpid status. False if there is none. */
