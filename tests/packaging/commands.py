@@ -24,6 +24,6 @@ def commands():
     found = {}
     for name in names:
         lines = output(*name.split(), "--help").split("\noptions:\n")[1].split("\n\n")[0].splitlines()
-        found[name] = {word for line in lines for word in re.findall(r"(?<!\S)-{1,2}[a-z][a-z-]*", line[:28])}
+        found[name] = {word for line in lines for word in re.findall(r"(?<!\S)-{1,2}[a-z][a-z0-9-]*", line[:28])}
         assert "--help" in found[name], (name, lines)
     return found

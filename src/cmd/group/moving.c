@@ -109,12 +109,13 @@ static int moving_take(struct moving *moving, char address[CONFIG_ADDRESS_BYTES]
                           invocation->arguments[1]);
 }
 
-static int moving_move_newcomer(struct moving *moving) {
+static int moving_move_newcomer(const struct invocation *invocation) {
     struct newcomer newcomer = {0};
-    int code = joining_load(moving->invocation, &newcomer);
-    if (code == COMMAND_DONE) code = moving_take(moving, newcomer.card.address, newcomer.listen);
-    if (code == COMMAND_DONE) code = joining_save(moving->invocation, &newcomer);
-    return code == COMMAND_DONE ? moving_print(moving) : code;
+    struct moving moving = {.invocation = invocation};
+    int code = joining_load(invocation, &newcomer);
+    if (code == COMMAND_DONE) code = moving_take(&moving, newcomer.card.address, newcomer.listen);
+    if (code == COMMAND_DONE) code = joining_save(invocation, &newcomer);
+    return code == COMMAND_DONE ? moving_print(&moving) : code;
 }
 
 static int moving_move_member(struct moving *moving, struct client *client, struct node_config *config) {
@@ -138,7 +139,7 @@ static int moving_run(const struct invocation *invocation) {
     struct client *client;
     if ((invocation->arguments_count == 1) != option_given(invocation, OPTION_NO_ADDRESS))
         return command_misuse(invocation, "give either the new address or --no-address");
-    if (!joining_is_done(invocation->arguments[0])) return moving_move_newcomer(&moving);
+    if (!joining_is_done(invocation->arguments[0])) return moving_move_newcomer(invocation);
     int code = client_open(invocation, invocation->arguments[0], true, &client);
     if (code != COMMAND_DONE) return code;
     struct node_config *config = malloc(sizeof *config);

@@ -25,8 +25,8 @@ static struct {
 static int book_test_begin(void **state) {
     (void)state;
     memset(&shelf, 0, sizeof shelf);
-    for (uint8_t i = 0; i <= PLACES; i++)
-        ed25519_from_seed((uint8_t[ED25519_SEED_BYTES]){1, i}, shelf.secrets[i], shelf.keys[i]);
+    for (uint32_t i = 0; i <= PLACES; i++)
+        ed25519_from_seed((uint8_t[ED25519_SEED_BYTES]){1, (uint8_t)i}, shelf.secrets[i], shelf.keys[i]);
     shelf.roster.members = PLACES;
     memcpy(shelf.roster.keys, shelf.keys, sizeof shelf.keys[0] * PLACES);
     memcpy(shelf.config.secret, shelf.secrets[SELF], SECRET_BYTES);
