@@ -7,11 +7,14 @@
 #include "base/num.h"
 #include "http/http.h"
 
-#define SHARE_MIB ((size_t)1024 * 1024)
-/* Work may begin while less than this is owed. */
-#define SHARE_BURST_NS UINT64_C(1000000000)
+#define SHARE_MIB       ((size_t)1024 * 1024)
+#define SHARE_SECOND_NS UINT64_C(1000000000)
 /* More is forgiven, so that a request's turn comes while it still waits. */
-#define SHARE_DEBT_NS_MAX (8 * SHARE_BURST_NS)
+#define SHARE_DEBT_NS_MAX (12 * SHARE_SECOND_NS)
+
+/* Work may begin while less than this is owed. Long reads let the loop run meanwhile, so they may have more at once. */
+static const uint64_t share_bursts_ns[SHARE_WORKS] = {
+    [SHARE_QUICK] = SHARE_SECOND_NS, [SHARE_LONG] = 6 * SHARE_SECOND_NS};
 
 /* Streams cost little, and one dashboard's server may want them all. */
 enum { SHARE_STREAM_PARTS = 11, SHARE_TRIES = 16 };
@@ -187,8 +190,8 @@ uint64_t share_debt_ns(const struct share *share, enum share_work work, uint64_t
 
 bool share_has_time(const struct share *share, enum share_work work, uint64_t now_ns) {
     return share_terms[share->role].pace == 1 ||
-           (share_debt_ns(share, work, now_ns) < SHARE_BURST_NS &&
-            share_owed_ns(&share_quota_of(share)->all, work, now_ns) < SHARE_BURST_NS);
+           (share_debt_ns(share, work, now_ns) < share_bursts_ns[work] &&
+            share_owed_ns(&share_quota_of(share)->all, work, now_ns) < share_bursts_ns[work]);
 }
 
 static void share_owe(uint64_t *paid_ns, uint64_t pace, uint64_t begun_ns, uint64_t ended_ns) {

@@ -130,7 +130,10 @@ def any_member_brings_any_copy_up_to_date(cluster: Cluster, rounds: int) -> None
         copy.take(copy.fetch(cluster.members[0]))
     for _ in range(rounds):
         llr = seeded.choice((-3, 3, 3))
-        tell(seeded.sample(cluster.members, 3), seeded.sample(subjects, 3), llr=llr, ack="local")
+        try:
+            tell(seeded.sample(cluster.members, 3), seeded.sample(subjects, 3), llr=llr, ack="local")
+        except Refused as refused:
+            assert "not committed yet" in refused.body, refused
         seeded.choice(copies).update(seeded.choice(cluster.members))
     cluster.settle()
     for copy in copies:

@@ -99,18 +99,18 @@ static void readers_hold_all_bodies_that_they_may_then_a_write_has_room(void **s
     assert_true(share_hold_body(shares_test_join(SHARE_WRITE, 1), HTTP_BODY_BYTES_MAX));
 }
 
-/* Of 100 seconds, how many these callers get when they work whenever they may. */
+/* The percentage of 1,000 seconds that these callers get when they work whenever they may. */
 static uint64_t shares_test_work(enum share_role role, uint64_t callers) {
     uint64_t worked = 0;
     shares_test_begin(shares_connections_wanted());
     for (uint64_t key = 0; key < callers; key++) (void)shares_test_join(role, key);
-    for (uint64_t ms = 0; ms < 100000; ms++) {
+    for (uint64_t ms = 0; ms < 1000000; ms++) {
         const struct share *share = &held[worked % callers];
         if (!share_has_time(share, SHARE_LONG, ms * MILLISECOND)) continue;
         share_spend(share, SHARE_LONG, ms * MILLISECOND, (ms + 1) * MILLISECOND);
         worked++;
     }
-    return worked / 1000;
+    return worked / 10000;
 }
 
 static void callers_work_all_the_time_then_each_gets_its_part(void **state) {
@@ -119,8 +119,8 @@ static void callers_work_all_the_time_then_each_gets_its_part(void **state) {
     assert_int_equal(shares_test_work(SHARE_PUBLIC, 50), 25);
     assert_int_equal(shares_test_work(SHARE_LIST, 50), 50);
     assert_int_equal(shares_test_work(SHARE_LIST, 1), 25);
-    assert_true(share_has_time(&held[0], SHARE_QUICK, 100000 * MILLISECOND));
-    assert_true(share_has_time(shares_test_join(SHARE_LIST, 7), SHARE_LONG, 100000 * MILLISECOND));
+    assert_true(share_has_time(&held[0], SHARE_QUICK, 1000000 * MILLISECOND));
+    assert_true(share_has_time(shares_test_join(SHARE_LIST, 7), SHARE_LONG, 1000000 * MILLISECOND));
 }
 
 static void more_callers_than_accounts_then_the_quota_holds(void **state) {
