@@ -6,7 +6,9 @@
 
 #include "wire/delta.h"
 
-enum { SOURCE_HTTP_OK = 200, SOURCE_HTTP_NOT_MODIFIED = 304, SOURCE_HTTP_BAD_REQUEST = 400 };
+enum { SOURCE_HTTP_OK = 200, SOURCE_HTTP_NOT_MODIFIED = 304 };
+/* How a member of 0.2.0 meets `since`. */
+enum { SOURCE_HTTP_UNKNOWN_ARGUMENT = 422 };
 
 struct source_request source_ask(struct list_source *source, const struct verified_copy *copy, struct slice topic,
                                  bool waits) {
@@ -106,7 +108,7 @@ struct source_result source_hear(struct list_source *source, struct verified_cop
         source_hear_list(source, copy, answer, not_before_us, &result);
     } else if (answer->status == SOURCE_HTTP_NOT_MODIFIED && source->list_condition[0] != '\0') {
         result.verdict = source_rest(source);
-    } else if (answer->status == SOURCE_HTTP_BAD_REQUEST && source->step == SOURCE_CHANGES) {
+    } else if (answer->status == SOURCE_HTTP_UNKNOWN_ARGUMENT && source->step == SOURCE_CHANGES) {
         source->lacks_deltas = true;
         result.verdict = source_turn(source, SOURCE_LIST, SOURCE_GO_ON);
     } else {

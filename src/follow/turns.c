@@ -16,6 +16,10 @@ enum { TURNS_INTERVALS = 4 };
 enum { TURNS_RETRY_MS = 250 };
 /* A source without deltas is asked so seldom that its answers stay below this rate. */
 enum { TURNS_BYTES_PER_MS = 64 };
+/* Answers that bring nothing cost us time too, so no source may send more of them than this. */
+enum { TURNS_WASTE_BYTES_PER_MS = 1024 };
+/* Who comes second with a change stands back this long, so that a busy list is not fetched twice. */
+enum { TURNS_SECOND_MS = 200 };
 /* The leader's lead when there is no list yet, so that it is seldom downloaded twice. */
 enum { TURNS_LEAD_MS = 500 };
 
@@ -124,6 +128,12 @@ static void turns_succeed(struct turns_place *place, enum source_verdict verdict
     turns_leave(place);
 }
 
+static void turns_hold_back(struct turns_place *place, enum source_verdict verdict, size_t bytes) {
+    uint64_t pause_ms = bytes / TURNS_WASTE_BYTES_PER_MS;
+    if (verdict == SOURCE_CURRENT) pause_ms += num_min_u64(TURNS_SECOND_MS, place->turns->settings->interval_ms);
+    place->due_ms = num_max_u64(place->due_ms, turns_now_ms(place->turns) + pause_ms);
+}
+
 /* What fetchers say. */
 
 static void turns_arrange_soon(struct turns *turns);
@@ -155,6 +165,7 @@ static void turns_on_answer(void *context, const struct source_answer *answer) {
         turns_fail(place, result.why, result.verdict == SOURCE_REFUSED);
     else
         turns_succeed(place, result.verdict, answer->body.bytes);
+    if (result.outcome.verdict != COPY_NEWER) turns_hold_back(place, result.verdict, answer->body.bytes);
     turns_arrange_soon(turns);
 }
 
