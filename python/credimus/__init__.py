@@ -34,6 +34,7 @@ from ._errors import (
 )
 from ._events import Event, Events
 from ._evidence import Evidence
+from ._follow import Follower, Update, follow
 from ._library import version as _version
 from ._member import Member
 from ._rounds import Round
@@ -56,9 +57,9 @@ __version__ = _version
 __all__ = [
     "Ack", "Amount", "Attachment", "BadAnswer", "Belief", "Below", "Blocklist", "BlocklistEntry", "CertifiedEntry",
     "CertifiedList", "CertifiedTerms", "CertifiedTopic", "Change", "Cover", "Duration", "Error", "Event", "Events",
-    "Evidence", "Finding", "Found", "InvalidCertificate", "InvalidReceipt", "LeftOut", "ListStanding", "Member",
-    "Move", "Moved", "Moves", "NotChecked", "Note", "Number", "Overlap", "Pending", "Proposal", "Range", "Ranges",
-    "Reading", "Refused", "Round", "Said", "Signer", "Source", "Standing", "State", "Status", "Terms", "Topic",
-    "TrackRecord", "UnexpectedVerdict", "Unreachable", "Verdict", "Written", "verify", "verify_absence",
-    "verify_blocklist", "verify_list", "verify_receipt",
+    "Evidence", "Finding", "Follower", "Found", "InvalidCertificate", "InvalidReceipt", "LeftOut", "ListStanding",
+    "Member", "Move", "Moved", "Moves", "NotChecked", "Note", "Number", "Overlap", "Pending", "Proposal", "Range",
+    "Ranges", "Reading", "Refused", "Round", "Said", "Signer", "Source", "Standing", "State", "Status", "Terms",
+    "Topic", "TrackRecord", "UnexpectedVerdict", "Unreachable", "Update", "Verdict", "Written", "follow", "verify",
+    "verify_absence", "verify_blocklist", "verify_list", "verify_receipt",
 ]  # fmt: skip

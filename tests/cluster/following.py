@@ -5,13 +5,13 @@ import http.server
 import os
 import signal
 import subprocess
+import tempfile
 import threading
 import urllib.request
 from collections.abc import Callable
 from pathlib import Path
-from typing import Any
 
-from cluster import Cluster, Member, reserve_port
+from cluster import Cluster, Member, Refused, reserve_port
 
 TOPIC = "v1/topics/threats"
 
@@ -32,6 +32,30 @@ def tell(members: list[Member], subjects: list[str], llr: int = 3, ack: str = "f
 def certificate(member: Member, query: str = "") -> bytes:
     file: bytes = member.get(f"/{TOPIC}/certificate{query}")
     return file
+
+
+def height(member: Member) -> int:
+    return int(certificate(member, "?subject=none.example").split(b"\nheight ")[-1].split()[0])
+
+
+def entries(file: bytes) -> list[bytes]:
+    return [line for line in file.split(b"\n") if line.startswith(b"entry ")]
+
+
+def verified(cluster: Cluster, file: bytes, *options: str) -> str:
+    """What `credimus verify` makes of it."""
+    with tempfile.NamedTemporaryFile(buffering=0) as saved:
+        saved.write(file)
+        text: str = cluster.run("verify", saved.name, "--genesis", cluster.genesis, *(options or ("--format", "list")))
+        return text
+
+
+def relay(member: Member, request: "Handler") -> tuple[bytes, int]:
+    """The member's answer to a request, and its status."""
+    try:
+        return member.get(request.path), 200
+    except Refused as refused:
+        return refused.body.encode(), refused.code
 
 
 class Follower:
@@ -58,7 +82,16 @@ class Follower:
     def start(self, *words: str, interval: str = "0.05") -> None:
         with open(self.directory / "log", "ab") as log:
             self.process = subprocess.Popen(
-                [self.cluster.binary, *self.line(*words), "--interval", interval, "--metrics", f"127.0.0.1:{self.port}"], stderr=log)
+                [
+                    self.cluster.binary,
+                    *self.line(*words),
+                    "--interval",
+                    interval,
+                    "--metrics",
+                    f"127.0.0.1:{self.port}",
+                ],
+                stderr=log,
+            )
         self.cluster.wait_until(lambda: self.metric("height") >= 0, "the follower has started")
 
     def once(self, *words: str, expect: int = 0) -> str:
@@ -77,19 +110,25 @@ class Follower:
 
     def metrics(self) -> str:
         assert self.process is not None and self.process.poll() is None, "the follower has ended"
-        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"http://127.0.0.1:{self.port}/metrics") as answer:
+        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(
+            f"http://127.0.0.1:{self.port}/metrics"
+        ) as answer:
             text: str = answer.read().decode()
         return text
 
     def metric(self, name: str, label: str = "") -> int:
         lines = self.metrics().splitlines()
-        return sum(int(line.split()[-1]) for line in lines if line.startswith(f"credimus_follow_{name}{{") and label in line)
+        return sum(
+            int(line.split()[-1]) for line in lines if line.startswith(f"credimus_follow_{name}{{") and label in line
+        )
 
     def listed(self) -> list[str]:
         return [line for line in self.output.read_text().splitlines() if not line.startswith("#")]
 
     def await_listed(self, subject: str, is_listed: bool = True) -> None:
-        self.cluster.wait_until(lambda: (subject in self.listed()) == is_listed, f"{subject} is listed: {is_listed}", seconds=60)
+        self.cluster.wait_until(
+            lambda: (subject in self.listed()) == is_listed, f"{subject} is listed: {is_listed}", seconds=60
+        )
 
     def processes(self) -> list[int]:
         """Itself first."""
@@ -112,12 +151,12 @@ class Handler(http.server.SimpleHTTPRequestHandler):
         self.send_response(status)
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()
-        self.wfile.write(body[:len(body) - missing])
+        self.wfile.write(body[: len(body) - missing])
 
     def log_request(self, code: int | str = "-", size: int | str = "-") -> None:
         self.server.statuses.append(int(code))
 
-    def log_message(self, *words: Any) -> None:
+    def log_message(self, *words: object) -> None:
         pass
 
 
@@ -131,7 +170,7 @@ class Server(http.server.ThreadingHTTPServer):
         self.statuses: list[int] = []
         threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
 
-    def handle_error(self, *about: Any) -> None:
+    def handle_error(self, *about: object) -> None:
         """Followers hang up."""
 
     def __exit__(self, *about: object) -> None:

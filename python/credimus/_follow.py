@@ -1,0 +1,242 @@
+"""Following a list change by change.
+
+A delta is not believed. It is worked into the last certificate, and `verify_blocklist` judges the result as a whole.
+"""
+
+import hashlib
+import re
+import threading
+import time
+from bisect import bisect_left
+from collections.abc import Iterable
+from contextlib import suppress
+from datetime import datetime, timezone
+from queue import Empty, SimpleQueue
+from urllib.parse import quote
+
+from msgspec import Struct
+
+from ._amounts import Duration, seconds
+from ._blocklist import Blocklist, verify_blocklist
+from ._connection import LIST_BYTES_MAX, Connection, FilePath
+from ._errors import Error, InvalidCertificate, Refused, Unreachable
+from ._member import Member
+from ._verify import _canonical_genesis, _contents
+
+DELTA = re.compile(rb"credimus/delta/1\nsince \d+\n((?:(?:entry|gone) .*\n)*)")
+# A source without deltas is asked so seldom that its answers stay below this rate.
+BYTES_PER_SECOND = 64000
+# After this long, a source that is still sending counts as silent.
+PATIENCE_SECONDS = 120
+
+
+class Update(Struct, frozen=True):
+    """A newer list, verified as a whole.
+
+    Attributes:
+        blocklist: All of it. Ask it about a subject, since a cover may decide.
+        changed: The subjects whose entry is new or different; at first, all. Both are empty if it is only fresher.
+        gone: The subjects that no longer have an entry.
+    """
+
+    blocklist: Blocklist
+    changed: tuple[str, ...]
+    gone: tuple[str, ...]
+
+
+class Parts(Struct, frozen=True):
+    """A list's certificate, taken apart without any check."""
+
+    head: list[bytes]
+    first_epoch: int
+    handovers: list[bytes]
+    entries: list[bytes]
+    note: bytes
+
+    @property
+    def epoch(self) -> int:
+        return self.first_epoch + len(self.handovers)
+
+    def file(self) -> bytes:
+        first = [b"first-epoch %d" % self.first_epoch] if self.first_epoch else []
+        file = b"\n".join([*self.head, *first, *self.handovers, *self.entries, b"", self.note])
+        is_left_over = file.startswith(b"credimus/certificate/2\n") and re.search(rb"\tfree[\t\n]", file)
+        return file.replace(b"/2", b"/3", 1) if is_left_over else file
+
+
+def _parts(file: bytes) -> Parts:
+    text, _, note = file.partition(b"\n\n")
+    kinds: dict[bytes, list[bytes]] = {b"first-epoch": [], b"handover": [], b"later": [], b"entry": []}
+    head: list[bytes] = []
+    for line in text.split(b"\n"):
+        kinds.get(line.partition(b" ")[0], head).append(line)
+    first = re.fullmatch(rb"first-epoch (\d{1,19})", b"".join(kinds[b"first-epoch"]))
+    return Parts(head, int(first[1]) if first else 0, kinds[b"handover"], kinds[b"entry"], note)
+
+
+def _subject(line: bytes) -> bytes:
+    return line.partition(b" ")[2].partition(b"\t")[0]
+
+
+def _key(line: bytes) -> bytes:
+    return hashlib.sha256(_subject(line)).digest()
+
+
+def _applied(entries: list[bytes], changes: list[bytes]) -> list[bytes]:
+    result: list[bytes] = []
+    done = 0
+    for line in changes:
+        place = bisect_left(entries, _key(line), done, key=_key)
+        result += entries[done:place]
+        done = place + (place < len(entries) and _subject(entries[place]) == _subject(line))
+        if line.startswith(b"entry "):
+            result.append(line)
+    return result + entries[done:]
+
+
+def _joined(held: Parts | None, answer: bytes) -> Parts:
+    """The handovers that were verified stay, so that the keys of an earlier epoch no longer count."""
+    delta = DELTA.match(answer)
+    new = _parts(answer[delta.end() :] if delta else answer)
+    if held is None:
+        return new
+    if not new.first_epoch <= held.epoch <= new.epoch:
+        raise InvalidCertificate("the certificate does not go on from the members that are known")
+    entries = _applied(held.entries, delta[1].split(b"\n")[:-1]) if delta else new.entries
+    handovers = held.handovers + new.handovers[held.epoch - new.first_epoch :]
+    return Parts(new.head, held.first_epoch, handovers, entries, new.note)
+
+
+class Follower:
+    """The updates of one list, from `follow`. It can be iterated further after an error."""
+
+    def __init__(
+        self,
+        connections: list[Connection],
+        genesis: bytes,
+        topic: str,
+        max_age: float,
+        roster: bytes | None,
+        interval: float,
+    ) -> None:
+        self._connections, self._genesis, self._topic, self._roster = connections, genesis, topic, roster
+        self._max_age, self._interval = max_age, interval
+        self._parts: Parts | None = None
+        self._blocklist: Blocklist | None = None
+        self._answers: SimpleQueue[tuple[Connection, int, bytes | Error]] = SimpleQueue()
+        self._closed = threading.Event()
+        for connection in connections:
+            self._ask(connection, 0)
+
+    def __iter__(self) -> "Follower":
+        return self
+
+    def __enter__(self) -> "Follower":
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def close(self) -> None:
+        """Asks no more. Requests that are waiting end by themselves."""
+        self._closed.set()
+
+    def __next__(self) -> Update:
+        reasons: dict[Connection, str] = {}
+        end = time.monotonic() + PATIENCE_SECONDS
+        while not self._closed.is_set():
+            with suppress(Empty):
+                connection, since, answer = self._answers.get(timeout=1)
+                outcome = self._hear(connection, since, answer)
+                if isinstance(outcome, Update):
+                    return outcome
+                reasons[connection] = f"{connection.url}: {outcome}"
+            if (len(reasons) == len(self._connections) or time.monotonic() > end) and not self._is_fresh():
+                raise Unreachable("; ".join(["no source has a list that is fresh enough", *reasons.values()]))
+        raise StopIteration
+
+    def _is_fresh(self) -> bool:
+        now = datetime.now(timezone.utc)
+        return self._blocklist is not None and (now - self._blocklist.topic.as_of).total_seconds() <= self._max_age
+
+    def _height(self) -> int:
+        return 0 if self._blocklist is None else self._blocklist.topic.height
+
+    def _hear(self, connection: Connection, since: int, answer: bytes | Error) -> Update | str:
+        """Without an update, why there is none."""
+        pause = max(self._interval, len(answer) / BYTES_PER_SECOND) if isinstance(answer, bytes) else self._interval
+        try:
+            if isinstance(answer, Error):
+                raise answer
+            parts = _joined(self._parts, answer)
+            max_age = self._max_age if self._parts is None else None
+            found = verify_blocklist(
+                parts.file(), self._genesis, topic=self._topic, max_age=max_age, roster=self._roster
+            )
+            if found.topic.height > since and (since == 0 or DELTA.match(answer)):
+                pause = 0
+            return self._adopt(parts, found) if found.topic.height > self._height() else "it has nothing newer"
+        except Error as why:
+            # Another source may have brought us past this delta.
+            if isinstance(answer, bytes) and DELTA.match(answer) and since < self._height():
+                pause = 0
+            return str(why)
+        finally:
+            self._ask(connection, pause)
+
+    def _adopt(self, parts: Parts, found: Blocklist) -> Update:
+        before, after = set(self._parts.entries if self._parts else ()), set(parts.entries)
+        changed = {_subject(line).decode() for line in after - before}
+        gone = {_subject(line).decode() for line in before - after} - changed
+        self._parts, self._blocklist = parts, found
+        return Update(found, tuple(sorted(changed)), tuple(sorted(gone)))
+
+    def _ask(self, connection: Connection, pause: float) -> None:
+        def wait_and_fetch() -> None:
+            if self._closed.wait(pause):
+                return
+            since, parts = self._height(), self._parts
+            try:
+                self._answers.put((connection, since, self._fetch(connection, since, parts)))
+            except Error as why:
+                self._answers.put((connection, since, why))
+
+        threading.Thread(target=wait_and_fetch, daemon=True).start()
+
+    def _fetch(self, connection: Connection, since: int, parts: Parts | None) -> bytes:
+        path = f"/v1/topics/{quote(self._topic, safe='')}/certificate"
+        try:
+            query = {"since": since, "first_epoch": parts.epoch, "wait": "true"} if parts else {}
+            return connection.fetch(path, query, most=LIST_BYTES_MAX)
+        except Refused as refused:
+            if refused.error != "BAD_VALUE":  # how a member of 0.2.0 meets those arguments
+                raise
+        return connection.fetch(path, {}, most=LIST_BYTES_MAX)
+
+
+def follow(
+    members: Iterable[Member],
+    genesis: bytes | FilePath,
+    *,
+    topic: str = "threats",
+    max_age: Duration = 3600,
+    roster: bytes | FilePath | None = None,
+    interval: Duration = 5,
+) -> Follower:
+    """Wait for changes of a list, and iterate over them, each verified. The height never falls.
+
+    Args:
+        members: All are asked at once, so that none can hold the list up. A mirror's URL works too.
+        genesis: The group's genesis.json, from somebody you trust.
+        topic: Whose list to follow.
+        max_age: While the list is older and no member has a newer one, iterating raises `Unreachable`.
+        roster: A file from `credimus roster save`, to trust its members instead of the founders.
+        interval: The least pause after an answer that failed, was no delta or had no news.
+    """
+    connections = list(dict.fromkeys(member._connection for member in members))
+    if not connections:
+        raise ValueError("name at least one member")
+    trust = _contents(genesis)
+    _canonical_genesis(trust)
+    pinned = None if roster is None else _contents(roster)
+    return Follower(connections, trust, topic, float(seconds(max_age)), pinned, float(seconds(interval)))
