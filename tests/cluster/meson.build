@@ -34,6 +34,8 @@ foreach name, arguments : {
   'ended': [],
   'exchange': [],
   'feed': [],
+  'follow': [],
+  'follow_chance': [],
   'feed_manners': [],
   'first_steps': [],
   'fit': [],
