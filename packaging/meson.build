@@ -22,6 +22,8 @@ cometbft_unit = configure_file(input: 'systemd/credimus-cometbft@.service.in', o
   configuration: unit_values, install_dir: unit_dir)
 list_unit = configure_file(input: 'systemd/credimus-list@.service.in', output: 'credimus-list@.service',
   configuration: unit_values + {'datadir': get_option('prefix') / get_option('datadir')}, install_dir: unit_dir)
+follow_unit = configure_file(input: 'systemd/credimus-follow@.service.in', output: 'credimus-follow@.service',
+  configuration: unit_values + {'datadir': get_option('prefix') / get_option('datadir')}, install_dir: unit_dir)
 install_data('systemd/credimus.sysusers', rename: 'credimus.conf', install_dir: get_option('prefix') / 'lib' / 'sysusers.d')
 install_data('update-list', install_dir: get_option('datadir') / 'credimus', install_mode: 'rwxr-xr-x')
 install_data('systemd/credimus-feed@.timer', 'systemd/credimus-list@.timer', install_dir: unit_dir)

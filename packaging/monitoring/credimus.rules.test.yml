@@ -439,3 +439,42 @@ tests:
             exp_annotations:
               summary: "the TLS certificate of a ends within 14 days"
               description: "Renew it and reload the member."
+  - name: a follower that is cut off, beside one whose hook fails and one whose source lies
+    interval: 1m
+    input_series:
+      - series: 'credimus_follow_list_time_seconds{instance="a", topic="threats"}'
+        values: "0+60x5 300x30"
+      - series: 'credimus_follow_max_age_seconds{instance="a", topic="threats"}'
+        values: "600x35"
+      - series: 'credimus_follow_trouble{instance="b", topic="threats", part="file"}'
+        values: "0x15 1x20"
+      - series: 'credimus_follow_source_refusals_total{instance="c", topic="threats", source="https://one.example"}'
+        values: "0x15 1x20"
+    alert_rule_test:
+      - eval_time: 14m
+        alertname: CredimusListOld
+      - eval_time: 14m
+        alertname: CredimusFollowerFailing
+      - eval_time: 14m
+        alertname: CredimusSourceRefused
+      - eval_time: 20m
+        alertname: CredimusListOld
+        exp_alerts:
+          - exp_labels: {severity: "critical", instance: "a", topic: "threats"}
+            exp_annotations:
+              summary: "a has no fresh list of threats"
+              description: "It blocks by its old list until that expires, and then nothing."
+      - eval_time: 20m
+        alertname: CredimusFollowerFailing
+        exp_alerts:
+          - exp_labels: {severity: "critical", instance: "b", topic: "threats", part: "file"}
+            exp_annotations:
+              summary: "the follower at b does not pass its list on"
+              description: "It is down, or one of its parts fails; its log says why."
+      - eval_time: 20m
+        alertname: CredimusSourceRefused
+        exp_alerts:
+          - exp_labels: {severity: "warning", instance: "c", topic: "threats", source: "https://one.example"}
+            exp_annotations:
+              summary: "https://one.example has sent a list that does not verify"
+              description: "The follower has kept its list, and asks its other sources."

@@ -197,3 +197,28 @@ groups:
         annotations:
           summary: "the TLS certificate of {{ $labels.instance }} ends within 14 days"
           description: Renew it and reload the member.
+  - name: credimus-follow
+    rules:
+      - alert: CredimusListOld
+        expr: time() - credimus_follow_list_time_seconds > credimus_follow_max_age_seconds
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has no fresh list of {{ $labels.topic }}"
+          description: It blocks by its old list until that expires, and then nothing.
+      - alert: CredimusFollowerFailing
+        expr: credimus_follow_trouble == 1 or up{job="credimus-follow"} == 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "the follower at {{ $labels.instance }} does not pass its list on"
+          description: It is down, or one of its parts fails; its log says why.
+      - alert: CredimusSourceRefused
+        expr: increase(credimus_follow_source_refusals_total[1h]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.source }} has sent a list that does not verify"
+          description: The follower has kept its list, and asks its other sources.

@@ -50,6 +50,7 @@ def promtool(*arguments):
 
 def main():
     told = set(re.findall(r'"([a-z0-9_]+)"', read("src", "http", "metrics.c")))
+    told |= {f"follow_{name}" for name in re.findall(r'"([a-z0-9_]+)"', read("src", "follow", "vitals.c"))}
     rules = read("packaging", "monitoring", "credimus.rules.yml")
     dashboard = json.loads(read("packaging", "monitoring", "credimus.dashboard.json"))
     used = metrics_used("\n".join(line for line in rules.splitlines() if not line.lstrip().startswith("#")))
