@@ -12,7 +12,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);
 
 /* What is accepted is written the same again, and fits the room that a batch keeps. */
 static void fuzz_orders(struct slice input) {
-    static const struct nft_names names = {"t", {"a", "b", "c", "d"}};
+    static const struct nft_names names = {"t", {"a", "b", "c", "d", "e"}};
     struct nft_batch batch = {.names = &names, .data = malloc(NFT_BATCH_ROOM_BYTES)};
     struct reader reader = reader_of(input);
     struct firewall_order order;

@@ -263,12 +263,11 @@ void blocked_free(struct blocked *blocked) {
 
 /* Consumers. */
 
-/* A firewall takes a run of the same kind in one message. */
+/* A firewall takes a run of the same length in one message. */
 static int blocked_by_turn(const void *left, const void *right) {
     const struct blocked_change *a = left, *b = right;
     if (a->step != b->step) return a->step - b->step;
-    int kinds = prefix_is_address(&a->piece) - prefix_is_address(&b->piece);
-    return kinds != 0 ? kinds : prefix_compare(a, b);
+    return a->piece.bits != b->piece.bits ? a->piece.bits - b->piece.bits : prefix_compare(a, b);
 }
 
 struct blocked_changes blocked_take(struct blocked *blocked) {

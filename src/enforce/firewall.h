@@ -1,5 +1,5 @@
 /* A follower parses what comes from the network, so it should not be able to rewrite the host's firewall. This outlet keeps the
- * blocked addresses in four sets of nftables through a small child, which alone holds CAP_NET_ADMIN. The child takes orders to add
+ * blocked addresses in sets of nftables through a small child, which alone holds CAP_NET_ADMIN. The child takes orders to add
  * and remove addresses (enforce/firewall_order.h), and says when a reload of the rule set has taken them away. */
 #ifndef ENFORCE_FIREWALL_H
 #define ENFORCE_FIREWALL_H

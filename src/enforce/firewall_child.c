@@ -63,9 +63,7 @@ static void firewall_child_name(struct nft_names *names, const char *name, const
     (void)snprintf(names->table, NFT_NAME_BYTES, "%s%s", table != NULL ? "" : "credimus_",
                    table != NULL ? table : name);
     for (unsigned set = 0; set < NFT_SETS; set++)
-        (void)snprintf(names->sets[set], NFT_NAME_BYTES, "%s_%s_v%d", name,
-                       (set & NFT_SET_OF_NETWORKS) != 0 ? "networks" : "addresses",
-                       (set & NFT_SET_IS_V6) != 0 ? 6 : 4);
+        (void)snprintf(names->sets[set], NFT_NAME_BYTES, "%s_%s", name, nft_kinds[set].name);
 }
 
 _Noreturn void firewall_child_run(int channel, const char *name, const char *table) {

@@ -17,11 +17,19 @@ enum { NFT_PRIORITY_RAW = -300, NFT_LOOPBACK_INDEX = 1 };
 /* An attribute's length has 16 bits. */
 enum { NFT_ELEMENTS_BYTES_MAX = 32768 };
 
+const struct nft_kind nft_kinds[NFT_SETS] = {
+    {"addresses_v4", false, 32}, {"networks_v4", false, 0}, {"addresses_v6", true, 128},
+    {"subnets_v6", true, 64},    {"networks_v6", true, 0},
+};
+
 unsigned nft_set_of(const struct prefix *piece) {
-    return (piece->is_v6 ? NFT_SET_IS_V6 : 0U) | (prefix_is_address(piece) ? 0U : NFT_SET_OF_NETWORKS);
+    unsigned set = 0;
+    while (nft_kinds[set].is_v6 != piece->is_v6 || (nft_kinds[set].bits != 0 && nft_kinds[set].bits != piece->bits))
+        set++;
+    return set;
 }
-uint32_t nft_set_flags(unsigned set) { return (set & NFT_SET_OF_NETWORKS) != 0 ? NFT_SET_INTERVAL : 0; }
-uint32_t nft_set_key_bytes(unsigned set) { return (set & NFT_SET_IS_V6) != 0 ? 16 : 4; }
+uint32_t nft_set_flags(unsigned set) { return nft_kinds[set].bits == 0 ? NFT_SET_INTERVAL : 0; }
+uint32_t nft_set_key_bytes(unsigned set) { return nft_kinds[set].is_v6 ? 16 : 4; }
 
 /* Messages. */
 
@@ -90,7 +98,7 @@ void nft_batch_make_table(struct nft_batch *batch) {
 void nft_batch_make_set(struct nft_batch *batch, unsigned set) {
     struct nlmsghdr *message = nft_open_message(batch, NFT_MSG_NEWSET, NLM_F_CREATE, set);
     nft_put_number(message, NFTA_SET_FLAGS, nft_set_flags(set));
-    nft_put_number(message, NFTA_SET_KEY_TYPE, (set & NFT_SET_IS_V6) != 0 ? NFT_TYPE_IPV6 : NFT_TYPE_IPV4);
+    nft_put_number(message, NFTA_SET_KEY_TYPE, nft_kinds[set].is_v6 ? NFT_TYPE_IPV6 : NFT_TYPE_IPV4);
     nft_put_number(message, NFTA_SET_KEY_LEN, nft_set_key_bytes(set));
     nft_put_number(message, NFTA_SET_ID, set + 1);
 }
@@ -126,7 +134,7 @@ void nft_batch_change(struct nft_batch *batch, const struct prefix *piece, bool 
         batch->elements_set = set;
     }
     nft_put_element(batch->open, piece, false);
-    if (prefix_is_address(piece)) return;
+    if (nft_kinds[set].bits != 0) return;
     struct prefix end = nft_next_network(*piece);
     nft_put_element(batch->open, &end, true);
 }
@@ -178,6 +186,17 @@ static void nft_compare(struct nlmsghdr *message, uint32_t how, const void *data
     mnl_attr_nest_end(message, element);
 }
 
+static void nft_keep_upper_half(struct nlmsghdr *message) {
+    static const uint64_t mask[2] = {UINT64_MAX, 0}, nothing[2] = {0};
+    struct nft_expression expression = {
+        "bitwise", {{NFTA_BITWISE_SREG, NFT_REG_1}, {NFTA_BITWISE_DREG, NFT_REG_1}, {NFTA_BITWISE_LEN, sizeof mask}}};
+    struct nlattr *fields, *element = nft_open_expression(message, &expression, &fields);
+    nft_put_value(message, NFTA_BITWISE_MASK, mask, sizeof mask);
+    nft_put_value(message, NFTA_BITWISE_XOR, nothing, sizeof nothing);
+    mnl_attr_nest_end(message, fields);
+    mnl_attr_nest_end(message, element);
+}
+
 static void nft_look_up(struct nlmsghdr *message, const char *set) {
     struct nft_expression expression = {"lookup", {{NFTA_LOOKUP_SREG, NFT_REG_1}}};
     struct nlattr *fields, *element = nft_open_expression(message, &expression, &fields);
@@ -223,7 +242,7 @@ static void nft_spare_neighbours(struct nft_batch *batch) {
 
 /* ip saddr @SET fib saddr type != local counter drop */
 static void nft_drop_sources(struct nft_batch *batch, unsigned set) {
-    bool is_v6 = (set & NFT_SET_IS_V6) != 0;
+    bool is_v6 = nft_kinds[set].is_v6;
     struct nlattr *rule = nft_open_rule(batch);
     struct nlmsghdr *message = batch->open;
     nft_load_meta(message, NFT_META_NFPROTO);
@@ -231,6 +250,7 @@ static void nft_drop_sources(struct nft_batch *batch, unsigned set) {
     nft_load_payload(message, NFT_PAYLOAD_NETWORK_HEADER,
                      is_v6 ? offsetof(struct ip6_hdr, ip6_src) : offsetof(struct iphdr, saddr),
                      nft_set_key_bytes(set));
+    if (nft_kinds[set].bits == 64) nft_keep_upper_half(message);
     nft_look_up(message, batch->names->sets[set]);
     nft_put_expression(message, (struct nft_expression){"fib",
                                                         {{NFTA_FIB_DREG, NFT_REG_1},

@@ -7,8 +7,15 @@
 
 #include "subject/prefix.h"
 
-/* Single addresses go into hash tables, which stay fast at any size. */
-enum { NFT_SET_IS_V6 = 1, NFT_SET_OF_NETWORKS = 2, NFT_SETS = 4 };
+/* A change to a set of intervals costs the kernel time for each element that it has. So the commonest lengths have hash tables of
+ * their own: addresses, and the /64 in which hosts report IPv6. */
+enum { NFT_SETS = 5 };
+extern const struct nft_kind {
+    const char *name; /* how the set's name ends */
+    bool is_v6;
+    uint8_t bits; /* of all its pieces; 0: any other, as intervals */
+} nft_kinds[NFT_SETS];
+
 enum { NFT_NAME_BYTES = 96 };
 #define NFT_CHAIN "block"
 

@@ -12,7 +12,7 @@ from firewalls import DOOR, Machine, Site, family, recipe
 
 CAP_NET_ADMIN = 12
 ATTACKER, BYSTANDER, NEIGHBOUR, ALLOWED, V6 = "192.0.2.66", "192.0.2.67", "198.51.100.9", "198.51.100.7", "2001:db8::5"
-LISTED = [ATTACKER, NEIGHBOUR, V6, "2001:db8:1::1"]
+LISTED = [ATTACKER, NEIGHBOUR, V6, "2001:db8:1::1", "2001:db8:2:ffff::1"]
 OTHERS = "table inet other {\n\tchain input {\n\t\ttype filter hook input priority filter; policy accept;\n\t}\n}\n"
 
 
@@ -24,7 +24,7 @@ def holds_right(process: int) -> bool:
 def it_drops_what_is_listed(site: Site, wall: Machine) -> None:
     wall.run("nft", "-f", "-", text=OTHERS)
     (wall.folder / "ours").write_text(ALLOWED)
-    site.tell("198.51.100.0/24", "2001:db8::/64", "2001:db8:1::1", "evil.example", "10.77.0.254")
+    site.tell("198.51.100.0/24", "2001:db8::/64", "2001:db8:1::1", "2001:db8:2::/48", "evil.example", "10.77.0.254")
     site.tell(ATTACKER, members=[0, 1])
     wall.follow("--nftables", "--allow", "ours")
     wall.await_verdicts(LISTED[1:], [ATTACKER, BYSTANDER, ALLOWED, "2001:db8:0:1::", "198.51.101.0", "198.51.99.255"])
@@ -80,7 +80,7 @@ def it_outlasts_reloads(site: Site, wall: Machine) -> None:
     ):
         wall.run("nft", "-f", "-", text=rules)
         wall.await_verdicts(LISTED, [ALLOWED, "203.0.113.1"])
-    assert wall.run("nft", "list", "chain", "inet", "credimus_threats", "block").count(" drop") == 4
+    assert wall.run("nft", "list", "chain", "inet", "credimus_threats", "block").count(" drop") == 5
 
 
 def it_fills_sets_for_other_rules(wall: Machine) -> None:

@@ -43,7 +43,7 @@ static bool host_unshare(void) {
 
 /* With the follower's own rules and empty sets, since a kernel may lack any one of their modules. */
 static int host_try_nftables(void) {
-    struct nft_sets sets = {.names = {"probe", {"a", "b", "c", "d"}}, .owns_table = true};
+    struct nft_sets sets = {.names = {"probe", {"a", "b", "c", "d", "e"}}, .owns_table = true};
     int error = nft_sets_open(&sets);
     return error != 0 ? error : nft_sets_reset(&sets);
 }

@@ -11,15 +11,15 @@
 
 #define NFT "PATH=$PATH:/usr/sbin:/sbin nft "
 
-static struct nft_sets sets = {.names = {"t", {"a4", "a6", "n4", "n6"}}};
+static struct nft_sets sets = {.names = {"t", {"a4", "n4", "a6", "s6", "n6"}}};
 
 /* NOLINTNEXTLINE(cert-env33-c) */
 #define NFT_RUN(commands) assert_int_equal(system(NFT "'" commands "'"), 0)
 
-static void nft_test_take_element(json_t *element, struct prefixes *held) {
+static void nft_test_take_element(json_t *element, int bits, struct prefixes *held) {
     char text[PREFIX_TEXT_BYTES];
     const char *address = json_string_value(element);
-    int bits = 0;
+
     if (address == NULL)
         assert_int_equal(json_unpack(element, "{s:{s:s,s:i}}", "prefix", "addr", &address, "len", &bits), 0);
     (void)snprintf(text, sizeof text, bits > 0 ? "%s/%d" : "%s", address, bits);
@@ -32,16 +32,17 @@ static struct prefixes nft_test_held(void) {
     json_t *root = json_loadf(listing, 0, NULL), *objects = json_object_get(root, "nftables");
     assert_int_equal(pclose(listing), 0);
     for (size_t i = 0; i < json_array_size(objects); i++) {
-        json_t *elements = json_object_get(json_object_get(json_array_get(objects, i), "set"), "elem");
+        json_t *set = json_object_get(json_array_get(objects, i), "set"), *elements = json_object_get(set, "elem");
+        int bits = set != NULL && strcmp(json_string_value(json_object_get(set, "name")), "s6") == 0 ? 64 : 0;
         for (size_t j = 0; j < json_array_size(elements); j++)
-            nft_test_take_element(json_array_get(elements, j), &held);
+            nft_test_take_element(json_array_get(elements, j), bits, &held);
     }
     json_decref(root);
     return held;
 }
 
 static void nft_test_fill(bool owns_table) {
-    struct prefix address = prefix_of("192.0.2.1"), network = prefix_of("2001:db8::/64");
+    struct prefix address = prefix_of("192.0.2.1"), network = prefix_of("2001:db8::/48");
     sets.owns_table = owns_table;
     assert_int_equal(nft_sets_reset(&sets), 0);
     assert_int_equal(nft_sets_change(&sets, &address, true), 0);
