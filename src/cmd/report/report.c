@@ -296,8 +296,9 @@ static int report_run(const struct invocation *invocation) {
     if (invocation->arguments_count < (takes_back ? 1 : 2))
         return command_misuse(
             invocation,
-            "missing argument: the arguments are a member's directory or URL (or set " OPTIONS_MEMBER_VARIABLE
-            "), then subjects or -");
+            "missing argument: %s; give a member's directory or URL (or set " OPTIONS_MEMBER_VARIABLE
+            "), then subjects or -",
+            invocation->arguments_count == 0 ? "MEMBER_DIR" : "SUBJECT");
     return takes_back ? report_take_back(invocation) : report_send(invocation, is_piped);
 }
 
