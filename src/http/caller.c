@@ -39,13 +39,16 @@ static bool caller_hash_token(const struct request *request, struct hash *ret_ha
     return bearer != NULL;
 }
 
-const struct token_table *caller_table(const struct http *http) {
+/* A look costs a system call. Within a run of the daemon, the last one holds until a caller has sent more. */
+const struct token_table *caller_table(struct http *http) {
     static const struct token_table none;
-    return http->backend.tokens != NULL ? http->backend.tokens(http->backend.context) : &none;
+    if (http->is_pumping && http->tokens_seen != NULL) return http->tokens_seen;
+    http->tokens_seen = http->backend.tokens != NULL ? http->backend.tokens(http->backend.context) : &none;
+    return http->tokens_seen;
 }
 
 const struct api_token *caller_identify(struct request *request) {
-    const struct http *http = request->http;
+    struct http *http = request->http;
     const struct api_token *token = NULL;
     struct caller *caller = &request->caller;
     if (!caller_hash_token(request, &caller->hash)) return NULL;

@@ -122,7 +122,9 @@ static enum MHD_Result server_on_request(void *context, struct MHD_Connection *c
                                          const char *method, const char *version, const char *data, size_t *bytes,
                                          void **state) {
     struct request *request = *state;
-    if (request == NULL) return server_begin_request(context, connection, path, method, version, state);
+    struct http *http = context;
+    if (request == NULL || *bytes > 0) http->tokens_seen = NULL;
+    if (request == NULL) return server_begin_request(http, connection, path, method, version, state);
     if (*bytes > 0) {
         size_t taken = *bytes;
         *bytes = 0;
@@ -239,7 +241,10 @@ enum { RUN_EVERY_MS = 1000 };
 
 void http_pump(struct http *http) {
     MHD_UNSIGNED_LONG_LONG wait_ms;
+    http->tokens_seen = NULL;
+    http->is_pumping = true;
     (void)MHD_run(http->daemon);
+    http->is_pumping = false;
     handshake_suspend_all(http);
     if (MHD_get_timeout(http->daemon, &wait_ms) != MHD_YES) wait_ms = RUN_EVERY_MS;
     (void)uv_timer_start(&http->timer, server_on_timer, num_min_u64(wait_ms, RUN_EVERY_MS), 0);

@@ -39,6 +39,8 @@ struct http {
     struct http_backend backend;
     struct index *index;
     struct api_token tokens[ROLE_ADMIN + 1]; /* those of the files, by role; ROLE_NONE: there is none */
+    const struct token_table *tokens_seen;   /* the named ones, borrowed; NULL: they may have changed */
+    bool is_pumping;
     struct token_topics public_lists;
     enum http_readers readers;
     bool asks_first_pools;
@@ -120,7 +122,7 @@ void http_pump(struct http *http);
 
 /* caller.c */
 /* The named tokens as they are now, borrowed until the next call. */
-const struct token_table *caller_table(const struct http *http);
+const struct token_table *caller_table(struct http *http);
 /* Sets the request's caller. Its token may have expired, and is borrowed as the table is; NULL: none that is known. */
 const struct api_token *caller_identify(struct request *request);
 /* Once its head is read: gives the request its share. */

@@ -9,8 +9,9 @@
 enum { DEADLINES_EVERY_MS = 50 };
 /* Less than the 30 s after which many clients give up. */
 enum { INDEX_WAIT_MS = 20000, PAUSE_WAIT_MS = 20000 };
-/* What a role's reads get at a time: about 200 microseconds, for this many looks or answers. */
-enum { ROUND_LOOKS = 256, ROUND_ANSWERS = 8 };
+/* What a role's reads get at a time, about a millisecond. Fewer answers would cost more, because each run of libmicrohttpd that
+ * resumes any goes through all suspended connections. That is worth it while a write waits, which takes many turns. */
+enum { ROUND_LOOKS = 512, ROUND_ANSWERS = 32, ROUND_ANSWERS_BESIDE_WRITES = 8 };
 
 static struct waiting_queue *waiting_queue_of(const struct request *request) {
     return request->share.role < SHARE_READ ? &request->http->writes : &request->http->reads[request->share.role];
@@ -114,13 +115,13 @@ static void waiting_look_at(struct request *request) {
 }
 
 /* The current round finishes before the next begins. True if any was answered. */
-static bool waiting_go_round(struct waiting_queue *queue) {
+static bool waiting_go_round(struct waiting_queue *queue, unsigned answers_max) {
     unsigned answers = 0;
     if (queue->awake == NULL && queue->is_behind) {
         queue->awake = queue->first;
         queue->is_behind = false;
     }
-    for (unsigned looks = 0; queue->awake != NULL && looks < ROUND_LOOKS && answers < ROUND_ANSWERS; looks++) {
+    for (unsigned looks = 0; queue->awake != NULL && looks < ROUND_LOOKS && answers < answers_max; looks++) {
         struct request *request = queue->awake;
         queue->awake = request->next;
         waiting_look_at(request);
@@ -138,7 +139,8 @@ static bool waiting_settle_reads(struct http *http) {
     http->news += http->has_news_for_reads;
     for (struct waiting_queue *queue = http->reads + SHARE_READ; queue < http->reads + SHARE_ROLES; queue++) {
         queue->is_behind |= http->has_news_for_reads;
-        is_any_ready |= waiting_go_round(queue);
+        is_any_ready |=
+            waiting_go_round(queue, http->writes.first != NULL ? ROUND_ANSWERS_BESIDE_WRITES : ROUND_ANSWERS);
         is_more |= queue->awake != NULL || queue->is_behind;
     }
     http->has_news_for_reads = false;
