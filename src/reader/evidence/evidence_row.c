@@ -651,6 +651,50 @@ static bool row_goes_on(const struct row_work *work) {
              (work->abstains || work->reading->take != NULL)));
 }
 
+static struct slice row_field(const struct row_work *work, const char *name) {
+    const struct named_row *record = work->row->record;
+    for (uint32_t i = 0; i < record->count; i++)
+        if (scan_is(record->columns[i].name, name)) return scan_trim(record->values[i]);
+    return slice_of_text("");
+}
+
+/* Like the API's, a row may name a topic and a subject in place of a question. */
+static bool row_names_topic(const struct row_work *work) {
+    return work->reading->topic == NULL && json_object_get(work->tell, "question") == NULL &&
+           topic_name_valid(row_field(work, "topic")) && row_field(work, "subject").bytes > 0;
+}
+
+/* Only the member knows that topic's terms, so it gets these fields as they are, and judges them. */
+static enum status row_set_for_topic(struct row_work *work) {
+    static const char *const names[] = {"topic", "subject", "vote", "value", "unit", "reach", "for", "until"};
+    struct slice by_hand = row_field(work, "by_hand");
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        struct slice text = row_field(work, names[i]);
+        uint64_t time_us;
+        if (text.bytes == 0) continue;
+        bool is_time = strcmp(names[i], "until") == 0 && moment_from_text(text, &time_us) == STATUS_OK;
+        json_t *value =
+            is_time ? json_integer((json_int_t)time_us) : json_stringn((const char *)text.data, text.bytes);
+        if (json_object_set_new(work->tell, names[i], value) != 0)
+            return blame_line(work->blame, work->row->record->line, STATUS_BAD_FORMAT,
+                              "%s is not UTF-8: save the file as UTF-8", names[i]);
+    }
+    if (scan_is(by_hand, "true")) MUST(json_object_set_new(work->tell, "by_hand", json_true()));
+    if (row_field(work, "vote").bytes + row_field(work, "value").bytes == 0) TRY(row_set_amounts(work));
+    bool is_named = json_object_get(work->tell, "observation") != NULL;
+    TRY(row_set_time(work));
+    if (!is_named) (void)json_object_del(work->tell, "observation");
+    return STATUS_OK;
+}
+
+static void row_set_content(struct row_work *work) {
+    for (enum column_role role = COLUMN_CONTENT; role <= COLUMN_CONTENT_BASE64; role++) {
+        struct slice content = row_cell(work, role).value;
+        json_t *text = content.bytes > 0 ? json_stringn((const char *)content.data, content.bytes) : NULL;
+        if (text != NULL) MUST(json_object_set_new(work->tell, column_role_name(role), text));
+    }
+}
+
 static enum status row_fill(struct row_work *work) {
     TRY(row_check_texts(work));
     evidence_set_text(work->tell, "question", work->reading->question);
@@ -659,6 +703,10 @@ static enum status row_fill(struct row_work *work) {
     TRY(row_take_meaning(work));
     work->abstains = work->meaning.omission == OMISSION_SILENT;
     if (work->meaning.is_withdrawn) row_abstain(work, slice_of_text("withdrawn"));
+    if (row_names_topic(work) && row_goes_on(work)) {
+        row_set_content(work);
+        return row_set_for_topic(work);
+    }
     size_t names = json_object_size(work->tell);
     if (work->meaning.omission == OMISSION_NONE && row_goes_on(work)) TRY(row_set_amounts(work));
     if (json_object_size(work->tell) == names && row_has_amount(work->row) && work->meaning.omission == OMISSION_NONE)
@@ -669,11 +717,7 @@ static enum status row_fill(struct row_work *work) {
     if (work->reading->topic == NULL || work->row->has[COLUMN_VALUE]) TRY(row_set_time(work));
     TRY(row_check_unit(work));
     TRY(row_check_source(work));
-    for (enum column_role role = COLUMN_CONTENT; role <= COLUMN_CONTENT_BASE64; role++) {
-        struct slice content = row_cell(work, role).value;
-        json_t *text = content.bytes > 0 ? json_stringn((const char *)content.data, content.bytes) : NULL;
-        if (text != NULL) MUST(json_object_set_new(work->tell, column_role_name(role), text));
-    }
+    row_set_content(work);
     return STATUS_OK;
 }
 

@@ -210,10 +210,22 @@ static void layout_find_switch(struct table_layout *layout) {
         table_layout_set(layout, found, COLUMN_ACTIVE);
 }
 
+/* An IDS says "allowed" of an attack that it has not stopped. */
+static bool layout_is_fate_of_packet(const struct table_layout *layout, uint32_t i) {
+    bool is_alert = false;
+    if (!words_are(layout->names[i], "action|alert action|verdict action") &&
+        !words_are(layout->columns[i].name, "alert action|verdict action"))
+        return false;
+    for (uint32_t k = 0; k < layout->width; k++)
+        is_alert |= words_occur(layout->columns[k].name, "alert action|signature id|flow id|pkt num");
+    return is_alert;
+}
+
 static enum column_role layout_meaning_of(const struct table_layout *layout, uint32_t i) {
     const struct column_sample *sample = &layout->sample.columns[i];
     struct slice name = layout->columns[i].name;
     if (!layout->is_about_threats) return meaning_role_in_log(marking_is_field(name) ? name : layout->names[i]);
+    if (layout_is_fate_of_packet(layout, i)) return COLUMN_IGNORE;
     enum column_role role = meaning_role_of(name);
     bool is_open = role == COLUMN_REMARK || role == COLUMN_LABELS;
     if (role == COLUMN_VERDICT && sample_is_most(sample, sample->above_one) && words_are(name, "status"))
