@@ -221,6 +221,7 @@ static struct copy_outcome copy_adopt(struct verified_copy *copy, struct slice c
                                       .marking = result->topic.terms.marking,
                                       .witnesses = result->topic.witnesses,
                                       .has_covers = record_topic_has_covers(&result->topic)};
+    genesis_chain(copy->trust.genesis, &copy->facts.chain);
     copy_keep_certificate(copy, certificate);
     copy->roster = result->roster;
     return outcome;

@@ -25,6 +25,7 @@ struct copy_facts {
     enum marking marking;
     uint32_t witnesses;
     bool has_covers;
+    struct hash chain;
 };
 
 enum copy_verdict {

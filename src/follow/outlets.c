@@ -31,6 +31,7 @@ void outlets_show_all(struct outlets *outlets, bool is_expired) {
     outlets->is_expired = is_expired;
     outlets->choice.has_covers = facts->has_covers;
     outlets->choice.witnesses = facts->witnesses;
+    blocklist_choose_group(&outlets->choice, &facts->chain);
     for (uint32_t i = 0; i < outlets->count; i++)
         outlets->places[i].outlet->begin(outlets->places[i].outlet, &outlets->choice, outlets->allowed);
     if (outlets->count > 0) outlets_each(outlets, outlets_put, outlets);

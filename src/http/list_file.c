@@ -157,6 +157,7 @@ static struct list_draft *list_file_begin(const struct request *request) {
     draft->rest = slice_of(draft->entries.data, draft->entries.bytes);
     blocklist_begin(&draft->list, &request->list.choice, NULL);
     blocklist_choose_topic(&draft->list.choice, &topic.record);
+    blocklist_choose_group(&draft->list.choice, machine_chain(machine));
     return draft;
 }
 

@@ -15,6 +15,9 @@
 #include "import/store/mirror.h"
 #include "import/submit/source.h"
 #include "import/submit/telling.h"
+#include "publish/blocklist.h"
+#include "publish/indicator.h"
+#include "reader/echo.h"
 #include "reader/exchange.h"
 
 struct work {
@@ -110,6 +113,41 @@ static void convert_attach_past(const struct convert *convert, struct past *past
         reports->withhold = convert_withhold_row;
 }
 
+/* Echoes. A question outside a topic may well be about what the group has listed. */
+
+static enum status convert_refuse_echo(const struct convert *convert) {
+    return importer_fail(convert->importer, STATUS_CONFLICT,
+                         "%s is this group's own list, which must not come back as evidence; nothing was submitted",
+                         convert->file);
+}
+
+/* Before reading, which may modify the text. */
+static enum status convert_listen_for_echo(const struct convert *convert, char ret_creator[INDICATOR_ID_BYTES]) {
+    char hex[2 * HASH_BYTES + 1];
+    struct hash chain;
+    genesis_chain(&client_config(convert->importer->client)->genesis, &chain);
+    bytes_to_hex(chain.bytes, HASH_BYTES, hex);
+    indicator_id("identity", hex, "", "", ret_creator);
+    hex[BLOCKLIST_GROUP_BYTES - 1] = '\0';
+    enum echo echo = echo_in_file(slice_of(convert->text, convert->bytes), hex);
+    if (echo == ECHO_POSSIBLE && !convert->importer->is_json)
+        importer_note(
+            convert->importer,
+            "warning: Credimus has written %s; if it is this group's own list, its entries keep each other alive",
+            convert->file);
+    return echo == ECHO_CERTAIN ? convert_refuse_echo(convert) : STATUS_OK;
+}
+
+/* A partner's collection may pass the group's indicators on among others. */
+static enum status convert_judge_echoed(const struct convert *convert, const struct reports *reports) {
+    if (reports->echoed == 0) return STATUS_OK;
+    if (!convert->is_page && reports->echoed >= reports->count) return convert_refuse_echo(convert);
+    if (!convert->importer->is_json)
+        importer_note(convert->importer, "indicators that are this group's own, and count for nothing: %" PRIu32,
+                      reports->echoed);
+    return STATUS_OK;
+}
+
 enum status convert_read(const struct convert *convert, struct past *past, int64_t now_s, struct reports *reports) {
     struct blame blame = {0};
     bool is_source = convert->source != NULL;
@@ -122,8 +160,14 @@ enum status convert_read(const struct convert *convert, struct past *past, int64
     reports->undefined = convert->unknown;
     reports->keeps_void = true;
     if (!convert_is_mirrored(convert)) convert_attach_past(convert, past, reports);
+    char creator[INDICATOR_ID_BYTES];
+    bool is_for_topic = convert->question == NULL && convert->destination.topic != NULL;
+    if (is_for_topic) TRY(convert_listen_for_echo(convert, creator));
+    reports->own_creator = is_for_topic ? creator : NULL;
     enum status status = exchange_read(convert->format, convert->text, convert->bytes, reports, &blame);
+    reports->own_creator = NULL;
     if (convert->input != NULL) input_free(convert->input);
+    TRY(convert_judge_echoed(convert, reports));
     if (status == STATUS_NOT_FOUND && convert->replaces) return STATUS_OK;
     if (status == STATUS_OK && reports->is_list && !is_source) status = reports_order(reports, &blame.line);
     return status == STATUS_OK ? STATUS_OK : convert_refuse(convert, convert->file, status, &blame);

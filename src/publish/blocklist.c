@@ -228,10 +228,11 @@ char *blocklist_text(struct blocklist *list, const struct blocklist_label *label
     CHECK(out != NULL && topic_name_valid(label->topic));
     blocklist_settle(list);
     if (syntax->comment != 0) {
-        (void)fprintf(out, "%c Credimus list: %.*s\n", syntax->comment, (int)label->topic.bytes,
+        (void)fprintf(out, "%c Credimus list: %.*s", syntax->comment, (int)label->topic.bytes,
                       (const char *)label->topic.data);
-
-        (void)fprintf(out, "%c %s\n", syntax->comment, blocklist_marking(label->marking));
+        if (list->choice.group[0] != '\0' && list->choice.witnesses > 0)
+            (void)fprintf(out, " (group %s)", list->choice.group);
+        (void)fprintf(out, "\n%c %s\n", syntax->comment, blocklist_marking(label->marking));
     }
     syntax->put(out, list, label);
     MUST(ferror(out));

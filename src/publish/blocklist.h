@@ -46,20 +46,30 @@ enum {
 /* Ends with NULL. */
 extern const char *const blocklist_type_names[];
 
+/* The first 16 hex digits of the chain, and a NUL. */
+enum { BLOCKLIST_GROUP_BYTES = 17 };
+
 struct blocklist_choice {
     enum blocklist_format format;
     uint32_t types; /* 0: the format's usual ones */
     uint32_t min_support;
     bool takes_disputed;
-    bool has_covers;    /* the nearest entry decides (record_topic_has_covers) */
-    uint32_t witnesses; /* that the topic wants; 0: unknown */
-    uint32_t best;      /* only so many rows, those of the highest ranks; 0: all */
+    bool has_covers;                   /* the nearest entry decides (record_topic_has_covers) */
+    uint32_t witnesses;                /* that the topic wants; 0: unknown */
+    uint32_t best;                     /* only so many rows, those of the highest ranks; 0: all */
+    char group[BLOCKLIST_GROUP_BYTES]; /* empty: the list is no group's */
 };
 
 /* Sets what depends on the topic. It may follow blocklist_begin, but must precede the first entry. */
 static inline void blocklist_choose_topic(struct blocklist_choice *choice, const struct record_topic *topic) {
     choice->has_covers = record_topic_has_covers(topic);
     choice->witnesses = topic->witnesses;
+}
+
+/* The first line of a file then names the group, so that its members can tell an echo (reader/echo.h). It does so only for a
+ * topic with witnesses, so that groups before rules 6 keep their files as they were. */
+static inline void blocklist_choose_group(struct blocklist_choice *choice, const struct hash *chain) {
+    bytes_to_hex(chain->bytes, BLOCKLIST_GROUP_BYTES / 2, choice->group);
 }
 
 /* Each is false for an unknown name. */

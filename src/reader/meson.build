@@ -1,6 +1,6 @@
 reader_deps = [subject_dep, zlib, libzip]
 reader_lib = static_library('reader',
-  'exchange.c', 'report.c', 'sniff.c', 'tokens.c', 'unpack.c',
+  'echo.c', 'exchange.c', 'report.c', 'sniff.c', 'tokens.c', 'unpack.c',
   'evidence/evidence_file.c', 'evidence/evidence_roles.c', 'evidence/evidence_row.c', 'evidence/evidence_survey.c',
   'evidence/influx.c', 'evidence/judged.c', 'evidence/logger.c', 'evidence/senml.c', 'evidence/upload.c',
   'evidence/vote.c',

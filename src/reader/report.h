@@ -153,6 +153,7 @@ struct reports {
     enum marking widest;       /* the strictest marking that is still shared */
     const struct guide *guide; /* may be NULL */
     json_t *undefined;         /* NULL, or an object whose keys become the ids of markings that nothing defines */
+    const char *own_creator; /* NULL, or the STIX identity of the group, whose indicators are void (reader/echo.h) */
     /* Resolves an id that the file doesn't define, into SUBJECT_BYTES_MAX + 1 bytes; false if unknown. May be
      * NULL. */
     bool (*explain)(void *context, struct slice id, char *ret_subject, struct report_traits *ret_traits);
@@ -175,6 +176,7 @@ struct reports {
     uint32_t subjects_count;
     uint32_t subjects_capacity;
     uint32_t ignored;             /* irrelevant objects, such as identities and relationships */
+    uint32_t echoed;              /* those of them that are the group's own indicators */
     uint32_t expired;             /* indicators past their validity */
     uint32_t outdated;            /* reports whose time is more than the span ago */
     uint32_t superseded;          /* reports of which there is a newer version */

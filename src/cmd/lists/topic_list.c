@@ -6,8 +6,9 @@
 #include "publish/cutouts.h"
 #include "wire/line.h"
 
-int topic_list_get(const struct invocation *invocation, const char *topic, const char *resource,
-                   struct reply *ret_reply) {
+/* `choice` may be NULL. Otherwise it is told of the group. */
+static int topic_list_fetch(const struct invocation *invocation, const char *topic, const char *resource,
+                            struct blocklist_choice *choice, struct reply *ret_reply) {
     char path[128];
     struct client *client;
     int code = options_check_topic(invocation, topic);
@@ -15,8 +16,18 @@ int topic_list_get(const struct invocation *invocation, const char *topic, const
     if (code != COMMAND_DONE) return code;
     (void)snprintf(path, sizeof path, "/v1/topics/%s%s", topic, resource);
     code = client_get(client, path, ret_reply);
+    if (code == COMMAND_DONE && choice != NULL && ret_reply->witnesses > 0) {
+        code = client_meet_group(client);
+        blocklist_choose_group(choice, &client_config(client)->chain);
+        if (code != COMMAND_DONE) reply_free(ret_reply);
+    }
     client_close(client);
     return code;
+}
+
+int topic_list_get(const struct invocation *invocation, const char *topic, const char *resource,
+                   struct reply *ret_reply) {
+    return topic_list_fetch(invocation, topic, resource, NULL, ret_reply);
 }
 
 typedef void topic_list_visit(void *context, const struct list_entry *entry, uint32_t rank);
@@ -58,8 +69,8 @@ static enum status topic_list_read(struct slice text, const struct blocklist_cho
 static int topic_list_each(const struct invocation *invocation, const char *topic, struct blocklist_choice *choice,
                            topic_list_visit *visit, void *context, enum marking *ret_marking) {
     struct reply reply;
-    int code =
-        topic_list_get(invocation, topic, choice->best > 0 ? "/list?format=ranked" : "/list?format=entries", &reply);
+    int code = topic_list_fetch(invocation, topic, choice->best > 0 ? "/list?format=ranked" : "/list?format=entries",
+                                choice, &reply);
     if (code != COMMAND_DONE) return code;
     choice->has_covers = reply.has_covers;
     choice->witnesses = reply.witnesses;

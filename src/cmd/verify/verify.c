@@ -223,6 +223,9 @@ static int verify_check_spelling(const struct invocation *invocation, const stru
 
 static int verify_write_list(struct verify_case *file) {
     struct list_entry entry;
+    struct hash chain;
+    genesis_chain(&file->genesis, &chain);
+    blocklist_choose_group(&file->output.list.choice, &chain);
     blocklist_choose_topic(&file->output.list.choice, &file->result.topic);
     for (struct slice rest = file->result.entries, text; rest.bytes > 0;) {
         MUST(certificate_next_entry(&rest, &text, &entry));

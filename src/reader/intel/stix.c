@@ -347,7 +347,10 @@ static enum status judge_indicator(struct stix *stix) {
         return value_blame(stix->tokens, "pattern", &stix->pattern, STATUS_BAD_TYPE, "a string was expected");
     struct slice pattern = slice_of(stix->pattern_text, stix->pattern_bytes);
     TRY(value_check_whole(stix->tokens, "pattern", &stix->pattern, pattern));
-    bool is_unclear = pattern.bytes == 0 || (stix->says_benign && stix->says_malicious);
+    const char *own = stix->reports->own_creator;
+    bool is_echo = own != NULL && slice_equal(creator_of(stix), slice_of_text(own));
+    stix->reports->echoed += is_echo;
+    bool is_unclear = is_echo || pattern.bytes == 0 || (stix->says_benign && stix->says_malicious);
     stix->reports->ignored += is_unclear;
     if (pattern.bytes == 0) return STATUS_OK;
     TRY(add_subject(stix, pattern, report.version_us,

@@ -4,6 +4,9 @@
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "reader/echo.h"
+#include "reader/field/typed.h"
+#include "text/plain.h"
 #include "text/scan.h"
 
 struct detections_row {
@@ -58,10 +61,18 @@ static bool detections_is_traffic(struct detections_row row) {
     return type.bytes > 0 && !scan_is(type, "alert") && detections_field(row, "flow_id").bytes > 0;
 }
 
+/* CrowdSec also lists what its vendor, a subscription or an import has decided, and what it only simulates. */
+static bool detections_is_hearsay(struct detections_row row) {
+    return detections_field(row, "alert_id").bytes > 0 && detections_field(row, "simulated").bytes > 0 &&
+           (!scan_is(detections_field(row, "source"), "crowdsec") ||
+            !scan_is(detections_field(row, "simulated"), "false"));
+}
+
 static void detections_take_event(struct detections *log, struct detections_row row, struct slice subject,
                                   struct text *sightings) {
     uint64_t time_us = 0;
-    bool is_chosen = guide_chooses(log->guide, row.columns, row.values, row.count) && !detections_is_traffic(row);
+    bool is_chosen = guide_chooses(log->guide, row.columns, row.values, row.count) && !detections_is_traffic(row) &&
+                     !detections_is_hearsay(row);
     *(is_chosen ? &log->chosen : &log->passed) += 1;
     if (!is_chosen) return;
     if (scan_trim(subject).bytes == 0 || scan_begins(scan_trim(subject), "#")) {
@@ -69,7 +80,10 @@ static void detections_take_event(struct detections *log, struct detections_row 
     } else if (!detections_find_time(log->guide, row, &time_us)) {
         detections_put_bad(log, "its time is missing or can't be read; see --column time=NAME", sightings);
     } else {
-        detections_put_clean(sightings, scan_trim(subject));
+        struct subject typed;
+        bool is_typed =
+            scan_has(subject, ":") && !plain_has_controls(subject) && typed_guess(scan_trim(subject), &typed);
+        detections_put_clean(sightings, is_typed ? subject_text(&typed) : scan_trim(subject));
         if (time_us > 0) text_format(sightings, "\t%" PRIu64, time_us / 1000000);
         text_put_text(sightings, "\n");
     }
@@ -179,6 +193,10 @@ enum status detections_take(struct detections *log, char *line, size_t bytes, st
     (void)scan_suffix(&whole, "\r");
     const struct slice text = scan_trim(whole);
     log->line++;
+    if (echo_in_line(text, log->line == 1))
+        return blame_line(
+            ret_blame, log->line, STATUS_CONFLICT,
+            "Credimus has written this, and a list must not come back as evidence; report only what this host has seen");
     if (text.bytes == 0 || scan_begins(text, "#")) return STATUS_OK;
     if (log->header == NULL && scan_begins(text, guide_has_columns(log->guide) ? "{[" : "{"))
         return detections_take_json(log, text, sightings, ret_blame);

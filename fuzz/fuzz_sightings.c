@@ -1,0 +1,60 @@
+/* Fuzz target: a detector's log, and the lines that a host sends. The first byte chooses the guide. Whatever is taken passes
+ * the filter, is not allowed, and is taken again unchanged, as it is when it comes from the spool. */
+#include <stdlib.h>
+
+#include "publish/sighting.h"
+#include "reader/echo.h"
+#include "reader/table/detections.h"
+#include "require.h"
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);
+
+static void fuzz_judge_sightings(struct slice rest, uint8_t ipv6_bits) {
+    static struct filter filter;
+    struct allowlist allowed = {0};
+    const struct sighting_terms terms = {1800000000, SIGHTING_FOR_DEFAULT_S, ipv6_bits, &filter, &allowed};
+    struct slice line;
+    allowlist_keep_network(&allowed, prefix_of("2001:db8::1"), ALLOW_ANY_KIND);
+    allowlist_keep(&allowed, ALLOW_BELOW, "shop.example", ALLOW_ANY_KIND);
+    allowlist_settle(&allowed);
+    for (uint64_t number = 0; sighting_next_line(&rest, &number, &line);) {
+        struct sighting seen, again;
+        if (sighting_judge(&terms, line, &seen) != SIGHTING_TAKEN) continue;
+        require(seen.seen_s <= terms.now_s && !sighting_is_allowed(&allowed, &seen.subject));
+        require(filter_judge(&filter, subject_text(&seen.subject), NULL) == FILTER_PASSES);
+        require(sighting_judge(&terms, subject_text(&seen.subject), &again) == SIGHTING_TAKEN);
+        require(slice_equal(subject_text(&seen.subject), subject_text(&again.subject)));
+    }
+    allowlist_free(&allowed);
+}
+
+static void fuzz_read_detections(const struct guide *guide, struct slice rest, struct text *sightings) {
+    struct detections log = {.guide = guide};
+    struct blame blame;
+    struct slice line;
+    enum status status = STATUS_OK;
+    for (uint64_t number = 0; status == STATUS_OK && sighting_next_line(&rest, &number, &line);) {
+        char *copy = malloc(line.bytes);
+        require(copy != NULL);
+        status = detections_take(&log, memcpy(copy, line.data, line.bytes), line.bytes, sightings, &blame);
+        free(copy);
+    }
+    detections_free(&log);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
+    static const char *const columns[] = {"subject=ip", "subject=2", "subject=a[].ip", "time=t"};
+    struct guide guide = {0};
+    struct text sightings = {0};
+    if (bytes == 0) return 0;
+    const struct slice text = slice_of(data + 1, bytes - 1);
+    for (unsigned i = 0; i < sizeof columns / sizeof *columns; i++)
+        if (data[0] >> i & 1) require(guide_add_column(&guide, columns[i]));
+    if (data[0] & 16) require(guide_add_choice(&guide, "k=v"));
+    (void)echo_in_file(text, "0123456789abcdef");
+    fuzz_judge_sightings(text, (uint8_t)(SIGHTING_IPV6_BITS_MIN + data[0] % 81));
+    fuzz_read_detections(&guide, text, &sightings);
+    fuzz_judge_sightings(slice_of(sightings.data, sightings.bytes), 128);
+    text_free(&sightings);
+    return 0;
+}
