@@ -38,6 +38,7 @@ from ._follow import Follower, Update, follow
 from ._library import version as _version
 from ._member import Member
 from ._rounds import Round
+from ._sightings import Refusal, Reported
 from ._topics import Change, Cover, Found, LeftOut, ListStanding, Move, Moved, Moves, Overlap, Proposal, Source, Topic
 from ._verify import (
     CertifiedEntry,
@@ -59,7 +60,7 @@ __all__ = [
     "CertifiedList", "CertifiedTerms", "CertifiedTopic", "Change", "Cover", "Duration", "Error", "Event", "Events",
     "Evidence", "Finding", "Follower", "Found", "InvalidCertificate", "InvalidReceipt", "LeftOut", "ListStanding",
     "Member", "Move", "Moved", "Moves", "NotChecked", "Note", "Number", "Overlap", "Pending", "Proposal", "Range",
-    "Ranges", "Reading", "Refused", "Round", "Said", "Signer", "Source", "Standing", "State", "Status", "Terms",
-    "Topic", "TrackRecord", "UnexpectedVerdict", "Unreachable", "Update", "Verdict", "Written", "follow", "verify",
-    "verify_absence", "verify_blocklist", "verify_list", "verify_receipt",
+    "Ranges", "Reading", "Refusal", "Refused", "Reported", "Round", "Said", "Signer", "Source", "Standing", "State",
+    "Status", "Terms", "Topic", "TrackRecord", "UnexpectedVerdict", "Unreachable", "Update", "Verdict", "Written",
+    "follow", "verify", "verify_absence", "verify_blocklist", "verify_list", "verify_receipt",
 ]  # fmt: skip

@@ -3,6 +3,7 @@
 import hashlib
 import math
 import re
+import time
 from collections.abc import Iterable, Iterator
 from datetime import datetime
 from typing import Any, Literal
@@ -14,9 +15,11 @@ from ._errors import BadAnswer, Refused
 from ._events import Events
 from ._evidence import Evidence, Reach, evidence_fields, in_utc, target_fields
 from ._rounds import Round, Rounds
+from ._sightings import Receipt, Refusal, Reported, Sighting, portions
 from ._topics import Change, Changes, Found, Lookup, Moves, Overlap, Proposal, Topic, Topics
 
 MODES = {"same": "panel", "own": "pool"}
+RATE_TRIES = 10
 LOOKUP_BATCH = 5000  # Even the longest subjects then fit into one request.
 
 
@@ -303,6 +306,36 @@ class Member:
         """Take back this member's waiting vote about a topic."""
         return self._write_one(f"{_topic(topic)}/proposals", {"withdraw": True}, ack)
 
+    def report(
+        self,
+        sightings: Iterable[Sighting],
+        *,
+        topic: str = "threats",
+        lasting: Duration | None = None,
+        ipv6_bits: int | None = None,
+    ) -> Reported:
+        """Report what this host has seen: subjects, or pairs of a subject and when it was seen.
+
+        A token with the role report is enough. Nothing is spooled, but after `Unreachable` it is safe to call again.
+        The member's limit on a token's rate slows a long call down.
+
+        Args:
+            sightings: One subject may also be given alone.
+            topic: The list.
+            lasting: How long after it was seen a report ends; 14 days by default.
+            ipv6_bits: The length of the network that an IPv6 address stands for; 64 by default.
+        """
+        query = {"for": None if lasting is None else math.ceil(seconds(lasting)), "ipv6": ipv6_bits}
+        accepted, refusals = 0, []
+        for subjects, body in portions(sightings):
+            receipt = decode(self._fetch_patiently(f"{_topic(topic)}/sightings", query, body), Receipt)
+            numbers = {refused.line for refused in receipt.refusals} & set(range(1, len(subjects) + 1))
+            if len(numbers) != len(receipt.refusals) or receipt.accepted + len(numbers) != len(subjects):
+                raise BadAnswer(f"the answer does not account for {len(subjects)} sightings")
+            accepted += receipt.accepted
+            refusals += [Refusal(subjects[each.line - 1], each.reason, each.detail) for each in receipt.refusals]
+        return Reported(accepted, tuple(refusals))
+
     def lookup(self, *subjects: str, topic: str = "threats") -> list[Found]:
         """Where each subject stands, in the order given. Any spelling matches."""
         if not all(subject.strip() and not re.search(r"[\x00-\x1f\x7f-\x9f]", subject.strip()) for subject in subjects):
@@ -412,6 +445,16 @@ class Member:
         """
         query = {"types": ",".join(types) or None, "question": question and _id(question)}
         return Events(self._connection, query, after, seconds(timeout))
+
+    def _fetch_patiently(self, path: str, query: Fields, body: bytes) -> bytes:
+        for _ in range(RATE_TRIES):
+            try:
+                return self._connection.fetch(path, query, body)
+            except Refused as refused:
+                if refused.error != "TOO_OFTEN":
+                    raise
+            time.sleep(1)
+        return self._connection.fetch(path, query, body)
 
     def _write_one(self, path: str, fields: Fields, ack: Ack) -> Written:
         return self._write(path, given(fields), ack)

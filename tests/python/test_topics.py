@@ -49,6 +49,21 @@ class Topics(unittest.TestCase):
         self.assertEqual([(first.content(one), one.held) for one in said], [(b"\x00\xff a sample", True)] * 3)
         self.assertRaises(BadAnswer, first.content, replace(said[0], content="0" * 64))
 
+    def test_a_host_reports_and_hears_what_is_refused(self) -> None:
+        directory = cluster.members[1].directory
+        token = cluster.run("token", "add", directory, "host", "--role", "report").strip()
+        host, old = Member(directory, token=token), datetime.now(timezone.utc) - timedelta(hours=2)
+        fresh = [f"198.18.0.{i}" for i in range(150)]
+        answer = host.report([*fresh, "10.0.0.1", ("198.18.1.1", old)], lasting=timedelta(hours=1))
+        refused = [(each.subject, each.reason) for each in answer.refusals]
+        self.assertEqual((answer.accepted, refused), (150, [("10.0.0.1", "reserved"), ("198.18.1.1", "too_old")]))
+        self.assertEqual(host.report("seen.example").accepted, 1)
+        cluster.wait_until(lambda: first.lookup("seen.example")[0].standing == "open", "the group has it")
+        self.assertRaises(ValueError, host.report, ["a.example\nb.example"])
+        self.assertRaises(Refused, host.lookup, "seen.example")
+        cluster.run("report", directory, "--take-back", "host")
+        cluster.wait_until(lambda: cluster.members[1].get("/v1/sources")["pending"] == 0, "all is taken back")
+
     def test_a_long_lookup_keeps_its_order(self) -> None:
         subjects = [f"host-{i}.example" for i in range(5001)]
         self.assertEqual([found.subject for found in first.lookup(*subjects)], subjects)
