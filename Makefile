@@ -42,7 +42,7 @@ ifeq ($(MESON_TESTTHREADS),)
 unexport MESON_TESTTHREADS
 endif
 
-.PHONY: all check interop blocklists networks browser cometbft conformance cluster-long follow-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim planted-bugs canaries lab arm64 format deb container-test deploy-test install clean help
+.PHONY: all check detectors interop blocklists networks browser cometbft conformance cluster-long follow-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim planted-bugs canaries lab arm64 format deb container-test deploy-test install clean help
 .DEFAULT_GOAL := all
 
 all: ## build the binary (build/credimus), installing missing packages first
@@ -62,6 +62,11 @@ cluster-long: ## run the long network, clock, disk and crash tests (about ten mi
 	$(WITH_TESTS)
 	@$(NINJA) $(BUILD) credimus tests/cluster/credimus-next
 	@CREDIMUS_LONG=yes scripts/run-tests $(BUILD) --suite net --setup=long
+	@CREDIMUS=$(BUILD)/credimus python3 -B tests/cluster/test_report_kill.py
+
+detectors: all ## run the recipes for reporting with real fail2ban, CrowdSec and Cowrie, which it downloads (a minute; needs root)
+	@scripts/unpack-detectors $(BUILD)/detectors
+	@CREDIMUS=$(BUILD)/credimus python3 -B tests/cluster/test_detectors.py $(BUILD) || test $$? = 77
 
 follow-long: all ## put a follower and a mirror through many changes, kills and lost answers (minutes)
 	@CREDIMUS=$(BUILD)/credimus CREDIMUS_LONG=yes python3 -B tests/cluster/test_follow_chance.py

@@ -24,6 +24,14 @@ list_unit = configure_file(input: 'systemd/credimus-list@.service.in', output: '
   configuration: unit_values + {'datadir': get_option('prefix') / get_option('datadir')}, install_dir: unit_dir)
 follow_unit = configure_file(input: 'systemd/credimus-follow@.service.in', output: 'credimus-follow@.service',
   configuration: unit_values + {'datadir': get_option('prefix') / get_option('datadir')}, install_dir: unit_dir)
+report_values = unit_values + {'datadir': get_option('prefix') / get_option('datadir')}
+report_unit = configure_file(input: 'systemd/credimus-report.service.in', output: 'credimus-report.service',
+  configuration: report_values, install_dir: unit_dir)
+source_unit = configure_file(input: 'systemd/credimus-source@.service.in', output: 'credimus-source@.service',
+  configuration: report_values, install_dir: unit_dir)
+install_data('systemd/credimus-report.timer', install_dir: unit_dir)
+configure_file(input: 'fail2ban/credimus.conf.in', output: 'credimus.conf', configuration: report_values,
+  install_dir: get_option('datadir') / 'credimus' / 'fail2ban')
 install_data('systemd/credimus.sysusers', rename: 'credimus.conf', install_dir: get_option('prefix') / 'lib' / 'sysusers.d')
 install_data('update-list', install_dir: get_option('datadir') / 'credimus', install_mode: 'rwxr-xr-x')
 install_data('systemd/credimus-feed@.timer', 'systemd/credimus-list@.timer', install_dir: unit_dir)

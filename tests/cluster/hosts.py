@@ -2,9 +2,19 @@
 
 import json
 import os
+import re
 import subprocess
+from pathlib import Path
 
 from cluster import Cluster, Member
+
+ROOT = Path(__file__).resolve().parents[2]
+
+
+def recipe(containing: str) -> str:
+    """A block of the manual."""
+    blocks = re.findall(r"^```ini\n(.*?)^```", (ROOT / "docs/use/report.md").read_text(), re.M | re.S)
+    return next(str(block) for block in blocks if containing in block)
 
 
 class Host:
@@ -36,6 +46,18 @@ class Host:
         done = subprocess.run(self.command(*arguments), capture_output=True, text=True, input=text, timeout=300)
         assert done.returncode == expect, (arguments, done.returncode, done.stdout, done.stderr)
         return done
+
+    def source(self, containing: str, changes: dict[str, str]) -> subprocess.Popen[str]:
+        """What credimus-source@.service runs with that recipe."""
+        text = recipe(containing)
+        for old, new in changes.items():
+            text = text.replace(old, new)
+        settings = dict(re.findall(r'^(\w+)="(.*)"$', text, re.M))
+        settings |= {"MEMBER": self.url, "CREDIMUS": self.member.cluster.binary}
+        settings |= {"CREDIMUS_SPOOL": self.spool, "CREDIMUS_TOKEN_FILE": self.token_file}
+        unit = (ROOT / "packaging/systemd/credimus-source@.service.in").read_text()
+        command = re.findall(r"^ExecStart=(.*)$", unit, re.M)[0].replace("$$", "$")
+        return subprocess.Popen(command, shell=True, env=os.environ | settings, stdout=subprocess.PIPE, text=True)
 
     def flush(self, expect: int = 0) -> str:
         return self.member.cluster.run("report", "--flush", "--spool", self.spool, expect=expect)

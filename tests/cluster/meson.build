@@ -59,6 +59,7 @@ foreach name, arguments : {
   'partition': [],
   'pipe': [],
   'report': [],
+  'report_kill': ['4'],
   'prune': [],
   'recovery': [],
   'refound': [],

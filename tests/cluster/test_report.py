@@ -4,9 +4,11 @@ import concurrent.futures
 import json
 import os
 import pathlib
+import re
 import signal
 import subprocess
 import time
+import uuid
 from collections.abc import Callable
 
 from cluster import Cluster, Member, Refused
@@ -287,6 +289,66 @@ def logs_are_read_by_their_columns(cluster: Cluster) -> None:
     assert reported(member).keys() - before == {f"192.0.2.{i}" for i in (50, 57, 58, 60, 61, 62)}
 
 
+def the_recipe_for_suricata_takes_grave_alerts(cluster: Cluster) -> None:
+    """The events have the form that Suricata's manual shows."""
+    member, log = cluster.members[2], pathlib.Path(cluster.directory, "eve.json")
+    host, before = Host(member, "suricata"), reported(member).keys()
+    now = time.strftime("%Y-%m-%dT%H:%M:%S.251547+0000", time.gmtime())
+    flow = {"timestamp": now, "flow_id": 586497171462735, "src_port": 50096, "dest_ip": "203.0.113.80", "proto": "TCP"}
+    alert = {"action": "allowed", "gid": 1, "signature_id": 1000001, "signature": "SCAN ssh", "severity": 2}
+    grave = flow | {"event_type": "alert", "metadata": {"flowbits": ["a", "b"]}, "alert": alert}
+    counters = {f"module{k}": {f"counter{i}": i for i in range(30)} for k in range(30)}
+    stats = {"timestamp": now, "event_type": "stats", "stats": counters}
+    others = [grave | {"proto": "UDP"}, grave | {"alert": alert | {"severity": 3}}, flow | {"event_type": "flow"}]
+    log.write_text(lines_of([stats, grave | {"src_ip": "192.0.2.70"}, *(o | {"src_ip": "192.0.2.71"} for o in others)]))
+    changes = {"/var/log/suricata/eve.json": str(log), "tail -F": "tail"}
+    assert host.source("eve.json", changes).communicate()[0] == "1 reported\n"
+    assert reported(member).keys() - before == {"192.0.2.70"}
+
+    arguments = "import", member.directory, str(log), "--source", "ids", "--column", "subject=src_ip", "--dry-run"
+    log.write_text(lines_of([grave | {"src_ip": "192.0.2.72"}, grave | {"src_ip": "192.0.2.73"}]))
+    assert [float(json.loads(line)["llr"]) > 0 for line in cluster.run(*arguments).splitlines()] == [True, True]
+
+
+def the_list_never_comes_back(cluster: Cluster) -> None:
+    member, path = cluster.members[3], f"{cluster.directory}/echo"
+    host = Host(member, "parrot")
+    for other in cluster.members[:3]:
+        other.post("/v1/topics/threats/sightings", "echo.example", kind="text/plain")
+    cluster.wait_until(lambda: standing(member, "echo.example") == "listed", "the domain is listed")
+    for form in ("list", "hosts", "rpz", "adblock", "dnsmasq", "stix"):
+        cluster.run("export", member.directory, "--format", form, "-o", path)
+        assert "own list" in cluster.run("import", member.directory, path, "--source", "echo", expect=1), form
+    bundle = json.loads(pathlib.Path(path).read_text())
+    indicator = next(each for each in bundle["objects"] if each["type"] == "indicator")
+    foreign = {"id": f"indicator--{uuid.uuid4()}", "created_by_ref": f"identity--{uuid.uuid4()}"}
+    bundle["objects"].append(indicator | foreign | {"pattern": "[domain-name:value = 'partner.example']"})
+    told = cluster.run("import", member.directory, "-", "--source", "echo", "--dry-run", text=json.dumps(bundle))
+    assert [json.loads(line)["subject"] for line in told.splitlines()] == ["partner.example"], told
+
+    own = member.get("/v1/topics/threats/list").decode()
+    pathlib.Path(path).write_text("first.example\n" + own)
+    assert "own list" in cluster.run("feed", member.directory, "--list", path, "--source", "echo", expect=1)
+    for text in (own, cluster.run("export", member.directory, "--format", "csv")):
+        assert "must not come back" in host.report("-", text=text, expect=1).stderr
+    watched = cluster.run("watch", member.directory, "--topic", "threats", "--after", "start", "--once")
+    assert "must not come back" in host.report("-", "--column", "subject=subject", text=watched, expect=1).stderr
+    assert sources(member)[host.name]["reports"] == 0
+    for header in ("(group 0123456789abcdef)", ""):  # another group's, and one of an earlier release
+        text = re.sub(r"\(group \w+\)", header, own)
+        assert "echo.example" in cluster.run("import", member.directory, "-", "--source", "x", "--dry-run", text=text)
+
+
+def evidence_may_name_its_topic(cluster: Cluster) -> None:
+    member = cluster.members[0]
+    line = {"topic": "threats", "subject": "told.example", "observation": "o", "probability": 0.8}
+    lines = [line | {"for": 60, "reach": "and-below"}, line | {"subject": "secret.example", "tlp": "red"}]
+    cluster.run("import", member.directory, "-", "--ack", "committed", text=lines_of(lines))
+    (told,) = member.get("/v1/topics/threats/reports?observation=o")["subjects"]
+    assert (told["subject"], told["reports"][0]["reach"]) == ("told.example", "and-below")
+    assert left_of(told["reports"][0]) <= 60
+
+
 def on_rules_5_the_member_ends_reports_itself() -> None:
     with Cluster(4, rules=5) as cluster:
         member = cluster.members[0]
@@ -297,6 +359,7 @@ def on_rules_5_the_member_ends_reports_itself() -> None:
         member.kill()
         restart(cluster, member)
         cluster.wait_until(lambda: reported(member).keys() == {"192.0.2.2"}, "the short report is retracted")
+        assert member.get("/v1/topics/threats/list").startswith(b"# Credimus list: threats\n")
         assert "until_us" not in reported(member)["192.0.2.2"]
 
 
@@ -307,6 +370,9 @@ def main() -> None:
         bad_lines_are_named_and_harm_nobody(cluster)
         one_token_is_taken_back(cluster)
         logs_are_read_by_their_columns(cluster)
+        the_recipe_for_suricata_takes_grave_alerts(cluster)
+        the_list_never_comes_back(cluster)
+        evidence_may_name_its_topic(cluster)
         the_spool_outlasts_an_outage(cluster)
         the_record_waits_for_the_group(cluster)
     on_rules_5_the_member_ends_reports_itself()
