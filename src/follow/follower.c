@@ -9,6 +9,8 @@
 #include "home/log.h"
 
 enum { FOLLOWER_TICK_MS = 1000, FOLLOWER_ENDING_TICK_MS = 5 };
+/* Each attempt at a full disk may write a whole list. */
+enum { FOLLOWER_RETRY_TICKS = 10 };
 
 uint64_t follower_age_us(const struct list_follower *follower) {
     const struct copy_facts *facts = copy_facts(follower->copy);
@@ -66,8 +68,10 @@ static void follower_watch_age(struct list_follower *follower) {
 }
 
 static void follower_tend(struct list_follower *follower, bool is_last) {
-    journal_tend(&follower->journal, follower->copy);
-    if (follower->mirror != NULL) mirror_tend(follower->mirror, follower->copy, uv_now(follower->tick.loop), is_last);
+    bool may_retry = is_last || follower->ticks++ % FOLLOWER_RETRY_TICKS == 0;
+    if (may_retry || !follower->journal.is_behind) journal_tend(&follower->journal, follower->copy);
+    if (follower->mirror != NULL && (may_retry || mirror_trouble(follower->mirror) == NULL))
+        mirror_tend(follower->mirror, follower->copy, uv_now(follower->tick.loop), is_last);
 }
 
 static void follower_on_tick(uv_timer_t *timer) {

@@ -31,6 +31,7 @@ struct list_follower {
 
     struct turns *turns;
     uv_timer_t tick;
+    uint64_t ticks;
     uint64_t changes;
     bool is_stale;
     bool is_ending;

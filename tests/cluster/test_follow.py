@@ -10,6 +10,7 @@ import threading
 import time
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
+from itertools import pairwise
 from pathlib import Path
 
 from cluster import Cluster
@@ -231,6 +232,29 @@ def a_mirror_serves_followers_and_the_timer(cluster: Cluster) -> None:
         assert (timer / "list").read_text() == mirror.output.read_text()
 
 
+def a_mirror_and_a_state_stay_small(cluster: Cluster) -> None:
+    """The mirror is given an invented past, and the journal deltas that it has already."""
+    member = cluster.members[0]
+    with Follower(cluster, "bounded") as mirror:
+        publish, folder = (source(member), "--publish", str(mirror.www)), mirror.www / TOPIC
+        mirror.once(*publish)
+        listed(cluster, "bounded.example")
+        mirror.once(*publish)
+        head = (folder / "head").read_text().split()
+        oldest, journal = int(head[2]), (mirror.state / "changes").read_bytes()
+        (folder / "head").write_text(f"{head[0]}\nheight 1\nheight {oldest}\nheight {head[4]}\n")
+        (folder / f"deltas/1-{oldest}").write_bytes(bytes(1 << 20))
+        (folder / "deltas/7-8.part").touch()
+        (mirror.state / "changes").write_bytes(
+            journal * (1 + (mirror.state / "list.cert").stat().st_size // len(journal))
+        )
+        listed(cluster, "pruned.example")
+        mirror.once(*publish)
+        heights = (folder / "head").read_text().split()[2::2]
+        assert heights[:2] == head[2::2] and {*os.listdir(folder / "deltas")} == {*map("-".join, pairwise(heights))}
+        assert (mirror.state / "changes").stat().st_size == 0 and b"pruned" in (mirror.state / "list.cert").read_bytes()
+
+
 def a_mirror_passes_on_nothing_that_is_unsigned(cluster: Cluster) -> None:
     member = cluster.members[0]
 
@@ -354,6 +378,7 @@ CASES: tuple[Callable[[Cluster], None], ...] = (
     a_restart_needs_no_network_and_trusts_no_file,
     a_mirror_serves_followers_and_the_timer,
     sources_without_deltas_are_polled,
+    a_mirror_and_a_state_stay_small,
     a_mirror_passes_on_nothing_that_is_unsigned,
     a_mirror_withdraws_a_list_that_becomes_confidential,
     it_gives_up_its_rights,
