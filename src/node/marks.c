@@ -173,6 +173,10 @@ enum status node_look_at_replica(struct node *node) {
     struct replica_status status;
     replica_status(node->replica, &status);
     if (!status.lane_closed) return STATUS_OK;
+    if (status.is_stranded)
+        node_log(
+            LOG_ERROR,
+            "this member knows no other that could tell it what it signed, so it signs nothing; see: credimus status");
     node_log(LOG_WARNING,
              "this member lost track of what it signed, so it sends no evidence until its lane is reopened");
     if (node->forgetful) return STATUS_OK; /* already marked and logged */

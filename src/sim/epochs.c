@@ -175,14 +175,20 @@ bool sim_counts(const struct sim *sim, uint32_t member) {
     return !sim->liar[member] && !member_set_has(&sim_newest_epoch(sim)->absent, member);
 }
 
+/* The block that ended its epoch alone may have reached nobody. */
 bool sim_is_stranded(const struct sim *sim) {
-    for (uint32_t m = 0; m < sim->config.members && sim_newest_epoch(sim)->heads == 1; m++) {
+    uint64_t reached = 0, stranded_in = UINT64_MAX;
+    for (uint32_t m = 0; m < sim->config.members; m++) {
         struct replica_status status;
-        if (!sim_counts(sim, m) || sim->members[m].replica == NULL) continue;
+        if (sim->liar[m] || sim->members[m].replica == NULL) continue;
         replica_status(sim->members[m].replica, &status);
-        return sim->lost[m] && status.forgetful;
+        reached = num_max_u64(reached, status.epoch);
+        if (!sim->lost[m] || !status.forgetful) continue;
+        if (sim_counts(sim, m) && sim_newest_epoch(sim)->heads == 1) return true;
+        if (status.is_member && roster_heads(replica_roster(sim->members[m].replica)) == 1)
+            stranded_in = status.epoch;
     }
-    return false;
+    return stranded_in == reached;
 }
 
 uint32_t sim_live(const struct sim *sim) {

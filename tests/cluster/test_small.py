@@ -2,6 +2,7 @@
 don't complete, new keys, and each way back from a lost ledger. `test_small.py NAME` runs one story."""
 
 import glob
+import itertools
 import json
 import os
 import shutil
@@ -13,7 +14,7 @@ from pathlib import Path
 
 from cluster import Cluster, Member
 from following import Follower, source
-from roster import in_epoch, key_of, settled, wait_for_log
+from roster import in_epoch, key_of, log_of, settled, wait_for_log
 from small import admit, causes, join, listed, new_card, ready, report, restart, vote
 
 
@@ -39,6 +40,8 @@ def founded_by_one_card() -> None:
     card = new_card(cluster, "m0")
     assert "CometBFT" in cluster.run("group", "new", cluster.genesis, card, "--engine", "cometbft", expect=1)
     assert "rules 6" in cluster.run("testnet", "new", cluster.genesis + "5", "--members", "3", "--rules", "5", expect=2)
+    too_few = "testnet", "up", cluster.genesis + "c", "--members", "2", "--engine", "cometbft"
+    assert "native engine" in cluster.run(*too_few, expect=2)
     assert "decides alone" in cluster.run("group", "new", cluster.genesis, card)
     cluster.run("member", "join", cluster.members[0].directory, cluster.genesis)
     member = cluster.members[0] = Member(cluster, 0)
@@ -187,12 +190,32 @@ def a_lone_member_loses_its_ledger() -> None:
         assert listed(cluster, member, own_genesis(member)) == {"anew.example"}
 
 
+def an_old_group_invites() -> None:
+    """The newcomer, and later the founder, begin from a snapshot."""
+    with Cluster(1, engine="native") as cluster:
+        founder, counts = cluster.members[0], itertools.count()
+        while founder.status()["snapshot_height"] == 0:
+            for _ in range(50):
+                report([founder], f"{next(counts)}.example")
+        group = [founder, admit(cluster, [founder])]
+        assert "received the snapshot" in log_of(group[1])
+        report(group, "first.example", ack="final")
+        lose_ledger(founder)
+        founder.start()
+        wait_for_log(founder, "received the snapshot")
+        ready(cluster, founder)
+        report(group, "second.example", ack="final")
+        assert listed(cluster, founder) == {"first.example", "second.example"}
+        assert group[1].status()["misbehaviour"] == []
+
+
 STORIES: list[Callable[[], None]] = [
     founded_by_one_card,
     a_newcomer_that_never_starts,
     the_founder_loses_its_ledger,
     two_of_three_forget_and_then_one_vanishes,
     a_newcomer_meets_no_founder,
+    an_old_group_invites,
     a_lone_member_loses_its_ledger,
 ]
 

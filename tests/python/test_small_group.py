@@ -24,7 +24,7 @@ class Load(threading.Thread):
 
     def run(self) -> None:
         try:
-            for count in itertools.takewhile(lambda _: not self.stop.wait(0.02), itertools.count()):
+            for count in itertools.takewhile(lambda _: not self.stop.wait(0.05), itertools.count()):
                 with self.lock:
                     report(self.group, f"load-{count}.example", ack="local")
                     self.reporters[f"load-{count}.example"] = {member.number for member in self.group}

@@ -166,6 +166,13 @@ int testnet_plan_from(const struct invocation *invocation, uint32_t members_opti
     return COMMAND_DONE;
 }
 
+int testnet_check_size(const struct invocation *invocation, const struct testnet_plan *plan) {
+    if (plan->members >= genesis_members_min(plan->rules != 0 ? plan->rules : RULES_NEWEST, plan->engine))
+        return COMMAND_DONE;
+    return command_misuse(invocation, "fewer than %d members take rules %d and the native engine", MEMBERS_MIN,
+                          RULES_SMALL_GROUPS);
+}
+
 enum { OPTION_MEMBERS, OPTION_THRESHOLD, OPTION_BASE_PORT, OPTION_NAMES, OPTION_VACANT, OPTION_RULES, OPTION_ENGINE };
 
 static const struct option_spec options[] = {
@@ -197,9 +204,8 @@ static int testnet_run(const struct invocation *invocation) {
     code = option_number(invocation, OPTION_RULES, rules_min, RULES_NEWEST, RULES_NEWEST, &rules);
     if (code != COMMAND_DONE) return code;
     plan.rules = (uint32_t)rules;
-    if (plan.members < genesis_members_min(plan.rules, plan.engine))
-        return command_misuse(invocation, "fewer than %d members take rules %d and the native engine", MEMBERS_MIN,
-                              RULES_SMALL_GROUPS);
+    code = testnet_check_size(invocation, &plan);
+    if (code != COMMAND_DONE) return code;
     enum status status = testnet_create(&plan, &detail);
     if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
     if (plan.members == 1)

@@ -28,5 +28,7 @@ enum status testnet_create(const struct testnet_plan *plan, struct config_detail
  * returns COMMAND_USAGE. */
 int testnet_plan_from(const struct invocation *invocation, uint32_t members_option, uint32_t threshold_option,
                       uint32_t base_port_option, struct testnet_plan *ret_plan);
+/* Refuses too few members for the plan's rules and engine. Returns COMMAND_DONE, or prints the error and returns the exit status. */
+int testnet_check_size(const struct invocation *invocation, const struct testnet_plan *plan);
 
 #endif

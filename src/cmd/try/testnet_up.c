@@ -211,6 +211,7 @@ static int find_or_make(struct testnet *net) {
     const struct invocation *invocation = net->invocation;
     int code = testnet_plan_from(invocation, OPTION_MEMBERS, OPTION_THRESHOLD, OPTION_BASE_PORT, &plan);
     if (code == COMMAND_DONE) code = option_engine(invocation, OPTION_ENGINE, &plan.engine);
+    if (code == COMMAND_DONE) code = testnet_check_size(invocation, &plan);
     if (code == COMMAND_DONE) code = testnet_require_engine(net, plan.engine);
     if (code != COMMAND_DONE) return code;
     if (config_path(net->directory, GENESIS_FILE, path, sizeof path) != STATUS_OK ||

@@ -13,7 +13,7 @@ static struct stage stage_of(uint32_t rules, uint32_t members, uint32_t vacant) 
     struct stage stage = {.book = book_new(), .now_us = 1000};
     world_genesis(members, STATE_BYTES_MIN * 4, &genesis);
     genesis.members += vacant;
-    genesis.vacant = vacant;
+    genesis.vacant += vacant;
     genesis.rules = rules;
     stage.world = world_new_with_interval(&genesis, stage.book, SNAPSHOT_INTERVAL);
     return stage;

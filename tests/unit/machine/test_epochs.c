@@ -233,11 +233,41 @@ static void between_two_epochs_then_members_are_asked_by_the_next_roster(void **
 
 /* Refusals. */
 
+static void too_few_or_a_cheat_would_be_left_then_the_removal_is_refused(void **state) {
+    (void)state;
+    struct stage old = stage_under(RULES_SMALL_GROUPS - 1, 4), comet = stage_new(4), stage = stage_new(4);
+    machine_of(&comet)->genesis.engine = ENGINE_COMETBFT;
+    epochs_test_refused(&old, 0, epochs_test_remove_of(&old, 3), STATUS_BAD_VALUE);
+    epochs_test_refused(&comet, 0, epochs_test_remove_of(&comet, 3), STATUS_BAD_VALUE);
+    standing_on_proof(machine_of(&stage)->standing, 1, STANDING_PROOF_ANSWER);
+    empty_block(&stage, 0);
+    epochs_test_refused(&stage, 0, epochs_test_remove_of(&stage, 3), STATUS_FORKED);
+    all_say(&stage, 0xd, epochs_test_remove_of(&stage, 1));
+    assert_non_null(machine_next_roster(machine_of(&stage)));
+    stage_end(&old);
+    stage_end(&comet);
+    stage_end(&stage);
+}
+
+static void admission_is_a_week_old_then_it_lapses(void **state) {
+    (void)state;
+    struct machine_admission admission;
+    struct stage stage = stage_new(2);
+    all_say(&stage, 3, epochs_test_add_of(&stage, 2, "newcomer", 1));
+    stage_check_snapshot(&stage, ADMISSION_US - 1000000);
+    assert_true(machine_admission(machine_of(&stage), &admission));
+    stage_check_snapshot(&stage, 1000000);
+    assert_false(machine_admission(machine_of(&stage), &admission));
+    assert_int_equal(machine_proposal(machine_of(&stage), 0, &admission.change), STATUS_NOT_FOUND);
+    assert_int_equal(machine_roster(machine_of(&stage))->epoch, 0);
+    stage_end(&stage);
+}
+
 static void changes_that_cannot_be_made_then_refused_and_nothing_changed(void **state) {
     (void)state;
     struct stage stage = stage_with_vacant(4, 2);
     empty_block(&stage, 0);
-    epochs_test_refused(&stage, 0, epochs_test_remove_of(&stage, 3), STATUS_BAD_VALUE); /* three would be left */
+    epochs_test_refused(&stage, 0, epochs_test_change_of(&stage, CHANGE_WITHDRAW, 0), STATUS_NOT_FOUND);
     epochs_test_refused(&stage, 0, epochs_test_add_of(&stage, 2, "newcomer", 1), STATUS_CONFLICT);
     epochs_test_refused(&stage, 0, epochs_test_add_of(&stage, 6, "newcomer", 1), STATUS_UNKNOWN_MEMBER);
     epochs_test_refused(&stage, 0, epochs_test_add_of(&stage, 4, "member-1", 1), STATUS_DUPLICATE);
@@ -646,6 +676,8 @@ int main(void) {
         cmocka_unit_test(both_reach_a_quorum_in_one_block_then_the_first_in_order),
         cmocka_unit_test(rest_of_the_last_block_then_executed_as_ever),
         cmocka_unit_test(between_two_epochs_then_members_are_asked_by_the_next_roster),
+        cmocka_unit_test(too_few_or_a_cheat_would_be_left_then_the_removal_is_refused),
+        cmocka_unit_test(admission_is_a_week_old_then_it_lapses),
         cmocka_unit_test(changes_that_cannot_be_made_then_refused_and_nothing_changed),
         cmocka_unit_test(used_key_then_refused_for_ever),
         cmocka_unit_test(removed_member_then_nothing_that_it_says_is_taken),

@@ -98,7 +98,8 @@ void world_genesis(uint32_t members, uint64_t state_bytes, struct genesis *ret_g
     snprintf(ret_genesis->name, sizeof ret_genesis->name, "world");
     ret_genesis->created_us = 1;
     ret_genesis->threshold = THRESHOLD_DEFAULT;
-    ret_genesis->members = members;
+    ret_genesis->vacant = genesis_vacant_for(members, 0);
+    ret_genesis->members = members + ret_genesis->vacant;
     ret_genesis->state_bytes_max = state_bytes;
     ret_genesis->rules = RULES_NEWEST;
     for (uint32_t m = 0; m < members; m++) {

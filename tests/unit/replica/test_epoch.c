@@ -616,8 +616,8 @@ static void member_removed_then_the_others_go_on_without_it(void **state) {
     cluster_settle(cluster, 20000000);
     /* What it had told leaves an open question with it. */
     assert_int_equal(cluster_items(cluster, 0, question), 8);
-    /* Four are the fewest that there may be. */
-    assert_int_equal(epoch_test_propose(cluster, 0, epoch_test_remove_of(3)), STATUS_BAD_VALUE);
+    /* Three may be left. */
+    assert_int_equal(epoch_test_propose(cluster, 0, epoch_test_remove_of(3)), STATUS_OK);
     epoch_test_expect_nobody_guilty(cluster);
     cluster_free(cluster);
 }
