@@ -32,6 +32,7 @@ source_unit = configure_file(input: 'systemd/credimus-source@.service.in', outpu
 install_data('systemd/credimus-report.timer', install_dir: unit_dir)
 configure_file(input: 'fail2ban/credimus.conf.in', output: 'credimus.conf', configuration: report_values,
   install_dir: get_option('datadir') / 'credimus' / 'fail2ban')
+install_data('systemd/nftables.conf', install_dir: unit_dir / 'credimus-follow@nftables.service.d')
 install_data('systemd/credimus.sysusers', rename: 'credimus.conf', install_dir: get_option('prefix') / 'lib' / 'sysusers.d')
 install_data('update-list', install_dir: get_option('datadir') / 'credimus', install_mode: 'rwxr-xr-x')
 install_data('systemd/credimus-feed@.timer', 'systemd/credimus-list@.timer', install_dir: unit_dir)
