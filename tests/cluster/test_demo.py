@@ -82,7 +82,8 @@ def check_story():
                   "198.51.100.77 203.0.113.9 login-harbor.example", "REFUSED shortened.cert", "10. What to try next"):
         assert words in said or words in " ".join(said.split()), f"{words!r} is missing in:\n{said}"
     plain = " ".join(said.split())
-    has_host = os.access("/dev/net/tun", os.W_OK) and subprocess.run(["unshare", "-rn", "/usr/sbin/nft", "add table inet t"]).returncode == 0
+    probe = "PATH=$PATH:/usr/sbin; ip link add type veth && nft add table inet t"
+    has_host = subprocess.run(["unshare", "-rn", "sh", "-c", probe], capture_output=True).returncode == 0
     assert "203.0.113.66 is dropped" in plain or (not has_host and "to show that, the demo needs" in plain), said
     assert "\033" not in said, "colours are for terminals"
 

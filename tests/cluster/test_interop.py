@@ -46,9 +46,9 @@ def start_fail2ban(host: Machine, lasting: str) -> None:
     action = (ROOT / "packaging/fail2ban/credimus.conf.in").read_text()
     (folder / "action.d/credimus.conf").write_text(action.replace("@bindir@/credimus", host.site.binary))
     files = "".join(f"{name} = {folder / name}\n" for name in ("socket", "pidfile", "dbfile"))
-    (folder / "fail2ban.local").write_text(f"[Definition]\nlogtarget = STDERR\n{files}")
+    (folder / "fail2ban.local").write_text(f"[Definition]\nlogtarget = STDERR\nallowipv6 = yes\n{files}")
     settings = f'member="{url}", token="{token}", for="{lasting}", options="--spool {host.folder}/spool"'
-    jail = f"[DEFAULT]\nbanaction = nftables\naction = %(action_)s\n  credimus[{settings}]\n"
+    jail = f"[DEFAULT]\nignoreself = no\nbanaction = nftables\naction = %(action_)s\n  credimus[{settings}]\n"
     (folder / "jail.local").write_text(f"{jail}[sshd]\nbackend = polling\nlogpath = {host.folder}/auth\n")
     (host.folder / "auth").touch()
     modules = f"PYTHONPATH={unpacked('usr/lib/python3/dist-packages')}"
@@ -59,7 +59,9 @@ def fail_logins(host: Machine, *addresses: str) -> None:
     host.await_log("Jail 'sshd' started", "fail2ban")
     lines = (f"Failed password for root from {address} port {4000 + n} ssh2" for address in addresses for n in range(5))
     with (host.folder / "auth").open("a") as log:
-        log.writelines(f"{time.strftime('%b %e %H:%M:%S')} mail sshd[100]: {line}\n" for line in lines)
+        log.writelines(
+            f"{time.strftime('%b %e %H:%M:%S')} mail sshd[{i + 100}]: {line}\n" for i, line in enumerate(lines)
+        )
     for address in addresses:
         host.await_log(f"Ban {address}", "fail2ban")
 

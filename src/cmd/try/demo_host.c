@@ -1,20 +1,24 @@
-/* A child makes the namespace and hands its descriptors over, which keep it alive. The wire is a TUN device. */
+/* A child makes the namespace and hands its descriptors over, which keep it alive. The wire is a veth pair. */
 #include "cmd/try/demo_host.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <linux/if_tun.h>
+#include <linux/rtnetlink.h>
+#include <net/ethernet.h>
 #include <net/if.h>
 #include <netinet/ip.h>
 #include <netinet/udp.h>
+#include <netpacket/packet.h>
 #include <poll.h>
 #include <sched.h>
+#include <stdalign.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/ioctl.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
+#include <sys/uio.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -54,25 +58,44 @@ static int host_bind(int type, const char *text, uint16_t port) {
     return bind(file, (struct sockaddr *)&address, sizeof address) == 0 ? file : -1;
 }
 
+/* The first pair in a namespace is veth0 and veth1. */
+static bool host_make_pair(void) {
+    alignas(8) uint8_t request[128] = {0};
+    struct nlmsghdr *message = mnl_nlmsg_put_header(request);
+    message->nlmsg_type = RTM_NEWLINK;
+    message->nlmsg_flags = NLM_F_REQUEST | NLM_F_CREATE;
+    (void)mnl_nlmsg_put_extra_header(message, sizeof(struct ifinfomsg));
+    struct nlattr *about = mnl_attr_nest_start(message, IFLA_LINKINFO);
+    mnl_attr_put_strz(message, IFLA_INFO_KIND, "veth");
+    mnl_attr_nest_end(message, about);
+    return send(socket(AF_NETLINK, SOCK_RAW, NETLINK_ROUTE), request, message->nlmsg_len, 0) > 0;
+}
+
+static bool host_raise(int control, const char *name) {
+    struct ifreq request = {.ifr_flags = IFF_UP};
+    (void)snprintf(request.ifr_name, sizeof request.ifr_name, "%s", name);
+    return ioctl(control, SIOCSIFFLAGS, &request) == 0;
+}
+
+/* The host gets the address, with the /24 of its class, at one end. Returns a socket at the other. */
+static int host_lay_wire(int control) {
+    struct ifreq request = {.ifr_name = "veth0"};
+    struct sockaddr_in address = host_address_of(HOST_ADDRESS, 0);
+    memcpy(&request.ifr_addr, &address, sizeof address);
+    if (!host_make_pair() || !host_raise(control, "veth0") || !host_raise(control, "veth1")) return -1;
+    if (ioctl(control, SIOCSIFADDR, &request) != 0) return -1;
+    struct sockaddr_ll end = {.sll_family = AF_PACKET, .sll_ifindex = (int)if_nametoindex("veth1")};
+    int wire = socket(AF_PACKET, SOCK_RAW, 0);
+    return wire >= 0 && bind(wire, (struct sockaddr *)&end, sizeof end) == 0 ? wire : -1;
+}
+
 /* Returns what it could not have, with errno; or NULL. */
 static const char *host_build(int files[HOST_FILES], uint16_t port) {
-    struct ifreq loopback = {.ifr_name = "lo"}, wire = {.ifr_name = "wire"};
-    struct sockaddr_in address = host_address_of(HOST_ADDRESS, 0);
     if (!host_unshare()) return "a network namespace";
     int control = socket(AF_INET, SOCK_DGRAM, 0);
-    loopback.ifr_flags = IFF_UP;
-    if (ioctl(control, SIOCSIFFLAGS, &loopback) != 0) return "rights in a network namespace";
-    wire.ifr_flags = IFF_TUN | IFF_NO_PI;
-    files[HOST_WIRE] = open("/dev/net/tun", O_RDWR | O_CLOEXEC);
-    if (files[HOST_WIRE] < 0 || ioctl(files[HOST_WIRE], TUNSETIFF, &wire) != 0) return "/dev/net/tun";
-    wire.ifr_flags = IFF_UP;
-    if (ioctl(control, SIOCSIFFLAGS, &wire) != 0) return "a network interface";
-    memcpy(&wire.ifr_addr, &address, sizeof address);
-    if (ioctl(control, SIOCSIFADDR, &wire) != 0) return "an address";
-    /* A link between two points starts with a mask of 32 bits. */
-    address = host_address_of("255.255.255.0", 0);
-    memcpy(&wire.ifr_netmask, &address, sizeof address);
-    if (ioctl(control, SIOCSIFNETMASK, &wire) != 0) return "an address";
+    if (!host_raise(control, "lo")) return "rights in a network namespace";
+    files[HOST_WIRE] = host_lay_wire(control);
+    if (files[HOST_WIRE] < 0) return "a veth pair";
     files[HOST_USERS] = open("/proc/self/ns/user", O_RDONLY | O_CLOEXEC);
     files[HOST_NETWORK] = open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC);
     files[HOST_DOOR] = host_bind(SOCK_DGRAM, HOST_ADDRESS, HOST_DOOR_PORT);
@@ -181,7 +204,10 @@ static void host_send(const struct demo_host *host, const char *sender) {
     memcpy(words, &packet.ip, sizeof words);
     for (size_t i = 0; i < sizeof words / 2; i++) sum += words[i];
     packet.ip.check = (uint16_t) ~(sum % UINT16_MAX);
-    if (write(host->files[HOST_WIRE], &packet, sizeof packet) < 0) perror("credimus demo");
+    struct ether_header frame = {.ether_shost = {2}, .ether_type = htons(ETHERTYPE_IP)};
+    memset(frame.ether_dhost, 0xff, sizeof frame.ether_dhost);
+    if (writev(host->files[HOST_WIRE], (struct iovec[]){{&frame, sizeof frame}, {&packet, sizeof packet}}, 2) < 0)
+        perror("credimus demo");
 }
 
 /* A packet that nobody blocks follows, so what has not come before it never will. */
