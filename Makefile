@@ -72,7 +72,7 @@ follow-long: all ## put a follower and a mirror through many changes, kills and 
 	@CREDIMUS=$(BUILD)/credimus CREDIMUS_LONG=yes python3 -B tests/cluster/test_follow_chance.py
 
 interop: all ## enforce a list with real fail2ban, CrowdSec's bouncer, BIND, Unbound and rbldnsd (a minute; downloads the first two)
-	@scripts/unpack-interop $(BUILD)/interop
+	@scripts/unpack-packages $(BUILD)/interop fail2ban crowdsec-firewall-bouncer
 	@CREDIMUS=$(BUILD)/credimus CREDIMUS_INTEROP=$(BUILD)/interop python3 -B tests/cluster/test_interop.py || test $$? = 77
 
 blocklists: all ## let eight members follow recorded block lists day by day (minutes; BLOCKLISTS=FOLDER)

@@ -4,7 +4,7 @@ usage: python3 bench/live.py [ENTRIES [CHANGES]]      (default: 100000 200)
 
 Half of the entries and of the attackers are IPv4 addresses, and half IPv6 networks. Beside the follower stand the
 timer's updater, which is started at once instead of within five minutes, and CrowdSec's firewall bouncer, which asks a
-follower ten times a second instead of once in ten (scripts/unpack-interop). Each has a network namespace of its own.
+follower ten times a second instead of once in ten (`make interop` gets it). Each has a network namespace of its own.
 """
 
 import itertools

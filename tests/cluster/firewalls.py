@@ -34,7 +34,7 @@ def recipe(language: str, containing: str = "") -> str:
 def unpacked(path: str) -> str:
     found = Path(os.environ.get("CREDIMUS_INTEROP", ROOT / "build/interop")).resolve() / path
     if not found.exists():
-        network.skip(f"{found} is missing: scripts/unpack-interop")
+        network.skip(f"{found} is missing: `make interop` downloads it")
     return str(found)
 
 

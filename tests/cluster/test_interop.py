@@ -1,5 +1,5 @@
 """Other people's programs at both ends of the live path, in network namespaces with nothing but this test's hosts:
-Debian's fail2ban and CrowdSec's firewall bouncer (scripts/unpack-interop), and the recipes of docs/use/enforce.md.
+Debian's fail2ban and CrowdSec's firewall bouncer (`make interop`), and the recipes of docs/use/enforce.md.
 
 usage: test_interop.py [NAME...]      (default: all)
 """
@@ -70,7 +70,7 @@ def try_fail2ban(site: Site) -> None:
     *hosts, wall = site.machines
     attackers = [ATTACKER, "2001:db8:66::99"]
     for host in hosts:
-        start_fail2ban(host, "20s")
+        start_fail2ban(host, "30s")
     wall.follow("--nftables")
     site.tell("203.0.113.1")
     wall.await_verdicts(["203.0.113.1"])
