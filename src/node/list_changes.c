@@ -59,6 +59,7 @@ static struct list_step list_journal_step(const struct list_journal *journal, si
 
 /* Into new memory, or each journal in turn could keep as much as all may have. */
 static void list_journal_forget(struct list_journal *journal, size_t count) {
+    CHECK(journal->steps != NULL && count > 0 && count <= journal->steps_count);
     const struct list_step first = list_journal_step(journal, count);
     struct list_step *steps = NULL;
     struct text text = {0};
@@ -83,6 +84,7 @@ static void list_changes_make_room(struct list_changes *changes) {
     struct list_journal *largest = changes->journals[0];
     for (uint32_t i = 1; i < changes->count; i++)
         if (list_journal_bytes(changes->journals[i]) > list_journal_bytes(largest)) largest = changes->journals[i];
+    CHECK(largest->steps != NULL);
     size_t bytes = list_journal_bytes(largest), count = 1;
     while (count < largest->steps_count && largest->steps[count].bytes + count * sizeof *largest->steps < bytes / 2)
         count++;

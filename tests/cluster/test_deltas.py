@@ -104,7 +104,7 @@ def a_delta_has_what_changed_and_is_no_certificate(cluster: Cluster) -> None:
         assert refusal(copy, members[0], query).code == 422
 
 
-def waiting_followers_share_one_delta(cluster: Cluster) -> None:
+def only_a_change_wakes_waiting_followers(cluster: Cluster) -> None:
     member, copy = cluster.members[0], Copy(cluster)
     copy.take(copy.fetch(member))
     tell(cluster.members[:2], ["awaited.example"])
@@ -195,11 +195,20 @@ def a_follower_from_before_the_topic_gets_the_whole_list(cluster: Cluster) -> No
     assert copy.update(cluster.members[0]) == []
 
 
-ROUNDS = 1000 if os.environ.get("CREDIMUS_LONG") else 30
+def a_wait_without_a_change_ends_with_a_fresh_empty_delta(cluster: Cluster) -> None:
+    member, copy = cluster.members[0], Copy(cluster)
+    copy.take(copy.fetch(member))
+    before = copy.height
+    tell(cluster.members[:1], ["no-news.example"])
+    assert copy.take(copy.fetch(member, "&wait=true")) == [] and copy.height > before
+
+
+IS_LONG = bool(os.environ.get("CREDIMUS_LONG"))
+ROUNDS = 1000 if IS_LONG else 30
 
 with Cluster(4, rules=6) as group, ThreadPoolExecutor(1) as aside:
     a_delta_has_what_changed_and_is_no_certificate(group)
-    waiting_followers_share_one_delta(group)
+    only_a_change_wakes_waiting_followers(group)
     new_terms_wake_a_follower(group)
     ahead = aside.submit(a_follower_that_is_ahead_is_told_so, group)
     any_member_brings_any_copy_up_to_date(group, ROUNDS)
@@ -207,6 +216,8 @@ with Cluster(4, rules=6) as group, ThreadPoolExecutor(1) as aside:
     a_restarted_member_still_has_deltas(group)
     handovers_are_sent_only_to_who_lacks_them(group)
     ahead.result()
+    if IS_LONG:
+        a_wait_without_a_change_ends_with_a_fresh_empty_delta(group)
 
 with Cluster(4, rules=5) as group:
     a_delta_has_what_changed_and_is_no_certificate(group)
