@@ -123,7 +123,10 @@ enum status agreement_keep_received(struct agreement *a, const struct vote *vote
 }
 
 enum status agreement_count_vote(struct agreement *a, uint64_t now_us, const struct vote *vote) {
-    TRY(agreement_keep_received(a, vote));
+    enum status kept = agreement_keep_received(a, vote);
+    /* In a small group its sender may have lost its ledger, and is not to blame. */
+    if (kept == STATUS_CONFLICT && agreement_is_small(a)) return STATUS_STALE;
+    TRY(kept);
     agreement_act_on_votes(a, now_us, agreement_view_at(a, vote->view), vote->kind, &vote->block);
     return STATUS_OK;
 }

@@ -132,6 +132,8 @@ static bool evidence_is_settled(struct sim_member *body, const struct word *word
     sim_trace(body->sim, "m%u holds an unexecuted item of kind %d by m%u: %s", body->number, (int)word->item.kind,
               word->author, status_text(status));
     if (status == STATUS_UNKNOWN_QUESTION) return evidence_is_bygone(body->sim, &word->item);
+    /* A report's own end may pass while its lane is closed. */
+    if (word->item.kind == ITEM_TELL && word->item.tell.marks.until_us != 0 && status == STATUS_EXPIRED) return true;
     /* A retraction has its way if the report is not in the state. */
     if (word->item.kind == ITEM_RETRACT && status == STATUS_UNKNOWN_OBSERVATION) return true;
     return status == STATUS_DUPLICATE_OBSERVATION || status == STATUS_SEALED || status == STATUS_QUESTION_CLOSED ||

@@ -32,7 +32,7 @@ static const struct option_spec options[] = {
     {"without", "NAMES", "members that are gone, separated by commas", 0},
     {"from", "FILE", "take the state from this backup or snapshot, not from the member's ledger", 0},
     PINNED_OPTION,
-    {"keys", "NAME=KEY,...", "new keys for other members, 64 hex digits each", 0},
+    {"keys", "NAME=KEY,...", "new keys for members, 64 hex digits each", 0},
     {"uncertified", NULL, "use the ledger's newest state even if too few members signed it", 0},
     {"empty", NULL, "no ledger or backup is left: begin again alone, with empty lists", 0},
     {"dry-run", NULL, "only show the successor and its fingerprint", 0},
