@@ -1,6 +1,7 @@
 #include "machine/cover_tree.h"
 
 #include "base/check.h"
+#include "base/num.h"
 
 _Static_assert(8 * COVER_KEY_BYTES_MAX <= UINT16_MAX, "a node can count a key's bits");
 
@@ -20,7 +21,8 @@ static struct cover_node *cover_node_new(struct pool *pool, struct cover_bits ke
 }
 
 /* Finds or makes the node of a key. Where the key leaves the tree, a node goes in above what is there. */
-static struct cover_node *cover_tree_reach(struct cover_node **link, struct pool *pool, struct cover_bits key) {
+static struct cover_node *cover_tree_reach(struct cover_tree *tree, struct pool *pool, struct cover_bits key) {
+    struct cover_node **link = &tree->root;
     bool is_inside = false;
     while (*link != NULL) {
         struct cover_node *node = *link;
@@ -30,6 +32,7 @@ static struct cover_node *cover_tree_reach(struct cover_node **link, struct pool
             (*link)->children[cover_bit(cover_node_bits(node), shared)] = node;
         }
         if (shared == key.count) return *link;
+        if ((*link)->row != NULL) tree->cover_bits_max = num_max_u64(tree->cover_bits_max, shared);
         is_inside = (*link)->is_inside || (*link)->row != NULL;
         link = &(*link)->children[cover_bit(key, shared)];
     }
@@ -50,10 +53,11 @@ static bool cover_tree_mark_below(struct cover_node *node, uint32_t *left) {
 
 struct cover_node *cover_tree_add(struct cover_tree *tree, struct pool *pool, const struct cover_key *key,
                                   struct row *row) {
-    struct cover_node *node = cover_tree_reach(&tree->root, pool, cover_bits_of(key));
+    struct cover_node *node = cover_tree_reach(tree, pool, cover_bits_of(key));
     if (node->row != NULL) return NULL;
     node->row = row;
     node->kind = key->kind & 127u;
+    if (!cover_node_is_leaf(node)) tree->cover_bits_max = num_max_u64(tree->cover_bits_max, node->bits);
     uint32_t left = COVER_MARKS_MAX;
     tree->has_unmarked = tree->has_unmarked || !cover_tree_mark_below(node, &left);
     return node;
@@ -91,6 +95,17 @@ void cover_tree_search(const struct cover_tree *tree, struct cover_bits key, str
         CHECK(node->row == NULL || ret_path->count < COVERS_ABOVE_MAX);
         if (node->row != NULL) ret_path->above[ret_path->count++] = node;
         node = node->children[cover_bit(key, node->bits)];
+    }
+}
+
+void cover_tree_above(const struct cover_tree *tree, const struct cover_node *node, struct cover_path *ret_path) {
+    ret_path->own = node;
+    ret_path->count = 0;
+    if (!node->is_inside && !tree->has_unmarked) return;
+    for (const struct cover_node *at = tree->root; at != node && at->bits <= tree->cover_bits_max;
+         at = at->children[cover_bit(cover_node_bits(node), at->bits)]) {
+        CHECK(at->row == NULL || ret_path->count < COVERS_ABOVE_MAX);
+        if (at->row != NULL) ret_path->above[ret_path->count++] = at;
     }
 }
 

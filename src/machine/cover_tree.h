@@ -22,13 +22,9 @@ struct cover_node {
 /* All zeros is empty. */
 struct cover_tree {
     struct cover_node *root;
-    bool has_unmarked; /* a cover has had too many nodes to tell them all that they are inside it */
+    bool has_unmarked;       /* a cover has had too many nodes to tell them all that they are inside it */
+    uint64_t cover_bits_max; /* no row that has ever had another inside it has a longer key */
 };
-
-/* Most rows lie in no other, and this spares them the search. It affects only speed. */
-static inline bool cover_tree_may_be_inside(const struct cover_tree *tree, const struct cover_node *node) {
-    return node->is_inside || tree->has_unmarked;
-}
 
 static inline struct cover_bits cover_node_bits(const struct cover_node *node) {
     return (struct cover_bits){node->key, node->bits};
@@ -49,6 +45,8 @@ struct cover_path {
     const struct cover_node *above[COVERS_ABOVE_MAX]; /* widest first */
 };
 void cover_tree_search(const struct cover_tree *tree, struct cover_bits key, struct cover_path *ret_path);
+/* Only the nodes above one that is in the tree, and faster: most rows lie in no other, and covers are near the root. */
+void cover_tree_above(const struct cover_tree *tree, const struct cover_node *node, struct cover_path *ret_path);
 
 /* Visits the rows inside a node's, as long as `visit` returns true, and returns whether that was all. It must not change the tree. */
 typedef bool cover_tree_visit(void *context, struct row *row);

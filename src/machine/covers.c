@@ -30,7 +30,10 @@ void covers_find(const struct machine *machine, uint32_t topic, struct slice sub
     ret_kin->kind = node != NULL ? (enum cover_kind)node->kind : cover_key_of(subject, &key);
     if (ret_kin->kind == COVER_NONE) return;
     struct cover_bits bits = node != NULL ? cover_node_bits(node) : cover_bits_of(&key);
-    if (node == NULL || cover_tree_may_be_inside(tree, node)) cover_tree_search(tree, bits, &ret_kin->path);
+    if (node != NULL)
+        cover_tree_above(tree, node, &ret_kin->path);
+    else
+        cover_tree_search(tree, bits, &ret_kin->path);
     if (ret_kin->kind != COVER_URL) return;
     ret_kin->twin = covers_twin_of(tree, bits);
     ret_kin->has_host =
