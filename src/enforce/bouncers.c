@@ -172,6 +172,8 @@ static enum MHD_Result bouncers_send(struct bouncers *bouncers, struct MHD_Conne
         bouncers_note_failure(bouncers);
         return bouncers_say_unavailable(connection);
     }
+    /* Decisions of an earlier run must not be renewed for good while the follower has no list. */
+    if (!bouncers->blocked.is_committed && request->answer.to.serial > 0) return bouncers_say_unavailable(connection);
     struct bouncers_flow *flow = calloc(1, sizeof *flow);
     if (flow == NULL) return MHD_NO;
     flow->answer = &request->answer;

@@ -42,8 +42,8 @@ static const char *const decisions_texts[DECISIONS_STATEMENTS_COUNT] = {
     [DECISIONS_POSITION] = "SELECT serial, turn FROM callers WHERE key = ? AND name = ?",
     [DECISIONS_ADVANCE] = "REPLACE INTO callers VALUES (?, ?, ?, ?, ?)",
     [DECISIONS_FORGET_SILENT] = "DELETE FROM callers WHERE seen_s < ?",
-    [DECISIONS_FORGET_EXCESS] = "DELETE FROM callers WHERE rowid IN "
-                                "(SELECT rowid FROM callers WHERE key = ? ORDER BY rowid DESC LIMIT -1 OFFSET ?)",
+    [DECISIONS_FORGET_EXCESS] =
+        "DELETE FROM callers WHERE rowid IN (SELECT rowid FROM callers WHERE key = ? ORDER BY rowid DESC LIMIT -1 OFFSET ?)",
 };
 
 static enum status decisions_fail(struct decisions *decisions, const char *why) {

@@ -73,10 +73,10 @@ _Noreturn void firewall_child_run(int channel, const char *name, const char *tab
     int error = nft_sets_open(&child.sets);
     if (error == 0 && !syscalls_load_for_netfilter()) error = ENOSYS;
     firewall_child_answer(&child, error);
-    while (error == 0) {
+    if (error != 0) _exit(1);
+    for (;;) {
         if (poll(&(struct pollfd){.fd = channel, .events = POLLIN}, 1, FIREWALL_CHECK_MS) > 0)
             firewall_child_read(&child);
         firewall_child_watch(&child);
     }
-    _exit(1);
 }

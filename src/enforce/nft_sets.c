@@ -77,20 +77,30 @@ static int nft_ask_handle(const struct nft_sets *sets, unsigned set, uint64_t *r
     return 0;
 }
 
-/* Whether a set has lost all its elements, or the table all its rules. Only closing a socket cuts a listing short. */
-static int nft_check_filled(const struct nft_sets *sets, unsigned set) {
+/* Only closing its socket cuts a listing short. That can take milliseconds, which must not lie between a check and its batch. */
+struct nft_listings {
+    int sockets[NFT_SETS + 1];
+    size_t count;
+};
+
+static void nft_close_listings(struct nft_listings *listings) {
+    while (listings->count > 0) (void)close(listings->sockets[--listings->count]);
+}
+
+/* Whether a set has lost all its elements, or the table all its rules. */
+static int nft_check_filled(const struct nft_sets *sets, unsigned set, struct nft_listings *listings) {
     struct nft_buffer answer;
     int socket = nft_socket();
     if (socket < 0) return errno;
     int error =
         nft_ask(sets, socket, set < NFT_SETS ? NFT_MSG_GETSETELEM : NFT_MSG_GETRULE, NLM_F_DUMP, set, &answer);
-    (void)close(socket);
+    listings->sockets[listings->count++] = socket;
     if (error != 0) return error;
     if (((const struct nlmsghdr *)(const void *)answer.data)->nlmsg_type == NLMSG_DONE) return FIREWALL_CHANGED;
     return set < NFT_SETS && nft_field(&answer, NFTA_SET_ELEM_LIST_ELEMENTS).bytes == 0 ? FIREWALL_CHANGED : 0;
 }
 
-int nft_sets_check(struct nft_sets *sets) {
+static int nft_inspect(struct nft_sets *sets, struct nft_listings *listings) {
     uint32_t generation = 0;
     int error = nft_ask_generation(sets, &generation);
     if (error != 0 || generation == sets->generation) return error;
@@ -99,10 +109,17 @@ int nft_sets_check(struct nft_sets *sets) {
         error = nft_ask_handle(sets, set, &handle);
         if (error == 0 && handle != sets->handles[set]) error = FIREWALL_CHANGED;
         if (error == 0 && (set < NFT_SETS ? sets->counts[set] > 0 : sets->owns_table))
-            error = nft_check_filled(sets, set);
+            error = nft_check_filled(sets, set, listings);
     }
     if (error == 0) sets->generation = generation;
     return error == ENOENT ? FIREWALL_CHANGED : error;
+}
+
+int nft_sets_check(struct nft_sets *sets) {
+    struct nft_listings listings = {.count = 0};
+    int error = nft_inspect(sets, &listings);
+    nft_close_listings(&listings);
+    return error;
 }
 
 /* Changes. */
@@ -128,9 +145,11 @@ int nft_sets_commit(struct nft_sets *sets) {
     int error = ERESTART;
     nft_batch_end(&sets->batch);
     for (unsigned races = 0; error == ERESTART && races < NFT_RACES_MAX; races++) {
-        error = nft_sets_check(sets);
+        struct nft_listings listings = {.count = 0};
+        error = nft_inspect(sets, &listings);
         nft_batch_guard(&sets->batch, sets->generation);
         if (error == 0) error = nft_send_batch(sets);
+        nft_close_listings(&listings);
     }
     /* Emptying sets that are empty makes no new generation. */
     sets->generation = error == 0 && sets->has_pieces ? sets->generation + 1 : 0;

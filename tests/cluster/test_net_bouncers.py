@@ -104,6 +104,16 @@ def bad_callers_harm_nobody(host: Machine) -> None:
     assert host.stop() == 0
 
 
+def without_a_list_it_renews_nothing(site: Site, host: Machine) -> None:
+    for member in site.members:
+        member.kill()
+    for file in set((host.folder / "state").iterdir()) - set((host.folder / "state").glob("bouncers.db*")):
+        file.unlink()
+    host.follow_for_bouncers()
+    assert call(host, STREAM)[0] == 503 and call(host, "/v1/decisions?ip=192.0.2.68") == (200, None)
+    assert host.stop() == 0
+
+
 def it_refuses_by_name(host: Machine) -> None:
     def refused(words: str, *options: str) -> None:
         command = network.inside(host.number, *host.following("--bouncers", *options))
@@ -114,6 +124,7 @@ def it_refuses_by_name(host: Machine) -> None:
     refused("--bouncer-keys FILE", both[0])
     refused("HOST:PORT", "8081", *both[1:])
     refused("--bouncer-lease", *both, "--bouncer-lease", "0")
+    (host.folder / "keys").write_text("# none\nshort")
     refused("line 2", *both)
     (host.folder / "keys").write_text(BOUNCER_KEY)
     (host.folder / "state/bouncers.db").write_bytes(b"?" * 8192)
@@ -130,6 +141,7 @@ def main() -> None:
         it_answers_as_crowdsec_does(host)
         positions_outlast_a_crash(site, host)
         bad_callers_harm_nobody(host)
+        without_a_list_it_renews_nothing(site, host)
         it_refuses_by_name(host)
 
 

@@ -26,8 +26,8 @@
 #include "confine/channel.h"
 #include "enforce/nft_sets.h"
 
-#define HOST_ADDRESS DEMO_HOST_NETWORK "1"
-#define HOST_PILOT   DEMO_HOST_NETWORK "2"
+#define HOST_ADDRESS "203.0.113.1"
+#define HOST_PILOT   "203.0.113.2"
 enum { HOST_DOOR_PORT = 9, HOST_PATIENCE_MS = 30000 };
 
 static struct sockaddr_in host_address_of(const char *text, uint16_t port) {

@@ -5,9 +5,6 @@
 
 #include "cmd/try/demo.h"
 
-/* Senders must be in this network. */
-#define DEMO_HOST_NETWORK "203.0.113."
-
 enum demo_host_file { HOST_USERS, HOST_NETWORK, HOST_WIRE, HOST_DOOR, HOST_LISTENER, HOST_FILES };
 
 struct demo_host {
@@ -19,7 +16,7 @@ struct demo_host {
 void demo_host_open(struct demo *demo, struct demo_host *host, uint16_t port);
 /* Starts a command of this program there, as DEMO_FOLLOWER; after a failure, on this machine. */
 int demo_host_start(struct demo *demo, const struct demo_host *host, const char *const words[DEMO_ARGUMENTS_MAX]);
-/* Whether a packet from this address arrives. */
+/* Whether a packet from this address, which must be in 203.0.113.0/24, arrives. */
 bool demo_host_lets_in(const struct demo_host *host, const char *sender);
 void demo_host_close(struct demo *demo, struct demo_host *host);
 

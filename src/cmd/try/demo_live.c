@@ -4,7 +4,7 @@
 #include "cmd/try/demo_host.h"
 #include "cmd/try/testnet.h"
 
-#define LIVE_ATTACKER DEMO_HOST_NETWORK "66"
+#define LIVE_ATTACKER "203.0.113.66"
 #define LIVE_TOKEN    "firewall.token"
 #define LIVE_FILE     "blocked.txt"
 
