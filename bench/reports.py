@@ -10,7 +10,7 @@ import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from groups import Cluster, cpu_milliseconds
+from groups import Cluster, cpu_seconds
 
 from hosts import Host, reported
 
@@ -47,14 +47,15 @@ def measure_bans(host: Host) -> None:
 def measure_flood(hosts: list[Host], count: int, lines: int) -> None:
     member, each = hosts[0].member, count // HOSTS
     work = [bodies_of(range(i * each, (i + 1) * each), lines) for i in range(HOSTS)]
-    cpu, began, count = cpu_milliseconds(member), time.monotonic(), each * HOSTS
+    cpu, began, count = cpu_seconds([member.process.pid]), time.monotonic(), each * HOSTS
     with ThreadPoolExecutor(HOSTS) as pool:
         waits = [wait for of_host in pool.map(send, hosts, work) for wait in of_host]
     print(f"acknowledged: {count / (time.monotonic() - began):.0f} a second, in requests of {lines}", flush=True)
     print(f"a request: {1000 * statistics.median(waits):.0f} ms at the median, {1000 * max(waits):.0f} ms at most")
     member.cluster.wait_until(lambda: member.get("/v1/sources")["pending"] == 0, "the group has them", seconds=600)
     print(f"executed: {count / (time.monotonic() - began):.0f} a second")
-    print(f"the member's CPU: {1000 * (cpu_milliseconds(member) - cpu) / count:.1f} us a sighting", flush=True)
+    cpu = cpu_seconds([member.process.pid]) - cpu
+    print(f"the member's CPU: {1e6 * cpu / count:.1f} us a sighting", flush=True)
     assert len(reported(member)) == count + BANS
 
 

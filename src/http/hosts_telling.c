@@ -11,10 +11,11 @@
 #include "publish/sighting.h"
 
 enum {
-    /* Subjects in one turn: some milliseconds. */
+    /* Subjects in one turn: some milliseconds. A long queue gets more, or hosts could add faster than it is worked off. */
     TELLING_PORTION = 2048,
-    /* Leaves three quarters of the member's queue to other writers. */
-    TELLING_AWAITED_MAX = OWN_ITEMS_MAX / 4,
+    TELLING_PORTION_MAX = 4 * TELLING_PORTION,
+    /* Keeps blocks short for everybody else, and leaves most of the member's queue to other writers. */
+    TELLING_AWAITED_MAX = OWN_ITEMS_MAX / 16,
     /* Every batch makes a block at every member. So many go at once, and then one in each period, unless it is full. */
     TELLING_BATCHES_AT_ONCE = 32,
     TELLING_PERIOD_MS = 250,
@@ -150,7 +151,8 @@ static void telling_do_portion(struct http *http, const struct allowlist *allowe
     sha256_of(slice_of_text(HOSTS_OBSERVATION), &round.observation);
     recall_queue(http->index);
     dedup_mark(&http->index->dedup);
-    for (uint32_t i = 0; i < TELLING_PORTION && sightings_due_count(hosts->record) > 0; i++)
+    uint64_t portion = num_min_u64(TELLING_PORTION + sightings_due_count(hosts->record) / 2, TELLING_PORTION_MAX);
+    for (uint64_t i = 0; i < portion && sightings_due_count(hosts->record) > 0; i++)
         telling_compare(&round, sightings_take_due(hosts->record));
     if (round.submitted == 0) return;
     uint64_t now_ms = uv_now(http->loop);

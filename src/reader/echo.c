@@ -13,7 +13,7 @@ static bool echo_is_header(struct slice line) {
 /* The beginning of `export` as CSV or JSON, and of `watch`. A key's quotes can't be part of a value. */
 static bool echo_is_beginning(struct slice line) {
     if (scan_prefix(&line, "question,title,mode,status,outcome,finality,")) return true;
-    return scan_begins(line, "{[") && (scan_has(line, "\"flip_margin\":") ||
+    return scan_begins(line, "{[") && ((scan_has(line, "\"chain\":") && scan_has(line, "\"exported_at\":")) ||
                                        (scan_has(line, "\"standing\":") && scan_has(line, "\"subject\":")));
 }
 
@@ -25,9 +25,9 @@ enum echo echo_in_file(struct slice text, const char *group) {
     enum { BEGINNING_BYTES = 4096 };
     const uint8_t *end = text.data + text.bytes, *at = text.data;
     if (text.bytes == 0) return ECHO_NONE;
-    enum echo echo = echo_is_beginning(slice_of(at, text.bytes < BEGINNING_BYTES ? text.bytes : BEGINNING_BYTES))
-                         ? ECHO_POSSIBLE
-                         : ECHO_NONE;
+    const struct slice beginning = slice_of(at, text.bytes < BEGINNING_BYTES ? text.bytes : BEGINNING_BYTES);
+    enum echo echo = echo_is_beginning(beginning) ? ECHO_POSSIBLE : ECHO_NONE;
+    if (echo == ECHO_POSSIBLE && scan_has(beginning, group)) return ECHO_CERTAIN;
     while ((at = memmem(at, (size_t)(end - at), ECHO_HEADER, strlen(ECHO_HEADER))) != NULL) {
         bool is_header =
             at > text.data && scan_begins(slice_of(at - 1, 1), "#;!") && (at == text.data + 1 || at[-2] == '\n');

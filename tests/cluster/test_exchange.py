@@ -310,7 +310,9 @@ def check_stix(cluster, folder):
     with open(certificate, "rb") as file:
         assert hashlib.sha256(file.read()).hexdigest() == reference["hashes"]["SHA-256"]
     done(credimus(cluster, "verify", certificate, "--genesis", cluster.genesis))
-    # What goes out comes in again: the exported indicator is itself a file of reports.
+    # To another group, the exported indicator is itself a file of reports.
+    with open(output, "w") as file:
+        json.dump([indicator | {"created_by_ref": "identity--" + indicator["id"].split("--")[1]}], file)
     lines = told(cluster, output, "--format", "stix", "--ask")
     assert len(lines) == 1 and lines[0]["observation"] == indicator["id"], lines
 

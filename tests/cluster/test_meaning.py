@@ -125,6 +125,7 @@ def a_marking_leaves_with_the_verdict(cluster: Cluster) -> None:
 
     cluster.wait_until(served, "the verdict over TAXII", 20)
     assert served()[0]["object_marking_refs"] == [AMBER], served()
+    del exported["created_by_ref"]  # or it would be refused as the group's own
     assert counts(cluster, json.dumps([exported]), "--ask")["tlp_amber"] == 1
 
 

@@ -329,6 +329,9 @@ def the_list_never_comes_back(cluster: Cluster) -> None:
     own = member.get("/v1/topics/threats/list").decode()
     pathlib.Path(path).write_text("first.example\n" + own)
     assert "own list" in cluster.run("feed", member.directory, "--list", path, "--source", "echo", expect=1)
+    exported = cluster.run("export", member.directory)
+    options = "--source", "echo", "--column", "subject=questions[].subject"
+    assert "own list" in cluster.run("import", member.directory, "-", *options, text=exported, expect=1)
     for text in (own, cluster.run("export", member.directory, "--format", "csv")):
         assert "must not come back" in host.report("-", text=text, expect=1).stderr
     watched = cluster.run("watch", member.directory, "--topic", "threats", "--after", "start", "--once")
@@ -349,8 +352,27 @@ def evidence_may_name_its_topic(cluster: Cluster) -> None:
     assert left_of(told["reports"][0]) <= 60
 
 
+def a_token_fills_only_its_room(cluster: Cluster) -> None:
+    member = cluster.members[1]
+    lines = [f"198.18.{i // 250}.{i % 250}\n" for i in range(2000)]
+    greedy = Host(member, "greedy")
+    answer = greedy.post("".join(lines))
+    assert 50 < answer["accepted"] < 110 and answer["reasons"] == {"no_room": 2000 - answer["accepted"]}, answer
+    assert greedy.post(lines[0] + lines[-1])["refusals"][0]["line"] == 2
+    others = [Host(member, f"greedy{i}").post("".join(lines[200 * i :]))["accepted"] for i in range(1, 10)]
+    assert others[0] > 50 and others[-1] == 0 and len(reported(member)) == answer["accepted"] + sum(others)
+    assert member.status()["room"]["used"] < (1 << 20) / 2
+    cluster.run("report", member.directory, "--take-back", greedy.name)
+    reported(member)
+    assert greedy.post(lines[-1])["accepted"] == 1
+
+
 def on_rules_5_the_member_ends_reports_itself() -> None:
-    with Cluster(4, rules=5) as cluster:
+    small = Cluster(4, rules=5)
+    for path in pathlib.Path(small.directory).glob("**/genesis.json"):
+        path.write_text(json.dumps(json.loads(path.read_text()) | {"state_bytes_max": 1 << 20}))
+    with small as cluster:
+        a_token_fills_only_its_room(cluster)
         member = cluster.members[0]
         host = Host(member, "old")
         host.post("192.0.2.1", "?for=2")
