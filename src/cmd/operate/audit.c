@@ -36,8 +36,9 @@ static void audit_print_outcome(const json_t *line) {
     if (reply_whole(line, "requests") > 0) (void)printf(", %lld requests", reply_whole(line, "requests"));
     if (reply_whole(line, "status") > 0) (void)printf(": %lld", reply_whole(line, "status"));
     if (json_object_get(line, "reason") != NULL) audit_print_field(line, "reason", ", ", 0);
-    if (items > 0) (void)printf(", %lld item%s in batch %lld", items, items == 1 ? "" : "s", first);
-    if (items > 0 && last != first) (void)printf(" to %lld", last);
+    if (items > 0) (void)printf(", %lld item%s", items, items == 1 ? "" : "s");
+    if (items > 0 && first > 0) (void)printf(" in batch %lld", first); /* sightings get theirs later */
+    if (items > 0 && first > 0 && last != first) (void)printf(" to %lld", last);
     if (items == 0 && json_object_get(line, "items") != NULL) (void)printf(", nothing new");
     if (json_object_get(line, "forwarded_for") != NULL)
         audit_print_field(line, "forwarded_for", ", forwarded for ", 0);
