@@ -177,7 +177,7 @@ export const readProofs = object({
   proofs: listOf(object({ member: count, name: text, kind: text, at: count, proof: like(/^[A-Za-z0-9+/=]*$/) })),
 });
 
-export const readRole = object({ role: maybe(oneOf('list', 'report,list', 'read', 'write', 'admin')) });
+export const readRole = object({ role: maybe(oneOf('list', 'own', 'report,list', 'report,own', 'read', 'write', 'admin')) });
 
 export const readAsked = object({ question: questionId, ack: text, exists: isTrue });
 

@@ -4,16 +4,18 @@
 #include <stdlib.h>
 #include <string.h>
 
-const char *const role_names[] = {"list", "read", "report", "write", "admin", NULL};
+const char *const role_names[] = {"list", "own", "read", "report", "write", "admin", NULL};
 const char *const role_files[ROLE_ADMIN + 1] = {
     [ROLE_READ] = "token-read", [ROLE_WRITE] = "token-write", [ROLE_ADMIN] = "token"};
 
 const char *token_role_name(const struct api_token *token) {
+    if (token->has_own_too) return TOKEN_HOST_ROLES;
     return token->has_list_too ? TOKEN_BOTH_ROLES : role_name(token->role);
 }
 
 bool token_take_role(const char *name, struct api_token *token) {
-    token->has_list_too = strcmp(name, TOKEN_BOTH_ROLES) == 0;
+    token->has_own_too = strcmp(name, TOKEN_HOST_ROLES) == 0;
+    token->has_list_too = token->has_own_too || strcmp(name, TOKEN_BOTH_ROLES) == 0;
     for (token->role = ROLE_ADMIN; token->role > ROLE_NONE; token->role--)
         if (token->has_list_too ? token->role == ROLE_REPORT : strcmp(name, role_name(token->role)) == 0) return true;
     return false;
@@ -21,7 +23,8 @@ bool token_take_role(const char *name, struct api_token *token) {
 
 bool token_may(const struct api_token *token, enum role needed) {
     if (token->role != ROLE_REPORT) return token->role >= needed;
-    return needed == ROLE_REPORT || (needed == ROLE_LIST && token->has_list_too);
+    return needed == ROLE_REPORT || (needed == ROLE_LIST && token->has_list_too) ||
+           (needed == ROLE_OWN && token->has_own_too);
 }
 
 enum token_state token_state_at(const struct api_token *token, uint64_t now_us) {

@@ -7,8 +7,8 @@
 
 /* What a caller may do. Each role includes those before it, except ROLE_REPORT, which includes none. Those after ROLE_READ
  * write. */
-enum role { ROLE_NONE, ROLE_LIST, ROLE_READ, ROLE_REPORT, ROLE_WRITE, ROLE_ADMIN };
-/* "list", "read", "report", "write", "admin", then NULL. */
+enum role { ROLE_NONE, ROLE_LIST, ROLE_OWN, ROLE_READ, ROLE_REPORT, ROLE_WRITE, ROLE_ADMIN };
+/* "list", "own", "read", "report", "write", "admin", then NULL. */
 extern const char *const role_names[];
 static inline const char *role_name(enum role role) { return role_names[role - ROLE_LIST]; }
 /* The token files, whose names no named token may have; NULL for a role without one. */
@@ -30,23 +30,25 @@ struct api_token {
     uint64_t expires_us; /* 0: never */
     uint64_t revoked_us; /* 0: it is not */
     bool has_list_too;   /* of ROLE_REPORT */
-    /* Only for ROLE_LIST and ROLE_REPORT. */
+    bool has_own_too;    /* likewise, and only with the former */
+    /* Only for ROLE_LIST, ROLE_OWN and ROLE_REPORT. */
     enum marking marking;       /* the strictest that it may see */
     struct token_topics topics; /* none: any, which ROLE_REPORT never has */
 };
 
-/* The one pair of roles that a token can have, for a host that both reports and blocks. */
+/* The pairs of roles that a token can have, for a host that both reports and blocks. */
 #define TOKEN_BOTH_ROLES "report,list"
+#define TOKEN_HOST_ROLES "report,own"
 const char *token_role_name(const struct api_token *token);
 /* The inverse; false for any other text. */
 bool token_take_role(const char *name, struct api_token *token);
 bool token_may(const struct api_token *token, enum role needed);
 /* Whether it is limited to its topics; and to lists up to its marking. */
 static inline bool token_has_scope(const struct api_token *token) {
-    return token->role == ROLE_LIST || token->role == ROLE_REPORT;
+    return token->role == ROLE_LIST || token->role == ROLE_OWN || token->role == ROLE_REPORT;
 }
 static inline bool token_has_marking(const struct api_token *token) {
-    return token->role == ROLE_LIST || token->has_list_too;
+    return token->role == ROLE_LIST || token->role == ROLE_OWN || token->has_list_too;
 }
 
 struct token_table {

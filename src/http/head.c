@@ -132,7 +132,8 @@ static enum status head_route(struct request *request, const char *method, const
     request->is_lines = head_is_json_lines(type);
     request->is_binary = head_is_type(type, "application/cbor-seq");
     TRY(head_read_query(request, ret_refusal));
-    bool is_by_topic = match.route->role == ROLE_LIST || match.route->role == ROLE_REPORT;
+    bool is_by_topic =
+        match.route->role == ROLE_LIST || match.route->role == ROLE_OWN || match.route->role == ROLE_REPORT;
     return is_by_topic ? access_check_again(request, ret_refusal) : STATUS_OK;
 }
 

@@ -28,11 +28,11 @@ static uint64_t hosts_now_s(const struct http *http) { return http_now(http).wal
 
 static void hosts_on_timer(uv_timer_t *timer);
 
-static void hosts_wake(struct http *http, uint64_t wait_ms) {
+void hosts_wake(struct http *http, uint64_t wait_ms) {
     if (!http->is_closing) (void)uv_timer_start(&http->hosts.timer, hosts_on_timer, wait_ms, 0);
 }
 
-static void hosts_refuse_unusable(struct request *request) {
+void hosts_refuse_unusable(struct request *request) {
     answer_sentence(request, STATUS_UNAVAILABLE,
                     "this member can't use its record of sightings or its allow list; its log says why");
 }
@@ -58,16 +58,22 @@ void hosts_resume(struct request *request) {
 
 static uint64_t hosts_work(struct http *http) {
     struct hosts *hosts = &http->hosts;
-    if (!sightings_load(hosts->record, hosts_now_s(http))) return HOSTS_TICK_MS;
-    const struct allowlist *allowed = own_allowlist_look(&hosts->allowed, hosts->directory);
-    if (allowed == NULL) return HOSTS_TICK_MS;
+    const struct allowlist *allowed = sightings_load(hosts->record, hosts_now_s(http))
+                                          ? own_allowlist_look(&hosts->allowed, hosts->directory)
+                                          : NULL;
+    hosts->is_unusable = allowed == NULL;
+    if (hosts->is_unusable) {
+        own_lists_free(&hosts->own);
+        return HOSTS_TICK_MS;
+    }
+    if (hosts->allowed.has_changed) own_lists_review(&hosts->own);
     if (hosts->allowed.has_changed) sightings_review_all(hosts->record);
     hosts->allowed.has_changed = false;
     if (uv_now(http->loop) - hosts->swept_ms >= HOSTS_TICK_MS) {
         hosts->swept_ms = uv_now(http->loop);
         sightings_sweep(hosts->record, hosts_now_s(http));
     }
-    return hosts_tell(http, allowed);
+    return num_min_u64(own_lists_work(http, allowed), hosts_tell(http, allowed));
 }
 
 static void hosts_on_timer(uv_timer_t *timer) {
@@ -79,7 +85,8 @@ static void hosts_on_timer(uv_timer_t *timer) {
 
 void hosts_on_commit(struct http *http) {
     const struct sightings *record = http->hosts.record;
-    if (sightings_due_count(record) + sightings_awaited_count(record) > 0) hosts_wake(http, 0);
+    if (http->hosts.own.is_touched || sightings_due_count(record) + sightings_awaited_count(record) > 0)
+        hosts_wake(http, 0);
 }
 
 /* What the lane still holds from before the start may be a correction. */
@@ -93,6 +100,7 @@ void hosts_open(struct http *http, const char *directory) {
 }
 
 void hosts_free(struct hosts *hosts) {
+    own_lists_free(&hosts->own);
     sightings_close(hosts->record);
     allowlist_free(&hosts->allowed.list);
     filter_free(&hosts->filter);
@@ -202,6 +210,9 @@ static void hosts_take_lines(struct request *request, struct sighting_host *host
                            &(struct item_subject){slice_of_text(request->topic), subject_text(&seen.subject)},
                            seen.seen_s + terms->for_s, terms->for_s / HOSTS_SLACK_PARTS, room))
             fate = SIGHTING_NO_ROOM;
+        if (fate == SIGHTING_TAKEN)
+            own_lists_touch(&request->http->hosts.own,
+                            &(struct item_subject){slice_of_text(request->topic), subject_text(&seen.subject)});
         fates[fate]++;
         if (fate != SIGHTING_TAKEN && ++refused <= HOSTS_REFUSALS_NAMED)
             text_format(text, "%s{\"line\": %" PRIu64 ", \"reason\": \"%s\", \"detail\": \"%s\"}",
@@ -248,6 +259,7 @@ void hosts_handle_take_back(struct request *request) {
         return;
     }
     request->submission.accepted = sightings_take_back(record, request->hosts.name);
+    own_lists_review(&request->http->hosts.own);
     text_format(&request->hosts.answer, "{\"taken_back\": %" PRIu64 "}\n", request->submission.accepted);
     hosts_answer_when_durable(request);
 }

@@ -7,6 +7,7 @@
 
 #include <uv.h>
 
+#include "http/own_lists.h"
 #include "http/router.h"
 #include "index/own_allowlist.h"
 #include "index/sightings.h"
@@ -14,6 +15,8 @@
 
 /* The one observation under which a member reports for all its hosts. */
 #define HOSTS_OBSERVATION "sightings"
+/* Its strength is that of an entry in an imported list: 4 to 1. */
+#define HOSTS_QUANTA INT64_C(1386294361)
 
 struct http;
 
@@ -21,6 +24,8 @@ struct hosts {
     struct sightings *record;
     char *directory; /* NULL: the member has none */
     struct own_allowlist allowed;
+    bool is_unusable; /* the record or the allow list was, when the timer last looked */
+    struct own_lists own;
     struct filter filter;
     uv_timer_t timer;
     uint64_t swept_ms;
@@ -40,6 +45,8 @@ struct hosts_wanted {
 /* hosts.c. The server opens and closes the timer. */
 void hosts_open(struct http *http, const char *directory);
 void hosts_free(struct hosts *hosts);
+void hosts_wake(struct http *http, uint64_t wait_ms);
+void hosts_refuse_unusable(struct request *request);
 /* The ledger has been committed. */
 void hosts_on_commit(struct http *http);
 /* For a request that awaits the record. The timer answers it, unless it is late. */

@@ -25,9 +25,6 @@ enum {
     TELLING_LAG_MAX = 8,
 };
 
-/* That of an entry in an imported list: 4 to 1. */
-#define TELLING_QUANTA INT64_C(1386294361)
-
 struct telling_round {
     struct http *http;
     const struct machine *machine;
@@ -90,7 +87,7 @@ static bool telling_correct(const struct telling_round *round, const struct sigh
                                         .marks.until_us = round->has_ends ? wanted_us : 0,
                                         .observation = observation,
                                         .loglik_count = terms->hypotheses_count == 2 ? 1 : terms->hypotheses_count,
-                                        .loglik = {TELLING_QUANTA}};
+                                        .loglik = {HOSTS_QUANTA}};
     return true;
 }
 

@@ -33,6 +33,8 @@ const struct route routes[] = {
     /* This member's hosts. */
     {"POST", "/v1/topics/{topic}/sightings", ROLE_REPORT, .handle = hosts_handle_sightings, .keys = {key_topic},
         .arguments = {{"for", &hosts_for, "1209600"}, {"ipv6", &hosts_ipv6, "64"}}},
+    {"GET", "/v1/topics/{topic}/own", ROLE_OWN, .handle = own_lists_handle, .is_volatile = true, .keys = {key_topic},
+        .arguments = {{"since", &own_lists_since, "0"}, {"wait", &deltas_wait, "false"}}},
     {"POST", "/v1/hosts/{host}/retract", ROLE_WRITE, .handle = hosts_handle_take_back, .keys = {hosts_key}},
     {"GET", "/v1/sources", ROLE_READ, .handle = hosts_handle_sources, .is_volatile = true},
 

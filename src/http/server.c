@@ -159,6 +159,7 @@ static void server_on_completed(void *context, struct MHD_Connection *connection
     text_free(&request->submission.asked);
     text_free(&request->evidence.text);
     text_free(&request->hosts.answer);
+    text_free(&request->own.text);
     text_free(&request->lookup.text);
     filter_free(&request->lookup.filter);
     text_free(&request->witnesses.text);

@@ -176,6 +176,21 @@ static struct sighted *sightings_find(const struct sightings *record, const stru
     return at;
 }
 
+const struct sighted *sightings_look_up(const struct sightings *record, const struct item_subject *subject) {
+    uint32_t hash;
+    return sightings_find(record, subject, &hash);
+}
+
+bool sightings_each(const struct sightings *record, size_t *bucket, size_t count, sightings_visit *visit,
+                    void *context) {
+    for (; count > 0 && *bucket < record->table.buckets_count; count--)
+        for (const struct sighted *at = record->table.buckets[(*bucket)++]; at != NULL; at = at->next) {
+            const struct item_subject subject = sighted_name(at);
+            visit(context, &subject);
+        }
+    return *bucket < record->table.buckets_count;
+}
+
 static struct sighted *sightings_create(struct sightings_table *table, const struct item_subject *subject,
                                         uint32_t hash) {
     struct sighted *sighted = malloc(sizeof *sighted + subject->topic.bytes + subject->text.bytes);

@@ -74,6 +74,14 @@ void sightings_review_all(struct sightings *record);
 size_t sightings_due_count(const struct sightings *record);
 size_t sightings_awaited_count(const struct sightings *record);
 
+/* NULL if the record has no such subject. */
+const struct sighted *sightings_look_up(const struct sightings *record, const struct item_subject *subject);
+/* Visits the subjects of the next `count` buckets, and returns whether there are more. `bucket` starts at 0. A pass misses no
+ * subject that is there throughout. */
+typedef void sightings_visit(void *context, const struct item_subject *subject);
+bool sightings_each(const struct sightings *record, size_t *bucket, size_t count, sightings_visit *visit,
+                    void *context);
+
 struct item_subject sighted_name(const struct sighted *sighted);
 /* When its last sighting ends; 0 if all have been ended. */
 uint64_t sighted_until_s(const struct sighted *sighted);

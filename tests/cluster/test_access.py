@@ -14,7 +14,7 @@ from concurrent.futures import ThreadPoolExecutor
 from cluster import Cluster, Member
 
 SOURCE = pathlib.Path(__file__).resolve().parents[2] / "src" / "http"
-ROLES = ["list", "read", "report", "write", "admin"]
+ROLES = ["list", "own", "read", "report", "write", "admin"]
 REMOTE = {"Via": "1.1 proxy"}
 
 # The decisions, apart from the table of routes. Any other GET needs `read`, and any other method at least `write`.
@@ -38,6 +38,8 @@ def all_routes() -> list[tuple[str, str]]:
 
 
 def needed_for(method: str, path: str) -> str | None:
+    if path == "/v1/topics/{topic}/own":
+        return "own"
     if method == "GET":
         return None if path in OPEN else "list" if path in FOR_LISTS else "read"
     if path in READS_WITH_A_BODY or path.startswith("/taxii2/"):
@@ -46,6 +48,7 @@ def needed_for(method: str, path: str) -> str | None:
 
 
 def may(role: str, needed: str) -> bool:
+    role = role.replace("report,own", "report,list,own")
     return needed in role.split(",") if role.startswith("report") else ROLES.index(role) >= ROLES.index(needed)
 
 
@@ -104,6 +107,7 @@ def every_route_admits_exactly_its_callers(cluster: Cluster) -> None:
     expired = add(cluster, "old", "admin", "--expires", "2s", at=1)
     callers = {add(cluster, f"a-{role}", role, at=1): role for role in ROLES} | {member.token: "admin"}
     callers[add(cluster, "both", "report,list", at=1)] = "report,list"
+    callers[add(cluster, "host", "report,own", at=1)] = "report,own"
     for role in ("read", "write"):
         callers[cluster.run("token", "new", f"{member.directory}/token-{role}").strip()] = role
     member.reload("token-read has changed")

@@ -88,7 +88,7 @@ static struct api_token *roll_find(const struct roll *roll, const char *name) {
 enum { OPTION_ROLE, OPTION_EXPIRES, OPTION_TOPICS, OPTION_TLP, OPTION_OUTPUT };
 
 static const struct option_spec token_add_options[] = {
-    {"role", "list|read|report|report,list|write|admin", "what it may do; required", 0},
+    {"role", "list|own|read|report|report,list|report,own|write|admin", "what it may do; required", 0},
     {"expires", "TIME", "when it stops working, like 90d or 2027-01-01T00:00:00Z (default: never)", 0},
     {"topics", "A,B",
      "for the roles list and report: only these topics (default: any for list, " TOPIC_THREATS " for report)", 0},
@@ -331,6 +331,7 @@ const struct command command_token_add = {
     .more = "The role list sees only block lists and their certificates. read sees everything, reports too. "
             "write also asks, reports and retracts. admin also votes and reveals. "
             "report can only send sightings, and report,list is for a host that also blocks.\n"
+            "own, or report,own, is list for this member's own hosts: it also shows what the member reports.\n"
             "The token works at once. The member keeps only its hash, so it can't be shown again.",
     .options = token_add_options,
     .arguments_min = 2,

@@ -1,0 +1,252 @@
+#include "index/own_list.h"
+
+#include "base/num.h"
+#include "belief/hearing.h"
+#include "belief/huber.h"
+#include "subject/tree.h"
+#include "text/array.h"
+#include "wire/delta.h"
+
+/* A report is packed into words: its source, its reach, then its ratios. */
+enum { OWN_SOURCE, OWN_REACH, OWN_RATIOS };
+
+struct own_reports_packed {
+    int64_t *words; /* owned */
+    size_t count;
+};
+
+/* A value of the tree. One without reports is there only while it is due. */
+struct own_subject {
+    struct own_reports_packed reports;
+    struct placement placement;
+};
+
+struct own_list {
+    struct subject_tree tree;
+    struct list_rule rule;
+    bool has_covers;
+    struct hearing *hearing;
+    struct text journal;
+    uint64_t floor; /* the position of its start */
+    /* While a subject is read. */
+    struct own_reports_packed heard;
+    uint64_t now_us, end_us;
+};
+
+static struct own_subject *own_subject_of(const struct subject_node *node) { return node->value; }
+
+static size_t own_list_report_words(const struct own_list *list) {
+    return OWN_RATIOS + list->rule.terms.hypotheses_count - 1;
+}
+
+struct own_list *own_list_new(uint64_t position) {
+    struct own_list *list = malloc(sizeof *list);
+    CHECK(list != NULL);
+    *list = (struct own_list){
+        .tree.value_bytes = sizeof(struct own_subject), .hearing = calloc(1, hearing_bytes()), .floor = position};
+    CHECK(list->hearing != NULL);
+    return list;
+}
+
+static void own_list_forget_reports(struct own_list *list) {
+    for (struct subject_node *node = NULL; (node = subject_tree_next(&list->tree, node)) != NULL;) {
+        free(own_subject_of(node)->reports.words);
+        own_subject_of(node)->reports = (struct own_reports_packed){0};
+    }
+}
+
+void own_list_free(struct own_list *list) {
+    own_list_forget_reports(list);
+    subject_tree_free(&list->tree);
+    text_free(&list->journal);
+    free(list->hearing);
+    free(list);
+}
+
+/* However many witnesses the group has voted for, a member alone is the only one. */
+void own_list_set_terms(struct own_list *list, const struct record_topic *topic) {
+    struct topic_terms terms = topic->terms;
+    terms.list.witnesses = WITNESSES_AUTO;
+    terms.terms.min_contributors = 1;
+    terms.terms.min_margin = 0;
+    if (terms.hypotheses_count != list->rule.terms.hypotheses_count) own_list_forget_reports(list);
+    witnesses_rule(hearing_listing(list->hearing), &terms, 1, &list->rule);
+    list->has_covers = record_topic_has_covers(topic);
+    subject_node_wake_all(list->tree.root);
+}
+
+void own_list_touch(struct own_list *list, struct slice subject) {
+    subject_node_set_due(subject_tree_add(&list->tree, subject), 0);
+}
+
+/* The journal. */
+
+uint64_t own_list_position(const struct own_list *list) { return list->floor + list->journal.bytes; }
+
+static bool own_list_has_position(const struct own_list *list, uint64_t position) {
+    if (position < list->floor || position > own_list_position(list)) return false;
+    return position == list->floor || list->journal.data[position - list->floor - 1] == '\n';
+}
+
+bool own_list_changes(const struct own_list *list, uint64_t from, uint64_t to, struct slice *ret_lines) {
+    if (from > to || !own_list_has_position(list, from) || !own_list_has_position(list, to)) return false;
+    *ret_lines = slice_of(from < to ? list->journal.data + (from - list->floor) : NULL, (size_t)(to - from));
+    return true;
+}
+
+static void own_list_put_line(struct text *text, struct slice subject, const struct list_entry *entry) {
+    uint8_t line[CERTIFICATE_ENTRY_BYTES_MAX];
+    struct writer writer = writer_of(line, sizeof line);
+    if (entry != NULL)
+        certificate_put_entry(&writer, entry);
+    else
+        delta_put_gone(&writer, subject);
+    CHECK(writer_status(&writer) == STATUS_OK);
+    text_put(text, line, writer.bytes);
+}
+
+static void own_list_note(struct own_list *list, struct slice subject, const struct placement *was,
+                          const struct placement *is) {
+    struct text *journal = &list->journal;
+    struct list_entry entries[2];
+    const struct list_entry *after = placement_entry(is, subject, &entries[1]) ? &entries[1] : NULL;
+    if (list_entries_equal(placement_entry(was, subject, &entries[0]) ? &entries[0] : NULL, after)) return;
+    own_list_put_line(journal, subject, after);
+    CHECK(!journal->failed);
+    if (journal->bytes <= OWN_JOURNAL_BYTES_MAX) return;
+    size_t cut = journal->bytes / 2;
+    while (journal->data[cut - 1] != '\n') cut++;
+    memmove(journal->data, journal->data + cut, journal->bytes - cut);
+    journal->bytes -= cut;
+    list->floor += cut;
+}
+
+/* Placing. */
+
+/* NULL if it has none. */
+static struct subject_node *own_list_twin(const struct own_list *list, const struct subject_node *node) {
+    uint8_t text[SUBJECT_BYTES_MAX];
+    struct writer writer = writer_of(text, sizeof text);
+    bool may_have =
+        list->has_covers && node->kind == COVER_URL && cover_twin(subject_tree_text(&list->tree, node), &writer);
+    return may_have ? subject_tree_find(&list->tree, writer_slice(&writer)) : NULL;
+}
+
+struct own_court {
+    const struct own_list *list;
+    const struct subject_node *node, *twin, *above;
+    bool has_host; /* it is a URL on the name above it */
+};
+
+static void own_court_hear_node(const struct own_court *court, struct hearing *hearing, enum nearness nearness,
+                                const struct subject_node *node) {
+    const struct own_reports_packed *reports = &own_subject_of(node)->reports;
+    for (size_t at = 0; at < reports->count; at += own_list_report_words(court->list)) {
+        const int64_t *words = reports->words + at;
+        const struct report_marks marks = {.reach = (enum reach_of_name)words[OWN_REACH]};
+        if (!hearing_take(hearing, nearness,
+                          &(struct heard_report){0, (uint64_t)words[OWN_SOURCE], &marks, words + OWN_RATIOS}))
+            return;
+    }
+}
+
+static void own_court_hear(const void *context, struct hearing *hearing, bool with_covers) {
+    const struct own_court *court = context;
+    own_court_hear_node(court, hearing, NEAR_SUBJECT, court->node);
+    if (court->twin != NULL) own_court_hear_node(court, hearing, NEAR_SUBJECT, court->twin);
+    for (const struct subject_node *above = court->above; with_covers && above != NULL;
+         above = subject_node_above(above))
+        own_court_hear_node(court, hearing, court->has_host && above == court->above ? NEAR_HOST : NEAR_COVER, above);
+}
+
+static struct placement own_list_judge(const struct own_list *list, const struct subject_node *node) {
+    static const uint32_t weights[MEMBERS_MAX] = {HUBER_WEIGHT_ONE}, held[MEMBERS_MAX];
+    static const struct question_context alone = {.members = 1, .heads = 1, .quorum = 1, .weights = weights};
+    const struct subject_node *above = list->has_covers ? subject_node_above(node) : NULL;
+    const struct own_court court = {
+        list, node, own_list_twin(list, node), above,
+        above != NULL && node->kind == COVER_URL &&
+            cover_is_host((struct cover_bits){above->key, above->bits}, (struct cover_bits){node->key, node->bits})};
+    const struct hearing_case c = {
+        .rule = &list->rule,
+        .context = &alone,
+        .source = own_court_hear,
+        .source_context = &court,
+        .kind = list->has_covers ? (enum cover_kind)node->kind : COVER_NONE,
+        .inherited =
+            above != NULL ? placement_inside(&own_subject_of(above)->placement, court.has_host) : LIST_ABSENT,
+        .held = held,
+        .holders = {WITNESSES_NOBODY, WITNESSES_NOBODY}};
+    struct question_result belief;
+    struct finding finding;
+    struct placement placement;
+    (void)hearing_place(list->hearing, &c, &belief, &finding, &placement);
+    return placement;
+}
+
+void own_list_hear(struct own_list *list, const struct own_report *report) {
+    struct own_reports_packed *heard = &list->heard;
+    if (report->end_us <= list->now_us) return;
+    list->end_us = num_min_u64(list->end_us, report->end_us);
+    heard->words = reallocarray(heard->words, heard->count + own_list_report_words(list), sizeof *heard->words);
+    CHECK(heard->words != NULL);
+    int64_t *words = heard->words + heard->count;
+    words[OWN_SOURCE] = (int64_t)report->source;
+    words[OWN_REACH] = report->reach;
+    memcpy(words + OWN_RATIOS, report->ratios, (own_list_report_words(list) - OWN_RATIOS) * sizeof *words);
+    heard->count += own_list_report_words(list);
+}
+
+/* Takes the reports that were just heard. All that goes by them is due if they have changed. */
+static void own_list_renew(struct own_list *list, struct subject_node *node) {
+    struct own_reports_packed *reports = &own_subject_of(node)->reports;
+    bool is_same = slice_equal(slice_of(reports->words, reports->count * sizeof *reports->words),
+                               slice_of(list->heard.words, list->heard.count * sizeof *reports->words));
+    struct subject_node *twin = is_same ? NULL : own_list_twin(list, node);
+    free(reports->words);
+    *reports = list->heard;
+    if (twin != NULL) subject_node_set_due(twin, 0);
+    if (!is_same && list->has_covers) subject_node_wake_all(node);
+    subject_node_set_due(node, list->end_us);
+}
+
+uint64_t own_list_work(struct own_list *list, uint64_t now_us, uint32_t count, own_reader *read, void *context) {
+    list->now_us = now_us;
+    for (struct subject_node *node; count > 0 && (node = subject_tree_due(&list->tree, now_us)) != NULL; count--) {
+        struct own_subject *own = own_subject_of(node);
+        const struct slice subject = subject_tree_text(&list->tree, node);
+        const struct placement was = own->placement;
+        list->heard = (struct own_reports_packed){0};
+        list->end_us = SUBJECT_NEVER_DUE;
+        read(context, list, subject);
+        own_list_renew(list, node);
+        own->placement = own->reports.count > 0 ? own_list_judge(list, node) : (struct placement){0};
+        own_list_note(list, subject, &was, &own->placement);
+        if (own->reports.count == 0) subject_tree_remove(&list->tree, node);
+    }
+    return subject_tree_soonest_us(&list->tree);
+}
+
+/* The whole list. */
+
+/* A subject that has gone meanwhile is put back for a moment, to find its successor. */
+static struct subject_node *own_list_after(struct own_list *list, struct slice subject) {
+    if (subject.bytes == 0) return subject_tree_next(&list->tree, NULL);
+    bool has_gone = subject_tree_find(&list->tree, subject) == NULL;
+    struct subject_node *node = subject_tree_add(&list->tree, subject), *next = subject_tree_next(&list->tree, node);
+    if (has_gone) subject_tree_remove(&list->tree, node);
+    return next;
+}
+
+bool own_list_put(struct own_list *list, struct own_cursor *cursor, uint32_t count, struct text *text) {
+    struct subject_node *node = own_list_after(list, slice_of(cursor->subject, cursor->bytes));
+    for (; node != NULL && count > 0; node = subject_tree_next(&list->tree, node), count--) {
+        const struct slice subject = subject_tree_text(&list->tree, node);
+        struct list_entry entry;
+        if (placement_entry(&own_subject_of(node)->placement, subject, &entry))
+            own_list_put_line(text, subject, &entry);
+        memcpy(cursor->subject, subject.data, subject.bytes);
+        cursor->bytes = subject.bytes;
+    }
+    return node == NULL;
+}

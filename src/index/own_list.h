@@ -1,0 +1,52 @@
+/* In a group, a member's report blocks nothing until others agree. So that its own hosts lose nothing by that, the member keeps its
+ * **own list**: what the topic's list would be if it were alone. This one is placed by the same hearing as the group's, from
+ * whatever reports its owner finds for a subject. It reads no clock and no state itself.
+ *
+ * Its changes are lines in a journal, and a **position** counts their bytes.
+ *
+ * Invariant: whenever nothing is due, the entries are those of the reports as last read, and the journal leads to them. */
+#ifndef INDEX_OWN_LIST_H
+#define INDEX_OWN_LIST_H
+
+#include "text/text.h"
+#include "wire/topic.h"
+
+/* Of the journal. Whoever is further behind than half of this may need the whole list. */
+enum { OWN_JOURNAL_BYTES_MAX = 4 << 20 };
+
+struct own_list;
+
+struct own_report {
+    uint64_t source; /* the tag of its observation */
+    enum reach_of_name reach;
+    uint64_t end_us;
+    const int64_t *ratios; /* as for listing_add */
+};
+/* Passes the member's reports on the subject to own_list_hear. */
+typedef void own_reader(void *context, struct own_list *list, struct slice subject);
+void own_list_hear(struct own_list *list, const struct own_report *report);
+
+/* It needs terms before anything else. `position` is above 0, and unlike any that an earlier list had. */
+struct own_list *own_list_new(uint64_t position);
+void own_list_free(struct own_list *list);
+/* Makes all its subjects due. */
+void own_list_set_terms(struct own_list *list, const struct record_topic *topic);
+/* The member's reports on the subject may have changed, so it is due. It also is when one of them ends. */
+void own_list_touch(struct own_list *list, struct slice subject);
+/* Places at most `count` of the subjects that are due. Returns when the next is; UINT64_MAX: never. */
+uint64_t own_list_work(struct own_list *list, uint64_t now_us, uint32_t count, own_reader *read, void *context);
+
+uint64_t own_list_position(const struct own_list *list);
+/* The lines between two positions, until the list changes. False if the journal has no such lines. */
+bool own_list_changes(const struct own_list *list, uint64_t from, uint64_t to, struct slice *ret_lines);
+
+/* All zeros is before the first subject. */
+struct own_cursor {
+    size_t bytes;
+    uint8_t subject[SUBJECT_BYTES_MAX];
+};
+/* Writes the entries of the next `count` subjects, and returns whether those were the last. The list may change between calls,
+ * which its changes since the first one make up for. */
+bool own_list_put(struct own_list *list, struct own_cursor *cursor, uint32_t count, struct text *text);
+
+#endif

@@ -1,0 +1,172 @@
+/* Nodes know their parents, so that no walk needs a stack. */
+#include "subject/tree.h"
+
+#include <stdlib.h>
+
+#include "base/check.h"
+#include "base/num.h"
+
+/* A text without a key gets one that contains no other. */
+static void subject_tree_key(struct slice subject, struct cover_key *ret_key) {
+    CHECK(subject.bytes <= SUBJECT_BYTES_MAX);
+    if (cover_key_of(subject, ret_key) != COVER_NONE) return;
+    ret_key->bytes[0] = 'x';
+    memcpy(ret_key->bytes + 1, subject.data, subject.bytes);
+    ret_key->bytes[1 + subject.bytes] = 0;
+    ret_key->bits = 8 * ((uint32_t)subject.bytes + 2);
+}
+
+static struct cover_bits subject_node_bits(const struct subject_node *node) {
+    return (struct cover_bits){node->key, node->bits};
+}
+
+/* The node of that key, or the one whose place it would take. NULL if it would be a new leaf. */
+static struct subject_node *subject_tree_descend(const struct subject_tree *tree, struct cover_bits key,
+                                                 struct subject_node **ret_parent) {
+    struct subject_node *node = tree->root;
+    *ret_parent = NULL;
+    while (node != NULL && node->bits < key.count && cover_contains(subject_node_bits(node), key)) {
+        *ret_parent = node;
+        node = node->children[cover_bit(key, node->bits)];
+    }
+    return node;
+}
+
+struct subject_node *subject_tree_find(const struct subject_tree *tree, struct slice subject) {
+    struct cover_key key;
+    struct subject_node *parent;
+    subject_tree_key(subject, &key);
+    struct subject_node *node = subject_tree_descend(tree, cover_bits_of(&key), &parent);
+    bool is_found =
+        node != NULL && node->value != NULL && cover_compare(subject_node_bits(node), cover_bits_of(&key)) == 0;
+    return is_found ? node : NULL;
+}
+
+/* Puts it in the place that its key has below `parent`. */
+static void subject_tree_hang(struct subject_tree *tree, struct subject_node *parent, struct subject_node *node) {
+    node->parent = parent;
+    *(parent != NULL ? &parent->children[cover_bit(subject_node_bits(node), parent->bits)] : &tree->root) = node;
+}
+
+/* A node for so many bits of the key, between `parent` and `child`, which may both be NULL. */
+static struct subject_node *subject_tree_insert(struct subject_tree *tree, struct subject_node *parent,
+                                                struct subject_node *child, const struct cover_key *key,
+                                                uint32_t bits) {
+    struct subject_node *node = calloc(1, sizeof *node + cover_bytes(bits));
+    CHECK(node != NULL);
+    node->bits = (uint16_t)bits;
+    node->due_us = SUBJECT_NEVER_DUE;
+    node->soonest_us = child != NULL ? child->soonest_us : SUBJECT_NEVER_DUE;
+    memcpy(node->key, key->bytes, cover_bytes(bits));
+    if (bits % 8 != 0) node->key[bits / 8] &= (uint8_t)(0xff00 >> bits % 8);
+    subject_tree_hang(tree, parent, node);
+    if (child != NULL) subject_tree_hang(tree, node, child);
+    return node;
+}
+
+struct subject_node *subject_tree_add(struct subject_tree *tree, struct slice subject) {
+    struct cover_key key;
+    struct subject_node *parent;
+    subject_tree_key(subject, &key);
+    struct subject_node *node = subject_tree_descend(tree, cover_bits_of(&key), &parent);
+    uint32_t shared = node != NULL ? cover_shared(subject_node_bits(node), cover_bits_of(&key)) : key.bits;
+    if (node == NULL || shared < node->bits) node = subject_tree_insert(tree, parent, node, &key, shared);
+    if (shared < key.bits) node = subject_tree_insert(tree, node, NULL, &key, key.bits);
+    if (node->value != NULL) return node;
+    node->value = calloc(1, tree->value_bytes + subject.bytes);
+    CHECK(node->value != NULL);
+    memcpy((uint8_t *)node->value + tree->value_bytes, subject.data, subject.bytes);
+    node->subject_bytes = (uint16_t)subject.bytes;
+    node->kind = (uint8_t)key.kind;
+    return node;
+}
+
+struct slice subject_tree_text(const struct subject_tree *tree, const struct subject_node *node) {
+    return slice_of((const uint8_t *)node->value + tree->value_bytes, node->subject_bytes);
+}
+
+void subject_tree_remove(struct subject_tree *tree, struct subject_node *node) {
+    subject_node_set_due(node, SUBJECT_NEVER_DUE);
+    free(node->value);
+    node->value = NULL;
+    while (node != NULL && node->value == NULL && (node->children[0] == NULL || node->children[1] == NULL)) {
+        struct subject_node *parent = node->parent, *child = node->children[node->children[0] == NULL];
+        *(parent != NULL ? &parent->children[parent->children[1] == node] : &tree->root) = child;
+        if (child != NULL) child->parent = parent;
+        free(node);
+        node = parent;
+    }
+}
+
+void subject_tree_free(struct subject_tree *tree) {
+    for (struct subject_node *node = tree->root, *next; node != NULL; node = next) {
+        struct subject_node **child = &node->children[node->children[0] == NULL];
+        next = *child != NULL ? *child : node->parent;
+        if (*child != NULL) {
+            *child = NULL;
+            continue;
+        }
+        free(node->value);
+        free(node);
+    }
+    tree->root = NULL;
+}
+
+/* Walks. */
+
+/* The next node, with a value or without, that is inside `top`; if that is NULL, anywhere. */
+static struct subject_node *subject_node_step(const struct subject_node *node, const struct subject_node *top) {
+    struct subject_node *child = node->children[node->children[0] == NULL];
+    if (child != NULL) return child;
+    for (; node != top && node->parent != NULL; node = node->parent)
+        if (node->parent->children[1] != node && node->parent->children[1] != NULL) return node->parent->children[1];
+    return NULL;
+}
+
+struct subject_node *subject_tree_next(const struct subject_tree *tree, const struct subject_node *node) {
+    struct subject_node *next = node != NULL ? subject_node_step(node, NULL) : tree->root;
+    while (next != NULL && next->value == NULL) next = next->children[0];
+    return next;
+}
+
+struct subject_node *subject_node_above(const struct subject_node *node) {
+    struct subject_node *above = node->parent;
+    while (above != NULL && above->value == NULL) above = above->parent;
+    return above;
+}
+
+/* What is due. */
+
+static uint64_t subject_node_soonest_us(const struct subject_node *node) {
+    return node != NULL ? node->soonest_us : SUBJECT_NEVER_DUE;
+}
+
+static void subject_node_tell_above(struct subject_node *node) {
+    for (; node != NULL; node = node->parent) {
+        uint64_t soonest_us = num_min_u64(node->due_us, num_min_u64(subject_node_soonest_us(node->children[0]),
+                                                                    subject_node_soonest_us(node->children[1])));
+        if (soonest_us == node->soonest_us) return;
+        node->soonest_us = soonest_us;
+    }
+}
+
+void subject_node_set_due(struct subject_node *node, uint64_t due_us) {
+    node->due_us = due_us;
+    subject_node_tell_above(node);
+}
+
+void subject_node_wake_all(struct subject_node *node) {
+    for (struct subject_node *inside = node; inside != NULL; inside = subject_node_step(inside, node)) {
+        inside->soonest_us = 0;
+        if (inside->value != NULL) inside->due_us = 0;
+    }
+    if (node != NULL) subject_node_tell_above(node->parent);
+}
+
+struct subject_node *subject_tree_due(const struct subject_tree *tree, uint64_t now_us) {
+    struct subject_node *node = tree->root;
+    CHECK(now_us < SUBJECT_NEVER_DUE);
+    if (subject_node_soonest_us(node) > now_us) return NULL;
+    while (node->due_us > now_us) node = node->children[subject_node_soonest_us(node->children[0]) > now_us];
+    return node;
+}
