@@ -27,6 +27,7 @@ uint32_t follower_parts(const struct list_follower *follower, struct follower_pa
     uint32_t count = 0;
     ret_parts[count++] = (struct follower_part){"state", state[0] != '\0' ? state : NULL};
     ret_parts[count++] = (struct follower_part){"allow", follower->allow_trouble};
+    if (follower->own != NULL) ret_parts[count++] = (struct follower_part){"own", own_feed_trouble(follower->own)};
     if (follower->mirror != NULL)
         ret_parts[count++] = (struct follower_part){"mirror", mirror_trouble(follower->mirror)};
     for (uint32_t i = 0; i < follower->outlets.count; i++) {
@@ -60,7 +61,7 @@ static void follower_watch_age(struct list_follower *follower) {
     bool turns = is_expired != follower->outlets.is_expired;
     if (is_stale && (turns || !follower->is_stale))
         node_log(LOG_ERROR, "the list dates from %s, %s", rfc3339_put(facts->as_of_us, RFC3339_SECONDS, time),
-                 is_expired ? "and has expired: nothing is blocked (--expire)"
+                 is_expired ? "and has expired: it blocks nothing (--expire)"
                             : "which is too long ago (--max-age); it stays in force");
     if (!is_stale && follower->is_stale) node_log(LOG_INFO, "the list is fresh again");
     follower->is_stale = is_stale;
@@ -78,6 +79,7 @@ static void follower_on_tick(uv_timer_t *timer) {
     struct list_follower *follower = timer->data;
     follower_watch_age(follower);
     follower_tend(follower, false);
+    if (follower->own != NULL) own_feed_tend(follower->own);
     (void)follower_watch_parts(follower);
     follower->on_tick(follower);
 }
@@ -110,14 +112,30 @@ static void follower_on_entered(void *context, unsigned missing) {
 }
 
 /* Without an answer the outlets get the stored list, since a reboot empties a firewall. */
-static void follower_on_done(void *context, bool has_answer) {
+static void follower_end_if_done(void *context) {
     struct list_follower *follower = context;
+    if (!follower->are_turns_done || (follower->own != NULL && !follower->own->is_done)) return;
     follower->is_ending = true;
     follower_watch_age(follower);
-    follower->has_failed |= !has_answer || follower->is_stale || copy_facts(follower->copy)->height == 0;
+    if (follower->own != NULL) outlets_show_own(&follower->outlets);
+    follower->has_failed |= follower->is_stale || copy_facts(follower->copy)->height == 0;
     MUST(uv_timer_start(&follower->tick, follower_on_ending_tick, 0, FOLLOWER_ENDING_TICK_MS));
 }
 
+static void follower_on_done(void *context, bool has_answer) {
+    struct list_follower *follower = context;
+    follower->are_turns_done = true;
+    follower->has_failed |= !has_answer;
+    follower_end_if_done(follower);
+}
+
+static void follower_on_own_news(void *context) {
+    struct list_follower *follower = context;
+    if (!follower->settings.is_once) outlets_show_own(&follower->outlets);
+}
+
+static const struct own_feed_listener follower_own_listener = {follower_on_own_news, follower_on_entered,
+                                                               follower_end_if_done};
 static const struct turns_listener follower_listener = {follower_on_news, follower_on_entered, follower_on_done};
 
 void follower_allow(struct list_follower *follower, const struct allowlist *allowed) {
@@ -134,12 +152,19 @@ bool follower_run(struct list_follower *follower, uv_loop_t *loop) {
     if (facts->height > 0)
         node_log(LOG_INFO, "height %" PRIu64 " from %s: %" PRIu64 " entries", facts->height,
                  follower->journal.directory, facts->entries);
+    if (follower->own != NULL)
+        own_feed_load(follower->own, follower->journal.directory, &follower->settings, follower->expire_us);
     if (!is_once) follower_watch_age(follower);
+    if (follower->own != NULL) {
+        follower_on_own_news(follower);
+        own_feed_start(follower->own, loop, &follower_own_listener, follower);
+    }
     follower_tend(follower, false);
     follower->turns = turns_start(loop, &follower->settings, follower->copy, &follower_listener, follower);
     if (!is_once) MUST(uv_timer_start(&follower->tick, follower_on_tick, FOLLOWER_TICK_MS, FOLLOWER_TICK_MS));
     (void)uv_run(loop, UV_RUN_DEFAULT);
     follower_tend(follower, true);
+    if (follower->own != NULL) own_feed_stop(follower->own);
     bool are_well = follower_watch_parts(follower);
     if (is_once) follower->on_tick(follower);
     turns_close(follower->turns);

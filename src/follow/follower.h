@@ -7,10 +7,11 @@
 #include "follow/journal.h"
 #include "follow/mirror.h"
 #include "follow/outlets.h"
+#include "follow/own_feed.h"
 #include "follow/turns.h"
 
 /* What can fail by itself. */
-enum { FOLLOWER_PARTS_MAX = OUTLETS_MAX + 3 };
+enum { FOLLOWER_PARTS_MAX = OUTLETS_MAX + 4 };
 struct follower_part {
     const char *name;
     const char *trouble; /* NULL: none */
@@ -24,6 +25,7 @@ struct list_follower {
     struct journal journal;
     struct outlets outlets;
     struct list_mirror *mirror;                      /* may be NULL */
+    struct own_feed *own;                            /* likewise; its copy is the outlets' */
     const char *allow_trouble;                       /* why the allow list is not the one on disk; NULL if it is */
     void (*on_tick)(struct list_follower *follower); /* once a second */
     /* Is told what a fetcher's sandbox lacks, and returns whether to go on. */
@@ -34,6 +36,7 @@ struct list_follower {
     uint64_t ticks;
     uint64_t changes;
     bool is_stale;
+    bool are_turns_done;
     bool is_ending;
     bool has_failed;
     bool is_troubled[FOLLOWER_PARTS_MAX]; /* as last logged */

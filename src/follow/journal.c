@@ -73,12 +73,12 @@ size_t journal_replay(struct verified_copy *copy, struct slice records) {
     return good;
 }
 
-/* NULL if it is missing or unreadable. */
-static uint8_t *journal_read(const struct journal *journal, const char *name, size_t *ret_bytes) {
+uint8_t *journal_read(const char *directory, const char *name, size_t *ret_bytes) {
     char path[JOURNAL_PATH_BYTES];
     struct config_detail detail = {"it is too large"};
     struct stat about;
-    if (stat(journal_path(journal, name, path), &about) != 0) return NULL;
+    (void)snprintf(path, sizeof path, "%s/%s", directory, name);
+    if (stat(path, &about) != 0) return NULL;
     size_t capacity = (size_t)num_min_u64((uint64_t)about.st_size, CERTIFICATE_LIST_BYTES_MAX);
     uint8_t *data = malloc(capacity + 1);
     if (data != NULL && file_read(path, false, data, capacity, ret_bytes, &detail) == STATUS_OK) return data;
@@ -88,7 +88,7 @@ static uint8_t *journal_read(const struct journal *journal, const char *name, si
 }
 
 static bool journal_load_list(struct journal *journal, struct verified_copy *copy) {
-    uint8_t *list = journal_read(journal, JOURNAL_LIST_FILE, &journal->list_bytes);
+    uint8_t *list = journal_read(journal->directory, JOURNAL_LIST_FILE, &journal->list_bytes);
     if (list == NULL) return false;
     struct copy_outcome outcome = copy_take(copy, slice_of(list, journal->list_bytes), 0);
     if (outcome.verdict != COPY_NEWER)
@@ -100,7 +100,7 @@ static bool journal_load_list(struct journal *journal, struct verified_copy *cop
 void journal_load(struct journal *journal, struct verified_copy *copy) {
     size_t bytes = 0;
     if (!journal_load_list(journal, copy)) return;
-    uint8_t *records = journal_read(journal, JOURNAL_CHANGES_FILE, &bytes);
+    uint8_t *records = journal_read(journal->directory, JOURNAL_CHANGES_FILE, &bytes);
     journal->bytes = journal_replay(copy, slice_of(records, bytes));
     journal->is_behind = ftruncate(journal->file, (off_t)journal->bytes) != 0;
     if (journal->bytes < bytes)

@@ -35,6 +35,8 @@ void journal_note(struct journal *journal, struct verified_copy *copy, const str
 void journal_tend(struct journal *journal, struct verified_copy *copy);
 void journal_close(struct journal *journal);
 
+/* A file of a state directory, for the caller to free. NULL if it is missing, or unreadable, which is logged. */
+uint8_t *journal_read(const char *directory, const char *name, size_t *ret_bytes);
 /* Applies the records of a journal for as long as they are good. Returns the bytes that those take. */
 size_t journal_replay(struct verified_copy *copy, struct slice records);
 

@@ -1,15 +1,17 @@
-/* What is blocked is not always the copy: nothing is, once that has expired. This stands between the list and all its outlets
+/* What is blocked is not always the copy: nothing of it is, once it has expired, and with --own the member's own list is too. This stands between the list and all its outlets
  * (publish/outlet.h), and is the one place that decides what they are shown. */
 #ifndef FOLLOW_OUTLETS_H
 #define FOLLOW_OUTLETS_H
 
 #include "follow/copy.h"
+#include "follow/own_copy.h"
 #include "publish/outlet.h"
 
 enum { OUTLETS_MAX = 4 };
 
 struct outlets {
     const struct verified_copy *copy;
+    struct own_copy *own; /* NULL: only the group's list counts */
     struct blocklist_choice choice;
     const struct allowlist *allowed;
     struct outlets_place {
@@ -26,6 +28,10 @@ void outlets_add(struct outlets *outlets, const char *name, struct list_outlet *
 void outlets_show_all(struct outlets *outlets, bool is_expired);
 /* After COPY_NEWER. */
 void outlets_show_news(struct outlets *outlets, const struct copy_outcome *outcome, bool is_expired);
+/* After the own copy has changed. */
+void outlets_show_own(struct outlets *outlets);
+/* The stricter one of the two lists. */
+enum marking outlets_marking(const struct outlets *outlets);
 /* For an outlet that keeps no copy: what it was shown at the last commit. */
 void outlets_each(const struct outlets *outlets, copy_visit *visit, void *context);
 bool outlets_are_busy(const struct outlets *outlets);

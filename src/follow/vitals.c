@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "base/num.h"
 
 /* The text. */
 
@@ -43,10 +44,21 @@ static void vitals_put_list(struct vitals_page *page, const struct list_follower
         vitals_put_one(page, "list_age_seconds", "How long ago that is.", follower_age_us(follower) / 1000000);
     vitals_put_one(page, "max_age_seconds", "The age at which the list is too old.",
                    follower->settings.max_age_us / 1000000);
-    vitals_put_one(page, "expired", "1 if the list is so old that nothing is blocked.", follower->outlets.is_expired);
+    vitals_put_one(page, "expired", "1 if the list is so old that it blocks nothing.", follower->outlets.is_expired);
     vitals_put_one(page, "height", "The height of the list.", facts->height);
     vitals_put_one(page, "entries", "The entries of the list, before any filter.", facts->entries);
     vitals_put_one(page, "changes_total", "Entries that came, changed or went one by one.", follower->changes);
+}
+
+static void vitals_put_own(struct vitals_page *page, const struct own_feed *own, bool has_age) {
+    uint64_t now_us = turns_wall_us();
+    vitals_put_one(page, "own_entries", "The entries of the member's own list, before any filter.",
+                   own->copy.overlay.entries[OVERLAY_OWN]);
+    vitals_put_one(page, "own_time_seconds", "When the member last gave its own list; 0: never.",
+                   own->heard_us / 1000000);
+    if (has_age && own->heard_us > 0)
+        vitals_put_one(page, "own_age_seconds", "How long ago that is.",
+                       (now_us - num_min_u64(now_us, own->heard_us)) / 1000000);
 }
 
 static void vitals_put_sources(struct vitals_page *page, const struct list_follower *follower) {
@@ -72,6 +84,7 @@ char *vitals_text(const struct list_follower *follower, bool has_age, size_t *re
     struct vitals_page page = {open_memstream(&text, ret_bytes), follower->settings.topic, NULL};
     CHECK(page.out != NULL);
     vitals_put_list(&page, follower, has_age);
+    if (follower->own != NULL) vitals_put_own(&page, follower->own, has_age);
     vitals_put_sources(&page, follower);
     vitals_begin(&page, "trouble", "1 if a part does not work; the log says why.");
     for (uint32_t i = 0, count = follower_parts(follower, parts); i < count; i++)

@@ -36,6 +36,7 @@ foreach name, arguments : {
   'feed': [],
   'follow': [],
   'follow_chance': [],
+  'follow_own': [],
   'feed_manners': [],
   'first_steps': [],
   'fit': [],

@@ -15,6 +15,7 @@ enum {
     OPTION_GENESIS,
     OPTION_STATE,
     OPTION_TOPIC,
+    OPTION_OWN,
     OPTION_ROSTER,
     OPTION_CA,
     OPTION_ONCE,
@@ -34,6 +35,7 @@ static const struct option_spec options[] = {
     {"genesis", "FILE", "the group's genesis.json, from a source you trust", 0},
     {"state", "DIR", "keep the list here, so that a restart needs no network", 0},
     {"topic", "NAME", "follow this topic's list (default: " TOPIC_THREATS ")", 0},
+    {"own", NULL, "the first URL is this host's own member: also block what it alone reports", 0},
     PINNED_OPTION,
     {"ca", "FILE", "trust these certificate authorities for https:// instead of the system's", 0},
     {"once", NULL, "catch up, bring the outlets up to date, and exit", 0},
@@ -82,6 +84,7 @@ struct follow_case {
     struct genesis genesis;
     struct pinned pinned;
     char *sources[TURNS_SOURCES_MAX];
+    struct own_feed own;
     struct allow_watch allow;
     uv_loop_t loop;
     uv_signal_t signals[FOLLOW_SIGNALS];
@@ -174,6 +177,22 @@ static int follow_load_trust(struct follow_case *run) {
     run->follower.copy =
         copy_new(&(struct copy_trust){&run->genesis, run->pinned.trusted, run->follower.settings.topic});
     run->follower.outlets.copy = run->follower.copy;
+    return COMMAND_DONE;
+}
+
+static int follow_take_own(struct follow_case *run) {
+    struct list_follower *follower = &run->follower;
+    struct hash chain;
+    if (!option_given(run->invocation, OPTION_OWN)) return COMMAND_DONE;
+    if (!own_feed_is_safe(follower->settings.targets[0].url))
+        return command_misuse(
+            run->invocation,
+            "--own takes the word of %s, which anybody on the way could change; use https://, or a loopback address without a proxy",
+            follower->settings.targets[0].url);
+    genesis_chain(&run->genesis, &chain);
+    own_copy_init(&run->own.copy, &chain, follower->settings.topic);
+    follower->own = &run->own;
+    follower->outlets.own = &run->own.copy;
     return COMMAND_DONE;
 }
 
@@ -281,6 +300,7 @@ static void follow_on_signal(uv_signal_t *handle, int number) {
     }
     allow_watch_read(&run->allow, &run->follower);
     turns_renew(run->follower.turns);
+    if (run->follower.own != NULL) own_feed_renew(run->follower.own);
 }
 
 static int follow_until_stopped(struct follow_case *run) {
@@ -306,6 +326,7 @@ static void follow_close_all(struct follow_case *run) {
     if (follower->mirror != NULL) mirror_close(follower->mirror);
     if (follower->journal.directory != NULL) journal_close(&follower->journal);
     if (follower->copy != NULL) copy_free(follower->copy);
+    overlay_free(&run->own.copy.overlay);
     allow_watch_close(&run->allow);
     for (size_t i = 0; i < TURNS_SOURCES_MAX; i++) free(run->sources[i]);
     free(run->metrics);
@@ -320,6 +341,7 @@ static int follow_run(const struct invocation *invocation) {
     MUST(uv_loop_init(&run->loop));
     int code = follow_take_options(run);
     if (code == COMMAND_DONE) code = follow_load_trust(run);
+    if (code == COMMAND_DONE) code = follow_take_own(run);
     if (code == COMMAND_DONE) code = allow_watch_open(&run->allow, invocation, &run->follower);
     if (code == COMMAND_DONE) code = follow_open_all(run);
     if (code == COMMAND_DONE) code = follow_until_stopped(run);

@@ -1,0 +1,58 @@
+/* Keeps a host's copy of its member's own list up to date, through a fetcher of its own, and keeps it on disk. The file is the member's
+ * answers one after the other, and its time is when the member was last heard. After too long a silence the copy is emptied, since
+ * the ends of its entries can no longer arrive. */
+#ifndef FOLLOW_OWN_FEED_H
+#define FOLLOW_OWN_FEED_H
+
+#include "follow/own_copy.h"
+#include "follow/turns.h"
+#include "home/config.h"
+
+#define OWN_FEED_FILE "own"
+
+/* Each gets the context. */
+struct own_feed_listener {
+    void (*on_news)(void *context);
+    void (*on_entered)(void *context, unsigned missing);
+    /* With `is_once`: the member has answered or failed. */
+    void (*on_done)(void *context);
+};
+
+struct own_feed {
+    struct own_copy copy;
+    uint64_t heard_us; /* by the wall clock; 0: never */
+    bool is_done;
+    struct config_detail trouble, disk_trouble; /* empty: none */
+
+    const struct turns_settings *settings;
+    uint64_t expire_us;
+    const struct own_feed_listener *listener;
+    void *context;
+    char path[CONFIG_PATH_BYTES + sizeof "/" OWN_FEED_FILE];
+    uv_timer_t timer;
+    struct fetcher *fetcher; /* NULL while it rests */
+    uint64_t since;          /* of the last request */
+    uint64_t asked_ms, retry_ms;
+    bool is_behind; /* the file does not lead to the copy, so only a whole list helps */
+    bool is_unsynced;
+    uint64_t rewrite_ms; /* when that may be tried */
+    uint64_t stamped_us;
+};
+
+/* Whether nobody on the way can change what that URL says: it is https://, or a loopback address without a proxy. */
+bool own_feed_is_safe(const char *url);
+
+/* After own_copy_init. Loads what `directory` has. The member is the first of the sources. All of it is borrowed. */
+void own_feed_load(struct own_feed *feed, const char *directory, const struct turns_settings *settings,
+                   uint64_t expire_us);
+void own_feed_start(struct own_feed *feed, uv_loop_t *loop, const struct own_feed_listener *listener, void *context);
+/* Once a second. */
+void own_feed_tend(struct own_feed *feed);
+/* Reads the token again, and asks at once. */
+void own_feed_renew(struct own_feed *feed);
+/* NULL: none. */
+const char *own_feed_trouble(const struct own_feed *feed);
+/* Leaves the copy to its owner. */
+void own_feed_stop(struct own_feed *feed);
+
+#endif
