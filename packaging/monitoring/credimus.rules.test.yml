@@ -478,3 +478,52 @@ tests:
             exp_annotations:
               summary: "https://one.example has sent a list that does not verify"
               description: "The follower has kept its list, and asks its other sources."
+  - name: a feed that fails and then goes stale, and one that recovers
+    interval: 5m
+    input_series:
+      - series: 'credimus_source_failing{instance="a", job="credimus", kind="feed", topic="threats", source="drop"}'
+        values: "1x100"
+      - series: 'credimus_source_stale{instance="a", job="credimus", kind="feed", topic="threats", source="drop"}'
+        values: "0x84 1x15"
+      - series: 'credimus_source_failing{instance="a", job="credimus", kind="feed", topic="threats", source="flaky"}'
+        values: "1x60 0x39"
+      - series: 'credimus_source_stale{instance="a", job="credimus", kind="feed", topic="threats", source="flaky"}'
+        values: "0x100"
+    alert_rule_test:
+      - eval_time: 390m
+        alertname: CredimusSourceStale
+      - eval_time: 390m
+        alertname: CredimusSourceFailing
+        exp_alerts:
+          - exp_labels: {severity: "warning", instance: "a", job: "credimus", kind: "feed", topic: "threats", source: "drop"}
+            exp_annotations:
+              summary: "the feed drop of a keeps failing"
+              description: "The member's status has the cause."
+      - eval_time: 8h
+        alertname: CredimusSourceFailing
+      - eval_time: 8h
+        alertname: CredimusSourceStale
+        exp_alerts:
+          - exp_labels: {severity: "warning", instance: "a", job: "credimus", kind: "feed", topic: "threats", source: "drop"}
+            exp_annotations:
+              summary: "the feed drop of a is stale"
+              description: "It has had no success for days, and its old reports still count."
+  - name: a follower that has stopped, and one that has turned to another member
+    interval: 1m
+    input_series:
+      - series: 'credimus_follower_last_visit_seconds{instance="a", job="credimus", topic="threats", token="edge"}'
+        values: "60x30"
+      - series: 'credimus_follower_last_visit_seconds{instance="a", job="credimus", topic="threats", token="core"}'
+        values: "60x30"
+      - series: 'credimus_follower_last_visit_seconds{instance="b", job="credimus", topic="threats", token="core"}'
+        values: "0+60x30"
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: CredimusFollowerSilent
+      - eval_time: 20m
+        alertname: CredimusFollowerSilent
+        exp_alerts:
+          - exp_labels: {severity: "warning", job: "credimus", topic: "threats", token: "edge"}
+            exp_annotations:
+              summary: "edge has stopped following threats"
+              description: "Its firewall has an old list."

@@ -163,6 +163,29 @@ groups:
         annotations:
           summary: "{{ $labels.name }} holds back {{ $value | humanizePercentage }} of {{ $labels.topic }}"
           description: Its objections keep these entries out of the block lists.
+      - alert: CredimusSourceStale
+        expr: credimus_source_stale == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the {{ $labels.kind }} {{ $labels.source }} of {{ $labels.instance }} is stale"
+          description: It has had no success for days, and its old reports still count.
+      - alert: CredimusSourceFailing
+        expr: credimus_source_failing == 1 unless credimus_source_stale == 1
+        for: 6h
+        labels:
+          severity: warning
+        annotations:
+          summary: "the {{ $labels.kind }} {{ $labels.source }} of {{ $labels.instance }} keeps failing"
+          description: The member's status has the cause.
+      - alert: CredimusFollowerSilent
+        expr: time() - max by (job, topic, token) (credimus_follower_last_visit_seconds) > 900
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.token }} has stopped following {{ $labels.topic }}"
+          description: Its firewall has an old list.
       - alert: CredimusStateFilling
         expr: >-
           max by (job) (credimus_state_used_bytes / credimus_state_common_bytes) > 0.8

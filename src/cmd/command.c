@@ -37,10 +37,15 @@ json_t *command_json_text(const char *text) {
     return json != NULL ? json : json_string(screen_cleaned(text, cleaned, sizeof cleaned));
 }
 
+static char command_error[SENTENCE_BYTES];
+
+const char *command_last_error(void) { return command_error; }
+
 /* Messages quote users, files and members, so they are sanitised for the terminal. */
 static void command_print_error(const struct invocation *invocation, const char *error, char *sentence,
                                 const char *hint) {
     screen_clean(sentence);
+    (void)snprintf(command_error, sizeof command_error, "%s", sentence);
     if (!invocation->json) {
         (void)fflush(stdout);
         (void)fprintf(stderr, "credimus %s: %s%s\n", invocation->command->name, sentence, hint);

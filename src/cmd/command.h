@@ -91,6 +91,8 @@ extern const struct command command_gate;
 extern const struct command command_series;
 extern const struct command command_import;
 extern const struct command command_feed;
+extern const struct command command_source_list;
+extern const struct command command_source_remove;
 extern const struct command command_report;
 extern const struct command command_allow;
 extern const struct command command_export;
@@ -164,6 +166,11 @@ int command_refuse(const struct invocation *invocation, const char *error, const
 /* Prints a usage error that points to --help, and returns COMMAND_USAGE. */
 int command_misuse(const struct invocation *invocation, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
+/* The sentence of the last error that this process has printed, or an empty one. */
+const char *command_last_error(void);
+
+/* What `token revoke` does with the same arguments, but it prints only errors. */
+int command_revoke_token(const struct invocation *invocation);
 
 /* Microseconds since the Unix epoch. */
 uint64_t command_wall_us(void);

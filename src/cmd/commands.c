@@ -53,6 +53,8 @@ const struct command *const commands[] = {
     &command_member_learn,
     /* running a member */
     &command_start,
+    &command_source_list,
+    &command_source_remove,
     &command_config_check,
     &command_config_show,
     &command_token_add,

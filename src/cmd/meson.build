@@ -18,7 +18,7 @@ cmd_library_sources = files(
   'group/member.c', 'group/member_learn.c', 'group/moving.c',
   # Run a member and diagnose it.
   'operate/causes.c', 'operate/config.c', 'operate/debug.c', 'operate/reach.c', 'operate/redact.c', 'operate/start.c',
-  'operate/status.c', 'operate/tar.c', 'operate/trouble.c',
+  'operate/status.c', 'operate/tar.c', 'operate/traffic_view.c', 'operate/trouble.c',
   # Who may use a member's API.
   'operate/audit.c', 'operate/audit_reader.c', 'operate/authority.c', 'operate/named_tokens.c', 'operate/ownership.c',
   'operate/tls.c', 'operate/token.c',
@@ -35,7 +35,7 @@ cmd_library_sources = files(
   'report/allow.c', 'report/courier.c', 'report/listener.c', 'report/report.c',
   # Import files, follow feeds, export.
   'import/convert_options.c', 'import/engine.c', 'import/export.c', 'import/feed.c', 'import/import.c',
-  'import/guide_options.c',
+  'import/guide_options.c', 'import/run_note.c', 'import/source.c',
   # Fetch certificates and proofs, and verify them offline.
   'verify/certificate.c', 'verify/pinned.c', 'verify/proof.c', 'verify/roster.c', 'verify/signers.c',
   'verify/shown.c', 'verify/verify.c',

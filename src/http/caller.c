@@ -79,6 +79,15 @@ void caller_join(struct request *request) {
     request->share = share_join(&request->http->shares, caller_share_role(request), key, uv_hrtime());
 }
 
+const struct api_token *caller_token_named(const struct http *http, const struct token_table *table,
+                                           const char *name) {
+    for (unsigned role = ROLE_READ; role <= ROLE_ADMIN; role++)
+        if (strcmp(http->tokens[role].name, name) == 0) return &http->tokens[role];
+    for (uint32_t i = 0; i < table->count; i++)
+        if (strcmp(table->at[i].name, name) == 0) return &table->at[i];
+    return NULL;
+}
+
 /* The audit log. */
 
 const char *caller_spell_address(const struct request *request, char ret_text[INET6_ADDRSTRLEN]) {

@@ -12,6 +12,8 @@
 
 /* One that waits for changes comes back every 20 seconds. */
 enum { FOLLOWERS_SILENT_US = 60 * 1000000 };
+/* Tokens that get a series of their own. */
+enum { FOLLOWERS_LABELLED = 256 };
 
 /* Visits. */
 
@@ -100,6 +102,7 @@ static void followers_put_one(struct text *text, struct http *http, const struct
     render_word(text, "state", follower_state_names[followers_state_of(http, visit)]);
     render_word(text, "first_visit", rfc3339_put(visit->first_us, RFC3339_SECONDS, time));
     render_word(text, "last_visit", rfc3339_put(visit->last_us, RFC3339_SECONDS, time));
+    text_format(text, ", \"last_visit_us\": %" PRIu64, visit->last_us);
     text_format(text, ", \"height\": %" PRIu64 ", \"visits\": %" PRIu64 "}", text_readable(visit->height),
                 visit->visits);
 }
@@ -120,7 +123,28 @@ void followers_handle(struct request *request) {
     answer_json(request, MHD_HTTP_OK, &text);
 }
 
-/* Tokens and addresses are no labels: there may be thousands, and local services read metrics without a token. */
+/* One series for each topic and token, whatever its addresses. A token that was revoked is not expected back. */
+static void followers_put_last_visits(struct text *text, struct http *http, const struct follower_visit **visits,
+                                      size_t count) {
+    const struct token_table *table = caller_table(http);
+    uint64_t last_us = 0, series = 0;
+    metrics_put_head(text, "follower_last_visit_seconds", "gauge", "When a token last followed a list, since 1970.");
+    for (size_t i = 0; i < count && series < FOLLOWERS_LABELLED; i++) {
+        const struct follower_name *name = &visits[i]->name;
+        last_us = num_max_u64(last_us, visits[i]->last_us);
+        if (i + 1 < count && memcmp(name, &visits[i + 1]->name, offsetof(struct follower_name, address)) == 0)
+            continue;
+        const struct api_token *token = name->token[0] != '\0' ? caller_token_named(http, table, name->token) : NULL;
+        if (token != NULL && token->revoked_us == 0) {
+            text_format(text, "credimus_follower_last_visit_seconds{topic=\"%s\",token=\"%s\"} %" PRIu64 "\n",
+                        name->topic, name->token, last_us / 1000000);
+            series++;
+        }
+        last_us = 0;
+    }
+}
+
+/* Addresses are no labels: there may be thousands, and local services read metrics without a token. */
 void followers_put_metrics(struct text *text, struct http *http) {
     uint64_t states[FOLLOWER_STATES] = {0};
     size_t count;
@@ -135,5 +159,6 @@ void followers_put_metrics(struct text *text, struct http *http) {
                         follower_state_names[state], states[state]);
         memset(states, 0, sizeof states);
     }
+    followers_put_last_visits(text, http, visits, count);
     free(visits);
 }

@@ -7,6 +7,7 @@
 
 #include "base/check.h"
 #include "base/num.h"
+#include "http/arguments.h"
 #include "http/state.h"
 #include "publish/sighting.h"
 
@@ -121,6 +122,11 @@ static enum status hosts_take_ipv6(struct request *request, const char *value) {
     return bits >= SIGHTING_IPV6_BITS_MIN ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
+static enum status hosts_take_forget(struct request *request, const char *value) {
+    return argument_take_bool(value, &request->hosts.forgets);
+}
+
+const struct argument_kind hosts_forget = {hosts_take_forget, "true or false"};
 const struct argument_kind hosts_for = {hosts_take_for, "a whole number of seconds above 0"};
 const struct argument_kind hosts_ipv6 = {hosts_take_ipv6, "the length of a prefix, from 48 to 128"};
 
@@ -133,7 +139,7 @@ enum status hosts_key(struct request *request, struct slice key, struct refusal 
 
 /* Requests. */
 
-static bool hosts_have_record(struct request *request) {
+bool hosts_have_record(struct request *request) {
     if (sightings_load(request->http->hosts.record, hosts_now_s(request->http))) return true;
     hosts_refuse_unusable(request);
     return false;
@@ -245,66 +251,17 @@ void hosts_handle_sightings(struct request *request) {
     hosts_answer_when_durable(request);
 }
 
-static bool hosts_know(const struct sightings *record, const char *name) {
-    const struct sighting_host *host = sightings_hosts(record);
-    while (host != NULL && strcmp(host->name, name) != 0) host = host->next;
-    return host != NULL;
-}
-
 void hosts_handle_take_back(struct request *request) {
     struct sightings *record = request->http->hosts.record;
     if (!hosts_have_record(request)) return;
-    if (!hosts_know(record, request->hosts.name)) {
+    struct sighting_host *host = sightings_find_host(record, request->hosts.name);
+    if (host == NULL && !request->hosts.forgets) {
         answer_sentence(request, STATUS_NOT_FOUND, "this member has no record of sightings by a token of that name");
         return;
     }
     request->submission.accepted = sightings_take_back(record, request->hosts.name);
     own_lists_review(&request->http->hosts.own);
+    if (host != NULL && request->hosts.forgets) sightings_forget(record, host);
     text_format(&request->hosts.answer, "{\"taken_back\": %" PRIu64 "}\n", request->submission.accepted);
     hosts_answer_when_durable(request);
-}
-
-/* Sources. */
-
-static void hosts_put_source(struct text *text, const struct sighting_host *host, const char *state) {
-    text_put_text(text, text->data[text->bytes - 1] == '[' ? "{\"name\": " : ",\n{\"name\": ");
-    text_put_string(text, slice_of_text(host->name));
-    text_format(text,
-                ", \"kind\": \"host\", \"token\": \"%s\", \"reports\": %" PRIu64 ", \"last_success_us\": ", state,
-                host->live);
-    if (host->success_s > 0)
-        text_format(text, "%" PRIu64 "}", text_readable(host->success_s * 1000000));
-    else
-        text_put_text(text, "null}");
-}
-
-static const char *hosts_token_state(const struct http *http, const struct token_table *table, const char *name) {
-    for (unsigned role = ROLE_READ; role <= ROLE_ADMIN; role++)
-        if (strcmp(http->tokens[role].name, name) == 0) return token_state_name(TOKEN_VALID);
-    for (uint32_t i = 0; i < table->count; i++)
-        if (strcmp(table->at[i].name, name) == 0)
-            return token_state_name(token_state_at(&table->at[i], http_now(http).wall_us));
-    return "gone";
-}
-
-/* A token that was made for reporting and never has is a source too, and likely a broken one. */
-void hosts_handle_sources(struct request *request) {
-    struct http *http = request->http;
-    const struct sightings *record = http->hosts.record;
-    struct text text = {0};
-    if (!hosts_have_record(request)) return;
-    const struct token_table *table = caller_table(http);
-    text_put_text(&text, "{\"sources\": [");
-    for (const struct sighting_host *host = sightings_hosts(record); host != NULL && !text.failed; host = host->next)
-        hosts_put_source(&text, host, hosts_token_state(http, table, host->name));
-    for (uint32_t i = 0; i < table->count && !text.failed; i++) {
-        const struct api_token *token = &table->at[i];
-        struct sighting_host silent = {0};
-        memcpy(silent.name, token->name, sizeof silent.name);
-        if (token->role == ROLE_REPORT && token_state_at(token, http_now(http).wall_us) == TOKEN_VALID &&
-            !hosts_know(record, token->name))
-            hosts_put_source(&text, &silent, token_state_name(TOKEN_VALID));
-    }
-    text_format(&text, "], \"pending\": %zu}\n", sightings_due_count(record) + sightings_awaited_count(record));
-    answer_json(request, MHD_HTTP_OK, &text);
 }

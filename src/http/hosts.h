@@ -38,6 +38,7 @@ struct hosts_wanted {
     uint64_t for_s;
     uint8_t ipv6_bits;
     char name[TOKEN_NAME_BYTES_MAX + 1];
+    bool forgets;
     bool awaits_record;
     struct text answer; /* until then */
 };
@@ -52,11 +53,12 @@ void hosts_on_commit(struct http *http);
 /* For a request that awaits the record. The timer answers it, unless it is late. */
 void hosts_resume(struct request *request);
 
-extern const struct argument_kind hosts_for, hosts_ipv6;
+extern const struct argument_kind hosts_for, hosts_forget, hosts_ipv6;
 route_key hosts_key;
 void hosts_handle_sightings(struct request *request);
 void hosts_handle_take_back(struct request *request);
-void hosts_handle_sources(struct request *request);
+/* False: it can't be used, and the request is answered. */
+bool hosts_have_record(struct request *request);
 
 /* hosts_telling.c: submits a portion of what the record asks for. Returns how soon it wants to be called again, or
  * UINT64_MAX if not before the ledger's next commit. */

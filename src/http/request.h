@@ -6,6 +6,7 @@
 
 #include "api/cursor.h"
 #include "http/deltas.h"
+#include "http/entries.h"
 #include "http/followers.h"
 #include "http/hosts.h"
 #include "http/http.h"
@@ -17,6 +18,7 @@
 #include "http/router.h"
 #include "http/shares.h"
 #include "http/snapshots.h"
+#include "http/sources.h"
 #include "http/taxii.h"
 #include "http/witnesses.h"
 #include "index/search.h"
@@ -195,6 +197,7 @@ struct request {
     struct lookup_run lookup;
     struct verdicts_run verdicts;
     struct witnesses_run witnesses;
+    struct entries_run entries;
 };
 
 /* answer.c: each request is answered once. */

@@ -54,6 +54,12 @@ struct certified *http_certified(struct http *http);
 /* Schedules pending background work. */
 void http_hurry(struct http *http);
 
+/* caller.c: the named tokens as their file has them now. Borrowed until the next call. */
+const struct token_table *caller_table(struct http *http);
+/* One of those or the token of a file, in whatever state; NULL if there is none. */
+const struct api_token *caller_token_named(const struct http *http, const struct token_table *table,
+                                           const char *name);
+
 /* cache.c: each question's committed answer, rendered once per height. */
 struct cached {
     struct question_id id;

@@ -30,13 +30,15 @@ const struct route routes[] = {
     {"POST", "/v1/items", ROLE_ADMIN, .handle = writes_handle_items, .arguments = {ROUTE_ACK("local"), ROUTE_ATOMIC}},
     {"POST", "/v1/proposals", ROLE_ADMIN, .handle = writes_handle_proposal, .arguments = {ROUTE_ACK("committed")}},
 
-    /* This member's hosts. */
+    /* This member's hosts and other sources. */
     {"POST", "/v1/topics/{topic}/sightings", ROLE_REPORT, .handle = hosts_handle_sightings, .keys = {key_topic},
         .arguments = {{"for", &hosts_for, "1209600"}, {"ipv6", &hosts_ipv6, "64"}}},
     {"GET", "/v1/topics/{topic}/own", ROLE_OWN, .handle = own_lists_handle, .is_volatile = true, .keys = {key_topic},
         .arguments = {{"since", &own_lists_since, "0"}, {"wait", &deltas_wait, "false"}}},
-    {"POST", "/v1/hosts/{host}/retract", ROLE_WRITE, .handle = hosts_handle_take_back, .keys = {hosts_key}},
-    {"GET", "/v1/sources", ROLE_READ, .handle = hosts_handle_sources, .is_volatile = true},
+    {"POST", "/v1/hosts/{host}/retract", ROLE_WRITE, .handle = hosts_handle_take_back, .keys = {hosts_key},
+        .arguments = {{"forget", &hosts_forget, "false"}}},
+    {"GET", "/v1/sources", ROLE_READ, .handle = sources_handle_list, .is_volatile = true},
+    {"POST", "/v1/topics/{topic}/sources", ROLE_WRITE, .handle = sources_handle_run, .keys = {key_topic}},
 
     /* Questions. */
     {"GET", "/v1/questions", ROLE_READ, .handle = questions_handle_list,
@@ -114,6 +116,8 @@ const struct route routes[] = {
     {"GET", "/v1/topics/{topic}/witnesses", ROLE_READ, .handle = witnesses_handle, .keys = {key_topic}},
     {"GET", "/v1/topics/{topic}/objections", ROLE_READ, .handle = objections_handle, .keys = {key_topic},
         .arguments = {ROUTE_PAGED("1000")}},
+    {"GET", "/v1/topics/{topic}/entries", ROLE_READ, .handle = entries_handle, .keys = {key_topic},
+        .arguments = {{"standing", &entries_standing, "listed"}, {"text", &argument_text, NULL}, ROUTE_PAGED("100")}},
     {"GET", "/v1/topics/{topic}/moves", ROLE_READ, .handle = topics_handle_moves, .keys = {key_topic}},
 
     /* The group. */

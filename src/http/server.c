@@ -163,6 +163,7 @@ static void server_on_completed(void *context, struct MHD_Connection *connection
     text_free(&request->lookup.text);
     filter_free(&request->lookup.filter);
     text_free(&request->witnesses.text);
+    free(request->entries.page);
     text_free(&request->verdicts.text);
     search_free(request->search);
     share_leave(&request->share);
@@ -211,6 +212,7 @@ static void server_on_pulse(uv_timer_t *timer) {
     uint64_t passes = http->index->publisher.passes;
     bool is_more = index_step(http->index);
     is_more |= stances_step(http);
+    is_more |= sources_step(http);
     bool is_whole = follow_is_whole(http->index);
     if (http->index->publisher.passes != passes || (is_whole && http->awaits_index))
         http->has_news = http->has_news_for_reads = true;
@@ -281,6 +283,7 @@ static void server_on_handle_closed(uv_handle_t *handle) {
     cache_free(http);
     deltas_free(&http->deltas);
     hosts_free(&http->hosts);
+    source_book_close(&http->sources.book);
     followers_free(&http->followers);
     list_file_free(&http->lists);
     stances_free(&http->lists);
@@ -426,6 +429,7 @@ enum status http_open(const struct http_config *config, struct http **ret_http, 
     http->port = port;
     init_handles(http);
     hosts_open(http, config->audit_directory);
+    source_book_open(&http->sources.book, config->audit_directory);
     http->daemon = start_daemon(http, listener);
     if (http->daemon == NULL || !server_open_handles(http)) {
         (void)snprintf(ret_detail, detail_bytes, "the HTTP server cannot be started on port %u of %s", port, host);

@@ -110,6 +110,7 @@ struct http {
     struct deltas deltas;
     struct hosts hosts;
     struct followers followers;
+    struct sources sources;
     struct certified certified; /* those of this run, for lists */
     struct cached cache[CACHE_SLOTS];
     uint8_t content[CONTENT_BYTES_MAX]; /* decoded content of the item that is being read */
@@ -121,8 +122,6 @@ uint64_t http_lane_waits_us(struct http *http);
 void http_pump(struct http *http);
 
 /* caller.c */
-/* The named tokens as they are now, borrowed until the next call. */
-const struct token_table *caller_table(struct http *http);
 /* Sets the request's caller. Its token may have expired, and is borrowed as the table is; NULL: none that is known. */
 const struct api_token *caller_identify(struct request *request);
 /* Once its head is read: gives the request its share. */

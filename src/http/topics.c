@@ -61,15 +61,25 @@ static void topics_put_named(void *context, struct slice subject, uint64_t time_
     text_format(text, ", \"time_us\": %" PRIu64 "}", time_us);
 }
 
-static void topics_put_moves(struct text *text, struct index_store *store, struct moves_query query,
-                             uint64_t until_us) {
+enum { TOPICS_HOURS = 24 };
+
+/* For each of so many spans, the latest first. */
+static void topics_put_counts(struct text *text, struct index_store *store, struct moves_query query,
+                              uint64_t until_us, uint64_t span_us, uint64_t spans) {
     uint64_t later = 0;
-    text_put_text(text, "{\"days\": [");
-    for (uint64_t day = 1; day <= MOVES_KEPT_DAYS; day++) {
-        uint64_t count = moves_count_since(store, query, until_us - num_min_u64(until_us, day * MOVES_DAY_US));
-        text_format(text, "%s%" PRIu64, day > 1 ? ", " : "", count - later);
+    for (uint64_t span = 1; span <= spans; span++) {
+        uint64_t count = moves_count_since(store, query, until_us - num_min_u64(until_us, span * span_us));
+        text_format(text, "%s%" PRIu64, span > 1 ? ", " : "", count - later);
         later = count;
     }
+}
+
+static void topics_put_moves(struct text *text, struct index_store *store, struct moves_query query,
+                             uint64_t until_us) {
+    text_put_text(text, "{\"days\": [");
+    topics_put_counts(text, store, query, until_us, MOVES_DAY_US, MOVES_KEPT_DAYS);
+    text_put_text(text, "], \"hours\": [");
+    topics_put_counts(text, store, query, until_us, MOVES_DAY_US / TOPICS_HOURS, TOPICS_HOURS);
     text_put_text(text, "], \"newest\": [");
     moves_each_named(store, query, topics_put_named, text);
     text_put_text(text, "]}");

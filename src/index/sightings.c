@@ -378,6 +378,17 @@ static void sightings_store_host(struct sightings *record, struct sighting_host 
     host->stored_success_s = host->success_s;
 }
 
+struct sighting_host *sightings_find_host(const struct sightings *record, const char *name) {
+    struct sighting_host *host = record->table.hosts;
+    while (host != NULL && strcmp(host->name, name) != 0) host = host->next;
+    return host;
+}
+
+void sightings_forget(struct sightings *record, struct sighting_host *host) {
+    host->success_s = 0;
+    sightings_store_host(record, host);
+}
+
 struct sighting_host *sightings_host(struct sightings *record, const char *name) {
     struct sighting_host *host = sightings_place_host(&record->table, name);
     if (host->row == 0) sightings_store_host(record, host);
@@ -415,8 +426,7 @@ bool sightings_add(struct sightings *record, struct sighting_host *host, const s
 
 uint64_t sightings_take_back(struct sightings *record, const char *name) {
     struct sightings_table *table = &record->table;
-    struct sighting_host *host = table->hosts;
-    while (host != NULL && strcmp(host->name, name) != 0) host = host->next;
+    struct sighting_host *host = sightings_find_host(record, name);
     uint64_t live = host != NULL ? host->live : 0;
     if (live == 0) return 0;
     (void)sightings_write(record, SIGHTINGS_END_HOST, host->row, 0, NULL);

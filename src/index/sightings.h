@@ -48,6 +48,10 @@ bool sightings_commit(struct sightings *record);
 
 /* In the order of their names. */
 const struct sighting_host *sightings_hosts(const struct sightings *record);
+/* NULL if there is none, also while the record is not loaded. */
+struct sighting_host *sightings_find_host(const struct sightings *record, const char *name);
+/* As if it had never had a success. Without sightings it is then dropped at the next start. */
+void sightings_forget(struct sightings *record, struct sighting_host *host);
 /* A new one if need be. */
 struct sighting_host *sightings_host(struct sightings *record, const char *name);
 void sightings_note_success(struct sightings *record, struct sighting_host *host, uint64_t now_s);

@@ -39,6 +39,7 @@ foreach name, arguments : {
   'follow_own': [],
   'feed_manners': [],
   'first_steps': [],
+  'overview': [],
   'fit': [],
   'growth': [],
   'meaning': [],

@@ -22,7 +22,8 @@ OPEN = {"/healthz", "/readyz", "/v1/problems/{error}", "/", "/web/{file}"}
 FOR_LISTS = {"/v1/topics/{topic}/list", "/v1/topics/{topic}/certificate", "/v1/genesis", "/v1/handovers/{epoch}",
              "/v1/token"}
 READS_WITH_A_BODY = {"/v1/lookup", "/v1/topics/{topic}/lookup", "/v1/topics/{topic}/reports"}
-FOR_WRITERS = {"/v1/questions", "/v1/evidence", "/v1/retract", "/v1/close", "/v1/hosts/{host}/retract"}
+FOR_WRITERS = {"/v1/questions", "/v1/evidence", "/v1/retract", "/v1/close", "/v1/hosts/{host}/retract",
+               "/v1/topics/{topic}/sources"}
 FOR_HOSTS = "/v1/topics/{topic}/sightings"
 
 

@@ -149,6 +149,9 @@ def one_token_is_taken_back(cluster: Cluster) -> None:
         "token": "valid",
         "reports": 0,
         "last_success_us": None,
+        "state": "waiting",
+        "may_report": True,
+        "stale_from_us": sources(member)["honest"]["stale_from_us"],
     }
     before = reported(member).keys()
     good.post("192.0.2.20\n192.0.2.21", f"?for={DAY}")

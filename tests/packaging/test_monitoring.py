@@ -49,7 +49,8 @@ def promtool(*arguments):
 
 
 def main():
-    told = set(re.findall(r'"([a-z0-9_]+)"', read("src", "http", "metrics.c")))
+    code = "".join(read("src", "http", name) for name in ("metrics.c", "followers.c", "sources.c"))
+    told = set(re.findall(r'"([a-z0-9_]+)"', code))
     told |= {f"follow_{name}" for name in re.findall(r'"([a-z0-9_]+)"', read("src", "follow", "vitals.c"))}
     rules = read("packaging", "monitoring", "credimus.rules.yml")
     dashboard = json.loads(read("packaging", "monitoring", "credimus.dashboard.json"))

@@ -1,10 +1,13 @@
 /* credimus feed: keeps a member in step with a block list, a TAXII 2.1 collection or a MISP server (docs/use/feeds.md). */
+#include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "base/check.h"
 #include "base/num.h"
 #include "cmd/confined/broker.h"
 #include "cmd/import/convert_options.h"
+#include "cmd/import/run_note.h"
 #include "cmd/options.h"
 #include "cmd/terminal/interrupt.h"
 #include "crypto/sha256.h"
@@ -32,6 +35,7 @@ enum {
     FEED_AUTH_HEADER,
     FEED_INTERVAL,
     FEED_NOW,
+    FEED_REMOVE,
 };
 
 enum { FEED_DAY_S = 86400, FEED_PAGES_MAX = 1000000 };
@@ -59,6 +63,8 @@ static const struct option_spec feed_options[] = {
     {"auth-header", "NAME", "send the key of --auth in this header instead of Authorization", 0},
     {"interval", "TIME", "do nothing if this feed was fetched less than this long ago", 0},
     {"now", NULL, "ignore --interval, and a pause that the server has asked for", 0},
+    {"remove", NULL, "with --taxii or --misp: fetch nothing, retract all that this feed has reported, and forget it",
+     0},
     {0},
 };
 
@@ -228,10 +234,12 @@ static bool feed_is_manifest(const char *url) {
 
 static int feed_check_kind(const struct invocation *invocation) {
     static const uint32_t of_lists[] = {CONVERT_SOURCE, CONVERT_REPLACE};
-    static const uint32_t of_pages[] = {FEED_SINCE, FEED_PAGE_SIZE, FEED_MAX_PAGES, FEED_KEEP_VANISHED};
+    static const uint32_t of_pages[] = {FEED_SINCE, FEED_PAGE_SIZE, FEED_MAX_PAGES, FEED_KEEP_VANISHED, FEED_REMOVE};
     bool is_list = option_given(invocation, FEED_LIST);
     if (is_list + option_given(invocation, FEED_TAXII) + option_given(invocation, FEED_MISP) != 1)
         return command_misuse(invocation, "give either --taxii URL or --misp URL, or --list URL");
+    if (option_given(invocation, FEED_REMOVE) && option_given(invocation, CONVERT_DRY_RUN))
+        return command_misuse(invocation, "--remove has no dry run");
     for (size_t i = 0; i < (is_list ? sizeof of_pages : sizeof of_lists) / sizeof(uint32_t); i++) {
         uint32_t option = (is_list ? of_pages : of_lists)[i];
         if (option_given(invocation, option))
@@ -277,6 +285,8 @@ static int feed_read_options(struct engine_run *run, struct feed *feed) {
     feed->convert.ack = "committed";
     feed->keeps_vanished = option_given(invocation, FEED_KEEP_VANISHED);
     feed->identity = feed_identity(invocation);
+    feed->is_removed = option_given(invocation, FEED_REMOVE);
+    if (!is_list) (void)snprintf(feed->source, sizeof feed->source, "%08" PRIx32, (uint32_t)(feed->identity >> 32));
     feed_name_bookmark(invocation, feed);
     return code;
 }
@@ -296,17 +306,14 @@ static int feed_with(const struct invocation *invocation,
     return code;
 }
 
-/* The child's result is the pause that the server has asked for. */
 static int feed_run_once(struct engine_run *run, const struct feed *feed) {
-    uint64_t pause_s;
-    uint8_t result[sizeof pause_s];
-    struct writer writer = writer_of(result, sizeof result);
+    struct feed_outcome outcome;
     int code = engine_connect(run);
     if (code != COMMAND_DONE) return code;
     confined_catch_interrupts();
-    code = engine_exit(run, feed_run(feed, &pause_s));
-    writer_put_u64(&writer, pause_s);
-    confined_tell(CONFINED_RESULT, writer_slice(&writer), slice_of(NULL, 0));
+    code = engine_exit(run, feed_run(feed, &outcome));
+    run_note_send(
+        &(struct run_result){.is_skipped = outcome.is_skipped, .served = outcome.served, .pause_s = outcome.pause_s});
     return code;
 }
 
@@ -321,10 +328,18 @@ static void feed_begin_broker(const struct invocation *invocation, struct broker
         confined_add(&ret_broker->job, option_text(invocation, places[i], NULL));
 }
 
-static uint64_t feed_asked_pause_s(const struct broker *broker) {
-    struct reader reader = channel_reader(&broker->job.result);
-    uint64_t pause_s;
-    return reader_u64(&reader, &pause_s) == STATUS_OK ? num_min_u64(pause_s, FEED_DAY_S) : 0;
+/* Returns the run's exit status. Stopping a feed is no failure of it. */
+static int feed_note_run(const struct broker *broker, const struct feed *feed, int code) {
+    const struct convert *convert = &feed->convert;
+    const struct run_note note = {.topic = convert->wish.topic != NULL ? convert->wish.topic : TOPIC_THREATS,
+                                  .name = convert->source != NULL ? convert->source : feed->source,
+                                  .kind = convert->source != NULL ? "feed" : "platform",
+                                  .origin = feed->name,
+                                  .repeats = true,
+                                  .every_s = num_max_u64(feed->every_s, feed->interval_s)};
+    if (feed->is_removed) return code == COMMAND_DONE ? run_note_remove(broker->client, note.topic, note.name) : code;
+    if (!convert->is_dry && (code == COMMAND_DONE || !interrupt_seen())) run_note_post(broker, &note, code);
+    return code;
 }
 
 /* With --every, a failed run is reported and the next one resumes it. Each run has a new child, which sees renewed
@@ -335,11 +350,12 @@ static int feed_follow(struct engine_run *run, const struct feed *feed) {
     int code = broker_connect(&broker, true);
     if (code == COMMAND_DONE) interrupt_catch();
     while (code == COMMAND_DONE) {
-        code = broker_run(&broker, feed_work);
+        code = feed_note_run(&broker, feed, broker_run(&broker, feed_work));
+        uint64_t pause_s = num_min_u64(run_note_receive(&broker).pause_s, FEED_DAY_S);
         (void)fflush(stdout);
-        if (feed->every_s == 0 || broker.job.is_refused) break;
+        if (feed->every_s == 0 || feed->is_removed || broker.job.is_refused) break;
         code = COMMAND_DONE;
-        if (!feed_sleep(&run->importer, num_max_u64(feed->every_s, feed_asked_pause_s(&broker)))) break;
+        if (!feed_sleep(&run->importer, num_max_u64(feed->every_s, pause_s))) break;
     }
     broker_end(&broker);
     return code;

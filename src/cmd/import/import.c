@@ -11,11 +11,13 @@
 #include "cmd/command.h"
 #include "cmd/confined/broker.h"
 #include "cmd/import/convert_options.h"
+#include "cmd/import/run_note.h"
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
 #include "home/keys.h"
 #include "http/http.h"
 #include "import/pipe.h"
+#include "import/secrets.h"
 #include "import/submit/deliver.h"
 #include "reader/evidence/upload.h"
 #include "reader/exchange.h"
@@ -472,7 +474,10 @@ static int tell_lines(struct import *import, const char *format, const char *que
 }
 
 static int run_with(struct import *import, const char *format, const char *question) {
-    int code = import_find_topic(import);
+    /* The member should hear even of a source whose file can't be read. */
+    bool is_noted = option_given(import->invocation, CONVERT_SOURCE) && !import->is_dry;
+    int code = is_noted ? engine_connect(&import->run) : COMMAND_DONE;
+    if (code == COMMAND_DONE) code = import_find_topic(import);
     if (code == COMMAND_DONE) code = import_load(import);
     if (code == COMMAND_DONE) code = find_format(import, &format);
     if (code == COMMAND_DONE) code = check_options(import, format);
@@ -499,7 +504,22 @@ static int import_work(const struct invocation *invocation) {
     if (code == COMMAND_DONE && asked != NULL) code = question_parse(invocation, asked, question);
     if (code == COMMAND_DONE) code = run_with(&import, format, asked != NULL ? question : NULL);
     json_decref(import.beliefs);
+    run_note_send(&(struct run_result){.is_plain_list = import.is_plain_list});
     return code;
+}
+
+static void import_note_run(const struct broker *broker, int code) {
+    const struct invocation *invocation = broker->job.invocation;
+    char origin[RUN_NOTE_TEXT_BYTES + 1];
+    const struct run_note note = {
+        .topic = option_text(invocation, CONVERT_TOPIC, TOPIC_THREATS),
+        .name =
+            option_text(invocation, CONVERT_SOURCE, run_note_receive(broker).is_plain_list ? REPORT_NO_SOURCE : NULL),
+        .kind = "import",
+        .origin = origin,
+        .repeats = option_given(invocation, CONVERT_REPLACE) || option_given(invocation, CONVERT_FOR)};
+    secrets_name_place(invocation->arguments[1], origin, sizeof origin);
+    if (note.name != NULL && !option_given(invocation, CONVERT_DRY_RUN)) run_note_post(broker, &note, code);
 }
 
 static int import_run(const struct invocation *invocation) {
@@ -508,6 +528,7 @@ static int import_run(const struct invocation *invocation) {
     confined_add(&broker.job, invocation->arguments[1]);
     confined_add(&broker.job, option_text(invocation, CONVERT_MODEL, NULL));
     int code = broker_run(&broker, import_work);
+    if (!confined_is_child()) import_note_run(&broker, code);
     broker_end(&broker);
     return code;
 }

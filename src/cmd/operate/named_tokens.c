@@ -230,16 +230,24 @@ static int roll_revoke(struct roll *roll, const char *name) {
                               "no token has that name; list them with: credimus token list %s",
                               invocation->arguments[0]);
     if (token->revoked_us == 0) token->revoked_us = roll->now_us;
-    int code = roll_save(roll);
-    if (code == COMMAND_DONE && invocation->json) command_print_json(token_file_describe(roll_find(roll, name)), 0);
-    if (code == COMMAND_DONE && !invocation->json) (void)printf("the token \"%s\" is revoked\n", name);
+    return roll_save(roll);
+}
+
+int command_revoke_token(const struct invocation *invocation) {
+    struct roll roll;
+    int code = roll_open(invocation, true, &roll);
+    if (code == COMMAND_DONE) code = roll_revoke(&roll, invocation->arguments[1]);
+    roll_close(&roll);
     return code;
 }
 
 static int token_run_revoke(const struct invocation *invocation) {
+    const char *name = invocation->arguments[1];
     struct roll roll;
     int code = roll_open(invocation, true, &roll);
-    if (code == COMMAND_DONE) code = roll_revoke(&roll, invocation->arguments[1]);
+    if (code == COMMAND_DONE) code = roll_revoke(&roll, name);
+    if (code == COMMAND_DONE && invocation->json) command_print_json(token_file_describe(roll_find(&roll, name)), 0);
+    if (code == COMMAND_DONE && !invocation->json) (void)printf("the token \"%s\" is revoked\n", name);
     roll_close(&roll);
     return code;
 }

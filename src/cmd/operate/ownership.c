@@ -20,7 +20,7 @@ static const struct {
     {"{config.json,genesis.json,joining.json,founding,handovers,addresses,key,key.next,key.old}", R_OK},
     {"carried.items", R_OK},
     {"{token,token-write,token-read,tokens.json,allowed,started,forgetful,lane-closed,cometbft/config/*}", R_OK},
-    {"{ledger,index,history,taxii,imports,sightings}.db{,-*}", R_OK | W_OK},
+    {"{ledger,index,history,taxii,imports,sightings,sources}.db{,-*}", R_OK | W_OK},
     {"{witness,salts,audit-*.log,tokens.json.lock,cometbft,cometbft/data,cometbft/data/*}", R_OK | W_OK},
 };
 

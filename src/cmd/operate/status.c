@@ -13,13 +13,14 @@
 #include "cmd/command.h"
 #include "cmd/lists/witness_view.h"
 #include "cmd/operate/causes.h"
+#include "cmd/operate/traffic_view.h"
 #include "cmd/operate/trouble.h"
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
 #include "cmd/try/testnet.h"
 
 enum { OPTION_CLUSTER };
-enum { NAME_BYTES = 128 };
+enum { NAME_BYTES = 128, STATUS_TRAFFIC_ROWS = 12 };
 
 static const struct option_spec options[] = {
     {"cluster", NULL, "show every member whose directory is next to this one", 0},
@@ -199,9 +200,21 @@ static void status_print_awaited(const json_t *status) {
     }
 }
 
+/* Adds these fields of another answer. Earlier releases have no such route. */
+static void status_add_answer(struct client *client, const char *path, const char *const fields[], json_t *status) {
+    struct config_detail detail;
+    struct reply reply;
+    if (client_call(client, path, slice_of(NULL, 0), NULL, &reply, &detail) != STATUS_OK) return;
+    for (; *fields != NULL && reply.status == 200; fields++)
+        (void)json_object_set(status, *fields, json_object_get(reply.json, *fields));
+    reply_free(&reply);
+}
+
 static void print_one(struct client *client, const json_t *status) {
     const struct causes_witness witness = {reply_text(status, "name", "?"), status};
     status_print_lists(client);
+    (void)traffic_view_print_sources(status, STATUS_TRAFFIC_ROWS);
+    traffic_view_print_followers(status, STATUS_TRAFFIC_ROWS);
     status_print_member(client, status);
     causes_print(stdout, &witness, 1);
     status_print_awaited(status);
@@ -218,6 +231,8 @@ static int status_show_one(const struct invocation *invocation) {
     if (code != COMMAND_DONE) return code;
     code = client_get(client, status_path, &reply);
     if (code == COMMAND_DONE) {
+        status_add_answer(client, "/v1/sources", (const char *[]){"sources", "other_reports", NULL}, reply.json);
+        status_add_answer(client, "/v1/followers", (const char *[]){"followers", NULL}, reply.json);
         if (invocation->json) {
             reply_print(reply.json);
         } else {
@@ -432,7 +447,7 @@ static int status_run(const struct invocation *invocation) {
 const struct command command_status = {
     .name = "status",
     .arguments = "MEMBER_DIR",
-    .help = "Show the list's size, and a member's health and connections",
+    .help = "Show the list, its sources and followers, and the member's health",
     .more = "--cluster prints one row per member, and exits with status 1 if any of them does not answer.",
     .options = options,
     .arguments_min = 1,

@@ -232,6 +232,10 @@ static void feed_print(const struct feed_run *run, bool is_complete) {
         (void)printf("%s: not due for another %" PRIu64 " s (--interval)\n", convert->file, run->due_in_s);
         return;
     }
+    if (run->feed->is_removed) {
+        (void)printf("%s: %" PRIu64 " taken back\n", convert->file, counts[TALLY_VANISHED]);
+        return;
+    }
     tally_print_notes(&run->tally, convert->importer);
     if (convert->source != NULL)
         feed_print_list(run);
@@ -256,22 +260,34 @@ static enum status feed_report(struct feed_run *run, bool is_complete) {
 }
 
 static bool feed_read(struct feed_run *run) {
-    if (convert_begin(&run->convert) != STATUS_OK || !feed_pace_admit(run)) return false;
+    if (convert_begin(&run->convert) != STATUS_OK) return false;
+    if (run->feed->is_removed) return feed_sweep_all(run);
+    if (!feed_pace_admit(run)) return false;
     if (run->due_in_s > 0) return true;
     bool is_complete = feed_load(run) && run->feed->protocol->read(run) && feed_finish(run);
     feed_pace_note(run);
     return is_complete;
 }
 
-enum status feed_run(const struct feed *feed, uint64_t *ret_pause_s) {
+static uint64_t feed_count_served(const struct feed_run *run) {
+    struct past *past;
+    if (run->convert.source != NULL || run->due_in_s > 0 || convert_open_past(&run->convert, &past) != STATUS_OK)
+        return 0;
+    uint64_t count = served_count(past, run->feed->identity, time(NULL)).all;
+    past_close(past);
+    return count;
+}
+
+enum status feed_run(const struct feed *feed, struct feed_outcome *ret_outcome) {
     struct feed_run run = {.feed = feed, .convert = feed->convert};
-    *ret_pause_s = 0;
+    *ret_outcome = (struct feed_outcome){0};
     enum status code = feed_server_open(feed->convert.importer, &feed->protocol->dialect, &feed->access, &run.server);
     if (code != STATUS_OK) return code;
     run.seen = json_object();
     code = feed_report(&run, feed_read(&run));
     (void)fflush(stdout);
-    *ret_pause_s = run.failure.retry_after_s;
+    *ret_outcome = (struct feed_outcome){run.due_in_s > 0, code == STATUS_OK ? feed_count_served(&run) : 0,
+                                         run.failure.retry_after_s};
     convert_end(&run.convert);
     json_decref(run.seen);
     json_decref(run.bookmark);

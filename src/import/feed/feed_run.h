@@ -41,12 +41,13 @@ struct feed {
     uint64_t address;           /* a digest of the URL */
     uint64_t since_s;           /* how far back a full read goes; 0: all the way */
     uint64_t rescan_s;          /* FEED_RESCAN_USUAL: by the lifetime */
-    char source[9];             /* of a list that --source doesn't name */
+    char source[9];             /* its name, unless --source gives one */
     uint64_t page_size;
     uint64_t pages_max;
     char key[2 * HASH_BYTES + 1]; /* of the bookmark */
     uint64_t identity;            /* of what it serves, whatever the options that weigh it (import/store/served.h) */
     bool keeps_vanished;
+    bool is_removed; /* nothing is fetched, and all that it has served is retracted */
 };
 
 struct feed_run {
@@ -65,8 +66,14 @@ struct feed_run {
     struct tally tally;
 };
 
-/* Runs once and prints the result. `ret_pause_s` is how long the server wants to be left alone. */
-enum status feed_run(const struct feed *feed, uint64_t *ret_pause_s);
+struct feed_outcome {
+    bool is_skipped;  /* it was not due */
+    uint64_t served;  /* reports that stand, unless it is a list */
+    uint64_t pause_s; /* how long the server wants to be left alone */
+};
+
+/* Runs once and prints the result. */
+enum status feed_run(const struct feed *feed, struct feed_outcome *ret_outcome);
 
 /* For the protocols. Those that return bool do so like `read`. */
 
@@ -108,6 +115,8 @@ struct feed_search {
 static inline bool feed_is_scanning(const struct feed_run *run) { return reply_whole(run->bookmark, "scanned") == 0; }
 /* After such a read: retracts what it did not find. `search` is NULL if the read leaves no doubt. */
 bool feed_sweep(struct feed_run *run, const struct feed_search *search);
+/* The same as if the server had nothing any more. */
+bool feed_sweep_all(struct feed_run *run);
 /* Submits the changes that no page brings: of what has expired or vanished, or was cut short. */
 bool feed_settle(struct feed_run *run);
 

@@ -93,3 +93,14 @@ bool feed_sweep(struct feed_run *run, const struct feed_search *search) {
                   counts.missing, counts.all);
     return true;
 }
+
+/* Without its parts all is missing, and without its bookmark the feed would start afresh. */
+bool feed_sweep_all(struct feed_run *run) {
+    struct past *past;
+    if (convert_open_past(&run->convert, &past) != STATUS_OK) return false;
+    served_keep_parts(past, run->feed->identity, NULL);
+    past_set_bookmark(past, run->feed->key, "");
+    past_keep(past);
+    past_close(past);
+    return sweep_remove(run) && feed_settle(run);
+}

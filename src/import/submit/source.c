@@ -158,7 +158,7 @@ static void source_add_retraction(struct source_change *change, const struct own
 static void source_compare_held(void *context, const struct own_page_report *report) {
     struct source_change *change = context;
     struct slice text = report->subject;
-    const struct claim *claim = claims_find(&change->claims, text);
+    const struct claim *claim = change->claims.count > 0 ? claims_find(&change->claims, text) : NULL;
     bool is_ending = source_is_ending(&change->convert->destination, report, change->now_s);
     change->held += !is_ending;
     if (claim != NULL) {
@@ -202,6 +202,7 @@ static void source_add_tell(struct source_change *change, const struct claim *cl
 
 /* Exceptions go before their covers, and again with them, so that no cover stands without them. */
 static void source_add_tells(struct source_change *change) {
+    if (change->claims.count == 0) return;
     const struct claim *end = change->claims.list + change->claims.count;
     for (const struct claim *claim = change->claims.list; claim < end; claim++)
         if (claim->llr == 0) source_add_tell(change, claim);
@@ -300,11 +301,12 @@ static enum status source_deliver(struct source_change *change, struct delivery 
     return code;
 }
 
+/* Without `reports` the source lists nothing. */
 static enum status source_submit(const struct convert *convert, const struct reports *reports, struct past *past,
                                  struct delivery *delivery, struct tally *tally, bool *ret_is_overtaken) {
     struct source_change change = {.convert = convert, .reports = reports, .past = past, .tally = tally};
     source_observation(convert->source, change.observation);
-    enum status code = source_weigh(&change);
+    enum status code = reports != NULL ? source_weigh(&change) : STATUS_OK;
     if (code == STATUS_OK) code = source_plan(&change);
     if (code == STATUS_OK) code = source_deliver(&change, delivery);
     *ret_is_overtaken = change.is_overtaken;
@@ -317,17 +319,22 @@ static enum status source_submit(const struct convert *convert, const struct rep
     return code;
 }
 
-static enum status source_tell(const struct convert *convert, struct reports *reports, struct past *past,
-                               struct tally *tally) {
-    struct delivery delivery = deliver_begin(convert->importer, convert->ack);
+static enum status source_try(const struct convert *convert, const struct reports *reports, struct past *past,
+                              struct delivery *delivery, struct tally *tally) {
     bool is_overtaken = true;
     enum status code = STATUS_OK;
     for (unsigned tries = 0; tries < SOURCE_TRIES && is_overtaken; tries++) {
         *tally = (struct tally){.claims_digest = convert->destination.has_covers};
         convert->importer->error = (struct import_error){0};
-        code = source_submit(convert, reports, past, &delivery, tally, &is_overtaken);
+        code = source_submit(convert, reports, past, delivery, tally, &is_overtaken);
     }
-    TRY(code);
+    return code;
+}
+
+static enum status source_tell(const struct convert *convert, struct reports *reports, struct past *past,
+                               struct tally *tally) {
+    struct delivery delivery = deliver_begin(convert->importer, convert->ack);
+    TRY(source_try(convert, reports, past, &delivery, tally));
     convert_sum_up(convert, reports, tally);
     if (convert->is_dry) {
         convert_print_dry(convert, tally, (uint32_t)tally->counts[TALLY_ITEMS]);
@@ -347,5 +354,41 @@ enum status source_import(const struct convert *convert, struct past *past, int6
         code = source_tell(convert, &reports, past, &tally);
     if (code == STATUS_OK) tally_add(total, &tally);
     reports_free(&reports);
+    return code;
+}
+
+/* Removing. */
+
+static enum status source_retract_in(struct importer *importer, const json_t *topic, const char *name,
+                                     uint64_t *retracted) {
+    int64_t lifetime_s = (int64_t)json_number_value(json_object_get(topic, "lifetime"));
+    struct convert convert = {.importer = importer, .file = name, .source = name, .replaces = true, .forces = true};
+    struct delivery delivery = deliver_begin(importer, "committed");
+    struct tally tally;
+    struct past *past;
+    convert.destination = (struct destination){.importer = importer,
+                                               .wish = &convert.wish,
+                                               .topic = reply_text(topic, "topic", ""),
+                                               .lifetime_s = lifetime_s > 0 ? lifetime_s : INT64_MAX};
+    TRY(convert_open_past(&convert, &past));
+    enum status code = source_try(&convert, NULL, past, &delivery, &tally);
+    if (code == STATUS_OK) past_keep(past);
+    past_close(past);
+    *retracted += delivery.retracted;
+    return code == STATUS_OK ? held_settle(&convert.destination) : code;
+}
+
+enum status source_retract(struct importer *importer, const char *topic, const char *name, uint64_t *retracted) {
+    struct reply reply;
+    enum status code = STATUS_OK;
+    TRY(importer_get(importer, "/v1/topics", &reply));
+    const json_t *topics = json_object_get(reply.json, "topics");
+    for (size_t i = 0; i < json_array_size(topics) && code == STATUS_OK; i++) {
+        const json_t *one = json_array_get(topics, i);
+        if (strcmp(reply_text(one, "kind", "list"), "list") == 0 && reply_whole(one, "subjects") > 0 &&
+            (topic == NULL || strcmp(reply_text(one, "topic", ""), topic) == 0))
+            code = source_retract_in(importer, one, name, retracted);
+    }
+    reply_free(&reply);
     return code;
 }

@@ -16,6 +16,9 @@ enum { SOURCE_NAME_BYTES_MAX = 64 };
 /* Reads the file and submits the difference, or in a dry run prints it. Adds to `total` if it succeeds. */
 enum status source_import(const struct convert *convert, struct past *past, int64_t now_s, struct tally *total);
 
+/* Retracts all of a source's reports in that list, or with NULL in every list, and adds their number to `retracted`. */
+enum status source_retract(struct importer *importer, const char *topic, const char *name, uint64_t *retracted);
+
 /* What the group holds of a source. */
 struct source_state {
     uint64_t digest; /* as `claims_digest` of the tally is for a file */

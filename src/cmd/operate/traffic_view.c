@@ -1,0 +1,91 @@
+#include "cmd/operate/traffic_view.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "base/num.h"
+#include "cmd/client/client.h"
+#include "cmd/terminal/screen.h"
+
+enum { TRAFFIC_AGE_BYTES = 32, TRAFFIC_TEXT_BYTES = 512, TRAFFIC_NAME_COLUMNS = 20 };
+
+static const char *traffic_age(uint64_t time_us, char ret_text[TRAFFIC_AGE_BYTES]) {
+    static const struct {
+        const char *name;
+        uint64_t seconds;
+    } units[] = {{"days", 86400}, {"h", 3600}, {"min", 60}, {"s", 1}}, *unit;
+    uint64_t now_us = command_wall_us(), age_s = (now_us - num_min_u64(time_us, now_us)) / 1000000;
+    if (time_us == 0) return "never";
+    for (unit = units; unit->seconds > 1 && age_s < 2 * unit->seconds;) unit++;
+    (void)snprintf(ret_text, TRAFFIC_AGE_BYTES, "%" PRIu64 " %s ago", age_s / unit->seconds, unit->name);
+    return ret_text;
+}
+
+/* A name is what `source remove` takes, so it is never cut. */
+static void traffic_print_name(const char *name) {
+    char text[TRAFFIC_TEXT_BYTES];
+    size_t columns = screen_columns(screen_cleaned(name, text, sizeof text));
+    (void)printf("%s%*s ", text, (int)(TRAFFIC_NAME_COLUMNS - num_min_size(columns, TRAFFIC_NAME_COLUMNS)), "");
+}
+
+static void traffic_print_rows(const json_t *all, size_t rows, const char *good, void (*print)(const json_t *row)) {
+    size_t printed = 0;
+    for (int wants_good = 0; wants_good <= 1; wants_good++)
+        for (size_t i = 0; i < json_array_size(all) && printed < rows; i++) {
+            if ((strcmp(reply_text(json_array_get(all, i), "state", good), good) == 0) != wants_good) continue;
+            print(json_array_get(all, i));
+            printed++;
+        }
+    if (printed < json_array_size(all))
+        (void)printf("and %zu more, which --json shows\n", json_array_size(all) - printed);
+}
+
+static void traffic_print_source(const json_t *source) {
+    char age[TRAFFIC_AGE_BYTES], text[TRAFFIC_TEXT_BYTES];
+    const char *token = reply_text(source, "token", "valid");
+    traffic_print_name(reply_text(source, "name", "?"));
+    (void)printf("%-8s %-8s %8lld  %-12s %s", screen_name(reply_text(source, "kind", "?")),
+                 screen_name(reply_text(source, "topic", "")), reply_whole(source, "reports"),
+                 traffic_age((uint64_t)reply_whole(source, "last_success_us"), age),
+                 screen_name(reply_text(source, "state", "?")));
+    if (strcmp(token, "valid") != 0) (void)printf(", token %s", screen_name(token));
+    (void)putchar('\n');
+    if (strcmp(reply_text(source, "kind", ""), "import") != 0 && reply_text(source, "origin", NULL) != NULL)
+        (void)printf("  from %s\n", screen_cleaned(reply_text(source, "origin", ""), text, sizeof text));
+    if (reply_text(source, "failure", NULL) != NULL &&
+        reply_whole(source, "last_failure_us") >= reply_whole(source, "last_success_us") &&
+        strcmp(reply_text(source, "state", ""), "ok") != 0)
+        (void)printf("  failed %s: %s\n", traffic_age((uint64_t)reply_whole(source, "last_failure_us"), age),
+                     screen_cleaned(reply_text(source, "failure", ""), text, sizeof text));
+}
+
+bool traffic_view_print_sources(const json_t *answer, size_t rows) {
+    const json_t *sources = json_object_get(answer, "sources");
+    long long others = reply_whole(answer, "other_reports");
+    if (json_array_size(sources) == 0 && others == 0) return false;
+    if (json_array_size(sources) > 0)
+        (void)printf("%-20s %-8s %-8s %8s  %-12s %s\n", "SOURCE", "KIND", "LIST", "REPORTS", "LAST SUCCESS", "STATE");
+    traffic_print_rows(sources, rows, "ok", traffic_print_source);
+    if (others > 0)
+        (void)printf("other reports: %lld (by hand, from STIX or MISP, or of a source with no run on record)\n",
+                     others);
+    (void)putchar('\n');
+    return true;
+}
+
+static void traffic_print_follower(const json_t *follower) {
+    char age[TRAFFIC_AGE_BYTES];
+    traffic_print_name(reply_text(follower, "token", "(no token)"));
+    (void)printf("%-18s %-8s %-12s %s\n", screen_name(reply_text(follower, "address", "")),
+                 screen_name(reply_text(follower, "topic", "?")),
+                 traffic_age((uint64_t)reply_whole(follower, "last_visit_us"), age),
+                 screen_name(reply_text(follower, "state", "?")));
+}
+
+void traffic_view_print_followers(const json_t *answer, size_t rows) {
+    const json_t *followers = json_object_get(answer, "followers");
+    if (json_array_size(followers) == 0) return;
+    (void)printf("%-20s %-18s %-8s %-12s %s\n", "FOLLOWER", "ADDRESS", "LIST", "LAST VISIT", "STATE");
+    traffic_print_rows(followers, rows, "current", traffic_print_follower);
+    (void)putchar('\n');
+}

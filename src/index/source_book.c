@@ -1,0 +1,171 @@
+#include "index/source_book.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/check.h"
+#include "base/num.h"
+#include "crypto/sha256.h"
+#include "home/log.h"
+#include "wire/field.h"
+
+enum { BOOK_READ, BOOK_PUT, BOOK_DELETE };
+enum { BOOK_TEXTS = 4, BOOK_NUMBERS = 8 };
+
+static const struct sidecar_layout book_layout = {
+    .file = SOURCE_BOOK_FILE,
+    .is_synced = true,
+    .setup =
+        "CREATE TABLE IF NOT EXISTS sources(topic TEXT, name TEXT, origin TEXT, failure TEXT, kind, repeats, served,"
+        " failing, first, success, failed, period, PRIMARY KEY (topic, name)) WITHOUT ROWID",
+    .statements = {
+        [BOOK_READ] = "SELECT topic, name, origin, failure, kind, repeats, served, failing, first, success, failed,"
+                      " period FROM sources",
+        [BOOK_PUT] = "REPLACE INTO sources VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12)",
+        [BOOK_DELETE] = "DELETE FROM sources WHERE topic = ?1 AND name = ?2",
+    }};
+
+/* Pages. */
+
+/* As imports name their observations (import/submit/source.h). */
+static struct hash book_tag_of(const char *name) {
+    char observation[SOURCE_BOOK_NAME_BYTES + 2] = "unknown/published";
+    struct hash hash;
+    if (strcmp(name, "unknown") != 0) (void)snprintf(observation, sizeof observation, "@%s", name);
+    sha256_of(slice_of_text(observation), &hash);
+    return hash;
+}
+
+static size_t book_first_of(const struct source_book *book, const uint8_t tag[OBSERVATION_TAG_BYTES]) {
+    size_t from = 0;
+    for (size_t to = book->count; from < to;) {
+        size_t middle = from + (to - from) / 2;
+        if (memcmp(book->pages[middle].tag, tag, OBSERVATION_TAG_BYTES) < 0)
+            from = middle + 1;
+        else
+            to = middle;
+    }
+    return from;
+}
+
+struct source_page *source_book_find(const struct source_book *book, struct slice topic,
+                                     const uint8_t tag[OBSERVATION_TAG_BYTES]) {
+    for (size_t i = book_first_of(book, tag);
+         i < book->count && memcmp(book->pages[i].tag, tag, OBSERVATION_TAG_BYTES) == 0; i++)
+        if (slice_equal(slice_of_text(book->pages[i].last.topic), topic)) return &book->pages[i];
+    return NULL;
+}
+
+static struct source_page *book_page_of(const struct source_book *book, const struct source_run *run) {
+    const struct hash tag = book_tag_of(run->name);
+    return source_book_find(book, slice_of_text(run->topic), tag.bytes);
+}
+
+static struct source_page *book_insert(struct source_book *book, const struct source_page *page) {
+    const struct hash tag = book_tag_of(page->last.name);
+    struct source_page *at = book->pages + book_first_of(book, tag.bytes);
+    memmove(at + 1, at, (size_t)(book->pages + book->count++ - at) * sizeof *at);
+    *at = *page;
+    memcpy(at->tag, tag.bytes, sizeof at->tag);
+    return at;
+}
+
+/* The file. */
+
+static void book_commit(struct source_book *book) {
+    bool is_stored = sidecar_commit(&book->file);
+    if (!is_stored && !book->has_complained)
+        node_log(LOG_WARNING,
+                 "the runs of sources are kept only until the next start, because " SOURCE_BOOK_FILE
+                 " can't be used: %s. If that lasts, move it away",
+                 sqlite3_errstr(book->file.error));
+    book->has_complained = !is_stored;
+    /* Runs are rare, so the file is not kept open. */
+    sidecar_close(&book->file);
+}
+
+static void book_write(struct source_book *book, int name, const struct source_page *page) {
+    const struct source_run *run = &page->last;
+    const char *const texts[BOOK_TEXTS] = {run->topic, run->name, run->origin, run->failure};
+    const uint64_t numbers[BOOK_NUMBERS] = {run->kind,     run->repeats,    run->served,     page->is_failing,
+                                            page->first_s, page->success_s, page->failure_s, page->period_s};
+    if (sidecar_begin(&book->file)) {
+        sqlite3_stmt *statement = book->file.statements[name];
+        for (int i = 0; i < sqlite3_bind_parameter_count(statement); i++)
+            (void)(i < BOOK_TEXTS ? sqlite3_bind_text(statement, i + 1, texts[i], -1, SQLITE_STATIC)
+                                  : sqlite3_bind_int64(statement, i + 1, (int64_t)numbers[i - BOOK_TEXTS]));
+        (void)sidecar_step(&book->file, statement);
+    }
+    book_commit(book);
+}
+
+static void book_read_text(sqlite3_stmt *row, int column, char *ret_text, size_t capacity) {
+    const void *data = sqlite3_column_text(row, column);
+    struct slice text = slice_of(data, (size_t)sqlite3_column_bytes(row, column));
+    if (field_text_valid(text, capacity - 1)) memcpy(ret_text, text.data, text.bytes);
+}
+
+/* A row that is damaged, or of a kind that a later release has added, is left out. */
+static void book_read_page(struct source_book *book, sqlite3_stmt *row) {
+    struct source_page page = {0};
+    struct source_run *run = &page.last;
+    uint64_t kind, repeats, is_failing;
+    uint64_t *const numbers[BOOK_NUMBERS] = {&kind,         &repeats,        &run->served,    &is_failing,
+                                             &page.first_s, &page.success_s, &page.failure_s, &page.period_s};
+    book_read_text(row, 0, run->topic, sizeof run->topic);
+    book_read_text(row, 1, run->name, sizeof run->name);
+    book_read_text(row, 2, run->origin, sizeof run->origin);
+    book_read_text(row, 3, run->failure, sizeof run->failure);
+    for (int i = 0; i < BOOK_NUMBERS; i++)
+        *numbers[i] = num_min_u64((uint64_t)sqlite3_column_int64(row, BOOK_TEXTS + i), UINT64_C(1) << 40);
+    if (kind >= SOURCE_KINDS || !topic_name_valid(slice_of_text(run->topic)) || run->name[0] == '\0') return;
+    run->kind = (enum source_kind)kind;
+    run->repeats = repeats > 0;
+    page.is_failing = is_failing > 0;
+    if (book->count < SOURCE_BOOK_MAX && book_page_of(book, run) == NULL) (void)book_insert(book, &page);
+}
+
+void source_book_open(struct source_book *book, const char *directory) {
+    *book = (struct source_book){.pages = calloc(SOURCE_BOOK_MAX, sizeof *book->pages)};
+    CHECK(book->pages != NULL);
+    sidecar_init(&book->file, &book_layout, directory);
+    if (!sidecar_exists(&book->file)) return;
+    while (sidecar_begin(&book->file) && sidecar_step(&book->file, book->file.statements[BOOK_READ]))
+        book_read_page(book, book->file.statements[BOOK_READ]);
+    book_commit(book);
+}
+
+void source_book_close(struct source_book *book) {
+    sidecar_free(&book->file);
+    free(book->pages);
+}
+
+/* Changes. */
+
+bool source_book_note(struct source_book *book, const struct source_run *run, uint64_t now_s) {
+    struct source_page *page = book_page_of(book, run);
+    bool has_failed = run->failure[0] != '\0';
+    if (page == NULL && has_failed && run->kind == SOURCE_IMPORT) return true;
+    if (page == NULL && book->count == SOURCE_BOOK_MAX) return false;
+    if (page == NULL) page = book_insert(book, &(struct source_page){.last = *run, .first_s = now_s});
+    uint64_t before_s = num_max_u64(page->first_s, num_max_u64(page->success_s, page->failure_s));
+    struct source_run last = *run;
+    if (has_failed)
+        last.served = page->last.served;
+    else
+        memcpy(last.failure, page->last.failure, sizeof last.failure);
+    page->last = last;
+    page->is_failing = has_failed;
+    page->period_s = num_max_u64(run->every_s, now_s - num_min_u64(before_s, now_s));
+    *(has_failed ? &page->failure_s : &page->success_s) = now_s;
+    book_write(book, BOOK_PUT, page);
+    return true;
+}
+
+bool source_book_remove(struct source_book *book, const struct source_run *run) {
+    struct source_page *page = book_page_of(book, run);
+    if (page == NULL) return false;
+    book_write(book, BOOK_DELETE, page);
+    memmove(page, page + 1, (size_t)(book->pages + --book->count - page) * sizeof *page);
+    return true;
+}
