@@ -1,6 +1,7 @@
 // What the views of topics share: a topic's marking and terms, and the proposals to change them.
 import { card, facts, folded, hint, html, theirList } from './dom.js';
 import { durationOf, plural, probability, sentence } from './format.js';
+import { group } from './group.js';
 import { readTopics } from './model.js';
 import { readJson } from './net.js';
 import { termsFacts } from './terms.js';
@@ -17,7 +18,7 @@ function listTerms(list) {
   const count = wanted ?? (typeof witnesses === 'number' ? witnesses : null);
   return [facts({
     'An entry takes': count ? `${plural(count, 'member')}${witnesses === 'auto' ? ', which follows the group’s size' : ''}` : rule,
-    Liars: withstands !== null && (withstands > 0 ? `${plural(withstands, 'liar')} can add nothing` : 'One liar could add anything'),
+    Liars: withstands !== null && group.members.length > 1 && (withstands > 0 ? `${plural(withstands, 'liar')} can add nothing` : 'One liar could add anything'),
     'Networks and domains': covers ? 'Cover what lies in them' : 'Count only for themselves',
     'One member can hold back': `${objections} ${objections === 1 ? 'entry' : 'entries'}`,
     'A report counts for': durationOf(lifetime),

@@ -16,6 +16,20 @@ export function field(label, control, help) {
 /** @type {(name: string, attributes?: object) => HTMLInputElement} */
 export const input = (name, attributes) => html('input', { name, autocomplete: 'off', dir: 'auto', ...attributes });
 
+const TYPING_MS = 200;
+
+/** Reports its text once the typing pauses.
+ *  @type {(value: string, maxlength: number, placeholder: string, label: string, change: (change: {text: string}) => void) => HTMLElement} */
+export function searchField(value, maxlength, placeholder, label, change) {
+  let typing = 0;
+  const search = input('text', { type: 'search', value, maxlength, placeholder, 'aria-label': label });
+  search.oninput = () => {
+    clearTimeout(typing);
+    typing = setTimeout(() => search.isConnected && change({ text: search.value.trim() }), TYPING_MS);
+  };
+  return search;
+}
+
 /** @type {(name: string, labels: Record<string, string>, chosen?: string) => HTMLSelectElement} */
 export const select = (name, labels, chosen) => html('select', { name },
   Object.entries(labels).map(([value, label]) => html('option', { value, selected: value === chosen }, label)));

@@ -1,10 +1,9 @@
 // The life of a block list: what was added, dropped and disputed lately, and what each member contributes.
 import { bar } from './belief.js';
-import { chart } from './chart.js';
-import { button, facts, hint, html, svg, table, theirs } from './dom.js';
+import { button, facts, hint, html, table, theirs } from './dom.js';
 import { field, form, input } from './form.js';
 import { ageOf, figure, percent, plural, sentence, timeOf } from './format.js';
-import { want } from './group.js';
+import { group, want } from './group.js';
 import { readMoves, readOverlap } from './model.js';
 import { readJson } from './net.js';
 
@@ -17,6 +16,9 @@ const KINDS = { added: ['Added', '+', 'threat'], dropped: ['Dropped', '−', 'cl
 /** @type {(topic: string, subject: string) => string} */
 export const whyAddress = (topic, subject) => `#/topics/${topic}?subject=${encodeURIComponent(subject)}`;
 
+/** @type {(topic: string, standing: string, text?: string) => string} */
+export const entriesAddress = (topic, standing, text) => `#/topics/${topic}/entries?standing=${standing}${text ? `&text=${encodeURIComponent(text)}` : ''}`;
+
 /** @param {string} topic */
 export function whyForm(topic) {
   const wanted = input('wanted', { required: true, maxlength: 400, placeholder: 'Address, domain, URL or hash' });
@@ -26,30 +28,17 @@ export function whyForm(topic) {
 }
 
 /** @param {import('./model.js').Topic} topic */
-export const listFigures = ({ listed, disputed, subjects, withstands }) =>
-  facts({ Listed: figure(listed), Disputed: figure(disputed), Reported: figure(subjects), Withstands: withstands !== null && plural(withstands, 'liar') });
-
-/** The smallest round number that is no less. @param {number} count */
-const roundUp = (count) => [1, 2, 5, 10].map((step) => step * 10 ** Math.floor(Math.log10(count))).find((one) => one >= count);
-
-/** Additions rise from the middle and drops hang from it. @param {Moves} moves */
-function movesChart({ added, dropped }) {
-  const most = roundUp(Math.max(1, ...added.days, ...dropped.days));
-  const width = 100 / added.days.length;
-  const bars = (days, tone, word) => days.map((count, day) => {
-    const height = Math.max(1, (50 * count) / most);
-    return count > 0 && svg('rect', { class: `solid ${tone}`, x: `${100 - (day + 0.85) * width}%`, width: `${0.7 * width}%`,
-      y: `${tone === 'threat' ? 50 - height : 50}%`, height: `${height}%` }, svg('title', {}, `${figure(count)} ${word}`));
+export function listFigures({ topic, listed, disputed, subjects, withstands }) {
+  const link = (standing, count) => html('a', { href: entriesAddress(topic, standing) }, figure(count));
+  return facts({
+    Listed: link('listed', listed), Disputed: link('disputed', disputed), Reported: link('reported', subjects),
+    Withstands: withstands !== null && group.members.length > 1 && plural(withstands, 'liar'),
   });
-  return chart({
-    label: `For each day, the latest first. Added: ${added.days.join(', ')}. Dropped: ${dropped.days.join(', ')}.`,
-    ticks: [`+${figure(most)}`, '0', `−${figure(most)}`], times: [`${added.days.length} days ago`, `${added.days.length / 2} days ago`, 'now'],
-  }, [bars(added.days, 'threat', 'added'), bars(dropped.days, 'clear', 'dropped')]);
 }
 
 /** @type {(overlap: ReturnType<typeof readOverlap>, rows: number) => Child} */
 const sharesTable = ({ sources, listed }, rows) => [
-  table(['Member', 'Share of the list', 'Lists', 'Only here', 'Closest to', 'Against'], [...sources].sort((a, b) => b.listed - a.listed).slice(0, rows).map((one) => [
+  table(['Member', 'Share of the list', 'Reports', 'Seen by it alone', 'Overlaps most with', 'Objects to'], [...sources].sort((a, b) => b.listed - a.listed).slice(0, rows).map((one) => [
     theirs(one.name),
     html('span', { class: 'meter' }, bar(one.listed / Math.max(1, listed), 'open'), percent(one.listed, listed)),
     figure(one.entries), percent(one.alone, one.entries),
@@ -61,7 +50,7 @@ const sharesTable = ({ sources, listed }, rows) => [
 
 export class Lately {
   /** @type {Moves} */
-  #moves;
+  recent;
   /** @type {ReturnType<typeof readOverlap> | null} */
   #overlap = null;
   #problem = '';
@@ -88,38 +77,41 @@ export class Lately {
   }
 
   async load() {
-    this.#moves = readMoves(await readJson(`/v1/topics/${this.topic}/moves`));
+    this.recent = readMoves(await readJson(`/v1/topics/${this.topic}/moves`));
     this.#count();
   }
 
   /** @param {string} kind */
   #column(kind) {
-    const [[label, sign, tone], { days: [today = 0], newest }] = [KINDS[kind], this.#moves[kind]];
+    const [[label, sign, tone], { days: [today = 0], newest }] = [KINDS[kind], this.recent[kind]];
     return html('div', { class: `moves-${kind}` },
-      html('p', { class: 'moved' }, html('strong', { class: today > 0 && tone }, `${today > 0 ? sign : ''}${figure(today)}`), ` ${label.toLowerCase()} in 24 hours`),
+      html('p', { class: 'moved' }, html('strong', { class: today > 0 && tone }, `${today > 0 ? sign : ''}${figure(today)}`), ` ${label.toLowerCase()}`, html('small', {}, ' in 24 hours')),
       html('ul', { 'aria-label': label }, newest.slice(0, this.#rows).map(({ subject, time_us: us }) => html('li', {},
-        html('a', { href: whyAddress(this.topic, subject) }, theirs(subject)), html('span', { class: 'when', title: timeOf(us / 1000) }, ageOf(us))))));
+        html('a', { href: whyAddress(this.topic, subject), title: timeOf(us / 1000) }, theirs(subject))))),
+      newest[0] && hint(`Latest: ${ageOf(newest[0].time_us)}`));
   }
 
   /** @returns {Child} */
   moves() {
-    const { since_us: sinceUs, added } = this.#moves;
+    const { since_us: sinceUs, added } = this.recent;
     const showAll = () => {
       this.#rows = Infinity;
       want('redraw');
     };
     return [
       html('div', { class: 'moves' }, Object.keys(KINDS).map((kind) => this.#column(kind))),
-      hint(Object.keys(KINDS).some((kind) => this.#moves[kind].newest.length > this.#rows) && [button('Show more names', showAll, { class: 'link' }), ' '],
+      hint(Object.keys(KINDS).some((kind) => this.recent[kind].newest.length > this.#rows) && [button('Show more names', showAll, { class: 'link' }), ' · '],
+        html('a', { href: entriesAddress(this.topic, 'listed') }, 'See all entries'), ' ',
         sinceUs / 1000 > Date.now() - added.days.length * DAY_MS && `This member’s counts begin at ${timeOf(sinceUs / 1000)}.`)];
   }
 
-  chart() {
-    return [hint('Added above the line and dropped below it, for each day.'), movesChart(this.#moves)];
+  /** What the list has done for this member. */
+  get own() {
+    return this.#overlap?.own ?? null;
   }
 
   /** The members with the largest shares. @returns {Child} */
   shares(rows = Infinity) {
-    return [hint(this.#problem || (!this.#overlap && 'Counting…')), this.#overlap && html('div', { class: 'stack shares' }, sharesTable(this.#overlap, rows))];
+    return group.members.length > 1 && [hint(this.#problem || (!this.#overlap && 'Counting…')), this.#overlap && html('div', { class: 'stack shares' }, sharesTable(this.#overlap, rows))];
   }
 }

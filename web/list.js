@@ -2,7 +2,7 @@
 import { amount, answerOf, bar, calibratedLabel, hasLeader, leaderTone, statusChip, witnessCount } from './belief.js';
 import { badge } from './certificate.js';
 import { button, hint, html, render, theirs } from './dom.js';
-import { choice, input, select } from './form.js';
+import { choice, searchField, select } from './form.js';
 import { figure, plural, probability, sentence } from './format.js';
 import { group, logVerdict, memory, want } from './group.js';
 import { readQuestions, readTopics } from './model.js';
@@ -14,7 +14,6 @@ import { readJson } from './net.js';
 
 const PAGE_ROWS = 25;
 const ANSWERS_MAX = 100;
-const TYPING_MS = 200;
 const DEFAULT_QUERY = { text: '', status: '', outcome: '', own: false, order: 'newest', page: 1 };
 const STATUSES = { '': 'All', decided: 'Decided', open: 'Open', undecided: 'Undecided' };
 const ORDERS = {
@@ -68,7 +67,7 @@ function listRow(question) {
       hint(notes.map((note, i) => [i > 0 && ' · ', note]))),
     html('span', { class: 'answer' }, answerOf(question)),
     html('span', { class: 'meter' }, certaintyOf(question)),
-    html('span', { class: 'liars' }, margin > 0 && [`${margin} of ${group.members.length}`, html('span', { class: 'narrow-only' }, ' would have to lie')]),
+    html('span', { class: 'liars' }, margin > 0 && !list && [`${margin} of ${group.members.length}`, html('span', { class: 'narrow-only' }, ' would have to lie')]),
     html('span', { class: 'state' }, statusChip(question), status !== 'open' && badge(question)));
 }
 
@@ -108,12 +107,7 @@ const answerOptions = (answers, { outcome }) => [html('option', { value: '' }, '
 
 /** @type {(query: Query, change: ChangeQuery, filters: HTMLElement, answer: HTMLElement) => HTMLElement} */
 function listToolbar(query, change, filters, answer) {
-  let typing = 0;
-  const search = input('text', { type: 'search', value: query.text, maxlength: 160, placeholder: 'Search title, subject or ID', 'aria-label': 'Search questions' });
-  search.oninput = () => {
-    clearTimeout(typing);
-    typing = setTimeout(() => search.isConnected && change({ text: search.value.trim() }), TYPING_MS);
-  };
+  const search = searchField(query.text, 160, 'Search title, subject or ID', 'Search questions', change);
   const order = select('order', ORDERS, query.order);
   order.setAttribute('aria-label', 'Sort by');
   order.onchange = () => change({ order: order.value });
@@ -123,7 +117,7 @@ function listToolbar(query, change, filters, answer) {
 
 const listIntro = () => [
   html('div', {}, html('h1', {}, 'Questions'),
-    html('p', { class: 'soft' }, 'What members have asked, and the subjects of every topic.')),
+    html('p', { class: 'soft' }, 'What members have asked, and the subjects of every topic. Each ', html('a', { href: '#/' }, 'block list'), ' has a table of its own.')),
   html('a', { class: 'button primary', href: '#/ask' }, 'Ask a question'),
 ];
 

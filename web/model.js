@@ -137,12 +137,34 @@ export const readObjections = object({
   entries: listOf(object({ subject: text, objections: perMember({ unblock: isTrue, reason: maybe(text) }) }), PAGE_MAX),
 });
 
+export const readEntries = object({
+  matched: count, offset: count, next: maybe(text),
+  entries: listOf(object({
+    subject: text, witnessed_by: perMember({}), objected_by: perMember({}),
+    list: object({ standing: place, witnesses: count, witnesses_wanted: count, cover: maybe(object({ subject: text })) }),
+  }), PAGE_MAX),
+});
+
+export const readOwnReports = object({ subjects: listOf(object({ reports: listOf(object({ tag: text })) }), 1) });
+
+export const readSources = object({
+  other_reports: count,
+  sources: listOf(object({
+    name: text, kind: text, state: oneOf('ok', 'waiting', 'failing', 'stale'), reports: count, last_success_us: maybe(count),
+    token: maybe(text), topic: maybe(topicName), origin: maybe(text), last_failure_us: maybe(count), failure: maybe(text),
+  })),
+});
+
+export const readFollowers = object({
+  followers: listOf(object({ topic: topicName, token: maybe(text), address: maybe(text), state: oneOf('current', 'behind', 'silent'), last_visit_us: count })),
+});
+
 export const readOverlap = object({
-  listed: count,
+  listed: count, own: object({ new: count, listed_before: count }),
   sources: listOf(object({ name: text, listed: count, objections: count, entries: count, alone: count, closest: maybe(text), in_closest: count, copy: isTrue }), MEMBERS_MAX),
 });
 
-const moved = object({ days: listOf(count, NOTES_MAX), newest: listOf(object({ subject: text, time_us: count }), NOTES_MAX) });
+const moved = object({ days: listOf(count, NOTES_MAX), hours: listOf(count, NOTES_MAX), newest: listOf(object({ subject: text, time_us: count }), NOTES_MAX) });
 export const readMoves = object({ since_us: count, added: moved, dropped: moved, disputed: moved });
 
 export const readEvidence = object({

@@ -80,6 +80,9 @@ export async function readAll(path, field, pages = 64) {
 /** @param {string} path */
 export const readBytes = async (path) => new Uint8Array(await (await request(path)).arrayBuffer());
 
+/** A read with a body of text. @type {(path: string, body: string) => Promise<any>} */
+export const readAbout = async (path, body) => jsonOf(await request(path, { 'Content-Type': 'text/plain' }, { method: 'POST', body }));
+
 /** Asks what a token may do, without keeping it. @param {string} text */
 export const tryToken = async (text) => jsonOf(await request('/v1/token', { Authorization: `Bearer ${text}` }));
 

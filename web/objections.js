@@ -40,7 +40,7 @@ export class Objections {
   #tables() {
     const { budget, members, entries, next } = this.#shown;
     const holders = members.filter(({ held }) => held > 0);
-    if (entries.length === 0) return hint('No entry is held back. A member objects with ', html('code', {}, 'credimus unblock'), '.');
+    if (entries.length === 0) return hint('No entry is held back. To object to one, look it up and choose Unblock.');
     return [
       holders.length > 0 && table(['Member', 'Budget used'], holders.map(({ name, held }) =>
         [theirs(name), html('span', { class: 'meter' }, bar(Math.min(1, held / budget), 'open'), `${figure(held)} of ${figure(budget)}`)])),

@@ -4,10 +4,12 @@ import { certifiedEntries, checkCard } from './certificate.js';
 import { button, card, download, folded, hint, html, render } from './dom.js';
 import { choice, field, form, input, select } from './form.js';
 import { sentence } from './format.js';
-import { want } from './group.js';
+import { group, want } from './group.js';
+import { growthCard } from './growth.js';
 import { Lately, listFigures, whyForm } from './lately.js';
 import { readBytes } from './net.js';
 import { Objections } from './objections.js';
+import { Pulse } from './pulse.js';
 import { seriesCards } from './series.js';
 import { tellCard } from './tell.js';
 import { checkList, trust } from './trust.js';
@@ -62,8 +64,9 @@ export function topicView(name) {
   /** @type {Awaited<ReturnType<typeof loadTopics>>} */
   let shown;
   const [lately, objections, tell, certificateOf] = [new Lately(name), new Objections(name), tellCard(), listCertificate(name)];
+  const [pulse, growthOf] = [new Pulse(), growthCard()];
   const [head, life, terms, certificate] = ['head', '', 'later', ''].map((kind) => html('div', { class: `stack ${kind}` }));
-  const columns = html('div', { class: 'columns' }, html('div', { class: 'stack' }, html('div', { class: 'card' }, whyForm(name)), life, terms),
+  const columns = html('div', { class: 'columns' }, html('div', { class: 'stack' }, html('div', { class: 'card first' }, whyForm(name)), life, terms),
     html('div', { class: 'stack' }, downloadCard(name), certificate, tell.element));
   const [series, rounds] = [seriesCards(name), html('div', { class: 'stack' })];
   const isOwn = ({ topic }) => topic === name;
@@ -75,6 +78,7 @@ export function topicView(name) {
       const topic = fresh.topics.find(isOwn);
       if (topic?.period) await series.load(topic.period);
       if (topic?.kind === 'list') objections.load(topic);
+      if (topic?.kind === 'list') pulse.load();
       if (topic?.kind === 'list') await lately.load();
       shown = fresh;
     },
@@ -82,15 +86,16 @@ export function topicView(name) {
       const topic = shown.topics.find(isOwn);
       columns.hidden = topic?.kind !== 'list';
       rounds.hidden = !topic || !columns.hidden;
-      render(head, topic ? topicHead(topic) : html('div', { class: 'empty' }, html('h1', {}, 'Topic not found'), html('a', { href: '#/' }, 'See all topics')));
+      render(head, topic ? [topicHead(topic), !columns.hidden && pulse.tiles(lately)] : html('div', { class: 'empty' }, html('h1', {}, 'Topic not found'), html('a', { href: '#/' }, 'See all topics')));
       if (!topic) return;
       const cards = [card('terms', 'Terms', topicTerms(topic)), shown.proposals.filter(isOwn).map(proposalCard)];
       if (columns.hidden) {
         render(rounds, topic.period ? series.element : hint('Its subjects are among the ', html('a', { href: '#/questions' }, 'questions'), '.'), cards);
         return;
       }
-      render(life, card('moves', 'Lately', lately.moves(), lately.chart()), objections.card(),
-        card('overlap', 'Who contributes', hint('Members who import the same feed count as independent witnesses, though they are one.'), lately.shares()));
+      render(life, growthOf(lately.recent, topic.listed), card('moves', 'Lately', lately.moves()),
+        (group.members.length > 1 || topic.disputed > 0) && objections.card(),
+        group.members.length > 1 && card('overlap', 'Who contributes', hint('Members who import the same feed count as independent witnesses, though they are one.'), lately.shares()));
       render(terms, cards);
       render(certificate, certificateOf());
       tell.draw({ ...topic, isOpen: true }, []);

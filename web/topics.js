@@ -4,9 +4,10 @@ import { answerOf, statusChip } from './belief.js';
 import { card, facts, hint, html, render, table, theirList, theirs } from './dom.js';
 import { figure } from './format.js';
 import { group, groupName, nameOf } from './group.js';
-import { Lately, listFigures, whyForm } from './lately.js';
+import { entriesAddress, Lately, listFigures, whyForm } from './lately.js';
 import { readQuestions } from './model.js';
 import { readJson } from './net.js';
+import { Pulse } from './pulse.js';
 import { topicLink } from './terms.js';
 
 /** @import { Listing, Topic } from './model.js' */
@@ -21,14 +22,15 @@ const awaitedCard = () => group.status.awaiting_vote.length > 0 && card('awaited
     html('code', { class: 'id' }, theirs(command)))),
   hint('The operator votes with the command. These are other members’ words, so check them first.'));
 
-/** @type {(topic: Topic, lately?: Lately) => HTMLElement} */
-const topicCard = (topic, lately) => html('section', { class: 'card topic', id: `topic-${topic.topic}` },
+/** @type {(topic: Topic, pulse: Pulse, lately?: Lately) => HTMLElement} */
+const topicCard = (topic, pulse, lately) => html('section', { class: 'card topic', id: `topic-${topic.topic}` },
   html('div', { class: 'spread figures' },
     html('div', { class: 'actions' }, html('h2', {}, topicLink(topic.topic)), markingChip(topic), topic.kind !== 'list' && html('span', { class: 'chip' }, topic.kind)),
     topic.kind === 'list' ? listFigures(topic) : facts({ Subjects: figure(topic.subjects) })),
-  lately && [lately.moves(), lately.shares(MEMBERS_SHOWN)],
-  topic.kind === 'list' && topic.subjects === 0 && hint('Nobody reports here yet. Members add their lists with ', html('code', {}, 'credimus import'), '.'),
-  topic.kind === 'list' && html('p', {}, html('a', { href: `#/topics/${topic.topic}` }, 'Download or verify this list')));
+  topic.kind === 'list' && html('p', { class: 'actions' }, html('a', { class: 'button', href: entriesAddress(topic.topic, 'listed') }, 'Entries'),
+    html('a', { class: 'button', href: `#/topics/${topic.topic}` }, 'Download or verify this list')),
+  lately && [pulse.tiles(lately), lately.moves(), lately.shares(MEMBERS_SHOWN)],
+  topic.kind === 'list' && topic.subjects === 0 && hint('Nobody reports here yet. Members add their lists with ', html('code', {}, 'credimus import'), '.'));
 
 /** @param {Listing} listing */
 const askedCard = ({ questions, matched }) => matched > 0 && card('asked', 'Newest questions',
@@ -40,6 +42,7 @@ export function topicsView() {
   /** @type {Awaited<ReturnType<typeof loadTopics>> & {asked: Listing, detailed: Map<string, Lately>}} */
   let shown;
   let searched = '';
+  const pulse = new Pulse();
   const [intro, search, cards] = ['', 'search', 'stack'].map((name) => html('div', { class: name }));
   return {
     element: html('div', { class: 'stack' }, html('div', { class: 'spread intro' }, intro, search), cards),
@@ -48,8 +51,9 @@ export function topicsView() {
       const [{ topics, proposals }, asked] = await Promise.all([loadTopics(),
         readJson(`/v1/questions?topics=false&order=newest&limit=${QUESTIONS_SHOWN}`).then(readQuestions)]);
       topics.sort((a, b) => Math.sign(b.subjects) - Math.sign(a.subjects) || Number(b.topic === 'threats') - Number(a.topic === 'threats'));
-      const lists = topics.filter(({ kind, subjects }) => kind === 'list' && subjects > 0).slice(0, LISTS_DETAILED);
+      const lists = topics.filter(({ topic, kind, subjects }) => kind === 'list' && (subjects > 0 || topic === 'threats')).slice(0, LISTS_DETAILED);
       const detailed = new Map(lists.map(({ topic }) => [topic, shown?.detailed.get(topic) ?? new Lately(topic)]));
+      if (detailed.size > 0) pulse.load();
       await Promise.all([...detailed.values()].map((lately) => lately.load()));
       shown = { topics, proposals, asked, detailed };
     },
@@ -58,8 +62,9 @@ export function topicsView() {
       if (first !== searched) search.replaceChildren(first && whyForm(first));
       searched = first;
       render(intro, html('h1', {}, 'What ', theirs(groupName()), ' believes'),
-        html('p', { class: 'soft' }, `${group.members.length} members pool signed evidence and agree on one answer.`));
-      render(cards, awaitedCard(), shown.topics.map((one) => topicCard(one, shown.detailed.get(one.topic))),
+        html('p', { class: 'soft' }, group.members.length > 1 ? `${group.members.length} members pool signed evidence and agree on one answer.`
+          : 'A group of one: what its hosts and feeds report is listed.'));
+      render(cards, awaitedCard(), shown.topics.map((one) => topicCard(one, pulse, shown.detailed.get(one.topic))),
         shown.topics.length === 0 && hint('Topics need rules 5, to which the members can vote to move.'),
         shown.proposals.map(proposalCard), askedCard(shown.asked));
     },

@@ -8,6 +8,7 @@ import { readJson } from './net.js';
 import { Reports } from './reports.js';
 import { tellCard } from './tell.js';
 import { supportOf } from './terms.js';
+import { unblockCard } from './unblock.js';
 
 /** @import { Question, Topic } from './model.js' */
 /** @typedef {ReturnType<typeof readLookup>['subjects'][0]} Found */
@@ -51,14 +52,15 @@ const concerned = (found) => [found.standing !== 'unknown' && found, ...(found.l
 /** @param {string} address a topic's name and a query @returns {import('./app.js').View} */
 export function whyView(address) {
   const [name] = address.split('?');
-  const subject = new URLSearchParams(address.slice(name.length)).get('subject')?.trim();
+  const query = new URLSearchParams(address.slice(name.length));
+  const subject = query.get('subject')?.trim();
   /** @type {{topic: Topic, found: Found, questions: Question[]} | null} */
   let shown = null;
   /** @type {Map<string, Reports>} */
   const reports = new Map();
-  const tell = tellCard();
+  const [tell, unblock] = [tellCard(), unblockCard(query.has('unblock'))];
   const [head, accounts] = ['head', ''].map((kind) => html('div', { class: `stack ${kind}` }));
-  const columns = html('div', { class: 'columns' }, accounts, html('div', { class: 'stack' }, tell.element));
+  const columns = html('div', { class: 'columns' }, accounts, html('div', { class: 'stack' }, unblock.element, tell.element));
   return {
     element: html('div', { class: 'stack' }, head, columns),
     title: () => shown?.found.subject ?? 'Not found',
@@ -66,6 +68,7 @@ export function whyView(address) {
       const topic = (await loadTopics()).topics.find((one) => one.topic === name && one.kind === 'list');
       const [found] = topic && subject ? readLookup(await readJson(`/v1/topics/${name}/lookup?subject=${encodeURIComponent(subject)}`)).subjects : [];
       const questions = found ? (await Promise.all(concerned(found).map(loadQuestion))).filter(Boolean) : [];
+      if (found) await unblock.load(name, found.subject);
       for (const question of questions) {
         if (!reports.has(question.question)) reports.set(question.question, new Reports(true));
         reports.get(question.question).load(question);
@@ -84,6 +87,7 @@ export function whyView(address) {
         found.standing === 'unknown' && found.list?.witnesses > 0 && witnessesOf(found.list));
       render(accounts, questions.map((one) => accountCard(one, reports.get(one.question))),
         questions.length === 0 && html('div', { class: 'card' }, hint('No member reports on it, and nothing that is listed contains it. Earlier reports may have expired or been retracted.')));
+      unblock.draw({ topic, found, isBlocked: tone === 'sign threat' || found.list?.below === 'listed' });
       return tell.draw({ ...topic, question: found.question, subject: found.subject, isOpen: true }, []);
     },
   };

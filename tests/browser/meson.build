@@ -1,7 +1,7 @@
 # The live page in a real browser, and its verifier beside the binary. They start members, so they count as cluster tests
 # too, and are skipped where node, chromium or the packages of package.json are missing (`make browser` installs them).
 browser_environment = environment({'CREDIMUS': credimus.full_path(), 'BROWSER': meson.project_build_root() / 'browser'})
-foreach name : ['verify', 'page']
+foreach name : ['verify', 'page', 'lists']
   test('browser ' + name, find_program('run.py'), args: [name], env: browser_environment,
     suite: ['cluster', 'browser'], is_parallel: false, depends: credimus)
 endforeach

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Starts a group and runs one of the browser tests against it; claims and epochs need no group.
 
-usage: tests/browser/run.py claims|epochs|verify|page
+usage: tests/browser/run.py claims|epochs|verify|page|lists
 
 environment: CREDIMUS (the binary), BROWSER (a folder in which the packages of tests/browser/package.json are installed,
 `make browser` does that; the screenshots go there as well). Skipped, exit code 77, where something is missing; says what.
@@ -12,6 +12,7 @@ import shutil
 import subprocess
 import sys
 
+import list_world
 import world
 
 HERE = os.path.dirname(os.path.abspath(__file__))
@@ -82,13 +83,18 @@ def run(script, told, folder):
 
 
 def main():
-    if sys.argv[1:] not in (["claims"], ["epochs"], ["verify"], ["page"]):
+    if sys.argv[1:] not in (["claims"], ["epochs"], ["verify"], ["page"], ["lists"]):
         sys.exit(__doc__)
     need_node()
     if sys.argv[1] in ("claims", "epochs"):
         sys.exit(subprocess.run(["node", os.path.join(HERE, f"test_{sys.argv[1]}.mjs")], check=False, timeout=300).returncode)
     folder = os.environ.get("BROWSER", os.path.join("build", "browser"))
-    chromium = need_browser(folder) if sys.argv[1] == "page" else None
+    chromium = need_browser(folder) if sys.argv[1] != "verify" else None
+    if sys.argv[1] == "lists":
+        four, one = list_world.groups()
+        with four, one:
+            code = run("test_lists.mjs", dict(list_world.build(four, one), chromium=chromium), folder)
+        sys.exit(code)
     with world.Cluster(world.MEMBERS, rules=world.RULES) as cluster:
         told = world.build(cluster)
         if chromium is None:

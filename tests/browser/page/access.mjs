@@ -1,15 +1,13 @@
 // Anyone can use it: keyboard, screen reader, phone, dark mode. Leaves a screenshot of every view.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
-import { DESKTOP, go, linkTo, load, pageTest, require, see, shot, signIn, world } from './harness.mjs';
+import { DESKTOP, faultsOfViews, linkTo, load, pageTest, see, signIn, world } from './harness.mjs';
 import { fill } from './threats.mjs';
 
-const axe = readFileSync(require.resolve('axe-core/axe.min.js'), 'utf8');
 const VIEWS = {
   list: ['#/questions', '.badge.unpinned'], open: [linkTo('open'), '#reports table'], hostile: [linkTo('hostile'), '#reports table'],
   ask: ['#/ask', '#field-title'], members: ['#/members', '#members'], activity: ['#/activity', '#picked'],
   topics: ['#/', '.shares'], topic: ['#/topics/threats', '.shares'], why: ['#/topics/threats?subject=192.0.2.9', '.account pre'],
-  verify: ['#/verify', '.drop'],
+  verify: ['#/verify', '.drop'], table: ['#/topics/threats/entries', '.entries table'],
 };
 
 for (const [device, viewport, colorScheme] of [['phone', { width: 360, height: 740 }, 'dark'], ['desktop', DESKTOP, 'light']]) {
@@ -20,19 +18,9 @@ for (const [device, viewport, colorScheme] of [['phone', { width: 360, height: 7
     await load(page);
     await signIn(page);
     await see(page, '#account', 'Sign out');
-    await page.evaluate(axe);
     const red = await page.evaluate(() => Number(getComputedStyle(document.body).backgroundColor.match(/\d+/)));
     assert.equal(red < 128, colorScheme === 'dark');
-    const faults = [];
-    for (const [name, [hash, ready]] of Object.entries(VIEWS)) {
-      await go(page, hash);
-      await see(page, ready);
-      await shot(page, `${device}-${name}`);
-      if (await page.evaluate(() => document.documentElement.scrollWidth > innerWidth)) faults.push(`${name} is too wide`);
-      const violations = await page.evaluate(async () => (await globalThis.axe.run({ resultTypes: ['violations'] })).violations);
-      faults.push(...violations.map(({ id, nodes }) => `${name}: ${id}: ${nodes[0].html}`));
-    }
-    assert.deepEqual(faults, []);
+    assert.deepEqual(await faultsOfViews(page, device, VIEWS), []);
   });
 }
 

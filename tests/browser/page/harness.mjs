@@ -1,6 +1,7 @@
 // What the page's tests share. Every test also fails on a script error, a policy violation or a request to another origin.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
@@ -29,7 +30,7 @@ tab.setDefaultTimeout(HANG_MS);
 tab.on('pageerror', (error) => faults.push(error.stack));
 tab.on('console', (message) => /Content Security Policy|Trusted/i.test(message.text()) && faults.push(message.text()));
 tab.on('request', (request) => {
-  if (new URL(request.url()).origin !== world.url || /[0-9a-f]{64}/.test(request.url())) faults.push(`requested ${request.url()}`);
+  if (![world.url, world.alone?.url].includes(new URL(request.url()).origin) || /[0-9a-f]{64}/.test(request.url())) faults.push(`requested ${request.url()}`);
 });
 
 let loads = 0;
@@ -87,6 +88,22 @@ export const press = (page, name) => page.getByRole('button', { name, exact: tru
 
 /** @type {(page: Page, name: string) => Promise<unknown>} */
 export const shot = (page, name) => page.screenshot({ path: join(process.env.BROWSER, 'screenshots', `${name}.png`), fullPage: true });
+
+/** Visits each view, and leaves a screenshot. Returns what is too wide, and what axe finds.
+ *  @type {(page: Page, device: string, views: Record<string, string[]>) => Promise<string[]>} */
+export async function faultsOfViews(page, device, views) {
+  const found = [];
+  await page.evaluate(readFileSync(require.resolve('axe-core/axe.min.js'), 'utf8'));
+  for (const [name, [hash, ready]] of Object.entries(views)) {
+    await go(page, hash);
+    await see(page, ready);
+    await shot(page, `${device}-${name}`);
+    if (await page.evaluate(() => document.documentElement.scrollWidth > innerWidth)) found.push(`${name} is too wide`);
+    const violations = await page.evaluate(async () => (await globalThis.axe.run({ resultTypes: ['violations'] })).violations);
+    found.push(...violations.map(({ id, nodes }) => `${name}: ${id}: ${nodes[0].html}`));
+  }
+  return found;
+}
 
 /** Sends a request again while the member says so, or has closed an idle connection, or has not reached the `ack` yet.
  *  @type {(url: string, options?: RequestInit) => Promise<Response>} */

@@ -1,0 +1,109 @@
+// A list as a table: who stands behind each entry, what is disputed, and what lacks one witness. The member filters and pages.
+import { loadTopics } from './adopted.js';
+import { button, hint, html, render, table, theirList, theirs } from './dom.js';
+import { searchField } from './form.js';
+import { figure, plural } from './format.js';
+import { group, nameOf, want } from './group.js';
+import { entriesAddress, whyAddress } from './lately.js';
+import { readEntries } from './model.js';
+import { readJson } from './net.js';
+
+/** @import { Topic } from './model.js' */
+/** @typedef {ReturnType<typeof readEntries>} Page */
+/** `cursors` lead to each page after the first. @typedef {{standing: string, text: string, cursors: string[]}} Query */
+
+const PAGE_ROWS = 25;
+const NAMES_SHOWN = 8;
+const REST_TIMES = 20; // A page costs the member a walk through all subjects, so it is read again only after so many times as long.
+const STANDINGS = { listed: 'Listed', disputed: 'Disputed', nearly: 'Nearly listed', reported: 'All reported' };
+
+/** @type {(topic: Topic, standing: string) => string} */
+const meaningOf = ({ witnesses_wanted: wanted }, standing) => ({
+  listed: wanted > 1 ? `At least ${wanted} members report each of these.` : 'These are on the list.',
+  disputed: 'These would be listed without the members who object.',
+  nearly: 'Each of these lacks one more member’s report.',
+  reported: 'Everything that any member reports on, or did until lately.',
+})[standing];
+
+/** @param {{member: number, name: string}[]} members */
+const namesOf = (members) => [theirList(members.slice(0, NAMES_SHOWN).map(nameOf)), members.length > NAMES_SHOWN && ` and ${members.length - NAMES_SHOWN} more`];
+
+/** @param {Page['entries'][0]['list']} list */
+function standingChip({ standing, cover, witnesses, witnesses_wanted: wanted }) {
+  if (standing === 'listed') return html('span', { class: 'chip threat', title: cover && `Through ${cover.subject}` }, cover ? 'Covered' : 'Listed');
+  if (standing === 'disputed') return html('span', { class: 'chip warn' }, 'Disputed');
+  return html('span', { class: 'chip' }, witnesses > 0 && wanted > witnesses ? `Needs ${wanted - witnesses} more` : 'Not listed');
+}
+
+/** @type {(topic: string, entry: Page['entries'][0]) => import('./dom.js').Children} */
+const entryRow = (topic, { subject, list, witnessed_by: witnesses, objected_by: objectors }) => [
+  html('a', { href: whyAddress(topic, subject) }, theirs(subject)),
+  standingChip(list),
+  [html('strong', {}, `${witnesses.length}`), ' ', html('span', { class: 'soft' }, namesOf(witnesses)),
+    objectors.length > 0 && html('span', { class: 'warn' }, ' · against: ', namesOf(objectors))],
+  list.standing === 'listed' && html('a', { href: `${whyAddress(topic, subject)}&unblock` }, 'Unblock…'),
+];
+
+/** @type {(topic: Topic, query: Query, change: (change: Partial<Query>) => void) => HTMLElement[]} */
+function standingFilters(topic, query, change) {
+  const counts = { listed: topic.listed, disputed: topic.disputed, reported: topic.subjects };
+  return Object.entries(STANDINGS).filter(([standing]) => standing !== 'nearly' || topic.witnesses_wanted > 1).map(([standing, label]) =>
+    html('button', { 'aria-pressed': `${standing === query.standing}`, onclick: () => change({ standing }) },
+      label, ' ', html('span', { class: 'soft' }, standing in counts && figure(counts[standing]))));
+}
+
+/** @type {(page: Page, query: Query, change: (change: Partial<Query>) => void) => import('./dom.js').Child} */
+function entriesPager({ matched, offset, entries, next }, { cursors }, change) {
+  const turn = (label, to) => button(label, () => {
+    change({ cursors: to });
+    scrollTo(0, 0);
+  }, { disabled: !to });
+  const isPaged = next !== null || cursors.length > 0;
+  return [html('p', { class: 'hint', role: 'status' }, isPaged && entries.length > 0 && `${figure(offset + 1)}–${figure(offset + entries.length)} of `, plural(matched, 'subject')),
+    isPaged && html('p', { class: 'actions' }, turn('First', cursors.length > 0 && []), turn('Previous', cursors.length > 0 && cursors.slice(0, -1)),
+      turn('Next', next && [...cursors, next]))];
+}
+
+/** @param {string} address a topic's name, "/entries" and a query @returns {import('./app.js').View} */
+export function entriesView(address) {
+  const [name] = address.split('/');
+  const given = new URLSearchParams(address.replace(/^[^?]*/, ''));
+  /** @type {Query} */
+  let query = { standing: Object.hasOwn(STANDINGS, given.get('standing')) ? given.get('standing') : 'listed', text: given.get('text') ?? '', cursors: [] };
+  /** @type {Topic} */
+  let topic;
+  /** @type {{page: Page, query: Query, height: number, restUntilMs: number}} */
+  let shown;
+  /** @param {Partial<Query>} changes */
+  const change = (changes) => {
+    query = { ...query, cursors: [], ...changes };
+    history.replaceState(null, '', entriesAddress(name, query.standing, query.text));
+    want('refresh');
+  };
+  const [head, filters, rows, pager] = ['stack head', 'filters', 'card entries', 'spread pager'].map((kind) => html('div', { class: kind }));
+  const body = html('div', { class: 'stack' }, html('div', { class: 'toolbar', role: 'search' }, searchField(query.text, 400, 'Part of an address or name', 'Search entries', change), filters), rows, pager);
+  return {
+    element: html('div', { class: 'stack' }, head, body),
+    title: () => `Entries of ${name}`,
+    async load() {
+      topic = (await loadTopics()).topics.find((one) => one.topic === name && one.kind === 'list');
+      if (query.standing === 'nearly' && !(topic?.witnesses_wanted > 1)) query = { ...query, standing: 'listed' };
+      const [asked, height, startMs] = [query, group.status?.height, performance.now()];
+      if (!topic || (shown?.query === asked && (shown.height === height || startMs < shown.restUntilMs))) return;
+      const filter = Object.entries({ standing: asked.standing, text: asked.text, cursor: asked.cursors.at(-1), limit: PAGE_ROWS }).filter(([, value]) => value);
+      const page = readEntries(await readJson(`/v1/topics/${name}/entries?${filter.map(([key, value]) => `${key}=${encodeURIComponent(value)}`).join('&')}`));
+      shown = { page, query: asked, height, restUntilMs: startMs + REST_TIMES * (performance.now() - startMs) };
+    },
+    draw() {
+      body.hidden = !topic;
+      render(head, html('a', { class: 'back', href: `#/topics/${name}` }, `← ${name}`), html('h1', {}, topic ? 'Entries' : 'There is no such list'));
+      if (!topic) return;
+      const { entries } = shown.page;
+      render(filters, standingFilters(topic, query, change));
+      render(rows, hint(meaningOf(topic, shown.query.standing), entries.length > 1 && group.members.length > 1 && shown.query.standing !== 'nearly' && ' Those with the most witnesses come first.'),
+        entries.length > 0 ? table(['Subject', 'Standing', 'Witnesses', 'Action'], entries.map((entry) => entryRow(name, entry)))
+          : html('p', { class: 'empty' }, shown.query.text ? 'Nothing here matches the search.' : 'There are none now.'));
+      render(pager, entriesPager(shown.page, shown.query, change));
+    },
+  };
+}

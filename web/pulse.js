@@ -1,0 +1,66 @@
+// "Is it working, and for whom?" at a glance: whether this member's sources deliver, whether its firewalls follow, and what the group does for it.
+import { html, theirs } from './dom.js';
+import { figure, percent, sentence } from './format.js';
+import { group, nameOf, want } from './group.js';
+import { readFollowers, readSources } from './model.js';
+import { readJson } from './net.js';
+
+/** @import { Child } from './dom.js' */
+
+const FRESH_MS = 4000; // There may be thousands of followers, and their visits bring no event.
+
+/** The word and the tone of each state, the worst first. @type {Record<string, [string, string]>} */
+export const STATES = {
+  stale: ['stale', 'bad'], failing: ['failing', 'bad'], silent: ['silent', 'bad'], waiting: ['waiting', 'warn'], behind: ['catching up', 'open'],
+  ok: ['working', 'good'], current: ['up to date', 'good'],
+};
+
+/** @type {(href: string | null, label: string, value: Child, tone: string, says: Child) => HTMLElement} */
+const tile = (href, label, value, tone, says) => html(href ? 'a' : 'div', { class: 'tile', href },
+  html('span', { class: 'hint' }, label), html('strong', { class: tone }, value), html('span', { class: 'hint' }, says));
+
+/** The worst state is the headline. @type {(label: string, rows: {state: string}[], none: string, well: string) => HTMLElement} */
+function statesTile(label, rows, none, well) {
+  const found = Object.entries(STATES).map(([state, [word, tone]]) => ({ word, tone, count: rows.filter((row) => row.state === state).length })).filter(({ count }) => count > 0);
+  const [worst, ...rest] = found.map(({ word, count }) => `${figure(count)} ${word}`);
+  return tile('#/sources', label, worst ?? 'None', found[0] ? `lamp ${found[0].tone}` : 'soft', worst ? rest.join(', ') || well : none);
+}
+
+/** @param {{new: number, listed_before: number} | null} own */
+function foresightTile(own) {
+  const [label, name] = ['Blocked in advance', theirs(nameOf(group.status))];
+  if (group.members.length === 1) return tile(null, label, 'Needs partners', 'soft', 'Other members’ reports would block attackers before they reach you.');
+  if (!own?.new) return tile(null, label, '–', 'soft', own ? [name, ' has reported no new attacker in 14 days.'] : 'Counting…');
+  return tile(null, label, `${figure(own.listed_before)} of ${figure(own.new)}`, '',
+    [`${percent(own.listed_before, own.new)} of the attackers that `, name, ' reported in 14 days were listed already.']);
+}
+
+export class Pulse {
+  /** @type {(ReturnType<typeof readSources> & ReturnType<typeof readFollowers>) | null} */
+  shown = null;
+  problem = '';
+  #freshUntilMs = 0;
+
+  /** It never fails, since a list is worth showing without it. */
+  async load() {
+    if (performance.now() < this.#freshUntilMs) return;
+    this.#freshUntilMs = Infinity;
+    try {
+      const [sources, followers] = await Promise.all([readJson('/v1/sources').then(readSources), readJson('/v1/followers').then(readFollowers)]);
+      [this.shown, this.problem] = [{ ...sources, ...followers }, ''];
+    } catch (error) {
+      [this.shown, this.problem] = [null, sentence(error.message)];
+    }
+    this.#freshUntilMs = performance.now() + FRESH_MS;
+    want('redraw');
+  }
+
+  /** Hosts may report to any list. @param {import('./lately.js').Lately} lately */
+  tiles({ topic, own }) {
+    const ofTopic = (rows) => rows.filter((row) => (row.topic ?? topic) === topic);
+    return html('div', { class: 'tiles' }, this.shown ? [
+      statesTile('This member’s sources', ofTopic(this.shown.sources), 'No import, feed or host reports through it.', 'imports, feeds and hosts'),
+      statesTile('This member’s followers', ofTopic(this.shown.followers), 'No firewall follows this list here.', 'firewalls and resolvers'),
+    ] : tile('#/sources', 'Sources and followers', '–', 'soft', this.problem || 'Loading…'), foresightTile(own));
+  }
+}

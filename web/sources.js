@@ -1,0 +1,69 @@
+// Where this member's reports come from and who follows its lists, each with its last sign of life. Those in trouble come first.
+import { card, hint, html, render, table, theirs } from './dom.js';
+import { ageOf, figure, plural, sentence, timeOf } from './format.js';
+import { group, nameOf } from './group.js';
+import { Pulse, STATES } from './pulse.js';
+
+/** @import { Child, Children } from './dom.js' */
+/** @typedef {Pulse['shown']} Shown */
+
+const ROWS_SHOWN = 200;
+const KINDS = { import: 'Import', feed: 'Feed', platform: 'TAXII or MISP' };
+
+const code = (text) => html('code', {}, text);
+
+/** @param {number | null} us */
+const when = (us) => (us ? html('span', { title: timeOf(us / 1000) }, ageOf(us)) : 'never');
+
+/** @param {{state: string}} row */
+const stateChip = ({ state }) => html('span', { class: `chip ${STATES[state][1]}` }, STATES[state][0]);
+
+/** @type {<R extends {state: string}>(heads: string[], rows: R[], cells: (row: R) => Children, none: Child) => Child} */
+function worstFirst(heads, rows, cells, none) {
+  const order = Object.keys(STATES);
+  const sorted = [...rows].sort((a, b) => order.indexOf(a.state) - order.indexOf(b.state));
+  return rows.length === 0 ? hint(none) : [table(heads, sorted.slice(0, ROWS_SHOWN).map(cells)),
+    rows.length > ROWS_SHOWN && hint(`${figure(rows.length - ROWS_SHOWN)} more are in `, code('credimus status --json'), '.')];
+}
+
+/** @param {Shown['sources'][0]} source @returns {Children} */
+const importRow = (source) => [
+  [theirs(source.name), source.origin && hint(theirs(source.origin)), source.failure &&
+    html('p', { class: source.state !== 'ok' && source.last_failure_us >= source.last_success_us ? 'hint bad' : 'hint' }, 'Failed ', when(source.last_failure_us), ': ', theirs(sentence(source.failure)))],
+  stateChip(source), figure(source.reports), when(source.last_success_us), [KINDS[source.kind] ?? theirs(source.kind), ` into ${source.topic}`]];
+
+/** @param {Shown['sources'][0]} host @returns {Children} */
+const hostRow = (host) => [[theirs(host.name), host.token !== 'valid' && hint('Its token is ', theirs(host.token ?? 'unknown'), '.')],
+  stateChip(host), figure(host.reports), when(host.last_success_us)];
+
+/** @param {Shown['followers'][0]} follower @returns {Children} */
+const followerRow = (follower) => [follower.token ? theirs(follower.token) : 'Without a token', stateChip(follower),
+  theirs(follower.address ?? '–'), when(follower.last_visit_us), follower.topic];
+
+/** @param {Shown} shown */
+const sourceCards = ({ sources, followers, other_reports: others }) => [
+  card('imports', 'Feeds and imports',
+    worstFirst(['Source', 'State', 'Reports', 'Last success', 'Kind'], sources.filter(({ kind }) => kind !== 'host'), importRow,
+      ['None yet. Add one with ', code('credimus feed'), ' or ', code('credimus import'), '.']),
+    others > 0 && hint(`Besides: ${plural(others, 'report')} by hand, from STIX or MISP, or of a source with no run on record.`),
+    sources.length > 0 && hint('A source’s reports go on counting after it has stopped. ', code('credimus source remove'), ' takes them back.')),
+  card('hosts', 'Reporting hosts', worstFirst(['Host', 'State', 'Reports', 'Last report'], sources.filter(({ kind }) => kind === 'host'), hostRow,
+    ['None yet. A server sends its bans with ', code('credimus report'), '.'])),
+  card('followers', 'Followers', worstFirst(['Follower', 'State', 'Address', 'Last visit', 'List'], followers, followerRow,
+    ['None since this member started. A firewall keeps its list up to date with ', code('credimus follow'), '.'])),
+];
+
+/** @returns {import('./app.js').View} */
+export function sourcesView() {
+  const pulse = new Pulse();
+  const element = html('div', { class: 'stack sources' });
+  return {
+    element,
+    title: () => 'Sources and followers',
+    load: () => pulse.load(),
+    draw: () => render(element,
+      html('div', { class: 'intro' }, html('h1', {}, 'Sources and followers'),
+        html('p', { class: 'soft' }, 'Where the reports of ', theirs(nameOf(group.status)), ' come from, and who gets the list from it.')),
+      pulse.shown ? sourceCards(pulse.shown) : html('p', { class: 'notice bad' }, pulse.problem)),
+  };
+}

@@ -1,0 +1,72 @@
+// "This is our mail relay": what `credimus unblock` does, and its way back. An objection may be overruled or beyond the budget, so the card
+// says what the list has made of it, and not what was sent.
+import { button, card, hint, html, render, theirs } from './dom.js';
+import { field, form, input } from './form.js';
+import { sentence } from './format.js';
+import { group, nameOf, want } from './group.js';
+import { readOwnReports, readWritten } from './model.js';
+import { post, readAbout } from './net.js';
+import { mayWrite, signInPrompt } from './session.js';
+
+/** @typedef {{topic: import('./model.js').Topic, found: ReturnType<typeof import('./model.js').readLookup>['subjects'][0], isBlocked: boolean}} Target */
+
+const OBSERVATION = 'unblock';
+const OBSERVATION_TAG = 'a65cd796f61935a4'; // The start of its SHA-256.
+const STRONGEST = -50;
+
+/** @type {(path: string, target: Target, more?: object) => Promise<void>} */
+async function send(path, { topic, found }, more) {
+  const { ack, warning, refusals } = readWritten(await post(path, { topic: topic.topic, subject: found.subject, observation: OBSERVATION, ...more }));
+  want('refresh');
+  const problem = refusals?.[0]?.detail ?? warning;
+  if (problem) throw new Error(problem);
+  if (ack !== 'committed' && ack !== 'final') throw new Error('This is saved on this member, but the group has not accepted it yet');
+}
+
+/** Marks need rules 6, whose lists have findings. @type {(target: Target, reason: string) => Promise<void>} */
+const object = (target, reason) => send('/v1/evidence', target, {
+  loglik: target.topic.hypotheses.map((_, i) => (i === 0 ? STRONGEST : 0)), content: reason || undefined,
+  ...(target.found.list && { by_hand: true, reach: ['listed', 'disputed'].includes(target.found.list.below) ? 'and-below' : undefined }),
+});
+
+/** @param {Target} target */
+const outcomeOf = ({ isBlocked }) => (isBlocked
+  ? html('p', { class: 'notice warn' }, html('strong', {}, 'Still blocked. '), 'This member’s objection is overruled, is beyond its budget, or can’t cut it out of a listed entry. ',
+    'To keep it out of your own firewalls, put it on their allow list.')
+  : html('p', { class: 'notice good' }, html('strong', {}, 'Unblocked. '), theirs(nameOf(group.status)), ' objects to it, and the list leaves it out.'));
+
+/** @param {boolean} wantsFocus */
+export function unblockCard(wantsFocus) {
+  /** @type {Target} */
+  let target;
+  let [hasObjected, problem, awaitsFocus] = [false, '', wantsFocus];
+  const state = html('div', { class: 'stack', role: 'status' });
+  const fields = form('Unblock', ({ reason }) => object(target, reason), field('Reason', input('reason', { maxlength: 300 }), 'All members see it.'));
+  const element = card('unblock', 'Unblock', state, fields);
+  async function undo() {
+    problem = await send('/v1/retract', target).then(() => '', (error) => sentence(error.message));
+    want('redraw');
+  }
+  return {
+    element,
+    /** @type {(topic: string, subject: string) => Promise<void>} */
+    async load(topic, subject) {
+      const answer = await readAbout(`/v1/topics/${topic}/reports`, subject).catch((error) => {
+        if (error.code !== 400) throw error; // No list can have such a subject.
+        return { subjects: [] };
+      });
+      hasObjected = readOwnReports(answer).subjects.some(({ reports }) => reports.some(({ tag }) => tag === OBSERVATION_TAG));
+    },
+    /** @param {Target} now */
+    draw(now) {
+      target = now;
+      element.hidden = !hasObjected && !now.isBlocked;
+      fields.classList.toggle('closed', hasObjected || !mayWrite());
+      render(state, hasObjected ? outcomeOf(now) : hint(group.members.length > 1 ? 'This objects in this member’s name, and holds the entry back for the whole group. ' : 'This takes it off the list. ', 'You can undo it.'),
+        problem && html('p', { class: 'notice bad' }, problem),
+        mayWrite() ? hasObjected && html('p', {}, button('Take the objection back', undo)) : signInPrompt(hasObjected ? 'undo this' : 'unblock'));
+      if (awaitsFocus && !element.hidden) element.querySelector(mayWrite() && !hasObjected ? 'input' : 'button').focus();
+      awaitsFocus = false;
+    },
+  };
+}
