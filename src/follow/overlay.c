@@ -114,13 +114,13 @@ static struct list_entry *overlay_entry(const struct overlay *overlay, const str
                                         struct list_entry *ret_entry) {
     const struct overlay_sayings shown = overlay_subject_of(node)->shown;
     *ret_entry = (struct list_entry){.subject = subject_tree_text(&overlay->tree, node),
-                                     .support = UINT32_MAX,
+                                     .support = MEMBERS_MAX,
                                      .is_free = shown.itself == BLOCKLIST_FREES,
                                      .has_witnesses = true,
                                      .witnesses = 1};
     if (shown.inside != BLOCKLIST_INHERITS)
         ret_entry->below =
-            (struct list_below){true, shown.inside == BLOCKLIST_BLOCKS ? LIST_LISTED : LIST_ABSENT, UINT32_MAX, 1};
+            (struct list_below){true, shown.inside == BLOCKLIST_BLOCKS ? LIST_LISTED : LIST_ABSENT, MEMBERS_MAX, 1};
     return shown.itself != BLOCKLIST_INHERITS ? ret_entry : NULL;
 }
 

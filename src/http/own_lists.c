@@ -14,7 +14,7 @@
 
 enum {
     /* Subjects in one turn: some milliseconds. */
-    OWN_LISTS_PORTION = 4096,
+    OWN_LISTS_PORTION = 2048,
     /* Less than the 30 s after which many clients give up. */
     OWN_LISTS_WAIT_MS = 20000,
     /* A list that no host has asked for gives its memory back. */
@@ -66,11 +66,28 @@ void own_lists_review(struct own_lists *lists) {
     for (struct own_topic *topic = lists->first; topic != NULL; topic = topic->next) topic->stage = OWN_UNFILLED;
 }
 
-void own_lists_on_event(struct own_lists *lists, const struct replica_event *event) {
+static bool own_lists_is_reported(const struct http *http, uint64_t index) {
+    struct machine_report report = {0};
+    for (uint32_t i = 0, count = machine_subject(http_machine(http), index).reports; i < count; i++) {
+        machine_subject_report(http_machine(http), index, i, &report);
+        if (report.member >= http->self) return report.member == http->self;
+    }
+    return false;
+}
+
+/* What only others report is passed over, so that their imports hold up no sighting. */
+void own_lists_on_event(struct http *http, const struct replica_event *event) {
+    struct own_lists *lists = &http->hosts.own;
+    uint64_t index;
     if (event->kind == EVENT_EXECUTED && event->height == lists->height + 1) lists->height++;
     if (event->kind != EVENT_BELIEF) return;
     const struct record_belief *belief = event->change->belief;
-    own_lists_touch(lists, &(struct item_subject){belief->topic, belief->about.subject});
+    const struct own_topic *topic = own_lists_find(lists, belief->topic);
+    if (topic == NULL) return;
+    bool is_reported = machine_find_question(http_machine(http), &belief->question, &index) == STATUS_OK &&
+                       machine_is_subject(index) && own_lists_is_reported(http, index);
+    if (is_reported || own_list_has(topic->list, belief->about.subject))
+        own_lists_touch(lists, &(struct item_subject){belief->topic, belief->about.subject});
 }
 
 /* Reports. */
@@ -135,7 +152,7 @@ static bool own_round_take_row(void *context, uint64_t index) {
     struct own_round *round = context;
     const struct machine_subject subject = machine_subject(round->machine, index);
     round->topic->filled_id = subject.id;
-    own_round_take(round, &subject.name);
+    if (own_lists_is_reported(round->http, index)) own_round_take(round, &subject.name);
     return ++round->looked < OWN_LISTS_PORTION / 2;
 }
 

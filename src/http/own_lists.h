@@ -25,7 +25,7 @@ struct own_wanted {
     struct text text;
 };
 
-void own_lists_on_event(struct own_lists *lists, const struct replica_event *event);
+void own_lists_on_event(struct http *http, const struct replica_event *event);
 /* The member's reports on one subject may have changed; or any of them. */
 void own_lists_touch(struct own_lists *lists, const struct item_subject *subject);
 void own_lists_review(struct own_lists *lists);

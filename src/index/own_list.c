@@ -79,6 +79,10 @@ void own_list_touch(struct own_list *list, struct slice subject) {
     subject_node_set_due(subject_tree_add(&list->tree, subject), 0);
 }
 
+bool own_list_has(const struct own_list *list, struct slice subject) {
+    return subject_tree_find(&list->tree, subject) != NULL;
+}
+
 /* The journal. */
 
 uint64_t own_list_position(const struct own_list *list) { return list->floor + list->journal.bytes; }

@@ -33,6 +33,8 @@ void own_list_free(struct own_list *list);
 void own_list_set_terms(struct own_list *list, const struct record_topic *topic);
 /* The member's reports on the subject may have changed, so it is due. It also is when one of them ends. */
 void own_list_touch(struct own_list *list, struct slice subject);
+/* Whether the subject has reports, or is due. */
+bool own_list_has(const struct own_list *list, struct slice subject);
 /* Places at most `count` of the subjects that are due. Returns when the next is; UINT64_MAX: never. */
 uint64_t own_list_work(struct own_list *list, uint64_t now_us, uint32_t count, own_reader *read, void *context);
 

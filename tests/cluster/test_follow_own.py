@@ -107,6 +107,16 @@ def a_group_grows_and_halts() -> None:
             b"192.0.2.1\t0\t1\tdecided" in line or b"198.51.100.0/24" in line for line in entries(certificate(founder))
         )
 
+        tell(others[:1], ["192.0.2.9"])
+        tell([founder], ["192.0.2.8"])
+        await_blocked("192.0.2.8")
+        tell(others[:1], ["192.0.2.7"])
+        tell([founder], ["192.0.2.7"], llr=0)
+        theirs = {
+            line.split(b"\t")[0][6:] for line in OwnList(others[0]).read() if b"decided" in line and b"by=1" in line
+        }
+        assert theirs == {b"192.0.2.7", b"192.0.2.9", b"203.0.113.0/24"} and not blocks(follower, "192.0.2.9"), theirs
+
         others[1].kill()
         host.post("192.0.2.3")
         host.post("192.0.2.4", "?for=3")
