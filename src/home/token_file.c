@@ -1,13 +1,18 @@
 #include "home/token_file.h"
 
+#include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
+#include <unistd.h>
 
 #include "base/check.h"
 #include "base/num.h"
 #include "codec/rfc3339.h"
 #include "home/keys.h"
+#include "home/owner.h"
 
 #define TOKEN_FILE_MARK "credimus_tokens"
 enum { TOKEN_FILE_VERSION = 1, TOKEN_FILE_BYTES_MAX = 2048 * TOKENS_MAX };
@@ -138,6 +143,47 @@ enum status token_file_save(const char *path, const struct token_table *table, s
     json_decref(json);
     enum status status = file_replace(path, 0600, slice_of_text(text), ret_detail);
     free(text);
+    return status;
+}
+
+enum status token_file_lock(const char *path, bool waits, int *ret_lock, struct config_detail *ret_detail) {
+    char name[CONFIG_RESOLVED_BYTES + sizeof ".lock"];
+    (void)snprintf(name, sizeof name, "%s.lock", path);
+    int lock = open(name, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
+    owner_give(name);
+    if (lock >= 0 && flock(lock, waits ? LOCK_EX : LOCK_EX | LOCK_NB) == 0) {
+        *ret_lock = lock;
+        return STATUS_OK;
+    }
+    int error = errno;
+    if (lock >= 0) (void)close(lock);
+    config_detail_set(ret_detail, "%s cannot be locked: %s", name, strerror(error));
+    return error == EWOULDBLOCK ? STATUS_BUSY : STATUS_IO;
+}
+
+static enum status token_file_add_host(const char *path, struct token_table *table, const struct api_token *token,
+                                       struct config_detail *ret_detail) {
+    const struct api_token *same = token_find(table, &token->hash);
+    uint32_t valid = 0;
+    if (same != NULL)
+        return strcmp(same->name, token->name) == 0 && token_state_at(same, token->created_us) == TOKEN_VALID
+                   ? STATUS_OK
+                   : STATUS_CONFLICT;
+    for (uint32_t i = 0; i < table->count; i++)
+        valid += token_state_at(&table->at[i], token->created_us) == TOKEN_VALID;
+    if (valid >= TOKENS_MAX / 2) return STATUS_TOO_MANY;
+    TRY(token_place(table, token, token->created_us));
+    return token_file_save(path, table, ret_detail);
+}
+
+enum status token_file_enrol(const char *path, const struct api_token *token, struct config_detail *ret_detail) {
+    struct token_table table = {0};
+    int lock;
+    TRY(token_file_lock(path, false, &lock, ret_detail));
+    enum status status = token_file_load(path, &table, ret_detail);
+    if (status == STATUS_OK) status = token_file_add_host(path, &table, token, ret_detail);
+    free(table.at);
+    (void)close(lock);
     return status;
 }
 

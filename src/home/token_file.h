@@ -23,6 +23,14 @@ enum status token_file_load(const char *path, struct token_table *ret_table,
                             struct config_detail *ret_detail) MUST_USE;
 enum status token_file_save(const char *path, const struct token_table *table,
                             struct config_detail *ret_detail) MUST_USE;
+/* Whoever changes the file holds this lock from before loading it, or could undo another's revocation. Close `ret_lock`.
+ * STATUS_IO; STATUS_BUSY unless it `waits`. */
+enum status token_file_lock(const char *path, bool waits, int *ret_lock, struct config_detail *ret_detail) MUST_USE;
+/* Adds a host's token for a running member, without waiting. STATUS_OK also if it is there already, and valid.
+ * STATUS_CONFLICT: its name or hash is another's. STATUS_TOO_MANY: half of all room is taken, and the rest is the operator's.
+ * Otherwise as above. */
+enum status token_file_enrol(const char *path, const struct api_token *token,
+                             struct config_detail *ret_detail) MUST_USE;
 /* A token as the file has it, without its hash. A new reference. */
 json_t *token_file_describe(const struct api_token *token);
 

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-const char *const role_names[] = {"list", "own", "read", "report", "write", "admin", NULL};
+const char *const role_names[] = {"list", "own", "read", "report", "enrol", "write", "admin", NULL};
 const char *const role_files[ROLE_ADMIN + 1] = {
     [ROLE_READ] = "token-read", [ROLE_WRITE] = "token-write", [ROLE_ADMIN] = "token"};
 
@@ -22,6 +22,8 @@ bool token_take_role(const char *name, struct api_token *token) {
 }
 
 bool token_may(const struct api_token *token, enum role needed) {
+    if (needed == ROLE_ENROL) return token->role == ROLE_ENROL || token->role == ROLE_ADMIN;
+    if (token->role == ROLE_ENROL) return needed <= ROLE_OWN;
     if (token->role != ROLE_REPORT) return token->role >= needed;
     return needed == ROLE_REPORT || (needed == ROLE_LIST && token->has_list_too) ||
            (needed == ROLE_OWN && token->has_own_too);
@@ -50,4 +52,18 @@ int token_compare_hashes(const void *a, const void *b) { return memcmp(a, b, HAS
 /* The time that this takes can betray part of a hash, which leads to no token. */
 const struct api_token *token_find(const struct token_table *table, const struct hash *hash) {
     return table->count > 0 ? bsearch(hash, table->at, table->count, sizeof *table->at, token_compare_hashes) : NULL;
+}
+
+enum status token_place(struct token_table *table, const struct api_token *token, uint64_t now_us) {
+    struct api_token *place = NULL;
+    for (uint32_t i = 0; i < table->count; i++)
+        if (strcmp(table->at[i].name, token->name) == 0) place = &table->at[i];
+    if (place != NULL && token_state_at(place, now_us) == TOKEN_VALID) return STATUS_CONFLICT;
+    if (place == NULL && table->count < TOKENS_MAX) place = &table->at[table->count++];
+    for (struct api_token *at = table->at, *end = place == NULL ? at + table->count : at; at < end; at++)
+        if (token_state_at(at, now_us) != TOKEN_VALID && (place == NULL || at->created_us < place->created_us))
+            place = at;
+    if (place == NULL) return STATUS_TOO_MANY;
+    *place = *token;
+    return STATUS_OK;
 }

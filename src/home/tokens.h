@@ -5,10 +5,10 @@
 #include "base/limits.h"
 #include "wire/terms.h"
 
-/* What a caller may do. Each role includes those before it, except ROLE_REPORT, which includes none. Those after ROLE_READ
- * write. */
-enum role { ROLE_NONE, ROLE_LIST, ROLE_OWN, ROLE_READ, ROLE_REPORT, ROLE_WRITE, ROLE_ADMIN };
-/* "list", "own", "read", "report", "write", "admin", then NULL. */
+/* What a caller may do. Each role includes those before it, except ROLE_REPORT, which includes none, and ROLE_ENROL, which
+ * includes only ROLE_OWN and is included only in ROLE_ADMIN. Those after ROLE_READ write. */
+enum role { ROLE_NONE, ROLE_LIST, ROLE_OWN, ROLE_READ, ROLE_REPORT, ROLE_ENROL, ROLE_WRITE, ROLE_ADMIN };
+/* "list", "own", "read", "report", "enrol", "write", "admin", then NULL. */
 extern const char *const role_names[];
 static inline const char *role_name(enum role role) { return role_names[role - ROLE_LIST]; }
 /* The token files, whose names no named token may have; NULL for a role without one. */
@@ -31,7 +31,7 @@ struct api_token {
     uint64_t revoked_us; /* 0: it is not */
     bool has_list_too;   /* of ROLE_REPORT */
     bool has_own_too;    /* likewise, and only with the former */
-    /* Only for ROLE_LIST, ROLE_OWN and ROLE_REPORT. */
+    /* Only for ROLE_LIST, ROLE_OWN, ROLE_REPORT and ROLE_ENROL. */
     enum marking marking;       /* the strictest that it may see */
     struct token_topics topics; /* none: any, which ROLE_REPORT never has */
 };
@@ -45,10 +45,11 @@ bool token_take_role(const char *name, struct api_token *token);
 bool token_may(const struct api_token *token, enum role needed);
 /* Whether it is limited to its topics; and to lists up to its marking. */
 static inline bool token_has_scope(const struct api_token *token) {
-    return token->role == ROLE_LIST || token->role == ROLE_OWN || token->role == ROLE_REPORT;
+    return token->role == ROLE_LIST || token->role == ROLE_OWN || token->role == ROLE_ENROL ||
+           token->role == ROLE_REPORT;
 }
 static inline bool token_has_marking(const struct api_token *token) {
-    return token->role == ROLE_LIST || token->role == ROLE_OWN || token->has_list_too;
+    return token->role == ROLE_LIST || token->role == ROLE_OWN || token->role == ROLE_ENROL || token->has_list_too;
 }
 
 struct token_table {
@@ -68,5 +69,8 @@ bool token_name_valid(const char *name);
 int token_compare_hashes(const void *a, const void *b);
 /* NULL if there is none. */
 const struct api_token *token_find(const struct token_table *table, const struct hash *hash);
+/* Puts a token into a table with room for one more, which loses its order. An ended token stays, so that the log can name it,
+ * until its name or its room is needed. STATUS_CONFLICT: a valid one has that name. STATUS_TOO_MANY. */
+enum status token_place(struct token_table *table, const struct api_token *token, uint64_t now_us) MUST_USE;
 
 #endif

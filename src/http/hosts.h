@@ -60,6 +60,9 @@ void hosts_handle_take_back(struct request *request);
 /* False: it can't be used, and the request is answered. */
 bool hosts_have_record(struct request *request);
 
+/* enrolment.c */
+void enrolment_handle(struct request *request);
+
 /* hosts_telling.c: submits a portion of what the record asks for. Returns how soon it wants to be called again, or
  * UINT64_MAX if not before the ledger's next commit. */
 uint64_t hosts_tell(struct http *http, const struct allowlist *allowed);

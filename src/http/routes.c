@@ -35,6 +35,7 @@ const struct route routes[] = {
         .arguments = {{"for", &hosts_for, "1209600"}, {"ipv6", &hosts_ipv6, "64"}}},
     {"GET", "/v1/topics/{topic}/own", ROLE_OWN, .handle = own_lists_handle, .is_volatile = true, .keys = {key_topic},
         .arguments = {{"since", &own_lists_since, "0"}, {"wait", &deltas_wait, "false"}}},
+    {"POST", "/v1/hosts/{host}", ROLE_ENROL, .handle = enrolment_handle, .keys = {hosts_key}},
     {"POST", "/v1/hosts/{host}/retract", ROLE_WRITE, .handle = hosts_handle_take_back, .keys = {hosts_key},
         .arguments = {{"forget", &hosts_forget, "false"}}},
     {"GET", "/v1/sources", ROLE_READ, .handle = sources_handle_list, .is_volatile = true},

@@ -14,7 +14,7 @@ from concurrent.futures import ThreadPoolExecutor
 from cluster import Cluster, Member
 
 SOURCE = pathlib.Path(__file__).resolve().parents[2] / "src" / "http"
-ROLES = ["list", "own", "read", "report", "write", "admin"]
+ROLES = ["list", "own", "read", "report", "enrol", "write", "admin"]
 REMOTE = {"Via": "1.1 proxy"}
 
 # The decisions, apart from the table of routes. Any other GET needs `read`, and any other method at least `write`.
@@ -45,10 +45,14 @@ def needed_for(method: str, path: str) -> str | None:
         return None if path in OPEN else "list" if path in FOR_LISTS else "read"
     if path in READS_WITH_A_BODY or path.startswith("/taxii2/"):
         return "read"
+    if path == "/v1/hosts/{host}":
+        return "enrol"
     return "report" if path == FOR_HOSTS else "write" if path in FOR_WRITERS else "admin"
 
 
 def may(role: str, needed: str) -> bool:
+    if "enrol" in (role, needed):
+        return role == "admin" or (role == "enrol" and needed in ("list", "own", "enrol"))
     role = role.replace("report,own", "report,list,own")
     return needed in role.split(",") if role.startswith("report") else ROLES.index(role) >= ROLES.index(needed)
 
@@ -125,7 +129,7 @@ def every_route_admits_exactly_its_callers(cluster: Cluster) -> None:
                      for token, role in callers.items() for headers in (REMOTE, {}) if not is_public]
             cases += [(token, headers, needed and 401) for token in (expired, revoked) for headers in (REMOTE, {})]
             cases += [(None, REMOTE, strangers), ("0" * 64, REMOTE, 401 if route == "/v1/token" else strangers),
-                      (None, {}, 401 if needed in ("report", "write", "admin") else None)]
+                      (None, {}, 401 if needed in ("report", "enrol", "write", "admin") else None)]
             for token, headers, wanted in cases:
                 code, text = call(member, path, token, method, None if method == "GET" else b"?", headers)
                 assert code == wanted if wanted else code not in (401, 403), (method, path, token, headers, code, text)

@@ -1,9 +1,6 @@
 /* credimus token add, revoke and list: the named tokens in a member's directory (home/token_file.h). */
-#include <errno.h>
-#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/file.h>
 #include <unistd.h>
 
 #include "base/check.h"
@@ -14,7 +11,6 @@
 #include "crypto/secret.h"
 #include "crypto/sha256.h"
 #include "home/keys.h"
-#include "home/owner.h"
 #include "home/token_file.h"
 
 #define SECOND_US UINT64_C(1000000)
@@ -33,17 +29,6 @@ static int roll_refuse(const struct roll *roll, enum status status, const struct
                                : command_refuse(roll->invocation, status_name(status), "%s", detail->text);
 }
 
-/* Without it, one command could undo another's revocation. */
-static enum status roll_lock(struct roll *roll, struct config_detail *ret_detail) {
-    char path[CONFIG_PATH_BYTES + sizeof ".lock"];
-    (void)snprintf(path, sizeof path, "%s.lock", roll->path);
-    roll->lock = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
-    owner_give(path);
-    if (roll->lock >= 0 && flock(roll->lock, LOCK_EX) == 0) return STATUS_OK;
-    config_detail_set(ret_detail, "%s cannot be locked: %s", path, strerror(errno));
-    return STATUS_IO;
-}
-
 /* Call roll_close whatever it returns. */
 static int roll_open(const struct invocation *invocation, bool changes, struct roll *ret_roll) {
     struct config_detail detail;
@@ -52,7 +37,7 @@ static int roll_open(const struct invocation *invocation, bool changes, struct r
         return roll_refuse(ret_roll, STATUS_NOT_FOUND, &detail);
     if (config_path(invocation->arguments[0], TOKENS_FILE, ret_roll->path, sizeof ret_roll->path) != STATUS_OK)
         return command_misuse(invocation, "the path of the member's directory is too long");
-    enum status status = changes ? roll_lock(ret_roll, &detail) : STATUS_OK;
+    enum status status = changes ? token_file_lock(ret_roll->path, true, &ret_roll->lock, &detail) : STATUS_OK;
     if (status == STATUS_OK) status = token_file_load(ret_roll->path, &ret_roll->table, &detail);
     return roll_refuse(ret_roll, status, &detail);
 }
@@ -88,7 +73,7 @@ static struct api_token *roll_find(const struct roll *roll, const char *name) {
 enum { OPTION_ROLE, OPTION_EXPIRES, OPTION_TOPICS, OPTION_TLP, OPTION_OUTPUT };
 
 static const struct option_spec token_add_options[] = {
-    {"role", "list|own|read|report|report,list|report,own|write|admin", "what it may do; required", 0},
+    {"role", "list|own|read|report|report,list|report,own|enrol|write|admin", "what it may do; required", 0},
     {"expires", "TIME", "when it stops working, like 90d or 2027-01-01T00:00:00Z (default: never)", 0},
     {"topics", "A,B",
      "for the roles list and report: only these topics (default: any for list, " TOPIC_THREATS " for report)", 0},
@@ -151,22 +136,14 @@ static int token_take_options(const struct invocation *invocation, struct api_to
     return code == COMMAND_DONE ? token_take_scope(invocation, token) : code;
 }
 
-/* A dead token stays, so that the log can name it, until its name or its room is needed. */
 static int roll_place(struct roll *roll, const struct api_token *token) {
-    struct token_table *table = &roll->table;
-    struct api_token *place = roll_find(roll, token->name);
-    if (place != NULL && token_state_at(place, roll->now_us) == TOKEN_VALID)
-        return command_refuse(roll->invocation, status_name(STATUS_CONFLICT),
+    enum status status = token_place(&roll->table, token, roll->now_us);
+    if (status == STATUS_CONFLICT)
+        return command_refuse(roll->invocation, status_name(status),
                               "the token \"%s\" exists; revoke it first, or choose another name", token->name);
-    if (place == NULL && table->count < TOKENS_MAX) place = &table->at[table->count++];
-    for (struct api_token *at = table->at, *end = place == NULL ? at + table->count : at; at < end; at++)
-        if (token_state_at(at, roll->now_us) != TOKEN_VALID && (place == NULL || at->created_us < place->created_us))
-            place = at;
-    if (place == NULL)
-        return command_refuse(roll->invocation, status_name(STATUS_TOO_MANY),
-                              "a member has at most %d valid tokens; revoke one first", TOKENS_MAX);
-    *place = *token;
-    return COMMAND_DONE;
+    if (status == STATUS_OK) return COMMAND_DONE;
+    return command_refuse(roll->invocation, status_name(status),
+                          "a member has at most %d valid tokens; revoke one first", TOKENS_MAX);
 }
 
 /* The caller's file comes first, so that no token is in force that nobody has. */
@@ -340,6 +317,7 @@ const struct command command_token_add = {
             "write also asks, reports and retracts. admin also votes and reveals. "
             "report can only send sightings, and report,list is for a host that also blocks.\n"
             "own, or report,own, is list for this member's own hosts: it also shows what the member reports.\n"
+            "enrol lets hosts give themselves a token of the role report,own.\n"
             "The token works at once. The member keeps only its hash, so it can't be shown again.",
     .options = token_add_options,
     .arguments_min = 2,
