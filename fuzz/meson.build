@@ -53,6 +53,7 @@ fuzz_targets = {
   'fuzz_stix': {'sources': [], 'dependencies': [reader_dep]},
   'fuzz_subject': {'sources': [], 'dependencies': [subject_dep]},
   'fuzz_table': {'sources': [], 'dependencies': [reader_dep]},
+  'fuzz_ticket': {'sources': [], 'dependencies': [cmd_dep]},
   'fuzz_token_file': {'sources': [], 'dependencies': [home_dep]},
   'fuzz_tokens': {'sources': [], 'dependencies': [reader_dep, jansson]},
   'fuzz_vote': {'sources': [], 'dependencies': [wire_dep]},

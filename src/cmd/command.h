@@ -35,7 +35,7 @@ struct command {
     const struct option_spec *options; /* ends with an unnamed entry; may be NULL */
     uint32_t arguments_min;
     uint32_t arguments_max;
-    bool is_main;  /* on the one screen of `credimus help`, which leaves 65 columns for `help` */
+    bool is_main;  /* on the one screen of `credimus help`, which leaves 64 columns for `help` */
     bool json;     /* it has --json */
     bool remote;   /* uses the API, so the first argument may be a URL or omitted (cmd/options.h) */
     bool confines; /* reads foreign files in a child (cmd/confined/confined.h), and so has --sandbox */
@@ -149,6 +149,12 @@ extern const struct command command_config_check;
 extern const struct command command_config_show;
 extern const struct command command_debug_bundle;
 extern const struct command command_completion;
+extern const struct command command_setup_member;
+extern const struct command command_setup_host;
+extern const struct command command_setup_invite;
+extern const struct command command_setup_join;
+extern const struct command command_setup_admit;
+extern const struct command command_setup_undo;
 
 /* The one writer of --json (scripts/lint-c). Prints `json`, which must not be NULL, on one line and releases it. `flags`
  * are those of json_dumpf. */

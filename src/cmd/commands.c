@@ -18,6 +18,13 @@ const struct command *const commands[] = {
     &command_verify,
     &command_follow,
     &command_status,
+    /* setting up by role */
+    &command_setup_member,
+    &command_setup_host,
+    &command_setup_invite,
+    &command_setup_join,
+    &command_setup_admit,
+    &command_setup_undo,
     /* trying it out */
     &command_demo,
     &command_combine,
@@ -103,6 +110,7 @@ static const struct {
     const char *heading;
 } tasks[] = {
     {&command_import, "Every day"},
+    {&command_setup_member, "Setting up, from the package"},
     {&command_demo, "Trying it out"},
     {&command_ask, "Questions and evidence"},
     {&command_topic_list, "Topics, juries and series"},

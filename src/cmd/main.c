@@ -31,7 +31,7 @@ static bool is_help(const char *word) {
 static void main_print_commands(FILE *out) {
     (void)fprintf(out, MAIN_USAGE "Share one block list among servers and organisations, with proof.\n\n");
     for (const struct command *const *at = commands; *at != NULL; at++)
-        if ((*at)->is_main) (void)fprintf(out, "  %-11s  %s\n", (*at)->name, (*at)->help);
+        if ((*at)->is_main) (void)fprintf(out, "  %-12s  %s\n", (*at)->name, (*at)->help);
     (void)fprintf(out, "\n`credimus help all` lists every command; `credimus help COMMAND` explains one.\n");
 }
 
@@ -82,7 +82,7 @@ static const char *main_find_synonym(const char *word) {
     } synonyms[] = {
         {"version", "--version"}, {"list", "export"},      {"block", "report"},  {"ban", "report"},
         {"unban", "unblock"},     {"allow", "unblock"},    {"add", "import"},    {"remove", "retract"},
-        {"delete", "retract"},    {"check", "lookup"},     {"search", "lookup"}, {"init", "member new"},
+        {"delete", "retract"},    {"check", "lookup"},     {"search", "lookup"}, {"init", "setup member"},
         {"join", "member join"},  {"move", "member move"}, {"run", "start"},     {"serve", "start"},
     };
     for (size_t i = 0; i < sizeof synonyms / sizeof *synonyms; i++)

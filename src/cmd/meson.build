@@ -16,6 +16,8 @@ cmd_library_sources = files(
   # Found a group and change its members.
   'group/card.c', 'group/fingerprint.c', 'group/group.c', 'group/group_about.c', 'group/joining.c', 'group/key.c',
   'group/member.c', 'group/member_learn.c', 'group/moving.c',
+  # Set up a machine by its role.
+  'setup/host.c', 'setup/inviting.c', 'setup/own_addresses.c', 'setup/own_member.c', 'setup/site.c', 'setup/ticket.c', 'setup/undo.c',
   # Run a member and diagnose it.
   'operate/causes.c', 'operate/config.c', 'operate/debug.c', 'operate/reach.c', 'operate/redact.c', 'operate/start.c',
   'operate/status.c', 'operate/tar.c', 'operate/traffic_view.c', 'operate/trouble.c',

@@ -91,7 +91,9 @@ enum status group_file_add_newcomer(struct group_file *group, const json_t *json
     const char *key = json_string_value(json_object_get(json, "key"));
     json_int_t member = json_is_integer(place) ? json_integer_value(place) : -1;
     if (group->newcomers_count == GROUP_NEWCOMERS_MAX) return STATUS_TOO_MANY;
-    if (key == NULL || member < 0 || member >= group->roster.members || roster_has(&group->roster, (uint32_t)member))
+    bool is_full = roster_heads(&group->roster) == group->roster.members && group->roster.members < MEMBERS_MAX;
+    if (key == NULL || member < 0 || member >= group->roster.members + is_full ||
+        (member < group->roster.members && roster_has(&group->roster, (uint32_t)member)))
         return STATUS_BAD_VALUE;
     struct group_newcomer *newcomer = &group->newcomers[group->newcomers_count];
     TRY(bytes_from_hex(slice_of_text(key), newcomer->key, KEY_BYTES));

@@ -44,6 +44,7 @@ foreach name, arguments : {
   'growth': [],
   'meaning': [],
   'feed_order': [],
+  'setup': [],
   'small': [],
   'sources': [],
   'marks': [],

@@ -113,6 +113,23 @@ static size_t authority_drain(BIO *out, char ret_pem[AUTHORITY_PEM_BYTES]) {
     return (size_t)bytes;
 }
 
+bool authority_unwrap(struct slice pem, uint8_t *ret_der, size_t capacity, size_t *ret_bytes) {
+    X509 *certificate = authority_read_certificate(pem);
+    int bytes = certificate != NULL ? i2d_X509(certificate, NULL) : 0;
+    bool fits = bytes > 0 && (size_t)bytes <= capacity;
+    if (fits) *ret_bytes = (size_t)i2d_X509(certificate, &ret_der);
+    X509_free(certificate);
+    return fits;
+}
+
+size_t authority_wrap(struct slice der, char ret_pem[AUTHORITY_PEM_BYTES]) {
+    BIO *out = BIO_new(BIO_s_mem());
+    authority_expect(out != NULL && PEM_write_bio(out, PEM_STRING_X509, "", der.data, (long)der.bytes) > 0);
+    size_t bytes = authority_drain(out, ret_pem);
+    BIO_free(out);
+    return bytes;
+}
+
 /* Signs and writes the certificate. False if the issuer's key can't sign. */
 static bool authority_finish(X509 *certificate, EVP_PKEY *key, X509 *issuer, EVP_PKEY *issuer_key,
                              struct authority_pair *ret_pair) {

@@ -6,6 +6,12 @@
 #include "base/bytes.h"
 #include "base/status.h"
 
+/* In a member's directory. */
+#define TLS_CERTIFICATE_FILE   "tls.crt"
+#define TLS_KEY_FILE           "tls.key"
+#define TLS_AUTHORITY_FILE     "tls-ca.crt"
+#define TLS_AUTHORITY_KEY_FILE "tls-ca.key"
+
 enum { AUTHORITY_NAMES_MAX = 32, AUTHORITY_NAME_BYTES = 254, AUTHORITY_PEM_BYTES = 16 * 1024 };
 
 /* A certificate and its key, in PEM. Wipe it when done. */
@@ -26,6 +32,11 @@ struct authority_names {
 enum status authority_add_name(struct authority_names *names, const char *name) MUST_USE;
 /* Adds the names of a certificate, as far as they can be read and fit. */
 void authority_add_names_of(struct authority_names *names, struct slice certificate);
+
+/* A certificate from PEM to DER; false if there is none that fits. */
+bool authority_unwrap(struct slice pem, uint8_t *ret_der, size_t capacity, size_t *ret_bytes);
+/* Back, for 1 to AUTHORITY_PEM_BYTES / 2 bytes, which are not looked at. Returns the length. */
+size_t authority_wrap(struct slice der, char ret_pem[AUTHORITY_PEM_BYTES]);
 
 void authority_found(uint64_t now_us, struct authority_pair *ret_authority);
 /* `names` is not empty. STATUS_BAD_KEY: `authority` is not a certificate with its key. STATUS_BAD_VALUE: it ends before

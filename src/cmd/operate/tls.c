@@ -11,11 +11,6 @@
 #include "crypto/secret.h"
 #include "home/keys.h"
 
-#define TLS_CERTIFICATE_FILE   "tls.crt"
-#define TLS_KEY_FILE           "tls.key"
-#define TLS_AUTHORITY_FILE     "tls-ca.crt"
-#define TLS_AUTHORITY_KEY_FILE "tls-ca.key"
-
 enum { OPTION_DAYS };
 /* Apple's systems refuse a certificate that lasts longer than 825 days, and this one is dated back a little. */
 enum { TLS_DAYS_USUAL = 820, TLS_DAYS_MAX = 3650 };

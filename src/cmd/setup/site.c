@@ -1,0 +1,361 @@
+#include "cmd/setup/site.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <grp.h>
+#include <pwd.h>
+#include <spawn.h>
+#include <stdarg.h>
+#include <stdlib.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "base/check.h"
+#include "cmd/client/client.h"
+#include "cmd/group/fingerprint.h"
+#include "cmd/operate/authority.h"
+#include "cmd/options.h"
+#include "crypto/secret.h"
+#include "home/keys.h"
+
+enum { SITE_WORDS_MAX = 16, SITE_FILE_BYTES_MAX = 1 << 18 };
+
+int site_refuse(const struct site *site, enum status status, const char *format, ...) {
+    struct config_detail detail;
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(detail.text, sizeof detail.text, format, arguments);
+    va_end(arguments);
+    return site_check(site, status, &detail);
+}
+
+int site_check(const struct site *site, enum status status, const struct config_detail *detail) {
+    return status == STATUS_OK ? COMMAND_DONE
+                               : command_refuse(site->invocation, status_name(status), "%s", detail->text);
+}
+
+static int site_refuse_path(const struct site *site, const char *path) {
+    return site_refuse(site, STATUS_IO, "%s can't be changed: %s; mend that, and run this again", path,
+                       strerror(errno));
+}
+
+/* A step. */
+
+static int site_take_root(struct site *site) {
+    const char *given = option_text(site->invocation, 0, NULL);
+    if (given == NULL && geteuid() != 0)
+        return site_refuse(site, STATUS_NOT_ALLOWED,
+                           "this changes the machine's services; run it again as root, with sudo");
+    if (given == NULL && !site_has("/run/systemd/system"))
+        return site_refuse(
+            site, STATUS_NOT_FOUND,
+            "systemd does not run here; with --root DIR this writes the files, and leaves starting to you");
+    if (given == NULL) return COMMAND_DONE;
+    char *root = realpath(given, NULL);
+    bool is_taken = root != NULL && options_is_directory(root) && strpbrk(root, " \t\n\"'\\$%,") == NULL &&
+                    snprintf(site->root, sizeof site->root, "%s", root) < (int)sizeof site->root;
+    free(root);
+    return is_taken ? COMMAND_DONE
+                    : command_misuse(site->invocation, "--root takes a directory that exists, and needs no quotes");
+}
+
+static void site_clear_scratch(const struct site *site) {
+    DIR *listing = opendir(site->scratch);
+    if (listing == NULL) return;
+    for (const struct dirent *entry; (entry = readdir(listing)) != NULL;)
+        (void)unlinkat(dirfd(listing), entry->d_name, 0);
+    (void)closedir(listing);
+    (void)rmdir(site->scratch);
+}
+
+/* Services must be able to read what is written, whatever the operator's umask. */
+int site_run(const struct invocation *invocation, int (*step)(struct site *site, void *work), size_t work_bytes) {
+    struct site site = {.invocation = invocation};
+    STEP(site_take_root(&site));
+    (void)umask(022);
+    (void)setvbuf(stdout, NULL, _IOLBF, 0);
+    (void)snprintf(site.scratch, sizeof site.scratch, "%s/credimus-setup.XXXXXX",
+                   site.root[0] != '\0' ? site.root : "/run");
+    if (mkdtemp(site.scratch) == NULL) return site_refuse_path(&site, site.scratch);
+    void *work = calloc(1, work_bytes);
+    CHECK(work != NULL);
+    int code = step(&site, work);
+    site_clear_scratch(&site);
+    crypto_wipe(site.said, sizeof site.said);
+    crypto_wipe(work, work_bytes);
+    free(work);
+    return code;
+}
+
+/* Files. */
+
+struct site_path site_path(const struct site *site, const char *format, ...) {
+    struct site_path path;
+    size_t from = strlen(site->root);
+    va_list arguments;
+    memcpy(path.text, site->root, from);
+    va_start(arguments, format);
+    (void)vsnprintf(path.text + from, sizeof path.text - from, format, arguments);
+    va_end(arguments);
+    return path;
+}
+
+struct site_path site_scratch(const struct site *site, const char *name) {
+    struct site_path path;
+    MUST(config_path(site->scratch, name, path.text, sizeof path.text));
+    return path;
+}
+
+bool site_has(const char *path) { return access(path, F_OK) == 0; }
+
+static int site_make_above(const struct site *site, const char *path) {
+    char above[CONFIG_PATH_BYTES];
+    for (const char *slash = path; (slash = strchr(slash + 1, '/')) != NULL;) {
+        (void)snprintf(above, sizeof above, "%.*s", (int)(slash - path), path);
+        if (mkdir(above, 0755) != 0 && !options_is_directory(above)) return site_refuse_path(site, above);
+    }
+    return COMMAND_DONE;
+}
+
+static int site_refuse_user(const struct site *site, const char *user) {
+    return site_refuse(site, STATUS_NOT_FOUND, "there is no user %s; install the package, or run systemd-sysusers",
+                       user);
+}
+
+int site_make_folder(const struct site *site, const char *path, const char *user) {
+    const struct passwd *owner = getpwnam(user);
+    if (site->root[0] == '\0' && owner == NULL) return site_refuse_user(site, user);
+    STEP(site_make_above(site, path));
+    if (mkdir(path, 0700) != 0) return errno == EEXIST ? COMMAND_DONE : site_refuse_path(site, path);
+    if (site->root[0] != '\0' || lchown(path, owner->pw_uid, owner->pw_gid) == 0) return COMMAND_DONE;
+    return site_refuse_path(site, path);
+}
+
+static bool site_holds(const char *path, const char *text) {
+    struct config_detail detail;
+    size_t bytes;
+    char *found = malloc(SITE_FILE_BYTES_MAX);
+    CHECK(found != NULL);
+    bool is_same = file_read(path, false, found, SITE_FILE_BYTES_MAX, &bytes, &detail) == STATUS_OK &&
+                   bytes == strlen(text) && memcmp(found, text, bytes) == 0;
+    free(found);
+    return is_same;
+}
+
+int site_write(const struct site *site, const char *path, const char *text, const char *group) {
+    struct config_detail detail;
+    bool is_shared = group != NULL && site->root[0] == '\0';
+    const struct group *readers = is_shared ? getgrnam(group) : NULL;
+    if (is_shared && readers == NULL) return site_refuse_user(site, group);
+    if (!site_holds(path, text)) {
+        STEP(site_make_above(site, path));
+        STEP(
+            site_check(site, file_replace(path, group != NULL ? 0600 : 0644, slice_of_text(text), &detail), &detail));
+        (void)printf("wrote %s\n", path);
+    }
+    if (!is_shared || (lchown(path, 0, readers->gr_gid) == 0 && chmod(path, 0640) == 0)) return COMMAND_DONE;
+    return site_refuse_path(site, path);
+}
+
+int site_remove(const struct site *site, const char *path) {
+    if (remove(path) != 0) return errno == ENOENT || errno == ENOTEMPTY ? COMMAND_DONE : site_refuse_path(site, path);
+    (void)printf("removed %s\n", path);
+    return COMMAND_DONE;
+}
+
+/* Commands. */
+
+static int site_open_record(void) {
+    int record = memfd_create("said", MFD_CLOEXEC);
+    CHECK(record >= 0);
+    (void)fflush(stdout);
+    return record;
+}
+
+static void site_close_record(struct site *site, int record) {
+    ssize_t bytes = pread(record, site->said, sizeof site->said - 1, 0);
+    site->said[bytes > 0 ? bytes : 0] = '\0';
+    (void)close(record);
+}
+
+/* Neither the option parser nor another program changes them. */
+static int site_copy_words(const char *const *words, char *ret_words[SITE_WORDS_MAX]) {
+    int count = 0;
+    while (words[count] != NULL) count++;
+    CHECK(count < SITE_WORDS_MAX);
+    memcpy((void *)ret_words, (const void *)words, ((size_t)count + 1) * sizeof *words);
+    return count;
+}
+
+static void site_redirect(int output, int errors) {
+    (void)fflush(stdout);
+    bool is_done = dup2(output, STDOUT_FILENO) >= 0 && dup2(errors, STDERR_FILENO) >= 0;
+    CHECK(is_done);
+}
+
+int site_try(struct site *site, const struct command *command, const char *const *words) {
+    char *arguments[SITE_WORDS_MAX], error[OPTIONS_ERROR_BYTES];
+    struct invocation invocation;
+    enum status status = options_parse(command, site_copy_words(words, arguments), arguments, &invocation, error);
+    int record = site_open_record(), output = dup(STDOUT_FILENO), errors = dup(STDERR_FILENO);
+    site_redirect(record, record);
+    int code = status == STATUS_OK ? command->run(&invocation) : command_misuse(&invocation, "%s", error);
+    site_redirect(output, errors);
+    (void)close(output);
+    (void)close(errors);
+    site_close_record(site, record);
+    return code;
+}
+
+int site_call(struct site *site, const struct command *command, const char *const *words) {
+    int code = site_try(site, command, words);
+    if (code != COMMAND_DONE) (void)fputs(site->said, stderr);
+    return code;
+}
+
+bool site_ask(struct site *site, const char *const *words) {
+    char *arguments[SITE_WORDS_MAX];
+    posix_spawn_file_actions_t actions;
+    pid_t child;
+    int how = -1;
+    if (site->root[0] != '\0') return false;
+    int record = site_open_record();
+    (void)site_copy_words(words, arguments);
+    MUST(posix_spawn_file_actions_init(&actions));
+    MUST(posix_spawn_file_actions_adddup2(&actions, record, STDOUT_FILENO));
+    MUST(posix_spawn_file_actions_adddup2(&actions, record, STDERR_FILENO));
+    if (posix_spawnp(&child, arguments[0], &actions, NULL, arguments, environ) == 0) (void)waitpid(child, &how, 0);
+    (void)posix_spawn_file_actions_destroy(&actions);
+    site_close_record(site, record);
+    return how == 0;
+}
+
+int site_systemctl(struct site *site, const char *const *words) {
+    const char *line[SITE_WORDS_MAX] = {"systemctl"};
+    size_t count = 1;
+    for (; words[count - 1] != NULL; count++) line[count] = words[count - 1];
+    if (site->root[0] == '\0' && !site_ask(site, line)) {
+        (void)fputs(site->said, stderr);
+        return site_refuse(
+            site, STATUS_UNAVAILABLE,
+            "systemctl failed for %s; `journalctl -e` says why. Then run this again, or `credimus setup undo`",
+            line[count - 1]);
+    }
+    (void)fputs(site->root[0] == '\0' ? "ran" : "left to you:", stdout);
+    for (size_t i = 0; i < count; i++) (void)printf(" %s", line[i]);
+    (void)putchar('\n');
+    return COMMAND_DONE;
+}
+
+/* People. */
+
+static int site_judge_ticket(const struct site *site, const char *text, enum ticket_kind kind,
+                             struct ticket *ret_ticket) {
+    static const char *const steps[TICKET_KINDS] = {"host", "join", "admit"};
+    static const char *const makers[TICKET_KINDS] = {"member", "invite", "join"};
+    enum status status = ticket_read(slice_of_text(text), ret_ticket);
+    if (status == STATUS_NOT_FOUND)
+        return site_refuse(site, status, "this needs the line that `credimus setup %s` has printed; copy all of it",
+                           makers[kind]);
+    if (status == STATUS_VERSION)
+        return site_refuse(site, status, "this line is from a newer release; upgrade credimus here");
+    if (status != STATUS_OK)
+        return site_refuse(
+            site, status,
+            "this line is cut off or was changed. Copy it again, without line breaks, or have `credimus setup %s` print another",
+            makers[kind]);
+    if (ret_ticket->kind == kind) return COMMAND_DONE;
+    return site_refuse(site, STATUS_BAD_VALUE, "this line is for another step; give it to `credimus setup %s`",
+                       steps[ret_ticket->kind]);
+}
+
+int site_take_ticket(const struct site *site, enum ticket_kind kind, struct ticket *ret_ticket) {
+    const struct invocation *invocation = site->invocation;
+    char line[2 * TICKET_TEXT_BYTES] = "";
+    if (invocation->arguments_count > 0 && strcmp(invocation->arguments[0], "-") != 0)
+        return site_judge_ticket(site, invocation->arguments[0], kind, ret_ticket);
+    bool is_typed = isatty(STDIN_FILENO) == 1;
+    if (is_typed) (void)fputs("Paste the line: ", stderr);
+    while (fgets(line, sizeof line, stdin) != NULL)
+        if (is_typed || ticket_read(slice_of_text(line), ret_ticket) != STATUS_NOT_FOUND) break;
+    int code = site_judge_ticket(site, line, kind, ret_ticket);
+    crypto_wipe(line, sizeof line);
+    return code;
+}
+
+static bool site_has_same_digits(const char *a, const char *b) {
+    for (;; a++, b++) {
+        a += strspn(a, " -");
+        b += strspn(b, " -");
+        if (*a != *b || *a == '\0') return *a == *b;
+    }
+}
+
+/* Without a terminal the digits are not shown, since they would only be copied. */
+int site_compare(const struct site *site, const struct hash *hash, uint32_t option, const char *whose) {
+    char fingerprint[FINGERPRINT_BYTES], answer[16];
+    const char *given = option_text(site->invocation, option, NULL);
+    if (given == NULL && isatty(STDIN_FILENO) != 1)
+        return site_refuse(site, STATUS_USAGE, "ask %s for the fingerprint by phone, and give it with --fingerprint",
+                           whose);
+    fingerprint_of(hash, fingerprint);
+    if (given == NULL)
+        (void)fprintf(stderr, "Ask %s for the fingerprint by phone. Is it\n  %s ? [y/N] ", whose, fingerprint);
+    if (given != NULL ? site_has_same_digits(given, fingerprint)
+                      : fgets(answer, sizeof answer, stdin) != NULL && (answer[0] == 'y' || answer[0] == 'Y'))
+        return COMMAND_DONE;
+    return site_refuse(
+        site, STATUS_NOT_ALLOWED,
+        "the fingerprints differ, so nothing was changed. The line may not be from %s; ask for it again, by another way",
+        whose);
+}
+
+/* The sender of a ticket. */
+
+static enum status site_dial(const struct site *site, const struct ticket *ticket, const char *token,
+                             struct client **ret_client, struct config_detail *ret_detail) {
+    char pem[AUTHORITY_PEM_BYTES], secret[2 * KEY_BYTES + 1], url[CONFIG_ADDRESS_BYTES + 8];
+    struct site_path authority = site_scratch(site, SITE_AUTHORITY_FILE), own = site_scratch(site, "token");
+    size_t bytes = authority_wrap(slice_of(ticket->authority, ticket->authority_bytes), pem);
+    TRY(file_replace(authority.text, 0644, slice_of(pem, bytes), ret_detail));
+    bytes_to_hex(ticket->key, KEY_BYTES, secret);
+    secret[sizeof secret - 1] = '\n';
+    enum status status = file_replace(own.text, 0600, slice_of(secret, sizeof secret), ret_detail);
+    crypto_wipe(secret, sizeof secret);
+    TRY(status);
+    (void)snprintf(url, sizeof url, "https://%s", ticket->api);
+    return client_at_url(site->invocation, url, token != NULL ? token : own.text, authority.text, ret_client,
+                         ret_detail);
+}
+
+static int site_check_sender(const struct site *site, const struct ticket *ticket, const char *remedy,
+                             struct client *client) {
+    struct config_detail detail;
+    struct reply reply;
+    enum status status = client_call(client, "/v1/token", slice_of(NULL, 0), NULL, &reply, &detail);
+    if (status != STATUS_OK)
+        return site_refuse(site, status, "%s. The member that printed the line must run, and be reachable at %s",
+                           detail.text, ticket->api);
+    bool is_refused = reply.status == 401;
+    reply_free(&reply);
+    if (is_refused) return site_refuse(site, STATUS_UNAUTHORIZED, "%s", remedy);
+    STEP(client_meet_group(client));
+    if (hash_equal(&client_config(client)->chain, &ticket->chain)) return COMMAND_DONE;
+    return site_refuse(site, STATUS_WRONG_CHAIN,
+                       "the member at %s is in another group than the line says; ask for a new line", ticket->api);
+}
+
+int site_meet(const struct site *site, const struct ticket *ticket, const char *token, const char *remedy,
+              struct client **ret_client) {
+    struct config_detail detail;
+    struct client *client = NULL;
+    STEP(site_check(site, site_dial(site, ticket, token, &client, &detail), &detail));
+    int code = site_check_sender(site, ticket, remedy, client);
+    if (code == COMMAND_DONE)
+        *ret_client = client;
+    else
+        client_close(client);
+    return code;
+}

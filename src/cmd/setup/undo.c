@@ -1,0 +1,109 @@
+/* credimus setup undo: takes one step back. No key or ledger is ever deleted. */
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "cmd/options.h"
+#include "cmd/setup/host.h"
+#include "cmd/setup/own_member.h"
+#include "home/directory.h"
+
+enum { OPTION_MEMBER = 1, OPTION_FORCE };
+
+static const struct option_spec undo_options[] = {
+    SITE_OPTION,
+    OWN_MEMBER_OPTION,
+    {"force", NULL, "put a member away although its group may need it", 0},
+    {0},
+};
+
+/* Others may not be able to go on without it. One that waits for its votes is not among the members that it knows. */
+static int undo_check_alone(const struct site *site, struct own_member *member) {
+    struct reply reply;
+    bool is_member = false;
+    if (option_given(site->invocation, OPTION_FORCE) || !own_member_has(member, STARTED_FILE)) return COMMAND_DONE;
+    STEP(own_member_load(site, member));
+    if (own_member_ask(site, member, "/v1/members", &reply) != COMMAND_DONE)
+        return site_refuse(site, STATUS_UNAVAILABLE,
+                           "only the running member knows whether others need it; start it, or add --force");
+    const json_t *members = json_object_get(reply.json, "members");
+    size_t count = json_array_size(members);
+    for (size_t i = 0; i < count; i++)
+        is_member |= strcmp(reply_text(json_array_get(members, i), "name", ""), member->name) == 0;
+    reply_free(&reply);
+    if (!is_member || count == 1) return COMMAND_DONE;
+    return site_refuse(
+        site, STATUS_CONFLICT,
+        "%s is one of %zu members, and the others may halt without it. First let them vote it out: credimus member propose MEMBER_DIR remove %s",
+        member->name, count, member->name);
+}
+
+static int undo_member(struct site *site, struct own_member *member) {
+    struct config_detail detail;
+    int hold;
+    const struct site_path away =
+        site_path(site, OWN_MEMBERS_FOLDER "/%s.undone-%" PRIu64, member->name, command_wall_us() / 1000000);
+    STEP(undo_check_alone(site, member));
+    STEP(site_systemctl(site, WORDS("disable", "--now", member->unit)));
+    if (directory_hold(member->directory.text, &hold, &detail) != STATUS_OK)
+        return site_refuse(site, STATUS_LOCKED, "%s; stop it, and run this again with --force", detail.text);
+    int error = rename(member->directory.text, away.text) == 0 ? 0 : errno;
+    directory_release(hold);
+    if (error != 0)
+        return site_refuse(site, STATUS_IO, "%s can't be moved: %s", member->directory.text, strerror(error));
+    (void)printf(
+        "moved the member, with its key and ledger, to %s; its hosts keep their last list until it expires\n",
+        away.text);
+    return COMMAND_DONE;
+}
+
+static int undo_invite(struct site *site, struct own_member *member) {
+    char token[TOKEN_NAME_BYTES_MAX + 1];
+    const char *name = site->invocation->arguments[1];
+    if (!ticket_name_valid(name)) return command_misuse(site->invocation, "nobody was invited by that name");
+    (void)snprintf(token, sizeof token, OWN_INVITED "%s", name);
+    STEP(own_member_revoke(site, member, token));
+    (void)printf("no invitation for %s from this member works\n", name);
+    return COMMAND_DONE;
+}
+
+static int undo_admit(struct site *site, struct own_member *member) {
+    STEP(site_call(site, &command_member_propose, WORDS(member->directory.text, "withdraw")));
+    (void)fputs(site->said, stdout);
+    return COMMAND_DONE;
+}
+
+static int undo_step(struct site *site, void *work) {
+    static const struct {
+        const char *step;
+        uint32_t arguments;
+        int (*undo)(struct site *site, struct own_member *member);
+    } steps[] = {
+        {"member", 1, undo_member}, {"join", 1, undo_member}, {"invite", 2, undo_invite}, {"admit", 1, undo_admit}};
+    const struct invocation *invocation = site->invocation;
+    if (strcmp(invocation->arguments[0], "host") == 0 && invocation->arguments_count == 1) return host_undo(site);
+    for (size_t i = 0; i < sizeof steps / sizeof *steps; i++) {
+        if (strcmp(invocation->arguments[0], steps[i].step) != 0 || invocation->arguments_count != steps[i].arguments)
+            continue;
+        STEP(own_member_find(site, option_text(invocation, OPTION_MEMBER, NULL), work));
+        return steps[i].undo(site, work);
+    }
+    return command_misuse(invocation, "expected: member, host, invite NAME, join or admit");
+}
+
+static int undo_run(const struct invocation *invocation) {
+    return site_run(invocation, undo_step, sizeof(struct own_member));
+}
+
+const struct command command_setup_undo = {
+    .name = "setup undo",
+    .arguments = "STEP [NAME]",
+    .help = "Take back a step of the set-up",
+    .more = "`member` and `join` stop the member and move its directory aside, unless its group still counts on it. "
+            "`host` stops blocking and reporting, and removes what `setup host` wrote. "
+            "`invite NAME` ends an invitation, and `admit` withdraws this member's vote.",
+    .options = undo_options,
+    .arguments_min = 1,
+    .arguments_max = 2,
+    .run = undo_run,
+};
