@@ -209,15 +209,17 @@ container-test: ## run the Containerfile's steps in clean roots, and found a gro
 	@scripts/container-steps $(BUILD)-container
 	@python3 tests/packaging/try_container.py $(BUILD)-container
 
-deploy-test: container-test ## install that package in a clean root, and follow the manual as far as a firewall that blocks
-	@tests/packaging/try-deploy $(BUILD)-container
+deploy-test: ## follow the deployment guide with the package, on machines that run systemd (minutes; needs root)
+	$(ENSURE) deb
+	$(ENSURE) roots
+	@tests/packaging/try-deploy $(BUILD)-deploy
 
 install: all ## install under PREFIX and DESTDIR (make install PREFIX=$HOME/.local)
 	@scripts/install $(BUILD) "$(if $(filter file,$(origin PREFIX)),,$(PREFIX))" "$(LIBDIR)"
 
 clean: ## remove every build folder
 	@rm -rf $(BUILD) $(BUILD)-gcc $(BUILD)-clang $(BUILD)-asan $(BUILD)-tsan $(BUILD)-valgrind $(BUILD)-fuzz \
-	    $(BUILD)-planted-bugs $(BUILD)-deb $(BUILD)-lint $(BUILD)-arm64 $(BUILD)-container
+	    $(BUILD)-planted-bugs $(BUILD)-deb $(BUILD)-lint $(BUILD)-arm64 $(BUILD)-container $(BUILD)-deploy
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
