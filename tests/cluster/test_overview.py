@@ -1,6 +1,7 @@
 """An operator sees each source and follower, removes a source, and pages through entries."""
 
 import json
+import os
 import pathlib
 import re
 
@@ -140,6 +141,19 @@ def a_platform_is_removed_by_its_feed(cluster: Cluster) -> None:
         assert sources(member) == {} and member.get(f"{ROUTE}/entries?text=.example")["matched"] == 0
 
 
+def a_feed_on_another_host_is_seen_without_its_key(cluster: Cluster) -> None:
+    member, server, key = cluster.members[0], Taxii(), "k3y0fTheFeed0123456789abcdef"
+    server.faults = [lambda request: request.send(b"", 404)]
+    remote = (f"http://{member.config['api']}", "--token", f"{member.directory}/token")
+    os.environ["XDG_STATE_HOME"] = f"{cluster.directory}/state"
+    cluster.run("feed", *remote, "--list", f"{server.root}/drop.txt?key={key}", "--allow-http", expect=1)
+    [(name, source)] = sources(member).items()
+    assert "404" in source["failure"] and source["origin"].endswith("drop.txt"), source
+    assert key not in json.dumps(source)
+    cluster.run("source", "remove", *remote, name)
+    assert sources(member) == {}
+
+
 def the_book_is_bounded(cluster: Cluster) -> None:
     member = cluster.members[0]
     for body in ({"name": "x" * 65}, {"name": "a\nb"}, {"failure": "y" * 301}, {"kind": "host"}):
@@ -160,6 +174,7 @@ def main() -> None:
             silence_makes_stale(cluster)
         one_command_removes(cluster)
         a_platform_is_removed_by_its_feed(cluster)
+        a_feed_on_another_host_is_seen_without_its_key(cluster)
         the_book_is_bounded(cluster)
 
 
