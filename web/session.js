@@ -43,7 +43,7 @@ async function signIn({ token }) {
   const { role } = readRole(await tryToken(token).catch((error) => {
     throw error.code === 401 ? new Error('This member does not recognise that token. Each member has its own') : error;
   }));
-  if (role === 'list' || role === 'own' || role?.startsWith('report,')) throw new Error('That token only fetches lists and certificates. This page needs one that may read');
+  if (role === 'list' || role === 'own' || role === 'report,list' || role === 'report,own') throw new Error('That token only fetches lists and certificates. This page needs one that may read');
   byId('sign-in').close();
   switchSession(token, role);
 }
