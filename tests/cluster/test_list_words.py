@@ -216,6 +216,7 @@ def rules_5_refuse_the_new_terms(cluster: Cluster) -> None:
     m0 = cluster.members[0]
     for body in ({"witnesses": "auto"}, {"covers": True}, {"objections": 256}):
         assert "need rules 6" in refusal(m0, "/v1/topics/threats/proposals", body)
+    assert "needs at least 4; fewer take rules 6" in refusal(m0, "/v1/proposals", {"change": "remove", "member": "m1"})
     assert not {"witnesses", "covers", "objections"} & set(proposed(m0, "fresh"))
 
 

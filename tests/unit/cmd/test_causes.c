@@ -59,7 +59,8 @@ static void same_cause_of_two_members_then_one_way_out(void **state) {
         "  TOO FEW MEMBERS\n"
         "    m0: 1 of 4; not heard from: m2, m3\n"
         "    m1: 2 of 4\n"
-        "    -> Start the other members, or repair the network between them. Everything acknowledged is safe.\n");
+        "    -> Start the other members, or repair the network between them. Everything acknowledged is safe. "
+        "If they are gone for good, stop this one and run: credimus group continue DIR --without NAMES\n");
 }
 
 /* An escape sequence of a member that lies reaches no terminal. */

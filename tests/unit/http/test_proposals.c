@@ -226,8 +226,6 @@ static void key_that_was_used_then_refused_for_good(void **state) {
                           "at place 2");
     expect_refusal_saying(propose_key("\"change\": \"add\", \"name\": \"new\", \"place\": 1", 77), 409, "CONFLICT",
                           "member-1");
-    expect_refusal_saying(proposals_test_propose("{\"change\": \"remove\", \"member\": \"member-1\"}"), 422,
-                          "BAD_VALUE", "4 members");
     world_second(world, 2);
     struct client_answer answer = propose_key("\"change\": \"key\", \"member\": \"member-3\"", 77);
     expect_code(&answer, 200);
