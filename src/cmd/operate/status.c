@@ -447,7 +447,7 @@ static int status_run(const struct invocation *invocation) {
 const struct command command_status = {
     .name = "status",
     .arguments = "MEMBER_DIR",
-    .help = "Show the list, its sources and followers, and the member's health",
+    .help = "Show the list, its sources and followers, and a member's health",
     .more = "--cluster prints one row per member, and exits with status 1 if any of them does not answer.",
     .options = options,
     .arguments_min = 1,

@@ -25,7 +25,7 @@
 #define HOST_SETTINGS  "/etc/credimus/lists/nftables.env"
 #define HOST_UNIT      "credimus-follow@nftables"
 #define HOST_JAIL      "/etc/fail2ban/jail.d/credimus.conf"
-#define HOST_TABLE     "credimus_" TOPIC_THREATS
+#define HOST_TABLE     "credimus_threats"
 #define HOST_USER      "credimus-follow"
 #define HOST_NOTICE    "# Written by `credimus setup host`, and removed by `credimus setup undo host`.\n"
 

@@ -120,7 +120,7 @@ static int own_member_check_port(const struct site *site, unsigned port) {
 
 int own_member_create(struct site *site, struct own_member *member, const char *address, bool is_hidden) {
     char listen[32], api[32];
-    struct own_address own;
+    struct own_address own = {0};
     const char *directory = member->directory.text;
     if (own_member_has(member, KEY_FILE)) return COMMAND_DONE;
     STEP(own_member_take_address(site, address, &own));
@@ -140,7 +140,7 @@ int own_member_create(struct site *site, struct own_member *member, const char *
 
 /* Hosts pin the authority, and nothing renews a certificate by itself, so it lasts as long as it can. */
 static int own_member_certify(struct site *site, struct own_member *member, const char *address) {
-    struct own_address own;
+    struct own_address own = {0};
     if (own_member_has(member, STARTED_FILE))
         return site_refuse(
             site, STATUS_CONFLICT,
@@ -183,7 +183,7 @@ static int own_member_locate(const struct site *site, const struct own_member *m
 }
 
 static int own_member_check_address(const struct site *site, const struct own_member *member, const char *address) {
-    struct own_address api, given;
+    struct own_address api = {0}, given = {0};
     STEP(own_member_locate(site, member, &api));
     if (address == NULL) return COMMAND_DONE;
     STEP(own_member_take_address(site, address, &given));
@@ -221,7 +221,7 @@ int own_member_revoke(struct site *site, const struct own_member *member, const 
 int own_member_issue(struct site *site, const struct own_member *member, const char *token, const char *const *terms,
                      const char *lifetime, struct ticket *ticket) {
     char pem[AUTHORITY_PEM_BYTES];
-    struct own_address api;
+    struct own_address api = {0};
     size_t bytes = 0;
     const char *peer = member->config.peers[member->config.member];
     STEP(own_member_locate(site, member, &api));
