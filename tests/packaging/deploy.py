@@ -54,11 +54,12 @@ FINGERPRINT = re.compile(r"\d{5}(?: \d{5}){5}")
 
 @contextlib.contextmanager
 def control_groups() -> Iterator[list[Path]]:
-    """Each systemd manages a branch of its own, in every hierarchy that it uses."""
+    """Each systemd manages a branch of its own, by one name in every hierarchy that it uses."""
     own = dict(re.findall(r"^\d+:(name=systemd|):(.*)$", Path("/proc/self/cgroup").read_text(), re.M))
     places = [("systemd", "name=systemd"), ("unified", ""), ("", "")]
     tops = [Path("/sys/fs/cgroup", folder, own[name].lstrip("/")) for folder, name in places if name in own]
-    branches = [Path(tempfile.mkdtemp(prefix="credimus-", dir=top)) for top in tops if (top / "cgroup.procs").exists()]
+    branch_name = f"credimus-{os.urandom(4).hex()}"
+    branches = [top / branch_name for top in tops if (top / "cgroup.procs").exists()]
     try:
         yield branches
     finally:

@@ -116,14 +116,15 @@ struct inviting_guest {
     struct ticket answer;
     struct succession succession;
     struct group_file group;
-    char handovers[HANDOVER_FILE_BYTES_MAX];
 };
 
 /* The members are proven from the genesis, so the inviter can't invent them. */
 static int inviting_fetch_group(const struct site *site, struct inviting_guest *guest) {
     struct succession *succession = &guest->succession;
     struct group_file *group = &guest->group;
-    struct writer lines = writer_of(guest->handovers, sizeof guest->handovers - 1);
+    group->handovers = calloc(1, HANDOVER_FILE_BYTES_MAX);
+    CHECK(group->handovers != NULL);
+    struct writer lines = writer_of(group->handovers, HANDOVER_FILE_BYTES_MAX - 1);
     STEP(site_meet(site, &guest->invitation, NULL,
                    "this invitation was used, taken back or has expired; ask the member for a new one",
                    &succession->client));
@@ -137,7 +138,6 @@ static int inviting_fetch_group(const struct site *site, struct inviting_guest *
     client_close(succession->client);
     succession->lines = NULL;
     group->roster = succession->roster;
-    group->handovers = guest->handovers;
     return code;
 }
 
@@ -223,8 +223,10 @@ static int inviting_join(struct site *site, void *work) {
     const char *address = option_text(site->invocation, OPTION_ADDRESS, NULL);
     STEP(site_take_ticket(site, TICKET_INVITATION, &guest->invitation));
     STEP(own_member_name(site, guest->invitation.name, &guest->member));
-    STEP(own_member_has(&guest->member, CONFIG_FILE) ? inviting_check_earlier(site, guest)
-                                                     : inviting_accept(site, guest, address));
+    int code = own_member_has(&guest->member, CONFIG_FILE) ? inviting_check_earlier(site, guest)
+                                                           : inviting_accept(site, guest, address);
+    free(guest->group.handovers);
+    STEP(code);
     STEP(own_member_start(site, &guest->member, address));
     return inviting_answer(site, guest);
 }
