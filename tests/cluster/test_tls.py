@@ -59,11 +59,9 @@ def commands_work_by_directory_and_by_url(cluster: Cluster) -> None:
         assert words in said, said
 
 
-def a_feed_trusts_its_server_and_its_member_separately(cluster: Cluster) -> None:
-    member, server = cluster.members[:2]
-    for reporter in cluster.members[1:]:
-        reporter.tell_lines([{"topic": "threats", "subject": "bad.example", "observation": "o", "llr": 3}], "committed")
-    cluster.settle()
+def a_feed_trusts_its_server_and_its_member_separately(cluster: Cluster, neighbours: Cluster) -> None:
+    member, server = cluster.members[0], neighbours.members[0]
+    server.tell_lines([{"topic": "threats", "subject": "bad.example", "observation": "o", "llr": 3}], "final")
     os.environ["XDG_STATE_HOME"] = cluster.directory
     feed = ("feed", url_of(member), "--token", f"{member.directory}/token", "--source", "neighbour",
             "--list", f"{url_of(server)}/v1/topics/threats/list", "--ca", f"{server.directory}/tls-ca.crt")
@@ -201,7 +199,10 @@ def main() -> None:
     cluster.members[1].use_tls()
     with cluster:
         commands_work_by_directory_and_by_url(cluster)
-        a_feed_trusts_its_server_and_its_member_separately(cluster)
+        neighbours = Cluster(1)
+        neighbours.members[0].use_tls()
+        with neighbours:
+            a_feed_trusts_its_server_and_its_member_separately(cluster, neighbours)
         another_server_at_the_address_gets_no_token(cluster)
         only_modern_tls_is_spoken(cluster.members[0])
         a_stalled_handshake_lets_the_member_sleep_and_stop(cluster)

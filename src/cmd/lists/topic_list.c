@@ -6,6 +6,17 @@
 #include "publish/cutouts.h"
 #include "wire/line.h"
 
+/* A proxy may pass on nothing but the list. The file then names no group. */
+static void topic_list_name_group(struct client *client, struct blocklist_choice *choice) {
+    struct config_detail detail;
+    struct reply genesis = {0};
+    bool has_met = client_has_met(client) ||
+                   (client_call(client, "/v1/genesis", slice_of(NULL, 0), NULL, &genesis, &detail) == STATUS_OK &&
+                    genesis.status == 200 && client_introduce(client, genesis.json, NULL, &detail) == STATUS_OK);
+    if (has_met) blocklist_choose_group(choice, &client_config(client)->chain);
+    reply_free(&genesis);
+}
+
 /* `choice` may be NULL. Otherwise it is told of the group. */
 static int topic_list_fetch(const struct invocation *invocation, const char *topic, const char *resource,
                             struct blocklist_choice *choice, struct reply *ret_reply) {
@@ -16,11 +27,7 @@ static int topic_list_fetch(const struct invocation *invocation, const char *top
     if (code != COMMAND_DONE) return code;
     (void)snprintf(path, sizeof path, "/v1/topics/%s%s", topic, resource);
     code = client_get(client, path, ret_reply);
-    if (code == COMMAND_DONE && choice != NULL && ret_reply->witnesses > 0) {
-        code = client_meet_group(client);
-        blocklist_choose_group(choice, &client_config(client)->chain);
-        if (code != COMMAND_DONE) reply_free(ret_reply);
-    }
+    if (code == COMMAND_DONE && choice != NULL && ret_reply->witnesses > 0) topic_list_name_group(client, choice);
     client_close(client);
     return code;
 }
