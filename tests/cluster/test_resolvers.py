@@ -9,6 +9,7 @@ usage: test_resolvers.py [SEED]
 import base64
 import itertools
 import os
+import pathlib
 import re
 import shutil
 import subprocess
@@ -239,6 +240,18 @@ class Resolvers(ListCase):
         self.export("nft")
         self.call("nft", "-f", "list")
         self.check_networks(re.findall(r"^ +(\S+),$", self.read("list"), re.MULTILINE))
+
+    def test_the_manuals_rules_keep_the_list_through_a_reload(self) -> None:
+        manual = (pathlib.Path(__file__).parents[2] / "docs/use/lists.md").read_text()
+        rules = re.findall(r"^    table inet credimus .*?\n\n", manual, re.MULTILINE | re.DOTALL)[0]
+        anew = "add table inet credimus", "delete table inet credimus"
+        self.write("rules", [*anew, rules.replace("/var/lib/credimus-list/firewall", str(self.folder))])
+        self.call("nft", "-f", "rules")
+        self.assertNotIn("elements", self.call("nft", "list table inet credimus").stdout)
+        self.export("nft")
+        self.call("nft", "-f", "rules")
+        self.assertIn("elements", self.call("nft", "list table inet credimus").stdout)
+        self.call("nft", anew[1])
 
     def test_ipset_swaps_its_sets(self) -> None:
         if subprocess.run(["ipset", "create", "probe", "hash:net"], capture_output=True).returncode != 0:

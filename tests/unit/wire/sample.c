@@ -421,16 +421,18 @@ static void sample_recovered(struct prng *prng, struct frame *ret_frame) {
     ret_frame->recovered.signed_view = sample_u64(prng);
 }
 
+static void sample_hello(struct prng *prng, struct frame *ret_frame) {
+    ret_frame->hello.chain = sample_hash(prng);
+    ret_frame->hello.member = (uint32_t)prng_below(prng, MEMBERS_MAX);
+    ret_frame->hello.height = sample_u64(prng);
+}
+
 void sample_frame(struct prng *prng, enum frame_type type, uint8_t *contents, struct frame *ret_frame) {
     struct frame *to = ret_frame;
     memset(to, 0, sizeof *to);
     to->type = type;
     switch (type) {
-    case FRAME_HELLO:
-        to->hello.chain = sample_hash(prng);
-        to->hello.member = (uint32_t)prng_below(prng, MEMBERS_MAX);
-        to->hello.height = sample_u64(prng);
-        break;
+    case FRAME_HELLO: sample_hello(prng, to); break;
     case FRAME_BATCH:
         to->batch.header = sample_blob(prng);
         to->batch.body = sample_blob(prng);
