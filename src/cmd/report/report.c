@@ -265,9 +265,9 @@ static int report_send(const struct invocation *invocation, bool is_piped) {
     if (token == NULL && options_is_url(invocation->arguments[0])) token = report_variable(OPTIONS_TOKEN_VARIABLE);
     struct courier_tally tally = {.lost = 0};
     struct courier courier = {.invocation = invocation,
-                              .address = {report_absolute(invocation->arguments[0], paths[0]),
-                                          report_absolute(token, paths[1]),
-                                          report_absolute(options_ca(invocation), paths[2])},
+                              .address = {.member = report_absolute(invocation->arguments[0], paths[0]),
+                                          .token = report_absolute(token, paths[1]),
+                                          .ca = report_absolute(options_ca(invocation), paths[2])},
                               .tally = &tally,
                               .is_patient = is_piped};
     int code = report_take_terms(invocation, &courier.address);
