@@ -13,7 +13,7 @@ FILES = {
     "bench/meson.build": "executable('micro')\n",
     "src/lane/ignored.c": "",
     "src/lane/cut.c": '/* cut_old */ int cut_build(void) { return f("/*", CUT_MAX-1, "dry-run"); } /**/ // CUT_OLD\n',
-    "src/http/metrics.c": '{"log_leaves", log_size}\n',
+    "src/http/metrics.c": 'metrics_put_head(text, "log_leaves");\n',
     "docs/guide.md": "# Guide\n\n## 4. The `cut`, again\n\n## Flip margin\n\n## Flip margin\n\n```sh\n# Shell\n```\n",
 }
 # (text with a gap, what is valid there, what is not, the message about the latter)
