@@ -113,7 +113,7 @@ def measure_updater(site: Site, wall: Machine, numbers: Iterator[int]) -> None:
     peaks: list[float] = []
     settings = {"CREDIMUS": site.binary, "MEMBERS": site.sources[0], "GENESIS": site.genesis}
     settings |= {"FORMAT": "nft", "LOAD": 'nft -f "$LIST"'}
-    rules = re.findall(r"^    table inet credimus .*?^    }", (ROOT / "docs/use/lists.md").read_text(), re.M | re.S)
+    rules = re.findall(r"^    table inet credimus .*?^    }", (ROOT / "docs/use/outputs.md").read_text(), re.M | re.S)
     wall.run("nft", "-f", "-", text=rules[0] + "\n")
     update()
     print_delays([attack(site, wall, number, update) for number in itertools.islice(numbers, SLOW_CHANGES)])

@@ -272,7 +272,7 @@ int credimus_genesis_read(const char *json, size_t json_size, uint8_t *genesis, 
 /* Computes the chain id, to which all of the group's signatures are bound. Returns 0 or an error code. */
 int credimus_chain(const uint8_t *genesis, size_t genesis_size, uint8_t chain[32]);
 
-/* Checks a COSE Receipt (RFC 9942, docs/clients/receipts.md), one member's statement that `entry` is in the group's log.
+/* Checks a COSE Receipt (RFC 9942, docs/clients/formats.md), one member's statement that `entry` is in the group's log.
  * `member` receives the signer's place. Returns 0 or an error code. */
 int credimus_receipt_verify(const uint8_t *receipt, size_t receipt_size, const uint8_t *entry, size_t entry_size,
                             const uint8_t *genesis, size_t genesis_size, uint32_t *member);

@@ -1,5 +1,5 @@
 /* CrowdSec has modules for firewalls, web servers and proxies, its **bouncers**, which ask a local server whom to turn away. This
- * outlet is such a server (docs/use/enforce.md). A bouncer believes its server, so it should be the consumer's own follower. */
+ * outlet is such a server (docs/use/follow.md). A bouncer believes its server, so it should be the consumer's own follower. */
 #ifndef ENFORCE_BOUNCERS_H
 #define ENFORCE_BOUNCERS_H
 

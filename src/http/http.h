@@ -166,7 +166,7 @@ struct http_backend {
     /* The delta of the span that was just found, into an empty text. Fails as `certificate` does. */
     enum status (*delta)(void *context, struct slice topic, const struct http_span *span, uint64_t first_epoch,
                          struct text *ret_delta);
-    /* A receipt (docs/clients/receipts.md) and the entry that it is about; both are borrowed until the next call. NULL: this
+    /* A receipt (docs/clients/formats.md) and the entry that it is about; both are borrowed until the next call. NULL: this
      * member makes none. STATUS_TOO_EARLY: the question has no verdict. STATUS_NOT_FOUND: no such batch is executed.
      * STATUS_NOT_FINAL: no certified checkpoint covers it yet. */
     enum status (*receipt)(void *context, const struct http_entry *entry, struct slice *ret_receipt,

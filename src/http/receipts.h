@@ -1,4 +1,4 @@
-/* Receipts (docs/clients/receipts.md): GET /v1/receipts/..., one row of the table of routes for five paths:
+/* Receipts (docs/clients/formats.md): GET /v1/receipts/..., one row of the table of routes for five paths:
  *
  *     ID                         the receipt of a question's verdict
  *     ID/entry                   the verdict's record: the bytes that the receipt is about

@@ -1,4 +1,4 @@
-/* Receipts (docs/clients/receipts.md): this member's signed statement that an entry is in the log at the newest certified
+/* Receipts (docs/clients/formats.md): this member's signed statement that an entry is in the log at the newest certified
  * checkpoint.
  *
  * Invariant: only a root that a quorum has certified and our ledger holds is signed, so that a receipt never says what

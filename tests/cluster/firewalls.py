@@ -27,7 +27,8 @@ BOUNCER_KEY = "a-key-for-tests-only"
 
 def recipe(language: str, containing: str = "") -> str:
     """A block of the manual."""
-    blocks = re.findall(rf"^```{language}\n(.*?)^```", (ROOT / "docs/use/enforce.md").read_text(), re.M | re.S)
+    manual = (ROOT / "docs/use/follow.md").read_text() + (ROOT / "docs/use/outputs.md").read_text()
+    blocks = re.findall(rf"^```{language}\n(.*?)^```", manual, re.M | re.S)
     return next(str(block) for block in blocks if containing in block)
 
 

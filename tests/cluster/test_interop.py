@@ -1,5 +1,5 @@
 """Other people's programs at both ends of the live path, in network namespaces with nothing but this test's hosts:
-Debian's fail2ban and CrowdSec's firewall bouncer (`make interop`), and the recipes of docs/use/enforce.md.
+Debian's fail2ban and CrowdSec's firewall bouncer (`make interop`), and the recipes of docs/use/follow.md.
 
 usage: test_interop.py [NAME...]      (default: all)
 """

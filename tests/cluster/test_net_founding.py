@@ -1,5 +1,4 @@
-"""Runs docs/start/founding.md: four strangers found a group with the commands of the page, each on a host of its
-own, a fifth
+"""Runs docs/start/deploy.md, "Founding by hand": four strangers found a group, each on a host of its own, a fifth
 joins, a key is lost and replaced, one leaves. Nobody writes a file but by those commands. What the page says a command
 prints, it prints.
 
@@ -143,8 +142,8 @@ def all_agree(village: Village, hosts: list[str]) -> None:
 
 def run_page(village: Village) -> None:
     told = 0
-    blocks = pages.BLOCKS.findall((SOURCE / "docs" / "start" / "founding.md").read_text(encoding="utf-8"))
-    for block, expected in blocks:
+    _, section = (SOURCE / "docs/start/deploy.md").read_text(encoding="utf-8").split("\n## Founding by hand\n")
+    for block, expected in pages.BLOCKS.findall(section):
         if "member new delta" in block:  # its disk is gone
             village.stop("delta", signal.SIGKILL)
             shutil.rmtree(village.folder / "delta" / "delta")

@@ -242,7 +242,7 @@ class Resolvers(ListCase):
         self.check_networks(re.findall(r"^ +(\S+),$", self.read("list"), re.MULTILINE))
 
     def test_the_manuals_rules_keep_the_list_through_a_reload(self) -> None:
-        manual = (pathlib.Path(__file__).parents[2] / "docs/use/lists.md").read_text()
+        manual = (pathlib.Path(__file__).parents[2] / "docs/use/outputs.md").read_text()
         rules = re.findall(r"^    table inet credimus .*?\n\n", manual, re.MULTILINE | re.DOTALL)[0]
         anew = "add table inet credimus", "delete table inet credimus"
         self.write("rules", [*anew, rules.replace("/var/lib/credimus-list/firewall", str(self.folder))])

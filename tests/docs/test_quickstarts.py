@@ -1,4 +1,4 @@
-"""Runs README.md, docs/start/quickstart-*.md and docs/clients/python.md as a new user would: their commands, in order, in an empty folder with a copy of examples/, against a real group;
+"""Runs README.md and the tutorials of docs/ as a new user would: their commands, in order, in an empty folder with a copy of examples/, against a real group;
 each must print what stands below it.
 
 usage: test_quickstarts.py SOURCE_FOLDER [--cometbft] [--write]    (CREDIMUS: the binary)
@@ -32,6 +32,8 @@ from installed import python_with_module
 
 COMETBFT = cometbft.program() if "--cometbft" in sys.argv else ""
 PYTHON = None if COMETBFT else python_with_module()
+TUTORIALS = [["README.md"], ["docs/use/lists.md", "docs/use/exchange.md"], ["docs/use/juries.md"], ["docs/use/series.md"],
+             ["docs/clients/python.md"]]
 MEMBERS_MAX = 8
 FIRST_PORT, FIRST_API = 7100, 8100  # those of a group that was made without --base-port
 SECONDS_MAX = 120
@@ -108,9 +110,10 @@ def run_page(blocks, folder):
     return [as_printed(WAITING.sub("", text), base) for text in said[:-1]]
 
 
-def check_page(path):
+def check_page(path, *sequels):
+    """The sequels go on with the group and the folder of the first page."""
     began = time.monotonic()
-    blocks = pages.BLOCKS.findall(path.read_text(encoding="utf-8"))
+    blocks = [block for page in (path, *sequels) for block in pages.BLOCKS.findall(page.read_text(encoding="utf-8"))]
     is_brief = COMETBFT or path.name == "README.md"
     assert blocks and (is_brief or any(is_python(block) for block, _ in blocks)), f"{path.name} has no Python"
     if PYTHON is None and not COMETBFT:
@@ -120,7 +123,9 @@ def check_page(path):
         said = run_page(blocks, pathlib.Path(name))
     differing = [number for number, (block, got) in enumerate(zip(blocks, said)) if not same(block[1], got)]
     if "--write" in sys.argv:
-        pages.write(path, [got if number in differing else None for number, got in enumerate(said)])
+        texts = (got if number in differing else None for number, got in enumerate(said))
+        for page in (path, *sequels):
+            pages.write(page, texts)
     for number in differing:
         print(f"{path.name} says\n{blocks[number][1]}\nand this is printed:\n{said[number]}\nby\n{blocks[number][0]}")
     print(f"{path.name}: {len(blocks) - len(differing)} of {len(blocks)} blocks print what they should, {time.monotonic() - began:.1f} s")
@@ -135,9 +140,7 @@ def main():
     check_comparison()
     if COMETBFT:
         sys.exit(0 if check_page(SOURCE / "docs" / "operate" / "cometbft.md") else 1)
-    paths = sorted((SOURCE / "docs" / "start").glob("quickstart-*.md"))
-    assert len(paths) == 3, paths
-    sys.exit(0 if all([check_page(path) for path in [SOURCE / "README.md", *paths, SOURCE / "docs" / "clients" / "python.md"]]) else 1)
+    sys.exit(0 if all([check_page(*(SOURCE / name for name in names)) for names in TUTORIALS]) else 1)
 
 
 main()

@@ -229,6 +229,7 @@ class Reader:
         self.machines, self.members = machines, ["alpha"]
         self.chat: list[str] = []
         self.sections = {text.split("\n")[0]: pages.BLOCKS.findall(text) for text in PAGE.read_text().split("\n## ")}
+        del self.sections["Founding by hand"]  # tests/cluster/test_net_founding.py types that
 
     def follow(self, blocks: list[tuple[str, str]], newcomer: str = "beta") -> None:
         for block in blocks:
