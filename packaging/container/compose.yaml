@@ -1,4 +1,4 @@
-# One member, whose API speaks TLS with a key that is mounted as a secret: docs/operate/container.md.
+# One member, whose API speaks TLS with a key that is mounted as a secret: docs/operate/configuration.md.
 name: credimus
 
 services:

@@ -1,4 +1,4 @@
-/* Running as a service: status notifications, and the signal to reload the configuration (docs/operate/operations.md).
+/* Running as a service: status notifications, and the signal to reload (docs/operate/configuration.md).
  *
  * Invariant: only the loop pings the watchdog, so a hung member is restarted, but one waiting for disk space or a
  * quorum is not. */

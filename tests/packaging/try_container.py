@@ -1,4 +1,4 @@
-"""Founds a group by docs/operate/container.md, in the image that scripts/container-steps has made. Needs root.
+"""Founds a group by docs/operate/configuration.md, in the image that scripts/container-steps has made. Needs root.
 
 usage: try_container.py FOLDER
 
