@@ -1,19 +1,24 @@
-"""The demo tells its whole story, and leaves neither a process nor a directory: not when all is well, not when a member dies, not when it is interrupted."""
+"""The demo tells of lists on two screens, and its whole story with --all. It leaves neither a process nor a directory: not when all
+is well, not when a member dies, not when it is interrupted."""
 import atexit
 import glob
 import os
 import re
+import shutil
 import signal
 import subprocess
 import sys
 import tempfile
 import time
 import urllib.request
+from pathlib import Path
 
 from cluster import Cluster
 
 BINARY = os.environ.get("CREDIMUS") or os.path.join(os.getcwd(), "build", "credimus")
 SECONDS = 500  # a watchdog against hanging
+LINES_MAX, COLUMNS_MAX = 60, 100
+NEXT = "What to try next"
 
 
 def children_of(process):
@@ -33,10 +38,10 @@ def is_there(process):
 class Demo:
     """A demo that runs, with a folder of its own for whatever it makes."""
 
-    def __init__(self, *options):
+    def __init__(self, *options, under=()):
         self.folder = tempfile.mkdtemp(prefix="credimus-test-demo-")
-        self.process = subprocess.Popen([BINARY, "demo", *options], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-                                        env={**os.environ, "TMPDIR": self.folder})
+        self.process = subprocess.Popen([*under, BINARY, "demo", *options], stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                                        text=True, env={**os.environ, "TMPDIR": self.folder})
         self.said = ""
         self.started = []
         atexit.register(self.stop)
@@ -63,10 +68,17 @@ class Demo:
         os.rmdir(self.folder)
         return self.said
 
-    def note_children(self, count):
+    def note_members(self):
+        """Their numbers, by place. A command may be running beside them."""
+        members = [int(path.read_text()) for path in sorted(Path(self.folder).glob("*/m?/pid"))]
         self.started = children_of(self.process.pid)
-        assert len(self.started) == count, self.started
-        return self.started
+        assert len(members) == 8 and set(members) <= set(self.started), (members, self.started)
+        return members
+
+    def pause_two(self):
+        """As the partition does. No other signal but SIGKILL and SIGCONT reaches them then."""
+        for member in self.note_members()[-2:]:
+            os.kill(member, signal.SIGSTOP)
 
 
 def refused(*options, expect, words):
@@ -74,56 +86,72 @@ def refused(*options, expect, words):
     assert done.returncode == expect and words in done.stderr, (options, done)
 
 
-def check_story():
-    said = Demo().end(0)
-    for words in ("1. Eight members", "decided: malicious", "members would have to lie", "PROVEN  m0", "from 1 to 0", "provisional: decided",
-                  "Missing: m0, m7.", "the verdict is final at all 8 members", "OK  Is 198.51.100.77", "REFUSED forged.cert",
-                  "9000 (lies), 21.4", "the group's answer is 21.", "of them had said instead, it would be 21.",
-                  "198.51.100.77 203.0.113.9 login-harbor.example", "REFUSED shortened.cert", "10. What to try next"):
-        assert words in said or words in " ".join(said.split()), f"{words!r} is missing in:\n{said}"
-    plain = " ".join(said.split())
-    probe = "PATH=$PATH:/usr/sbin; ip link add type veth && nft add table inet t"
-    has_host = subprocess.run(["unshare", "-rn", "sh", "-c", probe], capture_output=True).returncode == 0
-    assert "203.0.113.66 is dropped" in plain or (not has_host and "to show that, the demo needs" in plain), said
+def check_said(said, *passages):
+    """They come in this order, whatever the spacing."""
+    rest = " ".join(said.split())
+    for words in passages:
+        assert words in rest, f"{words!r} is missing in:\n{said}"
+        rest = rest.split(words, 1)[1]
     assert "\033" not in said, "colours are for terminals"
 
 
+def check_size(said):
+    lines = [line for line in said.splitlines() if ": waiting for " not in line]  # only a slow machine prints these
+    assert len(lines) <= LINES_MAX and max(map(len, lines)) <= COLUMNS_MAX, said
+    assert not re.search(r"\b(nats?|odds|probability)\b", said), said
+
+
+def works(*command):
+    return shutil.which(command[0]) is not None and subprocess.run(command, capture_output=True).returncode == 0
+
+
+def check_short_story():
+    said = Demo().end(0)
+    check_size(said)
+    check_said(said, "1. One owner", "TLP:GREEN 192.0.2.91", "203.0.113.9 listed reported by m2 m5 m6", "ads.example not listed",
+               "bank.example not listed reported by m0 m1", "198.51.100.77 listed reported by m2 m3 m4 m5 m6 m7; objections from m0 m1",
+               "198.51.100.77 203.0.113.9 login-harbor.example", "REFUSED shortened.cert", "5. Three", "credimus demo --all")
+    plain = " ".join(said.split())
+    has_host = works("unshare", "-rn", "sh", "-c", "PATH=$PATH:/usr/sbin; ip link add type veth && nft add table inet t")
+    assert "203.0.113.66 is dropped" in plain or (not has_host and "to show that, the demo needs" in plain), said
+
+
 def check_interrupted():
-    """In three places: while the members start, while all run, while two of them are stopped, which no other signal but SIGKILL and SIGCONT reach."""
-    for words, number in (("1. Eight", signal.SIGTERM), ("3. One of them", signal.SIGINT), ("level major", signal.SIGINT), ("level major", signal.SIGTERM)):
-        demo = Demo()
+    """While the owner's member starts, and while the group runs. With --all, the demo can't end before the signal comes."""
+    for words, number in (("1. One owner", signal.SIGTERM), ("$ credimus import", signal.SIGINT)):
+        demo = Demo("--all")
         demo.read_until(words)
-        if "level" in words:
-            demo.note_children(8)
+        if "import" in words:
+            demo.note_members()
         demo.process.send_signal(number)
         assert "interrupted; nothing is left" in demo.end(128 + number)
 
 
 def check_killed():
     """The kernel ends the members, the stopped ones too. The directory stays: nobody is left to remove it."""
-    demo = Demo()
-    demo.read_until("level major")
-    started = demo.note_children(8)
+    demo = Demo("--all")
+    demo.read_until("$ credimus import")
+    demo.pause_two()
     demo.process.kill()
     demo.process.communicate(timeout=SECONDS)
-    Cluster.wait_until(lambda: not any(is_there(process) for process in started), "the members end with the demo")
-    subprocess.run(["rm", "-r", demo.folder], check=True)
+    Cluster.wait_until(lambda: not any(is_there(process) for process in demo.started), "the members end with the demo")
+    shutil.rmtree(demo.folder)
 
 
 def check_member_lost():
-    demo = Demo()
-    demo.read_until("2. Two of them lie")
-    os.kill(demo.note_children(8)[4], signal.SIGKILL)
+    demo = Demo("--all")
+    demo.read_until("$ credimus import")
+    os.kill(demo.note_members()[4], signal.SIGKILL)
     said = demo.end(1)
     # Whether its end is noticed, or that it does not answer, is a matter of when.
-    assert re.search("m4 (ended unexpectedly, by signal 9|does not answer)", said) and "10. What" not in said, said
+    assert re.search("m4 (ended unexpectedly, by signal 9|does not answer)", said) and "11. A number" not in said, said
 
 
 def try_commands(said):
     """All that it proposes to try works, as it is printed; what needs members that run, when they run."""
-    lines = said.split("10. What to try next")[1].splitlines()
+    lines = said.split(NEXT)[1].splitlines()
     commands = [line.split("#")[0].split()[1:] for line in lines if line.startswith(f"    {BINARY} ")]
-    assert len(commands) >= 5, said
+    assert len(commands) >= 4, said
     groups = []
     try:
         for words in commands:
@@ -141,10 +169,13 @@ def try_commands(said):
     assert all(group.stdout.read() == "stopped\n" and group.returncode == 0 for group in groups)
 
 
-def check_kept():
+def check_whole_story_kept():
     with tempfile.TemporaryDirectory() as folder:
         kept = os.path.join(folder, "kept")
-        said = Demo("--keep", kept).end(0)
+        said = Demo("--all", "--keep", kept).end(0)
+        check_said(said, "REFUSED shortened.cert", "decided: malicious", "members would have to lie", "PROVEN m0", "from 1 to 0",
+                   "provisional: decided", "Missing: m0, m7.", "the verdict is final at all 8 members", "OK Is 198.51.100.77",
+                   "REFUSED forged.cert", "9000 (lies), 21.4", "the group's answer is 21.", "of them had said instead, it would be 21.", NEXT)
         try_commands(said)
         refused("--keep", kept, expect=1, words="choose a directory that does not exist yet")
         refused("--keep", os.path.join(folder, "no", "folder"), expect=1, words="No such file")
@@ -154,21 +185,26 @@ def check_kept():
 
 
 def check_web():
-    demo = Demo("--web")
+    """Where that can be arranged, as a user who may make no namespace, so that the firewall is a file."""
+    under = ("unshare", "-U") if works("unshare", "-U", "true") else ()
+    demo = Demo("--web", under=under)
     demo.read_until("m1's web page: ")
+    check_size(demo.said.split(NEXT)[0])
+    if under:
+        check_said(demo.said, "has written 203.0.113.66 into", "to show that, the demo needs a network namespace")
     address = re.search(r"m1's web page: (\S+)", demo.said).group(1)
     port = int(address.rsplit(":", 1)[1].strip("/")) - 1001
     refused("--base-port", str(port), expect=1, words="are in use")
     with urllib.request.urlopen(address, timeout=60) as page:
         assert page.status == 200 and b"<html" in page.read()
     try_commands(demo.said)
-    demo.note_children(8)
+    demo.pause_two()
     demo.process.send_signal(signal.SIGINT)
     demo.end(0)
 
 
 def main():
-    for check in (check_story, check_interrupted, check_killed, check_member_lost, check_kept, check_web):
+    for check in (check_short_story, check_interrupted, check_killed, check_member_lost, check_whole_story_kept, check_web):
         began = time.monotonic()
         check()
         print(f"{check.__name__}: as it should be, {time.monotonic() - began:.1f} s", flush=True)

@@ -17,12 +17,13 @@
 #include "cmd/options.h"
 #include "cmd/try/testnet.h"
 
-enum { OPTION_WEB, OPTION_KEEP, OPTION_BASE_PORT };
+enum { OPTION_ALL, OPTION_WEB, OPTION_KEEP, OPTION_BASE_PORT };
 
 /* Room for paths inside the directory, and the descriptors used to remove it. */
 enum { ROOM_BYTES = 64, PORT_LAST = 60000, FTW_DESCRIPTORS = 8, SERVE_MS = 1000, SIGNALLED = 128 };
 
 static const struct option_spec options[] = {
+    {"all", NULL, "go on after the list: questions, a member that is caught, a partition and a number", 0},
     {"web", NULL, "keep the members running until Ctrl-C, so you can open their web page", 0},
     {"keep", "DIR", "create the group in this directory and keep it (default: a temporary one)", 0},
     {"base-port", "P", "use ports P to P + 8 and P + 1000 to P + 1008 (default: the first free range)", 0},
@@ -44,7 +45,7 @@ static bool is_free(unsigned port) {
 }
 
 static bool are_free(unsigned base) {
-    for (unsigned i = 0; i < DEMO_PROCESSES; i++) {
+    for (unsigned i = 0; i < DEMO_PORTS; i++) {
         if (!is_free(base + i) || !is_free(base + TESTNET_API_PORT_OFFSET + i)) return false;
     }
     return true;
@@ -56,7 +57,7 @@ static int choose_ports(struct demo *demo) {
     int code = option_number(invocation, OPTION_BASE_PORT, 1, PORT_LAST, TESTNET_PORT_DEFAULT, &base);
     if (code != COMMAND_DONE) return code;
     bool is_given = option_given(invocation, OPTION_BASE_PORT);
-    while (!is_given && base < PORT_LAST && !are_free((unsigned)base)) base += DEMO_PROCESSES;
+    while (!is_given && base < PORT_LAST && !are_free((unsigned)base)) base += DEMO_PORTS;
     if (base >= PORT_LAST || !are_free((unsigned)base)) {
         return command_refuse(invocation, status_name(STATUS_UNAVAILABLE),
                               "some of the ports from %u on 127.0.0.1 are in use; choose others with --base-port",
@@ -166,6 +167,7 @@ static int demo_run_command(const struct invocation *invocation) {
     struct demo *demo = calloc(1, sizeof *demo);
     CHECK(demo != NULL);
     demo->invocation = invocation;
+    demo->is_whole = option_given(invocation, OPTION_ALL);
     demo->is_web = option_given(invocation, OPTION_WEB);
     demo->is_kept = option_given(invocation, OPTION_KEEP);
     demo->has_colour = can_do_colour();
@@ -184,7 +186,7 @@ static int demo_run_command(const struct invocation *invocation) {
 const struct command command_demo = {
     .name = "demo",
     .arguments = "",
-    .help = "Run a demo on this machine: eight members, two liars, a split",
+    .help = "Run a demo on this machine: one list, two liars, a firewall",
     .more = "Each member is a separate process on 127.0.0.1, in a temporary directory. "
             "Everything is cleaned up when the demo ends or is interrupted.\n"
             "Exit status 0 means that every step went as described.",

@@ -1,35 +1,42 @@
 /* Drives the demo's members (cmd/try/demo.h). */
 #include <errno.h>
-#include <fcntl.h>
 #include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <time.h>
-#include <unistd.h>
 
 #include "base/check.h"
-#include "cmd/terminal/screen.h"
+#include "cmd/terminal/output.h"
 #include "cmd/try/demo.h"
 #include "cmd/try/testnet.h"
 #include "crypto/secret.h"
 #include "home/keys.h"
 #include "ledger/backup.h"
 #include "ledger/ledger.h"
+#include "wire/terms.h"
 
 /* Only guards against hangs; a loaded machine may be slow. */
-enum { WAIT_SECONDS = 180, LOOK_MS = 100, CALL_SECONDS = 30, COLUMNS = 100, INDENT = 2, SECRET_FILE_BYTES = 256 };
+enum { WAIT_SECONDS = 180, LOOK_MS = 50, CALL_SECONDS = 30, SECRET_FILE_BYTES = 256 };
 
 void demo_directory(const struct demo *demo, uint32_t place, char ret_path[CONFIG_PATH_BYTES]) {
-    enum status status = place >= DEMO_COPY
-                             ? config_path(demo->directory, place == DEMO_COPY ? "m0-copy" : DEMO_FOLLOWER_FOLDER,
-                                           ret_path, CONFIG_PATH_BYTES)
+    static const char *const folders[] = {[DEMO_COPY] = "m0-copy",
+                                          [DEMO_OWNER] = DEMO_OWNER_MEMBER,
+                                          [DEMO_FOLLOWER] = DEMO_FOLLOWER_FOLDER,
+                                          [DEMO_RELAY] = DEMO_FOLLOWER_FOLDER};
+    enum status status = place >= DEMO_MEMBERS
+                             ? config_path(demo->directory, folders[place], ret_path, CONFIG_PATH_BYTES)
                              : testnet_member_directory(demo->directory, place, ret_path, CONFIG_PATH_BYTES);
     CHECK(status == STATUS_OK);
+}
+
+int demo_write_file(struct demo *demo, const char *name, struct slice bytes) {
+    char path[CONFIG_PATH_BYTES];
+    MUST(config_path(demo->directory, name, path, sizeof path));
+    return output_write(demo->invocation, path, bytes);
 }
 
 static enum status copy_secret(const char *from, const char *to, const char *name, struct config_detail *ret_detail) {
@@ -122,7 +129,7 @@ static int demo_open_client(struct demo *demo, uint32_t member) {
 }
 
 void demo_close_clients(struct demo *demo) {
-    for (uint32_t i = 0; i < DEMO_PROCESSES; i++) {
+    for (uint32_t i = 0; i < DEMO_SERVERS; i++) {
         client_close(demo->clients[i]);
         demo->clients[i] = NULL;
     }
@@ -165,11 +172,24 @@ json_t *demo_try(struct demo *demo, uint32_t member, const char *path, json_t *b
     return json;
 }
 
+json_t *demo_status(struct demo *demo, uint32_t member) { return demo_try(demo, member, "/v1/status", NULL); }
+
 json_t *demo_look_at_question(struct demo *demo, uint32_t member, const char *read) {
     char path[128];
     (void)snprintf(path, sizeof path, "/v1/questions/%s?read=%s", demo->question, read);
     return demo_try(demo, member, path, NULL);
 }
+
+json_t *demo_look_up(struct demo *demo, uint32_t member, const char *subject) {
+    char path[128];
+    (void)snprintf(path, sizeof path, "/v1/topics/" TOPIC_THREATS "/lookup?subject=%s", subject);
+    json_t *answer = demo_try(demo, member, path, NULL);
+    json_t *finding = json_incref(json_object_get(json_array_get(json_object_get(answer, "subjects"), 0), "list"));
+    json_decref(answer);
+    return finding;
+}
+
+bool demo_is_listed(const json_t *finding) { return strcmp(reply_text(finding, "standing", ""), "listed") == 0; }
 
 /* --- waiting --- */
 
@@ -219,75 +239,43 @@ int demo_wait(struct demo *demo, const char *what, bool (*holds)(struct demo *de
     return code;
 }
 
-/* --- commands and paragraphs --- */
-
-void demo_exec(const char *const words[DEMO_ARGUMENTS_MAX]) {
-    char *arguments[DEMO_ARGUMENTS_MAX + 2] = {strdup("credimus")};
-    for (size_t i = 0; i < DEMO_ARGUMENTS_MAX && words[i] != NULL; i++) arguments[i + 1] = strdup(words[i]);
-    (void)execv("/proc/self/exe", arguments);
-}
-
-/* In the child. Returns only when that fails. */
-static void become_command(const struct demo *demo, int output, pid_t parent,
-                           const char *const words[DEMO_ARGUMENTS_MAX]) {
-    if (dup2(output, STDOUT_FILENO) < 0 || dup2(output, STDERR_FILENO) < 0) return;
-    if (chdir(demo->directory) != 0 || setpgid(0, 0) != 0) return;
-    if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent) return;
-    processes_restore_signals(&demo->processes);
-    demo_exec(words);
-}
-
-static void print_indented(int input) {
-    char line[1024];
-    bool is_start = true;
-    FILE *file = fdopen(input, "r");
-    CHECK(file != NULL);
-    while (fgets(line, sizeof line, file) != NULL) {
-        (void)printf("%s%s", is_start && line[0] != '\n' ? "    " : "", line);
-        is_start = strchr(line, '\n') != NULL;
+static bool demo_hears_all(const json_t *status) {
+    const json_t *peers = json_object_get(status, "peers");
+    bool all =
+        json_array_size(peers) == DEMO_MEMBERS - 1 && json_array_size(json_object_get(status, "unreachable")) == 0;
+    for (size_t i = 0; i < json_array_size(peers); i++) {
+        all = all && json_is_true(json_object_get(json_array_get(peers, i), "link"));
     }
-    (void)fclose(file);
+    return all;
 }
 
-void demo_print_command(const struct demo *demo, const char *const words[DEMO_ARGUMENTS_MAX]) {
-    (void)printf("\n  %s$ credimus", demo->has_colour ? "\033[36m" : "");
-    for (size_t i = 0; i < DEMO_ARGUMENTS_MAX && words[i] != NULL; i++) (void)printf(" %s", words[i]);
-    (void)printf("%s\n", demo->has_colour ? "\033[0m" : "");
-    (void)fflush(stdout);
+bool demo_all_are_one(struct demo *demo) {
+    bool all = true;
+    json_t *first = demo_status(demo, 0);
+    for (uint32_t i = 0; i < DEMO_MEMBERS && all; i++) {
+        json_t *status = demo_status(demo, i);
+        all = demo_hears_all(status) && reply_whole(status, "height") == reply_whole(first, "height") &&
+              reply_whole(status, "final_height") == reply_whole(status, "height") &&
+              strcmp(reply_text(status, "root", ""), reply_text(first, "root", "?")) == 0;
+        json_decref(status);
+    }
+    json_decref(first);
+    return all;
 }
 
-int demo_run(struct demo *demo, int expected, const char *const words[DEMO_ARGUMENTS_MAX]) {
-    int ends[2];
-    int how = 0;
-    pid_t parent = getpid();
-    demo_print_command(demo, words);
-    if (pipe2(ends, O_CLOEXEC) != 0) return demo_fail(demo, "cannot create a pipe: %s", strerror(errno));
-    pid_t process = fork();
-    if (process == 0) {
-        become_command(demo, ends[1], parent, words);
-        _exit(127);
+static bool demo_all_answer(struct demo *demo) {
+    char directory[CONFIG_PATH_BYTES];
+    bool all = true;
+    for (uint32_t i = 0; i < DEMO_MEMBERS && all; i++) {
+        demo_directory(demo, i, directory);
+        all = processes_stage(demo->invocation, directory, &demo->chain, i) != PROCESS_SILENT;
     }
-    (void)close(ends[1]);
-    if (process < 0) {
-        (void)close(ends[0]);
-        return demo_fail(demo, "cannot start a process: %s", strerror(errno));
-    }
-    print_indented(ends[0]);
-    while (waitpid(process, &how, 0) < 0 && errno == EINTR) {
-    }
-    if (WIFEXITED(how) && WEXITSTATUS(how) == expected) return demo_attend(demo, 0);
-    return demo_fail(demo, "`credimus %s` exited with status %d instead of %d", words[0],
-                     WIFEXITED(how) ? WEXITSTATUS(how) : -1, expected);
+    return all;
 }
 
-void demo_say(const char *format, ...) {
-    char text[2048];
-    va_list arguments;
-    va_start(arguments, format);
-    (void)vsnprintf(text, sizeof text, format, arguments);
-    va_end(arguments);
-    screen_clean(text);
-    (void)printf("\n%*s", INDENT, "");
-    screen_print_wrapped(stdout, text, INDENT, COLUMNS);
-    (void)fflush(stdout);
+int demo_start_group(struct demo *demo) {
+    int code = COMMAND_DONE;
+    for (uint32_t i = 0; i < DEMO_MEMBERS && code == COMMAND_DONE; i++) code = demo_start(demo, i);
+    if (code == COMMAND_DONE) code = demo_wait(demo, "all members are running", demo_all_answer);
+    return code == COMMAND_DONE ? demo_wait(demo, "all members are connected", demo_all_are_one) : code;
 }

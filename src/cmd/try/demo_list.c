@@ -1,4 +1,4 @@
-/* The demo's chapter on block lists: from the members' files to a list that is verified offline. */
+/* The demo's chapters on a group's list: from the members' files, past two liars, to a certificate that is checked offline. */
 #include <stdio.h>
 #include <string.h>
 
@@ -6,85 +6,147 @@
 #include "cmd/try/testnet.h"
 #include "wire/terms.h"
 
-#define LIST_CERTIFICATE "list.cert"
-#define LIST_SHORTENED   "shortened.cert"
-#define LIST_FRAMED      "bank.example"
-#define LIST_DROPPED     "203.0.113.9"
+#define LIST_LIES      "lies.txt"
+#define LIST_SHORTENED "shortened.cert"
+#define LIST_SHIELDED  "198.51.100.77"
+#define LIST_PHISHING  "login-harbor.example"
+#define LIST_DOUBTED   "ads.example"
 
-/* m1 lies, and m2 has made the same mistake. m0 has no weight by now. */
+enum { LIST_READER = 3 };
+
 static const struct {
     const char *member;
     const char *file;
     const char *text;
 } demo_lists[] = {
-    {"m1", "lies.txt", LIST_FRAMED "\n"},
-    {"m2", "plain.txt", "# seen today\nlogin-harbor[.]example\n198.51.100.77\n" LIST_DROPPED "\n" LIST_FRAMED "\n"},
-    {"m4", "hosts.txt", "0.0.0.0 login-harbor.example\n0.0.0.0 ads.example\n"},
-    {"m5", "scans.json", "[\"198.51.100.77\", \"" LIST_DROPPED "\", \"192.0.2.44\"]\n"},
-    {"m3", "adblock.txt", "! phishing\n||login-harbor.example^\n||198.51.100.77^\n||" LIST_DROPPED "^\n"},
+    {"m2", "plain.txt", "# seen today\nlogin-harbor[.]example\n" LIST_SHIELDED "\n" DEMO_SCANNER "\n"},
+    {"m3", "adblock.txt", "! phishing\n||" LIST_PHISHING "^\n||" LIST_SHIELDED "^\n"},
+    {"m4", "mixed.txt", "0.0.0.0 " LIST_PHISHING "\n0.0.0.0 " LIST_DOUBTED "\n" LIST_SHIELDED "\n"},
+    {"m5", "scans.json", "[\"" LIST_SHIELDED "\", \"" DEMO_SCANNER "\"]\n"},
+    {"m6", "honeypot.csv", "first_seen,indicator\n2026-03-01," LIST_SHIELDED "\n2026-03-02," DEMO_SCANNER "\n"},
+    {"m7", "ipset.txt", "create bad hash:net\nadd bad " LIST_SHIELDED "\n"},
 };
-/* It imports last, so it knows all the rest. */
-enum { LIST_READER = 3 };
 
-static int demo_import_lists(struct demo *demo) {
+/* What the story expects of a subject, once all reports have arrived. */
+struct demo_entry {
+    const char *subject;
+    long long witnesses;
+    long long objectors;
+    bool is_listed;
+};
+
+static bool list_has_all_reports(struct demo *demo) {
+    json_t *finding = demo_look_up(demo, LIST_READER, demo->entry->subject);
+    bool has_all = finding != NULL && reply_whole(finding, "witnesses") == demo->entry->witnesses &&
+                   reply_whole(finding, "objectors") == demo->entry->objectors;
+    json_decref(finding);
+    return has_all;
+}
+
+static void list_print_members(const char *before, const json_t *members) {
+    for (size_t i = 0; i < json_array_size(members); i++)
+        (void)printf("%s %s", i == 0 ? before : "", reply_text(json_array_get(members, i), "name", "?"));
+}
+
+static int list_print_entry(struct demo *demo, struct demo_entry entry) {
+    demo->entry = &entry;
+    int code = demo_wait(demo, "all reports have arrived", list_has_all_reports);
+    demo->entry = NULL;
+    if (code != COMMAND_DONE) return code;
+    json_t *finding = demo_look_up(demo, LIST_READER, entry.subject);
+    bool is_listed = demo_is_listed(finding);
+    (void)printf("    %-22s%-12s", entry.subject, is_listed ? "listed" : "not listed");
+    list_print_members("reported by", json_object_get(finding, "witnessed_by"));
+    list_print_members("; objections from", json_object_get(finding, "objected_by"));
+    (void)putchar('\n');
+    json_decref(finding);
+    if (is_listed == entry.is_listed) return COMMAND_DONE;
+    return demo_fail(demo, "%s should %sbe listed", entry.subject, entry.is_listed ? "" : "not ");
+}
+
+static int list_import_all(struct demo *demo) {
     int code = COMMAND_DONE;
     for (size_t i = 0; i < sizeof demo_lists / sizeof demo_lists[0] && code == COMMAND_DONE; i++) {
-        const char *const words[DEMO_ARGUMENTS_MAX] = {
-            "import", demo_lists[i].member, demo_lists[i].file, "--ask", "--source", "daily", "--replace"};
+        const char *const words[DEMO_ARGUMENTS_MAX] = {"import", demo_lists[i].member, demo_lists[i].file, "--source",
+                                                       "daily"};
         code = demo_write_file(demo, demo_lists[i].file, slice_of_text(demo_lists[i].text));
-        if (code == COMMAND_DONE) code = demo_run(demo, COMMAND_DONE, words);
+        if (code == COMMAND_DONE) code = (i == 0 ? demo_run : demo_run_unseen)(demo, COMMAND_DONE, words);
     }
     return code;
 }
 
-static bool demo_list_is_certified(struct demo *demo) {
-    json_t *status = demo_try(demo, LIST_READER, "/v1/status", NULL);
+int demo_tell_lists(struct demo *demo) {
+    demo_say("Strangers may lie, so each runs its own member, m0 to m7. Six import the lists that they have.");
+    int code = demo_start_group(demo);
+    if (code == COMMAND_DONE) code = list_import_all(demo);
+    if (code != COMMAND_DONE) return code;
+    demo_say("The other sources are JSON, CSV, ipset, hosts and Adblock files. An entry takes three members:");
+    code = list_print_entry(demo, (struct demo_entry){LIST_SHIELDED, 6, 0, true});
+    if (code == COMMAND_DONE) code = list_print_entry(demo, (struct demo_entry){DEMO_SCANNER, 3, 0, true});
+    if (code == COMMAND_DONE) code = list_print_entry(demo, (struct demo_entry){LIST_PHISHING, 3, 0, true});
+    return code == COMMAND_DONE ? list_print_entry(demo, (struct demo_entry){LIST_DOUBTED, 1, 0, false}) : code;
+}
+
+/* `unblock` fails if the entry stays blocked. */
+static int list_lie(struct demo *demo, const char *member) {
+    int code = demo_run_unseen(demo, COMMAND_DONE, DEMO_WORDS("import", member, LIST_LIES, "--source", "daily"));
+    return code == COMMAND_DONE ? demo_run_unseen(demo, COMMAND_REFUSED, DEMO_WORDS("unblock", member, LIST_SHIELDED))
+                                : code;
+}
+
+int demo_tell_liars(struct demo *demo) {
+    demo_say("m0 and m1 both report " DEMO_FRAMED ", and both object to " LIST_SHIELDED ", which is theirs.");
+    int code = demo_write_file(demo, LIST_LIES, slice_of_text(DEMO_FRAMED "\n"));
+    if (code == COMMAND_DONE) code = list_lie(demo, "m0");
+    if (code == COMMAND_DONE) code = list_lie(demo, "m1");
+    if (code == COMMAND_DONE) code = list_print_entry(demo, (struct demo_entry){DEMO_FRAMED, 2, 0, false});
+    if (code == COMMAND_DONE) code = list_print_entry(demo, (struct demo_entry){LIST_SHIELDED, 6, 2, true});
+    if (code != COMMAND_DONE) return code;
+    demo_say("The list is as it was. Two members can add nothing, and six overrule their objections. "
+             "Liars can hold back entries that fewer report, but only under their own names, and at most 256 each.");
+    return COMMAND_DONE;
+}
+
+static bool list_is_certified(struct demo *demo) {
+    json_t *status = demo_status(demo, LIST_READER);
     bool is_certified = status != NULL && reply_whole(status, "final_height") == reply_whole(status, "height");
     json_decref(status);
     return is_certified;
 }
 
-/* Takes the line with LIST_DROPPED out of the certificate. */
-static int demo_write_shortened(struct demo *demo, struct reply *reply) {
-    char *start = strstr(reply->text, LIST_DROPPED "\t");
-    if (start == NULL || strstr(reply->text, LIST_FRAMED) != NULL)
-        return demo_fail(demo, "the list should have " LIST_DROPPED " and not " LIST_FRAMED);
+/* Takes the line with LIST_SHIELDED out of the certificate. */
+static int list_write_shortened(struct demo *demo, struct reply *reply) {
+    char *start = strstr(reply->text, LIST_SHIELDED "\t");
+    if (start == NULL || strstr(reply->text, DEMO_FRAMED) != NULL)
+        return demo_fail(demo, "the list should have " LIST_SHIELDED " and not " DEMO_FRAMED);
     const char *end = start + strcspn(start, "\n");
     while (start > reply->text && *start != '\n') start--;
     memmove(start, end, strlen(end) + 1);
     return demo_write_file(demo, LIST_SHORTENED, slice_of_text(reply->text));
 }
 
-static int demo_fetch_list(struct demo *demo) {
+static int list_fetch(struct demo *demo) {
     struct reply reply;
-    int code = demo_wait(demo, "the list is certified", demo_list_is_certified);
+    int code = demo_wait(demo, "the list is certified", list_is_certified);
     if (code == COMMAND_DONE)
         code = demo_call(demo, LIST_READER, "/v1/topics/" TOPIC_THREATS "/certificate", NULL, &reply);
     if (code != COMMAND_DONE) return code;
-    code = demo_write_file(demo, LIST_CERTIFICATE, slice_of(reply.text, reply.bytes));
-    if (code == COMMAND_DONE) code = demo_write_shortened(demo, &reply);
+    code = demo_write_file(demo, DEMO_LIST, slice_of(reply.text, reply.bytes));
+    if (code == COMMAND_DONE) code = list_write_shortened(demo, &reply);
     reply_free(&reply);
     return code;
 }
 
-static int demo_verify_list(struct demo *demo, const char *file, int expected) {
-    return demo_run(
-        demo, expected,
-        (const char *const[DEMO_ARGUMENTS_MAX]){"verify", file, "--genesis", GENESIS_FILE, "--format", "list"});
+static int list_verify(struct demo *demo, const char *file, int expected) {
+    return demo_run(demo, expected, DEMO_WORDS("verify", file, "--genesis", GENESIS_FILE, "--format", "list"));
 }
 
-int demo_tell_list(struct demo *demo) {
-    demo_say("Five members import their block lists, in the formats that they have. "
-             "m1 wants " LIST_FRAMED " blocked, and m2 lists it by mistake.");
-    int code = demo_import_lists(demo);
-    if (code == COMMAND_DONE) code = demo_fetch_list(demo);
+int demo_tell_forgery(struct demo *demo) {
+    int code = list_fetch(demo);
     if (code != COMMAND_DONE) return code;
-    demo_say("m%d hands out one certificate for the whole list. It is checked offline, and printed only if it holds.",
-             LIST_READER);
-    code = demo_verify_list(demo, LIST_CERTIFICATE, COMMAND_DONE);
+    demo_say("The members sign the whole list. Checking it takes only their public keys, in " GENESIS_FILE ".");
+    code = list_verify(demo, DEMO_LIST, COMMAND_DONE);
     if (code != COMMAND_DONE) return code;
-    demo_say("An entry takes three members, so " LIST_FRAMED " is not there. "
-             "With --format nft, rpz, hosts or suricata, a firewall or resolver can load the list. "
-             "Nobody can add to it or leave anything out; here is a copy without " LIST_DROPPED ".");
-    return demo_verify_list(demo, LIST_SHORTENED, COMMAND_REFUSED);
+    demo_say("The liars pass on a copy without " LIST_SHIELDED ".");
+    return list_verify(demo, LIST_SHORTENED, COMMAND_REFUSED);
 }

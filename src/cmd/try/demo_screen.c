@@ -1,0 +1,105 @@
+/* The demo must be believable and short. So it runs real commands and prints what they say, but only of those that tell the
+ * reader something, and it spends no line on spacing within a chapter. */
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "cmd/terminal/screen.h"
+#include "cmd/try/demo.h"
+
+/* The longest output of the story's commands has about 1,200 bytes. */
+enum { COLUMNS = 100, INDENT = 2, OUTPUT_BYTES = 8192 };
+
+void demo_exec(const char *const words[DEMO_ARGUMENTS_MAX]) {
+    char *arguments[DEMO_ARGUMENTS_MAX + 2] = {strdup("credimus")};
+    for (size_t i = 0; i < DEMO_ARGUMENTS_MAX && words[i] != NULL; i++) arguments[i + 1] = strdup(words[i]);
+    (void)execv("/proc/self/exe", arguments);
+}
+
+/* In the child. Returns only when that fails. Its spool is not the user's, which may hold real sightings. */
+static void demo_become_command(const struct demo *demo, int output, pid_t parent,
+                                const char *const words[DEMO_ARGUMENTS_MAX]) {
+    if (dup2(output, STDOUT_FILENO) < 0 || dup2(output, STDERR_FILENO) < 0) return;
+    if (chdir(demo->directory) != 0 || setpgid(0, 0) != 0 || setenv("CREDIMUS_SPOOL", "spool", 1) != 0) return;
+    if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent) return;
+    processes_restore_signals(&demo->processes);
+    demo_exec(words);
+}
+
+/* Returns the command's exit status, or -1 if it has none. */
+static int demo_collect(const struct demo *demo, const char *const words[DEMO_ARGUMENTS_MAX],
+                        char ret_output[OUTPUT_BYTES]) {
+    int ends[2];
+    int how = 0;
+    size_t bytes = 0;
+    pid_t parent = getpid();
+    bool has_pipe = pipe2(ends, O_CLOEXEC) == 0;
+    pid_t process = has_pipe ? fork() : -1;
+    if (process == 0) {
+        demo_become_command(demo, ends[1], parent, words);
+        _exit(127);
+    }
+    if (process < 0) bytes = (size_t)snprintf(ret_output, OUTPUT_BYTES, "cannot start it: %s", strerror(errno));
+    if (!has_pipe) return -1;
+    (void)close(ends[1]);
+    for (ssize_t got; (got = read(ends[0], ret_output + bytes, OUTPUT_BYTES - 1 - bytes)) > 0;) bytes += (size_t)got;
+    ret_output[bytes] = '\0';
+    (void)close(ends[0]);
+    return process > 0 && waitpid(process, &how, 0) == process && WIFEXITED(how) ? WEXITSTATUS(how) : -1;
+}
+
+static void demo_print_output(const char *output) {
+    while (*output != '\0') {
+        int bytes = (int)strcspn(output, "\n");
+        (void)printf("%*s%.*s\n", bytes > 0 ? 2 * INDENT : 0, "", bytes, output);
+        output += bytes + (output[bytes] == '\n');
+    }
+    (void)fflush(stdout);
+}
+
+void demo_print_command(const struct demo *demo, const char *const words[DEMO_ARGUMENTS_MAX]) {
+    (void)printf("%*s%s$ credimus", INDENT, "", demo->has_colour ? "\033[36m" : "");
+    for (size_t i = 0; i < DEMO_ARGUMENTS_MAX && words[i] != NULL; i++) (void)printf(" %s", words[i]);
+    (void)printf("%s\n", demo->has_colour ? "\033[0m" : "");
+    (void)fflush(stdout);
+}
+
+static int demo_execute(struct demo *demo, bool is_shown, int expected, const char *const words[DEMO_ARGUMENTS_MAX]) {
+    char output[OUTPUT_BYTES];
+    int status = demo_collect(demo, words, output);
+    if (is_shown || status != expected) {
+        demo_print_command(demo, words);
+        demo_print_output(output);
+    }
+    /* A member that has ended is the better explanation. */
+    int code = demo_attend(demo, 0);
+    if (code != COMMAND_DONE || status == expected) return code;
+    return demo_fail(demo, "`credimus %s` exited with status %d instead of %d", words[0], status, expected);
+}
+
+int demo_run(struct demo *demo, int expected, const char *const words[DEMO_ARGUMENTS_MAX]) {
+    return demo_execute(demo, true, expected, words);
+}
+
+int demo_run_unseen(struct demo *demo, int expected, const char *const words[DEMO_ARGUMENTS_MAX]) {
+    return demo_execute(demo, false, expected, words);
+}
+
+void demo_say(const char *format, ...) {
+    char text[2048];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(text, sizeof text, format, arguments);
+    va_end(arguments);
+    screen_clean(text);
+    (void)printf("%*s", INDENT, "");
+    screen_print_wrapped(stdout, text, INDENT, COLUMNS);
+    (void)fflush(stdout);
+}
