@@ -6,8 +6,8 @@ usage: test_quickstarts.py SOURCE_FOLDER [--cometbft] [--write]    (CREDIMUS: th
 --cometbft runs docs/operate/cometbft.md instead, or skips where CometBFT is not installed.
 
 Ids, times, heights and sizes differ from run to run and may; probabilities, margins, thresholds and words may not. A line "..." stands
-for any lines, "..." within a line for any text. Three things differ from what a user types: `credimus testnet up`, which a user leaves running
-in a second terminal, runs in the background; the ports are free ones; and `pgrep` looks for members of this group alone. --write puts
+for any lines, "..." within a line for any text. Three things differ from what a user types: `credimus testnet up`
+runs in the background, and is waited for; the ports are free ones; and `pgrep` looks for members of this group alone. --write puts
 what is printed into the pages where it is not what stands there.
 """
 import os
@@ -43,8 +43,7 @@ SETTLE = """settling=0
 while [ $settling -lt 50 ] && [ "$(for port in {ports}; do curl -s -m 0.3 http://127.0.0.1:$port/v1/status |
     sed 's/\\("final_height": [0-9]*\\).*/\\1/; s/.*\\("height":\\)/\\1/'; done | sort -u | wc -l)" -gt 1 ]; do settling=$((settling + 1)); sleep 0.1; done
 """
-UP = re.compile(r"credimus testnet up (\S+)(.*)\n")
-
+UP = re.compile(r"credimus testnet up (\S+)(.*?)(?: &)?\n")
 
 def check_comparison():
     """It lets through what may differ, and nothing else."""
@@ -55,10 +54,8 @@ def check_comparison():
         assert not same(said, other.replace(old, new)), new
     assert not same("a\n", "") and not same("", "a\n") and same("", "") and not same("a...\n", "b\n")
 
-
 def is_python(block: str) -> bool:
     return block.startswith(("import ", "from "))
-
 
 def as_typed(block, base):
     """The block with the ports of this run; a group is left running, and its table is printed once it is there and linked."""
@@ -72,13 +69,11 @@ def as_typed(block, base):
             "until grep -q running up.log || ! kill -0 $up 2>/dev/null; do sleep 0.1; done\n"
             f"curl -s http://127.0.0.1:{base + 1000}/v1/status | grep -o '\"link\": false' || cat up.log\n")
 
-
 def as_printed(text, base):
     for first, real in ((FIRST_PORT, base), (FIRST_API, base + 1000)):
         for member in range(MEMBERS_MAX):
             text = text.replace(f"127.0.0.1:{real + member}", f"127.0.0.1:{first + member}")
     return text
-
 
 def end_members(work):
     """Also those that the page has stopped: they would not see that the group ends."""
@@ -88,7 +83,6 @@ def end_members(work):
                 os.kill(int(process.name), signal.SIGKILL)
         except OSError:
             continue  # it has ended, or is somebody else's
-
 
 def run_page(blocks, folder):
     work = folder / "work"
@@ -108,7 +102,6 @@ def run_page(blocks, folder):
         end_members(work)
     assert len(said) == len(blocks) + 1, f"the shell ended with {done.returncode} after {len(said) - 1} blocks:\n{done.stdout}"
     return [as_printed(WAITING.sub("", text), base) for text in said[:-1]]
-
 
 def check_page(path, *sequels):
     """The sequels go on with the group and the folder of the first page."""
@@ -131,7 +124,6 @@ def check_page(path, *sequels):
     print(f"{path.name}: {len(blocks) - len(differing)} of {len(blocks)} blocks print what they should, {time.monotonic() - began:.1f} s")
     return not differing
 
-
 def main():
     for tool in ("awk", "curl", "pgrep", "sed", "sha256sum"):
         if shutil.which(tool) is None:
@@ -141,6 +133,5 @@ def main():
     if COMETBFT:
         sys.exit(0 if check_page(SOURCE / "docs" / "operate" / "cometbft.md") else 1)
     sys.exit(0 if all([check_page(*(SOURCE / name for name in names)) for names in TUTORIALS]) else 1)
-
 
 main()
