@@ -36,7 +36,9 @@
     X(LEAVER_NOT_HEARD, leaver_not_heard)                                                                            \
     X(STRIPPED_CONTENTS_NOT_FETCHED, stripped_contents_not_fetched)                                                  \
     X(MEDIAN_BLOCK_TIME, median_block_time)                                                                          \
-    X(ATTESTED_IN_OTHER_WORDS, attested_in_other_words)
+    X(ATTESTED_IN_OTHER_WORDS, attested_in_other_words)                                                              \
+    X(DAMAGED_PROOF_DROPPED, damaged_proof_dropped)                                                                  \
+    X(STUCK_IN_RECOVERY, stuck_in_recovery)
 
 #define PLANTED_BUG_VALUE(NAME, name) PLANTED_BUG_##NAME,
 enum planted_bug { PLANTED_BUG_NONE, PLANTED_BUGS(PLANTED_BUG_VALUE) PLANTED_BUG_COUNT };

@@ -219,6 +219,7 @@ static bool tells_of_votes(const struct replica *r, uint64_t view, uint64_t vote
 
 enum status replica_on_recovered(struct replica *r, uint32_t from, const struct frame *frame) {
     if (!r->recovering || r->is_unread || frame->recovered.nonce != r->recover_nonce) return STATUS_STALE;
+    if (PLANTED_BUG(STUCK_IN_RECOVERY) && r->forgot) return STATUS_STALE;
     const struct tip *tip = &frame->recovered.tip;
     if (frame->recovered.view == 0 && quorum_is_small(r->heads)) {
         r->peers[from].forgot_too = r->forgot;

@@ -199,7 +199,10 @@ enum status replica_restore_vote(struct replica *r, const struct vote *vote) {
 static bool is_of_former_key(const struct replica *r, struct slice bytes) {
     struct proof proof;
     struct vote vote;
+    if (PLANTED_BUG(DAMAGED_PROOF_DROPPED)) return true;
     if (proof_read(bytes, &r->chain, &proof) != STATUS_OK || proof.member >= r->members) return false;
+    /* Damage to one half can make it name a vacant place. */
+    if (proof_verify(bytes, &r->chain, &r->keyring, &proof) == STATUS_NOT_PROOF) return false;
     uint64_t epoch = seq_epoch(proof.at), since = seq_epoch(r->executed_cut.tips[proof.member].seq);
     struct reader reader = reader_of(proof.a);
     if (proof.kind == PROOF_VOTE) epoch = vote_take(&reader, &vote) == STATUS_OK ? vote.epoch : since;

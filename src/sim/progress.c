@@ -155,6 +155,37 @@ static bool is_live(const struct sim *sim) {
     return without <= sim_live(sim);
 }
 
+/* Whether a member with amnesia has done all that it can without liars: it has counted the reply of every honest member
+ * that remembers, and these are too few. */
+static bool progress_waits_for_liars(const struct sim *sim, uint32_t member) {
+    uint32_t replies = 0;
+    for (uint32_t i = 0; i < sim->config.members; i++) {
+        struct replica_status status;
+        struct replica_peer peer;
+        if (i == member || !sim_counts(sim, i) || sim->members[i].replica == NULL) continue;
+        replica_status(sim->members[i].replica, &status);
+        replica_peer(sim->members[member].replica, i, &peer);
+        if (status.is_member && !status.recovering && !peer.has_reminded) return false;
+        replies += peer.has_reminded;
+    }
+    return replies < sim_newest_epoch(sim)->heads - sim_live(sim);
+}
+
+/* Amnesia excuses a halt only in a member that did lose its ledger, and that is not itself the one who is stuck. */
+static bool progress_check_recoveries(struct sim *sim) {
+    for (uint32_t i = 0; i < sim->config.members; i++) {
+        struct replica_status status;
+        if (!sim_counts(sim, i) || sim->members[i].replica == NULL) continue;
+        replica_status(sim->members[i].replica, &status);
+        if (!status.recovering && status.view >= status.votes_from) continue;
+        if (sim->lost[i] && (!status.recovering || progress_waits_for_liars(sim, i))) continue;
+        tell_where_they_stand(sim);
+        sim_violation(sim, "an honest member is stuck in recovery", "member %u", i);
+        return false;
+    }
+    return true;
+}
+
 /* The latest batch date accepted by an honest member. */
 static uint64_t latest_taken_us(const struct sim *sim) {
     uint64_t latest_us = 0;
@@ -229,7 +260,8 @@ bool sim_settle(struct sim *sim, uint64_t limit_us) {
         if (live && !sim->config.is_external) check_views(sim, view); /* only the native engine has views */
         return sim->report.violation == NULL;
     }
-    if (!live || !is_live(sim) || sim_is_stranded(sim)) return true;
+    if (!live || sim_is_stranded(sim)) return true;
+    if (!is_live(sim)) return progress_check_recoveries(sim);
     tell_where_they_stand(sim);
     if (all_done(sim, &duty)) blame_lost_item(sim);
     sim_violation(sim, "no progress after the network healed", "within %llu ms",

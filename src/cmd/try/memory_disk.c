@@ -5,6 +5,7 @@
 #include "base/check.h"
 #include "ledger/memory.h"
 #include "ledger/restorer.h"
+#include "wire/proof.h"
 
 static void *disk_open(const struct hash *chain) { return memory_ledger_open(chain); }
 static void disk_close(void *disk) { memory_ledger_close(disk); }
@@ -126,28 +127,19 @@ static enum status flip_certified(void *context, const struct checkpoint *checkp
     return replica_restore_certified(flip->replica, &changed, signatures, count);
 }
 
-static uint32_t flip_count_proofs(struct replica *replica) {
-    uint32_t count = 0;
-    for (uint32_t m = 0; m < replica_roster(replica)->members; m++) {
-        struct replica_peer peer;
-        replica_peer(replica, m, &peer);
-        count += peer.proofs;
-    }
-    return count;
-}
-
-/* The replica can't check a proof against a former key, and drops it. A real ledger's patrol knows all keys
- * (ledger/check.c). So only a damaged proof that is kept goes unnoticed. */
-static enum status flip_proof(void *context, struct slice proof) {
+/* The replica has no former key to check a proof with, and drops it. A real ledger's patrol knows all keys
+ * (ledger/check.c), and stands behind the answer for such a proof. Any other damage is the replica's to notice. */
+static enum status flip_proof(void *context, struct slice bytes) {
     struct flip *flip = context;
     const char *before = flip->what;
-    uint32_t kept = flip_count_proofs(flip->replica);
-    struct slice changed = memory_disk_flipped(flip, proof, "a proof");
+    const struct keyring keyring = roster_keyring(replica_roster(flip->replica));
+    struct proof proof;
+    bool is_former =
+        proof_verify(bytes, machine_chain(replica_machine(flip->replica)), &keyring, &proof) != STATUS_OK;
+    struct slice changed = memory_disk_flipped(flip, bytes, "a proof");
     enum status status = replica_restore_proof(flip->replica, changed);
-    if (status == STATUS_OK && flip->what != before && flip_count_proofs(flip->replica) == kept)
-        status = STATUS_CORRUPT;
     memory_disk_free_bytes(changed);
-    return status;
+    return is_former && flip->what != before ? STATUS_CORRUPT : status;
 }
 
 /* Counts the candidates for a bit flip. */

@@ -187,6 +187,34 @@ static void proof_that_proves_nothing_then_refused(void **state) {
     cluster_free(cluster);
 }
 
+static uint32_t flipped_proofs;
+
+/* One bit turns member 0 into the vacant place 4, whose proofs are dropped unread. */
+static void restore_flipped_proofs(struct cluster_node *node) {
+    if (node->number != 1) return;
+    struct test_cluster *cluster = node->cluster;
+    struct frame a = vote_of(cluster, 0, 9, VOTE_NOTARIZE, 1), b = vote_of(cluster, 0, 9, VOTE_NOTARIZE, 2);
+    uint8_t first[VOTE_BYTES_MAX], second[VOTE_BYTES_MAX], bytes[1024];
+    struct writer wa = writer_of(first, sizeof first), wb = writer_of(second, sizeof second);
+    struct writer writer = writer_of(bytes, sizeof bytes);
+    vote_put(&wa, &a.vote);
+    vote_put(&wb, &b.vote);
+    proof_put(&writer, PROOF_VOTE, writer_slice(&wa), writer_slice(&wb));
+    for (size_t bit = 0; bit < 8 * writer_slice(&writer).bytes; bit++, flipped_proofs++) {
+        bytes[bit / 8] ^= (uint8_t)(1u << bit % 8);
+        assert_int_equal(replica_restore_proof(node->replica, writer_slice(&writer)), STATUS_CORRUPT);
+        bytes[bit / 8] ^= (uint8_t)(1u << bit % 8);
+    }
+    assert_int_equal(replica_restore_proof(node->replica, writer_slice(&writer)), STATUS_OK);
+}
+
+static void any_bit_of_a_stored_proof_flipped_then_noticed(void **state) {
+    (void)state;
+    struct test_cluster *cluster = cluster_new_with(THRESHOLD_DEFAULT, CLUSTER_MEMBERS, 3, restore_flipped_proofs);
+    assert_true(flipped_proofs > 0);
+    cluster_free(cluster);
+}
+
 /* The liar fills member 0's room with other versions, helps to notarize one more, and falls silent. */
 static void notarized_version_finds_no_room_then_it_is_taken_all_the_same(void **state) {
     (void)state;
@@ -225,6 +253,7 @@ int main(void) {
         cmocka_unit_test(many_vote_proofs_then_a_fork_still_seals),
         cmocka_unit_test(own_lane_forked_then_submissions_refused_and_nothing_stops),
         cmocka_unit_test(proof_that_proves_nothing_then_refused),
+        cmocka_unit_test(any_bit_of_a_stored_proof_flipped_then_noticed),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
