@@ -3,7 +3,7 @@
 browser_environment = environment({'CREDIMUS': credimus.full_path(), 'BROWSER': meson.project_build_root() / 'browser'})
 foreach name : ['verify', 'page', 'lists']
   test('browser ' + name, find_program('run.py'), args: [name], env: browser_environment,
-    suite: ['cluster', 'browser'], is_parallel: false, depends: credimus)
+    suite: ['cluster', 'browser'], depends: credimus)
 endforeach
 # These need node alone.
 test('browser claims', find_program('run.py'), args: ['claims'], env: claims_environment, depends: claims,

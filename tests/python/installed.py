@@ -3,6 +3,7 @@
 usage: installed.py TEST.py [SEED]      (CREDIMUS: the binary; the environment is kept in its build folder)
 """
 
+import fcntl
 import os
 import subprocess
 import sys
@@ -22,6 +23,13 @@ def last_change() -> float:
 
 def python_with_module() -> Path | None:
     """None if pip cannot reach an index. A module that does not build is an error."""
+    FOLDER.parent.mkdir(parents=True, exist_ok=True)
+    with FOLDER.with_suffix(".lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)  # several tests start at once
+        return install()
+
+
+def install() -> Path | None:
     python, stamp = FOLDER / "bin" / "python3", FOLDER / "installed"
     pip = [python, "-m", "pip", "install", "--quiet", "--no-compile"]
     if not stamp.exists():

@@ -1,8 +1,8 @@
 # The module as pip installs it. With the cluster tests, which sanitized builds leave out.
 foreach name : ['verify', 'member', 'topics', 'follow', 'receipts', 'bad_answers', 'small_group']
   test('python ' + name, find_program('python3'), args: files('installed.py', 'test_' + name + '.py'),
-    env: {'CREDIMUS': credimus.full_path()}, suite: ['python', 'cluster'], is_parallel: false,
+    env: {'CREDIMUS': credimus.full_path()}, suite: ['python', 'cluster'],
     depends: [credimus, libcredimus])
 endforeach
 test('python claims', find_program('python3'), args: files('installed.py', 'test_claims.py'), env: claims_environment,
-  suite: ['python', 'cluster'], is_parallel: false, depends: [claims, libcredimus])
+  suite: ['python', 'cluster'], depends: [claims, libcredimus])

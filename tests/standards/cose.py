@@ -1,4 +1,5 @@
 """Hands COSE_Sign1 objects to @auth0/cose from npm, pinned by tests/standards/package-lock.json and installed in the build folder."""
+import fcntl
 import json
 import pathlib
 import shutil
@@ -20,6 +21,12 @@ def install(build):
             raise Unavailable(f"{program} is not installed")
     folder = pathlib.Path(build) / "tests" / "standards" / "node"
     folder.mkdir(parents=True, exist_ok=True)
+    with folder.with_suffix(".lock").open("w") as turn:
+        fcntl.flock(turn, fcntl.LOCK_EX)  # several tests start at once
+        return install_into(folder)
+
+
+def install_into(folder: pathlib.Path) -> pathlib.Path:
     lock = (HERE / "package-lock.json").read_bytes()
     if (folder / "node_modules" / "@auth0" / "cose").exists() and (folder / "package-lock.json").read_bytes() == lock:
         return folder
