@@ -5,7 +5,7 @@ BUILD  ?= build
 PREFIX ?= /usr/local
 # Where `make install` puts libraries, below PREFIX; empty: where the distribution looks for them.
 LIBDIR ?=
-# Compile jobs and tests at a time; empty means one for each processor.
+# Compile jobs and tests at a time; empty means one job and three tests for each processor.
 JOBS   ?=
 # Seeds of each configuration that the simulator runs.
 SEEDS  ?= 100
@@ -16,16 +16,22 @@ M      ?= 10
 SEED   ?=
 # Seconds that each fuzz target runs.
 T      ?= 60
+# The checks that `make release-check` runs; empty: all that have not passed yet.
+ONLY   ?=
 # `make DEPS=no ...` leaves the machine's packages alone; what is missing is then Meson's to say.
 DEPS   ?= yes
 
 NINJA        = ninja $(if $(JOBS),-j$(JOBS)) -C
 ENSURE       = @test "$(DEPS)" = no || scripts/install-deps
 STRICT       = --buildtype=release --werror
-SANITIZED    = --buildtype=debugoptimized -Db_lundef=false
+# Follows a test that may say that the machine lacks something; release-check looks for this line.
+SKIPPED      = { test $$? = 77 && echo "$@: skipped"; }
+SANITIZED    = --buildtype=debugoptimized -Doptimization=1 -Db_lundef=false
 ASAN         = $(SANITIZED) -Db_sanitize=address,undefined -Dc_args=-fno-sanitize-recover=undefined
 UNIT_ONLY    = --no-suite vectors --no-suite scenario --no-suite cluster --no-suite packaging
 IN_PROCESS   = --no-suite cluster
+# These load the library into a program that has no sanitizer.
+FOREIGN      = --no-suite library --no-suite python --no-suite standards --no-suite browser --no-suite cometbft
 # Those that git knows or would add, less what is deleted but not committed yet.
 C_FILES      = git ls-files -co --exclude-standard '*.c' '*.h' | xargs -r ls 2>/dev/null
 
@@ -42,7 +48,7 @@ ifeq ($(MESON_TESTTHREADS),)
 unexport MESON_TESTTHREADS
 endif
 
-.PHONY: all check detectors interop blocklists networks browser cometbft conformance cluster-long follow-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim planted-bugs canaries lab arm64 format deb container-test deploy-test install clean help
+.PHONY: all check release-check upgrades analyzer asan-cluster detectors interop blocklists networks browser cometbft conformance cluster-long follow-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim planted-bugs canaries lab arm64 format deb container-test deploy-test install clean help
 .DEFAULT_GOAL := all
 
 all: ## build the binary (build/credimus), installing missing packages first
@@ -57,6 +63,13 @@ check: ## build and run all tests but the browser's; the last line counts them
 	@$(MAKE) --no-print-directory DEPS=no PLANTED=--short planted-bugs
 	@scripts/run-tests $(BUILD) --no-suite browser
 
+release-check: ## run every long check that has not passed on these files, and print a table (hours; needs root; ONLY="asan fuzz")
+	@scripts/release-check $(BUILD)-release-check $(ONLY)
+
+upgrades: all ## build every release, and upgrade a running group of each one member at a time (a quarter of an hour)
+	$(ENSURE) $(if $(COMETBFT),check,cometbft)
+	@scripts/upgrades $(BUILD)
+
 cluster-long: ## run the long network, clock, disk and crash tests (about ten minutes; needs root)
 	$(ENSURE) check
 	$(WITH_TESTS)
@@ -66,20 +79,20 @@ cluster-long: ## run the long network, clock, disk and crash tests (about ten mi
 
 detectors: all ## run the recipes for reporting with real fail2ban, CrowdSec and Cowrie, which it downloads (a minute; needs root)
 	@scripts/unpack-detectors $(BUILD)/detectors
-	@CREDIMUS=$(BUILD)/credimus python3 -B tests/cluster/test_detectors.py $(BUILD) || test $$? = 77
+	@CREDIMUS=$(BUILD)/credimus python3 -B tests/cluster/test_detectors.py $(BUILD) || $(SKIPPED)
 
 follow-long: all ## put a follower and a mirror through many changes, kills and lost answers (minutes)
 	@CREDIMUS=$(BUILD)/credimus CREDIMUS_LONG=yes python3 -B tests/cluster/test_follow_chance.py
 
 interop: all ## enforce a list with real fail2ban, CrowdSec's bouncer, BIND, Unbound and rbldnsd (a minute; downloads the first two)
 	@scripts/unpack-packages $(BUILD)/interop fail2ban crowdsec-firewall-bouncer
-	@CREDIMUS=$(BUILD)/credimus CREDIMUS_INTEROP=$(BUILD)/interop python3 -B tests/cluster/test_interop.py || test $$? = 77
+	@CREDIMUS=$(BUILD)/credimus CREDIMUS_INTEROP=$(BUILD)/interop python3 -B tests/cluster/test_interop.py || $(SKIPPED)
 
 blocklists: all ## let eight members follow recorded block lists day by day (minutes; BLOCKLISTS=FOLDER)
-	@CREDIMUS=$(BUILD)/credimus python3 -B tests/cluster/test_days.py recorded || test $$? = 77
+	@CREDIMUS=$(BUILD)/credimus python3 -B tests/cluster/test_days.py recorded || $(SKIPPED)
 
 networks: all ## the same for recorded lists with networks, also with --for 14d (a quarter of an hour; NETWORKS=FOLDER)
-	@CREDIMUS=$(BUILD)/credimus python3 -B tests/cluster/test_days.py networks || test $$? = 77
+	@CREDIMUS=$(BUILD)/credimus python3 -B tests/cluster/test_days.py networks || $(SKIPPED)
 
 soak: ## run members under load and random faults for M minutes, checking for leaks (make soak M=60 SEED=7)
 	$(ENSURE) check
@@ -141,17 +154,28 @@ clang: ## build everything with clang, every warning an error (its warnings need
 	$(call configure,$(BUILD)-clang,--buildtype=plain --werror,CC=clang)
 	@$(NINJA) $(BUILD)-clang -k 0
 
+analyzer: clang ## clang-tidy as in lint, with the static analyzer at its full depth (a quarter of an hour)
+	@scripts/lint-tidy --deep $(BUILD)-clang
+	@echo "analyzer: nothing found"
+
 asan: ## unit, vector and scenario tests under AddressSanitizer and UndefinedBehaviorSanitizer
 	$(ENSURE) check
 	$(call configure,$(BUILD)-asan,$(ASAN))
 	@$(NINJA) $(BUILD)-asan
 	@scripts/run-tests $(BUILD)-asan $(IN_PROCESS) --setup=long
 
-tsan: ## the same tests under ThreadSanitizer
+asan-cluster: ## the cluster tests under the same two
+	$(ENSURE) check
+	$(call configure,$(BUILD)-asan,$(ASAN))
+	@$(NINJA) $(BUILD)-asan
+	@scripts/run-sanitized $(BUILD)-asan --suite cluster $(FOREIGN)
+
+tsan: ## the tests that start threads, under ThreadSanitizer
 	$(ENSURE) check
 	$(call configure,$(BUILD)-tsan,$(SANITIZED) -Db_sanitize=thread)
-	@$(NINJA) $(BUILD)-tsan
-	@scripts/run-tests $(BUILD)-tsan $(IN_PROCESS) --setup=long
+	@meson test -C $(BUILD)-tsan --print-errorlogs --setup=long --suite transport --suite http
+	@$(NINJA) $(BUILD)-tsan credimus
+	@scripts/run-sanitized $(BUILD)-tsan 'cluster addresses' 'cluster kill' 'cluster follow'
 
 valgrind: ## unit tests under valgrind
 	$(ENSURE) tools
@@ -182,7 +206,7 @@ PLANTED ?= $(CANARIES)
 
 planted-bugs: ## plant known bugs, one at a time; the simulator has to find each (half a minute with the build)
 	$(ENSURE) check
-	$(call configure,$(BUILD)-planted-bugs,--buildtype=release -Dplanted_bugs=true)
+	$(call configure,$(BUILD)-planted-bugs,--buildtype=release -Doptimization=1 -Dplanted_bugs=true)
 	@$(NINJA) $(BUILD)-planted-bugs tests/scenario/simulate
 	@scripts/planted-bugs $(BUILD)-planted-bugs/tests/scenario/simulate $(PLANTED) $(if $(JOBS),--jobs $(JOBS))
 
@@ -219,7 +243,8 @@ install: all ## install under PREFIX and DESTDIR (make install PREFIX=$HOME/.loc
 
 clean: ## remove every build folder
 	@rm -rf $(BUILD) $(BUILD)-gcc $(BUILD)-clang $(BUILD)-asan $(BUILD)-tsan $(BUILD)-valgrind $(BUILD)-fuzz \
-	    $(BUILD)-planted-bugs $(BUILD)-deb $(BUILD)-lint $(BUILD)-arm64 $(BUILD)-container $(BUILD)-deploy
+	    $(BUILD)-planted-bugs $(BUILD)-deb $(BUILD)-lint $(BUILD)-arm64 $(BUILD)-container $(BUILD)-deploy \
+	    $(BUILD)-release-check
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
