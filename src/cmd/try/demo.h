@@ -27,7 +27,7 @@ enum { DEMO_ARGUMENTS_MAX = 8 };
 
 /* What the chapters leave in the demo's directory. */
 #define DEMO_OWNER_FOLDER    "alone"
-#define DEMO_OWNER_MEMBER    DEMO_OWNER_FOLDER "/m0"
+#define DEMO_OWNER_MEMBER    "alone/m0"
 #define DEMO_FOLLOWER_FOLDER "state"
 #define DEMO_LIST            "list.cert"
 #define DEMO_VERDICT         "verdict.cert"
