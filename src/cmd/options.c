@@ -307,7 +307,7 @@ static void options_print_row(FILE *out, const char *left, int columns, const ch
 }
 
 static void print_option(FILE *out, const char *name, const char *value, char letter, const char *help) {
-    char left[64];
+    char left[256];
     char short_form[8] = "";
     if (letter != 0) (void)snprintf(short_form, sizeof short_form, "-%c, ", letter);
     (void)snprintf(left, sizeof left, "%s--%s%s%s", short_form, name, value != NULL ? " " : "",

@@ -34,6 +34,7 @@ def the_help_fits_one_screen(cluster: Cluster) -> None:
         text = cluster.run("help", *name.split())
         assert len(re.findall(r"(?im)^exit status(?::| 0:)", text)) == 1, text
     assert "\n3: " in cluster.run("help", "verify")
+    assert "|ipset|rbldnsd" in cluster.run("help", "export"), "the longest list of values is cut"
 
 
 def a_plain_list_needs_no_option(cluster: Cluster) -> None:

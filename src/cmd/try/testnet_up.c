@@ -137,8 +137,11 @@ static void testnet_up_print_table(const struct testnet *net) {
         (void)printf("%-16s %-24s %s/m%u\n", screen_name(net->genesis.member_names[i]), net->apis[i], net->directory,
                      i);
     }
-    (void)printf("\nall %u members are running%s; Ctrl-C stops them\n", net->members,
-                 net->genesis.engine == ENGINE_COMETBFT ? " on CometBFT" : "");
+    if (net->members == 1)
+        (void)printf("\nthe member is running; Ctrl-C stops it\n");
+    else
+        (void)printf("\nall %u members are running%s; Ctrl-C stops them\n", net->members,
+                     net->genesis.engine == ENGINE_COMETBFT ? " on CometBFT" : "");
     (void)fflush(stdout);
 }
 
