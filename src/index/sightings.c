@@ -125,11 +125,9 @@ static struct sighted_by *sighted_by_host(const struct sighted *sighted, const s
     return NULL;
 }
 
-static void sighted_set_end(const struct sighted *sighted, struct sighted_by *by, uint64_t until_s) {
+static void sighted_set_end(struct sighted_by *by, uint64_t until_s) {
     uint64_t was = by->until_s > 0, is = until_s > 0;
     by->host->live = by->host->live + is - was;
-    by->host->live_bytes =
-        by->host->live_bytes + is * sighted_price(sighted->bytes) - was * sighted_price(sighted->bytes);
     by->until_s = until_s;
 }
 
@@ -209,8 +207,9 @@ static struct sighted *sightings_create(struct sightings_table *table, const str
 static void sightings_attach(struct sightings_table *table, struct sighted *sighted, struct sighted_by by) {
     sighted->by = array_extended(sighted->by, sighted->count, sizeof *sighted->by);
     sighted->by[sighted->count] = (struct sighted_by){.host = by.host, .row = by.row};
-    sighted_set_end(sighted, &sighted->by[sighted->count++], by.until_s);
+    sighted_set_end(&sighted->by[sighted->count++], by.until_s);
     sighted_touch(table, sighted);
+    by.host->held_bytes += sighted_price(sighted->bytes);
     table->sightings++;
 }
 
@@ -409,16 +408,16 @@ bool sightings_add(struct sightings *record, struct sighting_host *host, const s
     struct sighted *sighted = sightings_find(record, subject, &hash);
     struct sighted_by *by = sighted_by_host(sighted, host);
     /* Whether other hosts have seen the subject must not show in the answer. */
-    bool is_full = host->live_bytes + price > room.of_host || table->bytes + price > room.of_all ||
+    bool is_full = host->held_bytes + price > room.of_host || table->bytes + price > room.of_all ||
                    table->sightings >= SIGHTINGS_MAX;
-    if (is_full && (by == NULL || by->until_s == 0)) return false;
+    if (is_full && by == NULL) return false;
     if (by == NULL) {
         int64_t row = sightings_write(record, SIGHTINGS_INSERT, host->row, until_s, subject);
         sightings_attach(table, sighted != NULL ? sighted : sightings_create(table, subject, hash),
                          (struct sighted_by){host, row, until_s});
     } else if (until_s > by->until_s + slack_s) {
         (void)sightings_write(record, SIGHTINGS_PROLONG, by->row, until_s, NULL);
-        sighted_set_end(sighted, by, until_s);
+        sighted_set_end(by, until_s);
         sighted_touch(table, sighted);
     }
     return true;
@@ -434,7 +433,7 @@ uint64_t sightings_take_back(struct sightings *record, const char *name) {
         for (struct sighted *sighted = table->buckets[i]; sighted != NULL; sighted = sighted->next) {
             struct sighted_by *by = sighted_by_host(sighted, host);
             if (by == NULL) continue;
-            sighted_set_end(sighted, by, 0);
+            sighted_set_end(by, 0);
             sighted_touch(table, sighted);
         }
     return live;
@@ -449,7 +448,7 @@ void sightings_sweep(struct sightings *record, uint64_t now_s) {
             if (sighted->is_put_off) sighted_touch(table, sighted);
             for (struct sighted_by *by = sighted->by; by < sighted->by + sighted->count; by++) {
                 if (by->until_s == 0 || by->until_s > now_s) continue;
-                sighted_set_end(sighted, by, 0);
+                sighted_set_end(by, 0);
                 sighted_touch(table, sighted);
             }
         }
@@ -471,6 +470,7 @@ void sightings_settle(struct sightings *record, struct sighted *sighted) {
     for (uint32_t i = sighted->count; i-- > 0;) {
         if (sighted->by[i].until_s > 0) continue;
         (void)sightings_write(record, SIGHTINGS_DELETE, sighted->by[i].row, 0, NULL);
+        sighted->by[i].host->held_bytes -= sighted_price(sighted->bytes);
         sighted->by[i] = sighted->by[--sighted->count];
         record->table.sightings--;
     }

@@ -19,7 +19,7 @@ struct sighting_host {
     char name[TOKEN_NAME_BYTES_MAX + 1];
     int64_t row;
     uint64_t live;       /* sightings */
-    uint64_t live_bytes; /* what they would take of the group's state */
+    uint64_t held_bytes; /* what its rows would take of the group's state, ended ones too */
     uint64_t success_s;  /* when a request of it was last taken */
     uint64_t stored_success_s;
     uint64_t paid_until_us; /* monotonic; for the limit on its rate, and not stored */

@@ -370,11 +370,26 @@ def a_token_fills_only_its_room(cluster: Cluster) -> None:
     assert greedy.post(lines[-1])["accepted"] == 1
 
 
+def ended_sightings_take_room_while_the_group_is_halted(cluster: Cluster) -> None:
+    """Otherwise one token could fill the room of all, round by round."""
+    member, host = cluster.members[1], Host(cluster.members[1], "restless")
+    lines = [f"198.19.0.{i}\n" for i in range(250)]
+    for other in cluster.members[2:]:
+        other.process.send_signal(signal.SIGSTOP)
+    assert host.post("".join(lines[:-1]))["reasons"].keys() == {"no_room"}
+    cluster.run("report", member.directory, "--take-back", host.name)
+    assert host.post(lines[-1])["reasons"] == {"no_room": 1}
+    for other in cluster.members[2:]:
+        other.process.send_signal(signal.SIGCONT)
+    assert not reported(member)
+
+
 def on_rules_5_the_member_ends_reports_itself() -> None:
     small = Cluster(4, rules=5)
     for path in pathlib.Path(small.directory).glob("**/genesis.json"):
         path.write_text(json.dumps(json.loads(path.read_text()) | {"state_bytes_max": 1 << 20}))
     with small as cluster:
+        ended_sightings_take_room_while_the_group_is_halted(cluster)
         a_token_fills_only_its_room(cluster)
         member = cluster.members[0]
         host = Host(member, "old")
