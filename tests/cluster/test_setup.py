@@ -289,6 +289,7 @@ def the_group_grows(work: Path, alpha: Machine) -> None:
             alpha.refuses("no vote was cast", "admit", "--fingerprint", digits_in(answered), text=answered)
         newcomer.start()
         if name == "beta":
+            newcomer.refuses("stop it", "undo", "join")
             twin, late = Machine(work, name).join(invited), Machine(work, "late").join(alpha.setup("invite", "late"))
         for voter in members[:3]:
             assert voter.group()[0] == names
@@ -299,7 +300,9 @@ def the_group_grows(work: Path, alpha: Machine) -> None:
         if name == "beta":
             alpha.refuses("its invitation was used twice", "admit", text=twin)
             alpha.refuses("has taken the place of late", "admit", text=late)
-            newcomer.refuses("First let them vote it out", "undo", "member")
+            newcomer.directory.with_name("main").symlink_to(name)
+            newcomer.refuses("propose MEMBER_DIR remove beta", "undo", "member", "--member", "main")
+            newcomer.directory.with_name("main").unlink()
     members[3].refuses("Let another one invite", "invite", "more")
     Machine(work, "host").setup("host", "--name", "host", text=members[3].setup("member"))
 

@@ -17,25 +17,23 @@ static const struct option_spec undo_options[] = {
     {0},
 };
 
-/* Others may not be able to go on without it. One that waits for its votes is not among the members that it knows. */
+/* Others may not be able to go on without it. The group may know it by another name than its directory's. */
 static int undo_check_alone(const struct site *site, struct own_member *member) {
     struct reply reply;
-    bool is_member = false;
     if (option_given(site->invocation, OPTION_FORCE) || !own_member_has(member, STARTED_FILE)) return COMMAND_DONE;
-    STEP(own_member_load(site, member));
-    if (own_member_ask(site, member, "/v1/members", &reply) != COMMAND_DONE)
+    if (own_member_ask(site, member, "/v1/status", &reply) != COMMAND_DONE)
         return site_refuse(site, STATUS_UNAVAILABLE,
                            "only the running member knows whether others need it; start it, or add --force");
-    const json_t *members = json_object_get(reply.json, "members");
-    size_t count = json_array_size(members);
-    for (size_t i = 0; i < count; i++)
-        is_member |= strcmp(reply_text(json_array_get(members, i), "name", ""), member->name) == 0;
+    const char *name = reply_text(reply.json, "name", member->name);
+    long long heads = reply_whole(reply.json, "heads");
+    int code = COMMAND_DONE;
+    if (json_is_true(json_object_get(reply.json, "is_member")) && heads > 1)
+        code = site_refuse(
+            site, STATUS_CONFLICT,
+            "%s is one of %lld members, and the others may halt without it. First let them vote it out: credimus member propose MEMBER_DIR remove %s",
+            name, heads, name);
     reply_free(&reply);
-    if (!is_member || count == 1) return COMMAND_DONE;
-    return site_refuse(
-        site, STATUS_CONFLICT,
-        "%s is one of %zu members, and the others may halt without it. First let them vote it out: credimus member propose MEMBER_DIR remove %s",
-        member->name, count, member->name);
+    return code;
 }
 
 static int undo_member(struct site *site, struct own_member *member) {
