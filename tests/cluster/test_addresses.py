@@ -4,6 +4,8 @@ and over a restart. With $CREDIMUS_OLD, also beside a member of that release."""
 import json
 import os
 import signal
+import tempfile
+from pathlib import Path
 
 from cluster import Cluster, Member, Refused, free_base_port
 from roster import in_epoch, log_of
@@ -19,6 +21,13 @@ def await_link(cluster: Cluster, member: Member, other: Member) -> None:
 
 def card_of(cluster: Cluster, member: Member) -> str:
     return json.loads(cluster.run("member", "card", member.directory, "--json"))["card"]
+
+
+def saved(cluster: Cluster, member: Member) -> str:
+    """The file from which a newcomer takes its `peers`."""
+    with tempfile.TemporaryDirectory() as folder:
+        cluster.run("group", "save", member.directory, f"{folder}/group.json")
+        return Path(folder, "group.json").read_text()
 
 
 def a_newcomer_reaches_a_member_behind_nat(cluster: Cluster) -> None:
@@ -66,7 +75,9 @@ def addresses_survive_a_restart_and_obey_the_operator(cluster: Cluster) -> None:
     hidden.start()
     cluster.wait_until(lambda: peer(hidden, mover).get("trouble") == "out_of_scope", "it keeps off the loopback")
     assert f"m4: it announces {peer(hidden, mover)['address']}" in cluster.run("status", hidden.directory)
+    assert peer(hidden, mover)["address"] not in saved(cluster, hidden)
     hidden.configure(dial_announced="near")
+    assert peer(hidden, mover)["address"] in saved(cluster, hidden)
     hidden.post("/v1/reload", {})
     await_link(cluster, hidden, mover)
 

@@ -1,4 +1,5 @@
 /* credimus group: builds the group file from the founders' cards, and rebuilds it for members who join later. */
+#include <netdb.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,7 +12,9 @@
 #include "cmd/group/card.h"
 #include "cmd/group/group_about.h"
 #include "cmd/options.h"
+#include "cmd/terminal/screen.h"
 #include "codec/note.h"
+#include "transport/scope.h"
 
 /* A whole day's chat. */
 enum { PASTE_BYTES_MAX = 1 << 20 };
@@ -222,7 +225,52 @@ struct group_saving {
     struct writer lines; /* into `text` */
 };
 
-/* Addresses come from the member's configuration, and from what its peers announced when they connected. */
+/* Beside the bits of enum scope, which has none for it. */
+enum { GROUP_NO_SCOPE = 1 << 8 };
+
+/* The scopes of all that HOST:PORT leads to now. */
+static unsigned group_scopes_at(const char *address) {
+    char host[CONFIG_ADDRESS_BYTES];
+    struct addrinfo *all;
+    unsigned scopes = 0;
+    uint16_t port;
+    if (config_address_split(address, host, &port) != STATUS_OK ||
+        getaddrinfo(host, NULL, &(struct addrinfo){.ai_socktype = SOCK_STREAM}, &all) != 0)
+        return 0;
+    for (const struct addrinfo *at = all; at != NULL; at = at->ai_next)
+        scopes |= scope_of(at->ai_addr) != SCOPE_NONE ? (unsigned)scope_of(at->ai_addr) : GROUP_NO_SCOPE;
+    freeaddrinfo(all);
+    return scopes;
+}
+
+/* A newcomer dials its `peers` wherever they are. So what a member announces gets there only within this member's
+ * "dial_announced". `own` is where this member is. */
+static bool group_may_pass_on(const struct node_config *config, const char *own, const char *announced) {
+    unsigned inner = group_scopes_at(announced) & ~(unsigned)SCOPE_PUBLIC;
+    if (config->dial_announced == CONFIG_DIAL_ANY) return (inner & GROUP_NO_SCOPE) == 0;
+    if (inner == 0 || config->dial_announced != CONFIG_DIAL_NEAR) return inner == 0;
+    unsigned near = group_scopes_at(own);
+    for (uint32_t i = 0; i < MEMBERS_MAX && (inner & ~near) != 0; i++) near |= group_scopes_at(config->peers[i]);
+    return (inner & (~near | GROUP_NO_SCOPE)) == 0;
+}
+
+static void group_take_announced(struct group_saving *saving, const char *own, const json_t *peer) {
+    char clean[CONFIG_ADDRESS_BYTES];
+    struct group_file *group = &saving->group;
+    const char *address = reply_text(peer, "address", NULL);
+    long long place = reply_whole(peer, "member");
+    if (address == NULL || place < 0 || place >= group->roster.members || strlen(address) >= CONFIG_ADDRESS_BYTES ||
+        strcmp(address, group->addresses[place]) == 0)
+        return;
+    if (group_may_pass_on(client_config(saving->succession.client), own, address))
+        (void)snprintf(group->addresses[place], CONFIG_ADDRESS_BYTES, "%s", address);
+    else
+        (void)fprintf(
+            stderr, "credimus group save: %s announces %s, which is left out; if it is right, add it to \"peers\"\n",
+            group->roster.names[place], screen_cleaned(address, clean, sizeof clean));
+}
+
+/* Addresses come from the member's configuration, and from what its peers have announced. */
 static int group_take_addresses(struct group_saving *saving) {
     struct reply reply;
     const struct node_config *config = client_config(saving->succession.client);
@@ -232,13 +280,8 @@ static int group_take_addresses(struct group_saving *saving) {
     int code = client_get(saving->succession.client, "/v1/status", &reply);
     if (code != COMMAND_DONE) return code;
     const json_t *peers = json_object_get(reply.json, "peers");
-    for (size_t i = 0; i < json_array_size(peers); i++) {
-        const json_t *peer = json_array_get(peers, i);
-        const char *address = reply_text(peer, "address", NULL);
-        long long place = reply_whole(peer, "member");
-        if (address != NULL && place >= 0 && place < group->roster.members && strlen(address) < CONFIG_ADDRESS_BYTES)
-            (void)snprintf(group->addresses[place], CONFIG_ADDRESS_BYTES, "%s", address);
-    }
+    const char *own = reply_text(reply.json, "address", config->directory[0] == '\0' ? config->api : "");
+    for (size_t i = 0; i < json_array_size(peers); i++) group_take_announced(saving, own, json_array_get(peers, i));
     reply_free(&reply);
     return COMMAND_DONE;
 }
