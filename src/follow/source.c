@@ -90,16 +90,18 @@ static void source_hear_list(struct list_source *source, struct verified_copy *c
                              const struct source_answer *answer, uint64_t not_before_us,
                              struct source_result *result) {
     if (source->step == SOURCE_CHANGES) source->lacks_deltas = false;
-    if (!delta_is_named(answer->body))
-        (void)snprintf(source->list_condition, sizeof source->list_condition, "%s", answer->condition);
+    bool is_whole = !delta_is_named(answer->body), wanted_changes = source->step == SOURCE_CHANGES;
+    if (is_whole) (void)snprintf(source->list_condition, sizeof source->list_condition, "%s", answer->condition);
     result->outcome = copy_take(copy, answer->body, not_before_us);
     result->verdict = source_judge(source, &result->outcome, copy_facts(copy)->height);
+    /* It may be a mirror whose head was missing for a moment. */
+    if (is_whole && wanted_changes) source->step = SOURCE_HEAD;
     (void)snprintf(result->why, sizeof result->why, "its answer is refused: %s",
                    result->outcome.why != NULL ? result->outcome.why : "it is older than its name says");
 }
 
-struct source_result source_hear(struct list_source *source, struct verified_copy *copy,
-                                 const struct source_answer *answer, uint64_t not_before_us) {
+static struct source_result source_hear_step(struct list_source *source, struct verified_copy *copy,
+                                             const struct source_answer *answer, uint64_t not_before_us) {
     struct source_result result = {.verdict = SOURCE_FAILED, .outcome.verdict = COPY_NO_NEWER};
     uint64_t height = copy_facts(copy)->height;
     if (source->step == SOURCE_HEAD) {
@@ -115,6 +117,26 @@ struct source_result source_hear(struct list_source *source, struct verified_cop
         int bytes = answer->body.bytes < SOURCE_WHY_BYTES / 2 ? (int)answer->body.bytes : SOURCE_WHY_BYTES / 2;
         (void)snprintf(result.why, sizeof result.why, "it answers with status %u%s%.*s", answer->status,
                        bytes > 0 ? ": " : "", bytes, bytes > 0 ? (const char *)answer->body.data : "");
+    }
+    return result;
+}
+
+/* A delta that is lost or wrong stays so, and would hold us up for hours. It counts as the source's failure unless the whole
+ * list gets us past it. */
+struct source_result source_hear(struct list_source *source, struct verified_copy *copy,
+                                 const struct source_answer *answer, uint64_t not_before_us) {
+    enum source_step asked = source->step;
+    enum source_verdict setback = source->setback;
+    struct source_result result = source_hear_step(source, copy, answer, not_before_us);
+    bool has_failed = result.verdict == SOURCE_FAILED || result.verdict == SOURCE_REFUSED;
+    source->setback = SOURCE_GO_ON;
+    if (has_failed && (asked == SOURCE_DELTA || (asked == SOURCE_CHANGES && result.outcome.verdict == COPY_MISFIT))) {
+        source->setback = result.verdict;
+        memcpy(source->setback_why, result.why, sizeof result.why);
+        result.verdict = source_turn(source, SOURCE_LIST, SOURCE_GO_ON);
+    } else if (setback != SOURCE_GO_ON && result.outcome.height <= source->from) {
+        result.verdict = setback;
+        memcpy(result.why, source->setback_why, sizeof result.why);
     }
     return result;
 }

@@ -11,6 +11,14 @@ enum { SOURCE_PATH_BYTES = TOPIC_NAME_BYTES_MAX + 128, SOURCE_WHY_BYTES = 512 };
 
 enum source_step { SOURCE_HEAD, SOURCE_CHANGES, SOURCE_LIST, SOURCE_DELTA };
 
+enum source_verdict {
+    SOURCE_GO_ON,   /* there is more to ask now */
+    SOURCE_CURRENT, /* we have all that it has, and it can be asked for more at once */
+    SOURCE_IDLE,    /* likewise, but only after a pause */
+    SOURCE_FAILED,
+    SOURCE_REFUSED, /* it sent what no honest source would */
+};
+
 /* All zeros knows nothing yet. */
 struct list_source {
     enum source_step step;
@@ -18,6 +26,9 @@ struct list_source {
     bool lacks_deltas;
     struct mirror_head head;
     uint64_t from, to; /* of the last request; only a mirror promises `to` */
+    /* Of a delta that was of no use, while the whole list is tried instead. SOURCE_GO_ON: there is none. */
+    enum source_verdict setback;
+    char setback_why[SOURCE_WHY_BYTES];
     /* Headers that spare us what we have seen. */
     char head_condition[CLIENT_CONDITION_BYTES];
     char list_condition[CLIENT_CONDITION_BYTES];
@@ -32,14 +43,6 @@ struct source_answer {
     unsigned status; /* of HTTP */
     const char *condition;
     struct slice body; /* of an error: the server's words, if any */
-};
-
-enum source_verdict {
-    SOURCE_GO_ON,   /* there is more to ask now */
-    SOURCE_CURRENT, /* we have all that it has, and it can be asked for more at once */
-    SOURCE_IDLE,    /* likewise, but only after a pause */
-    SOURCE_FAILED,
-    SOURCE_REFUSED, /* it sent what no honest source would */
 };
 
 struct source_result {

@@ -232,6 +232,35 @@ def a_mirror_serves_followers_and_the_timer(cluster: Cluster) -> None:
         assert (timer / "list").read_text() == mirror.output.read_text()
 
 
+def a_damaged_mirror_holds_nobody_up(cluster: Cluster) -> None:
+    member = cluster.members[0]
+    with Follower(cluster, "damaged") as mirror, Follower(cluster, "patient") as below, Server(mirror.www) as server:
+
+        def publish(subject: str) -> None:
+            listed(cluster, subject)
+            mirror.once(source(member), "--ca", f"{member.directory}/tls-ca.crt", "--publish", str(mirror.www))
+
+        publish("sound.example")
+        below.once(server.url)
+        old = (mirror.www / TOPIC / "certificate").read_bytes()
+        publish("rotten.example")
+        (delta,) = (mirror.www / TOPIC / "deltas").iterdir()
+        delta.write_bytes(delta.read_bytes().replace(b"rotten", b"rot\0\0\0"))
+        new = (mirror.www / TOPIC / "certificate").read_bytes()
+        (mirror.www / TOPIC / "certificate").write_bytes(old)
+        assert "the delta is damaged" in below.once(server.url, expect=1)
+        (mirror.www / TOPIC / "certificate").write_bytes(new)
+        below.once(server.url)
+        assert "rotten.example" in below.listed()
+
+        head = (mirror.www / TOPIC / "head").rename(mirror.www / "away")
+        below.start(server.url)
+        cluster.wait_until(lambda: any("since=" in path for path in server.paths), "it is taken for a lone file")
+        head.rename(mirror.www / TOPIC / "head")
+        publish("again.example")
+        cluster.wait_until(lambda: all("/head" in path for path in server.paths[-3:]), "it is a mirror again")
+
+
 def a_mirror_and_a_state_stay_small(cluster: Cluster) -> None:
     """The mirror is given an invented past, and the journal deltas that it has already."""
     member = cluster.members[0]
@@ -372,6 +401,11 @@ def tls_needs_the_authority(cluster: Cluster) -> bytes:
     return certificate(member, "?since=1")
 
 
+def in_a_quiet_group(cluster: Cluster) -> None:
+    an_old_list_is_kept_and_then_expires(cluster)
+    a_damaged_mirror_holds_nobody_up(cluster)
+
+
 CASES: tuple[Callable[[Cluster], None], ...] = (
     an_allow_list_is_read_again,
     a_change_arrives_as_a_delta_and_runs_the_hook,
@@ -392,7 +426,7 @@ with other, Cluster(4, rules=6) as group, ThreadPoolExecutor(4) as pool:
     listed(group, "8.8.4.4", *(f"bulk{n}.example" for n in range(4000)))
     runs = [
         pool.submit(lies_are_refused_and_the_next_source_is_asked, group, foreign_delta),
-        pool.submit(an_old_list_is_kept_and_then_expires, other),
+        pool.submit(in_a_quiet_group, other),
     ]
     for run in runs + [pool.submit(case, group) for case in CASES]:
         run.result()
