@@ -415,6 +415,7 @@ static bool client_is_header(struct slice line, const char *name, struct slice *
 static size_t client_take_header(char *data, size_t size, size_t count, void *context) {
     struct reply *reply = context;
     struct slice line = slice_of(data, size * count), value;
+    uint8_t group[sizeof reply->group / 2];
     uint64_t number;
     if (client_is_header(line, "Credimus-Stale-Since: ", &value) && rfc3339_read(value, &number) == STATUS_OK)
         (void)rfc3339_put(number, RFC3339_SECONDS, reply->stale_since);
@@ -423,6 +424,8 @@ static size_t client_take_header(char *data, size_t size, size_t count, void *co
         reply->witnesses = (uint32_t)number;
     if (client_is_header(line, "Credimus-Covers: ", &value))
         reply->has_covers = slice_equal(value, slice_of_text("true"));
+    if (client_is_header(line, "Credimus-Group: ", &value) && bytes_from_hex(value, group, sizeof group) == STATUS_OK)
+        bytes_to_hex(group, sizeof group, reply->group);
     return line.bytes;
 }
 

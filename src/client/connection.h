@@ -32,6 +32,7 @@ struct reply {
     /* Of a list's topic, as in its record. */
     uint32_t witnesses;
     bool has_covers;
+    char group[17];                         /* as a list names it, in hex; may be empty */
     char condition[CLIENT_CONDITION_BYTES]; /* for the next client_get_file of this path; may be empty */
 };
 

@@ -111,7 +111,8 @@ static struct ready *list_file_ready(struct text *text, const struct list_draft 
     (void)snprintf(witnesses, sizeof witnesses, "%u", choice->witnesses);
     struct ready *ready = ready_of_text(text, "text/plain; charset=utf-8", tag);
     if (ready == NULL || (list_file_label(ready, "Credimus-Marking", blocklist_marking(draft->marking)) &&
-                          (choice->witnesses == 0 || list_file_label(ready, "Credimus-Witnesses", witnesses)) &&
+                          (choice->witnesses == 0 || (list_file_label(ready, "Credimus-Witnesses", witnesses) &&
+                                                      list_file_label(ready, "Credimus-Group", choice->group))) &&
                           (!choice->has_covers || list_file_label(ready, "Credimus-Covers", "true"))))
         return ready;
     ready_release(ready);

@@ -6,20 +6,8 @@
 #include "publish/cutouts.h"
 #include "wire/line.h"
 
-/* A proxy may pass on nothing but the list. The file then names no group. */
-static void topic_list_name_group(struct client *client, struct blocklist_choice *choice) {
-    struct config_detail detail;
-    struct reply genesis = {0};
-    bool has_met = client_has_met(client) ||
-                   (client_call(client, "/v1/genesis", slice_of(NULL, 0), NULL, &genesis, &detail) == STATUS_OK &&
-                    genesis.status == 200 && client_introduce(client, genesis.json, NULL, &detail) == STATUS_OK);
-    if (has_met) blocklist_choose_group(choice, &client_config(client)->chain);
-    reply_free(&genesis);
-}
-
-/* `choice` may be NULL. Otherwise it is told of the group. */
-static int topic_list_fetch(const struct invocation *invocation, const char *topic, const char *resource,
-                            struct blocklist_choice *choice, struct reply *ret_reply) {
+int topic_list_get(const struct invocation *invocation, const char *topic, const char *resource,
+                   struct reply *ret_reply) {
     char path[128];
     struct client *client;
     int code = options_check_topic(invocation, topic);
@@ -27,14 +15,8 @@ static int topic_list_fetch(const struct invocation *invocation, const char *top
     if (code != COMMAND_DONE) return code;
     (void)snprintf(path, sizeof path, "/v1/topics/%s%s", topic, resource);
     code = client_get(client, path, ret_reply);
-    if (code == COMMAND_DONE && choice != NULL && ret_reply->witnesses > 0) topic_list_name_group(client, choice);
     client_close(client);
     return code;
-}
-
-int topic_list_get(const struct invocation *invocation, const char *topic, const char *resource,
-                   struct reply *ret_reply) {
-    return topic_list_fetch(invocation, topic, resource, NULL, ret_reply);
 }
 
 typedef void topic_list_visit(void *context, const struct list_entry *entry, uint32_t rank);
@@ -76,11 +58,13 @@ static enum status topic_list_read(struct slice text, const struct blocklist_cho
 static int topic_list_each(const struct invocation *invocation, const char *topic, struct blocklist_choice *choice,
                            topic_list_visit *visit, void *context, enum marking *ret_marking) {
     struct reply reply;
-    int code = topic_list_fetch(invocation, topic, choice->best > 0 ? "/list?format=ranked" : "/list?format=entries",
-                                choice, &reply);
+    int code =
+        topic_list_get(invocation, topic, choice->best > 0 ? "/list?format=ranked" : "/list?format=entries", &reply);
     if (code != COMMAND_DONE) return code;
     choice->has_covers = reply.has_covers;
     choice->witnesses = reply.witnesses;
+    _Static_assert(sizeof choice->group == sizeof reply.group, "both have the same name of a group");
+    memcpy(choice->group, reply.group, sizeof reply.group);
     enum status status = topic_list_read(slice_of(reply.text, reply.bytes), choice, visit, context, ret_marking);
     reply_free(&reply);
     if (status == STATUS_OK) return COMMAND_DONE;
