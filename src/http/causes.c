@@ -16,6 +16,9 @@
 #define CLOCK_WAITING_US UINT64_C(1000000)
 /* A node that has just started needs a few seconds to find its peers. */
 #define ENGINE_QUIET_LONG_US UINT64_C(20000000)
+/* Short-lived certificates are renewed by programs, and get only the last part of their life. */
+#define TLS_ENDING_US (UINT64_C(30) * 86400 * 1000000)
+enum { TLS_ENDING_PARTS = 10 };
 /* A busy group advances several heights between heartbeats. */
 enum { HEIGHTS_BEHIND = 10 };
 
@@ -282,6 +285,16 @@ static bool causes_has_few_witnesses(const struct situation *s, struct cause *re
                            witnesses, witnesses == 1 ? "" : "s");
 }
 
+static bool causes_tls_is_ending(const struct situation *s, struct cause *ret_cause) {
+    char until[RFC3339_BYTES];
+    uint64_t life_us = s->tls_until_us - num_min_u64(s->tls_until_us, s->tls_from_us);
+    return s->tls_until_us > 0 &&
+           s->now.wall_us + num_min_u64(life_us / TLS_ENDING_PARTS, TLS_ENDING_US) > s->tls_until_us &&
+           causes_describe(ret_cause,
+                           "the certificate of its API is valid until %s; after that, hosts and followers refuse it",
+                           rfc3339_put(s->tls_until_us, RFC3339_SECONDS, until));
+}
+
 bool causes_state_is_old(const struct situation *situation) {
     struct cause cause;
     const struct replica_status *status = &situation->status;
@@ -329,6 +342,7 @@ static const struct {
     {"state_low", causes_state_is_low, false},
     {"objections", causes_has_objections, false},
     {"few_witnesses", causes_has_few_witnesses, false},
+    {"tls_ending", causes_tls_is_ending, false},
 };
 /* clang-format on */
 

@@ -25,6 +25,7 @@
  *     state_low     it soon will be. Likewise
  *     objections    objections hold back much of a list; `members`: whose. Only in the status
  *     few_witnesses as many members as may lie could add anything to a list. Likewise
+ *     tls_ending    the API's certificate ends soon, or has ended. Likewise
  *
  * Invariant: a cause is an observation, never a guess. The remedies are in cmd/operate/causes.c and
  * docs/operate/operations.md. */
@@ -70,9 +71,10 @@ struct situation {
         struct slice topic;
         uint32_t witnesses; /* 0: no list has any */
     } weakest;
+    uint64_t tls_from_us, tls_until_us; /* of the API's certificate; 0 without one, and except for the status */
 };
 
-enum { CAUSES_MAX = 28, CAUSE_DETAIL_BYTES = 160 };
+enum { CAUSES_MAX = 29, CAUSE_DETAIL_BYTES = 160 };
 
 struct cause {
     const char *name; /* static */

@@ -79,6 +79,12 @@ void http_look_at_small_group(struct http *http, struct situation *s) {
     if (machine_admission(machine, &s->admission)) replica_peer(replica, s->admission.change.member, &s->newcomer);
 }
 
+void http_look_at_tls(const struct http *http, struct situation *s) {
+    if (http->identity == NULL) return;
+    s->tls_from_us = https_identity_about(http->identity)->from_us;
+    s->tls_until_us = https_identity_about(http->identity)->until_us;
+}
+
 void http_look(struct http *http, struct situation *ret_situation) {
     struct replica *replica = http_replica(http);
     struct replica_reach reach;

@@ -93,6 +93,9 @@ static const struct {
     {"few_witnesses", "A MINORITY COULD FORGE A LIST",
      "To see what more witnesses cost, and to vote for them: credimus topic propose MEMBER_DIR TOPIC --witnesses auto",
      NULL},
+    {"tls_ending", "TLS CERTIFICATE RUNS OUT",
+     "Renew it, and reload the member. If it is from the member's own authority, hosts need no change: credimus tls new MEMBER_DIR",
+     NULL},
 };
 enum { CAUSES = sizeof table / sizeof table[0] };
 

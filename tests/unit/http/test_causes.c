@@ -55,6 +55,26 @@ static void all_is_well_then_no_cause(void **state) {
     causes_test_expect(well(), "");
 }
 
+static void tls_near_its_end_then_named_by_its_life(void **state) {
+    (void)state;
+    static const struct {
+        uint64_t life_days, age_days;
+        const char *names;
+    } rows[] = {{3650, 3619, ""},
+                {3650, 3621, "tls_ending"},
+                {3650, 4000, "tls_ending"},
+                {90, 80, ""},
+                {90, 82, "tls_ending"}};
+    const uint64_t day_us = UINT64_C(86400) * SECOND_US;
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        struct situation s = well();
+        s.tls_from_us = s.now.wall_us;
+        s.tls_until_us = s.tls_from_us + rows[i].life_days * day_us;
+        s.now.wall_us += rows[i].age_days * day_us;
+        causes_test_expect(s, rows[i].names);
+    }
+}
+
 static void small_group_then_its_own_causes(void **state) {
     (void)state;
     static struct roster pair = {.threshold = {3, 4}, .members = 4, .absent = {{12}}};
@@ -262,6 +282,7 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(all_is_well_then_no_cause),
         cmocka_unit_test(a_quiet_engine_is_stuck_only_while_the_others_are_ahead),
+        cmocka_unit_test(tls_near_its_end_then_named_by_its_life),
         cmocka_unit_test(small_group_then_its_own_causes),
         cmocka_unit_test(disk_or_another_state_then_named),
         cmocka_unit_test(rules_that_it_does_not_know_then_named_before_and_after),
