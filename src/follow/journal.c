@@ -36,6 +36,19 @@ static enum status journal_lock(struct journal *journal, struct config_detail *r
     return STATUS_LOCKED;
 }
 
+/* Nothing proves the own list, and SQLite follows links. A container's volume is often root's, and open to its group. */
+static enum status journal_check_owner(const struct journal *journal, struct config_detail *ret_detail) {
+    struct stat about;
+    if (stat(journal->directory, &about) == 0 && (about.st_uid == geteuid() || about.st_uid == 0) &&
+        (about.st_mode & S_IWOTH) == 0)
+        return STATUS_OK;
+    config_detail_set(
+        ret_detail,
+        "other users can write in %s, and so decide what is blocked; name a new directory, which the follower makes itself",
+        journal->directory);
+    return STATUS_NOT_ALLOWED;
+}
+
 enum status journal_open(struct journal *journal, const char *directory, struct config_detail *ret_detail) {
     char path[JOURNAL_PATH_BYTES];
     *journal = (struct journal){.directory = directory, .hold = -1, .file = -1};
@@ -44,6 +57,7 @@ enum status journal_open(struct journal *journal, const char *directory, struct 
         config_detail_set(ret_detail, "%s cannot be created: %s", directory, strerror(errno));
         return STATUS_IO;
     }
+    TRY(journal_check_owner(journal, ret_detail));
     TRY(journal_lock(journal, ret_detail));
     journal->file = open(journal_path(journal, JOURNAL_CHANGES_FILE, path),
                          O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);

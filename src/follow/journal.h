@@ -25,7 +25,8 @@ struct journal {
     struct config_detail trouble; /* empty: none */
 };
 
-/* Makes the directory if need be, and locks it. STATUS_LOCKED, STATUS_IO. Needs journal_close even then. */
+/* Makes the directory if need be, and locks it. STATUS_LOCKED, STATUS_IO; STATUS_NOT_ALLOWED if others can write in it.
+ * Needs journal_close even then. */
 enum status journal_open(struct journal *journal, const char *directory, struct config_detail *ret_detail) MUST_USE;
 /* Into a list that is still empty. What can't be used is logged and left out. */
 void journal_load(struct journal *journal, struct verified_copy *copy);

@@ -389,6 +389,8 @@ def mistakes_are_named(cluster: Cluster) -> None:
         ):
             assert words in (said := cluster.run(*follower.line(*line), expect=2)), said
         assert "status 404" in follower.once(member, "--topic", "unknown", expect=1)
+        follower.state.chmod(0o777)
+        assert "other users can write" in follower.once(member, expect=1)
 
 
 def tls_needs_the_authority(cluster: Cluster) -> bytes:
