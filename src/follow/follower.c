@@ -43,10 +43,9 @@ static bool follower_watch_parts(struct list_follower *follower) {
     bool are_well = true;
     for (uint32_t i = 0, count = follower_parts(follower, parts); i < count; i++) {
         bool is_troubled = parts[i].trouble != NULL;
-        if (is_troubled != follower->is_troubled[i])
+        if (complaint_is_news(&follower->complaints[i], parts[i].trouble))
             node_log(is_troubled ? LOG_ERROR : LOG_INFO, "%s: %s", parts[i].name,
                      is_troubled ? parts[i].trouble : "it works again");
-        follower->is_troubled[i] = is_troubled;
         are_well &= !is_troubled;
     }
     return are_well;

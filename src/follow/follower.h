@@ -9,6 +9,7 @@
 #include "follow/outlets.h"
 #include "follow/own_feed.h"
 #include "follow/turns.h"
+#include "home/complaint.h"
 
 /* What can fail by itself. */
 enum { FOLLOWER_PARTS_MAX = OUTLETS_MAX + 4 };
@@ -39,7 +40,7 @@ struct list_follower {
     bool are_turns_done;
     bool is_ending;
     bool has_failed;
-    bool is_troubled[FOLLOWER_PARTS_MAX]; /* as last logged */
+    struct complaint complaints[FOLLOWER_PARTS_MAX];
 };
 
 /* Loads the state and follows until uv_stop, or with `is_once` until the outlets have what the sources have. False if that has

@@ -8,6 +8,7 @@
 
 #include "base/check.h"
 #include "base/num.h"
+#include "home/complaint.h"
 #include "home/log.h"
 
 /* A scout's turn, in intervals. */
@@ -28,6 +29,7 @@ struct turns_place {
     const struct fetcher_target *target;
     struct list_source source;
     struct turns_record record;
+    struct complaint complaint;
     struct fetcher *fetcher; /* NULL while it rests */
     bool is_asked;
     bool is_midway; /* it has said SOURCE_GO_ON */
@@ -101,8 +103,7 @@ static void turns_leave(struct turns_place *place) {
 
 static void turns_fail(struct turns_place *place, const char *why, bool is_refusal) {
     struct turns *turns = place->turns;
-    if (!place->record.is_failing || (is_refusal && place->record.refusals == 0))
-        node_log(LOG_WARNING, "%s: %s", place->target->url, why);
+    if (complaint_is_news(&place->complaint, why)) node_log(LOG_WARNING, "%s: %s", place->target->url, why);
     place->record.is_failing = true;
     place->record.failures++;
     place->record.refusals += is_refusal;
@@ -117,7 +118,7 @@ static void turns_succeed(struct turns_place *place, enum source_verdict verdict
     struct turns *turns = place->turns;
     place->is_midway = verdict == SOURCE_GO_ON;
     if (place->is_midway) return;
-    if (place->record.is_failing) node_log(LOG_INFO, "%s: it answers again", place->target->url);
+    if (complaint_is_news(&place->complaint, NULL)) node_log(LOG_INFO, "%s: it answers again", place->target->url);
     place->record.is_failing = false;
     place->retry_ms = 0;
     if (verdict == SOURCE_IDLE)

@@ -10,7 +10,7 @@ import threading
 import time
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
-from itertools import pairwise
+from itertools import chain, count, pairwise
 from pathlib import Path
 
 from cluster import Cluster
@@ -375,6 +375,17 @@ def it_gives_up_its_rights(cluster: Cluster) -> None:
         )
 
 
+def a_new_cause_of_failure_is_logged(cluster: Cluster) -> None:
+    statuses = chain([502] * 4, count(520))
+    with (
+        Follower(cluster, "causes") as follower,
+        Server(answer=lambda request: request.send_file(b"", next(statuses))) as server,
+    ):
+        follower.start(server.url, interval="0.01")
+        cluster.wait_until(lambda: follower.metric("source_failures_total") > 10, "it has failed often")
+        assert (follower.log().count("status 502"), follower.log().count("answers with status")) == (1, 8)
+
+
 def mistakes_are_named(cluster: Cluster) -> None:
     with Follower(cluster, "mistakes") as follower:
         member = source(cluster.members[0])
@@ -418,6 +429,7 @@ CASES: tuple[Callable[[Cluster], None], ...] = (
     a_mirror_passes_on_nothing_that_is_unsigned,
     a_mirror_withdraws_a_list_that_becomes_confidential,
     it_gives_up_its_rights,
+    a_new_cause_of_failure_is_logged,
     mistakes_are_named,
 )
 

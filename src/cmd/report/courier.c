@@ -197,10 +197,9 @@ static enum status courier_drain(struct courier *courier) {
 
 static void courier_conclude(struct courier *courier, enum status status) {
     if (status == STATUS_BUSY) return;
-    if (courier->is_away != (status != STATUS_OK))
+    if (complaint_is_news(&courier->complaint, status != STATUS_OK ? courier->tally->trouble.text : NULL))
         courier_note(status != STATUS_OK ? courier->tally->trouble.text : "the member takes sightings again",
                      status != STATUS_OK ? "; sightings wait in the spool" : "");
-    courier->is_away = status != STATUS_OK;
     courier->tally->is_denied = status == STATUS_NOT_ALLOWED;
 }
 

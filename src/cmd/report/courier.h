@@ -5,6 +5,7 @@
 #include "client/connection.h"
 #include "client/spool.h"
 #include "cmd/command.h"
+#include "home/complaint.h"
 #include "publish/sighting.h"
 
 /* Where sightings go, and on which terms. It is the label of their spool, so `--flush` needs no settings of its own. Texts are
@@ -40,7 +41,7 @@ struct courier {
     struct filter filter;
     bool has_spool;
     struct spool spool;
-    bool is_away; /* the user was told so */
+    struct complaint complaint;
     bool is_losing;
     uint64_t retry_ms;
 };
