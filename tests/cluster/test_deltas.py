@@ -1,8 +1,8 @@
-"""Deltas from real members. A copy that takes them must always verify as the whole list, by `credimus verify`."""
+"""Deltas from real members. A copy that takes them must also verify as the whole list, by `credimus verify`."""
 
-import hashlib
 import json
 import os
+import sys
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -10,15 +10,19 @@ from pathlib import Path
 import roster
 from cluster import Cluster, Member, Refused, dice
 
+sys.path.insert(0, str(Path(__file__).parents[1] / "oracle"))
+import verifier
+
 DELTA = b"credimus/delta/1\n"
 
 
 class Copy:
-    """A follower, written from docs/clients/formats.md."""
+    """A follower, on the verifier that was written from docs/clients/formats.md."""
 
     def __init__(self, cluster: Cluster, token: str | bool = True, topic: str = "threats") -> None:
         self.cluster, self.token, self.route = cluster, token, f"/v1/topics/{topic}/certificate"
-        self.entries: dict[bytes, bytes] = {}
+        self.roster = verifier.trust(Path(cluster.genesis).read_text(encoding="utf-8"))
+        self.list: verifier.Claim | None = None
         self.height = 0
 
     def fetch(self, member: Member, query: str = "") -> bytes:
@@ -30,20 +34,14 @@ class Copy:
         head, note = file.split(b"\n\n", 1)
         lines = head.split(b"\n")
         if file.startswith(DELTA):
-            assert int(lines[1].removeprefix(b"since ")) <= self.height
-            lines = lines[2:]
+            self.list, lines = verifier.apply(file, self.roster, self.list), lines[2:]
         else:
-            self.entries.clear()
+            self.list = verifier.verify(file, self.roster)
         changes = [line for line in lines if line.startswith((b"entry ", b"gone "))]
-        keys = [hashlib.sha256(line.split(b" ", 1)[1].split(b"\t")[0]).digest() for line in changes]
-        assert keys == sorted(set(keys))
-        for key, line in zip(keys, changes, strict=True):
-            self.entries[key] = line
-        self.entries = {key: line for key, line in self.entries.items() if line.startswith(b"entry ")}
         whole = [line for line in lines if not line.startswith((b"entry ", b"gone "))]
-        whole += [line for _, line in sorted(self.entries.items())]
+        whole += [f"entry {entry.text}".encode() for entry in self.list.entries.values()]
         height = json.loads(verify(self.cluster, b"\n".join(whole) + b"\n\n" + note, "--json"))["height"]
-        assert height >= self.height
+        assert self.list.height == height >= self.height
         self.height = height
         return changes
 
@@ -138,7 +136,7 @@ def any_member_brings_any_copy_up_to_date(cluster: Cluster, rounds: int) -> None
     cluster.settle()
     for copy in copies:
         copy.update(cluster.members[1])
-    assert copies[0].entries == copies[1].entries == copies[2].entries
+    assert copies[0].list.entries == copies[1].list.entries == copies[2].list.entries
 
 
 def a_restarted_member_still_has_deltas(cluster: Cluster) -> None:

@@ -1,16 +1,20 @@
-"""Certificates before all four verifiers: the command, a C program on the library, the Python module and web/verify.js.
+"""Certificates before all verifiers: the command, C on the library, the Python module, web/verify.js and the oracle.
 
 Run it through tests/python/installed.py, which provides the module. Without node, the page's verifier is left out."""
 
 import json
 import shutil
 import subprocess
+import sys
 from pathlib import Path
 
 import credimus
 from cluster import Cluster, Member
 
 ROOT = Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(ROOT / "tests" / "oracle"))
+import verifier
+
 PAGE = """
 import { readFileSync } from 'node:fs';
 globalThis.crypto ??= (await import('node:crypto')).webcrypto;
@@ -47,6 +51,10 @@ def verified_list(cluster: Cluster, member: Member, subject: str) -> tuple[int, 
     assert f"of {members} signed" in output_of(example_program(cluster), single, cluster.genesis, "malicious")
     claim = credimus.verify_list(file, cluster.genesis)
     assert (claim.members, len(claim.entries), claim.small_group) == (members, shown["entries"], warning), claim
+    roster = verifier.trust(Path(cluster.genesis).read_text(encoding="utf-8"))
+    whole, one = (verifier.verify(path.read_bytes(), roster) for path in (file, single))
+    assert (len(whole.signed.roster.members), whole.witnesses()) == (members, shown["witnesses"]), shown
+    assert one.subject == subject and whole.place(subject) == "listed"
     if shutil.which("node"):
         said = output_of("node", "--input-type=module", "-e", PAGE, ROOT / "web" / "verify.js", cluster.genesis, file)
         assert json.loads(said) == [members, shown["entries"], warning], said

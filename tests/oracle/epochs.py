@@ -9,6 +9,7 @@ import json
 import cbor
 import ed25519
 import readers
+import verifier
 from readers import leaf, root, sha256
 
 SEEDS = {name: bytes([0x61 + i]) * 32 for i, name in enumerate(["north", "east", "south", "v\u00e4st", "west", "west again", "nobody"])}
@@ -314,14 +315,16 @@ def vectors():
 
 
 def check_readers(refused):
+    def verify(file, epoch=0):
+        return verifier.verify(file.encode(), verifier.trust(GENESIS_JSON, roster_file(epoch) if epoch else None))
+
     for about, epoch, file in ACCEPTED:
-        _, signers, checkpoint = readers.read_certificate(file, GENESIS_JSON)
-        assert checkpoint["epoch"] == epoch and len(signers) >= 3, about
+        signed = verify(file).signed
+        assert signed.roster.epoch == epoch and len(signed.signers) >= 3, about
     for about, _, file in REFUSED:
-        refused(lambda f=file: readers.read_certificate(f, GENESIS_JSON), about)
+        refused(lambda f=file: verify(f), about)
     for about, epoch, step, file in PINNED:
-        roster = roster_file(epoch) if epoch else None
         if step:
-            refused(lambda f=file, r=roster: readers.read_certificate(f, GENESIS_JSON, r), about)
+            refused(lambda f=file, e=epoch: verify(f, e), about)
         else:
-            readers.read_certificate(file, GENESIS_JSON, roster)
+            verify(file, epoch)

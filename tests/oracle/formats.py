@@ -15,6 +15,7 @@ import cbor  # pylint: disable=wrong-import-position
 import ed25519  # pylint: disable=wrong-import-position
 import epochs  # pylint: disable=wrong-import-position
 import readers  # pylint: disable=wrong-import-position
+import verifier  # pylint: disable=wrong-import-position
 from cbor import Tag  # pylint: disable=wrong-import-position
 from readers import leaf, root, sha256  # pylint: disable=wrong-import-position
 
@@ -307,12 +308,12 @@ def vectors():
 
 def check_readers():
     """The readers accept what was made, and nothing that differs."""
-    members = list(zip(NAMES, KEYS))
+    members, roster = list(zip(NAMES, KEYS)), verifier.trust(GENESIS_JSON)
     for _, file in CERTIFICATES:
-        record, signers, _ = readers.read_certificate(file, GENESIS_JSON)
-        assert record[0] in (12, 14) and signers == [NAMES[m] for m in SIGNERS]
+        claim = verifier.verify(file.encode(), roster)
+        assert claim.belief[0] in (12, 14) and claim.signed.signers == [NAMES[m] for m in SIGNERS]
         at = file.index("belief ") + 40
-        refused(lambda f=file, a=at: readers.read_certificate(f[:a] + ("A" if f[a] != "A" else "B") + f[a + 1:], GENESIS_JSON))
+        refused(lambda f=file, a=at: verifier.verify((f[:a] + ("A" if f[a] != "A" else "B") + f[a + 1:]).encode(), roster))
     for _, member, index in RECEIPTS:
         said = readers.read_receipt(receipt_of(member, index), LOG[index], members, CHAIN)
         assert said == {"member": member, "size": len(LOG), "index": index, "root": ROOT}

@@ -1,16 +1,17 @@
 """Readers of what leaves a group, written from docs/clients/formats.md and the standards and not from the C: trees of RFC 9162, signed notes
-of C2SP, COSE Receipts of RFC 9942, certificate files. Each raises Refused when something does not hold."""
+of C2SP, COSE Receipts of RFC 9942. verifier.py builds on them. Each raises Refused when something does not hold."""
 import base64
 import fractions
+import functools
 import hashlib
 import json
-import math
 import re
 
 import cbor
 import ed25519
 
 DASH = "\u2014"
+is_signed = functools.cache(ed25519.verify)
 
 
 class Refused(Exception):
@@ -20,6 +21,14 @@ class Refused(Exception):
 def demand(condition, what):
     if not condition:
         raise Refused(what)
+
+
+def unbase64(text):
+    """Only the one spelling that an encoder writes."""
+    demand(re.fullmatch("([A-Za-z0-9+/]{4})*([A-Za-z0-9+/]{2}[A-Za-z0-9+/=]=)?", text), "base64")
+    data = base64.b64decode(text)
+    demand(base64.b64encode(data).decode() == text, "base64 with spare bits")
+    return data
 
 
 def sha256(*parts):
@@ -65,12 +74,33 @@ def walk(hash_of_leaf, index, size, proof):
     return sha256(b"\x01", proof[-1], walk(hash_of_leaf, index - k, size - k, proof[:-1]))
 
 
+# --- tries, over pairs of key and value ---
+
+
+def bit_of(key, bit):
+    return key[bit // 8] >> 7 - bit % 8 & 1
+
+
+def halves(leaves):
+    """The first bit in which the keys differ, and the leaves with that bit clear and set."""
+    bit = 256 - (int.from_bytes(min(leaves)[0], "big") ^ int.from_bytes(max(leaves)[0], "big")).bit_length()
+    return bit, [[one for one in leaves if bit_of(one[0], bit) == side] for side in (0, 1)]
+
+
+def trie_root(leaves):
+    if len(leaves) < 2:
+        return sha256(b"\x02", leaves[0][0], sha256(leaves[0][1])) if leaves else bytes(32)
+    bit, sides = halves(leaves)
+    return sha256(bytes([3, bit]), *map(trie_root, sides))
+
+
 # --- genesis ---
 
 
 def genesis_of(text):
     """What genesis.json says, and its canonical form."""
     genesis = json.loads(text)
+    genesis = genesis.get("genesis", genesis)
     moment = re.fullmatch(r"(\d{4})-(\d\d)-(\d\d)T(\d\d):(\d\d):(\d\d)(?:\.(\d{1,6}))?Z", genesis["created"])
     demand(moment, "the creation time")
     year, month, day, hour, minute, second = map(int, moment.groups()[:6])
@@ -98,7 +128,8 @@ def genesis_of(text):
     canonical = cbor.encode([0, version, genesis["name"], created, [numerator, denominator], members,
                              genesis["state_bytes_max"], *rest])
     return {"members": members, "threshold": fractions.Fraction(numerator, denominator), "canonical": canonical,
-            "chain": sha256(canonical), "places": members + [None] * vacant, "rules": rules}
+            "chain": sha256(canonical), "places": members + [None] * vacant, "rules": rules,
+            "height": after["height"] if after else 0}
 
 
 # --- c2sp.org/signed-note and c2sp.org/tlog-checkpoint ---
@@ -109,19 +140,18 @@ def key_id(name, key):
 
 
 def read_note(note, members):
-    """The signed text, and the names of those of `members`, pairs of name and key, whose signatures verify."""
+    """The signed text, and the names of those of `members`, pairs of name and key, who signed it."""
     text, gap, lines = note.rpartition("\n\n")
     demand(gap and lines.endswith("\n"), "no signed note")
     text += "\n"
     signers = []
     for line in lines[:-1].split("\n"):
-        match = re.fullmatch(f"{DASH} ([^ +]+) ([A-Za-z0-9+/]+=*)", line)
-        demand(match, f"no signature line: {line}")
-        blob = base64.b64decode(match.group(2), validate=True)
+        match = re.fullmatch(rf"{DASH} ([^\s\0-\x1f+]+) (\S+)", line)
+        demand(match and len(blob := unbase64(match[2])) > 4, f"no signature line: {line}")
         for name, key in members:
-            if name != match.group(1) or blob[:4] != key_id(name, key):
+            if name != match[1] or blob[:4] != key_id(name, key) or len(blob) != 68:
                 continue
-            demand(len(blob) == 68 and ed25519.verify(key, text.encode(), blob[4:]), f"the signature of {name}")
+            demand(is_signed(key, text.encode(), blob[4:]), f"the signature of {name}")
             demand(name not in signers, f"{name} signs twice")
             signers.append(name)
     demand(signers, "nobody known has signed")
@@ -131,15 +161,6 @@ def read_note(note, members):
 def checkpoint_text(chain, height, size, log_root, epoch, numerator, denominator):
     return (f"credimus/{chain[:8].hex()}\n{size}\n{base64.b64encode(log_root).decode()}\nheight {height}\nepoch {epoch}\n"
             f"threshold {numerator}/{denominator}\n")
-
-
-def read_checkpoint(text, chain):
-    lines = text.split("\n")
-    demand(lines[0] == f"credimus/{chain[:8].hex()}", "a checkpoint of another chain")
-    words = [line.split(" ") for line in lines[3:6]]
-    demand([word[0] for word in words] == ["height", "epoch", "threshold"] and lines[6:] == [""], "not the extension lines")
-    return {"size": int(lines[1]), "root": base64.b64decode(lines[2], validate=True), "height": int(words[0][1]),
-            "epoch": int(words[1][1]), "threshold": tuple(map(int, words[2][1].split("/")))}
 
 
 # --- RFC 9942 ---
@@ -180,150 +201,3 @@ def read_header(header, members, chain):
     message = cbor.encode(["Signature1", protected, chain, payload])
     demand(ed25519.verify(members[member][1], message, signature), "the signature of the header")
     return fields, sha256(message)
-
-
-# --- epochs ---
-
-
-class Roster:
-    """Who is at which place in an epoch: pairs of name and key, None at a vacant one; the base threshold, and the rules."""
-
-    def __init__(self, epoch, height, threshold, places, rules=1):
-        self.epoch, self.height, self.threshold, self.places, self.rules = epoch, height, threshold, places, rules
-        self.members = [member for member in places if member]
-        for field in (0, 1):
-            demand(len({member[field] for member in self.members}) == len(self.members), "somebody is a member twice")
-
-    def may_follow(self, places: int) -> bool:
-        """From rules 5 on, a group can get more places."""
-        return len(self.places) == places or (len(self.places) > places and self.rules >= 5)
-
-    def demand_quorum(self, signers, threshold):
-        demand(signers >= len(self.members) * threshold, "enough members signed")
-
-
-def fraction_of(numerator, denominator):
-    demand(1 <= denominator <= 1000 and 2 * denominator < 3 * numerator <= 3 * denominator, "a threshold")
-    return fractions.Fraction(numerator, denominator)
-
-
-def read_roster(record):
-    kind, epoch, height, threshold, count, members, *rest = cbor.decode(record)
-    demand(len(rest) == 0 or (len(rest) == 1 and rest[0] > 1), "no rules, or newer ones than 1")
-    demand(kind == 20 and epoch > 0 and 4 <= count <= 256 and len(members) >= 4, "a roster")
-    numbers = [place for place, _, _ in members]
-    demand(numbers == sorted(set(numbers)) and numbers[-1] < count, "places in order")
-    places = [None] * count
-    for place, name, key in members:
-        demand(1 <= len(name.encode()) <= 64 and name.isprintable() and not re.search(r"[\s+]", name), "a name")
-        point = ed25519.decompress(key)
-        demand(point and not ed25519.equal(point, ed25519.NEUTRAL), "a key")
-        demand(ed25519.equal(ed25519.multiply(ed25519.L, point), ed25519.NEUTRAL), "a key of prime order")
-        places[place] = [name, key]
-    return Roster(epoch, height, fraction_of(*threshold), places, *rest)
-
-
-def root_behind(peaks, count, leaves):
-    """Of a tree whose first `count` leaves are known by their complete subtrees, the smallest first; from the definition."""
-    if count == 0:
-        return root(leaves)
-    if not leaves and len(peaks) == 1:
-        return peaks[0]
-    k = 1 << (count + len(leaves) - 1).bit_length() - 1
-    if k <= count:
-        return sha256(b"\x01", peaks[-1], root_behind(peaks[:-1], count - k, leaves))
-    return sha256(b"\x01", root_behind(peaks, count, leaves[:k - count]), root(leaves[k - count:]))
-
-
-def read_handover(record, before, chain):
-    """The roster of the next epoch, when a quorum of the one before signed for it."""
-    kind, checkpoint, signatures, peaks, roster_bytes, state_bytes = cbor.decode(record)
-    height, size, log_root, epoch, numerator, denominator = checkpoint
-    demand(kind == 21 and epoch == before.epoch and height > before.height, "a handover of another epoch")
-    fraction_of(numerator, denominator)
-    text = checkpoint_text(chain, height, size, log_root, epoch, numerator, denominator).encode()
-    signers = [member for member, _ in signatures]
-    demand(signers == sorted(set(signers)), "signatures in order")
-    for member, signature in signatures:
-        demand(member < len(before.places) and before.places[member], "a handover signed by nobody")
-        demand(ed25519.verify(before.places[member][1], text, signature), "a signature of a handover")
-    before.demand_quorum(len(signers), before.threshold)
-    demand(size > 2 and len(peaks) == bin(size - 2).count("1"), "as many peaks as the size says")
-    demand(root_behind(peaks, size - 2, [leaf(roster_bytes), leaf(state_bytes)]) == log_root, "the last two leaves")
-    state = cbor.decode(state_bytes)
-    after = read_roster(roster_bytes)
-    demand(state[0] == 13 and state[1] == height == after.height, "the same height")
-    demand(after.epoch == epoch + 1 and after.may_follow(len(before.places)), "the next epoch, of as many places")
-    return after
-
-
-# --- certificate files ---
-
-
-def fields_of(file):
-    head, _, note = file.partition("\n\n")
-    lines = head.split("\n")
-    demand(lines[0] in ("credimus/certificate/1", "credimus/certificate/2"), "not a certificate file")
-    fields = {}
-    for line in lines[1:]:
-        word, _, value = line.partition(" ")
-        fields.setdefault(word, []).append(value)
-    return fields, note
-
-
-def blobs(fields, word):
-    return [base64.b64decode(value, validate=True) for value in fields.get(word, [])]
-
-
-def read_roster_file(text, genesis):
-    """The members of a later epoch, to be trusted instead of the genesis'."""
-    match = re.fullmatch(r"credimus/roster/1\nchain (\S+)\nroster (\S+)\n", text)
-    demand(match and base64.b64decode(match[1], validate=True) == genesis["chain"], "a roster of this group")
-    roster = read_roster(base64.b64decode(match[2], validate=True))
-    demand(roster.may_follow(len(genesis["places"])), "as many places")
-    return roster
-
-
-def read_certificate(file, genesis_json, roster_file=None):
-    """The steps of docs/clients/formats.md, "By hand": the belief's record, and who signed."""
-    genesis = genesis_of(genesis_json)
-    fields, note = fields_of(file)
-    roster = Roster(0, 0, genesis["threshold"], genesis["places"], genesis["rules"])
-    if roster_file:
-        roster = read_roster_file(roster_file, genesis)
-    handovers = blobs(fields, "handover")
-    demand(len(handovers) >= roster.epoch, "not older than the roster")
-    for record in handovers[roster.epoch:]:
-        roster = read_handover(record, roster, genesis["chain"])
-    text, signers = read_note(note, roster.members)
-    checkpoint = read_checkpoint(text, genesis["chain"])
-    threshold = fraction_of(*checkpoint["threshold"])
-    demand(checkpoint["epoch"] == roster.epoch and checkpoint["height"] > roster.height, "the epoch")
-    demand(threshold >= roster.threshold, "the threshold")
-    roster.demand_quorum(len(signers), threshold)
-    state_bytes = blobs(fields, "state")[0]
-    state = cbor.decode(state_bytes)
-    index = int(fields["state-index"][0])
-    demand(state[0] == 13 and state[1] == checkpoint["height"] and index == checkpoint["size"] - 1, "the state is the last leaf")
-    demand(walk(leaf(state_bytes), index, checkpoint["size"], blobs(fields, "state-proof")) == checkpoint["root"], "the state's proof")
-    records = blobs(fields, "member")
-    decoded = [cbor.decode(record) for record in records]
-    there = [member or [None, bytes(32)] for member in roster.places]
-    demand([[r[2], r[3]] for r in decoded] == there and [r[1] for r in decoded] == list(range(len(there))), "the members")
-    demand(not any(r[4] or r[5] or r[7] or r[8] for r in decoded if r[2] is None), "a vacant place counts for nothing")
-    demand(root([leaf(record) for record in records]) == state[5], "the members' root")
-    apart = sum(r[5] >= 2 for r in decoded)
-    if apart > len(roster.members) - math.ceil(len(roster.members) * roster.threshold):
-        raised = min(roster.threshold + fractions.Fraction(15, 100), fractions.Fraction(9, 10))
-        demand(threshold >= max(roster.threshold, raised), "the threshold was raised")
-    parameters_bytes = blobs(fields, "parameters")[0]
-    parameters = cbor.decode(parameters_bytes)
-    demand(leaf(parameters_bytes) == state[6] and parameters[:3] == [16, *checkpoint["threshold"]], "the parameters")
-    weight = sum(r[4] for r in decoded if r[2] in signers)
-    demand(weight >= sum(r[4] for r in decoded) * threshold, "enough weight")
-    belief_bytes = blobs(fields, "belief")[0]
-    belief = cbor.decode(belief_bytes)
-    size, top = (int(fields["questions"][0]), state[4]) if belief[0] == 14 else (checkpoint["size"], checkpoint["root"])
-    demand(belief[0] in (12, 14, 18), "the kind of the belief")
-    demand(walk(leaf(belief_bytes), int(fields["index"][0]), size, blobs(fields, "proof")) == top, "the belief's proof")
-    return belief, signers, checkpoint

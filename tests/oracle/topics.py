@@ -1,5 +1,5 @@
 """Writes certificates of topics as docs/clients/formats.md describes them, with the keys of an invented group.
-Nothing here is taken from the C: a trie is hashed top down, from its definition."""
+Nothing here is taken from the C."""
 
 import functools
 import json
@@ -11,7 +11,7 @@ import cbor
 import covers
 import ed25519
 import readers
-from readers import leaf, root, sha256
+from readers import bit_of, halves, leaf, root, sha256, trie_root
 
 NAMES = ["north", "east", "south", "west"]
 SEEDS = [bytes([i + 1]) * 32 for i in range(4)]
@@ -30,22 +30,6 @@ Leaves = list[tuple[bytes, bytes]]  # keys and values
 
 def lines(word: str, *blobs: bytes) -> str:
     return "".join(f"{word} {b64encode(blob).decode()}\n" for blob in blobs)
-
-
-def bit_of(key: bytes, bit: int) -> int:
-    return key[bit // 8] >> 7 - bit % 8 & 1
-
-
-def halves(leaves: Leaves) -> tuple[int, list[Leaves]]:
-    bit = next(bit for bit in range(256) if any(bit_of(key, bit) != bit_of(leaves[0][0], bit) for key, _ in leaves))
-    return bit, [[one for one in leaves if bit_of(one[0], bit) == side] for side in (0, 1)]
-
-
-def trie_root(leaves: Leaves) -> bytes:
-    if len(leaves) < 2:
-        return sha256(b"\2", leaves[0][0], sha256(leaves[0][1])) if leaves else ZEROS
-    bit, sides = halves(leaves)
-    return sha256(bytes([3, bit]), *map(trie_root, sides))
 
 
 def search(word: str, leaves: Leaves, key: bytes) -> tuple[str, Leaves]:

@@ -13,6 +13,7 @@ sys.path[:0] = [str(SOURCE / "tests" / "oracle"), str(SOURCE / "tests" / "cluste
 import cbor  # pylint: disable=wrong-import-position
 import cose  # pylint: disable=wrong-import-position
 import readers  # pylint: disable=wrong-import-position
+import verifier  # pylint: disable=wrong-import-position
 from cluster import Cluster, Refused  # pylint: disable=wrong-import-position
 
 
@@ -93,8 +94,8 @@ def check_question(cluster, question, genesis, cases):
     """Members sign one root at one size, and the certificate has the same entry."""
     roots = {}
     file, _ = fetch(cluster.members[1], f"/v1/certificates/{question}")
-    belief, _, checkpoint = readers.read_certificate(file.decode(), pathlib.Path(cluster.genesis).read_text(encoding="utf-8"))
-    roots[checkpoint["size"]] = checkpoint["root"]
+    claim = verifier.verify(file, verifier.trust(pathlib.Path(cluster.genesis).read_text(encoding="utf-8")))
+    belief, roots[claim.signed.size] = claim.belief, claim.signed.root
     for member in cluster.members:
         cluster.wait_until(lambda m=member: fetch(m, f"/v1/receipts/{question}"), "the member has certified the verdict")
         entry, said = check_receipt(member, question, genesis, cases)

@@ -1,0 +1,449 @@
+"""Can a verifier be written from docs/clients/formats.md alone? This one was, and each part is named for the section
+or step that it follows. If it can't be kept right without reading src/, the page has a gap: mend the page first.
+
+`trust` gives a roster, `verify` checks a certificate against it, and `apply` brings a list up to date with a delta.
+They raise Refused or NotChecked."""
+
+import functools
+import re
+from collections.abc import Iterable
+from dataclasses import dataclass, field, replace
+from fractions import Fraction
+from math import ceil
+from typing import Any
+
+import covers
+import readers
+import records
+from readers import Refused, bit_of, demand, leaf, sha256, unbase64
+
+ZEROS = bytes(32)
+Path = list[tuple[int, bytes]]
+
+
+class NotChecked(Exception):
+    """The file needs a newer verifier, or a later roster."""
+
+
+# Text files
+
+
+def number(text: str, most: int = 2**64 - 1) -> int:
+    demand(re.fullmatch("0|[1-9][0-9]{0,19}", text) and int(text) <= most, "a number")
+    return int(text)
+
+
+def digest(text: str) -> bytes:
+    demand(len(data := unbase64(text)) == 32, "a hash")
+    return data
+
+
+class Lines:
+    def __init__(self, file: bytes) -> None:
+        self.file, self.at = file, 0
+
+    def line(self) -> str:
+        start, self.at = self.at, self.file.find(b"\n", self.at) + 1
+        demand(self.at > 0, "a line that ends")
+        try:
+            return self.file[start : self.at - 1].decode()
+        except UnicodeDecodeError:
+            raise Refused("UTF-8") from None
+
+    def rest(self) -> str:
+        return "".join(self.line() + "\n" for _ in self.file[self.at :].removesuffix(b"\n").split(b"\n"))
+
+    def version(self, name: str, newest: int) -> int:
+        start, _, digits = self.line().rpartition("/")
+        demand(start == f"credimus/{name}" and number(digits) > 0, f"a {name}")
+        if int(digits) > newest:
+            raise NotChecked(f"a newer {name}")
+        return int(digits)
+
+    def has(self, word: str) -> bool:
+        return self.file.startswith(f"{word} ".encode(), self.at)
+
+    def take(self, word: str) -> str:
+        demand(self.has(word), f"a line `{word}`")
+        return self.line()[len(word) + 1 :]
+
+    def all(self, word: str) -> list[str]:
+        return [self.take(word) for _ in iter(lambda: self.has(word), False)]
+
+    def path(self, word: str) -> Path:
+        return [(number(bit, 255), digest(other)) for bit, _, other in (it.partition(" ") for it in self.all(word))]
+
+    def with_path(self, word: str) -> tuple[str, Path]:
+        return self.take(word), self.path(f"{word}-branch")
+
+
+# Tries
+
+
+def key_of(text: str) -> bytes:
+    return sha256(text.encode())
+
+
+def climb(key: bytes, here: bytes, path: Path) -> bytes:
+    for bit, other in reversed(path):
+        here = sha256(bytes([3, bit]), *((other, here) if bit_of(key, bit) else (here, other)))
+    return here
+
+
+def trie_has(root: bytes, key: bytes, value: bytes, path: Path) -> bool:
+    return climb(key, sha256(b"\2", key, sha256(value)), path) == root
+
+
+def trie_lacks(root: bytes, key: bytes, path: Path, neighbour: bytes, value_hash: bytes) -> bool:
+    if root == ZEROS:
+        return (path, neighbour, value_hash) == ([], ZEROS, ZEROS)
+    return neighbour != key and climb(key, sha256(b"\2", neighbour, value_hash), path) == root
+
+
+# Rosters and handovers
+
+
+@dataclass(frozen=True)
+class Roster:
+    chain: bytes
+    epoch: int
+    height: int
+    base: Fraction
+    places: int
+    members: dict[int, list[Any]]  # name and key, by place
+    rules: int
+
+    @property
+    def quorum(self) -> int:
+        return ceil(len(self.members) * self.base)
+
+    def has_places_after(self, before: int) -> bool:
+        return self.places == before or (self.places > before and self.rules >= 5)
+
+
+def roster_after(old: Roster, data: bytes) -> Roster:
+    _, epoch, height, base, places, listed, *rules = records.read(data, 20)
+    members = {place: member for place, *member in listed}
+    new = Roster(old.chain, epoch, height, Fraction(*base), places, members, rules[0] if rules else 1)
+    demand(len(listed) >= (1 if new.rules >= 6 else 4), "enough members")
+    demand(listed == sorted(listed) and max(members) < places, "places in order")
+    demand(all(len(set(column)) == len(listed) for column in zip(*listed, strict=True)), "distinct members")
+    demand(new.has_places_after(old.places), "as many places")
+    return new
+
+
+def trust(genesis_json: str, roster_file: str | None = None) -> Roster:
+    genesis = readers.genesis_of(genesis_json)
+    members = {place: member for place, member in enumerate(genesis["places"]) if member}
+    places = len(genesis["places"])
+    first = Roster(genesis["chain"], 0, genesis["height"], genesis["threshold"], places, members, genesis["rules"])
+    if roster_file is None:
+        return first
+    lines = Lines(roster_file.encode())
+    demand(lines.line() == "credimus/roster/1" and digest(lines.take("chain")) == first.chain, "a roster of this chain")
+    return roster_after(first, unbase64(lines.take("roster")))
+
+
+def root_after(peaks: list[bytes], count: int, leaves: Iterable[bytes]) -> bytes:
+    demand(len(peaks) == count.bit_count(), "a peak for each bit")
+    for at, data in enumerate(leaves, count):
+        top = leaf(data)
+        while at & 1:
+            top, peaks, at = sha256(b"\1", peaks[0], top), peaks[1:], at >> 1
+        peaks = [top, *peaks]
+    return functools.reduce(lambda right, left: sha256(b"\1", left, right), peaks)
+
+
+def handover(old: Roster, data: bytes) -> Roster:
+    _, checkpoint, signatures, peaks, roster, state = records.read(data, 21)
+    height, size, root, epoch, *threshold = checkpoint
+    places, text = [place for place, _ in signatures], readers.checkpoint_text(old.chain, *checkpoint).encode()
+    demand(records.threshold(threshold) and places == sorted(set(places) & set(old.members)), "a handover")
+    demand(epoch == old.epoch and height > old.height, "handover, 1")
+    demand(len(places) >= old.quorum, "handover, 2")
+    demand(all(readers.is_signed(old.members[at][1], text, signature) for at, signature in signatures), "handover, 2")
+    demand(root_after(peaks, size - 2, [roster, state]) == root, "handover, 3")
+    new = roster_after(old, roster)
+    demand(records.read(state, 13)[1] == new.height == height, "handover, 4")
+    demand(new.epoch == epoch + 1, "handover, 5")
+    return new
+
+
+def raised(base: Fraction) -> Fraction:
+    value = max(base, min(Fraction(9, 10), base + Fraction(15, 100)))
+    return value if value.denominator <= 1000 else Fraction(ceil(value * 1000), 1000)
+
+
+# The signed state
+
+
+@dataclass(frozen=True)
+class Signed:
+    roster: Roster
+    signers: list[str]
+    size: int
+    root: bytes
+    state: list[Any]
+    later: list[bytes]
+    entries: list[str]
+
+
+def last_roster(lines: Lines, version: int, trusted: Roster) -> Roster:
+    first = number(lines.take("first-epoch")) if version > 1 and lines.has("first-epoch") else None
+    handovers, known = [unbase64(text) for text in lines.all("handover")], trusted.epoch - (first or 0)
+    demand(first != 0 and all(handovers) and (version > 1 or len(handovers) <= 256), "the lines of handovers")
+    if known < 0:
+        raise NotChecked("a later roster")
+    demand(known <= len(handovers), "step 1")
+    return functools.reduce(handover, handovers[known:], trusted)
+
+
+def note(text: str, roster: Roster) -> tuple[list[str], int, bytes, int, Fraction]:
+    """The signers, the log's size and root, the height, and the threshold in force."""
+    text, signers = readers.read_note(text, roster.members.values())
+    match = re.fullmatch(r".*\n(.*)\n(.*)\nheight (.*)\nepoch .*\nthreshold (.*)/(.*)\n", text)
+    if not match:
+        raise Refused("a checkpoint")
+    size, root, height, *threshold = number(match[1]), digest(match[2]), *map(number, match.groups()[2:])
+    demand(text == readers.checkpoint_text(roster.chain, height, size, root, roster.epoch, *threshold), "step 2")
+    demand(height > roster.height and records.threshold(threshold), "step 2")
+    share = Fraction(*threshold)
+    demand(share >= roster.base and len(signers) >= ceil(len(roster.members) * share), "step 4")
+    return signers, size, root, height, share
+
+
+def check_signers(roster: Roster, members: list[list[Any]], signers: list[str], share: Fraction) -> None:
+    apart, signed = sum(it[5] >= 2 for it in members), [it for it in members if it[2] in signers]
+    demand(apart <= len(roster.members) - roster.quorum or share >= raised(roster.base), "step 7")
+    if roster.rules == 1:
+        demand(sum(it[4] for it in signed) >= share * sum(it[4] for it in members), "step 8")
+    else:
+        demand(sum(it[9] == 0 for it in signed) >= roster.quorum, "step 8")
+
+
+def signed_state(lines: Lines, version: int, trusted: Roster) -> Signed:
+    """Reads from the line `state` to the end of the file."""
+    state_data, index = unbase64(lines.take("state")), number(lines.take("state-index"))
+    proof = [digest(text) for text in lines.all("state-proof")]
+    parameters_data, members_data = unbase64(lines.take("parameters")), [*map(unbase64, lines.all("member"))]
+    roster = last_roster(lines, version, trusted)
+    later, entries = ([*map(unbase64, lines.all("later"))], lines.all("entry")) if version > 1 else ([], [])
+    demand(all(0 < len(data) <= 48 * 1024 for data in later) and lines.line() == "", "the lines before the note")
+    signers, size, root, height, share = note(lines.rest(), roster)
+
+    state, parameters = records.read(state_data, 13), records.read(parameters_data, 16)
+    demand(len(state_data) <= 512 and (len(state) == 7 or state[9] <= state[3]), "a state record")
+    demand((version > 1) == (len(state) > 7) and state[1] == height and index == size - 1, "step 5")
+    demand(readers.walk(leaf(state_data), index, size, proof) == root, "step 5")
+
+    members = [records.read(data, 15) for data in members_data]
+    places = [[at, *roster.members.get(at, [None, ZEROS])] for at in range(roster.places)]
+    demand([it[1:4] for it in members] == places and readers.root([*map(leaf, members_data)]) == state[5], "step 6")
+    demand(leaf(parameters_data) == state[6] and (parameters[4] or [0])[0] <= height, "step 6")
+    demand(records.threshold(parameters[1:3]) and Fraction(*parameters[1:3]) == share, "step 6")
+    check_signers(roster, members, signers, share)
+    return Signed(roster, signers, size, root, state, later, entries)
+
+
+# Topics and entries
+
+
+@dataclass(frozen=True)
+class Topic:
+    name: str
+    hypotheses: list[str]
+    is_list: bool
+    root: bytes
+    count: int
+    has_covers: bool
+    witnesses: int | None  # from rules 6 on
+
+
+def topic_in(signed: Signed, text: str, path: Path) -> Topic:
+    _, name, terms, _, root, count, *later = records.read(unbase64(text), 23)
+    demand(trie_has(signed.state[8], key_of(name), unbase64(text), path), "the topic's path")
+    if not later or not records.fits(later[0], ["list", lambda _: True, lambda _: True]):
+        return Topic(name, terms[0], terms[1] == 1, root, count, False, None)
+    demand(terms[1] == 1 and records.fits(later[0], records.LIST_FIELD), "a list's terms")
+    return Topic(name, terms[0], True, root, count, later[0][1][1] == 1, later[0][2])
+
+
+@dataclass(frozen=True)
+class Entry:
+    text: str
+    subject: str
+    state: str
+    witnesses: int
+    below: str | None
+    witnesses_below: int
+
+
+def entry(text: str, topic: Topic) -> Entry:
+    columns = text.split("\t")
+    demand(len(text.encode()) <= 1024 and len(columns) >= 4 and all(map(records.text(1024), columns)), "an entry")
+    subject, outcome, support, state, by, below, *_ = *columns, "", ""
+    demand(records.SUBJECT(subject) and state in covers.PLACES, "an entry")
+    number(outcome, len(topic.hypotheses) - 1 if state == "decided" else 0)
+    found = Entry(text, subject, state, number(support, 256), None, 0)
+    demand(state != "free" or (by.startswith("by=") and topic.witnesses), "a free entry")
+    if not by.startswith("by="):
+        return found
+    found = replace(found, witnesses=number(by[3:], 256))
+    if not below.startswith("below="):
+        return found
+    parts = below[6:].split(",")
+    demand(len(parts) == 3 and parts[0] in covers.PLACES and number(parts[1], 256) >= 0, "below=")
+    return replace(found, below=parts[0], witnesses_below=number(parts[2], 256))
+
+
+def entry_in(topic: Topic, subject: str, text: str, path: Path) -> Entry:
+    found = entry(text, topic)
+    demand(found.subject == subject and trie_has(topic.root, key_of(subject), text.encode(), path), "an entry's path")
+    return found
+
+
+# The claims
+
+
+@dataclass(frozen=True)
+class Claim:
+    kind: str  # question, calibration, subject, absence or list
+    signed: Signed
+    belief: list[Any] = field(default_factory=list)
+    topic: Topic | None = None
+    subject: str | None = None
+    entries: dict[str, Entry] = field(default_factory=dict)  # all of a list, or those that are shown
+
+    @property
+    def height(self) -> int:
+        return self.signed.state[1]
+
+    def place(self, subject: str) -> str:
+        """In a list: listed, disputed or free."""
+        if self.topic and self.topic.has_covers:
+            return covers.nearest(subject, lambda it: self.entries[it].text if it in self.entries else None)[0]
+        return covers.place(self.entries[subject].text) if subject in self.entries else "free"
+
+    def witnesses(self) -> int | None:
+        if not self.topic or not self.topic.witnesses:
+            return None
+        if self.kind == "subject":
+            return next((it.witnesses for it in self.entries.values()), self.belief[21])
+        listed = [it.witnesses for it in self.entries.values() if covers.place(it.text) == "listed"]
+        below = [it.witnesses_below for it in self.entries.values() if it.below == "decided" and self.topic.has_covers]
+        return min([self.topic.witnesses, *listed, *below])
+
+
+def belief_in(signed: Signed, data: bytes, *kinds: int) -> list[Any]:
+    belief = records.read(data, *kinds)
+    demand(belief[11 if belief[0] == 18 else 15] <= signed.state[1], "the record's height")
+    return belief
+
+
+def a_question(data: bytes, lines: Lines, version: int, roster: Roster) -> Claim:
+    index, proof = number(lines.take("index")), [digest(text) for text in lines.all("proof")]
+    questions = number(lines.take("questions")) if lines.has("questions") else None
+    signed = signed_state(lines, version, roster)
+    belief = belief_in(signed, data, *((12, 18) if questions is None else (14,)))
+    size, root = (signed.size, signed.root) if questions is None else (questions, signed.state[4])
+    demand(readers.walk(leaf(data), index, size, proof) == root, "the record's proof")
+    if belief[0] == 18:
+        demand(signed.roster.has_places_after(len(belief[9])), "a skill for each place")
+        return Claim("calibration", signed, belief)
+    standing = belief[19][1] if len(belief) > 19 else None
+    demand(belief[0] == 14 or not standing or standing[1] == 1, "a verdict that is still current")
+    return Claim("question", signed, belief)
+
+
+def a_subject(data: bytes, lines: Lines, version: int, roster: Roster) -> Claim:
+    path, topic_lines = lines.path("branch"), lines.with_path("topic") if lines.has("topic") else None
+    signed = signed_state(lines, version, roster)
+    belief, topic = belief_in(signed, data, 14), topic_lines and topic_in(signed, *topic_lines)
+    demand(trie_has(signed.state[7], belief[1] + bytes(16), data, path), "the subject's path")
+    demand((topic and topic.name) == (belief[22] if len(belief) > 22 else None), "the subject's topic")
+    subject, own, entries = belief[19][0] if len(belief) > 19 else None, Lines((signed.later or [b""])[0]), {}
+    if topic and topic.witnesses and own.has("found"):
+        entries[subject] = entry_in(topic, subject or "", *own.with_path("found"))
+        demand(own.at == len(own.file), "nothing after the subject's entry")
+    return Claim("subject", signed, belief, topic, subject, entries)
+
+
+def lookup_lines(lines: Lines) -> tuple[Any, ...]:
+    if lines.has("found"):
+        return lines.with_path("found")
+    return lines.path("absent-branch"), digest(lines.take("neighbour-key")), digest(lines.take("neighbour-value"))
+
+
+def an_absence(topic_lines: tuple[str, Path], lines: Lines, version: int, roster: Roster) -> Claim:
+    subject, lookups = lines.take("absent"), [lookup_lines(lines) for _ in iter(lambda: lines.has("state"), True)]
+    signed = signed_state(lines, version, roster)
+    topic, entries = topic_in(signed, *topic_lines), {}
+
+    def lookup(text: str) -> str | None:
+        demand(lookups, "a lookup for each step")
+        if len(step := lookups.pop(0)) == 3:
+            demand(trie_lacks(topic.root, key_of(text), *step), "a neighbour's path")
+            return None
+        entries[text] = entry_in(topic, text, *step)
+        return step[0]
+
+    demand(records.SUBJECT(subject) and topic.is_list and (version == 3) == topic.has_covers, "an absence")
+    demand(covers.nearest(subject, lookup)[0] == "free" if topic.has_covers else not lookup(subject), "a free subject")
+    demand(not lookups and (subject not in entries or entries[subject].state == "free"), "an absence")
+    return Claim("absence", signed, topic=topic, subject=subject, entries=entries)
+
+
+def certificate(lines: Lines, roster: Roster) -> Claim:
+    """Checks all but the entries of a list."""
+    version = lines.version("certificate", 3)
+    if version < 3 and lines.has("belief"):
+        data = unbase64(lines.take("belief"))
+        return (a_question if version == 1 or lines.has("index") else a_subject)(data, lines, version, roster)
+    demand(version > 1, "the version of a topic")
+    topic_lines = lines.with_path("topic")
+    if lines.has("absent"):
+        return an_absence(topic_lines, lines, version, roster)
+    signed = signed_state(lines, version, roster)
+    topic = topic_in(signed, *topic_lines)
+    demand(topic.is_list and (topic.witnesses if version == 3 else not topic.has_covers), "a list of this version")
+    return Claim("list", signed, topic=topic)
+
+
+def ascend(subjects: list[str]) -> bool:
+    keys = [*map(key_of, subjects)]
+    return keys == sorted(set(keys))
+
+
+def whole_list(claim: Claim, topic: Topic, entries: list[Entry]) -> Claim:
+    root = readers.trie_root([(key_of(it.subject), it.text.encode()) for it in entries])
+    demand((root, len(entries)) == (topic.root, topic.count), "the whole list")
+    return replace(claim, entries={it.subject: it for it in entries})
+
+
+def verify(file: bytes, roster: Roster) -> Claim:
+    claim = certificate(Lines(file), roster)
+    if claim.kind != "list" or not claim.topic:
+        demand(not claim.signed.entries, "entries only in a list")
+        return claim
+    entries = [entry(text, claim.topic) for text in claim.signed.entries]
+    demand(ascend([it.subject for it in entries]), "ascending keys")
+    return whole_list(claim, claim.topic, entries)
+
+
+def apply(delta: bytes, roster: Roster, copy: Claim | None) -> Claim:
+    """Without a copy, to the empty list of height 0."""
+    lines, changes = Lines(delta), []
+    lines.version("delta", 1)
+    since = number(lines.take("since"))
+    while lines.has("entry") or lines.has("gone"):
+        changes.append(lines.line().partition(" "))
+    claim = certificate(lines, copy.signed.roster if copy else roster)
+    if claim.kind != "list" or not claim.topic or claim.signed.entries:
+        raise Refused("a list without entries")
+    old, height, topic = (copy.entries, copy.height, copy.topic) if copy else ({}, 0, claim.topic)
+    demand(topic and topic.name == claim.topic.name and since <= height <= claim.height, "a delta that fits")
+    new = [entry(text, claim.topic) if word == "entry" else None for word, _, text in changes]
+    subjects = [it.subject if it else text for it, (_, _, text) in zip(new, changes, strict=True)]
+    demand(len(subjects) <= 65536 and all(map(records.SUBJECT, subjects)) and ascend(subjects), "the changes")
+    entries = [it for it in (old | dict(zip(subjects, new, strict=True))).values() if it]
+    return whole_list(claim, claim.topic, sorted(entries, key=lambda it: key_of(it.subject)))
