@@ -19,7 +19,8 @@ import pages  # pylint: disable=wrong-import-position
 
 PAGE = SOURCE / "docs" / "clients" / "certificate-by-hand.md"
 EXAMPLE = SOURCE / "examples" / "verify"
-TOOLS = "base64 basenc cat csplit cut date head mv od printf sha256sum tac tail tr wc".split()
+CERTIFICATES = SOURCE / "examples" / "certificates"
+TOOLS = "base64 basenc cat csplit cut date head od printf sha256sum tac tail tr wc".split()
 
 
 def tools_only(folder):
@@ -35,20 +36,17 @@ def tools_only(folder):
 
 
 def printed(blocks, certificate, path, work):
-    work.mkdir()
-    (work / "answer.cert").write_text(certificate, encoding="utf-8")
-    shutil.copy(EXAMPLE / "genesis.json", work)
-    shutil.copy(EXAMPLE / "list.cert", work)
-    shutil.copy(EXAMPLE / "absent.cert", work)
+    shutil.copytree(CERTIFICATES, work)
+    (work / "list.cert").write_text(certificate, encoding="utf-8")
     return pages.run([block for block, _ in blocks], work, {"PATH": path, "LC_ALL": "C"}, 100)
 
 
 def main():
     page = PAGE.read_text(encoding="utf-8")
     blocks = pages.BLOCKS.findall(page)
-    certificate = (EXAMPLE / "answer.cert").read_text(encoding="utf-8")
+    certificate, answer = (path.read_text(encoding="utf-8") for path in (CERTIFICATES / "list.cert", EXAMPLE / "answer.cert"))
     vectors = json.loads((SOURCE / "tests" / "vectors" / "formats" / "vectors.json").read_text(encoding="utf-8"))
-    assert vectors["certificates"][0]["file"] == certificate, "examples/verify/answer.cert is not that of the vectors"
+    assert vectors["certificates"][0]["file"] == answer, "examples/verify/answer.cert is not that of the vectors"
     assert json.loads(vectors["genesis"]["json"]) == json.loads((EXAMPLE / "genesis.json").read_text(encoding="utf-8"))
     with tempfile.TemporaryDirectory(prefix="credimus-by-hand-") as name:
         folder = pathlib.Path(name)
@@ -61,7 +59,7 @@ def main():
         for (block, expected), got in zip(blocks, said):
             assert got == expected, f"the page says\n{expected}\nand this is printed:\n{got}\nby\n{block}"
         assert done.stderr == "", done.stderr
-        for number, word in enumerate(("belief ", "state ", "member ", "proof ", "height ", "north ")):
+        for number, word in enumerate(("topic ", "state ", "member ", "proof ", "height ", "m0 ", "entry ")):
             at = certificate.index(word) + len(word) + (0 if word == "height " else 12)
             changed = certificate[:at] + ("A" if certificate[at] not in "A1" else "2") + certificate[at + 1:]
             other, _ = printed(blocks, changed, path, folder / f"changed-{number}")
