@@ -122,7 +122,7 @@ conformance: all ## test with third-party TAXII clients and servers, COSE and Op
 	    CREDIMUS=$(BUILD)/credimus PYTHONPATH=tests/cluster $(BUILD)/conformance/bin/python $$test || failed="$$failed $$test"; \
 	    done; test -z "$$failed" || { echo "failed:$$failed"; exit 1; }
 
-demo: all ## run a demo on this machine: eight members, two liars, a partition, a certified block list
+demo: all ## run a demo on this machine: one block list, eight members, two liars, a firewall
 	@$(BUILD)/credimus demo
 
 bench: all ## run the benchmarks of docs/trust/PERFORMANCE.md
