@@ -1,7 +1,8 @@
 /* Fuzz target: subjects. Whatever the text, its subject fits, can be shown, is its own canonical spelling, and comes back
- * from the STIX pattern that it makes. */
+ * from the STIX pattern that it makes. A dotted quad is read as the C library reads it. */
 #include <stdlib.h>
 
+#include "../tests/unit/subject/quad_oracle.h"
 #include "codec/utf8.h"
 #include "require.h"
 #include "subject/subject.h"
@@ -18,6 +19,7 @@ static void fuzz_subject_check_same(struct slice text, const struct subject *sub
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     char pattern[SUBJECT_PATTERN_BYTES];
     struct subject subject;
+    require(quad_oracle_check(slice_of(data, bytes)) == NULL);
     if (!utf8_valid(slice_of(data, bytes))) return 0;
     subject_of(slice_of(data, bytes), &subject);
     require(subject.bytes == 0 || field_text_valid(subject_text(&subject), SUBJECT_BYTES_MAX));

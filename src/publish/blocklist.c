@@ -165,7 +165,7 @@ bool blocklist_withstands(const struct blocklist *list, uint32_t *ret_liars) {
 }
 
 void blocklist_free(struct blocklist *list) {
-    for (size_t i = 0; i < list->rows_count; i++) free(list->rows[i].text);
+    text_pages_free(&list->texts);
     free(list->rows);
     free(list->networks);
     free(list->holes.at);
@@ -175,19 +175,15 @@ void blocklist_free(struct blocklist *list) {
 
 /* The file. */
 
-static int blocklist_by_text(const void *a, const void *b) {
-    return strcmp(((const struct blocklist_row *)a)->text, ((const struct blocklist_row *)b)->text);
-}
-
 static int blocklist_by_rank(const void *left, const void *right) {
     const struct blocklist_row *a = left, *b = right;
-    return a->rank != b->rank ? a->rank > b->rank ? -1 : 1 : blocklist_by_text(a, b);
+    return a->rank != b->rank ? a->rank > b->rank ? -1 : 1 : strcmp(a->text, b->text);
 }
 
 /* The other rows block nothing of their own, but still free what they freed. */
 static void blocklist_keep_best(struct blocklist *list) {
     size_t kept = 0, taken = 0;
-    nesting_sort(list, blocklist_by_text);
+    nesting_sort(list);
     array_sort(list->rows, list->rows_count, sizeof *list->rows, blocklist_by_rank);
     for (size_t i = 0; i < list->rows_count; i++) {
         struct blocklist_row row = list->rows[i];
@@ -195,10 +191,7 @@ static void blocklist_keep_best(struct blocklist *list) {
             if (row.itself == BLOCKLIST_BLOCKS) row.itself = BLOCKLIST_INHERITS;
             if (row.below == BLOCKLIST_BLOCKS) row.below = BLOCKLIST_INHERITS;
         }
-        if (row.itself == BLOCKLIST_BLOCKS || nesting_is_nested_name(list, &row))
-            list->rows[kept++] = row;
-        else
-            free(row.text);
+        if (row.itself == BLOCKLIST_BLOCKS || nesting_is_nested_name(list, &row)) list->rows[kept++] = row;
     }
     list->rows_count = kept;
     list->counts[BLOCKLIST_LISTED] = num_min_u64(taken, list->choice.best);
@@ -212,7 +205,7 @@ void blocklist_settle(struct blocklist *list) {
     if (list->choice.best > 0) blocklist_keep_best(list);
     nesting_resolve_names(list);
     /* The rest of a cut network can equal another entry. */
-    nesting_sort(list, blocklist_by_text);
+    nesting_sort(list);
 }
 
 const char *blocklist_marking(enum marking marking) {

@@ -9,6 +9,7 @@
 #include <stdio.h>
 
 #include "publish/filter.h"
+#include "text/pages.h"
 #include "wire/topic.h"
 
 enum blocklist_format {
@@ -96,7 +97,7 @@ enum blocklist_saying { BLOCKLIST_INHERITS, BLOCKLIST_BLOCKS, BLOCKLIST_FREES };
 
 /* In a settled list no row inherits, and only names free anything. */
 struct blocklist_row {
-    char *text;
+    const char *text;
     uint32_t rank;
     uint32_t type;
     uint8_t itself; /* enum blocklist_saying */
@@ -111,6 +112,7 @@ struct blocklist {
     struct filter filter;
     struct blocklist_row *rows;
     size_t rows_count;
+    struct text_pages texts; /* of the rows */
     /* Listed networks, and what the list frees of them. They become rows when all entries are known. */
     struct blocklist_network {
         struct prefix prefix;

@@ -39,10 +39,16 @@ static bool syntax_list_holds(const struct subject *subject) {
     return subject->kind == SUBJECT_URL || strchr(subject->text, '#') == NULL;
 }
 
+/* Sorted rows have their texts all over the memory, so each is asked for a few lines ahead. */
 static void syntax_put_lines(FILE *out, const struct blocklist *list, const struct blocklist_label *label) {
-    const char *lead = list->choice.format == BLOCKLIST_HOSTS ? "0.0.0.0 " : "";
+    enum { AHEAD = 8 };
     (void)label;
-    for (size_t i = 0; i < list->rows_count; i++) (void)fprintf(out, "%s%s\n", lead, list->rows[i].text);
+    for (size_t i = 0; i < list->rows_count; i++) {
+        if (i + AHEAD < list->rows_count) __builtin_prefetch(list->rows[i + AHEAD].text);
+        if (list->choice.format == BLOCKLIST_HOSTS) (void)fputs_unlocked("0.0.0.0 ", out);
+        (void)fputs_unlocked(list->rows[i].text, out);
+        (void)putc_unlocked('\n', out);
+    }
 }
 
 /* nftables. A file is one transaction. It refills two sets and leaves the rest of their table alone. */

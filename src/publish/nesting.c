@@ -3,6 +3,7 @@
 #include "publish/blocklist_syntax.h"
 #include "subject/host.h"
 #include "text/array.h"
+#include "text/radix.h"
 
 static void nesting_append(struct blocklist *list, struct blocklist_row row) {
     list->rows = array_extended(list->rows, list->rows_count, sizeof *list->rows);
@@ -10,8 +11,7 @@ static void nesting_append(struct blocklist *list, struct blocklist_row row) {
 }
 
 void nesting_add_row(struct blocklist *list, const char *text, struct blocklist_row row) {
-    row.text = strdup(text);
-    CHECK(row.text != NULL);
+    row.text = text_pages_keep(&list->texts, text);
     nesting_append(list, row);
 }
 
@@ -19,12 +19,11 @@ static void nesting_merge(struct blocklist_row *kept, const struct blocklist_row
     if (other->rank > kept->rank) kept->rank = other->rank;
     if (other->itself > kept->itself) kept->itself = other->itself;
     if (other->below > kept->below) kept->below = other->below;
-    free(other->text);
 }
 
-void nesting_sort(struct blocklist *list, int (*compare)(const void *, const void *)) {
+/* Rows with the same text are neighbours. */
+static void nesting_merge_equal(struct blocklist *list) {
     size_t kept = 0;
-    array_sort(list->rows, list->rows_count, sizeof *list->rows, compare);
     for (size_t i = 0; i < list->rows_count; i++) {
         if (kept > 0 && strcmp(list->rows[kept - 1].text, list->rows[i].text) == 0)
             nesting_merge(&list->rows[kept - 1], &list->rows[i]);
@@ -32,6 +31,12 @@ void nesting_sort(struct blocklist *list, int (*compare)(const void *, const voi
             list->rows[kept++] = list->rows[i];
     }
     list->rows_count = kept;
+}
+
+void nesting_sort(struct blocklist *list) {
+    _Static_assert(offsetof(struct blocklist_row, text) == 0, "rows are sorted as texts");
+    radix_sort_texts(list->rows, list->rows_count, sizeof *list->rows);
+    nesting_merge_equal(list);
 }
 
 /* Networks. */
@@ -151,7 +156,6 @@ struct nesting_path {
     size_t count;
 };
 
-/* Takes the row's text. */
 static void nesting_write(struct blocklist *list, struct nesting_path *path, struct blocklist_row row) {
     bool turns = (row.below == BLOCKLIST_BLOCKS) != (row.turns % 2 == 1);
     CHECK(path->count < sizeof path->at / sizeof path->at[0]);
@@ -166,8 +170,7 @@ static void nesting_write_between(struct blocklist *list, struct nesting_path *p
     row.itself = row.below = BLOCKLIST_BLOCKS;
     for (size_t at = strlen(name) - strlen(path->at[path->count - 1].name) - 1; at-- > 0;) {
         if (name[at] != '.') continue;
-        row.text = strdup(name + at + 1);
-        CHECK(row.text != NULL);
+        row.text = name + at + 1;
         nesting_write(list, path, row);
     }
 }
@@ -183,10 +186,7 @@ static void nesting_resolve(struct blocklist *list, struct nesting_path *path, s
     struct blocklist_row meant = row;
     if (syntax->narrow != NULL) syntax->narrow(&row);
     list->narrowed += row.itself != meant.itself || row.below != meant.below;
-    if (row.itself == inherited && row.below == inherited) {
-        free(row.text);
-        return;
-    }
+    if (row.itself == inherited && row.below == inherited) return;
     if (is_covered && syntax->stops_at_names) nesting_write_between(list, path, row);
     nesting_write(list, path, row);
 }
@@ -201,7 +201,8 @@ void nesting_resolve_names(struct blocklist *list) {
     if (!has_names) return;
     if (has_cover) {
         nesting_add_allowed(list);
-        nesting_sort(list, nesting_by_labels);
+        array_sort(list->rows, list->rows_count, sizeof *list->rows, nesting_by_labels);
+        nesting_merge_equal(list);
     }
     struct blocklist_row *rows = list->rows;
     size_t count = list->rows_count;

@@ -15,7 +15,7 @@ void nesting_add_network(struct blocklist *list, struct prefix network, uint32_t
 /* Whether the row is one of those that nesting_resolve_names looks at. */
 bool nesting_is_nested_name(const struct blocklist *list, const struct blocklist_row *row);
 /* Sorts the rows, and merges those that have the same text. */
-void nesting_sort(struct blocklist *list, int (*compare)(const void *, const void *));
+void nesting_sort(struct blocklist *list);
 
 /* Makes rows of the listed networks, without their holes and what is reserved or allowed. */
 void nesting_cut_networks(struct blocklist *list);

@@ -47,6 +47,7 @@ void table_notes_add(struct table_notes *notes, struct column column, enum colum
 
 void reports_free(struct reports *reports) {
     free(reports->list);
+    free(reports->entries);
     free(reports->subjects);
     free(reports->text);
     *reports = (struct reports){0};
@@ -59,10 +60,6 @@ static void *reports_grow_list(void *list, uint32_t count, uint32_t *capacity, s
     list = realloc(list, *capacity * size);
     CHECK(list != NULL);
     return list;
-}
-
-struct slice reports_text(const struct reports *reports, struct report_text text) {
-    return slice_of(reports->text + text.at, text.bytes);
 }
 
 enum status reports_keep(struct reports *reports, struct slice text, struct report_text *ret_text) {
@@ -83,6 +80,24 @@ enum status reports_add(struct reports *reports, const struct report *report) {
     reports->list = reports_grow_list(reports->list, reports->count, &reports->capacity, sizeof *reports->list);
     reports->list[reports->count++] = *report;
     return STATUS_OK;
+}
+
+enum status reports_add_entry(struct reports *reports, const struct report *report) {
+    if (reports->count == REPORTS_MAX) return STATUS_TOO_MANY;
+    reports->entries =
+        reports_grow_list(reports->entries, reports->count, &reports->capacity, sizeof *reports->entries);
+    reports->entries[reports->count++] = report_entry_of(report);
+    return STATUS_OK;
+}
+
+void reports_unfold(struct reports *reports) {
+    if (reports->entries == NULL) return;
+    CHECK(reports->list == NULL);
+    reports->list = reallocarray(NULL, reports->capacity, sizeof *reports->list);
+    CHECK(reports->list != NULL);
+    for (uint32_t i = 0; i < reports->count; i++) reports->list[i] = reports_at(reports, i);
+    free(reports->entries);
+    reports->entries = NULL;
 }
 
 enum status reports_add_subject(struct reports *reports, const struct report_subject *subject) {

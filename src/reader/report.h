@@ -95,6 +95,20 @@ struct report {
     uint64_t before;            /* counts of the same kind, source and subject that come before it: reports_order */
 };
 
+/* All that tells the reports of a block list apart, in a seventh of their room. */
+struct report_entry {
+    struct report_text subject;
+    uint32_t line;   /* a file has at most TOKENS_BYTES_MAX */
+    uint8_t marking; /* enum marking */
+    uint8_t reach;   /* enum reach_of_name */
+    bool is_exception;
+};
+
+static inline struct report_entry report_entry_of(const struct report *report) {
+    return (struct report_entry){report->subject, (uint32_t)report->line, (uint8_t)report->marking,
+                                 (uint8_t)report->reach, report->is_exception};
+}
+
 static inline bool report_is_counted(const struct report *report) { return !report->is_recalled && !report->is_void; }
 /* Whether it only confirms the claim that it refers to, and so falls with it. An objection stands by itself. */
 static inline bool report_kind_leans(enum report_kind kind) {
@@ -167,9 +181,13 @@ struct reports {
     bool keeps_void;                /* what carries no evidence stays in the list, as withdrawn */
     /* A page of a feed, which the user can't correct: it may hold no reports, and invalid objects are skipped. */
     bool is_page;
-    bool has_covers; /* reports may reach below a name, or be exceptions; otherwise each stands alone */
+    bool has_covers;    /* reports may reach below a name, or be exceptions; otherwise each stands alone */
+    bool keeps_entries; /* a block list stays in `entries`, for a caller that only uses reports_at */
 
     struct report *list;
+    /* While a block list is read, these stand in for `list`, and `common` has what they leave out. */
+    struct report_entry *entries;
+    struct report common;
     uint32_t count;
     uint32_t capacity;
     struct report_subject *subjects; /* those that the file describes; others may be reported on */
@@ -213,15 +231,34 @@ static inline struct marking_reader reports_markings(struct reports *reports) {
     return meaning_markings(reports_meanings(reports));
 }
 
+/* From `list` or `entries`, whichever is in use. */
+static inline struct report reports_at(const struct reports *reports, uint32_t index) {
+    if (reports->entries == NULL) return reports->list[index];
+    const struct report_entry *entry = &reports->entries[index];
+    struct report report = reports->common;
+    report.about = report.subject = entry->subject;
+    report.line = entry->line;
+    report.marking = (enum marking)entry->marking;
+    report.reach = (enum reach_of_name)entry->reach;
+    report.is_exception = entry->is_exception;
+    return report;
+}
+
 /* All zeros is an empty list. Frees what it holds. */
 void reports_free(struct reports *reports);
 /* The text is valid until the next reports_keep. */
-struct slice reports_text(const struct reports *reports, struct report_text text);
+static inline struct slice reports_text(const struct reports *reports, struct report_text text) {
+    return slice_of(reports->text + text.at, text.bytes);
+}
 /* Copies a text into the store; STATUS_TOO_LARGE. */
 enum status reports_keep(struct reports *reports, struct slice text, struct report_text *ret_text) MUST_USE;
 /* STATUS_TOO_MANY beyond REPORTS_MAX. */
 enum status reports_add(struct reports *reports, const struct report *report) MUST_USE;
 enum status reports_add_subject(struct reports *reports, const struct report_subject *subject) MUST_USE;
+/* The report is `common` but for what an entry holds, and `list` is not in use. */
+enum status reports_add_entry(struct reports *reports, const struct report *report) MUST_USE;
+/* Turns `entries` into `list`. */
+void reports_unfold(struct reports *reports);
 
 /* When it stops counting, by its validity or by its time and the span; else REPORT_ENDLESS. */
 uint64_t reports_end_us(const struct reports *reports, const struct report *report);

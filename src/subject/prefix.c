@@ -4,6 +4,7 @@
 #include <arpa/inet.h>
 #include <stdio.h>
 
+#include "codec/ipv4.h"
 #include "text/array.h"
 
 static uint8_t prefix_width(const struct prefix *prefix) { return prefix->is_v6 ? 128 : 32; }
@@ -12,7 +13,9 @@ bool prefix_is_address(const struct prefix *prefix) { return prefix->bits == pre
 
 struct prefix prefix_of(const char *text) {
     char address[PREFIX_TEXT_BYTES] = "";
-    struct prefix prefix = {.is_v6 = strchr(text, ':') != NULL};
+    struct prefix prefix = {.bits = 8 * IPV4_BYTES};
+    if (ipv4_read(slice_of_text(text), prefix.bytes)) return prefix;
+    prefix.is_v6 = strchr(text, ':') != NULL;
     size_t bytes = strcspn(text, "/");
     CHECK(bytes < sizeof address);
     memcpy(address, text, bytes);

@@ -6,6 +6,7 @@
 #include <strings.h>
 
 #include "base/check.h"
+#include "codec/ipv4.h"
 #include "codec/utf8.h"
 #include "crypto/sha256.h"
 #include "subject/host.h"
@@ -27,9 +28,11 @@ const char *subject_kind_name(enum subject_kind kind) {
 static void subject_set(enum subject_kind kind, struct slice text, struct subject *ret_subject) {
     struct hash hash;
     char hex[HASH_HEX_BYTES + 1];
-    *ret_subject = (struct subject){.kind = kind, .bytes = (uint32_t)text.bytes};
     if (text.bytes <= SUBJECT_BYTES_MAX) {
-        if (text.bytes > 0) memcpy(ret_subject->text, text.data, text.bytes);
+        if (text.bytes > 0) memmove(ret_subject->text, text.data, text.bytes);
+        ret_subject->text[text.bytes] = '\0';
+        ret_subject->kind = kind;
+        ret_subject->bytes = (uint32_t)text.bytes;
         return;
     }
     sha256_of(text, &hash);
@@ -174,6 +177,11 @@ static bool subject_is_word(struct slice text) {
 }
 
 bool subject_of_indicator(struct slice text, struct subject *ret_subject) {
+    uint8_t address[IPV4_BYTES];
+    if (ipv4_read(text, address)) {
+        subject_set(SUBJECT_ADDRESS, text, ret_subject);
+        return true;
+    }
     if (subject_is_word(text) && read_any(text, ret_subject)) return true;
     size_t bytes;
     char *plain = plain_text(text, &bytes);

@@ -1,5 +1,6 @@
 text_deps = [base_dep, codec_dep, jansson, unistring]
 text_lib = static_library('text',
-  'fields.c', 'json.c', 'plain.c', 'refusal.c', 'scan.c', 'substrings.c', 'text.c', 'words.c',
+  'dictionary.c', 'fields.c', 'json.c', 'pages.c', 'plain.c', 'radix.c', 'refusal.c',
+  'scan.c', 'substrings.c', 'text.c', 'words.c',
   include_directories: source_root, dependencies: text_deps)
 text_dep = declare_dependency(link_with: text_lib, include_directories: source_root, dependencies: text_deps)

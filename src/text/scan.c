@@ -41,9 +41,18 @@ struct slice scan_word(struct slice *rest) {
     return word;
 }
 
+/* Whether one of eight bytes is a control character up to the carriage return (Hacker's Delight, 6-1). */
+static bool scan_may_end_line(const uint8_t *bytes) {
+    const uint64_t ones = UINT64_MAX / UINT8_MAX;
+    uint64_t word;
+    memcpy(&word, bytes, sizeof word);
+    return ((word - ones * ('\r' + 1)) & ~word & ones * 0x80) != 0;
+}
+
 struct slice scan_line(struct slice *rest) {
     const struct slice text = *rest;
     size_t bytes = 0;
+    while (text.bytes - bytes >= sizeof(uint64_t) && !scan_may_end_line(text.data + bytes)) bytes += sizeof(uint64_t);
     while (bytes < text.bytes && text.data[bytes] != '\n' && text.data[bytes] != '\r') bytes++;
     size_t end = bytes + (bytes < text.bytes && text.data[bytes] == '\r');
     *rest = scan_from(text, end + (end < text.bytes && text.data[end] == '\n'));

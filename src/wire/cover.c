@@ -1,6 +1,7 @@
 #include "wire/cover.h"
 
 #include "base/num.h"
+#include "codec/ipv4.h"
 
 enum { COVER_NAME_BYTES_MAX = 253, COVER_ADDRESS_TEXT_BYTES = 48, COVER_GROUPS = 8 };
 
@@ -26,15 +27,6 @@ static uint32_t cover_take_number(struct slice text, size_t *at, uint32_t base) 
         number = (number * base + digit) & 0xffff;
     }
     return number;
-}
-
-static size_t cover_take_v4(struct slice text, uint8_t *ret_bytes) {
-    size_t at = 0;
-    for (size_t i = 0; i < 4; i++) {
-        at += i > 0;
-        ret_bytes[i] = (uint8_t)cover_take_number(text, &at, 10);
-    }
-    return at;
 }
 
 static size_t cover_take_v6(struct slice text, uint8_t *ret_bytes) {
@@ -107,7 +99,7 @@ static bool cover_read_address(struct slice text, struct cover_key *key) {
     if (text.bytes > sizeof spelled) return false;
     key->bytes[0] = is_v6 ? '6' : '4';
     memset(key->bytes + 1, 0, 16);
-    size_t at = (is_v6 ? cover_take_v6 : cover_take_v4)(text, key->bytes + 1) + 1;
+    size_t at = (is_v6 ? cover_take_v6 : ipv4_take)(text, key->bytes + 1) + 1;
     if (!cover_cut_address(key, at > text.bytes ? cover_width(key) : cover_take_number(text, &at, 10))) return false;
     cover_put_address(&writer, key);
     return slice_equal(writer_slice(&writer), text);
@@ -170,6 +162,11 @@ static void cover_put_url(struct writer *writer, struct slice url) {
 enum cover_kind cover_key_of(struct slice subject, struct cover_key *ret_key) {
     struct writer writer = writer_of(ret_key->bytes, sizeof ret_key->bytes);
     enum cover_kind kind = COVER_NONE;
+    if (ipv4_read(subject, ret_key->bytes + 1)) {
+        ret_key->bytes[0] = '4';
+        ret_key->bits = 8 + 8 * IPV4_BYTES;
+        return ret_key->kind = COVER_ADDRESS;
+    }
     if (subject.bytes > 0 && subject.bytes <= SUBJECT_BYTES_MAX) {
         if (cover_after_scheme(subject).bytes > 0 && memchr(subject.data, 0, subject.bytes) == NULL) {
             kind = COVER_URL;

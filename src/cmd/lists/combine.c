@@ -32,7 +32,7 @@ static const struct option_spec options[] = {
     {"decimals", "N", "readings: how many are kept (default 3)", 0},
     {"format", LIST_OUTPUT_FORMATS, "lists: default list", 0},
     {"exact", NULL, "lists: a network or domain does not count for what lies in it", 0},
-    {"witnesses", "N", "lists: how many files an entry takes (default: more than a third, and at least 3)", 0},
+    {"witnesses", "N", "lists: how many files an entry takes (default: a third, and at least 3)", 0},
     {"best", "N", "lists: only the N entries that matter most to you; needs --like", 0},
     {"like", "FILE", "lists: what you have seen yourself; it is a witness only if it is also among the files", 0},
     LIST_OUTPUT_OPTIONS,
@@ -44,14 +44,14 @@ enum { OPTION_GUIDE = sizeof options / sizeof options[0] - 1 - GUIDE_OPTIONS };
 struct combine {
     struct list_output output;
     struct topic_terms terms;
-    struct reports reports[MEMBERS_MAX];
-    struct claims claims[MEMBERS_MAX];
+    struct merged merged;
     char names[MEMBERS_MAX][SOURCE_NAME_BYTES];
     struct overlap overlap;
-    uint32_t own; /* the place of --like: among the files, or just after them */
+    uint32_t own; /* the place of --like: among the files, just after them, or MERGE_UNRANKED */
 };
 
-static int combine_read(struct engine_run *run, struct input *first, struct combine *combine, uint32_t i) {
+static int combine_read(struct engine_run *run, struct input *first, struct combine *combine, struct merger *merger,
+                        uint32_t i) {
     const struct invocation *invocation = run->invocation;
     const char *place =
         i < invocation->arguments_count ? invocation->arguments[i] : option_text(invocation, COMBINE_LIKE, NULL);
@@ -59,9 +59,20 @@ static int combine_read(struct engine_run *run, struct input *first, struct comb
     secrets_name_place(place, combine->names[i], SOURCE_NAME_BYTES);
     screen_clean(combine->names[i]);
     enum status status = i > 0 ? input_load(&run->importer, place, &input) : STATUS_OK;
-    if (status == STATUS_OK)
-        status = input_claims(&run->importer, i > 0 ? &input : first, &combine->reports[i], &combine->claims[i]);
+    if (status == STATUS_OK) status = input_merge(&run->importer, i > 0 ? &input : first, merger);
     return engine_exit(run, status);
+}
+
+static int combine_merge(struct engine_run *run, struct input *first, struct combine *combine) {
+    uint32_t count = run->invocation->arguments_count;
+    struct merger *merger = merger_open(count, combine->own, &combine->terms);
+    int code = COMMAND_DONE;
+    run->importer.is_exact = combine->terms.list.is_exact;
+    for (uint32_t i = 0; i < count + (combine->own == count) && code == COMMAND_DONE; i++)
+        code = combine_read(run, first, combine, merger, i);
+    if (code == COMMAND_DONE) combine->merged = merger_list(merger, &combine->output.list, &combine->overlap);
+    merger_close(merger);
+    return code;
 }
 
 static void combine_print_overlap(const struct combine *combine, uint32_t count) {
@@ -72,9 +83,7 @@ static void combine_print_overlap(const struct combine *combine, uint32_t count)
     json_decref(json);
 }
 
-static void combine_warn_of_too_few(const struct combine *combine, uint32_t count, uint32_t support) {
-    uint32_t speaking = 0;
-    for (uint32_t i = 0; i < count; i++) speaking += combine->claims[i].count > 0;
+static void combine_warn_of_too_few(uint32_t speaking, uint32_t support) {
     if (speaking > support) return;
     (void)fprintf(
         stderr,
@@ -96,13 +105,12 @@ static void combine_warn_of_objections(const struct combine *combine, const stru
 
 static int combine_write(const struct invocation *invocation, struct combine *combine) {
     uint32_t count = invocation->arguments_count, support = combine->output.list.choice.min_support;
-    struct merged merged = merge_sources(combine->claims, count, combine->own, &combine->terms, &combine->output.list,
-                                         &combine->overlap);
+    const struct merged *merged = &combine->merged;
     int code = list_output_write(&combine->output, slice_of_text(TOPIC_THREATS), combine->terms.marking);
     if (code != COMMAND_DONE) return code;
     combine_print_overlap(combine, count);
-    combine_warn_of_too_few(combine, count, support >= merged.witnesses ? support : merged.witnesses - 1);
-    combine_warn_of_objections(combine, &merged.spent);
+    combine_warn_of_too_few(merged->speaking, support >= merged->witnesses ? support : merged->witnesses - 1);
+    combine_warn_of_objections(combine, &merged->spent);
     return COMMAND_DONE;
 }
 
@@ -135,7 +143,7 @@ static int combine_choose_best(const struct invocation *invocation, struct combi
     if (own == MEMBERS_MAX)
         return command_misuse(invocation, "with --like, there can be at most %d other files", MEMBERS_MAX - 1);
     combine->output.list.choice.best = (uint32_t)best;
-    combine->own = own;
+    combine->own = like != NULL ? own : MERGE_UNRANKED;
     return COMMAND_DONE;
 }
 
@@ -151,14 +159,8 @@ static int combine_lists(struct engine_run *run, struct input *first) {
     if (code == COMMAND_DONE)
         code = combine_choose_terms(invocation, combine->output.list.choice.min_support, &combine->terms);
     if (code == COMMAND_DONE) code = combine_choose_best(invocation, combine);
-    uint32_t count = invocation->arguments_count + (combine->own == invocation->arguments_count);
-    run->importer.is_exact = combine->terms.list.is_exact;
-    for (uint32_t i = 0; i < count && code == COMMAND_DONE; i++) code = combine_read(run, first, combine, i);
+    if (code == COMMAND_DONE) code = combine_merge(run, first, combine);
     if (code == COMMAND_DONE) code = combine_write(invocation, combine);
-    for (uint32_t i = 0; i < count; i++) {
-        claims_free(&combine->claims[i]);
-        reports_free(&combine->reports[i]);
-    }
     list_output_close(&combine->output);
     free(combine);
     return code;

@@ -42,7 +42,7 @@ void account_of_reports(const struct reports *reports, const struct model *model
     uint64_t *fates = account.fates;
     remarks_view(&reports->remarks, &account.remarks);
     if (reports->is_list && reports->count > 0)
-        fates[account_weigh(reports, model, reports->list[0])] = reports->count - reports->spared;
+        fates[account_weigh(reports, model, reports_at(reports, 0))] = reports->count - reports->spared;
     for (uint32_t i = 0; i < reports->count && !reports->is_list; i++)
         if (reports->list[i].omission == OMISSION_NONE && report_is_counted(&reports->list[i]))
             fates[account_weigh(reports, model, reports->list[i])]++;

@@ -32,12 +32,17 @@ const struct claim *claims_find(const struct claims *claims, struct slice subjec
     return slot > 0 ? &claims->list[slot - 1] : NULL;
 }
 
-static void claims_add(struct claims *claims, struct claim claim) {
-    uint32_t *slot = claims_slot(claims, claim.subject);
+static void claims_add(void *context, const struct claim *claim) {
+    struct claims *claims = context;
+    uint32_t *slot = claims_slot(claims, claim->subject);
     if (*slot != 0) return;
-    if (llabs(claim.llr) > ITEM_LIMIT_QUANTA) claim.llr = claim.llr > 0 ? ITEM_LIMIT_QUANTA : -ITEM_LIMIT_QUANTA;
-    claims->list[claims->count++] = claim;
+    claims->list[claims->count++] = *claim;
     *slot = claims->count;
+}
+
+static void claims_pass(const struct claim_taker *taker, struct claim claim) {
+    if (llabs(claim.llr) > ITEM_LIMIT_QUANTA) claim.llr = claim.llr > 0 ? ITEM_LIMIT_QUANTA : -ITEM_LIMIT_QUANTA;
+    taker->take(taker->context, &claim);
 }
 
 static enum status claims_weigh(const struct reports *reports, const struct model *model, const struct report *report,
@@ -53,18 +58,20 @@ static enum status claims_weigh(const struct reports *reports, const struct mode
                       status == STATUS_NOT_FOUND ? "the model has no row for it" : status_text(status));
 }
 
-/* All entries of a list weigh the same, and one that is repeated counts once. */
-static enum status claims_of_list(const struct reports *reports, const struct model *model, struct claims *claims,
+/* All entries of a list weigh the same. */
+static enum status claims_of_list(const struct reports *reports, const struct model *model, struct claim_taker *taker,
                                   struct blame *ret_blame) {
     int64_t llr = 0;
     if (reports->count == 0) return STATUS_OK;
-    struct report entry = reports->list[0];
+    struct report entry = reports_at(reports, 0);
     entry.is_exception = false;
     TRY(claims_weigh(reports, model, &entry, &llr, ret_blame));
-    for (const struct report *report = reports->list; report < reports->list + reports->count && llr != 0; report++)
-        claims_add(claims, (struct claim){.subject = reports_text(reports, report->subject),
-                                          .llr = report->is_exception ? 0 : llr,
-                                          .reach = report->reach});
+    for (uint32_t i = 0; i < reports->count && llr != 0; i++) {
+        const struct report report = reports_at(reports, i);
+        claims_pass(taker, (struct claim){.subject = reports_text(reports, report.subject),
+                                          .llr = report.is_exception ? 0 : llr,
+                                          .reach = report.reach});
+    }
     return STATUS_OK;
 }
 
@@ -75,8 +82,8 @@ struct claims_side {
 };
 
 /* A claim reaches as far, and lasts as long, as any report on its side. 2^20 weights below 2^36 can't overflow. */
-static enum status claims_of_ordered(const struct reports *reports, const struct model *model, struct claims *claims,
-                                     struct blame *ret_blame) {
+static enum status claims_of_ordered(const struct reports *reports, const struct model *model,
+                                     struct claim_taker *taker, struct blame *ret_blame) {
     struct claims_side sides[2] = {{0}};
     int64_t sum = 0;
     for (uint32_t i = 0; i < reports->count; i++) {
@@ -84,7 +91,7 @@ static enum status claims_of_ordered(const struct reports *reports, const struct
         struct slice subject = reports_text(reports, report->subject);
         int64_t llr;
         TRY(claims_weigh(reports, model, report, &llr, ret_blame));
-        claims->unexplained += report->is_unexplained && !report->is_foreign;
+        taker->unexplained += report->is_unexplained && !report->is_foreign;
         if (!report->is_unexplained && llr != 0) {
             sum += llr;
             sides[llr > 0].is_below |= report->reach == REACH_AND_BELOW;
@@ -93,12 +100,18 @@ static enum status claims_of_ordered(const struct reports *reports, const struct
         if (i + 1 < reports->count && slice_equal(subject, reports_text(reports, report[1].subject))) continue;
         const struct claims_side *side = &sides[sum > 0];
         if (sum != 0)
-            claims_add(claims, (struct claim){subject, sum, side->is_below ? REACH_AND_BELOW : REACH_ITSELF,
+            claims_pass(taker, (struct claim){subject, sum, side->is_below ? REACH_AND_BELOW : REACH_ITSELF,
                                               side->until_us == REPORT_ENDLESS ? 0 : side->until_us});
         sum = 0;
         memset(sides, 0, sizeof sides);
     }
     return STATUS_OK;
+}
+
+enum status claims_each(const struct reports *reports, const struct model *model, struct claim_taker *taker,
+                        struct blame *ret_blame) {
+    CHECK(model->hypotheses_count == 2);
+    return (reports->is_list ? claims_of_list : claims_of_ordered)(reports, model, taker, ret_blame);
 }
 
 enum status claims_of(const struct reports *reports, const struct model *model, struct claims *ret_claims,
@@ -108,9 +121,12 @@ enum status claims_of(const struct reports *reports, const struct model *model, 
     *ret_claims = (struct claims){.list = calloc(reports->count + 1, sizeof *ret_claims->list),
                                   .slots = calloc(slots, sizeof *ret_claims->slots),
                                   .mask = slots - 1};
-    CHECK(model->hypotheses_count == 2 && ret_claims->list != NULL && ret_claims->slots != NULL);
+    CHECK(ret_claims->list != NULL && ret_claims->slots != NULL);
     MUST(getentropy(&ret_claims->seed, sizeof ret_claims->seed));
-    return (reports->is_list ? claims_of_list : claims_of_ordered)(reports, model, ret_claims, ret_blame);
+    struct claim_taker taker = {.take = claims_add, .context = ret_claims};
+    TRY(claims_each(reports, model, &taker, ret_blame));
+    ret_claims->unexplained = taker.unexplained;
+    return STATUS_OK;
 }
 
 void claims_free(struct claims *claims) {

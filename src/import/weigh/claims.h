@@ -31,4 +31,15 @@ enum status claims_of(const struct reports *reports, const struct model *model, 
 const struct claim *claims_find(const struct claims *claims, struct slice subject);
 void claims_free(struct claims *claims);
 
+struct claim_taker {
+    /* A list may repeat a subject. Only its first claim counts. */
+    void (*take)(void *context, const struct claim *claim);
+    void *context;
+    uint32_t unexplained; /* grows as in struct claims */
+};
+
+/* As claims_of, for a caller that has an index of its own. */
+enum status claims_each(const struct reports *reports, const struct model *model, struct claim_taker *taker,
+                        struct blame *ret_blame) MUST_USE;
+
 #endif

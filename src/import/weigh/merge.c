@@ -3,13 +3,11 @@
  * that can bear on others are sorted; any other finds the nearest of them by bisection. */
 #include "import/weigh/merge.h"
 
-#include <sys/random.h>
-
 #include "belief/hearing.h"
 #include "belief/huber.h"
-#include "crypto/short_hash.h"
 #include "publish/ranking.h"
 #include "text/array.h"
+#include "text/dictionary.h"
 
 struct merge_pattern {
     int64_t llr;
@@ -19,37 +17,36 @@ struct merge_pattern {
     uint32_t newest_child;
     uint32_t subjects;
     bool bears; /* some claim of it is more than a plain listing */
-    /* The last placement that it got and that depended on nothing else but these. */
-    bool is_placed;
-    enum cover_kind kind;
-    const struct merge_cover *above;
-    struct placement placement;
-};
-
-struct merge_row {
-    const struct claim *claim; /* the first on its subject */
-    uint32_t pattern;
-    uint32_t hash;
+    /* The last placements that it got and that depended on nothing else but these: outside all covers, and within one. */
+    struct merge_memo {
+        bool is_placed;
+        enum cover_kind kind;
+        const struct merge_cover *above;
+        struct placement placement;
+    } memos[2];
 };
 
 /* A row that can bear on others. */
 struct merge_cover {
     struct cover_bits key; /* owned */
     enum cover_kind kind;
-    const struct merge_row *row;
+    const struct dictionary_entry *row;
     const struct merge_cover *above; /* the nearest, or NULL */
     struct placement placement;
+};
+
+/* A key's **head** is its first 64 bits as a number. Keys with different heads are in the order of those. */
+struct merge_span {
+    uint64_t head; /* of a cover */
+    uint64_t last; /* the highest head within it or any cover above it */
 };
 
 struct merge {
     struct merge_pattern *patterns;
     uint32_t patterns_count;
-    struct merge_row *rows;
-    uint32_t rows_count;
-    uint32_t *slots; /* a row's index plus one, or 0; at most half are used */
-    uint32_t mask;
-    struct hash key;            /* random, so that no publisher can make subjects collide */
+    struct dictionary rows;     /* each subject, with its pattern as the value */
     struct merge_cover *covers; /* in the order of their keys */
+    struct merge_span *spans;   /* the same, in few cache lines */
     size_t covers_count;
     struct list_rule rule;
     struct question_context context;
@@ -58,21 +55,7 @@ struct merge {
     uint32_t held[MEMBERS_MAX];
     struct merge_ranks *ranks; /* NULL: no entry is ranked */
 };
-_Static_assert((uint64_t)MEMBERS_MAX *REPORTS_MAX <= UINT32_MAX / 4, "claims and slots are counted in 32 bits");
-
-static struct merge_row *merge_row_of(struct merge *merge, const struct claim *claim) {
-    uint32_t hash = (uint32_t)short_hash(&merge->key, claim->subject);
-    for (uint32_t at = hash;; at++) {
-        uint32_t *slot = &merge->slots[at & merge->mask];
-        if (*slot == 0) {
-            merge->rows[merge->rows_count] = (struct merge_row){.claim = claim, .hash = hash};
-            *slot = ++merge->rows_count;
-            return &merge->rows[*slot - 1];
-        }
-        struct merge_row *row = &merge->rows[*slot - 1];
-        if (row->hash == hash && slice_equal(row->claim->subject, claim->subject)) return row;
-    }
-}
+_Static_assert((uint64_t)MEMBERS_MAX *REPORTS_MAX <= UINT32_MAX / 2, "patterns are counted in 32 bits");
 
 /* Only the newest child is tried. A source with mixed weights may so repeat a pattern, which only costs time. */
 static uint32_t merge_extend(struct merge *merge, uint32_t parent, uint32_t source, const struct claim *claim) {
@@ -89,33 +72,27 @@ static uint32_t merge_extend(struct merge *merge, uint32_t parent, uint32_t sour
     return child;
 }
 
-static struct merge merge_gather(const struct claims *sources, uint32_t count) {
-    uint32_t claims = 1, slots = 2;
-    for (uint32_t s = 0; s < count; s++) claims += sources[s].count;
-    while (slots < 2 * claims) slots *= 2;
-    struct merge merge = {.patterns = calloc(1, sizeof *merge.patterns),
-                          .patterns_count = 1,
-                          .rows = calloc(claims, sizeof *merge.rows),
-                          .slots = calloc(slots, sizeof *merge.slots),
-                          .mask = slots - 1};
-    CHECK(merge.patterns != NULL && merge.rows != NULL && merge.slots != NULL);
-    MUST(getentropy(merge.key.bytes, sizeof merge.key.bytes));
-    for (uint32_t s = 0; s < count; s++) {
-        for (uint32_t i = 0; i < sources[s].count; i++) {
-            struct merge_row *row = merge_row_of(&merge, &sources[s].list[i]);
-            row->pattern = merge_extend(&merge, row->pattern, s, &sources[s].list[i]);
-        }
+/* Sources come in their order, so a row that has this one's claim has it last. */
+static void merge_gather(struct merge *merge, uint32_t source, const struct claim *claims, uint32_t count) {
+    struct slice subjects[DICTIONARY_BATCH_MAX] = {{0}};
+    struct dictionary_entry *rows[DICTIONARY_BATCH_MAX];
+    for (uint32_t i = 0; i < count; i++) subjects[i] = claims[i].subject;
+    dictionary_enter(&merge->rows, subjects, count, rows);
+    for (uint32_t i = 0; i < count; i++) {
+        uint32_t before = rows[i]->value;
+        if (merge->patterns[before].source == source) continue;
+        rows[i]->value = merge_extend(merge, before, source, &claims[i]);
+        merge->patterns[before].subjects -= before != 0;
+        merge->patterns[rows[i]->value].subjects++;
     }
-    for (uint32_t i = 0; i < merge.rows_count; i++) merge.patterns[merge.rows[i].pattern].subjects++;
-    return merge;
 }
 
 /* Covers. */
 
 /* Networks and URLs have a slash. */
-static bool merge_bears(const struct merge *merge, const struct merge_row *row) {
-    struct slice subject = row->claim->subject;
-    return merge->patterns[row->pattern].bears || memchr(subject.data, '/', subject.bytes) != NULL;
+static bool merge_bears(const struct merge *merge, const struct dictionary_entry *row) {
+    struct slice subject = dictionary_text(row);
+    return merge->patterns[row->value].bears || memchr(subject.data, '/', subject.bytes) != NULL;
 }
 
 static int merge_covers_compare(const void *a, const void *b) {
@@ -128,10 +105,17 @@ static const struct merge_cover *merge_climb(const struct merge_cover *before, s
     return before;
 }
 
+static uint64_t merge_head(struct cover_bits key) {
+    uint64_t head = 0;
+    for (size_t i = 0; i < sizeof head && i < cover_bytes(key.count); i++)
+        head |= (uint64_t)key.bytes[i] << (56 - 8 * i);
+    return head;
+}
+
 static void merge_sort_covers(struct merge *merge) {
-    for (const struct merge_row *row = merge->rows; row < merge->rows + merge->rows_count; row++) {
+    for (const struct dictionary_entry *row = NULL; (row = dictionary_next(&merge->rows, row)) != NULL;) {
         struct cover_key key;
-        if (!merge_bears(merge, row) || cover_key_of(row->claim->subject, &key) == COVER_NONE) continue;
+        if (!merge_bears(merge, row) || cover_key_of(dictionary_text(row), &key) == COVER_NONE) continue;
         uint8_t *bytes = malloc(cover_bytes(key.bits));
         CHECK(bytes != NULL);
         merge->covers = array_extended(merge->covers, merge->covers_count, sizeof *merge->covers);
@@ -139,25 +123,32 @@ static void merge_sort_covers(struct merge *merge) {
             .key = {memcpy(bytes, key.bytes, cover_bytes(key.bits)), key.bits}, .kind = key.kind, .row = row};
     }
     array_sort(merge->covers, merge->covers_count, sizeof *merge->covers, merge_covers_compare);
-    for (size_t i = 1; i < merge->covers_count; i++)
-        merge->covers[i].above = merge_climb(&merge->covers[i - 1], merge->covers[i].key);
+    merge->spans = calloc(merge->covers_count + 1, sizeof *merge->spans);
+    CHECK(merge->spans != NULL);
+    for (size_t i = 0; i < merge->covers_count; i++) {
+        struct merge_cover *cover = &merge->covers[i];
+        uint64_t head = merge_head(cover->key), rest = cover->key.count < 64 ? UINT64_MAX >> cover->key.count : 0;
+        cover->above = merge_climb(i > 0 ? cover - 1 : NULL, cover->key);
+        merge->spans[i] = (struct merge_span){
+            head, cover->above != NULL ? merge->spans[cover->above - merge->covers].last : head | rest};
+    }
 }
 
-/* The last cover that doesn't come after the key, or NULL. */
+/* The last cover that doesn't come after the key. NULL if there is none, or if its span shows that nothing contains the key. */
 static const struct merge_cover *merge_seek(const struct merge *merge, struct cover_bits key) {
-    size_t low = 0, high = merge->covers_count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (cover_compare(merge->covers[middle].key, key) <= 0)
-            low = middle + 1;
-        else
-            high = middle;
+    uint64_t head = merge_head(key);
+    size_t low = 0;
+    for (size_t count = merge->covers_count; count > 0; count /= 2) {
+        size_t middle = low + count / 2;
+        bool is_before = merge->spans[middle].head < head;
+        if (merge->spans[middle].head == head) is_before = cover_compare(merge->covers[middle].key, key) <= 0;
+        low += is_before * (count - count / 2);
     }
-    return low > 0 ? &merge->covers[low - 1] : NULL;
+    return low > 0 && head <= merge->spans[low - 1].last ? &merge->covers[low - 1] : NULL;
 }
 
 /* Twins differ in the last bit of their keys, so they are neighbours. */
-static const struct merge_row *merge_twin(const struct merge *merge, const struct merge_cover *url) {
+static const struct dictionary_entry *merge_twin(const struct merge *merge, const struct merge_cover *url) {
     bool is_second = cover_bit(url->key, url->key.count - 1) == 1;
     if (url == (is_second ? merge->covers : merge->covers + merge->covers_count - 1)) return NULL;
     const struct merge_cover *other = is_second ? url - 1 : url + 1;
@@ -168,15 +159,15 @@ static const struct merge_row *merge_twin(const struct merge *merge, const struc
 
 struct merge_case {
     struct merge *merge;
-    const struct merge_row *row, *twin;
+    const struct dictionary_entry *row, *twin;
     enum cover_kind kind;
     const struct merge_cover *above;
     bool is_on_host;
 };
 
 static void merge_hear_row(const struct merge *merge, struct hearing *hearing, enum nearness nearness,
-                           const struct merge_row *row) {
-    for (uint32_t at = row != NULL ? row->pattern : 0; at != 0; at = merge->patterns[at].parent) {
+                           const struct dictionary_entry *row) {
+    for (uint32_t at = row != NULL ? row->value : 0; at != 0; at = merge->patterns[at].parent) {
         const struct merge_pattern *claim = &merge->patterns[at];
         (void)hearing_take(hearing, nearness, &(struct heard_report){claim->source, 0, &claim->marks, &claim->llr});
     }
@@ -190,12 +181,12 @@ static void merge_hear(const void *context, struct hearing *hearing, bool with_c
         merge_hear_row(c->merge, hearing, c->is_on_host && cover == c->above ? NEAR_HOST : NEAR_COVER, cover->row);
 }
 
-static struct placement merge_place(const struct merge_case *c) {
+/* Valid until the next call. */
+static const struct placement *merge_place(const struct merge_case *c) {
     struct merge *merge = c->merge;
-    struct merge_pattern *pattern = &merge->patterns[c->row->pattern];
-    if (pattern->is_placed && pattern->kind == c->kind && pattern->above == c->above && c->twin == NULL &&
-        !c->is_on_host)
-        return pattern->placement;
+    struct merge_memo *memo = &merge->patterns[c->row->value].memos[c->above != NULL];
+    if (memo->is_placed && memo->kind == c->kind && memo->above == c->above && c->twin == NULL && !c->is_on_host)
+        return &memo->placement;
     const struct hearing_case heard = {
         .rule = &merge->rule,
         .context = &merge->context,
@@ -207,12 +198,12 @@ static struct placement merge_place(const struct merge_case *c) {
         .holders = {WITNESSES_NOBODY, WITNESSES_NOBODY}};
     struct question_result belief;
     struct finding finding;
-    bool has_objector = hearing_place(merge->hearing, &heard, &belief, &finding, &pattern->placement);
-    placement_count_holders(&pattern->placement, 1, merge->held);
-    pattern->is_placed = !has_objector && c->twin == NULL && !c->is_on_host;
-    pattern->kind = c->kind;
-    pattern->above = c->above;
-    return pattern->placement;
+    bool has_objector = hearing_place(merge->hearing, &heard, &belief, &finding, &memo->placement);
+    placement_count_holders(&memo->placement, 1, merge->held);
+    memo->is_placed = !has_objector && c->twin == NULL && !c->is_on_host;
+    memo->kind = c->kind;
+    memo->above = c->above;
+    return &memo->placement;
 }
 
 static struct merge_case merge_case_of_cover(struct merge *merge, const struct merge_cover *cover) {
@@ -223,11 +214,11 @@ static struct merge_case merge_case_of_cover(struct merge *merge, const struct m
 }
 
 /* Returns its cover, or NULL if the row is none. */
-static const struct merge_cover *merge_case_of_row(struct merge *merge, const struct merge_row *row,
+static const struct merge_cover *merge_case_of_row(struct merge *merge, const struct dictionary_entry *row,
                                                    struct merge_case *ret_case) {
     struct cover_key key;
     *ret_case = (struct merge_case){.merge = merge, .row = row};
-    if (merge->covers_count == 0 || cover_key_of(row->claim->subject, &key) == COVER_NONE) return NULL;
+    if (merge->covers_count == 0 || cover_key_of(dictionary_text(row), &key) == COVER_NONE) return NULL;
     const struct merge_cover *before = merge_seek(merge, cover_bits_of(&key));
     if (before != NULL && before->row == row) {
         *ret_case = merge_case_of_cover(merge, before);
@@ -247,7 +238,8 @@ struct merge_ranks {
 };
 
 /* Returns whether the consumer reports it too. */
-static bool merge_kind_of(struct merge_ranks *ranks, const struct merge_row *row, struct member_set *ret_others) {
+static bool merge_kind_of(struct merge_ranks *ranks, const struct dictionary_entry *row,
+                          struct member_set *ret_others) {
     struct merge *merge = &ranks->merge;
     struct member_set objectors;
     struct merge_case c;
@@ -262,17 +254,17 @@ static bool merge_kind_of(struct merge_ranks *ranks, const struct merge_row *row
 }
 
 static void merge_count_kinds(struct merge_ranks *ranks) {
-    for (uint32_t i = 0; i < ranks->merge.rows_count; i++) {
+    for (const struct dictionary_entry *row = NULL; (row = dictionary_next(&ranks->merge.rows, row)) != NULL;) {
         struct member_set others;
-        bool is_own = merge_kind_of(ranks, &ranks->merge.rows[i], &others);
+        bool is_own = merge_kind_of(ranks, row, &others);
         ranking_add(&ranks->ranking, &others, is_own, 1);
     }
 }
 
-static uint32_t merge_rank(struct merge_ranks *ranks, const struct claim *claim) {
+static uint32_t merge_rank(struct merge_ranks *ranks, struct slice subject) {
     struct member_set others;
     if (ranks == NULL) return 0;
-    (void)merge_kind_of(ranks, merge_row_of(&ranks->merge, claim), &others);
+    (void)merge_kind_of(ranks, dictionary_find(&ranks->merge.rows, subject), &others);
     return ranking_of(&ranks->ranking, &others);
 }
 
@@ -280,24 +272,23 @@ static uint32_t merge_rank(struct merge_ranks *ranks, const struct claim *claim)
 
 static void merge_list(const struct merge_case *c, const struct placement *placement, struct blocklist *list) {
     struct list_entry entry;
-    if (placement_entry(placement, c->row->claim->subject, &entry))
-        blocklist_add_ranked(list, &entry, merge_rank(c->merge->ranks, c->row->claim));
+    if (placement_entry(placement, dictionary_text(c->row), &entry))
+        blocklist_add_ranked(list, &entry, merge_rank(c->merge->ranks, entry.subject));
 }
 
 static void merge_place_covers(struct merge *merge, struct blocklist *list) {
     for (size_t i = 0; i < merge->covers_count; i++) {
         struct merge_case c = merge_case_of_cover(merge, &merge->covers[i]);
-        merge->covers[i].placement = merge_place(&c);
+        merge->covers[i].placement = *merge_place(&c);
         merge_list(&c, &merge->covers[i].placement, list);
     }
 }
 
 static void merge_place_others(struct merge *merge, struct blocklist *list) {
-    for (const struct merge_row *row = merge->rows; row < merge->rows + merge->rows_count; row++) {
+    for (const struct dictionary_entry *row = NULL; (row = dictionary_next(&merge->rows, row)) != NULL;) {
         struct merge_case c;
         if (merge_case_of_row(merge, row, &c) != NULL) continue;
-        struct placement placement = merge_place(&c);
-        merge_list(&c, &placement, list);
+        merge_list(&c, merge_place(&c), list);
     }
 }
 
@@ -312,50 +303,101 @@ static void merge_count_overlap(const struct merge *merge, struct overlap *overl
     }
 }
 
-static void merge_open(const struct claims *sources, uint32_t count, const struct topic_terms *terms,
-                       struct merge *ret_merge) {
+static void merge_open(uint32_t count, const struct topic_terms *terms, struct merge *ret_merge) {
     CHECK(count > 0 && count <= MEMBERS_MAX && terms->hypotheses_count == 2);
-    *ret_merge = merge_gather(sources, count);
+    *ret_merge = (struct merge){
+        .patterns = malloc(sizeof *ret_merge->patterns), .patterns_count = 1, .hearing = malloc(hearing_bytes())};
+    CHECK(ret_merge->patterns != NULL && ret_merge->hearing != NULL);
+    ret_merge->patterns[0] = (struct merge_pattern){.source = MEMBERS_MAX};
     for (uint32_t s = 0; s < count; s++) ret_merge->weights[s] = HUBER_WEIGHT_ONE;
     ret_merge->context = (struct question_context){.members = count,
                                                    .heads = count,
                                                    .quorum = quorum_size(count, THRESHOLD_DEFAULT),
                                                    .weights = ret_merge->weights};
-    ret_merge->hearing = malloc(hearing_bytes());
-    CHECK(ret_merge->hearing != NULL);
     witnesses_rule(hearing_listing(ret_merge->hearing), terms, count > MERGE_HEADS_MIN ? count : MERGE_HEADS_MIN,
                    &ret_merge->rule);
-    if (!terms->list.is_exact) merge_sort_covers(ret_merge);
 }
 
 static void merge_close(struct merge *merge) {
     for (size_t i = 0; i < merge->covers_count; i++) free((void *)(uintptr_t)merge->covers[i].key.bytes);
     free(merge->covers);
+    free(merge->spans);
     free(merge->hearing);
     free(merge->patterns);
-    free(merge->rows);
-    free(merge->slots);
+    dictionary_free(&merge->rows);
 }
 
-struct merged merge_sources(const struct claims *sources, uint32_t count, uint32_t own,
-                            const struct topic_terms *terms, struct blocklist *list, struct overlap *overlap) {
+/* Sources. */
+
+struct merger {
     struct merge merge;
-    struct merge_ranks ranks = {.own = own};
-    merge_open(sources, count, terms, &merge);
-    if (list->choice.best > 0) {
-        merge_open(sources, own < count ? count : count + 1, terms, &ranks.merge);
-        merge_count_kinds(&ranks);
-        merge.ranks = &ranks;
+    struct merge_ranks ranks;
+    struct topic_terms terms;
+    uint32_t source; /* that is being added */
+    struct claim batch[DICTIONARY_BATCH_MAX];
+    uint32_t batch_count;
+    uint32_t speaking;
+};
+
+struct merger *merger_open(uint32_t count, uint32_t own, const struct topic_terms *terms) {
+    struct merger *merger = calloc(1, sizeof *merger);
+    CHECK(merger != NULL);
+    merger->terms = *terms;
+    merge_open(count, terms, &merger->merge);
+    if (own == MERGE_UNRANKED) return merger;
+    merge_open(own < count ? count : count + 1, terms, &merger->ranks.merge);
+    merger->ranks.own = own;
+    merger->merge.ranks = &merger->ranks;
+    return merger;
+}
+
+static void merger_flush(struct merger *merger) {
+    if (merger->source < merger->merge.context.members)
+        merge_gather(&merger->merge, merger->source, merger->batch, merger->batch_count);
+    if (merger->merge.ranks != NULL)
+        merge_gather(&merger->ranks.merge, merger->source, merger->batch, merger->batch_count);
+    merger->batch_count = 0;
+}
+
+static void merger_take(void *context, const struct claim *claim) {
+    struct merger *merger = context;
+    if (merger->batch_count == DICTIONARY_BATCH_MAX) merger_flush(merger);
+    merger->batch[merger->batch_count++] = *claim;
+}
+
+enum status merger_add(struct merger *merger, const struct reports *reports, const struct model *model,
+                       uint32_t *ret_unexplained, struct blame *ret_blame) {
+    struct claim_taker taker = {.take = merger_take, .context = merger};
+    CHECK(merger->source < (merger->merge.ranks != NULL ? &merger->ranks.merge : &merger->merge)->context.members);
+    TRY(claims_each(reports, model, &taker, ret_blame));
+    merger->speaking += merger->batch_count > 0 && merger->source < merger->merge.context.members;
+    merger_flush(merger);
+    merger->source++;
+    *ret_unexplained = taker.unexplained;
+    return STATUS_OK;
+}
+
+struct merged merger_list(struct merger *merger, struct blocklist *list, struct overlap *overlap) {
+    struct merge *merge = &merger->merge;
+    struct merged merged = {.witnesses = merge->rule.witnesses, .speaking = merger->speaking};
+    if (!merger->terms.list.is_exact) {
+        merge_sort_covers(merge);
+        merge_sort_covers(&merger->ranks.merge);
     }
-    blocklist_choose_topic(&list->choice, &(struct record_topic){.terms = *terms, .witnesses = merge.rule.witnesses});
-    merge_place_covers(&merge, list);
-    merge_place_others(&merge, list);
-    merge_count_overlap(&merge, overlap);
-    struct merged merged = {.witnesses = merge.rule.witnesses};
-    for (uint32_t s = 0; s < count; s++)
-        if (merge.held[s] >= hearing_bulk_budget(terms)) (void)member_set_add(&merged.spent, s);
-    ranking_free(&ranks.ranking);
-    merge_close(&ranks.merge);
-    merge_close(&merge);
+    merge_count_kinds(&merger->ranks);
+    blocklist_choose_topic(&list->choice,
+                           &(struct record_topic){.terms = merger->terms, .witnesses = merged.witnesses});
+    merge_place_covers(merge, list);
+    merge_place_others(merge, list);
+    merge_count_overlap(merge, overlap);
+    for (uint32_t s = 0; s < merge->context.members; s++)
+        if (merge->held[s] >= hearing_bulk_budget(&merger->terms)) (void)member_set_add(&merged.spent, s);
     return merged;
+}
+
+void merger_close(struct merger *merger) {
+    ranking_free(&merger->ranks.ranking);
+    merge_close(&merger->ranks.merge);
+    merge_close(&merger->merge);
+    free(merger);
 }

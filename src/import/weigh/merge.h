@@ -9,15 +9,25 @@
 /* Fewer sources count as a group of so many, whose other members are silent. */
 enum { MERGE_HEADS_MIN = 4 };
 
+#define MERGE_UNRANKED UINT32_MAX
+
+/* It copies what it needs, so only one source's file has to be in memory at a time. */
+struct merger;
+/* For 1 to MEMBERS_MAX witnesses of equal weight. The terms have two hypotheses and pass listing_check. Entries are ranked for the
+ * source `own`, which may be one more after the witnesses, or MERGE_UNRANKED. */
+struct merger *merger_open(uint32_t count, uint32_t own, const struct topic_terms *terms);
+/* Adds the next source. Fails as claims_of does, and can then only be closed. */
+enum status merger_add(struct merger *merger, const struct reports *reports, const struct model *model,
+                       uint32_t *ret_unexplained, struct blame *ret_blame) MUST_USE;
+
 struct merged {
     uint32_t witnesses;      /* that an entry takes */
+    uint32_t speaking;       /* witnesses that claim anything */
     struct member_set spent; /* the sources whose objections hold back all that they may */
 };
 
-/* Adds the entries of 1 to MEMBERS_MAX sources of equal weight to `list`, which has none yet, and all their subjects to `overlap`. The
- * terms have two hypotheses and pass listing_check. If the list takes only the best, they are those for sources[own], which
- * may be one more after the `count` that are witnesses. */
-struct merged merge_sources(const struct claims *sources, uint32_t count, uint32_t own,
-                            const struct topic_terms *terms, struct blocklist *list, struct overlap *overlap);
+/* Once, after the last source: adds the entries to `list`, which has none yet, and all the witnesses' subjects to `overlap`. */
+struct merged merger_list(struct merger *merger, struct blocklist *list, struct overlap *overlap);
+void merger_close(struct merger *merger);
 
 #endif

@@ -5,30 +5,34 @@
 #include "import/weigh/tally.h"
 #include "reader/exchange.h"
 
-enum status input_claims(struct importer *importer, struct input *input, struct reports *ret_reports,
-                         struct claims *ret_claims) {
+static void input_print_reading(struct importer *importer, const char *name, const struct reports *reports,
+                                const struct model *model, uint32_t unexplained) {
+    struct tally tally = {.counts[TALLY_UNEXPLAINED] = unexplained};
+    account_of_reports(reports, model, &tally.account);
+    if (reports->table.rows > 0 || reports->remarks.count > 0) account_print(&tally.account, importer, name);
+    input_print_notes(importer, name, reports);
+    tally_add_reports(&tally, reports);
+    tally_print_notes(&tally, importer);
+}
+
+enum status input_merge(struct importer *importer, struct input *input, struct merger *merger) {
     static struct model model;
     struct blame blame;
-    struct tally tally = {0};
-    *ret_reports = (struct reports){
-        .guide = &importer->guide, .now_us = (uint64_t)time(NULL) * 1000000, .has_covers = !importer->is_exact};
-    *ret_claims = (struct claims){0};
+    uint32_t unexplained = 0;
+    struct reports reports = {.guide = &importer->guide,
+                              .now_us = (uint64_t)time(NULL) * 1000000,
+                              .has_covers = !importer->is_exact,
+                              .keeps_entries = true};
     if (model.hypotheses_count == 0) model_default(&model);
-    enum status status = exchange_read(sniff_format(slice_of(input->text, input->bytes)), input->text, input->bytes,
-                                       ret_reports, &blame);
+    enum status status =
+        exchange_read(sniff_format(slice_of(input->text, input->bytes)), input->text, input->bytes, &reports, &blame);
     input_free(input);
     if (status == STATUS_NOT_FOUND) importer_note(importer, "%s: %s", input->name, blame.text);
     if (status == STATUS_OK || status == STATUS_NOT_FOUND)
-        status = claims_of(ret_reports, &model, ret_claims, &blame);
-    if (status != STATUS_OK) return input_refuse(importer, input->name, status, &blame, "");
-    account_of_reports(ret_reports, &model, &tally.account);
-    if (ret_reports->table.rows > 0 || ret_reports->remarks.count > 0)
-        account_print(&tally.account, importer, input->name);
-    input_print_notes(importer, input->name, ret_reports);
-    tally.counts[TALLY_UNEXPLAINED] = ret_claims->unexplained;
-    tally_add_reports(&tally, ret_reports);
-    tally_print_notes(&tally, importer);
-    return STATUS_OK;
+        status = merger_add(merger, &reports, &model, &unexplained, &blame);
+    if (status == STATUS_OK) input_print_reading(importer, input->name, &reports, &model, unexplained);
+    reports_free(&reports);
+    return status == STATUS_OK ? STATUS_OK : input_refuse(importer, input->name, status, &blame, "");
 }
 
 enum status input_plain_rows(struct importer *importer, struct input *input, struct upload_reading *reading) {

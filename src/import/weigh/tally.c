@@ -101,11 +101,11 @@ void tally_add_reports(struct tally *tally, const struct reports *reports) {
     left_out.understood = reports->expired + reports->outdated + reports->superseded;
     for (unsigned i = 0; i < MARKINGS; i++) left_out.understood += reports->kept_back[i];
     for (uint32_t i = 0; i < reports->count; i++) {
-        const struct report *report = &reports->list[i];
-        left_out.understood += !report->is_recalled;
-        if (!report_is_counted(report) || report->is_withdrawn) continue;
-        left_out.counts[TALLY_SHORTENED] += subject_is_shortened(reports_text(reports, report->subject));
-        left_out.counts[TALLY_HUGE] += reports->has_covers && subject_is_huge(reports_text(reports, report->subject));
+        const struct report report = reports_at(reports, i);
+        left_out.understood += !report.is_recalled;
+        if (!report_is_counted(&report) || report.is_withdrawn) continue;
+        left_out.counts[TALLY_SHORTENED] += subject_is_shortened(reports_text(reports, report.subject));
+        left_out.counts[TALLY_HUGE] += reports->has_covers && subject_is_huge(reports_text(reports, report.subject));
     }
     tally_add_omitted(&left_out, &reports->omitted, reports->kept_back);
     tally_add(tally, &left_out);

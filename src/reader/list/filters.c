@@ -334,8 +334,10 @@ enum status filters_apply(struct filters *filters, const struct report *model) {
     struct reports *reports = filters->reports;
     uint32_t kept = 0;
     TRY(filters_prepare(filters));
-    for (uint32_t i = 0; i < reports->count; i++)
-        if (filters_settle_entry(filters, &reports->list[i])) reports->list[kept++] = reports->list[i];
+    for (uint32_t i = 0; i < reports->count; i++) {
+        struct report report = reports_at(reports, i);
+        if (filters_settle_entry(filters, &report)) reports->entries[kept++] = report_entry_of(&report);
+    }
     reports->count = kept;
     for (uint32_t i = 0; i < filters->count && kept > 0 && reports->has_covers; i++) {
         const struct filter_subject *name = &filters->subjects[i];
@@ -344,7 +346,7 @@ enum status filters_apply(struct filters *filters, const struct report *model) {
         if (name->is_settled || name->is_secret || filters_kind(filters, name->text) != COVER_NAME ||
             !filters_report(filters, name, &report) || !report.is_exception)
             continue;
-        TRY(reports_add(reports, &report));
+        TRY(reports_add_entry(reports, &report));
         reports->spared++;
     }
     return STATUS_OK;

@@ -3,6 +3,7 @@
 
 #include <ctype.h>
 
+#include "codec/ipv4.h"
 #include "subject/host.h"
 #include "subject/suffix.h"
 #include "text/array.h"
@@ -15,9 +16,11 @@ void intake_begin(struct intake *ret_list, struct reports *reports) {
     *ret_list = (struct intake){.reports = reports,
                                 .entry = {.kind = REPORT_PUBLISHED, .confidence = CONFIDENCE_FULL, .count = 1},
                                 .filters.reports = reports};
+    CHECK(reports->list == NULL);
     reports->is_list = true;
     MUST(reports_keep(reports, slice_of_text(REPORT_NO_SOURCE), &ret_list->entry.source));
     MUST(reports_keep(reports, slice_of_text(REPORT_LISTED), &ret_list->entry.id));
+    reports->common = ret_list->entry;
 }
 
 void intake_count(struct intake *list, enum line_outcome outcome, struct slice line) {
@@ -33,7 +36,7 @@ void intake_count(struct intake *list, enum line_outcome outcome, struct slice l
 /* A list of nothing but entries needs no table of rules. */
 static void intake_begin_filters(struct intake *list) {
     for (uint32_t i = 0; i < list->reports->count && !list->has_filters; i++)
-        MUST(filters_add(&list->filters, (struct filter_rule){.subject = list->reports->list[i].subject}));
+        MUST(filters_add(&list->filters, (struct filter_rule){.subject = list->reports->entries[i].subject}));
     list->has_filters = true;
 }
 
@@ -88,7 +91,7 @@ static enum line_outcome intake_add_entry(struct intake *list, const struct subj
     entry->about = rule.subject = entry->subject;
     intake_add_rule(list, rule);
     if (is_pair) return LINE_BOILERPLATE;
-    if (list->status == STATUS_OK) list->status = reports_add(list->reports, entry);
+    if (list->status == STATUS_OK) list->status = reports_add_entry(list->reports, entry);
     return LINE_LISTED;
 }
 
@@ -113,6 +116,19 @@ static enum line_outcome intake_add(struct intake *list, const struct subject *s
     }
     bool is_entry = effect_lists(rule.effect) && !rule.is_switched_off;
     return (is_entry ? intake_add_entry : intake_add_exception)(list, subject, rule);
+}
+
+bool intake_add_quad(struct intake *list, struct slice text) {
+    struct reports *reports = list->reports;
+    struct report *entry = &list->entry;
+    uint8_t address[IPV4_BYTES];
+    if (list->has_filters || reports->listener != NULL || entry->marking > reports->widest ||
+        !ipv4_read(text, address))
+        return false;
+    list->is_marked_last = false;
+    list->status = reports_keep(reports, text, &entry->subject);
+    if (list->status == STATUS_OK) list->status = reports_add_entry(reports, entry);
+    return true;
 }
 
 static enum line_outcome intake_add_range(struct intake *list, struct address_range range, enum line_effect effect) {
@@ -267,9 +283,9 @@ static void intake_cut_holes(struct intake *list) {
     uint32_t kept = 0, count = reports->count;
     array_sort(list->holes, list->holes_count, sizeof *list->holes, intake_by_first);
     for (uint32_t i = 0; i < reports->count && list->status == STATUS_OK; i++) {
-        list->entry = reports->list[i];
+        list->entry = reports_at(reports, i);
         if (i >= count || !intake_cut(list, reports_text(reports, list->entry.subject)))
-            reports->list[kept++] = list->entry;
+            reports->entries[kept++] = reports->entries[i];
         else
             reports->cancelled++;
     }
@@ -293,12 +309,12 @@ static void intake_apply_footer(struct intake *list) {
     struct reports *reports = list->reports;
     uint32_t kept = 0;
     for (uint32_t i = 0; i < reports->count; i++) {
-        enum marking marking = reports->list[i].marking =
-            marking_stricter(reports->list[i].marking, list->entry.marking);
+        enum marking marking = marking_stricter((enum marking)reports->entries[i].marking, list->entry.marking);
+        reports->entries[i].marking = (uint8_t)marking;
         if (marking > reports->widest)
             reports->kept_back[marking]++;
         else
-            reports->list[kept++] = reports->list[i];
+            reports->entries[kept++] = reports->entries[i];
     }
     reports->count = kept;
 }
@@ -310,6 +326,7 @@ enum status intake_end(struct intake *list, enum status status, struct blame *bl
     if (status == STATUS_OK && list->status == STATUS_OK) status = intake_apply_rules(list, blame);
     filters_free(&list->filters);
     free(list->holes);
+    if (!list->reports->keeps_entries) reports_unfold(list->reports);
     TRY(status);
     if (list->status != STATUS_OK)
         return blame_line(blame, list->entry.line, list->status, "too many entries; split the file");

@@ -83,6 +83,9 @@ enum line_outcome intake_add_names(struct intake *list, struct slice host, enum 
 enum line_outcome intake_add_addresses(struct intake *list, struct slice text, enum line_effect effect);
 enum line_outcome intake_add_url(struct intake *list, bool is_secure, struct slice host, struct slice path,
                                  enum line_effect effect);
+/* The short way for a line that is an IPv4 address and nothing else, which needs neither spelling nor rules. False, with nothing
+ * done, if it has to take the long one. */
+bool intake_add_quad(struct intake *list, struct slice text);
 /* Any indicator, as further fields qualify it. */
 enum line_outcome intake_add_any(struct intake *list, struct slice text, struct meaning meaning);
 /* The same, but only the URL if the text is a host and the place has a path. */

@@ -204,7 +204,10 @@ static bool intake_is_in_long_comment(struct intake *list, struct slice line) {
 }
 
 static enum line_outcome intake_line(struct intake *list, struct slice line) {
+    bool is_alone = !list->is_adblock && !intake_is_within(list) && list->privoxy.section == PRIVOXY_NONE &&
+                    !list->is_clash && !list->is_allowing;
     if (line.bytes == 0) return LINE_BOILERPLATE;
+    if (is_alone && intake_add_quad(list, line)) return LINE_LISTED;
     if (intake_is_in_long_comment(list, line)) {
         intake_read_comment(list, line);
         return LINE_BOILERPLATE;
@@ -217,9 +220,7 @@ static enum line_outcome intake_line(struct intake *list, struct slice line) {
         return LINE_BOILERPLATE;
     }
     if (line.data[0] == 'l' && scan_is(line, "localhost localhost.localdomain")) return LINE_BOILERPLATE;
-    bool is_alone = !list->is_adblock && !intake_is_within(list) && list->privoxy.section == PRIVOXY_NONE &&
-                    !list->is_clash && intake_is_bare(line);
-    if (is_alone && !list->is_allowing && intake_add_any(list, line, (struct meaning){0}) == LINE_LISTED)
+    if (is_alone && intake_is_bare(line) && intake_add_any(list, line, (struct meaning){0}) == LINE_LISTED)
         return LINE_LISTED;
     return scan_only(line, ",;\t -=*") ? LINE_BOILERPLATE : intake_try_syntaxes(list, line);
 }

@@ -3,6 +3,7 @@
 
 #include "subject/range.h"
 
+#include "../crypto/seeded.h"
 #include "listing.h"
 
 static void intake_test_lists(const char *text, const char *expected) {
@@ -283,6 +284,70 @@ static void networks_cover_exactly_their_range(void **state) {
     }
 }
 
+/* All that was made of the text, with the line and marking of each report. */
+static void intake_test_describe(struct slice text, struct reports read, struct writer *said) {
+    writer_put_u8(said, (uint8_t)exchange_read_list(text, &read, &blame));
+    const uint32_t counts[] = {read.bad,
+                               read.exceptions,
+                               read.cancelled,
+                               read.merged,
+                               read.headed,
+                               read.kept_back[MARKING_AMBER],
+                               read.kept_back[MARKING_RED]};
+    writer_put(said, counts, sizeof counts);
+    for (uint32_t i = 0; i < read.count; i++) {
+        const struct report report = reports_at(&read, i);
+        const uint64_t fields[] = {report.line, report.marking, report.reach, report.is_exception, report.kind};
+        writer_put(said, fields, sizeof fields);
+        writer_put(said, reports_text(&read, report.about).data, report.about.bytes);
+    }
+    assert_int_equal(writer_status(said), STATUS_OK);
+    reports_free(&read);
+}
+
+/* With "/32", an address can't take the short way. */
+static void bare_addresses_in_entries_are_read_as_others_in_reports(void **state) {
+    static const char *const others[] = {"# TLP:AMBER",
+                                         "# TLP:RED",
+                                         "# whitelist",
+                                         "# blacklist",
+                                         "!192.0.2.4/30",
+                                         "*.a.example",
+                                         "b.a.example",
+                                         "/* a",
+                                         "b */",
+                                         "192.0.2.0/29",
+                                         "192.0.2.1 # false positive",
+                                         "",
+                                         "what is this",
+                                         "@@||b.a.example^",
+                                         "192.0.2.2,revoked"};
+    struct prng prng = seeded_prng();
+    (void)state;
+    for (size_t round = 0; round < 3000; round++) {
+        char bytes[4][4096];
+        struct writer texts[2] = {writer_of(bytes[0], 4096), writer_of(bytes[1], 4096)};
+        struct writer said[2] = {writer_of(bytes[2], 4096), writer_of(bytes[3], 4096)};
+        for (uint64_t lines = 1 + prng_below(&prng, 16); lines > 0; lines--) {
+            const char *other =
+                prng_chance(&prng, 1, 3) ? others[prng_below(&prng, sizeof others / sizeof *others)] : NULL;
+            uint64_t host = prng_below(&prng, 10);
+            for (size_t i = 0; i < 2; i++) {
+                writer_put_text(&texts[i], other != NULL ? other : "192.0.2.");
+                if (other == NULL) writer_put_decimal(&texts[i], host);
+                writer_put_text(&texts[i], other == NULL && i == 1 ? "/32\n" : "\n");
+            }
+        }
+        struct reports read = {.widest = round % 3 == 0 ? MARKING_AMBER : MARKING_GREEN,
+                               .has_covers = round % 2 == 0};
+        intake_test_describe(writer_slice(&texts[1]), read, &said[1]);
+        read.keeps_entries = true;
+        intake_test_describe(writer_slice(&texts[0]), read, &said[0]);
+        if (!slice_equal(writer_slice(&said[0]), writer_slice(&said[1])))
+            fail_msg("%.*s", (int)texts[0].bytes, bytes[0]);
+    }
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_teardown(plain_lists_may_have_comments_and_remarks, exchange_tear_down),
@@ -300,6 +365,7 @@ int main(void) {
         cmocka_unit_test_teardown(a_bad_line_is_named_and_lists_nothing, exchange_tear_down),
         cmocka_unit_test_teardown(what_is_no_list_is_refused_by_its_cause, exchange_tear_down),
         cmocka_unit_test_teardown(addresses_are_spelled_as_the_c_library_spells_them, exchange_tear_down),
+        cmocka_unit_test(bare_addresses_in_entries_are_read_as_others_in_reports),
         cmocka_unit_test_teardown(networks_cover_exactly_their_range, exchange_tear_down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

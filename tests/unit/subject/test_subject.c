@@ -6,6 +6,9 @@
 
 #include <cmocka.h>
 
+#include "../crypto/seeded.h"
+#include "quad_oracle.h"
+
 struct subject_test_row {
     const char *written;
     enum subject_kind kind;
@@ -218,10 +221,31 @@ static void a_property_without_a_kind_names_its_value(void **state) {
     assert_string_equal(subject.text, "shop.example");
 }
 
+static void dotted_quads_end_where_the_long_way_does(void **state) {
+    static const char *const odd[] = {"", "0", "00", "256", "1000", ".", "/", ":", "/32", " ", "a", "-", "\xb1"};
+    struct prng prng = seeded_prng();
+    (void)state;
+    for (size_t round = 0; round < 100000; round++) {
+        char text[64];
+        struct writer writer = writer_of(text, sizeof text);
+        for (size_t piece = 0; piece < 9; piece++) {
+            if (prng_chance(&prng, 1, 10))
+                writer_put_text(&writer, odd[prng_below(&prng, sizeof odd / sizeof *odd)]);
+            else if (piece % 2 == 1)
+                writer_put_decimal(&writer, prng_below(&prng, prng_chance(&prng, 1, 2) ? 12 : 270));
+            else if (piece % 8 != 0)
+                writer_put_text(&writer, ".");
+        }
+        const char *wrong = quad_oracle_check(writer_slice(&writer));
+        if (wrong != NULL) fail_msg("%.*s: %s", (int)writer.bytes, text, wrong);
+    }
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(spellings_of_a_domain_are_one),
         cmocka_unit_test(addresses_and_networks_have_one_spelling),
+        cmocka_unit_test(dotted_quads_end_where_the_long_way_does),
         cmocka_unit_test(urls_are_equal_as_the_standard_says),
         cmocka_unit_test(addresses_of_people_and_hashes_of_files_too),
         cmocka_unit_test(patterns_that_say_more_stay_patterns_in_one_spelling),
