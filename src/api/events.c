@@ -35,6 +35,7 @@ void events_free(struct events *events) {
 /* The slot's memory is reused. */
 static struct api_event *events_append(struct events *events, enum event_type type) {
     struct api_event *event = &events->ring[++events->appended % EVENTS_KEPT];
+    __builtin_prefetch(&events->ring[(events->appended + 4) % EVENTS_KEPT].text);
     *event = (struct api_event){.type = type, .text = {.data = event->text.data, .capacity = event->text.capacity}};
     return event;
 }

@@ -24,6 +24,11 @@ static void trie_prefetch(struct trie_head *head) {
     __builtin_prefetch(trie_children(head) + 1);
 }
 
+/* A leaf begins what its owner will read next. */
+static void trie_prefetch_owner(const struct trie_head *leaf) {
+    for (size_t at = 64; at < 256; at += 64) __builtin_prefetch((const uint8_t *)leaf + at);
+}
+
 static uint64_t trie_key_word(const struct hash *key, uint32_t word) {
     uint64_t value = 0;
     for (uint32_t i = 0; i < 8; i++) value = value << 8 | key->bytes[8 * word + i];
@@ -173,7 +178,7 @@ void trie_foresee(const struct trie *trie, const struct hash *keys, size_t count
         for (size_t i = 0; i < count; i++) {
             struct trie_walk walk = walks[i];
             if (trie_is_leaf(walk.head)) {
-                for (size_t at = 64; at < 256; at += 64) __builtin_prefetch((uint8_t *)walk.head + at);
+                trie_prefetch_owner(walk.head);
                 continue;
             }
             walk.head = trie_child(walk.head, walk.key, walk.prefix);
@@ -236,7 +241,9 @@ static void trie_prefetch_children(const struct trie_front *front) {
 }
 
 static void trie_add_if_due(struct trie_front *front, struct trie_head *head, uint64_t due_us) {
-    if (head->is_stale || head->due_us <= due_us) front->heads[front->count++] = head;
+    if (!head->is_stale && head->due_us > due_us) return;
+    if (trie_is_leaf(head)) trie_prefetch_owner(head);
+    front->heads[front->count++] = head;
 }
 
 /* A leaf waits in the front until those before it have been visited. */

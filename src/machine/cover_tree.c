@@ -20,21 +20,29 @@ static struct cover_node *cover_node_new(struct pool *pool, struct cover_bits ke
     return node;
 }
 
+/* How many bits the key shares with the nearest in the tree. As in a PATRICIA tree, only the last node is compared. */
+static uint32_t cover_tree_shared(const struct cover_node *node, struct cover_bits key) {
+    while (node->bits < key.count && node->children[cover_bit(key, node->bits)] != NULL)
+        node = node->children[cover_bit(key, node->bits)];
+    return cover_shared(cover_node_bits(node), key);
+}
+
 /* Finds or makes the node of a key. Where the key leaves the tree, a node goes in above what is there. */
-static struct cover_node *cover_tree_reach(struct cover_tree *tree, struct pool *pool, struct cover_bits key) {
-    struct cover_node **link = &tree->root;
+static struct cover_node *cover_tree_reach(struct cover_tree *tree, struct pool *pool, struct cover_bits key,
+                                           struct cover_node *near) {
+    /* Nothing goes in above a node that contains the key, so the link to that one is never written. */
+    struct cover_node **link = near != NULL && cover_contains(cover_node_bits(near), key) ? &near : &tree->root;
+    uint32_t shared = *link != NULL ? cover_tree_shared(*link, key) : 0;
     bool is_inside = false;
-    while (*link != NULL) {
-        struct cover_node *node = *link;
-        uint32_t shared = cover_shared(cover_node_bits(node), key);
+    for (struct cover_node *node; (node = *link) != NULL; link = &node->children[cover_bit(key, node->bits)]) {
         if (shared < node->bits) {
             *link = cover_node_new(pool, (struct cover_bits){key.bytes, shared}, is_inside);
             (*link)->children[cover_bit(cover_node_bits(node), shared)] = node;
+            node = *link;
         }
-        if (shared == key.count) return *link;
-        if ((*link)->row != NULL) tree->cover_bits_max = num_max_u64(tree->cover_bits_max, shared);
-        is_inside = (*link)->is_inside || (*link)->row != NULL;
-        link = &(*link)->children[cover_bit(key, shared)];
+        if (node->bits == key.count) return node;
+        if (node->row != NULL) tree->cover_bits_max = num_max_u64(tree->cover_bits_max, node->bits);
+        is_inside = node->is_inside || node->row != NULL;
     }
     return *link = cover_node_new(pool, key, is_inside);
 }
@@ -52,12 +60,13 @@ static bool cover_tree_mark_below(struct cover_node *node, uint32_t *left) {
 }
 
 struct cover_node *cover_tree_add(struct cover_tree *tree, struct pool *pool, const struct cover_key *key,
-                                  struct row *row) {
-    struct cover_node *node = cover_tree_reach(tree, pool, cover_bits_of(key));
+                                  struct cover_node *near, struct row *row) {
+    struct cover_node *node = cover_tree_reach(tree, pool, cover_bits_of(key), near);
     if (node->row != NULL) return NULL;
     node->row = row;
     node->kind = key->kind & 127u;
     if (!cover_node_is_leaf(node)) tree->cover_bits_max = num_max_u64(tree->cover_bits_max, node->bits);
+    if (key->kind == COVER_NETWORK) tree->network_bits_max = num_max_u64(tree->network_bits_max, node->bits);
     uint32_t left = COVER_MARKS_MAX;
     tree->has_unmarked = tree->has_unmarked || !cover_tree_mark_below(node, &left);
     return node;
@@ -80,6 +89,26 @@ void cover_tree_remove(struct cover_tree *tree, struct pool *pool, struct cover_
     node->row = NULL;
     cover_tree_prune(link, pool);
     if (parent != NULL) cover_tree_prune(parent, pool);
+}
+
+void cover_tree_foresee(struct cover_walk *walks, size_t count) {
+    struct cover_walk *going[COVER_WALKS_MAX];
+    CHECK(count <= COVER_WALKS_MAX);
+    for (size_t i = 0; i < count; i++) going[i] = &walks[i];
+    for (uint32_t step = 0, left = 0; count > 0; step++, count = left, left = 0) {
+        for (size_t i = 0; i < count; i++) {
+            struct cover_walk *walk = going[i];
+            struct cover_node *node = walk->nodes[step % COVER_WALK_NODES];
+            node = node != NULL && node->bits < walk->key.count ? node->children[cover_bit(walk->key, node->bits)]
+                                                                : NULL;
+            if (node == NULL) continue;
+            __builtin_prefetch(node);
+            __builtin_prefetch(node->key);
+            walk->steps = step + 1;
+            walk->nodes[walk->steps % COVER_WALK_NODES] = node;
+            going[left++] = walk;
+        }
+    }
 }
 
 /* Forks are passed unchecked: a wrong turn shows at the next row. */

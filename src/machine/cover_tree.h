@@ -22,8 +22,9 @@ struct cover_node {
 /* All zeros is empty. */
 struct cover_tree {
     struct cover_node *root;
-    bool has_unmarked;       /* a cover has had too many nodes to tell them all that they are inside it */
-    uint64_t cover_bits_max; /* no row that has ever had another inside it has a longer key */
+    bool has_unmarked;         /* a cover has had too many nodes to tell them all that they are inside it */
+    uint64_t cover_bits_max;   /* no row that has ever had another inside it has a longer key */
+    uint64_t network_bits_max; /* likewise for all networks, with or without */
 };
 
 static inline struct cover_bits cover_node_bits(const struct cover_node *node) {
@@ -33,10 +34,25 @@ static inline bool cover_node_is_leaf(const struct cover_node *node) {
     return node->children[0] == NULL && node->children[1] == NULL;
 }
 
-/* NULL if the key has a row already. The pool must have room (checked). The node stays where it is while it has the row. */
+/* NULL if the key has a row already. The pool must have room (checked). The node stays where it is while it has the row.
+ * `near` is NULL or any node of the tree, and saves the way down to it if it contains the key. */
 struct cover_node *cover_tree_add(struct cover_tree *tree, struct pool *pool, const struct cover_key *key,
-                                  struct row *row);
+                                  struct cover_node *near, struct row *row);
 void cover_tree_remove(struct cover_tree *tree, struct pool *pool, struct cover_node *node);
+
+/* Fetches the ways to several keys into the cache side by side, so that the misses overlap. */
+enum { COVER_WALKS_MAX = 16, COVER_WALK_NODES = 4 };
+struct cover_walk {
+    struct cover_bits key;
+    struct cover_node
+        *nodes[COVER_WALK_NODES]; /* the last few on the way, as a ring; at first only the root, or none */
+    uint32_t steps;
+};
+void cover_tree_foresee(struct cover_walk *walks, size_t count);
+/* Afterwards: NULL, or a node near the key's place that probably contains it. */
+static inline struct cover_node *cover_walk_near(const struct cover_walk *walk) {
+    return walk->nodes[(walk->steps + 1) % COVER_WALK_NODES];
+}
 
 /* The nodes with rows that contain a key. */
 struct cover_path {

@@ -3,6 +3,41 @@
 #include "base/check.h"
 #include "machine/state.h"
 
+/* New rows. */
+
+static void covers_plant_group(struct machine *machine, const struct trie_pending *touched, size_t touched_count) {
+    struct subjects *subjects = &machine->subjects;
+    struct cover_key keys[COVERS_GROUP];
+    struct cover_walk walks[COVERS_GROUP];
+    struct row *rows[COVERS_GROUP];
+    size_t count = 0;
+    for (size_t i = 0; i < touched_count; i++) {
+        struct row *row = (struct row *)touched[i].leaf;
+        if (row->belief_bytes > 0 || row->node != NULL || cover_key_of(row_subject(row), &keys[count]) == COVER_NONE)
+            continue;
+        walks[count] =
+            (struct cover_walk){.key = cover_bits_of(&keys[count]), .nodes = {subjects->covers[row->topic].root}};
+        rows[count++] = row;
+    }
+    cover_tree_foresee(walks, count);
+    for (size_t i = 0; i < count; i++) {
+        rows[i]->node = cover_tree_add(&subjects->covers[rows[i]->topic], &machine->pool, &keys[i],
+                                       cover_walk_near(&walks[i]), rows[i]);
+        subjects->urls_touched += keys[i].kind == COVER_URL;
+    }
+}
+
+void covers_plant(struct machine *machine) {
+    const struct trie_pending *touched = machine->subjects.touched;
+    for (uint64_t i = 0, count = machine->subjects.touched_count; i < count; i += COVERS_GROUP) {
+        for (uint64_t next = i + COVERS_GROUP; next < num_min_u64(i + 2 * COVERS_GROUP, count); next++) {
+            __builtin_prefetch(&((const struct row *)touched[next].leaf)->node);
+            __builtin_prefetch(((const struct row *)touched[next].leaf)->data + 16);
+        }
+        covers_plant_group(machine, touched + i, num_min_u64(COVERS_GROUP, count - i));
+    }
+}
+
 /* Kin. */
 
 static struct row *covers_twin_of(const struct cover_tree *tree, struct cover_bits url) {
@@ -30,6 +65,8 @@ void covers_find(const struct machine *machine, uint32_t topic, struct slice sub
     ret_kin->kind = node != NULL ? (enum cover_kind)node->kind : cover_key_of(subject, &key);
     if (ret_kin->kind == COVER_NONE) return;
     struct cover_bits bits = node != NULL ? cover_node_bits(node) : cover_bits_of(&key);
+    /* Only networks can lie above an address, so the search needn't go deeper than they do. */
+    if (ret_kin->kind == COVER_ADDRESS) bits.count = (uint32_t)num_min_u64(bits.count, tree->network_bits_max + 1);
     if (node != NULL)
         cover_tree_above(tree, node, &ret_kin->path);
     else

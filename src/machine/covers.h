@@ -16,6 +16,12 @@ enum { COVERS_STEP = 8192 };
 /* Further ones for covers that a sweep has reached. They would otherwise wait for the next, behind a liar's large cover. */
 enum { COVERS_RESERVE = 2048 };
 
+/* Touched rows whose ways through the trees are fetched side by side. */
+enum { COVERS_GROUP = COVER_WALKS_MAX };
+
+/* Gives the rows that the block's items have created their nodes. Doing that in groups saves most of its time. */
+void covers_plant(struct machine *machine);
+
 /* The rows whose reports can count for a subject. */
 struct kin {
     uint32_t topic;

@@ -109,7 +109,7 @@ struct row *row_create(struct row_home home, const struct question_id *id, uint3
     else
         trie_put(home.trie, home.pool, &row->leaf);
     if (home.covers != NULL && cover_key_of(subject, &cover) != COVER_NONE)
-        row->node = cover_tree_add(&home.covers[topic], home.pool, &cover, row);
+        row->node = cover_tree_add(&home.covers[topic], home.pool, &cover, NULL, row);
     extents_add(home.extents, row);
     *home.charged += row_charge(words, subject.bytes, 0);
     return row;

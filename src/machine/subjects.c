@@ -76,7 +76,8 @@ static void subjects_enlist(struct subjects *subjects, struct row *row) {
     if (row->flags & ROW_TOUCHED) return;
     CHECK(subjects->touched_count < subjects->capacity);
     row->flags |= ROW_TOUCHED;
-    subjects->urls_touched += row->node != NULL && row->node->kind == COVER_URL;
+    /* The first letter spares most rows a cache miss. */
+    subjects->urls_touched += row->node != NULL && row->data[0] == 'h' && row->node->kind == COVER_URL;
     row->leaf.head.tag = (uint32_t)subjects->touched_count;
     subjects->touched[subjects->touched_count++].leaf = &row->leaf;
 }
@@ -273,6 +274,7 @@ enum status subjects_execute(struct machine *machine, const struct question_id *
     }
     if (row != NULL) trie_put_along(home.trie, home.pool, &route, &row->leaf);
     home.route = &route;
+    home.covers = NULL;
     machine->subjects.items++;
     subjects_enlist(&machine->subjects, subjects_apply(machine, home, row, id, member, hashed));
     return STATUS_OK;

@@ -376,6 +376,24 @@ static void subjects_touch_evicted(struct machine *machine) {
     }
 }
 
+/* Fetches the nodes of a group of touched rows, and the ways to those that are likely to be deleted. */
+static void subjects_foresee_settling(const struct subjects *subjects, uint64_t from) {
+    struct hash keys[COVERS_GROUP];
+    struct cover_walk walks[COVERS_GROUP];
+    size_t count = 0;
+    for (uint64_t i = from; i < num_min_u64(from + COVERS_GROUP, subjects->touched_count); i++) {
+        const struct row *row = (const struct row *)subjects->touched[i].leaf;
+        if (row == NULL || row->node == NULL) continue;
+        __builtin_prefetch(row->node->key);
+        if (row->reports > 0) continue;
+        keys[count] = row->leaf.key;
+        walks[count++] =
+            (struct cover_walk){.key = cover_node_bits(row->node), .nodes = {subjects->covers[row->topic].root}};
+    }
+    trie_foresee(&subjects->trie, keys, count);
+    cover_tree_foresee(walks, count);
+}
+
 void subjects_seal(struct machine *machine) {
     CHECK(machine->subjects.touched_count == 0);
     trie_run_finish(machine->subjects.unhashed);
@@ -388,6 +406,7 @@ void subjects_settle(struct machine *machine, const struct machine_ports *ports)
     struct subjects *subjects = &machine->subjects;
     struct subjects_due step = {machine, subjects_step(machine)};
     uint64_t now_us = machine->setting.now_us;
+    covers_plant(machine);
     if (subjects->due_us <= now_us) trie_each(&subjects->trie, now_us, subjects_touch_due, &step);
     subjects_touch_evicted(machine);
     subjects_place_terms(machine);
@@ -396,9 +415,9 @@ void subjects_settle(struct machine *machine, const struct machine_ports *ports)
     subjects->reserve = COVERS_RESERVE;
     if (subjects->touched_count > 0) memos_clear(subjects->memos);
     for (uint64_t i = 0; i < subjects->touched_count; i++) {
-        if (i + ROW_PREFETCH_AHEAD < subjects->touched_count &&
-            subjects->touched[i + ROW_PREFETCH_AHEAD].leaf != NULL)
-            row_prefetch((struct row *)subjects->touched[i + ROW_PREFETCH_AHEAD].leaf);
+        if (i + COVERS_GROUP < subjects->touched_count && subjects->touched[i + COVERS_GROUP].leaf != NULL)
+            row_prefetch((struct row *)subjects->touched[i + COVERS_GROUP].leaf);
+        if (i % COVERS_GROUP == 0) subjects_foresee_settling(subjects, i);
         while (subjects->touched[i].leaf != NULL)
             subjects_settle_towards(machine, (struct row *)subjects->touched[i].leaf, ports);
     }

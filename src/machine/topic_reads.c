@@ -231,6 +231,7 @@ static void topic_reads_find_sides(const struct machine *machine, const struct k
                                    struct machine_finding *finding) {
     const struct record_topic *topic = &machine->topics.slots[kin->topic].shown.record;
     finding->wanted = topic->witnesses;
+    if (finding->subjects_count == 0) return;
     if (topic->witnesses > 0) {
         witnesses_sides(covers_gather(machine, kin), &machine->topics.list_context, &finding->witnesses,
                         &finding->objectors);
