@@ -38,9 +38,12 @@ static void check_draft(const struct draft *draft, struct slice input) {
             hash_equal(&hash, &draft->item.tell.content));
 }
 
-static void check_own_report(void *context, const struct own_page_report *report) {
-    (void)context;
-    require(utf8_valid(report->subject) && utf8_valid(report->question));
+static void check_own_page(const struct own_page *page) {
+    for (size_t i = 0; i < page->count; i++) {
+        const struct own_page_subject *subject = &page->subjects[i];
+        require(utf8_valid(subject->subject) && utf8_valid(subject->question));
+        require(subject->from <= subject->to && subject->to <= page->reports_count);
+    }
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
@@ -62,8 +65,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     if (status != STATUS_NOT_FOUND) check_refusal(&refusal, status);
     memcpy(text, data + 1, bytes - 1);
     struct json json = json_of(text, bytes - 1);
-    struct slice next;
-    status = own_page_read(&json, check_own_report, NULL, &next);
+    struct own_page page;
+    status = own_page_read(&json, &page);
+    if (status == STATUS_OK) check_own_page(&page);
+    own_page_free(&page);
     require(status == STATUS_OK ? json.at == json.end : json.at <= json.end);
     free(text);
     return 0;

@@ -157,8 +157,10 @@ static struct client *client_new(const void *owner) {
     return client;
 }
 
+void client_prepare(void) { MUST(curl_global_init(CURL_GLOBAL_DEFAULT)); }
+
 static void connect_client(struct client *client) {
-    MUST(curl_global_init(CURL_GLOBAL_DEFAULT));
+    client_prepare();
     client->curl = curl_easy_init();
     CHECK(client->curl != NULL);
 }
@@ -290,6 +292,9 @@ void client_set_progress(struct client *client, client_progress *progress, void 
 
 void client_set_timeout(struct client *client, long seconds) { client->timeout_seconds = seconds; }
 
+/* What libcurl moves at a time. With its own sizes, a list takes thousands of turns. */
+enum { CLIENT_PIECE_BYTES = 256 << 10 };
+
 /* Options common to all requests. */
 static void set_common(const struct client *client, const char *url, struct reply *reply) {
     CURL *curl = client->curl;
@@ -300,6 +305,8 @@ static void set_common(const struct client *client, const char *url, struct repl
     (void)curl_easy_setopt(curl, CURLOPT_FOLLOWLOCATION, 0L);
     (void)curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
     (void)curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_TIMEOUT_MS);
+    (void)curl_easy_setopt(curl, CURLOPT_BUFFERSIZE, (long)CLIENT_PIECE_BYTES);
+    (void)curl_easy_setopt(curl, CURLOPT_UPLOAD_BUFFERSIZE, (long)CLIENT_PIECE_BYTES);
     (void)curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, take_reply);
     (void)curl_easy_setopt(curl, CURLOPT_WRITEDATA, reply);
 }
@@ -539,11 +546,16 @@ enum status client_call(struct client *client, const char *path, struct slice bo
     return STATUS_BAD_FORMAT;
 }
 
-enum status client_get_text(struct client *client, const char *path, struct reply *ret_reply,
-                            struct config_detail *ret_detail) {
-    TRY(client_exchange(client, path, slice_of(NULL, 0), NULL, ret_reply, ret_detail));
+enum status client_call_text(struct client *client, const char *path, struct slice body, const char *content_type,
+                             struct reply *ret_reply, struct config_detail *ret_detail) {
+    TRY(client_exchange(client, path, body, content_type, ret_reply, ret_detail));
     if (ret_reply->status / 100 != 2) reply_parse(ret_reply);
     return STATUS_OK;
+}
+
+enum status client_get_text(struct client *client, const char *path, struct reply *ret_reply,
+                            struct config_detail *ret_detail) {
+    return client_call_text(client, path, slice_of(NULL, 0), NULL, ret_reply, ret_detail);
 }
 
 enum status client_get_file(struct client *client, const char *path, const char *condition, size_t bytes_max,

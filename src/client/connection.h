@@ -104,7 +104,10 @@ void client_set_timeout(struct client *client, long seconds);
  * that should be JSON and isn't, and `ret_detail` says why. */
 enum status client_call(struct client *client, const char *path, struct slice body, const char *content_type,
                         struct reply *ret_reply, struct config_detail *ret_detail) MUST_USE;
-/* A GET whose reply has `json` only if it is a refusal. */
+/* The same, but the reply has `json` only if it is a refusal. */
+enum status client_call_text(struct client *client, const char *path, struct slice body, const char *content_type,
+                             struct reply *ret_reply, struct config_detail *ret_detail) MUST_USE;
+/* That as a GET. */
 enum status client_get_text(struct client *client, const char *path, struct reply *ret_reply,
                             struct config_detail *ret_detail) MUST_USE;
 /* The same for at most `bytes_max`, which may arrive packed. With the `condition` of an earlier reply, the status may be 304. */
@@ -125,5 +128,8 @@ long long reply_whole(const json_t *json, const char *name);
 
 /* Percent-encodes a text (RFC 3986). `ret_path` needs three times its length, plus a NUL. */
 void path_escape(const char *text, char *ret_path);
+
+/* Sets up libcurl, which takes milliseconds. The first client does so otherwise. */
+void client_prepare(void);
 
 #endif

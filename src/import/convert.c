@@ -28,6 +28,7 @@ struct work {
     struct import_mirror mirror;
     struct dossiers dossiers;
     struct telling telling;
+    struct telling_weight last_weight;
     uint32_t asks;    /* questions to be asked */
     uint32_t foreign; /* reports about objects that stand for no subject */
 };
@@ -379,6 +380,7 @@ static enum status convert_run_steps(struct work *work) {
                                      .is_page = convert->is_page,
                                      .is_free = convert->question == NULL,
                                      .now_s = work->now_s,
+                                     .last = &work->last_weight,
                                      .delivery = deliver_begin(convert->importer, convert->ack)};
     mirror_pass_doubts(&work->mirror, &work->reports);
     if (convert->is_page && !convert->is_dry) mirror_expect_changes(&work->mirror);

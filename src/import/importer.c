@@ -64,10 +64,11 @@ enum status importer_demand(struct importer *importer, const char *path, struct 
     return importer_accept(importer, &reply, ret_reply);
 }
 
-enum status importer_get_text(struct importer *importer, const char *path, struct reply *ret_reply) {
+enum status importer_demand_text(struct importer *importer, const char *path, struct slice body,
+                                 const char *content_type, struct reply *ret_reply) {
     struct config_detail detail;
     struct reply reply;
-    enum status status = client_get_text(importer->client, path, &reply, &detail);
+    enum status status = client_call_text(importer->client, path, body, content_type, &reply, &detail);
     if (status != STATUS_OK) return importer_fail(importer, status, "%s", detail.text);
     return importer_accept(importer, &reply, ret_reply);
 }

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <malloc.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -16,7 +17,7 @@
 #include "home/keys.h"
 #include "home/owner.h"
 
-enum { BROKER_TIMEOUT_S_MAX = 600 };
+enum { BROKER_TIMEOUT_S_MAX = 600, BROKER_REUSED_BYTES = 8 << 20 };
 
 /* An answer that can't be sent is no fault of the child's; how it has ended shows at the next frame. */
 static bool broker_answer(const struct channel *channel, uint8_t first, const char *text, int file) {
@@ -238,10 +239,20 @@ static void broker_close_ports(struct confined_job *job) {
 
 /* Running. */
 
+/* Each request and answer has a large buffer, whose pages glibc would give back and fault in again. */
+static void broker_reuse_buffers(void) {
+#ifdef __GLIBC__
+    (void)mallopt(M_MMAP_THRESHOLD, BROKER_REUSED_BYTES);
+    (void)mallopt(M_TRIM_THRESHOLD, 2 * BROKER_REUSED_BYTES);
+#endif
+}
+
 void broker_begin(const struct invocation *invocation, struct broker *ret_broker) {
     *ret_broker = (struct broker){.job = confined_job_of(invocation)};
     ret_broker->job.serve = broker_serve;
     ret_broker->job.context = ret_broker;
+    ret_broker->job.meanwhile = client_prepare;
+    broker_reuse_buffers();
 }
 
 int broker_run(struct broker *broker, int (*work)(const struct invocation *invocation)) {

@@ -206,6 +206,7 @@ int confined_run(struct confined_job *job, int (*work)(const struct invocation *
     if (child_start(&parent.child, job->line, !job->is_mute) != STATUS_OK)
         return command_refuse(job->invocation, status_name(STATUS_IO),
                               "the process that reads the files could not be started: %s", strerror(errno));
+    if (job->meanwhile != NULL) job->meanwhile();
     bool is_sound = confined_serve(&parent);
     return confined_conclude(&parent, is_sound, child_end(&parent.child, !is_sound));
 }

@@ -45,6 +45,7 @@ struct confined_job {
     /* The parent's. `serve` takes the further kinds, and returns false for what a sound child never sends. */
     bool (*serve)(void *context, const struct channel *channel, const struct channel_frame *frame);
     void *context;
+    void (*meanwhile)(void);     /* NULL, or what it does while the child starts */
     const char *outcome;         /* ends the error when the child fails */
     bool is_refused;             /* --sandbox can't be met, and the user was told */
     struct channel_frame result; /* without `data` if none came; the caller frees it */

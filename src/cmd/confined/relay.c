@@ -115,6 +115,7 @@ static int relay_remove_file(const char *path) {
 
 void relay_install(const struct invocation *invocation) {
     struct config_detail detail;
+    (void)sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0); /* else each of its allocations takes a lock */
     sqlite3_vfs *files = sqlite3_vfs_find(NULL);
     MUST(files->xSetSystemCall(files, "open", (sqlite3_syscall_ptr)relay_open_file));
     MUST(files->xSetSystemCall(files, "unlink", (sqlite3_syscall_ptr)relay_remove_file));

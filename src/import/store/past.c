@@ -298,9 +298,9 @@ void past_set_times(struct past_report *report, int64_t told_s, int64_t lifetime
 void past_name_revision(struct slice id, uint32_t revision, char ret_name[OBSERVATION_BYTES_MAX + 1]) {
     char suffix[16] = "";
     if (revision > 0) (void)snprintf(suffix, sizeof suffix, "~%u", (unsigned)revision + 1);
-    int room = OBSERVATION_BYTES_MAX - (int)strlen(suffix);
-    int bytes = id.bytes < (size_t)room ? (int)id.bytes : room;
-    (void)snprintf(ret_name, OBSERVATION_BYTES_MAX + 1, "%.*s%s", bytes, (const char *)id.data, suffix);
+    size_t suffix_bytes = strlen(suffix), bytes = num_min_size(id.bytes, OBSERVATION_BYTES_MAX - suffix_bytes);
+    if (bytes > 0) memcpy(ret_name, id.data, bytes);
+    memcpy(ret_name + bytes, suffix, suffix_bytes + 1);
 }
 
 static void take_report(sqlite3_stmt *statement, struct past_report *ret_report) {
@@ -344,6 +344,17 @@ void past_note(struct past *past, const char *question, struct slice id, const s
     bind_text(statement, 2, slice_of_text(question));
     for (int i = 0; i < 8; i++) bind_number(statement, 3 + i, numbers[i]);
     (void)past_step(past, statement);
+}
+
+bool past_has_reports(struct past *past) { return past_step(past, past_bind(past, "SELECT 1 FROM report", NULL, 0)); }
+
+bool past_has_question(struct past *past, const char *question) {
+    return past_step(
+        past, PAST_QUERY(past, "SELECT 1 FROM report WHERE question = ?1", PAST_TEXT(slice_of_text(question))));
+}
+
+bool past_has_id(struct past *past, struct slice id) {
+    return past_step(past, PAST_QUERY(past, "SELECT 1 FROM report WHERE id = ?1", PAST_TEXT(id)));
 }
 
 void past_unsay(struct past *past, const char *question, struct slice id) {

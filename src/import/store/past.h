@@ -66,6 +66,21 @@ void past_forget_aged(struct past *past, int64_t now_s);
 bool past_find(struct past *past, const char *question, struct slice id, struct past_report *ret_report);
 /* Replaces the report's entry. Its voice is counted while the report stands. */
 void past_note(struct past *past, const char *question, struct slice id, const struct past_report *report);
+/* Whether any report, standing or not, is recorded at all, on the question, or under the id. */
+bool past_has_reports(struct past *past);
+bool past_has_question(struct past *past, const char *question);
+bool past_has_id(struct past *past, struct slice id);
+
+/* A report that stands, in its first revision and with none before it, on a topic's subject that has none recorded. */
+struct past_first {
+    const char *question;
+    struct slice subject;
+    struct past_report report;
+};
+/* The same as past_note and past_set_compared for each, and many times faster for a whole list. */
+void past_note_firsts(struct past *past, struct slice id, int64_t height, const struct past_first *firsts,
+                      size_t count);
+
 /* Notes that the group no longer has the report, so that it is news if it comes again. */
 void past_unsay(struct past *past, const char *question, struct slice id);
 /* Moves `id` on to the next report that stands on the question; it is empty before the first. False after the last. */

@@ -20,6 +20,7 @@ struct dossier {
     enum marking marking;                 /* the strictest of its reports */
     bool is_in_topic;
     bool is_unheard_of;   /* the topic has no such subject yet */
+    bool is_first;        /* a list's entry of which imports.db has nothing; see past_note_firsts */
     bool has_other_terms; /* than --ask would give it; this member asked it */
     bool is_held;
     bool is_skipped;
@@ -35,6 +36,7 @@ struct dossiers {
     int64_t now_s;
     struct dossier *list;
     uint32_t count;
+    bool is_past_blank; /* before this import */
 };
 
 /* Whether its marking keeps it out of the topic. */

@@ -1,22 +1,15 @@
 #include "import/submit/own_page.h"
 
 #include "base/decimal.h"
+#include "text/array.h"
 
 /* Of the values that are skipped. */
 enum { OWN_PAGE_DEPTH_MAX = 16 };
 
-struct own_page {
-    own_page_visit *visit;
-    void *context;
-    struct own_page_report report;
-    struct slice next;
-    uint32_t depth;
-};
-
 /* Takes a field's value, or an array's element, whose key is then empty. */
 typedef enum status own_page_take(struct json *json, struct own_page *page, struct slice key, bool is_first);
 
-static enum status own_page_each(struct json *json, struct own_page *page, char open, own_page_take *take) {
+static inline enum status own_page_each(struct json *json, struct own_page *page, char open, own_page_take *take) {
     uint8_t close = open == '{' ? '}' : ']';
     TRY(json_take_mark(json, open));
     for (bool is_first = true; json_peek(json) != close; is_first = false) {
@@ -49,8 +42,13 @@ static enum status own_page_take_whole(struct json *json, int64_t *ret_number) {
     return decimal_parse(text, 0, ret_number);
 }
 
+static struct own_page_report *own_page_last_report(struct own_page *page) {
+    return &page->reports[page->reports_count - 1];
+}
+
 static enum status own_page_take_ratio(struct json *json, struct own_page *page, struct slice key, bool is_first) {
-    return is_first ? own_page_take_whole(json, &page->report.ratio_quanta) : own_page_skip(json, page, key, false);
+    return is_first ? own_page_take_whole(json, &own_page_last_report(page)->ratio_quanta)
+                    : own_page_skip(json, page, key, false);
 }
 
 static enum status own_page_take_reach(struct json *json, enum reach_of_name *ret_reach) {
@@ -62,31 +60,40 @@ static enum status own_page_take_reach(struct json *json, enum reach_of_name *re
 }
 
 static enum status own_page_in_report(struct json *json, struct own_page *page, struct slice key, bool is_first) {
-    if (own_page_is(key, "age")) return own_page_take_whole(json, &page->report.age_s);
-    if (own_page_is(key, "until_us")) return own_page_take_whole(json, &page->report.until_us);
-    if (own_page_is(key, "reach")) return own_page_take_reach(json, &page->report.reach);
+    struct own_page_report *report = own_page_last_report(page);
+    if (own_page_is(key, "tag")) return json_take_string(json, &report->tag);
+    if (own_page_is(key, "age")) return own_page_take_whole(json, &report->age_s);
+    if (own_page_is(key, "until_us")) return own_page_take_whole(json, &report->until_us);
+    if (own_page_is(key, "reach")) return own_page_take_reach(json, &report->reach);
     if (own_page_is(key, "ratios_quanta")) return own_page_each(json, page, '[', own_page_take_ratio);
     return own_page_skip(json, page, key, is_first);
 }
 
 static enum status own_page_take_report(struct json *json, struct own_page *page, struct slice key, bool is_first) {
-    return is_first ? own_page_each(json, page, '{', own_page_in_report) : own_page_skip(json, page, key, false);
+    (void)key, (void)is_first;
+    page->reports = array_extended(page->reports, page->reports_count, sizeof *page->reports);
+    page->reports[page->reports_count++] = (struct own_page_report){.tag = slice_of_text("")};
+    page->subjects[page->count - 1].to = page->reports_count;
+    return own_page_each(json, page, '{', own_page_in_report);
 }
 
 static enum status own_page_in_subject(struct json *json, struct own_page *page, struct slice key, bool is_first) {
-    if (own_page_is(key, "subject")) return json_take_string(json, &page->report.subject);
-    if (own_page_is(key, "question")) return json_take_string(json, &page->report.question);
+    struct own_page_subject *subject = &page->subjects[page->count - 1];
+    if (own_page_is(key, "subject")) return json_take_string(json, &subject->subject);
+    if (own_page_is(key, "question")) return json_take_string(json, &subject->question);
+    if (own_page_is(key, "exists")) return json_take_bool(json, &subject->exists);
     if (own_page_is(key, "reports")) return own_page_each(json, page, '[', own_page_take_report);
     return own_page_skip(json, page, key, is_first);
 }
 
 static enum status own_page_take_subject(struct json *json, struct own_page *page, struct slice key, bool is_first) {
-    (void)key;
-    (void)is_first;
-    page->report = (struct own_page_report){.subject = slice_of_text(""), .question = slice_of_text("")};
-    TRY(own_page_each(json, page, '{', own_page_in_subject));
-    page->visit(page->context, &page->report);
-    return STATUS_OK;
+    (void)key, (void)is_first;
+    page->subjects = array_extended(page->subjects, page->count, sizeof *page->subjects);
+    page->subjects[page->count++] = (struct own_page_subject){.subject = slice_of_text(""),
+                                                              .question = slice_of_text(""),
+                                                              .from = page->reports_count,
+                                                              .to = page->reports_count};
+    return own_page_each(json, page, '{', own_page_in_subject);
 }
 
 static enum status own_page_in_root(struct json *json, struct own_page *page, struct slice key, bool is_first) {
@@ -95,10 +102,14 @@ static enum status own_page_in_root(struct json *json, struct own_page *page, st
     return own_page_skip(json, page, key, is_first);
 }
 
-enum status own_page_read(struct json *json, own_page_visit *visit, void *context, struct slice *ret_next) {
-    struct own_page page = {.visit = visit, .context = context};
-    TRY(own_page_each(json, &page, '{', own_page_in_root));
-    TRY(json_end(json));
-    *ret_next = page.next;
-    return STATUS_OK;
+enum status own_page_read(struct json *json, struct own_page *ret_page) {
+    *ret_page = (struct own_page){.next = slice_of_text("")};
+    TRY(own_page_each(json, ret_page, '{', own_page_in_root));
+    return json_end(json);
+}
+
+void own_page_free(struct own_page *page) {
+    free(page->subjects);
+    free(page->reports);
+    *page = (struct own_page){0};
 }

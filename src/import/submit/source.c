@@ -8,6 +8,7 @@
 
 #include "base/check.h"
 #include "base/decimal.h"
+#include "base/num.h"
 #include "import/submit/deliver.h"
 #include "import/submit/held.h"
 #include "import/weigh/claims.h"
@@ -35,6 +36,7 @@ struct source_change {
     int64_t now_s;
     bool *is_current;  /* by claim: the group has it, and it needs no renewing */
     bool is_overtaken; /* by a report that has run out */
+    bool has_past;     /* imports without a name have used the observation */
     uint64_t held;
     struct text line; /* the one that is being written */
     struct upload retractions;
@@ -79,22 +81,29 @@ struct source_survey {
     struct source_state state;
 };
 
-static void source_survey_held(void *context, const struct own_page_report *report) {
-    struct source_survey *survey = context;
+static void source_survey_held(struct source_survey *survey, struct slice subject,
+                               const struct own_page_report *report) {
     const struct destination *destination = survey->destination;
     if (source_is_ending(destination, report, survey->now_s)) return;
     /* Without --for, an end is one that the file gave. */
     struct destination_end end = {.for_s = destination->wish->for_s};
     if (end.for_s == 0) end.until_us = (uint64_t)report->until_us;
-    survey->state.digest += source_digest(report->subject, source_held_llr(destination, report), report->reach);
+    survey->state.digest += source_digest(subject, source_held_llr(destination, report), report->reach);
     survey->state.is_due |= source_is_due(destination, report, end, survey->now_s);
+}
+
+static void source_survey_page(void *context, const struct own_page *page) {
+    for (size_t i = 0; i < page->count; i++) {
+        const struct own_page_subject *held = &page->subjects[i];
+        if (held->from < held->to) source_survey_held(context, held->subject, &page->reports[held->from]);
+    }
 }
 
 enum status source_look(const struct convert *convert, struct source_state *ret_state) {
     char observation[OBSERVATION_BYTES_MAX + 1];
     struct source_survey survey = {&convert->destination, time(NULL), {.digest = convert->destination.has_covers}};
     source_observation(convert->source, observation);
-    enum status code = held_each(&convert->destination, observation, source_survey_held, &survey);
+    enum status code = held_each(&convert->destination, observation, source_survey_page, &survey);
     *ret_state = survey.state;
     return code;
 }
@@ -141,23 +150,24 @@ static enum tally_kind source_compare(const struct source_change *change, const 
 }
 
 /* The member would take a spelling of an older release for today's, which is another subject. */
-static void source_add_retraction(struct source_change *change, const struct own_page_report *report) {
+static void source_add_retraction(struct source_change *change, const struct own_page_subject *held,
+                                  const struct own_page_report *report) {
     struct upload *upload = report->ratio_quanta == 0 ? &change->last_retractions : &change->retractions;
     struct subject subject;
-    subject_of(report->subject, &subject);
-    if (slice_equal(subject_text(&subject), report->subject)) {
-        source_add_line(change, report->subject, NULL, upload);
+    subject_of(held->subject, &subject);
+    if (slice_equal(subject_text(&subject), held->subject)) {
+        source_add_line(change, held->subject, NULL, upload);
         return;
     }
-    json_t *line = json_pack("{s:s%,s:s}", "question", (const char *)report->question.data, report->question.bytes,
+    json_t *line = json_pack("{s:s%,s:s}", "question", (const char *)held->question.data, held->question.bytes,
                              "observation", change->observation);
     upload_add(upload, line, 0);
     json_decref(line);
 }
 
-static void source_compare_held(void *context, const struct own_page_report *report) {
-    struct source_change *change = context;
-    struct slice text = report->subject;
+static void source_compare_held(struct source_change *change, const struct own_page_subject *held,
+                                const struct own_page_report *report) {
+    struct slice text = held->subject;
     const struct claim *claim = change->claims.count > 0 ? claims_find(&change->claims, text) : NULL;
     bool is_ending = source_is_ending(&change->convert->destination, report, change->now_s);
     change->held += !is_ending;
@@ -166,11 +176,25 @@ static void source_compare_held(void *context, const struct own_page_report *rep
         change->tally->counts[kind]++;
         change->is_current[claim - change->claims.list] = kind == TALLY_KNOWN;
     } else if (change->convert->replaces || (!change->reports->is_list && reports_mention(change->reports, text))) {
-        if (!is_ending) source_add_retraction(change, report);
+        if (!is_ending) source_add_retraction(change, held, report);
+        if (!change->has_past) return;
         char question[QUESTION_TEXT_BYTES];
-        (void)snprintf(question, sizeof question, "%.*s", (int)report->question.bytes,
-                       (const char *)report->question.data);
+        (void)snprintf(question, sizeof question, "%.*s", (int)held->question.bytes,
+                       (const char *)held->question.data);
         past_unsay(change->past, question, slice_of_text(change->observation));
+    }
+}
+
+static void source_compare_page(void *context, const struct own_page *page) {
+    struct source_change *change = context;
+    for (size_t from = 0; from < page->count; from += CLAIMS_FORESEE_MAX) {
+        struct slice subjects[CLAIMS_FORESEE_MAX];
+        const struct own_page_subject *held = &page->subjects[from];
+        size_t count = num_min_size(page->count - from, CLAIMS_FORESEE_MAX);
+        for (size_t i = 0; i < count; i++) subjects[i] = held[i].subject;
+        if (change->claims.count > 0) claims_foresee(&change->claims, subjects, count);
+        for (size_t i = 0; i < count; i++)
+            if (held[i].from < held[i].to) source_compare_held(change, &held[i], &page->reports[held[i].from]);
     }
 }
 
@@ -193,7 +217,8 @@ static void source_add_tell(struct source_change *change, const struct claim *cl
         counts[TALLY_OUTDATED]++;
         return;
     }
-    change->tally->claims_digest += source_digest(claim->subject, claim->llr, claim->reach);
+    if (change->convert->is_page)
+        change->tally->claims_digest += source_digest(claim->subject, claim->llr, claim->reach);
     if (is_current && (claim->llr != 0 || !source_renews_cover(change, claim->subject))) return;
     counts[TALLY_KNOWN] -= is_current;
     counts[TALLY_RENEWED] += is_current;
@@ -238,7 +263,7 @@ static enum status source_plan(struct source_change *change) {
     change->now_s = time(NULL);
     change->is_current = calloc(change->claims.count + 1, sizeof *change->is_current);
     CHECK(change->is_current != NULL);
-    enum status code = held_each(&convert->destination, change->observation, source_compare_held, change);
+    enum status code = held_each(&convert->destination, change->observation, source_compare_page, change);
     if (code != STATUS_OK) return code;
     size_t retracted = change->retractions.count + change->last_retractions.count;
     if (convert->replaces && !convert->forces && source_is_emptied(change))
@@ -306,6 +331,7 @@ static enum status source_submit(const struct convert *convert, const struct rep
                                  struct delivery *delivery, struct tally *tally, bool *ret_is_overtaken) {
     struct source_change change = {.convert = convert, .reports = reports, .past = past, .tally = tally};
     source_observation(convert->source, change.observation);
+    change.has_past = past_has_id(past, slice_of_text(change.observation));
     enum status code = reports != NULL ? source_weigh(&change) : STATUS_OK;
     if (code == STATUS_OK) code = source_plan(&change);
     if (code == STATUS_OK) code = source_deliver(&change, delivery);

@@ -9,14 +9,21 @@
 #include "base/decimal.h"
 #include "base/num.h"
 #include "client/submission.h"
+#include "codec/utf8.h"
 #include "crypto/sha256.h"
 #include "reader/evidence/upload.h"
 #include "subject/subject.h"
+#include "text/array.h"
 #include "text/fields.h"
+#include "text/text.h"
 
 enum {
-    NATS_BYTES = 32,
     NATS_SCALE = 9,
+    TELLING_CONTENT_BYTES = 1023,
+    /* Escaping makes at most six bytes of one, and a number takes fewer than 32. */
+    TELLING_LINE_BYTES =
+        6 * (TOPIC_NAME_BYTES_MAX + SUBJECT_BYTES_MAX + OBSERVATION_BYTES_MAX + TELLING_CONTENT_BYTES) +
+        32 * HYPOTHESES_MAX + 512,
     REVISIONS_MAX = 10000,
     ASK_TRIES = 20,
     /* A feed that changes its ids would fill the ledger with repetitions that weigh next to nothing. */
@@ -31,23 +38,66 @@ static const char nobody[] = "00000000000000000000000000000000";
 void telling_free(struct telling *telling) {
     free(telling->list);
     free(telling->taken);
+    free(telling->firsts);
 }
 
 /* Weights. */
 
-static enum status telling_weigh(const struct telling *telling, const struct report *report,
-                                 int64_t quanta[HYPOTHESES_MAX], uint32_t *ret_count) {
-    return model_weigh(telling->model, telling->reports, report, quanta, ret_count);
+static uint64_t telling_hash_prefix(struct sha256 *sha256) {
+    struct hash hash;
+    uint64_t number = 0;
+    sha256_end(sha256, &hash);
+    for (int i = 0; i < 8; i++) number = number << 8 | hash.bytes[i];
+    return number;
+}
+
+static void telling_add_number(struct sha256 *sha256, uint64_t number) {
+    uint8_t bytes[8];
+    struct writer writer = writer_of(bytes, sizeof bytes);
+    writer_put_u64(&writer, number);
+    sha256_add(sha256, bytes, sizeof bytes);
+}
+
+/* A voice is a source and a kind of report; its repetitions count less and less. */
+static uint64_t telling_hash_voice(const struct telling *telling, const struct report *report) {
+    struct sha256 sha256;
+    struct slice source = reports_text(telling->reports, report->source);
+    sha256_begin(&sha256);
+    telling_add_number(&sha256, (uint64_t)report->kind);
+    sha256_add(&sha256, source.data, source.bytes);
+    return telling_hash_prefix(&sha256);
+}
+
+static bool telling_is_same_source(const struct report *a, const struct report *b) {
+    return a->source.at == b->source.at && a->source.bytes == b->source.bytes;
+}
+
+static bool telling_weigh_alike(const struct report *a, const struct report *b) {
+    return a->kind == b->kind && a->confidence == b->confidence && a->count == b->count && a->before == b->before &&
+           a->is_exception == b->is_exception && telling_is_same_source(a, b);
+}
+
+/* Valid until the next call. */
+static const struct telling_weight *telling_weigh(const struct telling *telling, const struct report *report) {
+    struct telling_weight *last = telling->last;
+    if (last->report.count > 0 && telling_weigh_alike(&last->report, report)) return last;
+    *last = (struct telling_weight){.report = *report, .voice = telling_hash_voice(telling, report)};
+    last->status = model_weigh(telling->model, telling->reports, report, last->quanta, &last->count);
+    return last;
+}
+
+static uint64_t voice_of(const struct telling *telling, const struct report *report) {
+    const struct report *last = &telling->last->report;
+    bool is_known = last->count > 0 && last->kind == report->kind && telling_is_same_source(last, report);
+    return is_known ? telling->last->voice : telling_hash_voice(telling, report);
 }
 
 /* Whether the report is evidence. A withdrawal with a uniform row in the model only retracts. */
 static bool telling_speaks(const struct telling *telling, const struct report *report) {
-    int64_t quanta[HYPOTHESES_MAX];
-    uint32_t count = 0;
     if (report->is_withdrawn || report->kind != REPORT_REVOKED) return !report->is_withdrawn;
-    if (telling_weigh(telling, report, quanta, &count) != STATUS_OK) return false;
-    for (uint32_t i = 0; i < count; i++)
-        if (quanta[i] != 0) return true;
+    const struct telling_weight *weight = telling_weigh(telling, report);
+    for (uint32_t i = 0; i < weight->count; i++)
+        if (weight->quanta[i] != 0) return true;
     return false;
 }
 
@@ -67,12 +117,10 @@ static enum status refuse_weight(const struct telling *telling, const struct rep
 }
 
 enum status telling_check(const struct telling *telling) {
-    int64_t quanta[HYPOTHESES_MAX];
-    uint32_t count;
     for (uint32_t i = 0; i < telling->reports->count; i++) {
         const struct report *report = &telling->reports->list[i];
         bool needs_row = report->kind != REPORT_REVOKED;
-        enum status status = report->is_withdrawn ? STATUS_OK : telling_weigh(telling, report, quanta, &count);
+        enum status status = report->is_withdrawn ? STATUS_OK : telling_weigh(telling, report)->status;
         if (status != STATUS_OK && (needs_row || status != STATUS_NOT_FOUND))
             return refuse_weight(telling, report, status);
     }
@@ -80,31 +128,6 @@ enum status telling_check(const struct telling *telling) {
 }
 
 /* What was told. */
-
-static uint64_t telling_hash_prefix(struct sha256 *sha256) {
-    struct hash hash;
-    uint64_t number = 0;
-    sha256_end(sha256, &hash);
-    for (int i = 0; i < 8; i++) number = number << 8 | hash.bytes[i];
-    return number;
-}
-
-static void telling_add_number(struct sha256 *sha256, uint64_t number) {
-    uint8_t bytes[8];
-    struct writer writer = writer_of(bytes, sizeof bytes);
-    writer_put_u64(&writer, number);
-    sha256_add(sha256, bytes, sizeof bytes);
-}
-
-/* A voice is a source and a kind of report; its repetitions count less and less. */
-static uint64_t voice_of(const struct telling *telling, const struct report *report) {
-    struct sha256 sha256;
-    struct slice source = reports_text(telling->reports, report->source);
-    sha256_begin(&sha256);
-    telling_add_number(&sha256, (uint64_t)report->kind);
-    sha256_add(&sha256, source.data, source.bytes);
-    return telling_hash_prefix(&sha256);
-}
 
 static struct destination_end telling_end(const struct telling *telling, const struct dossier *dossier,
                                           const struct report *report) {
@@ -131,16 +154,15 @@ static uint64_t telling_digest_of(const struct telling *telling, const struct re
                                   struct destination_end end) {
     struct sha256 sha256;
     struct report alone = *report;
-    int64_t quanta[HYPOTHESES_MAX];
-    uint32_t count = 0;
     alone.before = 0;
     sha256_begin(&sha256);
     telling_add_number(&sha256, voice_of(telling, report));
     telling_add_number(&sha256, telling_speaks(telling, report));
     telling_add_number(&sha256, report->count);
     telling_add_number(&sha256, report->confidence);
-    if (telling_speaks(telling, report) && telling_weigh(telling, &alone, quanta, &count) == STATUS_OK)
-        for (uint32_t i = 0; i < count; i++) telling_add_number(&sha256, (uint64_t)quanta[i]);
+    const struct telling_weight *weight = telling_speaks(telling, report) ? telling_weigh(telling, &alone) : NULL;
+    for (uint32_t i = 0; weight != NULL && i < weight->count; i++)
+        telling_add_number(&sha256, (uint64_t)weight->quanta[i]);
     /* Without marks, it is what earlier releases have stored. */
     const uint64_t marks[] = {report->reach, end.until_us, end.for_s};
     for (size_t i = 0; i < 3 && (marks[0] | marks[1] | marks[2]) != 0; i++) telling_add_number(&sha256, marks[i]);
@@ -241,6 +263,22 @@ static bool telling_is_current(const struct telling *telling, const struct dossi
     return report->is_recalled || before->again_s > telling->now_s;
 }
 
+static void telling_note(struct telling *telling, const struct dossier *dossier, const char *question,
+                         struct slice id, const struct past_report *report) {
+    if (!dossier->is_first) {
+        past_note(telling->past, question, id, report);
+        return;
+    }
+    telling->firsts = array_extended(telling->firsts, telling->firsts_count, sizeof *telling->firsts);
+    telling->firsts[telling->firsts_count++] = (struct past_first){dossier->question, dossier->subject, *report};
+}
+
+static void telling_note_firsts(struct telling *telling) {
+    past_note_firsts(telling->past, slice_of_text(REPORT_LISTED), telling->dossiers->destination->height,
+                     telling->firsts, telling->firsts_count);
+    telling->firsts_count = 0;
+}
+
 /* `place` is how many repetitions come before it, or TELLING_ANY_PLACE. Returns whether it stands afterwards. */
 static bool plan_report(struct telling *telling, uint32_t dossier_index, uint32_t index, const char *question,
                         uint64_t place) {
@@ -253,7 +291,7 @@ static bool plan_report(struct telling *telling, uint32_t dossier_index, uint32_
                               .voice = voice_of(telling, report),
                               .count = report->count,
                               .is_told = telling_speaks(telling, report)};
-    bool is_repeated = past_find(telling->past, question, id, &before);
+    bool is_repeated = !dossier->is_first && past_find(telling->past, question, id, &before);
     bool is_same =
         is_repeated && before.digest == now.digest && (place == TELLING_ANY_PLACE || place == before.before);
     bool is_known = is_same && telling_is_current(telling, dossier, report, &before);
@@ -279,7 +317,7 @@ static bool plan_report(struct telling *telling, uint32_t dossier_index, uint32_
     now.revision = is_repeated ? before.revision + (now.is_told && !is_replaced ? 1 : 0) : 0;
     past_set_times(&now, telling->now_s, now.is_told ? dossier->lifetime_s : 0);
     if (now.is_told && end.for_s > 0) past_set_times(&now, telling->now_s, (int64_t)end.for_s);
-    if (is_repeated || now.is_told) past_note(telling->past, question, id, &now);
+    if (is_repeated || now.is_told) telling_note(telling, dossier, question, id, &now);
     if (now.is_told) add_item(telling, (struct telling_item){dossier_index, index, now.revision, false});
     telling->tally.counts[TALLY_REPLACED] += is_replaced && before.is_told && !is_same;
     telling->tally.counts[TALLY_RENEWED] += now.is_told && is_same;
@@ -335,7 +373,7 @@ static uint32_t telling_plan_voice(struct telling *telling, uint32_t dossier_ind
             there.is_told && there.voice == voice)
             others -= there.count;
     }
-    uint64_t place = may_reorder && others == 0 ? 0 : TELLING_ANY_PLACE;
+    uint64_t place = dossier->is_first || (may_reorder && others == 0) ? 0 : TELLING_ANY_PLACE;
     for (uint32_t r = from; r < to; r++) {
         bool stands =
             telling_speaks(telling, &reports->list[r]) && plan_report(telling, dossier_index, r, question, place);
@@ -369,12 +407,14 @@ static void telling_plan_some(struct telling *telling, bool is_new, bool is_exce
         if (!is_new) telling_plan_homeless(telling, dossier);
         if (dossier->is_skipped || dossier->is_new != is_new) continue;
         /* A dry run has no question yet, only what it would be about. */
-        (void)snprintf(key, sizeof key, "%.*s", (int)dossier->subject.bytes, (const char *)dossier->subject.data);
+        if (dossier->question[0] == '\0')
+            (void)snprintf(key, sizeof key, "%.*s", (int)dossier->subject.bytes, (const char *)dossier->subject.data);
         const char *question = dossier->question[0] != '\0' ? dossier->question : key;
         if (telling->is_free && !dossier->is_in_topic) past_set_question(telling->past, dossier->subject, question);
         telling_plan_leavers(telling, i, question);
         for (uint32_t r = dossier->from; r < dossier->to;) r = telling_plan_voice(telling, i, r, question);
     }
+    telling_note_firsts(telling);
 }
 
 /* Exceptions are renewed with any cover, or it would outlast them. */
@@ -388,75 +428,99 @@ void telling_plan(struct telling *telling, bool is_new) {
 
 /* Lines. */
 
-static void nats_put(int64_t quanta, char ret_text[NATS_BYTES]) {
-    struct writer writer = writer_of(ret_text, NATS_BYTES - 1);
-    decimal_put(&writer, quanta, NATS_SCALE);
-    ret_text[writer.bytes] = '\0';
-}
-
-static void telling_set_loglik(json_t *line, const int64_t *quanta, uint32_t count, bool is_reversed) {
-    char text[NATS_BYTES];
-    json_t *list = json_array();
-    for (uint32_t i = 0; i < count; i++) {
-        nats_put(is_reversed ? -quanta[i] : quanta[i], text);
-        MUST(json_array_append_new(list, json_string(text)));
-    }
-    if (count > 1) {
-        MUST(json_object_set_new(line, "loglik", list));
+/* As a JSON string. One that is no UTF-8, perhaps because it was cut, is left empty. */
+static void telling_put_string(struct writer *line, struct slice text) {
+    uint8_t is_special = false;
+    for (size_t i = 0; i < text.bytes; i++)
+        is_special |= ((uint8_t)(text.data[i] - ' ') > '~' - ' ') | (text.data[i] == '"') | (text.data[i] == '\\');
+    if (!is_special) {
+        writer_put_u8(line, '"');
+        writer_put(line, text.data, text.bytes);
+        writer_put_u8(line, '"');
         return;
     }
-    json_decref(list);
-    evidence_set_text(line, "llr", text);
+    struct text escaped = {0};
+    text_put_string(&escaped, utf8_valid(text) ? text : slice_of_text(""));
+    CHECK(!escaped.failed);
+    writer_put(line, escaped.data, escaped.bytes);
+    text_free(&escaped);
+}
+
+/* Inlined, so that the length of a literal is known. */
+static inline void telling_put(struct writer *line, const char *literal) {
+    writer_put(line, literal, strlen(literal));
+}
+
+static inline void telling_put_text(struct writer *line, const char *before, struct slice text) {
+    telling_put(line, before);
+    telling_put_string(line, text);
+}
+
+static inline void telling_put_whole(struct writer *line, const char *before, uint64_t number) {
+    telling_put(line, before);
+    writer_put_decimal(line, number);
+}
+
+static void telling_put_loglik(struct writer *line, const struct telling_weight *weight, bool is_reversed) {
+    CHECK(weight->status == STATUS_OK);
+    telling_put(line, weight->count > 1 ? ",\"loglik\":[\"" : ",\"llr\":\"");
+    for (uint32_t i = 0; i < weight->count; i++) {
+        if (i > 0) telling_put(line, "\",\"");
+        decimal_put(line, is_reversed ? -weight->quanta[i] : weight->quanta[i], NATS_SCALE);
+    }
+    telling_put(line, weight->count > 1 ? "\"]" : "\"");
 }
 
 /* Records how the number was derived, for readers of the ledger. */
-static void set_content(const struct telling *telling, json_t *line, const struct report *report) {
-    char text[1024];
+static void telling_put_content(const struct telling *telling, struct writer *line, const struct report *report) {
+    char text[3 * TELLING_CONTENT_BYTES];
+    struct writer writer = writer_of(text, sizeof text);
     struct slice about = reports_text(telling->reports, report->about.bytes > 0 ? report->about : report->subject);
     struct slice source = reports_text(telling->reports, report->source);
-    (void)snprintf(text, sizeof text, "%s: %s, count %llu after %llu, confidence %u%s%.*s by %.*s", telling->format,
-                   report_kind_name(report->kind), (unsigned long long)report->count,
-                   (unsigned long long)report->before, report->confidence, about.bytes > 0 ? ", of " : ",",
-                   (int)about.bytes, (const char *)about.data, (int)source.bytes, (const char *)source.data);
-    evidence_set_text(line, "content", text);
-}
-
-static void telling_set_subject(json_t *line, const char *topic, struct slice subject) {
-    evidence_set_text(line, "topic", topic);
-    MUST(json_object_set_new(line, "subject", json_stringn((const char *)subject.data, subject.bytes)));
+    writer_put_text(&writer, telling->format);
+    telling_put(&writer, ": ");
+    writer_put_text(&writer, report_kind_name(report->kind));
+    telling_put_whole(&writer, ", count ", report->count);
+    telling_put_whole(&writer, " after ", report->before);
+    telling_put_whole(&writer, ", confidence ", report->confidence);
+    telling_put(&writer, about.bytes > 0 ? ", of " : ",");
+    writer_put(&writer, about.data, num_min_size(about.bytes, TELLING_CONTENT_BYTES));
+    telling_put(&writer, " by ");
+    writer_put(&writer, source.data, num_min_size(source.bytes, TELLING_CONTENT_BYTES));
+    telling_put_text(line, ",\"content\":", slice_of(text, num_min_size(writer.bytes, TELLING_CONTENT_BYTES)));
 }
 
 /* What a dry run prints is a file of evidence, which names questions by their ids. */
 static void add_line(const struct telling *telling, const struct telling_item *item, bool is_printed,
                      struct upload *upload) {
-    char name[OBSERVATION_BYTES_MAX + 1];
-    int64_t quanta[HYPOTHESES_MAX];
-    uint32_t count = 0;
+    char name[OBSERVATION_BYTES_MAX + 1], text[TELLING_LINE_BYTES];
+    struct writer writer = writer_of(text, sizeof text), *line = &writer;
     const struct dossier *dossier = &telling->dossiers->list[item->dossier];
     const struct report *report = &telling->reports->list[item->report];
-    json_t *line = json_object();
-    enum status weighed = telling_weigh(telling, report, quanta, &count);
-    CHECK(weighed == STATUS_OK);
     past_name_revision(reports_text(telling->reports, report->id), item->revision, name);
     struct destination_end end = telling_end(telling, dossier, report);
     bool has_marks = report->reach != REACH_ITSELF || end.until_us > 0 || end.for_s > 0;
-    if (dossier->is_in_topic && (!is_printed || has_marks))
-        telling_set_subject(line, telling->dossiers->destination->topic, dossier->subject);
-    else
-        evidence_set_text(line, "question",
-                          dossier->question[0] != '\0' && !dossier->is_unheard_of ? dossier->question : nobody);
-    evidence_set_text(line, "observation", name);
-    telling_set_loglik(line, quanta, count, dossier->is_reversed);
-    set_content(telling, line, report);
+    if (dossier->is_in_topic && (!is_printed || has_marks)) {
+        telling_put_text(line, "{\"topic\":", slice_of_text(telling->dossiers->destination->topic));
+        telling_put_text(line, ",\"subject\":", dossier->subject);
+    } else {
+        bool has_id = dossier->question[0] != '\0' && !dossier->is_unheard_of;
+        telling_put_text(line, "{\"question\":", slice_of_text(has_id ? dossier->question : nobody));
+    }
+    telling_put_text(line, ",\"observation\":", slice_of_text(name));
+    telling_put_loglik(line, telling_weigh(telling, report), dossier->is_reversed);
+    telling_put_content(telling, line, report);
     /* The member refuses a time in the future, such as that of an expiration or of a source whose clock is wrong. */
     if (report->at_us > 0 && report->at_us / 1000000 <= (uint64_t)telling->now_s &&
         !telling_is_old(telling, dossier, report))
-        MUST(json_object_set_new(line, "observed_at", json_integer((json_int_t)report->at_us)));
-    if (report->reach != REACH_ITSELF) evidence_set_text(line, "reach", reach_names[report->reach]);
-    if (end.until_us > 0) MUST(json_object_set_new(line, "until", json_integer((json_int_t)end.until_us)));
-    if (end.for_s > 0) MUST(json_object_set_new(line, "for", json_integer((json_int_t)end.for_s)));
-    upload_add(upload, line, report->line);
-    json_decref(line);
+        telling_put_whole(line, ",\"observed_at\":", report->at_us);
+    if (report->reach != REACH_ITSELF)
+        telling_put_text(line, ",\"reach\":", slice_of_text(reach_names[report->reach]));
+    if (end.until_us > 0) telling_put_whole(line, ",\"until\":", end.until_us);
+    if (end.for_s > 0) telling_put_whole(line, ",\"for\":", end.for_s);
+    telling_put(line, "}\n");
+    CHECK(writer_status(line) == STATUS_OK);
+    upload_add_line(upload, writer_slice(line), report->line);
 }
 
 /* Writes as many lines as fit in one request, starting at `from`. Returns the index after the last. */

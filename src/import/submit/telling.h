@@ -23,6 +23,15 @@ struct telling_taken {
     uint32_t item; /* that replaces it; UINT32_MAX: none */
 };
 
+/* What the model and the hash make of a report. */
+struct telling_weight {
+    struct report report;
+    uint64_t voice;
+    enum status status; /* of model_weigh, which gives the rest */
+    int64_t quanta[HYPOTHESES_MAX];
+    uint32_t count;
+};
+
 struct telling {
     const char *file;
     const char *format; /* "stix", "misp": for the content */
@@ -43,6 +52,9 @@ struct telling {
     bool has_new_covers;    /* among the items */
     bool is_page;           /* a feed page, which one report must not hold up */
     struct tally tally;
+    struct telling_weight *last; /* zeroed by the caller; a list's entries all weigh the same */
+    struct past_first *firsts;   /* planned, and not yet noted */
+    size_t firsts_count;
 };
 
 void telling_free(struct telling *telling);

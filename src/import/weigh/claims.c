@@ -32,6 +32,19 @@ const struct claim *claims_find(const struct claims *claims, struct slice subjec
     return slot > 0 ? &claims->list[slot - 1] : NULL;
 }
 
+void claims_foresee(const struct claims *claims, const struct slice *subjects, size_t count) {
+    const uint32_t *slots[CLAIMS_FORESEE_MAX];
+    CHECK(count <= CLAIMS_FORESEE_MAX);
+    for (size_t i = 0; i < count; i++) {
+        slots[i] = &claims->slots[claims_hash(claims->seed, subjects[i]) & claims->mask];
+        __builtin_prefetch(slots[i]);
+    }
+    for (size_t i = 0; i < count; i++)
+        if (*slots[i] > 0) __builtin_prefetch(&claims->list[*slots[i] - 1]);
+    for (size_t i = 0; i < count; i++)
+        if (*slots[i] > 0) __builtin_prefetch(claims->list[*slots[i] - 1].subject.data);
+}
+
 static void claims_add(void *context, const struct claim *claim) {
     struct claims *claims = context;
     uint32_t *slot = claims_slot(claims, claim->subject);

@@ -29,6 +29,9 @@ enum status claims_of(const struct reports *reports, const struct model *model, 
                       struct blame *ret_blame) MUST_USE;
 /* NULL if there is none. */
 const struct claim *claims_find(const struct claims *claims, struct slice subject);
+/* Fetches what claims_find will read for these into the cache, side by side, so that the misses overlap. */
+enum { CLAIMS_FORESEE_MAX = 32 };
+void claims_foresee(const struct claims *claims, const struct slice *subjects, size_t count);
 void claims_free(struct claims *claims);
 
 struct claim_taker {

@@ -56,7 +56,7 @@ struct tally {
     struct names causes[OMISSIONS];
     struct names restrictions;
     struct import_account account; /* of one file; it is not added up */
-    uint64_t claims_digest;        /* of all that a source's file claims */
+    uint64_t claims_digest;        /* of all that a feed's file claims */
 };
 
 /* Adds what the reader left out. */

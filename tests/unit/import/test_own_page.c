@@ -14,32 +14,39 @@ static const char PAGE[] =
     " \"ratios_quanta\": [-5, 6], \"then\": {\"age\": 1}}, {\"age\": 2, \"ratios_quanta\": [3]}]},\n"
     "{\"reports\": [], \"subject\": \"c\"}], \"next\": \"abc\", \"recovering\": false}";
 
-static void own_page_test_note(void *context, const struct own_page_report *report) {
-    text_format(context, "%.*s/%.*s/%" PRId64 "/%" PRId64 " ", (int)report->subject.bytes,
-                (const char *)report->subject.data, (int)report->question.bytes, (const char *)report->question.data,
-                report->age_s, report->ratio_quanta);
+static void own_page_test_note(struct text *seen, const struct own_page *page,
+                               const struct own_page_subject *subject) {
+    text_format(seen, "%.*s/%.*s/%d ", (int)subject->subject.bytes, (const char *)subject->subject.data,
+                (int)subject->question.bytes, (const char *)subject->question.data, subject->exists);
+    for (size_t i = subject->from; i < subject->to; i++) {
+        const struct own_page_report *report = &page->reports[i];
+        text_format(seen, "%.*s:%" PRId64 ":%" PRId64 " ", (int)report->tag.bytes, (const char *)report->tag.data,
+                    report->age_s, report->ratio_quanta);
+    }
 }
 
 /* `expected` has the reports and then the cursor; NULL for a page that is refused. */
 static void own_page_test_read(struct slice page, const char *expected) {
     struct text copy = {0}, seen = {0};
-    struct slice next;
+    struct own_page read;
     text_put(&copy, page.data, page.bytes);
     struct json json = json_of((uint8_t *)copy.data, copy.bytes);
-    enum status status = own_page_read(&json, own_page_test_note, &seen, &next);
+    enum status status = own_page_read(&json, &read);
     assert_int_equal(status == STATUS_OK, expected != NULL);
     if (status == STATUS_OK) {
-        text_put(&seen, next.data, next.bytes);
+        for (size_t i = 0; i < read.count; i++) own_page_test_note(&seen, &read, &read.subjects[i]);
+        text_put(&seen, read.next.data, read.next.bytes);
         text_put(&seen, "", 1);
         assert_string_equal(seen.data, expected);
     }
+    own_page_free(&read);
     text_free(&copy);
     text_free(&seen);
 }
 
 static void known_fields_are_read_and_others_skipped(void **state) {
     (void)state;
-    own_page_test_read(slice_of_text(PAGE), "a\"b/01/7/-5 c//0/0 abc");
+    own_page_test_read(slice_of_text(PAGE), "a\"b/01/1 ff:7:-5 :2:3 c//0 abc");
     own_page_test_read(slice_of_text("{\"subjects\": [], \"next\": null}"), "");
 }
 

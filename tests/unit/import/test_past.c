@@ -128,11 +128,54 @@ static void without_a_place_nothing_is_kept(void **state) {
     past_close(past);
 }
 
+/* More than fit one statement, and of two sorts that can't share one. */
+static void first_reports_are_noted_as_any_other(void **state) {
+    enum { COUNT = 200 };
+    static char questions[COUNT][33];
+    struct past_first firsts[COUNT];
+    struct past_report found;
+    char elsewhere[33];
+    struct slice id = slice_of_text("listed");
+    bool is_kept;
+    (void)state;
+    struct past *past = past_open("/nonexistent/imports.db", &chain, &is_kept);
+    for (unsigned i = 0; i < COUNT; i++) {
+        (void)snprintf(questions[i], sizeof questions[i], "%08x%024x", i * 2654435761u, i);
+        firsts[i] = (struct past_first){questions[i],
+                                        slice_of_text("subject"),
+                                        {.digest = UINT64_MAX - i,
+                                         .voice = 7,
+                                         .count = 1,
+                                         .is_told = true,
+                                         .again_s = 5,
+                                         .ends_s = i % 90 ? 20 : 10}};
+    }
+    past_set_compared(past, questions[1], slice_of_text("other"), 3);
+    assert_false(past_has_reports(past) || past_has_id(past, id) || past_has_question(past, questions[1]));
+    past_note_firsts(past, id, 9, firsts, COUNT);
+    assert_true(past_has_reports(past) && past_has_id(past, id) && past_has_question(past, questions[1]));
+    assert_false(past_find_elsewhere(past, id, slice_of_text("subject"), "", elsewhere));
+    past_forget_aged(past, 10);
+    for (unsigned i = 0; i < COUNT; i++) {
+        bool stands = i % 90 != 0;
+        assert_int_equal(past_compared(past, questions[i]), 9);
+        assert_int_equal(past_heard(past, questions[i], 7), stands);
+        assert_int_equal(past_find(past, questions[i], id, &found), stands);
+        if (!stands) continue;
+        assert_true(found.digest == UINT64_MAX - i && found.voice == 7 && found.count == 1 && found.is_told);
+        assert_true(found.before == 0 && found.revision == 0 && found.again_s == 5 && found.ends_s == 20);
+    }
+    past_close(past);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(only_what_is_kept_is_there_the_next_time),  cmocka_unit_test(voices_count_what_stands),
-        cmocka_unit_test(a_report_that_moved_is_found_where_it_was), cmocka_unit_test(what_an_id_stood_for_is_known),
+        cmocka_unit_test(only_what_is_kept_is_there_the_next_time),
+        cmocka_unit_test(voices_count_what_stands),
+        cmocka_unit_test(a_report_that_moved_is_found_where_it_was),
+        cmocka_unit_test(what_an_id_stood_for_is_known),
         cmocka_unit_test(without_a_place_nothing_is_kept),
+        cmocka_unit_test(first_reports_are_noted_as_any_other),
     };
     return cmocka_run_group_tests(tests, past_test_make_folder, past_test_remove_folder);
 }
