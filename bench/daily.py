@@ -66,6 +66,29 @@ def credimus(binary: str) -> Iterator[System]:
 
 
 @contextlib.contextmanager
+def without_names(binary: str) -> Iterator[System]:
+    """Such an import takes nothing back, so the list only grows."""
+    masks: collections.Counter[str] = collections.Counter()
+
+    def run(day: Day) -> None:
+        for member, file in zip(cluster.members, day.files, strict=True):
+            cluster.run("import", member.directory, file)
+        cluster.settle()
+        listed[:] = days.verified(cluster, 0)
+
+    def finish(day: Day) -> None:
+        for i, file in enumerate(day.files):
+            for subject in pathlib.Path(file).read_text().split():
+                masks[subject] |= 1 << i
+        assert listed == sorted(subject for subject, mask in masks.items() if mask.bit_count() >= 3)
+
+    listed: list[str] = []
+
+    with Cluster(days.LISTS, binary) as cluster:
+        yield System([member.process.pid for member in cluster.members], run, finish=finish)
+
+
+@contextlib.contextmanager
 def without_topics(binary: str) -> Iterator[System]:
     """It only imports: it has no list to verify, and never takes an entry back."""
     with Cluster(days.LISTS, binary) as cluster:
@@ -136,10 +159,11 @@ def main() -> None:
     parser.add_argument("credimus", nargs="+", help="one binary, or several to compare")
     parser.add_argument("--reference", help="a release of Credimus from before topics")
     parser.add_argument("--cometbft", help="its binary")
-    parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--rounds", type=int, default=5)
     parser.add_argument("--last-day-first", action="store_true", help="only the second day, into an empty group")
     options = parser.parse_args()
     systems = {binary: functools.partial(credimus, binary) for binary in options.credimus}
+    systems[f"{options.credimus[0]}, without --source"] = functools.partial(without_names, options.credimus[0])
     if options.reference:
         systems[options.reference] = functools.partial(without_topics, options.reference)
     if options.cometbft:
