@@ -181,7 +181,7 @@ static enum status drop_repetitions(struct reports *reports, uint64_t *ret_line)
     for (uint32_t i = 0; i < reports->count; i++) {
         const struct report *report = &reports->list[i];
         const struct report *last = kept > 0 ? &reports->list[kept - 1] : NULL;
-        bool is_same = last != NULL && compare_texts(reports, last->id, report->id) == 0 &&
+        bool is_same = kept > 0 && compare_texts(reports, last->id, report->id) == 0 &&
                        compare_texts(reports, last->about, report->about) == 0;
         if (!is_same) {
             reports->list[kept++] = *report;
@@ -220,7 +220,7 @@ static void count_before(struct reports *reports) {
     for (uint32_t i = 0; i < reports->count; i++) {
         struct report *report = &reports->list[i];
         const struct report *last = i > 0 ? &reports->list[i - 1] : NULL;
-        bool goes_on = last != NULL && by_group(reports, last, report) == 0;
+        bool goes_on = i > 0 && by_group(reports, last, report) == 0;
         report->before = goes_on ? last->before + (last->is_withdrawn ? 0 : last->count) : 0;
     }
 }
@@ -400,6 +400,7 @@ static void reports_sort_by(struct reports *reports, int (*compare)(const void *
 }
 
 enum status reports_order(struct reports *reports, uint64_t *ret_line) {
+    CHECK(reports->entries == NULL);
     order_subjects(reports);
     reports_sort_by(reports, by_id);
     TRY(drop_repetitions(reports, ret_line));
