@@ -16,7 +16,7 @@ import subprocess
 import sys
 import tempfile
 
-from cluster import Cluster, SKIPPED
+from cluster import SANITIZED, Cluster, SKIPPED
 
 ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..")
 EXAMPLES = os.path.join(ROOT, "examples")
@@ -35,7 +35,7 @@ def limit_memory():
 
 def credimus(cluster, *arguments, limited=False):
     return subprocess.run([cluster.binary, *arguments], capture_output=True, text=True, errors="replace", timeout=120,
-                          preexec_fn=limit_memory if limited else None)
+                          preexec_fn=limit_memory if limited and not SANITIZED else None)
 
 
 def items(cluster):
