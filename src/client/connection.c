@@ -3,6 +3,7 @@
 #include "client/connection.h"
 
 #include <curl/curl.h>
+#include <malloc.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -59,7 +60,9 @@ struct client {
 
 size_t reply_append(char **text, size_t *bytes, size_t bytes_max, struct slice piece) {
     if (piece.bytes > bytes_max - *bytes) return 0;
-    char *grown = realloc(*text, *bytes + piece.bytes + 1);
+    /* Growing by each piece would take quadratic time with an allocator that copies. */
+    size_t needed = *bytes + piece.bytes + 1;
+    char *grown = malloc_usable_size(*text) >= needed ? *text : realloc(*text, needed + needed / 8);
     if (grown == NULL) return 0;
     memcpy(grown + *bytes, piece.data, piece.bytes);
     *bytes += piece.bytes;
