@@ -46,7 +46,7 @@ static void crowd_ask(struct crowd_follower *follower, uint64_t height) {
 static uint64_t crowd_number_after(const char *text, const char *word) {
     const char *at = strstr(text, word);
     crowd_require(at != NULL, text);
-    return strtoull(at + strlen(word), NULL, 10);
+    return at != NULL ? strtoull(at + strlen(word), NULL, 10) : 0;
 }
 
 static void crowd_hear(struct crowd_follower *follower, FILE *log) {

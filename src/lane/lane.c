@@ -477,6 +477,7 @@ void lanes_reopen(struct lanes *lanes, uint32_t member, uint64_t seq) {
 }
 
 static void lane_remember_executed(struct lane *lane, const struct batch *batch, uint64_t old_seq) {
+    CHECK(batch != NULL);
     for (const struct batch *b = batch; b != NULL && b->seq > old_seq; b = b->parent)
         lane->history[b->seq % LANE_HISTORY] = b->hash;
     for (uint64_t seq = old_seq + 1; seq <= batch->seq; seq++) {

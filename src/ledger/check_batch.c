@@ -26,7 +26,7 @@ static bool columns_match(sqlite3_stmt *statement, const struct header *header, 
 
 /* Advances `cursor` to item `index` and returns its content hash. Indexes must ascend. */
 static bool item_content(struct item_cursor *cursor, uint64_t *position, uint64_t index, struct hash *ret_hash) {
-    struct item item;
+    struct item item = {0};
     struct slice bytes;
     while (*position <= index) {
         if (items_next(cursor, &item, &bytes) != STATUS_OK) return false;

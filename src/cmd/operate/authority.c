@@ -82,7 +82,7 @@ void authority_add_names_of(struct authority_names *names, struct slice certific
 
 /* The subject has part of the serial number, so that a client can trust the authorities of several members. */
 static X509 *authority_begin(const char *kind, EVP_PKEY *key, uint64_t now_us, uint64_t until_us) {
-    uint8_t serial[AUTHORITY_SERIAL_BYTES];
+    uint8_t serial[AUTHORITY_SERIAL_BYTES] = {0};
     char subject[64], hex[9];
     X509 *certificate = X509_new();
     authority_expect(key != NULL && certificate != NULL && RAND_bytes(serial, sizeof serial) == 1);

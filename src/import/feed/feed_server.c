@@ -328,6 +328,7 @@ static CURLcode feed_transfer(struct feed_server *server, const struct feed_requ
                               struct feed_page *page) {
     struct curl_slist conditional = {request->condition, server->headers};
     char *first = feed_url_with_key(server, request->url);
+    CHECK(first != NULL);
     const char *url = first;
     CURLcode code = CURLE_OK;
     long status = 0;

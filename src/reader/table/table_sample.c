@@ -99,7 +99,7 @@ void table_sample_take(const struct sheet *sheet, uint32_t rows, struct table_sa
 }
 
 void table_sample_complete(const struct sheet *sheet, uint32_t values, struct table_sample *sample) {
-    bool is_empty[CSV_FIELDS_MAX], has_empty = false;
+    bool is_empty[CSV_FIELDS_MAX] = {0}, has_empty = false;
     struct csv_record record;
     struct csv csv;
     for (uint32_t i = 0; i < sheet->width; i++) has_empty |= is_empty[i] = sample->columns[i].filled == 0;
