@@ -62,8 +62,9 @@ def a_move_spreads_while_the_group_is_halted(cluster: Cluster) -> None:
     assert "when it starts" in cluster.run("member", "move", mover.directory, address, "--listen", address)
     assert f"/{address}/" in card_of(cluster, mover)
     mover.start()
+    # A link alone could be the old one, whose end a busy member has not seen yet.
+    cluster.wait_until(lambda: peer(hidden, mover)["address"] == peer(relay, mover)["address"] == address, "it spreads")
     await_link(cluster, hidden, mover)
-    assert peer(hidden, mover)["address"] == peer(relay, mover)["address"] == address
 
 
 def addresses_survive_a_restart_and_obey_the_operator(cluster: Cluster) -> None:
