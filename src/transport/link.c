@@ -35,6 +35,7 @@ struct link *link_new(struct transport *transport, struct transport_peer *peer) 
     link->transport = transport;
     link->peer = peer;
     link->dialled = peer != NULL;
+    link->opened_at_ms = uv_now(transport->loop);
     link->tcp.data = link->deadline.data = link->connect.data = link->resolve.data = link->write.data = link;
     MUST(uv_tcp_init(transport->loop, &link->tcp));
     MUST(uv_timer_init(transport->loop, &link->deadline));

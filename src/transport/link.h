@@ -36,6 +36,7 @@ struct link {
     enum scope scope;    /* of the other end, once connected */
     enum status verdict; /* on the peer's key, when it was refused */
     enum tls_identity identity;
+    uint64_t opened_at_ms;
     size_t parts;          /* open libuv handles and requests; the last frees the link */
     size_t unproved_bytes; /* received during the handshake */
     size_t greeting_bytes; /* of the greeting, received */

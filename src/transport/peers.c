@@ -143,10 +143,20 @@ static void peers_read_info(struct transport_peer *peer, const struct link *link
     tls_peer_version(link->session, info->version);
 }
 
+/* Both ends may dial at once, and each may finish the other's connection first. They settle on that of the lower-numbered
+ * member if it has sent its proof, since the other end then takes it. */
+static bool peers_prevails(const struct link *link) {
+    return link->dialled && link->peer->is_to_dial && (link->state == LINK_GREETING || link->state == LINK_UP);
+}
+
 void peers_on_link_up(struct link *link) {
     struct transport_peer *peer = link->peer;
-    /* Both ends may dial at once; the first to finish wins. */
-    if (peer->attempt != NULL && peer->attempt != link) link_end(peer->attempt, STATUS_OK);
+    if (peer->link != NULL && peers_prevails(peer->link) && link->opened_at_ms <= peer->up_at_ms) {
+        link_end(link, STATUS_OK);
+        return;
+    }
+    if (peer->attempt != NULL && peer->attempt != link && !peers_prevails(peer->attempt))
+        link_end(peer->attempt, STATUS_OK);
     if (peer->link != NULL) link_end(peer->link, STATUS_OK);
     /* The old link's down callback may have ended this one too. */
     if (link->state != LINK_UP) return;

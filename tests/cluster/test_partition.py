@@ -66,7 +66,7 @@ def main():
         others, stopped = cluster.members[:6], cluster.members[6:]
         question = others[0].ask(title="Is it raining?", hypotheses=["yes", "no"], mode="pool")
         cluster.wait_until(lambda: all(final_of(m, question)[0] for m in cluster.members), "all know the question")
-        assert all(m.status()["level"] == "connected" for m in cluster.members)
+        cluster.wait_until(lambda: all(m.status()["level"] == "connected" for m in cluster.members), "nobody is missed")
         one_is_stopped(cluster.members[:7], stopped[1], question)
         another_is_stopped(cluster, others, stopped[0], question)
         for member in stopped:
