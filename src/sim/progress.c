@@ -168,7 +168,8 @@ static bool progress_waits_for_liars(const struct sim *sim, uint32_t member) {
         if (status.is_member && !status.recovering && !peer.has_reminded) return false;
         replies += peer.has_reminded;
     }
-    return replies < sim_newest_epoch(sim)->heads - sim_live(sim);
+    const struct sim_epoch *newest = sim_newest_epoch(sim);
+    return replies < quorum_size(newest->heads, newest->base);
 }
 
 /* Amnesia excuses a halt only in a member that did lose its ledger, and that is not itself the one who is stuck. */
