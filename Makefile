@@ -18,11 +18,14 @@ SEED   ?=
 T      ?= 60
 # The checks that `make release-check` runs; empty: all that have not passed yet.
 ONLY   ?=
+# `make check WITH=browser` runs the browser's tests too.
+WITH   ?=
 # `make DEPS=no ...` leaves the machine's packages alone; what is missing is then Meson's to say.
 DEPS   ?= yes
 
 NINJA        = ninja $(if $(JOBS),-j$(JOBS)) -C
 ENSURE       = @test "$(DEPS)" = no || scripts/install-deps
+BROWSING     = $(filter browser,$(WITH))
 STRICT       = --buildtype=release --werror
 # Follows a test that may say that the machine lacks something; release-check looks for this line.
 SKIPPED      = { test $$? = 77 && echo "$@: skipped"; }
@@ -37,6 +40,12 @@ C_FILES      = git ls-files -co --exclude-standard '*.c' '*.h' | xargs -r ls 2>/
 
 # $(call configure,FOLDER,OPTIONS[,ENVIRONMENT]) leaves a folder alone that is configured already.
 configure = @test -f $1/build.ninja || $3 meson setup --prefix="$(PREFIX)" $1 $2
+WITH_CLANG = $(call configure,$(BUILD)-clang,--buildtype=plain --werror,CC=clang) && $(NINJA) $(BUILD)-clang build.ninja
+define BUILD_ASAN
+$(ENSURE) check
+$(call configure,$(BUILD)-asan,$(ASAN))
+@$(NINJA) $(BUILD)-asan
+endef
 # A plain `make` may have configured the folder without tests.
 define WITH_TESTS
 $(call configure,$(BUILD),--buildtype=release -Dtests=true)
@@ -56,12 +65,13 @@ all: ## build the binary (build/credimus), installing missing packages first
 	$(call configure,$(BUILD),--buildtype=release -Dtests=false)
 	@$(NINJA) $(BUILD)
 
-check: ## build and run all tests but the browser's; the last line counts them
-	$(ENSURE) check
+check: ## build and run all tests, the browser's only with WITH=browser; the last line counts them
+	$(ENSURE) $(if $(BROWSING),browser,check)
 	$(WITH_TESTS)
 	@$(NINJA) $(BUILD)
 	@$(MAKE) --no-print-directory DEPS=no PLANTED=--short planted-bugs
-	@scripts/run-tests $(BUILD) --no-suite browser
+	@$(if $(BROWSING),scripts/install-npm $(BUILD)/browser)
+	@scripts/run-tests $(BUILD) $(if $(BROWSING),,--no-suite browser)
 
 release-check: ## run every long check that has not passed on these files, and print a table (hours; needs root; ONLY="asan fuzz")
 	@scripts/release-check $(BUILD)-release-check $(ONLY)
@@ -98,7 +108,7 @@ soak: ## run members under load and random faults for M minutes, checking for le
 	$(ENSURE) check
 	$(WITH_TESTS)
 	@$(NINJA) $(BUILD) credimus tests/cluster/credimus-next
-	@scripts/soak $(BUILD) $(M) $(SEED)
+	@scripts/soak $(BUILD) $(M) $(SEED) || $(SKIPPED)
 
 browser: ## test the web page and its verifier in Chromium, installing what is needed
 	$(ENSURE) browser
@@ -128,7 +138,7 @@ demo: all ## run a demo on this machine: one block list, eight members, two liar
 bench: all ## run the benchmarks of docs/trust/PERFORMANCE.md
 	@scripts/bench
 
-lint: ## run all static checks: both compilers, formatting, clang-tidy, floors, text, docs, scripts
+lint: ## run all static checks: both compilers' warnings, formatting, clang-tidy, floors, text, docs, scripts
 	$(ENSURE) lint
 	@scripts/lint-text
 	@scripts/lint-c
@@ -137,7 +147,8 @@ lint: ## run all static checks: both compilers, formatting, clang-tidy, floors, 
 	@scripts/lint-web $(BUILD)/browser
 	@scripts/lint-python $(BUILD)-lint
 	@$(C_FILES) | xargs -r clang-format --dry-run -Werror
-	@$(MAKE) --no-print-directory DEPS=no gcc clang
+	@$(MAKE) --no-print-directory DEPS=no gcc
+	$(WITH_CLANG)
 	@scripts/lint-floors $(BUILD)-gcc
 	@scripts/lint-verifier $(BUILD)-gcc
 	@scripts/lint-tidy $(BUILD)-clang
@@ -151,7 +162,7 @@ gcc: ## build everything with gcc, every warning an error
 
 clang: ## build everything with clang, every warning an error (its warnings need no optimiser)
 	$(ENSURE) lint
-	$(call configure,$(BUILD)-clang,--buildtype=plain --werror,CC=clang)
+	$(WITH_CLANG)
 	@$(NINJA) $(BUILD)-clang -k 0
 
 analyzer: clang ## clang-tidy as in lint, with the static analyzer at its full depth (a quarter of an hour)
@@ -159,15 +170,11 @@ analyzer: clang ## clang-tidy as in lint, with the static analyzer at its full d
 	@echo "analyzer: nothing found"
 
 asan: ## unit, vector and scenario tests under AddressSanitizer and UndefinedBehaviorSanitizer
-	$(ENSURE) check
-	$(call configure,$(BUILD)-asan,$(ASAN))
-	@$(NINJA) $(BUILD)-asan
+	$(BUILD_ASAN)
 	@scripts/run-tests $(BUILD)-asan $(IN_PROCESS) --setup=long
 
 asan-cluster: ## the cluster tests under the same two
-	$(ENSURE) check
-	$(call configure,$(BUILD)-asan,$(ASAN))
-	@$(NINJA) $(BUILD)-asan
+	$(BUILD_ASAN)
 	@scripts/run-sanitized $(BUILD)-asan --suite cluster $(FOREIGN)
 
 tsan: ## the tests that start threads, under ThreadSanitizer

@@ -57,6 +57,10 @@ psl = dependency('libpsl')
 seccomp = dependency('libseccomp', version: '>=2.5')
 mnl = dependency('libmnl', version: '>=1.0.4')
 cmocka = dependency('cmocka', required: get_option('tests'))
+if cmocka.found() and get_option('optimization') in ['2', '3']
+  # The tests' own lines take longer to optimise than to run.
+  cmocka = declare_dependency(dependencies: cmocka, compile_args: '-O1')
+endif
 threads = dependency('threads')
 
 # The floors, from the ground up (docs/ARCHITECTURE.md). A room declares <room>_dep.

@@ -1,4 +1,4 @@
-# With the cluster tests, so that sanitized builds leave it out: what is linked here is a program of somebody else's.
+# Sanitized builds leave it out: what is linked here is a program of somebody else's.
 test('library installed', find_program('python3'),
   args: [files('test_installed.py'), meson.project_build_root(), meson.project_source_root()],
   depends: [credimus, libcredimus, libcredimus_static], suite: ['library', 'cluster'])

@@ -1,4 +1,4 @@
-# The module as pip installs it. With the cluster tests, which sanitized builds leave out.
+# The module as pip installs it. Sanitized builds leave it out.
 foreach name : ['verify', 'member', 'topics', 'follow', 'receipts', 'bad_answers', 'small_group']
   test('python ' + name, find_program('python3'), args: files('installed.py', 'test_' + name + '.py'),
     env: {'CREDIMUS': credimus.full_path()}, suite: ['python', 'cluster'],

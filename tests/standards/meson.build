@@ -1,4 +1,4 @@
-# Outputs of the formats in the hands of others. With the cluster tests, which sanitized builds leave out.
+# Outputs of the formats in the hands of others. Sanitized builds leave them out.
 standards_arguments = [meson.project_build_root(), meson.project_source_root()]
 test('standards cose', find_program('python3'), args: [files('test_cose.py')] + standards_arguments,
   suite: ['standards', 'cluster'])
