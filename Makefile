@@ -88,6 +88,7 @@ cluster-long: ## run the long network, clock, disk and crash tests (about ten mi
 	@CREDIMUS=$(BUILD)/credimus python3 -B tests/cluster/test_report_kill.py
 
 detectors: all ## run the recipes for reporting with real fail2ban, CrowdSec and Cowrie, which it downloads (a minute; needs root)
+	$(ENSURE) check
 	@scripts/unpack-detectors $(BUILD)/detectors
 	@CREDIMUS=$(BUILD)/credimus python3 -B tests/cluster/test_detectors.py $(BUILD) || $(SKIPPED)
 

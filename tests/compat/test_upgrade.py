@@ -82,7 +82,7 @@ def replace(cluster: Mixed, member: Member, loads: list[Load], number: int) -> N
     for other in cluster.members:
         for peer in other.status()["peers"]:
             assert peer.get("address", "") is not None or peer["member"] not in cluster.new, peer
-            knows_versions = {other.number, peer["member"]} <= cluster.new or other.status()["rules"] >= 5
+            knows_versions = {other.number, peer["member"]} <= cluster.new or other.status().get("rules", 1) >= 5
             assert bool(peer.get("version")) == knows_versions, peer
 
 
