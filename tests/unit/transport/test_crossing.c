@@ -16,7 +16,7 @@
 /* More turns of the loop than a handshake takes. */
 enum { TURNS = 8 };
 
-static struct transport_peer *peer_of(size_t node) { return &nodes[node].transport->peers[1 - node]; }
+static struct transport_peer *other_at(size_t node) { return &nodes[node].transport->peers[1 - node]; }
 
 /* Neither knows the other's address at first, so that the test decides when they dial. */
 static void open_without_addresses(void) {
@@ -31,14 +31,14 @@ static void open_without_addresses(void) {
 /* It then forgets the address: no later dial can mend what this one breaks. */
 static void dial_once(size_t node) {
     struct transport_member other = node_member(&nodes[1 - node]);
-    dialer_set_way(&peer_of(node)->listed, other.host, other.port);
-    dialer_dial(peer_of(node));
-    peer_of(node)->listed.port = 0;
+    dialer_set_way(&other_at(node)->listed, other.host, other.port);
+    dialer_dial(other_at(node));
+    other_at(node)->listed.port = 0;
 }
 
 static bool all_has_settled(const void *context) {
     (void)context;
-    return peer_of(0)->attempt == NULL && peer_of(1)->attempt == NULL;
+    return other_at(0)->attempt == NULL && other_at(1)->attempt == NULL;
 }
 
 static void both_dial_then_one_connection_stays(void **state) {
@@ -52,7 +52,7 @@ static void both_dial_then_one_connection_stays(void **state) {
             run_until(all_has_settled, NULL);
             run_turns(TURNS);
             run_until(all_linked, &(size_t){2});
-            assert_true(peer_of(0)->link->dialled != peer_of(1)->link->dialled);
+            assert_true(other_at(0)->link->dialled != other_at(1)->link->dialled);
             node_close(&nodes[0]);
             node_close(&nodes[1]);
             nodes[0].ups[1] = nodes[0].downs[1] = nodes[1].ups[0] = nodes[1].downs[0] = 0;
