@@ -33,11 +33,18 @@ static bool is_without_memory(const struct sim_member *body) {
     return status.is_asking || status.forgetful || status.view < status.votes_from;
 }
 
+/* A newcomer can't renew its lane before it is admitted, so it has amnesia again from then on. */
+static bool will_be_without_memory(const struct sim_member *body) {
+    const struct sim *sim = body->sim;
+    if (sim_counts(sim, body->body)) return is_without_memory(body);
+    return !body->is_gone && body->came_for > sim->newest_epoch && sim->lost[body->number];
+}
+
 static bool is_one_too_many(const struct sim_member *body) {
     const struct sim *sim = body->sim;
     uint32_t without = 1;
     for (uint32_t i = 0; i < sim->config.members; i++)
-        without += i != body->body && sim_counts(sim, i) && is_without_memory(&sim->members[i]);
+        without += i != body->body && will_be_without_memory(&sim->members[i]);
     return without > 1 && without > accidents_tolerated(sim);
 }
 
