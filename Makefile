@@ -130,8 +130,9 @@ conformance: all ## test with third-party TAXII clients and servers, COSE and Op
 	@test -x $(BUILD)/conformance/bin/pip || python3 -m venv $(BUILD)/conformance
 	@$(BUILD)/conformance/bin/pip install --quiet -r tests/conformance/requirements.txt
 	@for test in tests/conformance/test_*.py; do \
-	    CREDIMUS=$(BUILD)/credimus PYTHONPATH=tests/cluster $(BUILD)/conformance/bin/python $$test || failed="$$failed $$test"; \
-	    done; test -z "$$failed" || { echo "failed:$$failed"; exit 1; }
+	    CREDIMUS=$(BUILD)/credimus PYTHONPATH=tests/cluster $(BUILD)/conformance/bin/python $$test; \
+	    case $$? in 0) ;; 77) skipped="$$skipped $$test";; *) failed="$$failed $$test";; esac; \
+	    done; test -z "$$failed" || { echo "failed:$$failed"; exit 1; }; echo "conformance: skipped$${skipped:- nothing}"
 
 demo: all ## run a demo on this machine: one block list, eight members, two liars, a firewall
 	@$(BUILD)/credimus demo

@@ -37,8 +37,8 @@ static enum status rounds_take_after(struct request *request, const char *value)
     return strlen(value) <= SUBJECT_BYTES_MAX ? STATUS_OK : STATUS_TOO_LARGE;
 }
 
-const struct argument_kind rounds_at = {rounds_take_at, "an RFC 3339 time"};
-const struct argument_kind rounds_since = {rounds_take_since, "an RFC 3339 time"};
+const struct argument_kind rounds_at = {rounds_take_at, "an RFC 3339 time from 1970 on"};
+const struct argument_kind rounds_since = {rounds_take_since, "an RFC 3339 time from 1970 on"};
 const struct argument_kind rounds_order = {rounds_take_order, "oldest or newest"};
 const struct argument_kind rounds_after = {rounds_take_after, "the subject that the last page ended with"};
 

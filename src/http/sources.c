@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "api/number.h"
 #include "api/render.h"
 #include "base/check.h"
 #include "crypto/sha256.h"
@@ -291,9 +292,10 @@ static enum status sources_take_text(struct json *json, char *ret_text, size_t c
 }
 
 static enum status sources_take_count(struct json *json, uint64_t *ret_count) {
-    struct slice text;
-    TRY(json_take_number(json, &text));
-    return form_read_number(text, UINT32_MAX, ret_count);
+    int64_t count;
+    TRY(number_take(json, 0, 0, UINT32_MAX, &count));
+    *ret_count = (uint64_t)count;
+    return STATUS_OK;
 }
 
 static struct source_run *sources_run_of(void *form) { return &((struct sources_form *)form)->run; }

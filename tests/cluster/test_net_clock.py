@@ -1,6 +1,7 @@
 """Clocks that lie (docs/trust/protocol.md 2). One member's clock jumps an hour ahead, another's an hour back, while they run. The one behind is
 none the worse: its lane counts on. The one ahead is not acknowledged before its time has come, which stops nobody else; when that hour has
-passed for the others too, all that it was told meanwhile is committed. The monotonic clock is left alone, as on a real machine."""
+passed for the others too, or its own clock is set right, all that it was told meanwhile is committed.
+The monotonic clock is left alone, as on a real machine."""
 import network
 from clocks import Clocks, library
 from story import Story
@@ -37,15 +38,16 @@ def main():
         assert lane(fast, fast)["seq"] > stood + 10
         assert all(m.status()["level"] == "connected" for m in story.members)
         story.figure(f"{fast_told} items told to the fast one, its lane at {stood} of {lane(fast, fast)['seq']} meanwhile")
-        # Back to the right time: the lane itself can't go back, and waits for the hour to pass.
-        clocks.set(fast, 0)
-        story.goes_on(story.members, 10)
-        assert lane(others[0], fast)["committed_seq"] <= stood + 3
         for member in story.members:
             clocks.set(member, HOUR + 60)
         story.heal()
         story.wait("its evidence is committed when its time has come",
                    lambda: lane(others[0], fast)["committed_seq"] > stood + 10)
+        clocks.set(fast, 2 * HOUR + 60)
+        story.wait("the fast clock is in its lane again", lambda: ahead() > (HOUR - 60) * 1000000)
+        held = lane(fast, fast)["seq"]
+        clocks.set(fast, HOUR + 60)
+        story.wait("its lane is renewed once its clock is right", lambda: lane(others[0], fast)["committed_seq"] > held)
         story.finish()
 
 

@@ -252,7 +252,7 @@ def check_recovery(cluster: Cluster, subscriber: Subscriber) -> None:
     assert blocked(subscriber) == ["leaves", "returns", "stays"]
     member.kill()
     copy = pathlib.Path(cluster.directory, "copy")
-    shutil.copytree(member.directory, copy)
+    shutil.copytree(member.directory, copy, ignore=shutil.ignore_patterns("*.sock"))
     start(member)
     for llrs in ({turns: MALICIOUS, returns: BENIGN}, {returns: MALICIOUS}):
         decide(cluster, llrs)

@@ -12,13 +12,14 @@ PROSE_ERRORS = {"TOO_FINE", "OVER_ITEM_LIMIT", "WRONG_HYPOTHESES", "WANTS_HYPOTH
 PROSE_DETAILS = re.compile(
     r"is blank|^canary: the true|^prior: expected|^subject: expected|^threshold:|^place: expected|needs at least 4"
     r"|last member"
-    r"|^name: expected 1 to|^does not fit the family|^this format can't hold|^format=entries has"
+    r"|^name: expected 1 to|^does not fit the family|^this format can't hold|^format=(entries|ranked) has"
     r"|^the same proposal is on its way|has no such term$|^strengths: no member|^track_record: "
     r"|^tolerance: expected|^a new series needs|^vote: only a jury"
     r"|^at: only a series|^hypotheses: a jury has|^cap: a vote is worth"
-    r"|^cursor: .* with the same body$"
+    r"|^cursor: .* with the same body$|^since: only a whole list|^wait: needs since|: only a list takes them"
+    r"|^a content is named by|^(at|since|until): expected an RFC 3339 time from 1970 on"
 )
-DECIMALS = {"rho": 3, "window": 6, "deadline": 6, "lifetime": 6}
+DECIMALS = {"rho": 3, "window": 6, "deadline": 6, "lifetime": 6, "for": 6}
 
 
 def is_beyond_schema(item: dict, field: str) -> bool:
@@ -28,7 +29,8 @@ def is_beyond_schema(item: dict, field: str) -> bool:
         return -Decimal(repr(value)).as_tuple().exponent > DECIMALS[field]
     if field in ("cap", "tolerance") and item.get("mode") == "number":
         return True
-    return field in ("cap", "decide_at", "window", "lifetime", "observed_at") and isinstance(value, str)
+    ranged = ("cap", "decide_at", "window", "lifetime", "observed_at", "for", "until")
+    return field in ranged and isinstance(value, str)
 
 
 def breaks_prose_rule(case: Case, problem: dict) -> bool:

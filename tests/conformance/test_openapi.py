@@ -12,7 +12,7 @@ from cluster import Cluster
 
 HERE = pathlib.Path(__file__).resolve().parent
 
-with Cluster(4, rules=5) as cluster:
+with Cluster(4) as cluster:
     member = cluster.members[0]
     question = member.ask(title="Rain?", hypotheses=["yes", "no"], mode="panel", family="phishing")
     command = [
@@ -22,6 +22,7 @@ with Cluster(4, rules=5) as cluster:
         f"--url=http://{member.config['api']}",
         f"--header=Authorization: Bearer {member.token}",
         "--exclude-path=/v1/events",  # it never ends
+        "--request-timeout=30",  # a request with `wait` may take 20 s
         "--phases=examples,coverage,fuzzing",
         "--max-examples=50",
         "--suppress-health-check=all",

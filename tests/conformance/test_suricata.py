@@ -98,5 +98,6 @@ class Suricata(ListCase):
 
 
 if shutil.which("suricata") is None:
-    sys.exit("this needs Suricata 7.0.3 or later: apt-get install suricata (on Debian 12, from bookworm-backports)")
+    print("skipped: this needs Suricata 7.0.3 or later (on Debian 12, from bookworm-backports)")
+    sys.exit(77)
 unittest.main()
