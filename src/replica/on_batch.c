@@ -2,6 +2,7 @@
  * (docs/trust/protocol.md 2). Invariant: what is acknowledged is durable, verified, and has all its ancestors and deps
  * here. */
 #include "base/check.h"
+#include "base/num.h"
 #include "replica/state.h"
 
 /* Everything about a batch that needs no other batch: form, signature, items, contents. */
@@ -73,11 +74,19 @@ static enum status batch_offer(struct replica *r, const struct header *header, c
         batch_note_taken(r, batch, body);
     }
     if (!hash_is_zero(&rival)) replica_fork_seen(r, header_bytes, &rival);
-    /* It is probably in transit, so wait a fraction of delta before fetching. */
-    if (status == STATUS_MISSING) {
-        *ret_root = batch_root_of(r, missing);
-        replica_want_up_to(r, ret_root, header->member, r->delta_us / 4);
-    }
+    if (status == STATUS_MISSING) *ret_root = batch_root_of(r, missing);
+    return status;
+}
+
+/* What a batch lacks is probably in transit, so it is fetched only after this. */
+static uint64_t batch_transit_us(const struct replica *r) { return r->delta_us / 4; }
+
+/* Offers a batch that has just arrived, and fetches what it lacks. */
+static enum status batch_offer_new(struct replica *r, const struct header *header, const struct hash *hash,
+                                   struct slice header_bytes, struct slice body, struct slice contents,
+                                   struct tip *ret_root) {
+    enum status status = batch_offer(r, header, hash, header_bytes, body, contents, ret_root);
+    replica_want_up_to(r, ret_root, header->member, batch_transit_us(r));
     return status;
 }
 
@@ -99,6 +108,23 @@ static bool retry_lane(struct replica *r, struct hold *hold) {
     return moved;
 }
 
+/* A member that is far behind has all its places taken, and most of them wait for the same lanes. So each lane's window is
+ * looked at once, not once for each of them. */
+static void want_roots(struct replica *r) {
+    uint64_t highest[MEMBERS_MAX];
+    memset(highest, 0, r->members * sizeof *highest);
+    for (uint32_t m = 0; m < r->members; m++) {
+        for (uint32_t i = 0; i < HELD_LANE_MAX && r->holds[m].count > 0; i++) {
+            const struct tip *root = &r->holds[m].places[i].root;
+            if (root->seq == 0 || root->member >= r->members) continue;
+            replica_want(r, root, m, batch_transit_us(r));
+            highest[root->member] = num_max_u64(highest[root->member], root->seq);
+        }
+    }
+    for (uint32_t m = 0; m < r->members; m++)
+        if (highest[m] > 0) replica_want_lane(r, m, highest[m] - 1, batch_transit_us(r));
+}
+
 /* One acceptance can unblock others, so repeat until a pass accepts nothing. */
 void replica_retry_held(struct replica *r) {
     r->retry = false;
@@ -108,12 +134,13 @@ void replica_retry_held(struct replica *r) {
             if (retry_lane(r, &r->holds[m])) moved = true;
         }
     }
+    if (r->held_count > 0) want_roots(r);
 }
 
 static enum status batch_admit(struct replica *r, const struct header *header, const struct hash *hash,
                                struct slice header_bytes, struct slice body, struct slice contents) {
     struct tip root;
-    enum status status = batch_offer(r, header, hash, header_bytes, body, contents, &root);
+    enum status status = batch_offer_new(r, header, hash, header_bytes, body, contents, &root);
     replica_goal_came(r, header, hash, status);
     if (!worth_waiting(status)) return status;
     bool held = replica_hold(r, header, hash, header_bytes, body, contents, &root);
@@ -166,8 +193,8 @@ enum status replica_offer_batch(struct replica *r, const struct tip *tip, const 
     TRY(replica_check_seq_epoch(r, tip->member, tip->seq));
     batch_look_for_amnesia(r, tip);
     r->retry = true;
-    return batch_offer(r, r->header, &tip->hash, frame->batch.header, frame->batch.body, frame->batch.contents,
-                       &root);
+    return batch_offer_new(r, r->header, &tip->hash, frame->batch.header, frame->batch.body, frame->batch.contents,
+                           &root);
 }
 
 enum status replica_adopt_batch(struct replica *r, const struct tip *tip, const struct frame *frame) {

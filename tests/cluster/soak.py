@@ -243,6 +243,7 @@ class Soak:
             token = os.path.join(elder.directory, "token")
             self.cluster.run("member", "learn", one.directory, "--url", f"http://{elder.config['api']}", "--token", token)
             one.start()
+            self.story.late.add(one.number)
             self.all_answer("a lost ledger")
             self.story.wait("it has heard what it forgot", lambda: one.status()["height"] >= self.members[0].status()["height"] - 3)
             self.another_key(one)()
