@@ -1,7 +1,8 @@
 sim_lib = static_library('sim', 'accidents.c', 'bandwidth.c', 'certificates.c', 'checkers.c', 'delays.c', 'epochs.c', 'evidence.c', 'faults.c', 'keys.c', 'links.c', 'lists.c', 'losses.c', 'member.c', 'network.c', 'ports.c',
   'progress.c', 'queue.c', 'run.c', 'script.c', 'second_signature.c', 'state_checks.c', 'rounds.c', 'topics.c', 'engine.c', 'watch.c', 'audit.c', 'workload.c', 'world.c', 'attacks/attacks.c',
   'attacks/double_signer.c', 'attacks/double_voter.c', 'attacks/equivocator.c', 'attacks/fabricator.c', 'attacks/flooder.c', 'attacks/forger.c',
-  'attacks/forked_lane.c', 'attacks/mutator.c', 'attacks/oversizer.c', 'attacks/perjurer.c', 'attacks/replayer.c', 'attacks/shouter.c', 'attacks/silent.c', 'attacks/skipper.c',
+  'attacks/forked_lane.c', 'attacks/mutator.c', 'attacks/oversizer.c', 'attacks/perjurer.c', 'attacks/picker.c',
+  'attacks/replayer.c', 'attacks/shouter.c', 'attacks/silent.c', 'attacks/skipper.c',
   'attacks/improviser.c', 'attacks/improviser_frames.c', 'attacks/improviser_items.c', 'attacks/improviser_lane.c', 'attacks/improviser_values.c',
   'attacks/slow_leader.c', 'attacks/swapper.c', 'attacks/twins.c', 'attacks/withholder_of_batches.c', 'attacks/withholder_of_votes.c',
   include_directories: source_root, dependencies: sodium)

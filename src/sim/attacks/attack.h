@@ -51,8 +51,8 @@ struct sim_attack {
 
 extern const struct sim_attack attack_double_signer, attack_double_voter, attack_equivocator, attack_fabricator,
     attack_flooder, attack_forger, attack_forked_lane, attack_improviser, attack_mutator, attack_oversizer,
-    attack_perjurer, attack_replayer, attack_shouter, attack_silent, attack_skipper, attack_slow_leader,
-    attack_swapper, attack_twins, attack_withholder_of_batches, attack_withholder_of_votes;
+    attack_perjurer, attack_picker, attack_replayer, attack_shouter, attack_silent, attack_skipper,
+    attack_slow_leader, attack_swapper, attack_twins, attack_withholder_of_batches, attack_withholder_of_votes;
 
 /* Helpers. Any deviation from what the replica would have sent counts as a lie. */
 void attack_pass(struct attacker *a, uint32_t to, struct flying *frame);

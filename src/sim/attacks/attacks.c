@@ -29,8 +29,9 @@ static const struct sim_attack *const attacks[] = {
     &attack_twins,
     &attack_withholder_of_batches,
     &attack_withholder_of_votes,
-    &attack_double_signer, /* these two last: see take_another */
+    &attack_double_signer, /* these three last: see take_another */
     &attack_improviser,
+    &attack_picker,
 };
 enum { ATTACKS = sizeof attacks / sizeof *attacks };
 
@@ -57,9 +58,9 @@ bool sim_attack_has_twin(const char *name) {
 /* --- lifecycle --- */
 
 /* Excludes twins and the improviser, which act from the start. The double signer is known to break older rules, so there
- * it runs only if named. */
+ * it runs only if named. So does the picker, since a larger mixture would change what every seed means. */
 static void take_another(struct attacker *a) {
-    uint64_t count = a->sim->config.rules >= RULES_UNSIGNED_LEAVES ? ATTACKS - 1 : ATTACKS - 2;
+    uint64_t count = a->sim->config.rules >= RULES_UNSIGNED_LEAVES ? ATTACKS - 2 : ATTACKS - 3;
     do {
         a->attack = attacks[prng_below(&a->dice, count)];
     } while (a->attack->has_twin);
