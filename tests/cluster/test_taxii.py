@@ -9,7 +9,7 @@ import pathlib
 import shutil
 import sqlite3
 
-from cluster import Cluster, Member
+from cluster import ENGINE, Cluster, Member
 from growth import INTERVAL, until_height
 from roster import wait_for_log
 from verdicts import BENIGN, MALICIOUS, ask, decide, tell
@@ -278,6 +278,8 @@ def check_recovery(cluster: Cluster, subscriber: Subscriber) -> None:
     cluster.run("refound", others[0].directory, str(successor))
     for each in cluster.members:
         lose(each, "*.db*", "started", "forgetful", "lane-closed")
+        if each.node is not None:
+            shutil.rmtree(each.node.home)
         for name in ("genesis.json", "founding"):
             shutil.copy(successor / name, each.directory)
     start(*cluster.members)
@@ -310,7 +312,8 @@ def main() -> None:
         check_damage(subscriber)
         check_comeback(cluster, subscriber)
         check_many(cluster, subscriber)
-    for check in (check_renewal, check_recovery, check_recovery_from_snapshot):
+    # Only the native engine fetches a snapshot by itself.
+    for check in (check_renewal, check_recovery, *([check_recovery_from_snapshot] if ENGINE == "native" else [])):
         with Cluster(4) as cluster:
             check(cluster, Subscriber(cluster.members[0]))
     with Cluster(8, rules=3) as cluster:
