@@ -1,6 +1,7 @@
 """Two of eight members come and go every two seconds. The level rises at once and stays, and the raised threshold with it: they fall only when all
 was well for the heal window.
 In `make check` it flaps four times; `make cluster-long` flaps for a minute and waits for the fall, which takes half a minute more."""
+import itertools
 import json
 import time
 
@@ -23,6 +24,13 @@ def levels_in_lane(story, member):
     lines = story.cluster.run("log", story.members[0].directory, "--json", "--member", str(member.number)).splitlines()
     items = [item for line in lines for batch in json.loads(line)["batches"] for item in batch["items"]]
     return [item["level"] for item in items if item["kind"] == "level"]
+
+
+def rises_once(levels):
+    """The two leave and return some milliseconds apart, so either way may have a step."""
+    steps = [LEVELS.index(after) - LEVELS.index(before) for before, after in itertools.pairwise(["connected", *levels])]
+    rises = [step > 0 for step in steps]
+    return 0 not in steps and rises == sorted(rises, reverse=True)
 
 
 def main():
@@ -55,7 +63,7 @@ def main():
         story.finish()
         for member in story.members:
             said = levels_in_lane(story, member)
-            assert len(said) <= 2 + LONG, f"m{member.number} put {said} into its lane"
+            assert rises_once(said), f"m{member.number} put {said} into its lane"
 
 
 network.enter()
