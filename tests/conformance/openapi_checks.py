@@ -17,7 +17,8 @@ PROSE_DETAILS = re.compile(
     r"|^tolerance: expected|^a new series needs|^vote: only a jury"
     r"|^at: only a series|^hypotheses: a jury has|^cap: a vote is worth"
     r"|^cursor: .* with the same body$|^since: only a whole list|^wait: needs since|: only a list takes them"
-    r"|^(name|origin|failure): 1 to [0-9]+ bytes|^a content is named by|^(at|since|until): expected an RFC 3339 time from 1970 on"
+    r"|^(name|origin|failure): 1 to [0-9]+ bytes|^a content is named by"
+    r"|^(at|since|until): expected an RFC 3339 time from 1970 on"
 )
 DECIMALS = {"rho": 3, "window": 6, "deadline": 6, "lifetime": 6, "for": 6}
 
