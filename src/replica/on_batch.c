@@ -94,11 +94,18 @@ static bool worth_waiting(enum status status) {
     return status == STATUS_MISSING || status == STATUS_CLOCK_AHEAD || status == STATUS_TOO_MANY;
 }
 
-static bool retry_lane(struct replica *r, struct hold *hold) {
+/* Whether the batch that blocks this one has certainly not been accepted. */
+static bool lacks_root(const struct replica *r, const struct held *held) {
+    const struct tip *root = &held->root;
+    return root->seq != 0 && !r->lanes.lanes[root->member].forked &&
+           root->seq > lanes_tip(&r->lanes, root->member).seq;
+}
+
+static bool retry_lane(struct replica *r, struct hold *hold, bool is_only_accepted) {
     bool moved = false;
     for (uint32_t i = 0; i < HELD_LANE_MAX && hold->count > 0; i++) {
         struct held *held = &hold->places[i];
-        if (held->header == NULL) continue;
+        if (held->header == NULL || (is_only_accepted && lacks_root(r, held))) continue;
         enum status status =
             batch_offer(r, held->header, &held->hash, held->header_bytes, held->body, held->contents, &held->root);
         if (worth_waiting(status)) continue;
@@ -114,9 +121,11 @@ static void want_roots(struct replica *r) {
     uint64_t highest[MEMBERS_MAX];
     memset(highest, 0, r->members * sizeof *highest);
     for (uint32_t m = 0; m < r->members; m++) {
+        const struct tip *last = NULL;
         for (uint32_t i = 0; i < HELD_LANE_MAX && r->holds[m].count > 0; i++) {
             const struct tip *root = &r->holds[m].places[i].root;
-            if (root->seq == 0 || root->member >= r->members) continue;
+            if (root->seq == 0 || (last != NULL && hash_equal(&root->hash, &last->hash))) continue;
+            last = root;
             replica_want(r, root, m, batch_transit_us(r));
             highest[root->member] = num_max_u64(highest[root->member], root->seq);
         }
@@ -125,17 +134,20 @@ static void want_roots(struct replica *r) {
         if (highest[m] > 0) replica_want_lane(r, m, highest[m] - 1, batch_transit_us(r));
 }
 
-/* One acceptance can unblock others, so repeat until a pass accepts nothing. */
-void replica_retry_held(struct replica *r) {
+/* One acceptance can unblock others, so repeat until a pass accepts nothing. `is_only_accepted`: since the last
+ * pass nothing has happened but that batches were accepted. */
+static void retry_holds(struct replica *r, bool is_only_accepted) {
     r->retry = false;
     for (bool moved = r->held_count > 0; moved;) {
         moved = false;
         for (uint32_t m = 0; m < r->members; m++) {
-            if (retry_lane(r, &r->holds[m])) moved = true;
+            if (retry_lane(r, &r->holds[m], is_only_accepted)) moved = true;
         }
     }
     if (r->held_count > 0) want_roots(r);
 }
+
+void replica_retry_held(struct replica *r) { retry_holds(r, false); }
 
 static enum status batch_admit(struct replica *r, const struct header *header, const struct hash *hash,
                                struct slice header_bytes, struct slice body, struct slice contents) {
@@ -246,7 +258,7 @@ enum status replica_on_batch(struct replica *r, uint32_t from, const struct fram
     lanes_ack(&r->lanes, from, &tip);
     enum status status = batch_admit(r, r->header, &hash, header_bytes, frame->batch.body, frame->batch.contents);
     if (from != tip.member && (status == STATUS_OK || replica_holds_back(r, &tip))) contents_note_bare(r, &tip);
-    if (status == STATUS_OK) replica_retry_held(r);
+    if (status == STATUS_OK) retry_holds(r, !r->retry);
     return status;
 }
 
