@@ -1,9 +1,10 @@
 # The live page in a real browser, and its verifier beside the binary. They start members, so they count as cluster tests
 # too, and are skipped where node, chromium or the packages of package.json are missing (`make browser` installs them).
+# They start first: at the end, the longest would run alone.
 browser_environment = environment({'CREDIMUS': credimus.full_path(), 'BROWSER': meson.project_build_root() / 'browser'})
 foreach name : ['verify', 'page', 'lists']
   test('browser ' + name, find_program('run.py'), args: [name], env: browser_environment,
-    suite: ['cluster', 'browser'], depends: credimus)
+    suite: ['cluster', 'browser'], depends: credimus, priority: 1)
 endforeach
 # These need node alone.
 test('browser claims', find_program('run.py'), args: ['claims'], env: claims_environment, depends: claims,

@@ -27,7 +27,8 @@ class Stored(Cluster):
         self.failed = self.damages = False
         self.directory = tempfile.mkdtemp(prefix="credimus-compat-")
         with tarfile.open(archive) as tar:
-            tar.extractall(self.directory, filter="data")
+            tar.extraction_filter = getattr(tarfile, "data_filter", None)  # Debian 12 has none
+            tar.extractall(self.directory)
         self.said = os.path.join(self.directory, os.listdir(self.directory)[0])
         for number in range(MEMBERS):
             shutil.move(os.path.join(self.said, "net", f"m{number}"), os.path.join(self.directory, f"m{number}"))

@@ -17,7 +17,8 @@ SCRIPTS = {"jury/gate jury/good": 0, "jury/gate jury/split": 3, "indicators/play
 
 def main(archive: str, compat: str = "") -> None:
     with tempfile.TemporaryDirectory() as folder, tarfile.open(archive) as tar:
-        tar.extractall(folder, filter="data")
+        tar.extraction_filter = getattr(tarfile, "data_filter", None)  # Debian 12 has none
+        tar.extractall(folder)
         for script, status in SCRIPTS.items():
             environment = os.environ | {
                 "CREDIMUS": os.path.abspath(os.environ["CREDIMUS"]),
