@@ -97,11 +97,20 @@ static void make_final(struct history *h) {
     hand_over(h, 1);
 }
 
+/* After many changes a member rests, until its ticks show that time has passed. */
+static void await_execution(struct history *h) {
+    for (int ticks = 0; ticks < 100 && machine_height(replica_machine(h->replica)) < h->block.height; ticks++) {
+        h->mono_us += 1000;
+        replica_on_tick(h->replica, now_of(h));
+    }
+}
+
 void history_end_block(struct history *h) {
     struct machine *machine = replica_machine(h->replica);
     struct record_snapshot snapshot;
     h->mono_us += 100000;
     make_final(h);
+    await_execution(h);
     history_attest(h);
     h->block.entries_count = 0;
     machine_snapshot(machine, &snapshot);
