@@ -132,7 +132,7 @@ conformance: all ## test with third-party TAXII clients and servers, COSE and Op
 	@for test in tests/conformance/test_*.py; do \
 	    CREDIMUS=$(BUILD)/credimus PYTHONPATH=tests/cluster $(BUILD)/conformance/bin/python $$test; \
 	    case $$? in 0) ;; 77) skipped="$$skipped $$test";; *) failed="$$failed $$test";; esac; \
-	    done; test -z "$$failed" || { echo "failed:$$failed"; exit 1; }; echo "conformance: skipped$${skipped:- nothing}"
+	    done; test -z "$$failed" || { echo "failed:$$failed"; exit 1; }; test -z "$$skipped" || echo "passed, but skipped:$$skipped"
 
 demo: all ## run a demo on this machine: one block list, eight members, two liars, a firewall
 	@$(BUILD)/credimus demo

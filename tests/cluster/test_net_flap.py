@@ -63,7 +63,7 @@ def main():
         story.finish()
         for member in story.members:
             said = levels_in_lane(story, member)
-            assert rises_once(said), f"m{member.number} put {said} into its lane"
+            assert rises_once(said) and (LONG or len(said) <= 2), f"m{member.number} put {said} into its lane"
 
 
 network.enter()
