@@ -141,7 +141,7 @@ void replica_want_final(struct replica *r, const struct tip *entry) { fetch_goal
 
 /* Final blocks come first. */
 void replica_want_notarized(struct replica *r, const struct tip *entry) {
-    replica_want_up_to(r, entry, WANTED_BY_PROPOSAL, r->delta_us / 4);
+    replica_want_up_to(r, entry, WANTED_BY_PROPOSAL, replica_transit_us(r));
     if (r->lanes.lanes[entry->member].forked && r->queue_count == 0) fetch_goal(r, entry, false);
 }
 

@@ -78,15 +78,12 @@ static enum status batch_offer(struct replica *r, const struct header *header, c
     return status;
 }
 
-/* What a batch lacks is probably in transit, so it is fetched only after this. */
-static uint64_t batch_transit_us(const struct replica *r) { return r->delta_us / 4; }
-
 /* Offers a batch that has just arrived, and fetches what it lacks. */
 static enum status batch_offer_new(struct replica *r, const struct header *header, const struct hash *hash,
                                    struct slice header_bytes, struct slice body, struct slice contents,
                                    struct tip *ret_root) {
     enum status status = batch_offer(r, header, hash, header_bytes, body, contents, ret_root);
-    replica_want_up_to(r, ret_root, header->member, batch_transit_us(r));
+    replica_want_up_to(r, ret_root, header->member, replica_transit_us(r));
     return status;
 }
 
@@ -126,12 +123,12 @@ static void want_roots(struct replica *r) {
             const struct tip *root = &r->holds[m].places[i].root;
             if (root->seq == 0 || (last != NULL && hash_equal(&root->hash, &last->hash))) continue;
             last = root;
-            replica_want(r, root, m, batch_transit_us(r));
+            replica_want(r, root, m, replica_transit_us(r));
             highest[root->member] = num_max_u64(highest[root->member], root->seq);
         }
     }
     for (uint32_t m = 0; m < r->members; m++)
-        if (highest[m] > 0) replica_want_lane(r, m, highest[m] - 1, batch_transit_us(r));
+        if (highest[m] > 0) replica_want_lane(r, m, highest[m] - 1, replica_transit_us(r));
 }
 
 /* One acceptance can unblock others, so repeat until a pass accepts nothing. `is_only_accepted`: since the last

@@ -51,7 +51,7 @@ static enum status frame_on_ack(struct replica *r, uint32_t from, const struct f
         /* No peer has more of our lane than we do, unless we lost the ledger. */
         if (tip->member == r->self && !r->recovering) continue;
         /* Non-owners get an ack only when the batch should already have arrived. */
-        replica_want_lane(r, tip->member, tip->seq, r->delta_us / 4);
+        replica_want_lane(r, tip->member, tip->seq, replica_transit_us(r));
     }
     return STATUS_OK;
 }

@@ -140,10 +140,10 @@ enum status replica_check(void *context, const struct block *block) {
     struct member_set stay = not_moved(block, &seals);
     enum status status = lanes_check_cut(&r->lanes, &r->scratch_cut, &stay, block, &missing);
     if (status == STATUS_MISSING) {
-        replica_want_up_to(r, &missing, WANTED_BY_PROPOSAL, r->delta_us / 4);
+        replica_want_up_to(r, &missing, WANTED_BY_PROPOSAL, replica_transit_us(r));
         /* Fetch all lanes in parallel. */
         for (uint32_t i = 0; i < block->entries_count; i++)
-            replica_want_up_to(r, &block->entries[i], WANTED_BY_PROPOSAL, r->delta_us / 4);
+            replica_want_up_to(r, &block->entries[i], WANTED_BY_PROPOSAL, replica_transit_us(r));
     }
     return status;
 }

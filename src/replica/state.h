@@ -593,6 +593,8 @@ enum status replica_check_batch(struct replica *r, struct slice header, struct s
                                 bool is_agreed, struct header *ret_header, struct hash *ret_hash);
 
 /* fetch.c */
+/* A batch that another member has just named is probably in transit, so it is fetched only after this. */
+static inline uint64_t replica_transit_us(const struct replica *r) { return r->delta_us / 4; }
 void replica_want_final(struct replica *r, const struct tip *entry);
 void replica_want_notarized(struct replica *r, const struct tip *entry);
 void replica_goal_came(struct replica *r, const struct header *header, const struct hash *hash, enum status offered);
