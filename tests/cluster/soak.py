@@ -243,9 +243,10 @@ class Soak:
             token = os.path.join(elder.directory, "token")
             self.cluster.run("member", "learn", one.directory, "--url", f"http://{elder.config['api']}", "--token", token)
             one.start()
-            self.story.late.add(one.number)
             self.all_answer("a lost ledger")
             self.story.wait("it has heard what it forgot", lambda: one.status()["height"] >= self.members[0].status()["height"] - 3)
+            if one.status()["kept_from"] > 1:
+                self.story.late.add(one.number)
             self.another_key(one)()
             self.story.let_clients_return()
         return end
