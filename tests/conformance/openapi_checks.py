@@ -3,6 +3,7 @@
 import os
 import re
 from decimal import Decimal
+from urllib.parse import unquote
 
 import schemathesis
 from schemathesis import Case, CheckContext, HookContext, Response
@@ -17,8 +18,6 @@ PROSE_DETAILS = re.compile(
     r"|^tolerance: expected|^a new series needs|^vote: only a jury"
     r"|^at: only a series|^hypotheses: a jury has|^cap: a vote is worth"
     r"|^cursor: .* with the same body$|^since: only a whole list|^wait: needs since|: only a list takes them"
-    r"|^(name|origin|failure): 1 to [0-9]+ bytes|^a content is named by"
-    r"|^(at|since|until): expected an RFC 3339 time from 1970 on"
 )
 DECIMALS = {"rho": 3, "window": 6, "deadline": 6, "lifetime": 6, "for": 6}
 
@@ -34,10 +33,23 @@ def is_beyond_schema(item: dict, field: str) -> bool:
     return field in ranged and isinstance(value, str)
 
 
+def is_unusual_value(case: Case, detail: str) -> bool:
+    """These refusals are right for some values that the schemas allow, and wrong for any ordinary one."""
+    if found := re.match("(name|origin|failure): 1 to [0-9]+ bytes", detail):
+        return not re.fullmatch("[ -~]+", case.body[found[1]])
+    if found := re.match("(at|since|until): expected an RFC 3339 time from 1970 on", detail):
+        return case.query[found[1]] < "1970-01-02"  # in any zone
+    if detail.startswith("a content is named by"):
+        return not re.fullmatch("[0-9]-(0|[1-9][0-9]{0,17})-[0-9]", case.path_parameters["report"])
+    return detail == "this is no token's name" and not unquote(case.path_parameters["host"]).isascii()
+
+
 def breaks_prose_rule(case: Case, problem: dict) -> bool:
     if case.media_type == "application/cbor-seq":  # the schema allows any bytes
         return problem["status"] < 500
     if problem["error"] in PROSE_ERRORS or PROSE_DETAILS.search(problem["detail"]):
+        return True
+    if is_unusual_value(case, problem["detail"]):
         return True
     item = case.body[problem.get("index", 0)] if isinstance(case.body, list) else case.body
     if problem["error"] == "TOO_LARGE":  # limits count bytes
