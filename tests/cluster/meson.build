@@ -24,7 +24,6 @@ foreach name, arguments : {
   'canary': [],
   'clone': [],
   'combine': [],
-  'consumers': [],
   'damage': [],
   'days': [],
   'deltas': [],
@@ -88,6 +87,10 @@ foreach name, arguments : {
   test('cluster ' + name, python, args: [files('test_' + name + '.py')] + arguments, env: cluster_environment,
     suite: 'cluster', depends: credimus)
 endforeach
+
+# It has to begin ten large downloads before the first is closed as idle. Under a sanitizer that takes the whole machine.
+test('cluster consumers', python, args: files('test_consumers.py'), env: cluster_environment, suite: 'cluster', depends: credimus,
+  is_parallel: get_option('b_sanitize') == 'none', priority: get_option('b_sanitize') == 'none' ? 0 : 2)
 
 test('cluster library', python, args: [files('test_library.py'), shared_module('other_library', 'other_library.c')],
   env: cluster_environment, suite: 'cluster', depends: credimus)
