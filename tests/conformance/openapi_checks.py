@@ -18,8 +18,10 @@ PROSE_DETAILS = re.compile(
     r"|^tolerance: expected|^a new series needs|^vote: only a jury"
     r"|^at: only a series|^hypotheses: a jury has|^cap: a vote is worth"
     r"|^cursor: .* with the same body$|^since: only a whole list|^wait: needs since|: only a list takes them"
+    r"|^reach: (only a domain|.* is a public suffix)|^unit: the question has none|^observed_at: this is in the future"
+    r"|: a report can't outlast|^witnesses: the group has only"
 )
-DECIMALS = {"rho": 3, "window": 6, "deadline": 6, "lifetime": 6, "for": 6}
+DECIMALS = {"rho": 3, "window": 6, "deadline": 6, "lifetime": 6, "for": 6, "relative_tolerance": 6}
 
 
 def is_beyond_schema(item: dict, field: str) -> bool:
