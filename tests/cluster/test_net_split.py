@@ -67,11 +67,12 @@ def one_is_cut_off():
 
 
 def one_way():
-    with Story("one way (m3 hears everybody, nobody hears it)", 4) as story:
+    with Story("one way (packets reach m3, and none of its own arrives)", 4) as story:
         *most, mute = story.members
         story.network.shape(story.network.DROP, [(3, m.number) for m in most])
         story.level_is(most, "degraded")
-        assert mute.status()["level"] == "connected"
+        # Its acknowledgements are lost too, so TCP soon stops sending to it.
+        story.level_is([mute], "severe")
         story.close_verdict()
         story.goes_on(most, 20)
         story.wait("the verdict is final without the fourth", lambda: all(is_decided(story, m) for m in most))
