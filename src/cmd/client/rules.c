@@ -70,6 +70,8 @@ static const char *const rules_changes[RULES_NEWEST + 1] = {
         "questions that imports asked become subjects of the topic threats; each member has a share of the state, and ended questions leave it",
     [6] =
         "in lists, networks and domains count for what lies in them, a member's objections hold back at most 256 entries, and reports can have an end; rounds take a third of the members, and a station that is always off loses weight",
+    [7] =
+        "in lists, `unblock` yields only to members who insist by hand, a minority frees at most a /24 or an IPv6 /48 at a time, and each member has a budget for its exceptions and for entries that rest on others' covers; the member that holds most runs out of room first; a raised threshold ends after an hour",
 };
 
 void rules_print_move(const json_t *group, json_int_t rules) {

@@ -7,7 +7,7 @@
  *   (calibration/README.md), which also learns from void observations.
  * - Rules 3: subjects, standing questions and numbers (wire/about.h); COSE algorithm -19.
  * - Rules 4: a batch's leaf omits the header's signature (wire/header.h).
- * - Rules 5 and 6: the features named below.
+ * - Rules 5 to 7: the features named below.
  *
  * Any change to what members compute needs a new or still unreleased number. Older behaviour stays, in functions named
  * after it, until no group uses it. */
@@ -17,7 +17,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-enum { RULES_FIRST = 1, RULES_NEWEST = 6 };
+enum { RULES_FIRST = 1, RULES_NEWEST = 7 };
 
 /* The first rules with each feature. */
 enum {
@@ -53,6 +53,9 @@ enum {
     RULES_STRAYING = 6,       /* a station whose readings keep missing their rounds loses weight */
 
     RULES_SMALL_GROUPS = 6, /* a group can have one, two or three members, who must all sign */
+
+    RULES_BUDGETS = 7,   /* in lists, heads decide objections, and each member pays for its holes and resting entries */
+    RULES_FAIR_ROOM = 7, /* the member that holds most runs out of room first, and reports by hand have their own */
 };
 
 /* The release with only the first rules, as the field `compat` and this variable of the environment name it. */

@@ -40,7 +40,7 @@ static void newer_rules_proposed_then_refused_until_every_member_is_known_to_kno
     assert_int_equal(member_set_count(&unready), 1);
     assert_true(member_set_has(&unready, 2));
     assert_int_equal(rules_test_propose(cluster, 0, 2), STATUS_OLDER_RELEASE);
-    tell_rules(cluster, 2, 7); /* of a release that is newer than this one */
+    tell_rules(cluster, 2, RULES_NEWEST + 1); /* of a release that is newer than this one */
     assert_int_equal(rules_test_propose(cluster, 0, UNKNOWN_RULES), STATUS_NEWER_RULES);
     assert_int_equal(rules_test_propose(cluster, 0, 2), STATUS_OK);
     assert_int_equal(rules_test_propose(cluster, 0, 2), STATUS_DUPLICATE);
