@@ -48,6 +48,21 @@ function memberRow(who) {
   ];
 }
 
+/** @param {Member} who @param {Member['lists'][number]} list */
+function influenceRow(who, list) {
+  const budget = (amount, used) => html('span', { class: 'meter' }, bar(Math.min(1, used), used < 0.8 ? 'open' : 'bad'), figure(amount));
+  const covers = [list.covered_ipv4 && plural(list.covered_ipv4, 'IPv4 address', 'IPv4 addresses'),
+    list.covered_ipv6_48s && plural(list.covered_ipv6_48s, 'IPv6 /48', 'IPv6 /48s'), list.covered_domains && plural(list.covered_domains, 'domain', 'domains')];
+  return [theirs(nameOf(who)), figure(list.held), budget(list.holes, list.holes_used), budget(list.resting, list.resting_used),
+    [covers.filter(Boolean).join(', ') || 'Nothing', list.covers_muted > 0 && html('p', { class: 'hint bad' }, 'Not counted: too many exceptions')],
+    `${Math.round(100 * who.room_used)}%`];
+}
+
+const influenceCards = () => (group.members[0]?.lists ?? []).map(({ topic }) => card(`influence-${topic}`, `Influence on ${topic}`,
+  table(['Member', 'Held back', 'Holes', 'Resting entries', 'Covers', 'Room taken'],
+    group.members.flatMap((who) => (who.lists ?? []).filter((list) => list.topic === topic).map((list) => influenceRow(who, list)))),
+  hint('Holes are cut out of listed networks and domains. Resting entries need other members’ covers. The bars show each member’s budget for them.')));
+
 function membersSummary() {
   const { status, members, quorum } = group;
   if (status.unreachable.length === 0) return `All ${members.length} members are connected.`;
@@ -96,6 +111,7 @@ export function membersView() {
       html('div', { class: 'card figures' }, membersFigures()),
       html('div', { class: 'card', id: 'members' }, table(['Member', 'Connection', 'Weight', 'Reputation', 'Suspicion', 'Room taken', 'Batches'], group.members.map(memberRow)),
         hint('Weight is how much a member’s evidence counts. It follows reputation, falls with suspicion, and drops to zero on proof of cheating.')),
+      influenceCards(),
       card('proofs', 'Proven misbehaviour', proofs.map(proofLine), proofs.length > 0
         ? hint('Anyone can check a proof with ', html('code', {}, 'credimus proof verify'), '.') : noProofsHint())),
   };

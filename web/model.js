@@ -217,9 +217,16 @@ export const readStatus = object({
   threshold: text, base_threshold: text, apart: count, provisional: count, causes: listOf(object({ detail: text, cause: maybe(text), members: maybe(perMember({})) }), NOTES_MAX),
 });
 
+const influence = object({
+  topic: topicName, held: count, holes: count, holes_used: number, resting: count, resting_used: number,
+  covered_ipv4: count, covered_ipv6_48s: count, covered_domains: count, covers_muted: count,
+});
 export const readMembers = object({
   quorum: count,
-  members: perMember({ weight: share, reputation: share, suspicion: share, reason: maybe(text), alarmed: isTrue, straying, proof: maybe(text) }),
+  members: perMember({
+    weight: share, reputation: share, suspicion: share, reason: maybe(text), alarmed: isTrue, straying, proof: maybe(text),
+    room_used: maybe(share), lists: maybe(listOf(influence, PAGE_MAX)),
+  }),
 });
 
 export const readProofs = object({

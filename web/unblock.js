@@ -38,7 +38,7 @@ const object = (target, reason) => send('/v1/evidence', target, reachesBelow(tar
 /** @param {Target} target */
 const outcomeOf = ({ isBlocked, isSpared }) => (isBlocked
   ? html('p', { class: 'notice warn' }, html('strong', {}, isSpared ? 'Free on your hosts, but still listed. ' : 'Still blocked. '),
-    'This member’s objection has not reached the group, is overruled, is beyond its budget, or can’t cut it out of a listed entry. ',
+    'This member’s objection has not reached the group, is overruled, is beyond its budget or too wide for one member, or can’t cut it out of a listed entry. ',
     !isSpared && 'To keep it out of your own firewalls, put it on their allow list.')
   : html('p', { class: 'notice good' }, html('strong', {}, 'Unblocked. '), theirs(nameOf(group.status)), ' objects to it, and the list leaves it out.'));
 

@@ -388,6 +388,32 @@ tests:
             exp_annotations:
               summary: "m3 holds back 25% of threats"
               description: "Its objections keep these entries out of the block lists."
+  - name: a member near a budget, or with a blanket cover, is named
+    interval: 1m
+    input_series:
+      - series: 'credimus_topic_holes_used_ratio{instance="a", topic="threats", member="2", name="m2"}'
+        values: "0.5x30"
+      - series: 'credimus_topic_resting_used_ratio{instance="a", topic="threats", member="3", name="m3"}'
+        values: "0.9x30"
+      - series: 'credimus_topic_covered_ipv4{instance="a", topic="threats", member="2", name="m2"}'
+        values: "15000000x30"
+      - series: 'credimus_topic_covered_ipv4{instance="a", topic="threats", member="1", name="m1"}'
+        values: "1000000000x30"
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: CredimusListBudget
+        exp_alerts:
+          - exp_labels: {severity: warning, topic: threats, member: "3", name: m3}
+            exp_annotations:
+              summary: "m3 has used 90% of a budget in threats"
+              description: "Beyond it, some of its reports stop counting. `credimus members` shows which budget it is."
+      - eval_time: 15m
+        alertname: CredimusListBlanket
+        exp_alerts:
+          - exp_labels: {severity: warning, topic: threats, member: "1", name: m1}
+            exp_annotations:
+              summary: "m1 reports a large part of the internet in threats"
+              description: "It seconds whatever the others report there, so entries take one witness fewer."
   - name: a state that fills is one alert, well before the end
     interval: 1m
     input_series:

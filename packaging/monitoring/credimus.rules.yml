@@ -163,6 +163,26 @@ groups:
         annotations:
           summary: "{{ $labels.name }} holds back {{ $value | humanizePercentage }} of {{ $labels.topic }}"
           description: Its objections keep these entries out of the block lists.
+      - alert: CredimusListBudget
+        expr: >-
+          max by (topic, member, name) (credimus_topic_holes_used_ratio) > 0.8
+          or max by (topic, member, name) (credimus_topic_resting_used_ratio) > 0.8
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.name }} has used {{ $value | humanizePercentage }} of a budget in {{ $labels.topic }}"
+          description: Beyond it, some of its reports stop counting. `credimus members` shows which budget it is.
+      - alert: CredimusListBlanket
+        expr: >-
+          max by (topic, member, name) (credimus_topic_covered_ipv4) > 2 ^ 26
+          or max by (topic, member, name) (credimus_topic_covered_ipv6_48s) > 2 ^ 29
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.name }} reports a large part of the internet in {{ $labels.topic }}"
+          description: It seconds whatever the others report there, so entries take one witness fewer.
       - alert: CredimusSourceStale
         expr: credimus_source_stale == 1
         for: 10m

@@ -38,7 +38,7 @@ cmd_library_sources = files(
   # Vote on topics, and look subjects up.
   'rounds/gate.c', 'rounds/round_view.c', 'rounds/series.c', 'rounds/vote.c',
   'lists/inquiry.c', 'lists/inquiry_view.c', 'lists/this_host.c',
-  'lists/found.c', 'lists/objections.c', 'lists/unblock.c', 'lists/witness_view.c',
+  'lists/found.c', 'lists/objections.c', 'lists/unblock.c', 'lists/influence_view.c', 'lists/witness_view.c',
   'lists/lookup.c', 'lists/topic.c', 'lists/watch.c', 'lists/watch_entries.c', 'lists/why.c', 'lists/why_view.c',
   # Report from hosts.
   'report/allow.c', 'report/courier.c', 'report/from.c', 'report/listener.c', 'report/redirect.c', 'report/report.c', 'report/unban.c',

@@ -155,7 +155,19 @@ def unblock_says_what_happened_and_can_be_undone(cluster: Cluster) -> None:
     run(m3, "unblock", "wild.example", "--undo")
     adopt(cluster, "--witnesses", "1")
     tell(cluster.members[:3], ["firm.example"], llr="9")
-    assert "overruled by 3 witnesses" in run(m3, "unblock", "firm.example", expect=1)
+    assert unblock(m3, "firm.example") == "held_back"
+    for member in cluster.members[:2]:
+        assert standing(m3, "firm.example") == "disputed"
+        insisting = "--topic", "threats", "--observation", "checked", "--llr", "2", "--by-hand", "--ack", "final"
+        run(member, "tell", "firm.example", *insisting)
+    assert "overruled by 3 witnesses, enough of whom insist" in run(m3, "unblock", "firm.example", expect=1)
+    tell(cluster.members[:3], ["198.18.0.0/23"])
+    assert "Alone, you can unblock up to a /24" in run(m3, "unblock", "198.18.0.0/23", expect=1)
+    assert unblock(m3, "198.18.1.0/24") == "held_back"
+    assert re.search(r"\nm3 +1 +0 +0 % +0 +0 % +0 %\n", run(m3, "members")), run(m3, "members")
+    assert 'credimus_topic_covered_ipv4{topic="threats",member="0",name="m0"} ' in m3.get("/metrics").decode()
+    for subject in ("198.18.0.0/23", "198.18.1.0/24"):
+        run(m3, "unblock", subject, "--undo")
     adopt(cluster, "--witnesses", "auto")
     run(m3, "unblock", "firm.example", "--undo")
 

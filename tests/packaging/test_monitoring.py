@@ -50,6 +50,7 @@ def promtool(*arguments):
 
 def main():
     code = "".join(read("src", "member", "http", name) for name in ("metrics.c", "causes.c", "followers.c", "hosts.c", "sources.c"))
+    code += read("src", "member", "api", "influence.c")
     told = set(re.findall(r'"([a-z0-9_]+)"', code))
     told |= {f"follow_{name}" for name in re.findall(r'"([a-z0-9_]+)"', read("src", "host", "follow", "vitals.c"))}
     rules = read("packaging", "monitoring", "credimus.rules.yml")

@@ -5,6 +5,7 @@
 #include "cmd/client/client.h"
 #include "cmd/client/rules.h"
 #include "cmd/command.h"
+#include "cmd/lists/influence_view.h"
 #include "cmd/rounds/round_view.h"
 #include "cmd/terminal/screen.h"
 
@@ -87,6 +88,7 @@ static void members_print_table(const json_t *answer) {
     (void)printf("\nAt height %lld. REVEALED counts the member's own questions that have a verdict.\n",
                  reply_whole(answer, "height"));
     rules_print(answer, members);
+    influence_view_print(members);
 }
 
 static int members_run(const struct invocation *invocation) {
@@ -112,7 +114,8 @@ const struct command command_members = {
     .arguments = "MEMBER_DIR",
     .help = "Show each member's weight, reputation, suspicion and proofs of misbehaviour",
     .more = "Weight is reputation times one minus suspicion, and 0 after a proof. Reputation comes from honesty\n"
-            "challenges and revealed canaries; suspicion from detectors that every member computes from the log.",
+            "challenges and revealed canaries; suspicion from detectors that every member computes from the log.\n"
+            "A further table for each list shows what each member holds back, cuts out, covers and takes up.",
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,

@@ -23,6 +23,7 @@ enum {
     OPTION_TOPIC,
     OPTION_BELOW,
     OPTION_FOR,
+    OPTION_BY_HAND,
 };
 
 static const struct option_spec options[] = {
@@ -40,6 +41,7 @@ static const struct option_spec options[] = {
      0},
     {"below", NULL, "in a list: the report is about the domain and all names below it", 0},
     {"for", "TIME", "in a list: it ends so long after it was observed, like 14d (default: the topic's lifetime)", 0},
+    {"by-hand", NULL, "in a list: insist on it; as many members as an entry takes so overrule an `unblock`", 0},
     {0},
 };
 
@@ -53,6 +55,7 @@ static json_t *tell_request_body(const struct invocation *invocation, uint64_t f
     evidence_set_text(tell, "probability", option_text(invocation, OPTION_PROBABILITY, NULL));
     evidence_set_text(tell, "observed_at", option_text(invocation, OPTION_OBSERVED_AT, NULL));
     if (option_given(invocation, OPTION_BELOW)) evidence_set_text(tell, "reach", reach_names[REACH_AND_BELOW]);
+    if (option_given(invocation, OPTION_BY_HAND)) (void)json_object_set_new(tell, "by_hand", json_true());
     if (for_us > 0) (void)json_object_set_new(tell, "for", evidence_decimal((int64_t)for_us, 6));
     json_t *loglik = evidence_list(option_text(invocation, OPTION_LOGLIK, NULL), ',');
     if (loglik != NULL) (void)json_object_set_new(tell, "loglik", loglik);
@@ -116,8 +119,9 @@ static int tell_check_options(const struct invocation *invocation, uint64_t *ret
         return command_misuse(invocation, "missing option: --observation, a name for what you observed");
     if (option_given(invocation, OPTION_UNIT) && !option_given(invocation, OPTION_VALUE))
         return command_misuse(invocation, "--unit can only be used with --value");
-    if ((span != NULL || option_given(invocation, OPTION_BELOW)) && !option_given(invocation, OPTION_TOPIC))
-        return command_misuse(invocation, "--%s needs a list as --topic", span != NULL ? "for" : "below");
+    for (unsigned option = OPTION_BY_HAND; option > OPTION_TOPIC; option--)
+        if (option_given(invocation, option) && !option_given(invocation, OPTION_TOPIC))
+            return command_misuse(invocation, "--%s needs a list as --topic", options[option].name);
     if (span != NULL && options_duration(span, ret_for_us) != STATUS_OK)
         return command_misuse(invocation, OPTIONS_DURATION_REFUSAL, "for", span);
     return span != NULL && *ret_for_us == 0 ? command_misuse(invocation, "--for takes a time above 0") : COMMAND_DONE;

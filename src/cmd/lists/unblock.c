@@ -5,6 +5,8 @@
 
 #include "api/finding.h"
 #include "base/check.h"
+#include "base/rules.h"
+#include "belief/budgets.h"
 #include "cmd/client/evidence.h"
 #include "cmd/client/local.h"
 #include "cmd/lists/found.h"
@@ -31,6 +33,7 @@ struct unblocking {
     json_t *after;
     json_t *own; /* what the member says of its own hosts; NULL: it is of 0.3.0 */
     bool is_beyond_budget;
+    bool counts_heads; /* the group has RULES_BUDGETS; known only if the subject stays listed */
 };
 
 static bool unblock_own_is(const struct unblocking *run, const char *field) {
@@ -160,10 +163,11 @@ enum unblock_result {
     UNBLOCK_OVERRULED, /* from here on it is still blocked */
     UNBLOCK_NO_BUDGET,
     UNBLOCK_COVERED,
+    UNBLOCK_TOO_WIDE,
 };
 
 static const char *const unblock_result_names[] = {"held_back", "dropped",   "not_listed", "taken_back",
-                                                   "overruled", "no_budget", "covered"};
+                                                   "overruled", "no_budget", "covered",    "too_wide"};
 
 static const json_t *unblock_host(const json_t *found) {
     const json_t *cover = found_is(found, "listed") ? found_cover(found) : NULL;
@@ -180,11 +184,29 @@ static const json_t *unblock_obstacle(const struct unblocking *run) {
     return NULL;
 }
 
+static bool unblock_stays_listed(const struct unblocking *run) {
+    return found_is(run->after, "listed") || found_has_below(run->after, "listed");
+}
+
+static int unblock_read_rules(struct unblocking *run) {
+    struct reply reply;
+    int code = client_get(run->client, "/v1/members?limit=1", &reply);
+    if (code != COMMAND_DONE) return code;
+    run->counts_heads = reply_whole(reply.json, "rules") >= RULES_BUDGETS;
+    reply_free(&reply);
+    return COMMAND_DONE;
+}
+
+static enum unblock_result unblock_failure_of(const struct unblocking *run) {
+    if (!run->is_beyond_budget) return UNBLOCK_OVERRULED;
+    bool is_wide = budgets_is_too_wide(slice_of_text(reply_text(run->after, "subject", "")));
+    return run->counts_heads && is_wide ? UNBLOCK_TOO_WIDE : UNBLOCK_NO_BUDGET;
+}
+
 static enum unblock_result unblock_result_of(const struct unblocking *run) {
     if (option_given(run->invocation, OPTION_UNDO)) return UNBLOCK_TAKEN_BACK;
     if (unblock_obstacle(run) != NULL) return UNBLOCK_COVERED;
-    if (found_is(run->after, "listed") || found_has_below(run->after, "listed"))
-        return run->is_beyond_budget ? UNBLOCK_NO_BUDGET : UNBLOCK_OVERRULED;
+    if (unblock_stays_listed(run)) return unblock_failure_of(run);
     if (found_is(run->after, "disputed") || found_has_below(run->after, "disputed")) return UNBLOCK_HELD_BACK;
     return found_is(run->before, "listed") || found_has_below(run->before, "listed") ? UNBLOCK_DROPPED
                                                                                      : UNBLOCK_NOT_LISTED;
@@ -214,8 +236,13 @@ static void unblock_print(const struct unblocking *run, enum unblock_result resu
                      run->name);
         break;
     case UNBLOCK_OVERRULED:
-        (void)printf("stays listed in %s: the objection is overruled by %lld witnesses.\n", run->name,
-                     unblock_witnesses(run->after));
+        (void)printf("stays listed in %s: the objection is overruled by %lld witnesses%s.\n", run->name,
+                     unblock_witnesses(run->after), run->counts_heads ? ", enough of whom insist by hand" : "");
+        break;
+    case UNBLOCK_TOO_WIDE:
+        (void)printf(
+            "stays listed in %s until a third of the members object. Alone, you can unblock up to a /%d, or an IPv6 /%d.\n",
+            run->name, BUDGETS_V4_BITS_MIN, BUDGETS_V6_BITS_MIN);
         break;
     case UNBLOCK_NO_BUDGET:
         (void)printf(
@@ -262,6 +289,7 @@ static int unblock_run(const struct invocation *invocation) {
     if (code == COMMAND_DONE) code = unblock_send(&run);
     if (code == COMMAND_DONE)
         code = found_look_up_text(run.client, run.name, reply_text(run.before, "subject", ""), &run.after);
+    if (code == COMMAND_DONE && unblock_stays_listed(&run)) code = unblock_read_rules(&run);
     if (code == COMMAND_DONE) code = unblock_report(&run);
     json_decref(run.before);
     json_decref(run.after);

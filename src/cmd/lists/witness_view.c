@@ -42,7 +42,9 @@ void witness_view_print(const json_t *finding) {
     if (reply_whole(finding, "objectors") > 0)
         witness_view_print_objectors(finding);
     else if (has >= wanted && witness_view_is(finding, "unlisted"))
-        (void)puts("  Their reports are too weak for the topic's terms; --odds shows by how much.");
+        (void)puts(
+            "  Their reports are too weak for the topic's terms; --odds shows by how much.\n"
+            "  If they are not, it rests on covers beyond its reporter's budget, which `credimus members` shows.");
 }
 
 static void witness_view_print_withstood(long long liars) {

@@ -87,11 +87,16 @@ int demo_tell_lists(struct demo *demo) {
     return code == COMMAND_DONE ? list_print_entry(demo, (struct demo_entry){LIST_DOUBTED, 1, 0, false}) : code;
 }
 
-/* `unblock` fails if the entry stays blocked. */
 static int list_lie(struct demo *demo, const char *member) {
     int code = demo_run_unseen(demo, COMMAND_DONE, DEMO_WORDS("import", member, LIST_LIES, "--source", "daily"));
-    return code == COMMAND_DONE ? demo_run_unseen(demo, COMMAND_REFUSED, DEMO_WORDS("unblock", member, LIST_SHIELDED))
+    return code == COMMAND_DONE ? demo_run_unseen(demo, COMMAND_DONE, DEMO_WORDS("unblock", member, LIST_SHIELDED))
                                 : code;
+}
+
+static int list_insist(struct demo *demo, const char *member) {
+    return demo_run_unseen(demo, COMMAND_DONE,
+                           DEMO_WORDS("tell", member, LIST_SHIELDED, "--topic=threats", "--by-hand",
+                                      "--observation=checked", "--probability=0.9", "--ack=final"));
 }
 
 int demo_tell_liars(struct demo *demo) {
@@ -99,11 +104,14 @@ int demo_tell_liars(struct demo *demo) {
     int code = demo_write_file(demo, LIST_LIES, slice_of_text(DEMO_FRAMED "\n"));
     if (code == COMMAND_DONE) code = list_lie(demo, "m0");
     if (code == COMMAND_DONE) code = list_lie(demo, "m1");
+    if (code == COMMAND_DONE) code = list_insist(demo, "m2");
+    if (code == COMMAND_DONE) code = list_insist(demo, "m3");
+    if (code == COMMAND_DONE) code = list_insist(demo, "m4");
     if (code == COMMAND_DONE) code = list_print_entry(demo, (struct demo_entry){DEMO_FRAMED, 2, 0, false});
     if (code == COMMAND_DONE) code = list_print_entry(demo, (struct demo_entry){LIST_SHIELDED, 6, 2, true});
     if (code != COMMAND_DONE) return code;
-    demo_say("The list is as it was. Two members can add nothing, and six overrule their objections. "
-             "Liars can hold back entries that fewer report, but only under their own names, and at most 256 each.");
+    demo_say("The list is as it was. Two members can add nothing, and three have overruled their objections by hand. "
+             "Until then liars hold an entry back, but only under their own names, and at most 256 each.");
     return COMMAND_DONE;
 }
 

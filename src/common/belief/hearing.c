@@ -2,6 +2,9 @@
 
 #include "base/arena.h"
 
+/* A listing below this is weak: the default number of witnesses may not be enough with it, so it can cut a hole. */
+#define HEARING_WEAK_QUANTA (QUANTA_PER_NAT / 4 * 5)
+
 /* What the reports on the subject itself say. */
 struct hearing_own {
     uint32_t reports;
@@ -13,11 +16,23 @@ struct hearing_own {
     struct member_set by_hand;
 };
 
+/* Who has a part in one facet, as budgets need to know. */
+struct hearing_parties {
+    struct member_set reporters; /* on the subject itself, like the next three */
+    struct member_set doubters;  /* with an exception or an objection */
+    struct member_set cutters;   /* those, and who list it weakly */
+    struct member_set insisting;
+    struct member_set coverers; /* with a listing above that counts */
+    struct member_set by_hand_above;
+};
+
 struct hearing {
     const struct hearing_case *c;
     enum facet facet;
     bool has_covers; /* some report from above counts */
     struct hearing_own own;
+    struct hearing_parties parties;
+    struct charges charges;
     /* By member: the reports that were looked at, and the sources of those that count. */
     uint8_t looked[MEMBERS_MAX];
     uint8_t heard[MEMBERS_MAX];
@@ -65,6 +80,31 @@ static void hearing_note_own(struct hearing_own *own, const struct heard_report 
     if (lead < 0 && report->marks->is_by_hand) (void)member_set_add(&own->by_hand, report->member);
 }
 
+static void hearing_note_party(struct hearing_parties *parties, bool is_own, const struct heard_report *report,
+                               int64_t lead) {
+    if (!is_own) {
+        if (lead > 0) (void)member_set_add(&parties->coverers, report->member);
+        if (lead < 0 && report->marks->is_by_hand) (void)member_set_add(&parties->by_hand_above, report->member);
+        return;
+    }
+    (void)member_set_add(&parties->reporters, report->member);
+    if (lead <= 0) (void)member_set_add(&parties->doubters, report->member);
+    if (lead < HEARING_WEAK_QUANTA) (void)member_set_add(&parties->cutters, report->member);
+    if (lead > 0 && report->marks->is_by_hand) (void)member_set_add(&parties->insisting, report->member);
+}
+
+/* Notes a listing that is a cover, and returns false if it is muted. It is noted even then, or muting would end its own cause.
+ * No URL is ever cut out. */
+static bool hearing_note_cover(struct hearing *hearing, bool is_own, uint32_t member) {
+    const struct hearing_case *c = hearing->c;
+    if (is_own && c->kind != COVER_NETWORK && hearing->facet != FACET_BELOW) return true;
+    if (is_own)
+        (void)member_set_add(&hearing->charges.covering, member);
+    else if (c->kind != COVER_URL && member_set_has(&hearing->parties.doubters, member))
+        (void)member_set_add(&hearing->charges.excepting, member);
+    return !member_set_has(&c->claim.budgets->muted, member);
+}
+
 bool hearing_take(struct hearing *hearing, enum nearness nearness, const struct heard_report *report) {
     int64_t lead = hearing_lead(hearing, report->ratios);
     uint8_t *looked = &hearing->looked[report->member];
@@ -73,8 +113,11 @@ bool hearing_take(struct hearing *hearing, enum nearness nearness, const struct 
     if (*looked < HEARING_REPORTS_MAX) ++*looked;
     hearing->own.has_below |= is_own && report->marks->reach != REACH_ITSELF;
     hearing->own.reaches |= is_own && (report->marks->reach != REACH_ITSELF || lead <= 0);
-    if (!hearing_applies(hearing, nearness, report->marks->reach, lead) || !hearing_is_first(hearing, report))
-        return true;
+    bool is_charged = hearing->c->claim.budgets != NULL && hearing->c->context->weights[report->member] > 0;
+    if (!hearing_applies(hearing, nearness, report->marks->reach, lead)) return true;
+    if (is_charged && lead > 0 && !hearing_note_cover(hearing, is_own, report->member)) return true;
+    if (!hearing_is_first(hearing, report)) return true;
+    if (is_charged) hearing_note_party(&hearing->parties, is_own, report, lead);
     listing_add(hearing_listing(hearing), report->member, report->ratios);
     if (!is_own)
         hearing->has_covers = true;
@@ -88,6 +131,7 @@ void hearing_gather(struct hearing *hearing, const struct hearing_case *c, enum 
     hearing->facet = facet;
     hearing->has_covers = false;
     hearing->own = (struct hearing_own){.reports = 0};
+    memset(&hearing->parties, 0, sizeof hearing->parties);
     memset(hearing->looked, 0, c->context->members);
     memset(hearing->heard, 0, c->context->members);
     listing_begin(hearing_listing(hearing), &c->rule->terms, c->context->members);
@@ -101,6 +145,7 @@ static bool hearing_has_room(const struct hearing *hearing, uint32_t member, uin
     const struct hearing_case *c = hearing->c;
     uint32_t budget = list_terms_objections(&c->rule->terms.list);
     if (c->kind == COVER_URL && c->inherited == LIST_LISTED) return false; /* its host is blocked in any case */
+    if (c->claim.budgets != NULL && budgets_is_too_wide(c->claim.subject)) return false;
     if (member == paid) return true;
     if (member == c->holders[FACET_ITSELF] || member == c->holders[FACET_BELOW]) return c->held[member] <= budget;
     return c->held[member] <
@@ -110,7 +155,12 @@ static bool hearing_has_room(const struct hearing *hearing, uint32_t member, uin
 static void hearing_judge(struct hearing *hearing, uint32_t paid, struct question_result *ret_belief,
                           struct finding *ret_finding) {
     const struct member_set *direct = &hearing->own.objectors;
-    struct objections objections = {.direct = *direct, .holder = hearing->c->holders[hearing->facet]};
+    struct objections objections = {.direct = *direct,
+                                    .holder = hearing->c->holders[hearing->facet],
+                                    .counts_heads = hearing->c->claim.budgets != NULL,
+                                    .by_hand = hearing->own.by_hand,
+                                    .by_hand_above = hearing->parties.by_hand_above,
+                                    .insisting = hearing->parties.insisting};
     for (uint32_t m = member_set_next(direct, 0); m < MEMBERS_MAX; m = member_set_next(direct, m + 1))
         if (hearing_has_room(hearing, m, paid)) (void)member_set_add(&objections.with_room, m);
     witnesses_judge(hearing_listing(hearing), hearing->c->rule, hearing->c->context, &objections, ret_belief,
@@ -149,13 +199,52 @@ static struct placed_facet hearing_place_facet(struct hearing *hearing, const st
     return placed;
 }
 
+/* Paying. */
+
+/* Whether the facet may have its entry. More than a minority include an honest member, whose reports bound such entries. */
+static bool hearing_pay(struct hearing *hearing, const struct hearing_parties *parties,
+                        const struct member_set *witnesses, enum list_place place) {
+    const struct hearing_case *c = hearing->c;
+    uint32_t minority = c->rule->minority, count = member_set_count(witnesses);
+    if (place == LIST_ABSENT || (place == LIST_DISPUTED && c->inherited == LIST_LISTED))
+        return member_set_count(&parties->cutters) > minority ||
+               budgets_pay_hole(&c->claim, &parties->cutters, &hearing->charges);
+    if (count > minority || count >= c->rule->witnesses || member_set_count(&parties->coverers) == 0) return true;
+    /* Liars would otherwise list an unblocked network again, in two halves. */
+    if (c->inherited == LIST_DISPUTED && member_set_count(&parties->by_hand_above) > 0) return false;
+    return member_set_count(&parties->reporters) > minority ||
+           budgets_pay_resting(&c->claim, witnesses, &parties->coverers, &hearing->charges);
+}
+
+/* Judges and places the facet that was just gathered. One that can't have its entry goes with its cover, and has no verdict that
+ * the list contradicts. */
+static struct placed_facet hearing_settle_facet(struct hearing *hearing, uint32_t paid,
+                                                struct question_result *ret_belief, struct finding *ret_finding) {
+    const struct hearing_case *c = hearing->c;
+    const struct hearing_parties parties = hearing->parties;
+    const struct member_set witnesses = hearing->own.witnesses;
+    bool is_nested = hearing->has_covers || c->inherited != LIST_ABSENT || c->is_cover_in_transit;
+    hearing_judge(hearing, paid, ret_belief, ret_finding);
+    if (hearing->facet == FACET_BELOW) ret_finding->outcome = 0; /* an entry has no outcome for the names below */
+    struct placed_facet placed = hearing_place_facet(hearing, ret_finding);
+    bool needs_payer = c->claim.budgets != NULL && is_nested && placed.is_said && placed.holder == WITNESSES_NOBODY;
+    if (!needs_payer || hearing_pay(hearing, &parties, &witnesses, placed.place)) return placed;
+    ret_belief->decided = placed.place == LIST_LISTED && c->inherited == LIST_LISTED;
+    ret_finding->outcome = 0;
+    ret_finding->place = placed.place = c->inherited;
+    placed.is_said = false;
+    return placed;
+}
+
+const struct charges *hearing_charges(const struct hearing *hearing) { return &hearing->charges; }
+
 bool hearing_place(struct hearing *hearing, const struct hearing_case *c, struct question_result *ret_belief,
                    struct finding *ret_finding, struct placement *ret_placement) {
     struct placed_facet *itself = &ret_placement->facets[FACET_ITSELF], *below = &ret_placement->facets[FACET_BELOW];
+    hearing->charges = (struct charges){.is_hole = false};
     hearing_gather(hearing, c, FACET_ITSELF, true);
     const struct hearing_own own = hearing->own;
-    hearing_judge(hearing, WITNESSES_NOBODY, ret_belief, ret_finding);
-    *itself = hearing_place_facet(hearing, ret_finding);
+    *itself = hearing_settle_facet(hearing, WITNESSES_NOBODY, ret_belief, ret_finding);
     *below = (struct placed_facet){.place = c->kind == COVER_NETWORK ? itself->place : c->inherited,
                                    .holder = WITNESSES_NOBODY};
     ret_placement->outcome = ret_finding->outcome;
@@ -165,9 +254,7 @@ bool hearing_place(struct hearing *hearing, const struct hearing_case *c, struct
     struct finding finding;
     hearing_gather(hearing, c, FACET_BELOW, true);
     bool has_objector = member_set_count(&own.objectors) + member_set_count(&hearing->own.objectors) > 0;
-    hearing_judge(hearing, itself->holder, &belief, &finding);
-    finding.outcome = 0; /* an entry has no outcome for the names below */
-    *below = hearing_place_facet(hearing, &finding);
+    *below = hearing_settle_facet(hearing, itself->holder, &belief, &finding);
     return has_objector;
 }
 

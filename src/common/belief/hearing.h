@@ -3,10 +3,12 @@
  * `credimus combine` each keep their subjects in their own way, and both decide here.
  *
  * Invariant: if every subject is placed after those above it, the nearest entry says of any subject what its reports say, except
- * that nothing is listed inside a disputed cover without a witness of its own. */
+ * that nothing is listed inside a disputed cover without a witness of its own, and that a subject whose entry nobody can pay for
+ * goes with its cover. */
 #ifndef BELIEF_HEARING_H
 #define BELIEF_HEARING_H
 
+#include "belief/budgets.h"
 #include "belief/witnesses.h"
 #include "wire/topic.h"
 
@@ -72,6 +74,7 @@ struct hearing_case {
     bool is_cover_in_transit;  /* one above it has begun or ended, and the list does not show that yet */
     const uint32_t *held;      /* by member: how many subjects its objections hold back, with this one as it was */
     uint32_t holders[FACETS];  /* as it was */
+    struct budget_claim claim; /* zeros before RULES_BUDGETS, and outside a group */
 };
 
 /* Fills the listing with all that counts for the facet. */
@@ -79,6 +82,8 @@ void hearing_gather(struct hearing *hearing, const struct hearing_case *c, enum 
 /* The belief and the finding are those of the subject itself. Returns whether anybody objects; if not, budgets played no part. */
 bool hearing_place(struct hearing *hearing, const struct hearing_case *c, struct question_result *ret_belief,
                    struct finding *ret_finding, struct placement *ret_placement);
+/* Who pays for the subject that was placed last. */
+const struct charges *hearing_charges(const struct hearing *hearing);
 
 /* What a subject of that kind inherits from the nearest one above it. */
 enum list_place placement_inside(const struct placement *placement, bool is_url_on_it);

@@ -77,7 +77,7 @@ const struct question *listing_question(const struct listing *listing) { return 
 __attribute__((noinline)) static void listing_evaluate_without(const struct listing *listing,
                                                                const struct question_context *context,
                                                                const struct member_set *members, bool do_contribute,
-                                                               struct question_result *ret_belief) {
+                                                               int64_t lead_max, struct question_result *ret_belief) {
     struct listing rest;
     uint32_t k = listing->question.parameters.hypotheses;
     rest.question = listing->question;
@@ -87,13 +87,17 @@ __attribute__((noinline)) static void listing_evaluate_without(const struct list
         bool is_left_out = member_set_has(members, m);
         rest.live[m] = is_left_out && !do_contribute ? 0 : listing->live[m];
         for (uint32_t j = m * k; j < (m + 1) * k; j++) rest.totals[j] = is_left_out ? 0 : listing->totals[j];
+        for (uint32_t j = m * k + 1; j < (m + 1) * k && lead_max > 0; j++) {
+            int64_t least = rest.totals[(size_t)m * k] - lead_max * k;
+            if (rest.totals[j] < least) rest.totals[j] = least;
+        }
     }
     question_evaluate(&rest.question, context, ret_belief);
 }
 
 void listing_evaluate_muted(const struct listing *listing, const struct question_context *context,
-                            const struct member_set *muted, struct question_result *ret_belief) {
-    listing_evaluate_without(listing, context, muted, true, ret_belief);
+                            const struct member_set *muted, int64_t lead_max, struct question_result *ret_belief) {
+    listing_evaluate_without(listing, context, muted, true, lead_max, ret_belief);
 }
 
 void listing_evaluate(const struct listing *listing, const struct question_context *context,
@@ -106,7 +110,7 @@ void listing_evaluate(const struct listing *listing, const struct question_conte
     for (uint32_t m = 0; m < context->members && !ret_result->belief.decided; m++)
         if (listing_objects(listing, m)) (void)member_set_add(&objectors, m);
     if (member_set_count(&objectors) == 0) return;
-    listing_evaluate_without(listing, context, &objectors, false, &without);
+    listing_evaluate_without(listing, context, &objectors, false, 0, &without);
     ret_result->is_disputed = without.decided && without.top == 0;
     if (ret_result->is_disputed) ret_result->support = without.support;
 }

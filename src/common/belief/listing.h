@@ -33,8 +33,9 @@ struct listing_result {
 };
 void listing_evaluate(const struct listing *listing, const struct question_context *context,
                       struct listing_result *ret_result);
-/* The belief if those members had said nothing either way. */
+/* The belief if those members had said nothing either way, and no other favoured the first hypothesis by more than `lead_max`,
+ * which is in quanta; 0: no limit. */
 void listing_evaluate_muted(const struct listing *listing, const struct question_context *context,
-                            const struct member_set *muted, struct question_result *ret_belief);
+                            const struct member_set *muted, int64_t lead_max, struct question_result *ret_belief);
 
 #endif

@@ -101,12 +101,17 @@ static uint32_t witnesses_strongest(const struct witnesses_case *c, const struct
     return strongest;
 }
 
+static struct member_set witnesses_others(const struct witnesses_case *c, uint32_t objector) {
+    struct member_set others = c->objectors;
+    if (objector != WITNESSES_NOBODY) member_set_remove(&others, objector);
+    return others;
+}
+
 /* The belief if only that objector, or nobody, has its say; and whether that lists the subject. */
 static bool witnesses_hear_one(const struct witnesses_case *c, uint32_t objector,
                                struct question_result *ret_belief) {
-    struct member_set muted = c->objectors;
-    if (objector != WITNESSES_NOBODY) member_set_remove(&muted, objector);
-    listing_evaluate_muted(c->listing, c->context, &muted, ret_belief);
+    const struct member_set muted = witnesses_others(c, objector);
+    listing_evaluate_muted(c->listing, c->context, &muted, 0, ret_belief);
     return witnesses_list(c, ret_belief);
 }
 
@@ -139,6 +144,60 @@ static void witnesses_judge_in_full(const struct witnesses_case *c, struct quest
     if (result.is_disputed && c->has_enough) finding->place = LIST_DISPUTED;
 }
 
+/* Heads. A liar chooses how strong its reports are, so strength must not decide whether an objection holds. */
+
+/* What a line of a plain list weighs: odds of 4 to 1. */
+#define WITNESSES_PLAIN_QUANTA UINT64_C(1386294361)
+
+static struct member_set witnesses_both(struct member_set a, const struct member_set *b) {
+    for (size_t i = 0; i < MEMBER_SET_WORDS; i++) a.words[i] &= b->words[i];
+    return a;
+}
+
+/* Whether the subject stays listed if no witness weighs more than a plain listing. That grows with a cap above the default. */
+static bool witnesses_outnumber(const struct witnesses_case *c, const struct list_rule *rule,
+                                struct member_set muted) {
+    int64_t plain = (int64_t)num_max_u64(WITNESSES_PLAIN_QUANTA, (uint64_t)rule->terms.terms.cap / 5 * 3);
+    struct question_result belief;
+    listing_evaluate_muted(c->listing, c->context, &muted, plain, &belief);
+    return witnesses_list(c, &belief);
+}
+
+/* Whether objections hold back a subject that the strength of its reports has listed. Liars who join an objection by hand make it
+ * more than a minority's, and it holds all the same. */
+static bool witnesses_yield(const struct witnesses_case *c, const struct list_rule *rule,
+                            const struct objections *objections, uint32_t *ret_holder) {
+    struct member_set by_hand = objections->by_hand;
+    member_set_union(&by_hand, &objections->by_hand_above);
+    by_hand = witnesses_both(by_hand, &c->objectors);
+    bool is_minority = member_set_count(&c->objectors) <= rule->minority;
+    if (member_set_count(&by_hand) > rule->minority) return true;
+    if (!is_minority && !witnesses_outnumber(c, rule, (struct member_set){{0}})) return true;
+    by_hand = witnesses_both(objections->by_hand, &objections->with_room);
+    uint32_t holder = witnesses_strongest(c, &by_hand);
+    if (holder == WITNESSES_NOBODY) {
+        holder = witnesses_strongest(c, &objections->with_room);
+        if (holder == WITNESSES_NOBODY || witnesses_outnumber(c, rule, witnesses_others(c, holder))) return false;
+    }
+    *ret_holder = holder;
+    return true;
+}
+
+static void witnesses_judge_heads(const struct witnesses_case *c, const struct list_rule *rule,
+                                  const struct objections *objections, const struct member_set *witnesses,
+                                  struct question_result *belief, struct finding *finding) {
+    const struct member_set insisting = witnesses_both(objections->insisting, witnesses);
+    if (member_set_count(&insisting) >= num_max_u64(rule->witnesses, rule->minority + 1)) {
+        if (finding->holder == WITNESSES_NOBODY) return;
+        (void)witnesses_hear_one(c, WITNESSES_NOBODY, belief);
+        finding->place = LIST_LISTED;
+        finding->holder = WITNESSES_NOBODY;
+    } else if (finding->place == LIST_LISTED && witnesses_yield(c, rule, objections, &finding->holder)) {
+        belief->decided = false;
+        finding->place = LIST_DISPUTED;
+    }
+}
+
 void witnesses_judge(const struct listing *listing, const struct list_rule *rule,
                      const struct question_context *context, const struct objections *objections,
                      struct question_result *ret_belief, struct finding *ret_finding) {
@@ -152,6 +211,8 @@ void witnesses_judge(const struct listing *listing, const struct list_rule *rule
         witnesses_judge_minority(&c, objections, ret_belief, &finding);
     else
         witnesses_judge_in_full(&c, ret_belief, &finding);
+    if (objectors > 0 && objections->counts_heads)
+        witnesses_judge_heads(&c, rule, objections, &witnesses, ret_belief, &finding);
     finding.outcome = ret_belief->decided ? ret_belief->top : 0;
     *ret_finding = finding;
 }

@@ -31,6 +31,11 @@ struct objections {
     struct member_set direct;    /* who object to the subject itself, and not just to a cover */
     struct member_set with_room; /* those of them whose budget allows it */
     uint32_t holder;             /* who holds it back so far, and is preferred among equals */
+    /* From RULES_BUDGETS on. */
+    bool counts_heads;
+    struct member_set by_hand;       /* who object by hand to the subject itself */
+    struct member_set by_hand_above; /* or to a cover */
+    struct member_set insisting;     /* who report the subject itself by hand */
 };
 
 struct finding {

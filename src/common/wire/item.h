@@ -102,7 +102,7 @@ struct item_subject {
 /* What a report in a list can say besides its weight. All zeros: nothing. */
 struct report_marks {
     enum reach_of_name reach; /* REACH_ITSELF unless the subject is a name (wire/cover.h) */
-    bool is_by_hand;          /* an objection that an operator made singly; a part of the budget is kept for those */
+    bool is_by_hand;          /* an operator objects or insists singly, which counts for more than an import */
     uint64_t until_us;        /* its end, up to REPORT_UNTIL_MAX_US, if that is before the lifetime's; 0: none */
 };
 #define REPORT_UNTIL_MAX_US ((UINT64_C(1) << 60) - 1)

@@ -4,6 +4,9 @@
  * members in equal shares. A member's account holds what its own questions and reports would take if it were alone, so
  * no other member can use up its share, and all shares together take no more than their quarter.
  *
+ * From RULES_FAIR_ROOM on, the common room reaches further for a member the more others hold more than it does, up to the whole
+ * budget. Shares come on top of that, and so does an eighth of the budget for reports by hand.
+ *
  * Accounts follow from the rest of the state. Before RULES_SHARES they are kept, but decide nothing. */
 #ifndef MACHINE_ACCOUNTS_H
 #define MACHINE_ACCOUNTS_H
@@ -20,8 +23,10 @@
 /* In bytes, unless they are counts. */
 struct account {
     uint64_t held;
-    uint64_t freed; /* by the running block; what is freed may stay allocated until its end */
-    uint64_t spent; /* what its spent questions take (machine/forgetting.h) */
+    uint64_t freed;         /* by the running block; what is freed may stay allocated until its end */
+    uint64_t spent;         /* what its spent questions take (machine/forgetting.h) */
+    uint64_t by_hand;       /* what its reports by hand would take, each in a row of its own */
+    uint64_t by_hand_freed; /* by the running block */
     uint32_t questions;
     uint32_t subjects; /* that it reports on */
 };
@@ -46,6 +51,8 @@ uint64_t accounts_share(const struct setting *setting);
 uint64_t accounts_left(const struct setting *setting, uint32_t member);
 /* Whether the member may add that much: STATUS_STATE_FULL. ACCOUNT_NOBODY has only the common room. */
 enum status accounts_check(const struct setting *setting, uint32_t member, uint64_t bytes) MUST_USE;
+/* Whether a report by hand fits the room that is kept for those. */
+bool accounts_fit_by_hand(const struct setting *setting, uint32_t member, uint64_t bytes);
 /* Replaces one amount in an account with another. */
 void accounts_rebill(struct account *account, uint64_t before, uint64_t after);
 void accounts_end_block(struct accounts *accounts, uint32_t members);

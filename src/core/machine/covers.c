@@ -150,6 +150,9 @@ static void covers_convene(const struct machine *machine, const struct kin *kin,
                                         .kind = kin->kind,
                                         .inherited = covers_inherited(kin),
                                         .held = topic->held}};
+    if (machine->setting.rules >= RULES_BUDGETS)
+        ret_court->c.claim = (struct budget_claim){
+            .budgets = &topic->budgets, .terms = &topic->rule.terms.list, .heads = topic->rule_heads};
     for (uint32_t i = 0; i < kin->path.count; i++)
         ret_court->c.is_cover_in_transit |= row_is_in_transit(kin->path.above[i]->row);
 }
@@ -171,7 +174,10 @@ void covers_judge(const struct machine *machine, const struct kin *kin, struct m
     if (kin->row->reports == 0) court.c.source = covers_hear_nothing;
     for (size_t i = 0; i < FACETS; i++)
         court.c.holders[i] = extra->is_placed ? extra->placement.facets[i].holder : WITNESSES_NOBODY;
+    court.c.claim.subject = row_subject(kin->row);
+    court.c.claim.paid = &extra->charges;
     bool has_objector = hearing_place(hearing, &court.c, &result, &finding, &extra->placement);
+    extra->charges = *hearing_charges(hearing);
     entry_fill_numbers(&machine->setting, listing_question(hearing_listing(hearing)), &result, belief);
     belief->items = kin->row->reports;
     belief->status = result.decided ? QUESTION_DECIDED : QUESTION_OPEN;
@@ -197,9 +203,9 @@ static bool covers_touch_row(void *context, struct row *row) {
 }
 
 /* All rows inside, or none. Counting them uses up the allowance too. */
-static bool covers_touch_inside(struct machine *machine, const struct cover_node *node, bool only_follows) {
+static bool covers_touch_inside(struct machine *machine, const struct cover_node *node, bool has_reserve) {
     bool fits = cover_tree_each_inside(node, covers_count_row, &machine->subjects.allowance) ||
-                (only_follows && cover_tree_each_inside(node, covers_count_row, &machine->subjects.reserve));
+                (has_reserve && cover_tree_each_inside(node, covers_count_row, &machine->subjects.reserve));
     return fits && cover_tree_each_inside(node, covers_touch_row, machine);
 }
 
@@ -246,6 +252,17 @@ static void covers_begin_transit(const struct machine *machine, const struct kin
         covers_set_transit(extra, now_us, before->placement.facets[facet].is_said ? TRANSIT_FREE : TRANSIT_UNSAID);
 }
 
+/* Liars can use up the allowance with covers that change nothing. A small cover that begins or ends does not wait behind those. */
+static bool covers_has_reserve(const struct machine *machine, const struct kin *kin, const struct row_extra *before,
+                               const struct row_extra *extra) {
+    uint64_t rows_max = COVERS_SMALL;
+    if (before->transit_us > 0) return false;
+    if (!(kin->row->flags & ROW_CHANGED)) return true;
+    return machine->setting.rules >= RULES_BUDGETS &&
+           covers_was_inside(kin, before, false) != placement_inside(&extra->placement, false) &&
+           cover_tree_each_inside(kin->row->node, covers_count_row, &rows_max);
+}
+
 /* A transit also ends when the cover is again what the list has. */
 void covers_spread(struct machine *machine, const struct kin *kin, const struct row_extra *before,
                    struct row_extra *extra) {
@@ -258,7 +275,7 @@ void covers_spread(struct machine *machine, const struct kin *kin, const struct 
     if (extra->transit_us > 0 && shown == LIST_LISTED)
         covers_keep_numbers(&before->placement.facets[FACET_BELOW], extra);
     if (!has_inside || (!is_through && !covers_differs_inside(kin, before, extra))) return;
-    if (covers_touch_inside(machine, node, !(kin->row->flags & ROW_CHANGED) && before->transit_us == 0)) {
+    if (covers_touch_inside(machine, node, covers_has_reserve(machine, kin, before, extra))) {
         covers_set_transit(extra, 0, 0);
         return;
     }

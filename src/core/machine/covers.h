@@ -15,6 +15,8 @@
 enum { COVERS_STEP = 8192 };
 /* Further ones for covers that a sweep has reached. They would otherwise wait for the next, behind a liar's large cover. */
 enum { COVERS_RESERVE = 2048 };
+/* From RULES_BUDGETS on they also serve a cover that begins or ends, and has at most this many rows: all that a /24 can have. */
+enum { COVERS_SMALL = 510 };
 
 /* Touched rows whose ways through the trees are fetched side by side. */
 enum { COVERS_GROUP = COVER_WALKS_MAX };

@@ -41,6 +41,7 @@ void memo_fill(struct memo *memo, const struct record_belief *belief, const stru
     memo->list_support = extra->list_support;
     memo->is_placed = extra->is_placed;
     memo->placement = extra->placement;
+    memo->charges = extra->charges;
     memo->is_filled = true;
 }
 
@@ -49,4 +50,5 @@ void memo_recall(const struct memo *memo, struct record_belief *belief, struct r
     extra->list_support = memo->list_support;
     extra->is_placed = memo->is_placed;
     extra->placement = memo->placement;
+    extra->charges = memo->charges;
 }

@@ -14,6 +14,7 @@ struct memo {
     uint32_t list_support;
     bool is_placed;
     struct placement placement;
+    struct charges charges;
     struct record_stencil stencil;
     struct record_belief belief; /* only what follows from the reports */
 };

@@ -8,7 +8,7 @@
 #include "wire/round.h"
 
 enum { ROW_KEY_BYTES = 1 + OBSERVATION_TAG_BYTES };
-enum { ROW_BELIEF_BYTES_USUAL = 56, ROW_BELIEF_BYTES_MAX = 9 * (HYPOTHESES_MAX + 36) };
+enum { ROW_BELIEF_BYTES_USUAL = 56, ROW_BELIEF_BYTES_MAX = 9 * (HYPOTHESES_MAX + 48) };
 /* The word of marks has the end in its lower bits. In a snapshot, the highest bit of the count of reports says is_marked. */
 enum { ROW_BY_HAND_BIT = 60, ROW_REACH_BIT = 61 };
 #define ROW_MARKED_FLAG (UINT32_C(1) << 31)
@@ -206,7 +206,17 @@ static void row_rebill(struct row_home home, const struct row *row, uint32_t mem
     account->subjects = account->subjects - (before > 0) + (after > 0);
 }
 
+/* For a report that has come, or is about to go. */
+static void row_rebill_by_hand(struct row_home home, const struct row *row, uint32_t report, bool is_added) {
+    if (!row_marks(row, report).is_by_hand) return;
+    struct account *account = &home.accounts->of[row->data[row_offset(row, report)]];
+    uint64_t bytes = row_bill(row, 1);
+    account->by_hand = is_added ? account->by_hand + bytes : account->by_hand - bytes;
+    if (!is_added) account->by_hand_freed += bytes;
+}
+
 static void row_rebill_all(struct row_home home, const struct row *row, bool is_added) {
+    for (uint32_t i = 0; i < row->reports; i++) row_rebill_by_hand(home, row, i, is_added);
     for (uint32_t first = 0, end; first < row->reports; first = end) {
         uint32_t member = row->data[row_offset(row, first)];
         end = row_first_of(row, member + 1);
@@ -217,6 +227,11 @@ static void row_rebill_all(struct row_home home, const struct row *row, bool is_
 bool row_has_report(const struct row *row, uint32_t member, const uint8_t tag[OBSERVATION_TAG_BYTES]) {
     uint32_t at = row_seek(row, member, tag);
     return at < row->reports && row_compare(row, at, member, tag) == 0;
+}
+
+bool row_has_report_by_hand(const struct row *row, uint32_t member, const uint8_t tag[OBSERVATION_TAG_BYTES]) {
+    return row->is_marked && row_has_report(row, member, tag) &&
+           row_marks(row, row_seek(row, member, tag)).is_by_hand;
 }
 
 bool row_first_report(const struct row *row, uint32_t member, struct machine_report *ret_report) {
@@ -249,6 +264,7 @@ static struct row *row_make_room(struct row_home home, struct row *row, uint32_t
         least = worth;
         weakest = i;
     }
+    row_rebill_by_hand(home, row, weakest, false);
     return row_replace(home, row, weakest, weakest + 1, slice_of(NULL, 0));
 }
 
@@ -268,7 +284,10 @@ struct row *row_tell(struct row_home home, struct row *row, const struct machine
         row = row_make_room(home, row, report->member);
     }
     uint32_t at = row_seek(row, report->member, report->tag);
-    return row_replace(home, row, at, at + is_known, writer_slice(&writer));
+    if (is_known) row_rebill_by_hand(home, row, at, false);
+    row = row_replace(home, row, at, at + is_known, writer_slice(&writer));
+    row_rebill_by_hand(home, row, at, true);
+    return row;
 }
 
 struct row *row_retract(struct row_home home, struct row *row, uint32_t member,
@@ -276,6 +295,7 @@ struct row *row_retract(struct row_home home, struct row *row, uint32_t member,
     CHECK(row_has_report(row, member, tag));
     uint32_t at = row_seek(row, member, tag), count = row_count_of(row, member);
     row_rebill(home, row, member, count, count - 1);
+    row_rebill_by_hand(home, row, at, false);
     return row_replace(home, row, at, at + 1, slice_of(NULL, 0));
 }
 
@@ -362,6 +382,7 @@ static void row_pack_placement(struct writer *writer, const struct record_belief
     cbor_put_int(writer, belief->terms.decide_at);
     for (size_t i = 0; has_more && i < sizeof more / sizeof *more; i++) cbor_put_uint(writer, more[i]);
     if (extra->transit_us > 0) cbor_put_uint(writer, extra->transit);
+    charges_put(writer, &extra->charges);
 }
 
 static enum status row_unpack_placement(struct reader *reader, struct record_belief *belief,
@@ -462,6 +483,7 @@ static enum status row_unpack(struct slice bytes, struct record_belief *belief, 
     belief->is_disputed = state == ROW_DISPUTED;
     if (belief->mode != MODE_POOL) TRY(row_unpack_round(&reader, belief, extra));
     if (belief->mode == MODE_POOL && reader.bytes > 0) TRY(row_unpack_placement(&reader, belief, extra));
+    if (extra->is_placed && reader.bytes > 0) TRY(charges_take(&reader, &extra->charges));
     if (belief->live.low > belief->live.high || belief->safe.low > belief->safe.high) return STATUS_BAD_VALUE;
     return belief->verdict_height <= belief->height ? reader_end(&reader) : STATUS_BAD_VALUE;
 }
@@ -586,6 +608,8 @@ enum status row_load(struct row_home home, struct row **row, const struct topic_
     TRY(row_unpack(packed, &belief, &extra));
     bool may_be_placed = topic_is_list(terms) && roster->rules >= RULES_WITNESSES;
     if ((((*row)->is_marked || extra.is_placed) && !may_be_placed) || extra.transit_us > num_max_u64(now_us, 1))
+        return STATUS_BAD_VALUE;
+    if (roster->rules < RULES_BUDGETS && !charges_equal(&extra.charges, &(struct charges){.is_hole = false}))
         return STATUS_BAD_VALUE;
     if (count * row_report_bytes((*row)->words) > room_bytes) return STATUS_STATE_FULL;
     *row = row_set_packed(home, row_replace(home, *row, 0, 0, reports), packed);

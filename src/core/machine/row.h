@@ -73,6 +73,7 @@ static inline struct slice row_subject(const struct row *row) { return slice_of(
 
 void row_report(const struct row *row, uint32_t i, struct machine_report *ret_report);
 bool row_has_report(const struct row *row, uint32_t member, const uint8_t tag[OBSERVATION_TAG_BYTES]);
+bool row_has_report_by_hand(const struct row *row, uint32_t member, const uint8_t tag[OBSERVATION_TAG_BYTES]);
 /* The index of the member's first report, or of the next member's. */
 uint32_t row_first_of(const struct row *row, uint32_t member);
 /* False if the member has none. */
@@ -109,6 +110,7 @@ struct row_extra {
     /* Of a list's row, once it was evaluated under RULES_WITNESSES. */
     bool is_placed;
     struct placement placement;
+    struct charges charges; /* none before RULES_BUDGETS */
     /* Since when it is a cover whose change the list does not show yet (machine/covers.h); otherwise 0. */
     uint64_t transit_us;
     enum transit transit; /* 0 if it is not */

@@ -200,6 +200,17 @@ static enum status subjects_check_times(const struct setting *setting, const str
     return machine_end_us(seen_us, tell->marks.until_us, lifetime_us) > setting->now_us ? STATUS_OK : STATUS_EXPIRED;
 }
 
+/* A replacement needs no room, unless it would carry a report out of the room that is kept for those by hand. */
+static enum status subjects_check_room(const struct setting *setting, const struct row *replaced_in, uint32_t member,
+                                       const struct hashed_item *hashed, uint64_t price) {
+    bool is_by_hand = hashed->item->tell.marks.is_by_hand;
+    if (replaced_in != NULL && (setting->rules < RULES_FAIR_ROOM || is_by_hand ||
+                                !row_has_report_by_hand(replaced_in, member, hashed->observation.bytes)))
+        return STATUS_OK;
+    if (is_by_hand && accounts_fit_by_hand(setting, member, price)) return STATUS_OK;
+    return accounts_check(setting, member, price);
+}
+
 enum status subjects_check(const struct machine *machine, const struct row *row, const struct question_id *id,
                            uint32_t member, const struct hashed_item *hashed) {
     const struct item *item = hashed->item;
@@ -223,7 +234,7 @@ enum status subjects_check(const struct machine *machine, const struct row *row,
     case ITEM_TELL:
         TRY(subjects_check_values(&item->tell, target.record->terms.hypotheses_count));
         TRY(subjects_check_times(&machine->setting, &item->tell, target.record->terms.lifetime_us));
-        return is_known ? STATUS_OK : accounts_check(&machine->setting, member, price);
+        return subjects_check_room(&machine->setting, is_known ? row : NULL, member, hashed, price);
     case ITEM_RETRACT: return is_known ? STATUS_OK : STATUS_UNKNOWN_OBSERVATION;
     default: return STATUS_NOT_ALLOWED;
     }

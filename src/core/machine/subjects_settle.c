@@ -28,6 +28,7 @@ uint64_t subjects_step(const struct machine *machine) {
 void subjects_place_terms(struct machine *machine) {
     topic_table_place_strengths(&machine->topics, &machine->membership.roster);
     topic_table_place_rules(&machine->topics, &machine->setting, hearing_listing(machine->subjects.hearing));
+    (void)topic_table_mute(&machine->topics); /* new terms and members bring their own sweep */
 }
 
 /* One row. */
@@ -183,6 +184,7 @@ void subjects_admit(struct machine *machine, struct row *row, const struct recor
                  subjects_due_us(row, belief, extra));
     topic_relist(topic, &machine->pool, &belief->question, NULL, subjects_entry(row, belief, extra, &entry));
     if (extra->is_placed) placement_count_holders(&extra->placement, 1, topic->held);
+    budgets_recharge(&topic->budgets, row_subject(row), &(struct charges){.is_hole = false}, &extra->charges);
     subjects_requeue(machine, &machine->subjects.empty, row, 0, extra->kept_until_us);
     subjects_requeue(machine, &machine->subjects.opening, row, 0, extra->closed_height);
     topic->shown.subjects++;
@@ -258,6 +260,7 @@ static void subjects_settle_listed(struct machine *machine, struct topic_slot *t
     if (was.is_placed) placement_count_holders(&was.placement, -1, topic->held);
     if (extra.is_placed) {
         placement_count_holders(&extra.placement, 1, topic->held);
+        budgets_recharge(&topic->budgets, row_subject(row), &was.charges, &extra.charges);
         covers_spread(machine, kin, &was, &extra);
     }
     extra.kept_until_us = subjects_kept_until_us(machine, row, &extra);
@@ -421,6 +424,7 @@ void subjects_settle(struct machine *machine, const struct machine_ports *ports)
         while (subjects->touched[i].leaf != NULL)
             subjects_settle_towards(machine, (struct row *)subjects->touched[i].leaf, ports);
     }
+    if (topic_table_mute(&machine->topics)) sweep_start(machine);
     machine->work += SUBJECT_WORK * subjects->touched_count;
     subjects->touched_count = subjects->urls_touched = subjects->items = 0;
     subjects_seal(machine);

@@ -192,6 +192,14 @@ uint32_t machine_objections_held(const struct machine *machine, struct slice top
                                                                          : 0;
 }
 
+const struct budgets *machine_budgets(const struct machine *machine, struct slice topic) {
+    uint32_t slot;
+    if (machine->setting.rules < RULES_BUDGETS || topic_table_find(&machine->topics, topic, &slot) != STATUS_OK)
+        return NULL;
+    const struct topic_slot *found = &machine->topics.slots[slot];
+    return topic_is_list(&found->shown.record.terms) ? &found->budgets : NULL;
+}
+
 static const struct list_entry *topic_reads_entry(const struct topic_slot *topic, struct slice subject) {
     struct hash key = topic_key_of_text(subject);
     const struct topic_listed *listed = (const struct topic_listed *)trie_find(&topic->list, &key);

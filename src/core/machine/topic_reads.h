@@ -6,6 +6,7 @@
 #ifndef MACHINE_TOPIC_READS_H
 #define MACHINE_TOPIC_READS_H
 
+#include "belief/budgets.h"
 #include "crypto/trie_proof.h"
 #include "machine/machine.h"
 #include "quorum/tally.h"
@@ -94,6 +95,8 @@ bool machine_subject_entry(const struct machine *machine, uint64_t index, struct
 uint32_t machine_subject_holder(const struct machine *machine, uint64_t index);
 /* How many entries of a list the member's objections hold back; 0 for any other name. */
 uint32_t machine_objections_held(const struct machine *machine, struct slice topic, uint32_t member);
+/* What the members are charged in a list. NULL for any other name, and before RULES_BUDGETS. */
+const struct budgets *machine_budgets(const struct machine *machine, struct slice topic);
 
 /* What a list says about any text, whether or not somebody has reported on it. */
 struct machine_finding {

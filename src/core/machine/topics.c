@@ -234,6 +234,16 @@ void topic_table_place_rules(struct topic_table *table, const struct setting *se
     }
 }
 
+bool topic_table_mute(struct topic_table *table) {
+    bool has_changed = false;
+    for (uint32_t slot = 0; slot < TOPICS_MAX; slot++) {
+        struct topic_slot *topic = &table->slots[slot];
+        if (!topic_table_has(table, slot) || topic->rule_heads == 0) continue;
+        has_changed |= budgets_mute(&topic->budgets, &topic->rule.terms.list, table->members, topic->rule.minority);
+    }
+    return has_changed;
+}
+
 static void topic_unlist(struct topic_slot *topic, struct pool *pool, const struct list_entry *entry) {
     struct hash key = topic_key_of_text(entry->subject);
     struct trie_leaf *leaf = trie_find(&topic->list, &key);

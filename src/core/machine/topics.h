@@ -6,6 +6,7 @@
 #define MACHINE_TOPICS_H
 
 #include "base/arena.h"
+#include "belief/budgets.h"
 #include "belief/witnesses.h"
 #include "crypto/trie.h"
 #include "machine/question_entry.h"
@@ -34,6 +35,7 @@ struct topic_slot {
     struct list_rule rule;
     uint32_t rule_heads;        /* for which it was derived; 0: the terms have changed since */
     uint32_t held[MEMBERS_MAX]; /* by place: the subjects that its objections hold back */
+    struct budgets budgets;     /* zeros before RULES_BUDGETS */
 };
 
 /* A leaf of a list. It has a copy of its entry, so that reading a list visits no row. */
@@ -101,6 +103,9 @@ void topic_table_place_strengths(struct topic_table *table, const struct roster 
 
 /* Likewise derives the lists' rules and weights. Nothing before RULES_WITNESSES. */
 void topic_table_place_rules(struct topic_table *table, const struct setting *setting, struct listing *scratch);
+
+/* After that, as budgets_mute for every list. Between blocks, who is muted follows from the rows. */
+bool topic_table_mute(struct topic_table *table);
 
 /* Replaces one entry of a subject with another; NULL stands for none. */
 void topic_relist(struct topic_slot *topic, struct pool *pool, const struct question_id *id,

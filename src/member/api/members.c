@@ -1,6 +1,7 @@
 /* Renders each member's weight and the reasons for it (docs/trust/belief.md, "Weight"). */
 #include <inttypes.h>
 
+#include "api/influence.h"
 #include "api/render.h"
 #include "api/round.h"
 #include "base/check.h"
@@ -72,6 +73,7 @@ static void members_put_member(struct text *text, struct replica *replica, const
     text_format(text, ", \"probation_blocks\": %" PRIu32 ", \"level\": \"%s\"", standing.probation_left,
                 level_name(machine_member(machine, member).level));
     put_reach(text, replica, unreachable, member);
+    influence_put(text, machine, member);
     text_format(text, ", \"questions\": {\"closed\": %" PRIu64 ", \"opened\": %" PRIu64 "}}", asked.closed,
                 asked.opened);
 }

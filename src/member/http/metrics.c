@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 
+#include "api/influence.h"
 #include "api/render.h"
 #include "base/num.h"
 
@@ -315,15 +316,32 @@ static void metrics_put_list(struct text *text, const char *name, const struct m
     metrics_put_value(text, value, 1);
 }
 
+/* A value of 0 is left out. */
+static void metrics_put_in_list(struct text *text, const struct machine *machine, const char *name,
+                                struct slice topic, uint32_t member, double value) {
+    if (value <= 0) return;
+    text_format(text, "credimus_%s{topic=\"%.*s\",member=\"%" PRIu32 "\",name=\"", name, (int)topic.bytes,
+                (const char *)topic.data, member);
+    metrics_put_label(text, machine_roster(machine)->names[member]);
+    text_put_text(text, "\"} ");
+    text_put_double(text, value);
+    text_put_text(text, "\n");
+}
+
 static void metrics_put_objections_held(struct text *text, const struct machine *machine, struct slice topic) {
-    const struct roster *roster = machine_roster(machine);
-    for (uint32_t m = 0; m < roster->members; m++) {
-        uint32_t held = machine_objections_held(machine, topic, m);
-        if (held == 0) continue;
-        text_format(text, "credimus_topic_objections_held{topic=\"%.*s\",member=\"%" PRIu32 "\",name=\"",
-                    (int)topic.bytes, (const char *)topic.data, m);
-        metrics_put_label(text, roster->names[m]);
-        metrics_put_value(text, held, 1);
+    for (uint32_t m = 0; m < machine_roster(machine)->members; m++)
+        metrics_put_in_list(text, machine, "topic_objections_held", topic, m,
+                            machine_objections_held(machine, topic, m));
+}
+
+static void metrics_put_influence(struct text *text, const struct machine *machine) {
+    double values[INFLUENCE_FIGURES];
+    for (size_t i = 0; i < INFLUENCE_FIGURES; i++) {
+        metrics_put_head(text, influence_figures[i].metric, "gauge", influence_figures[i].help);
+        for (struct machine_topic topic = {0}; machine_topic_next(machine, topic.record.name, &topic);)
+            for (uint32_t m = 0;
+                 m < machine_roster(machine)->members && influence_of(machine, &topic.record, m, values); m++)
+                metrics_put_in_list(text, machine, influence_figures[i].metric, topic.record.name, m, values[i]);
     }
 }
 
@@ -359,6 +377,7 @@ void metrics_put_topics(struct text *text, struct replica *replica, const struct
         }
     }
     metrics_put_witnesses(text, replica_machine(replica));
+    metrics_put_influence(text, replica_machine(replica));
     metrics_put_head(text, "topic_held_back_ratio", "gauge",
                      "Share of the list that the member's objections hold back, if above a twentieth.");
     for (size_t i = 0; i < objectors->count; i++) {

@@ -31,12 +31,29 @@ static bool objections_is_one(const struct item_tell *tell) {
     return false;
 }
 
+static bool objections_is_too_wide(struct request *request, const struct item_subject *subject,
+                                   struct member_set objectors) {
+    const struct machine *machine = http_machine(request->http);
+    uint32_t minority = quorum_minority(machine_heads(machine));
+    (void)member_set_add(&objectors, http_self(request->http));
+    if (machine_budgets(machine, subject->topic) == NULL || member_set_count(&objectors) > minority ||
+        !budgets_is_too_wide(subject->text))
+        return false;
+    (void)refusal_say(
+        &request->submission.ignored, STATUS_TOO_MANY,
+        "an objection to more than a /%d, or an IPv6 /%d, is stored, but holds nothing back until %" PRIu32
+        " members object",
+        BUDGETS_V4_BITS_MIN, BUDGETS_V6_BITS_MIN, minority + 1);
+    return true;
+}
+
 void objections_foresee(struct request *request, const struct record_topic *topic, const struct item_tell *tell) {
     const struct machine *machine = http_machine(request->http);
     struct objections_sent *sent = &request->submission.objections;
     struct machine_finding finding;
     if (topic->witnesses == 0 || !objections_is_one(tell)) return;
     if (machine_list_find(machine, &tell->subject, &finding) != STATUS_OK || finding.place != LIST_LISTED) return;
+    if (objections_is_too_wide(request, &tell->subject, finding.objectors)) return;
     if (!slice_equal(slice_of_text(sent->topic), topic->name)) {
         *sent = (struct objections_sent){.count = 0};
         memcpy(sent->topic, topic->name.data, topic->name.bytes);

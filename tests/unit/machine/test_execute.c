@@ -615,6 +615,7 @@ static void fixed_script_then_the_pinned_root_of_each_rules(void **state) {
         [4] = "f07466719500b09ffeafcac236493f138333de5be0350cebfc23f4aa3b9e3b9f",
         [5] = "0f53d8c154461fd64f8f8ad4c3a1762942e30994a8071adbe4cbf6f2170e3584",
         [6] = "9142e46304dd5a1e87cbcbb64414ac642aeb10dac523ea37601e2903941136ea",
+        [7] = "6f790bc7a4ed02b7351533779c78e6372410eb151b2c815cea1c82b415c60c30",
     };
     for (uint32_t rules = RULES_FIRST; rules <= RULES_NEWEST; rules++) {
         char root[2 * HASH_BYTES + 1];
