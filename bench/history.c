@@ -25,16 +25,18 @@ static void history_on_event(void *context, const struct replica_event *event) {
     }
 }
 
-static struct replica_time now_of(const struct history *h) { return (struct replica_time){h->mono_us, h->wall_us}; }
+static struct replica_time now_of(const struct bench_history *h) {
+    return (struct replica_time){h->mono_us, h->wall_us};
+}
 
-static void hand_over(struct history *h, uint32_t from) {
+static void hand_over(struct bench_history *h, uint32_t from) {
     struct writer writer = writer_of(h->frame, sizeof h->frame);
     frame_put(&writer, &h->out);
     CHECK(writer_status(&writer) == STATUS_OK);
     replica_on_frame(h->replica, now_of(h), from, writer_slice(&writer));
 }
 
-void history_say(struct history *h, uint32_t member, uint32_t items, struct slice body) {
+void history_say(struct bench_history *h, uint32_t member, uint32_t items, struct slice body) {
     struct header header = {.member = member, .seq = h->tips[member].seq + 1, .prev = h->tips[member].hash};
     uint8_t bytes[HEADER_BYTES_MAX];
     struct writer writer = writer_of(bytes, sizeof bytes);
@@ -53,7 +55,7 @@ void history_say(struct history *h, uint32_t member, uint32_t items, struct slic
     h->block.entries[h->block.entries_count++] = *tip;
 }
 
-static struct slice finalize(const struct history *h, struct writer *writer) {
+static struct slice finalize(const struct bench_history *h, struct writer *writer) {
     static struct vote_certificate certificate;
     certificate = (struct vote_certificate){
         .kind = VOTE_FINALIZE, .view = h->block.view, .block = h->hash, .count = HISTORY_MEMBERS - 1};
@@ -67,7 +69,7 @@ static struct slice finalize(const struct history *h, struct writer *writer) {
     return writer_slice(writer);
 }
 
-static void history_attest(struct history *h) {
+static void history_attest(struct bench_history *h) {
     struct replica_status status;
     replica_status(h->replica, &status);
     CHECK(status.checkpoint.height == h->block.height);
@@ -82,7 +84,7 @@ static void history_attest(struct history *h) {
     CHECK(status.certified_height == h->block.height);
 }
 
-static void make_final(struct history *h) {
+static void make_final(struct bench_history *h) {
     static uint8_t block[BLOCK_BYTES_ENCODED_MAX], votes[VOTE_CERTIFICATE_BYTES_MAX];
     struct writer writer = writer_of(block, sizeof block), proof = writer_of(votes, sizeof votes);
     h->block.parent = h->hash;
@@ -98,14 +100,14 @@ static void make_final(struct history *h) {
 }
 
 /* After many changes a member rests, until its ticks show that time has passed. */
-static void await_execution(struct history *h) {
+static void await_execution(struct bench_history *h) {
     for (int ticks = 0; ticks < 100 && machine_height(replica_machine(h->replica)) < h->block.height; ticks++) {
         h->mono_us += 1000;
         replica_on_tick(h->replica, now_of(h));
     }
 }
 
-void history_end_block(struct history *h) {
+void history_end_block(struct bench_history *h) {
     struct machine *machine = replica_machine(h->replica);
     struct record_snapshot snapshot;
     h->mono_us += 100000;
@@ -159,7 +161,7 @@ static void history_set_budget(const char *directory, uint32_t member, uint64_t 
     json_decref(genesis);
 }
 
-void history_open(struct history *h, char *credimus, char *directory, uint64_t state_bytes) {
+void history_open(struct bench_history *h, char *credimus, char *directory, uint64_t state_bytes) {
     char detail[512];
     char testnet[] = "testnet", new[] = "new", option[] = "--base-port", port[] = "16300";
     history_run((char *[]){credimus, testnet, new, directory, option, port, NULL});
@@ -180,7 +182,7 @@ void history_open(struct history *h, char *credimus, char *directory, uint64_t s
     replica_start(h->replica, now_of(h), MEMORY_NEW);
 }
 
-void history_close(struct history *h) {
+void history_close(struct bench_history *h) {
     ledger_close(h->ledger);
     region_give(h->memory, h->memory_bytes);
     for (uint32_t m = 0; m < HISTORY_MEMBERS; m++) free(h->configs[m]);

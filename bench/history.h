@@ -10,7 +10,7 @@
 enum { HISTORY_MEMBERS = 4 };
 
 /* Set `wall_us` before each block; it should stay in the past, so that no clock is ahead when the member starts. */
-struct history {
+struct bench_history {
     struct node_config *configs[HISTORY_MEMBERS]; /* all keys are here */
     struct ledger *ledger;
     struct replica *replica;
@@ -28,12 +28,12 @@ struct history {
 };
 
 /* Makes the group in `directory`, with that budget, and opens its first member. `h` must be zeroed. */
-void history_open(struct history *h, char *credimus, char *directory, uint64_t state_bytes);
-void history_close(struct history *h);
+void history_open(struct bench_history *h, char *credimus, char *directory, uint64_t state_bytes);
+void history_close(struct bench_history *h);
 /* The next batch of a lane, for the next block. Members come in ascending order. */
-void history_say(struct history *h, uint32_t member, uint32_t items, struct slice body);
+void history_say(struct bench_history *h, uint32_t member, uint32_t items, struct slice body);
 /* Executes and certifies the block, takes a step of retention, and commits. */
-void history_end_block(struct history *h);
+void history_end_block(struct bench_history *h);
 /* Starts the first member three times, and prints when it was up and what it had used by then. */
 void history_time_starts(char *credimus, const char *directory);
 

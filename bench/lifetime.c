@@ -22,7 +22,7 @@
 enum { LIFETIME_DAYS = 180, LIFETIME_BLOCK_SUBJECTS = 2500, LIFETIME_LINES = 4 /* for each lifetime */ };
 
 struct lifetime {
-    struct history history;
+    struct bench_history history;
     uint64_t alive;
     uint64_t percent;
     uint64_t made;
@@ -51,7 +51,7 @@ static bool lifetime_is_told(const struct lifetime *l, uint32_t member, uint64_t
 
 /* The time leaves out the making of the items. */
 static void lifetime_block(struct lifetime *l) {
-    struct history *h = &l->history;
+    struct bench_history *h = &l->history;
     struct record_snapshot snapshot;
     uint64_t end = l->made + LIFETIME_BLOCK_SUBJECTS;
     double spent_s = 0;

@@ -17,7 +17,7 @@ enum { TELLERS = 3, TELLS = 3000 };
 #define BLOCK_US UINT64_C(100000)
 
 struct bench_start {
-    struct history history;
+    struct bench_history history;
     struct prng prng;
     struct question_id question;
     bool is_asked;

@@ -1,8 +1,9 @@
 /* Fuzz target: a handover whose form is accepted is written again byte for byte, and so is a file of them that leads
- * anywhere; from the genesis of the vectors (tests/vectors/formats), of which the seeds are. */
+ * anywhere; from the genesis of the vectors (tests/vectors/formats), of which the seeds are. Two histories, with a zero between
+ * them, fork only with a proof that verifies. */
 #include "fuzz_wire.h"
 #include "handover_genesis.h"
-#include "wire/handover_file.h"
+#include "wire/history.h"
 
 static void take_one(struct slice input) {
     struct handover handover;
@@ -10,6 +11,22 @@ static void take_one(struct slice input) {
     struct writer writer = writer_for(input.bytes);
     handover_put(&writer, &handover);
     require_same(&writer, input);
+}
+
+static void take_histories(struct slice input, const struct hash *chain, const struct roster *founders) {
+    static struct history_fork fork, again;
+    const uint8_t *zero = input.bytes > 0 ? memchr(input.data, 0, input.bytes) : NULL;
+    size_t at = zero != NULL ? (size_t)(zero - input.data) : input.bytes;
+    const struct history ours = history_of(slice_of(input.data, at));
+    const struct history theirs = zero != NULL ? history_of(slice_of(zero + 1, input.bytes - at - 1)) : ours;
+    require(!history_find_fork(chain, founders, &ours, &ours, &fork));
+    if (history_fork_read(input, chain, founders, &fork) != STATUS_OK &&
+        !history_find_fork(chain, founders, &ours, &theirs, &fork))
+        return;
+    struct writer writer = writer_for(input.bytes + HISTORY_FORK_BYTES);
+    history_fork_put(&writer, &fork);
+    require(history_fork_read(writer_slice(&writer), chain, founders, &again) == STATUS_OK);
+    free(writer.data);
 }
 
 static void take_file(struct slice input) {
@@ -22,6 +39,7 @@ static void take_file(struct slice input) {
     require(read == STATUS_OK);
     genesis_chain(&genesis, &chain);
     roster_of(&genesis, &roster);
+    take_histories(input, &chain, &roster);
     enum status status = handover_file_follow(input, &chain, scratch, &roster, &lines);
     if (status == STATUS_OK) require(roster.epoch == lines);
 }

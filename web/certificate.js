@@ -73,7 +73,7 @@ export function checkCard({ state, says, steps, bytes }, fileName) {
       bytes && button('Download', () => download(fileName, bytes))),
     steps && folded('What was checked',
       html('ol', {}, steps.map((step) => html('li', { class: step.ok ? null : 'bad' }, !step.ok && 'Failed: ', theirs(sentence(step.says))))),
-      hint('To check it offline: ', html('code', {}, 'credimus verify FILE --genesis genesis.json'))));
+      hint('To check it offline: ', html('code', {}, 'credimus verify FILE --genesis trust.json'))));
 }
 
 /** Only what the certificate itself says stands beside the tick. @param {Check['list']} list */

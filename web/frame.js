@@ -1,5 +1,5 @@
 // What surrounds every view: navigation, the state of the connection, and warnings about the group.
-import { button, byId, hint, html, render, theirList, theirs } from './dom.js';
+import { button, byId, download, hint, html, render, theirList, theirs } from './dom.js';
 import { plural, sentence, timeOf } from './format.js';
 import { group, nameOf } from './group.js';
 import { openSignIn, session, signOut } from './session.js';
@@ -34,6 +34,8 @@ function groupNotices(tab) {
     trust.isPinned && trust.genesis.chain !== chain && notice('bad',
       'This member belongs to a different group from the one you pinned, so nothing it shows can be verified. ',
       button('Trust settings', openPinning, { class: 'link' })),
+    trust.fork && notice('bad', html('strong', {}, 'Keys of this group have signed two histories. '),
+      button('Download the proof', () => download('history.fork', trust.fork), { class: 'link' })),
     threshold !== base && notice('warn', html('strong', {}, 'The network is partitioned. '),
       `New verdicts stay provisional until ${threshold} of the members have signed, instead of the usual ${base}.`, link()),
     causes.length > 0 && notice('warn', html('strong', {}, 'This member reports a problem. '),

@@ -1,7 +1,7 @@
-// The trust settings dialog: pinning a genesis or a roster.
-import { byId, render } from './dom.js';
+// The trust settings dialog: pinning a trust file, a genesis or a roster, and handing out a trust file.
+import { byId, download, render } from './dom.js';
 import { want } from './group.js';
-import { pin, pinFile, trust, unpin } from './trust.js';
+import { pin, pinFile, trust, trustFile, unpin } from './trust.js';
 
 export const openPinning = () => byId('trust').showModal();
 
@@ -10,16 +10,17 @@ function pinningText() {
   if (!trust.genesis) return 'Waiting for the group’s genesis file.';
   if (!trust.isPinned) {
     return 'Your browser checks certificates against a member list that came from this server. To stop relying on that, '
-      + 'pin your own copy of genesis.json, or compare this chain ID with someone you trust and pin it.';
+      + 'pin a trust file from a member you trust, or compare this chain ID with someone you trust and pin it.';
   }
-  const { epoch } = trust.trusted;
-  return `Your browser checks certificates against the ${epoch > 0n ? `roster of epoch ${epoch}` : 'genesis'} that you pinned.`;
+  const { epoch } = trust.roster;
+  return `Your browser checks certificates against the ${epoch > 0n ? `roster of epoch ${epoch}, the newest of the group` : 'genesis'} that you pinned.`;
 }
 
 export function drawPinning() {
   render(byId('trust-text'), pinningText());
   render(byId('trust-hash'), trust.genesis?.chain.match(/.{4}/g).join(' '));
   byId('pin-this').hidden = !trust.genesis || trust.isPinned;
+  byId('save-trust').hidden = !trust.genesis;
   byId('unpin').hidden = !trust.isPinned && !trust.isKept;
 }
 
@@ -37,7 +38,9 @@ export function wirePinning() {
     if (file) finishPinning(pinFile(file));
   };
   byId('pin-file').onclick = () => chooser.click();
-  byId('pin-this').onclick = () => finishPinning(pin(trust.text));
+  byId('pin-this').onclick = () => finishPinning(trustFile().then(pin));
+  byId('save-trust').onclick = () => trustFile().then((text) => download('trust.json', text),
+    (error) => render(byId('trust-error'), `There is no trust file: ${error.message}.`));
   byId('unpin').onclick = () => finishPinning(unpin());
   byId('open-trust').onclick = openPinning;
 }

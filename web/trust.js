@@ -1,6 +1,7 @@
 // Which genesis the page verifies against: one that the user pinned, optionally with the roster of a later epoch, or
 // else the member's own. Also compares what the page shows with what a certificate says.
 import { readGenesis, readRoster, shortfallOf, smallGroup, verifyCertificate, whyNotHere, thresholdText, Refusal } from './verify.js';
+import { forkOf, handoversFrom, historyOf, linesOf, rosterBehind, toBase64 } from './forks.js';
 import { readBytes, readJson, stored, Failure } from './net.js';
 
 /** @typedef {object} Check
@@ -22,19 +23,69 @@ import { readBytes, readJson, stored, Failure } from './net.js';
 
 const PINNED = 'credimus.genesis';
 const PINNED_ROSTER = 'credimus.roster';
+const REMEMBERED = 'credimus.history';
 const FILE_MAX = 1 << 20;
 
-/** genesis is null while there is none; trusted: the roster that certificates have to lead from; isKept: one is pinned that
- *  cannot be used; roster: the newest that a certificate was verified with. */
-const NONE = { genesis: null, trusted: null, isPinned: false, isKept: false, text: null, roster: null, problem: null };
+/** genesis is null while there is none; first: the roster that is believed without proof; isKept: one is pinned that
+ *  cannot be used; roster: the newest that was verified, to which history leads; height: of its note; isAlone: what was given names
+ *  one key; fork: a proof of two histories. */
+const NONE = { genesis: null, first: null, isPinned: false, isKept: false, isAlone: false, text: null, roster: null, problem: null,
+  history: null, height: 0n, fork: null };
 
 /** `generation` counts changes of what is trusted; `claimedName` is the group's name according to the member. */
 export const trust = { ...NONE, problem: whyNotHere(), generation: 0, claimedName: null };
 
-async function adopt(text, isPinned, rosterText = null) {
+/** @type {(text: string, first: any, genesis: any) => Promise<any>} */
+async function knownBy(text, first, { roster: founders, chain }) {
+  const given = historyOf(text);
+  const keysOf = ({ places }) => places.map((one) => one?.key).join(' ');
+  try {
+    if (linesOf(given.handovers) !== text) throw new Refusal('a line is no handover');
+    const proven = await rosterBehind(given.handovers.slice(0, Number(first.epoch)), founders, chain);
+    if (proven.epoch === first.epoch && keysOf(proven) !== keysOf(first)) throw new Refusal('the handovers lead to other members');
+    const handovers = handoversFrom(given, first.epoch);
+    return { history: { firstEpoch: first.epoch, handovers, note: '' }, roster: await rosterBehind(handovers, first, chain) };
+  } catch (error) {
+    throw error instanceof Refusal ? new Refusal(`the roster does not follow from the genesis (${error.message})`) : error;
+  }
+}
+
+async function adopt(text, isPinned, rosterText = null, remembered = '') {
   const genesis = await readGenesis(text);
-  const trusted = rosterText === null ? genesis.roster : await readRoster(rosterText, genesis);
-  Object.assign(trust, { genesis, trusted, isPinned, isKept: false, text, roster: trusted, problem: null, generation: trust.generation + 1 });
+  const first = rosterText === null ? genesis.roster : await readRoster(rosterText, genesis);
+  const known = await knownBy(`${JSON.parse(text).handovers ?? ''}`, first, genesis);
+  const isAlone = known.roster.heads === 1;
+  const later = handoversFrom(historyOf(remembered), known.roster.epoch);
+  const roster = await rosterBehind(later, known.roster, genesis.chain);
+  Object.assign(trust, { genesis, first, isAlone, isPinned, isKept: false, text, roster, problem: null, generation: trust.generation + 1,
+    history: { ...known.history, handovers: [...known.history.handovers, ...later] }, height: 0n, fork: null });
+}
+
+const rememberedText = () => `first-epoch ${trust.first.epoch}\n${linesOf(trust.history.handovers)}`;
+
+/** Of a valid certificate that does not fork. @type {(history: import('./forks.js').History, result: any) => void} */
+function remember(history, { roster, checkpoint: { height } }) {
+  if (roster.epoch < trust.roster.epoch || height <= trust.height) return;
+  const later = handoversFrom(history, trust.roster.epoch);
+  Object.assign(trust, { roster, height, history: { ...trust.history, handovers: [...trust.history.handovers, ...later], note: history.note } });
+  if (trust.isPinned && later.length > 0)
+    stored(() => localStorage.getItem(PINNED) === trust.text && localStorage.setItem(REMEMBERED, rememberedText()));
+}
+
+/** The genesis with this member's handovers. Throws unless they bear out what the page trusts. */
+export async function trustFile() {
+  const { genesis, text, roster: known } = trust;
+  const handovers = [];
+  for (let { roster } = genesis; ;) {
+    const bytes = await readBytes(`/v1/handovers/${roster.epoch}`).catch((error) => (error.code === 404 ? null : Promise.reject(error)));
+    if (bytes === null) break;
+    handovers.push(toBase64(bytes));
+    roster = await rosterBehind(handovers.slice(-1), roster, genesis.chain);
+  }
+  if (handovers.length < known.epoch) throw new Refusal('this member does not know the newest members');
+  await knownBy(linesOf(handovers), known, genesis);
+  const file = JSON.parse(text);
+  return JSON.stringify({ credimus_group: 1, genesis: file.genesis ?? file, handovers: linesOf(handovers) }, null, 2);
 }
 
 /** Whether the roster is that of what the status speaks of: then it says who is at a place, and not the member. */
@@ -43,7 +94,7 @@ export const knowsRoster = ({ epoch, chain }) => trust.genesis?.chain === chain 
 export async function loadTrust() {
   const kept = stored(() => localStorage.getItem(PINNED));
   try {
-    if (kept !== null) return void await adopt(kept, true, stored(() => localStorage.getItem(PINNED_ROSTER)));
+    if (kept !== null) return void await adopt(kept, true, localStorage.getItem(PINNED_ROSTER), localStorage.getItem(REMEMBERED) ?? '');
   } catch (error) {
     trust.problem = `the pinned genesis is unusable (${error.message})`;
     trust.isKept = true;
@@ -63,13 +114,14 @@ export async function loadTrust() {
 export async function pin(text, rosterText = null) {
   await adopt(text, true, rosterText);
   stored(() => {
+    localStorage.removeItem(REMEMBERED);
     localStorage.setItem(PINNED, text);
     if (rosterText === null) localStorage.removeItem(PINNED_ROSTER);
     else localStorage.setItem(PINNED_ROSTER, rosterText);
   });
 }
 
-/** A genesis, or a roster, which names its genesis by the chain id: so that one is pinned with it. */
+/** A trust file, a genesis, or a roster, which names its genesis by the chain id: so that one is pinned with it. */
 export async function pinFile(file) {
   if (whyNotHere()) throw new Refusal(whyNotHere());
   if (file.size > FILE_MAX) throw new Refusal('the file is larger than 1 MiB');
@@ -80,7 +132,7 @@ export async function pinFile(file) {
 }
 
 export async function unpin() {
-  stored(() => [PINNED, PINNED_ROSTER].forEach((name) => localStorage.removeItem(name)));
+  stored(() => [PINNED, PINNED_ROSTER, REMEMBERED].forEach((name) => localStorage.removeItem(name)));
   Object.assign(trust, NONE);
   await loadTrust();
 }
@@ -170,7 +222,8 @@ export function signedCheck({ signers, needed, roster, checkpoint }, what) {
   const small = smallGroup(roster.heads);
   const by = small ? `${signers.length} of ${roster.heads} signed ${what}. ${small}`
     : `${signers.length} of ${roster.heads} members signed ${what}; the ${thresholdText(checkpoint.threshold)} threshold requires ${needed}.`;
-  return trust.isPinned ? { state: 'good', says: by }
+  const alone = trust.isAlone ? ' It was checked against a founder’s key alone; if the group has grown, pin a trust file.' : '';
+  return trust.isPinned ? { state: 'good', says: by + alone }
     : { state: 'unpinned', says: `${by} The member list comes from this server until you pin the group.` };
 }
 
@@ -187,13 +240,22 @@ function judge(shown, result) {
 
 /** @type {(read: () => Promise<Uint8Array<ArrayBuffer>>, conclude: (result: any) => Check) => Promise<Check>} */
 export async function readAndCheck(read, conclude) {
-  const { genesis, trusted } = trust;
+  const { genesis, first, generation } = trust;
   if (!genesis) return { state: 'none', says: `Nothing was checked: ${trust.problem ?? 'the genesis has not loaded'}.` };
+  const trusted = trust.isPinned ? trust.roster : first;
   const bytes = await read();
   const { ok, isChecked, reason, steps, result } = await verifyCertificate(bytes, genesis, trusted);
   if (!isChecked) return { state: 'none', says: `The certificate was not checked: ${reason}.`, bytes };
+  const history = historyOf(new TextDecoder().decode(bytes));
+  // Other checks run meanwhile, and may add to what is known.
+  for (let known = null; trust.generation === generation && trust.history !== null && known !== trust.history;) {
+    known = trust.history;
+    const fork = await forkOf(known, history, first, genesis.chain);
+    trust.fork ??= fork;
+    if (fork) return { state: 'bad', says: 'Keys of this group have signed two histories, and this is not the one that you trust.', bytes };
+  }
   if (!ok) return { state: 'bad', says: `The certificate is invalid: ${reason}.`, steps, bytes };
-  if (trust.trusted === trusted && result.roster.epoch > trust.roster.epoch) trust.roster = result.roster;
+  if (trust.generation === generation && trust.history !== null) remember(history, result);
   return { ...conclude(result), steps, bytes };
 }
 

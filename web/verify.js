@@ -801,6 +801,25 @@ async function rosterAfter(handover, roster, chain) {
   return next;
 }
 
+const handoverOf = (base64) => HANDOVER(cborDecode(fromBase64(base64, 'a handover')), 'a handover');
+
+/** The roster after a handover in base64; throws a Refusal. */
+export const followHandover = (base64, roster, chain) => rosterAfter(handoverOf(base64), roster, chain);
+
+/** What a history says of an epoch: its handover in base64 or, without one, the note. `verify` throws a Refusal unless a quorum of the
+ *  roster has signed it, and gives a note without strangers' signatures. */
+export function readStatement(base64, note, chain) {
+  const found = base64 ? handoverOf(base64) : readNote(note);
+  async function verify(roster) {
+    if (base64) return void await rosterAfter(found, roster, chain);
+    Object.assign(found, { roster, genesis: { chain } });
+    for (const step of [stepChain, stepSignatures, stepThreshold, stepHeads]) await step(found);
+    const names = [...found.signers].map((member) => roster.places[member].name);
+    return note.replace(/^\u2014 (\S+) .*\n/gm, (line, name) => (names.includes(name) ? line : ''));
+  }
+  return { isEnd: Boolean(base64), height: found.checkpoint.height, root: toHex(found.checkpoint.root), verify };
+}
+
 async function stepEpochs(found) {
   const { file, genesis, trusted } = found;
   found.roster = trusted;

@@ -299,6 +299,30 @@ int credimus_receipt_signer(const uint8_t *receipt, size_t receipt_size, const u
                             const uint8_t *genesis, size_t genesis_size, const struct credimus_handover *handovers,
                             size_t handovers_count, struct credimus_signer *signer);
 
+/* The keys of a past epoch can sign a second history. So keep the newest roster that you have verified, and compare what you are
+ * shown with what you know. In the next two functions, a history is a certificate, a delta, or the "handovers" of a trust file.
+ * `roster` is a roster file, or NULL for the founders. `scratch` has CREDIMUS_SCRATCH_SIZE bytes. Both return 0 or an error code. */
+#define CREDIMUS_ROSTER_SIZE 40960
+#define CREDIMUS_FORK_SIZE   163840
+
+struct credimus_roster {
+    uint64_t epoch;
+    uint32_t members;
+    uint32_t size; /* of the roster file; 0 for the founders, who have none */
+    uint8_t file[CREDIMUS_ROSTER_SIZE];
+};
+
+/* Verifies the handovers after `roster`, and gives the roster to which they lead. */
+int credimus_history_follow(const uint8_t *history, size_t history_size, const uint8_t *genesis, size_t genesis_size,
+                            const uint8_t *roster, size_t roster_size, void *scratch, size_t scratch_size,
+                            struct credimus_roster *newest);
+
+/* Writes the proof, for `credimus proof verify`, that two histories fork in the epoch of `roster` or later. If they don't,
+ * `proof_size` is 0. A `capacity` of ours_size + CREDIMUS_FORK_SIZE is always enough. */
+int credimus_history_fork(const uint8_t *ours, size_t ours_size, const uint8_t *theirs, size_t theirs_size,
+                          const uint8_t *genesis, size_t genesis_size, const uint8_t *roster, size_t roster_size,
+                          void *scratch, size_t scratch_size, uint8_t *proof, size_t capacity, size_t *proof_size);
+
 /* Returns a sentence on what a group of one, two or three `members` withstands, to be shown with its verdicts; NULL for a
  * larger group. The string is static. */
 const char *credimus_small_group(uint32_t members);

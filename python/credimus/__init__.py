@@ -30,6 +30,7 @@ from ._errors import (
     NotChecked,
     Pending,
     Refused,
+    TwoHistories,
     UnexpectedVerdict,
     Unreachable,
 )
@@ -41,6 +42,7 @@ from ._member import Member
 from ._rounds import Round
 from ._sightings import Refusal, Reported
 from ._topics import Change, Cover, Found, LeftOut, ListStanding, Move, Moved, Moves, Overlap, Proposal, Source, Topic
+from ._trust import Trust
 from ._verify import (
     CertifiedEntry,
     CertifiedList,
@@ -62,7 +64,7 @@ __all__ = [
     "Event", "Events", "Evidence", "Finding", "Follower", "Found", "InvalidCertificate", "InvalidReceipt", "LeftOut",
     "ListStanding", "Listing", "Member", "Move", "Moved", "Moves", "NotChecked", "Note", "Number", "Overlap", "Pending",
     "Proposal", "Range", "Ranges", "Reading", "Refusal", "Refused", "Reported", "Round", "Said", "Signer", "Source",
-    "Spared", "Standing", "State", "Status", "Terms", "Topic", "TrackRecord", "UnexpectedVerdict", "Unreachable",
-    "Update", "Verdict", "Written", "follow", "verify", "verify_absence", "verify_blocklist", "verify_list",
-    "verify_receipt",
+    "Spared", "Standing", "State", "Status", "Terms", "Topic", "TrackRecord", "Trust", "TwoHistories",
+    "UnexpectedVerdict", "Unreachable", "Update", "Verdict", "Written", "follow", "verify", "verify_absence",
+    "verify_blocklist", "verify_list", "verify_receipt",
 ]  # fmt: skip

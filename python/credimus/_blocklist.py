@@ -10,6 +10,7 @@ from . import _library
 from ._amounts import Duration
 from ._connection import FilePath
 from ._library import library
+from ._trust import Trust
 from ._verify import CertifiedTopic, judge_list
 
 State = Literal["free", "listed", "disputed"]
@@ -103,7 +104,7 @@ class Blocklist:
 
 def verify_blocklist(
     certificate: bytes | FilePath,
-    genesis: bytes | FilePath,
+    genesis: bytes | FilePath | Trust,
     *,
     topic: str = "threats",
     threshold: Fraction | str | None = None,

@@ -40,6 +40,21 @@ class InvalidCertificate(Error):
     """The certificate is damaged, forged or from another group. Nothing in it can be believed."""
 
 
+class TwoHistories(InvalidCertificate):
+    """Keys of the group have signed two histories, and the certificate is not of the one that you trust.
+
+    Attributes:
+        proof: A file for `credimus proof verify`.
+    """
+
+    def __init__(self, proof: bytes) -> None:
+        super().__init__(proof)
+        self.proof = proof
+
+    def __str__(self) -> str:
+        return "keys of this group have signed two histories, and this is not the one you trust"
+
+
 class NotChecked(Error):
     """The certificate may be valid, but it takes a newer release or a later roster to tell."""
 

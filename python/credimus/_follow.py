@@ -4,6 +4,7 @@ A delta is not believed. It is worked into the last certificate, and `verify_blo
 """
 
 import hashlib
+import logging
 import re
 import threading
 import time
@@ -21,13 +22,15 @@ from ._blocklist import Blocklist, verify_blocklist
 from ._connection import LIST_BYTES_MAX, Connection, FilePath
 from ._errors import Error, InvalidCertificate, Refused, Unreachable
 from ._member import Member
-from ._verify import _canonical_genesis, _contents
+from ._trust import Trust, _trust_of
 
 DELTA = re.compile(rb"credimus/delta/1\nsince \d+\n((?:(?:entry|gone) .*\n)*)")
 # A source without deltas is asked so seldom that its answers stay below this rate.
 BYTES_PER_SECOND = 64000
 # After this long, a source that is still sending counts as silent.
 PATIENCE_SECONDS = 120
+# A first list waits for the other sources' histories for an interval, and at least this long.
+CANVASS_SECONDS = 2
 
 
 class Update(Struct, frozen=True):
@@ -113,13 +116,14 @@ class Follower:
     def __init__(
         self,
         connections: list[Connection],
-        genesis: bytes,
+        trust: Trust,
         topic: str,
         max_age: float,
-        roster: bytes | None,
         interval: float,
     ) -> None:
-        self._connections, self._genesis, self._topic, self._roster = connections, genesis, topic, roster
+        self._connections, self._trust, self._topic = connections, trust, topic
+        self._votes: dict[Connection, Trust] = {}
+        self._has_history = self._has_warned = False
         self._max_age, self._interval = max_age, interval
         self._parts: Parts | None = None
         self._blocklist: Blocklist | None = None
@@ -136,6 +140,11 @@ class Follower:
 
     def __exit__(self, *_: object) -> None:
         self.close()
+
+    @property
+    def fork(self) -> bytes | None:
+        """The proof that sources have shown two histories, for `credimus proof verify`. It is also logged."""
+        return self._trust.fork
 
     def close(self) -> None:
         """Asks no more. Requests that are waiting end by themselves."""
@@ -168,11 +177,12 @@ class Follower:
         try:
             if isinstance(answer, Error):
                 raise answer
+            if not self._has_history and len(self._connections) > 1:
+                self._canvass(connection, answer)
+            self._trust._compare(answer)
             parts = _joined(self._parts, answer)
             max_age = self._max_age if self._parts is None else None
-            found = verify_blocklist(
-                parts.file(), self._genesis, topic=self._topic, max_age=max_age, roster=self._roster
-            )
+            found = verify_blocklist(parts.file(), self._trust, topic=self._topic, max_age=max_age)
             if found.topic.height > since and (since == 0 or DELTA.match(answer)):
                 pause = 0
             return self._adopt(parts, found) if found.topic.height > self._height() else "it has nothing newer"
@@ -183,6 +193,45 @@ class Follower:
             return str(why)
         finally:
             self._ask(connection, pause)
+            if self.fork is not None and not self._has_warned:
+                self._has_warned = True
+                logging.getLogger("credimus").error("keys of this group have signed two histories; see Follower.fork")
+
+    def _vote(self, connection: Connection, answer: bytes | Error) -> None:
+        if isinstance(answer, bytes):
+            self._trust._compare(answer)
+            verify_blocklist(answer, twin := self._trust._twin(), topic=self._topic)
+            self._votes[connection] = twin
+
+    def _leader(self) -> tuple[Trust | None, bool]:
+        """The newest history that more sources bear out than any rival, and whether most of all sources have it."""
+        votes = self._votes.values()
+        rivals = {a: {b: proof for b in votes if (proof := a._proof(b._file()))} for a in votes}
+        sides = [vote for vote in votes if rivals[vote]]
+        if sides:
+            self._trust._keep(next(iter(rivals[sides[0]].values())))
+        leaders = [a for a in sides or votes if all(len(rivals[b]) > len(rivals[a]) for b in rivals[a])]
+        best = max(leaders, key=lambda vote: vote.epoch, default=None)
+        backers = [vote for vote in votes if best and vote not in rivals[best] and vote.epoch == best.epoch]
+        return best, 2 * len(backers) > len(self._connections)
+
+    def _canvass(self, first: Connection, answer: bytes) -> None:
+        """The first history stays, so it must not be simply the fastest source's."""
+        self._vote(first, answer)
+        end, held = time.monotonic() + max(self._interval, CANVASS_SECONDS), []
+        silent = set(self._connections) - set(self._votes)
+        with suppress(Empty):
+            while silent and not self._leader()[1]:
+                held.append(heard := self._answers.get(timeout=max(0, end - time.monotonic())))
+                silent.discard(heard[0])
+                with suppress(Error):
+                    self._vote(heard[0], heard[2])
+        for heard in held:
+            self._answers.put(heard)
+        if (best := self._leader()[0]) is None:
+            raise InvalidCertificate("as many sources show another history, so neither is taken; get a trust file")
+        self._trust._learn(best._file())
+        self._has_history = True
 
     def _adopt(self, parts: Parts, found: Blocklist) -> Update:
         before, after = set(self._parts.entries if self._parts else ()), set(parts.entries)
@@ -209,6 +258,9 @@ class Follower:
             query = {"since": since, "first_epoch": parts.epoch, "wait": "true"} if parts else {}
             return connection.fetch(path, query, most=LIST_BYTES_MAX)
         except Refused as refused:
+            if refused.error == "TOO_EARLY":  # it may be in a shorter history
+                with suppress(Refused):
+                    self._trust._compare(connection.fetch(path, {"subject": "-"}, most=LIST_BYTES_MAX))
             if refused.error != "BAD_VALUE":  # how a member of 0.2.0 meets those arguments
                 raise
         return connection.fetch(path, {}, most=LIST_BYTES_MAX)
@@ -216,7 +268,7 @@ class Follower:
 
 def follow(
     members: Iterable[Member],
-    genesis: bytes | FilePath,
+    genesis: bytes | FilePath | Trust,
     *,
     topic: str = "threats",
     max_age: Duration = 3600,
@@ -227,7 +279,7 @@ def follow(
 
     Args:
         members: All are asked at once, so that none can hold the list up. A mirror's URL works too.
-        genesis: The group's genesis.json, from somebody you trust.
+        genesis: The group's trust file or genesis.json, from somebody you trust; or a `Trust`.
         topic: Whose list to follow.
         max_age: While the list is older and no member has a newer one, iterating raises `Unreachable`.
         roster: A file from `credimus roster save`, to trust its members instead of the founders.
@@ -236,7 +288,4 @@ def follow(
     connections = list(dict.fromkeys(member._connection for member in members))
     if not connections:
         raise ValueError("name at least one member")
-    trust = _contents(genesis)
-    _canonical_genesis(trust)
-    pinned = None if roster is None else _contents(roster)
-    return Follower(connections, trust, topic, float(seconds(max_age)), pinned, float(seconds(interval)))
+    return Follower(connections, _trust_of(genesis, roster), topic, float(seconds(max_age)), float(seconds(interval)))

@@ -19,6 +19,7 @@ from importlib.resources import files
 HOLDS, INVALID, MISUSE, UNEXPECTED, NOT_CHECKED = range(5)
 BELIEF, ABSENCE, LIST = range(3)
 GENESIS_SIZE = 26880
+FORK_SIZE = 163840
 SCRATCH_SIZE = 1 << 20
 
 
@@ -149,6 +150,12 @@ class Signer(Structure):
     ]
 
 
+class Roster(Structure):
+    """struct credimus_roster"""
+
+    _fields_ = [("epoch", c_uint64), ("members", c_uint32), ("size", c_uint32), ("file", c_char * 40960)]
+
+
 BUFFER = (c_char_p, c_size_t)
 
 library = CDLL(str(files("credimus") / "libcredimus.so"))
@@ -163,6 +170,8 @@ library.credimus_listing_find.argtypes = (POINTER(Listing), c_char_p, POINTER(Li
 library.credimus_list_next.argtypes = (POINTER(List), POINTER(Entry))
 library.credimus_receipt_signer.argtypes = (*BUFFER * 3, POINTER(Handover), c_size_t, POINTER(Signer))
 library.credimus_genesis_read.argtypes = (*BUFFER * 2, POINTER(c_size_t))
+library.credimus_history_follow.argtypes = (*BUFFER * 4, POINTER(Roster))
+library.credimus_history_fork.argtypes = (*BUFFER * 6, POINTER(c_size_t))
 library.credimus_small_group.argtypes = (c_uint32,)
 library.credimus_small_group.restype = c_char_p
 library.credimus_verify_text.argtypes = (c_int,)

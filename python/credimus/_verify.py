@@ -1,10 +1,8 @@
 """Offline verification. libcredimus does the judging; this file converts what goes in and what comes out."""
 
-import io
-import json
 import math
 from collections.abc import Iterable
-from ctypes import c_char_p, c_size_t, create_string_buffer
+from ctypes import c_char_p, create_string_buffer
 from datetime import datetime, timedelta, timezone
 from decimal import Decimal
 from fractions import Fraction
@@ -18,9 +16,10 @@ from ._amounts import Amount, Duration, seconds
 from ._answers import Status, TrackRecord
 from ._connection import LIST_BYTES_MAX, FilePath
 from ._errors import InvalidCertificate, InvalidReceipt, NotChecked, UnexpectedVerdict
+from ._files import _contents
 from ._library import library
+from ._trust import Trust, _buffers, _canonical_genesis, _trust_of
 
-FILE_BYTES_MAX = 1 << 20
 QUANTA_PER_NAT = 10**9
 EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 FAILURES = {
@@ -59,7 +58,17 @@ def _small_group(members: int) -> str | None:
     return None if sentence is None else sentence.decode()
 
 
-class Verdict(Struct, frozen=True):
+class Checked(Struct, frozen=True, kw_only=True):
+    """What a certificate was checked against.
+
+    Attributes:
+        founder_alone: One key, which can sign any history. If the group has grown, get a trust file.
+    """
+
+    founder_alone: bool = False
+
+
+class Verdict(Checked, frozen=True):
     """What a valid certificate proves.
 
     Attributes:
@@ -114,7 +123,7 @@ class Verdict(Struct, frozen=True):
         return _small_group(self.members)
 
 
-class CertifiedTopic(Struct, frozen=True):
+class CertifiedTopic(Checked, frozen=True):
     """The topic in which an absence or a list was proven. The attributes are those of a `Verdict`."""
 
     topic: str
@@ -166,7 +175,7 @@ class Signer(Struct, frozen=True):
 
 def verify(
     certificate: bytes | FilePath,
-    genesis: bytes | FilePath,
+    genesis: bytes | FilePath | Trust,
     *,
     question: str | None = None,
     title: str | None = None,
@@ -185,7 +194,7 @@ def verify(
 
     Args:
         certificate: From anybody.
-        genesis: The group's genesis.json, from somebody you trust.
+        genesis: The group's trust file or genesis.json, from somebody you trust; or a `Trust`.
         question: The id that the question must have.
         title: The exact title that it must have.
         topic: The topic that it must belong to.
@@ -217,7 +226,7 @@ def verify(
 
 def verify_absence(
     certificate: bytes | FilePath,
-    genesis: bytes | FilePath,
+    genesis: bytes | FilePath | Trust,
     subject: str,
     *,
     topic: str = "threats",
@@ -230,12 +239,13 @@ def verify_absence(
     Spell the subject as the group does (see `credimus lookup`): any other spelling is absent from every list.
     """
     demand = _demand(_library.ABSENCE, _policy(None, None, 0, threshold), topic, subject)
-    return _topic(_judge(_certificate(certificate), genesis, roster, demand, max_age)[0])
+    claim, _, _, founder_alone = _judge(_certificate(certificate), genesis, roster, demand, max_age)
+    return _topic(claim, founder_alone)
 
 
 def verify_list(
     certificate: bytes | FilePath,
-    genesis: bytes | FilePath,
+    genesis: bytes | FilePath | Trust,
     *,
     topic: str = "threats",
     threshold: Fraction | str | None = None,
@@ -253,7 +263,7 @@ def verify_list(
 
 def judge_list(
     certificate: bytes | FilePath,
-    genesis: bytes | FilePath,
+    genesis: bytes | FilePath | Trust,
     topic: str,
     threshold: Fraction | str | None,
     max_age: Duration | None,
@@ -261,8 +271,8 @@ def judge_list(
 ) -> tuple[bytes, CertifiedTopic, _library.Listing]:
     """The listing points into the file, so keep that."""
     file, demand = _certificate(certificate), _demand(_library.LIST, _policy(None, None, 0, threshold), topic)
-    claim, listing, _ = _judge(file, genesis, roster, demand, max_age)
-    return file, _topic(claim), listing
+    claim, listing, _, founder_alone = _judge(file, genesis, roster, demand, max_age)
+    return file, _topic(claim, founder_alone), listing
 
 
 def verify_receipt(
@@ -284,33 +294,11 @@ def verify_receipt(
     return Signer(signer.member, signer.name.decode(), signer.first_epoch, signer.last_epoch, bool(signer.is_current))
 
 
-def _contents(source: bytes | FilePath, most: int = FILE_BYTES_MAX, start: bytes = b"") -> bytes:
-    """Of a file that is too large, or that lacks the `start`, just enough to tell."""
-    if isinstance(source, bytes | bytearray):
-        return bytes(source)
-    if isinstance(source, str) and "\n" in source:
-        raise TypeError("a str is taken as a path; pass a file's contents as bytes")
-    with open(source, "rb") as file, io.BytesIO() as contents:
-        is_wanted = contents.write(head := file.read(FILE_BYTES_MAX)) and head.startswith(start)
-        # A read reserves all that it may need.
-        while is_wanted and contents.tell() <= most and (piece := file.read(FILE_BYTES_MAX)):
-            contents.write(piece)
-        return contents.getvalue()
-
-
 def _certificate(source: bytes | FilePath) -> bytes:
     file = _contents(source, LIST_BYTES_MAX, b"credimus/certificate/")
     if len(file) > LIST_BYTES_MAX and not isinstance(source, bytes | bytearray):
         raise NotChecked("the certificate was not checked: it is too large for this machine's memory")
     return file
-
-
-def _canonical_genesis(file: bytes) -> bytes:
-    text = file.decode(json.detect_encoding(file)).encode()
-    genesis, size = create_string_buffer(_library.GENESIS_SIZE), c_size_t()
-    if reason := library.credimus_genesis_read(text, len(text), genesis, len(genesis), size):
-        raise ValueError(f"this is not a group's genesis.json: {library.credimus_verify_text(reason).decode()}")
-    return genesis.raw[: size.value]
 
 
 def _policy(
@@ -339,13 +327,16 @@ def _demand(
 
 def _judge(
     file: bytes,
-    genesis: bytes | FilePath,
+    genesis: bytes | FilePath | Trust,
     roster: bytes | FilePath | None,
     demand: _library.Demand,
     max_age: Duration | None,
-) -> tuple[_library.Claim, _library.Listing, _library.Range]:
-    files = file, _canonical_genesis(_contents(genesis)), None if roster is None else _contents(roster)
-    buffers = [part for one in files for part in (one, len(one or b""))]
+) -> tuple[_library.Claim, _library.Listing, _library.Range, bool]:
+    trust = _trust_of(genesis, roster)
+    trust._compare(file)
+    # A group file pins nothing, since it has always verified the certificates of earlier epochs.
+    trusted = trust._first if trust._is_group_file and trust is not genesis else trust._newest
+    buffers = _buffers(file, trust._genesis, trusted.file or None)
     claim, fault, scratch = _library.Claim(), c_char_p(), create_string_buffer(min(len(file), _library.SCRATCH_SIZE))
     listing, ends = _library.Listing(), _library.Range()
     answer = library.credimus_judge_listing(*buffers, demand, scratch, len(scratch), claim, listing, fault)
@@ -353,11 +344,15 @@ def _judge(
         answer = library.credimus_judge_range(*buffers, demand, scratch, len(scratch), claim, ends, fault)
     if answer != _library.HOLDS:
         failure, summary = FAILURES[answer]
-        raise failure(summary + (fault.value or b"").decode())
+        hint = "; it belongs to another group" if answer == _library.INVALID and trust._is_foreign(file) else ""
+        raise failure(summary + (fault.value or b"").decode() + hint)
     as_of = _time(claim.as_of_us)
     if max_age is not None and not seconds(datetime.now(timezone.utc) - as_of) <= seconds(max_age):
         raise UnexpectedVerdict(f"the certificate is valid, but dates from {as_of.isoformat()}")
-    return claim, listing, ends
+    founder_alone = trusted.members == 1 and 1 in (trust._newest.members, claim.belief.verdict.members)
+    if trust is genesis:
+        trust._learn(file)
+    return claim, listing, ends, founder_alone
 
 
 def _time(microseconds: int) -> datetime:
@@ -391,9 +386,10 @@ def _terms(claim: _library.Claim) -> CertifiedTerms:
     )
 
 
-def _topic(claim: _library.Claim) -> CertifiedTopic:
+def _topic(claim: _library.Claim, founder_alone: bool) -> CertifiedTopic:
     signed = claim.belief.verdict
     return CertifiedTopic(
+        founder_alone=founder_alone,
         topic=claim.topic.decode(),
         hypotheses=_hypotheses(claim.belief),
         terms=_terms(claim),
@@ -407,12 +403,13 @@ def _topic(claim: _library.Claim) -> CertifiedTopic:
     )
 
 
-def _verdict(claim: _library.Claim, listing: _library.Listing, ends: _library.Range) -> Verdict:
+def _verdict(claim: _library.Claim, listing: _library.Listing, ends: _library.Range, founder_alone: bool) -> Verdict:
     belief, verdict = claim.belief, claim.belief.verdict
     status = get_args(Status)[verdict.status]
     outcome = verdict.outcome.decode() if status == "decided" else None
     probabilities = _probabilities(belief.log_odds[: belief.hypotheses_count])
     return Verdict(
+        founder_alone=founder_alone,
         question=bytes(verdict.question).hex(),
         title=verdict.title.decode(),
         subject=belief.subject.decode() or None,

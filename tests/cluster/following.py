@@ -62,7 +62,7 @@ class Follower:
     """`credimus follow`, with a directory of its own in the cluster's."""
 
     def __init__(self, cluster: Cluster, name: str) -> None:
-        self.cluster, self.port = cluster, free_port()
+        self.cluster, self.genesis, self.port = cluster, "", free_port()
         self.directory = Path(cluster.directory, name)
         self.state, self.output, self.www = (self.directory / part for part in ("state", "out/list", "www"))
         self.output.parent.mkdir(parents=True)
@@ -77,7 +77,7 @@ class Follower:
         self.stop(signal.SIGTERM if kind is None else signal.SIGKILL)
 
     def line(self, *words: str) -> list[str]:
-        return ["follow", *words, "--genesis", self.cluster.genesis, "--state", str(self.state)]
+        return ["follow", *words, "--genesis", self.genesis or self.cluster.genesis, "--state", str(self.state)]
 
     def start(self, *words: str, interval: str = "0.05") -> None:
         with open(self.directory / "log", "ab") as log:

@@ -2,9 +2,11 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
-#include "wire/handover_file.h"
+#include "base/check.h"
+#include "home/trust.h"
 
 enum { STATUS_CODE_NOT_FOUND = 404, STATUS_CODE_OK = 200 };
 
@@ -64,5 +66,20 @@ int succession_follow_own(struct succession *succession) {
     bool is_last = false;
     int code = COMMAND_DONE;
     while (code == COMMAND_DONE && !is_last) code = succession_fetch_next(succession, &is_last);
+    return code;
+}
+
+int succession_trust_file(struct succession *succession, bool is_own, char **ret_text) {
+    const struct node_config *config = client_config(succession->client);
+    struct writer lines = writer_of(malloc(HANDOVER_FILE_BYTES_MAX), HANDOVER_FILE_BYTES_MAX);
+    CHECK(lines.data != NULL);
+    succession->from = config->api;
+    succession->chain = config->chain;
+    succession->lines = &lines;
+    roster_of(&config->genesis, &succession->roster);
+    int code = is_own ? succession_follow_own(succession) : succession_follow(succession);
+    if (code == COMMAND_DONE) *ret_text = trust_file_spell(&config->genesis, writer_slice(&lines));
+    succession->lines = NULL;
+    free(lines.data);
     return code;
 }

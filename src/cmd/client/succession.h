@@ -22,5 +22,8 @@ struct succession {
 int succession_follow(struct succession *succession);
 /* The same without that check, for a genesis that came from this very member. A token for lists will do. */
 int succession_follow_own(struct succession *succession);
+/* The text of the trust file (home/trust.h) for the genesis that the client has, for the caller to free. It sets the rest of
+ * `succession` from `invocation` and `client`. */
+int succession_trust_file(struct succession *succession, bool is_own, char **ret_text);
 
 #endif

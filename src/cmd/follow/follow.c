@@ -7,7 +7,7 @@
 #include "cmd/follow/outlet_kinds.h"
 #include "cmd/options.h"
 #include "cmd/terminal/output.h"
-#include "cmd/verify/pinned.h"
+#include "cmd/verify/trusting.h"
 #include "follow/vitals.h"
 #include "home/log.h"
 
@@ -33,7 +33,7 @@ enum {
 };
 
 static const struct option_spec options[] = {
-    {"genesis", "FILE", "the group's genesis.json, from a source you trust", 0},
+    TRUSTING_OPTION,
     {"state", "DIR", "keep the list here, so that a restart needs no network", 0},
     {"topic", "NAME", "follow this topic's list (default: " TOPIC_THREATS ")", 0},
     {"own", NULL,
@@ -88,8 +88,7 @@ enum { FOLLOW_INTERVAL_MS_MIN = 10, FOLLOW_METRICS_FILE_PAUSE_MS = 10000 };
 struct follow_case {
     struct list_follower follower; /* first, for its callbacks */
     const struct invocation *invocation;
-    struct genesis genesis;
-    struct pinned pinned;
+    struct trusting trusting;
     char *sources[TURNS_SOURCES_MAX];
     struct own_feed own;
     struct lineage lineage;
@@ -178,13 +177,12 @@ static int follow_take_options(struct follow_case *run) {
 }
 
 static int follow_load_trust(struct follow_case *run) {
-    struct config_detail detail;
-    enum status status = genesis_load(option_text(run->invocation, OPTION_GENESIS, ""), &run->genesis, &detail);
-    if (follow_refuse(run->invocation, status, &detail) != COMMAND_DONE) return COMMAND_USAGE;
-    int code = pinned_load(run->invocation, OPTION_ROSTER, &run->genesis, &run->pinned);
+    struct trusting *given = &run->trusting;
+    int code = trusting_load(run->invocation, OPTION_GENESIS, OPTION_ROSTER, given);
     if (code != COMMAND_DONE) return code;
+    run->follower.given = &given->trust;
     run->follower.copy =
-        copy_new(&(struct copy_trust){&run->genesis, run->pinned.trusted, run->follower.settings.topic});
+        copy_new(&(struct copy_trust){&given->genesis, given->pinned.trusted, run->follower.settings.topic});
     run->follower.outlets.copy = run->follower.copy;
     run->follower.outlets.host = &run->follower.allowed;
     return COMMAND_DONE;
@@ -192,15 +190,13 @@ static int follow_load_trust(struct follow_case *run) {
 
 static int follow_take_own(struct follow_case *run) {
     struct list_follower *follower = &run->follower;
-    struct hash chain;
     if (!option_given(run->invocation, OPTION_OWN)) return COMMAND_DONE;
     if (!own_feed_is_safe(follower->settings.targets[0].url))
         return command_misuse(
             run->invocation,
             "--own takes the word of %s, which anybody on the way could change; use https://, or a loopback address without a proxy",
             follower->settings.targets[0].url);
-    genesis_chain(&run->genesis, &chain);
-    own_copy_init(&run->own.copy, &chain, follower->settings.topic);
+    own_copy_init(&run->own.copy, &run->trusting.trust.chain, follower->settings.topic);
     lineage_init(&run->lineage, follower->copy);
     follower->settings.lineage = &run->lineage;
     follower->own = &run->own;
@@ -341,6 +337,7 @@ static void follow_close_all(struct follow_case *run) {
     if (follower->mirror != NULL) mirror_close(follower->mirror);
     if (follower->journal.directory != NULL) journal_close(&follower->journal);
     if (follower->copy != NULL) copy_free(follower->copy);
+    trust_free(&run->trusting.trust);
     own_copy_free(&run->own.copy);
     host_allowed_free(&follower->allowed);
     for (size_t i = 0; i < TURNS_SOURCES_MAX; i++) free(run->sources[i]);
@@ -370,9 +367,10 @@ const struct command command_follow = {
     .name = "follow",
     .arguments = "URL[,TOKEN_FILE]... --genesis FILE --state DIR",
     .help = "Keep a verified copy of a list, and pass on each change at once",
-    .more = "Each URL is a member or a mirror; name several, so that no single one can hold the list up.\n"
-            "SIGHUP reads the allow list and the tokens again.\n"
-            "With --once, exit status 1 means that no source answered, the list is too old, or an outlet failed.",
+    .more =
+        "Each URL is a member or a mirror; name several, so that no single one can hold the list up.\n"
+        "SIGHUP reads the allow list and the tokens again.\n"
+        "With --once, exit status 1 means that no source answered, the list is too old, an outlet failed, or there are two histories.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = TURNS_SOURCES_MAX,

@@ -8,7 +8,7 @@
 #include "cmd/rounds/round_view.h"
 #include "cmd/terminal/output.h"
 #include "cmd/terminal/screen.h"
-#include "cmd/verify/pinned.h"
+#include "cmd/verify/trusting.h"
 #include "cmd/verify/verify.h"
 
 /* Those from OPTION_TOPIC on are verify's too. */
@@ -18,7 +18,7 @@ static const struct option_spec options[] = {
     {"timeout", "TIME", "how long to wait for the verdict (default 1h)", 0},
     {"output", "FILE", "also save the certificate, whatever it says", 'o'},
     {"topic", "NAME", "the jury", 0},
-    {"genesis", "FILE", "the group's genesis.json, from a source you trust", 0},
+    TRUSTING_OPTION,
     {"expect", "HYPOTHESIS", "the verdict that passes (default: pass)", 0},
     {"min-accuracy", "P", "require a track record which shows that at least this share of such verdicts is right", 0},
     {"min-probability", "P", "require at least this claimed probability, like 0.9", 0},

@@ -10,6 +10,7 @@
 #include "base/check.h"
 #include "cmd/client/client.h"
 #include "cmd/client/local.h"
+#include "cmd/client/succession.h"
 #include "cmd/options.h"
 #include "cmd/report/courier.h"
 #include "cmd/report/redirect.h"
@@ -62,6 +63,7 @@ struct host_setup {
     char length[HOST_LENGTH_BYTES];
     struct client *client;
     struct genesis genesis;
+    struct succession succession;
     struct text allowed;
     json_t *declared;
     char name[TOKEN_NAME_BYTES_MAX + 1];
@@ -295,13 +297,15 @@ static int host_enrol(const struct site *site, struct host_setup *host) {
 }
 
 static int host_pin(const struct site *site, struct host_setup *host) {
-    struct config_detail detail;
-    const struct site_path genesis = site_scratch(site, GENESIS_FILE);
+    char *text;
     STEP(host_read(site, host, site_scratch(site, SITE_AUTHORITY_FILE).text));
     STEP(site_write(site, site_path(site, HOST_AUTHORITY).text, host->text, NULL));
-    STEP(site_check(site, genesis_write(genesis.text, &client_config(host->client)->genesis, &detail), &detail));
-    STEP(host_read(site, host, genesis.text));
-    return site_write(site, site_path(site, HOST_GENESIS).text, host->text, NULL);
+    host->succession.invocation = site->invocation;
+    host->succession.client = host->client;
+    STEP(succession_trust_file(&host->succession, true, &text));
+    int code = site_write(site, site_path(site, HOST_GENESIS).text, text, NULL);
+    free(text);
+    return code;
 }
 
 /* Blocking and reporting. */

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/check.h"
 #include "cmd/client/client.h"
@@ -13,7 +14,7 @@
 #include "cmd/options.h"
 #include "cmd/terminal/output.h"
 #include "cmd/terminal/screen.h"
-#include "cmd/verify/pinned.h"
+#include "cmd/verify/trusting.h"
 #include "codec/base64.h"
 #include "home/config.h"
 #include "home/keys.h"
@@ -108,7 +109,7 @@ static int proof_run_save(const struct invocation *invocation) {
 enum { OPTION_GENESIS, OPTION_HANDOVERS, OPTION_ROSTER };
 
 static const struct option_spec verify_options[] = {
-    {"genesis", "FILE", "the group's genesis.json, from a source you trust", 0},
+    TRUSTING_OPTION,
     {"handovers", "FILE", "later membership changes: the handovers file written by `credimus member learn`", 0},
     PINNED_OPTION,
     {0},
@@ -245,9 +246,30 @@ static int proof_check_file(const struct invocation *invocation, struct proof_ca
                               : "");
 }
 
+static bool proof_is_of_histories(const char *path) {
+    char head[sizeof HISTORY_FORK_FIRST_LINE] = "";
+    struct config_detail detail;
+    int file;
+    if (file_open(path, false, &file, &detail) != STATUS_OK) return false;
+    bool is_read = pread(file, head, sizeof head - 1, 0) > 0;
+    (void)close(file);
+    return is_read && strcmp(head, HISTORY_FORK_FIRST_LINE) == 0;
+}
+
+static int proof_check_histories(const struct invocation *invocation) {
+    struct trusting *trusting = calloc(1, sizeof *trusting);
+    CHECK(trusting != NULL);
+    int code = trusting_load(invocation, OPTION_GENESIS, OPTION_ROSTER, trusting);
+    if (code == COMMAND_DONE) code = trusting_judge_fork(invocation, trusting);
+    trust_free(&trusting->trust);
+    free(trusting);
+    return code;
+}
+
 static int proof_run_verify(const struct invocation *invocation) {
     if (!option_given(invocation, OPTION_GENESIS))
         return command_misuse(invocation, "missing option: --genesis FILE, the group's genesis.json");
+    if (proof_is_of_histories(invocation->arguments[0])) return proof_check_histories(invocation);
     struct proof_case *file = calloc(1, sizeof *file);
     CHECK(file != NULL);
     int code = proof_check_file(invocation, file);

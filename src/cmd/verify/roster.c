@@ -11,6 +11,8 @@
 #include "cmd/terminal/screen.h"
 #include "cmd/verify/pinned.h"
 #include "crypto/sha256.h"
+#include "home/group_file.h"
+#include "home/trust.h"
 
 /* Hashes the whole file, so that any other tool gives the same result. */
 static void roster_fingerprint(const struct hash *chain, const struct roster *roster,
@@ -48,7 +50,7 @@ static void roster_print_json(const struct hash *chain, const struct roster *ros
     command_print_json(json, 0);
 }
 
-static void roster_print_text(const struct hash *chain, const struct roster *roster) {
+static void roster_print_text(const struct hash *chain, const struct roster *roster, bool is_trust_file) {
     char hex[2 * HASH_BYTES + 1];
     (void)printf("the members of epoch %" PRIu64 ", after height %" PRIu64 ": %u, threshold %u/%u, rules %u\n",
                  roster->epoch, roster->height, roster_heads(roster), roster->threshold.numerator,
@@ -59,21 +61,26 @@ static void roster_print_text(const struct hash *chain, const struct roster *ros
         (void)printf("  %s  %s\n", hex, screen_name(roster->names[m]));
     }
     roster_fingerprint(chain, roster, hex);
-    (void)printf("SHA-256 of the file, to compare with other members:\n  %s\n", hex);
+    (void)printf("SHA-256 of the %s, to compare with other members:\n  %s\n", is_trust_file ? "roster" : "file", hex);
 }
 
-static void roster_print(const struct invocation *invocation, const struct hash *chain, const struct roster *roster) {
+static void roster_print(const struct invocation *invocation, const struct hash *chain, const struct roster *roster,
+                         bool is_trust_file) {
     if (invocation->json)
         roster_print_json(chain, roster);
     else
-        roster_print_text(chain, roster);
+        roster_print_text(chain, roster, is_trust_file);
 }
 
 /* --- save --- */
 
-enum { OPTION_OUTPUT };
+enum { OPTION_OUTPUT, OPTION_WITH_GENESIS };
 
-static const struct option_spec save_options[] = {{"output", "FILE", "the file to write", 'o'}, {0}};
+static const struct option_spec save_options[] = {
+    {"output", "FILE", "the file to write", 'o'},
+    {"with-genesis", NULL, "write a trust file, which followers and verifiers take as --genesis", 0},
+    {0},
+};
 
 static int roster_write_file(const struct succession *succession, const char *path) {
     const struct invocation *invocation = succession->invocation;
@@ -85,9 +92,7 @@ static int roster_write_file(const struct succession *succession, const char *pa
             "the members have not changed since the genesis, so no roster is needed: verify with --genesis alone");
     roster_file_put(&writer, &succession->chain, &succession->roster);
     CHECK(writer_status(&writer) == STATUS_OK);
-    int code = output_write(invocation, path, writer_slice(&writer));
-    if (code == COMMAND_DONE) roster_print(invocation, &succession->chain, &succession->roster);
-    return code;
+    return output_write(invocation, path, writer_slice(&writer));
 }
 
 static int roster_run_save(const struct invocation *invocation) {
@@ -97,16 +102,16 @@ static int roster_run_save(const struct invocation *invocation) {
     CHECK(succession != NULL);
     int code = client_open(invocation, invocation->arguments[0], false, &succession->client);
     if (code == COMMAND_DONE) code = client_meet_group(succession->client);
-    if (code == COMMAND_DONE) {
-        const struct node_config *config = client_config(succession->client);
-        succession->invocation = invocation;
-        succession->from = config->api;
-        succession->chain = config->chain;
-        roster_of(&config->genesis, &succession->roster);
-        code = options_is_url(invocation->arguments[0]) ? succession_follow_own(succession)
-                                                        : succession_follow(succession);
-        if (code == COMMAND_DONE) code = roster_write_file(succession, path);
-    }
+    succession->invocation = invocation;
+    bool is_trust_file = option_given(invocation, OPTION_WITH_GENESIS);
+    char *text = NULL;
+    if (code == COMMAND_DONE)
+        code = succession_trust_file(succession, options_is_url(invocation->arguments[0]), &text);
+    if (code == COMMAND_DONE)
+        code =
+            is_trust_file ? output_write(invocation, path, slice_of_text(text)) : roster_write_file(succession, path);
+    if (code == COMMAND_DONE) roster_print(invocation, &succession->chain, &succession->roster, is_trust_file);
+    free(text);
     client_close(succession->client);
     free(succession);
     return code;
@@ -121,6 +126,30 @@ static const struct option_spec check_options[] = {
     {0},
 };
 
+static bool roster_is_in_group_file(const char *path) {
+    struct config_detail detail;
+    json_t *json = NULL;
+    bool is_group = json_file_load(path, GROUP_BYTES_MAX, &json, &detail) == STATUS_OK &&
+                    json_object_get(json, GROUP_MARK) != NULL;
+    json_decref(json);
+    return is_group;
+}
+
+static int roster_read_trust_file(const struct invocation *invocation, const struct hash *chain,
+                                  struct roster *ret_roster) {
+    static struct genesis genesis;
+    static struct trust trust;
+    struct config_detail detail;
+    bool is_trust_file;
+    enum status status = trust_file_load(invocation->arguments[0], &genesis, &trust, &is_trust_file, &detail);
+    if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
+    *ret_roster = trust.newest;
+    trust_free(&trust);
+    if (hash_equal(&trust.chain, chain)) return COMMAND_DONE;
+    return command_refuse(invocation, status_name(STATUS_WRONG_CHAIN), "%s belongs to another group",
+                          invocation->arguments[0]);
+}
+
 static int roster_run_check(const struct invocation *invocation) {
     static struct genesis genesis;
     static struct roster roster;
@@ -133,11 +162,12 @@ static int roster_run_check(const struct invocation *invocation) {
         (void)command_refuse(invocation, status_name(status), "%s", detail.text);
         return COMMAND_USAGE;
     }
-    int code = pinned_read(invocation, invocation->arguments[0], &genesis, &roster);
-    if (code != COMMAND_DONE) return code;
     genesis_chain(&genesis, &chain);
-    roster_print(invocation, &chain, &roster);
-    return COMMAND_DONE;
+    bool is_trust_file = roster_is_in_group_file(invocation->arguments[0]);
+    int code = is_trust_file ? roster_read_trust_file(invocation, &chain, &roster)
+                             : pinned_read(invocation, invocation->arguments[0], &genesis, &roster);
+    if (code == COMMAND_DONE) roster_print(invocation, &chain, &roster, is_trust_file);
+    return code;
 }
 
 const struct command command_roster_save = {
@@ -158,7 +188,7 @@ const struct command command_roster_save = {
 const struct command command_roster_check = {
     .name = "roster check",
     .arguments = "FILE --genesis FILE",
-    .help = "Show the members listed in a roster file",
+    .help = "Show the members listed in a roster or trust file",
     .more = "This does not prove that the file is genuine. "
             "Get it from a source you trust, or compare its SHA-256 with several members.",
     .options = check_options,

@@ -32,6 +32,7 @@ void signers_add(json_t *json, const struct verify_result *result) {
                    result->checkpoint.threshold.denominator);
     MUST(json_object_set_new(json, "threshold", json_string(threshold)));
     MUST(json_object_set_new(json, "apart", json_integer(result->apart)));
+    if (result->is_founder_alone) MUST(json_object_set_new(json, "founder_alone", json_true()));
     const char *small = support_small_group(roster_heads(&result->roster));
     if (small != NULL) MUST(json_object_set_new(json, "small_group", json_string(small)));
 }

@@ -14,8 +14,9 @@
 #include "cmd/command.h"
 #include "cmd/lists/list_output.h"
 #include "cmd/options.h"
-#include "cmd/verify/pinned.h"
+#include "cmd/terminal/output.h"
 #include "cmd/verify/shown.h"
+#include "cmd/verify/trusting.h"
 #include "home/clock_guard.h"
 #include "home/config.h"
 #include "home/keys.h"
@@ -35,6 +36,7 @@ enum {
     OPTION_MIN_PROBABILITY,
     OPTION_TITLE,
     OPTION_ROSTER,
+    OPTION_REMEMBER,
     OPTION_MAX_AGE,
     OPTION_MIN_SUPPORT,
     OPTION_MIN_ACCURACY,
@@ -51,13 +53,14 @@ enum {
 enum { VERIFY_UNEXPECTED = 3 };
 
 static const struct option_spec options[] = {
-    {"genesis", "FILE", "the group's genesis.json, from a source you trust", 0},
+    TRUSTING_OPTION,
     {"expect", "HYPOTHESIS", "require a decision for this hypothesis or number", 0},
     {"threshold", "FRACTION", "require signatures from at least this share of the members, like 9/10", 0},
     {"min-margin", "M", "require that at least this many members would have had to lie to change it", 0},
     {"min-probability", "P", "require at least this claimed probability, like 0.9; see --min-accuracy", 0},
     {"title", "TEXT", "require exactly this title, so that a certificate for another question can't pass", 0},
     PINNED_OPTION,
+    {"remember", "FILE", "keep the newest members in this file, and refuse earlier ones and other histories", 0},
     {"max-age", "TIME", "require a certificate no older than this, like 90s, 2h or 7d; a standing verdict can change",
      0},
     {"min-support", "N", "require a verdict with at least this support; with --format, leave out entries with less",
@@ -78,8 +81,7 @@ static const struct option_spec options[] = {
 
 /* Everything large is here, on the heap. */
 struct verify_case {
-    struct genesis genesis;
-    struct pinned pinned;
+    struct trusting trusting;
     struct verify_policy policy;
     struct subject subject;
     struct question_id question;
@@ -97,7 +99,7 @@ static int verify_refuse_invalid(const struct invocation *invocation, struct ver
         return command_refuse(
             invocation, error,
             "REFUSED %s: this is a delta, which only a follower can apply; fetch the list without since", path);
-    if (verify_is_foreign(certificate, &file->genesis, file->scratch, sizeof file->scratch))
+    if (verify_is_foreign(certificate, &file->trusting.genesis, file->scratch, sizeof file->scratch))
         return command_refuse(invocation, error,
                               "REFUSED %s: this certificate belongs to another group; check --genesis", path);
     if (verify_step_is_unchecked(step)) {
@@ -107,7 +109,7 @@ static int verify_refuse_invalid(const struct invocation *invocation, struct ver
     }
     if (step > VERIFY_NOTE) return command_refuse(invocation, error, "REFUSED %s: %s", path, verify_step_fault(step));
     return command_refuse(invocation, error, "REFUSED %s: %s (%s)%s", path, verify_step_fault(step),
-                          status_text(status), pinned_hint(&file->pinned, status));
+                          status_text(status), pinned_hint(&file->trusting.pinned, status));
 }
 
 static void verify_put_claim(const struct verify_result *result, char *ret_text, size_t bytes) {
@@ -185,8 +187,8 @@ static int verify_refuse(const struct invocation *invocation, struct verify_case
     char shortfall[TITLE_BYTES_MAX + 256];
     enum verify_step last;
     if (!verify_step_is_policy(step)) return verify_refuse_invalid(invocation, file, certificate, step, status);
-    MUST(verify_certificate(certificate, &file->genesis, &lenient, file->scratch, sizeof file->scratch, &file->result,
-                            &last));
+    MUST(verify_certificate(certificate, &file->trusting.genesis, &lenient, file->scratch, sizeof file->scratch,
+                            &file->result, &last));
     verify_put_shortfall(invocation, &file->result, step, shortfall, sizeof shortfall);
     (void)command_refuse(invocation, status_name(status), "NOT AS ASKED %s: valid, but %s", invocation->arguments[0],
                          shortfall);
@@ -238,7 +240,7 @@ static int verify_check_spelling(const struct invocation *invocation, const stru
 static int verify_write_list(struct verify_case *file) {
     struct list_entry entry;
     struct hash chain;
-    genesis_chain(&file->genesis, &chain);
+    genesis_chain(&file->trusting.genesis, &chain);
     blocklist_choose_group(&file->output.list.choice, &chain);
     blocklist_choose_topic(&file->output.list.choice, &file->result.topic);
     for (struct slice rest = file->result.entries, text; rest.bytes > 0;) {
@@ -253,11 +255,11 @@ static int verify_write_list(struct verify_case *file) {
 static enum status verify_judge(const struct invocation *invocation, struct verify_case *file,
                                 struct slice certificate, enum verify_step *ret_step) {
     struct verify_policy policy = file->policy;
-    enum status status = verify_certificate(certificate, &file->genesis, &policy, file->scratch, sizeof file->scratch,
-                                            &file->result, ret_step);
+    enum status status = verify_certificate(certificate, &file->trusting.genesis, &policy, file->scratch,
+                                            sizeof file->scratch, &file->result, ret_step);
     if (*ret_step != VERIFY_SAME_SUBJECT || policy.wanted != WANTED_BELIEF) return status;
     policy.subject = slice_of_text(option_text(invocation, OPTION_SUBJECT, ""));
-    return verify_certificate(certificate, &file->genesis, &policy, file->scratch, sizeof file->scratch,
+    return verify_certificate(certificate, &file->trusting.genesis, &policy, file->scratch, sizeof file->scratch,
                               &file->result, ret_step);
 }
 
@@ -277,15 +279,47 @@ static int verify_read(const struct invocation *invocation, struct verify_case *
 }
 
 static int verify_load_trust(const struct invocation *invocation, struct verify_case *file) {
-    struct config_detail detail;
-    enum status status = genesis_load(option_text(invocation, OPTION_GENESIS, ""), &file->genesis, &detail);
-    if (status != STATUS_OK) {
-        (void)command_refuse(invocation, status_name(status), "%s", detail.text);
-        return COMMAND_USAGE;
-    }
-    int code = pinned_load(invocation, OPTION_ROSTER, &file->genesis, &file->pinned);
-    file->policy.pinned = file->pinned.trusted;
+    int code = trusting_load(invocation, OPTION_GENESIS, OPTION_ROSTER, &file->trusting);
+    if (code == COMMAND_DONE)
+        code = trusting_recall(invocation, option_text(invocation, OPTION_REMEMBER, NULL), &file->trusting);
+    file->policy.pinned = file->trusting.pinned.trusted;
     return code;
+}
+
+static int verify_check_history(const struct invocation *invocation, const struct verify_case *file,
+                                const struct history *history) {
+    const char *path = option_text(invocation, OPTION_REMEMBER, NULL);
+    char *proof = trust_fork(&file->trusting.trust, history);
+    if (proof == NULL) return COMMAND_DONE;
+    bool is_saved = path != NULL && trusting_save_fork(invocation, path, proof) == COMMAND_DONE;
+    free(proof);
+    return command_refuse(
+        invocation, status_name(STATUS_FORKED),
+        "REFUSED %s: keys of this group have signed two histories, and this is not the one you trust; %s %s.fork",
+        invocation->arguments[0], is_saved ? "the proof is in" : "--remember FILE saves the proof in",
+        is_saved ? path : "FILE");
+}
+
+/* Of a valid certificate. */
+static int verify_remember(const struct invocation *invocation, struct verify_case *file,
+                           const struct history *history) {
+    const char *path = option_text(invocation, OPTION_REMEMBER, NULL);
+    struct trust *trust = &file->trusting.trust;
+    /* It has not forked from the known handovers, so it rests on the members to whom those lead. */
+    if (trust->newest.epoch > trust->first.epoch)
+        file->result.is_founder_alone =
+            roster_heads(file->result.roster.epoch < trust->newest.epoch ? &file->result.roster : &trust->newest) ==
+            1;
+    if (file->result.is_founder_alone && !invocation->json)
+        (void)fputs("note: this was checked against a founder's key alone; if the group has grown, " TRUST_REMEDY
+                    "\n",
+                    stderr);
+    if (path == NULL) return COMMAND_DONE;
+    trust_advance(trust, history, &file->result.roster, file->result.checkpoint.height);
+    char *text = trust_spell(trust);
+    int code = output_write(invocation, path, slice_of_text(text));
+    free(text);
+    return code == COMMAND_DONE ? code : COMMAND_USAGE;
 }
 
 /* Without `given`, it reads the file. */
@@ -295,11 +329,15 @@ static int verify_check_file(const struct invocation *invocation, struct verify_
     enum verify_step step;
     int code = given != NULL ? COMMAND_DONE : verify_read(invocation, file, &certificate);
     if (code != COMMAND_DONE) return code;
+    const struct history history = history_of(certificate);
+    code = verify_check_history(invocation, file, &history);
+    if (code != COMMAND_DONE) return code;
     enum status status = verify_judge(invocation, file, certificate, &step);
     if (status != STATUS_OK) return verify_refuse(invocation, file, certificate, step, status);
     code = check_title(invocation, file);
     if (code == COMMAND_DONE) code = verify_check_future(invocation, &file->result);
     if (code == COMMAND_DONE) code = verify_check_spelling(invocation, &file->result);
+    if (code == COMMAND_DONE) code = verify_remember(invocation, file, &history);
     if (code != COMMAND_DONE) return code;
     if (file->policy.wanted == WANTED_LIST) return verify_write_list(file);
     shown_print(&file->result, invocation->json);
@@ -417,6 +455,7 @@ static int verify_run_case(const struct invocation *invocation, bool is_dry, con
     if (code == COMMAND_DONE) code = verify_load_trust(invocation, file);
     if (code == COMMAND_DONE && !is_dry) code = verify_check_file(invocation, file, given);
     list_output_close(&file->output);
+    trust_free(&file->trusting.trust);
     free(file->bytes);
     free(file);
     return code;

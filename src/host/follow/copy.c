@@ -7,7 +7,6 @@
 #include "base/planted_bug.h"
 #include "text/array.h"
 #include "wire/delta.h"
-#include "wire/line.h"
 
 enum { COPY_SLAB_BYTES = 1 << 20 };
 
@@ -25,7 +24,8 @@ struct copy_swap {
 struct verified_copy {
     struct copy_trust trust;
     struct copy_facts facts;
-    struct roster roster;
+    struct trust known;
+    char *fork;                 /* a proof, or NULL */
     struct genesis *successor;  /* what `trust` borrows once the group has moved, or NULL */
     struct verified_copy *heir; /* that is awaited, or NULL */
 
@@ -37,9 +37,6 @@ struct verified_copy {
     /* The certificate without entries and handovers. */
     uint8_t *bare;
     size_t bare_bytes;
-    /* The lines of all handovers that were verified, from the one that ends the trusted epoch. */
-    uint8_t *handovers;
-    size_t handovers_bytes;
 
     /* Of the last call of copy_take. */
     struct copy_swap *swaps;
@@ -163,16 +160,6 @@ static bool copy_swaps_suit(const struct verified_copy *copy, const struct recor
 
 /* Certificates. */
 
-static uint64_t copy_first_epoch(const struct verified_copy *copy) {
-    return copy->trust.pinned != NULL ? copy->trust.pinned->epoch : 0;
-}
-
-static struct slice copy_skip_lines(struct slice lines, uint64_t count) {
-    struct slice line;
-    for (; count > 0; count--) MUST(line_take(&lines, &line));
-    return lines;
-}
-
 static uint8_t *copy_spell(const struct certificate *certificate, size_t bytes_max, size_t *ret_bytes) {
     struct writer writer = writer_of(malloc(bytes_max), bytes_max);
     CHECK(writer.data != NULL);
@@ -186,13 +173,8 @@ static uint8_t *copy_spell(const struct certificate *certificate, size_t bytes_m
 static void copy_keep_certificate(struct verified_copy *copy, struct slice file) {
     struct certificate certificate;
     MUST(certificate_read(file, copy->scratch, sizeof copy->scratch, &certificate));
-    struct slice new = copy_skip_lines(certificate.handovers, copy->roster.epoch - certificate.first_epoch);
-    if (new.bytes > 0) {
-        copy->handovers = realloc(copy->handovers, copy->handovers_bytes + new.bytes);
-        CHECK(copy->handovers != NULL);
-        memcpy(copy->handovers + copy->handovers_bytes, new.data, new.bytes);
-        copy->handovers_bytes += new.bytes;
-    }
+    const struct history history = {certificate.first_epoch, certificate.handovers, certificate.note};
+    trust_advance(&copy->known, &history, &copy->result.roster, copy->facts.height);
     size_t bytes = file.bytes - certificate.handovers.bytes - certificate.later.bytes - certificate.entries.bytes;
     certificate.handovers = certificate.later = certificate.entries = slice_of(NULL, 0);
     certificate.first_epoch = 0;
@@ -226,7 +208,6 @@ static struct copy_outcome copy_adopt(struct verified_copy *copy, struct slice c
                                       .has_covers = record_topic_has_covers(&result->topic)};
     genesis_chain(copy->trust.genesis, &copy->facts.chain);
     copy_keep_certificate(copy, certificate);
-    if (!PLANTED_BUG(FOLLOWER_KEEPS_FIRST_ROSTER)) copy->roster = result->roster;
     return outcome;
 }
 
@@ -236,14 +217,17 @@ static struct copy_outcome copy_refusal(const char *why) { return (struct copy_o
 static struct copy_outcome copy_verify(struct verified_copy *copy, struct slice certificate, bool is_bare,
                                        uint64_t not_before_us) {
     const struct verify_policy policy = {
-        .pinned = &copy->roster, .wanted = WANTED_LIST, .topic = copy->trust.topic, .is_bare = is_bare};
+        .pinned = copy_roster(copy), .wanted = WANTED_LIST, .topic = copy->trust.topic, .is_bare = is_bare};
     enum verify_step step;
+    const char *fork = PLANTED_BUG(FOLLOWER_KEEPS_FIRST_ROSTER) ? NULL : copy_compare(copy, certificate);
+    if (fork != NULL) return copy_refusal(fork);
     if (verify_certificate(certificate, copy->trust.genesis, &policy, copy->scratch, sizeof copy->scratch,
                            &copy->result, &step) != STATUS_OK) {
         if (verify_is_foreign(certificate, copy->trust.genesis, copy->scratch, sizeof copy->scratch))
             return copy_refusal(
                 "it belongs to another group. If yours has gone on as a successor, get its new genesis.json from someone you trust");
-        if (step == VERIFY_PINNED && copy->facts.height > 0) return (struct copy_outcome){.verdict = COPY_NO_NEWER};
+        if (step == VERIFY_PINNED && copy->facts.height > 0)
+            return (struct copy_outcome){COPY_NO_NEWER, .why = verify_step_fault(step)};
         return copy_refusal(verify_step_fault(step));
     }
     if (copy->facts.height == 0 && copy->result.as_of_us < not_before_us)
@@ -287,23 +271,36 @@ struct copy_outcome copy_take(struct verified_copy *copy, struct slice file, uin
 
 /* Its life. */
 
+static void copy_begin(struct verified_copy *copy) {
+    struct roster founders;
+    struct hash chain;
+    roster_of(copy->trust.genesis, &founders);
+    genesis_chain(copy->trust.genesis, &chain);
+    trust_init(&copy->known, &chain, copy->trust.pinned != NULL ? copy->trust.pinned : &founders);
+}
+
 struct verified_copy *copy_new(const struct copy_trust *trust) {
     struct verified_copy *copy = calloc(1, sizeof *copy);
     CHECK(copy != NULL);
     copy->trust = *trust;
-    roster_of(trust->genesis, &copy->roster);
-    if (trust->pinned != NULL) copy->roster = *trust->pinned;
+    copy_begin(copy);
     return copy;
 }
 
-static void copy_release(struct verified_copy *copy) {
+static void copy_empty(struct verified_copy *copy) {
     copy_forget_swaps(copy);
     for (struct trie_leaf *leaf; (leaf = trie_next(&copy->trie, NULL)) != NULL; free(leaf))
         trie_remove(&copy->trie, &copy->nodes, &leaf->key);
+    copy->facts = (struct copy_facts){0};
+    trust_free(&copy->known);
+}
+
+static void copy_release(struct verified_copy *copy) {
+    copy_empty(copy);
     for (size_t i = 0; i < copy->slabs_count; i++) free(copy->slabs[i]);
     free(copy->slabs);
     free(copy->bare);
-    free(copy->handovers);
+    free(copy->fork);
     free(copy->successor);
 }
 
@@ -337,13 +334,49 @@ void copy_move(struct verified_copy *copy) {
     free(heir);
 }
 
+/* Histories. */
+
+const char *copy_fork(const struct verified_copy *copy) { return copy->fork; }
+
+void copy_set_fork(struct verified_copy *copy, const char *proof) {
+    free(copy->fork);
+    copy->fork = proof != NULL ? strdup(proof) : NULL;
+}
+
+static bool copy_forks(struct verified_copy *copy, const struct history *history) {
+    char *proof = trust_fork(&copy->known, history);
+    if (proof == NULL) return false;
+    free(copy->fork);
+    copy->fork = proof;
+    return true;
+}
+
+const char *copy_compare(struct verified_copy *copy, struct slice file) {
+    const struct history history = history_of(file);
+    return copy_forks(copy, &history) ? "it is of another history than the one that is trusted" : NULL;
+}
+
+enum status copy_learn(struct verified_copy *copy, const struct hash *chain, const struct history *history) {
+    if (copy->heir != NULL && hash_equal(chain, &copy->heir->known.chain)) copy = copy->heir;
+    if (!hash_equal(chain, &copy->known.chain)) return STATUS_WRONG_CHAIN;
+    if (!copy_forks(copy, history)) return trust_learn(&copy->known, history);
+    copy_empty(copy);
+    copy_begin(copy);
+    TRY(trust_learn(&copy->known, history));
+    return STATUS_FORKED;
+}
+
 /* Reading. */
+
+const struct trust *copy_known(const struct verified_copy *copy) { return &copy->known; }
 
 const struct verified_copy *copy_heir(const struct verified_copy *copy) { return copy->heir; }
 
 const struct genesis *copy_genesis(const struct verified_copy *copy) { return copy->trust.genesis; }
 
-const struct roster *copy_roster(const struct verified_copy *copy) { return &copy->roster; }
+const struct roster *copy_roster(const struct verified_copy *copy) {
+    return PLANTED_BUG(FOLLOWER_KEEPS_FIRST_ROSTER) ? &copy->known.first : &copy->known.newest;
+}
 
 const struct copy_facts *copy_facts(const struct verified_copy *copy) { return &copy->facts; }
 
@@ -378,8 +411,7 @@ static uint8_t *copy_bare_from(struct verified_copy *copy, uint64_t epoch, size_
     struct certificate certificate;
     MUST(certificate_read(slice_of(copy->bare, copy->bare_bytes), copy->scratch, sizeof copy->scratch, &certificate));
     certificate.first_epoch = epoch;
-    certificate.handovers =
-        copy_skip_lines(slice_of(copy->handovers, copy->handovers_bytes), epoch - copy_first_epoch(copy));
+    certificate.handovers = history_lines(&copy->known.history, epoch, copy->facts.epoch);
     return copy_spell(&certificate,
                       copy->bare_bytes + certificate.handovers.bytes + sizeof "first-epoch 18446744073709551615",
                       ret_bytes);
@@ -409,7 +441,7 @@ static bool copy_has_leftovers(const struct verified_copy *copy) {
 
 char *copy_certificate(struct verified_copy *copy, size_t *ret_bytes) {
     size_t bare_bytes;
-    uint8_t *bare = copy_bare_from(copy, copy_first_epoch(copy), &bare_bytes);
+    uint8_t *bare = copy_bare_from(copy, copy->known.first.epoch, &bare_bytes);
     size_t bytes = bare_bytes, at = certificate_entries_offset(slice_of(bare, bare_bytes));
     trie_each_after(&copy->trie, NULL, copy_count_leaf, &bytes);
     struct writer writer = writer_of(malloc(bytes), bytes);

@@ -1,12 +1,13 @@
 /* A delta has no proof of its own: it is right if the list that results has the root and the count that a quorum signed. So a
  * follower keeps the whole list in a trie, its **copy**, in which a change costs a few dozen hashes.
  *
- * Invariants: it is exactly the list of a certificate that verified. Within a chain its height never falls, and keys of an epoch before its
- * own no longer count. What is refused leaves it as it was. */
+ * Invariants: it is exactly the list of a certificate that verified. Within a chain its height never falls, and keys of an epoch before the
+ * newest that it knows no longer count. What is refused leaves the list as it was. */
 #ifndef FOLLOW_COPY_H
 #define FOLLOW_COPY_H
 
 #include "crypto/trie.h"
+#include "home/trust.h"
 #include "verifier/verify.h"
 
 /* What a follower believes without proof. All of it is borrowed. */
@@ -38,7 +39,7 @@ enum copy_verdict {
 struct copy_outcome {
     enum copy_verdict verdict;
     uint64_t height;     /* that was signed; 0: unknown */
-    const char *why;     /* of a misfit or a refusal, in static storage */
+    const char *why;     /* of a misfit, a refusal or an outdated roster, in static storage */
     uint64_t too_old_us; /* the date of a first list that is refused for it; else 0 */
     /* The rest is for COPY_NEWER, and valid until the next call. */
     struct copy_facts before;
@@ -55,6 +56,16 @@ void copy_free(struct verified_copy *copy);
  * list is better than the one that is held. */
 struct copy_outcome copy_take(struct verified_copy *copy, struct slice file, uint64_t not_before_us);
 
+/* Adds a history that is believed more than the list. STATUS_FORKED: the list was of another, and is dropped. STATUS_WRONG_CHAIN, or as
+ * trust_learn. */
+enum status copy_learn(struct verified_copy *copy, const struct hash *chain, const struct history *history) MUST_USE;
+/* Why any certificate is refused for its history, or NULL. If it forks, the proof is kept; copy_take does the same. */
+const char *copy_compare(struct verified_copy *copy, struct slice file);
+/* That proof, or NULL. */
+const char *copy_fork(const struct verified_copy *copy);
+/* Replaces it by a copy of this one, which may be NULL. */
+void copy_set_fork(struct verified_copy *copy, const char *proof);
+
 /* The group has gone on under this genesis, which is copied. The list stays until copy_take gets a whole one of that chain, whatever
  * its height. From then on the old chain's are refused. */
 void copy_await(struct verified_copy *copy, const struct genesis *genesis);
@@ -64,6 +75,8 @@ void copy_move(struct verified_copy *copy);
 const struct verified_copy *copy_heir(const struct verified_copy *copy);
 
 const struct genesis *copy_genesis(const struct verified_copy *copy);
+/* It can be ahead of the list. */
+const struct trust *copy_known(const struct verified_copy *copy);
 /* The newest that was verified. */
 const struct roster *copy_roster(const struct verified_copy *copy);
 const struct copy_facts *copy_facts(const struct verified_copy *copy);

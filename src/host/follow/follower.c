@@ -47,6 +47,7 @@ uint32_t follower_parts(const struct list_follower *follower, struct follower_pa
         const struct outlets_place *place = &follower->outlets.places[i];
         ret_parts[count++] = (struct follower_part){place->name, place->outlet->trouble(place->outlet)};
     }
+    ret_parts[count++] = (struct follower_part){"history", follower_history_trouble(follower)};
     return count;
 }
 
@@ -161,6 +162,7 @@ static void follower_store_news(struct list_follower *follower, const struct cop
     const struct hash *chain = &copy_facts(follower->copy)->chain;
     char digits[2 * HASH_BYTES + 1];
     journal_note(&follower->journal, follower->copy, outcome);
+    follower->is_history_unsaved |= outcome->is_anew || copy_facts(follower->copy)->epoch != outcome->before.epoch;
     if (lineage == NULL || outcome->before.height == 0 || hash_equal(&outcome->before.chain, chain)) return;
     lineage->is_unsaved |= !follower->journal.is_behind;
     bytes_to_hex(chain->bytes, HASH_BYTES, digits);
@@ -237,6 +239,7 @@ bool follower_run(struct list_follower *follower, uv_loop_t *loop) {
     if (follower->settings.lineage != NULL)
         journal_load_lineage(follower->journal.directory, follower->settings.lineage);
     journal_load(&follower->journal, follower->copy);
+    follower_load_history(follower);
     if (facts->height > 0)
         node_log(LOG_INFO, "height %" PRIu64 " from %s: %" PRIu64 " entries", facts->height,
                  follower->journal.directory, facts->entries);

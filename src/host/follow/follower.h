@@ -14,7 +14,7 @@
 #include "home/complaint.h"
 
 /* What can fail by itself. */
-enum { FOLLOWER_PARTS_MAX = OUTLETS_MAX + 5 };
+enum { FOLLOWER_PARTS_MAX = OUTLETS_MAX + 6 };
 struct follower_part {
     const char *name;
     const char *trouble; /* NULL: none */
@@ -25,6 +25,7 @@ struct list_follower {
     struct turns_settings settings;
     uint64_t expire_us; /* UINT64_MAX: never */
     struct verified_copy *copy;
+    const struct trust *given; /* by the owner */
     struct journal journal;
     struct outlets outlets;
     struct list_mirror *mirror; /* may be NULL */
@@ -37,8 +38,8 @@ struct list_follower {
 
     struct host_allowed allowed; /* the caller frees it */
     struct lifted lifted;
-    bool is_allowed_unshown, is_allowed_unsaved, are_settings_unsaved;
-    struct config_detail files_trouble; /* of those three; empty: none */
+    bool is_allowed_unshown, is_allowed_unsaved, are_settings_unsaved, is_history_unsaved;
+    struct config_detail files_trouble; /* of those; empty: none */
     char trouble[STORED_TROUBLE_BYTES]; /* the first of its parts', at the last tick */
 
     struct turns *turns;
@@ -46,6 +47,7 @@ struct list_follower {
     uint64_t ticks;
     uint64_t changes;
     bool has_had_news; /* since the last tick */
+    bool has_fork;
     bool is_stale;
     bool are_turns_done;
     bool is_ending;
@@ -68,6 +70,12 @@ void follower_save_files(struct list_follower *follower);
 overlay_listener follower_name_entry;
 void follower_on_override(void *context, enum override_origin origin, const struct override *before,
                           const struct override *after);
+
+/* memory.c. Once the list is loaded. */
+void follower_load_history(struct list_follower *follower);
+void follower_save_history(struct list_follower *follower);
+/* NULL: none. */
+const char *follower_history_trouble(const struct list_follower *follower);
 
 /* UINT64_MAX without a list. One from the future is new. */
 uint64_t follower_age_us(const struct list_follower *follower);

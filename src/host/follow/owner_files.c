@@ -123,6 +123,7 @@ void follower_save_files(struct list_follower *follower) {
         lineage_put(lineage, &text);
         lineage->is_unsaved = !follower_save(follower, LINEAGE_FILE, 0600, &text);
     }
+    follower_save_history(follower);
     if (follower->lifted.is_unsaved) {
         struct text text = {0};
         lifted_put(&follower->lifted, host_clock_us() / 1000000, &text);

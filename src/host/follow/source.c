@@ -40,6 +40,14 @@ struct source_request source_ask(struct list_source *source, const struct verifi
     return request;
 }
 
+/* A subject that nothing covers. A web server ignores it, and sends the list. */
+struct source_request source_ask_history(struct slice topic) {
+    struct source_request request = {.condition = ""};
+    (void)snprintf(request.path, sizeof request.path, "/v1/topics/%.*s/certificate?subject=-", (int)topic.bytes,
+                   (const char *)topic.data);
+    return request;
+}
+
 static enum source_verdict source_turn(struct list_source *source, enum source_step step,
                                        enum source_verdict verdict) {
     source->step = step;
@@ -82,6 +90,8 @@ static enum source_verdict source_judge(struct list_source *source, const struct
         if (height == source->from || source->step == SOURCE_LIST) return SOURCE_REFUSED;
         return source_turn(source, source->is_mirror ? SOURCE_LIST : SOURCE_CHANGES, SOURCE_GO_ON);
     }
+    /* Its roster is outdated, as that of an honest member can be. */
+    if (outcome->why != NULL && height == source->from && source->step != SOURCE_DELTA) return SOURCE_FAILED;
     if (source->step == SOURCE_DELTA)
         return height >= source->to ? source_plan_mirror(source, height) : SOURCE_REFUSED;
     if (outcome->height <= source->from || source->lacks_deltas) return source_rest(source);

@@ -61,6 +61,8 @@ static inline struct list_source source_new(struct lineage *lineage) {
 
 struct source_request source_ask(struct list_source *source, const struct verified_copy *copy, struct slice topic,
                                  bool waits);
+/* For a small certificate with all handovers, from a source of any kind. */
+struct source_request source_ask_history(struct slice topic);
 /* The list may have moved on since the request. `not_before_us` is for copy_take. After SOURCE_FAILED or SOURCE_REFUSED, begin
  * with a new source. */
 struct source_result source_hear(struct list_source *source, struct verified_copy *copy,

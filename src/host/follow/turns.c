@@ -8,6 +8,7 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "codec/rfc3339.h"
+#include "follow/canvass.h"
 #include "follow/host_clock.h"
 #include "home/complaint.h"
 #include "home/log.h"
@@ -29,6 +30,15 @@ enum { TURNS_LEAD_MS = 500 };
 enum { TURNS_QUIET_BYTES_MAX = 64 << 10 };
 /* A fetcher keeps the addresses that it has looked up at its start, and a mirror may move while its old server still answers. */
 enum { TURNS_FETCHER_LIFE_MS = 15 * 60 * 1000 };
+/* A source that keeps failing is asked for its history this often. */
+enum { TURNS_PROBE_MS = 10 * 60 * 1000 };
+/* A canvass waits for silent sources for an interval, and at least this long. */
+enum { TURNS_CANVASS_MS_MIN = 2000 };
+/* The second is how a member meets a height that it does not have. */
+enum { TURNS_HTTP_OK = 200, TURNS_HTTP_TOO_EARLY = 409 };
+
+/* A request for a source's history, which goes outside its turn. */
+enum turns_probe { PROBE_NONE, PROBE_WANTED, PROBE_ASKED };
 
 struct turns_place {
     struct turns *turns;
@@ -46,6 +56,11 @@ struct turns_place {
     uint64_t due_ms;
     uint64_t retry_ms;
     char refusal[SOURCE_WHY_BYTES]; /* of its last answer; empty: it was not refused */
+    enum turns_probe probe;
+    uint64_t probe_due_ms;
+    uint8_t *held; /* its first list, during a canvass; or NULL */
+    size_t held_bytes;
+    char held_condition[CLIENT_CONDITION_BYTES];
 };
 
 struct turns {
@@ -56,8 +71,10 @@ struct turns {
     uv_timer_t timer;
     struct turns_place *leader, *scout; /* the same only if there is one source */
     uint64_t turn_ends_ms;
-    uint32_t answers;    /* with `is_once` */
-    uint64_t give_up_ms; /* on the second of them */
+    uint32_t answers;         /* with `is_once` */
+    uint64_t give_up_ms;      /* on the second of them */
+    struct canvass *canvass;  /* NULL once there is a history to go by */
+    uint64_t canvass_ends_ms; /* UINT64_MAX while no list is held */
     uint32_t count;
     struct turns_place places[];
 };
@@ -74,6 +91,7 @@ static void turns_rest(struct turns_place *place) {
     if (place->fetcher != NULL) fetcher_close(place->fetcher);
     place->fetcher = NULL;
     place->is_asked = false;
+    if (place->probe == PROBE_ASKED) place->probe = PROBE_WANTED;
 }
 
 /* The next one in the round that can be asked now, or else the one that can be asked first. */
@@ -154,6 +172,7 @@ static void turns_on_entered(void *context, unsigned missing) {
 
 static void turns_on_failure(void *context, const char *why) {
     struct turns_place *place = context;
+    place->probe = PROBE_NONE;
     turns_fail(place, why, false);
     turns_arrange_soon(place->turns);
 }
@@ -168,16 +187,23 @@ static void turns_put_dates(struct source_result *result, uint64_t now_us) {
                    rfc3339_put(now_us, RFC3339_SECONDS, now));
 }
 
-static void turns_on_answer(void *context, const struct source_answer *answer) {
-    struct turns_place *place = context;
+static void turns_doubt(struct turns_place *place) {
+    uint64_t now_ms = turns_now_ms(place->turns);
+    if (now_ms < place->probe_due_ms) return;
+    place->probe = PROBE_WANTED;
+    place->probe_due_ms = now_ms + TURNS_PROBE_MS;
+}
+
+static void turns_take_answer(struct turns_place *place, const struct source_answer *answer) {
     struct turns *turns = place->turns;
     uint64_t now_us = host_clock_us();
     bool asks_successors = place->source.step == SOURCE_SUCCESSORS;
     struct source_result result =
         source_hear(&place->source, turns->copy, answer, now_us - num_min_u64(now_us, turns->settings->max_age_us));
     if (result.outcome.too_old_us > 0) turns_put_dates(&result, now_us);
-    place->is_asked = false;
-    place->record.bytes += answer->body.bytes;
+    /* A delta leaves out the handovers at which it may have forked. */
+    if (answer->status == TURNS_HTTP_TOO_EARLY || (result.outcome.why != NULL && delta_is_named(answer->body)))
+        turns_doubt(place);
     if (asks_successors && place->source.lineage->is_unsaved) turns->listener->on_lineage(turns->context);
     if (result.outcome.verdict == COPY_NEWER) {
         turns_promote(turns, place);
@@ -188,7 +214,89 @@ static void turns_on_answer(void *context, const struct source_answer *answer) {
     else
         turns_succeed(place, result.verdict, answer->body.bytes);
     if (result.outcome.verdict != COPY_NEWER) turns_hold_back(place, result.verdict, answer->body.bytes);
-    turns_arrange_soon(turns);
+}
+
+/* Histories. */
+
+static bool turns_vote(struct turns_place *place, struct slice file) {
+    struct turns *turns = place->turns;
+    return turns->canvass != NULL &&
+           canvass_hear(turns->canvass, (uint32_t)(place - turns->places), copy_known(turns->copy), file);
+}
+
+static void turns_take_probe(struct turns_place *place, struct slice file) {
+    const char *why = copy_compare(place->turns->copy, file);
+    place->probe = PROBE_NONE;
+    if (why != NULL)
+        turns_fail(place, why, true);
+    else
+        (void)turns_vote(place, file);
+}
+
+static void turns_hold(struct turns_place *place, const struct source_answer *answer) {
+    struct turns *turns = place->turns;
+    place->held_bytes = answer->body.bytes;
+    place->held = malloc(place->held_bytes);
+    CHECK(place->held != NULL);
+    memcpy(place->held, answer->body.data, place->held_bytes);
+    (void)snprintf(place->held_condition, sizeof place->held_condition, "%s", answer->condition);
+    if (turns->canvass_ends_ms == UINT64_MAX) {
+        turns->canvass_ends_ms =
+            turns_now_ms(turns) + num_max_u64(turns->settings->interval_ms, TURNS_CANVASS_MS_MIN);
+        for (uint32_t i = 0; i < turns->count; i++)
+            if (turns->places[i].probe == PROBE_NONE) turns->places[i].probe = PROBE_WANTED;
+    }
+    place->probe = PROBE_NONE;
+}
+
+static void turns_release(struct turns_place *place, bool has_history) {
+    if (place->held == NULL) return;
+    if (has_history)
+        turns_take_answer(place, &(struct source_answer){TURNS_HTTP_OK, place->held_condition,
+                                                         .body = slice_of(place->held, place->held_bytes)});
+    else
+        turns_fail(place, "as many sources show another history, so neither is taken; " TRUST_REMEDY, false);
+    free(place->held);
+    place->held = NULL;
+}
+
+static bool turns_are_probing(const struct turns *turns) {
+    for (uint32_t i = 0; i < turns->count; i++)
+        if (turns->places[i].probe != PROBE_NONE) return true;
+    return false;
+}
+
+static void turns_end_canvass_if_due(struct turns *turns) {
+    bool is_sure;
+    if (turns->canvass_ends_ms == UINT64_MAX) return;
+    const struct trust *winner = canvass_winner(turns->canvass, &is_sure);
+    if (!is_sure && turns_are_probing(turns) && turns_now_ms(turns) < turns->canvass_ends_ms) return;
+    turns->canvass_ends_ms = UINT64_MAX;
+    if (canvass_proof(turns->canvass) != NULL) copy_set_fork(turns->copy, canvass_proof(turns->canvass));
+    /* A successor's list needs no canvass, and may have come meanwhile. */
+    bool has_history = copy_facts(turns->copy)->height > 0 ||
+                       (winner != NULL && copy_learn(turns->copy, &winner->chain, &winner->history) == STATUS_OK);
+    if (has_history) {
+        canvass_free(turns->canvass);
+        turns->canvass = NULL;
+    }
+    for (uint32_t i = 0; i < turns->count; i++) turns_release(&turns->places[i], has_history);
+}
+
+static void turns_on_answer(void *context, const struct source_answer *answer) {
+    struct turns_place *place = context;
+    struct verified_copy *copy = place->turns->copy;
+    bool is_first = answer->status == TURNS_HTTP_OK && copy_facts(copy)->height == 0;
+    place->is_asked = false;
+    place->record.bytes += answer->body.bytes;
+    if (place->probe == PROBE_ASKED)
+        turns_take_probe(place, answer->body);
+    else if (is_first && place->source.step == SOURCE_LIST && copy_compare(copy, answer->body) == NULL &&
+             turns_vote(place, answer->body))
+        turns_hold(place, answer);
+    else
+        turns_take_answer(place, answer);
+    turns_arrange_soon(place->turns);
 }
 
 static const struct fetcher_listener turns_fetcher_listener = {turns_on_entered, turns_on_answer, turns_on_failure};
@@ -223,7 +331,10 @@ static void turns_ask(struct turns_place *place) {
         return;
     }
     bool waits = !settings->is_once && place->refusal[0] == '\0';
-    struct source_request request = source_ask(&place->source, turns->copy, settings->topic, waits);
+    if (place->probe == PROBE_WANTED) place->probe = PROBE_ASKED;
+    struct source_request request = place->probe == PROBE_ASKED
+                                        ? source_ask_history(settings->topic)
+                                        : source_ask(&place->source, turns->copy, settings->topic, waits);
     turns_put_remark(place, request.remark);
     place->is_asked = true;
     place->may_wait = place->source.step == SOURCE_CHANGES && waits;
@@ -234,7 +345,8 @@ static void turns_ask(struct turns_place *place) {
 static uint64_t turns_tend(struct turns_place *place) {
     const struct turns *turns = place->turns;
     bool has_turn = place == turns->leader || place == turns->scout;
-    if (place->is_asked || place->is_done) return UINT64_MAX;
+    if (!place->is_asked && place->probe == PROBE_WANTED) turns_ask(place);
+    if (place->is_asked || place->is_done || turns->canvass_ends_ms != UINT64_MAX) return UINT64_MAX;
     if (!has_turn && !place->is_midway) {
         turns_rest(place);
         return UINT64_MAX;
@@ -246,19 +358,23 @@ static uint64_t turns_tend(struct turns_place *place) {
 static bool turns_are_done(const struct turns *turns) {
     uint32_t done = 0;
     for (uint32_t i = 0; i < turns->count; i++) done += turns->places[i].is_done;
-    return done == turns->count || turns->answers >= 2 || turns_now_ms(turns) >= turns->give_up_ms;
+    if (turns->canvass_ends_ms != UINT64_MAX) return false;
+    if (turns_now_ms(turns) >= turns->give_up_ms) return true;
+    return (done == turns->count || turns->answers >= 2) && !turns_are_probing(turns);
 }
 
 static void turns_arrange(uv_timer_t *timer) {
     struct turns *turns = timer->data;
     uint64_t now_ms = turns_now_ms(turns);
+    turns_end_canvass_if_due(turns);
     if (turns_are_done(turns)) {
         for (uint32_t i = 0; i < turns->count; i++) turns_rest(&turns->places[i]);
         turns->listener->on_done(turns->context, turns->answers > 0);
         return;
     }
     if (now_ms >= turns->turn_ends_ms) turns_pass_on(turns);
-    uint64_t next_ms = num_min_u64(turns->turn_ends_ms, turns->give_up_ms);
+    uint64_t next_ms = num_min_u64(turns->turn_ends_ms,
+                                   turns->canvass_ends_ms != UINT64_MAX ? turns->canvass_ends_ms : turns->give_up_ms);
     for (uint32_t i = 0; i < turns->count; i++) next_ms = num_min_u64(next_ms, turns_tend(&turns->places[i]));
     if (!uv_is_active((uv_handle_t *)timer))
         MUST(uv_timer_start(timer, turns_arrange, next_ms - num_min_u64(next_ms, now_ms), 0));
@@ -270,8 +386,13 @@ struct turns *turns_start(uv_loop_t *loop, const struct turns_settings *settings
                           const struct turns_listener *listener, void *context) {
     struct turns *turns = calloc(1, sizeof *turns + settings->targets_count * sizeof *turns->places);
     CHECK(turns != NULL && settings->targets_count > 0);
-    *turns =
-        (struct turns){settings, copy, listener, context, .give_up_ms = UINT64_MAX, .count = settings->targets_count};
+    *turns = (struct turns){settings,
+                            copy,
+                            listener,
+                            context,
+                            .give_up_ms = UINT64_MAX,
+                            .canvass_ends_ms = UINT64_MAX,
+                            .count = settings->targets_count};
     for (uint32_t i = 0; i < turns->count; i++)
         turns->places[i] = (struct turns_place){
             .turns = turns, .target = &settings->targets[i], .source = source_new(i == 0 ? settings->lineage : NULL)};
@@ -280,8 +401,10 @@ struct turns *turns_start(uv_loop_t *loop, const struct turns_settings *settings
     turns->timer.data = turns;
     turns->leader = turns->scout = turns->places;
     turns_pass_on(turns);
-    if (copy_facts(copy)->height == 0 && turns->scout != turns->leader)
+    if (copy_facts(copy)->height == 0 && turns->scout != turns->leader) {
         turns->scout->due_ms = turns_now_ms(turns) + TURNS_LEAD_MS;
+        turns->canvass = canvass_new(turns->count);
+    }
     turns_arrange_soon(turns);
     return turns;
 }
@@ -302,5 +425,7 @@ static void turns_on_closed(uv_handle_t *handle) { free(handle->data); }
 
 void turns_close(struct turns *turns) {
     for (uint32_t i = 0; i < turns->count; i++) turns_rest(&turns->places[i]);
+    for (uint32_t i = 0; i < turns->count; i++) free(turns->places[i].held);
+    canvass_free(turns->canvass);
     uv_close((uv_handle_t *)&turns->timer, turns_on_closed);
 }

@@ -1,6 +1,8 @@
 /* Any source may be slow, stale or lying, and a silent one looks like a quiet list. But to ask all would multiply the traffic. So
  * two are asked at a time: the **leader**, which was the last to bring news, and a **scout**, whose place goes round the others.
- * One bad source delays a change by a fifth of a second at most, and each further one by a turn. */
+ * One bad source delays a change by a fifth of a second at most, and each further one by a turn.
+ *
+ * A first list is held until the others have shown their histories (follow/canvass.h). So does a source whose answer does not fit ours. */
 #ifndef FOLLOW_TURNS_H
 #define FOLLOW_TURNS_H
 

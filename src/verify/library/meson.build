@@ -1,6 +1,6 @@
 # libcredimus: the public headers as a shared and as a static library. Inside the house its sources are a room like any other,
 # so that tests can link them; what is installed shows no name but credimus_*, and brings a check_failed of its own.
-library_sources = files('evidence.c', 'genesis.c', 'receipt.c', 'verify.c', 'version.c')
+library_sources = files('evidence.c', 'genesis.c', 'history.c', 'receipt.c', 'verify.c', 'version.c')
 library_lib = static_library('library', library_sources, c_args: version_argument,
   include_directories: wing_includes,
   dependencies: [verifier_dep])

@@ -53,6 +53,7 @@ static enum status step_epoch(struct inquiry *inquiry) {
     struct roster *roster = &inquiry->result.roster;
     roster_of(inquiry->genesis, roster);
     if (inquiry->policy->pinned != NULL) *roster = *inquiry->policy->pinned;
+    inquiry->result.is_founder_alone = roster_heads(roster) == 1;
     struct slice rest = certificate->handovers, bytes;
     for (uint64_t ended = certificate->first_epoch; rest.bytes > 0; ended++) {
         struct handover handover;

@@ -116,6 +116,7 @@ struct verify_result {
     struct record_belief belief;           /* all zeros for a snapshot, an absence or a list */
     bool is_verdict;                       /* a logged verdict; otherwise the question's state at that height */
     struct roster roster;                  /* of the checkpoint's epoch, derived through the handovers */
+    bool is_founder_alone;                 /* the roster that was trusted has one key, which can sign any history */
     struct checkpoint checkpoint;
     uint32_t signers;
     struct member_set who;
