@@ -108,9 +108,55 @@ class ListMeaning(ListCase):
         cluster.wait_until(lambda: fetch(f"{self.path}/list", token)[0] == 200, "the token is known")
         for query in "best=20", "format=ranked":
             self.assertEqual(fetch(f"{self.path}/list?{query}", token)[0], 403)
-        for query in "best=0", "best=x", "best=4294967296", "format=entries&best=1":
+        for query in "best=0", "best=x", "best=4294967296", "format=entries&best=1", "best=1&rank=x":
             self.assertIn(fetch(f"{self.path}/list?{query}")[0], (400, 422))
         self.command("export", "--best", "20", expect=2)
+        self.command("export", "--format", "list", "--best", "20", "--rank", "x", expect=2)
+        self.command("export", "--format", "list", "--rank", "foresight", expect=2)
+
+    def span(self, block: int, count: int) -> list[str]:
+        return [f"2001:db8:{block}::{i + 1:x}" for i in range(count)]
+
+    def best(self, count: int, rank: str = "foresight") -> set[str]:
+        """A member ranks anew once the list has changed."""
+        return set(entries(self.command("export", "--format", "list", "--best", str(count), "--rank", rank)))
+
+    def take_two_witnesses(self) -> None:
+        for member in cluster.members[:3]:
+            cluster.run("topic", "propose", member.directory, self.topic, "--witnesses", "2")
+        cluster.settle()
+
+    def test_a_copier_gains_no_say_in_the_best(self) -> None:
+        """Member 1 sees attackers before this one, 2 sees others, and 3 copies this one and pads."""
+        met, alone, coming, stale = self.span(1, 20), self.span(2, 200), self.span(9, 20), self.span(3, 300)
+        self.take_two_witnesses()
+        self.report(met, [1, 0])
+        self.report(alone, [0])
+        self.report(coming, [1, 2])
+        self.report(stale, [2])
+        self.report(met + alone + stale[:100], [3])
+        self.report(["2001:db8:4::/48"], [3])
+        self.assertEqual(self.best(40), {*met, *coming})
+        self.assertNotEqual(self.best(40, "overlap"), {*met, *coming})
+        # Neither a renewal nor a blanket cover makes the copier the earlier one, and a restart forgets nothing.
+        self.report(alone, [0], llr="3")
+        self.report(self.span(4, 200), [0])
+        first.kill(signal.SIGTERM)
+        first.start()
+        cluster.settle()
+        self.report(["192.0.2.1"], [2, 3])
+        self.assertEqual(self.best(40), {*met, *coming})
+
+    def test_common_sources_are_one_voice_in_the_best(self) -> None:
+        public, met, coming = self.span(1, 100), self.span(8, 20), self.span(9, 20)
+        self.take_two_witnesses()
+        self.report(public, [2, 3, 1, 0], observation="@public")
+        self.report(met, [1, 0])
+        self.report(coming, [1, 2])
+        self.assertEqual(self.best(40), {*met, *coming})
+        self.report(public[:80], [0])
+        self.report(["192.0.2.1"], [2, 3])
+        self.assertEqual(self.best(100), set(public))
 
     def test_a_member_counts_what_the_list_had_before_it_came(self) -> None:
         def own() -> tuple[int, int]:

@@ -42,7 +42,8 @@ enum {
     OPTION_INCOMPLETE,
     OPTION_TOPIC,
     OPTION_MIN_SUPPORT,
-    OPTION_BEST
+    OPTION_BEST,
+    OPTION_RANK
 };
 
 enum { PAGE = 500, TRIES = 3, PATH_BYTES = 4096, HEX_BYTES = 65 };
@@ -60,6 +61,7 @@ static const struct option_spec options[] = {
     {"topic", "NAME", "export only this topic (default for block lists: " TOPIC_THREATS ")", 0},
     {"min-support", "N", "export only what has at least this support", 0},
     {"best", "N", "block lists: only the N entries that matter most to this member", 0},
+    {"rank", "BY", "with --best: foresight, which a copier can't spoil, or overlap (default: overlap)", 0},
     LIST_OUTPUT_OPTIONS,
     {0},
 };
@@ -548,7 +550,14 @@ static int export_list(const struct invocation *invocation) {
     uint64_t best;
     int code = option_number(invocation, OPTION_BEST, 1, UINT32_MAX, 0, &best);
     if (code != COMMAND_DONE) return code;
-    return topic_list_export(invocation, option_text(invocation, OPTION_TOPIC, TOPIC_THREATS), (uint32_t)best);
+    const char *rank = option_text(invocation, OPTION_RANK, "overlap");
+    bool is_by_foresight = strcmp(rank, "foresight") == 0;
+    if (!is_by_foresight && strcmp(rank, "overlap") != 0)
+        return command_misuse(invocation, "--rank takes foresight or overlap");
+    if (best == 0 && option_given(invocation, OPTION_RANK))
+        return command_misuse(invocation, "--rank needs --best N");
+    return topic_list_export(invocation, option_text(invocation, OPTION_TOPIC, TOPIC_THREATS), (uint32_t)best,
+                             is_by_foresight);
 }
 
 /* A mistyped topic would otherwise give an empty export. */
@@ -556,8 +565,9 @@ static int export_read_filters(struct export *export) {
     const struct invocation *invocation = export->invocation;
     const char *topic = option_text(invocation, OPTION_TOPIC, NULL);
     struct reply reply;
-    if (option_given(invocation, OPTION_BEST))
-        return command_misuse(invocation, "--best needs --format " LIST_OUTPUT_FORMATS);
+    for (uint32_t i = OPTION_BEST; i <= OPTION_RANK; i++)
+        if (option_given(invocation, i))
+            return command_misuse(invocation, "--%s needs --format " LIST_OUTPUT_FORMATS, options[i].name);
     int code = list_output_refuse_options(invocation);
     if (code == COMMAND_DONE)
         code = option_number(invocation, OPTION_MIN_SUPPORT, 0, MEMBERS_MAX, 0, &export->min_support);

@@ -6,6 +6,8 @@
 #include "publish/cutouts.h"
 #include "wire/line.h"
 
+#define TOPIC_LIST_ENTRIES "/list?format=entries"
+
 int topic_list_get(const struct invocation *invocation, const char *topic, const char *resource,
                    struct reply *ret_reply) {
     char path[128];
@@ -55,11 +57,11 @@ static enum status topic_list_read(struct slice text, const struct blocklist_cho
 }
 
 /* `choice` is told of the topic before the first visit. */
-static int topic_list_each(const struct invocation *invocation, const char *topic, struct blocklist_choice *choice,
-                           topic_list_visit *visit, void *context, enum marking *ret_marking) {
+static int topic_list_each(const struct invocation *invocation, const char *topic, const char *resource,
+                           struct blocklist_choice *choice, topic_list_visit *visit, void *context,
+                           enum marking *ret_marking) {
     struct reply reply;
-    int code =
-        topic_list_get(invocation, topic, choice->best > 0 ? "/list?format=ranked" : "/list?format=entries", &reply);
+    int code = topic_list_get(invocation, topic, resource, &reply);
     if (code != COMMAND_DONE) return code;
     choice->has_covers = reply.has_covers;
     choice->witnesses = reply.witnesses;
@@ -80,13 +82,15 @@ static void topic_list_add(void *list, const struct list_entry *entry, uint32_t 
     blocklist_add_ranked(list, entry, rank);
 }
 
-int topic_list_export(const struct invocation *invocation, const char *topic, uint32_t best) {
+int topic_list_export(const struct invocation *invocation, const char *topic, uint32_t best, bool is_by_foresight) {
+    const char *ranked = is_by_foresight ? "/list?format=ranked&rank=foresight" : "/list?format=ranked";
     struct list_output output;
     enum marking marking = MARKING_GREEN;
     int code = list_output_open(invocation, allow_fetch, &output);
     output.list.choice.best = best;
     if (code == COMMAND_DONE)
-        code = topic_list_each(invocation, topic, &output.list.choice, topic_list_add, &output.list, &marking);
+        code = topic_list_each(invocation, topic, best > 0 ? ranked : TOPIC_LIST_ENTRIES, &output.list.choice,
+                               topic_list_add, &output.list, &marking);
     if (code == COMMAND_DONE) code = list_output_write(&output, slice_of_text(topic), marking);
     list_output_close(&output);
     return code;
@@ -100,7 +104,7 @@ static void topic_list_add_hole(void *holes, const struct list_entry *entry, uin
 int topic_list_holes(const struct invocation *invocation, const char *topic, struct prefixes *holes) {
     enum marking marking;
     struct blocklist_choice choice = {0};
-    int code = topic_list_each(invocation, topic, &choice, topic_list_add_hole, holes, &marking);
+    int code = topic_list_each(invocation, topic, TOPIC_LIST_ENTRIES, &choice, topic_list_add_hole, holes, &marking);
     if (!choice.has_covers) holes->count = 0;
     cutouts_sort(holes);
     return code;

@@ -4,6 +4,7 @@
 
 #include "base/check.h"
 #include "crypto/sha256.h"
+#include "http/best.h"
 #include "http/resource.h"
 #include "wire/line.h"
 
@@ -17,8 +18,9 @@ struct list_draft {
     struct text entries;
     struct slice rest; /* of them */
     struct blocklist list;
-    struct stances_kinds kinds;
-    struct text ranked; /* the entries, for format=ranked */
+    struct stances_kinds kinds; /* for ranks by overlap */
+    struct best_voices voices;  /* by foresight */
+    struct text ranked;         /* the entries, for format=ranked */
 };
 
 /* Arguments. */
@@ -55,6 +57,12 @@ static enum status list_file_take_best(struct request *request, const char *valu
     return STATUS_OK;
 }
 
+static enum status list_file_take_rank(struct request *request, const char *value) {
+    request->list.is_by_foresight = strcmp(value, "foresight") == 0;
+    return request->list.is_by_foresight || strcmp(value, "overlap") == 0 ? STATUS_OK : STATUS_BAD_VALUE;
+}
+
+const struct argument_kind list_file_rank = {list_file_take_rank, "foresight or overlap"};
 const struct argument_kind list_file_best = {list_file_take_best, "a whole number from 1"};
 const struct argument_kind list_file_format = {
     list_file_take_format,
@@ -70,10 +78,11 @@ static struct list_file list_file_wanted(const struct request *request, const st
     char kind[TOPIC_NAME_BYTES_MAX + 80];
     const struct blocklist_choice *choice = &request->list.choice;
     struct list_file file = {.root = topic->list, .height = machine_height(http_machine(request->http))};
-    (void)snprintf(kind, sizeof kind, "%s %u %d %u %u %u %d %d %u %d %u", request->topic,
+    (void)snprintf(kind, sizeof kind, "%s %u %d %u %u %u %d %d %u %d %u %d", request->topic,
                    (unsigned)topic->terms.marking, request->list.is_raw, (unsigned)choice->format,
                    blocklist_types(choice), choice->min_support, choice->takes_disputed,
-                   record_topic_has_covers(topic), topic->witnesses, request->list.has_ranks, choice->best);
+                   record_topic_has_covers(topic), topic->witnesses, request->list.has_ranks, choice->best,
+                   request->list.is_by_foresight && lists_wants_ranks(&request->list));
     sha256_of(slice_of_text(kind), &file.kind);
     return file;
 }
@@ -162,6 +171,12 @@ static struct list_draft *list_file_begin(const struct request *request) {
     return draft;
 }
 
+static uint32_t list_file_rank_of(const struct request *request, const struct list_draft *draft,
+                                  struct slice subject) {
+    return request->list.is_by_foresight ? best_rank(request, &draft->voices, subject)
+                                         : stances_rank(request, &draft->kinds, subject);
+}
+
 static bool list_file_portion(struct request *request) {
     struct lists *lists = http_lists(request->http);
     if (!request->has_begun) {
@@ -171,8 +186,11 @@ static bool list_file_portion(struct request *request) {
     struct list_draft *draft = lists->draft;
     bool has_ranks = lists_wants_ranks(&request->list);
     if ((request->list.is_raw && !has_ranks) || draft->entries.failed) return true;
-    if (has_ranks && !draft->kinds.is_whole) {
-        stances_count_kinds(request, &draft->kinds);
+    if (has_ranks && !draft->kinds.is_whole && !draft->voices.is_whole) {
+        if (request->list.is_by_foresight)
+            best_weigh_voices(request, &draft->voices);
+        else
+            stances_count_kinds(request, &draft->kinds);
         return false;
     }
     for (unsigned i = 0; i < ENTRIES_PER_PORTION && draft->rest.bytes > 0; i++) {
@@ -180,7 +198,7 @@ static bool list_file_portion(struct request *request) {
         struct slice line;
         MUST(line_take(&draft->rest, &line));
         MUST(list_entry_read(line, &entry));
-        uint32_t rank = has_ranks ? stances_rank(request, &draft->kinds, entry.subject) : 0;
+        uint32_t rank = has_ranks ? list_file_rank_of(request, draft, entry.subject) : 0;
         if (request->list.is_raw)
             text_format(&draft->ranked, "%u\t%.*s\n", rank, (int)line.bytes, (const char *)line.data);
         else

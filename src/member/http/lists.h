@@ -13,9 +13,10 @@ struct situation;
 /* The part of a request. */
 struct lists_wanted {
     struct blocklist_choice choice;
-    bool is_raw;     /* the entries as they are */
-    bool has_ranks;  /* and each with its rank */
-    bool may_be_old; /* an overlap */
+    bool is_raw;          /* the entries as they are */
+    bool has_ranks;       /* and each with its rank */
+    bool is_by_foresight; /* ranks are those of http/best.h, and not of publish/ranking.h */
+    bool may_be_old;      /* an overlap */
 };
 
 /* Ranks tell of the reports behind the entries, and of this member's own. */
@@ -59,7 +60,7 @@ struct lists {
 };
 
 extern const struct argument_kind list_file_format, list_file_type, list_file_support, list_file_disputed,
-    list_file_best;
+    list_file_best, list_file_rank;
 void list_file_handle(struct request *request);
 void list_file_free(struct lists *lists);
 

@@ -123,7 +123,7 @@ const struct route routes[] = {
     {"GET", "/v1/topics/{topic}/list", ROLE_LIST, .handle = list_file_handle, .keys = {key_topic}, .takes_basic = true,
         .arguments = {{"format", &list_file_format, "list"}, {"type", &list_file_type, NULL},
                       {"min_support", &list_file_support, "0"}, {"disputed", &list_file_disputed, "false"},
-                      {"best", &list_file_best, NULL}}},
+                      {"best", &list_file_best, NULL}, {"rank", &list_file_rank, "overlap"}}},
     {"GET", "/v1/topics/{topic}/overlap", ROLE_READ, .handle = stances_handle_overlap, .keys = {key_topic},
         .arguments = {{"cached", &stances_cached, "false"}}},
     {"GET", "/v1/topics/{topic}/witnesses", ROLE_READ, .handle = witnesses_handle, .keys = {key_topic}},

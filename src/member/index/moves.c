@@ -16,6 +16,7 @@ struct moves_of_topic {
     size_t name_bytes;
     uint64_t counts[MOVE_KINDS];
     struct text names[MOVE_KINDS]; /* one a line */
+    uint64_t foretold[MEMBERS_MAX];
 };
 
 /* Writing. */
@@ -48,7 +49,8 @@ void moves_note(struct moves *moves, const struct machine_change *change) {
     if (is != LIST_ABSENT) moves_add(moves, change->belief, is == LIST_LISTED ? MOVE_ADDED : MOVE_DISPUTED);
 }
 
-static bool moves_is_accusing(const struct item_tell *tell) {
+bool moves_is_listing(const struct item_tell *tell) {
+    if (tell->is_value || tell->marks.reach == REACH_ONLY_BELOW) return false;
     for (uint32_t i = 1; i < tell->loglik_count; i++)
         if (tell->loglik[i] >= tell->loglik[0]) return false;
     return tell->loglik_count > 1 || tell->loglik[0] > 0;
@@ -59,7 +61,7 @@ void moves_note_report(struct moves *moves, const struct machine *machine, uint3
     struct item_subject subject = tell->subject;
     struct machine_finding finding;
     uint64_t index;
-    if (tell->is_value || tell->marks.reach == REACH_ONLY_BELOW || !moves_is_accusing(tell)) return;
+    if (!moves_is_listing(tell)) return;
     if (subject.topic.bytes == 0) {
         if (machine_find_question(machine, &tell->question, &index) != STATUS_OK || !machine_is_subject(index))
             return;
@@ -70,6 +72,12 @@ void moves_note_report(struct moves *moves, const struct machine *machine, uint3
     struct moves_of_topic *topic = moves_of(moves, subject.topic);
     topic->counts[MOVE_REPORTED]++;
     topic->counts[MOVE_FORESEEN] += finding.place == LIST_LISTED;
+}
+
+void moves_note_foretellers(struct moves *moves, struct slice topic, const struct member_set *members) {
+    uint64_t *foretold = moves_of(moves, topic)->foretold;
+    for (uint32_t m = member_set_next(members, 0); m < MEMBERS_MAX; m = member_set_next(members, m + 1))
+        foretold[m]++;
 }
 
 static sqlite3_stmt *moves_bind(struct index_store *store, enum store_statement name, struct moves_query query,
@@ -89,20 +97,27 @@ static uint64_t moves_total(struct index_store *store, struct moves_query query,
     return (uint64_t)total;
 }
 
+static void moves_put(struct index_store *store, struct moves_query query, uint64_t count, struct slice names,
+                      uint64_t time_us, uint64_t height) {
+    if (count == 0) return;
+    uint64_t before = moves_total(store, query, time_us, height);
+    sqlite3_stmt *put = moves_bind(store, STORE_MOVE_PUT, query, time_us, height);
+    (void)sqlite3_bind_int64(put, 5, (int64_t)before);
+    (void)sqlite3_bind_int64(put, 6, (int64_t)count);
+    store_bind_bytes(put, 7, names.bytes > 0 ? names : slice_of_text(""));
+    (void)store_step(store, put);
+}
+
 void moves_end_block(struct moves *moves, struct index_store *store, uint64_t time_us, uint64_t height) {
     for (size_t i = 0; i < moves->count; i++) {
         const struct moves_of_topic *topic = &moves->topics[i];
-        for (enum move_kind kind = 0; kind < MOVE_KINDS; kind++) {
-            const struct moves_query query = {slice_of(topic->name, topic->name_bytes), kind};
-            const struct text *names = &topic->names[kind];
-            if (topic->counts[kind] == 0) continue;
-            uint64_t before = moves_total(store, query, time_us, height);
-            sqlite3_stmt *put = moves_bind(store, STORE_MOVE_PUT, query, time_us, height);
-            (void)sqlite3_bind_int64(put, 5, (int64_t)before);
-            (void)sqlite3_bind_int64(put, 6, (int64_t)topic->counts[kind]);
-            store_bind_bytes(put, 7, names->bytes > 0 ? slice_of(names->data, names->bytes) : slice_of_text(""));
-            (void)store_step(store, put);
-        }
+        struct slice name = slice_of(topic->name, topic->name_bytes);
+        for (enum move_kind kind = 0; kind < MOVE_KINDS; kind++)
+            moves_put(store, (struct moves_query){name, kind}, topic->counts[kind],
+                      slice_of(topic->names[kind].data, topic->names[kind].bytes), time_us, height);
+        for (enum move_kind kind = MOVE_FORETOLD; kind <= MOVE_FORETOLD_LAST; kind++)
+            moves_put(store, (struct moves_query){name, kind}, topic->foretold[kind - MOVE_FORETOLD],
+                      slice_of(NULL, 0), time_us, height);
     }
     moves_free(moves);
 }
@@ -134,10 +149,17 @@ uint64_t moves_count_since(struct index_store *store, struct moves_query query, 
     return moves_total(store, query, UINT64_MAX, 0) - before;
 }
 
+static uint64_t moves_count_kept(struct index_store *store, struct moves_query query, uint64_t now_us) {
+    return moves_count_since(store, query, now_us - num_min_u64(now_us, MOVES_KEPT_DAYS * MOVES_DAY_US));
+}
+
 struct foresight moves_foresight(struct index_store *store, struct slice topic, uint64_t now_us) {
-    uint64_t since_us = now_us - num_min_u64(now_us, MOVES_KEPT_DAYS * MOVES_DAY_US);
-    return (struct foresight){moves_count_since(store, (struct moves_query){topic, MOVE_REPORTED}, since_us),
-                              moves_count_since(store, (struct moves_query){topic, MOVE_FORESEEN}, since_us)};
+    return (struct foresight){moves_count_kept(store, (struct moves_query){topic, MOVE_REPORTED}, now_us),
+                              moves_count_kept(store, (struct moves_query){topic, MOVE_FORESEEN}, now_us)};
+}
+
+uint64_t moves_foretold_by(struct index_store *store, struct slice topic, uint32_t member, uint64_t now_us) {
+    return moves_count_kept(store, (struct moves_query){topic, (enum move_kind)(MOVE_FORETOLD + member)}, now_us);
 }
 
 void moves_each_named(struct index_store *store, struct moves_query query, moves_visit *visit, void *context) {

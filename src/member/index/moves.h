@@ -7,6 +7,7 @@
 
 #include "index/store.h"
 #include "machine/machine.h"
+#include "quorum/tally.h"
 
 /* A listed subject that becomes disputed is also dropped, so that added less dropped is the growth of the list. */
 enum move_kind {
@@ -18,6 +19,9 @@ enum move_kind {
     MOVE_FORESEEN,
     MOVE_KINDS,
     MOVE_KINDS_OF_LIST = MOVE_REPORTED,
+    /* And a kind for each member, from here on: those of them that it had reported before (http/best.h). */
+    MOVE_FORETOLD = 256,
+    MOVE_FORETOLD_LAST = MOVE_FORETOLD + MEMBERS_MAX - 1,
 };
 enum { MOVES_NAMED_MAX = 16, MOVES_KEPT_DAYS = 14 };
 #define MOVES_DAY_US UINT64_C(86400000000)
@@ -33,6 +37,10 @@ void moves_note(struct moves *moves, const struct machine_change *change);
  * with the next block, and not again in a replay. */
 void moves_note_report(struct moves *moves, const struct machine *machine, uint32_t self,
                        const struct item_tell *tell);
+/* Whether the report speaks for listing the subject itself. */
+bool moves_is_listing(const struct item_tell *tell);
+/* These members had reported a subject that is new to this one. It is counted like a report. */
+void moves_note_foretellers(struct moves *moves, struct slice topic, const struct member_set *members);
 /* Writes the block's rows. Doing so again in a replay changes nothing. */
 void moves_end_block(struct moves *moves, struct index_store *store, uint64_t time_us, uint64_t height);
 void moves_free(struct moves *moves);
@@ -51,6 +59,7 @@ struct foresight {
     uint64_t foreseen;
 };
 struct foresight moves_foresight(struct index_store *store, struct slice topic, uint64_t now_us);
+uint64_t moves_foretold_by(struct index_store *store, struct slice topic, uint32_t member, uint64_t now_us);
 /* Visits at most MOVES_NAMED_MAX subjects, of the newest blocks first. */
 typedef void moves_visit(void *context, struct slice subject, uint64_t time_us);
 void moves_each_named(struct index_store *store, struct moves_query query, moves_visit *visit, void *context);
