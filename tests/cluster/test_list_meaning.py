@@ -146,6 +146,11 @@ class ListMeaning(ListCase):
         cluster.settle()
         self.report(["192.0.2.1"], [2, 3])
         self.assertEqual(self.best(40), {*met, *coming})
+        # Nor do attackers who return after this member has let them go.
+        self.report(alone, [0], llr="0")
+        self.report(alone, [0], llr="2")
+        self.report(["192.0.2.2"], [2, 3])
+        self.assertEqual(self.best(40), {*met, *coming})
 
     def test_common_sources_are_one_voice_in_the_best(self) -> None:
         public, met, coming = self.span(1, 100), self.span(8, 20), self.span(9, 20)

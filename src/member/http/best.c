@@ -46,20 +46,33 @@ static void best_hear(struct http *http, uint64_t index, struct best_heard *ret_
         }
 }
 
+static bool best_is_list(const struct machine *machine, struct slice name) {
+    struct machine_topic topic;
+    return name.bytes > 0 && machine_find_topic(machine, name, &topic) == STATUS_OK &&
+           topic.record.terms.mode == MODE_POOL;
+}
+
+/* Attackers return, and a copier may keep a report for longer than this member does. So only a first meeting counts. What this
+ * member's common sources have could be copied too, so they alone get the credit for it. */
 void best_note_report(struct http *http, const struct item_tell *tell) {
     const struct machine *machine = http_machine(http);
+    struct index *index = http_index(http);
     struct best_heard heard;
     struct hash tag;
-    uint64_t index;
-    if (!moves_is_listing(tell) || machine_find_question(machine, &tell->question, &index) != STATUS_OK ||
-        !machine_is_subject(index))
-        return;
-    best_hear(http, index, &heard);
-    if (heard.is_own || member_set_count(&heard.voices) == 0) return;
-    struct slice topic = machine_subject(machine, index).name.topic;
+    uint64_t row = 0;
+    if (!moves_is_listing(tell)) return;
+    bool has_row = machine_find_question(machine, &tell->question, &row) == STATUS_OK && machine_is_subject(row);
+    struct slice topic = has_row ? machine_subject(machine, row).name.topic : tell->subject.topic;
+    if (!best_is_list(machine, topic)) return;
     sha256_of(tell->observation, &tag);
-    if (!source_book_is_common(&http->sources.book, topic, tag.bytes))
-        moves_note_foretellers(&http_index(http)->moves, topic, &heard.voices);
+    if (source_book_is_common(&http->sources.book, topic, tag.bytes)) return;
+    if (!moves_meet(&index->store, &tell->question) || !has_row) return;
+    best_hear(http, row, &heard);
+    if (member_set_has(&heard.voices, http->self)) {
+        member_set_clear(&heard.voices);
+        (void)member_set_add(&heard.voices, http->self);
+    }
+    if (!heard.is_own) moves_note_foretellers(&index->moves, topic, &heard.voices);
 }
 
 /* Each voice starts with one subject to its credit, so that of two untried ones the more sparing counts for more. */

@@ -74,6 +74,14 @@ void moves_note_report(struct moves *moves, const struct machine *machine, uint3
     topic->counts[MOVE_FORESEEN] += finding.place == LIST_LISTED;
 }
 
+bool moves_meet(struct index_store *store, const struct question_id *subject) {
+    const uint8_t *id = subject->bytes + QUESTION_ID_BYTES - 4;
+    int64_t before = store_changes(store);
+    (void)store_step(
+        store, STORE_BIND(store, STORE_MET_PUT, id[0] << 12 | id[1] << 4 | id[2] >> 4, (id[2] & 15) << 8 | id[3]));
+    return store_changes(store) > before;
+}
+
 void moves_note_foretellers(struct moves *moves, struct slice topic, const struct member_set *members) {
     uint64_t *foretold = moves_of(moves, topic)->foretold;
     for (uint32_t m = member_set_next(members, 0); m < MEMBERS_MAX; m = member_set_next(members, m + 1))

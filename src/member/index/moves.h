@@ -39,6 +39,9 @@ void moves_note_report(struct moves *moves, const struct machine *machine, uint3
                        const struct item_tell *tell);
 /* Whether the report speaks for listing the subject itself. */
 bool moves_is_listing(const struct item_tell *tell);
+/* Notes that this member reports the subject, and returns whether that is for the first time. Subjects share a million slots, so
+ * one is forgotten after about as many others. */
+bool moves_meet(struct index_store *store, const struct question_id *subject);
 /* These members had reported a subject that is new to this one. It is counted like a report. */
 void moves_note_foretellers(struct moves *moves, struct slice topic, const struct member_set *members);
 /* Writes the block's rows. Doing so again in a replay changes nothing. */

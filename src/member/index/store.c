@@ -4,7 +4,7 @@
 #include "base/check.h"
 #include "disk/gather.h"
 
-/* Raise it with any change of the tables, the position or the meaning of a column; older files are then rebuilt. */
+/* Raise it with any change of an existing table, the position or the meaning of a column; older files are then rebuilt. */
 enum { STORE_VERSION = 7 };
 enum { STORE_POSITION_BYTES = 1024 };
 /* The time of booting follows from two clocks, and moves when one of them is set. */
@@ -38,6 +38,7 @@ static const struct sidecar_layout store_layout = {
              " id UNIQUE, record, series, round_us);"
              "CREATE TABLE IF NOT EXISTS move (topic, kind, time_us, height, earlier, count, names,"
              " UNIQUE (topic, kind, time_us, height));"
+             "CREATE TABLE IF NOT EXISTS met (slot INTEGER PRIMARY KEY, mark);"
              "CREATE INDEX IF NOT EXISTS ended_round ON ended (series, round_us) WHERE series IS NOT NULL;"
              "CREATE INDEX IF NOT EXISTS ended_height ON ended (height)",
     .statements =
@@ -80,6 +81,7 @@ static const struct sidecar_layout store_layout = {
                                  " AND (time_us, height) >= (?, ?) ORDER BY time_us, height"),
             [STORE_MOVE_DROP] = ("DELETE FROM move WHERE rowid = (SELECT min(rowid) FROM move)"
                                  " AND (time_us < ? OR height < ?) RETURNING time_us"),
+            [STORE_MET_PUT] = "INSERT INTO met VALUES (?1, ?2) ON CONFLICT DO UPDATE SET mark = ?2 WHERE mark != ?2",
         },
 };
 

@@ -46,6 +46,7 @@ enum store_statement {
     STORE_MOVES_BEFORE,
     STORE_MOVE_FROM,
     STORE_MOVE_DROP,
+    STORE_MET_PUT,
 };
 
 enum { STORE_KEYS_MAX = 8, STORE_PREFIX_BITS = 128 };
