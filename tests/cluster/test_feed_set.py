@@ -146,6 +146,25 @@ def a_bad_day_changes_nothing(cluster: Calendar) -> None:
     assert "only 0 of the 3 can be used" in said and "b: not found (HTTP 404)" in said and owner.held() == before, said
 
 
+def an_abandoned_list_stops_counting(cluster: Calendar) -> None:
+    """Of a only the date and the order change, b is meant to stay as it is, and c is given up later."""
+    owner = Owner(cluster, "abandoned", b="stale-after = never")
+
+    def counts_after(days: int) -> list[bool]:
+        owner.wait(days * DAY)
+        owner.server.publish("a", [f"# Updated at {cluster.ahead}", *sorted(owner.lists["a"], reverse=days % 2 == 1)])
+        return [state["counts"] for state in owner.run()["lists"]]
+
+    owner.run()
+    owner.server.publish("c", sorted(owner.lists["c"] | span(300, 301)))
+    assert all(counts_after(29)) and owner.shown()["a"]["state"] == "ok"
+    assert all(counts_after(1)) and "not changed for 30 days" in owner.shown()["a"]["failure"]
+    assert counts_after(2) == [False, True, True] and owner.held() == span(40, 60)
+    assert owner.shown()["a"]["state"] == "stale"
+    owner.lists["a"] |= span(400, 401)
+    assert counts_after(30) == [True, True, False] and owner.held() == span(20, 40)
+
+
 def the_first_run_retracts_nothing_for_a_missing_list(cluster: Calendar) -> None:
     owner = Owner(cluster, "lost")
     owner.run()
@@ -223,6 +242,7 @@ def mistakes_are_named(cluster: Calendar) -> None:
         ("bad.conf:2: a URL has no blanks", f"[d]\nurl = {a} # daily\n", 1),
         ("bad.conf:1: a line is a [NAME]", "203.0.113.7\n", 1),
         ("list aa: it has no url", "[aa]\nenabled = no\n", 2),
+        ("at least 2d", "[a]\nstale-after = 30\n", 2),
         ("names of other lists", "[a]\ncopies = z\n", 2),
     ):
         assert words in owner.say("--lists", owner.write("bad.conf", text), expect=status), words
@@ -239,6 +259,7 @@ def main() -> None:
         the_first_run_retracts_nothing_for_a_missing_list(cluster)
         each_list_has_its_key_and_interval(cluster)
         copies_count_once(cluster)
+        an_abandoned_list_stops_counting(cluster)
         mistakes_are_named(cluster)
 
 

@@ -11,7 +11,7 @@
 #include "text/scan.h"
 #include "wire/field.h"
 
-#define LIST_SET_KEYS    "url publisher terms interval auth auth-header user ca cert copies enabled"
+#define LIST_SET_KEYS    "url publisher terms interval auth auth-header user ca cert copies enabled stale-after"
 #define LIST_SET_LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
 
 enum { LIST_SET_VALUE_BYTES_MAX = 2048, LIST_SET_WITNESSES_USUAL = 2 };
@@ -149,6 +149,16 @@ static enum status list_set_refuse(struct config_detail *ret_detail, const char 
     return STATUS_BAD_VALUE;
 }
 
+/* The slowest recorded list rested for a week. A file is its owner's business. */
+static bool list_set_fill_staleness(const char *given, struct set_list *list) {
+    const char *text = given != NULL ? given : options_is_url(list->place) ? "30d" : "never";
+    uint64_t stale_us = 0;
+    bool is_never = strcmp(text, "never") == 0;
+    if (!is_never && options_duration(text, &stale_us) != STATUS_OK) return false;
+    list->stale_s = stale_us / 1000000;
+    return is_never || list->stale_s >= LIST_SET_COPY_S;
+}
+
 static enum status list_set_fill(const struct list_description *from, struct set_list *list,
                                  struct config_detail *ret_detail) {
     const char *const *settings = from->settings;
@@ -162,6 +172,8 @@ static enum status list_set_fill(const struct list_description *from, struct set
         return list_set_refuse(ret_detail, from->name, "an interval is at most 1d, since a copy counts for two days");
     memcpy(list->name, from->name, sizeof list->name);
     list->place = settings[LIST_URL] + (strncmp(settings[LIST_URL], "file:///", 8) == 0 ? 7 : 0);
+    if (!list_set_fill_staleness(settings[LIST_STALE_AFTER], list))
+        return list_set_refuse(ret_detail, from->name, "`stale-after` takes never, or a time of at least 2d");
     list->publisher = settings[LIST_PUBLISHER];
     list->terms = settings[LIST_TERMS];
     list->access.secret_file = settings[LIST_AUTH];

@@ -22,6 +22,7 @@ enum list_setting {
     LIST_CERT,
     LIST_COPIES,
     LIST_ENABLED,
+    LIST_STALE_AFTER,
     LIST_SETTINGS
 };
 

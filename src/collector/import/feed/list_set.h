@@ -19,7 +19,8 @@ struct set_list {
     const char *terms;
     struct feed_access access;
     uint64_t interval_s;
-    bool is_copier; /* it takes over entries of others */
+    uint64_t stale_s; /* after so long with the same entries, its publisher has given up; 0: never */
+    bool is_copier;   /* it takes over entries of others */
     uint32_t
         kin; /* as bits, the lists that are no further witnesses beside it: it copies them, they copy it, or both a third */
 };

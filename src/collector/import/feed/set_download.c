@@ -64,10 +64,19 @@ static void set_refuse_as_importer(struct importer *importer, struct set_downloa
 
 /* Downloading. */
 
+/* A server outlives the job that filled it, and the addresses on its last list pass to other people. */
 static void set_confirm(struct set_download *download, uint64_t now_s) {
+    uint64_t same_s = now_s - download->copy.changed_s;
+    if (!download->page.is_unchanged) feed_condition(&download->page, download->copy.condition);
+    if (download->list->stale_s > 0 && same_s >= download->list->stale_s) {
+        set_refuse(download,
+                   "its entries have not changed for %" PRIu64
+                   " days; if that is right, give it `stale-after = never` in a file for --lists",
+                   same_s / 86400);
+        return;
+    }
     download->copy.state.success_s = now_s;
     download->copy.state.failure[0] = '\0';
-    if (!download->page.is_unchanged) feed_condition(&download->page, download->copy.condition);
     set_drop_page(download);
 }
 
@@ -125,6 +134,7 @@ static void set_sketch(struct set_reading *reading) {
         }
         uint32_t *least = &reading->sketch[hash % SET_SKETCH_BUCKETS], value = (uint32_t)(hash >> 32) | 1;
         if (*least == 0 || value < *least) *least = value;
+        reading->digest += hash;
         reading->entries++;
     }
 }
@@ -210,6 +220,7 @@ static void set_accept(struct set_download *download, uint64_t now_s) {
     text_free(&copy->text);
     copy->text = (struct text){.data = download->page.text, .bytes = download->page.bytes};
     download->page.text = NULL;
+    if (download->fresh.digest != download->reading.digest) copy->changed_s = now_s;
     set_forget_reading(&download->reading);
     download->reading = download->fresh;
     download->fresh = (struct set_reading){0};
@@ -246,6 +257,7 @@ static void set_load(const struct feed_run *run, struct past *past, struct set_d
     list_copy_load(past, run->feed->identity, download->address, copy);
     copy->first_s = copy->first_s > 0 ? num_min_u64(copy->first_s, now_s) : now_s;
     copy->state.success_s = num_min_u64(copy->state.success_s, now_s);
+    copy->changed_s = num_min_u64(copy->changed_s, now_s);
     if (copy->text.bytes > 0 &&
         set_read(run, past, download, set_newest_text(download), now_s, &download->reading) != STATUS_OK)
         set_refuse_as_importer(run->convert.importer, download);

@@ -14,6 +14,7 @@ enum { SET_SKETCH_BUCKETS = 256 };
 struct set_reading {
     struct reports reports;
     uint64_t entries; /* 0: there is none */
+    uint64_t digest;  /* of the subjects alone, in any order */
     /* The least hash of a subject in each bucket. Two lists agree in about as large a share of buckets as of their subjects. */
     uint32_t sketch[SET_SKETCH_BUCKETS];
 };

@@ -23,31 +23,32 @@ static void list_copy_take_text(sqlite3_stmt *row, int column, char *ret_text, s
 }
 
 void list_copy_load(struct past *past, uint64_t feed, uint64_t address, struct last_copy *ret_copy) {
-    uint64_t *const numbers[] = {&ret_copy->state.entries, &ret_copy->state.success_s,
-                                 &ret_copy->first_s,       &ret_copy->served_s,
-                                 &ret_copy->peak,          &ret_copy->peak_s};
+    uint64_t *const numbers[] = {
+        &ret_copy->state.entries, &ret_copy->state.success_s, &ret_copy->first_s,  &ret_copy->served_s,
+        &ret_copy->peak,          &ret_copy->peak_s,          &ret_copy->changed_s};
     *ret_copy = (struct last_copy){.text.is_unbounded = true};
-    sqlite3_stmt *row = PAST_QUERY(past,
-                                   "SELECT entries, success, first, served, peak, peaked, failure, condition, text"
-                                   " FROM list_copy LEFT JOIN list_text USING (feed, address)"
-                                   " WHERE feed = ?1 AND address = ?2",
-                                   PAST_NUMBER(feed), PAST_NUMBER(address));
+    sqlite3_stmt *row =
+        PAST_QUERY(past,
+                   "SELECT entries, success, first, served, peak, peaked, changed, failure, condition, text"
+                   " FROM list_copy LEFT JOIN list_text USING (feed, address)"
+                   " WHERE feed = ?1 AND address = ?2",
+                   PAST_NUMBER(feed), PAST_NUMBER(address));
     if (!past_step(past, row)) return;
-    for (int i = 0; i < 6; i++) *numbers[i] = num_min_u64(past_number_at(row, i), UINT64_C(1) << 40);
-    list_copy_take_text(row, 6, ret_copy->state.failure, sizeof ret_copy->state.failure);
-    list_copy_take_text(row, 7, ret_copy->condition, sizeof ret_copy->condition);
-    struct slice text = past_text_at(row, 8);
+    for (int i = 0; i < 7; i++) *numbers[i] = num_min_u64(past_number_at(row, i), UINT64_C(1) << 40);
+    list_copy_take_text(row, 7, ret_copy->state.failure, sizeof ret_copy->state.failure);
+    list_copy_take_text(row, 8, ret_copy->condition, sizeof ret_copy->condition);
+    struct slice text = past_text_at(row, 9);
     if (text.bytes > 0) text_put(&ret_copy->text, text.data, text.bytes);
     CHECK(!ret_copy->text.failed);
     (void)sqlite3_reset(row);
 }
 
 void list_copy_save(struct past *past, uint64_t feed, uint64_t address, const struct last_copy *copy, bool is_new) {
-    PAST_RUN(past, "REPLACE INTO list_copy VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10)", PAST_NUMBER(feed),
+    PAST_RUN(past, "REPLACE INTO list_copy VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11)", PAST_NUMBER(feed),
              PAST_NUMBER(address), PAST_NUMBER(copy->state.entries), PAST_NUMBER(copy->state.success_s),
              PAST_NUMBER(copy->first_s), PAST_NUMBER(copy->served_s), PAST_NUMBER(copy->peak),
              PAST_NUMBER(copy->peak_s), PAST_TEXT(slice_of_text(copy->state.failure)),
-             PAST_TEXT(slice_of_text(copy->condition)));
+             PAST_TEXT(slice_of_text(copy->condition)), PAST_NUMBER(copy->changed_s));
     if (is_new)
         PAST_RUN(past, "REPLACE INTO list_text VALUES (?1, ?2, ?3)", PAST_NUMBER(feed), PAST_NUMBER(address),
                  PAST_TEXT(slice_of(copy->text.data, copy->text.bytes)));

@@ -18,6 +18,7 @@ struct last_copy {
     uint64_t served_s; /* when its interval began */
     uint64_t peak;     /* the most entries that it has had lately */
     uint64_t peak_s;
+    uint64_t changed_s; /* since when it has these entries */
 };
 
 uint64_t list_copies_feed(const char *topic, const char *source);

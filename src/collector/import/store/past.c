@@ -66,7 +66,7 @@ static const char past_additions[] =
     "CREATE TABLE IF NOT EXISTS pause (address INTEGER PRIMARY KEY, paused INTEGER, pause INTEGER);"
     "CREATE TABLE IF NOT EXISTS polled (feed TEXT PRIMARY KEY, at INTEGER) WITHOUT ROWID;"
     "CREATE TABLE IF NOT EXISTS list_copy (feed INTEGER, address INTEGER, entries, success, first, served, peak, peaked,"
-    " failure TEXT, condition TEXT, PRIMARY KEY (feed, address)) WITHOUT ROWID;"
+    " failure TEXT, condition TEXT, changed, PRIMARY KEY (feed, address)) WITHOUT ROWID;"
     "CREATE TABLE IF NOT EXISTS list_text (feed INTEGER, address INTEGER, text TEXT, PRIMARY KEY (feed, address));"
     "CREATE TRIGGER IF NOT EXISTS list_gone AFTER DELETE ON list_copy"
     " BEGIN DELETE FROM list_text WHERE feed = old.feed AND address = old.address; END;"
