@@ -6,6 +6,7 @@
 
 #include "base/check.h"
 #include "base/rules.h"
+#include "lab/common_sources.h"
 #include "lab/lists.h"
 #include "lab/precision.h"
 #include "lab/sweep.h"
@@ -29,6 +30,7 @@ struct bench {
     uint64_t broken;
     uint32_t lowest_honest;
     struct list_figures lists;
+    struct common_figures common;
 };
 
 static void lab_check_describe(char ret_about[ABOUT_BYTES], const char *format, ...)
@@ -350,6 +352,21 @@ static double lab_check_list_moved(struct bench *bench, char ret_about[ABOUT_BYT
     return (double)faults;
 }
 
+static const struct common_figures *lab_check_common(struct bench *bench, char ret_about[ABOUT_BYTES]) {
+    if (bench->common.whole == 0) bench->common = common_sources_run(COMMON_LIARS_BORNE, 1);
+    lab_check_describe(ret_about, "%llu entries of %llu; 11 careless members and 5 liars",
+                       (unsigned long long)bench->common.listed, (unsigned long long)bench->common.whole);
+    return &bench->common;
+}
+
+static double lab_check_common_invented(struct bench *bench, char ret_about[ABOUT_BYTES]) {
+    return (double)lab_check_common(bench, ret_about)->invented;
+}
+static double lab_check_common_kept(struct bench *bench, char ret_about[ABOUT_BYTES]) {
+    const struct common_figures *figures = lab_check_common(bench, ret_about);
+    return (double)figures->listed / (double)figures->whole;
+}
+
 static const struct lab_check_row {
     const char *what;
     double (*measure)(struct bench *bench, char ret_about[ABOUT_BYTES]);
@@ -377,6 +394,8 @@ static const struct lab_check_row {
     {"false alarms a 1000 members and 10^4 observations", suspected_16, BELOW, 1},
     {"", suspected_100, BELOW, 1},
     {"", suspected_labels, BELOW, 1},
+    {"common sources: entries that no two lists have", lab_check_common_invented, AT_MOST, 0},
+    {"common sources: share of the entries that is left", lab_check_common_kept, AT_LEAST, 0.75},
     {"subjects blocked without an honest witness", lab_check_list_added, AT_MOST, 0},
     {"subjects with enough of them that a list lacks", lab_check_list_erased, AT_MOST, 0},
     {"entries that one liar holds back", lab_check_list_held, AT_MOST, 256},

@@ -8,6 +8,7 @@
 #include <cmocka.h>
 
 #include "base/rules.h"
+#include "lab/common_sources.h"
 #include "lab/lists.h"
 
 static struct list_figures lists_test_run(const char *attack, uint32_t members, uint32_t rules) {
@@ -28,6 +29,12 @@ static void lists_test_only_before(const char *attack, uint32_t members, enum li
 static void three_of_ten_pad_then_rules_5_block_what_they_like(void **state) {
     (void)state;
     lists_test_only_before("pad", 10, LIST_ADDED);
+}
+
+static void six_of_sixteen_lie_then_they_add_to_common_sources(void **state) {
+    (void)state;
+    const struct common_figures figures = common_sources_run(COMMON_LIARS_BORNE + 1, 1);
+    assert_true(figures.invented > 0);
 }
 
 static void two_of_seven_pad_then_rules_5_hold(void **state) {
@@ -62,6 +69,7 @@ static void one_stays_ahead_of_the_sweep_then_rules_5_never_settle(void **state)
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(three_of_ten_pad_then_rules_5_block_what_they_like),
+        cmocka_unit_test(six_of_sixteen_lie_then_they_add_to_common_sources),
         cmocka_unit_test(two_of_seven_pad_then_rules_5_hold),
         cmocka_unit_test(a_key_changes_then_rules_5_lose_entries),
         cmocka_unit_test(five_of_sixteen_object_then_rules_5_lose_entries),
