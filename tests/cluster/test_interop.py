@@ -139,7 +139,7 @@ def try_bouncer(site: Site) -> None:
     assert bouncer.poll() is None
 
 
-def through_leases_and_restarts(site: Site, start: Callable[[], object], listed: list[str]) -> int:
+def through_leases_and_restarts(site: Site, start: Callable[[], object], listed: list[str], *options: str) -> int:
     """Returns how many packets from listed addresses got through. Such an address must be blocked again long before its
     next renewal, which would hide that it was lost."""
 
@@ -154,7 +154,7 @@ def through_leases_and_restarts(site: Site, start: Callable[[], object], listed:
             assert now - min(blocked_at.values()) < LEASE_S / 4, f"{passed} stay unblocked"
             time.sleep(0.02)
 
-    wall, lease, tally = site.machines[0], ("--bouncer-lease", f"{LEASE_S}s"), [0, 0]
+    wall, lease, tally = site.machines[0], ("--bouncer-lease", f"{LEASE_S}s", *options), [0, 0]
     site.tell(ATTACKER, "2001:db8::1", "2001:db8:1::/64", "198.51.100.0/24", "203.0.113.1", "203.0.113.2")
     wall.follow_for_bouncers(*lease)
     start()
@@ -183,8 +183,8 @@ def try_firewall_leases(site: Site) -> None:
     assert wall.lets_in(*within) == within, "the manual says that it takes only a network's first address"
 
 
-def try_iptables_leases(site: Site) -> None:
-    """The same bouncer with ipset, which takes networks."""
+def iptables_bouncer(site: Site) -> Callable[[], None]:
+    """The same bouncer with ipset, which takes networks. Returns what starts it."""
     need("ipset")
     wall, programs = site.machines[0], Path(site.directory, "programs")
     (libraries,) = Path(unpacked("usr/lib")).glob("*/xtables")
@@ -202,9 +202,30 @@ def try_iptables_leases(site: Site) -> None:
         wall.start_bouncer("200ms", mode="iptables")
         wall.await_log("decisions added", "bouncer")
 
-    through_leases_and_restarts(site, start, LISTED_IN_NETWORKS)
+    return start
+
+
+def try_iptables_leases(site: Site) -> None:
+    wall = site.machines[0]
+    through_leases_and_restarts(site, iptables_bouncer(site), LISTED_IN_NETWORKS)
     wall.stop()
     wall.await_verdicts(passed=LISTED_IN_NETWORKS)
+
+
+def without_a_gap(site: Site, start: Callable[[], object], listed: list[str]) -> None:
+    wall = site.machines[0]
+    assert through_leases_and_restarts(site, start, listed, "--bouncer-keep") == 0
+    wall.stop()
+    time.sleep(LEASE_S + 1)
+    assert wall.lets_in(*listed) == [], "the manual says that without its follower it keeps its last list"
+
+
+def try_firewall_keeps(site: Site) -> None:
+    without_a_gap(site, lambda: site.machines[0].start_bouncer("200ms"), [ATTACKER, "2001:db8::1", "198.51.100.0"])
+
+
+def try_iptables_keeps(site: Site) -> None:
+    without_a_gap(site, iptables_bouncer(site), LISTED_IN_NETWORKS)
 
 
 def try_python_bouncer(site: Site) -> None:
@@ -332,6 +353,8 @@ def main(names: list[str]) -> None:
         "bouncer": try_bouncer,
         "firewall-leases": try_firewall_leases,
         "iptables-leases": try_iptables_leases,
+        "firewall-keeps": try_firewall_keeps,
+        "iptables-keeps": try_iptables_keeps,
         "python-bouncer": try_python_bouncer,
         "custom-leases": try_custom_leases,
         "table": try_table,

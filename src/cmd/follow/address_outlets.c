@@ -83,10 +83,13 @@ static int bouncers_listen(const struct invocation *invocation, const char *addr
 int bouncers_outlet_open(const struct outlet_site *site, struct list_outlet **ret_outlet) {
     const struct invocation *invocation = site->invocation;
     const char *address = list_output_value(invocation, "bouncers");
-    struct bouncers_settings settings = {
-        .keys_path = list_output_value(invocation, "bouncer-keys"), .directory = site->state, .topic = site->topic};
+    struct bouncers_settings settings = {.keys_path = list_output_value(invocation, "bouncer-keys"),
+                                         .may_keep = list_output_value(invocation, "bouncer-keep") != NULL,
+                                         .directory = site->state,
+                                         .topic = site->topic};
     char detail[BOUNCERS_DETAIL_BYTES];
-    if (address == NULL && settings.keys_path == NULL && list_output_value(invocation, "bouncer-lease") == NULL)
+    if (address == NULL && settings.keys_path == NULL && !settings.may_keep &&
+        list_output_value(invocation, "bouncer-lease") == NULL)
         return COMMAND_DONE;
     if (address == NULL || settings.keys_path == NULL)
         return command_misuse(invocation, "bouncers need both --bouncers ADDRESS and --bouncer-keys FILE");

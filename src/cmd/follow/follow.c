@@ -65,6 +65,8 @@ static const struct option_spec options[] = {
     {"bouncers", "ADDRESS", "answer CrowdSec's bouncers here, like 127.0.0.1:8081", 0},
     {"bouncer-keys", "FILE", "their keys, one a line", 0},
     {"bouncer-lease", "TIME", "how long they keep a decision that is not renewed (default: 24h)", 0},
+    {"bouncer-keep", NULL, "the firewall bouncer keeps decisions until they are removed, so renewals leave no gap",
+     0},
     {"min-support", "N", "leave out entries with less support", 0},
     LIST_OUTPUT_OPTIONS,
     {0},

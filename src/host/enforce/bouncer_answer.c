@@ -1,6 +1,9 @@
 /* Every text here is an address or a topic's name, so none needs escaping. */
 #include "enforce/bouncer_answer.h"
 
+/* No duration means "for ever" to all versions. For ipset the bouncer cuts this to 24 days, and there a renewal does extend it. */
+enum { BOUNCER_KEPT_S = 3650 * 86400 };
+
 /* FNV-1a, in 31 bits since some bouncers' integers have no more. */
 static uint32_t bouncer_id(const struct prefix *piece) {
     uint32_t hash = 2166136261U ^ piece->bits;
@@ -101,7 +104,8 @@ enum status bouncer_answer_next(struct bouncer_answer *answer, struct writer *wr
         answer->serial = some[taken].serial;
         if (!bouncer_sends(answer, &some[taken])) continue;
         writer_put_text(writer, answer->has_any ? "," : "[");
-        bouncer_put_decision(writer, &some[taken].piece, answer->query.scenario, answer->decisions->lease_s);
+        bouncer_put_decision(writer, &some[taken].piece, answer->query.scenario,
+                             answer->query.keeps ? BOUNCER_KEPT_S : answer->decisions->lease_s);
         answer->has_any = true;
     }
     if (taken < BOUNCER_PORTION_DECISIONS) bouncer_end_part(answer, writer);

@@ -65,8 +65,10 @@ enum status bouncer_query_take(struct bouncer_query *query, struct slice name, s
 
 /* The bouncer for firewalls applies deletions first, and passes over what it has already. The custom bouncer must not get the same
  * treatment: it leaves out an addition that it has made a moment ago, even after a deletion. */
-void bouncer_query_take_agent(struct bouncer_query *query, const char *agent) {
-    query->renews_by_deleting = bouncer_is(slice_of(agent, strcspn(agent, "/")), "crowdsec-firewall-bouncer");
+void bouncer_query_take_agent(struct bouncer_query *query, const char *agent, bool may_keep) {
+    bool is_firewall = bouncer_is(slice_of(agent, strcspn(agent, "/")), "crowdsec-firewall-bouncer");
+    query->keeps = is_firewall && may_keep;
+    query->renews_by_deleting = is_firewall && !may_keep;
 }
 
 bool bouncer_query_wants(const struct bouncer_query *query, const struct prefix *piece) {

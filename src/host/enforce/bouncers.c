@@ -309,7 +309,8 @@ static enum MHD_Result bouncers_admit(struct bouncers *bouncers, struct MHD_Conn
     request->caller.key = key;
     request->query.scenario = bouncers->scenario;
     bouncers_name_caller(connection, &request->caller);
-    bouncer_query_take_agent(&request->query, bouncers_header(connection, MHD_HTTP_HEADER_USER_AGENT));
+    bouncer_query_take_agent(&request->query, bouncers_header(connection, MHD_HTTP_HEADER_USER_AGENT),
+                             bouncers->settings.may_keep);
     (void)MHD_get_connection_values_n(connection, MHD_GET_ARGUMENT_KIND, bouncers_on_parameter, request);
     *ret_state = request;
     return MHD_YES;

@@ -16,6 +16,7 @@ struct bouncers_settings {
     const char *directory; /* for DECISIONS_FILE */
     struct slice topic;    /* a valid name */
     uint64_t lease_s;      /* at least 1 */
+    bool may_keep;         /* the firewall bouncer is exempt from it */
 };
 
 /* STATUS_BAD_VALUE if there is not one key, STATUS_IO. A bad line among the keys, or decisions that can't be used, are the outlet's trouble, since other outlets must work all the same. */

@@ -27,6 +27,7 @@ static struct bouncer_world {
     struct decisions decisions;
     char path[64];
     uint64_t now_s;
+    bool may_keep;
 } world;
 
 static void bouncer_test_commit(bool is_in_step) {
@@ -70,7 +71,7 @@ static json_t *bouncer_test_ask(const struct decisions_caller *caller, bool is_s
     struct writer writer = writer_of(text, sizeof text);
     struct bouncer_query query = {.scenario = "threats", .is_startup = is_startup};
     struct bouncer_answer answer;
-    bouncer_query_take_agent(&query, caller->name);
+    bouncer_query_take_agent(&query, caller->name, world.may_keep);
     assert_int_equal(bouncer_answer_begin(&answer, &world.decisions, &query, caller, world.now_s * 1000), STATUS_OK);
     while (answer.part != BOUNCER_DONE) {
         assert_int_equal(bouncer_answer_next(&answer, &writer), STATUS_OK);
@@ -150,6 +151,28 @@ static size_t bouncer_test_count(const struct decisions_caller *caller, bool is_
 static void bouncer_test_tell(const char *subject, bool is_listed) {
     world.blocked.outlet.put(&world.blocked.outlet,
                              &(struct list_entry){.subject = slice_of_text(subject), .is_free = !is_listed});
+}
+
+static void a_firewall_that_keeps_is_told_only_of_true_removals(void **state) {
+    const struct decisions_caller callers[] = {{1, FIREWALL}, {1, "nginx"}};
+    (void)state;
+    world.may_keep = true;
+    world.blocked.outlet.begin(&world.blocked.outlet, &(struct blocklist_choice){0}, NULL);
+    bouncer_test_tell("11.0.0.1", true);
+    bouncer_test_commit(true);
+    for (size_t i = 0; i < 2; i++) {
+        assert_int_equal(bouncer_test_count(&callers[i], true, "new"), 1);
+        world.now_s += LEASE_S / 2;
+        json_t *answer = bouncer_test_ask(&callers[i], false, false);
+        const json_t *renewal = json_array_get(json_object_get(answer, "new"), 0);
+        assert_true(json_is_null(json_object_get(answer, "deleted")));
+        assert_string_equal(json_string_value(json_object_get(renewal, "duration")),
+                            i == 0 ? "315360000s" : "86400s");
+        json_decref(answer);
+    }
+    bouncer_test_tell("11.0.0.1", false);
+    bouncer_test_commit(true);
+    assert_int_equal(bouncer_test_count(&callers[0], false, "deleted"), 1);
 }
 
 static void renewals_are_spread_over_half_a_lease(void **state) {
@@ -274,6 +297,7 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         BOUNCER_TEST(a_bouncer_has_the_list_after_every_poll),
         BOUNCER_TEST(renewals_are_spread_over_half_a_lease),
+        BOUNCER_TEST(a_firewall_that_keeps_is_told_only_of_true_removals),
         BOUNCER_TEST(an_address_is_sent_again_when_the_network_that_it_begins_goes),
         BOUNCER_TEST(a_seen_address_is_a_decision_only_while_it_is_blocked),
         BOUNCER_TEST(seen_addresses_that_are_no_longer_named_are_bounded),
