@@ -3,7 +3,7 @@ fail2ban says what each does before and after. Then the root unit's program meet
 
 usage: test_jails.py BUILD_FOLDER UNPACKED_FAIL2BAN...      (by `make jails`)
 
-Nothing here touches a firewall: fail2ban runs in a network of its own, and finds no program that could.
+Nothing here touches a firewall or sends mail: fail2ban runs in a network of its own, and finds no program that could.
 """
 
 import ast
@@ -54,6 +54,7 @@ class Host:
         action = (BUILD / "packaging/credimus.conf").read_text()
         action = re.sub(r"/\S*bin/credimus\b", BINARY, action).replace("/run/credimus-unban", f"{self.root}/marks")
         self.write("action.d/credimus.conf", action)
+        self.write("action.d/sendmail-common.local", "[Init]\nmailcmd = cat\n")
         self.write("filter.d/names.conf", "[Definition]\nfailregex = ^bad password of <F-ID>\\S+</F-ID>$\n")
         self.write(
             "fail2ban.local",
@@ -66,7 +67,7 @@ class Host:
         for name in ("fail2ban-client", "fail2ban-server"):
             (tools / name).write_text(f'#!/bin/sh\nexec {sys.executable} {version}/usr/bin/{name} "$@"\n')
             (tools / name).chmod(0o755)
-        for name in ("env", "true"):
+        for name in ("cat", "date", "env", "true"):
             (tools / name).symlink_to(shutil.which(name) or name)
         self.environment = {
             "PATH": str(tools),
@@ -148,7 +149,8 @@ def each_jail_does_what_it_did(host: Host, layout: Callable[[Host], set[str]], l
     assert set(re.findall("^jails that report: (.*)", said, re.M)[0].split(", ")) == reporting, said
     assert set(re.findall("^left out, .*: (.*)", said, re.M)) == left_out, said
     with host.serving(len(host.jails)):
-        assert " ERROR " not in (host.root / "log").read_text().replace("ERROR   Failed to start jail", "")
+        errors = re.findall(" ERROR .*", (host.root / "log").read_text())
+        assert not errors, errors[:10]
     host.setup("undo", "host")
     assert host.files() == files
 
@@ -211,7 +213,7 @@ def lifts_reach_fail2ban(host: Host, line: str, member: Path) -> None:
         Cluster.wait_until(lambda: banned() == {newer, linked, kept}, "the lifted bans end", 60)
         # None of these unbans went back to the member, as the owner's own does.
         host.client("unban", kept)
-        listed = lambda address: " listed" in host.run(BINARY, "lookup", member, address, expect=None)  # noqa: E731
+        listed = lambda what: "\tlisted\t" in host.run(BINARY, "lookup", member, what, expect=None)  # noqa: E731
         Cluster.wait_until(lambda: not listed(kept) and listed(lifted), "only the owner's unban counts", 60)
 
 
