@@ -4,6 +4,7 @@ usage: NETWORKS=FOLDER SENSORS=FOLDER python3 bench/protection.py CREDIMUS [RULE
 
 A RULE such as 2:0124 stands for a feed of lists 0, 1, 2 and 4 with `--witnesses 2 --for 14d`. `combine` makes each
 day's list, as in a feed. Five lists are the victim in turn, and a victim is left out of the rule that protects it.
+An attacker is new if the victim has not had it for 14 days, and arrives if it did not the day before.
 List 6 copies others: `c` is that list without the entries of list 1, and `d` also without those of list 3.
 
 NETWORKS is as for next_day.py; a line that ends in `good` is an address of a well-known service. SENSORS has
@@ -27,7 +28,7 @@ import groups  # noqa: F401  It finds the tests' modules.
 # isort: split
 import days
 
-RULES = ("2:0145c7", "2:01457", "2:01245c7", "2:012345d7", "1:0145c7")
+RULES = ("2:0145c7", "2:01457", "2:01245c7", "2:012345d7", "2:01234", "1:0145c7")
 VICTIMS, DAYS, MEMORY = range(5), range(14, 32), 14
 SENSORS, SSH_SENSORS, ARRIVALS_MIN, MEMORY_MINUTES = 14, range(7), 100, MEMORY * 1440
 
@@ -91,17 +92,23 @@ def public_lists(data: str, rules: Iterable[str]) -> None:
         known = days.masks_within(tomorrow, day, MEMORY)
         new = {str(v): [p for p, h in tomorrow.items() if (h[day + 1] & ~known.get(p, 0)) >> v & 1] for v in VICTIMS}
         counts.update({("came", victim): len(places) for victim, places in new.items()})
+        arrivals = {str(v): [p for p, h in tomorrow.items() if (h[day + 1] & ~h[day]) >> v & 1] for v in VICTIMS}
+        counts.update({("all came", victim): len(places) for victim, places in arrivals.items()})
         for (rule, victim), feed in feeds.items():
             entries = feed.entries(day)
             counts[rule, victim or "good"] += blocked(entries, new[victim] if victim else good)
+            counts[f"all {rule}", victim] += blocked(entries, arrivals.get(victim, []))
             counts[rule, "entries"] += 0 if victim else len(entries)
     print(f"{sum(counts['came', str(victim)] for victim in VICTIMS):,} new attackers\n")
-    print("| rule | entries | hits, % | for each victim | well-known addresses |\n|---|---|---|---|---|")
+    print("| rule | entries | new, % | for each victim | arrivals, % | for each victim | well-known addresses |")
+    print("|---" * 7 + "|")
     for rule in rules:
-        hits = [100 * counts[rule, victim] / counts["came", victim] for victim in map(str, VICTIMS)]
         size, harmed = (counts[rule, what] / len(DAYS) for what in ("entries", "good"))
-        each = ", ".join(f"{percent:.1f}" for percent in hits)
-        print(f"| {rule} | {size:,.0f} | {statistics.mean(hits):.1f} | {each} | {harmed:.0f} |")
+        print(f"| {rule} | {size:,.0f} |", end="")
+        for kind in "", "all ":
+            hits = [100 * counts[kind + rule, victim] / counts[kind + "came", victim] for victim in map(str, VICTIMS)]
+            print(f" {statistics.mean(hits):.1f} | {', '.join(f'{percent:.0f}' for percent in hits)} |", end="")
+        print(f" {harmed:.0f} |")
 
 
 def small_members(data: str) -> None:
