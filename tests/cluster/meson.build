@@ -67,6 +67,7 @@ foreach name, arguments : {
   'notify': [],
   'operations': [],
   'owner': [],
+  'outage': [],
   'partition': [],
   'pipe': [],
   'report': [],

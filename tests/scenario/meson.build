@@ -12,7 +12,7 @@ sweep = executable('sweep', simulator, 'hash_signature.c', include_directories: 
 scenarios = ['bridge_of_five_then_blocks_as_ever', 'clock_an_hour_ahead', 'clock_an_hour_behind', 'clocks_two_minutes_ahead_then_blocks_as_ever', 'congestion_is_no_partition', 'disk_full', 'equivocating_leader', 'flipped_bit', 'forked_lane',
   'flapping_link_then_the_level_stays', 'happy_path', 'leader_crash', 'liars_shout_severe_then_the_threshold_stays',
   'lost_ledger', 'old_copy_of_the_ledger', 'one_way_link', 'one_way_losses_then_said_again_soon', 'overloaded_machine_then_nobody_is_missing',
-  'partition_of_a_quarter_then_provisional_until_the_heal',
+  'partition_of_a_quarter_then_provisional_until_the_heal', 'two_of_eight_stay_away_then_the_threshold_falls_back',
   'restart_of_all', 'sealed_fork_then_restarted_members_take_their_batches_back', 'silent_member', 'split_in_halves', 'verdict_certificate_verifies_offline']
 # One or more for each rule of docs/trust/protocol.md 4.
 rules = [

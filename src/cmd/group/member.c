@@ -30,15 +30,19 @@ static void member_print_change(const json_t *proposal) {
         const char *change;
         const char *word;
         const char *field;
-    } words[] = {{"add", "add", "name"},           {"remove", "remove", "member"},
-                 {"key", "replace-key", "member"}, {"threshold", "threshold", "threshold"},
-                 {"rules", "rules", NULL},         {"budget", "budget", NULL}};
+    } words[] = {{"add", "add", "name"},
+                 {"remove", "remove", "member"},
+                 {"key", "replace-key", "member"},
+                 {"threshold", "threshold", "threshold"},
+                 {"rules", "rules", NULL},
+                 {"budget", "budget", NULL},
+                 {"raise_for", "raise-for", "raise_for"}};
     char text[TEXT_BYTES];
     const char *change = reply_text(proposal, "change", "?");
     for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
         if (strcmp(change, words[i].change) != 0) continue;
         (void)printf("%s", words[i].word);
-        if (words[i].field != NULL)
+        if (words[i].field != NULL && !json_is_integer(json_object_get(proposal, change)))
             (void)printf(" %s", screen_cleaned(reply_text(proposal, words[i].field, "?"), text, sizeof text));
     }
     if (json_is_integer(json_object_get(proposal, change))) (void)printf(" %lld", reply_whole(proposal, change));
@@ -157,6 +161,7 @@ static const struct verb {
     {"threshold", "threshold", {"threshold", NULL}, "threshold FRACTION"},
     {"rules", "rules", {"rules", NULL}, "rules NUMBER"},
     {"budget", "budget", {"budget", NULL}, "budget SIZE"},
+    {"raise-for", "raise_for", {"raise_for", NULL}, "raise-for TIME|ever"},
     {"withdraw", "withdraw", {NULL, NULL}, "withdraw"},
 };
 
@@ -185,6 +190,19 @@ static int member_draft_budget(const struct invocation *invocation, json_t *ret_
     return COMMAND_DONE;
 }
 
+static int member_draft_raise_for(const struct invocation *invocation, json_t *ret_request) {
+    const char *text = invocation->arguments[2];
+    bool is_ever = strcmp(text, "ever") == 0;
+    uint64_t us = 0;
+    if (!is_ever &&
+        (options_duration(text, &us) != STATUS_OK || us == 0 || us % 1000000 != 0 || us / 1000000 > RAISE_FOR_S_MAX))
+        return command_misuse(
+            invocation, "raise-for takes whole seconds from 1s to 365d, such as 2h, or ever, not \"%.40s\"", text);
+    MUST(json_object_set_new(ret_request, "raise_for",
+                             is_ever ? json_string(text) : json_integer((json_int_t)(us / 1000000))));
+    return COMMAND_DONE;
+}
+
 /* Takes the name and key from a card. */
 static int draft_card(const struct invocation *invocation, const struct verb *verb, json_t *ret_request) {
     char key[2 * KEY_BYTES + 1];
@@ -205,7 +223,7 @@ static int member_draft_proposal(const struct invocation *invocation, json_t *re
     if (verb == NULL)
         return command_misuse(
             invocation,
-            "unknown change \"%.40s\"; use add, remove, replace-key, threshold, rules, budget or withdraw",
+            "unknown change \"%.40s\"; use add, remove, replace-key, threshold, rules, budget, raise-for or withdraw",
             invocation->arguments[1]);
     uint32_t wanted = (uint32_t)(verb->fields[0] != NULL) + (verb->fields[1] != NULL);
     bool is_card = wanted == 2 && invocation->arguments_count == 3 && card_is_meant(invocation->arguments[2]);
@@ -218,6 +236,7 @@ static int member_draft_proposal(const struct invocation *invocation, json_t *re
     evidence_set_text(ret_request, "change", verb->change);
     if (strcmp(verb->name, "rules") == 0) return draft_rules(invocation, ret_request);
     if (strcmp(verb->name, "budget") == 0) return member_draft_budget(invocation, ret_request);
+    if (strcmp(verb->name, "raise-for") == 0) return member_draft_raise_for(invocation, ret_request);
     if (is_card) {
         code = draft_card(invocation, verb, ret_request);
         if (code != COMMAND_DONE) return code;
@@ -352,7 +371,7 @@ const struct command command_member_propose = {
     .arguments = "MEMBER_DIR VERB [WHAT] [KEY]",
     .help = "Propose a change of members, keys, threshold, rules or budget",
     .more =
-        "The change is one of `add CARD`, `remove NAME`, `replace-key CARD`, `threshold FRACTION`, `rules NUMBER` or `budget SIZE`. "
+        "The change is one of `add CARD`, `remove NAME`, `replace-key CARD`, `threshold FRACTION`, `rules NUMBER`, `budget SIZE` or `raise-for TIME|ever`. "
         "CARD is the line printed by `credimus member new`; NAME KEY also works.\n"
         "It takes effect, and a new epoch begins, once a quorum has proposed the same change. "
         "Only each member's latest proposal counts, and `withdraw` takes it back. "

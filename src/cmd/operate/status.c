@@ -57,6 +57,15 @@ static void print_partition(const json_t *status) {
     if (strcmp(reply_text(status, "threshold", ""), reply_text(status, "base_threshold", "")) != 0)
         (void)printf("  the threshold is raised from %s: verdicts are provisional until enough members have signed\n",
                      reply_text(status, "base_threshold", "?"));
+    if (json_is_integer(json_object_get(status, "outage_in_ms")))
+        (void)printf("  it falls back in about %lld s, unless others go missing (raise-for %llds)\n",
+                     (reply_whole(status, "outage_in_ms") + 999) / 1000, reply_whole(status, "raise_for"));
+    else if (apart > 0 && json_is_string(json_object_get(status, "raise_for")))
+        (void)printf("  a raised threshold lasts until the members return or are removed (raise-for ever)\n");
+    if (json_is_true(json_object_get(status, "outage")))
+        (void)printf(
+            "  outage: the same members have stayed away, so the threshold has fallen back (raise-for %llds)\n",
+            reply_whole(status, "raise_for"));
     if (json_is_true(json_object_get(status, "enhanced"))) (void)printf("  enhanced monitoring\n");
 }
 

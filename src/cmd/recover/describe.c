@@ -101,6 +101,7 @@ static const char *change_name(enum change change) {
     case CHANGE_THRESHOLD: return "threshold";
     case CHANGE_RULES: return "rules";
     case CHANGE_BUDGET: return "budget";
+    case CHANGE_RAISE_FOR: return "raise-for";
     case CHANGE_WITHDRAW: return "withdraw";
     case CHANGE_READY: return "ready";
     }
@@ -121,6 +122,11 @@ static void print_reconfigure(FILE *out, const struct reconfigure *change) {
     }
     if (change->change == CHANGE_RULES) {
         (void)fprintf(out, " %u", change->rules);
+        return;
+    }
+    if (change->change == CHANGE_RAISE_FOR) {
+        (void)(change->raise_for_s == RAISE_FOR_EVER ? fputs(" ever", out)
+                                                     : fprintf(out, " %us", change->raise_for_s));
         return;
     }
     if (change->change == CHANGE_BUDGET) {
@@ -239,6 +245,12 @@ static json_t *reconfigure_json(const struct reconfigure *change) {
     }
     if (change->change == CHANGE_RULES) {
         MUST(json_object_set_new(json, "rules", json_integer(change->rules)));
+        return json;
+    }
+    if (change->change == CHANGE_RAISE_FOR) {
+        MUST(json_object_set_new(json, "raise_for",
+                                 change->raise_for_s == RAISE_FOR_EVER ? json_string("ever")
+                                                                       : json_integer(change->raise_for_s)));
         return json;
     }
     if (change->change == CHANGE_BUDGET) {

@@ -29,6 +29,7 @@ enum {
     OPTION_CHANGES,
     OPTION_VACANT,
     OPTION_GROW,
+    OPTION_OUTAGES,
     OPTION_RULES,
     OPTION_BYZANTINE,
     OPTION_ATTACK,
@@ -69,6 +70,7 @@ static const struct option_spec options[] = {
     {"changes", "N", "threshold or key changes per minute (default 0)", 0},
     {"vacant", "N", "places for future members, so that --changes also adds and removes members (default 0)", 0},
     {"grow", NULL, "the genesis lacks the --vacant places, and the first --changes add all those members", 0},
+    {"outages", NULL, "some of the --changes let a raised threshold fall back within seconds", 0},
     {"rules", "N", "the version of the rules to start with (default: the newest)", 0},
     {"byzantine", "K", "how many members lie (default 0)", 0},
     {"attack", "NAME", "how they lie (default mix: a changing mixture)", 0},
@@ -259,6 +261,9 @@ static int read_config(const struct invocation *invocation, struct sim_config *r
     c->upgrades = option_given(invocation, OPTION_UPGRADE);
     if (c->upgrades && (changes == 0 || rules == RULES_NEWEST))
         return command_misuse(invocation, "--upgrade needs --changes and older --rules");
+    c->has_outages = option_given(invocation, OPTION_OUTAGES);
+    if (c->has_outages && (changes == 0 || (rules < RULES_OUTAGES && !c->upgrades)))
+        return command_misuse(invocation, "--outages needs --changes, and with older --rules also --upgrade");
     c->grows = option_given(invocation, OPTION_GROW);
     if (c->grows && (changes == 0 || (rules < RULES_GROWTH && !c->upgrades)))
         return command_misuse(invocation, "--grow needs --changes, and with older --rules also --upgrade");

@@ -54,8 +54,9 @@ enum {
 
     RULES_SMALL_GROUPS = 6, /* a group can have one, two or three members, who must all sign */
 
-    RULES_BUDGETS = 7,   /* in lists, heads decide objections, and each member pays for its holes and resting entries */
+    RULES_BUDGETS = 7, /* in lists, heads decide objections, and each member pays for its holes and resting entries */
     RULES_FAIR_ROOM = 7, /* the member that holds most runs out of room first, and reports by hand have their own */
+    RULES_OUTAGES = 7,   /* the raised threshold ends after a time, which a quorum can change */
 };
 
 /* The release with only the first rules, as the field `compat` and this variable of the environment name it. */

@@ -5,13 +5,11 @@
 #include "base/limits.h"
 
 const char *level_name(enum level level) {
-    static const char *const names[LEVELS] = {
-        [LEVEL_CONNECTED] = "connected",
-        [LEVEL_DEGRADED] = "degraded",
-        [LEVEL_MAJOR] = "major",
-        [LEVEL_SEVERE] = "severe",
+    static const char *const names[] = {
+        [LEVEL_CONNECTED] = "connected", [LEVEL_DEGRADED] = "degraded", [LEVEL_MAJOR] = "major",
+        [LEVEL_SEVERE] = "severe",       [LEVEL_OUTAGE] = "outage",
     };
-    CHECK((unsigned)level < LEVELS);
+    CHECK((unsigned)level <= LEVEL_OUTAGE);
     return names[level];
 }
 

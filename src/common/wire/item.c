@@ -149,8 +149,10 @@ static bool item_budget_fits(const struct reconfigure *r) {
 /* The fields that the change needs, and no others. */
 static enum status reconfigure_valid(const struct reconfigure *r) {
     static const uint8_t nothing[KEY_BYTES];
-    if (r->change < CHANGE_ADD || r->change > CHANGE_READY || r->member >= MEMBERS_MAX) return STATUS_BAD_VALUE;
+    if (r->change < CHANGE_ADD || r->change > CHANGE_RAISE_FOR || r->member >= MEMBERS_MAX) return STATUS_BAD_VALUE;
     if ((!has_place(r->change) && r->member != 0) || !rules_fit(r) || !item_budget_fits(r)) return STATUS_BAD_VALUE;
+    if (r->change == CHANGE_RAISE_FOR ? !level_raise_for_valid(r->raise_for_s) : r->raise_for_s != 0)
+        return STATUS_BAD_VALUE;
     if ((r->change == CHANGE_READY) != (r->readiness.height > 0)) return STATUS_BAD_VALUE;
     if ((r->change == CHANGE_ADD) != (r->name.bytes > 0)) return STATUS_BAD_VALUE;
     if (r->change == CHANGE_ADD && !field_name_valid(r->name)) return STATUS_BAD_FORMAT;
@@ -169,7 +171,7 @@ enum status item_valid(const struct item *item) {
         return field_text_valid(item->retract.observation, OBSERVATION_BYTES_MAX) ? STATUS_OK : STATUS_BAD_FORMAT;
     case ITEM_CLOSE:
     case ITEM_ANSWER: return STATUS_OK;
-    case ITEM_LEVEL: return (unsigned)item->level < LEVELS ? STATUS_OK : STATUS_BAD_VALUE;
+    case ITEM_LEVEL: return (unsigned)item->level <= LEVEL_OUTAGE ? STATUS_OK : STATUS_BAD_VALUE;
     case ITEM_RECONFIGURE: return reconfigure_valid(&item->reconfigure);
     case ITEM_REVEAL: return item_opening_valid(item->reveal.hypothesis) ? STATUS_OK : STATUS_BAD_VALUE;
     case ITEM_CLOSE_FAMILY:
@@ -312,6 +314,8 @@ static void item_put_reconfigure(struct writer *writer, const struct reconfigure
         cbor_put_uint(writer, r->rules);
     } else if (r->change == CHANGE_BUDGET) {
         cbor_put_uint(writer, r->budget);
+    } else if (r->change == CHANGE_RAISE_FOR) {
+        cbor_put_uint(writer, r->raise_for_s);
     } else if (r->change == CHANGE_READY) {
         readiness_put(writer, &r->readiness);
     } else {
@@ -484,7 +488,7 @@ static enum status reveal_take(struct reader *reader, struct item *ret_item) {
 
 static enum status level_take(struct reader *reader, enum level *ret_level) {
     uint32_t level;
-    TRY(field_take_u32(reader, LEVELS - 1, &level));
+    TRY(field_take_u32(reader, LEVEL_OUTAGE, &level));
     *ret_level = (enum level)level;
     return STATUS_OK;
 }
@@ -493,7 +497,7 @@ static enum status reconfigure_take(struct reader *reader, struct reconfigure *r
     uint32_t change;
     *ret_reconfigure = (struct reconfigure){0};
     TRY(cbor_take_uint(reader, &ret_reconfigure->epoch));
-    TRY(field_take_u32(reader, CHANGE_READY, &change));
+    TRY(field_take_u32(reader, CHANGE_RAISE_FOR, &change));
     ret_reconfigure->change = (enum change)change;
     TRY(field_take_u32(reader, MEMBERS_MAX - 1, &ret_reconfigure->member));
     TRY(field_take_optional_text(reader, &ret_reconfigure->name));
@@ -504,6 +508,8 @@ static enum status reconfigure_take(struct reader *reader, struct reconfigure *r
     }
     if (ret_reconfigure->change == CHANGE_RULES) return field_take_u32(reader, UINT32_MAX, &ret_reconfigure->rules);
     if (ret_reconfigure->change == CHANGE_BUDGET) return cbor_take_uint(reader, &ret_reconfigure->budget);
+    if (ret_reconfigure->change == CHANGE_RAISE_FOR)
+        return field_take_u32(reader, RAISE_FOR_EVER, &ret_reconfigure->raise_for_s);
     if (ret_reconfigure->change == CHANGE_READY) return readiness_take(reader, &ret_reconfigure->readiness);
     if (ret_reconfigure->change != CHANGE_THRESHOLD) return cbor_take_null(reader);
     TRY(cbor_take_array_exactly(reader, 2));
@@ -743,6 +749,8 @@ uint32_t item_rules(const struct item *item) {
     if (item->kind == ITEM_ASK && item->ask.is_first_pool) return RULES_FIRST_POOLS;
     if (item->kind == ITEM_ASK && item->ask.min_support > 0) return RULES_TERMS;
     if (item->kind == ITEM_ASK) return about_is_plain(&item->ask.about) ? RULES_FIRST : RULES_SUBJECTS;
+    if (item->kind == ITEM_LEVEL && item->level == LEVEL_OUTAGE) return RULES_OUTAGES;
+    if (item->kind == ITEM_RECONFIGURE && item->reconfigure.change == CHANGE_RAISE_FOR) return RULES_OUTAGES;
     if (item->kind == ITEM_RECONFIGURE && !change_is_proposal(item->reconfigure.change)) return RULES_SMALL_GROUPS;
     if (item->kind == ITEM_RECONFIGURE && item->reconfigure.change == CHANGE_BUDGET) return RULES_SHARES;
     if (item->kind == ITEM_TOPIC && !item->topic.is_end && !topic_is_list(&item->topic.terms)) return RULES_ROUNDS;

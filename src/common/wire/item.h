@@ -136,7 +136,8 @@ enum change {
     CHANGE_BUDGET = 6,
     /* From RULES_SMALL_GROUPS on. These two are no proposals, but act on them. */
     CHANGE_WITHDRAW = 7, /* takes back the member's proposal */
-    CHANGE_READY = 8     /* completes the admission of a key (wire/readiness.h) */
+    CHANGE_READY = 8,    /* completes the admission of a key (wire/readiness.h) */
+    CHANGE_RAISE_FOR = 9 /* a proposal, from RULES_OUTAGES on */
 };
 
 /* A change that takes effect once q members propose it (docs/trust/protocol.md 8). */
@@ -148,11 +149,14 @@ struct reconfigure {
     uint8_t key[KEY_BYTES];     /* the added or replacement key; otherwise zeros */
     struct threshold threshold; /* 0/0 unless it is what changes */
     uint32_t rules;             /* 0, or new rules from 2 up, even if unsupported here */
+    uint32_t raise_for_s;       /* 0, or as level_raise_for_valid */
     uint64_t budget;            /* 0, or the state's, STATE_BYTES_MIN .. STATE_BYTES_MAX */
     struct readiness readiness; /* zeros, except for CHANGE_READY */
 };
 
-static inline bool change_is_proposal(enum change change) { return change <= CHANGE_BUDGET; }
+static inline bool change_is_proposal(enum change change) {
+    return change != CHANGE_WITHDRAW && change != CHANGE_READY;
+}
 static inline bool change_brings_key(enum change change) { return change == CHANGE_ADD || change == CHANGE_KEY; }
 
 /* A vote to adopt, change or end a topic. */

@@ -93,7 +93,7 @@ enum status roster_check(const struct roster *roster, const struct reconfigure *
     if (change->change == CHANGE_THRESHOLD)
         return threshold_compare(change->threshold, roster->threshold) == 0 ? STATUS_DUPLICATE : STATUS_OK;
     if (change->change == CHANGE_RULES) return roster_check_rules(roster, change->rules);
-    if (change->change == CHANGE_BUDGET) return STATUS_OK;
+    if (change->change == CHANGE_BUDGET || change->change == CHANGE_RAISE_FOR) return STATUS_OK;
     TRY(check_place(roster, change));
     if (change->change != CHANGE_REMOVE) return check_distinct(roster, change);
     return roster_heads(roster) > roster_members_min(roster) ? STATUS_OK : STATUS_BAD_VALUE;
@@ -117,7 +117,8 @@ void roster_apply(struct roster *roster, const struct reconfigure *change, uint6
     case CHANGE_KEY: memcpy(roster->keys[m], change->key, KEY_BYTES); break;
     case CHANGE_THRESHOLD: roster->threshold = change->threshold; break;
     case CHANGE_RULES: roster->rules = change->rules; break;
-    case CHANGE_BUDGET: /* verifiers need not know it, so only the state does */
+    case CHANGE_RAISE_FOR:
+    case CHANGE_BUDGET: /* verifiers need not know these, so only the state does */
     case CHANGE_WITHDRAW:
     case CHANGE_READY: break;
     }
@@ -128,8 +129,8 @@ void roster_apply(struct roster *roster, const struct reconfigure *change, uint6
 bool reconfigure_equal(const struct reconfigure *a, const struct reconfigure *b) {
     return a->epoch == b->epoch && a->change == b->change && a->member == b->member &&
            slice_equal(a->name, b->name) && memcmp(a->key, b->key, KEY_BYTES) == 0 && a->rules == b->rules &&
-           a->budget == b->budget && a->threshold.numerator == b->threshold.numerator &&
-           a->threshold.denominator == b->threshold.denominator;
+           a->budget == b->budget && a->raise_for_s == b->raise_for_s &&
+           a->threshold.numerator == b->threshold.numerator && a->threshold.denominator == b->threshold.denominator;
 }
 
 /* The record. */

@@ -21,6 +21,8 @@ static enum status epoch_check_state(const struct machine *machine, const struct
     if (change->change == CHANGE_REMOVE) TRY(epoch_check_removal(machine, roster, change->member));
     /* More places can triple the charge, which must stay below the ceiling of the largest budget. */
     if (change->member == roster->members && machine->setting.charged > STATE_BYTES_MAX / 2) return STATUS_STATE_FULL;
+    if (change->change == CHANGE_RAISE_FOR && roster->rules < RULES_OUTAGES) return STATUS_OLDER_RULES;
+    if (change->change == CHANGE_RAISE_FOR && change->raise_for_s == machine->raise_for_s) return STATUS_DUPLICATE;
     if (change->change != CHANGE_BUDGET) return STATUS_OK;
     if (roster->rules < RULES_SHARES) return STATUS_OLDER_RULES;
     return change->budget == budget ? STATUS_DUPLICATE : STATUS_OK;
@@ -42,6 +44,8 @@ enum status epoch_propose(struct machine *machine, uint32_t member, const struct
     if (!machine->membership.is_decided) TRY(epoch_check_at(machine, member, change, moment));
     TRY(membership_propose(&machine->membership, member, change, moment));
     if (machine->membership.is_decided) machine->next_budget = change->budget;
+    if (machine->membership.is_decided && change->change == CHANGE_RAISE_FOR)
+        machine->raise_for_s = change->raise_for_s;
     return STATUS_OK;
 }
 
@@ -60,6 +64,7 @@ static uint32_t epoch_readings_max(const struct setting *setting) {
 void epoch_resume(struct machine *machine) {
     const struct roster *roster = &machine->membership.roster;
     machine->setting.rules = roster->rules;
+    if (roster->rules < RULES_OUTAGES || machine->raise_for_s == 0) machine->raise_for_s = RAISE_FOR_S_DEFAULT;
     machine->setting.context.heads = roster_heads(roster);
     machine->setting.context.quorum = quorum_size(roster_heads(roster), roster->threshold);
     machine->setting.context.readings_max = epoch_readings_max(&machine->setting);

@@ -138,12 +138,17 @@ bool machine_votes_bind(const struct machine *machine, uint64_t epoch);
 struct machine_partition {
     struct threshold threshold; /* in force: raised, or the roster's own */
     bool is_raised;
-    bool is_enhanced;           /* stricter monitoring: while it is raised, and for RECOVERY_WINDOW_US after */
-    uint64_t enhanced_until_us; /* block time, while it is enhanced and not raised */
+    bool is_outage;             /* it would be, but for members who say that it has been so for long enough */
+    bool is_enhanced;           /* stricter monitoring: during either, and for RECOVERY_WINDOW_US after */
+    uint64_t enhanced_until_us; /* block time, in that window */
     uint32_t apart;             /* members at major or severe */
 };
 #define RECOVERY_WINDOW_US UINT64_C(120000000)
 void machine_partition(const struct machine *machine, struct machine_partition *ret_partition);
+/* What the member has committed, which may be LEVEL_OUTAGE. */
+enum level machine_level(const struct machine *machine, uint32_t member);
+/* RAISE_FOR_EVER before RULES_OUTAGES. */
+uint32_t machine_raise_for_s(const struct machine *machine);
 /* The parameters record of the last executed height. */
 void machine_parameters(const struct machine *machine, struct record_parameters *ret_parameters);
 /* The checkpoint of the last executed height (height 0: the log with the genesis alone). */

@@ -14,7 +14,7 @@ static struct machine_member members_standing_of(const struct machine *machine, 
         .suspicion = standing.suspicion,
         .reason = standing.reason == DETECTORS ? 0 : 1 + (uint32_t)standing.reason,
         .proof = standing.proven ? (uint32_t)standing.proof : 0,
-        .level = machine->levels[member],
+        .level = machine->levels[member] == LEVEL_OUTAGE ? LEVEL_DEGRADED : machine->levels[member],
     };
 }
 

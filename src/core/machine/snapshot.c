@@ -24,7 +24,7 @@ OUTLET_COVERS(struct machine, sizeof(struct genesis) + sizeof(struct membership)
                                   MEMBERS_MAX * sizeof(struct machine_member) + sizeof(struct record_snapshot) +
                                   3 * sizeof(struct merkle_frontier) + sizeof(struct checkpoint) +
                                   RECORD_STATE_BYTES_MAX + sizeof(struct preview) + sizeof(struct accounts) +
-                                  sizeof(struct state_sweep) + sizeof(struct trie) + sizeof(struct extents) + 272);
+                                  sizeof(struct state_sweep) + sizeof(struct trie) + sizeof(struct extents) + 280);
 
 /* Saving. */
 
@@ -91,6 +91,7 @@ static void save_levels(const struct machine *machine, struct outlet *outlet) {
     outlet_put_u64(outlet, machine->alarms);
     outlet_put_u64(outlet, machine->raised_us);
     for (uint32_t m = 0; m < machine_places(machine); m++) outlet_put_u8(outlet, (uint8_t)machine->levels[m]);
+    if (machine->setting.rules >= RULES_OUTAGES) outlet_put_u32(outlet, machine->raise_for_s);
 }
 
 static void save_registry(const struct machine *machine, struct outlet *outlet) {
@@ -229,14 +230,17 @@ static enum status load_pages(struct machine *machine, struct reader *reader, st
 }
 
 static enum status load_levels(struct machine *machine, struct reader *reader) {
+    bool has_outages = machine->setting.rules >= RULES_OUTAGES;
     TRY(reader_u64(reader, &machine->alarms));
     TRY(reader_u64_to(reader, machine->setting.now_us, &machine->raised_us));
     for (uint32_t m = 0; m < machine_places(machine); m++) {
         uint8_t level;
         TRY(reader_u8(reader, &level));
-        if (level >= LEVELS) return STATUS_BAD_VALUE;
+        if (level > (has_outages ? LEVEL_OUTAGE : LEVEL_SEVERE)) return STATUS_BAD_VALUE;
         machine->levels[m] = (enum level)level;
     }
+    if (has_outages) TRY(reader_u32(reader, &machine->raise_for_s));
+    if (!level_raise_for_valid(machine->raise_for_s)) return STATUS_BAD_VALUE;
     levels_settle(machine);
     return STATUS_OK;
 }

@@ -53,7 +53,8 @@ struct machine {
     struct challenge_round challenge;
     enum level levels[MEMBERS_MAX]; /* each member's last committed level */
     struct lane_history history;
-    uint64_t raised_us; /* block time of the newest block at a raised threshold; 0: there was none */
+    uint32_t raise_for_s;
+    uint64_t raised_us; /* block time of the newest block at a raised threshold or in an outage; 0: there was none */
     struct machine_asked asked[MEMBERS_MAX];
     uint64_t alarms;
     struct fixed_tables tables;

@@ -45,12 +45,16 @@ static enum level highest_of_late(const struct monitor *monitor) {
     return (enum level)level;
 }
 
-static uint32_t monitor_count_cut_off(const struct monitor *monitor) {
+static uint32_t monitor_count_cut_off(struct monitor *monitor) {
     const struct member_set *missing = &monitor->missing;
     uint32_t count = 0;
-    for (uint32_t m = member_set_next(missing, 0); m < MEMBERS_MAX; m = member_set_next(missing, m + 1))
-        count += monitor->is_stalled == NULL || monitor_silence_us(monitor, m, monitor->now_us) >= MONITOR_STALL_US ||
-                 !monitor->is_stalled(monitor->context, m);
+    for (uint32_t m = member_set_next(missing, 0); m < MEMBERS_MAX; m = member_set_next(missing, m + 1)) {
+        if (monitor->is_stalled != NULL && monitor_silence_us(monitor, m, monitor->now_us) < MONITOR_STALL_US &&
+            monitor->is_stalled(monitor->context, m))
+            continue;
+        monitor->healed_us[m] = monitor->now_us + MONITOR_HEAL_US;
+        count++;
+    }
     return count;
 }
 
@@ -124,6 +128,7 @@ void monitor_heard(struct monitor *monitor, uint32_t member, uint64_t now_us) {
     monitor->due_us[member] = ears_us(monitor) + monitor->reach_us;
     monitor->next_us = num_min_u64(monitor->next_us, monitor->due_us[member]);
     member_set_remove(&monitor->spared, member);
+    member_set_add(&monitor->met, member);
     if (!member_set_has(&monitor->missing, member)) return;
     monitor_record_level(monitor);
     member_set_remove(&monitor->missing, member);

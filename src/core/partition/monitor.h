@@ -46,10 +46,12 @@ struct monitor {
     uint64_t due_us[MEMBERS_MAX]; /* capped clock: when each member times out */
     struct member_set spared;     /* timeout already restarted */
     struct member_set missing;
-    enum level seen;          /* instantaneous level */
-    enum level level;         /* the highest seen within MONITOR_HEAL_US */
-    uint64_t since_us;        /* last level change */
-    uint64_t seen_us[LEVELS]; /* when this level or higher was last seen, if has_seen */
+    struct member_set met;           /* heard since the start */
+    uint64_t healed_us[MEMBERS_MAX]; /* MONITOR_HEAL_US after each member last counted as cut off */
+    enum level seen;                 /* instantaneous level */
+    enum level level;                /* the highest seen within MONITOR_HEAL_US */
+    uint64_t since_us;               /* last level change */
+    uint64_t seen_us[LEVELS];        /* when this level or higher was last seen, if has_seen */
     bool has_seen[LEVELS];
     uint64_t next_us; /* capped clock: no timeout before this */
     /* Whether only the link to a missing member seems stalled. The owner sets both; NULL: never. */

@@ -10,6 +10,7 @@ static uint64_t reach_us(const struct replica *r) { return num_max_u64(MONITOR_R
 
 void replica_watch_start(struct replica *r) {
     monitor_init(&r->monitor, r->roster.members, r->self, reach_us(r), r->now.mono_us);
+    outage_init(&r->outage);
     r->monitor.is_stalled = replica_link_is_stalled;
     r->monitor.context = r;
     replica_watch_roster(r);
@@ -20,21 +21,34 @@ void replica_watch_roster(struct replica *r) {
     monitor_set_group(&r->monitor, &r->roster.absent, r->roster.threshold, r->now.mono_us);
 }
 
+static enum level level_to_tell(const struct replica *r) {
+    return r->outage.left_us == 0 ? LEVEL_OUTAGE : r->monitor.level;
+}
+
+/* An outage has had its own delay, and stands between degraded and major. */
 static bool is_told(const struct replica *r) {
-    enum level committed = machine_member(r->machine, r->self).level;
-    if (r->monitor.level == committed) return true;
-    bool falls = r->monitor.level < committed;
+    enum level committed = machine_level(r->machine, r->self), level = level_to_tell(r);
+    if (level == committed) return true;
+    bool falls = level < (committed == LEVEL_OUTAGE ? LEVEL_MAJOR : committed);
     return falls && r->now.mono_us < monitor_calm_since_us(&r->monitor) + MONITOR_HEAL_US;
 }
 
 static void tell_level(struct replica *r) {
-    struct item item = {.kind = ITEM_LEVEL, .level = r->monitor.level};
+    struct item item = {.kind = ITEM_LEVEL, .level = level_to_tell(r)};
     if (!is_told(r)) replica_say(r, &item);
+}
+
+static struct outage_terms level_outage_terms(const struct replica *r) {
+    uint32_t seconds = machine_raise_for_s(r->machine);
+    return (struct outage_terms){.raise_for_us = seconds == RAISE_FOR_EVER ? UINT64_MAX : seconds * UINT64_C(1000000),
+                                 .is_raised = threshold_compare(r->threshold, r->roster.threshold) > 0,
+                                 .is_told = machine_level(r->machine, r->self) == LEVEL_OUTAGE};
 }
 
 static void level_tick(struct replica *r) {
     uint32_t missing = member_set_count(&r->monitor.missing);
     bool has_changed = monitor_tick(&r->monitor, r->now.mono_us);
+    outage_tick(&r->outage, &r->monitor, level_outage_terms(r));
     /* The others wait for this report before they count the member as cut off. */
     if (member_set_count(&r->monitor.missing) > missing) replica_missed_tick(r);
     if (!has_changed) return;
@@ -94,6 +108,7 @@ void replica_reach(const struct replica *r, struct replica_reach *ret_reach) {
     *ret_reach = (struct replica_reach){.level = r->monitor.level,
                                         .since_us = r->monitor.since_us,
                                         .seen = r->monitor.seen,
+                                        .outage_in_us = r->outage.left_us,
                                         .carried = r->carried,
                                         .unreachable = r->monitor.missing};
     for (uint32_t m = member_set_next(&others, 0); m < r->members; m = member_set_next(&others, m + 1))

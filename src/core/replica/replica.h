@@ -242,10 +242,11 @@ void replica_status(const struct replica *replica, struct replica_status *ret_st
 /* This member's local view of connectivity (docs/trust/protocol.md 6), which it announces through its lane. */
 struct replica_reach {
     enum level level;
-    uint64_t since_us;             /* monotonic time of the last level change */
-    enum level seen;               /* instantaneous; `level` falls to it after a delay */
-    struct member_set unmet;       /* not heard since the start */
-    uint32_t carried;              /* how many are heard only through others */
+    uint64_t since_us;       /* monotonic time of the last level change */
+    enum level seen;         /* instantaneous; `level` falls to it after a delay */
+    uint64_t outage_in_us;   /* until this member takes its partition for an outage; UINT64_MAX: not as things are */
+    struct member_set unmet; /* not heard since the start */
+    uint32_t carried;        /* how many are heard only through others */
     struct member_set unreachable; /* at this moment */
     bool knows_clocks;             /* enough peers' clocks are known */
     int64_t clock_ahead_us;        /* if so, our offset from their median; negative: behind */

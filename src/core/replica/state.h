@@ -5,7 +5,7 @@
 #include "agreement/agreement.h"
 #include "lane/lane.h"
 #include "partition/clocks.h"
-#include "partition/monitor.h"
+#include "partition/outage.h"
 #include "replica/engine.h"
 #include "replica/own.h"
 #include "replica/replica.h"
@@ -326,6 +326,7 @@ struct replica {
     uint64_t heartbeat_at_us;
     uint32_t heartbeats;
     struct monitor monitor;
+    struct outage outage;
     struct member_set reached; /* directly or by relay, as reported to the agreement */
     uint32_t carried;          /* peers heard only by relay (relay.c) */
     uint64_t missed_until_us;  /* expiry of the last `missed` report */

@@ -67,6 +67,12 @@ static void awaited_describe_change(const struct roster *roster, const struct re
         verb = "move to rules";
         AWAITED_SAY(value, "%" PRIu32, change->rules);
         break;
+    case CHANGE_RAISE_FOR:
+        verb = "keep a raised threshold for";
+        name = "raise-for";
+        AWAITED_SAY(value, "%" PRIu32 "s", change->raise_for_s);
+        if (change->raise_for_s == RAISE_FOR_EVER) AWAITED_SAY(value, "ever");
+        break;
     case CHANGE_BUDGET:
         verb = "set the state's budget to";
         unit = " bytes";

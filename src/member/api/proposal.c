@@ -6,15 +6,15 @@
 #include "api/number.h"
 #include "crypto/ed25519.h"
 
-#define CHANGES ((unsigned)CHANGE_WITHDRAW + 1)
+#define CHANGES ((unsigned)CHANGE_RAISE_FOR + 1)
 
-static const char *const change_names[CHANGES] = {[CHANGE_ADD] = "add",          [CHANGE_REMOVE] = "remove",
-                                                  [CHANGE_KEY] = "key",          [CHANGE_THRESHOLD] = "threshold",
-                                                  [CHANGE_RULES] = "rules",      [CHANGE_BUDGET] = "budget",
-                                                  [CHANGE_WITHDRAW] = "withdraw"};
+static const char *const change_names[CHANGES] = {[CHANGE_ADD] = "add",           [CHANGE_REMOVE] = "remove",
+                                                  [CHANGE_KEY] = "key",           [CHANGE_THRESHOLD] = "threshold",
+                                                  [CHANGE_RULES] = "rules",       [CHANGE_BUDGET] = "budget",
+                                                  [CHANGE_WITHDRAW] = "withdraw", [CHANGE_RAISE_FOR] = "raise_for"};
 
 const char *proposal_change_name(enum change change) {
-    return change >= CHANGE_ADD && (unsigned)change < CHANGES ? change_names[change] : "unknown";
+    return (unsigned)change < CHANGES && change_names[change] != NULL ? change_names[change] : "unknown";
 }
 
 /* What stands there. */
@@ -27,7 +27,7 @@ static enum status proposal_form_take_change(struct json *json, void *form) {
     struct slice text;
     TRY(json_take_string(json, &text));
     for (unsigned i = CHANGE_ADD; i < CHANGES; i++) {
-        if (!slice_equal(text, slice_of_text(change_names[i]))) continue;
+        if (change_names[i] == NULL || !slice_equal(text, slice_of_text(change_names[i]))) continue;
         ((struct form *)form)->change.change = (enum change)i;
         return STATUS_OK;
     }
@@ -90,6 +90,25 @@ static enum status proposal_form_take_budget(struct json *json, void *form) {
     return STATUS_OK;
 }
 
+static enum status proposal_form_take_raise_for(struct json *json, void *form) {
+    int64_t seconds = RAISE_FOR_EVER;
+    struct json ahead = *json;
+    struct slice word;
+    if (json_take_string(&ahead, &word) == STATUS_OK && slice_equal(word, slice_of_text("ever")))
+        *json = ahead;
+    else
+        TRY(number_take(json, 0, 1, RAISE_FOR_S_MAX, &seconds));
+    ((struct form *)form)->change.raise_for_s = (uint32_t)seconds;
+    return STATUS_OK;
+}
+
+void proposal_put_raise_for(struct text *text, uint32_t seconds) {
+    if (seconds == RAISE_FOR_EVER)
+        text_put_text(text, ", \"raise_for\": \"ever\"");
+    else
+        text_format(text, ", \"raise_for\": %" PRIu32, seconds);
+}
+
 enum {
     FIELD_CHANGE,
     FIELD_PLACE,
@@ -99,13 +118,14 @@ enum {
     FIELD_THRESHOLD,
     FIELD_RULES,
     FIELD_BUDGET,
+    FIELD_RAISE_FOR,
     FIELD_EPOCH,
     FIELDS
 };
 
 static const struct json_field fields[FIELDS] = {
     [FIELD_CHANGE] = {"change", proposal_form_take_change, true,
-                      "expected add, remove, key, threshold, rules, budget or withdraw"},
+                      "expected add, remove, key, threshold, rules, budget, raise_for or withdraw"},
     [FIELD_PLACE] = {"place", proposal_form_take_place, false, NULL},
     [FIELD_NAME] = {"name", proposal_form_take_name, false, "expected text of 1 to 64 bytes"},
     [FIELD_MEMBER] = {"member", proposal_form_take_member, false, NULL},
@@ -114,6 +134,8 @@ static const struct json_field fields[FIELDS] = {
                          "expected a fraction above 2/3 and at most 1, such as 4/5"},
     [FIELD_RULES] = {"rules", proposal_form_take_rules, false, "expected a whole number, 2 or more"},
     [FIELD_BUDGET] = {"budget", proposal_form_take_budget, false, "expected bytes, from 1 MiB to 64 GiB"},
+    [FIELD_RAISE_FOR] = {"raise_for", proposal_form_take_raise_for, false,
+                         "expected whole seconds, from 1 to a year, or \"ever\""},
     [FIELD_EPOCH] = {"epoch", proposal_form_take_epoch, false, NULL},
 };
 
@@ -130,6 +152,7 @@ static const struct {
     [CHANGE_THRESHOLD] = {BIT(FIELD_THRESHOLD), 0},
     [CHANGE_RULES] = {BIT(FIELD_RULES), 0},
     [CHANGE_BUDGET] = {BIT(FIELD_BUDGET), 0},
+    [CHANGE_RAISE_FOR] = {BIT(FIELD_RAISE_FOR), 0},
 };
 
 static enum status check_fields(enum change change, uint32_t present, struct refusal *ret_refusal) {
@@ -184,6 +207,7 @@ static enum status proposal_form_find_place(const struct roster *roster, const s
     switch (form->change.change) {
     case CHANGE_THRESHOLD:
     case CHANGE_BUDGET:
+    case CHANGE_RAISE_FOR:
     case CHANGE_WITHDRAW:
     case CHANGE_READY:
     case CHANGE_RULES: return STATUS_OK;
@@ -227,6 +251,9 @@ static enum status explain_duplicate(const struct roster *roster, const struct r
     if (change->change == CHANGE_THRESHOLD)
         return refusal_say(ret_refusal, STATUS_DUPLICATE, "threshold: it is already %" PRIu32 "/%" PRIu32,
                            roster->threshold.numerator, roster->threshold.denominator);
+    if (change->change == CHANGE_RAISE_FOR)
+        return refusal_say(ret_refusal, STATUS_DUPLICATE,
+                           "raise_for: this time is in force already, or this member has proposed it");
     if (change->change == CHANGE_RULES && change->rules == roster->rules)
         return refusal_say(ret_refusal, STATUS_DUPLICATE, "rules: the group already uses rules %" PRIu32,
                            roster->rules);
@@ -265,8 +292,9 @@ enum status proposal_explain(const struct roster *roster, const struct reconfigu
             return refusal_say(ret_refusal, status,
                                "a proposal can be withdrawn once the group has moved to rules %d",
                                RULES_SMALL_GROUPS);
-        return refusal_say(ret_refusal, status, "budget: it can be changed once the group has moved to rules %d",
-                           RULES_SHARES);
+        return refusal_say(ret_refusal, status, "%s: it can be changed once the group has moved to rules %d",
+                           proposal_change_name(change->change),
+                           change->change == CHANGE_RAISE_FOR ? RULES_OUTAGES : RULES_SHARES);
     case STATUS_KEY_USED: return refusal_of(ret_refusal, status, "key");
     case STATUS_STALE:
         return refusal_say(ret_refusal, status,

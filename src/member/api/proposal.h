@@ -31,5 +31,7 @@ struct member_set proposal_backers(const struct machine *machine, uint32_t first
 
 /* "add", "remove", "key", "threshold", "rules". */
 const char *proposal_change_name(enum change change);
+/* The field "raise_for", after a comma. */
+void proposal_put_raise_for(struct text *text, uint32_t seconds);
 
 #endif

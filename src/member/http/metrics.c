@@ -90,6 +90,8 @@ static void metrics_put_partition(struct text *text, struct replica *replica) {
          member_set_count(&reach.unreachable)},
         {"partition_members_apart", "gauge", "Members that say they see a partition.", partition.apart},
         {"threshold_raised", "gauge", "1 while certificates need the raised threshold.", partition.is_raised},
+        {"partition_outage", "gauge", "1 while members are away for so long that the threshold has fallen back.",
+         partition.is_outage},
         {"monitoring_enhanced", "gauge", "1 while detectors and challenges are stricter.", partition.is_enhanced},
     };
     metrics_put_all(text, metrics, sizeof metrics / sizeof metrics[0]);

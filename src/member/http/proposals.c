@@ -93,6 +93,10 @@ static void put_change(struct text *text, const struct roster *roster, const str
         text_format(text, ", \"rules\": %" PRIu32, change->rules);
         return;
     }
+    if (change->change == CHANGE_RAISE_FOR) {
+        proposal_put_raise_for(text, change->raise_for_s);
+        return;
+    }
     if (change->change == CHANGE_BUDGET) {
         text_format(text, ", \"budget\": %" PRIu64, text_readable(change->budget));
         return;

@@ -2,6 +2,7 @@
 #include <inttypes.h>
 
 #include "api/awaited.h"
+#include "api/proposal.h"
 #include "api/render.h"
 #include "api/room.h"
 #include "http/resource.h"
@@ -134,6 +135,10 @@ static void status_put_partition(struct text *text, struct replica *replica, str
     render_threshold(text, "base_threshold", roster->threshold);
     text_format(text, ", \"apart\": %" PRIu32 ", \"enhanced\": %s", partition.apart,
                 status_bool(partition.is_enhanced));
+    text_format(text, ", \"outage\": %s", status_bool(partition.is_outage));
+    proposal_put_raise_for(text, machine_raise_for_s(machine));
+    if (partition.is_raised && reach.outage_in_us != UINT64_MAX)
+        text_format(text, ", \"outage_in_ms\": %" PRIu64, reach.outage_in_us / 1000);
 }
 
 static void status_put(struct text *text, const struct index *index, const struct situation *situation,

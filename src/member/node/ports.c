@@ -59,8 +59,9 @@ static void log_threshold(const struct node *node, uint64_t height) {
     struct machine_partition partition;
     machine_partition(replica_machine(node->replica), &partition);
     node_log(partition.is_raised ? LOG_WARNING : LOG_INFO,
-             "certificates need the threshold %" PRIu32 "/%" PRIu32 " from height %" PRIu64 " on",
-             partition.threshold.numerator, partition.threshold.denominator, height);
+             "certificates need the threshold %" PRIu32 "/%" PRIu32 " from height %" PRIu64 " on%s",
+             partition.threshold.numerator, partition.threshold.denominator, height,
+             partition.is_outage ? ", since the same members have stayed away (raise-for)" : "");
 }
 
 static void log_epoch(const struct node *node, uint64_t height) {

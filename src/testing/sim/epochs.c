@@ -79,6 +79,9 @@ static struct reconfigure epochs_planned(const struct sim *sim) {
     uint8_t secret[SECRET_BYTES];
     if (epoch == 0 && sim->config.upgrades)
         return (struct reconfigure){.change = CHANGE_RULES, .rules = RULES_NEWEST};
+    if (sim->config.has_outages && !sim_is_small(sim) && place == 0)
+        return (struct reconfigure){
+            .epoch = epoch, .change = CHANGE_RAISE_FOR, .raise_for_s = 1 + (uint32_t)(epoch / cycle_of(sim) % 4)};
     bool is_growing = sim->config.grows && now->heads < sim->config.members;
     if (is_growing) change.change = CHANGE_ADD;
     if (sim_is_small(sim)) change.change = epochs_tide(sim, epoch);
@@ -129,6 +132,7 @@ static void add_next(struct sim *sim) {
     case CHANGE_RULES:
     case CHANGE_WITHDRAW:
     case CHANGE_READY:
+    case CHANGE_RAISE_FOR:
     case CHANGE_BUDGET: break;
     }
     sim->epochs = realloc(sim->epochs, (sim->epochs_count + 1) * sizeof *sim->epochs);

@@ -277,7 +277,8 @@ static bool is_calm(const struct sim *sim) {
         struct replica_reach reach;
         if (sim->members[m].replica == NULL) continue;
         replica_reach(sim->members[m].replica, &reach);
-        if (reach.level != machine_member(replica_machine(sim->members[m].replica), m).level) return false;
+        enum level told = machine_level(replica_machine(sim->members[m].replica), m);
+        if (told != (reach.outage_in_us == 0 ? LEVEL_OUTAGE : reach.level)) return false;
         if (reach.level != reach.seen) return false;
     }
     return true;

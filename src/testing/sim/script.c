@@ -290,7 +290,7 @@ static bool do_settle(struct runner *r) {
 static void show_partition(const struct runner *r, struct replica *replica, uint32_t member,
                            struct threshold threshold) {
     struct replica_reach reach;
-    enum level committed = machine_member(replica_machine(replica), member).level;
+    enum level committed = machine_level(replica_machine(replica), member);
     replica_reach(replica, &reach);
     if (reach.level != LEVEL_CONNECTED) fprintf(r->out, " %s", level_name(reach.level));
     if (reach.level != committed) fprintf(r->out, ", committed %s", level_name(committed));

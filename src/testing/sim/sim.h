@@ -91,6 +91,7 @@ struct sim_config {
     bool is_external;     /* a stand-in for CometBFT orders the blocks */
     bool grows;           /* the genesis lacks the vacant places, and the first `changes` fill them all */
     bool upgrades;        /* the first of the `changes` is to the newest rules */
+    bool has_outages;     /* some of the `changes` set raise-for to a few seconds */
     uint64_t run_us;      /* sim_run stops at this time */
     uint64_t heights;     /* or at this height; 0: any */
     /* If not NULL, replaces the faults drawn from the seed. Must outlive the simulator. */

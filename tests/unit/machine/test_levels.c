@@ -221,10 +221,42 @@ static void raised_during_a_challenge_then_it_keeps_its_window(void **state) {
     stage_end(&stage);
 }
 
+static void outage_said_by_enough_then_base_threshold_and_still_enhanced(void **state) {
+    (void)state;
+    const struct item shorter = {.kind = ITEM_RECONFIGURE,
+                                 .reconfigure = {.change = CHANGE_RAISE_FOR, .raise_for_s = 5}};
+    struct stage stage = stage_under(RULES_OUTAGES, 8);
+    for (uint32_t m = 0; m < 6; m++) {
+        assert_int_equal(machine_raise_for_s(machine_of(&stage)), RAISE_FOR_S_DEFAULT);
+        assert_int_equal(stage_say(&stage, m, shorter, NULL), STATUS_OK);
+    }
+    book_turn(stage.book, machine_of(&stage));
+    for (uint32_t m = 0; m < 6; m++) assert_int_equal(levels_test_say_level(&stage, m, LEVEL_MAJOR), STATUS_OK);
+    for (uint32_t m = 0; m < 4; m++) {
+        assert_true(partition_of(&stage).is_raised);
+        assert_int_equal(levels_test_say_level(&stage, m, LEVEL_OUTAGE), STATUS_OK);
+    }
+    stage_wait(&stage, 600 * SECOND_US);
+    assert_true(partition_of(&stage).is_outage && partition_of(&stage).is_enhanced);
+    assert_int_equal(stage.world->checkpoint.threshold.denominator, 4);
+    assert_int_equal(machine_member(machine_of(&stage), 0).level, LEVEL_DEGRADED);
+    enum status status;
+    struct slice saved = world_save(stage.world);
+    struct world *loaded = world_load(stage.world, saved, &status);
+    assert_int_equal(status, STATUS_OK);
+    assert_int_equal(machine_raise_for_s(loaded->machine), 5);
+    assert_int_equal(machine_level(loaded->machine, 0), LEVEL_OUTAGE);
+    world_free(loaded);
+    free((void *)(uintptr_t)saved.data);
+    stage_check_snapshot(&stage, SECOND_US);
+    stage_end(&stage);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(more_than_may_be_missing_then_raised_in_that_very_block),
         cmocka_unit_test(minority_says_anything_then_the_threshold_does_not_move),
+        cmocka_unit_test(outage_said_by_enough_then_base_threshold_and_still_enhanced),
         cmocka_unit_test(level_that_changes_nothing_then_refused),
         cmocka_unit_test(level_said_then_in_the_member_s_record),
         cmocka_unit_test(verdict_in_the_block_that_raises_then_it_names_the_raised_threshold),

@@ -198,6 +198,7 @@ static void model_begin(struct membership_test_model *model) {
     case CHANGE_THRESHOLD: model->threshold = said->threshold; break;
     case CHANGE_RULES: model->rules = said->rules; break;
     case CHANGE_WITHDRAW:
+    case CHANGE_RAISE_FOR:
     case CHANGE_READY:
     case CHANGE_BUDGET: break;
     }

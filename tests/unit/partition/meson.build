@@ -1,4 +1,4 @@
-foreach name : ['clocks', 'monitor']
+foreach name : ['clocks', 'monitor', 'outage']
   test('partition/' + name,
     executable('test_partition_' + name, 'test_' + name + '.c',
       include_directories: source_root,

@@ -322,10 +322,15 @@ static void level_at_its_limit_then_taken_and_beyond_refused(void **state) {
         size_t length;
         enum status status;
     } rows[] = {
-        {{0x82, 0x06, 0x00}, 3, STATUS_OK},        {{0x82, 0x06, 0x03}, 3, STATUS_OK},
-        {{0x82, 0x06, 0x04}, 3, STATUS_BAD_VALUE}, {{0x82, 0x06, 0x18, 0x18}, 4, STATUS_BAD_VALUE},
-        {{0x82, 0x06, 0x20}, 3, STATUS_BAD_TYPE},  {{0x83, 0x06, 0x01, 0x01}, 4, STATUS_BAD_VALUE},
-        {{0x81, 0x06}, 2, STATUS_BAD_VALUE},       {{0x82, 0x06}, 2, STATUS_TRUNCATED},
+        {{0x82, 0x06, 0x00}, 3, STATUS_OK},
+        {{0x82, 0x06, 0x03}, 3, STATUS_OK},
+        {{0x82, 0x06, 0x04}, 3, STATUS_OK},
+        {{0x82, 0x06, 0x05}, 3, STATUS_BAD_VALUE},
+        {{0x82, 0x06, 0x18, 0x18}, 4, STATUS_BAD_VALUE},
+        {{0x82, 0x06, 0x20}, 3, STATUS_BAD_TYPE},
+        {{0x83, 0x06, 0x01, 0x01}, 4, STATUS_BAD_VALUE},
+        {{0x81, 0x06}, 2, STATUS_BAD_VALUE},
+        {{0x82, 0x06}, 2, STATUS_TRUNCATED},
     };
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         struct reader reader = reader_of(slice_of(rows[i].bytes, rows[i].length));
@@ -335,7 +340,7 @@ static void level_at_its_limit_then_taken_and_beyond_refused(void **state) {
     }
     struct item item = {.kind = ITEM_LEVEL, .level = LEVEL_SEVERE};
     assert_int_equal(item_valid(&item), STATUS_OK);
-    item.level = (enum level)LEVELS;
+    item.level = (enum level)(LEVEL_OUTAGE + 1);
     assert_int_equal(item_valid(&item), STATUS_BAD_VALUE);
 }
 
@@ -357,6 +362,7 @@ static struct item valid_reconfigure(enum change change) {
     case CHANGE_RULES: item.reconfigure.rules = 2; break;
     case CHANGE_BUDGET: item.reconfigure.budget = 1 << 30; break;
     case CHANGE_WITHDRAW: break;
+    case CHANGE_RAISE_FOR: item.reconfigure.raise_for_s = 5; break;
     case CHANGE_READY: item.reconfigure.readiness.height = 5; break;
     }
     return item;
@@ -434,6 +440,10 @@ static void reconfigure_of_threshold_or_rules_with_other_fields_then_refused(voi
     RECONFIGURE(CHANGE_BUDGET, r->budget = STATE_BYTES_MAX, STATUS_OK);
     RECONFIGURE(CHANGE_BUDGET, r->budget = STATE_BYTES_MAX + 1, STATUS_BAD_VALUE);
     RECONFIGURE(CHANGE_BUDGET, r->budget = STATE_BYTES_MIN - 1, STATUS_BAD_VALUE);
+    RECONFIGURE(CHANGE_RAISE_FOR, r->raise_for_s = RAISE_FOR_EVER, STATUS_OK);
+    RECONFIGURE(CHANGE_RAISE_FOR, r->raise_for_s = RAISE_FOR_S_MAX + 1, STATUS_BAD_VALUE);
+    RECONFIGURE(CHANGE_RAISE_FOR, r->raise_for_s = 0, STATUS_BAD_VALUE);
+    RECONFIGURE(CHANGE_RULES, r->raise_for_s = 1, STATUS_BAD_VALUE);
     RECONFIGURE(CHANGE_READY, r->readiness.height = 0, STATUS_BAD_VALUE);
     RECONFIGURE(CHANGE_WITHDRAW, r->readiness.height = 1, STATUS_BAD_VALUE);
     RECONFIGURE(CHANGE_RULES, r->budget = STATE_BYTES_MIN, STATUS_BAD_VALUE);

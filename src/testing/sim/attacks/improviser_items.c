@@ -218,6 +218,7 @@ static void improvise_change(struct improviser *x, struct reconfigure *change) {
         *change = (struct reconfigure){.change = CHANGE_RULES, .rules = (uint32_t)improvise_number(x, RULES_NEWEST)};
     if (sim_is_small(x->sim) && improvise_is_odd(x)) improvise_sequel(x, change);
     if (change->change == CHANGE_BUDGET) change->budget = improvise_number(x, change->budget);
+    if (change->change == CHANGE_RAISE_FOR) change->raise_for_s = (uint32_t)improvise_number(x, change->raise_for_s);
     change->epoch = improvise_number(x, epoch);
 }
 
@@ -255,7 +256,10 @@ static void improvise_item(struct improviser *x, struct item *item) {
     case ITEM_RETRACT: improvise_retract(x, item); break;
     case ITEM_CLOSE: item->close.question = improvise_question(x).question; break;
     case ITEM_ANSWER: improvise_answer(x, item); break;
-    case ITEM_LEVEL: item->level = (enum level)improvise_below(x, LEVELS); break;
+    case ITEM_LEVEL:
+        item->level =
+            (enum level)improvise_below(x, LEVELS + (machine_roster(improvise_machine(x))->rules >= RULES_OUTAGES));
+        break;
     case ITEM_RECONFIGURE: improvise_change(x, &item->reconfigure); break;
     case ITEM_REVEAL:
         item->reveal.question = improvise_question(x).question;
