@@ -564,6 +564,8 @@ tests:
         values: "1x20"
       - series: 'credimus_cause{instance="a", job="credimus", cause="file_damaged"}'
         values: "1x20"
+      - series: 'credimus_cause{instance="a", job="credimus", cause="backup_failed"}'
+        values: "1x20"
       - series: 'credimus_cause{instance="a", job="credimus", cause="host_room"}'
         values: "1x20"
       - series: 'credimus_cause{instance="a", job="credimus", cause="newcomer_awaited"}'
@@ -590,6 +592,13 @@ tests:
             exp_annotations:
               summary: "a file of a was damaged or lost (file_damaged)"
               description: "The member's status names the file. Check the disk."
+      - eval_time: 15m
+        alertname: CredimusBackupFailed
+        exp_alerts:
+          - exp_labels: {severity: "warning", instance: "a", job: "credimus", cause: "backup_failed"}
+            exp_annotations:
+              summary: "the last backup of a has failed"
+              description: "The journal of its backup's unit says why."
       - eval_time: 15m
         alertname: CredimusRoomRunsOut
         exp_alerts:

@@ -245,6 +245,14 @@ groups:
         annotations:
           summary: "a file of {{ $labels.instance }} was damaged or lost ({{ $labels.cause }})"
           description: The member's status names the file. Check the disk.
+      - alert: CredimusBackupFailed
+        expr: credimus_cause{cause="backup_failed"} == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the last backup of {{ $labels.instance }} has failed"
+          description: The journal of its backup's unit says why.
       - alert: CredimusRoomRunsOut
         expr: credimus_cause{cause=~"host_room|history_grows"} == 1
         for: 10m

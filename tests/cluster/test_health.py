@@ -9,6 +9,7 @@ import shutil
 import signal
 import sqlite3
 import sys
+import tarfile
 from pathlib import Path
 from typing import Any
 
@@ -164,6 +165,43 @@ def followers_that_say_nothing_are_found_out() -> None:
         await_cause(member, "host_silent", "mail has not asked")
 
 
+def a_regular_backup_that_fails_is_named_until_one_succeeds() -> None:
+    with Cluster(1, engine="native") as cluster:
+        member, folder = cluster.members[0], Path(cluster.directory, "backups")
+        words = ("backup", member.directory, str(folder / "m0.tar"), "--all")
+        cluster.run(*words, expect=1)
+        assert causes(member) == {}, "whoever types the command sees it fail"
+        cluster.run(*words, "--keep", "2", expect=1)
+        await_cause(member, "backup_failed", "backup has failed")
+        folder.mkdir()
+        cluster.run(*words, "--keep", "2")
+        assert causes(member) == {}
+        with tarfile.open(folder / "m0.tar") as archive:
+            assert not {"member/backup-begun", "member/reserve"} & set(archive.getnames())
+
+
+def a_damaged_record_of_imports_is_made_anew() -> None:
+    with Cluster(1, engine="native") as cluster:
+        member = cluster.members[0]
+        record, words = Path(member.directory, "imports.db"), ("import", member.directory, "-", "--ack", "final")
+
+        def query(statement: str) -> int:
+            with contextlib.closing(sqlite3.connect(record)) as db:
+                return int(db.execute(statement).fetchone()[0])
+
+        cluster.run(*words, text="192.0.2.1\n")
+        good = record.read_bytes()
+        pages = (f"SELECT rootpage - 1 FROM sqlite_schema WHERE name = '{name}'" for name in ("chain", "report"))
+        early, late = (good[: page * 4096] + b"\xff" * 4096 + good[(page + 1) * 4096 :] for page in map(query, pages))
+        for number, damaged in enumerate((b"damage" * 1000, good[: len(good) // 2], early, late), 2):
+            record.write_bytes(damaged)
+            if damaged in (early, late):
+                assert "run this again" in cluster.run(*words, text=f"192.0.2.{number}\n", expect=1)
+            cluster.run(*words, text=f"192.0.2.{number}\n")
+            assert query("SELECT count(*) FROM report") == 1
+        assert cluster.run("export", member.directory, "--format", "list").count("192.0.2.") == 5
+
+
 def a_new_member_has_a_bound_and_an_old_one_keeps_its_history() -> None:
     with Cluster(1, engine="native") as cluster:
         root, words = Path(cluster.directory, "root"), ("setup", "member", f"127.0.0.1:{free_port()}", "--member", "a")
@@ -182,6 +220,8 @@ STORIES = [
     a_damaged_record_is_made_anew_of_what_is_left,
     without_its_record_a_member_says_so_and_its_hosts_obey,
     a_follower_says_what_it_does_not_apply_and_mends_its_files,
+    a_regular_backup_that_fails_is_named_until_one_succeeds,
+    a_damaged_record_of_imports_is_made_anew,
     a_new_member_has_a_bound_and_an_old_one_keeps_its_history,
     *([followers_that_say_nothing_are_found_out] if clocks.library() else []),
 ]

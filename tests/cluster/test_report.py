@@ -359,6 +359,8 @@ def a_token_fills_only_its_room(cluster: Cluster) -> None:
     greedy = Host(member, "greedy")
     answer = greedy.post("".join(lines))
     assert 50 < answer["accepted"] < 110 and answer["reasons"] == {"no_room": 2000 - answer["accepted"]}, answer
+    (lacks_room,) = (cause["detail"] for cause in member.status()["causes"] if cause["cause"] == "host_room")
+    assert lacks_room in cluster.run("status", member.directory) and "all hosts" not in lacks_room
     assert greedy.post(lines[0] + lines[-1])["refusals"][0]["line"] == 2
     others = [Host(member, f"greedy{i}").post("".join(lines[200 * i :]))["accepted"] for i in range(1, 10)]
     assert others[0] > 50 and others[-1] == 0 and len(reported(member)) == answer["accepted"] + sum(others)

@@ -118,6 +118,10 @@ static const struct {
     {"list_stale", "A PUBLIC LIST DOES NOT COUNT",
      "Fewer attackers are blocked meanwhile. Check the list's address and key, and the feed's timer, or take the list out of its set.",
      NULL},
+    {"backup_failed", "THE BACKUP HAS FAILED",
+     "See why: journalctl -u 'credimus-backup@*'. Then run it again: systemctl start credimus-backup@NAME. "
+     "If you make no such backups any more, delete the member's file backup-begun.",
+     NULL},
     {"history_grows", "HISTORY GROWS FOR EVER",
      "Add \"retain\": \"21d\" to its config.json, and reload it. Older blocks are then deleted for good; the lists stay whole. "
      "For an archive, make that \"retain\": 0, and give it a larger disk in time.",

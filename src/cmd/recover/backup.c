@@ -13,6 +13,7 @@
 #include "cmd/recover/backup_all.h"
 #include "cmd/recover/copying.h"
 #include "cmd/recover/describe.h"
+#include "home/backup_mark.h"
 #include "home/config.h"
 #include "home/owner.h"
 
@@ -42,21 +43,17 @@ static void backup_print(const struct invocation *invocation, const struct ledge
     command_print_json(json, JSON_COMPACT);
 }
 
-static int backup_run_with_config(const struct invocation *invocation, struct node_config *config) {
+static int backup_run_with_config(const struct invocation *invocation, uint32_t keep, struct node_config *config) {
     struct config_detail detail;
     struct ledger_copied copied;
     struct stat found;
-    uint64_t keep;
-    int code = option_number(invocation, OPTION_KEEP, 1, BACKUP_KEEP_MAX, 0, &keep);
-    if (code != COMMAND_DONE) return code;
-    if (keep > 0 && !option_given(invocation, OPTION_ALL)) return command_misuse(invocation, "--keep needs --all");
     enum status status = node_config_load_public(invocation->arguments[0], config, &detail);
     if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
     if (stat(config->ledger_path, &found) != 0 && errno != EACCES)
         return command_refuse(invocation, status_name(STATUS_NOT_FOUND),
                               "%s: there is no ledger yet; it is created when the member first starts",
                               config->ledger_path);
-    if (option_given(invocation, OPTION_ALL)) return backup_all_run(invocation, (uint32_t)keep);
+    if (option_given(invocation, OPTION_ALL)) return backup_all_run(invocation, keep);
     if (OWNER_CALL(invocation->arguments[1], lstat(invocation->arguments[1], &found)) == 0)
         return command_refuse(invocation, status_name(STATUS_CONFLICT),
                               "%s already exists; move it away or choose another name", invocation->arguments[1]);
@@ -66,15 +63,22 @@ static int backup_run_with_config(const struct invocation *invocation, struct no
                                        .path = invocation->arguments[1],
                                        .chain = &config->chain,
                                        .member = config->member}};
-    code = copying_run(&copying, &copied);
+    int code = copying_run(&copying, &copied);
     if (code == COMMAND_DONE) backup_print(invocation, &copied);
     return code;
 }
 
 static int backup_run(const struct invocation *invocation) {
+    const char *directory = invocation->arguments[0];
+    uint64_t keep;
+    int code = option_number(invocation, OPTION_KEEP, 1, BACKUP_KEEP_MAX, 0, &keep);
+    if (code != COMMAND_DONE) return code;
+    if (keep > 0 && !option_given(invocation, OPTION_ALL)) return command_misuse(invocation, "--keep needs --all");
     struct node_config *config = calloc(1, sizeof *config);
     CHECK(config != NULL);
-    int code = backup_run_with_config(invocation, config);
+    int lock = keep > 0 ? backup_mark_begin(directory) : -1;
+    code = backup_run_with_config(invocation, (uint32_t)keep, config);
+    if (keep > 0) backup_mark_end(directory, lock, code == COMMAND_DONE);
     free(config);
     return code;
 }
@@ -86,7 +90,8 @@ const struct command command_backup = {
     .more =
         "With --all, FILE has all that an owner would miss: key, ledger, genesis, configuration, TLS authority, tokens, "
         "allow list, sightings, objections, and the feeds with their settings. It is a tar file, and as secret as the key. "
-        "If one of the member's databases is damaged, FILE is saved without it, and the exit status is 1.\n"
+        "If one of the member's databases is damaged, FILE is saved without it, and the exit status is 1. "
+        "--keep is for regular runs: after a failure, `credimus status` warns until the next one has succeeded.\n"
         "Without --all, FILE has only the ledger, for audits and for `credimus restore`.\n"
         "The ledger is a consistent copy, checked row by row as in `credimus log --check`. "
         "The member keeps running; ledger.db-wal grows until the copy is finished. "

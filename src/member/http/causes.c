@@ -351,6 +351,11 @@ static bool causes_file_was_damaged(const struct situation *s, struct cause *ret
                            "but may have lost their host, jail and step");
 }
 
+static bool causes_backup_has_failed(const struct situation *s, struct cause *ret_cause) {
+    return s->upkeep.has_backup_failed &&
+           causes_describe(ret_cause, "its last regular backup has failed, or lacks a database");
+}
+
 static bool causes_host_lacks_room(const struct situation *s, struct cause *ret_cause) {
     const struct fleet_fullness *fullest = &s->upkeep.fullest;
     return fullest->percent >= HOST_ROOM_PERCENT &&
@@ -454,6 +459,7 @@ static const struct {
     {"host_room", causes_host_lacks_room, false},
     {"file_damaged", causes_file_was_damaged, false},
     {"list_stale", causes_list_is_stale, false},
+    {"backup_failed", causes_backup_has_failed, false},
     {"history_grows", causes_history_grows, false},
     {"allow_list", causes_allow_list_has_trouble, false},
     {"host_over_bounds", causes_has_overstep, false},

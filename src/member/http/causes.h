@@ -35,6 +35,7 @@
  *     follower_failing  a follower says that it is in trouble, or is stuck. Likewise
  *     host_silent   a host has stopped following. Likewise
  *     list_stale    one of the lists that a feed combines does not count. Likewise
+ *     backup_failed the last regular backup has failed. Likewise
  *     history_grows nothing bounds the ledger, and it is getting large. Likewise
  *     tls_ending    the API's certificate ends soon, or has ended. Likewise
  *
@@ -92,7 +93,7 @@ struct situation {
     } overstep;
     struct {                           /* zeros, except for the status */
         const char *sightings_trouble; /* NULL: none */
-        bool were_sightings_damaged, are_tokens_unusable, is_taxii_damaged;
+        bool were_sightings_damaged, are_tokens_unusable, is_taxii_damaged, has_backup_failed;
         struct fleet_fullness fullest;
         struct followers_health followers;
         struct http_kept kept;

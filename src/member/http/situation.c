@@ -2,6 +2,7 @@
 #include <inttypes.h>
 
 #include "base/num.h"
+#include "home/backup_mark.h"
 #include "http/causes.h"
 #include "http/state.h"
 
@@ -128,6 +129,7 @@ static void situation_look_at_upkeep(struct http *http, struct situation *s) {
     s->upkeep.were_sightings_damaged = sightings_was_damaged(fleet->record);
     s->upkeep.are_tokens_unusable = caller_table(http)->is_unusable;
     s->upkeep.is_taxii_damaged = sidecar_is_damaged(&http->index->publisher.collection);
+    s->upkeep.has_backup_failed = backup_mark_tells_failure(fleet->directory);
     s->upkeep.fullest = fleet_find_fullest(fleet);
     s->upkeep.followers = followers_look(http);
     s->upkeep.kept = http_kept(http);

@@ -120,10 +120,22 @@ struct past {
 /* Statements. A failure means a broken disk or file. Nothing has been submitted yet, and continuing would submit
  * duplicates. */
 
+/* Empties a file that `code` shows to be damaged. SQLite does that in place and under its lock, so it takes no further right. */
+static bool past_mend(sqlite3 *database, int code) {
+    if (code != SQLITE_CORRUPT && code != SQLITE_NOTADB) return false;
+    for (sqlite3_stmt *each = NULL; (each = sqlite3_next_stmt(database, each)) != NULL;) (void)sqlite3_reset(each);
+    (void)sqlite3_exec(database, "ROLLBACK", NULL, NULL, NULL);
+    (void)sqlite3_db_config(database, SQLITE_DBCONFIG_RESET_DATABASE, 1, NULL);
+    return sqlite3_exec(database, "VACUUM", NULL, NULL, NULL) == SQLITE_OK;
+}
+
 static void past_check_sqlite(const struct past *past, int code) {
     if (code == SQLITE_OK || code == SQLITE_ROW || code == SQLITE_DONE) return;
-    (void)fprintf(stderr, "credimus: imports.db, the record of earlier imports: %s; if it is damaged, delete it\n",
+    (void)fprintf(stderr, "credimus: imports.db, the record of earlier imports: %s; ",
                   sqlite3_errmsg(past->database));
+    (void)fputs(past_mend(past->database, code) ? "it was made anew, so run this again\n"
+                                                : "if it is damaged, delete it\n",
+                stderr);
     exit(1);
 }
 
@@ -215,7 +227,7 @@ static int open_file(struct past *past, const char *path) {
                                SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX, NULL);
     if (code != SQLITE_OK || sqlite3_db_readonly(past->database, "main") != 0) return SQLITE_CANTOPEN;
     (void)sqlite3_busy_timeout(past->database, BUSY_TIMEOUT_MS);
-    return sqlite3_exec(past->database, "PRAGMA cache_size = -16384; PRAGMA temp_store = MEMORY; BEGIN IMMEDIATE",
+    return sqlite3_exec(past->database, "PRAGMA temp_store = MEMORY; PRAGMA cache_size = -16384; BEGIN IMMEDIATE",
                         NULL, NULL, NULL);
 }
 
@@ -248,6 +260,11 @@ struct past *past_open(const char *path, const struct hash *chain, bool *ret_is_
     struct past *past = calloc(1, sizeof *past);
     CHECK(past != NULL);
     int code = open_file(past, path);
+    if (past_mend(past->database, code)) {
+        (void)fputs("credimus: imports.db, the record of earlier imports, was damaged and is made anew\n", stderr);
+        (void)sqlite3_close(past->database);
+        code = open_file(past, path);
+    }
     if (code == SQLITE_BUSY) {
         past_close(past);
         return NULL;
