@@ -100,7 +100,7 @@ foreach name, arguments : {
     suite: ['cluster'] + (name in main_job ? ['main'] : []), depends: credimus)
 endforeach
 
-foreach part : ['alone', 'group', 'files']
+foreach part : ['alone', 'group', 'pair', 'files']
   test('cluster restore ' + part, python, args: [files('test_restore.py'), part], env: cluster_environment, suite: 'cluster',
     depends: credimus)
 endforeach

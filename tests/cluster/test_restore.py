@@ -1,7 +1,7 @@
 """`backup --all` and `setup restore`, on machines that are folders. The scenario `restore` of tests/packaging does
 the same under systemd, with hosts.
 
-usage: test_restore.py alone|group|files
+usage: test_restore.py alone|group|pair|files
 """
 
 import contextlib
@@ -167,6 +167,35 @@ def group(work: Path) -> None:
     lists(alpha, EARLY, LOST)
 
 
+def pair(work: Path) -> None:
+    """Two of three come back twice from the same files, and each time go on without the third."""
+    members = [Machine(work, "alpha")]
+    members[0].found()
+    for name in ("beta", "gamma"):
+        members.append(join(work, name, members))
+    is_well(members, EARLY)
+    lose(members.pop())
+    for member in members:
+        back_up(member, work / f"{member.name}.tar")
+    run("backup", members[0].directory, work / "ledger")
+    chains, dated = set(), []
+    for address in (FIRST, SECOND):
+        for member in members:
+            lose(member)
+        members = [Machine(work, member.name) for member in members]
+        for member in members:
+            member.setup("restore", work / f"{member.name}.tar")
+        go_on = ("group", "continue", "--without", "gamma", "--from", work / "ledger")
+        run(*go_on, members[0].directory, "--as-of", "2200-01-01T00:00:00Z", expect=1)
+        dated = run(*go_on, members[0].directory, *dated, expect=1).split()[-2:]
+        for member in members:
+            run(*go_on, member.directory, *dated)
+            member.start()
+        is_well(members, EARLY, address)
+        chains.add(status(members[0])["chain"])
+    assert len(chains) == 2, "two histories under one genesis"
+
+
 def unpacked(file: Path) -> Files:
     with tarfile.open(file) as archive:
         return {entry.name: archive.extractfile(entry).read() for entry in archive}
@@ -287,4 +316,4 @@ def files(work: Path) -> None:
 
 
 with tempfile.TemporaryDirectory() as folder, RUNNING:
-    {"alone": alone, "group": group, "files": files}[sys.argv[1]](Path(folder))
+    {"alone": alone, "group": group, "pair": pair, "files": files}[sys.argv[1]](Path(folder))

@@ -42,7 +42,8 @@ enum {
 static const struct option_spec options[] = {
     {"without", "NAMES", "members that are gone, separated by commas", 0},
     {"from", "FILE", "take the state from this backup or snapshot, not from the member's ledger", 0},
-    {"as-of", "TIME|now", "after a wrong clock: leave out the blocks that are dated later; a time in RFC 3339", 0},
+    {"as-of", "TIME|now", "date the successor so, and leave out the blocks that are dated later; a time in RFC 3339",
+     0},
     PINNED_OPTION,
     {"keys", "NAME=KEY,...", "new keys for members, 64 hex digits each", 0},
     {"uncertified", NULL, "use the ledger's newest state even if too few members signed it", 0},
@@ -55,8 +56,9 @@ static const struct option_spec options[] = {
 
 /* What belongs to one chain, in the order in which it leaves. */
 static const char *const continue_chain_files[] = {
-    GENESIS_FILE,     "ledger.db*",   "index.db*", "history.db*", "witness",         STARTED_FILE, FORGETFUL_FILE,
-    LANE_CLOSED_FILE, HANDOVERS_FILE, "addresses", FOUNDING_FILE, FOUNDING_LOG_FILE, CARRIED_FILE};
+    GENESIS_FILE,  "ledger.db*",      "index.db*",      "history.db*",         "witness",
+    STARTED_FILE,  FORGETFUL_FILE,    LANE_CLOSED_FILE, HANDOVERS_FILE,        "addresses",
+    FOUNDING_FILE, FOUNDING_LOG_FILE, CARRIED_FILE,     CONTINUE_RESTORED_FILE};
 
 struct continuing {
     const struct continue_plan *plan;
@@ -65,7 +67,8 @@ struct continuing {
     char stage[CONFIG_PATH_BYTES];  /* the successor's files, until they are moved in */
     char before[CONFIG_PATH_BYTES]; /* the folder for the old chain's */
     struct group_file *heir;
-    bool carries; /* items that the state lacks */
+    bool carries;    /* items that the state lacks */
+    bool may_repeat; /* a successor that this member has forgotten */
 };
 
 /* continue_name_folders has left room for a folder and a file. */
@@ -170,6 +173,32 @@ static int continue_check_heir(struct continuing *c) {
     return COMMAND_DONE;
 }
 
+static bool continue_has(const struct continuing *c, const char *name, struct stat *ret_about) {
+    char path[CONFIG_PATH_BYTES];
+    continue_path(c->config.directory, name, path);
+    return stat(path, ret_about) == 0;
+}
+
+/* A restored member can't know whether it has been in this very successor before, where a second beginning would convict it.
+ * A date between the restore and now is one that no earlier successor can have. */
+static int continue_check_unused(struct continuing *c) {
+    char now[RFC3339_BYTES];
+    struct stat about;
+    const uint64_t now_us = command_wall_us(), as_of_us = c->plan->as_of_us;
+    if (genesis_count(&c->heir->genesis) == 1) return COMMAND_DONE;
+    bool is_forgetful = continue_has(c, FORGETFUL_FILE, &about);
+    c->may_repeat = as_of_us == 0 && (is_forgetful || !continue_has(c, LEDGER_FILE, &about));
+    if (!is_forgetful || !continue_has(c, CONTINUE_RESTORED_FILE, &about)) return COMMAND_DONE;
+    uint64_t restored_us = (uint64_t)about.st_mtim.tv_sec * 1000000 + (uint64_t)about.st_mtim.tv_nsec / 1000;
+    if (restored_us > now_us) restored_us = 0; /* by a wrong clock */
+    if (restored_us < as_of_us && as_of_us <= now_us) return COMMAND_DONE;
+    return command_refuse(
+        c->invocation, status_name(STATUS_CONFLICT),
+        "this member was restored, and may have been in that successor before. "
+        "To get a new one, all remaining members give one time between the restore and now: --as-of %s",
+        rfc3339_put(now_us, RFC3339_MICROS, now));
+}
+
 /* --- moving in --- */
 
 /* A file that does not exist is no fault. */
@@ -240,6 +269,10 @@ static void continue_print(const struct continuing *c, bool is_installed) {
     group_about_print_fingerprint(stdout, c->heir);
     if (!is_installed && genesis_count(heir) == 1)
         (void)printf("A member that goes on alone gets another fingerprint at each run.\n");
+    if (c->may_repeat)
+        (void)printf(
+            "If these members have gone on from this state before, they must not start this successor again. "
+            "Each gets a new one by giving the same present time with --as-of.\n");
     if (!is_installed) return;
     (void)printf("The old ledger and genesis are in %s.\n", c->before);
     if (c->carries) (void)printf("What this member accepted after that height is submitted again when it starts.\n");
@@ -265,6 +298,7 @@ static int continue_group(struct continuing *c) {
     refound_remove(c->stage); /* of an interrupted run */
     code = continue_make(c);
     if (code == COMMAND_DONE) code = continue_check_heir(c);
+    if (code == COMMAND_DONE) code = continue_check_unused(c);
     if (code == COMMAND_DONE && installs) code = continue_install(c);
     if (code == COMMAND_DONE && !c->plan->is_quiet) continue_print(c, installs);
     refound_remove(c->stage);

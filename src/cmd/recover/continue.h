@@ -5,6 +5,8 @@
 #include "cmd/recover/refound.h"
 
 #define CONTINUE_NO_OPTION REFOUND_NO_OPTION
+/* `setup restore` leaves this empty file. Only its date matters, and only while the member is forgetful (home/directory.h). */
+#define CONTINUE_RESTORED_FILE "restored"
 
 struct continue_plan {
     const struct invocation *invocation;

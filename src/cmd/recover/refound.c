@@ -270,7 +270,8 @@ static int choose_members(struct refounding *refounding) {
     if (code == COMMAND_DONE) code = replace_keys(refounding);
     if (code != COMMAND_DONE) return code;
     /* A lone member that goes on twice from one backup must not sign two histories under one genesis, so the clock's
-     * microsecond tells them apart. Several members must arrive at the same bytes. */
+     * microsecond tells them apart. Several members must arrive at the same bytes, so they name a time. */
+    if (refounding->plan->as_of_us > 0) refounding->heir.created_us = refounding->plan->as_of_us;
     if (refounding->plan->is_fresh && genesis_count(&refounding->heir) == 1)
         refounding->heir.created_us = command_wall_us();
     refounding->heir.after.state_bytes = 1; /* not known yet */

@@ -16,7 +16,7 @@ struct refound_plan {
     const char *without;    /* names */
     const char *keys;       /* NAME=KEY */
     uint32_t roster_option; /* where the command has PINNED_OPTION, or REFOUND_NO_OPTION */
-    uint64_t as_of_us;      /* 0, or later blocks are left behind */
+    uint64_t as_of_us;      /* 0, or the successor's date; later blocks are left behind */
     bool is_fresh;          /* a successor of one member gets a chain that no other run gives */
     bool is_uncertified;
     bool is_quiet; /* prints only errors */

@@ -168,7 +168,9 @@ static int revival_revive(struct revival *revival) {
     if (plan->group != NULL) STEP(revival_take_group(revival));
     bool is_alone = roster_heads(&revival->roster) == 1 && roster_has(&revival->roster, revival->config.member);
     STEP(revival_look_around(revival, is_alone && !plan->goes_alone));
-    return is_alone || plan->goes_alone ? revival_go_alone(revival) : COMMAND_DONE;
+    if (is_alone || plan->goes_alone) return revival_go_alone(revival);
+    return revival_check(revival, file_replace(revival_path(revival, CONTINUE_RESTORED_FILE).text, 0600,
+                                               slice_of_text(""), &revival->detail));
 }
 
 /* The child. */
