@@ -4,6 +4,7 @@ usage: test_clock.py LIBRARY, which is built from false_clock.c
 """
 
 import os
+import shutil
 import signal
 import subprocess
 import sys
@@ -146,6 +147,37 @@ def a_wrong_time_is_left_behind(site: Site) -> None:
     site.wait_until(lambda: "192.0.2.1" not in reported(site.member), "a ban from before the jump can be lifted", 10)
 
 
+def bans_under_a_slow_clock_keep_their_length(site: Site) -> None:
+    run(site.host.command("192.0.2.11", "--for", "1h"), machine(DAY))
+    assert "192.0.2.11" in reported(site.member)
+    set_clock(site.clock, DAY)
+    site.run("status", site.member.directory, "--trust-clock")
+    assert 3500 < site.left_s("192.0.2.11") <= 3600 and "192.0.2.11" in site.own()
+
+
+def a_restore_doubts_the_new_machines_clock(site: Site) -> None:
+    def follow() -> str:
+        subprocess.run(site.follow("--once", "--own"), env=machine(DAY), capture_output=True, check=False, timeout=60)
+        return Path(site.directory, "blocked").read_text()
+
+    backup, root = f"{site.directory}/m0.tar", Path(site.directory, "root")
+    assert "192.0.2.11" in follow()
+    site.run("backup", site.member.directory, backup, "--all")
+    site.member.kill(signal.SIGTERM)
+    root.mkdir()
+    run([site.binary, "setup", "restore", backup, "--alone", "--root", str(root)], machine(YEAR))
+    shutil.rmtree(site.member.directory)
+    (root / "var/lib/credimus/m0").rename(site.member.directory)
+    site.boot = "restored"
+    set_clock(site.clock, YEAR)
+    site.start()
+    run(site.host.command("192.0.2.12"), machine(DAY))
+    assert site.causes() == ["clock_in_doubt"] and {"192.0.2.9", "192.0.2.12"} <= set(follow().split())
+    set_clock(site.clock, DAY)
+    site.run("status", site.member.directory, "--trust-clock")
+    assert {"192.0.2.9", "192.0.2.12"} <= reported(site.member).keys()
+
+
 def main() -> None:
     if not Calendar.can_run():
         print("skipped: moving the clock takes libfaketime and the native engine")
@@ -158,6 +190,8 @@ def main() -> None:
             a_follower_lets_nothing_expire_by_a_jump,
             a_host_confirms_a_long_absence,
             a_wrong_time_is_left_behind,
+            bans_under_a_slow_clock_keep_their_length,
+            a_restore_doubts_the_new_machines_clock,
         ):
             began = time.monotonic()
             step(site)

@@ -43,9 +43,9 @@ bool archive_feed_valid(const char *name) {
 
 bool archive_is_local(const char *name) {
     static const char *const patterns[] = {
-        "ledger.db?*", "*.db-wal",     "*.db-shm",       "*.db-journal",  "index.db",   "history.db",    "witness",
-        STARTED_FILE,  FORGETFUL_FILE, LANE_CLOSED_FILE, TLS_SERVED_FILE, "clock",      "cometbft",      "before-*",
-        "*.lock",      "*.part",       "*.part-*",       "*.damaged",     RESERVE_FILE, BACKUP_MARK_FILE};
+        "ledger.db?*", "*.db-wal",     "*.db-shm",       "*.db-journal",  "index.db",      "history.db", "witness",
+        STARTED_FILE,  FORGETFUL_FILE, LANE_CLOSED_FILE, TLS_SERVED_FILE, "cometbft",      "before-*",   "*.lock",
+        "*.part",      "*.part-*",     "*.damaged",      RESERVE_FILE,    BACKUP_MARK_FILE};
     for (size_t i = 0; i < sizeof patterns / sizeof *patterns; i++)
         if (fnmatch(patterns[i], name, 0) == 0) return true;
     return false;

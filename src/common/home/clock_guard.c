@@ -105,17 +105,24 @@ static struct clock_witness *clock_guard_place(struct clock_guard *guard, const 
 
 void clock_guard_hear(struct clock_guard *guard, const char *name, uint64_t wall_us) {
     struct clock_witness *witness = clock_guard_place(guard, name);
+    int64_t booted_us = (int64_t)num_min_u64(wall_us, MACHINE_CLOCK_MAX_US) - (int64_t)guard->last.uptime_us;
+    bool is_same = strncmp(witness->name, name, sizeof witness->name - 1) == 0 &&
+                   llabs(booted_us - witness->booted_us) <= CLOCK_GUARD_STEP_US;
+    witness->is_steady = !guard->is_in_doubt || (witness->is_steady && is_same);
     (void)snprintf(witness->name, sizeof witness->name, "%s", name);
-    witness->booted_us = (int64_t)num_min_u64(wall_us, MACHINE_CLOCK_MAX_US) - (int64_t)guard->last.uptime_us;
+    witness->booted_us = booted_us;
     witness->heard_us = guard->last.uptime_us;
+}
+
+static bool clock_guard_agrees(const struct clock_guard *guard, const struct clock_witness *witness) {
+    return llabs(witness->booted_us - machine_clock_booted_us(guard->last)) <= CLOCK_GUARD_STEP_US;
 }
 
 struct clock_votes clock_guard_count(const struct clock_guard *guard) {
     struct clock_votes votes = {0};
     for (const struct clock_witness *at = guard->witnesses; at < guard->witnesses + guard->witnesses_count; at++) {
         if (clock_guard_since_us(guard, at->heard_us) > CLOCK_GUARD_HEARD_US) continue;
-        bool agrees = llabs(at->booted_us - machine_clock_booted_us(guard->last)) <= CLOCK_GUARD_STEP_US;
-        ++*(agrees ? &votes.agree : &votes.disagree);
+        ++*(clock_guard_agrees(guard, at) ? &votes.agree : &votes.disagree);
     }
     return votes;
 }
@@ -132,12 +139,20 @@ bool clock_guard_is_convinced(const struct clock_guard *guard, bool is_synchroni
     return votes.agree > votes.disagree && (guard->was_off || held_us >= CLOCK_GUARD_SETTLE_US);
 }
 
-/* Time may really have passed before a step forward, so older dates stay. After a step back, whatever lies in the future is wrong. */
+/* Whether the clock has only caught up with a witness. A machine that was paused sees all of them jump with it. */
+static bool clock_guard_was_slow(const struct clock_guard *guard) {
+    if (clock_guard_lead_us(guard) <= CLOCK_GUARD_STEP_US) return false;
+    for (const struct clock_witness *at = guard->witnesses; at < guard->witnesses + guard->witnesses_count; at++)
+        if (at->is_steady && clock_guard_agrees(guard, at)) return true;
+    return false;
+}
+
+/* Time may really have passed before a step forward, so older dates stay, unless the clock was slow. After a step back, whatever
+ * lies in the future is wrong. */
 struct clock_move clock_guard_believe(struct clock_guard *guard) {
     int64_t lead_us = clock_guard_lead_us(guard);
-    const struct clock_move move = {.from_us = num_min_u64(guard->doubted_us, guard->last.wall_us),
-                                    .to_us = clock_guard_time_us(guard),
-                                    .by_us = lead_us};
+    uint64_t from_us = clock_guard_was_slow(guard) ? 1 : num_min_u64(guard->doubted_us, guard->last.wall_us);
+    const struct clock_move move = {.from_us = from_us, .to_us = clock_guard_time_us(guard), .by_us = lead_us};
     clock_guard_follow(guard);
     return move;
 }

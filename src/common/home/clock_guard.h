@@ -27,6 +27,7 @@ struct clock_witness {
     char name[CLOCK_GUARD_NAME_BYTES];
     int64_t booted_us; /* when this machine was booted, by the witness's clock */
     uint64_t heard_us; /* uptime */
+    bool is_steady;    /* it showed that time before the doubt, too */
 };
 
 struct clock_guard {

@@ -66,6 +66,16 @@ static void a_jump_is_believed_once_it_has_lasted_and_most_agree(void **state) {
     assert_int_equal(clock_guard_read(&guard, machine), machine.wall_us);
 }
 
+static void old_dates_move_after_a_slow_clock_but_not_after_a_pause(void **state) {
+    for (int was_slow = 0; was_slow <= 1; was_slow++) {
+        (void)guard_test_boot(state);
+        clock_guard_hear(&guard, "web", machine.wall_us + (uint64_t)(was_slow * GUARD_DAY_US));
+        uint64_t doubted_us = guard_test_pass(GUARD_SECOND_US, GUARD_DAY_US);
+        for (int i = 0; i < 2; i++) clock_guard_hear(&guard, "web", machine.wall_us);
+        assert_int_equal(clock_guard_believe(&guard).from_us, was_slow ? 1 : doubted_us);
+    }
+}
+
 static void patience_ends_a_doubt_unless_witnesses_disagree(void **state) {
     (void)state;
     (void)guard_test_pass(0, -GUARD_DAY_US);
@@ -136,6 +146,7 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(small_steps_are_followed_and_jumps_are_not),
         cmocka_unit_test_setup(a_jump_is_believed_once_it_has_lasted_and_most_agree, guard_test_boot),
+        cmocka_unit_test(old_dates_move_after_a_slow_clock_but_not_after_a_pause),
         cmocka_unit_test_setup(patience_ends_a_doubt_unless_witnesses_disagree, guard_test_boot),
         cmocka_unit_test_setup(a_restart_hides_no_jump_and_makes_none, guard_test_boot),
         cmocka_unit_test_setup(a_long_absence_needs_one_witness, guard_test_boot),
