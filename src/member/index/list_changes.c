@@ -57,6 +57,19 @@ static struct list_step list_journal_step(const struct list_journal *journal, si
     return (struct list_step){UINT64_MAX, journal->text.bytes, journal->lines};
 }
 
+/* The index of the first step above that height. */
+static size_t list_journal_after(const struct list_journal *journal, uint64_t height) {
+    size_t low = 0, high = journal->steps_count;
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        if (journal->steps[middle].height <= height)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
 /* Into new memory, or each journal in turn could keep as much as all may have. */
 static void list_journal_forget(struct list_journal *journal, size_t count) {
     CHECK(journal->steps != NULL && count > 0 && count <= journal->steps_count);
@@ -90,6 +103,18 @@ static void list_changes_make_room(struct list_changes *changes) {
         count++;
     list_journal_forget(largest, count);
     changes->bytes -= bytes - list_journal_bytes(largest);
+}
+
+void list_changes_age(struct list_changes *changes, uint64_t now_us) {
+    if (now_us < changes->period_us + LIST_CHANGES_PERIOD_US) return;
+    for (uint32_t i = 0; i < changes->count; i++) {
+        struct list_journal *journal = changes->journals[i];
+        size_t bytes = list_journal_bytes(journal), count = list_journal_after(journal, changes->period_height);
+        if (bytes > LIST_CHANGES_SMALL_BYTES && count > 0) list_journal_forget(journal, count);
+        changes->bytes -= bytes - list_journal_bytes(journal);
+    }
+    changes->period_us = now_us;
+    changes->period_height = changes->height;
 }
 
 static void list_changes_drop(struct list_changes *changes, uint32_t index) {
@@ -205,23 +230,12 @@ void list_changes_end_block(struct list_changes *changes, const struct machine *
 void list_changes_hear(struct list_changes *changes, const struct replica_event *event, const struct machine *machine,
                        uint64_t certified_height) {
     if (event->kind == EVENT_BELIEF) list_changes_note(changes, event->height, event->change);
-    if (event->kind == EVENT_EXECUTED) list_changes_end_block(changes, machine, certified_height);
+    if (event->kind != EVENT_EXECUTED) return;
+    list_changes_end_block(changes, machine, certified_height);
+    list_changes_age(changes, machine_time_us(machine));
 }
 
 /* Reading. */
-
-/* The index of the first step above that height. */
-static size_t list_journal_after(const struct list_journal *journal, uint64_t height) {
-    size_t low = 0, high = journal->steps_count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (journal->steps[middle].height <= height)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low;
-}
 
 enum status list_changes_span(const struct list_changes *changes, struct slice topic, uint64_t since, uint64_t height,
                               struct list_span *ret_span) {

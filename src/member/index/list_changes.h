@@ -13,6 +13,10 @@
 
 /* Of all journals together: about 100,000 changes. The largest one then forgets its older half. */
 #define LIST_CHANGES_BYTES_MAX ((size_t)4 * 1024 * 1024)
+/* Followers come within seconds, so weeks of changes would only fill memory. Once in this period, a journal that is not small
+ * forgets what it had a period ago. */
+#define LIST_CHANGES_PERIOD_US (UINT64_C(86400) * 1000000)
+enum { LIST_CHANGES_SMALL_BYTES = 256 << 10 };
 
 /* The heights that a delta covers. */
 struct list_span {
@@ -26,14 +30,17 @@ struct list_changes {
     struct list_journal *journals[TOPICS_MAX]; /* owned */
     uint32_t count;
     size_t bytes;
-    uint64_t height; /* the last one that was ended */
+    uint64_t height;                   /* the last one that was ended */
+    uint64_t period_us, period_height; /* at which the present period began */
 };
 
 /* An entry may have changed in the block of this height. */
 void list_changes_note(struct list_changes *changes, uint64_t height, const struct machine_change *change);
 /* The machine has executed a block, or was loaded. No height before `certified_height` will be asked for again. */
 void list_changes_end_block(struct list_changes *changes, const struct machine *machine, uint64_t certified_height);
-/* Calls the two above for the replica's events that concern them. */
+/* After a block of that time was ended. */
+void list_changes_age(struct list_changes *changes, uint64_t now_us);
+/* Calls the three above for the replica's events that concern them. */
 void list_changes_hear(struct list_changes *changes, const struct replica_event *event, const struct machine *machine,
                        uint64_t certified_height);
 

@@ -4,6 +4,7 @@
 #include "base/planted_bug.h"
 #include "belief/hearing.h"
 #include "belief/huber.h"
+#include "index/list_changes.h"
 #include "subject/tree.h"
 #include "text/array.h"
 #include "wire/delta.h"
@@ -33,8 +34,9 @@ struct own_list {
     bool has_covers;
     struct hearing *hearing;
     struct text journal;
-    uint64_t floor;  /* the position of its start */
-    uint64_t now_us; /* when the pass began */
+    uint64_t floor;                      /* the position of its start */
+    uint64_t now_us;                     /* when the pass began */
+    uint64_t period_us, period_position; /* at which the present period began */
     /* While a subject is read. */
     struct own_reports_packed heard;
     uint64_t end_us;
@@ -139,6 +141,25 @@ static void own_list_put_line(struct text *text, struct slice subject, const str
     text_put(text, line, writer.bytes);
 }
 
+/* Into new memory, so that the old is given back. */
+static void own_list_forget_lines(struct own_list *list, size_t bytes) {
+    struct text kept = {0};
+    text_put(&kept, list->journal.data + bytes, list->journal.bytes - bytes);
+    CHECK(!kept.failed);
+    text_free(&list->journal);
+    list->journal = kept;
+    list->floor += bytes;
+}
+
+/* As the journals of the group's lists do. */
+static void own_list_age(struct own_list *list) {
+    if (list->now_us < list->period_us + LIST_CHANGES_PERIOD_US) return;
+    if (list->journal.bytes > LIST_CHANGES_SMALL_BYTES && list->period_position > list->floor)
+        own_list_forget_lines(list, (size_t)(list->period_position - list->floor));
+    list->period_us = list->now_us;
+    list->period_position = own_list_position(list);
+}
+
 static void own_list_note(struct own_list *list, struct slice subject, const struct placement *was,
                           const struct placement *is) {
     struct text *journal = &list->journal;
@@ -150,9 +171,7 @@ static void own_list_note(struct own_list *list, struct slice subject, const str
     if (journal->bytes <= OWN_JOURNAL_BYTES_MAX) return;
     size_t cut = journal->bytes / 2;
     while (journal->data[cut - 1] != '\n') cut++;
-    memmove(journal->data, journal->data + cut, journal->bytes - cut);
-    journal->bytes -= cut;
-    list->floor += cut;
+    own_list_forget_lines(list, cut);
 }
 
 /* Placing. */
@@ -267,6 +286,7 @@ uint64_t own_list_work(struct own_list *list, uint64_t now_us, uint32_t count, o
             own_list_touch(list, subject_node_text(node));
         subject_tree_free(&list->inbox);
         list->now_us = now_us;
+        own_list_age(list);
     }
     for (struct subject_node *node; count > 0 && (node = subject_tree_due(&list->tree, list->now_us)) != NULL;
          count--)

@@ -14,7 +14,7 @@
 #include "text/text.h"
 #include "wire/topic.h"
 
-/* Of the journal. Whoever is further behind than half of this may need the whole list. */
+/* Of the journal. Whoever is further behind than half of this, or than a day, may need the whole list. */
 enum { OWN_JOURNAL_BYTES_MAX = 4 << 20 };
 
 struct own_list;

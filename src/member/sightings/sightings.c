@@ -53,7 +53,8 @@ enum sightings_statement {
 static const struct sidecar_layout sightings_layout = {
     .file = SIGHTINGS_FILE,
     .is_synced = true,
-    .setup = "BEGIN; CREATE TABLE IF NOT EXISTS format AS SELECT 2 AS version;"
+    .setup = "PRAGMA cache_size = -256;" /* KiB; it is read once, and all its rows are in memory */
+             "BEGIN; CREATE TABLE IF NOT EXISTS format AS SELECT 2 AS version;"
              "CREATE TABLE IF NOT EXISTS hosts(id INTEGER PRIMARY KEY, name TEXT NOT NULL UNIQUE,"
              " success INTEGER NOT NULL);"
              "CREATE TABLE IF NOT EXISTS sightings(id INTEGER PRIMARY KEY, host INTEGER NOT NULL,"

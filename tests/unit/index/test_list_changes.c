@@ -143,6 +143,20 @@ static void block_with_too_many_changes_then_no_delta_crosses_it(void **state) {
     }
 }
 
+static void days_pass_then_a_large_journal_keeps_only_the_last(void **state) {
+    struct list_span span;
+    (void)state;
+    for (uint32_t day = 1; day <= 12; day++) {
+        for (uint32_t i = 0; i < (day < 4 ? 1 : 1000); i++) changes_test_set(0, 300, (uint8_t)(1 + (i + day) % 2));
+        changes_test_end_block();
+        list_changes_age(&changes, day * LIST_CHANGES_PERIOD_US);
+        assert_int_equal(changes_test_span(0, &span), day < 4 ? STATUS_OK : STATUS_NOT_FOUND);
+        assert_int_equal(changes_test_span(height - 1, &span), STATUS_OK);
+        changes_test_apply(&span, height - 1);
+        assert_true(changes.bytes / 2 < LIST_CHANGES_SMALL_BYTES);
+    }
+}
+
 static void quiet_heights_then_followers_at_any_of_them_share_a_span(void **state) {
     struct list_span span;
     (void)state;
@@ -175,6 +189,7 @@ int main(void) {
         cmocka_unit_test_setup(random_changes_beyond_its_room_then_each_delta_fits_or_none_is_given,
                                changes_test_reset),
         cmocka_unit_test_setup(block_with_too_many_changes_then_no_delta_crosses_it, changes_test_reset),
+        cmocka_unit_test_setup(days_pass_then_a_large_journal_keeps_only_the_last, changes_test_reset),
         cmocka_unit_test_setup(quiet_heights_then_followers_at_any_of_them_share_a_span, changes_test_reset),
         cmocka_unit_test_setup(topic_ends_or_heights_are_skipped_then_nothing_before_is_told, changes_test_reset),
     };

@@ -90,6 +90,22 @@ static void the_journal_forgets_its_older_half(void **state) {
     own_list_free(world.list);
 }
 
+static void a_large_journal_forgets_what_is_older_than_a_day(void **state) {
+    struct own_test_world world;
+    struct slice lines;
+    (void)state;
+    own_test_open(&world);
+    for (uint64_t day = 1; day <= 3; day++) {
+        uint64_t morning = own_list_position(world.list);
+        for (size_t i = 1; i <= 1000; i++) (void)own_test_set(&world, 0, i % 2 * 100);
+        (void)own_list_work(world.list, day * 86400 * 1000000, 1, own_test_read, &world);
+        assert_int_equal(own_list_changes(world.list, 1000, morning, &lines), day == 1);
+        assert_true(own_list_changes(world.list, morning, own_list_position(world.list), &lines));
+        own_test_apply(lines, (bool[OWN_TEST_SUBJECTS]){false});
+    }
+    own_list_free(world.list);
+}
+
 static void a_report_ends_at_its_time(void **state) {
     struct own_test_world world;
     (void)state;
@@ -148,6 +164,7 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_changes_make_up_for_a_slow_reader),
         cmocka_unit_test(the_journal_forgets_its_older_half),
+        cmocka_unit_test(a_large_journal_forgets_what_is_older_than_a_day),
         cmocka_unit_test(a_report_ends_at_its_time),
         cmocka_unit_test(a_flickering_network_holds_up_no_other_ban),
     };
