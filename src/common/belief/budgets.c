@@ -14,13 +14,14 @@ enum { BUDGETS_LINE_BYTES = 64, BUDGETS_ADDRESS_LINES = 2 };
 struct budgets_shape {
     enum area_unit unit;
     uint32_t bits; /* of a network's prefix */
+    bool is_name;
 };
 
 static struct budgets_shape budgets_shape_of(struct slice subject) {
     struct cover_key key;
     enum cover_kind kind = cover_key_of(subject, &key);
-    if (kind != COVER_ADDRESS && kind != COVER_NETWORK) return (struct budgets_shape){AREA_DOMAINS, 0};
-    return (struct budgets_shape){key.bytes[0] == '4' ? AREA_V4_ADDRESSES : AREA_V6_SITES, key.bits - 8};
+    if (kind != COVER_ADDRESS && kind != COVER_NETWORK) return (struct budgets_shape){AREA_DOMAINS, 0, kind == COVER_NAME};
+    return (struct budgets_shape){key.bytes[0] == '4' ? AREA_V4_ADDRESSES : AREA_V6_SITES, key.bits - 8, false};
 }
 
 bool budgets_is_too_wide(struct slice subject) {
@@ -36,11 +37,18 @@ struct budgets_price {
     uint64_t area;
 };
 
+/* In a zone, a wildcard stops at every name that exists. So each name between a hole and its cover takes two records. */
+static uint32_t budgets_zone_lines(struct slice name) {
+    uint32_t lines = 0;
+    for (size_t i = 0; i < name.bytes; i++) lines += name.data[i] == '.' ? 2 : 0;
+    return lines;
+}
+
 /* A hole splits the widest network that can be around it once for each further bit. */
 static struct budgets_price budgets_price_of(struct slice subject) {
     struct budgets_shape shape = budgets_shape_of(subject);
     uint32_t lines = 1 + (uint32_t)subject.bytes / BUDGETS_LINE_BYTES;
-    if (shape.unit == AREA_DOMAINS) return (struct budgets_price){lines, lines, AREA_DOMAINS, 1};
+    if (shape.unit == AREA_DOMAINS) return (struct budgets_price){shape.is_name ? budgets_zone_lines(subject) : lines, lines, AREA_DOMAINS, 1};
     bool is_v4 = shape.unit == AREA_V4_ADDRESSES;
     uint32_t widest_bits = is_v4 ? COVER_V4_BITS_MIN : COVER_V6_BITS_MIN,
              unit_bits = is_v4 ? 32 : BUDGETS_V6_BITS_MIN;
@@ -81,6 +89,18 @@ static struct charges_fields charges_fields_of(const struct charges *charges) {
 bool charges_equal(const struct charges *a, const struct charges *b) {
     const struct charges_fields of_a = charges_fields_of(a), of_b = charges_fields_of(b);
     return memcmp(of_a.at, of_b.at, sizeof of_a.at) == 0;
+}
+
+void charges_keep(struct charges *charges, const struct charges *before) {
+    if (before->is_hole && !charges->is_hole) {
+        charges->is_hole = true;
+        charges->cutter = before->cutter;
+    }
+    if (before->is_resting && !charges->is_resting) {
+        charges->is_resting = true;
+        charges->reporter = before->reporter;
+        charges->coverer = before->coverer;
+    }
 }
 
 void charges_put(struct writer *writer, const struct charges *charges) {
@@ -145,13 +165,20 @@ void budgets_recharge(struct budgets *budgets, struct slice subject, const struc
 }
 
 /* A group without a minority has nobody to bound. */
-bool budgets_mute(struct budgets *budgets, const struct list_terms *terms, uint32_t members, uint32_t minority) {
-    struct member_set muted = {{0}};
-    for (uint32_t m = 0; m < members && minority > 0; m++)
+bool budgets_review(struct budgets *budgets, const struct list_terms *terms, uint32_t members, uint32_t minority) {
+    struct member_set muted = {{0}}, crowded = {{0}};
+    bool has_room_again = false;
+    for (uint32_t m = 0; m < members && minority > 0; m++) {
         if (budgets->of[m].exception_lines > budgets_hole_lines(terms)) (void)member_set_add(&muted, m);
+        if (budgets->of[m].resting_lines > budgets_resting_common(terms) / 8 * 7)
+            (void)member_set_add(&crowded, m);
+        else
+            has_room_again |= member_set_has(&budgets->crowded, m);
+    }
     bool has_changed = memcmp(&muted, &budgets->muted, sizeof muted) != 0;
     budgets->muted = muted;
-    return has_changed;
+    budgets->crowded = crowded;
+    return has_changed || has_room_again;
 }
 
 /* Payers. */
@@ -162,9 +189,8 @@ static bool budgets_fits_hole(const struct budget_claim *claim, const struct cha
                               uint64_t lines) {
     const struct budget_use *use = &claim->budgets->of[member];
     uint64_t budget = budgets_hole_lines(claim->terms);
-    uint64_t exception_lines = use->exception_lines + (member_set_has(&claim->paid->excepting, member) ? 0 : lines);
     uint64_t hole_lines = use->hole_lines + (claim->paid->is_hole && claim->paid->cutter == member ? 0 : lines);
-    return hole_lines <= budget || (member_set_has(&charges->excepting, member) && exception_lines <= 2 * budget);
+    return hole_lines <= (member_set_has(&charges->excepting, member) ? 2 * budget : budget);
 }
 
 bool budgets_pay_hole(const struct budget_claim *claim, const struct member_set *cutters, struct charges *charges) {

@@ -35,7 +35,9 @@ struct budget_use {
 
 /* The sum of the charges of a list's subjects. All zeros is none. */
 struct budgets {
-    struct member_set muted; /* whose covers are no witnesses; changes only in budgets_mute */
+    /* These two change only in budgets_review. */
+    struct member_set muted;   /* whose covers are no witnesses */
+    struct member_set crowded; /* whose resting entries nearly fill the common part, so that some may be left out */
     struct budget_use of[MEMBERS_MAX];
     uint32_t resting_lines[MEMBERS_MAX][MEMBERS_MAX]; /* by reporter and coverer */
 };
@@ -52,6 +54,8 @@ struct charges {
 };
 
 bool charges_equal(const struct charges *a, const struct charges *b);
+/* For an entry that stays in the list as it was: who paid for it goes on paying. */
+void charges_keep(struct charges *charges, const struct charges *before);
 /* Nothing is written if nobody pays, so charges have to come last. */
 void charges_put(struct writer *writer, const struct charges *charges);
 enum status charges_take(struct reader *reader, struct charges *ret_charges) MUST_USE;
@@ -59,8 +63,9 @@ enum status charges_take(struct reader *reader, struct charges *ret_charges) MUS
 /* Replaces one subject's charges. */
 void budgets_recharge(struct budgets *budgets, struct slice subject, const struct charges *before,
                       const struct charges *after);
-/* Mutes exactly those whose exceptions are beyond the budget. Returns whether that has changed anything. */
-bool budgets_mute(struct budgets *budgets, const struct list_terms *terms, uint32_t members, uint32_t minority);
+/* Mutes exactly those whose exceptions are beyond the budget. Returns whether the list needs a sweep: because that has changed
+ * anything, or because a member is no longer crowded. */
+bool budgets_review(struct budgets *budgets, const struct list_terms *terms, uint32_t members, uint32_t minority);
 
 /* A subject that needs an entry. */
 struct budget_claim {

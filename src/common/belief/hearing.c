@@ -216,8 +216,21 @@ static bool hearing_pay(struct hearing *hearing, const struct hearing_parties *p
            budgets_pay_resting(&c->claim, witnesses, &parties->coverers, &hearing->charges);
 }
 
-/* Judges and places the facet that was just gathered. One that can't have its entry goes with its cover, and has no verdict that
- * the list contradicts. */
+/* It goes with its cover. But liars can turn an objection into a hole, and use up the objector's holes, so one by hand still has
+ * its place in the budget of objections. */
+static void hearing_place_unpaid(const struct hearing *hearing, uint32_t paid, struct placed_facet *placed) {
+    const struct hearing_case *c = hearing->c;
+    const struct member_set *by_hand = &hearing->own.by_hand;
+    bool is_hole = placed->place != LIST_LISTED && (c->inherited == LIST_LISTED || c->is_cover_in_transit);
+    uint32_t m = is_hole ? member_set_next(by_hand, 0) : WITNESSES_NOBODY;
+    while (m != WITNESSES_NOBODY && !hearing_has_room(hearing, m, paid)) m = member_set_next(by_hand, m + 1);
+    placed->holder = m;
+    placed->is_said = m != WITNESSES_NOBODY;
+    placed->place = placed->is_said ? LIST_DISPUTED : c->inherited;
+}
+
+/* Judges and places the facet that was just gathered. With budgets it has no verdict that the list contradicts, since TAXII and a
+ * subject's certificate go by that. */
 static struct placed_facet hearing_settle_facet(struct hearing *hearing, uint32_t paid,
                                                 struct question_result *ret_belief, struct finding *ret_finding) {
     const struct hearing_case *c = hearing->c;
@@ -227,12 +240,14 @@ static struct placed_facet hearing_settle_facet(struct hearing *hearing, uint32_
     hearing_judge(hearing, paid, ret_belief, ret_finding);
     if (hearing->facet == FACET_BELOW) ret_finding->outcome = 0; /* an entry has no outcome for the names below */
     struct placed_facet placed = hearing_place_facet(hearing, ret_finding);
-    bool needs_payer = c->claim.budgets != NULL && is_nested && placed.is_said && placed.holder == WITNESSES_NOBODY;
-    if (!needs_payer || hearing_pay(hearing, &parties, &witnesses, placed.place)) return placed;
-    ret_belief->decided = placed.place == LIST_LISTED && c->inherited == LIST_LISTED;
+    if (c->claim.budgets == NULL) return placed;
+    bool needs_payer = is_nested && placed.is_said && placed.holder == WITNESSES_NOBODY;
+    bool is_unpaid = needs_payer && !hearing_pay(hearing, &parties, &witnesses, placed.place);
+    if (is_unpaid) hearing_place_unpaid(hearing, paid, &placed);
+    if (!is_unpaid && ret_finding->place != LIST_LISTED) return placed;
+    ret_belief->decided = ret_finding->place == LIST_LISTED && placed.place == LIST_LISTED;
     ret_finding->outcome = 0;
-    ret_finding->place = placed.place = c->inherited;
-    placed.is_said = false;
+    ret_finding->place = placed.place;
     return placed;
 }
 

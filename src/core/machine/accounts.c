@@ -16,13 +16,17 @@ uint64_t accounts_left(const struct setting *setting, uint32_t member) {
 }
 
 /* The total up to which the member may write beyond its share. The last quarter has a step for each member of a minority, so those
- * who hold most can't take the last step. Members that hold about the same stop together. */
+ * who hold most can't take the last step. Members that hold about the same stop together.
+ *
+ * Liars who each hold little could take the steps below. So whoever holds no more than a step may take all of them, and as much
+ * as a minority can add by hand. */
 static uint64_t accounts_limit(const struct setting *setting, uint32_t member, uint64_t bytes) {
     const struct account *of = setting->accounts->of;
     uint64_t common = accounts_common(setting->budget), larger = 0;
     if (setting->rules < RULES_FAIR_ROOM || member == ACCOUNT_NOBODY) return common;
     uint64_t steps = num_max_u64(quorum_minority(setting->context.heads), 1);
-    uint64_t about = of[member].held + of[member].freed + bytes + accounts_share(setting);
+    uint64_t held = of[member].held + of[member].freed + bytes, about = held + accounts_share(setting);
+    if (held <= (setting->budget - common) / steps) return setting->budget + steps * (accounts_share(setting) / 2);
     for (uint32_t m = 0; m < setting->context.members && larger < steps; m++) larger += of[m].held > about;
     return common + (setting->budget - common) * larger / steps;
 }

@@ -4,8 +4,8 @@
  * members in equal shares. A member's account holds what its own questions and reports would take if it were alone, so
  * no other member can use up its share, and all shares together take no more than their quarter.
  *
- * From RULES_FAIR_ROOM on, the common room reaches further for a member the more others hold more than it does, up to the whole
- * budget. Shares come on top of that, and so does an eighth of the budget for reports by hand.
+ * From RULES_FAIR_ROOM on, the common room reaches further for a member the more others hold more than it does, up to about the
+ * whole budget. Shares come on top of that, and so does an eighth of the budget for reports by hand.
  *
  * Accounts follow from the rest of the state. Before RULES_SHARES they are kept, but decide nothing. */
 #ifndef MACHINE_ACCOUNTS_H

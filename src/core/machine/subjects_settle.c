@@ -28,7 +28,7 @@ uint64_t subjects_step(const struct machine *machine) {
 void subjects_place_terms(struct machine *machine) {
     topic_table_place_strengths(&machine->topics, &machine->membership.roster);
     topic_table_place_rules(&machine->topics, &machine->setting, hearing_listing(machine->subjects.hearing));
-    (void)topic_table_mute(&machine->topics); /* new terms and members bring their own sweep */
+    (void)topic_table_review(&machine->topics); /* new terms and members bring their own sweep */
 }
 
 /* One row. */
@@ -260,8 +260,9 @@ static void subjects_settle_listed(struct machine *machine, struct topic_slot *t
     if (was.is_placed) placement_count_holders(&was.placement, -1, topic->held);
     if (extra.is_placed) {
         placement_count_holders(&extra.placement, 1, topic->held);
-        budgets_recharge(&topic->budgets, row_subject(row), &was.charges, &extra.charges);
         covers_spread(machine, kin, &was, &extra);
+        if (extra.transit_us > 0) charges_keep(&extra.charges, &was.charges);
+        budgets_recharge(&topic->budgets, row_subject(row), &was.charges, &extra.charges);
     }
     extra.kept_until_us = subjects_kept_until_us(machine, row, &extra);
     subjects_requeue(machine, &machine->subjects.empty, row, was.kept_until_us, extra.kept_until_us);
@@ -424,7 +425,7 @@ void subjects_settle(struct machine *machine, const struct machine_ports *ports)
         while (subjects->touched[i].leaf != NULL)
             subjects_settle_towards(machine, (struct row *)subjects->touched[i].leaf, ports);
     }
-    if (topic_table_mute(&machine->topics)) sweep_start(machine);
+    if (topic_table_review(&machine->topics)) sweep_start(machine);
     machine->work += SUBJECT_WORK * subjects->touched_count;
     subjects->touched_count = subjects->urls_touched = subjects->items = 0;
     subjects_seal(machine);

@@ -234,12 +234,12 @@ void topic_table_place_rules(struct topic_table *table, const struct setting *se
     }
 }
 
-bool topic_table_mute(struct topic_table *table) {
+bool topic_table_review(struct topic_table *table) {
     bool has_changed = false;
     for (uint32_t slot = 0; slot < TOPICS_MAX; slot++) {
         struct topic_slot *topic = &table->slots[slot];
         if (!topic_table_has(table, slot) || topic->rule_heads == 0) continue;
-        has_changed |= budgets_mute(&topic->budgets, &topic->rule.terms.list, table->members, topic->rule.minority);
+        has_changed |= budgets_review(&topic->budgets, &topic->rule.terms.list, table->members, topic->rule.minority);
     }
     return has_changed;
 }

@@ -104,8 +104,8 @@ void topic_table_place_strengths(struct topic_table *table, const struct roster 
 /* Likewise derives the lists' rules and weights. Nothing before RULES_WITNESSES. */
 void topic_table_place_rules(struct topic_table *table, const struct setting *setting, struct listing *scratch);
 
-/* After that, as budgets_mute for every list. Between blocks, who is muted follows from the rows. */
-bool topic_table_mute(struct topic_table *table);
+/* After that, as budgets_review for every list. Between blocks, who is muted follows from the rows. */
+bool topic_table_review(struct topic_table *table);
 
 /* Replaces one entry of a subject with another; NULL stands for none. */
 void topic_relist(struct topic_slot *topic, struct pool *pool, const struct question_id *id,

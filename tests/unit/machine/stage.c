@@ -75,6 +75,11 @@ void stage_check_snapshot(struct stage *stage, uint64_t wait_us) {
     assert_true(checkpoint_equal(&twin->checkpoint, &stage->world->checkpoint));
     assert_int_equal(twin->machine->setting.charged, machine_of(stage)->setting.charged);
     assert_memory_equal(&twin->machine->accounts, &machine_of(stage)->accounts, sizeof(struct accounts));
+    for (uint32_t slot = 0; slot < TOPICS_MAX; slot++) {
+        if (!topic_table_has(&twin->machine->topics, slot)) continue;
+        const struct budgets *kept = &machine_of(stage)->topics.slots[slot].budgets;
+        assert_int_equal(memcmp(&twin->machine->topics.slots[slot].budgets, kept, sizeof *kept), 0);
+    }
     assert_int_equal(twin->machine->pool.live, machine_of(stage)->pool.live);
     stage_wait(stage, wait_us);
     world_block(twin, first, stage->book->count, NULL);

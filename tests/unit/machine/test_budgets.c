@@ -97,7 +97,64 @@ static void liars_do_not_list_an_unblocked_network_again_in_parts(void **state) 
     stage_end(&stage);
 }
 
+static void a_neutral_report_gets_no_verdict_inside_an_unblocked_network(void **state) {
+    (void)state;
+    for (uint32_t rules = RULES_WITNESSES; rules <= RULES_BUDGETS; rules++) {
+        struct stage stage = stage_under(rules, 7);
+        struct record_belief belief;
+        covers_test_say(&stage, 0, 3, "198.64.0.0/24", PLAIN);
+        budgets_test_by_hand(&stage, 3, 4, "198.64.0.0/24", -STRONG);
+        covers_test_say(&stage, 6, 7, "198.64.0.1", 0);
+        const struct machine_finding finding = covers_test_find(&stage, "198.64.0.1");
+        assert_int_equal(finding.place, LIST_DISPUTED);
+        assert_int_equal(machine_belief_at(machine_of(&stage), finding.subjects[0], &belief), STATUS_OK);
+        assert_int_equal(list_place_of(&belief), rules < RULES_BUDGETS ? LIST_LISTED : LIST_DISPUTED);
+        stage_end(&stage);
+    }
+}
+
+/* The liar's blanket objection makes a hole of each imported one. */
+static void an_objection_by_hand_holds_when_liars_have_used_up_its_holes(void **state) {
+    (void)state;
+    struct stage stage = covers_test_roomy(RULES_BUDGETS, 5);
+    covers_test_say(&stage, 1, 4, "198.64.0.0/16", PLAIN);
+    covers_test_say(&stage, 4, 5, "198.64.0.0/10", -STRONG);
+    budgets_test_many(&stage, 0, 0, V4_HOLES + 10, -STRONG);
+    assert_int_equal(budgets_test_use(&stage, 0)->holes, V4_HOLES);
+    budgets_test_by_hand(&stage, 0, 1, "198.64.255.1", -STRONG);
+    assert_int_equal(covers_test_place(&stage, "198.64.255.1"), LIST_DISPUTED);
+    assert_int_equal(covers_test_held(&stage, 0), 1);
+    stage_check_snapshot(&stage, 0);
+    stage_end(&stage);
+}
+
 /* Holes. */
+
+static void a_hole_in_a_domain_pays_for_each_label(void **state) {
+    (void)state;
+    const struct report_marks below = {.reach = REACH_AND_BELOW};
+    struct stage stage = stage_new(4);
+    covers_test_all(&stage, 1, 4, covers_test_tell(&stage, "ads.example", "list", PLAIN, below));
+    covers_test_say(&stage, 3, 4, "a.b.c.d.e.f.g.h.i.ads.example", 0);
+    assert_int_equal(budgets_test_use(&stage, 3)->hole_lines, 20);
+    stage_end(&stage);
+}
+
+/* Else a liar could spend its budget again in every block of a sweep. */
+static void a_hole_is_paid_for_as_long_as_the_list_has_it(void **state) {
+    (void)state;
+    struct stage stage = covers_test_roomy(RULES_BUDGETS, 4);
+    covers_test_say(&stage, 1, 4, "198.64.0.0/10", PLAIN);
+    covers_test_say(&stage, 3, 4, "198.64.0.0/16", 0);
+    budgets_test_many(&stage, 1, 0, COVERS_STEP + 8, PLAIN);
+    covers_test_all(&stage, 3, 4, covers_test_retract(&stage, "198.64.0.0/16", "list"));
+    assert_int_equal(covers_test_place(&stage, "198.64.255.1"), LIST_ABSENT);
+    assert_int_equal(budgets_test_use(&stage, 3)->holes, 1);
+    stage_check_snapshot(&stage, 0);
+    while (covers_test_place(&stage, "198.64.255.1") != LIST_LISTED) empty_block(&stage, 0);
+    assert_int_equal(budgets_test_use(&stage, 3)->holes, 0);
+    stage_end(&stage);
+}
 
 static void beyond_its_exceptions_a_members_covers_stop_counting(void **state) {
     (void)state;
@@ -166,6 +223,11 @@ static void a_blanket_leaves_a_share_under_each_honest_cover(void **state) {
     covers_test_say(&stage, 1, 3, "198.65.0.0/16", PLAIN);
     budgets_test_many(&stage, 0, 65536, 65536 + SHARES + 100, PLAIN);
     assert_int_equal(covers_test_topic(&stage).listed, RESTING_COMMON + SHARES);
+    stage_check_snapshot(&stage, 0);
+    /* Few enough to be settled at once, so only the room that they free brings a sweep. */
+    covers_test_say(&stage, 6, 7, "198.64.0.0/19", 0);
+    budgets_test_settle(&stage);
+    assert_int_equal(covers_test_topic(&stage).listed, RESTING_COMMON + SHARES + 200 - 8192);
     stage_end(&stage);
 }
 
@@ -209,6 +271,19 @@ static void those_who_hold_most_run_out_of_room_first(void **state) {
     }
 }
 
+static void liars_who_hold_little_do_not_take_the_last_step(void **state) {
+    (void)state;
+    struct stage stage = budgets_test_cramped(RULES_FAIR_ROOM, 16);
+    covers_test_many(&stage, 0, 0, 250, PLAIN); /* a share and a half */
+    (void)budgets_test_fill(&stage, 15, no_marks);
+    for (uint32_t m = 11; m < 15; m++) covers_test_many(&stage, m, m << 16, (m << 16) + 250, PLAIN);
+    assert_int_equal(budgets_test_try(&stage, 0, 65000, no_marks), STATUS_OK);
+    for (uint32_t m = 11; m < 16; m++) (void)budgets_test_fill(&stage, m, no_marks);
+    for (uint32_t m = 11; m < 16; m++) (void)budgets_test_fill(&stage, m, by_hand);
+    assert_true(budgets_test_fill(&stage, 0, no_marks) > 250);
+    stage_end(&stage);
+}
+
 static void reports_by_hand_have_room_of_their_own(void **state) {
     (void)state;
     struct stage stage = budgets_test_cramped(RULES_FAIR_ROOM, 4);
@@ -229,11 +304,16 @@ int main(void) {
         cmocka_unit_test(an_objection_by_hand_yields_only_to_enough_who_insist),
         cmocka_unit_test(a_wide_network_is_freed_only_by_more_than_a_minority),
         cmocka_unit_test(liars_do_not_list_an_unblocked_network_again_in_parts),
+        cmocka_unit_test(a_neutral_report_gets_no_verdict_inside_an_unblocked_network),
+        cmocka_unit_test(an_objection_by_hand_holds_when_liars_have_used_up_its_holes),
+        cmocka_unit_test(a_hole_in_a_domain_pays_for_each_label),
+        cmocka_unit_test(a_hole_is_paid_for_as_long_as_the_list_has_it),
         cmocka_unit_test(beyond_its_exceptions_a_members_covers_stop_counting),
         cmocka_unit_test(weak_listings_cut_no_more_holes_than_exceptions),
         cmocka_unit_test(a_move_takes_away_the_resting_entries_beyond_the_budget),
         cmocka_unit_test(a_blanket_leaves_a_share_under_each_honest_cover),
         cmocka_unit_test(those_who_hold_most_run_out_of_room_first),
+        cmocka_unit_test(liars_who_hold_little_do_not_take_the_last_step),
         cmocka_unit_test(reports_by_hand_have_room_of_their_own),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
