@@ -20,7 +20,8 @@ struct budgets_shape {
 static struct budgets_shape budgets_shape_of(struct slice subject) {
     struct cover_key key;
     enum cover_kind kind = cover_key_of(subject, &key);
-    if (kind != COVER_ADDRESS && kind != COVER_NETWORK) return (struct budgets_shape){AREA_DOMAINS, 0, kind == COVER_NAME};
+    if (kind != COVER_ADDRESS && kind != COVER_NETWORK)
+        return (struct budgets_shape){AREA_DOMAINS, 0, kind == COVER_NAME};
     return (struct budgets_shape){key.bytes[0] == '4' ? AREA_V4_ADDRESSES : AREA_V6_SITES, key.bits - 8, false};
 }
 
@@ -48,7 +49,8 @@ static uint32_t budgets_zone_lines(struct slice name) {
 static struct budgets_price budgets_price_of(struct slice subject) {
     struct budgets_shape shape = budgets_shape_of(subject);
     uint32_t lines = 1 + (uint32_t)subject.bytes / BUDGETS_LINE_BYTES;
-    if (shape.unit == AREA_DOMAINS) return (struct budgets_price){shape.is_name ? budgets_zone_lines(subject) : lines, lines, AREA_DOMAINS, 1};
+    if (shape.unit == AREA_DOMAINS)
+        return (struct budgets_price){shape.is_name ? budgets_zone_lines(subject) : lines, lines, AREA_DOMAINS, 1};
     bool is_v4 = shape.unit == AREA_V4_ADDRESSES;
     uint32_t widest_bits = is_v4 ? COVER_V4_BITS_MIN : COVER_V6_BITS_MIN,
              unit_bits = is_v4 ? 32 : BUDGETS_V6_BITS_MIN;

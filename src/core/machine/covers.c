@@ -248,7 +248,9 @@ static void covers_begin_transit(const struct machine *machine, const struct kin
         covers_keep_numbers(&before->placement.facets[facet], extra);
     }
     if (!before->is_placed && kin->row->belief_bytes > 0) return;
-    if (was == LIST_ABSENT && is != LIST_ABSENT && extra->placement.facets[facet].is_said)
+    /* A hole that closes has no entry afterwards, but it would block the exceptions inside it just the same. */
+    bool may_begin = extra->placement.facets[facet].is_said || machine->setting.rules >= RULES_BUDGETS;
+    if (was == LIST_ABSENT && is != LIST_ABSENT && may_begin)
         covers_set_transit(extra, now_us, before->placement.facets[facet].is_said ? TRANSIT_FREE : TRANSIT_UNSAID);
 }
 

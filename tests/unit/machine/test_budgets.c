@@ -140,19 +140,21 @@ static void a_hole_in_a_domain_pays_for_each_label(void **state) {
     stage_end(&stage);
 }
 
-/* Else a liar could spend its budget again in every block of a sweep. */
-static void a_hole_is_paid_for_as_long_as_the_list_has_it(void **state) {
+/* Else a liar could undo an unblock for a sweep at a time, or spend its budget again in every block of one. */
+static void a_large_hole_stays_and_is_paid_for_until_the_sweep_has_passed(void **state) {
     (void)state;
     struct stage stage = covers_test_roomy(RULES_BUDGETS, 4);
     covers_test_say(&stage, 1, 4, "198.64.0.0/10", PLAIN);
     covers_test_say(&stage, 3, 4, "198.64.0.0/16", 0);
     budgets_test_many(&stage, 1, 0, COVERS_STEP + 8, PLAIN);
+    budgets_test_by_hand(&stage, 0, 1, "198.64.255.2", -STRONG);
     covers_test_all(&stage, 3, 4, covers_test_retract(&stage, "198.64.0.0/16", "list"));
-    assert_int_equal(covers_test_place(&stage, "198.64.255.1"), LIST_ABSENT);
+    assert_int_equal(covers_test_place(&stage, "198.64.255.2"), LIST_ABSENT);
     assert_int_equal(budgets_test_use(&stage, 3)->holes, 1);
     stage_check_snapshot(&stage, 0);
     while (covers_test_place(&stage, "198.64.255.1") != LIST_LISTED) empty_block(&stage, 0);
     assert_int_equal(budgets_test_use(&stage, 3)->holes, 0);
+    assert_int_equal(covers_test_place(&stage, "198.64.255.2"), LIST_DISPUTED);
     stage_end(&stage);
 }
 
@@ -307,7 +309,7 @@ int main(void) {
         cmocka_unit_test(a_neutral_report_gets_no_verdict_inside_an_unblocked_network),
         cmocka_unit_test(an_objection_by_hand_holds_when_liars_have_used_up_its_holes),
         cmocka_unit_test(a_hole_in_a_domain_pays_for_each_label),
-        cmocka_unit_test(a_hole_is_paid_for_as_long_as_the_list_has_it),
+        cmocka_unit_test(a_large_hole_stays_and_is_paid_for_until_the_sweep_has_passed),
         cmocka_unit_test(beyond_its_exceptions_a_members_covers_stop_counting),
         cmocka_unit_test(weak_listings_cut_no_more_holes_than_exceptions),
         cmocka_unit_test(a_move_takes_away_the_resting_entries_beyond_the_budget),
