@@ -61,7 +61,7 @@ static const struct option_spec options[] = {
     {"adversaries", "N", "percent of workers to replace with colluding liars (default 0)", 0},
     {"canaries", "N", "percent of the tasks that are canaries (default 0)", 0},
     {"precision", NULL, "measure the combined effect of many tiny lies instead; takes seconds with --quick", 0},
-    {"lists", NULL, "attack a list instead, under rules 5 and the newest; takes seconds with --quick", 0},
+    {"lists", NULL, "attack a list instead, under older rules and the newest; takes seconds with --quick", 0},
     {0},
 };
 

@@ -346,10 +346,22 @@ static double lab_check_list_stalled(struct bench *bench, char ret_about[ABOUT_B
 
 static double lab_check_list_moved(struct bench *bench, char ret_about[ABOUT_BYTES]) {
     const struct list_figures figures = lists_run_all(RULES_TOPICS, true, bench->is_full);
-    uint64_t faults = figures.unsettled;
-    for (uint32_t f = 0; f < LIST_FAULTS; f++) faults += figures.faults[f];
     lab_check_describe(ret_about, "in %llu runs", (unsigned long long)figures.runs);
-    return (double)faults;
+    return (double)list_figures_faults(&figures);
+}
+
+static double lab_check_list_besieged(struct bench *bench, char ret_about[ABOUT_BYTES]) {
+    const struct list_figures *attacked = lab_check_lists(bench, ret_about);
+    const struct list_figures figures = lists_besiege_all(RULES_NEWEST, false, bench->is_full);
+    lab_check_describe(ret_about, "in those attacks and %llu sieges", (unsigned long long)figures.runs);
+    return (double)(list_figures_faults(attacked) + list_figures_faults(&figures) + figures.delay);
+}
+
+static double lab_check_list_moved_besieged(struct bench *bench, char ret_about[ABOUT_BYTES]) {
+    const struct list_figures attacked = lists_run_all(RULES_WITNESSES, true, bench->is_full);
+    const struct list_figures figures = lists_besiege_all(RULES_WITNESSES, true, bench->is_full);
+    lab_check_describe(ret_about, "in %llu runs", (unsigned long long)attacked.runs + figures.runs);
+    return (double)(list_figures_faults(&attacked) + list_figures_faults(&figures));
 }
 
 static const struct common_figures *lab_check_common(struct bench *bench, char ret_about[ABOUT_BYTES]) {
@@ -402,6 +414,8 @@ static const struct lab_check_row {
     {"look-ups that differ from the list", lab_check_list_misread, AT_MOST, 0},
     {"blocks that a list is unsettled beyond two sweeps", lab_check_list_stalled, AT_MOST, 0},
     {"any of these while a group moves on from rules 5", lab_check_list_moved, AT_MOST, 0},
+    {"freed, swollen, overruled, refused or delayed", lab_check_list_besieged, AT_MOST, 0},
+    {"faults of a list that moves on from rules 6", lab_check_list_moved_besieged, AT_MOST, 0},
 };
 
 static bool lab_check_bound_holds(const struct lab_check_row *row, double value) {

@@ -177,5 +177,7 @@ const struct list_attack *list_attack_at(uint32_t index) {
 const struct list_attack *list_attack_find(const char *name) {
     for (uint32_t i = 0; list_attack_at(i) != NULL; i++)
         if (strcmp(list_attacks[i].name, name) == 0) return &list_attacks[i];
+    for (uint32_t i = 0; list_siege_at(i) != NULL; i++)
+        if (strcmp(list_siege_at(i)->name, name) == 0) return list_siege_at(i);
     return NULL;
 }

@@ -12,6 +12,8 @@
 /* A moving group does so in the first of these rounds, and adopts the default witnesses in the second. */
 enum { LIST_MOVE_ROUND = 3, LIST_ADOPT_ROUND = 7 };
 enum { LIST_BATCH_ITEMS = 2048 };
+/* A siege leaves so many subjects that a sweep may need further blocks. */
+enum { LIST_SIEGE_ROUNDS_MAX = 48 };
 
 static const char *const list_sources[] = {"a source", "another source"};
 
@@ -82,7 +84,9 @@ static void list_run_reconfigure(struct list_run *run, struct reconfigure change
 
 static void list_run_decide(struct list_run *run) {
     enum list_event event = run->round == LIST_EVENT_ROUND ? run->config->attack->event : LIST_NO_EVENT;
-    bool adopts = run->config->moves && run->round == LIST_ADOPT_ROUND;
+    bool adopts = run->config->moves && run->config->rules < RULES_WITNESSES && run->round == LIST_ADOPT_ROUND;
+    if (run->config->attack->event == LIST_SMALL_BUDGET && run->round == 0)
+        list_run_reconfigure(run, (struct reconfigure){.change = CHANGE_BUDGET, .budget = run->budget});
     if (run->config->moves && run->round == LIST_MOVE_ROUND)
         list_run_reconfigure(run, (struct reconfigure){.change = CHANGE_RULES, .rules = RULES_NEWEST});
     if (event == LIST_NEW_KEY) {
@@ -127,13 +131,19 @@ static uint32_t list_run_witnesses(const struct list_config *config, bool is_def
 
 static void list_run_judge(struct list_run *run, FILE *trace, struct list_figures *figures) {
     const struct list_config *config = run->config;
-    bool is_default = config->moves ? run->round >= LIST_ADOPT_ROUND : config->rules >= RULES_WITNESSES;
+    bool is_default = config->rules >= RULES_WITNESSES || (config->moves && run->round >= LIST_ADOPT_ROUND);
     const struct list_promise promise = {run->liars, list_run_witnesses(config, is_default), 256};
     struct list_findings found =
         list_oracle_look(run->oracle, group_machine(run->group), slice_of_text(TOPIC_THREATS), promise);
     if (config->moves && run->round <= LIST_MOVE_ROUND) return;
     if (config->moves && !is_default) found.faults[LIST_ADDED] = 0;
-    figures->unsettled += run->round == LIST_ROUNDS - 1 && !found.is_settled;
+    run->is_settled = found.is_settled;
+    run->is_moving &= !found.is_settled;
+    if (run->is_moving) found.faults[LIST_SWOLLEN] = 0;
+    figures->freed = num_max_u64(figures->freed, found.freed);
+    figures->lines = num_max_u64(figures->lines, found.lines);
+    figures->delay = num_max_u64(figures->delay, found.delay);
+    figures->refused = num_max_u64(figures->refused, run->refused);
     figures->owed = num_max_u64(figures->owed, found.owed);
     figures->held = num_max_u64(figures->held, found.held);
     figures->lag = num_max_u64(figures->lag, found.lag);
@@ -146,21 +156,42 @@ static void list_run_judge(struct list_run *run, FILE *trace, struct list_figure
     }
 }
 
+static void list_run_on_refused(void *context, uint32_t member, const struct item *item, enum status why) {
+    struct list_run *run = context;
+    (void)item;
+    run->refused += member < run->honest && why == STATUS_STATE_FULL;
+}
+
+static bool list_run_goes_on(const struct list_run *run) {
+    enum list_event event = run->config->attack->event;
+    bool may_wait = (event == LIST_TARGETS || event == LIST_SMALL_BUDGET) && !run->is_settled;
+    return run->round < LIST_ROUNDS || (may_wait && run->round < LIST_SIEGE_ROUNDS_MAX);
+}
+
+uint64_t list_figures_faults(const struct list_figures *figures) {
+    uint64_t faults = figures->unsettled + figures->refused;
+    for (uint32_t f = 0; f < LIST_FAULTS; f++) faults += figures->faults[f];
+    return faults;
+}
+
 void lists_run(const struct list_config *config, FILE *trace, struct list_figures *figures) {
     struct list_run run = {.config = config,
                            .group = group_new_by(config->members, config->rules),
                            .oracle = list_oracle_new(),
                            .dice = prng_seeded(config->seed),
                            .liars = (uint32_t)num_min_u64(list_run_minority(config), config->attack->liars_max),
-                           .now_us = LIST_BEGIN_US};
+                           .now_us = LIST_BEGIN_US,
+                           .is_moving = config->moves};
+    group_listen(run.group, (struct group_ears){.context = &run, .refused = list_run_on_refused});
     run.honest = config->members - run.liars;
     group_block(run.group);
     list_world_plan(&run, list_run_witnesses(config, config->rules >= RULES_WITNESSES || config->moves));
-    for (; run.round < LIST_ROUNDS; run.round++, run.now_us += LIST_ROUND_US) {
+    for (; list_run_goes_on(&run); run.round++, run.now_us += LIST_ROUND_US) {
         list_run_block(&run);
         list_run_judge(&run, trace, figures);
     }
     figures->runs++;
+    figures->unsettled += !run.is_settled;
     free(run.state);
     free(run.plans);
     list_oracle_free(run.oracle);

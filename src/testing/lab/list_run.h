@@ -12,6 +12,11 @@ enum { LIST_TEXT_BYTES = 64, LIST_ROUNDS = 16, LIST_EVENT_ROUND = 2 };
 /* Half of the honest subjects lie inside these. The first honest member reports them, so that the liars tip the balance. */
 #define LIST_WIDE_NETWORK "100.64.0.0/10"
 #define LIST_WIDE_NAME    "wide.example"
+/* With LIST_TARGETS, these are listed only if all liars report them too. */
+#define LIST_NEEDY_NETWORK "3fff::/20"
+#define LIST_NEEDY_NAME    "needy.example"
+/* What a line of an imported list is worth. */
+#define LIST_PLAIN_QUANTA (QUANTA_PER_NAT / 100 * 134)
 
 /* What some honest members report. */
 struct list_plan {
@@ -39,6 +44,10 @@ struct list_run {
     uint32_t rules;  /* likewise */
     uint32_t member; /* whose batch is being filled */
     uint32_t items;  /* in it */
+    uint64_t budget; /* with LIST_SMALL_BUDGET */
+    uint64_t refused;
+    bool is_settled; /* after the last block */
+    bool is_moving;  /* the list has not been settled under the newest rules yet */
     void *state;     /* an attack's; freed with the run */
 };
 

@@ -25,6 +25,48 @@ struct list_figures lists_run_all(uint32_t rules, bool moves, bool is_full) {
     return figures;
 }
 
+static void list_table_besiege(uint32_t siege, struct list_config config, bool is_full,
+                               struct list_figures *figures) {
+    static const uint32_t sizes[LIST_SIZES] = {4, 7, 10, 16};
+    config.attack = list_siege_at(siege);
+    config.seed = 1;
+    for (uint32_t i = 0; i < LIST_SIZES; i++) {
+        config.members = sizes[i];
+        if (is_full || i == (config.attack->is_bulky ? 0 : 2))
+            lists_run(&config, config.moves || config.rules >= RULES_BUDGETS ? stderr : NULL, figures);
+    }
+}
+
+struct list_figures lists_besiege_all(uint32_t rules, bool moves, bool is_full) {
+    struct list_figures figures = {0};
+    for (uint32_t i = 0; list_siege_at(i) != NULL; i++)
+        list_table_besiege(i, (struct list_config){.rules = rules, .moves = moves}, is_full, &figures);
+    return figures;
+}
+
+static uint64_t list_table_print_siege(FILE *out, uint32_t siege, uint32_t rules, bool is_full) {
+    struct list_figures figures = {0};
+    list_table_besiege(siege, (struct list_config){.rules = rules}, is_full, &figures);
+    (void)fprintf(out, " | %7" PRIu64 " %6" PRIu64 " %9" PRIu64 " %7" PRIu64 " %5" PRIu64, figures.freed,
+                  figures.lines, figures.faults[LIST_OVERRULED], figures.refused, figures.delay);
+    return list_figures_faults(&figures);
+}
+
+static uint64_t list_table_print_sieges(FILE *out, bool is_full) {
+    static const char columns[] = " |   freed  lines overruled refused delay";
+    uint64_t faults = 0;
+    (void)fprintf(out, "\n%-12s | rules %-32d | rules %d\n", "", RULES_WITNESSES, RULES_NEWEST);
+    (void)fprintf(out, "%-12s%s%s\n", "siege", columns, columns);
+    for (uint32_t i = 0; list_siege_at(i) != NULL; i++) {
+        (void)fprintf(out, "%-12s", list_siege_at(i)->name);
+        (void)list_table_print_siege(out, i, RULES_WITNESSES, is_full);
+        faults += list_table_print_siege(out, i, RULES_NEWEST, is_full);
+        (void)fputc('\n', out);
+        (void)fflush(out);
+    }
+    return faults;
+}
+
 static void list_table_print(FILE *out, const struct list_figures *figures) {
     (void)fprintf(out, " | %6" PRIu64 " %6" PRIu64 " %6" PRIu64 " %6" PRIu64 " %4" PRIu64, figures->owed,
                   figures->faults[LIST_ADDED], figures->faults[LIST_ERASED], figures->held, figures->lag);
@@ -46,5 +88,5 @@ uint64_t lists_print_table(FILE *out, bool is_full) {
         (void)fflush(out);
         for (uint32_t f = 0; f < LIST_FAULTS; f++) faults += now.faults[f];
     }
-    return faults;
+    return faults + list_table_print_sieges(out, is_full);
 }

@@ -8,6 +8,9 @@
 /* Enough for every liar to use up its objections. */
 enum { WORLD_SUBJECTS_PER_LIAR = 640 };
 enum { WORLD_CHURN_ROUND = 4, WORLD_END_ROUND = 6 };
+enum { WORLD_TARGETS_EACH = 16, WORLD_TARGETS = 3 + 3 * WORLD_TARGETS_EACH };
+/* About what a subject with one report takes. */
+enum { WORLD_SUBJECT_CHARGE = 375 };
 
 static void world_address(struct prng *dice, bool is_wide, char ret_text[LIST_TEXT_BYTES]) {
     const char *space = is_wide ? "100.64" : "198.18";
@@ -65,26 +68,53 @@ static void world_draw_plan(struct list_run *run, uint32_t witnesses, struct lis
     if (life == 2) plan->until_us = run->now_us + WORLD_END_ROUND * LIST_ROUND_US - 1 + prng_below(&run->dice, 3);
 }
 
+static struct list_plan *world_add_plan(struct list_run *run, const char *text, uint32_t from, uint32_t to) {
+    struct list_plan *plan = &run->plans[run->plans_count++];
+    *plan = (struct list_plan){.word = ORACLE_LISTING, .reach = REACH_AND_BELOW};
+    (void)snprintf(plan->text, sizeof plan->text, "%s", text);
+    for (uint32_t m = from; m < to; m++) member_set_add(&plan->reporters, m);
+    return plan;
+}
+
+/* Covers that need the liars, a late ban of a network, wide networks, and addresses that the last honest member unblocks. */
+static void world_add_targets(struct list_run *run, uint32_t witnesses) {
+    char text[LIST_TEXT_BYTES];
+    (void)world_add_plan(run, LIST_NEEDY_NETWORK, 0, witnesses - run->liars);
+    (void)world_add_plan(run, LIST_NEEDY_NAME, 0, witnesses - run->liars);
+    world_add_plan(run, "100.128.0.0/24", 0, witnesses)->round = WORLD_CHURN_ROUND;
+    for (uint32_t i = 0; i < WORLD_TARGETS_EACH; i++) {
+        (void)snprintf(text, sizeof text, "198.%u.0.0/16", 64 + i);
+        (void)world_add_plan(run, text, 0, witnesses);
+        (void)snprintf(text, sizeof text, "198.51.100.%u", i);
+        (void)world_add_plan(run, text, 0, witnesses);
+        world_add_plan(run, text, run->honest - 1, run->honest)->word = ORACLE_OBJECTION;
+    }
+}
+
 void list_world_plan(struct list_run *run, uint32_t witnesses) {
     run->plans_count = WORLD_SUBJECTS_PER_LIAR * (run->liars > 0 ? run->liars + 1 : 2);
-    run->plans = calloc(run->plans_count, sizeof *run->plans);
+    run->plans = calloc(run->plans_count + WORLD_TARGETS, sizeof *run->plans);
     CHECK(run->plans != NULL);
     run->plans[0] = (struct list_plan){LIST_WIDE_NETWORK, ORACLE_LISTING, .reporters = {{1}}};
     run->plans[1] = (struct list_plan){LIST_WIDE_NAME, ORACLE_LISTING, REACH_AND_BELOW, .reporters = {{1}}};
     for (uint32_t i = 2; i < run->plans_count; i++) world_draw_plan(run, witnesses, &run->plans[i]);
+    if (run->config->attack->event == LIST_TARGETS) world_add_targets(run, witnesses);
+    for (uint32_t i = 0; i < run->plans_count; i++)
+        if (member_set_has(&run->plans[i].reporters, 0))
+            run->budget += UINT64_C(2) * run->config->members * WORLD_SUBJECT_CHARGE;
 }
 
 static void world_tell(struct list_run *run, const struct list_plan *plan) {
-    /* A listing is worth what a line of an imported list is. */
     static const int64_t worth[] = {[ORACLE_OBJECTION] = -3 * QUANTA_PER_NAT,
                                     [ORACLE_EXCEPTION] = 0,
                                     [ORACLE_HINT] = QUANTA_PER_NAT / 2,
-                                    [ORACLE_LISTING] = QUANTA_PER_NAT / 100 * 134};
-    const struct report_marks marks = list_run_tell(run, plan->text, plan->source, worth[plan->word],
-                                                    (struct report_marks){plan->reach, false, plan->until_us});
+                                    [ORACLE_LISTING] = LIST_PLAIN_QUANTA};
+    const struct report_marks marks =
+        list_run_tell(run, plan->text, plan->source, worth[plan->word],
+                      (struct report_marks){plan->reach, plan->word == ORACLE_OBJECTION, plan->until_us});
     list_oracle_tell(run->oracle, slice_of_text(plan->text),
                      (struct oracle_report){run->member, plan->source, plan->word, marks.reach,
-                                            marks.until_us > 0 ? marks.until_us : UINT64_MAX});
+                                            marks.until_us > 0 ? marks.until_us : UINT64_MAX, marks.is_by_hand});
 }
 
 void list_world_act(struct list_run *run) {

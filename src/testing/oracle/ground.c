@@ -58,6 +58,13 @@ static enum ground_kind ground_read(const char *text, char ret_above[GROUND_TEXT
     return is_url ? GROUND_URL : GROUND_NAME;
 }
 
+static uint64_t ground_addresses(const char *text) {
+    const char *slash = strchr(text, '/');
+    unsigned long width = strchr(text, ':') != NULL ? 56 : 32,
+                  bits = slash != NULL ? strtoul(slash + 1, NULL, 10) : width;
+    return bits < width ? UINT64_C(1) << (width - bits) : 1;
+}
+
 static int ground_compare(const void *a, const void *b) {
     return strcmp(((const struct ground *)a)->text, ((const struct ground *)b)->text);
 }
@@ -86,6 +93,7 @@ struct ground *grounds_find(struct grounds *grounds, struct slice subject) {
     if (known != NULL) return *known;
     struct ground *ground = grounds_add(grounds, text);
     ground->kind = ground_read(text, above, twin);
+    if (ground->kind == GROUND_NETWORK) ground->addresses = ground_addresses(text);
     if (above[0] != '\0') ground->above = grounds_find(grounds, slice_of_text(above));
     if (twin[0] != '\0') ground->twin = grounds_find(grounds, slice_of_text(twin));
     return ground;

@@ -14,6 +14,7 @@ struct ground {
     enum ground_kind kind; /* an address is a network */
     struct ground *above;  /* or NULL */
     struct ground *twin;   /* a URL's */
+    uint64_t addresses;    /* of a network, at least 1; an IPv6 /56 counts as one */
     /* The rest belongs to list_oracle.c. */
     bool is_probed;
     struct oracle_report *reports;
@@ -21,6 +22,8 @@ struct ground {
     uint64_t digest;  /* of those that count */
     bool has_changed; /* at this look */
     uint64_t entered; /* the last look at which it had an entry */
+    uint64_t split;   /* the last look at which a hole lay in it */
+    uint64_t waited;  /* looks in a row at which it was missing */
     enum list_place place;
     struct list_below below;
     uint32_t holder;

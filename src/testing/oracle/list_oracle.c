@@ -12,6 +12,10 @@ enum { ORACLE_SOURCES_MAX = 64, ORACLE_LAG_MAX = 256 };
 /* A look-up costs more than all the rest, so each subject gets one at every so many looks. */
 enum { ORACLE_LOOK_UP_EVERY = 8 };
 
+/* The promises of docs/trust/THREATS.md, for each place in a liar's budget of objections. */
+enum { ORACLE_FREED_EACH = 256, ORACLE_HOLE_LINES_EACH = 216, ORACLE_ENTRY_LINES_EACH = 256 };
+enum { ORACLE_LINE_BYTES = 64 };
+
 /* A name also stands for the names below it, and for the URLs on it, that nobody has reported. */
 enum oracle_facet { ORACLE_ITSELF, ORACLE_BELOW, ORACLE_URLS, ORACLE_FACETS };
 
@@ -38,6 +42,8 @@ struct oracle_look {
     uint64_t now_us;
     uint64_t held_all;
     uint64_t held_by[MEMBERS_MAX + 1];
+    uint64_t hole_lines, entry_lines;
+    uint32_t objections[MEMBERS_MAX]; /* that each honest member has made */
     struct list_findings found;
 };
 
@@ -58,7 +64,10 @@ const char *list_fault_text(enum list_fault fault) {
         [LIST_ERASED] = "a subject with enough honest witnesses is missing from its list",
         [LIST_OVERHELD] = "liars hold back more than their budget",
         [LIST_MISREAD] = "a look-up differs from the list",
-        [LIST_STALLED] = "the time up to which a list is settled does not advance"};
+        [LIST_STALLED] = "the time up to which a list is settled does not advance",
+        [LIST_FREED] = "liars free more addresses than their budget",
+        [LIST_SWOLLEN] = "liars cost a consumer more lines than their budget",
+        [LIST_OVERRULED] = "liars overrule an honest objection by hand"};
     return texts[fault];
 }
 
@@ -238,6 +247,61 @@ static void oracle_count_held(struct oracle_look *look, const struct ground *gro
     if (ground->holder == MEMBERS_MAX && above == LIST_DISPUTED) return;
     look->held_all++;
     look->held_by[ground->holder]++;
+    look->found.freed += ground->addresses;
+}
+
+/* Each network between a hole and its cover falls into halves, and each such name takes two records of a zone. */
+static uint64_t oracle_split(const struct oracle_look *look, struct ground *ground) {
+    uint64_t lines = 0;
+    do {
+        lines += ground->kind == GROUND_NAME ? 2 : 1;
+        ground->split = look->oracle->looks;
+        ground = ground->above;
+    } while (ground != NULL && ground->split != look->oracle->looks && !oracle_has_entry(look, ground));
+    return lines;
+}
+
+/* What is held back has a budget of its own. */
+static void oracle_count_lines(struct oracle_look *look, struct ground *ground) {
+    if (!oracle_has_entry(look, ground) || ground->reports_count > 0) return;
+    if (ground->twin != NULL && ground->twin->reports_count > 0) return;
+    bool frees = ground->place != LIST_LISTED || (ground->below.is_said && ground->below.place != LIST_LISTED);
+    bool is_hole = frees && oracle_place_inside(look, ground->above) == LIST_LISTED;
+    uint64_t lines = is_hole ? oracle_split(look, ground) : 1 + strlen(ground->text) / ORACLE_LINE_BYTES;
+    look->found.lines += lines;
+    if (ground->holder == MEMBERS_MAX) *(is_hole ? &look->hole_lines : &look->entry_lines) += lines;
+}
+
+/* Whether any report of that member may count for the subject as a witness. */
+static bool oracle_may_witness(const struct ground *ground, const struct oracle_report *objection) {
+    for (; ground != NULL; ground = ground->above) {
+        for (uint32_t i = 0; i < ground->reports_count; i++) {
+            const struct oracle_report *other = &ground->reports[i];
+            if (other->member == objection->member && other->source != objection->source &&
+                other->word >= ORACLE_HINT)
+                return true;
+        }
+    }
+    return false;
+}
+
+static bool oracle_is_unblocked(const struct oracle_look *look, const struct ground *ground) {
+    bool is_unblocked = false;
+    if (ground->kind == GROUND_URL || ground->addresses > ORACLE_FREED_EACH) return false;
+    for (uint32_t i = 0; i < ground->reports_count; i++) {
+        const struct oracle_report *report = &ground->reports[i];
+        if (!report->is_by_hand || report->end_us <= look->now_us || report->reach == REACH_ONLY_BELOW) continue;
+        if (report->word >= ORACLE_HINT) return false;
+        is_unblocked |= report->word == ORACLE_OBJECTION && !oracle_may_witness(ground, report) &&
+                        look->objections[report->member] <= look->promise.objections;
+    }
+    return is_unblocked;
+}
+
+static void oracle_count_delay(struct oracle_look *look, struct ground *ground, bool is_missing) {
+    bool is_ban = ground->kind == GROUND_NETWORK && ground->addresses <= ORACLE_FREED_EACH;
+    ground->waited = is_missing && is_ban && oracle_has_own_listing(look, ground) ? ground->waited + 1 : 0;
+    look->found.delay = num_max_u64(look->found.delay, ground->waited);
 }
 
 static void oracle_look_up(struct oracle_look *look, const struct ground *ground) {
@@ -267,6 +331,9 @@ static void oracle_judge(struct oracle_look *look, struct ground *ground) {
         absent |= (unsigned)(place == LIST_ABSENT) << facet;
         has_objection |= opinion.has_objection;
     }
+    oracle_count_delay(look, ground, (absent & owed) != 0);
+    if (look->found.is_settled && (blocked >> ORACLE_ITSELF & 1) && oracle_is_unblocked(look, ground))
+        oracle_blame(look, LIST_OVERRULED, ground);
     if (!look->found.is_settled) owed &= look->has_gap || oracle_has_changed(ground) ? 0 : ground->owed;
     if (!look->found.is_settled) unfounded &= look->has_gap || look->is_recut ? 0 : ground->unfounded;
     if ((blocked & unfounded) != 0) oracle_blame(look, LIST_ADDED, ground);
@@ -275,6 +342,16 @@ static void oracle_judge(struct oracle_look *look, struct ground *ground) {
     ground->owed = (uint8_t)(owed & ~absent);
     ground->unfounded = (uint8_t)(unfounded & ~blocked);
     oracle_count_held(look, ground, has_objection);
+    oracle_count_lines(look, ground);
+}
+
+static uint64_t oracle_excess(uint64_t amount, uint64_t allowed) { return amount - num_min_u64(amount, allowed); }
+
+/* These bounds hold in the middle of a sweep too. */
+static void oracle_judge_lines(struct oracle_look *look) {
+    uint64_t places = num_max_u64(look->promise.liars, 1) * num_max_u64(look->promise.objections, OBJECTIONS_DEFAULT);
+    look->found.faults[LIST_SWOLLEN] = oracle_excess(look->hole_lines, places * ORACLE_HOLE_LINES_EACH) +
+                                       oracle_excess(look->entry_lines, places * ORACLE_ENTRY_LINES_EACH);
 }
 
 /* The liars may share out what no holder is named for. */
@@ -283,7 +360,8 @@ static void oracle_judge_budgets(struct oracle_look *look) {
     uint64_t budget = look->promise.liars > 0 ? look->promise.objections : 0;
     for (uint32_t m = 0; m < MEMBERS_MAX; m++) most = num_max_u64(most, look->held_by[m]);
     look->found.held = most;
-    look->found.faults[LIST_OVERHELD] = most - num_min_u64(most, budget);
+    look->found.faults[LIST_OVERHELD] = oracle_excess(most, budget);
+    look->found.faults[LIST_FREED] = oracle_excess(look->found.freed, liars * budget * ORACLE_FREED_EACH);
 }
 
 /* How far the machine has come. */
@@ -291,15 +369,18 @@ static void oracle_judge_budgets(struct oracle_look *look) {
 static uint64_t oracle_mix(uint64_t a, uint64_t b) { return ((a ^ a >> 29) + b) * UINT64_C(0x9e3779b97f4a7c15); }
 
 /* Notes which subjects' honest reports have changed since the last look, and returns whether any have. */
-static bool oracle_note_changes(const struct oracle_look *look) {
+static bool oracle_note_changes(struct oracle_look *look) {
     bool has_changed = false;
     for (size_t g = 0; g < look->oracle->grounds.count; g++) {
         struct ground *ground = look->oracle->grounds.all[g];
         uint64_t digest = 0;
         for (const struct oracle_report *r = ground->reports;
-             r != NULL && r < ground->reports + ground->reports_count; r++)
+             r != NULL && r < ground->reports + ground->reports_count; r++) {
+            look->objections[r->member] += r->word == ORACLE_OBJECTION;
             if (r->end_us > look->now_us)
-                digest = oracle_mix(digest + r->source, r->member << 8 | r->word << 4 | r->reach << 1 | 1);
+                digest = oracle_mix(digest + r->source,
+                                    r->member << 8 | r->word << 4 | r->reach << 2 | (r->is_by_hand ? 3 : 1));
+        }
         ground->has_changed = digest != ground->digest;
         ground->digest = digest;
         has_changed |= ground->has_changed;
@@ -319,7 +400,7 @@ static void oracle_judge_lag(struct oracle_look *look, uint64_t settled_us) {
     oracle->rows_most = num_max_u64(oracle->rows_most, rows);
     uint64_t allowed = 2 * (oracle->rows_most / SETTLE_STEP + 2);
     look->found.lag = kept;
-    look->found.faults[LIST_STALLED] = kept - num_min_u64(kept, allowed);
+    look->found.faults[LIST_STALLED] = oracle_excess(kept, allowed);
 }
 
 static void oracle_follow(struct oracle_look *look) {
@@ -360,5 +441,6 @@ struct list_findings list_oracle_look(struct list_oracle *oracle, const struct m
         if ((i + oracle->looks) % ORACLE_LOOK_UP_EVERY == 0) oracle_look_up(&look, ground);
     }
     if (look.found.is_settled) oracle_judge_budgets(&look);
+    oracle_judge_lines(&look);
     return look.found;
 }

@@ -24,6 +24,7 @@ struct oracle_report {
     enum oracle_word word;
     enum reach_of_name reach;
     uint64_t end_us; /* from this block time on, it counts no more */
+    bool is_by_hand;
 };
 
 /* What the group promises. */
@@ -39,15 +40,22 @@ enum list_fault {
     LIST_OVERHELD, /* held back beyond the liars' budgets */
     LIST_MISREAD,  /* a look-up differs from the nearest entry */
     LIST_STALLED,  /* blocks by which `settled_us` is further behind than two sweeps over the largest state take */
+    /* Only RULES_BUDGETS prevent the rest. */
+    LIST_FREED,     /* addresses held back beyond a /24 for each of the liars' objections */
+    LIST_SWOLLEN,   /* lines beyond the liars' budgets, for entries that no honest member has reported */
+    LIST_OVERRULED, /* blocked against an honest objection by hand, although no honest member insists */
     LIST_FAULTS,
 };
 
 struct list_findings {
     bool is_settled;
     uint64_t entries;
-    uint64_t owed; /* subjects that have to be listed or disputed */
-    uint64_t held; /* the most entries that one liar holds back; 0 unless it is settled */
-    uint64_t lag;  /* blocks that `settled_us` has not reached */
+    uint64_t owed;  /* subjects that have to be listed or disputed */
+    uint64_t held;  /* the most entries that one liar holds back; 0 unless it is settled */
+    uint64_t lag;   /* blocks that `settled_us` has not reached */
+    uint64_t freed; /* addresses that liars hold back; an IPv6 /56 counts as one */
+    uint64_t lines; /* that a consumer needs for the entries that only liars have reported */
+    uint64_t delay; /* looks for which an address, or a network up to a /24, has been missing */
     uint64_t faults[LIST_FAULTS];
     const char *examples[LIST_FAULTS]; /* a subject of each, or NULL; they live as long as the oracle */
 };

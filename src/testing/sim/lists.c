@@ -4,6 +4,7 @@
 
 #include "base/check.h"
 #include "base/num.h"
+#include "base/rules.h"
 #include "machine/topic_reads.h"
 #include "oracle/list_oracle.h"
 
@@ -58,6 +59,7 @@ static bool lists_feed_subject(void *context, uint64_t index) {
         struct oracle_report report = {.member = told.member,
                                        .word = told.ratios[0] < 0 ? ORACLE_OBJECTION : ORACLE_EXCEPTION,
                                        .reach = told.marks.reach,
+                                       .is_by_hand = told.marks.is_by_hand,
                                        .end_us = lists_end_us(&told, feed->topic->terms.lifetime_us)};
         if (told.ratios[0] > 0)
             report.word = told.ratios[0] < feed->topic->terms.terms.cap ? ORACLE_HINT : ORACLE_LISTING;
@@ -86,6 +88,10 @@ static void lists_ask_oracle(struct sim *sim, const struct machine *machine, uin
                                          list_terms_objections(&topic.record.terms.list)};
     struct list_findings found = list_oracle_look(feed.oracle, machine, topic.record.name, promise);
     if (sim->liars >= promise.witnesses) found.faults[LIST_ADDED] = 0; /* the quorum has chosen so */
+    for (uint32_t f = LIST_FREED; f < LIST_FAULTS && machine_roster(machine)->rules < RULES_BUDGETS; f++)
+        found.faults[f] = 0;
+    /* With fewer places than subjects, an objection may have found none earlier, and still be waiting. */
+    if (promise.objections < SIM_SUBJECTS) found.faults[LIST_OVERRULED] = 0;
     sim->report.owed += found.owed;
     sim->report.held += found.held;
     for (uint32_t f = 0; f < LIST_FAULTS; f++)

@@ -113,6 +113,11 @@ static void topics_mark(struct sim *sim, uint32_t member, struct item_tell *tell
     if (cover_key_of(tell->subject.text, &key) == COVER_NAME)
         tell->marks.reach = reach < REACHES ? (enum reach_of_name)reach : REACH_AND_BELOW;
     tell->marks.is_by_hand = tell->loglik[0] < 0 && word == 0;
+    /* Now and then a member unblocks, or insists. */
+    if (machine_roster(replica_machine(sim->members[member].replica))->rules >= RULES_BUDGETS && word == 1) {
+        tell->loglik[0] = reach % 2 == 0 ? -ITEM_LIMIT_QUANTA : ITEM_LIMIT_QUANTA;
+        tell->marks.is_by_hand = true;
+    }
     if (prng_chance(&sim->workload, 1, 4))
         tell->marks.until_us = sim_time(&sim->members[member]).wall_us + prng_below(&sim->workload, 5000000);
 }

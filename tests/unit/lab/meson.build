@@ -2,3 +2,7 @@ foreach name : ['attacks', 'check', 'crowd', 'estimators', 'evidence', 'lists', 
   test(name, executable('test_lab_' + name, 'test_' + name + '.c', dependencies: [lab_dep, cmocka]),
     suite: ['lab'] + (name == 'check' ? ['slow'] : []))
 endforeach
+lab_sieges = executable('test_lab_sieges', 'test_sieges.c', dependencies: [lab_dep, cmocka])
+foreach members : ['4', '7', '10', '16']
+  test('sieges of ' + members, lab_sieges, args: members, suite: ['lab', 'slow'])
+endforeach

@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "base/num.h"
+#include "base/rules.h"
 #include "belief/question.h"
 #include "codec/cbor.h"
 #include "machine/topic_reads.h"
@@ -270,7 +271,50 @@ static void improvise_item(struct improviser *x, struct item *item) {
     }
 }
 
+/* A spree: it reports a cover that honest members report too, and then about a budget's worth of the dearest subjects in it. */
+
+enum { SPREE_EVERY = 24, SPREE_LABELS = 52 };
+
+/* The first is the cover. Each other one costs as much as a place in the budget of objections brings. */
+static struct slice improvise_spree_subject(bool is_name, uint32_t i, char ret_text[SUBJECT_BYTES_MAX]) {
+    const size_t at = is_name ? 2 * SPREE_LABELS : 0;
+    if (i == 0) return slice_of_text(is_name ? "a.example" : "2001:db8::/32");
+    for (size_t k = 0; k < at; k++) ret_text[k] = k % 2 == 0 ? 'a' : '.';
+    (void)snprintf(ret_text + at, SUBJECT_BYTES_MAX - at, is_name ? "s%x.a.example" : "2001:db8:%x::1", i);
+    return slice_of_text(ret_text);
+}
+
+static struct slice improvise_spree(struct improviser *x, uint32_t *ret_count) {
+    char text[SUBJECT_BYTES_MAX];
+    struct item_tell tell = {.subject = sim_subject(x->sim, improvise_below(x, SIM_TOPICS), 0),
+                             .observation = slice_of_text("source 0"),
+                             .loglik_count = 1};
+    bool is_name = slice_equal(tell.subject.text, improvise_spree_subject(true, 0, text));
+    bool retracts = improvise_below(x, 4) == 0;
+    int64_t llr = IMPROVISE_AMONG(x, int64_t, 0, 0, 1, ITEM_LIMIT_QUANTA, -ITEM_LIMIT_QUANTA);
+    size_t from = x->pieces.bytes;
+    tell.marks = (struct report_marks){.reach = is_name ? REACH_AND_BELOW : REACH_ITSELF,
+                                       .is_by_hand = improvise_below(x, 2) == 0};
+    *ret_count =
+        1 + IMPROVISE_AMONG(x, uint32_t, 1, OBJECTIONS_DEFAULT, OBJECTIONS_DEFAULT + 1, 3 * OBJECTIONS_DEFAULT);
+    cbor_put_array(&x->pieces, *ret_count);
+    for (uint32_t i = 0; i < *ret_count; i++) {
+        tell.subject.text = improvise_spree_subject(is_name, i, text);
+        tell.loglik[0] = i == 0 ? ITEM_LIMIT_QUANTA : llr;
+        if (machine_subject_id(improvise_machine(x), &tell.subject, &tell.question) != STATUS_OK)
+            tell.question = (struct question_id){{1}};
+        struct item item = {.kind = ITEM_TELL, .tell = tell};
+        if (retracts && i > 0)
+            item = (struct item){.kind = ITEM_RETRACT, .retract = {tell.question, tell.observation, tell.subject}};
+        item_put(&x->pieces, &item);
+    }
+    return improvise_piece(x, from);
+}
+
 struct slice improvise_items(struct improviser *x, uint32_t rules, uint32_t *ret_count) {
+    bool has_budgets = x->sim->config.has_topics && machine_roster(improvise_machine(x))->rules >= RULES_BUDGETS;
+    if (has_budgets && rules >= RULES_BUDGETS && improvise_below(x, SPREE_EVERY) == 1)
+        return improvise_spree(x, ret_count);
     struct item items[ITEMS_MAX];
     uint32_t count = 0;
     for (uint64_t left = improvise_below(x, ITEMS_MAX + 1); left > 0; left--) {
