@@ -158,15 +158,15 @@ class Machine:
 
 
 class Site(Cluster):
-    def __init__(self, machines: int) -> None:
-        super().__init__(4)
+    def __init__(self, machines: int, members: int = 4) -> None:
+        super().__init__(members)
         self.binary = os.path.abspath(self.binary)
         self.network = network.Network(machines)
         network.call("ip", "address", "replace", f"{HUB[6]}/64", "dev", "hub", "nodad")
         self.machines = [Machine(self, number) for number in range(machines)]
         for member in self.members:
             member.configure(api=f"{HUB[4]}:{network.API_PORT + member.number}")
-        self.sources = [",".join(self.access(number, "list")) for number in (3, 2)]
+        self.sources = [",".join(self.access(number, "list")) for number in (members - 1, members - 2)]
 
     def access(self, number: int, role: str) -> tuple[str, str]:
         """A member's URL, and the file of a new token."""
