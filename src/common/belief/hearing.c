@@ -201,17 +201,21 @@ static struct placed_facet hearing_place_facet(struct hearing *hearing, const st
 
 /* Paying. */
 
-/* Whether the facet may have its entry. More than a minority include an honest member, whose reports bound such entries. */
+/* Whether the facet may have an entry, and with which place. More than a minority include an honest member, whose reports bound such entries. */
 static bool hearing_pay(struct hearing *hearing, const struct hearing_parties *parties,
-                        const struct member_set *witnesses, enum list_place place) {
+                        const struct member_set *witnesses, enum list_place *place) {
     const struct hearing_case *c = hearing->c;
     uint32_t minority = c->rule->minority, count = member_set_count(witnesses);
-    if (place == LIST_ABSENT || (place == LIST_DISPUTED && c->inherited == LIST_LISTED))
+    if (*place == LIST_ABSENT || (*place == LIST_DISPUTED && c->inherited == LIST_LISTED))
         return member_set_count(&parties->cutters) > minority ||
                budgets_pay_hole(&c->claim, &parties->cutters, &hearing->charges);
     if (count > minority || count >= c->rule->witnesses || member_set_count(&parties->coverers) == 0) return true;
-    /* Liars would otherwise list an unblocked network again, in two halves. */
-    if (c->inherited == LIST_DISPUTED && member_set_count(&parties->by_hand_above) > 0) return false;
+    /* Liars would otherwise list an unblocked network again, in two halves. A URL needs an entry even to share that dispute,
+     * since its host may be free. */
+    if (c->inherited == LIST_DISPUTED && member_set_count(&parties->by_hand_above) > 0) {
+        if (c->kind != COVER_URL) return false;
+        *place = LIST_DISPUTED;
+    }
     return member_set_count(&parties->reporters) > minority ||
            budgets_pay_resting(&c->claim, witnesses, &parties->coverers, &hearing->charges);
 }
@@ -242,7 +246,7 @@ static struct placed_facet hearing_settle_facet(struct hearing *hearing, uint32_
     struct placed_facet placed = hearing_place_facet(hearing, ret_finding);
     if (c->claim.budgets == NULL) return placed;
     bool needs_payer = is_nested && placed.is_said && placed.holder == WITNESSES_NOBODY;
-    bool is_unpaid = needs_payer && !hearing_pay(hearing, &parties, &witnesses, placed.place);
+    bool is_unpaid = needs_payer && !hearing_pay(hearing, &parties, &witnesses, &placed.place);
     if (is_unpaid) hearing_place_unpaid(hearing, paid, &placed);
     if (!is_unpaid && ret_finding->place != LIST_LISTED) return placed;
     ret_belief->decided = ret_finding->place == LIST_LISTED && placed.place == LIST_LISTED;

@@ -244,14 +244,15 @@ static void oracle_count_held(struct oracle_look *look, const struct ground *gro
     if (ground->place != LIST_DISPUTED && !(ground->below.is_said && ground->below.place == LIST_DISPUTED)) return;
     bool is_url = ground->kind == GROUND_URL;
     enum list_place above = (is_url ? oracle_place_of_urls : oracle_place_inside)(look, ground->above);
-    if (ground->holder == MEMBERS_MAX && above == LIST_DISPUTED) return;
+    bool repeats = above == LIST_DISPUTED || oracle_place_inside(look, ground->above) == LIST_DISPUTED;
+    if (ground->holder == MEMBERS_MAX && repeats) return;
     look->held_all++;
     look->held_by[ground->holder]++;
     look->found.freed += ground->addresses;
 }
 
 /* Each network between a hole and its cover falls into halves, and each such name takes two records of a zone. */
-static uint64_t oracle_split(const struct oracle_look *look, struct ground *ground) {
+static uint64_t oracle_hole_lines(const struct oracle_look *look, struct ground *ground) {
     uint64_t lines = 0;
     do {
         lines += ground->kind == GROUND_NAME ? 2 : 1;
@@ -267,7 +268,7 @@ static void oracle_count_lines(struct oracle_look *look, struct ground *ground) 
     if (ground->twin != NULL && ground->twin->reports_count > 0) return;
     bool frees = ground->place != LIST_LISTED || (ground->below.is_said && ground->below.place != LIST_LISTED);
     bool is_hole = frees && oracle_place_inside(look, ground->above) == LIST_LISTED;
-    uint64_t lines = is_hole ? oracle_split(look, ground) : 1 + strlen(ground->text) / ORACLE_LINE_BYTES;
+    uint64_t lines = is_hole ? oracle_hole_lines(look, ground) : 1 + strlen(ground->text) / ORACLE_LINE_BYTES;
     look->found.lines += lines;
     if (ground->holder == MEMBERS_MAX) *(is_hole ? &look->hole_lines : &look->entry_lines) += lines;
 }

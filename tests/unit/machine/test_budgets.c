@@ -113,6 +113,19 @@ static void a_neutral_report_gets_no_verdict_inside_an_unblocked_network(void **
     }
 }
 
+static void a_url_on_a_free_host_shares_the_dispute_of_its_domain(void **state) {
+    (void)state;
+    const struct report_marks below = {.reach = REACH_ONLY_BELOW}, below_by_hand = {REACH_ONLY_BELOW, true, 0};
+    struct stage stage = stage_new(7);
+    covers_test_all(&stage, 0, 3, covers_test_tell(&stage, "a.example", "list", PLAIN, below));
+    covers_test_say(&stage, 0, 1, "b.a.example", 0);
+    covers_test_say(&stage, 3, 4, "http://b.a.example/p", PLAIN);
+    assert_int_equal(covers_test_place(&stage, "http://b.a.example/p"), LIST_LISTED);
+    covers_test_all(&stage, 6, 7, covers_test_tell(&stage, "a.example", "hand", -STRONG, below_by_hand));
+    assert_int_equal(covers_test_place(&stage, "http://b.a.example/p"), LIST_DISPUTED);
+    stage_end(&stage);
+}
+
 /* The liar's blanket objection makes a hole of each imported one. */
 static void an_objection_by_hand_holds_when_liars_have_used_up_its_holes(void **state) {
     (void)state;
@@ -308,6 +321,7 @@ int main(void) {
         cmocka_unit_test(liars_do_not_list_an_unblocked_network_again_in_parts),
         cmocka_unit_test(a_neutral_report_gets_no_verdict_inside_an_unblocked_network),
         cmocka_unit_test(an_objection_by_hand_holds_when_liars_have_used_up_its_holes),
+        cmocka_unit_test(a_url_on_a_free_host_shares_the_dispute_of_its_domain),
         cmocka_unit_test(a_hole_in_a_domain_pays_for_each_label),
         cmocka_unit_test(a_large_hole_stays_and_is_paid_for_until_the_sweep_has_passed),
         cmocka_unit_test(beyond_its_exceptions_a_members_covers_stop_counting),
