@@ -92,3 +92,7 @@ export function download(name, content) {
   html('a', { href: url, download: name }).click();
   setTimeout(() => URL.revokeObjectURL(url), 60000);
 }
+
+/** @type {(share: number, tone?: string, ...marks: SVGElement[]) => SVGElement} */
+export const bar = (share, tone = '', ...marks) => svg('svg', { class: `bar ${tone}`, 'aria-hidden': 'true' },
+  svg('rect', { class: 'track', width: '100%', height: '100%', rx: 3 }), svg('rect', { width: `${100 * share}%`, height: '100%', rx: 3 }), marks);

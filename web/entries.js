@@ -2,9 +2,8 @@
 import { loadTopics } from './adopted.js';
 import { hint, html, render, table, theirList, theirs } from './dom.js';
 import { searchField } from './form.js';
-import { figure } from './format.js';
+import { entriesAddress, figure, whyAddress } from './format.js';
 import { group, nameOf, want } from './group.js';
-import { entriesAddress, whyAddress } from './lately.js';
 import { readEntries } from './model.js';
 import { readJson } from './net.js';
 import { PAGE_ROWS, pager, queryOf } from './pager.js';

@@ -56,3 +56,9 @@ export function durationOf(seconds) {
 
 /** Turns a message from the API into a sentence. @param {string} text */
 export const sentence = (text) => `${text.replace(/^[a-z](?=[a-z']*[ :,;])/, (first) => first.toUpperCase()).replace(/\.$/, '')}.`;
+
+/** @type {(topic: string, subject: string) => string} */
+export const whyAddress = (topic, subject) => `#/topics/${topic}?subject=${encodeURIComponent(subject)}`;
+
+/** @type {(topic: string, standing: string, text?: string) => string} */
+export const entriesAddress = (topic, standing, text) => `#/topics/${topic}/entries?standing=${standing}${text ? `&text=${encodeURIComponent(text)}` : ''}`;

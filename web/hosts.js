@@ -1,8 +1,7 @@
 // What this member's hosts block, which in a group is more than the group lists; their bans; and lifting one.
 import { button, hint, html, table, theirs } from './dom.js';
-import { ageOf, figure, plural, sentence, timeOf } from './format.js';
+import { ageOf, figure, plural, sentence, timeOf, whyAddress } from './format.js';
 import { want } from './group.js';
-import { whyAddress } from './lately.js';
 import { readBans, readUnbans } from './model.js';
 import { readAbout, readJson } from './net.js';
 import { mayWrite, openSignIn } from './session.js';

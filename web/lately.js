@@ -1,8 +1,7 @@
 // The life of a block list: what was added, dropped and disputed lately, and what each member contributes.
-import { bar } from './belief.js';
-import { button, facts, hint, html, table, theirs } from './dom.js';
+import { bar, button, facts, hint, html, table, theirs } from './dom.js';
 import { field, form, input } from './form.js';
-import { ageOf, figure, percent, plural, sentence, timeOf } from './format.js';
+import { ageOf, entriesAddress, figure, percent, plural, sentence, timeOf, whyAddress } from './format.js';
 import { group, want } from './group.js';
 import { readMoves, readOverlap } from './model.js';
 import { readJson } from './net.js';
@@ -12,12 +11,6 @@ import { readJson } from './net.js';
 
 const DAY_MS = 86400000;
 const KINDS = { added: ['Added', '+', 'threat'], dropped: ['Dropped', '−', 'clear'], disputed: ['Disputed', '', 'warn'] };
-
-/** @type {(topic: string, subject: string) => string} */
-export const whyAddress = (topic, subject) => `#/topics/${topic}?subject=${encodeURIComponent(subject)}`;
-
-/** @type {(topic: string, standing: string, text?: string) => string} */
-export const entriesAddress = (topic, standing, text) => `#/topics/${topic}/entries?standing=${standing}${text ? `&text=${encodeURIComponent(text)}` : ''}`;
 
 /** @param {string} topic */
 export function whyForm(topic) {

@@ -1,7 +1,7 @@
 // The list of questions. The member searches, filters and sorts, so the page holds one screenful however many there are.
-import { amount, answerOf, bar, calibratedLabel, hasLeader, leaderTone, statusChip, witnessCount } from './belief.js';
+import { amount, answerOf, calibratedLabel, hasLeader, leaderTone, statusChip, witnessCount } from './belief.js';
 import { badge } from './certificate.js';
-import { button, hint, html, render, theirs } from './dom.js';
+import { bar, button, hint, html, render, theirs } from './dom.js';
 import { choice, searchField, select } from './form.js';
 import { figure, plural, probability, sentence } from './format.js';
 import { group, logVerdict, memory, want } from './group.js';

@@ -1,6 +1,5 @@
 // The members: who is connected, how much each one counts, and proofs of misbehaviour.
-import { bar } from './belief.js';
-import { button, card, download, facts, hint, html, render, table, theirList, theirs } from './dom.js';
+import { bar, button, card, download, facts, hint, html, render, table, theirList, theirs } from './dom.js';
 import { batchNumber, figure, plural } from './format.js';
 import { group, isUnreachable, nameOf } from './group.js';
 import { readProofs } from './model.js';

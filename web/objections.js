@@ -1,9 +1,7 @@
 // A minority can hold entries of a list back, but only in plain sight: who does, why, and how much of its budget that takes.
-import { bar } from './belief.js';
-import { card, hint, html, table, theirs } from './dom.js';
-import { figure, sentence } from './format.js';
+import { bar, card, hint, html, table, theirs } from './dom.js';
+import { figure, sentence, whyAddress } from './format.js';
 import { want } from './group.js';
-import { whyAddress } from './lately.js';
 import { readObjections } from './model.js';
 import { readJson } from './net.js';
 

@@ -1,5 +1,5 @@
 // One question's page.
-import { answerOf, backToList, basisOf, calibratedLabel, flipMargin, hasLeader, numberScale, posteriorBars, statusChip, uncounted, whatIsMissing, witnessesOf } from './belief.js';
+import { answerOf, backToList, basisOf, calibratedLabel, hasLeader, statusChip, uncounted, whatIsMissing, witnessesOf } from './belief.js';
 import { certificateCard, forgeryWarning } from './certificate.js';
 import { card, facts, folded, hint, html, render, theirList, theirs } from './dom.js';
 import { figure, probability, timeOf } from './format.js';
@@ -8,6 +8,7 @@ import { historyCard } from './history.js';
 import { readHistory, readQuestion } from './model.js';
 import { readJson } from './net.js';
 import { Reports } from './reports.js';
+import { flipMargin, numberScale, posteriorBars } from './scales.js';
 import { tellCard } from './tell.js';
 import { accuracyNote, supportOf, termsFacts, termsOrigin, topicLink } from './terms.js';
 

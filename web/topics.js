@@ -2,10 +2,10 @@
 import { loadTopics, markingChip, proposalCard } from './adopted.js';
 import { answerOf, statusChip } from './belief.js';
 import { card, facts, hint, html, render, table, theirList, theirs } from './dom.js';
-import { figure } from './format.js';
+import { entriesAddress, figure } from './format.js';
 import { group, groupName, nameOf } from './group.js';
 import { Hosts } from './hosts.js';
-import { entriesAddress, Lately, listFigures, whyForm } from './lately.js';
+import { Lately, listFigures, whyForm } from './lately.js';
 import { readQuestions } from './model.js';
 import { readJson } from './net.js';
 import { Pulse } from './pulse.js';

@@ -3,7 +3,7 @@ page_sources = []
 foreach name : ['index.html', 'style.css', 'icon.svg', 'activity.js', 'adopted.js', 'app.js', 'ask.js', 'belief.js',
   'causal.js', 'certificate.js', 'chart.js', 'dom.js', 'form.js', 'format.js', 'frame.js', 'group.js', 'history.js',
   'forks.js', 'lately.js', 'list.js', 'members.js', 'model.js', 'net.js', 'objections.js', 'pinning.js', 'question.js', 'received.js',
-  'reports.js', 'series.js', 'session.js', 'tell.js', 'terms.js', 'topic.js', 'topics.js', 'covers.js', 'trie.js', 'trust.js',
+  'reports.js', 'scales.js', 'series.js', 'session.js', 'tell.js', 'terms.js', 'topic.js', 'topics.js', 'covers.js', 'trie.js', 'trust.js',
   'verify.js', 'why.js', 'entries.js', 'growth.js', 'pulse.js', 'sources.js', 'unblock.js', 'bans.js', 'hosts.js', 'pager.js']
   page_sources += files('../../../web' / name)
 endforeach
