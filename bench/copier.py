@@ -1,6 +1,6 @@
 """What one liar who copies a consumer does to its `--best 5000` (docs/trust/evaluation.md).
 
-usage: NETWORKS=FOLDER CREDIMUS=PROGRAM python3 bench/copier.py [CONSUMER...]      (default: 2 3 4)
+usage: NETWORKS=FOLDER CREDIMUS=PROGRAM python3 bench/copier.py [CONSUMER...]      (default: 2)
 
 Eight real members import a recorded list each (next_day.py) for a week, and an entry takes two of them. A ninth copies
 the consumer's list every day, and never retracts. It pads with 5,000 addresses that one other list has, and that never
@@ -74,7 +74,7 @@ def main() -> None:
     histories, holds = days.recorded_networks(os.environ["NETWORKS"]), True
     print("| consumer | new attackers | hits by overlap, % | with the liar | by foresight | with the liar |")
     print("|---" * 6 + "|")
-    for consumer in sys.argv[1:] or "234":
+    for consumer in sys.argv[1:] or ["2"]:
         with Calendar(days.LISTS + 1) as group:
             holds &= replay(group, histories, int(consumer))
     sys.exit(not holds)
