@@ -115,7 +115,7 @@ def judge(name: str, sizes: list[float], bound: float) -> bool:
     third = len(sizes) // 3
     before, last = max(sizes[-2 * third : -third]), max(sizes[-third:])
     is_level = last <= LEVEL * before
-    print(f"{name}: at most {max(sizes):.0f} of {bound:.0f} MB; the last two thirds: {before:.0f} and {last:.0f} MB")
+    print(f"{name}: at most {max(sizes):.1f} of {bound:.0f} MB; the last two thirds: {before:.0f} and {last:.0f} MB")
     return max(sizes) <= bound and (is_level or len(sizes) < 90)
 
 

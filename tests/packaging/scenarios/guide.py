@@ -97,7 +97,10 @@ def a_group(reader: Reader) -> None:
 
 
 def undoing(mail: Machine, alpha: Machine) -> None:
-    assert "wrote" not in mail.type("credimus setup host", [alpha.must("credimus setup member")])
+    # The group has grown, so the first run pins its present members.
+    for written in (["/etc/credimus/host/genesis.json"], []):
+        said = mail.type("credimus setup host", [alpha.must("credimus setup member")])
+        assert re.findall(r"wrote (.*)", said) == written, said
     mail.must("credimus setup undo host")
     mail.drops()
     assert "credimus" not in mail.must("fail2ban-client -d; systemctl -t service,timer --state=active; nft list tables")

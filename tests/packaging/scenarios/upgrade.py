@@ -56,7 +56,8 @@ def hosts_keep_their_terms(alpha: Machine, phone: Machine, mail: Machine) -> Non
     mail.drops(BANNED, LATER, AGREED)
     assert phone.must("nft list table inet f2b-table").count("dport") == 2, "for TCP and for UDP"
     said = phone.set_up_host()
-    assert "a ban lasts 14d" in said and "wrote" not in said and phone.must(f"cat {SETTINGS}") == settings, said
+    assert "a ban lasts 14d" in said and phone.must(f"cat {SETTINGS}") == settings, said
+    assert said.count("wrote") == 1 and "wrote /etc/credimus/host/genesis.json" in said, "it only pins the members"
     mail.set_up_host(options="--for 14d")
     assert mail.must(f"cat {SETTINGS}") == settings
     phone.must(f"credimus unban {BANNED} {LATER} {AGREED}")
