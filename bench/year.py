@@ -5,7 +5,7 @@ addresses that were never seen before, for 14 days each, and one follows both li
 move on by the time that its bans stand for.
 
 A request makes two blocks, however many bans it has. So batches give the true state and record, but less history and
-audit log than bans that come one by one. `--batch 1` gives those too, and is level after twice the days that are retained.
+audit log than bans that come one by one. `--batch 1` gives those too, and is level after twice the retained days.
 The exit status is 1 if memory or disk exceed their bounds, or have grown in the last third of the run.
 """
 
