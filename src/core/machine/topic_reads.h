@@ -84,6 +84,10 @@ bool machine_round_awaits(const struct machine *machine, const struct machine_ro
  * It stays valid, so one who keeps it sees each round once. False after the last. */
 bool machine_opening_next(const struct machine *machine, struct hash *place, struct question_id *ret_id);
 
+/* Whether something that is due by that time can't wait for a block that comes anyway. Only the end of a long report in a list
+ * can, for a sixty-fourth of its length and until the next pulse. No result depends on this. */
+bool machine_needs_block(const struct machine *machine, uint64_t time_us);
+
 /* Visits a topic's list in the order of its keys. */
 typedef void machine_list_visit(void *context, const struct list_entry *entry, const struct question_id *id);
 enum status machine_list_each(const struct machine *machine, struct slice topic, machine_list_visit *visit,

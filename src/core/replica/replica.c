@@ -2,13 +2,16 @@
 #include "replica/replica.h"
 
 #include "base/arena.h"
+#include "base/beat.h"
 #include "base/check.h"
 #include "base/num.h"
 #include "base/rules.h"
+#include "machine/topic_reads.h"
 #include "replica/state.h"
 
 #define DELTA_DEFAULT_US     UINT64_C(100000)
 #define HEARTBEAT_DEFAULT_US UINT64_C(250000)
+#define HEARTBEAT_IDLE_US    UINT64_C(1000000)
 
 static uint32_t replica_first_places(const struct replica_config *config) {
     uint32_t places = config->learned != NULL ? config->learned->members : 0;
@@ -227,10 +230,19 @@ void replica_on_tick(struct replica *r, struct replica_time now) {
     replica_settle(r);
 }
 
+/* Nobody listens for the heartbeat of a member that is alone. While it has nothing to do, one a second is enough. */
+static uint64_t replica_heartbeat_due_us(const struct replica *r) {
+    bool is_idle = r->heads == 1 && !r->recovering &&
+                   machine_time_us(r->machine) + HEARTBEAT_IDLE_US < r->now.wall_us &&
+                   !machine_needs_block(r->machine, r->now.wall_us + HEARTBEAT_IDLE_US);
+    for (uint32_t m = 0; is_idle && m < r->members; m++) is_idle = !r->known[m].link_up;
+    return r->heartbeat_at_us + (is_idle ? beat_wait(r->heartbeat_at_us, HEARTBEAT_IDLE_US) : 0);
+}
+
 uint64_t replica_deadline_us(const struct replica *r) {
     if (r->diverged) return UINT64_MAX;
     if (replica_saves_first(r, r->saving_height)) return r->now.mono_us;
-    uint64_t deadline = num_min_u64(r->heartbeat_at_us, r->engine->deadline_us(r));
+    uint64_t deadline = num_min_u64(replica_heartbeat_due_us(r), r->engine->deadline_us(r));
     if (replica_is_resting(r)) deadline = num_min_u64(deadline, r->rest_until_us);
     if (r->commit_due_us != 0) deadline = num_min_u64(deadline, r->commit_due_us);
     if (r->recovering && !r->is_unread) deadline = num_min_u64(deadline, r->recover_at_us);

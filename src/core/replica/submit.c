@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "crypto/sha256.h"
+#include "machine/topic_reads.h"
 #include "replica/pause.h"
 #include "replica/state.h"
 
@@ -309,7 +310,9 @@ void replica_answer_challenge(struct replica *r) {
 /* Block time advances only with lanes, so write an empty batch if something is due while ours is idle. */
 void replica_tell_time(struct replica *r) {
     uint64_t due_us = machine_next_due_us(r->machine);
-    if (due_us > r->now.wall_us || machine_time_us(r->machine) >= due_us || !replica_may_write(r)) return;
+    if (!machine_needs_block(r->machine, r->now.wall_us) || machine_time_us(r->machine) >= due_us ||
+        !replica_may_write(r))
+        return;
     if (r->own.filled.items > 0 || lanes_outstanding(&r->lanes, r->self) > 0) return;
     uint64_t pause_us = due_us == machine_time_us(r->machine) + 1 ? STEP_BATCH_US : TICK_BATCH_US;
     if (r->tick_batch_us != 0 && r->now.mono_us < r->tick_batch_us + pause_us) return;

@@ -453,6 +453,21 @@ static void a_report_runs_out_at_its_end(void **state) {
     stage_end(&stage);
 }
 
+static void only_the_end_of_a_long_report_waits_for_another_block(void **state) {
+    (void)state;
+    static const uint64_t lengths_and_graces_s[][2] = {{600, 0}, {3840, 60}, {1209600, 299}};
+    for (size_t i = 0; i < 3; i++) {
+        struct stage stage = stage_new(4);
+        const struct report_marks marks = {.until_us = stage.now_us + lengths_and_graces_s[i][0] * 1000000};
+        uint64_t needed_us = marks.until_us + lengths_and_graces_s[i][1] * 1000000;
+        covers_test_all(&stage, 0, 1, covers_test_tell(&stage, "a.example", "list", PLAIN, marks));
+        stage_wait(&stage, marks.until_us - 1000000 - stage.now_us);
+        assert_false(machine_needs_block(machine_of(&stage), needed_us - 10));
+        assert_true(machine_needs_block(machine_of(&stage), needed_us + 10));
+        stage_end(&stage);
+    }
+}
+
 /* The move. */
 
 static void a_group_that_moves_keeps_its_number_and_gets_covers(void **state) {
@@ -499,6 +514,7 @@ int main(void) {
         cmocka_unit_test(a_disputed_host_disputes_only_urls_that_were_blocked),
         cmocka_unit_test(a_bulk_of_objections_leaves_room_for_those_by_hand),
         cmocka_unit_test(a_report_runs_out_at_its_end),
+        cmocka_unit_test(only_the_end_of_a_long_report_waits_for_another_block),
         cmocka_unit_test(a_group_that_moves_keeps_its_number_and_gets_covers),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
