@@ -47,15 +47,15 @@ enum status file_sync_name(const char *path) {
     return status;
 }
 
-static enum status fill_and_sync(int file, const char *path, unsigned mode, struct slice bytes) {
+static enum status file_fill(int file, unsigned mode, struct slice bytes, bool is_synced) {
     /* The mode given to open is narrowed by the umask. */
     if (fchmod(file, mode) != 0) return STATUS_IO;
     TRY(keys_write_all(file, bytes));
-    if (fsync(file) != 0) return STATUS_IO;
-    return file_sync_name(path);
+    return !is_synced || fsync(file) == 0 ? STATUS_OK : STATUS_IO;
 }
 
-enum status file_create(const char *path, unsigned mode, struct slice bytes, struct config_detail *ret_detail) {
+static enum status file_make(const char *path, unsigned mode, struct slice bytes, bool is_synced,
+                             struct config_detail *ret_detail) {
     int file = OWNER_CALL(path, open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, mode));
     if (file < 0) {
         bool exists = errno == EEXIST;
@@ -65,7 +65,8 @@ enum status file_create(const char *path, unsigned mode, struct slice bytes, str
         return exists ? STATUS_CONFLICT : STATUS_IO;
     }
     owner_enter(path);
-    enum status status = fill_and_sync(file, path, mode, bytes);
+    enum status status = file_fill(file, mode, bytes, is_synced);
+    if (status == STATUS_OK && is_synced) status = file_sync_name(path);
     owner_leave();
     int error = errno;
     if (close(file) != 0 && status == STATUS_OK) status = STATUS_IO;
@@ -75,16 +76,31 @@ enum status file_create(const char *path, unsigned mode, struct slice bytes, str
     return status;
 }
 
-enum status file_replace(const char *path, unsigned mode, struct slice bytes, struct config_detail *ret_detail) {
+enum status file_create(const char *path, unsigned mode, struct slice bytes, struct config_detail *ret_detail) {
+    return file_make(path, mode, bytes, true, ret_detail);
+}
+
+static enum status file_swap(const char *path, unsigned mode, struct slice bytes, bool is_synced,
+                             struct config_detail *ret_detail) {
     char draft[2 * CONFIG_PATH_BYTES];
     CHECK(strlen(path) + sizeof ".part" <= sizeof draft);
     (void)snprintf(draft, sizeof draft, "%s.part", path);
     (void)OWNER_CALL(path, unlink(draft));
-    TRY(file_create(draft, mode, bytes, ret_detail));
-    if (OWNER_CALL(path, rename(draft, path)) == 0 && file_sync_name(path) == STATUS_OK) return STATUS_OK;
+    TRY(file_make(draft, mode, bytes, is_synced, ret_detail));
+    if (OWNER_CALL(path, rename(draft, path)) == 0 && (!is_synced || file_sync_name(path) == STATUS_OK))
+        return STATUS_OK;
     config_detail_set(ret_detail, "%s cannot be replaced: %s", path, strerror(errno));
     (void)OWNER_CALL(path, unlink(draft));
     return STATUS_IO;
+}
+
+enum status file_replace(const char *path, unsigned mode, struct slice bytes, struct config_detail *ret_detail) {
+    return file_swap(path, mode, bytes, true, ret_detail);
+}
+
+enum status file_replace_unsynced(const char *path, unsigned mode, struct slice bytes,
+                                  struct config_detail *ret_detail) {
+    return file_swap(path, mode, bytes, false, ret_detail);
 }
 
 /* Reads to the end; STATUS_TOO_LARGE when there is more than fits. */

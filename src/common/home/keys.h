@@ -46,6 +46,9 @@ enum status file_create(const char *path, unsigned mode, struct slice bytes,
 /* The same in place of any file of that name, which is whole at every moment. STATUS_IO. */
 enum status file_replace(const char *path, unsigned mode, struct slice bytes,
                          struct config_detail *ret_detail) MUST_USE;
+/* The same for a file that can be made again: a loss of power may damage it. */
+enum status file_replace_unsynced(const char *path, unsigned mode, struct slice bytes,
+                                  struct config_detail *ret_detail) MUST_USE;
 /* Syncs the file's directory, making a link or unlink durable. STATUS_TOO_LARGE, STATUS_IO. */
 enum status file_sync_name(const char *path) MUST_USE;
 /* Whether two looks at a path have found the same file, with the same bytes. */

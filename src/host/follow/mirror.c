@@ -7,6 +7,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "base/num.h"
@@ -16,8 +17,9 @@
 #include "text/array.h"
 #include "wire/delta.h"
 
-/* The certificate is for newcomers and the timer. It is renewed at about this rate, and at least once a minute. */
-enum { MIRROR_LIST_BYTES_PER_MS = 64, MIRROR_LIST_PAUSE_MS_MAX = 60000 };
+/* The certificate is for newcomers and the timer. It is renewed at about this rate, but at least every quarter of an hour, which is well
+ * within the age that both accept. A quiet mirror saves up for the next changes. */
+enum { MIRROR_LIST_BYTES_PER_MS = 1, MIRROR_LIST_PAUSE_MS_MAX = 900000, MIRROR_LIST_SAVED_MS_MAX = 300000 };
 /* The deltas may take as much as the certificate, or this. */
 enum { MIRROR_DELTAS_BYTES_MIN = 1 << 20 };
 enum { MIRROR_NAME_BYTES = 64, MIRROR_PATH_BYTES = CONFIG_PATH_BYTES + MIRROR_NAME_BYTES };
@@ -30,8 +32,8 @@ struct list_mirror {
 
     /* What is published. */
     struct mirror_head head;
-    uint64_t list_height; /* 0: unknown */
-    uint64_t list_due_ms;
+    uint64_t list_height;  /* 0: unknown */
+    uint64_t list_paid_ms; /* until when the certificates so far have used up the rate */
     size_t list_bytes;
 
     /* What has changed since then. Without a height in `since`, the deltas begin anew. */
@@ -52,7 +54,7 @@ static const char *mirror_delta_name(uint64_t from, uint64_t to, char ret_name[M
 
 static enum status mirror_write(struct list_mirror *mirror, const char *name, struct slice bytes) {
     char path[MIRROR_PATH_BYTES];
-    return file_replace(mirror_path(mirror, name, path), mirror->mode, bytes, &mirror->trouble);
+    return file_replace_unsynced(mirror_path(mirror, name, path), mirror->mode, bytes, &mirror->trouble);
 }
 
 /* What has changed. */
@@ -125,15 +127,17 @@ static uint32_t mirror_surplus(const struct list_mirror *mirror, const struct mi
 /* Publishing. */
 
 static enum status mirror_write_list(struct list_mirror *mirror, struct verified_copy *copy, uint64_t now_ms) {
+    char path[MIRROR_PATH_BYTES];
     size_t bytes;
     char *list = copy_certificate(copy, &bytes);
-    enum status status = mirror_write(mirror, "certificate", slice_of(list, bytes));
+    enum status status =
+        file_replace(mirror_path(mirror, "certificate", path), mirror->mode, slice_of(list, bytes), &mirror->trouble);
     free(list);
     TRY(status);
     mirror->list_bytes = bytes;
     mirror->list_height = copy_facts(copy)->height;
-    mirror->list_due_ms =
-        now_ms + num_min_u64(mirror->list_bytes / MIRROR_LIST_BYTES_PER_MS, MIRROR_LIST_PAUSE_MS_MAX);
+    mirror->list_paid_ms = num_min_u64(num_max_u64(mirror->list_paid_ms, now_ms) + bytes / MIRROR_LIST_BYTES_PER_MS,
+                                       now_ms + MIRROR_LIST_SAVED_MS_MAX + MIRROR_LIST_PAUSE_MS_MAX);
     return STATUS_OK;
 }
 
@@ -218,7 +222,8 @@ void mirror_tend(struct list_mirror *mirror, struct verified_copy *copy, uint64_
     }
     mirror_resume(mirror, facts);
     enum status status = mirror->since.height != facts->height ? mirror_advance(mirror, copy, now_ms) : STATUS_OK;
-    if (status == STATUS_OK && mirror->list_height != facts->height && (is_last || now_ms >= mirror->list_due_ms))
+    if (status == STATUS_OK && mirror->list_height != facts->height &&
+        (is_last || now_ms + MIRROR_LIST_SAVED_MS_MAX >= mirror->list_paid_ms))
         status = mirror_write_list(mirror, copy, now_ms);
     if (status == STATUS_OK)
         mirror->trouble.text[0] = '\0';
@@ -231,6 +236,13 @@ const char *mirror_trouble(const struct list_mirror *mirror) {
 }
 
 /* Opening. */
+
+static bool mirror_is_of_this_boot(const char *path) {
+    struct timespec uptime;
+    struct stat about;
+    return stat(path, &about) == 0 && clock_gettime(CLOCK_BOOTTIME, &uptime) == 0 &&
+           about.st_mtime >= time(NULL) - uptime.tv_sec;
+}
 
 enum status mirror_open(const char *directory, struct slice topic, enum marking marking,
                         struct list_mirror **ret_mirror, struct config_detail *ret_detail) {
@@ -248,7 +260,7 @@ enum status mirror_open(const char *directory, struct slice topic, enum marking 
     }
     TRY(mirror_make_folders(&mirror, ret_detail));
     if (file_read(mirror_path(&mirror, "head", path), false, text, sizeof text, &bytes, &unread) != STATUS_OK ||
-        mirror_head_read(slice_of(text, bytes), &mirror.head) != STATUS_OK)
+        mirror_head_read(slice_of(text, bytes), &mirror.head) != STATUS_OK || !mirror_is_of_this_boot(path))
         mirror.head.count = 0;
     *ret_mirror = malloc(sizeof mirror);
     CHECK(*ret_mirror != NULL);

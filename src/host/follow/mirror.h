@@ -2,7 +2,9 @@
  * the timer work (docs/clients/formats.md, "Mirror"). All of them but the head are signed, so it can only delay.
  *
  * Invariants, also after a crash: every delta that the head names is there, and never changes. From the certificate, the head's
- * deltas lead to the newest height. The directory holds little more than twice the list. */
+ * deltas lead to the newest height. The directory holds little more than twice the list.
+ *
+ * Only the certificate is synced, so the deltas begin anew after a reboot. */
 #ifndef FOLLOW_MIRROR_H
 #define FOLLOW_MIRROR_H
 
