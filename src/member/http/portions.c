@@ -33,6 +33,7 @@ static void portions_on_idle(uv_idle_t *idle) {
     struct request *request = http->long_read;
     if (request == NULL) {
         (void)uv_idle_stop(idle);
+        if (http->long_reads_count > 0) waiting_look_by(http, 0);
         return;
     }
     uint64_t now_ns = uv_hrtime();

@@ -251,6 +251,8 @@ void access_handle_token(struct request *request);
 
 /* waiting.c: suspends the request until there is news. False if it is late or has no place: answer it now. */
 bool waiting_add(struct request *request, uint64_t wait_ms);
+/* Has all who wait looked at by that time of the loop's clock, or soon if it has passed. */
+void waiting_look_by(struct http *http, uint64_t due_ms);
 /* If it is waiting, its time begins anew. */
 void waiting_renew(struct request *request, uint64_t wait_ms);
 /* The request waits until the index is rebuilt, or is answered. */

@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <sys/resource.h>
 
+#include "base/beat.h"
 #include "base/check.h"
 #include "base/decimal.h"
 #include "base/num.h"
@@ -202,7 +203,7 @@ enum { PULSE_MS = 1000, PULSE_SOON_MS = 1 };
 static void server_on_pulse(uv_timer_t *timer) {
     struct http *http = timer->data;
     uint64_t now_ms = uv_now(http->loop);
-    if (now_ms - http->swept_ms >= PULSE_MS) {
+    if (beat_has_passed(http->swept_ms, now_ms, PULSE_MS)) {
         http->swept_ms = now_ms;
         guard_sweep(&http->guard, now_ms);
         (void)http_lane_waits_us(http);
@@ -219,7 +220,7 @@ static void server_on_pulse(uv_timer_t *timer) {
         http->has_news = http->has_news_for_reads = true;
     if (is_whole) http->awaits_index = false;
     if (stream_settle(http)) http_pump(http);
-    uint64_t wait_ms = is_more ? PULSE_SOON_MS : num_min_u64(stream_patience_ms(http), PULSE_MS);
+    uint64_t wait_ms = is_more ? PULSE_SOON_MS : num_min_u64(stream_patience_ms(http), beat_wait(now_ms, PULSE_MS));
     (void)uv_timer_start(&http->pulse, server_on_pulse, wait_ms, 0);
 }
 
@@ -251,7 +252,8 @@ void http_pump(struct http *http) {
     http->is_pumping = false;
     handshake_suspend_all(http);
     if (MHD_get_timeout(http->daemon, &wait_ms) != MHD_YES) wait_ms = RUN_EVERY_MS;
-    (void)uv_timer_start(&http->timer, server_on_timer, num_min_u64(wait_ms, RUN_EVERY_MS), 0);
+    (void)uv_timer_start(&http->timer, server_on_timer,
+                         num_min_u64(wait_ms, beat_wait(uv_now(http->loop), RUN_EVERY_MS)), 0);
 }
 
 static void server_on_readable(uv_poll_t *poll, int status, int events) {

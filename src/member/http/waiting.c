@@ -3,9 +3,12 @@
  *
  * Writes are answered as soon as there is news. Reads are looked at in rounds, a few of each role in a turn of the loop, so that
  * the member goes on voting and writing while it answers a thousand followers. */
+#include "base/beat.h"
 #include "base/check.h"
+#include "base/num.h"
 #include "http/state.h"
 
+/* Deadlines are met to within this, and requests that wait for their share of time are looked at so often. */
 enum { DEADLINES_EVERY_MS = 50 };
 /* Less than the 30 s after which many clients give up. */
 enum { INDEX_WAIT_MS = 20000, PAUSE_WAIT_MS = 20000 };
@@ -17,12 +20,23 @@ static struct waiting_queue *waiting_queue_of(const struct request *request) {
     return request->share.role < SHARE_READ ? &request->http->writes : &request->http->reads[request->share.role];
 }
 
+static void on_deadlines(uv_timer_t *timer);
+
+void waiting_look_by(struct http *http, uint64_t due_ms) {
+    uint64_t now_ms = uv_now(http->loop);
+    due_ms = num_max_u64(due_ms, now_ms + 1) - 1;
+    uint64_t wait_ms = due_ms - now_ms + beat_wait(due_ms, DEADLINES_EVERY_MS);
+    bool is_set = uv_is_active((uv_handle_t *)&http->deadlines) && uv_timer_get_due_in(&http->deadlines) <= wait_ms;
+    if (!is_set && !http->is_closing) MUST(uv_timer_start(&http->deadlines, on_deadlines, wait_ms, 0));
+}
+
 /* True if any has something to be looked at. */
 static bool waiting_mark_late(struct waiting_queue *queue, uint64_t now_ms) {
     bool is_any = false;
     for (struct request *request = queue->first; request != NULL; request = request->next) {
         request->is_late |= request->deadline_ms <= now_ms;
         is_any |= request->is_late || request->is_paused;
+        waiting_look_by(request->http, request->is_paused ? 0 : request->deadline_ms);
     }
     queue->is_behind |= is_any;
     return is_any;
@@ -44,12 +58,10 @@ bool waiting_add(struct request *request, uint64_t wait_ms) {
     struct waiting_queue *queue = waiting_queue_of(request);
     if (request->is_waiting) return !request->is_late;
     if (request->is_late || http->is_closing || !request->share.has_place) return false;
-    if (http->waiting_count++ == 0) {
-        int started = uv_timer_start(&http->deadlines, on_deadlines, DEADLINES_EVERY_MS, DEADLINES_EVERY_MS);
-        CHECK(started == 0);
-    }
+    http->waiting_count++;
     request->is_waiting = true;
     request->deadline_ms = uv_now(http->loop) + wait_ms;
+    waiting_look_by(http, request->deadline_ms);
     request->next = NULL;
     request->previous = queue->last;
     *(queue->last != NULL ? &queue->last->next : &queue->first) = request;
@@ -61,6 +73,7 @@ void waiting_renew(struct request *request, uint64_t wait_ms) {
     if (!request->is_waiting || request->http->is_closing) return;
     request->is_late = false;
     request->deadline_ms = uv_now(request->http->loop) + wait_ms;
+    waiting_look_by(request->http, request->deadline_ms);
 }
 
 void waiting_for_index(struct request *request) {
@@ -102,6 +115,7 @@ void waiting_begin_read(struct request *request) {
         waiting_handle(request);
     } else if (waiting_add(request, PAUSE_WAIT_MS)) {
         request->is_paused = true;
+        waiting_look_by(request->http, 0);
     } else {
         answer_over_share(request, "time");
     }

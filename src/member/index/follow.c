@@ -20,7 +20,6 @@ enum { FOLLOW_GROUP = 32 };
 /* Unless a reader waits, changes are collected for this long, or until there are this many. The more there are, the more
  * of them share a page of the file. */
 enum { FOLLOW_EVERY_US = 4000000, FOLLOW_COLLECTED_MAX = 1 << 17 };
-enum { FOLLOW_COMMIT_EVERY_US = 900000 };
 /* Rows of all tables in one transaction, which bounds the pause of its commit. */
 enum { FOLLOW_COMMIT_CHANGES = 8192 };
 /* A small index is rebuilt before the first request. */
@@ -403,7 +402,7 @@ void follow_commit(struct index *index) {
     bool is_first = follower->committed_height == STORE_NO_HEIGHT && height != STORE_NO_HEIGHT;
     if (changes >= FOLLOW_COMMIT_CHANGES || is_first ||
         (follower->committed_height < snapshot && snapshot <= height) ||
-        index_now(index).mono_us - follower->committed_us >= FOLLOW_COMMIT_EVERY_US)
+        sidecar_is_commit_due(changes, index_now(index).mono_us - follower->committed_us))
         follow_commit_now(index);
 }
 

@@ -10,7 +10,7 @@
 #include "base/rules.h"
 #include "index/timeline.h"
 
-enum { INDEX_FLUSH_EVERY_US = 900000, INDEX_MESSAGE_BYTES = 256 };
+enum { INDEX_MESSAGE_BYTES = 256 };
 
 /* The member. */
 
@@ -253,14 +253,14 @@ bool index_is_due(const struct index *index) {
 void index_flush_timeline(struct index *index) {
     if (timeline_flush(&index->timeline))
         index_log(index, INDEX_LOG_WARNING, "%s is damaged: charts start again", timeline_layout.file);
+    index->flushed_us = index_now(index).mono_us;
+    index->flushed_changes = sidecar_changes(&index->timeline);
 }
 
 bool index_step(struct index *index) {
-    uint64_t now_us = index_now(index).mono_us;
-    if (now_us - index->flushed_us >= INDEX_FLUSH_EVERY_US) {
-        index->flushed_us = now_us;
-        index_flush_timeline(index);
-    }
+    bool has_failed = index->timeline.error != SQLITE_OK;
+    int64_t changes = has_failed ? INT64_MAX : sidecar_changes(&index->timeline) - index->flushed_changes;
+    if (sidecar_is_commit_due(changes, index_now(index).mono_us - index->flushed_us)) index_flush_timeline(index);
     if (follow_is_due(index)) follow_step(index);
     bool is_more = pruning_step(index);
     is_more |= index_has_room(index) && timeline_step(&index->timeline);

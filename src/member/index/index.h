@@ -50,6 +50,7 @@ struct index {
     uint64_t durable_height;
     uint64_t certified_height; /* durable */
     uint64_t flushed_us;
+    int64_t flushed_changes;
     struct index_store store;
     struct catalog catalog;
     struct follower follower;

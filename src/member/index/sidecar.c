@@ -77,6 +77,11 @@ bool sidecar_commit(struct sidecar *sidecar) {
     return sidecar_run(sidecar, "COMMIT");
 }
 
+bool sidecar_is_commit_due(int64_t changes, uint64_t waited_us) {
+    enum { FEW_CHANGES = 512, FEW_WAIT_US = 600000000, MANY_WAIT_US = 900000 };
+    return waited_us >= (changes < FEW_CHANGES ? FEW_WAIT_US : MANY_WAIT_US);
+}
+
 bool sidecar_roll_back(struct sidecar *sidecar) {
     runs_close(sidecar->runs);
     sidecar->runs = NULL;

@@ -43,6 +43,9 @@ bool sidecar_exists(const struct sidecar *sidecar);
 bool sidecar_begin(struct sidecar *sidecar);
 /* False after a failure. */
 bool sidecar_commit(struct sidecar *sidecar);
+/* Whether derived rows are worth a commit, when so many have changed in the time since the last one. A few wait for minutes, since
+ * the next ones change the same pages and a restart derives them again. */
+bool sidecar_is_commit_due(int64_t changes, uint64_t waited_us);
 /* Drops what is not committed, and begins the next transaction. False after a failure. */
 bool sidecar_roll_back(struct sidecar *sidecar);
 /* Drops what is not committed and forgets the failure. The next sidecar_begin starts afresh. */

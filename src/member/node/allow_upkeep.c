@@ -6,6 +6,7 @@
 #include <sys/inotify.h>
 #include <unistd.h>
 
+#include "base/beat.h"
 #include "base/check.h"
 #include "node/state.h"
 #include "sightings/own_allowlist.h"
@@ -79,6 +80,7 @@ static void allow_upkeep_on_timer(uv_timer_t *timer) {
     struct node *node = timer->data;
     for (uint32_t member = 0; member < MEMBERS_MAX; member++) allow_upkeep_see(node, member);
     allow_upkeep_renew(node);
+    MUST(uv_timer_start(timer, allow_upkeep_on_timer, beat_wait(uv_now(node->loop), ALLOW_UPKEEP_EVERY_MS), 0));
 }
 
 static void allow_upkeep_on_notice(uv_poll_t *poll, int status, int events) {
@@ -95,7 +97,7 @@ void allow_upkeep_begin(struct node *node) {
     upkeep->is_open = true;
     MUST(uv_timer_init(node->loop, &upkeep->timer));
     upkeep->timer.data = node;
-    MUST(uv_timer_start(&upkeep->timer, allow_upkeep_on_timer, 0, ALLOW_UPKEEP_EVERY_MS));
+    MUST(uv_timer_start(&upkeep->timer, allow_upkeep_on_timer, 0, 0));
     upkeep->notices = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
     if (upkeep->notices < 0) return;
     (void)inotify_add_watch(upkeep->notices, node->config->directory, IN_MOVED_TO);

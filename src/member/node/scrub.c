@@ -1,14 +1,17 @@
-/* Schedules the ledger scrub (ledger/scrub.h). After each step it sleeps 100 times as long as the step took, so it
+/* Schedules the ledger scrub (ledger/scrub.h). After a few steps it sleeps 100 times as long as they took, so it
  * uses about 1 % of a core and of the disk on any hardware. Repairs are committed with the next turn. Whole files
  * are looked for more often, as are proposals that wait and gaps in the log. */
 #include "ledger/scrub.h"
+#include "base/beat.h"
 #include "base/check.h"
-#include "base/num.h"
 #include "node/state.h"
 
 enum {
     RESTS_PER_LOOK = 100,
     REST_LEAST_MS = 100,
+    SCRUB_BEAT_MS = 1000,
+    SCRUB_STEPS = 10, /* on one beat, unless they take longer than this: */
+    SCRUB_STEPS_NS = 5000000,
     WATCH_EVERY_MS = 2000,
     REST_BETWEEN_MS = 60 * 60 * 1000, /* between passes */
 };
@@ -28,9 +31,12 @@ static void on_scrub(uv_timer_t *timer) {
         return;
     }
     uint64_t begun_ns = uv_hrtime();
-    bool has_ended = ledger_scrub(node->ledger, (uint64_t)wall.tv_sec * 1000000 + (uint64_t)wall.tv_usec);
+    bool has_ended = false;
+    for (unsigned i = 0; i < SCRUB_STEPS && !has_ended && uv_hrtime() - begun_ns < SCRUB_STEPS_NS; i++)
+        has_ended = ledger_scrub(node->ledger, (uint64_t)wall.tv_sec * 1000000 + (uint64_t)wall.tv_usec);
     uint64_t rest_ms = (uv_hrtime() - begun_ns) * RESTS_PER_LOOK / 1000000;
-    scrub_schedule(node, has_ended ? REST_BETWEEN_MS : num_max_u64(rest_ms, REST_LEAST_MS));
+    scrub_schedule(node,
+                   has_ended ? REST_BETWEEN_MS : rest_ms + beat_wait(uv_now(node->loop) + rest_ms, SCRUB_BEAT_MS));
 }
 
 static void on_watch(uv_timer_t *timer) {
@@ -41,7 +47,9 @@ static void on_watch(uv_timer_t *timer) {
     node_keep_reserve(node);
     node_index_seek_past(node);
     announcer_look(&node->announcer, replica_machine(node->replica), node->config->member, uv_hrtime() / 1000);
-    MUST(uv_timer_start(timer, on_watch, ledger_seeks_lost(node->ledger) ? REST_LEAST_MS : WATCH_EVERY_MS,
+    MUST(uv_timer_start(timer, on_watch,
+                        ledger_seeks_lost(node->ledger) ? REST_LEAST_MS
+                                                        : beat_wait(uv_now(node->loop), WATCH_EVERY_MS),
                         WATCH_EVERY_MS));
 }
 

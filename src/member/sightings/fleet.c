@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/beat.h"
 #include "base/num.h"
 #include "base/planted_bug.h"
 
@@ -227,12 +228,12 @@ uint64_t fleet_work(struct fleet *fleet) {
         if (!PLANTED_BUG(LOADED_SIGHTINGS_NOT_COMPARED)) sightings_review_all(fleet->record);
         fleet->allowed.has_changed = false;
     }
-    if (now.mono_us / 1000 - fleet->swept_ms >= HOSTS_TICK_MS) {
+    if (beat_has_passed(fleet->swept_ms, now.mono_us / 1000, HOSTS_TICK_MS)) {
         fleet->swept_ms = now.mono_us / 1000;
         sightings_sweep(fleet->record, now.wall_us / 1000000);
     }
     benefit_save_if_due(&fleet->benefit, now.mono_us / 1000);
     own_objections_work(fleet);
-    uint64_t wait_ms = num_min_u64(own_lists_work(fleet, allowed), HOSTS_TICK_MS);
+    uint64_t wait_ms = num_min_u64(own_lists_work(fleet, allowed), beat_wait(now.mono_us / 1000, HOSTS_TICK_MS));
     return num_min_u64(wait_ms, hosts_tell(fleet, allowed));
 }

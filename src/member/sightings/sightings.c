@@ -838,7 +838,9 @@ struct sighted *sightings_take_due(struct sightings *record) {
     return sighted;
 }
 
+/* Rows that have ended are not worth a sync. They go with the next one, or after a crash once more. */
 void sightings_settle(struct sightings *record, struct sighted *sighted) {
+    bool was_dirty = record->table.is_dirty;
     for (uint32_t i = sighted->count; i-- > 0;) {
         if (sighted->by[i].until_s > 0 || sighted->by[i].step > 0) continue;
         sightings_write_number(record, SIGHTINGS_DELETE, sighted->by[i].row);
@@ -846,6 +848,7 @@ void sightings_settle(struct sightings *record, struct sighted *sighted) {
         sighted->by[i] = sighted->by[--sighted->count];
         record->table.sightings--;
     }
+    if (record->file.error == SQLITE_OK) record->table.is_dirty = was_dirty;
     if (sighted->count == 0) sightings_remove(&record->table, sighted);
 }
 
