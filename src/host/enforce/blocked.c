@@ -101,11 +101,27 @@ static bool blocked_blocks(uint8_t saying, bool is_covered) {
 
 /* Changes. */
 
+/* Those that were netted before are in order already. */
+static void blocked_sort(struct blocked *blocked) {
+    struct blocked_change *at = blocked->changes.at;
+    size_t old = blocked->netted_count, fresh = blocked->changes.count - old;
+    if (fresh == 0) return;
+    array_sort(at + old, fresh, sizeof *at, prefix_compare);
+    if (old == 0) return;
+    struct blocked_change *copy = malloc(fresh * sizeof *at);
+    CHECK(copy != NULL);
+    memcpy(copy, at + old, fresh * sizeof *at);
+    for (size_t to = old + fresh; fresh > 0;)
+        at[--to] = old > 0 && prefix_compare(&at[old - 1], &copy[fresh - 1]) > 0 ? at[--old] : copy[--fresh];
+    free(copy);
+}
+
 static void blocked_net(struct blocked *blocked) {
     _Static_assert(offsetof(struct blocked_change, piece) == 0, "changes are compared as prefixes");
     struct blocked_change *at = blocked->changes.at;
     size_t kept = 0;
-    array_sort(at, blocked->changes.count, sizeof *at, prefix_compare);
+    if (blocked->netted_count == blocked->changes.count) return;
+    blocked_sort(blocked);
     for (size_t i = 0, end = 0; i < blocked->changes.count; i = end) {
         int sum = 0;
         while (end < blocked->changes.count && prefix_compare(&at[i], &at[end]) == 0) sum += at[end++].step;
@@ -338,6 +354,41 @@ struct blocked_changes blocked_take(struct blocked *blocked) {
     blocked->changes = (struct blocked_changes){0};
     blocked->netted_count = 0;
     return changes;
+}
+
+/* Moves the changes whose turn it is. Each run of them begins with a piece that contains the others. */
+static void blocked_fill_portion(struct blocked *blocked, size_t count, struct blocked_changes *portion) {
+    struct blocked_change *at = blocked->changes.at;
+    const struct prefix from = blocked->resume;
+    size_t kept = 0, taken = 0;
+    bool is_full = false;
+    blocked->resume = (struct prefix){0};
+    for (size_t i = 0; i < blocked->changes.count;) {
+        const struct prefix outer = at[i].piece;
+        if (!is_full && taken >= count) blocked->resume = outer;
+        is_full = taken >= count;
+        bool has_turn = !is_full && prefix_compare(&outer, &from) >= 0;
+        bool is_ban = prefix_is_address(&outer) || outer.bits == 64;
+        for (; i < blocked->changes.count && prefix_contains(&outer, &at[i].piece); i++, taken += has_turn) {
+            if (has_turn || is_ban) {
+                portion->at = array_extended(portion->at, portion->count, sizeof *at);
+                portion->at[portion->count++] = at[i];
+            } else {
+                at[kept++] = at[i];
+            }
+        }
+    }
+    blocked->changes.count = blocked->netted_count = kept;
+}
+
+struct blocked_changes blocked_take_portion(struct blocked *blocked, size_t count) {
+    struct blocked_changes portion = {0};
+    CHECK(blocked->is_committed && count > 0 && blocked->seen.count == 0);
+    blocked_net(blocked);
+    if (blocked->changes.count <= count) return blocked_take(blocked);
+    while (portion.count == 0) blocked_fill_portion(blocked, count, &portion);
+    array_sort(portion.at, portion.count, sizeof *portion.at, blocked_by_turn);
+    return portion;
 }
 
 void blocked_restate(struct blocked *blocked) {

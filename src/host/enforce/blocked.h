@@ -31,6 +31,7 @@ struct blocked {
     uint32_t roots[2]; /* IPv4 and IPv6 */
     struct blocked_changes changes;
     size_t netted_count;   /* of the changes, when those that cancel were last taken out */
+    struct prefix resume;  /* where the next portion begins */
     struct prefixes seen;  /* what the outlet's `see` was told */
     struct prefixes extra; /* those of them that were taken as pieces, although no entry names them */
     bool is_rebuilding;
@@ -42,11 +43,15 @@ void blocked_init(struct blocked *blocked);
 /* For the outlet's `see`. Such an address is then a piece for as long as a network blocks it, also once it is no longer named:
  * a member knows one address for each host and network, and after a restart it needs a while to name them all. */
 void blocked_on_see(struct list_outlet *outlet, const struct prefixes *addresses);
-/* For the outlet's `commit`. The four functions after it need `is_committed`. */
+/* For the outlet's `commit`. The five functions after it need `is_committed`. */
 void blocked_commit(struct blocked *blocked);
 /* What has changed since the last call; the caller frees `at`. Pieces that have gone are first, so that a consumer who follows
  * this order blocks a part of the old list and then a part of the new one, but never more. */
 struct blocked_changes blocked_take(struct blocked *blocked);
+/* The same for a consumer in which a ban must not wait behind a large change. It has all changes of single addresses and /64s,
+ * and about `count` others, which take turns. Pieces that overlap come together, so each address is blocked as it was or as it
+ * should be. Empty only if nothing is left. Not for an outlet that has `see` (checked). */
+struct blocked_changes blocked_take_portion(struct blocked *blocked, size_t count);
 /* The consumer's state is unknown: the changes start again from nothing, */
 void blocked_restate(struct blocked *blocked);
 /* and then from these pieces, which it has after all. */

@@ -18,6 +18,8 @@
 enum { FIREWALL_PAUSE_MIN_MS = 100, FIREWALL_PAUSE_MAX_MS = 5000, FIREWALL_PATIENCE_MS = 120000 };
 /* Two programs that each undo the other's changes must not do so as fast as they can. */
 enum { FIREWALL_REPAIRS_MAX = 20, FIREWALL_REPAIRS_WINDOW_MS = 10000, FIREWALL_QUARREL_PAUSE_MS = 1000 };
+/* Networks in one transaction: some tens of milliseconds, for which a ban has to wait. */
+enum { FIREWALL_PORTION = 4096 };
 
 struct firewall {
     struct blocked blocked;
@@ -92,7 +94,8 @@ static void firewall_send(struct firewall *firewall) {
     firewall->is_whole = firewall->needs_whole;
     firewall->needs_whole = false;
     if (firewall->is_whole) blocked_restate(&firewall->blocked);
-    struct blocked_changes changes = blocked_take(&firewall->blocked);
+    struct blocked_changes changes =
+        blocked_take_portion(&firewall->blocked, firewall->is_whole ? SIZE_MAX : FIREWALL_PORTION);
     if (changes.count > 0 || firewall->is_whole) firewall_write(firewall, changes);
     free(changes.at);
 }

@@ -34,6 +34,7 @@ static void changes_lead_to_what_a_file_would_block(void **state) {
     for (size_t round = 0; round < 3000; round++) {
         crowd_step(&crowd, 2U << (round / 200 % 5));
         blocked_commit(&blocked);
+        while (prng_chance(&crowd.prng, 1, 2)) blocked_test_apply(&held, blocked_take_portion(&blocked, 2));
         if (prng_chance(&crowd.prng, 1, 4)) continue;
         blocked_test_apply(&held, blocked_take(&blocked));
         crowd_assert_blocks(&crowd, &held);
@@ -62,6 +63,26 @@ static size_t blocked_test_put(struct blocked *blocked, const char *subject, boo
     return notes;
 }
 
+static void a_ban_overtakes_networks_and_a_hole_is_cut_in_one_step(void **state) {
+    static const char *const subjects[] = {"11.0.0.0/24", "11.0.2.0/24", "12.0.0.1", "13.0.0.0/24", "14.0.0.1"};
+    static const size_t counts[] = {2, 1, 9, 1, 0};
+    struct blocked blocked;
+    (void)state;
+    blocked_init(&blocked);
+    blocked.outlet.begin(&blocked.outlet, &(struct blocklist_choice){.has_covers = true}, NULL);
+    (void)blocked_test_put(&blocked, "12.0.0.0/24", false, 1);
+    for (size_t i = 0; i < 5; i++)
+        blocked.outlet.put(&blocked.outlet,
+                           &(struct list_entry){.subject = slice_of_text(subjects[i]), .is_free = i == 2});
+    blocked_commit(&blocked);
+    for (size_t i = 0; i < 5; i++) {
+        struct blocked_changes portion = blocked_take_portion(&blocked, 1);
+        assert_int_equal(portion.count, counts[i]);
+        free(portion.at);
+    }
+    blocked_free(&blocked);
+}
+
 static void a_change_looks_only_at_its_neighbours(void **state) {
     struct blocked blocked;
     char text[PREFIX_TEXT_BYTES];
@@ -87,6 +108,7 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(changes_lead_to_what_a_file_would_block),
         cmocka_unit_test(a_change_looks_only_at_its_neighbours),
+        cmocka_unit_test(a_ban_overtakes_networks_and_a_hole_is_cut_in_one_step),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
