@@ -108,7 +108,8 @@ def works(*command):
 def check_short_story():
     said = Demo().end(0)
     check_size(said)
-    check_said(said, "1. One owner", "TLP:GREEN 192.0.2.91", "203.0.113.9 listed reported by m2 m5 m6", "ads.example not listed",
+    check_said(said, "1. One owner", "TLP:GREEN 192.0.2.91", "$ credimus unban alone/m0 192.0.2.91",
+               "203.0.113.9 listed reported by m2 m5 m6", "ads.example not listed",
                "bank.example not listed reported by m0 m1", "198.51.100.77 listed reported by m2 m3 m4 m5 m6 m7; objections from m0 m1",
                "198.51.100.77 203.0.113.9 login-harbor.example", "REFUSED shortened.cert", "5. Three", "credimus demo --all")
     plain = " ".join(said.split())

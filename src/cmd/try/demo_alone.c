@@ -30,8 +30,15 @@ static bool alone_lists_attacker(struct demo *demo) {
     return is_listed;
 }
 
+static bool alone_has_lifted_ban(struct demo *demo) { return alone_answers(demo) && !alone_lists_attacker(demo); }
+
+static int alone_unban(struct demo *demo) {
+    int code = demo_run(demo, COMMAND_DONE, DEMO_WORDS("unban", DEMO_OWNER_MEMBER, ALONE_ATTACKER));
+    return code == COMMAND_DONE ? demo_wait(demo, "the ban is lifted", alone_has_lifted_ban) : code;
+}
+
 int demo_tell_alone(struct demo *demo) {
-    demo_say("The owner runs one member. Each server reports whom it bans, and all of them load the list.");
+    demo_say("The owner runs one member. Each server reports its bans, loads the list, and can undo a mistake.");
     int code = alone_create(demo);
     if (code == COMMAND_DONE) code = demo_start(demo, DEMO_OWNER);
     if (code == COMMAND_DONE) code = demo_wait(demo, "the owner's member is running", alone_answers);
@@ -40,6 +47,7 @@ int demo_tell_alone(struct demo *demo) {
     if (code == COMMAND_DONE) code = demo_wait(demo, "the attacker is listed", alone_lists_attacker);
     if (code == COMMAND_DONE)
         code = demo_run(demo, COMMAND_DONE, DEMO_WORDS("export", DEMO_OWNER_MEMBER, "--format", "list"));
+    if (code == COMMAND_DONE) code = alone_unban(demo);
     processes_stop(&demo->processes, DEMO_OWNER);
     return code;
 }
