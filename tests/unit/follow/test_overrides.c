@@ -132,7 +132,14 @@ static void obeying_change_host(struct obeying *test, struct prng *prng) {
 
 static void a_firewall_follows_the_formula_without_rebuilding(void **state) {
     enum { ROUNDS = 2000 };
-    static const struct genesis genesis = {0};
+    const struct genesis genesis = {.name = "alone",
+                                    .threshold = THRESHOLD_DEFAULT,
+                                    .members = PLACES_MIN,
+                                    .vacant = PLACES_MIN - 1,
+                                    .member_names = {"m0"},
+                                    .keys = {{1}},
+                                    .rules = RULES_NEWEST,
+                                    .state_bytes_max = STATE_BYTES_MIN};
     struct obeying *test = calloc(1, sizeof *test);
     struct prng prng = seeded_prng();
     struct verified_copy *copy =

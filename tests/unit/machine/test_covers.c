@@ -167,6 +167,20 @@ static void cover_model_check_url(const struct cover_model *model, const struct 
         assert_false(is_listed);
 }
 
+/* Entries of URLs that only repeat the dispute about their domain, and so hold nothing further back. */
+static uint32_t cover_model_repeated(const struct cover_model *model, const struct stage *stage) {
+    uint32_t count = 0;
+    for (uint32_t url = MODEL_FIRST_URL; url < MODEL_SUBJECTS; url++) {
+        const struct machine_finding found = covers_test_find(stage, model->texts[url]);
+        if (found.place != LIST_DISPUTED || !slice_equal(found.entry->subject, slice_of_text(model->texts[url])))
+            continue;
+        count += machine_subject_holder(machine_of(stage), found.subjects[0]) == MEMBERS_MAX &&
+                 (cover_model_place(model, stage, model->parents[url], true) == LIST_DISPUTED ||
+                  cover_model_place(model, stage, model->parents[url], false) == LIST_DISPUTED);
+    }
+    return count;
+}
+
 static void cover_model_check(const struct cover_model *model, const struct stage *stage, uint32_t honest) {
     uint32_t held = 0;
     for (uint32_t i = 0; i < 2 * MODEL_FIRST_URL; i++) {
@@ -182,7 +196,7 @@ static void cover_model_check(const struct cover_model *model, const struct stag
         assert_in_range(covers_test_held(stage, m), 0, m < honest ? 0 : MODEL_BUDGET);
         held += covers_test_held(stage, m);
     }
-    assert_in_range(covers_test_topic(stage).disputed, 0, held);
+    assert_in_range(covers_test_topic(stage).disputed - cover_model_repeated(model, stage), 0, held);
 }
 
 static void cover_model_run(uint32_t honest) {

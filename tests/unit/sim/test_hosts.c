@@ -16,7 +16,7 @@ static struct sim_config hosts_test_config(uint32_t faults) {
                                .vacant = vacant,
                                .seed = 1,
                                .hosts = 2,
-                               .run_us = 20 * SIM_SECOND_US,
+                               .run_us = 40 * SIM_SECOND_US,
                                .faults.per_minute = faults};
 }
 
