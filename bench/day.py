@@ -123,7 +123,9 @@ def measure(parts: list[Part], ban: Callable[[str], object], pace: Pace, began: 
 
 
 def start(stack: contextlib.ExitStack, name: str, disk: Path, *words: str | Path) -> Part:
-    process = stack.enter_context(subprocess.Popen(words, cwd=disk, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL))
+    process = stack.enter_context(
+        subprocess.Popen(words, cwd=disk, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+    )
     stack.callback(process.terminate)
     return Part(name, process.pid, disk)
 
@@ -182,14 +184,20 @@ def live_with_fail2ban(stack: contextlib.ExitStack, folder: Path, pace: Pace) ->
     """The log that it reads is on another disk."""
 
     def fail_logins(attacker: str) -> None:
-        line = f"{time.strftime('%b %e %H:%M:%S')} mail sshd[1]: Failed password for root from {attacker} port 4000 ssh2\n"
+        line = (
+            f"{time.strftime('%b %e %H:%M:%S')} mail sshd[1]: Failed password for root from {attacker} port 4000 ssh2\n"
+        )
         with (folder / "auth.log").open("a") as log:
             log.write(5 * line)
 
     disk, settings = new_disk(folder / "fail2ban"), shutil.copytree(unpacked("etc/fail2ban"), folder / "etc")
     files = {"logtarget": disk / "log", "dbfile": disk / "db", "socket": folder / "socket", "pidfile": folder / "pid"}
-    (settings / "fail2ban.local").write_text("[DEFAULT]\n" + "".join(f"{key} = {path}\n" for key, path in files.items()))
-    jail = f"backend = polling\nlogpath = {folder}/auth.log\nbanaction = nftables\nbantime = {END_AT * pace.gap_s:.0f}\n"
+    (settings / "fail2ban.local").write_text(
+        "[DEFAULT]\n" + "".join(f"{key} = {path}\n" for key, path in files.items())
+    )
+    jail = (
+        f"backend = polling\nlogpath = {folder}/auth.log\nbanaction = nftables\nbantime = {END_AT * pace.gap_s:.0f}\n"
+    )
     (settings / "jail.local").write_text(f"[sshd]\n{jail}")
     (folder / "auth.log").touch()
     os.environ["PYTHONPATH"] = unpacked("usr/lib/python3/dist-packages")

@@ -54,8 +54,8 @@ static enum status file_fill(int file, unsigned mode, struct slice bytes, bool i
     return !is_synced || fsync(file) == 0 ? STATUS_OK : STATUS_IO;
 }
 
-static enum status file_make(const char *path, unsigned mode, struct slice bytes, bool is_synced,
-                             struct config_detail *ret_detail) {
+static enum status file_write_new(const char *path, unsigned mode, struct slice bytes, bool is_synced,
+                                  struct config_detail *ret_detail) {
     int file = OWNER_CALL(path, open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, mode));
     if (file < 0) {
         bool exists = errno == EEXIST;
@@ -77,7 +77,7 @@ static enum status file_make(const char *path, unsigned mode, struct slice bytes
 }
 
 enum status file_create(const char *path, unsigned mode, struct slice bytes, struct config_detail *ret_detail) {
-    return file_make(path, mode, bytes, true, ret_detail);
+    return file_write_new(path, mode, bytes, true, ret_detail);
 }
 
 static enum status file_swap(const char *path, unsigned mode, struct slice bytes, bool is_synced,
@@ -86,7 +86,7 @@ static enum status file_swap(const char *path, unsigned mode, struct slice bytes
     CHECK(strlen(path) + sizeof ".part" <= sizeof draft);
     (void)snprintf(draft, sizeof draft, "%s.part", path);
     (void)OWNER_CALL(path, unlink(draft));
-    TRY(file_make(draft, mode, bytes, is_synced, ret_detail));
+    TRY(file_write_new(draft, mode, bytes, is_synced, ret_detail));
     if (OWNER_CALL(path, rename(draft, path)) == 0 && (!is_synced || file_sync_name(path) == STATUS_OK))
         return STATUS_OK;
     config_detail_set(ret_detail, "%s cannot be replaced: %s", path, strerror(errno));
