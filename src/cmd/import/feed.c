@@ -1,4 +1,4 @@
-/* credimus feed: keeps a member in step with a block list, a TAXII 2.1 collection or a MISP server (docs/use/sources.md). */
+/* credimus feed: keeps a member in step with a block list, a TAXII 2.1 collection or a MISP server. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>

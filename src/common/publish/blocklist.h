@@ -1,4 +1,4 @@
-/* Turns the entries of a topic's list into a file for a firewall, resolver or IDS (docs/use/outputs.md).
+/* Turns the entries of a topic's list into a file for a firewall, resolver or IDS (credimus-export(1)).
  *
  * Invariants: the file depends on the set of entries, not on their order. Every entry for the first hypothesis is
  * counted under exactly one fate. A subject is written only in its canonical spelling, and only to a format in which no

@@ -1,6 +1,6 @@
 /* A firewall takes only so many entries, and the attackers that most members report are not those that will come to this one.
  * A subject's **kind** is the set of the other members who report it. The more of a kind I report too, the more its entries
- * matter to me. This needs no history, and no other member has to agree (docs/use/outputs.md, "The best entries"). */
+ * matter to me. This needs no history, and no other member has to agree (credimus-export(1), "The best entries"). */
 #ifndef PUBLISH_RANKING_H
 #define PUBLISH_RANKING_H
 

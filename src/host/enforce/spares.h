@@ -1,5 +1,5 @@
 /* A ban can only be undone over the network, so some packets must pass whatever is listed. The **spares** say which
- * (docs/use/follow.md); enforce/nft_batch.h turns them into rules. */
+ * (credimus-follow(1)); enforce/nft_batch.h turns them into rules. */
 #ifndef ENFORCE_SPARES_H
 #define ENFORCE_SPARES_H
 

@@ -3,7 +3,7 @@
  *
  * So each other member is a **voice**, whose weight is how many of this member's new subjects it had reported before, among all
  * that it reports. An entry's rank is the sum of its voices' weights, and recent reports count for more. This member's own place
- * stands for its common sources. Private to this room, and no other member has to agree (docs/use/outputs.md, "The best entries").
+ * stands for its common sources. Private to this room, and no other member has to agree (credimus-export(1), "The best entries").
  *
  * Invariant: no member's reports change another's weight, or lower a rank. */
 #ifndef HTTP_BEST_H

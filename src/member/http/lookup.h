@@ -1,4 +1,4 @@
-/* Look-up of a topic's subjects: what is reported on each, and what the list says about it (docs/use/topics.md). */
+/* Look-up of a topic's subjects: what is reported on each, and what the list says about it (credimus-lookup(1)). */
 #ifndef HTTP_LOOKUP_H
 #define HTTP_LOOKUP_H
 

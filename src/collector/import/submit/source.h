@@ -1,4 +1,4 @@
-/* A named source: one report a subject, all on one observation (docs/use/sources.md, "Named lists"). A file is compared with
+/* A named source: one report a subject, all on one observation (credimus-import(1), "Named lists"). A file is compared with
  * the group's state, and only the difference is submitted.
  *
  * Invariant: no local file decides what is submitted. Of imports.db a source needs only the lock and what ids stand for,
