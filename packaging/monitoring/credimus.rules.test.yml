@@ -21,7 +21,7 @@ tests:
           - exp_labels: {severity: "critical", instance: "a", job: "credimus"}
             exp_annotations:
               summary: "a does not answer"
-              description: "The member is stopped, hangs, or cannot be reached from here."
+              description: "The member is stopped, hangs, or can't be reached from here. If it exited, its last log line says why. The group continues as long as a quorum is up."
   - name: a member that diverged is told at once
     interval: 1m
     input_series:
@@ -36,7 +36,7 @@ tests:
           - exp_labels: {severity: "critical", instance: "a", job: "credimus"}
             exp_annotations:
               summary: "a has diverged from the other members"
-              description: "It has stopped participating. Keep its ledger for diagnosis."
+              description: "A quorum certified a different state, so this member has stopped. Suspect faulty memory, a faulty disk, a different version or, under old rules, a dishonest member. Keep its directory, make a `credimus debug bundle`, and recover it on other hardware. See docs/operate/backup.md."
   - name: a proof that any member holds is told once, and a forked lane
     interval: 1m
     input_series:
@@ -57,7 +57,7 @@ tests:
           - exp_labels: {severity: "critical", member: "3", name: "m3"}
             exp_annotations:
               summary: "m3 is proven to have misbehaved"
-              description: "Its key was copied or stolen, its directory was restored from an old copy, its disk is faulty, or it is lying."
+              description: "A member no longer counts. `credimus members DIR` gives the reason, and `credimus proof list DIR` the conflicting signatures. Contact its operator, and assume a lie until you know better. Other causes are two processes that share a key, an old directory started without `--recover`, a stolen key, and faulty hardware."
       - eval_time: 0m
         alertname: CredimusLaneForked
       - eval_time: 2m
@@ -66,7 +66,7 @@ tests:
           - exp_labels: {severity: "critical", member: "3", name: "m3"}
             exp_annotations:
               summary: "The lane of m3 has forked"
-              description: "It signed two batches with the same sequence number, so its lane is sealed."
+              description: "A member signed two different batches with one number, and the group takes no more from it. Proceed as for CredimusMisbehaviourProven."
   - name: batches that wait without blocks are a stall; those that wait while blocks come are not, nor is an idle group
     interval: 1m
     input_series:
@@ -91,7 +91,7 @@ tests:
           - exp_labels: {severity: "critical", instance: "a", job: "credimus"}
             exp_annotations:
               summary: "a has batches that are not being ordered"
-              description: "The group has no quorum, or this member is cut off from it."
+              description: "This member's reports are not being ordered. If few links are up, it is cut off; otherwise fewer than a quorum are voting. Bring members back. What was acknowledged is safe."
   - name: evidence that others do not take is told of who hears them; a short wait is not, nor one without the others
     interval: 1m
     input_series:
@@ -116,7 +116,7 @@ tests:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus"}
             exp_annotations:
               summary: "a has evidence that its peers are not accepting"
-              description: "They are reachable, so its clock may be fast, or too few of them are voting."
+              description: "The member hears its peers, but its reports have waited for a minute. The usual causes are a wrong clock, or members that are still recovering."
   - name: a closed lane is told, an open one is not
     interval: 1m
     input_series:
@@ -133,7 +133,7 @@ tests:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus"}
             exp_annotations:
               summary: "a can't sign evidence"
-              description: "Its ledger was lost or outdated, and its lane has not been renewed."
+              description: "The member's ledger was lost or outdated, so it can't sign reports until its lane is renewed. That takes seconds, unless the group is stalled or on rules 1."
   - name: a clock apart from the others' is told, and one that was; that all are apart from the monitor's is not
     interval: 1m
     input_series:
@@ -158,11 +158,11 @@ tests:
           - exp_labels: {severity: "warning", instance: "d", job: "credimus"}
             exp_annotations:
               summary: "The clock of d is wrong, or was, by 1m 29s"
-              description: "Evidence dated more than half a second ahead waits until the other clocks catch up."
+              description: "A fast clock delays the member's own reports, and a slow one delays everyone else's. Run NTP and correct the clock gradually. If it has already been corrected, the alert says how long new reports may have to wait. See docs/operate/clocks.md."
           - exp_labels: {severity: "warning", instance: "c", job: "credimus"}
             exp_annotations:
               summary: "The clock of c is wrong, or was, by 1h 0m 0s"
-              description: "Evidence dated more than half a second ahead waits until the other clocks catch up."
+              description: "A fast clock delays the member's own reports, and a slow one delays everyone else's. Run NTP and correct the clock gradually. If it has already been corrected, the alert says how long new reports may have to wait. See docs/operate/clocks.md."
   - name: heights without certificates for long are told; certificates that only come late are not
     interval: 1m
     input_series:
@@ -183,7 +183,7 @@ tests:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus"}
             exp_annotations:
               summary: "a has blocks that are not being certified"
-              description: "Too few members have signed, so verdicts stay provisional."
+              description: "Too few members sign, so followers keep their old list. `credimus show DIR QUESTION --read final` names the missing signers."
   - name: a partition is one from level major on, and when it lasts
     interval: 1m
     input_series:
@@ -202,7 +202,7 @@ tests:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus"}
             exp_annotations:
               summary: "a cannot reach a large part of the group (level 2)"
-              description: "If enough members report this, certificates need more signatures until the partition heals."
+              description: "Many members are missing. Check the network, and whether they are running. The group recovers by itself when they return. Until then, certificates may need more signatures."
   - name: a threshold that stays raised for an hour
     interval: 1m
     input_series:
@@ -219,7 +219,7 @@ tests:
           - exp_labels: {severity: "warning"}
             exp_annotations:
               summary: "Certificates have needed the raised threshold for an hour"
-              description: "Too many members report a partition."
+              description: "So many members report a partition that certificates need more signatures. This ends about 30 s after they reconnect, or once the same members have been away for an hour."
   - name: a peer is silent after ten minutes
     interval: 1m
     input_series:
@@ -236,7 +236,7 @@ tests:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus", member: "3", name: "m3"}
             exp_annotations:
               summary: "a has not heard from m3 for 11m 0s"
-              description: "The other member is down, or the link between the two is."
+              description: "A peer has been silent for ten minutes. If several members report it, the peer is down. If only one does, check the firewall."
   - name: a member that stays behind is told, one that is a few heights behind is not
     interval: 1m
     input_series:
@@ -255,7 +255,7 @@ tests:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus"}
             exp_annotations:
               summary: "a is 85 heights behind"
-              description: "It is catching up too slowly, or not at all."
+              description: "The member is at a lower height than the others. If the gap grows, its disk is too slow or no peer is answering."
   - name: recovering that does not end
     interval: 1m
     input_series:
@@ -272,7 +272,7 @@ tests:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus"}
             exp_annotations:
               summary: "a is still recovering"
-              description: "It lost its ledger, and cannot vote until a quorum has replied."
+              description: "The member has lost part of its ledger, and waits for replies from a quorum. Make sure that the others are up. If the status says TOO MANY FORGOT AT ONCE, the group needs a successor. See docs/operate/backup.md."
   - name: a low disk and a full one are told apart
     interval: 1m
     input_series:
@@ -291,14 +291,14 @@ tests:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus"}
             exp_annotations:
               summary: "a is low on disk space and refuses evidence"
-              description: "Votes and blocks are still written."
+              description: "Less than 64 MiB is free, so the member refuses reports with 507, and hosts keep their bans in their spools. Free some space, or stop it and move the directory. `unban`, `unblock`, `retract`, `source remove`, `token revoke` and votes on members still work."
       - eval_time: 0m
         alertname: CredimusDiskFull
         exp_alerts:
           - exp_labels: {severity: "critical", instance: "b", job: "credimus"}
             exp_annotations:
               summary: "b is paused: its disk is full"
-              description: "It resumes as soon as space is freed. Do not delete its ledger."
+              description: "A write failed for lack of space. The member pauses, and resumes once you free some. Never delete a `ledger.db*` file to make room. You can still lift a ban, free an address on your hosts and revoke a token. These take their room from the file `reserve`, which is enough for at least eight of them. The group hears of them once there is space."
   - name: a node that stays away is an alert; one that restarts is not
     interval: 1m
     input_series:
@@ -313,7 +313,7 @@ tests:
           - exp_labels: {severity: "critical", instance: "a", job: "credimus"}
             exp_annotations:
               summary: "a gets no blocks from its CometBFT node"
-              description: "It does not vote, and its answers grow old."
+              description: "The member's CometBFT node is not connected, or has brought no block for 20 s although the others are ahead. The member does not vote, and its answers grow old. See docs/operate/cometbft.md."
   - name: frames that are refused all the time; a single one is nothing
     interval: 1m
     input_series:
@@ -330,7 +330,7 @@ tests:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus"}
             exp_annotations:
               summary: "a is refusing frames from a peer"
-              description: "The peer runs a different version or sends invalid frames; the log names it."
+              description: "A peer is sending invalid messages. The log names it and the reason: a different version, a clock far ahead, or an attack."
   - name: suspicion that lasts
     interval: 1m
     input_series:
@@ -347,7 +347,7 @@ tests:
           - exp_labels: {severity: "warning", member: "3", name: "m3"}
             exp_annotations:
               summary: "m3 is under suspicion (0.6)"
-              description: "Its reports deviate from the others', and count for less while they do."
+              description: "A member's readings or judgements deviate from the others', and count for less while they do. Lists are not affected. `credimus members DIR` names the detector. A broken sensor looks like a liar, so ask its operator."
   - name: many answers of 5xx are told, a few among many are not
     interval: 1m
     input_series:
@@ -368,7 +368,7 @@ tests:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus"}
             exp_annotations:
               summary: "a answers many requests with 5xx"
-              description: "The group cannot serve these requests right now; the responses say why."
+              description: "More than 5 % of responses are 5xx. For `NOT_FINAL`, see CredimusNotCertified. `BUSY` means that the queue of reports (`credimus_waiting_items`) or a caller's quota is full. 507 means that the disk or the state is full."
   - name: objections that last are one alert, however many members see them
     interval: 1m
     input_series:
@@ -387,7 +387,7 @@ tests:
           - exp_labels: {severity: "warning", topic: "threats", member: "3", name: "m3"}
             exp_annotations:
               summary: "m3 holds back 25% of threats"
-              description: "Its objections keep these entries out of the block lists."
+              description: "One member's objections hold back more than a twentieth of a list. It may have found a bad feed, or be shielding an attacker, so look at `credimus objections` and ask its operator. `--disputed` puts those entries back into your own list."
   - name: a member near a budget, or with a blanket cover, is named
     interval: 1m
     input_series:
@@ -406,14 +406,14 @@ tests:
           - exp_labels: {severity: warning, topic: threats, member: "3", name: m3}
             exp_annotations:
               summary: "m3 has used 90% of a budget in threats"
-              description: "Beyond it, some of its reports stop counting. `credimus members` shows which budget it is."
+              description: "A member has used four fifths of its budget for exceptions or for resting entries. `credimus members` shows which. Beyond the budget, some of its reports stop counting. If its sources are sound, a quorum raises all budgets of the list with `--objections`."
       - eval_time: 15m
         alertname: CredimusListBlanket
         exp_alerts:
           - exp_labels: {severity: warning, topic: threats, member: "1", name: m1}
             exp_annotations:
               summary: "m1 reports a large part of the internet in threats"
-              description: "It seconds whatever the others report there, so entries take one witness fewer."
+              description: "A member reports networks with more than a sixty-fourth of IPv4, or more than an IPv6 /19. It is a witness of whatever the others report there, so entries take one witness fewer. That can also use up their budgets. Ask its operator."
   - name: a state that fills is one alert, well before the end
     interval: 1m
     input_series:
@@ -430,7 +430,7 @@ tests:
           - exp_labels: {severity: "warning", job: "credimus"}
             exp_annotations:
               summary: "the state of credimus is 85% full"
-              description: "Once it is full, each member can add only its share."
+              description: "The state has used four fifths of its common room. Once all is used, each member can add only its share. `credimus status` names the member that holds the most. Ask its operator to retract what is stale, shorten the topic's lifetime, or have a quorum run `credimus member propose DIR budget 4GiB`. Every member needs about that much memory, and refuses to vote for more than its machine has."
   - name: clients that are turned away all the time
     interval: 1m
     input_series:
@@ -447,7 +447,7 @@ tests:
           - exp_labels: {severity: "info", instance: "a", job: "credimus"}
             exp_annotations:
               summary: "a is rate-limiting a client"
-              description: "A client is sending too many requests, or the limit is too low."
+              description: "A client exceeds `requests_per_second` and gets 429. If its traffic is legitimate, raise the limit and reload."
   - name: a name that has stopped resolving, and one that failed for a while
     interval: 1m
     input_series:
@@ -462,7 +462,7 @@ tests:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus"}
             exp_annotations:
               summary: "the allow list of a needs a look"
-              description: "A part of it can't be read or renewed, or was refused. Blocking goes on."
+              description: "A file of the allow list is damaged, a name or URL can't be renewed, or a host has declared too much. `credimus allow MEMBER_DIR --list` shows which. Blocking goes on."
   - name: a certificate near its end, and a member without one
     interval: 1m
     input_series:
@@ -479,7 +479,7 @@ tests:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus"}
             exp_annotations:
               summary: "the TLS certificate of a ends within 14 days"
-              description: "Renew it and reload the member."
+              description: "The API's TLS certificate ends within 14 days. Renew it with `credimus tls new DIR`, or replace your own files, and reload the member."
   - name: a follower that is cut off, beside one whose hook fails and one whose source lies
     interval: 1m
     input_series:
@@ -506,25 +506,25 @@ tests:
           - exp_labels: {severity: "critical", instance: "a", topic: "threats"}
             exp_annotations:
               summary: "a has no fresh list of threats"
-              description: "It blocks by its old list until that expires, and then nothing."
+              description: "A follower has no list, or one that is older than its `--max-age` or dated in the future. `journalctl -u credimus-follow@NAME` says which members or mirrors fail. If none does, the group has stopped signing, all of them are stale, or this machine's clock is wrong. The follower blocks by its old list until that expires, and then nothing."
           - exp_labels: {severity: "critical", instance: "d", topic: "threats"}
             exp_annotations:
               summary: "d has no fresh list of threats"
-              description: "It blocks by its old list until that expires, and then nothing."
+              description: "A follower has no list, or one that is older than its `--max-age` or dated in the future. `journalctl -u credimus-follow@NAME` says which members or mirrors fail. If none does, the group has stopped signing, all of them are stale, or this machine's clock is wrong. The follower blocks by its old list until that expires, and then nothing."
       - eval_time: 20m
         alertname: CredimusFollowerFailing
         exp_alerts:
           - exp_labels: {severity: "critical", instance: "b", topic: "threats", part: "file"}
             exp_annotations:
               summary: "the follower at b does not pass its list on"
-              description: "It is down, or one of its parts fails; its log says why."
+              description: "A follower can't write a file, run its hook, read its allow list or reach the firewall. The label `part` says which, and the log why. Without that label it does not answer at all; for this, name its scrape job `credimus-follow`."
       - eval_time: 20m
         alertname: CredimusSourceRefused
         exp_alerts:
           - exp_labels: {severity: "warning", instance: "c", topic: "threats", source: "https://one.example"}
             exp_annotations:
               summary: "https://one.example has sent a list that does not verify"
-              description: "The follower has kept its list, and asks its other sources."
+              description: "A member or mirror has sent a follower something that does not verify. Check the URL and the genesis, and whether the follower needs an upgrade. Otherwise tell the sender's owner: the sender is damaged, or lying. The follower has kept its list, and asks its other members and mirrors."
   - name: a feed that fails and then goes stale, and one that recovers
     interval: 5m
     input_series:
@@ -545,7 +545,7 @@ tests:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus", kind: "feed", topic: "threats", source: "drop"}
             exp_annotations:
               summary: "the feed drop of a keeps failing"
-              description: "The member's status has the cause."
+              description: "Every run of an import or feed has failed for six hours. `credimus status` has the last cause."
       - eval_time: 8h
         alertname: CredimusSourceFailing
       - eval_time: 8h
@@ -554,7 +554,7 @@ tests:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus", kind: "feed", topic: "threats", source: "drop"}
             exp_annotations:
               summary: "the feed drop of a is stale"
-              description: "It has had no success for days, and its old reports still count."
+              description: "An import, feed or host has had no success for days, and its old reports still count. Look at its timer, or at the host. If it is gone for good, run `credimus source remove`."
   - name: each cause of the status raises its own alert, and a harmless one none
     interval: 1m
     input_series:
@@ -577,35 +577,35 @@ tests:
           - exp_labels: {severity: "critical", instance: "a", job: "credimus", cause: "file_unusable"}
             exp_annotations:
               summary: "a does not pass bans on (file_unusable)"
-              description: "Its status says why, and what to do."
+              description: "The member can't take bans, or can't get them into the group's list. `credimus status` names the cause and the way out. While `sightings.db` can't be used, hosts keep their bans in their spools, and still get the allow list and objections."
       - eval_time: 15m
         alertname: CredimusBansNotApplied
         exp_alerts:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus", cause: "follower_failing"}
             exp_annotations:
               summary: "a follower of a does not apply its list (follower_failing)"
-              description: "The member's status names the follower."
+              description: "A follower with a token says that a part of it fails, or has kept asking for the same changes for half a minute. Or a host has not asked for 15 minutes. `credimus status` names it. Look at its log, or revoke its token if it is retired."
       - eval_time: 15m
         alertname: CredimusFileDamaged
         exp_alerts:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus", cause: "file_damaged"}
             exp_annotations:
               summary: "a file of a was damaged or lost (file_damaged)"
-              description: "The member's status names the file. Check the disk."
+              description: "A file has vanished from the member's directory, or `sightings.db` was damaged and has been made anew. Check the disk. `credimus status` names the file."
       - eval_time: 15m
         alertname: CredimusBackupFailed
         exp_alerts:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus", cause: "backup_failed"}
             exp_annotations:
               summary: "the last backup of a has failed"
-              description: "The journal of its backup's unit says why."
+              description: "The last daily backup has failed, or lacks a database. `journalctl -u 'credimus-backup@*'` says why. Mend that, and run `systemctl start credimus-backup@NAME`."
       - eval_time: 15m
         alertname: CredimusRoomRunsOut
         exp_alerts:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus", cause: "host_room"}
             exp_annotations:
               summary: "a will run out of room (host_room)"
-              description: "Its status says how to make more."
+              description: "A host's bans fill nine tenths of their room, or the member's history has no bound and is getting large. `credimus status` says how to make more room."
   - name: a list that does not count, and then its whole feed
     interval: 5m
     input_series:
@@ -622,7 +622,7 @@ tests:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus", topic: "threats", source: "public", list: "one"}
             exp_annotations:
               summary: "one does not count in the feed public of a"
-              description: "Fewer attackers are blocked. The member's status has the cause."
+              description: "One of a feed's public lists has no good copy from the last two days, so fewer attackers are blocked. `credimus status` says why. If its publisher has given up, take it out of the set. See docs/use/public-lists.md."
       - eval_time: 3h
         alertname: CredimusListStale
   - name: a follower that has stopped, and one that has turned to another member
@@ -643,7 +643,7 @@ tests:
           - exp_labels: {severity: "warning", job: "credimus", topic: "threats", token: "edge"}
             exp_annotations:
               summary: "edge has stopped following threats"
-              description: "Its firewall has an old list."
+              description: "No follower with this token has asked any member for changes for 15 minutes. If it is retired, revoke the token. Otherwise its firewall has an old list."
 
   - interval: 1m
     input_series:
@@ -656,6 +656,6 @@ tests:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus", host: "web", reason: "area"}
             exp_annotations:
               summary: "the host web of a goes beyond its bounds (area)"
-              description: "Its bans or unbans are refused. It may have been broken into."
+              description: "A host has reported or lifted more than its token may. Raise its bounds if you expect that of it. Otherwise treat it as broken into. `credimus_host_refused_total` counts its refused lines. See docs/use/report.md."
       - eval_time: 20m
         alertname: CredimusHostOverBounds

@@ -1,5 +1,5 @@
-"""Alert rules and dashboard: every metric in them is one that a member tells, every alert is explained in the operations
-guide, and promtool finds that the rules fire when they should and that the dashboard's expressions are such.
+"""Alert rules and dashboard: every metric in them is one that a member tells, every alert has a
+description, and promtool finds that the rules fire when they should and that the dashboard's expressions are such.
 
 usage: test_monitoring.py SOURCE_ROOT
 """
@@ -59,8 +59,9 @@ def main():
     used |= metrics_used("\n".join(expressions(dashboard["panels"])))
     assert len(used) > 30 and used <= told, f"no member tells {sorted(used - told)}"
     guide = read("docs", "operate", "operations.md")
-    alerts, explained = set(re.findall(r"alert: (\w+)", rules)), set(re.findall(r"^#+ (Credimus[A-Z]\w+)$", guide, re.M))
-    assert alerts == explained, f"in docs/operate/operations.md: {alerts ^ explained}"
+    alerts = rules.split("- alert: ")[1:]
+    unexplained = [alert.split()[0] for alert in alerts if not re.search(r"description: >-\n {12}\S", alert)]
+    assert alerts and not unexplained, f"without a description: {unexplained}"
     unknown = {name for name in metrics_used(guide) if name not in told}
     assert not unknown, f"the guide names metrics that no member tells: {unknown}"
     causes = {name for names in re.findall(r'cause=~?"([^"]+)"', rules) for name in names.split("|")}

@@ -1,4 +1,4 @@
-/* The member's log: one line per event on standard error, as text or as JSON (docs/operate/configuration.md).
+/* The member's log: one line per event on standard error, as text or as JSON (man credimus-start).
  *
  *     2026-01-02T03:04:05.006Z warning partition level degraded
  *     {"time":"2026-01-02T03:04:05.006Z","level":"warning","message":"partition level degraded"}

@@ -40,7 +40,7 @@
  *     tls_ending    the API's certificate ends soon, or has ended. Likewise
  *
  * Invariant: a cause is an observation, never a guess. The remedies are in cmd/operate/causes.c and
- * docs/operate/operations.md. */
+ * packaging/monitoring/credimus.rules.yml. */
 #ifndef HTTP_CAUSES_H
 #define HTTP_CAUSES_H
 

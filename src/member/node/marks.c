@@ -1,4 +1,4 @@
-/* Marker files that tell a member, at its next start, what its ledger can't (docs/operate/configuration.md).
+/* Marker files that tell a member, at its next start, what its ledger can't (man 5 credimus).
  *
  * Two of them hold a key in hex, and apply only to that key. Invariant: a marker is durable before anything that
  * depends on it is signed; an unreadable one counts as set. */

@@ -1,4 +1,4 @@
-/* Running as a service: status notifications, and the signal to reload (docs/operate/configuration.md).
+/* Running as a service: status notifications, and the signal to reload (man credimus-start).
  *
  * Invariant: only the loop pings the watchdog, so a hung member is restarted, but one waiting for disk space or a
  * quorum is not. */
