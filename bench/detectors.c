@@ -1,4 +1,4 @@
-/* The detectors measured (docs/trust/evaluation.md, "Detectors", has the tables that this prints):
+/* The detectors measured (src/testing/lab/README.md, "Detectors", has the tables that this prints):
  *     bench_detectors run-length [PANELS]   panels between false alarms of an honest group, for several A
  *     bench_detectors honest [PANELS]       false alarms of honest groups of several kinds
  *     bench_detectors delay [RUNS]          panels until a liar is alarmed, beside Lorden's bound

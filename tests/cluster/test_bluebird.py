@@ -14,7 +14,7 @@ def main():
     folder = os.environ.get("BLUEBIRD", "")
     labels_path, truth_path = os.path.join(folder, "labels.csv"), os.path.join(folder, "truth.csv")
     if not folder:
-        print("skipped: BLUEBIRD names no folder with the Bluebird data (docs/trust/evaluation.md)")
+        print("skipped: BLUEBIRD names no folder with the Bluebird data (src/testing/lab/README.md)")
         sys.exit(SKIPPED)
     with open(truth_path) as file:
         rows = list(csv.reader(file))

@@ -32,8 +32,8 @@ from installed import python_with_module
 
 COMETBFT = cometbft.program() if "--cometbft" in sys.argv else ""
 PYTHON = None if COMETBFT else python_with_module()
-TUTORIALS = [["README.md"], ["docs/use/lists.md", "docs/use/exchange.md"], ["docs/use/juries.md"], ["docs/use/series.md"],
-             ["docs/clients/python.md"]]
+TUTORIALS = [["README.md"], ["docs/use/lists.md", "docs/use/exchange.md"], ["docs/use/juries.md"],
+             ["docs/use/series.md", "examples/alarms/README.md"], ["docs/clients/python.md"]]
 MEMBERS_MAX = 8
 FIRST_PORT, FIRST_API = 7100, 8100  # those of a group that was made without --base-port
 SECONDS_MAX = 120

@@ -1,4 +1,4 @@
-"""Runs docs/clients/certificate-by-hand.md: its commands, with a shell, coreutils and openssl alone, must print what stands below them; and a
+"""Runs examples/certificates/README.md: its commands, with a shell, coreutils and openssl alone, must print what stands below them; and a
 certificate with one byte changed must not come out the same.
 
 usage: test_by_hand.py SOURCE_FOLDER [--write]
@@ -17,7 +17,7 @@ SOURCE = pathlib.Path(sys.argv[1])
 sys.path.insert(0, str(SOURCE / "tests" / "docs"))
 import pages  # pylint: disable=wrong-import-position
 
-PAGE = SOURCE / "docs" / "clients" / "certificate-by-hand.md"
+PAGE = SOURCE / "examples" / "certificates" / "README.md"
 EXAMPLE = SOURCE / "examples" / "verify"
 CERTIFICATES = SOURCE / "examples" / "certificates"
 TOOLS = "base64 basenc cat csplit cut date head od printf sha256sum tac tail tr wc".split()
@@ -64,7 +64,7 @@ def main():
             changed = certificate[:at] + ("A" if certificate[at] not in "A1" else "2") + certificate[at + 1:]
             other, _ = printed(blocks, changed, path, folder / f"changed-{number}")
             assert other != said, f"{word}was changed, and nothing printed differs"
-    print(f"{len(blocks)} blocks of docs/clients/certificate-by-hand.md print what they should")
+    print(f"{len(blocks)} blocks of examples/certificates/README.md print what they should")
 
 
 main()

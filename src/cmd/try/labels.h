@@ -1,4 +1,4 @@
-/* Labels: files of answers and of the truth about them, for `credimus lab` (docs/trust/evaluation.md, "Calibration").
+/* Labels: files of answers and of the truth about them, for `credimus lab` (src/testing/lab/README.md, "Calibration").
  *
  *     labels.csv   task,worker,label     who answered what; each worker at most once a task
  *     truth.csv    task,label            the right answer to those tasks of which it is known

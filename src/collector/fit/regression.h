@@ -1,4 +1,4 @@
-/* The judges' strengths that explain known answers best (docs/use/juries.md, "The model").
+/* The judges' strengths that explain known answers best (credimus-fit(1), "The model").
  *
  * A vote adds its judge's strength to one hypothesis, and probabilities are the softmax of these sums, as in a jury. That
  * is logistic regression without an intercept. Fitted together, judges who err together share one strength between them. */

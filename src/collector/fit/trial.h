@@ -1,4 +1,4 @@
-/* A trial fits a jury's strengths, and counts how its verdicts fare on cases that the fit has not seen (docs/use/juries.md). The
+/* A trial fits a jury's strengths, and counts how its verdicts fare on cases that the fit has not seen (credimus-fit(1)). The
  * verdicts are those of belief/jury.h, for a group of these judges with full weights and the default quorum.
  *
  * Invariant: no case is judged with strengths, or by a best judge, that its own answer has helped to choose. */

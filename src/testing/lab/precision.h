@@ -1,6 +1,6 @@
 /* The attack on rounding: five of sixteen members shift a great many reports by the same tiny amount, from one
  * quantum up. Measures the effect on the real machine, and what an operator would see
- * (docs/trust/evaluation.md, "Tiny lies"). */
+ * (README.md, "Tiny lies"). */
 #ifndef LAB_PRECISION_H
 #define LAB_PRECISION_H
 
@@ -36,7 +36,7 @@ struct precision_panel {
 };
 void precision_panel(int64_t amount, uint64_t panels, struct precision_panel *ret_row);
 
-/* Prints both tables and returns how many rows violate docs/trust/evaluation.md. The optional `at` is called before each
+/* Prints both tables and returns how many rows violate README.md. The optional `at` is called before each
  * row. */
 uint32_t precision_run(FILE *out, bool is_full, void (*at)(void *context, const char *what), void *context);
 uint32_t precision_rows(void);

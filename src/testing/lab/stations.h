@@ -1,5 +1,5 @@
 /* The detector of straying stations must find a broken one soon, and leave alone one with the steady offset that real ones
- * have (docs/trust/evaluation.md, "Stations"). Here stations report a round a minute to the real machine. The last is watched.
+ * have (README.md, "Stations"). Here stations report a round a minute to the real machine. The last is watched.
  * All other honest ones read a third of the tolerance too low, and each has Gaussian noise of a sixth of it. */
 #ifndef LAB_STATIONS_H
 #define LAB_STATIONS_H

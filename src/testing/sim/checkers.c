@@ -1,4 +1,4 @@
-/* Safety invariants, checked after every event (docs/develop/TESTING.md). The first violation ends the run. */
+/* Safety invariants, checked after every event (README.md). The first violation ends the run. */
 #include <stdarg.h>
 #include <stdlib.h>
 

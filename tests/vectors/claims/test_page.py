@@ -75,7 +75,7 @@ class Page(unittest.TestCase):
 
     def test_the_examples_are_the_files(self) -> None:
         shown = re.findall(r"(?m)^`([a-z]+\.(?:cert|delta))` .*\n\n((?:    .*\n|\n)+)", PAGE)
-        self.assertEqual({name for name, _ in shown}, FILES.keys() - {"genesis.json"})
+        self.assertEqual({name for name, _ in shown}, FILES.keys() - {"README.md", "genesis.json"})
         for name, block in shown:
             parts = [" ".join(part.split()) for part in textwrap.dedent(block).split("\n...\n")]
             whole = " ".join(as_shown(FILES[name].decode()).split())
