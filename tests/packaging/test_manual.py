@@ -1,4 +1,4 @@
-"""Every subcommand has a page, every page every option, credimus(1) lists all, and mandoc has nothing to say.
+"""Every subcommand has a page, every page every option and an example, credimus(1) lists all, and mandoc has nothing to say.
 
 usage: test_manual.py CREDIMUS_MANUAL SOURCES
 """
@@ -21,7 +21,7 @@ def check_page(name, options, text):
     explained = {f"-{option}" for option in explained}
     assert explained == options, f"{name}: {explained ^ options}"
     sections = [line[4:] for line in text.splitlines() if line.startswith(".Sh ")]
-    for section in ("NAME", "SYNOPSIS", "DESCRIPTION", "EXIT STATUS", "SEE ALSO"):
+    for section in ("NAME", "SYNOPSIS", "DESCRIPTION", "EXIT STATUS", "EXAMPLES", "SEE ALSO"):
         assert sections.count(section) == 1, f"{name}: {sections}"
 
 
