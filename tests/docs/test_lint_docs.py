@@ -78,5 +78,7 @@ if __name__ == "__main__":
     check("src/lane/lane.c", COMMENTS)
     assert lint({**FILES, "docs/README.md": "[a](guide.md#guide)\n"}) == (0, [])
     assert lint({**FILES, "docs/README.md": "# Index\n"}) == (1, ["docs/README.md:1: not in the index: docs/guide.md"])
-    assert lint({**FILES, "docs/new.md": "a " * 500, "docs/glossary.md": "a " * 501, "README.md": "a " * 501}) == (0, [])
-    assert lint({**FILES, "docs/new.md": "a " * 501}) == (1, ["docs/new.md:1: 501 words, over the budget of 500: move or delete facts"])
+    full, over = "a " * 500, "a " * 501
+    assert lint({**FILES, "docs/new.md": full, "docs/glossary.md": over, "README.md": over}) == (0, [])
+    refusal = "docs/new.md:1: 501 words, over the budget of 500: move or delete facts"
+    assert lint({**FILES, "docs/new.md": over}) == (1, [refusal])
