@@ -17,7 +17,7 @@
 enum { PATH_BYTES = 4096, NAME_BYTES = 128, LINE_BYTES = 4096, LINE_COLUMNS = 66 };
 
 /* The date of the text, not of the build, so that builds are reproducible. */
-#define MANUAL_DATE "November 22, 2026"
+#define MANUAL_DATE "December 28, 2026"
 
 static _Noreturn void manual_fail(const char *what, const char *path) {
     (void)fprintf(stderr, "credimus-manual: %s %s: %s\n", what, path, strerror(errno));
