@@ -60,15 +60,12 @@ static enum status open_lock(struct ledger *ledger, const char *path, const stru
     return ledger->file >= 0 ? STATUS_OK : ledger_explain_errno(detail, "opening the ledger", errno);
 }
 
-static enum status connect_database(struct ledger *ledger, const char *path, enum ledger_load load,
-                                    const struct detail *detail) {
+static enum status connect_database(struct ledger *ledger, const char *path, const struct detail *detail) {
     int code = sqlite3_open_v2(path, &ledger->database, SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX, gather_vfs());
     if (ledger->database == NULL) return detail_explain(detail, STATUS_IO, "opening the ledger", "out of memory");
     (void)sqlite3_extended_result_codes(ledger->database, 1);
     (void)sqlite3_busy_timeout(ledger->database, BUSY_TIMEOUT_MS);
     enum status status = database_status(ledger->database, code);
-    if (status == STATUS_OK && load == LEDGER_LIGHT)
-        status = database_execute(ledger->database, "PRAGMA page_size = 1024");
     if (status == STATUS_OK) status = database_execute(ledger->database, SETTINGS);
     segment_init(&ledger->segment, sqlite3_db_filename(ledger->database, "main"));
     if (status == STATUS_OK) status = segment_attach(ledger->database, ledger->segment.ledger_path);
@@ -240,11 +237,6 @@ static enum status load_position(struct ledger *ledger, const struct detail *det
 
 enum status ledger_open(const char *path, const struct hash *chain, uint32_t member, struct ledger **ret_ledger,
                         char *ret_detail, size_t detail_bytes) {
-    return ledger_open_for(LEDGER_HEAVY, path, chain, member, ret_ledger, ret_detail, detail_bytes);
-}
-
-enum status ledger_open_for(enum ledger_load load, const char *path, const struct hash *chain, uint32_t member,
-                            struct ledger **ret_ledger, char *ret_detail, size_t detail_bytes) {
     struct detail detail = {ret_detail, detail_bytes};
     if (detail_bytes > 0) ret_detail[0] = '\0';
     struct ledger *ledger = calloc(1, sizeof *ledger);
@@ -254,7 +246,7 @@ enum status ledger_open_for(enum ledger_load load, const char *path, const struc
     ledger->file = ledger->segment.file = -1;
     enum status status = create_file(path, &detail);
     if (status == STATUS_OK) status = open_lock(ledger, path, &detail);
-    if (status == STATUS_OK) status = connect_database(ledger, path, load, &detail);
+    if (status == STATUS_OK) status = connect_database(ledger, path, &detail);
     if (status == STATUS_OK) mend_log(ledger, path);
     if (status == STATUS_OK) status = ledger_recognize_file(ledger, &detail);
     if (status == STATUS_OK) status = check_structure(ledger, &detail);

@@ -29,11 +29,6 @@ struct ledger;
  * STATUS_DISK_FULL, STATUS_IO. Release with ledger_close. */
 enum status ledger_open(const char *path, const struct hash *chain, uint32_t member, struct ledger **ret_ledger,
                         char *ret_detail, size_t detail_bytes) MUST_USE;
-/* A block with one ban changes about twenty pages by a few bytes each. So a file that is created for a light load gets small pages.
- * An existing file keeps its own. */
-enum ledger_load { LEDGER_HEAVY, LEDGER_LIGHT };
-enum status ledger_open_for(enum ledger_load load, const char *path, const struct hash *chain, uint32_t member,
-                            struct ledger **ret_ledger, char *ret_detail, size_t detail_bytes) MUST_USE;
 /* Writes since the last commit are dropped. NULL is ignored. */
 void ledger_close(struct ledger *ledger);
 /* Frees the pages of the database that can be read again. */

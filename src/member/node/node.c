@@ -332,9 +332,8 @@ static void tell_way_out(const struct node *node, enum status status) {
 
 static enum status open_ledger(struct node *node) {
     char detail[512];
-    enum ledger_load load = genesis_heads(&node->config->genesis) == 1 ? LEDGER_LIGHT : LEDGER_HEAVY;
-    enum status status = ledger_open_for(load, node->config->ledger_path, &node->config->chain, node->config->member,
-                                         &node->ledger, detail, sizeof detail);
+    enum status status = ledger_open(node->config->ledger_path, &node->config->chain, node->config->member,
+                                     &node->ledger, detail, sizeof detail);
     if (status != STATUS_OK) node_log(LOG_ERROR, "%s", detail[0] != '\0' ? detail : status_text(status));
     if (status == STATUS_CORRUPT) tell_way_out(node, status);
     return status;
