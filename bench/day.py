@@ -163,6 +163,7 @@ def live_with_credimus(stack: contextlib.ExitStack, folder: Path, binary: str, p
     cluster.return_with_tls()
     for first in range(ends + WARMING_BANS, count, 1000):
         host.post("\n".join(map(address, range(first, min(first + 1000, count)))))
+        time.sleep(0.5)  # a token's rate is bounded
     follow = binary, "follow", f"https://{member.config['api']},{host.token_file}", "--genesis", cluster.genesis
     follow += "--ca", f"{member.directory}/tls-ca.crt", "--state", "state"
     parts = [
