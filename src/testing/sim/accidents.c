@@ -33,10 +33,20 @@ static bool is_without_memory(const struct sim_member *body) {
     return status.is_asking || status.forgetful || status.view < status.votes_from;
 }
 
+/* One that has just recovered can't rule out a vote in the next epoch, and has amnesia again if that begins now. A group of three
+ * bears two such members, but the group of four that it becomes does not. */
+static bool accidents_may_forget_again(const struct sim_member *body) {
+    struct replica_status status;
+    if (body->sim->config.changes == 0 || sim_newest_epoch(body->sim)->heads != MEMBERS_MIN - 1) return false;
+    if (body->replica == NULL) return body->remembers != MEMORY_WHOLE;
+    replica_status(body->replica, &status);
+    return status.lane_closed;
+}
+
 /* A newcomer can't renew its lane before it is admitted, so it has amnesia again from then on. */
 static bool will_be_without_memory(const struct sim_member *body) {
     const struct sim *sim = body->sim;
-    if (sim_counts(sim, body->body)) return is_without_memory(body);
+    if (sim_counts(sim, body->body)) return is_without_memory(body) || accidents_may_forget_again(body);
     return !body->is_gone && body->came_for > sim->newest_epoch && sim->lost[body->number];
 }
 
