@@ -22,6 +22,7 @@ foreach name, arguments : {
   'backup': [],
   'behind_proxy': [],
   'bad_input': [],
+  'get_only': [],
   'blocking': [],
   'bulk': [],
   'canary': [],

@@ -42,6 +42,17 @@ static bool inquiry_probe(struct ban_inquiry *inquiry) {
     return !options_is_url(inquiry->invocation->arguments[0]);
 }
 
+/* A proxy may hang up on the probe, which is a POST, and pass all that the group's status takes. */
+static bool inquiry_takes_get(const struct ban_inquiry *inquiry) {
+    struct config_detail detail;
+    struct reply reply;
+    if (client_call(inquiry->client, "/v1/status", slice_of(NULL, 0), NULL, &reply, &detail) != STATUS_OK)
+        return false;
+    bool is_answered = reply.status == 200;
+    reply_free(&reply);
+    return is_answered;
+}
+
 int inquiry_open(const struct invocation *invocation, const char *topic, struct ban_inquiry *ret_inquiry) {
     struct ban_inquiry *inquiry = ret_inquiry;
     *inquiry = (struct ban_inquiry){.invocation = invocation, .topic = topic};
@@ -52,10 +63,15 @@ int inquiry_open(const struct invocation *invocation, const char *topic, struct 
             this_host_open(&local_machine()->host, topic,
                            client_has_met(inquiry->client) ? &client_config(inquiry->client)->chain : NULL);
     if (inquiry->host != NULL) client_set_timeout(inquiry->client, INQUIRY_TIMEOUT_S);
+    uint64_t asked_ms = client_now_ms();
     bool may_read = inquiry_probe(inquiry);
     client_set_timeout(inquiry->client, INQUIRY_USUAL_TIMEOUT_S);
     inquiry->is_limited = !may_read && (inquiry->member == INQUIRY_ANSWERS || inquiry->host != NULL);
     if (inquiry->member != INQUIRY_AWAY || inquiry->host != NULL) return COMMAND_DONE;
+    if (client_now_ms() - asked_ms < INQUIRY_TIMEOUT_S * UINT64_C(1000) && inquiry_takes_get(inquiry)) {
+        inquiry->member = INQUIRY_REFUSES;
+        return COMMAND_DONE;
+    }
     return command_refuse(invocation, status_name(inquiry->failure), "%s", inquiry->trouble.text);
 }
 
