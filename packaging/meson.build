@@ -4,8 +4,10 @@ manual = executable('credimus-manual', '../src/cmd/manual.c', include_directorie
   c_args: version_argument)
 manual_sources = meson.current_source_dir() / 'man'
 meson.add_install_script(manual, manual_sources, get_option('mandir') / 'man1')
-install_man('man/credimus_batch.3', 'man/credimus_evidence.3', 'man/credimus_verify.3',
-  configure_file(input: 'man/credimus.5', output: 'credimus.5', configuration: {'version': meson.project_version()}))
+install_man('man/credimus_batch.3', 'man/credimus_evidence.3', 'man/credimus_verify.3')
+foreach page : ['credimus.5', 'credimus-exchange.5', 'credimus-model.5', 'credimus-storage.5', 'credimus-tables.5']
+  install_man(configure_file(input: 'man' / page, output: page, configuration: {'version': meson.project_version()}))
+endforeach
 
 completion_bash = custom_target('completion-bash', output: 'credimus', command: [credimus, 'completion', 'bash'],
   capture: true, install: true, install_dir: get_option('datadir') / 'bash-completion' / 'completions')

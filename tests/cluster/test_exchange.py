@@ -59,7 +59,7 @@ def refused(cluster, path, *options, words):
 
 
 def log_likelihood(malicious, benign, n, confidence=100, repeat="0.5", before=0):
-    """By decimals, as docs/use/exchange.md says it."""
+    """By decimals, as credimus-model(5) says it."""
     c = decimal.Decimal(confidence) / 100
     a, b = decimal.Decimal(malicious), decimal.Decimal(benign)
     mean = (a + b) / 2

@@ -50,7 +50,7 @@ def call_from(address: str, member: Member, token: str, path: str, body: object 
 
 
 def make_due(member: Member, book: str) -> None:
-    """Sets back when the book's entries were last tried (docs/clients/formats.md)."""
+    """Sets back when the book's entries were last tried (credimus-storage(5))."""
     path = Path(member.directory, book)
     mark, _, rest = path.read_bytes().partition(b"\n")
     body, at = bytearray(rest[32:]), 0

@@ -47,7 +47,8 @@ def main():
             assert "genesis.json" in line or key in ("NAME", "key", "key.next", "key.old", "token", "token-write", "token-read") or f".It Cm {key}\n" in format_page, key
         if shutil.which("mandoc") is None:
             skip("no mandoc to lint the pages with (Debian: mandoc); all else was checked")
-        pages = [os.path.join(folder, f) for f in os.listdir(folder) if f.endswith(".1")] + [os.path.join(sys.argv[2], "credimus.5")]
+        pages = [os.path.join(folder, f) for f in os.listdir(folder) if f.endswith(".1")]
+        pages += [os.path.join(sys.argv[2], f) for f in os.listdir(sys.argv[2]) if f.endswith(".5")]
         lint = subprocess.run(["mandoc", "-Tlint", "-Wstyle", *pages], capture_output=True, text=True)
         said = [line for line in lint.stdout.splitlines() if "referenced manual not found" not in line and "Mdocdate" not in line]
         assert not said, "\n".join(said)

@@ -1,5 +1,5 @@
 /* A set of lists (import/feed/list_set.h) is described by small files, or on the command line, with the same settings
- * (docs/clients/formats.md, "Sets of lists"). A later file amends an earlier one, so an owner adds lists, drops them and gives
+ * (credimus-feed(1)). A later file amends an earlier one, so an owner adds lists, drops them and gives
  * them keys without editing a packaged file. */
 #ifndef CMD_LIST_SET_FILE_H
 #define CMD_LIST_SET_FILE_H

@@ -1,4 +1,4 @@
-/* Follows a pipe of evidence line by line, for as long as it stays open (docs/use/tables.md, "Pipes").
+/* Follows a pipe of evidence line by line, for as long as it stays open (credimus-tables(5), "Following a pipe").
  *
  * Invariant: no line ends the run once the first ones were understood. A bad one is named, counted and skipped. */
 #ifndef IMPORT_PIPE_H

@@ -1,4 +1,4 @@
-/* Readers for other tools' formats (docs/use/exchange.md). Each turns a file, which is in memory as a whole, into a list
+/* Readers for other tools' formats (credimus-exchange(5)). Each turns a file, which is in memory as a whole, into a list
  * of reports. Nothing is weighed or submitted here, so a refused file has no effect.
  *
  * Invariant: memory besides the file's text is bounded by the limits of reader/tokens.h and reader/report.h. */
@@ -21,7 +21,7 @@ enum status exchange_read_stix(struct tokens *tokens, struct reports *reports) M
  * sightings: 0 seen, 1 false positive, 2 expiration; any other is refused. */
 enum status exchange_read_misp(struct tokens *tokens, struct reports *reports) MUST_USE;
 
-/* A table from a logger or an indicator list (docs/use/tables.md), or else a block list. `text` is UTF-8 and is
+/* A table from a logger or an indicator list (credimus-tables(5)), or else a block list. `text` is UTF-8 and is
  * modified. */
 enum status exchange_read_table(char *text, size_t bytes, struct reports *reports, struct blame *ret_blame) MUST_USE;
 

@@ -1,6 +1,6 @@
 /* One mistyped line must not end all blocking, nor take the other files' protection away, and a reboot must not make it worse. So
  * a host's own allow list is kept in **parts**, each as it was last read well: one for each file of --allow, and one for the
- * addresses of each host name in those. This is their record, and its form in the state directory (docs/clients/formats.md,
+ * addresses of each host name in those. This is their record, and its form in the state directory (credimus-storage(5),
  * "A follower's state"). It does no I/O. */
 #ifndef FOLLOW_HOST_ALLOWED_H
 #define FOLLOW_HOST_ALLOWED_H

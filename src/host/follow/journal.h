@@ -1,5 +1,5 @@
 /* A firewall must block again right after a reboot, before it has a network, and a change must not cost a copy of the list on
- * its flash. So the state directory has a whole certificate, and a **journal** of the deltas after it (docs/clients/formats.md,
+ * its flash. So the state directory has a whole certificate, and a **journal** of the deltas after it (credimus-storage(5),
  * "A follower's state"). Both are verified again when they are read, so they need no checksum, and a torn end is just cut off.
  *
  * Invariant: the journal is no larger than the certificate or JOURNAL_BYTES_MIN. */

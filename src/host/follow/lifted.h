@@ -1,6 +1,6 @@
 /* An address that the owner has freed is still shut out by the fail2ban of the host that banned it. A follower has no right to change
  * that, so it keeps the file `lifted` for a program that has: the addresses and networks that were lately lifted, allowed or objected
- * to, each with the time at which this host learnt of it (docs/clients/formats.md, "A follower's state"). It does no I/O. */
+ * to, each with the time at which this host learnt of it (credimus-storage(5), "A follower's state"). It does no I/O. */
 #ifndef FOLLOW_LIFTED_H
 #define FOLLOW_LIFTED_H
 

@@ -1,6 +1,6 @@
 /* An allow list that is lost locks its owner out, and its entries have several writers: the owner's commands, the collector
  * that renews names and URLs, and the member. So it is kept in five files, called **books**, each with a checksum and a second
- * copy (docs/clients/formats.md). This reads and writes one of them. */
+ * copy (credimus-storage(5)). This reads and writes one of them. */
 #ifndef SIGHTINGS_ALLOW_BOOK_H
 #define SIGHTINGS_ALLOW_BOOK_H
 

@@ -1,5 +1,5 @@
 /* Where an import's reports may go: into a topic, or to questions with the terms that the import chose
- * (docs/use/exchange.md, "Which question"). */
+ * (credimus-import(1), "Which question"). */
 #ifndef IMPORT_DESTINATION_H
 #define IMPORT_DESTINATION_H
 

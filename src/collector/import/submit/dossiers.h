@@ -1,4 +1,4 @@
-/* Groups a file's reports by subject and finds each subject's question (docs/use/exchange.md, "Which question"). */
+/* Groups a file's reports by subject and finds each subject's question (credimus-import(1), "Which question"). */
 #ifndef IMPORT_DOSSIERS_H
 #define IMPORT_DOSSIERS_H
 

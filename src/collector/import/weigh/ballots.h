@@ -1,5 +1,5 @@
 /* The votes of several judges on many subjects, and the known answers, from any files that hold votes
- * (docs/use/tables.md): a row for each vote, a column for each judge, promptfoo, inspect_ai or Label Studio.
+ * (credimus-tables(5)): a row for each vote, a column for each judge, promptfoo, inspect_ai or Label Studio.
  *
  *     struct ballots ballots = {0};
  *     ballots_load(importer, "labels.csv", BALLOTS_VOTES, &ballots);     task,worker,label

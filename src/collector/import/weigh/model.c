@@ -8,7 +8,7 @@
 
 enum { PROBABILITY_SCALE = 18, REPEAT_SCALE = 3 };
 
-/* The default model (docs/use/exchange.md). Each row is how often, in percent, a source makes this report about something
+/* The default model (credimus-model(5)). Each row is how often, in percent, a source makes this report about something
  * malicious and about something benign. */
 static const struct {
     enum report_kind kind;

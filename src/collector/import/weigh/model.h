@@ -1,5 +1,5 @@
 /* Models: how likely each kind of report is under each hypothesis, P(report | hypothesis), and what a report is worth
- * by that: log-likelihoods in quanta (docs/use/exchange.md, docs/trust/belief.md 1).
+ * by that: log-likelihoods in quanta (credimus-model(5), docs/trust/belief.md 1).
  *
  * Probabilities are read exactly, as counts of 1e-18; logarithms are taken in integers (reader/field/logarithm.h). So the
  * same file and the same model give the same bytes on every machine.

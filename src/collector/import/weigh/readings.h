@@ -1,4 +1,4 @@
-/* The readings of several sensors by subject and round, from any files that hold readings (docs/use/tables.md).
+/* The readings of several sensors by subject and round, from any files that hold readings (credimus-tables(5)).
  *
  * Invariant: a subject's readings are in one unit. */
 #ifndef IMPORT_READINGS_H

@@ -1,4 +1,4 @@
-/* Readers for what judges' tools and sensors write (docs/use/tables.md). Each hands out rows of named fields
+/* Readers for what judges' tools and sensors write (credimus-tables(5)). Each hands out rows of named fields
  * (reader/table/records.h), with the roles that its format defines.
  *
  * Invariant: a reader returns STATUS_NOT_FOUND, before any visit, exactly if the text is not in its format. */

@@ -1,5 +1,5 @@
 /* What a judge's vote means for a question's hypotheses, however it is spelled and however they are ordered
- * (docs/use/tables.md, "Votes").
+ * (credimus-tables(5), "Votes").
  *
  * Invariant: a vote that could be for either side, or that its own number contradicts, is refused. */
 #ifndef READER_VOTE_H

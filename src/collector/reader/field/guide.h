@@ -1,5 +1,5 @@
 /* What the user says about a file where its content doesn't: which column is what, what a value means, which rows are
- * wanted, and how times are written (docs/use/tables.md, "Options").
+ * wanted, and how times are written (credimus-tables(5), "Options").
  *
  * Wherever a guide is only read, NULL is one that says nothing. */
 #ifndef READER_GUIDE_H

@@ -1,4 +1,4 @@
-/* Recognises restrictions on sharing, in any file (docs/use/exchange.md, "Markings").
+/* Recognises restrictions on sharing, in any file (credimus-exchange(5), "Markings").
  *
  * Invariant: what looks like a restriction and is not understood counts as red, and is named. */
 #ifndef READER_MARKING_H
