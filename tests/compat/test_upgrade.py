@@ -121,10 +121,12 @@ def main() -> None:
         if cluster.members[1].node is None:  # on CometBFT the wait for a snapshot takes many minutes
             goes_back(cluster, cluster.members[1])
         newest = str(cluster.members[0].status()["rules_known"])
+        assert cluster.members[0].status()["rules"] < int(newest)
         for member in cluster.members[:3]:
             cluster.run("member", "propose", member.directory, "rules", newest, "--ack", "local")
         in_epoch(cluster, cluster.members, 1)
         lanes_move(loads, cluster.members)
+        assert {member.status()["rules"] for member in cluster.members} == {int(newest)}
         for load in loads:
             load.has_ended = True
             load.join()
