@@ -30,6 +30,7 @@ libcredimus_static = custom_target('libcredimus.a',
   input: [libcredimus_whole, verifier_lib, wire_lib, quorum_lib, codec_lib, crypto_lib, base_lib],
   output: 'libcredimus.a',
   command: [find_program('../../../scripts/archive-library'), '@OUTPUT@', '@INPUT@'],
+  env: {'CC': ' '.join(compiler.cmd_array())},
   install: true, install_dir: get_option('libdir'), install_tag: 'devel')
 
 install_headers('../../../include/credimus/evidence.h', '../../../include/credimus/verify.h', subdir: 'credimus')
