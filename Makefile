@@ -18,6 +18,11 @@ SEED   ?=
 T      ?= 60
 # The checks that `make release-check` runs; empty: all that have not passed yet.
 ONLY   ?=
+# For `make apt-repository`: the signing keys, the folder, and what to build for (packaging/README.md).
+KEY           ?=
+REPOSITORY    ?= apt-repository
+SUITES        ?= bookworm trixie
+ARCHITECTURES ?= amd64 arm64
 # WITH=browser adds the browser's tests to `make check` and `make check-all`.
 WITH   ?=
 # `make DEPS=no ...` leaves the machine's packages alone; what is missing is then Meson's to say.
@@ -64,7 +69,7 @@ ifeq ($(MESON_TESTTHREADS),)
 unexport MESON_TESTTHREADS
 endif
 
-.PHONY: all check check-all check-rest release-check upgrades analyzer asan-cluster detectors jails interop blocklists networks public-lists browser cometbft conformance cluster-long follow-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim planted-bugs canaries lab arm64 format deb container-test deploy-test install clean help
+.PHONY: all check check-all check-rest release-check upgrades analyzer asan-cluster detectors jails interop blocklists networks public-lists browser cometbft conformance cluster-long follow-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim planted-bugs canaries lab arm64 format deb apt-repository container-test deploy-test install clean help
 .DEFAULT_GOAL := all
 
 all: ## build the binary (build/credimus), installing missing packages first
@@ -260,6 +265,10 @@ deb: ## build Debian packages in build-deb/ and check them with lintian
 	$(ENSURE) deb
 	@scripts/deb $(BUILD)-deb
 
+apt-repository: ## build for Debian 12 and 13 on amd64 and arm64, and add that to a signed repository (KEY=ID or FILE; needs root or sudo)
+	$(ENSURE) publish
+	@DEPS=$(DEPS) scripts/apt-repository $(BUILD)-apt "$(REPOSITORY)" "$(SUITES)" "$(ARCHITECTURES)" $(KEY)
+
 container-test: ## run the Containerfile's steps in clean roots, and found a group in the result (minutes; needs root)
 	$(ENSURE) roots
 	@scripts/container-steps $(BUILD)-container
@@ -267,6 +276,7 @@ container-test: ## run the Containerfile's steps in clean roots, and found a gro
 
 deploy-test: ## try the package on machines that run systemd, in all or some SCENARIOS (minutes; needs root)
 	$(ENSURE) deb
+	$(ENSURE) publish
 	$(ENSURE) roots
 	@SCENARIOS="$(SCENARIOS)" tests/packaging/try-deploy $(BUILD)-deploy
 
@@ -276,7 +286,7 @@ install: all ## install under PREFIX and DESTDIR (make install PREFIX=$HOME/.loc
 clean: ## remove every build folder
 	@rm -rf $(BUILD) $(BUILD)-gcc $(BUILD)-clang $(BUILD)-asan $(BUILD)-tsan $(BUILD)-valgrind $(BUILD)-fuzz \
 	    $(BUILD)-planted-bugs $(BUILD)-deb $(BUILD)-lint $(BUILD)-arm64 $(BUILD)-container $(BUILD)-deploy \
-	    $(BUILD)-release-check
+	    $(BUILD)-release-check $(BUILD)-apt
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)

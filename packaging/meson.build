@@ -56,7 +56,7 @@ foreach folder : ['docs', 'examples']
 endforeach
 foreach file : ['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md', 'model/README.md', 'web/openapi.yaml',
   'src/core/agreement/README.md', 'src/core/calibration/README.md', 'src/README.md', 'src/testing/lab/README.md',
-  'src/testing/sim/README.md', 'tests/README.md', 'bench/README.md']
+  'src/testing/sim/README.md', 'tests/README.md', 'bench/README.md', 'packaging/README.md']
   install_data('..' / file, install_dir: doc_dir / fs.parent(file), install_tag: 'doc')
 endforeach
 # The places at which earlier releases have these two.

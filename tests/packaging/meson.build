@@ -10,3 +10,4 @@ foreach name, arguments : {
   test('packaging ' + name, find_program('python3'), args: [files('test_' + name + '.py')] + arguments,
     env: {'CREDIMUS': credimus.full_path()}, suite: ['packaging'] + (name == 'prefix' ? ['slow'] : []), depends: credimus)
 endforeach
+test('packaging repository', find_program('python3'), args: files('test_repository.py'), suite: ['packaging', 'slow'], timeout: 300)
