@@ -23,6 +23,7 @@ from pathlib import Path
 
 import network
 from cluster import Cluster
+from publisher import KEYRING, TOP, Publisher
 
 ROOT, PACKAGE, RELEASED = (Path(argument).resolve() for argument in sys.argv[1:4])
 HUB = f"{network.SUBNET}.254"
@@ -42,6 +43,11 @@ logpath = /var/log/door.log
 """
 PASTED = {"host": "credimus-host:", "join": "credimus-invitation:", "admit": "credimus-answer:"}
 FINGERPRINT = re.compile(r"\d{5}(?: \d{5}){5}")
+UPDATE = "apt-get --error-on=any update"
+
+
+def version_of(package: Path) -> str:
+    return network.call("dpkg-deb", "--field", str(package), "Version").strip()
 
 
 @contextlib.contextmanager
@@ -118,12 +124,31 @@ class Machine:
 
     def install(self, package: str = "new", services: str = "") -> None:
         """Boots with those services, and installs the new package or the released one."""
-        for service in services.split():
-            network.call("systemctl", "--root", str(self.root), "enable", service)
-        self.boot()
+        self.boot(services)
         self.must(f"dpkg -i /srv/{package}.deb")
 
-    def boot(self) -> None:
+    def install_from(self, publisher: Publisher, services: str = "") -> None:
+        """Boots, and types the README's lines. The machines have no curl, and reach neither a mirror nor a proxy."""
+        self.boot(services)
+        self.must("rm /etc/apt/sources.list /etc/apt/apt.conf.d/90carried-over")
+        self.write("/etc/apt/apt.conf.d/90yes", 'APT::Get::Assume-Yes "true";\n')
+        lines = re.findall(rf"^    curl .*{KEYRING}\n(?:    .*\n)+", (TOP / "README.md").read_text(), re.M)[0]
+        curl = 'curl() { /usr/lib/apt/apt-helper download-file "$3" "$2"; }\n'
+        self.must(curl + lines.replace("https://example.org/apt", publisher.url))
+
+    def version(self) -> str:
+        return self.must("dpkg-query --show --showformat '${Version}' credimus")
+
+    def upgrade(self) -> None:
+        """From the repository. No process of the old program is left."""
+        self.must(f"{UPDATE}; apt upgrade")
+        assert self.version() == version_of(PACKAGE)
+        programs = self.must("for process in $(pgrep -x credimus); do readlink /proc/$process/exe || true; done")
+        assert set(programs.splitlines()) == {"/usr/bin/credimus"}, programs
+
+    def boot(self, services: str = "") -> None:
+        for service in services.split():
+            network.call("systemctl", "--root", str(self.root), "enable", service)
         enter = "".join(f"echo $$ >{group}/cgroup.procs; " for group in self.groups) + 'exec "$@"'
         options = (
             "--boot --quiet --keep-unit --register=no --console=pipe --link-journal=no --resolv-conf=off "

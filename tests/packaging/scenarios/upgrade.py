@@ -1,15 +1,10 @@
 """From the last release's package to this one, with old and new machines side by side; then a removal."""
 
-from machines import AGREED, BANNED, DOUBTED, JAIL, LATER, Machine, on_each
+from machines import AGREED, BANNED, DOUBTED, HUB, JAIL, LATER, PACKAGE, RELEASED, Machine, on_each
+from publisher import publishing
 
 MACHINES = ["alpha", "phone", "mail", "old"]
 SETTINGS = "/etc/credimus/lists/nftables.env"
-
-
-def upgrade(machine: Machine) -> None:
-    machine.must("dpkg -i /srv/new.deb")
-    programs = machine.must("for process in $(pgrep -x credimus); do readlink /proc/$process/exe || true; done")
-    assert set(programs.splitlines()) == {"/usr/bin/credimus"}, programs
 
 
 def a_group_goes_on(old: Machine) -> None:
@@ -24,7 +19,7 @@ def a_group_goes_on(old: Machine) -> None:
             old.must(f"credimus import /var/lib/credimus/{name} /srv/list.txt --source daily --ack final")
 
     report(BANNED)
-    upgrade(old)
+    old.upgrade()
     for name in names:
         old.must(f"for verb in is-active is-enabled; do systemctl $verb credimus@{name}; done")
     report(AGREED)
@@ -44,14 +39,14 @@ def hosts_keep_their_terms(alpha: Machine, phone: Machine, mail: Machine) -> Non
     on_each((phone, mail), lambda host: host.drops(BANNED))
     assert phone.run("fail2ban-client status door").returncode != 0, "the last release has broken this fail2ban"
 
-    upgrade(alpha)
+    alpha.upgrade()
     assert alpha.must(f"cat {SETTINGS}") == settings.rstrip() + " --spare-port 7100,8100\n"
     assert "7100" in alpha.must("nft list table inet credimus_threats")
     alpha.ban(LATER)
     on_each((alpha, phone, mail), lambda host: host.drops(BANNED, LATER))
     assert "a test ban went through fail2ban" in mail.set_up_host()
 
-    upgrade(phone)
+    phone.upgrade()
     phone.ban(AGREED, jail="asterisk")
     mail.drops(BANNED, LATER, AGREED)
     assert phone.must("nft list table inet f2b-table").count("dport") == 2, "for TCP and for UDP"
@@ -69,7 +64,7 @@ def a_removal_is_quiet(phone: Machine, mail: Machine) -> None:
     phone.must("dpkg -r credimus; : >/var/log/fail2ban.log")
     phone.ban(DOUBTED)
     assert DOUBTED in phone.must("nft list ruleset") and "ERROR" not in phone.must("cat /var/log/fail2ban.log")
-    phone.must("dpkg -i /srv/new.deb")
+    phone.must("apt install credimus")
     phone.ban(LATER)
     on_each((phone, mail), lambda host: host.drops(LATER))
     print("deploy: a removal leaves fail2ban quiet, and the next installation goes on")
@@ -78,11 +73,12 @@ def a_removal_is_quiet(phone: Machine, mail: Machine) -> None:
 def run(machines: dict[str, Machine]) -> None:
     alpha, phone, mail, old = machines.values()
     phone.write("/etc/fail2ban/jail.local", JAIL + "[asterisk]\nenabled = true\nlogpath = /var/log/door.log\n")
-    on_each(
-        machines.values(),
-        lambda machine: machine.install("new" if machine is mail else "released", "fail2ban" * (machine is not old)),
-    )
-    a_group_goes_on(old)
-    old.halt()
-    hosts_keep_their_terms(alpha, phone, mail)
-    a_removal_is_quiet(phone, mail)
+    with publishing(HUB) as publisher:
+        publisher.publish(RELEASED)
+        on_each((alpha, phone, old), lambda machine: machine.install_from(publisher, "fail2ban" * (machine is not old)))
+        publisher.publish(PACKAGE)
+        mail.install_from(publisher, "fail2ban")
+        a_group_goes_on(old)
+        old.halt()
+        hosts_keep_their_terms(alpha, phone, mail)
+        a_removal_is_quiet(phone, mail)
