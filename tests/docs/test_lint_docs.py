@@ -11,6 +11,7 @@ FILES = {
     "Makefile": "check: all\n",
     ".gitignore": "ignored.c\n",
     "bench/meson.build": "executable('micro')\n",
+    "packaging/man/credimus-cut.in": "",
     "src/lane/ignored.c": "",
     "src/lane/cut.c": '/* cut_old */ int cut_build(void) { return f("/*", CUT_MAX-1, "dry-run"); } /**/ // CUT_OLD\n',
     "src/http/metrics.c": 'metrics_put_head(text, "log_leaves");\n',
@@ -39,6 +40,7 @@ MARKDOWN = [
     ("`{}`", "credimus_log_leaves", "credimus_log_size", "no such name: {}"),
     ("    x_i -> {}() [a](b)", "cut_build", "cut_buil", "no such name: {}"),
     ("`import {}`", "--dry-run", "--dryrun", "no such option: {}"),
+    ("`{}`", "credimus-cut(1)", "credimus-cut(5)", "no such manual page: {}"),
 ]
 COMMENTS = [
     ("/* {} */", "docs/guide.md", "docs/gone.md", "no such page: {}"),
@@ -70,6 +72,19 @@ def check(name: str, cases: list[tuple[str, str, str, str]]) -> None:
         assert got == wanted, (got[0], set(got[1]) ^ set(wanted[1]))
 
 
+def check_sum(folder: str, what: str, budget: int) -> None:
+    """Pages that are each within their own budget reach that of their sum, and then pass it by a word."""
+    pages = {f"docs/{folder}/{i}.md": "a " * 500 for i in range(budget // 500)}
+    last = f"docs/{folder}/last.md"
+    index = "".join(f"[a]({name.removeprefix('docs/')})" for name in (*pages, last))
+    if what == "the manual":
+        pages[f"docs/{folder}/0.md"] = "a " * 499  # the index is one word
+    files = {"Makefile": "", "docs/README.md": index, **pages}
+    assert lint({**files, last: ""}) == (0, [])
+    refusal = f"docs/README.md:1: {budget + 1} words in {what}, over the budget of {budget}: move or delete facts"
+    assert lint({**files, last: "a"}) == (1, [refusal])
+
+
 if __name__ == "__main__":
     if shutil.which("git") is None:
         print("skipped: git is not installed")
@@ -82,3 +97,5 @@ if __name__ == "__main__":
     assert lint({**FILES, "docs/new.md": full, "docs/glossary.md": over, "README.md": over}) == (0, [])
     refusal = "docs/new.md:1: 501 words, over the budget of 500: move or delete facts"
     assert lint({**FILES, "docs/new.md": over}) == (1, [refusal])
+    check_sum("trust", "the manual", 74000)
+    check_sum("operate", "the operators' pages", 17000)

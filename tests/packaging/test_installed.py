@@ -11,8 +11,10 @@ from pathlib import Path
 
 from commands import output
 
+
 def introspect(what: str) -> dict[str, str]:
     return json.loads(Path(sys.argv[1], "meson-info", f"intro-{what}.json").read_text())
+
 
 def installed_files() -> dict[Path, Path]:
     """The source of each destination."""
@@ -24,6 +26,7 @@ def installed_files() -> dict[Path, Path]:
         for file in (Path(source), *Path(source).rglob("*"))
     }
 
+
 def links_lead_to_installed_files(files: dict[Path, Path]) -> None:
     links = [
         Path(os.path.normpath(page.parent / link))
@@ -34,6 +37,7 @@ def links_lead_to_installed_files(files: dict[Path, Path]) -> None:
     assert len(links) > 100, links
     assert set(links) <= set(files), f"not installed by packaging/meson.build: {set(links) - set(files)}"
 
+
 def all_name_one_version(files: dict[Path, Path]) -> None:
     version = introspect("projectinfo")["version"]
     named = {destination.name: source for destination, source in files.items()}
@@ -43,6 +47,7 @@ def all_name_one_version(files: dict[Path, Path]) -> None:
     assert f"\nVersion: {version}\n" in named["credimus.pc"].read_text()
     for page in Path(__file__).resolve().parents[2].glob("packaging/man/*.5"):
         assert f"\n.Os Credimus {version}\n" in named[page.name].read_text()
+
 
 links_lead_to_installed_files(installed_files())
 all_name_one_version(installed_files())
