@@ -1,5 +1,5 @@
 /* A member has one loop, and only so many connections and so much memory. Whoever may fetch a list must not be able to take them
- * from those who write, nor from other consumers (docs/operate/access.md, "Shares").
+ * from those who write, nor from other consumers (credimus(5) has the quotas).
  *
  * So each **role** of request has a quota of its own, and each caller, a token or else an address, has an **account** in it. A
  * caller may take half of what the others in that role leave, so there is something left for the next one. These are the dynamic
