@@ -5,7 +5,8 @@
  * final and proposed blocks. Peers are asked in turn. A batch that nobody has is dropped until it is named again.
  *
  * Flow control: only the slots within a lane's window are requested. The window grows with each prompt answer and is
- * halved when the next batch is overdue. What is overdue depends on how long that peer has been taking. */
+ * halved when the next batch is overdue. What is overdue depends on how long that peer has been taking.
+ * A peer that has kept us waiting is not asked first, or one liar could set the pace of an honest lane. */
 #include "base/check.h"
 #include "base/num.h"
 #include "codec/cbor.h"
@@ -167,16 +168,17 @@ bool replica_asked_for(struct replica *r, const struct tip *tip) {
 }
 
 /* Slows down at once, and speeds up gradually. */
-static void fetch_note_pace(struct peer_state *peer, uint64_t taken_us) {
-    taken_us = num_min_u64(taken_us, PACE_MAX_US);
-    peer->pace_us = taken_us > peer->pace_us ? taken_us : peer->pace_us - (peer->pace_us - taken_us) / 4;
+static void fetch_smooth(uint64_t *usual_us, uint64_t taken_us) {
+    *usual_us = taken_us > *usual_us ? taken_us : *usual_us - (*usual_us - taken_us) / 4;
 }
 
 void replica_answered(struct replica *r, uint32_t from, const struct tip *tip, size_t bytes) {
     const struct want *want = find_want(r, &(struct tip){.member = tip->member, .seq = tip->seq});
     if (want == NULL || want->attempts == 0) want = find_want(r, tip);
     if (want == NULL || want->attempts == 0 || (from != want->asked && from != want->first_asked)) return;
-    fetch_note_pace(&r->peers[from], r->now.mono_us - (from == want->asked ? want->asked_us : want->first_asked_us));
+    uint64_t taken_us = r->now.mono_us - (from == want->asked ? want->asked_us : want->first_asked_us);
+    fetch_smooth(&r->peers[from].pace_us, num_min_u64(taken_us, PACE_MAX_US));
+    fetch_smooth(&r->peers[want->first_asked].lag_us, r->now.mono_us - want->first_asked_us);
     uint64_t most = num_min_u64(FETCH_WINDOW, num_max_u64(WINDOW_BYTES_MAX / (bytes + 1), 2));
     r->peers[tip->member].window =
         (uint32_t)num_min_u64(fetch_window_of(r, tip->member) + (want->attempts == 1), most);
@@ -199,14 +201,21 @@ static bool may_hold(const struct replica *r, uint32_t peer, const struct tip *t
     return is_final || lanes_peer_claims(&r->lanes, peer, tip->member, tip->seq);
 }
 
-/* The next peer after the one last asked, or MEMBERS_MAX. */
+static bool fetch_is_much_quicker(const struct replica *r, uint32_t peer, uint32_t than) {
+    return 2 * r->peers[peer].lag_us + r->delta_us / 2 < r->peers[than].lag_us;
+}
+
+/* The next peer after the one last asked, or MEMBERS_MAX. For the first attempt, a much quicker one goes before it. */
 static uint32_t next_to_ask(const struct replica *r, const struct want *want, bool is_anybody) {
+    uint32_t next = MEMBERS_MAX;
     for (uint32_t i = 1; i <= r->members; i++) {
         uint32_t peer = (want->asked + i) % r->members;
         if (peer == r->self || !r->known[peer].link_up) continue;
-        if (is_anybody || may_hold(r, peer, &want->tip)) return peer;
+        if (!is_anybody && !may_hold(r, peer, &want->tip)) continue;
+        if (want->attempts > 0) return peer;
+        if (next == MEMBERS_MAX || fetch_is_much_quicker(r, peer, next)) next = peer;
     }
-    return MEMBERS_MAX;
+    return next;
 }
 
 /* Prefers a likely holder, then the owner, then anyone, since acknowledgements reach non-owners late. */

@@ -159,6 +159,7 @@ struct peer_state {
     uint64_t allowance_us;  /* last refill; 0: never */
     struct serve_queue requests;
     uint64_t pace_us;         /* how long it takes to answer a request for a batch, smoothed; 0: unknown */
+    uint64_t lag_us;          /* how long a batch takes, from anybody, if this peer is asked first; smoothed alike */
     uint32_t window;          /* how far its lane is fetched ahead; 0: FETCH_WINDOW_FIRST */
     struct member_set missed; /* peers it reports not hearing (relay.c) */
     uint64_t missed_until_us; /* report's expiry */

@@ -94,6 +94,30 @@ static void slow_peers_are_not_asked_again_and_again(void **state) {
     cluster_free(cluster);
 }
 
+static bool fetch_test_member_1_serves_nothing(void *context, uint32_t from, uint32_t to, const struct frame *frame) {
+    (void)context;
+    (void)to;
+    return from != 1 || frame->type != FRAME_BATCH;
+}
+
+/* Member 1 is the first in turn for the lane of member 0. */
+static void a_peer_that_claims_batches_and_sends_none_does_not_set_the_pace(void **state) {
+    (void)state;
+    enum { BATCHES = 200 };
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
+    cluster_crash(cluster, 3);
+    many_heights(cluster, question, BATCHES);
+    cluster_run(cluster, 1000000);
+    uint64_t height = cluster_height(cluster, 0);
+    cluster->carries = fetch_test_member_1_serves_nothing;
+    cluster_start(cluster, 3, MEMORY_WHOLE);
+    cluster_run(cluster, 1000000);
+    assert_true(cluster_height(cluster, 3) >= height);
+    assert_in_range(cluster_status(cluster, 3).counters.fetches, BATCHES, BATCHES * 5 / 4);
+    cluster_free(cluster);
+}
+
 static void large_batches_are_served_one_a_turn_and_a_repeated_request_once(void **state) {
     (void)state;
     enum { BATCHES = 3 };
@@ -410,6 +434,7 @@ int main(void) {
         cmocka_unit_test(member_away_for_long_then_catches_up_in_ranges),
         cmocka_unit_test(much_told_while_a_member_catches_up_then_each_batch_is_asked_for_once),
         cmocka_unit_test(slow_peers_are_not_asked_again_and_again),
+        cmocka_unit_test(a_peer_that_claims_batches_and_sends_none_does_not_set_the_pace),
         cmocka_unit_test(large_batches_are_served_one_a_turn_and_a_repeated_request_once),
         cmocka_unit_test(one_finalization_covers_more_heights_than_a_range_then_still_caught_up),
         cmocka_unit_test(caught_up_member_then_others_can_catch_up_from_it),
