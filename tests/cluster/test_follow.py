@@ -284,6 +284,20 @@ def a_mirror_and_a_state_stay_small(cluster: Cluster) -> None:
         assert (mirror.state / "changes").stat().st_size == 0 and b"pruned" in (mirror.state / "list.cert").read_bytes()
 
 
+def a_mirror_drops_its_unsynced_deltas_after_a_reboot(cluster: Cluster) -> None:
+    with Follower(cluster, "rebooted") as mirror:
+        publish, folder = (source(cluster.members[0]), "--publish", str(mirror.www)), mirror.www / TOPIC
+        mirror.once(*publish)
+        listed(cluster, "rebooted.example")
+        mirror.once(*publish)
+        (delta,) = (folder / "deltas").iterdir()
+        delta.write_bytes(b"")
+        os.utime(folder / "head", (1, 1))
+        mirror.once(*publish)
+        assert not delta.exists() and delta.name.split("-")[0] not in (folder / "head").read_text().split()
+        assert b"rebooted" in (folder / "certificate").read_bytes()
+
+
 def a_mirror_passes_on_nothing_that_is_unsigned(cluster: Cluster) -> None:
     member = cluster.members[0]
 
@@ -426,6 +440,7 @@ CASES: tuple[Callable[[Cluster], None], ...] = (
     a_mirror_serves_followers_and_the_timer,
     sources_without_deltas_are_polled,
     a_mirror_and_a_state_stay_small,
+    a_mirror_drops_its_unsynced_deltas_after_a_reboot,
     a_mirror_passes_on_nothing_that_is_unsigned,
     a_mirror_withdraws_a_list_that_becomes_confidential,
     it_gives_up_its_rights,

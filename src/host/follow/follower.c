@@ -123,9 +123,10 @@ static void follower_tend(struct list_follower *follower, bool is_last) {
     follower->are_settings_unsaved |= strcmp(trouble, follower->trouble) != 0;
     memcpy(follower->trouble, trouble, sizeof trouble);
     if (may_retry || follower->files_trouble.text[0] == '\0') follower_save_files(follower);
-    if (may_retry || !follower->journal.is_behind) journal_tend(&follower->journal, follower->copy);
     if (follower->mirror != NULL && (may_retry || mirror_trouble(follower->mirror) == NULL))
         mirror_tend(follower->mirror, follower->copy, uv_now(follower->tick.loop), is_last);
+    /* Last, so that the file system commits the mirror's files with this sync, and not in a transaction of their own. */
+    if (may_retry || !follower->journal.is_behind) journal_tend(&follower->journal, follower->copy);
 }
 
 /* A whole list leaves megabytes of freed buffers between the entries, which glibc would keep. */

@@ -7,12 +7,12 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <sys/stat.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "base/num.h"
 #include "follow/head.h"
 #include "home/keys.h"
+#include "home/machine_clock.h"
 #include "publish/blocklist.h"
 #include "text/array.h"
 #include "wire/delta.h"
@@ -238,10 +238,8 @@ const char *mirror_trouble(const struct list_mirror *mirror) {
 /* Opening. */
 
 static bool mirror_is_of_this_boot(const char *path) {
-    struct timespec uptime;
     struct stat about;
-    return stat(path, &about) == 0 && clock_gettime(CLOCK_BOOTTIME, &uptime) == 0 &&
-           about.st_mtime >= time(NULL) - uptime.tv_sec;
+    return stat(path, &about) == 0 && about.st_mtime >= machine_clock_booted_us(machine_clock_read()) / 1000000;
 }
 
 enum status mirror_open(const char *directory, struct slice topic, enum marking marking,
