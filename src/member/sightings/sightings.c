@@ -20,7 +20,7 @@ enum {
     SIGHTINGS_BUCKETS_FIRST = 1024,
     SIGHTINGS_SWEEP_PORTIONS = 32,
     SIGHTINGS_RETRY_S = 5,
-    /* A request that brings nothing new costs a sync at most this often. */
+    /* The time of a host's last request is stored at most this often, since that costs two pages and a sync. */
     SIGHTINGS_SUCCESS_EVERY_S = 600,
     /* A host without sightings is forgotten at the first start after this. */
     SIGHTINGS_HOST_KEPT_S = 400 * 86400,
@@ -595,8 +595,7 @@ struct sighting_host *sightings_host(struct sightings *record, const char *name)
 
 void sightings_note_success(struct sightings *record, struct sighting_host *host, uint64_t now_s) {
     host->success_s = now_s;
-    if (now_s - host->stored_success_s >= (record->table.is_dirty ? 1 : SIGHTINGS_SUCCESS_EVERY_S))
-        sightings_store_host(record, host);
+    if (now_s - host->stored_success_s >= SIGHTINGS_SUCCESS_EVERY_S) sightings_store_host(record, host);
 }
 
 /* Bans. */
