@@ -8,7 +8,6 @@ It needs root and libfaketime.
 
 import argparse
 import contextlib
-import ipaddress
 import itertools
 import os
 import re
@@ -23,7 +22,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import NamedTuple
 
-from groups import Cluster, cpu_seconds
+from groups import Cluster, address, cpu_seconds
 
 # isort: split
 import clocks
@@ -40,11 +39,6 @@ IDLE_FROM, IDLE_TO, END_AT = 0.15, 0.55, 0.6
 
 def call(*words: str | Path) -> str:
     return subprocess.run(words, check=True, capture_output=True, text=True).stdout
-
-
-def address(number: int) -> str:
-    """Scattered over 11.0.0.0 to 74.255.255.255, none of which is special."""
-    return str(ipaddress.IPv4Address((11 << 24) + number * 2654435761 % (1 << 30)))
 
 
 def new_disk(folder: Path) -> Path:
@@ -212,7 +206,7 @@ def main() -> int:
     parser.add_argument("programs", nargs="+", help="builds of credimus, or the word fail2ban")
     parser.add_argument("--rate", type=int, default=2000, help="bans a day")
     parser.add_argument("--rounds", type=int, default=3)
-    parser.add_argument("--bans", type=int, default=14, help="in a round; 14 take ten minutes")
+    parser.add_argument("--bans", type=int, default=21, help="in a round; 21 take a mirror's period of 15 minutes")
     parser.add_argument("--inside", type=Path, help=argparse.SUPPRESS)
     options = parser.parse_args()
     pace = Pace(options.rate, options.rounds, options.bans)

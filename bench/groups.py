@@ -3,6 +3,7 @@
 import base64
 import contextlib
 import http.client
+import ipaddress
 import json
 import os
 import pathlib
@@ -26,6 +27,11 @@ ITEM_BYTES = 157  # a tell with such an observation, encoded
 
 def observation(member: int, number: int) -> str:
     return f"{member}/{number} {FILLER}"[:OBSERVATION_BYTES]
+
+
+def address(number: int) -> str:
+    """Scattered over 11.0.0.0 to 74.255.255.255, none of which is special."""
+    return str(ipaddress.IPv4Address((11 << 24) + number * 2654435761 % (1 << 30)))
 
 
 def cpu_seconds(pids: list[int]) -> float:

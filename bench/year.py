@@ -10,7 +10,6 @@ The exit status is 1 if memory or disk exceed their bounds, or have grown in the
 """
 
 import argparse
-import ipaddress
 import json
 import re
 import sys
@@ -20,7 +19,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 import groups
-from groups import Cluster
+from groups import Cluster, address
 
 # isort: split
 import clocks
@@ -57,11 +56,6 @@ def sample(member: Member) -> Sample:
     time.sleep(0.05)
     resident = re.findall(r"VmRSS:\s*(\d+)", Path(f"/proc/{member.process.pid}/status").read_text())
     return Sample(megabytes(member, "*"), int(resident[0]) * 1024 / 1e6)
-
-
-def address(number: int) -> str:
-    """Scattered over 11.0.0.0 to 74.255.255.255, none of which is special."""
-    return str(ipaddress.IPv4Address((11 << 24) + number * 2654435761 % (1 << 30)))
 
 
 class Owner:
