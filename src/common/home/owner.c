@@ -75,8 +75,11 @@ static size_t owner_groups(struct owner_identity identity, gid_t ret_groups[OWNE
     return getgrouplist(account->pw_name, account->pw_gid, ret_groups, &count) > 0 ? (size_t)count : 1;
 }
 
+/* A service's filter may refuse the call, and that must not hide why a file has just failed to open. */
 uid_t owner_user(void) {
+    int error = errno;
     int user = owner_applies() ? setfsuid((uid_t)-1) : -1;
+    errno = error;
     return user != -1 ? (uid_t)user : geteuid();
 }
 
