@@ -157,6 +157,13 @@ def the_action_reports_addresses_and_lifts_by_hand(web: Host) -> None:
     act(web, "actionunban", "192.0.2.52", bantime="100")
     assert reported(member).keys() - before == {"192.0.2.52"}
 
+    # fail2ban would log a failure as an error, and run the action again.
+    member.cluster.run("allow", member.directory, "--add", "192.0.2.55")
+    web.report("192.0.2.55", expect=1)
+    act(web, "actionban", "192.0.2.55")
+    assert "STILL DROPPED" in unban(web, "198.51.100.99", expect=1)
+    act(web, "actionunban", "198.51.100.99")
+
 
 def enrol(member: Member, line: Host, name: str) -> Host:
     host = Host(member, f"unused-{name}")

@@ -87,6 +87,13 @@ static uint64_t report_refused(const struct courier_tally *tally) {
     return refused;
 }
 
+/* A jail can't know what the owner has allowed or lifted, and fail2ban logs and repeats an action that fails. */
+static bool report_has_failed(const struct invocation *invocation, const struct courier_tally *tally) {
+    uint64_t excused =
+        option_given(invocation, OPTION_JAIL) ? tally->fates[SIGHTING_ALLOWED] + tally->fates[SIGHTING_LIFTED] : 0;
+    return report_refused(tally) > excused || tally->lost > 0 || tally->is_denied;
+}
+
 static void report_print_json(const struct courier_tally *tally) {
     json_t *reasons = json_object();
     for (enum sighting_fate fate = SIGHTING_TAKEN + 1; fate < SIGHTING_FATES; fate++)
@@ -233,7 +240,7 @@ static int report_send(const struct invocation *invocation, bool is_piped) {
     courier_close(&courier);
     if (code != COMMAND_DONE) return code;
     report_print(invocation, &tally);
-    return report_refused(&tally) + tally.lost > 0 || tally.is_denied ? COMMAND_REFUSED : COMMAND_DONE;
+    return report_has_failed(invocation, &tally) ? COMMAND_REFUSED : COMMAND_DONE;
 }
 
 static int report_run(const struct invocation *invocation) {
@@ -272,7 +279,8 @@ const struct command command_report = {
         "`credimus unban` lifts a ban.\n"
         "While the member is away, sightings wait in a spool: " COURIER_SPOOL_OF_ROOT " for root, and otherwise "
         "~/.local/state/credimus/spool. The next report sends them, and so does --flush.\n"
-        "The exit status is 0 if all is reported or spooled, and 1 if a subject or the token is refused.",
+        "The exit status is 0 if all is reported or spooled, and 1 if a subject or the token is refused. "
+        "With --jail, a subject that the owner has allowed or unbanned is no failure.",
     .options = options,
     .arguments_min = 0,
     .arguments_max = COMMAND_ARGUMENTS_MAX,

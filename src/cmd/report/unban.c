@@ -92,7 +92,9 @@ static int unban_print(struct courier *courier, struct slice lines, json_t *answ
     else if (has_lifted && !is_dropped)
         (void)printf("The next ban counts again. To prevent that%s: credimus allow %s--add ADDRESS\n",
                      options_is_url(invocation->arguments[0]) ? ", on the member" : "", unban_directory(invocation));
-    return is_dropped || reply_whole(answer, "refused") > 0 ? COMMAND_REFUSED : COMMAND_DONE;
+    /* fail2ban has asked only for the end of a ban. */
+    bool is_unmet = is_dropped && !option_given(invocation, OPTION_BANTIME);
+    return is_unmet || reply_whole(answer, "refused") > 0 ? COMMAND_REFUSED : COMMAND_DONE;
 }
 
 /* The lines get this moment's time, so that they lift no later ban. fail2ban would repeat an action that fails. */
