@@ -8,6 +8,8 @@
 #include "cmd/terminal/screen.h"
 
 enum { TEXT_BYTES = 256, NAMED_MAX = 8 };
+/* The last rules whose certificates an earlier release can't check. */
+enum { RULES_LAST_FOR_VERIFIERS = RULES_WITNESSES };
 
 static json_int_t rules_in(const json_t *object, const char *field) {
     const json_t *rules = json_object_get(object, field);
@@ -80,7 +82,8 @@ void rules_print_move(const json_t *group, json_int_t rules) {
     (void)printf("\nMoving from rules %lld to %lld can't be undone. It changes:\n", (long long)now, (long long)rules);
     for (json_int_t next = now + 1; next <= rules && next <= RULES_NEWEST; next++)
         (void)printf("  %lld: %s\n", (long long)next, rules_changes[next]);
+    if (now >= RULES_LAST_FOR_VERIFIERS) return;
     (void)printf(
         "Upgrade whatever verifies this group's certificates first: a release without rules %lld refuses the new ones.\n",
-        (long long)rules);
+        (long long)(rules < RULES_LAST_FOR_VERIFIERS ? rules : RULES_LAST_FOR_VERIFIERS));
 }
