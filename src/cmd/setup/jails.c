@@ -1,11 +1,14 @@
 #include "cmd/setup/jails.h"
 
 #include <ctype.h>
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/check.h"
 #include "cmd/client/local.h"
+#include "cmd/setup/fail2ban_socket.h"
 #include "text/scan.h"
 
 #define JAILS_KNOWN "%(known/action)s"
@@ -169,6 +172,14 @@ void jails_print(const json_t *names, enum jail_kind kind) {
     (void)printf("%s\n", lines[kind].after);
 }
 
+/* Only root may call the server, and a busy one would keep `status` waiting. Its socket goes when it ends. */
+static bool jails_are_stopped(const char *folder, json_t *jails) {
+    json_t *names = jails_of_kind(folder, jails, JAIL_REPORTS);
+    bool should_report = json_array_size(names) > 0;
+    json_decref(names);
+    return should_report && access(fail2ban_socket_of(folder).path, F_OK) != 0 && errno == ENOENT;
+}
+
 void jails_print_gaps(void) {
     char folder[CONFIG_PATH_BYTES];
     const char *root = getenv(LOCAL_ROOT_VARIABLE);
@@ -179,5 +190,6 @@ void jails_print_gaps(void) {
         jails_print(names, kind);
         json_decref(names);
     }
+    if (jails_are_stopped(folder, jails)) (void)puts(JAILS_STOPPED);
     json_decref(jails);
 }

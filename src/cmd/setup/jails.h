@@ -16,6 +16,8 @@
 #define JAILS_OPTION "action_credimus"
 #define JAILS_ACTION "credimus-setup"
 
+#define JAILS_STOPPED "fail2ban is stopped, so nothing is reported until: systemctl enable --now fail2ban"
+
 enum jail_kind {
     JAIL_REPORTS,
     JAIL_SILENT,  /* it should report, and does not */

@@ -273,7 +273,7 @@ static int reporting_activate(struct reporting_change *change, const json_t *jai
     json_decref(running);
     STEP(code);
     if (!is_active) {
-        reporting->gap = "fail2ban is stopped, so nothing is reported until: systemctl enable --now fail2ban";
+        reporting->gap = JAILS_STOPPED;
         return COMMAND_DONE;
     }
     reporting_find_jail(change, reporting);
