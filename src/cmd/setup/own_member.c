@@ -3,6 +3,7 @@
 #include <ctype.h>
 #include <dirent.h>
 #include <errno.h>
+#include <netdb.h>
 #include <netinet/in.h>
 #include <stdlib.h>
 #include <sys/socket.h>
@@ -128,6 +129,18 @@ static int own_member_check_port(const struct site *site, unsigned port) {
                        "port %u is in use here; give the address another port, as in HOST:7200", port);
 }
 
+/* The name goes into the certificate and into every line. It is no error, since only others need to know it. */
+static void own_member_doubt_name(const struct site *site, const char *host) {
+    struct addrinfo *found;
+    if (site->root[0] != '\0') return;
+    if (getaddrinfo(host, NULL, NULL, &found) == 0)
+        freeaddrinfo(found);
+    else
+        (void)printf(
+            "warning: this machine finds no address for %s; if that is mistyped, start over with `credimus setup undo member`\n",
+            host);
+}
+
 int own_member_create(struct site *site, struct own_member *member, const char *address, bool is_hidden) {
     char listen[32], api[32];
     struct own_address own = {0};
@@ -146,6 +159,7 @@ int own_member_create(struct site *site, struct own_member *member, const char *
                    is_hidden ? WORDS(directory, "--listen", listen, "--api", api, "--no-address")
                              : WORDS(directory, "--listen", listen, "--api", api, "--address", own.whole)));
     (void)printf("made the member %s in %s\n", member->name, directory);
+    own_member_doubt_name(site, own.host);
     return COMMAND_DONE;
 }
 
@@ -205,12 +219,18 @@ static int own_member_check_address(const struct site *site, const struct own_me
         member->name, api.host);
 }
 
+static void own_member_print_backup(const struct site *site, const struct own_member *member) {
+    const struct site_path file = site_path(site, "/var/backups/credimus/%s.tar", member->name);
+    (void)printf("it is backed up daily to %s; copy that to another machine\n", file.text);
+    if (!site_has(file.text))
+        (void)printf("the first backup comes within half an hour, or with: systemctl start credimus-backup@%s\n",
+                     member->name);
+}
+
 int own_member_enable(struct site *site, const struct own_member *member) {
     STEP(site_systemctl(site, WORDS("enable", "--now", member->unit)));
     STEP(site_systemctl(site, WORDS("enable", "--now", member->timer)));
-    if (site->root[0] == '\0')
-        (void)printf("it is backed up daily to /var/backups/credimus/%s.tar; copy that to another machine\n",
-                     member->name);
+    if (site->root[0] == '\0') own_member_print_backup(site, member);
     return host_spare_members(site);
 }
 
@@ -341,6 +361,8 @@ static int own_member_set_up(struct site *site, void *work) {
     if (options_duration(lifetime, &lifetime_us) != STATUS_OK)
         return command_misuse(invocation, OPTIONS_DURATION_REFUSAL, "expires", lifetime);
     STEP(own_member_choose(site, address, member));
+    /* A slip is refused before the owner has read through the question. */
+    if (!own_member_has(member, KEY_FILE)) STEP(own_member_take_address(site, address, &(struct own_address){0}));
     bool is_given = option_given(invocation, OPTION_PUBLIC_LISTS);
     bool is_agreed = !is_given && !own_member_has_offered(member) && public_lists_are_wanted(site, member);
     if (is_given || is_agreed) STEP(public_lists_check(site, member, is_given));
