@@ -128,6 +128,9 @@ def the_owners_word_is_named(site: Site) -> None:
         says(root, rf"the member objects:\n +{IN_FEED} until .*credimus unblock --undo ADDRESS", "status")
     paste(site.member, said, "To let it be blocked again: ")
     assert "objects" not in run(site.member, "status")
+    assert "write --add 203.0.113.64/28" in run(site.member, "allow", "203.0.113.64/28", expect=1)
+    for what, named in (("token", "shop7"), ("source", "feed"), ("member", "epoch 0")):
+        assert named in run(site.member, what, "list")
     run(site.member, "allow", "--add", "203.0.113.64/28", "--for", "1d")
     says(site.host, r"not blocked.*allow list as 203.0.113.64/28 \(added by hand\), until", "why", IN_FEED)
 

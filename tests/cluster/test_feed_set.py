@@ -128,6 +128,7 @@ def a_bad_day_changes_nothing(cluster: Calendar) -> None:
         assert owner.shown()["a"]["state"] == "failing" and words in owner.shown()["a"]["failure"]
     status = cluster.run("status", owner.member.directory)
     assert "failing, its last good copy counts" in status and "the same as c" in status, status
+    assert "from any 2 of " in status, status
     assert owner.stale() == []
     owner.wait(4 * HOUR + 60)
     owner.run()

@@ -43,6 +43,7 @@ const struct local_machine *local_machine(void);
 member_finder local_find_member, local_find_member_or_host;
 
 /* For a command's help. */
-#define LOCAL_HELP "On a machine that `credimus setup` has made a member or a host, MEMBER_DIR may be left out."
+#define LOCAL_HELP        "On a machine that `credimus setup` has made a member or a host, MEMBER_DIR may be left out."
+#define LOCAL_MEMBER_HELP "On the member's own machine, MEMBER_DIR may be left out."
 
 #endif

@@ -7,6 +7,7 @@
 #include "base/size.h"
 #include "cmd/client/client.h"
 #include "cmd/client/evidence.h"
+#include "cmd/client/local.h"
 #include "cmd/client/rules.h"
 #include "cmd/command.h"
 #include "cmd/group/moving.h"
@@ -359,10 +360,12 @@ const struct command command_member_list = {
     .name = "member list",
     .arguments = "MEMBER_DIR",
     .help = "Show the current members and any proposed changes",
+    .more = LOCAL_MEMBER_HELP,
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
     .remote = true,
+    .find_member = local_find_member,
     .run = run_list,
 };
 

@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "client/connection.h"
+#include "cmd/client/local.h"
 #include "cmd/operate/audit_reader.h"
 #include "cmd/options.h"
 #include "cmd/terminal/output.h"
@@ -447,9 +448,10 @@ const struct command command_token_list = {
     .name = "token list",
     .arguments = "MEMBER_DIR",
     .help = "List a member's API tokens, and when each was last used",
-    .more = "The last use comes from the audit log, and is exact to an hour.",
+    .more = "The last use comes from the audit log, and is exact to an hour. " LOCAL_MEMBER_HELP,
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
+    .find_member = local_find_member,
     .run = token_run_list,
 };

@@ -67,7 +67,8 @@ static void traffic_print_source(const json_t *source) {
     if (strcmp(token, "valid") != 0) (void)printf(", token %s", screen_name(token));
     (void)putchar('\n');
     if (strcmp(reply_text(source, "kind", ""), "import") != 0 && reply_text(source, "origin", NULL) != NULL)
-        (void)printf("  from %s\n", screen_cleaned(reply_text(source, "origin", ""), text, sizeof text));
+        (void)printf("  from %s%s\n", json_array_size(json_object_get(source, "lists")) > 1 ? "any " : "",
+                     screen_cleaned(reply_text(source, "origin", ""), text, sizeof text));
     if (reply_text(source, "failure", NULL) != NULL &&
         reply_whole(source, "last_failure_us") >= reply_whole(source, "last_success_us") &&
         strcmp(reply_text(source, "state", ""), "ok") != 0)

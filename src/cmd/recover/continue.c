@@ -278,10 +278,12 @@ static void continue_print(const struct continuing *c, bool is_installed) {
     if (c->carries) (void)printf("What this member accepted after that height is submitted again when it starts.\n");
     if (genesis_count(heir) > 1)
         (void)printf("The other members run the same command, and must get the same fingerprint.\n");
+    char start[DIRECTORY_COMMAND_BYTES];
+    directory_start_command(directory, false, start);
     (void)printf(
         "This member's hosts follow by themselves. Whoever else follows or verifies the list needs the new %s/" GENESIS_FILE
-        ".\nStart the member: credimus start %s\n",
-        directory, directory);
+        ".\nStart the member: %s\n",
+        directory, start);
 }
 
 static int continue_group(struct continuing *c) {

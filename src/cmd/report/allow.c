@@ -9,6 +9,7 @@
 #include "cmd/report/allow_view.h"
 #include "cmd/terminal/screen.h"
 #include "codec/utf8.h"
+#include "home/owner.h"
 #include "import/allowed.h"
 #include "import/secrets.h"
 #include "text/scan.h"
@@ -103,11 +104,21 @@ static int allow_store(const struct invocation *invocation, struct allowlist *li
     return COMMAND_DONE;
 }
 
+static int allow_take_file(const struct invocation *invocation, const char *path, struct allowlist *list) {
+    struct subject subject;
+    subject_of(slice_of_text(path), &subject);
+    if ((subject.kind == SUBJECT_ADDRESS || subject.kind == SUBJECT_NETWORK) &&
+        OWNER_CALL(path, access(path, F_OK)) != 0)
+        return command_refuse(invocation, status_name(STATUS_NOT_FOUND),
+                              "%s: No such file or directory; to allow that address, write --add %s", path, path);
+    return allow_fetch(invocation, path, list);
+}
+
 static int allow_replace(const struct invocation *invocation) {
     struct allowlist list = {0};
     int code = COMMAND_DONE;
     for (uint32_t i = 1; i < invocation->arguments_count && code == COMMAND_DONE; i++)
-        code = allow_fetch(invocation, invocation->arguments[i], &list);
+        code = allow_take_file(invocation, invocation->arguments[i], &list);
     if (code == COMMAND_DONE) code = allow_store(invocation, &list);
     allowlist_free(&list);
     return code;
@@ -395,8 +406,8 @@ const struct command command_allow = {
     .help = "Set what this member's hosts never block or report",
     .more =
         "A change works at once on the member and on all hosts that follow its own list, whatever the group lists. "
-        "It also takes back what hosts have reported. Other members are not affected; `credimus unblock` speaks to them. "
-        "On the member's own machine, MEMBER_DIR may be left out.\n"
+        "It also takes back what hosts have reported. Other members are not affected; `credimus unblock` speaks to them. " LOCAL_MEMBER_HELP
+        "\n"
         "An ENTRY is one line of an allow list, a host name or a URL. Adding it again replaces its end. "
         "A network wider than /8, or /16 in IPv6, needs --for.\n"
         "A host name covers its addresses and its domain, and is resolved again every minute. "

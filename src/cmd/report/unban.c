@@ -108,8 +108,11 @@ static int unban_keep(struct courier *courier, struct slice lines, const char *w
     if (option_given(invocation, OPTION_BANTIME)) return COMMAND_DONE;
     return command_refuse(
         invocation, status_name(STATUS_UNAVAILABLE),
-        "nothing is lifted yet: %s. The unban waits in the spool for `credimus report --flush`, which a host's timer runs every minute",
-        why);
+        "nothing is lifted yet: %s. The unban waits in the spool for `credimus report --flush`, which a host's timer runs every minute%s",
+        why,
+        invocation->is_local && local_machine()->is_host
+            ? ". Meanwhile, `credimus why ADDRESS` says how to free it on this host"
+            : "");
 }
 
 static int unban_send(struct courier *courier, struct slice lines) {
