@@ -18,10 +18,11 @@ def has_certified(host: Machine, source: str) -> bool:
 
 
 def drop_the_partner(alpha: Machine, hosts: list[Machine]) -> None:
-    alpha.must(
+    said = alpha.must(
         f"systemctl stop credimus@alpha; credimus group continue {alpha.directory} --without beta; "
         "systemctl start credimus@alpha"
     )
+    assert "Start the member: systemctl " in said, said
     began = time.monotonic()
     hosts[-1].ban(LATER)
     Cluster.wait_until(lambda: all(has_certified(host, LATER) for host in hosts), "all are in the successor", 60)

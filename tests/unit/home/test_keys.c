@@ -5,7 +5,13 @@
 #include <stdint.h>
 
 #include <cmocka.h>
+#include <errno.h>
 #include <fcntl.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
 
 #include "folder.h"
 #include "home/keys.h"
@@ -240,6 +246,32 @@ static void reading_stops_at_the_capacity_and_at_what_is_no_file(void **state) {
     folder_delete(&folder);
 }
 
+/* As the units of root's do. */
+static bool keys_forbid_setfsuid(void) {
+    struct sock_filter steps[] = {
+        BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr)),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_setfsuid, 0, 1),
+        BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | EPERM),
+        BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
+    };
+    const struct sock_fprog filter = {sizeof steps / sizeof *steps, steps};
+    return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 && prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter) == 0;
+}
+
+static void missing_file_is_not_found_in_a_services_sandbox(void **state) {
+    struct folder folder = folder_new();
+    struct config_detail detail;
+    int file, ending;
+    (void)state;
+    pid_t child = fork();
+    if (child == 0 && !keys_forbid_setfsuid()) _exit(STATUS_UNAVAILABLE);
+    if (child == 0) _exit((int)file_open(folder_file(&folder, "none"), false, &file, &detail));
+    assert_int_equal(waitpid(child, &ending, 0), child);
+    folder_delete(&folder);
+    if (WEXITSTATUS(ending) == STATUS_UNAVAILABLE) skip();
+    assert_int_equal(WEXITSTATUS(ending), STATUS_NOT_FOUND);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(new_key_reads_back_as_the_same),
@@ -253,6 +285,7 @@ int main(void) {
         cmocka_unit_test(destroyed_secret_stays_under_its_other_name),
         cmocka_unit_test(token_reads_back_and_differs_each_time),
         cmocka_unit_test(reading_stops_at_the_capacity_and_at_what_is_no_file),
+        cmocka_unit_test(missing_file_is_not_found_in_a_services_sandbox),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
