@@ -60,7 +60,7 @@ function influenceRow(who, list) {
 const influenceCards = () => (group.members[0]?.lists ?? []).map(({ topic }) => card(`influence-${topic}`, `Influence on ${topic}`,
   table(['Member', 'Held back', 'Holes', 'Resting entries', 'Covers', 'Room taken'],
     group.members.flatMap((who) => (who.lists ?? []).filter((list) => list.topic === topic).map((list) => influenceRow(who, list)))),
-  hint('Holes are cut out of listed networks and domains. Resting entries need other members’ covers. The bars show each member’s budget for them.')));
+  hint('Holes are what exceptions cut out of listed networks and domains. Resting entries need other members’ covers. The bars show each member’s budget for them.')));
 
 function membersSummary() {
   const { status, members, quorum } = group;

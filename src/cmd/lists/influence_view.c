@@ -60,6 +60,7 @@ void influence_view_print(const json_t *members) {
         has_printed = true;
     }
     if (has_printed)
-        (void)puts("\nHOLES are cut out of listed networks and domains. RESTING entries need other members' covers.\n"
-                   "Each shows how much of the member's budget for them is used.");
+        (void)puts(
+            "\nHOLES are what exceptions cut out of listed networks and domains. RESTING entries need other members' covers.\n"
+            "Each shows how much of the member's budget for them is used.");
 }
