@@ -115,6 +115,12 @@ def a_file_or_an_agent_signs(publisher: Publisher, locked: str) -> None:
     assert downloads(publisher, keyring=before[publisher.folder / KEYRING]), "the old key is enough while both sign"
 
 
+def a_subkey_tells_its_end(publisher: Publisher) -> None:
+    key = publisher.new_key("offline", kind="ed25519 cert never")
+    publisher.gpg("--quick-add-key", key, "ed25519", "sign", "20990101T120000")
+    assert f"{key}, which expires on 2099-01-01" in publisher.must(*publisher.command(keys=(publisher.key, key)))
+
+
 def main() -> None:
     if not all(map(shutil.which, ("apt-ftparchive", "gpg", "gpg-agent"))):
         print("skipped: needs apt-ftparchive and gpg (scripts/install-deps publish)")
@@ -126,6 +132,7 @@ def main() -> None:
         versions_keep_their_bytes(publisher)
         a_bad_key_builds_nothing(publisher, locked)
         a_file_or_an_agent_signs(publisher, locked)
+        a_subkey_tells_its_end(publisher)
 
 
 main()
