@@ -20,7 +20,7 @@ enum {
     SIGHTINGS_BUCKETS_FIRST = 1024,
     SIGHTINGS_SWEEP_PORTIONS = 32,
     SIGHTINGS_RETRY_S = 5,
-    /* The time of a host's last request is stored at most this often, since that costs two pages and a sync. */
+    /* A request that brings nothing new costs a sync at most this often. */
     SIGHTINGS_SUCCESS_EVERY_S = 600,
     /* A host without sightings is forgotten at the first start after this. */
     SIGHTINGS_HOST_KEPT_S = 400 * 86400,
@@ -38,6 +38,7 @@ enum sightings_statement {
     SIGHTINGS_READ_HOSTS,
     SIGHTINGS_READ,
     SIGHTINGS_PUT_HOST,
+    SIGHTINGS_REDATE_HOST,
     SIGHTINGS_PUT,
     SIGHTINGS_END_HOST,
     SIGHTINGS_DELETE,
@@ -77,7 +78,8 @@ static const struct sidecar_layout sightings_layout = {
         [SIGHTINGS_READ_HOSTS] = "SELECT id, name, success FROM hosts ORDER BY id",
         [SIGHTINGS_READ] =
             "SELECT id, host, topic, subject, until, since, seen_us, step, step_end, jail, address FROM bans",
-        [SIGHTINGS_PUT_HOST] = "REPLACE INTO hosts VALUES (nullif(?1, 0), ?8, ?2)",
+        [SIGHTINGS_PUT_HOST] = "REPLACE INTO hosts VALUES (NULL, ?8, ?2)",
+        [SIGHTINGS_REDATE_HOST] = "UPDATE hosts SET success = ?2 WHERE id = ?1",
         [SIGHTINGS_PUT] = "REPLACE INTO bans VALUES (nullif(?1, 0), ?2, ?8, ?9, ?3, ?4, ?5, ?6, ?7, ?10, ?11)",
         [SIGHTINGS_END_HOST] = "UPDATE bans SET until = 0, seen_us = 0, step = 0, step_end = 0 WHERE host = ?1",
         [SIGHTINGS_DELETE] = "DELETE FROM bans WHERE id = ?1",
@@ -352,7 +354,10 @@ static void sightings_store(struct sightings *record, const struct sighted *sigh
 
 static void sightings_store_host(struct sightings *record, struct sighting_host *host) {
     const struct sightings_values values = {{(uint64_t)host->row, host->success_s}, {slice_of_text(host->name)}};
-    host->row = sightings_write(record, SIGHTINGS_PUT_HOST, &values);
+    if (host->row == 0)
+        host->row = sightings_write(record, SIGHTINGS_PUT_HOST, &values);
+    else
+        (void)sightings_write(record, SIGHTINGS_REDATE_HOST, &values);
     host->stored_success_s = host->success_s;
 }
 
@@ -595,7 +600,8 @@ struct sighting_host *sightings_host(struct sightings *record, const char *name)
 
 void sightings_note_success(struct sightings *record, struct sighting_host *host, uint64_t now_s) {
     host->success_s = now_s;
-    if (now_s - host->stored_success_s >= SIGHTINGS_SUCCESS_EVERY_S) sightings_store_host(record, host);
+    if (now_s - host->stored_success_s >= (record->table.is_dirty ? 1 : SIGHTINGS_SUCCESS_EVERY_S))
+        sightings_store_host(record, host);
 }
 
 /* Bans. */
