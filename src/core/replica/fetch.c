@@ -19,6 +19,8 @@ enum { WANT_KINDS = 2, WANT_TURNS = 2 };
 #define WINDOW_BYTES_MAX (HELD_LANE_BYTES_MAX / 2)
 /* A peer can't make us wait longer for it by being slow. */
 #define PACE_MAX_US UINT64_C(2000000)
+/* A peer that is passed over can't show that it is quick again, so its lag is forgotten. */
+#define LAG_KEPT_US UINT64_C(60000000)
 
 uint32_t replica_want_row(uint32_t members) { return FETCH_WINDOW + members + WANT_KINDS; }
 
@@ -172,13 +174,26 @@ static void fetch_smooth(uint64_t *usual_us, uint64_t taken_us) {
     *usual_us = taken_us > *usual_us ? taken_us : *usual_us - (*usual_us - taken_us) / 4;
 }
 
+static uint64_t fetch_lag_us(const struct replica *r, uint32_t peer) {
+    return r->now.mono_us < r->peers[peer].lag_noted_us + LAG_KEPT_US ? r->peers[peer].lag_us : 0;
+}
+
+/* Only for a batch that the peer has promised, or a liar could make it look slow by withholding one of its own. */
+static void fetch_note_lag(struct replica *r, const struct want *want) {
+    struct peer_state *peer = &r->peers[want->first_asked];
+    if (!want->was_promised) return;
+    peer->lag_us = fetch_lag_us(r, want->first_asked);
+    fetch_smooth(&peer->lag_us, r->now.mono_us - want->first_asked_us);
+    peer->lag_noted_us = r->now.mono_us;
+}
+
 void replica_answered(struct replica *r, uint32_t from, const struct tip *tip, size_t bytes) {
     const struct want *want = find_want(r, &(struct tip){.member = tip->member, .seq = tip->seq});
     if (want == NULL || want->attempts == 0) want = find_want(r, tip);
     if (want == NULL || want->attempts == 0 || (from != want->asked && from != want->first_asked)) return;
     uint64_t taken_us = r->now.mono_us - (from == want->asked ? want->asked_us : want->first_asked_us);
     fetch_smooth(&r->peers[from].pace_us, num_min_u64(taken_us, PACE_MAX_US));
-    fetch_smooth(&r->peers[want->first_asked].lag_us, r->now.mono_us - want->first_asked_us);
+    fetch_note_lag(r, want);
     uint64_t most = num_min_u64(FETCH_WINDOW, num_max_u64(WINDOW_BYTES_MAX / (bytes + 1), 2));
     r->peers[tip->member].window =
         (uint32_t)num_min_u64(fetch_window_of(r, tip->member) + (want->attempts == 1), most);
@@ -202,7 +217,7 @@ static bool may_hold(const struct replica *r, uint32_t peer, const struct tip *t
 }
 
 static bool fetch_is_much_quicker(const struct replica *r, uint32_t peer, uint32_t than) {
-    return 2 * r->peers[peer].lag_us + r->delta_us / 2 < r->peers[than].lag_us;
+    return 2 * fetch_lag_us(r, peer) + r->delta_us / 2 < fetch_lag_us(r, than);
 }
 
 /* The next peer after the one last asked, or MEMBERS_MAX. For the first attempt, a much quicker one goes before it. */
@@ -229,6 +244,7 @@ static void fetch_request(struct replica *r, struct want *want) {
     uint32_t peer = whom_to_ask(r, want);
     if (want->attempts++ == 0) {
         want->first_asked = peer;
+        want->was_promised = hash_is_zero(&want->tip.hash) && may_hold(r, peer, &want->tip);
         want->first_asked_us = r->now.mono_us;
     }
     want->asked = peer;

@@ -100,6 +100,7 @@ struct want {
     uint32_t attempts;
     uint32_t asked; /* last peer asked */
     uint32_t first_asked;
+    bool was_promised; /* that peer had claimed it, and any version will do */
     uint64_t asked_us;
     uint64_t first_asked_us;
 };
@@ -158,8 +159,9 @@ struct peer_state {
     int64_t allowance;      /* bytes we may send it (reply.c); negative: debt */
     uint64_t allowance_us;  /* last refill; 0: never */
     struct serve_queue requests;
-    uint64_t pace_us;         /* how long it takes to answer a request for a batch, smoothed; 0: unknown */
-    uint64_t lag_us;          /* how long a batch takes, from anybody, if this peer is asked first; smoothed alike */
+    uint64_t pace_us; /* how long it takes to answer a request for a batch, smoothed; 0: unknown */
+    uint64_t lag_us;  /* how long a batch takes, from anybody, if this peer is asked first; smoothed alike */
+    uint64_t lag_noted_us;
     uint32_t window;          /* how far its lane is fetched ahead; 0: FETCH_WINDOW_FIRST */
     struct member_set missed; /* peers it reports not hearing (relay.c) */
     uint64_t missed_until_us; /* report's expiry */

@@ -118,6 +118,20 @@ static void a_peer_that_claims_batches_and_sends_none_does_not_set_the_pace(void
     cluster_free(cluster);
 }
 
+static void a_peer_is_not_blamed_for_a_batch_that_it_never_claimed(void **state) {
+    (void)state;
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct replica *fetcher = cluster->nodes[3].replica;
+    const struct tip withheld = {.member = 0, .seq = cluster_lane(cluster, 3, 0).tip.seq + 1};
+    cluster_crash(cluster, 0);
+    replica_want(fetcher, &withheld, WANTED_BY_ACK, 0);
+    cluster_run(cluster, 500000);
+    assert_true(replica_asked_for(fetcher, &withheld));
+    for (uint32_t peer = 0; peer < 3; peer++) replica_answered(fetcher, peer, &withheld, 1);
+    for (uint32_t peer = 0; peer < 3; peer++) assert_int_equal(fetcher->peers[peer].lag_us, 0);
+    cluster_free(cluster);
+}
+
 static void large_batches_are_served_one_a_turn_and_a_repeated_request_once(void **state) {
     (void)state;
     enum { BATCHES = 3 };
@@ -435,6 +449,7 @@ int main(void) {
         cmocka_unit_test(much_told_while_a_member_catches_up_then_each_batch_is_asked_for_once),
         cmocka_unit_test(slow_peers_are_not_asked_again_and_again),
         cmocka_unit_test(a_peer_that_claims_batches_and_sends_none_does_not_set_the_pace),
+        cmocka_unit_test(a_peer_is_not_blamed_for_a_batch_that_it_never_claimed),
         cmocka_unit_test(large_batches_are_served_one_a_turn_and_a_repeated_request_once),
         cmocka_unit_test(one_finalization_covers_more_heights_than_a_range_then_still_caught_up),
         cmocka_unit_test(caught_up_member_then_others_can_catch_up_from_it),
