@@ -12,7 +12,9 @@ import threading
 import time
 from pathlib import Path
 
+import clocks
 from cluster import Cluster, Member
+from following import certificate
 from hosts import ROOT, Host, reported
 
 HOUR, DAY = 3600, 86400
@@ -258,6 +260,25 @@ def an_unban_needs_no_group() -> None:
         assert reported(member) == {}
 
 
+def an_unban_does_not_wait_for_a_late_end() -> None:
+    """The member forgets a sighting at its end, unless it is on the ladder."""
+    with clocks.FastForward() as cluster:
+        member = cluster.members[0]
+        web = Host(member, "web", role="report,own")
+        for address, length in (("192.0.2.1", "auto"), ("192.0.2.2", HOUR)):
+            web.post(address, f"?for={length}")
+            reported(member)
+            cluster.skip(HOUR - 60)
+            web.post(address.replace("192.0.2.", "198.51.100."))
+            reported(member)
+            cluster.skip(61)
+            assert address.encode() in certificate(member)
+            height = member.status()["height"]
+            member.post("/v1/topics/threats/unbans", address, kind="text/plain")
+            reported(member)
+            assert member.status()["height"] > height and address.encode() not in certificate(member)
+
+
 def main() -> None:
     with Cluster(1, engine="native") as cluster:
         member = cluster.members[0]
@@ -269,6 +290,8 @@ def main() -> None:
         a_host_is_bounded(member)
         an_older_member_still_gets_bans(web)
     an_unban_needs_no_group()
+    if clocks.library():
+        an_unban_does_not_wait_for_a_late_end()
 
 
 if __name__ == "__main__":

@@ -63,6 +63,12 @@ static uint64_t telling_wanted_end_us(const struct telling_round *round, const s
     return num_min_u64(until_s, (now_us + lifetime_us) / 1000000) * 1000000;
 }
 
+/* A report that has ended stays in the list during its grace (machine/grace.c). An unban does not wait for that. */
+static bool telling_is_lifted(const struct telling_round *round, const struct item_subject *name) {
+    const struct lift *lift = sightings_find_lift(round->fleet->record, name, NULL);
+    return lift != NULL && !lift->is_overtaken;
+}
+
 /* False if the state needs no correction. `id` is the subject's. */
 static bool telling_correct(const struct telling_round *round, const struct sighted *sighted,
                             const struct topic_terms *terms, const struct question_id *id, struct item *ret_item) {
@@ -78,7 +84,8 @@ static bool telling_correct(const struct telling_round *round, const struct sigh
         ret_item->retract.question = *id;
         ret_item->retract.subject = sighted_name(sighted);
         ret_item->retract.observation = observation;
-        return end_us > now_us && !PLANTED_BUG(TAKING_BACK_NOT_RETRACTED);
+        bool stands = end_us > now_us || (end_us > 0 && telling_is_lifted(round, &ret_item->retract.subject));
+        return stands && !PLANTED_BUG(TAKING_BACK_NOT_RETRACTED);
     }
     bool is_short = end_us + (wanted_us - now_us) / TELLING_RENEWAL_PARTS < wanted_us;
     bool can_carry_end = round->has_ends && wanted_us == sighted_until_s(sighted) * 1000000;
