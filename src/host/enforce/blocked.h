@@ -50,7 +50,8 @@ void blocked_commit(struct blocked *blocked);
 struct blocked_changes blocked_take(struct blocked *blocked);
 /* The same for a consumer in which a ban must not wait behind a large change. It has all changes of single addresses and /64s,
  * and about `count` others, which take turns. Pieces that overlap come together, so each address is blocked as it was or as it
- * should be. Empty only if nothing is left. Not for an outlet that has `see` (checked). */
+ * should be, and one within a changing network waits for its turn.
+ * Empty only if nothing is left. Not for an outlet that has `see` (checked). */
 struct blocked_changes blocked_take_portion(struct blocked *blocked, size_t count);
 /* The consumer's state is unknown: the changes start again from nothing, */
 void blocked_restate(struct blocked *blocked);
