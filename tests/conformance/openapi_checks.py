@@ -41,6 +41,8 @@ def is_unusual_value(case: Case, detail: str) -> bool:
         return not re.fullmatch("[ -~]+", case.body[found[1]])
     if found := re.match("(at|since|until): expected an RFC 3339 time from 1970 on", detail):
         return case.query[found[1]] < "1970-01-02"  # in any zone
+    if detail.startswith("give one subject"):
+        return case.body.isspace() or len(case.body.encode()) > 4096
     if detail.startswith("a content is named by"):
         return not re.fullmatch("[0-9]-(0|[1-9][0-9]{0,17})-[0-9]", case.path_parameters["report"])
     return detail == "this is no token's name" and not unquote(case.path_parameters["host"]).isascii()
