@@ -166,7 +166,7 @@ static enum status take_leftover(struct replica *r, uint32_t from, const struct 
         storage->persist_batch(storage->context, r->header, &tip->hash, frame->batch.header, frame->batch.body,
                                frame->batch.contents);
         replica_defer_write(r);
-        replica_resubmit_note(r, &tip->hash);
+        replica_resubmit_note(r, tip);
     }
     r->out->type = FRAME_ACK;
     r->out->ack.count = 1;
@@ -267,7 +267,7 @@ static bool is_of_key(const struct replica *r, uint32_t member, uint64_t seq) {
 /* The items may still need resubmitting. A peer's batch is returned only if its key is current. */
 static enum status restore_leftover(struct replica *r, const struct tip *tip) {
     if (tip->member == r->self)
-        replica_resubmit_note(r, &tip->hash);
+        replica_resubmit_note(r, tip);
     else if (is_of_key(r, tip->member, tip->seq))
         replica_left_over(r, tip);
     return STATUS_OK;

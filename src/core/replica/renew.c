@@ -202,7 +202,7 @@ static void keep_held(struct replica *r) {
         if (held->header == NULL) continue;
         storage->persist_batch(storage->context, held->header, &held->hash, held->header_bytes, held->body,
                                held->contents);
-        replica_resubmit_note(r, &held->hash);
+        replica_resubmit_note(r, &(struct tip){r->self, held->header->seq, held->hash});
     }
 }
 

@@ -9,13 +9,18 @@
 #include "machine/topic_reads.h"
 #include "replica/state.h"
 
-void replica_resubmit_note(struct replica *r, const struct hash *batch) {
+static void abandoned_drop_oldest(struct abandoned *abandoned) {
+    memmove(abandoned->tips, abandoned->tips + 1, --abandoned->count * sizeof *abandoned->tips);
+}
+
+void replica_resubmit_note(struct replica *r, const struct tip *batch) {
     struct abandoned *abandoned = &r->abandoned;
-    if (abandoned->count == LANE_OUTSTANDING_MAX) {
-        abandoned->first = (abandoned->first + 1) % LANE_OUTSTANDING_MAX;
-        abandoned->count--;
-    }
-    abandoned->hashes[(abandoned->first + abandoned->count++) % LANE_OUTSTANDING_MAX] = *batch;
+    for (uint32_t i = 0; i < abandoned->count; i++)
+        if (hash_equal(&abandoned->tips[i].hash, &batch->hash)) return;
+    if (abandoned->count == LANE_OUTSTANDING_MAX) abandoned_drop_oldest(abandoned);
+    uint32_t at = abandoned->count++;
+    for (; at > 0 && abandoned->tips[at - 1].seq > batch->seq; at--) abandoned->tips[at] = abandoned->tips[at - 1];
+    abandoned->tips[at] = *batch;
 }
 
 void replica_resubmit_collect(struct replica *r) {
@@ -25,7 +30,7 @@ void replica_resubmit_collect(struct replica *r) {
     r->abandoned.said_us = machine_time_us(r->machine);
     r->abandoned.is_overtaken = false;
     for (uint64_t seq = lane->base.seq + 1; lane->tip != NULL && seq <= lane->tip->seq; seq++)
-        replica_resubmit_note(r, &lane_ancestor(lane->tip, seq)->hash);
+        replica_resubmit_note(r, &(struct tip){r->self, seq, lane_ancestor(lane->tip, seq)->hash});
 }
 
 /* Heights that a busy group may add while a heartbeat is in transit. */
@@ -174,6 +179,11 @@ static bool is_up_to_date(const struct replica *r) {
     return r->queue_count == 0 && ahead <= r->heads - r->quorum;
 }
 
+/* A member that replays an old renewal may have batches on hold from the life that it began, which only look abandoned. */
+static bool resubmit_is_in_lane(const struct replica *r, const struct tip *tip) {
+    return !lanes_skipped(&r->lanes, r->self, tip->seq) && lanes_holds(&r->lanes, r->self, tip->seq, &tip->hash);
+}
+
 bool replica_is_resubmitting(const struct replica *r) { return r->abandoned.count > 0; }
 
 void replica_resubmit(struct replica *r) {
@@ -182,14 +192,14 @@ void replica_resubmit(struct replica *r) {
     while (abandoned->count > 0 && replica_may_write(r) &&
            lanes_outstanding(&r->lanes, r->self) < LANE_OUTSTANDING_MAX / 2) {
         struct slice header, body, contents;
-        const struct hash *hash = &abandoned->hashes[abandoned->first];
-        enum status read = r->ports.storage.read_batch(r->ports.storage.context, hash, &header, &body, &contents);
+        const struct tip tip = abandoned->tips[0];
+        enum status read =
+            r->ports.storage.read_batch(r->ports.storage.context, &tip.hash, &header, &body, &contents);
         if (read == STATUS_CORRUPT) return; /* until it is mended (heal.c) */
-        abandoned->first = (abandoned->first + 1) % LANE_OUTSTANDING_MAX;
-        abandoned->count--;
-        if (read != STATUS_OK) continue;
+        abandoned_drop_oldest(abandoned);
+        if (read != STATUS_OK || resubmit_is_in_lane(r, &tip)) continue;
         say_again(r, header, body, contents);
-        r->ports.storage.persist_resubmitted(r->ports.storage.context, hash);
+        r->ports.storage.persist_resubmitted(r->ports.storage.context, &tip.hash);
         replica_defer_write(r);
     }
 }

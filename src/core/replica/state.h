@@ -194,10 +194,9 @@ struct lag {
 
 /* Batches that this member's lane abandoned when it restarted; their items are resubmitted. */
 struct abandoned {
-    uint32_t first;
     uint32_t count;
-    struct hash hashes[LANE_OUTSTANDING_MAX];
-    uint64_t first_epoch; /* of this member at its place; older batches are a predecessor's */
+    struct tip tips[LANE_OUTSTANDING_MAX]; /* ascending by seq */
+    uint64_t first_epoch;                  /* of this member at its place; older batches are a predecessor's */
     /* What tells a resubmitted report from one that a client has submitted since. */
     uint64_t ended_from; /* the first seq of the life that ended while this process ran; 0: none */
     uint64_t said_seq;   /* the last batch that went ahead of the queue */
@@ -459,10 +458,10 @@ const struct roster *replica_roster_of(const struct replica *r, uint64_t epoch);
 /* The predicted status of an item that is about to be sent again, if it is too late for good; otherwise STATUS_OK.
  * Execution judges all else, since a topic or room may come back, and a question may be in flight. */
 enum status replica_moot(enum status predicted);
-/* Records this member's unexecuted batches, oldest first, before its lane restarts. */
+/* Records this member's unexecuted batches before its lane restarts. */
 void replica_resubmit_collect(struct replica *r);
-/* Records one abandoned batch. */
-void replica_resubmit_note(struct replica *r, const struct hash *batch);
+/* Records a batch that may be abandoned. They can come in any order, and more than once. */
+void replica_resubmit_note(struct replica *r, const struct tip *batch);
 /* Resubmits the recorded batches once the lane is writable. */
 void replica_resubmit(struct replica *r);
 /* A block has executed our batches from this one on. */

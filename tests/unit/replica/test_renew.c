@@ -243,6 +243,74 @@ static void a_report_that_a_sleeper_returns_does_not_overrule_a_newer_one(void *
     }
 }
 
+/* The newest batch of member 1, as a peer would return it. */
+static struct parcel renew_test_copy_newest(struct test_cluster *cluster) {
+    const struct replica_storage storage = cluster_ports(&cluster->nodes[1]).storage;
+    const struct tip tip = cluster_lane(cluster, 1, 1).tip;
+    struct frame frame = {.type = FRAME_BATCH};
+    assert_int_equal(
+        storage.read_batch(storage.context, &tip.hash, &frame.batch.header, &frame.batch.body, &frame.batch.contents),
+        STATUS_OK);
+    struct parcel copy = {.data = malloc(FRAME_BYTES_MAX)};
+    struct writer writer = writer_of(copy.data, FRAME_BYTES_MAX);
+    frame_put(&writer, &frame);
+    copy.bytes = writer.bytes;
+    return copy;
+}
+
+static void renew_test_return(struct test_cluster *cluster, struct parcel copy) {
+    cluster_inject_bytes(cluster, 1, 0, slice_of(copy.data, copy.bytes));
+    free(copy.data);
+}
+
+static void an_executed_report_that_is_returned_during_a_replay_is_not_said_again(void **state) {
+    (void)state;
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    cluster_lose_ledger(cluster, 1);
+    cluster_run(cluster, 6 * SECONDS);
+    renew_test_say(cluster, 2, SECONDS);
+    const struct parcel report = renew_test_copy_newest(cluster);
+    renew_test_say(cluster, 0, SECONDS);
+    assert_int_equal(cluster_tell(cluster, 1, cluster_ask(cluster, 0, MODE_POOL, 1000), "later"), STATUS_OK);
+    cluster_run(cluster, SECONDS);
+    cluster_lose_ledger(cluster, 1);
+    renew_test_return(cluster, report);
+    cluster_run(cluster, 10 * SECONDS);
+    assert_false(cluster_status(cluster, 1).lane_closed);
+    assert_int_equal(cluster->nodes[1].events[EVENT_ITEM_MOVED], 0);
+    assert_int_equal(renew_test_counted(cluster), 0);
+    cluster_free(cluster);
+}
+
+static bool nobody_hears_of_1(void *context, uint32_t from, uint32_t to, const struct frame *frame) {
+    (void)context;
+    (void)to;
+    return from != 1 || frame->type != FRAME_BATCH;
+}
+
+/* A batch is lost for good, so those after it stay on hold. */
+static void reports_that_are_returned_in_reverse_are_said_again_in_order(void **state) {
+    (void)state;
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
+    renew_test_say(cluster, 1, SECONDS);
+    cluster->carries = nobody_hears_of_1;
+    assert_int_equal(cluster_tell(cluster, 1, question, "lost"), STATUS_OK);
+    cluster_run(cluster, 2 * SECONDS);
+    renew_test_say(cluster, 2, 2 * SECONDS);
+    const struct parcel older = renew_test_copy_newest(cluster);
+    renew_test_say(cluster, 0, 2 * SECONDS);
+    const struct parcel newer = renew_test_copy_newest(cluster);
+    assert_int_equal(cluster_lane(cluster, 1, 1).tip.seq, 4);
+    cluster_lose_ledger(cluster, 1);
+    cluster->carries = NULL;
+    renew_test_return(cluster, newer);
+    renew_test_return(cluster, older);
+    cluster_run(cluster, 10 * SECONDS);
+    assert_int_equal(renew_test_counted(cluster), 0);
+    cluster_free(cluster);
+}
+
 /* --- requests --- */
 
 static void ask_for(struct test_cluster *cluster, uint32_t member, uint64_t begun, uint64_t nonce, uint32_t signer,
@@ -306,6 +374,8 @@ int main(void) {
         cmocka_unit_test(leftover_in_the_ledger_then_its_signature_has_to_hold),
         cmocka_unit_test(batch_that_only_a_sleeper_has_then_said_again_when_it_wakes),
         cmocka_unit_test(a_resubmitted_report_that_was_retracted_stays_away_after_a_restart),
+        cmocka_unit_test(an_executed_report_that_is_returned_during_a_replay_is_not_said_again),
+        cmocka_unit_test(reports_that_are_returned_in_reverse_are_said_again_in_order),
         cmocka_unit_test(a_report_that_a_sleeper_returns_does_not_overrule_a_newer_one),
         cmocka_unit_test(requests_that_are_forged_stale_or_repeated_then_refused_and_nothing_changes),
         cmocka_unit_test(somebody_waits_for_a_view_again_and_again_then_the_group_turns_once),
