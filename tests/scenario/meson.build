@@ -74,6 +74,9 @@ test('clocks step forward under the external engine', sweep, args: ['--members',
 test('a removed member is greeted without pause', sweep, args: ['--members', '4', '--byzantine', '1', '--attack', 'improviser',
   '--topics', '--prune', '--seconds', '15', '--changes', '60', '--vacant', '1', '--faults', '20', '--seed', '9100015',
   '--rules', '5', '--shrink', '0'], suite: 'scenario')
+test('an exception inside an objection lists nothing', sweep, args: ['--members', '4', '--byzantine', '1', '--attack', 'improviser',
+  '--topics', '--prune', '--seconds', '15', '--changes', '60', '--vacant', '1', '--faults', '10', '--seed', '12280661',
+  '--rules', '6', '--upgrade', '--shrink', '0'], suite: 'scenario')
 test('covers come and go over a crowd while members restart', sweep, args: ['--members', '4', '--byzantine', '1', '--attack',
   'improviser', '--crowd', '--seconds', '8', '--faults', '20', '--seed', '1', '--shrink', '0'], suite: ['scenario', 'slow'])
 

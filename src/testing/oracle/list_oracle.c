@@ -100,10 +100,11 @@ void list_oracle_retract_all(struct list_oracle *oracle) {
 
 struct oracle_tally {
     uint8_t heard[MEMBERS_MAX];
-    uint64_t sources[MEMBERS_MAX][ORACLE_SOURCES_MAX]; /* the first that were heard */
+    const struct oracle_report *nearest[MEMBERS_MAX][ORACLE_SOURCES_MAX]; /* of the first sources that were heard */
     struct member_set listing;
     struct member_set hinting;
     bool has_objection;
+    bool has_excepted_objection;
 };
 
 struct oracle_opinion {
@@ -120,12 +121,12 @@ static bool oracle_reaches(const struct ground *ground, enum oracle_facet facet,
     return report->reach != (facet == ORACLE_ITSELF ? REACH_ONLY_BELOW : REACH_ITSELF);
 }
 
-static bool oracle_is_nearest(struct oracle_tally *tally, const struct oracle_report *report) {
+static const struct oracle_report *oracle_nearest(struct oracle_tally *tally, const struct oracle_report *report) {
     uint8_t *heard = &tally->heard[report->member];
     for (uint32_t i = 0; i < *heard; i++)
-        if (tally->sources[report->member][i] == report->source) return false;
-    if (*heard < ORACLE_SOURCES_MAX) tally->sources[report->member][(*heard)++] = report->source;
-    return true;
+        if (tally->nearest[report->member][i]->source == report->source) return tally->nearest[report->member][i];
+    if (*heard < ORACLE_SOURCES_MAX) tally->nearest[report->member][(*heard)++] = report;
+    return report;
 }
 
 static void oracle_hear(const struct oracle_look *look, const struct ground *ground, enum oracle_facet facet,
@@ -133,7 +134,9 @@ static void oracle_hear(const struct oracle_look *look, const struct ground *gro
     for (uint32_t i = 0; i < ground->reports_count; i++) {
         const struct oracle_report *report = &ground->reports[i];
         if (report->end_us <= look->now_us || !oracle_reaches(ground, facet, report)) continue;
-        if (!oracle_is_nearest(tally, report)) continue;
+        const struct oracle_report *nearest = oracle_nearest(tally, report);
+        tally->has_excepted_objection |= report->word == ORACLE_OBJECTION && nearest->word == ORACLE_EXCEPTION;
+        if (nearest != report) continue;
         tally->has_objection |= report->word == ORACLE_OBJECTION;
         if (report->word >= ORACLE_HINT)
             member_set_add(report->word == ORACLE_HINT ? &tally->hinting : &tally->listing, report->member);
@@ -145,11 +148,14 @@ static struct oracle_opinion oracle_count(const struct oracle_look *look, const 
     struct oracle_tally tally;
     memset(tally.heard, 0, machine_members(look->machine) * sizeof *tally.heard);
     tally.listing = tally.hinting = (struct member_set){{0}};
-    tally.has_objection = false;
+    tally.has_objection = tally.has_excepted_objection = false;
     oracle_hear(look, ground, facet, &tally);
+    bool has_own_witness = member_set_count(&tally.listing) > 0;
     if (look->has_covers && ground->twin != NULL) oracle_hear(look, ground->twin, facet, &tally);
     for (; look->has_covers && ground->above != NULL; ground = ground->above)
         oracle_hear(look, ground->above, ground->kind == GROUND_URL ? ORACLE_URLS : ORACLE_BELOW, &tally);
+    /* An exception alone lists nothing inside a cover that is objected to. */
+    tally.has_objection |= tally.has_excepted_objection && !has_own_witness;
     struct oracle_opinion opinion = {.has_witness =
                                          member_set_count(&tally.hinting) + member_set_count(&tally.listing) > 0,
                                      .has_objection = tally.has_objection};
