@@ -106,7 +106,6 @@ class Machine:
             (self.root / path).write_text(text)
         (self.root / "usr/sbin/policy-rc.d").unlink()
         shutil.copy(PACKAGE, self.root / "srv/new.deb")
-        shutil.copy(RELEASED, self.root / "srv/released.deb")
         network.call("systemctl", "--root", str(self.root), "enable", "nftables")
         network.call("systemctl", "--root", str(self.root), "disable", "fail2ban", "ssh")
 
@@ -122,10 +121,10 @@ class Machine:
     def write(self, path: str, text: str) -> None:
         (self.root / path.lstrip("/")).write_text(text)
 
-    def install(self, package: str = "new", services: str = "") -> None:
-        """Boots with those services, and installs the new package or the released one."""
+    def install(self, services: str = "") -> None:
+        """Boots with those services, and installs the new package."""
         self.boot(services)
-        self.must(f"dpkg -i /srv/{package}.deb")
+        self.must("dpkg -i /srv/new.deb")
 
     def install_from(self, publisher: Publisher, services: str = "") -> None:
         """Boots, and types the README's lines. The machines have no curl, and reach neither a mirror nor a proxy."""
