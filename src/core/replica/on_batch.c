@@ -98,11 +98,17 @@ static bool lacks_root(const struct replica *r, const struct held *held) {
            root->seq > lanes_tip(&r->lanes, root->member).seq;
 }
 
+/* Whether another batch has taken this one's position, so that the two are a proof that we lack. */
+static bool has_new_rival(const struct replica *r, const struct held *held) {
+    uint32_t member = held->header->member;
+    return !r->lanes.lanes[member].forked && held->header->seq <= lanes_tip(&r->lanes, member).seq;
+}
+
 static bool retry_lane(struct replica *r, struct hold *hold, bool is_only_accepted) {
     bool moved = false;
     for (uint32_t i = 0; i < HELD_LANE_MAX && hold->count > 0; i++) {
         struct held *held = &hold->places[i];
-        if (held->header == NULL || (is_only_accepted && lacks_root(r, held))) continue;
+        if (held->header == NULL || (is_only_accepted && lacks_root(r, held) && !has_new_rival(r, held))) continue;
         enum status status =
             batch_offer(r, held->header, &held->hash, held->header_bytes, held->body, held->contents, &held->root);
         if (worth_waiting(status)) continue;
