@@ -156,16 +156,17 @@ enum status agreement_on_fetch_views(struct agreement *a, uint32_t from, uint64_
 }
 
 /* The newest certificates advance a lagging peer the furthest. */
-void agreement_prove_view(struct agreement *a, uint32_t to) {
+uint64_t agreement_prove_view(struct agreement *a, uint32_t to) {
     for (uint64_t newest = a->view - 1; newest > a->final_view; newest--) {
         const struct view *view = agreement_view_at(a, newest);
         struct hash hash;
         if (view == NULL) continue;
         if (!agreement_notarized_hash(view, &hash) && view->certificates[VOTE_NULLIFY].bytes.bytes == 0) continue;
         agreement_send_certificates(a, to, view);
-        return;
+        return newest + 1;
     }
     if (a->final_finalization.bytes > 0) agreement_send_certificate(a, to, a->final_finalization);
+    return a->final_view + 1;
 }
 
 /* In a busy group, a lag of a view or two is just messages in transit. */

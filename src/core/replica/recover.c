@@ -186,13 +186,12 @@ enum status replica_on_recover(struct replica *r, uint32_t from, uint64_t nonce)
     struct tip tip;
     TRY(send_lane(r, from, &tip));
     agreement_remind(r->agreement, from);
-    agreement_prove_view(r->agreement, from);
-    uint64_t view = agreement_view(r->agreement);
+    uint64_t proven = agreement_prove_view(r->agreement, from), view = agreement_view(r->agreement);
     r->out->type = FRAME_RECOVERED;
     r->out->recovered.nonce = nonce;
     r->out->recovered.tip = tip;
     r->out->recovered.epoch = r->roster.epoch;
-    r->out->recovered.view = view;
+    r->out->recovered.view = proven;
     r->out->recovered.signed_view =
         num_max_u64(num_max_u64(view, signed_view(r)), agreement_abstains_to(r->agreement));
     replica_send_frame(r, from, r->out);
