@@ -52,7 +52,8 @@ static void first_final(struct sim_member *body, uint64_t height, const struct h
     }
     const struct hash *parent = height == 1 ? &sim->chain : &sim->finals[height - 2].block;
     sim->finals[sim->finals_count++] =
-        (struct final_height){*block_hash, checkpoint->root, checkpoint->size, checkpoint->threshold};
+        (struct final_height){*block_hash, checkpoint->root, checkpoint->size, checkpoint->threshold,
+                              sim_epoch(sim, checkpoint->epoch)->heads};
     bool linked = block_read(bytes, &sim->chain, &block, &hash) == STATUS_OK && hash_equal(&hash, block_hash) &&
                   block.height == height && hash_equal(&block.parent, parent);
     if (!linked)

@@ -86,7 +86,8 @@ static void sim_rounds_check_one(struct sim_member *body, uint64_t index) {
         sim_violation(sim, "a secret ballot counts before voting has closed", "at member %u", body->number);
     if (!record_belief_is_round(&belief) || belief.status != QUESTION_DECIDED) return;
     sim->report.rounds++;
-    if (sim->liars > machine_heads(machine) / 4) return;
+    CHECK(belief.height > 0 && belief.height <= sim->finals_count);
+    if (sim->liars > sim->finals[belief.height - 1].heads / 4) return;
     int64_t off = belief.value - SIM_ROUND_TRUTH;
     if (belief.about.is_number ? off < -SIM_ROUND_TOLERANCE || off > 2 + SIM_ROUND_TOLERANCE : belief.top != 0)
         sim_violation(sim, "liars have turned a round", "%.*s, at member %u", (int)belief.title.bytes,

@@ -118,8 +118,8 @@ static void successor_found(struct sim *sim, const struct sim_backup *backup, st
     sim->finals = realloc(sim->finals, sim->finals_count * sizeof *sim->finals);
     CHECK(sim->finals != NULL);
     memcpy(sim->finals, backup->finals, (sim->finals_count - 1) * sizeof *sim->finals);
-    sim->finals[sim->finals_count - 1] =
-        (struct final_height){sim->chain, checkpoint.root, checkpoint.size, checkpoint.threshold};
+    sim->finals[sim->finals_count - 1] = (struct final_height){sim->chain, checkpoint.root, checkpoint.size,
+                                                               checkpoint.threshold, machine_heads(machine)};
 }
 
 static void successor_open_members(struct sim *sim) {

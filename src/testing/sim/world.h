@@ -169,6 +169,7 @@ struct final_height {
     struct hash root;
     uint64_t size;
     struct threshold threshold;
+    uint32_t heads;
 };
 
 /* A saved machine, on the heap. */
