@@ -352,7 +352,7 @@ static int allow_renew_book(const struct invocation *invocation, enum allow_book
 }
 
 static int allow_renew(const struct invocation *invocation) {
-    struct allow_typed typed;
+    struct allow_typed typed = {0};
     int code = allow_spell(invocation, OPTION_RENEW, &typed);
     if (code != COMMAND_DONE) return code;
     struct allow_renewals renewals = {.entries = json_array()};

@@ -20,7 +20,7 @@ static struct slice nft_attributes(const struct nlmsghdr *message) {
 /* Takes the first attribute off. */
 static bool nft_take_attribute(struct slice *rest, uint16_t *ret_type, struct slice *ret_value) {
     const struct nlattr *attribute = (const void *)rest->data;
-    if (!mnl_attr_ok(attribute, (int)rest->bytes)) return false;
+    if (rest->bytes == 0 || !mnl_attr_ok(attribute, (int)rest->bytes)) return false;
     size_t bytes = (attribute->nla_len + 3U) / 4 * 4;
     *ret_type = mnl_attr_get_type(attribute);
     *ret_value = slice_of(mnl_attr_get_payload(attribute), mnl_attr_get_payload_len(attribute));

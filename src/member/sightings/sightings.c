@@ -746,6 +746,7 @@ static void sightings_make_room_for_lift(struct sightings *record) {
     const struct sighting_host *most = record->table.hosts;
     struct lift *lift = record->table.lifts.oldest;
     if (record->table.lifts.count < LIFTS_MAX) return;
+    CHECK(most != NULL);
     for (const struct sighting_host *host = most; host != NULL; host = host->next)
         if (host->lifts > most->lifts) most = host;
     while (lift->host != most) lift = lift->newer;

@@ -23,7 +23,7 @@ struct certificate_room {
 };
 
 static struct certificate_room *certificates_room_of(struct sim *sim) {
-    if (sim->room == NULL) sim->room = malloc(sizeof *sim->room);
+    if (sim->room == NULL) sim->room = calloc(1, sizeof *sim->room);
     CHECK(sim->room != NULL);
     return sim->room;
 }

@@ -8,13 +8,14 @@
 static bool liar_draw_line(struct sim_call *call, const char *word, struct slice *ret_line) {
     struct slice rest = slice_of(call->answer.data, call->answer.bytes);
     uint64_t found = 0;
+    *ret_line = (struct slice){0};
     for (const uint8_t *end; rest.bytes > 0 && (end = memchr(rest.data, '\n', rest.bytes)) != NULL;) {
         const struct slice line = slice_of(rest.data, (size_t)(end - rest.data) + 1);
         bool is_meant = line.bytes > strlen(word) && memcmp(line.data, word, strlen(word)) == 0;
         if (is_meant && prng_chance(&call->host->sim->hosts->prng, 1, ++found)) *ret_line = line;
         rest = slice_of(end + 1, rest.bytes - line.bytes);
     }
-    return found > 0;
+    return ret_line->data != NULL;
 }
 
 /* `part` lies in the answer. */
