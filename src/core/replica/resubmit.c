@@ -17,7 +17,7 @@ void replica_resubmit_note(struct replica *r, const struct tip *batch) {
     struct abandoned *abandoned = &r->abandoned;
     for (uint32_t i = 0; i < abandoned->count; i++)
         if (hash_equal(&abandoned->tips[i].hash, &batch->hash)) return;
-    if (abandoned->count == LANE_OUTSTANDING_MAX) abandoned_drop_oldest(abandoned);
+    if (abandoned->count == sizeof abandoned->tips / sizeof *abandoned->tips) abandoned_drop_oldest(abandoned);
     uint32_t at = abandoned->count++;
     for (; at > 0 && abandoned->tips[at - 1].seq > batch->seq; at--) abandoned->tips[at] = abandoned->tips[at - 1];
     abandoned->tips[at] = *batch;

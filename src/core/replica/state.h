@@ -195,8 +195,8 @@ struct lag {
 /* Batches that this member's lane abandoned when it restarted; their items are resubmitted. */
 struct abandoned {
     uint32_t count;
-    struct tip tips[LANE_OUTSTANDING_MAX]; /* ascending by seq */
-    uint64_t first_epoch;                  /* of this member at its place; older batches are a predecessor's */
+    struct tip tips[LANE_OUTSTANDING_MAX + HELD_LANE_MAX]; /* ascending by seq */
+    uint64_t first_epoch; /* of this member at its place; older batches are a predecessor's */
     /* What tells a resubmitted report from one that a client has submitted since. */
     uint64_t ended_from; /* the first seq of the life that ended while this process ran; 0: none */
     uint64_t said_seq;   /* the last batch that went ahead of the queue */
