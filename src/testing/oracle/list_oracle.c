@@ -100,11 +100,12 @@ void list_oracle_retract_all(struct list_oracle *oracle) {
 
 struct oracle_tally {
     uint8_t heard[MEMBERS_MAX];
-    const struct oracle_report *nearest[MEMBERS_MAX][ORACLE_SOURCES_MAX]; /* of the first sources that were heard */
+    uint64_t sources[MEMBERS_MAX][ORACLE_SOURCES_MAX]; /* the first that were heard */
     struct member_set listing;
     struct member_set hinting;
     bool has_objection;
-    bool has_excepted_objection;
+    uint8_t unwitnessed[MEMBERS_MAX]; /* how many of those sources were heard nearer than any witness */
+    bool inherits_objection;
 };
 
 struct oracle_opinion {
@@ -121,12 +122,19 @@ static bool oracle_reaches(const struct ground *ground, enum oracle_facet facet,
     return report->reach != (facet == ORACLE_ITSELF ? REACH_ONLY_BELOW : REACH_ITSELF);
 }
 
-static const struct oracle_report *oracle_nearest(struct oracle_tally *tally, const struct oracle_report *report) {
+/* An exception hides its source's objection to a cover. But without a witness at least as near, it lists nothing in there. */
+static bool oracle_is_inherited(const struct oracle_tally *tally, const struct oracle_report *objection) {
+    for (uint32_t i = 0; i < tally->unwitnessed[objection->member]; i++)
+        if (tally->sources[objection->member][i] == objection->source) return true;
+    return false;
+}
+
+static bool oracle_is_nearest(struct oracle_tally *tally, const struct oracle_report *report) {
     uint8_t *heard = &tally->heard[report->member];
     for (uint32_t i = 0; i < *heard; i++)
-        if (tally->nearest[report->member][i]->source == report->source) return tally->nearest[report->member][i];
-    if (*heard < ORACLE_SOURCES_MAX) tally->nearest[report->member][(*heard)++] = report;
-    return report;
+        if (tally->sources[report->member][i] == report->source) return false;
+    if (*heard < ORACLE_SOURCES_MAX) tally->sources[report->member][(*heard)++] = report->source;
+    return true;
 }
 
 static void oracle_hear(const struct oracle_look *look, const struct ground *ground, enum oracle_facet facet,
@@ -134,13 +142,14 @@ static void oracle_hear(const struct oracle_look *look, const struct ground *gro
     for (uint32_t i = 0; i < ground->reports_count; i++) {
         const struct oracle_report *report = &ground->reports[i];
         if (report->end_us <= look->now_us || !oracle_reaches(ground, facet, report)) continue;
-        const struct oracle_report *nearest = oracle_nearest(tally, report);
-        tally->has_excepted_objection |= report->word == ORACLE_OBJECTION && nearest->word == ORACLE_EXCEPTION;
-        if (nearest != report) continue;
+        tally->inherits_objection |= report->word == ORACLE_OBJECTION && oracle_is_inherited(tally, report);
+        if (!oracle_is_nearest(tally, report)) continue;
         tally->has_objection |= report->word == ORACLE_OBJECTION;
         if (report->word >= ORACLE_HINT)
             member_set_add(report->word == ORACLE_HINT ? &tally->hinting : &tally->listing, report->member);
     }
+    if (ground->reports_count > 0 && member_set_count(&tally->listing) + member_set_count(&tally->hinting) == 0)
+        memcpy(tally->unwitnessed, tally->heard, machine_members(look->machine) * sizeof *tally->heard);
 }
 
 static struct oracle_opinion oracle_count(const struct oracle_look *look, const struct ground *ground,
@@ -148,17 +157,16 @@ static struct oracle_opinion oracle_count(const struct oracle_look *look, const 
     struct oracle_tally tally;
     memset(tally.heard, 0, machine_members(look->machine) * sizeof *tally.heard);
     tally.listing = tally.hinting = (struct member_set){{0}};
-    tally.has_objection = tally.has_excepted_objection = false;
+    memset(tally.unwitnessed, 0, sizeof tally.unwitnessed);
+    tally.has_objection = tally.inherits_objection = false;
     oracle_hear(look, ground, facet, &tally);
-    bool has_own_witness = member_set_count(&tally.listing) > 0;
     if (look->has_covers && ground->twin != NULL) oracle_hear(look, ground->twin, facet, &tally);
     for (; look->has_covers && ground->above != NULL; ground = ground->above)
         oracle_hear(look, ground->above, ground->kind == GROUND_URL ? ORACLE_URLS : ORACLE_BELOW, &tally);
-    /* An exception alone lists nothing inside a cover that is objected to. */
-    tally.has_objection |= tally.has_excepted_objection && !has_own_witness;
     struct oracle_opinion opinion = {.has_witness =
                                          member_set_count(&tally.hinting) + member_set_count(&tally.listing) > 0,
                                      .has_objection = tally.has_objection};
+    if (tally.inherits_objection) return opinion;
     for (uint32_t m = member_set_next(&tally.listing, 0); m < MEMBERS_MAX; m = member_set_next(&tally.listing, m + 1))
         opinion.sure += !member_set_has(&tally.hinting, m);
     return opinion;
