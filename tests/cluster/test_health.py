@@ -113,8 +113,6 @@ def a_follower_says_what_it_does_not_apply_and_mends_its_files() -> None:
         follower.await_listed("192.0.2.1")
         cluster.wait_until((folder / "head").exists, "the mirror is there")
         shutil.rmtree(follower.www / "v1")
-        follower.output.unlink()
-        follower.await_listed("192.0.2.1")
         cluster.wait_until((folder / "head").exists, "the mirror is back", 30)
         assert b"192.0.2.1" in (folder / "certificate").read_bytes()
 
@@ -130,6 +128,28 @@ def a_follower_says_what_it_does_not_apply_and_mends_its_files() -> None:
         tell(theirs.members, ["192.0.2.1"])
         follower.start(source(theirs.members[0]), "-o", str(follower.output))
         await_cause(theirs.members[0], "follower_failing", "its answer is refused")
+
+
+def a_file_is_made_anew_also_in_the_pause_after_writing_it() -> None:
+    with Cluster(1, engine="native") as cluster, Follower(cluster, "edge") as follower:
+        member, broken = cluster.members[0], follower.directory / "broken"
+        tell([member], ["192.0.2.1"])
+        follower.start(source(member), "-o", str(follower.output))
+        for _ in range(3):
+            follower.await_listed("192.0.2.1")
+            follower.output.unlink()
+        follower.stop()
+
+        # What happens while the hook runs counts as the hook's work. Its trouble ends just when the pause begins.
+        for spoil in (follower.output.unlink, lambda: follower.output.write_text("")):
+            broken.touch()
+            follower.start(source(member), "-o", str(follower.output), "--hook", f"test ! -e {broken}")
+            cluster.wait_until(lambda: follower.metric("trouble") == 1, "the hook fails")
+            broken.unlink()
+            cluster.wait_until(lambda: follower.metric("trouble") == 0, "the hook has taken the file")
+            spoil()
+            follower.await_listed("192.0.2.1")
+            follower.stop()
 
 
 def followers_that_say_nothing_are_found_out() -> None:
@@ -220,6 +240,7 @@ STORIES = [
     a_damaged_record_is_made_anew_of_what_is_left,
     without_its_record_a_member_says_so_and_its_hosts_obey,
     a_follower_says_what_it_does_not_apply_and_mends_its_files,
+    a_file_is_made_anew_also_in_the_pause_after_writing_it,
     a_regular_backup_that_fails_is_named_until_one_succeeds,
     a_damaged_record_of_imports_is_made_anew,
     a_new_member_has_a_bound_and_an_old_one_keeps_its_history,

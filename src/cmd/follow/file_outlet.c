@@ -102,8 +102,14 @@ static uint64_t file_outlet_rest_of_second_ms(void) {
     return 1000 - command_wall_us() / 1000 % 1000 + COARSE_MS;
 }
 
+/* Only a regular file is watched. A missing one counts as that too, unless a hook may have taken it away. */
+static void file_outlet_note_left(struct file_outlet *file) {
+    if (stat(file->path, &file->left) != 0) file->left = (struct stat){.st_mode = file->has_hook ? 0 : S_IFREG};
+}
+
 static void file_outlet_pause(struct file_outlet *file, bool has_failed) {
     uint64_t pause_ms = num_max_u64(file->pause_ms, file_outlet_rest_of_second_ms());
+    file_outlet_note_left(file);
     if (!has_failed) file->trouble[0] = '\0';
     file->retry_ms =
         has_failed ? num_min_u64(num_max_u64(2 * file->retry_ms, FILE_OUTLET_RETRY_MS_MIN), FILE_OUTLET_RETRY_MS_MAX)
@@ -210,7 +216,7 @@ static void file_outlet_on_due(uv_timer_t *timer) {
         file_outlet_start_writer(file);
     else if (file->is_unloaded)
         file_outlet_load(file);
-    else if (stat(file->path, &file->left) == 0 && S_ISREG(file->left.st_mode))
+    else if (S_ISREG(file->left.st_mode))
         MUST(uv_timer_start(timer, file_outlet_on_watch, FILE_OUTLET_WATCH_MS, FILE_OUTLET_WATCH_MS));
 }
 
