@@ -193,11 +193,12 @@ void replica_resubmit(struct replica *r) {
            lanes_outstanding(&r->lanes, r->self) < LANE_OUTSTANDING_MAX / 2) {
         struct slice header, body, contents;
         const struct tip tip = abandoned->tips[0];
+        bool is_in_lane = resubmit_is_in_lane(r, &tip); /* reads the ledger, which would end the slices below */
         enum status read =
             r->ports.storage.read_batch(r->ports.storage.context, &tip.hash, &header, &body, &contents);
         if (read == STATUS_CORRUPT) return; /* until it is mended (heal.c) */
         abandoned_drop_oldest(abandoned);
-        if (read != STATUS_OK || resubmit_is_in_lane(r, &tip)) continue;
+        if (read != STATUS_OK || is_in_lane) continue;
         say_again(r, header, body, contents);
         r->ports.storage.persist_resubmitted(r->ports.storage.context, &tip.hash);
         replica_defer_write(r);
