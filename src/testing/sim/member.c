@@ -230,6 +230,7 @@ void sim_body_open(struct sim *sim, uint32_t index, uint32_t number) {
 void sim_body_close(struct sim_member *body) {
     if (body->replica != NULL) body_shut_down(body);
     for (size_t k = 0; k < body->outgoing_count; k++) sim_frame_drop(body->outgoing[k].frame);
+    free(body->loan);
     free(body->outgoing);
     sim_attacker_close(body);
     sim_audit_crash(body);

@@ -2,12 +2,41 @@
  *
  * A crash at a write takes effect at the end of the step. Sends wait for the commit, so nothing done in between
  * reaches anyone. A torn step commits the writes up to the chosen one and drops the rest, except that the ledger
- * never splits a height. */
+ * never splits a height.
+ *
+ * A disk in memory keeps what it has handed out valid for ever, and the real ledger only until its next read or write.
+ * So reads return a copy, which is wiped then. */
+#include <stdlib.h>
+
 #include "base/check.h"
 #include "sim/hosts/hosts.h"
 #include "sim/world.h"
 
+static void port_end_loan(struct sim_member *body) {
+    if (body->loan == NULL) return;
+    explicit_bzero(body->loan, body->loan_bytes);
+    free(body->loan);
+    body->loan = NULL;
+}
+
+/* Moves the slices of a successful read into a new loan. `slices` ends with NULL. */
+static enum status port_lend(struct sim_member *body, enum status read, struct slice *const *slices) {
+    port_end_loan(body);
+    if (read != STATUS_OK || *slices == NULL) return read;
+    body->loan_bytes = 0;
+    for (size_t i = 0; slices[i] != NULL; i++) body->loan_bytes += slices[i]->bytes;
+    uint8_t *at = body->loan = malloc(body->loan_bytes + 1);
+    CHECK(at != NULL);
+    for (; *slices != NULL; slices++) {
+        struct slice *slice = *slices;
+        if (slice->bytes > 0) slice->data = memcpy(at, slice->data, slice->bytes);
+        at += slice->bytes;
+    }
+    return STATUS_OK;
+}
+
 static void after_write(struct sim_member *body) {
+    port_end_loan(body);
     if (body->doomed_write == 0 || ++body->writes != body->doomed_write) return;
     body->doomed = true;
     if (body->doom != FAULT_CRASH_TORN || body->in_height) return;
@@ -122,27 +151,30 @@ static void port_forget_waiting(void *context, uint64_t number) {
     after_write(body);
 }
 
-#define READ(name, parameters, arguments)                                                                            \
+/* The last arguments are the slices that the read returns, and NULL. */
+#define READ(name, parameters, arguments, ...)                                                                       \
     static enum status port_read_##name parameters {                                                                 \
         struct sim_member *body = context;                                                                           \
-        return body->storage.read_##name arguments;                                                                  \
+        return port_lend(body, body->storage.read_##name arguments, (struct slice *const[]){__VA_ARGS__});           \
     }
 READ(batch,
      (void *context, const struct hash *hash, struct slice *header, struct slice *batch, struct slice *contents),
-     (body->disk, hash, header, batch, contents))
-READ(next, (void *context, uint32_t lane, uint64_t seq, uint64_t *next), (body->disk, lane, seq, next))
+     (body->disk, hash, header, batch, contents), header, batch, contents, NULL)
+READ(next, (void *context, uint32_t lane, uint64_t seq, uint64_t *next), (body->disk, lane, seq, next), NULL)
 READ(height, (void *context, uint64_t height, struct slice *block, struct slice *finalization),
-     (body->disk, height, block, finalization))
+     (body->disk, height, block, finalization), block, finalization, NULL)
 READ(epoch, (void *context, uint64_t epoch, uint32_t position, struct slice *bytes, struct slice *finalization),
-     (body->disk, epoch, position, bytes, finalization))
-READ(leaf, (void *context, uint64_t index, struct slice *bytes), (body->disk, index, bytes))
-READ(snapshot, (void *context, uint64_t most, struct record_snapshot *record), (body->disk, most, record))
-READ(node, (void *context, uint32_t level, uint64_t index, struct hash *hash), (body->disk, level, index, hash))
-READ(chunk, (void *context, uint64_t height, uint64_t index, struct slice *chunk), (body->disk, height, index, chunk))
+     (body->disk, epoch, position, bytes, finalization), bytes, finalization, NULL)
+READ(leaf, (void *context, uint64_t index, struct slice *bytes), (body->disk, index, bytes), bytes, NULL)
+READ(snapshot, (void *context, uint64_t most, struct record_snapshot *record), (body->disk, most, record), NULL)
+READ(node, (void *context, uint32_t level, uint64_t index, struct hash *hash), (body->disk, level, index, hash), NULL)
+READ(chunk, (void *context, uint64_t height, uint64_t index, struct slice *chunk), (body->disk, height, index, chunk),
+     chunk, NULL)
 #undef READ
 
 static enum status port_read_lane(void *context, uint32_t lane, uint64_t seq, struct hash *ret_hash) {
     struct sim_member *body = context;
+    port_end_loan(body);
     return seq <= body->pruned[lane] ? STATUS_NOT_FOUND : body->storage.read_lane(body->disk, lane, seq, ret_hash);
 }
 

@@ -115,7 +115,9 @@ struct sim_member {
     struct machine *machine; /* in that memory, also while the replica is not up yet */
     void *disk;
     struct replica_storage storage; /* the disk's */
-    void *copy;                     /* an old copy of the disk; NULL: none */
+    uint8_t *loan;                  /* holds the slices of the replica's last read; NULL: none is valid */
+    size_t loan_bytes;
+    void *copy; /* an old copy of the disk; NULL: none */
     enum replica_memory copy_remembers;
     uint64_t life;
     uint64_t timer_us; /* the pending timer event; 0: none */
