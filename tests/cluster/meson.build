@@ -64,6 +64,7 @@ foreach name, arguments : {
   'mending': [],
   'mistakes': [],
   'neighbours': [],
+  'new_key': [],
   'newcomer': [],
   'notify': [],
   'operations': [],
