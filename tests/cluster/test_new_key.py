@@ -1,5 +1,5 @@
-"""A member is killed with reports that nobody else has, and its key is replaced meanwhile. It must say them again under the
-new key, from its ledger and not from a cache."""
+"""A member is killed with reports that nobody else has, and its key is replaced meanwhile. It must say them again
+under the new key, from its ledger and not from a cache."""
 
 from cluster import Cluster
 from roster import in_epoch, next_key, propose, settled
