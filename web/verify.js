@@ -23,7 +23,7 @@ const INT_MIN = -(2n ** 63n);
 const INT_MAX = 2n ** 63n - 1n;
 const UINT_MAX = 2n ** 64n - 1n;
 const APART_FROM = 2n; // the level "major"
-const RULES_NEWEST = 7;
+const RULES_NEWEST = 8;
 const VALUE_MAX = 2n ** 53n - 1n;
 export const TOO_LARGE = 'a browser can check up to 256 MiB; use credimus verify';
 

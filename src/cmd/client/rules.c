@@ -74,6 +74,8 @@ static const char *const rules_changes[RULES_NEWEST + 1] = {
         "in lists, networks and domains count for what lies in them, a member's objections hold back at most 256 entries, and reports can have an end; rounds take a third of the members, and a station that is always off loses weight",
     [7] =
         "in lists, `unblock` yields only to members who insist by hand, a minority frees at most a /24 or an IPv6 /48 at a time, and each member has a budget for its exceptions and for entries that rest on others' covers; the member that holds most runs out of room first; a raised threshold ends after an hour",
+    [8] =
+        "questions can be asked without --evidence, and then have a bounded error; members who upload reports in batches raise no alarm",
 };
 
 void rules_print_move(const json_t *group, json_int_t rules) {

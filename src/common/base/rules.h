@@ -7,7 +7,7 @@
  *   (calibration/README.md), which also learns from void observations.
  * - Rules 3: subjects, standing questions and numbers (wire/about.h); COSE algorithm -19.
  * - Rules 4: a batch's leaf omits the header's signature (wire/header.h).
- * - Rules 5 to 7: the features named below.
+ * - Rules 5 to 8: the features named below.
  *
  * Any change to what members compute needs a new or still unreleased number. Older behaviour stays, in functions named
  * after it, until no group uses it. */
@@ -17,7 +17,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-enum { RULES_FIRST = 1, RULES_NEWEST = 7 };
+enum { RULES_FIRST = 1, RULES_NEWEST = 8 };
 
 /* The first rules with each feature. */
 enum {
@@ -57,6 +57,9 @@ enum {
     RULES_BUDGETS = 7, /* in lists, heads decide objections, and each member pays for its holes and resting entries */
     RULES_FAIR_ROOM = 7, /* the member that holds most runs out of room first, and reports by hand have their own */
     RULES_OUTAGES = 7,   /* the raised threshold ends after a time, which a quorum can change */
+
+    RULES_TRIMMED = 8,      /* questions can be decided by their members' trimmed totals, with a bounded error */
+    RULES_BATCH_TIMING = 8, /* reports that are uploaded together are not taken for so many coincidences */
 };
 
 /* The release with only the first rules, as the field `compat` and this variable of the environment name it. */
