@@ -164,6 +164,9 @@ def it_is_turned_on_later(alpha: Machine, folder: Path) -> None:
     alpha.point_at(folder)
     before = alpha.allowed()
     assert "wrote" not in alpha.setup("member", "--public-lists") and alpha.allowed() == before
+    assert "--for 7d" in (settings := alpha.settings.read_text())
+    alpha.settings.write_text(settings.replace("--for 7d", "--for 14d"))
+    assert "wrote" not in alpha.setup("member", "--public-lists"), "the time of an earlier release stays"
     alpha.feed()
     Cluster.wait_until(lambda: alpha.blocked() == {LISTED, COVERED}, "two lists block, but no copier, and no resolver")
     assert "a well-known service" in run("why", alpha.directory, RESOLVER)

@@ -17,14 +17,16 @@
 #define PUBLIC_FOLDER  "/etc/credimus/feeds/"
 #define PUBLIC_SET     "public.lists"
 #define PUBLIC_ALLOW   "public.allow"
-#define PUBLIC_OPTIONS "--source " SOURCE_COMMON " --for 14d --timeout 1m"
-#define PUBLIC_UNDO    "credimus setup undo public-lists"
+#define PUBLIC_OPTIONS "--source " SOURCE_COMMON " --for %s --timeout 1m"
+/* A second week would stop one more attacker in a hundred. */
+#define PUBLIC_KEPT "7d"
+#define PUBLIC_UNDO "credimus setup undo public-lists"
 /* The first run goes on by itself after so many seconds. */
 #define PUBLIC_WAIT_S "60"
 
 static const char public_lists_template[] =
     "# Your changes to the starter set of public lists; see `man credimus-setup-member`. For example:\n"
-    "#\n# [rtbh]\n# enabled = no\n"
+    "#\n# [binarydefense]\n# enabled = no\n"
     "#\n# [abuseipdb]\n# enabled = yes\n# auth = " PUBLIC_FOLDER "abuseipdb.key\n"
     "#\n# [mine]\n# url = https://lists.example/attackers.txt\n# interval = 1h\n";
 
@@ -163,6 +165,15 @@ static void public_lists_run_once(struct site *site, const struct own_member *me
     reply_free(&reply);
 }
 
+/* Release 0.4 has set up 14 days, and running this again must not free the entries of a week. */
+static const char *public_lists_kept(const struct public_feed *feed) {
+    char text[8192] = "";
+    struct config_detail detail;
+    size_t bytes;
+    bool is_read = file_read(feed->settings.text, false, text, sizeof text - 1, &bytes, &detail) == STATUS_OK;
+    return is_read && strstr(text, " --for 14d") != NULL ? "14d" : PUBLIC_KEPT;
+}
+
 static int public_lists_write_settings(const struct site *site, const struct own_member *member,
                                        const struct public_feed *feed) {
     const struct site_path changes = site_path(site, PUBLIC_FOLDER PUBLIC_SET);
@@ -172,7 +183,7 @@ static int public_lists_write_settings(const struct site *site, const struct own
     text_format(&text, "# Written by `credimus setup member --public-lists`, and removed by `" PUBLIC_UNDO "`.\n");
     text_format(&text, "CREDIMUS_MEMBER=%s\n", member->directory.text);
     text_format(&text, "CREDIMUS_OPTIONS=--lists %s", site_packaged(site, PUBLIC_SET).text);
-    text_format(&text, " --lists %s " PUBLIC_OPTIONS, changes.text);
+    text_format(&text, " --lists %s " PUBLIC_OPTIONS, changes.text, public_lists_kept(feed));
     text_put(&text, "\n", 2);
     CHECK(!text.failed);
     int code = site_write(site, feed->settings.text, text.data, NULL);
@@ -189,7 +200,7 @@ int public_lists_turn_on(struct site *site, const struct own_member *member) {
         bool is_amended = site_has(changes.text);
         (void)printf("left to you: credimus feed %s --lists %s%s%s " PUBLIC_OPTIONS " --every 15m\n",
                      member->directory.text, site_packaged(site, PUBLIC_SET).text, is_amended ? " --lists " : "",
-                     is_amended ? changes.text : "");
+                     is_amended ? changes.text : "", PUBLIC_KEPT);
         return COMMAND_DONE;
     }
     if (site->root[0] == '\0') well_known_await(member);

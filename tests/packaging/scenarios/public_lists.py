@@ -91,7 +91,7 @@ def two_commands(alpha: Machine) -> None:
 def the_owner_changes_the_set(alpha: Machine) -> None:
     alpha.must(f"echo secret | install -o credimus -m 600 /dev/stdin {FEEDS}/abuseipdb.key")
     alpha.must(f"printf '[abuseipdb]\\nenabled = yes\\nauth = {FEEDS}/abuseipdb.key\\n' >>{FEEDS}/public.lists")
-    alpha.must(f"printf '[rtbh]\\ncopies =\\n[binarydefense]\\nenabled = no\\n' >>{FEEDS}/public.lists")
+    alpha.must(f"printf '[rtbh]\\nenabled = yes\\ncopies =\\n[binarydefense]\\nenabled = no\\n' >>{FEEDS}/public.lists")
     alpha.must("systemctl start credimus-feed@public-alpha")
     alpha.drops(ATTACKER, COPIED)
     said = alpha.must("credimus status")
