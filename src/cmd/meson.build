@@ -33,7 +33,7 @@ cmd_library_sources = files(
   # Set up and run a member's CometBFT node.
   'cometbft/home.c', 'cometbft/program.c', 'cometbft/settings.c', 'cometbft/supervisor.c',
   # Ask, tell, and read the answers.
-  'ask/ask.c', 'ask/close.c', 'ask/family.c', 'ask/members.c', 'ask/number_view.c', 'ask/questions.c',
+  'ask/ask.c', 'ask/close.c', 'ask/family.c', 'ask/members.c', 'ask/number_view.c', 'ask/promise_view.c', 'ask/questions.c',
   'ask/retract.c', 'ask/reveal.c', 'ask/show.c', 'ask/tell.c', 'ask/terms_view.c', 'ask/undecided.c',
   # Vote on topics, and look subjects up.
   'rounds/gate.c', 'rounds/round_view.c', 'rounds/series.c', 'rounds/vote.c',
@@ -46,7 +46,7 @@ cmd_library_sources = files(
   'import/convert_options.c', 'import/engine.c', 'import/export.c', 'import/feed.c', 'import/import.c',
   'import/guide_options.c', 'import/list_set_file.c', 'import/run_note.c', 'import/source.c',
   # Fetch certificates and proofs, and verify them offline.
-  'verify/certificate.c', 'verify/pinned.c', 'verify/trusting.c', 'verify/proof.c', 'verify/roster.c', 'verify/signers.c',
+  'verify/certificate.c', 'verify/doubts.c', 'verify/pinned.c', 'verify/trusting.c', 'verify/proof.c', 'verify/roster.c', 'verify/signers.c',
   'verify/shown.c', 'verify/verify.c',
   # Write block lists, and compare their sources.
   'lists/combine.c', 'lists/combine_rounds.c', 'lists/combine_terms.c', 'lists/list_output.c', 'lists/overlap.c', 'lists/overlap_view.c', 'lists/topic_list.c',

@@ -14,6 +14,7 @@ enum {
     OPTION_TITLE,
     OPTION_HYPOTHESES,
     OPTION_PRIOR,
+    OPTION_INDEPENDENT,
     OPTION_EVIDENCE,
     OPTION_MODE,
     OPTION_CAP,
@@ -39,16 +40,21 @@ static const struct option_spec options[] = {
     {"title", "TEXT", "the question", 0},
     {"hypotheses", "A,B,...", "2 to 64 answers, exactly one of which is true", 0},
     {"prior", "P,...", "their probabilities before any evidence (default: equal)", 0},
-    {"evidence", "same|own", "whether members judge the same thing or each bring their own evidence", 0},
+    {"independent", NULL, "the members' evidence is independent, so add it up; this decides sooner", 0},
+    {"evidence", "same|own",
+     "use an older mode, whose error has no bound: members judge the same thing, or each bring their own evidence",
+     0},
     {"mode", "panel|pool", "another way to say --evidence: panel is same, pool is own", 0},
     {"cap", "NATS",
-     "the most that one member's evidence can count (default 2; with own evidence, half of --decide-at)", 0},
+     "with --evidence: the most that one member's evidence can count (default 2; with own evidence, half of --decide-at)",
+     0},
     {"rho", "SHARE", "with own evidence: how much the members' sources overlap, 0 to 1 (default 0)", 0},
     {"decide-at", "NATS", "the lead needed for a decision (default 4.595, or 99 to 1)", 0},
     {"min-margin", "M",
-     "the margin needed for a decision (default: more than a third of the members; with own evidence, a sixth)", 0},
+     "with --evidence: the margin needed for a decision (default: more than a third of the members; with own evidence, a sixth)",
+     0},
     {"min-support", "N",
-     "decide once the answer holds without the reports of any N - 1 members; the default margin then does not apply",
+     "with --evidence: decide once the answer holds without the reports of any N - 1 members; the default margin then does not apply",
      0},
     {"wait-for-all", NULL,
      "decide only when every member has reported, or with a quorum at the deadline, which then defaults to 1h", 0},
@@ -56,10 +62,12 @@ static const struct option_spec options[] = {
     {"deadline", "TIME", "close the question after this long, decided or not, like 2h (default: never)", 0},
     {"canary", "HYPOTHESIS", "test the members: the answer you know to be true, kept secret until `credimus reveal`",
      0},
-    {"family", "NAME", "add it to a set of similar questions, from which each member's skill is learnt", 0},
+    {"family", "NAME",
+     "with the same evidence: add it to a set of similar questions, from which each member's skill is learnt", 0},
     {"about", "THING",
      "its subject, such as a domain, address or file hash; everyone asking about it shares one question", 0},
-    {"standing", NULL, "keep the question open, so that its verdict follows the evidence", 0},
+    {"standing", NULL,
+     "with --evidence or --tolerance: keep the question open, so that its verdict follows the evidence", 0},
     {"lifetime", "TIME", "with --standing: how long evidence counts, like 30d, 12h, 90m (default: forever)", 0},
     {"tolerance", "AMOUNT", "ask for a number; answers within this distance count as agreeing", 0},
     {"unit", "UNIT", "the number's unit", 0},
@@ -68,11 +76,12 @@ static const struct option_spec options[] = {
     {0},
 };
 
-/* Maps --evidence to the fusion mode. */
+/* Maps --evidence to the fusion mode. Members before rules 8 demand a mode, so even the default is named. */
 static const char *ask_mode_of(const struct invocation *invocation) {
     if (option_given(invocation, OPTION_TOLERANCE)) return "number";
     const char *evidence = option_text(invocation, OPTION_EVIDENCE, NULL);
-    if (evidence == NULL) return option_text(invocation, OPTION_MODE, NULL);
+    if (option_given(invocation, OPTION_INDEPENDENT)) return "independent";
+    if (evidence == NULL) return option_text(invocation, OPTION_MODE, "median");
     return strcmp(evidence, "own") == 0 ? "pool" : "panel";
 }
 
@@ -131,6 +140,18 @@ static void ask_print_warning(const json_t *answer) {
         (void)fprintf(stderr, "credimus ask: warning: %s\n", screen_cleaned(warning, text, sizeof text));
 }
 
+/* The older modes stay for those who use them, who should know their limit. */
+static void ask_print_caveat(const char *mode) {
+    const char *flaw =
+        strcmp(mode, "pool") == 0
+            ? "liars below a third can block a verdict, or make a wrong one while honest evidence is weak"
+        : strcmp(mode, "panel") == 0 ? "many small lies add up, and can turn the probabilities around"
+                                     : NULL;
+    if (flaw != NULL)
+        (void)fprintf(stderr, "credimus ask: note: in a %s, %s; without --evidence, the error is bounded\n", mode,
+                      flaw);
+}
+
 /* Prints only the id on standard output, for scripts; everything else goes to standard error. */
 static int print_asked(const struct invocation *invocation, const struct reply *reply, const char *ack) {
     const char *reached = reply_text(reply->json, "ack", "local");
@@ -162,6 +183,7 @@ static int ask_post(const struct invocation *invocation, const char *ack) {
     json_decref(question);
     if (code == COMMAND_DONE) {
         code = print_asked(invocation, &reply, ack);
+        ask_print_caveat(ask_mode_of(invocation));
         reply_free(&reply);
     }
     client_close(client);
@@ -170,8 +192,9 @@ static int ask_post(const struct invocation *invocation, const char *ack) {
 
 /* Members who report a number always observe the same thing. */
 static int check_number(const struct invocation *invocation) {
-    static const uint32_t strange[] = {OPTION_HYPOTHESES, OPTION_PRIOR,  OPTION_EVIDENCE, OPTION_MODE,
-                                       OPTION_RHO,        OPTION_CANARY, OPTION_FAMILY,   OPTION_DECIDE_AT};
+    static const uint32_t strange[] = {OPTION_HYPOTHESES, OPTION_PRIOR,     OPTION_EVIDENCE,
+                                       OPTION_MODE,       OPTION_RHO,       OPTION_CANARY,
+                                       OPTION_FAMILY,     OPTION_DECIDE_AT, OPTION_INDEPENDENT};
     for (size_t i = 0; i < sizeof strange / sizeof strange[0]; i++)
         if (option_given(invocation, strange[i]))
             return command_misuse(invocation, "--%s can't be used with --tolerance, which asks for a number",
@@ -186,12 +209,11 @@ static int ask_check_evidence(const struct invocation *invocation) {
     if (option_given(invocation, OPTION_TOLERANCE)) return check_number(invocation);
     if (option_given(invocation, OPTION_EVIDENCE) && option_given(invocation, OPTION_MODE))
         return command_misuse(invocation, "use either --evidence or --mode, not both");
+    if (option_given(invocation, OPTION_INDEPENDENT) &&
+        (option_given(invocation, OPTION_EVIDENCE) || option_given(invocation, OPTION_MODE)))
+        return command_misuse(invocation, "use either --independent or an older mode (--evidence, --mode), not both");
     if (option_given(invocation, OPTION_MODE)) return option_word(invocation, OPTION_MODE, modes, NULL, &word);
-    if (option_given(invocation, OPTION_EVIDENCE))
-        return option_word(invocation, OPTION_EVIDENCE, kinds, NULL, &word);
-    return command_misuse(
-        invocation,
-        "missing option: --evidence same (all members judge the same thing) or --evidence own (each brings its own evidence)");
+    return option_word(invocation, OPTION_EVIDENCE, kinds, kinds[0], &word);
 }
 
 /* The member would refuse these too, but it only knows about seconds. */
@@ -225,6 +247,7 @@ const struct command command_ask = {
     .arguments = "MEMBER_DIR",
     .help = "Ask the group a question and print its id",
     .more =
+        "If honest members report true likelihoods, the verdict is wrong at most 1 time in 99, whatever liars below a third say.\n"
         "The id depends only on the question's content, so asking twice changes nothing.\n"
         "With --evidence same, members who judge one thing (a picture, say) report it under the same --observation, and it counts once. "
         "With --evidence own their evidence adds up; if their sources overlap, add --rho 0.2.\n"

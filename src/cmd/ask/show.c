@@ -6,6 +6,7 @@
 
 #include "base/check.h"
 #include "cmd/ask/number_view.h"
+#include "cmd/ask/promise_view.h"
 #include "cmd/ask/questions.h"
 #include "cmd/ask/terms_view.h"
 #include "cmd/ask/undecided.h"
@@ -195,6 +196,14 @@ static void show_print_notes(const json_t *belief) {
     if (more > 0) (void)printf("  %lld more of this member's reports did not count.\n", more);
 }
 
+static void show_print_capped(const json_t *belief) {
+    long long capped = reply_whole(belief, "capped");
+    if (capped > 0)
+        (void)printf(
+            "  The cap has cut off the evidence of %lld member%s, so these probabilities leave some of it out.\n",
+            capped, capped == 1 ? "" : "s");
+}
+
 static void show_print_answer(const json_t *belief, uint32_t members) {
     if (number_view_is(belief)) {
         number_view_print(belief, members);
@@ -203,7 +212,13 @@ static void show_print_answer(const json_t *belief, uint32_t members) {
     }
     show_print_hypotheses(belief);
     (void)putchar('\n');
+    if (promise_view_is(belief)) {
+        (void)undecided_print(stdout, belief);
+        promise_view_print(belief);
+        return;
+    }
     show_print_margin(belief, members);
+    show_print_capped(belief);
     /* A range is meaningless until someone has contributed. */
     if (reply_whole(belief, "contributors") > 0) show_print_intervals(belief);
 }
@@ -235,7 +250,7 @@ static void show_print_subject(const json_t *belief) {
 
 static void show_print_belief(const json_t *belief, uint32_t members, bool wants_odds) {
     const json_t *finding = json_object_get(belief, "list");
-    bool has_odds = wants_odds || finding == NULL;
+    bool has_odds = wants_odds || finding == NULL, lacks_promise = has_odds && !promise_view_is(belief);
     char title[1024];
     char standing[1024];
     questions_standing(belief, standing, sizeof standing);
@@ -248,13 +263,13 @@ static void show_print_belief(const json_t *belief, uint32_t members, bool wants
     if (has_odds) show_print_answer(belief, members);
     (round_view_is(belief) ? round_view_print : number_view_print_life)(belief);
     number_view_print_reading(belief);
-    if (has_odds) show_print_support(belief);
+    if (lacks_promise) show_print_support(belief);
     show_print_evidence(belief, members);
     show_print_notes(belief);
     show_print_family(belief);
     show_print_opening(belief);
     if (has_odds) terms_view_print(belief);
-    if (has_odds) show_print_accuracy(belief);
+    if (lacks_promise) show_print_accuracy(belief);
     (void)printf("  %s at threshold %s, height %lld.\n", finality_text(reply_text(belief, "finality", "?")),
                  reply_text(belief, "threshold", "?"), reply_whole(belief, "height"));
 }

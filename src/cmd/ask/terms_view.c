@@ -62,13 +62,14 @@ void terms_view_print(const json_t *owner) {
         terms_view_print_tolerance(owner, decide_at, cap);
     } else {
         terms_view_print_prior(terms);
-        (void)printf(", cap %.4g nats, decide-at %.4g nats", cap, decide_at);
+        if (cap > 0) (void)printf(", cap %.4g nats", cap);
+        (void)printf(", decide-at %.4g nats", decide_at);
     }
     if (is_pool || reply_text(owner, "topic", NULL) != NULL)
         terms_view_print_amount("rho", terms_view_value(terms, "rho"));
     if (json_object_get(terms, "compat") != NULL) (void)printf(", the arithmetic of release 0.1");
     bool is_series = strcmp(mode, "number") == 0 && reply_text(owner, "topic", NULL) != NULL;
-    if (support <= 0 && (is_series || margin <= 0))
+    if (cap > 0 && support <= 0 && (is_series || margin <= 0))
         (void)printf(", default min-%s", is_series ? "support" : "margin");
     terms_view_print_amount("min-margin", margin);
     terms_view_print_amount("min-support", support);

@@ -5,12 +5,15 @@
 #include <stdio.h>
 
 #include "base/check.h"
+#include "cmd/ask/promise_view.h"
 #include "cmd/ask/terms_view.h"
 #include "cmd/command.h"
 #include "cmd/terminal/screen.h"
+#include "cmd/verify/doubts.h"
 #include "cmd/verify/signers.h"
 #include "codec/rfc3339.h"
 #include "publish/blocklist.h"
+#include "publish/promise.h"
 #include "publish/terms.h"
 #include "verifier/accuracy.h"
 #include "verifier/support.h"
@@ -44,6 +47,35 @@ static json_t *shown_amount(const struct record_belief *belief, int64_t amount) 
     return shown_string(writer_slice(&writer));
 }
 
+/* Takes over the text. */
+static json_t *shown_parsed(struct text *text) {
+    json_t *json = json_loadb(text->data, text->bytes, 0, NULL);
+    CHECK(json != NULL);
+    text_free(text);
+    return json;
+}
+
+static json_t *shown_strings(const struct slice *texts, uint32_t count) {
+    json_t *strings = json_array();
+    for (uint32_t i = 0; i < count; i++) MUST(json_array_append_new(strings, shown_string(texts[i])));
+    return strings;
+}
+
+/* The whole posterior and any promise, as the API has them. */
+static json_t *shown_belief(const struct verify_result *result) {
+    const struct record_belief *belief = &result->belief;
+    struct text text = {0};
+    text_format(&text, "{\"mode\": \"%s\", \"status\": \"%s\", \"posterior\": ", question_mode_name(belief->mode),
+                render_status_name(belief->status));
+    promise_render_posterior(&text, belief->log_odds, belief->hypotheses_count);
+    if (record_capped(belief) > 0) text_format(&text, ", \"capped\": %u", record_capped(belief));
+    promise_render(&text, belief, &result->roster);
+    text_put_text(&text, "}");
+    json_t *json = shown_parsed(&text);
+    MUST(json_object_set_new(json, "hypotheses", shown_strings(belief->hypotheses, belief->hypotheses_count)));
+    return json;
+}
+
 /* As the API has them; null for a record from before rules 5. */
 static json_t *shown_terms(const struct verify_result *result) {
     const struct record_belief *belief = &result->belief;
@@ -54,10 +86,7 @@ static json_t *shown_terms(const struct verify_result *result) {
         terms_render(&text, &result->topic.terms.terms, result->topic.terms.hypotheses_count, NULL);
     else
         return json_null();
-    json_t *json = json_loadb(text.data, text.bytes, 0, NULL);
-    CHECK(json != NULL);
-    text_free(&text);
-    return json;
+    return shown_parsed(&text);
 }
 
 /* Null before rules 6, and outside lists. */
@@ -179,6 +208,7 @@ static void verify_print_json(const struct verify_result *result) {
                   shown_text(belief->title, title, sizeof title), "status", render_status_name(belief->status),
                   "outcome", belief->status == QUESTION_DECIDED ? name : NULL, "probability",
                   belief->about.is_number ? 0 : shown_probability(belief), "flip_margin", (int)belief->flip_margin);
+    MUST(json_object_update_new(json, shown_belief(result)));
     verify_add_number(json, belief);
     MUST(json_object_set_new(json, "support", belief->has_terms ? json_integer(belief->support) : json_null()));
     MUST(json_object_set_new(json, "accuracy", shown_accuracy(verify_track_record(belief))));
@@ -289,6 +319,17 @@ static void print_report(const struct verify_result *result) {
     signers_print(result);
 }
 
+static void shown_print_trimmed(const struct verify_result *result) {
+    char text[TITLE_BYTES_MAX + 1];
+    json_t *belief = shown_belief(result);
+    (void)printf("OK  %s\n", shown_text(result->belief.title, text, sizeof text));
+    print_leading(&result->belief);
+    promise_view_print(belief);
+    json_decref(belief);
+    shown_print_claim(result);
+    signers_print(result);
+}
+
 /* A subject of a list with witnesses. */
 static void shown_print_listed(const struct verify_result *result) {
     const struct record_belief *belief = &result->belief;
@@ -320,9 +361,7 @@ static void shown_print_listed(const struct verify_result *result) {
 
 static void shown_topic_json(const struct verify_result *result) {
     const struct topic_terms *terms = &result->topic.terms;
-    json_t *hypotheses = json_array();
-    for (uint32_t i = 0; i < terms->hypotheses_count; i++)
-        MUST(json_array_append_new(hypotheses, shown_string(terms->hypotheses[i])));
+    json_t *hypotheses = shown_strings(terms->hypotheses, terms->hypotheses_count);
     json_t *json =
         json_pack("{s:b, s:o, s:f}", "ok", 1, "hypotheses", hypotheses, "lifetime", (double)terms->lifetime_us / 1e6);
     if (result->claim == CLAIM_LIST)
@@ -373,8 +412,11 @@ static void shown_topic_report(const struct verify_result *result) {
 void shown_print(const struct verify_result *result, bool is_json) {
     if (result->is_calibration)
         (is_json ? print_calibration_json : print_calibration_report)(result);
+    else if (verify_has_belief(result) && mode_is_trimmed(result->belief.mode) && !is_json)
+        shown_print_trimmed(result);
     else if (verify_has_belief(result))
         (is_json ? verify_print_json : result->topic.witnesses > 0 ? shown_print_listed : print_report)(result);
     else
         (is_json ? shown_topic_json : shown_topic_report)(result);
+    doubts_print(result);
 }

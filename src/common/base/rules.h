@@ -59,6 +59,7 @@ enum {
     RULES_OUTAGES = 7,   /* the raised threshold ends after a time, which a quorum can change */
 
     RULES_TRIMMED = 8,      /* questions can be decided by their members' trimmed totals, with a bounded error */
+    RULES_CAPPED = 8,       /* a pool's record says how many members' evidence its cap has cut off */
     RULES_BATCH_TIMING = 8, /* reports that are uploaded together are not taken for so many coincidences */
 };
 

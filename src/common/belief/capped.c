@@ -61,19 +61,36 @@ static int64_t capped_evidence_against(const struct capped_pool *crowd, uint32_t
     return capped_min((crowd->best[member] - word[hypothesis]) / (int64_t)parameters->hypotheses, parameters->cap);
 }
 
+/* How far its worst hypothesis trails its best, in quanta. */
+static int64_t capped_spread(const int64_t *word, uint32_t hypotheses, int64_t *ret_best) {
+    int64_t least = word[0];
+    int64_t best = word[0];
+    for (uint32_t j = 1; j < hypotheses; j++) {
+        if (word[j] < least) least = word[j];
+        if (word[j] > best) best = word[j];
+    }
+    *ret_best = best;
+    return (best - least) / (int64_t)hypotheses;
+}
+
 static void capped_add_member(struct capped_pool *crowd, uint32_t member) {
     const struct question_parameters *parameters = &crowd->question->parameters;
     const int64_t *word = word_of(crowd, member);
     crowd->best[member] = crowd->strength[member] = 0;
     if (word == NULL) return;
-    int64_t least = word[0];
-    int64_t best = word[0];
-    for (uint32_t j = 1; j < parameters->hypotheses; j++) {
-        if (word[j] < least) least = word[j];
-        if (word[j] > best) best = word[j];
+    crowd->strength[member] =
+        capped_min(capped_spread(word, parameters->hypotheses, &crowd->best[member]), parameters->cap);
+}
+
+uint32_t question_capped(const struct question *question, const struct question_context *context) {
+    const struct question_parameters *parameters = &question->parameters;
+    uint32_t count = 0;
+    int64_t best;
+    for (uint32_t i = 0; i < context->members && parameters->mode == QUESTION_POOL; i++) {
+        const int64_t *word = context->weights[i] > 0 ? pooling_told_by(question, i) : NULL;
+        count += word != NULL && capped_spread(word, parameters->hypotheses, &best) > parameters->cap;
     }
-    crowd->best[member] = best;
-    crowd->strength[member] = capped_min((best - least) / (int64_t)parameters->hypotheses, parameters->cap);
+    return count;
 }
 
 static void capped_add_members(struct capped_pool *crowd) {

@@ -128,17 +128,26 @@ static void evaluate_locations(const struct question *question, const struct que
 }
 
 uint32_t question_margin_wanted(const struct question_parameters *parameters, uint32_t heads) {
+    if (question_is_trimmed(parameters)) return 0;
     if (parameters->min_margin > 0 || parameters->min_support > 0) return parameters->min_margin;
     return parameters->mode == QUESTION_POOL ? heads / 6 + 1 : heads / 3 + 1;
 }
 
+/* Members who came too late to be asked are not waited for. */
+static uint32_t decision_quorum(const struct question_parameters *parameters,
+                                const struct question_context *context) {
+    if (!question_is_trimmed(parameters)) return context->quorum;
+    uint32_t asked = member_set_count(&parameters->asked), spare = context->heads - context->quorum;
+    return asked > spare ? asked - spare : 1;
+}
+
 uint32_t question_contributors_wanted(const struct question *question, const struct question_context *context) {
     const struct question_parameters *parameters = &question->parameters;
-    uint32_t all = 0;
+    uint32_t all = 0, quorum = decision_quorum(parameters, context);
     if (parameters->min_contributors > 0) return parameters->min_contributors;
-    if (!parameters->waits_for_all || question->now_us >= question->deadline_us) return context->quorum;
-    for (uint32_t m = 0; m < context->members; m++) all += context->weights[m] > 0;
-    return all > context->quorum ? all : context->quorum;
+    if (!parameters->waits_for_all || question->now_us >= question->deadline_us) return quorum;
+    for (uint32_t m = 0; m < context->members; m++) all += context->weights[m] > 0 && question_asks(parameters, m);
+    return all > quorum ? all : quorum;
 }
 
 static bool decision_is_reached(const struct question *question, const struct question_context *context,
@@ -164,6 +173,8 @@ void question_evaluate(const struct question *question, const struct question_co
     };
     if (question_is_number(parameters))
         reading_evaluate(question, context, ret_result);
+    else if (question_is_trimmed(parameters))
+        trimming_evaluate(question, context, ret_result);
     else if (parameters->mode == QUESTION_POOL)
         capped_evaluate(question, context, ret_result);
     else

@@ -15,7 +15,15 @@ struct load {
     int64_t y_max;        /* of one report */
 };
 
-static enum status load_parameters(struct reader *reader, struct question_parameters *ret_parameters) {
+static enum status load_member_set(struct reader *reader, uint32_t members, struct member_set *ret_set) {
+    TRY(reader_u64s(reader, UINT64_MAX, ret_set->words, MEMBER_SET_WORDS));
+    for (uint32_t m = members; m < MEMBERS_MAX; m++)
+        if (member_set_has(ret_set, m)) return STATUS_BAD_VALUE;
+    return STATUS_OK;
+}
+
+static enum status load_parameters(struct reader *reader, uint32_t members,
+                                   struct question_parameters *ret_parameters) {
     struct question_parameters p = {.hypotheses = 0};
     uint8_t hypotheses, mode;
     TRY(reader_u8(reader, &hypotheses));
@@ -35,15 +43,12 @@ static enum status load_parameters(struct reader *reader, struct question_parame
     if ((mode & SAVED_STANDING) != 0) TRY(reader_u64(reader, &p.lifetime_us));
     if ((mode & SAVED_STANDING) != 0 && p.lifetime_us == 0) return STATUS_NOT_CANONICAL;
     if (p.tracks_support) TRY(reader_u32(reader, &p.min_support));
+    if (question_is_trimmed(&p)) {
+        TRY(reader_u32_to(reader, members, &p.heads));
+        TRY(load_member_set(reader, members, &p.asked));
+    }
     TRY(question_parameters_check(&p));
     *ret_parameters = p;
-    return STATUS_OK;
-}
-
-static enum status load_member_set(struct reader *reader, uint32_t members, struct member_set *ret_set) {
-    TRY(reader_u64s(reader, UINT64_MAX, ret_set->words, MEMBER_SET_WORDS));
-    for (uint32_t m = members; m < MEMBERS_MAX; m++)
-        if (member_set_has(ret_set, m)) return STATUS_BAD_VALUE;
     return STATUS_OK;
 }
 
@@ -188,6 +193,7 @@ static enum status load_item(const struct load *load) {
     TRY(reader_u8(load->reader, &state));
     if (member == POOL_NOBODY ? state != ITEM_RETRACTED : member >= load->members || state > ITEM_RETRACTED)
         return STATUS_BAD_VALUE;
+    if (member != POOL_NOBODY && !question_asks(&question->parameters, member)) return STATUS_BAD_VALUE;
     if (member != POOL_NOBODY && table_find(&question->table, &id, member) != TABLE_NONE) return STATUS_DUPLICATE;
     TRY(table_reserve(&question->table, load->holder));
     uint32_t number = table_add(&question->table, &id, member);
@@ -354,7 +360,7 @@ enum status question_load(struct pool *pool, uint32_t members, struct reader *re
     CHECK(members >= 1 && members <= MEMBERS_MAX);
     struct question_parameters parameters;
     struct question *question;
-    TRY(load_parameters(reader, &parameters));
+    TRY(load_parameters(reader, members, &parameters));
     TRY(question_create(pool, &parameters, 0, &question));
     struct load load = {.question = question,
                         .holder = question_holder(question, pool),

@@ -7,6 +7,9 @@
 #include "belief/state.h"
 
 struct question_parameters question_parameters_default(uint32_t hypotheses, uint32_t mode) {
+    if (mode == QUESTION_MEDIAN || mode == QUESTION_INDEPENDENT)
+        return (struct question_parameters){
+            .hypotheses = hypotheses, .mode = mode, .decide_at = QUESTION_DECIDE_AT_DEFAULT};
     return (struct question_parameters){
         .hypotheses = hypotheses,
         .mode = mode,
@@ -16,17 +19,23 @@ struct question_parameters question_parameters_default(uint32_t hypotheses, uint
     };
 }
 
+static bool question_suits_trimming(const struct question_parameters *p) {
+    return p->cap == 0 && p->rho_thousandths == 0 && p->min_margin == 0 && p->min_support == 0 && p->window_us == 0 &&
+           p->lifetime_us == 0 && p->heads >= 1 && p->heads <= MEMBERS_MAX && member_set_count(&p->asked) <= p->heads;
+}
+
 enum status question_parameters_check(const struct question_parameters *parameters) {
     const struct question_parameters *p = parameters;
     if (p->hypotheses < HYPOTHESES_MIN || p->hypotheses > HYPOTHESES_MAX) return STATUS_BAD_VALUE;
-    if (p->mode > QUESTION_NUMBER) return STATUS_BAD_VALUE;
+    if (p->mode > QUESTION_INDEPENDENT) return STATUS_BAD_VALUE;
     if (question_is_number(p) && p->hypotheses != 2) return STATUS_BAD_VALUE;
     /* Rules 1 have no standing questions. */
     if (p->lifetime_us > 0 && (p->mode == QUESTION_PANEL_1 || p->mode == QUESTION_POOL_1)) return STATUS_BAD_VALUE;
     for (uint32_t j = 0; j < p->hypotheses; j++) {
         if (p->prior[j] > PARAMETER_LIMIT_QUANTA || p->prior[j] < -PARAMETER_LIMIT_QUANTA) return STATUS_BAD_VALUE;
     }
-    if (p->cap < 1 || p->cap > PARAMETER_LIMIT_QUANTA) return STATUS_BAD_VALUE;
+    if (question_is_trimmed(p) ? !question_suits_trimming(p) : p->cap < 1 || p->cap > PARAMETER_LIMIT_QUANTA)
+        return STATUS_BAD_VALUE;
     if (p->decide_at < 1 || p->decide_at > PARAMETER_LIMIT_QUANTA) return STATUS_BAD_VALUE;
     if (p->min_margin > MEMBERS_MAX || p->rho_thousandths > 1000) return STATUS_BAD_VALUE;
     if (p->min_support > MEMBERS_MAX || p->min_contributors > MEMBERS_MAX) return STATUS_BAD_VALUE;
@@ -156,6 +165,7 @@ enum status question_tell(struct question *question, struct pool *pool, const st
     int64_t y[HYPOTHESES_MAX];
     (void)question_advance(question, pool, context, now_us);
     if (evidence->member >= context->members) return STATUS_UNKNOWN_MEMBER;
+    if (!question_asks(&question->parameters, evidence->member)) return STATUS_NOT_ALLOWED;
     TRY(question_normalise_report(question, evidence->loglik, y));
     struct holder holder = question_holder(question, pool);
     bool is_panel = question_is_panel(&question->parameters);
@@ -172,6 +182,7 @@ enum status question_retract(struct question *question, struct pool *pool, const
 }
 
 void question_depart(struct question *question, uint32_t member) {
+    member_set_remove(&question->parameters.asked, member);
     if (question_is_panel(&question->parameters))
         panel_depart(question, member);
     else
@@ -204,6 +215,7 @@ enum status question_check_tell(const struct question *question, const struct qu
     int64_t y[HYPOTHESES_MAX];
     check_context(context);
     if (member >= context->members) return STATUS_UNKNOWN_MEMBER;
+    if (!question_asks(&question->parameters, member)) return STATUS_NOT_ALLOWED;
     TRY(question_normalise_report(question, loglik, y));
     bool is_panel = question_is_panel(&question->parameters);
     return is_panel ? panel_check_tell(question, context, member, observation)

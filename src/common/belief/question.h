@@ -11,7 +11,8 @@
  *     panel: L_j = k * prior_j + sum over sealed observations of round(T_j)
  *
  * where T_j is the Huber location of the members' y_j, an exact fraction that is rounded once, to nearest with ties
- * to even. Pools use capped sums (belief/capped.c), or a location under rules 1 (belief/pooling.c).
+ * to even. Pools use capped sums (belief/capped.c), or a location under rules 1 (belief/pooling.c). Trimmed questions
+ * keep their evidence as pools do, and judge it by belief/trimmed.h.
  *
  * Numbers. A numeric question is a panel in which y_0 is the reported value and only the newest observation with a
  * quorum counts (belief/reading.c).
@@ -37,9 +38,12 @@
 #include "base/outlet.h"
 #include "base/pool.h"
 #include "base/status.h"
+#include "quorum/tally.h"
+#include "wire/promise.h"
 
 /* The _1 modes are for questions asked under rules 1 (base/rules.h). */
 enum { QUESTION_PANEL_1 = 0, QUESTION_POOL_1 = 1, QUESTION_POOL = 2, QUESTION_PANEL = 3, QUESTION_NUMBER = 4 };
+enum { QUESTION_MEDIAN = 5, QUESTION_INDEPENDENT = 6 };
 
 /* Two nats: about three quarters of the spread of honest reports that carry a few nats each. */
 #define QUESTION_CAP_DEFAULT (2 * QUANTA_PER_NAT)
@@ -54,7 +58,7 @@ static inline int64_t question_pool_cap(int64_t decide_at) { return decide_at - 
 
 struct question_parameters {
     uint32_t hypotheses;           /* k, HYPOTHESES_MIN .. HYPOTHESES_MAX; 2 for a number (above, below) */
-    uint32_t mode;                 /* QUESTION_PANEL, QUESTION_POOL or QUESTION_NUMBER */
+    uint32_t mode;                 /* one of the above; see mode_is_trimmed for the terms that are 0 */
     int64_t prior[HYPOTHESES_MAX]; /* the first k count; |.| <= PARAMETER_LIMIT_QUANTA; only differences matter */
     int64_t cap;                   /* 1 .. PARAMETER_LIMIT_QUANTA; for a number, in its units */
     /* Log-odds over every rival, or a number's tolerance; 1 .. PARAMETER_LIMIT_QUANTA. */
@@ -72,13 +76,24 @@ struct question_parameters {
     bool tracks_support;
     /* Until the deadline, a verdict needs a report from every member with weight. Only with tracks_support. */
     bool waits_for_all;
+    /* Only in a trimmed question: n at the time of asking, and those of these members who have not left. */
+    uint32_t heads;
+    struct member_set asked;
 };
 
+static inline bool question_is_trimmed(const struct question_parameters *parameters) {
+    return parameters->mode == QUESTION_MEDIAN || parameters->mode == QUESTION_INDEPENDENT;
+}
+/* Whether the member may report. */
+static inline bool question_asks(const struct question_parameters *parameters, uint32_t member) {
+    return !question_is_trimmed(parameters) || member_set_has(&parameters->asked, member);
+}
 static inline bool question_is_number(const struct question_parameters *parameters) {
     return parameters->mode == QUESTION_NUMBER;
 }
 static inline bool question_is_pool(const struct question_parameters *parameters) {
-    return parameters->mode == QUESTION_POOL || parameters->mode == QUESTION_POOL_1;
+    return parameters->mode == QUESTION_POOL || parameters->mode == QUESTION_POOL_1 ||
+           question_is_trimmed(parameters);
 }
 static inline bool question_is_panel(const struct question_parameters *parameters) {
     return !question_is_pool(parameters);
@@ -162,6 +177,7 @@ enum status question_clone(const struct question *question, struct pool *pool,
 /* Adds evidence at block time `now_us`, after handling whatever is due (question_advance). Refusals are checked in
  * this order and leave the evidence unchanged:
  * - STATUS_UNKNOWN_MEMBER: its member >= context->members;
+ * - STATUS_NOT_ALLOWED: it joined after a trimmed question was asked;
  * - STATUS_OVER_ITEM_LIMIT: two of the values are more than ITEM_LIMIT_QUANTA apart; a number beyond VALUE_MAX;
  * - STATUS_SEALED: panel, the observation is sealed or void; its reporters are no longer known;
  * - STATUS_DUPLICATE_OBSERVATION: already reported, even if retracted; a standing pool replaces the report instead;
@@ -275,7 +291,7 @@ struct question_result {
     int128 posterior[HYPOTHESES_MAX]; /* L_j at scale k; only differences have meaning; 0 beyond k */
     uint32_t top;                     /* the largest L; the lowest index wins ties */
     uint32_t runner_up;               /* the largest L of the others; the lowest index wins ties */
-    int128 lead;                      /* L_top - L_runner_up, scale k */
+    int128 lead;                      /* L_top - L_runner_up, or a trimmed lead; scale k */
     /* Pool: members of positive weight with a live tell; panel: distinct members of positive weight in sealed
      * observations, each by its weight at the seal. */
     uint32_t contributors;
@@ -305,6 +321,13 @@ uint32_t question_contributors_wanted(const struct question *question, const str
  * k > 2 or unequal weights a factor of log n and a few rounds more. */
 void question_evaluate(const struct question *question, const struct question_context *context,
                        struct question_result *ret_result);
+
+/* What the result of a trimmed question rests on. The caller sets `places`, which must take in all who were asked. */
+void question_promise(const struct question *question, const struct question_context *context,
+                      const struct question_result *result, struct promise *promise);
+
+/* The contributors whose evidence goes beyond the cap of a QUESTION_POOL; 0 in any other mode. */
+uint32_t question_capped(const struct question *question, const struct question_context *context);
 
 /* Whether an earlier verdict, for `top` or for the number `value`, still holds. That takes only half of the lead, and
  * more contributors than may be lying, so at least one honest one. With min_support, that half, or the number, must

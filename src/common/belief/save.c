@@ -6,7 +6,7 @@
 #include "belief/save.h"
 #include "base/check.h"
 
-OUTLET_COVERS(struct question_parameters, 8 + 8 * HYPOTHESES_MAX + 64);
+OUTLET_COVERS(struct question_parameters, 8 + 8 * HYPOTHESES_MAX + 64 + sizeof(struct member_set));
 OUTLET_COVERS(struct table, 56);
 OUTLET_COVERS(struct expiry_queue, 12);
 OUTLET_COVERS(struct wait, 16);
@@ -35,6 +35,9 @@ static void save_parameters(const struct question_parameters *p, struct outlet *
     outlet_put_u64(outlet, p->deadline_us);
     if (p->lifetime_us > 0) outlet_put_u64(outlet, p->lifetime_us);
     if (p->tracks_support) outlet_put_u32(outlet, p->min_support);
+    if (!question_is_trimmed(p)) return;
+    outlet_put_u32(outlet, p->heads);
+    outlet_put_u64s(outlet, p->asked.words, MEMBER_SET_WORDS);
 }
 
 static void save_report(const struct panel_report *report, uint32_t hypotheses, struct outlet *outlet) {

@@ -163,6 +163,10 @@ uint32_t reading_support(const struct question *question, int64_t value);
 void reading_measure(const struct question *question, const struct question_context *context, int64_t value,
                      struct question_result *result);
 
+/* trimming.c: as capped_evaluate. */
+void trimming_evaluate(const struct question *question, const struct question_context *context,
+                       struct question_result *result);
+
 /* capped.c: fills everything but `decided`; the caller sets the coalition sizes. */
 void capped_evaluate(const struct question *question, const struct question_context *context,
                      struct question_result *result);

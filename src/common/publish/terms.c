@@ -150,6 +150,7 @@ bool terms_warning_of_ask(const struct item_ask *ask, uint32_t rules, uint32_t h
                           .rho_thousandths = ask->rho_thousandths,
                           .min_margin = ask->min_margin,
                           .min_support = ask->min_support};
+    if (mode_is_trimmed(ask->mode)) return false;
     memcpy(terms.prior, ask->prior, ask->hypotheses_count * sizeof ask->prior[0]);
     if (terms_are_hopeless(&terms, setting, ret_warning)) return true;
     const char *idle = terms_without_effect(ask);

@@ -45,7 +45,11 @@ static const uint8_t optional_by_kind[sizeof fields_by_kind] = {
     [ITEM_ASK] = 3, [ITEM_TELL] = 2, [ITEM_RETRACT] = 1, [ITEM_TOPIC] = 1};
 
 const char *question_mode_name(enum question_mode mode) {
-    static const char *const names[] = {[MODE_PANEL] = "panel", [MODE_POOL] = "pool", [MODE_NUMBER] = "number"};
+    static const char *const names[] = {[MODE_PANEL] = "panel",
+                                        [MODE_POOL] = "pool",
+                                        [MODE_NUMBER] = "number",
+                                        [MODE_MEDIAN] = "median",
+                                        [MODE_INDEPENDENT] = "independent"};
     CHECK((unsigned)mode < sizeof names / sizeof names[0]);
     return names[mode];
 }
@@ -79,15 +83,22 @@ bool item_ask_may_be_first_pool(const struct item_ask *ask) {
     return ask->mode == MODE_POOL && about_is_plain(&ask->about) && ask->min_support == 0 && !ask->waits_for_all;
 }
 
+/* The promise does not cover evidence that expires, so such a question is never a standing one. */
+static bool ask_suits_trimming(const struct item_ask *ask) {
+    return ask->cap == 0 && ask->rho_thousandths == 0 && ask->min_margin == 0 && ask->min_support == 0 &&
+           ask->window_us == 0 && ask->about.lifetime_us == 0 && ask->family.bytes == 0;
+}
+
 static enum status ask_valid(const struct item_ask *ask) {
     if (!field_text_valid(ask->title, TITLE_BYTES_MAX)) return STATUS_BAD_FORMAT;
     if (ask->family.bytes > 0 && !field_text_valid(ask->family, FAMILY_BYTES_MAX)) return STATUS_BAD_FORMAT;
-    if (ask->mode > MODE_NUMBER) return STATUS_BAD_VALUE;
+    if (!mode_is_known(ask->mode)) return STATUS_BAD_VALUE;
     if (ask->is_first_pool && !item_ask_may_be_first_pool(ask)) return STATUS_BAD_VALUE;
     TRY(item_purpose_valid(ask));
     TRY(hypotheses_valid(ask));
-    if (!item_in_range(ask->cap, 1, PARAMETER_LIMIT_QUANTA)) return STATUS_BAD_VALUE;
     if (!item_in_range(ask->decide_at, 1, PARAMETER_LIMIT_QUANTA)) return STATUS_BAD_VALUE;
+    if (mode_is_trimmed(ask->mode)) return ask_suits_trimming(ask) ? STATUS_OK : STATUS_BAD_VALUE;
+    if (!item_in_range(ask->cap, 1, PARAMETER_LIMIT_QUANTA)) return STATUS_BAD_VALUE;
     if (ask->rho_thousandths > 1000 || ask->min_margin > MEMBERS_MAX) return STATUS_BAD_VALUE;
     return ask->window_us >= 1 && ask->min_support <= MEMBERS_MAX ? STATUS_OK : STATUS_BAD_VALUE;
 }
@@ -370,7 +381,7 @@ static enum status item_take_ints(struct reader *reader, uint32_t count, int64_t
 
 static enum status item_take_mode(struct reader *reader, struct item_ask *ret_ask) {
     uint32_t mode;
-    TRY(field_take_u32(reader, ASK_MODE_FIRST_POOL, &mode));
+    TRY(field_take_u32(reader, MODE_INDEPENDENT, &mode));
     ret_ask->is_first_pool = mode == ASK_MODE_FIRST_POOL;
     ret_ask->mode = ret_ask->is_first_pool ? MODE_POOL : (enum question_mode)mode;
     return STATUS_OK;
@@ -742,6 +753,7 @@ enum status items_expect_within(struct slice body, uint32_t count, uint32_t chan
 }
 
 uint32_t item_rules(const struct item *item) {
+    if (item->kind == ITEM_ASK && mode_is_trimmed(item->ask.mode)) return RULES_TRIMMED;
     if (item->kind == ITEM_TELL && !report_marks_are_plain(&item->tell.marks)) return RULES_WITNESSES;
     if (item->kind == ITEM_TOPIC && item_has_list_terms(&item->topic)) return RULES_WITNESSES;
     if (item->kind == ITEM_TOPIC && item_has_answers(&item->topic)) return RULES_ANSWER_RECORDS;

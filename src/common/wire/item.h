@@ -64,7 +64,7 @@ struct question_id {
     uint8_t bytes[QUESTION_ID_BYTES];
 };
 
-/* "panel", "pool", "number". */
+/* "panel", "pool", "number", "median", "independent". */
 const char *question_mode_name(enum question_mode mode);
 
 struct item_ask {
@@ -75,7 +75,8 @@ struct item_ask {
     bool is_first_pool; /* it has the arithmetic of rules 1; only a plain pool without min_support can */
     /* log-probabilities, quanta; |.| <= PARAMETER_LIMIT_QUANTA; only differences matter. */
     int64_t prior[HYPOTHESES_MAX];
-    /* 1 .. PARAMETER_LIMIT_QUANTA: quanta of a binary log-likelihood ratio, or units of a number's last decimal. */
+    /* 1 .. PARAMETER_LIMIT_QUANTA: quanta of a binary log-likelihood ratio, or units of a number's last decimal.
+     * See mode_is_trimmed for the terms that are 0 there. */
     int64_t cap;
     uint32_t rho_thousandths; /* 0 .. 1000 */
     int64_t decide_at;        /* range and unit as for cap; for a number, the tolerance */

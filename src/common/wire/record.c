@@ -78,7 +78,33 @@ static enum status record_terms_valid(const struct record_belief *belief) {
     bool has_topic = belief->topic.bytes > 0;
     if (has_topic && (!topic_name_valid(belief->topic) || belief->about.subject.bytes == 0)) return STATUS_BAD_FORMAT;
     if (belief->is_disputed && (!has_topic || belief->status != QUESTION_OPEN)) return STATUS_BAD_VALUE;
-    return belief->support <= MEMBERS_MAX ? terms_valid(&belief->terms, belief->hypotheses_count) : STATUS_BAD_VALUE;
+    return belief->support <= MEMBERS_MAX ? terms_valid(&belief->terms, belief->mode, belief->hypotheses_count)
+                                          : STATUS_BAD_VALUE;
+}
+
+/* A verdict without its lead would claim the promise falsely. */
+static enum status record_promise_valid(const struct record_belief *belief) {
+    struct reader reader = reader_of(belief->later.bytes);
+    struct promise promise;
+    if (!belief->has_terms || belief->later.count == 0) return STATUS_BAD_VALUE;
+    if (belief->about.lifetime_us > 0 || belief->family.bytes > 0 || belief->topic.bytes > 0) return STATUS_BAD_VALUE;
+    TRY(promise_take(&reader, belief->hypotheses_count, &promise));
+    if (belief->status == QUESTION_DECIDED && promise.lead < belief->terms.decide_at) return STATUS_BAD_VALUE;
+    return promise.rival != belief->top ? STATUS_OK : STATUS_BAD_VALUE;
+}
+
+bool record_promise(const struct record_belief *belief, struct promise *ret_promise) {
+    struct reader reader = reader_of(belief->later.bytes);
+    if (!mode_is_trimmed(belief->mode)) return false;
+    MUST(promise_take(&reader, belief->hypotheses_count, ret_promise));
+    return true;
+}
+
+uint32_t record_capped(const struct record_belief *belief) {
+    struct reader reader = reader_of(belief->later.bytes);
+    uint32_t count;
+    if (belief->mode != MODE_POOL || belief->topic.bytes > 0 || belief->later.count == 0) return 0;
+    return field_take_u32(&reader, belief->contributors, &count) == STATUS_OK ? count : 0;
 }
 
 static enum status belief_valid(const struct record_belief *belief) {
@@ -86,7 +112,7 @@ static enum status belief_valid(const struct record_belief *belief) {
         return STATUS_BAD_VALUE;
     if (belief->hypotheses_count > HYPOTHESES_MAX) return STATUS_TOO_MANY;
     if (!texts_valid(belief)) return STATUS_BAD_FORMAT;
-    if (belief->mode > MODE_NUMBER || belief->status > QUESTION_UNDECIDED) return STATUS_BAD_VALUE;
+    if (!mode_is_known(belief->mode) || belief->status > QUESTION_UNDECIDED) return STATUS_BAD_VALUE;
     TRY(record_purpose_valid(belief));
     if (!log_odds_valid(belief)) return STATUS_BAD_VALUE;
     if (belief->contributors > MEMBERS_MAX || belief->flip_margin > MEMBERS_MAX) return STATUS_BAD_VALUE;
@@ -94,6 +120,7 @@ static enum status belief_valid(const struct record_belief *belief) {
     if (belief->family.bytes > 0 && !field_text_valid(belief->family, FAMILY_BYTES_MAX)) return STATUS_BAD_FORMAT;
     if (!record_opening_valid(belief)) return STATUS_BAD_VALUE;
     if (belief->has_terms) TRY(record_terms_valid(belief));
+    if (mode_is_trimmed(belief->mode)) TRY(record_promise_valid(belief));
     return threshold_check(belief->threshold);
 }
 
@@ -245,7 +272,7 @@ static enum status record_take_question(struct reader *reader, struct record_bel
     for (uint32_t i = 0; i < ret_belief->hypotheses_count; i++)
         TRY(field_take_text(reader, &ret_belief->hypotheses[i]));
     uint32_t mode;
-    TRY(field_take_u32(reader, MODE_NUMBER, &mode));
+    TRY(field_take_u32(reader, MODE_INDEPENDENT, &mode));
     ret_belief->mode = (enum question_mode)mode;
     return STATUS_OK;
 }
@@ -325,7 +352,7 @@ static enum status record_take_about(struct reader *reader, struct record_belief
 
 static enum status record_take_terms(struct reader *reader, uint64_t later_count, struct record_belief *ret_belief) {
     uint32_t is_disputed;
-    TRY(terms_take(reader, ret_belief->hypotheses_count, &ret_belief->terms));
+    TRY(terms_take(reader, ret_belief->mode, ret_belief->hypotheses_count, &ret_belief->terms));
     TRY(field_take_u32(reader, MEMBERS_MAX, &ret_belief->support));
     TRY(field_take_optional_text(reader, &ret_belief->topic));
     TRY(field_take_u32(reader, 1, &is_disputed));

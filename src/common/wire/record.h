@@ -11,7 +11,8 @@
  *                [subject or null, [lifetime_us, is_closed (0 or 1), height, time_us] or null,
  *                 [unit or null, decimals, tolerance, value, verdict, and observed_us unless it is 0] or null]]
  *               from rules 5 on always with that, and then: terms (wire/terms.h), support, topic or null,
- *               is_disputed (0 or 1), later fields (wire/later.h)
+ *               is_disputed (0 or 1), later fields (wire/later.h); in a trimmed mode, the first of them is wire/promise.h,
+ *               and in a pool without a topic, from rules 8 on, the members whose evidence the cap has cut off, unless 0
  *     roster    [20, ...]                      last but one of the last block of an epoch (wire/roster.h)
  *     state     [13, height, block hash, time_us, questions root, members root, parameters root]
  *               from rules 5 on also: subjects root, topics root (wire/topic.h), settled_us, later fields
@@ -33,6 +34,7 @@
 #include "wire/genesis.h"
 #include "wire/item.h"
 #include "wire/later.h"
+#include "wire/promise.h"
 
 enum record_kind {
     RECORD_GENESIS = 0,
@@ -126,6 +128,12 @@ static inline enum list_place list_place_of(const struct record_belief *belief) 
 /* The outcome for display: a hypothesis borrowed from the belief, or a number formatted into `value`. Uses the
  * verdict if there is one. */
 struct slice record_outcome(const struct record_belief *belief, uint8_t value[ABOUT_VALUE_BYTES_MAX]);
+
+/* Of a valid belief. False, leaving `ret_promise` alone, unless its mode is a trimmed one. */
+bool record_promise(const struct record_belief *belief, struct promise *ret_promise);
+
+/* The members whose evidence went beyond a pool's cap; 0 if the record does not say. */
+uint32_t record_capped(const struct record_belief *belief);
 
 /* Not revealed yet. */
 #define OPENING_NONE (UINT32_MAX - 1)

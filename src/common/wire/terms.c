@@ -15,10 +15,17 @@ static bool terms_amount_valid(int64_t amount, int64_t least) {
     return amount >= least && amount <= PARAMETER_LIMIT_QUANTA;
 }
 
-enum status terms_valid(const struct terms *terms, uint32_t hypotheses_count) {
+static bool terms_suit_trimming(const struct terms *terms) {
+    return terms->cap == 0 && terms->rho_thousandths == 0 && terms->min_margin == 0 && terms->min_support == 0 &&
+           terms->window_us == 0 && terms->track_record.verdicts == 0 && !terms->is_first_pool;
+}
+
+enum status terms_valid(const struct terms *terms, enum question_mode mode, uint32_t hypotheses_count) {
     for (uint32_t i = 0; i < hypotheses_count; i++)
         if (!terms_amount_valid(terms->prior[i], -PARAMETER_LIMIT_QUANTA)) return STATUS_BAD_VALUE;
-    if (!terms_amount_valid(terms->cap, 1) || !terms_amount_valid(terms->decide_at, 1)) return STATUS_BAD_VALUE;
+    if (mode_is_trimmed(mode) ? !terms_suit_trimming(terms) : !terms_amount_valid(terms->cap, 1))
+        return STATUS_BAD_VALUE;
+    if (!terms_amount_valid(terms->decide_at, 1)) return STATUS_BAD_VALUE;
     if (terms->min_margin > MEMBERS_MAX || terms->min_support > MEMBERS_MAX) return STATUS_BAD_VALUE;
     if (terms->track_record.verdicts > TRACK_RECORD_MAX || terms->track_record.right > terms->track_record.verdicts)
         return STATUS_BAD_VALUE;
@@ -67,7 +74,8 @@ static enum status terms_take_last(struct reader *reader, struct terms *ret_term
     return mark == 1 ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
-enum status terms_take(struct reader *reader, uint32_t hypotheses_count, struct terms *ret_terms) {
+enum status terms_take(struct reader *reader, enum question_mode mode, uint32_t hypotheses_count,
+                       struct terms *ret_terms) {
     uint64_t fields;
     *ret_terms = (struct terms){.cap = 0};
     TRY(cbor_take_array(reader, &fields));
@@ -83,7 +91,7 @@ enum status terms_take(struct reader *reader, uint32_t hypotheses_count, struct 
     TRY(cbor_take_uint(reader, &ret_terms->window_us));
     TRY(cbor_take_uint(reader, &ret_terms->deadline_us));
     if (fields > TERMS_FIELDS) TRY(terms_take_last(reader, ret_terms));
-    return terms_valid(ret_terms, hypotheses_count);
+    return terms_valid(ret_terms, mode, hypotheses_count);
 }
 
 /* Juries. */
@@ -233,7 +241,8 @@ enum status topic_terms_valid(const struct topic_terms *terms) {
     if (topic_is_jury(terms)) TRY(jury_terms_valid(&terms->jury, count));
     if (jury_has_answers(terms) && !jury_answers_add_up(terms)) return STATUS_BAD_VALUE;
     if (topic_is_series(terms)) TRY(series_terms_valid(&terms->series));
-    return field_texts_distinct(terms->hypotheses, count) ? terms_valid(&terms->terms, count) : STATUS_DUPLICATE;
+    return field_texts_distinct(terms->hypotheses, count) ? terms_valid(&terms->terms, terms->mode, count)
+                                                          : STATUS_DUPLICATE;
 }
 
 void topic_terms_put(struct writer *writer, const struct topic_terms *terms) {
@@ -265,7 +274,7 @@ enum status topic_terms_take(struct reader *reader, struct topic_terms *ret_term
     ret_terms->mode = (enum question_mode)mode;
     ret_terms->marking = (enum marking)marking;
     if (fields - TOPIC_TERMS_FIELDS != !topic_is_list(ret_terms)) return STATUS_BAD_VALUE;
-    TRY(terms_take(reader, ret_terms->hypotheses_count, &ret_terms->terms));
+    TRY(terms_take(reader, ret_terms->mode, ret_terms->hypotheses_count, &ret_terms->terms));
     if (topic_is_jury(ret_terms)) TRY(jury_terms_take(reader, &ret_terms->jury));
     if (topic_is_series(ret_terms)) TRY(series_terms_take(reader, &ret_terms->series));
     return topic_terms_valid(ret_terms);

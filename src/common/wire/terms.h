@@ -17,7 +17,17 @@
 #include "base/status.h"
 #include "wire/about.h"
 
-enum question_mode { MODE_PANEL = 0, MODE_POOL = 1, MODE_NUMBER = 2 };
+/* An ask uses 3 for a pool with the arithmetic of rules 1. Topics have only the first three. */
+enum question_mode { MODE_PANEL = 0, MODE_POOL = 1, MODE_NUMBER = 2, MODE_MEDIAN = 4, MODE_INDEPENDENT = 5 };
+
+/* Whether it is decided by its members' trimmed totals (belief/trimmed.h). Then it has no cap, rho, margin, support or window:
+ * those terms are 0. */
+static inline bool mode_is_trimmed(enum question_mode mode) {
+    return mode == MODE_MEDIAN || mode == MODE_INDEPENDENT;
+}
+static inline bool mode_is_known(enum question_mode mode) { return mode <= MODE_NUMBER || mode_is_trimmed(mode); }
+/* Whether each report counts at once, without waiting for others on its observation. */
+static inline bool mode_has_totals(enum question_mode mode) { return mode == MODE_POOL || mode_is_trimmed(mode); }
 
 /* How widely a report may be shared (FIRST Traffic Light Protocol 2.0). A group is a community, so anything
  * restricted to one organisation, or to it and its clients, is not for the group. */
@@ -56,10 +66,11 @@ static inline uint32_t terms_contributors_wanted(const struct terms *terms, uint
     return terms->min_contributors > 0 ? terms->min_contributors : quorum;
 }
 
-enum status terms_valid(const struct terms *terms, uint32_t hypotheses_count) MUST_USE;
+enum status terms_valid(const struct terms *terms, enum question_mode mode, uint32_t hypotheses_count) MUST_USE;
 void terms_put(struct writer *writer, const struct terms *terms, uint32_t hypotheses_count);
 /* `ret_terms` is undefined on failure. */
-enum status terms_take(struct reader *reader, uint32_t hypotheses_count, struct terms *ret_terms) MUST_USE;
+enum status terms_take(struct reader *reader, enum question_mode mode, uint32_t hypotheses_count,
+                       struct terms *ret_terms) MUST_USE;
 
 /* A jury's strengths take the room of the hypotheses that it can't have. */
 enum { JURY_HYPOTHESES_MAX = 16, JURY_STRENGTHS_BYTES_MAX = 6144 };

@@ -45,14 +45,20 @@ static enum status entry_load_record(struct setting *setting, struct reader *rea
     struct slice bytes;
     uint32_t count;
     enum record_kind kind;
+    struct promise promise = {.places = 0};
     TRY(reader_u32_to(reader, RECORD_BELIEF_BYTES_MAX, &count));
     TRY(reader_take(reader, count, &bytes));
     TRY(record_belief_read(bytes, &kind, ret_belief));
     if (kind != RECORD_QUESTION || ret_belief->height > setting->height) return STATUS_BAD_VALUE;
     if (ret_belief->has_terms && !entry_has_terms(setting)) return STATUS_BAD_VALUE;
-    if (ret_belief->topic.bytes > 0 || ret_belief->later.count > 0) return STATUS_BAD_VALUE;
+    bool has_promise = record_promise(ret_belief, &promise);
+    bool has_capped = setting->rules >= RULES_CAPPED && record_capped(ret_belief) > 0;
+    if (ret_belief->topic.bytes > 0 || ret_belief->later.count != (has_promise || has_capped))
+        return STATUS_BAD_VALUE;
+    if (has_promise && (setting->rules < RULES_TRIMMED || promise.places > setting->context.members))
+        return STATUS_BAD_VALUE;
     entry_ask_of(ret_belief, ret_ask);
-    entry->record_capacity = entry_record_capacity(ret_ask, ret_belief->has_terms);
+    entry->record_capacity = entry_record_capacity(ret_ask, ret_belief->has_terms, promise.places);
     if (count > entry->record_capacity) return STATUS_TOO_LARGE;
     entry->record = pool_take(setting->pool, entry->record_capacity);
     if (entry->record == NULL) return STATUS_STATE_FULL;
@@ -68,9 +74,21 @@ static enum status entry_load_record(struct setting *setting, struct reader *rea
 /* A question may be older than the rules. */
 static bool mode_fits(const struct setting *setting, uint32_t mode, enum question_mode said) {
     bool is_panel = said == MODE_PANEL;
+    if (mode_is_trimmed(said)) return mode == (said == MODE_MEDIAN ? QUESTION_MEDIAN : QUESTION_INDEPENDENT);
     if (said == MODE_NUMBER) return setting->rules >= 3 && mode == QUESTION_NUMBER;
     if (mode == (is_panel ? QUESTION_PANEL_1 : QUESTION_POOL_1)) return true;
     return setting->rules >= 2 && mode == (is_panel ? QUESTION_PANEL : QUESTION_POOL);
+}
+
+/* Those who were asked are still members, and have their places in the promise. */
+static bool promise_fits(const struct setting *setting, const struct question_parameters *parameters,
+                         const struct record_belief *belief) {
+    struct promise promise;
+    if (!record_promise(belief, &promise)) return true;
+    for (uint32_t m = member_set_next(&parameters->asked, 0); m < MEMBERS_MAX;
+         m = member_set_next(&parameters->asked, m + 1))
+        if (m >= promise.places || !member_set_has(&setting->present, m)) return false;
+    return promise.members == parameters->heads;
 }
 
 /* Whether the parameters match the record. */
@@ -81,7 +99,7 @@ static bool question_fits(const struct setting *setting, const struct question_p
     if (parameters->tracks_support && !belief->has_terms) return false;
     if (belief->about.is_number && belief->tolerance != parameters->decide_at) return false;
     return parameters->hypotheses == hypotheses && parameters->lifetime_us == belief->about.lifetime_us &&
-           mode_fits(setting, parameters->mode, belief->mode);
+           mode_fits(setting, parameters->mode, belief->mode) && promise_fits(setting, parameters, belief);
 }
 
 static enum status load_evidence(struct setting *setting, uint64_t leaves, struct reader *reader,

@@ -65,6 +65,9 @@ void epoch_resume(struct machine *machine) {
     const struct roster *roster = &machine->membership.roster;
     machine->setting.rules = roster->rules;
     if (roster->rules < RULES_OUTAGES || machine->raise_for_s == 0) machine->raise_for_s = RAISE_FOR_S_DEFAULT;
+    member_set_clear(&machine->setting.present);
+    for (uint32_t m = 0; m < roster->members; m++)
+        if (roster_has(roster, m)) member_set_add(&machine->setting.present, m);
     machine->setting.context.heads = roster_heads(roster);
     machine->setting.context.quorum = quorum_size(roster_heads(roster), roster->threshold);
     machine->setting.context.readings_max = epoch_readings_max(&machine->setting);

@@ -3,6 +3,7 @@
 #include "base/check.h"
 #include "base/rules.h"
 #include "belief/reach.h"
+#include "codec/cbor.h"
 #include "machine/entry_room.h"
 #include "machine/opinions.h"
 
@@ -11,8 +12,24 @@
 /* What terms and support add to a record. */
 static uint32_t record_terms_bytes(uint32_t hypotheses) { return 64 + 9 * hypotheses; }
 
+/* Most of its terms are 0, and it is neither standing nor a number. That leaves room for much of the promise. */
+static uint32_t entry_trimmed_capacity(const struct item_ask *ask, uint32_t places) {
+    enum { FIXED_BYTES = 200, BYTES_PER_HYPOTHESIS = 20 };
+    size_t bytes = FIXED_BYTES + ask->title.bytes + ask->about.subject.bytes;
+    for (uint32_t i = 0; i < ask->hypotheses_count; i++) bytes += BYTES_PER_HYPOTHESIS + ask->hypotheses[i].bytes;
+    return (uint32_t)bytes + PROMISE_BYTES(ask->hypotheses_count, places);
+}
+
+/* Up to the last that has a member. */
+static uint32_t entry_places(const struct setting *setting) {
+    uint32_t places = setting->context.members;
+    while (places > 0 && !member_set_has(&setting->present, places - 1)) places--;
+    return places;
+}
+
 /* A fixed size that fits the question's record for any belief. */
-uint32_t entry_record_capacity(const struct item_ask *ask, bool has_terms) {
+uint32_t entry_record_capacity(const struct item_ask *ask, bool has_terms, uint32_t places) {
+    if (mode_is_trimmed(ask->mode)) return entry_trimmed_capacity(ask, places);
     enum { FIXED_BYTES = 256, BYTES_PER_HYPOTHESIS = 16, ABOUT_BYTES = 96 };
     size_t bytes = FIXED_BYTES + ask->title.bytes;
     for (uint32_t i = 0; i < ask->hypotheses_count; i++) bytes += BYTES_PER_HYPOTHESIS + ask->hypotheses[i].bytes;
@@ -27,6 +44,7 @@ uint32_t entry_record_capacity(const struct item_ask *ask, bool has_terms) {
 static uint32_t entry_mode_of(const struct setting *setting, const struct item_ask *ask) {
     bool is_panel = ask->mode == MODE_PANEL;
     if (ask->mode == MODE_NUMBER) return QUESTION_NUMBER;
+    if (mode_is_trimmed(ask->mode)) return ask->mode == MODE_MEDIAN ? QUESTION_MEDIAN : QUESTION_INDEPENDENT;
     if (setting->rules >= 2 && !ask->is_first_pool) return is_panel ? QUESTION_PANEL : QUESTION_POOL;
     return is_panel ? QUESTION_PANEL_1 : QUESTION_POOL_1;
 }
@@ -47,12 +65,15 @@ static struct question_parameters parameters_of(const struct setting *setting, c
         .waits_for_all = ask->waits_for_all,
     };
     memcpy(parameters.prior, ask->prior, ask->hypotheses_count * sizeof ask->prior[0]);
+    if (!mode_is_trimmed(ask->mode)) return parameters;
+    parameters.heads = setting->context.heads;
+    parameters.asked = setting->present;
     return parameters;
 }
 
 uint64_t entry_ask_price(const struct setting *setting, const struct item_ask *ask) {
     struct question_parameters parameters = parameters_of(setting, ask);
-    return ENTRY_CHARGE + pool_rounded(entry_record_capacity(ask, entry_has_terms(setting))) +
+    return ENTRY_CHARGE + pool_rounded(entry_record_capacity(ask, entry_has_terms(setting), entry_places(setting))) +
            entry_growth_bytes(setting->context.members, &parameters);
 }
 
@@ -63,6 +84,7 @@ enum status entry_check_ask(const struct setting *setting, uint32_t member, cons
     if (!entry_has_terms(setting) && ask->min_support > 0) return STATUS_OLDER_RULES;
     if (setting->rules < RULES_WAITING && ask->waits_for_all) return STATUS_OLDER_RULES;
     if (setting->rules < RULES_FIRST_POOLS && ask->is_first_pool) return STATUS_OLDER_RULES;
+    if (setting->rules < RULES_TRIMMED && mode_is_trimmed(ask->mode)) return STATUS_OLDER_RULES;
     TRY(question_parameters_check(&parameters));
     return accounts_check(setting, member, entry_ask_price(setting, ask) + more_bytes);
 }
@@ -86,9 +108,25 @@ static void write_record(struct question_entry *entry, const struct record_belie
     entry->record_bytes = (uint32_t)writer.bytes;
 }
 
+/* The belief then borrows from `room`. */
+static void entry_put_promise(const struct promise *promise, uint8_t room[PROMISE_BYTES_MAX],
+                              struct record_belief *belief) {
+    struct writer writer = writer_of(room, PROMISE_BYTES_MAX);
+    promise_put(&writer, promise, belief->hypotheses_count);
+    belief->later = (struct later_fields){1, writer_slice(&writer)};
+}
+
+static void entry_put_first_promise(const struct setting *setting, uint8_t room[PROMISE_BYTES_MAX],
+                                    struct record_belief *belief) {
+    struct promise promise = {.members = setting->context.heads, .rival = 1, .places = entry_places(setting)};
+    for (uint32_t m = 0; m < promise.places; m++) promise.totals[m] = PROMISE_SILENT;
+    entry_put_promise(&promise, room, belief);
+}
+
 /* The record before the first evaluation: texts and placeholder numbers. */
 static void write_first_record(const struct setting *setting, struct question_entry *entry,
                                const struct item_ask *ask) {
+    uint8_t room[PROMISE_BYTES_MAX];
     struct record_belief belief = {
         .question = entry->id,
         .title = ask->title,
@@ -106,6 +144,7 @@ static void write_first_record(const struct setting *setting, struct question_en
     };
     if (belief.has_terms) question_terms(question_parameters(entry->question), &belief.terms);
     memcpy(belief.hypotheses, ask->hypotheses, ask->hypotheses_count * sizeof ask->hypotheses[0]);
+    if (mode_is_trimmed(ask->mode)) entry_put_first_promise(setting, room, &belief);
     write_record(entry, &belief);
 }
 
@@ -118,7 +157,7 @@ enum status entry_ask(struct setting *setting, uint32_t member, const struct que
         .first_round = ask->round > 0 ? entry_first_round(id, ask) : *id,
         .asker = member,
         .is_standing = ask->about.lifetime_us > 0,
-        .record_capacity = entry_record_capacity(ask, entry_has_terms(setting)),
+        .record_capacity = entry_record_capacity(ask, entry_has_terms(setting), entry_places(setting)),
         .commitment = ask->commitment,
         .opening = OPENING_NONE,
         .family = ENTRY_NO_FAMILY,
@@ -441,30 +480,45 @@ static void entry_make_room_for_terms(struct setting *setting, struct question_e
     entry_belief(entry, belief);
 }
 
-/* Everything but the height. */
+/* The evidence is gone once the question ends, so only the record can tell that it was stronger than the posterior. */
+static void entry_put_capped(uint32_t members, uint8_t room[PROMISE_BYTES_MAX], struct record_belief *belief) {
+    struct writer writer = writer_of(room, PROMISE_BYTES_MAX);
+    if (members > 0) cbor_put_uint(&writer, members);
+    belief->later = (struct later_fields){members > 0, writer_slice(&writer)};
+}
+
+/* Everything but the height. The belief may then borrow from `room`. */
 static void entry_evaluate(const struct setting *setting, const struct question_entry *entry,
-                           struct record_belief *belief) {
+                           uint8_t room[PROMISE_BYTES_MAX], struct record_belief *belief) {
     struct question_context context = entry_judging_context(setting);
     struct question_result result;
+    struct promise promise;
     question_evaluate(entry->question, &context, &result);
     entry_fill_numbers(setting, entry->question, &result, belief);
     fill_verdict(setting, entry, &result, belief);
     belief->threshold = setting->threshold;
+    if (record_promise(belief, &promise)) {
+        question_promise(entry->question, &context, &result, &promise);
+        entry_put_promise(&promise, room, belief);
+    } else if (setting->rules >= RULES_CAPPED) {
+        entry_put_capped(question_capped(entry->question, &context), room, belief);
+    }
 }
 
 bool entry_is_outdated(const struct setting *setting, const struct question_entry *entry) {
-    uint8_t bytes[RECORD_BELIEF_BYTES_MAX];
+    uint8_t bytes[RECORD_BELIEF_BYTES_MAX], room[PROMISE_BYTES_MAX];
     struct writer writer = writer_of(bytes, sizeof bytes);
     struct record_belief belief;
     entry_belief(entry, &belief);
     uint64_t verdict_height = belief.verdict_height;
-    entry_evaluate(setting, entry, &belief);
+    entry_evaluate(setting, entry, room, &belief);
     if (belief.verdict_height != verdict_height) return true;
     record_belief_put(&writer, RECORD_QUESTION, &belief);
     return !slice_equal(writer_slice(&writer), slice_of(entry->record, entry->record_bytes));
 }
 
 void entry_settle(struct setting *setting, struct question_entry *entry, struct record_belief *ret_belief) {
+    uint8_t room[PROMISE_BYTES_MAX];
     size_t before = question_charge(entry->question);
     (void)question_advance(entry->question, setting->pool, &setting->context, setting->now_us);
     /* Ending a question ends its windows: observations with a quorum count. */
@@ -472,7 +526,7 @@ void entry_settle(struct setting *setting, struct question_entry *entry, struct 
     setting->charged = setting->charged - before + question_charge(entry->question);
     entry_belief(entry, ret_belief);
     if (entry_has_terms(setting) && !ret_belief->has_terms) entry_make_room_for_terms(setting, entry, ret_belief);
-    entry_evaluate(setting, entry, ret_belief);
+    entry_evaluate(setting, entry, room, ret_belief);
     ret_belief->height = setting->height;
     write_record(entry, ret_belief);
     /* Rewriting the record may have moved its texts, so decode it again. */

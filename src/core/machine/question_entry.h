@@ -63,6 +63,7 @@ struct question_entry {
 struct setting {
     struct pool *pool; /* of questions and records */
     struct question_context context;
+    struct member_set present;  /* the places that have a member */
     struct threshold threshold; /* in force */
     uint32_t rules;
     uint64_t now_us; /* time of the block */
@@ -74,7 +75,8 @@ struct setting {
 };
 
 static inline bool entry_has_terms(const struct setting *setting) { return setting->rules >= RULES_TERMS; }
-uint32_t entry_record_capacity(const struct item_ask *ask, bool has_terms);
+/* `places` are those of its promise, if it has one. */
+uint32_t entry_record_capacity(const struct item_ask *ask, bool has_terms, uint32_t places);
 /* The id that the ask would have in round 0; `id` if it is about no subject. */
 struct question_id entry_first_round(const struct question_id *id, const struct item_ask *ask);
 

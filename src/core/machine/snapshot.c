@@ -12,7 +12,7 @@
 #include "base/num.h"
 #include "machine/state.h"
 
-OUTLET_COVERS(struct setting, sizeof(struct question_context) + 72);
+OUTLET_COVERS(struct setting, sizeof(struct question_context) + sizeof(struct member_set) + 72);
 OUTLET_COVERS(struct registry, 120 + sizeof(struct due) + sizeof(struct bitset) + sizeof(struct merkle_tree));
 OUTLET_COVERS(struct machine_asked, 16);
 OUTLET_COVERS(struct machine, sizeof(struct genesis) + sizeof(struct membership) + sizeof(struct pool) +

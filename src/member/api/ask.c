@@ -16,6 +16,7 @@ struct ask_form {
     struct slice cap;     /* in nats or the number's unit, which may be given later in the object */
     struct slice tolerance;
     bool is_standing;
+    bool is_independent;
 };
 
 static struct item_ask *ask_form_item(void *form) { return ((struct ask_form *)form)->ask; }
@@ -51,8 +52,10 @@ static enum status ask_form_take_hypotheses(struct json *json, void *form) {
 static enum status ask_form_take_mode(struct json *json, void *form) {
     struct slice text;
     TRY(json_take_string(json, &text));
-    for (uint32_t mode = 0; mode <= MODE_NUMBER; mode++) {
-        if (!slice_equal(text, slice_of_text(question_mode_name((enum question_mode)mode)))) continue;
+    for (uint32_t mode = 0; mode <= MODE_INDEPENDENT; mode++) {
+        if (!mode_is_known((enum question_mode)mode) ||
+            !slice_equal(text, slice_of_text(question_mode_name((enum question_mode)mode))))
+            continue;
         ask_form_item(form)->mode = (enum question_mode)mode;
         ask_form_item(form)->about.is_number = mode == MODE_NUMBER;
         return STATUS_OK;
@@ -97,6 +100,10 @@ static enum status ask_form_take_subject(struct json *json, void *form) {
 
 static enum status ask_form_take_standing(struct json *json, void *form) {
     return json_take_bool(json, &((struct ask_form *)form)->is_standing);
+}
+
+static enum status ask_form_take_independent(struct json *json, void *form) {
+    return json_take_bool(json, &((struct ask_form *)form)->is_independent);
 }
 
 static enum status ask_form_take_wait_for_all(struct json *json, void *form) {
@@ -173,6 +180,7 @@ enum {
     TITLE,
     HYPOTHESES,
     MODE,
+    INDEPENDENT,
     PRIOR,
     PRIOR_QUANTA,
     CAP,
@@ -199,7 +207,8 @@ static const struct json_field ask_fields[ASK_FIELDS] = {
     [TITLE] = {"title", take_title, true, "expected text of 1 to 512 bytes"},
     [HYPOTHESES] = {"hypotheses", ask_form_take_hypotheses, false,
                     "a question needs at least two hypotheses (at most 64, of up to 128 bytes each)"},
-    [MODE] = {"mode", ask_form_take_mode, true, "expected panel, pool or number"},
+    [MODE] = {"mode", ask_form_take_mode, false, "expected median, independent, panel, pool or number"},
+    [INDEPENDENT] = {"independent", ask_form_take_independent, false, "expected true or false"},
     [PRIOR] = {"prior", take_prior, false, "expected a list of probabilities above 0 that add up to 1"},
     [PRIOR_QUANTA] = {"prior_quanta", take_prior_quanta, false, NULL},
     [CAP] = {"cap", take_cap, false, NULL},
@@ -333,6 +342,48 @@ static enum status settle_subject(struct draft *draft, const struct ask_form *fo
     return refusal_say(ret_refusal, STATUS_BAD_VALUE, "subject: expected 1 to %d bytes of text", SUBJECT_BYTES_MAX);
 }
 
+/* `independent` chooses between the two trimmed modes, and may repeat what `mode` says. */
+static enum status ask_form_settle_mode(const struct ask_form *form, uint32_t present, struct refusal *ret_refusal) {
+    struct item_ask *ask = form->ask;
+    if (!ask_form_has_field(present, MODE)) ask->mode = form->is_independent ? MODE_INDEPENDENT : MODE_MEDIAN;
+    if (!ask_form_has_field(present, INDEPENDENT) || form->is_independent == (ask->mode == MODE_INDEPENDENT))
+        return STATUS_OK;
+    return refusal_say(ret_refusal, STATUS_BAD_VALUE,
+                       "independent: this contradicts the mode %s; leave out one of them",
+                       question_mode_name(ask->mode));
+}
+
+static enum status ask_form_settle_trimmed(const struct draft *draft, const struct ask_form *form, uint32_t present,
+                                           struct refusal *ret_refusal) {
+    static const char expiring[] = "its bound on wrong verdicts holds only for evidence that stays";
+    static const char bounded[] = "its verdicts already allow for all liars below a third";
+    static const struct {
+        int field;
+        const char *why;
+    } strange[] = {
+        {CAP, "it leaves out extreme members instead of capping them"},
+        {RHO, "its members' evidence may overlap in any way, unless it is asked as independent"},
+        {MIN_MARGIN, bounded},
+        {MIN_SUPPORT, bounded},
+        {WINDOW, "it counts each report at once"},
+        {FAMILY, "a family's members all judge the same observations"},
+        {STANDING, expiring},
+        {LIFETIME, expiring},
+        {COMPAT, "release " COMPAT_FIRST " had no such question"},
+    };
+    for (size_t i = 0; i < sizeof strange / sizeof *strange; i++)
+        if (ask_form_has_field(present, strange[i].field) && (strange[i].field != STANDING || form->is_standing))
+            return refusal_say(ret_refusal, STATUS_BAD_VALUE,
+                               "%s: not for this question, since %s; it needs an older mode (--evidence)",
+                               ask_fields[strange[i].field].name, strange[i].why);
+    form->ask->window_us = 0;
+    if (draft->rules >= RULES_TRIMMED) return STATUS_OK;
+    return refusal_say(
+        ret_refusal, STATUS_OLDER_RULES,
+        "for this question the group has to move to rules %d first (credimus member propose DIR rules %d); until then, give a mode (--evidence)",
+        RULES_TRIMMED, RULES_TRIMMED);
+}
+
 /* Call once all else is settled. */
 static enum status ask_form_settle_pool(struct draft *draft, uint32_t present, struct refusal *ret_refusal) {
     struct item_ask *ask = &draft->item.ask;
@@ -359,9 +410,12 @@ enum status form_take_ask(struct json *json, struct draft *draft, struct refusal
     draft->item.kind = ITEM_ASK;
     *ask = (struct item_ask){.decide_at = QUESTION_DECIDE_AT_DEFAULT, .window_us = QUESTION_WINDOW_DEFAULT_US};
     TRY(json_take_object(json, ask_fields, ASK_FIELDS, &form, &present, ret_refusal));
+    TRY(ask_form_settle_mode(&form, present, ret_refusal));
     TRY(check_kind(ask->about.is_number, present, ret_refusal));
     if (ask->about.is_number)
         TRY(settle_number(&form, ret_refusal));
+    else if (mode_is_trimmed(ask->mode))
+        TRY(ask_form_settle_trimmed(draft, &form, present, ret_refusal));
     else
         ask->cap = QUESTION_CAP_DEFAULT;
     if (ask_form_has_field(present, CAP))

@@ -46,6 +46,8 @@ enum status late_explain(const struct machine *machine, const struct question_id
         return refusal_say(
             ret_refusal, why,
             "too late: the observation is sealed, because all members have reported on it or its window has ended");
+    if (why == STATUS_NOT_ALLOWED && is_known && !is_retract && mode_is_trimmed(belief.mode))
+        return refusal_say(ret_refusal, why, LATE_NEWCOMER);
     if (why == STATUS_UNKNOWN_MEMBER)
         return refusal_say(ret_refusal, why, "this member was not in the roster when it was executed");
     return refusal_of(ret_refusal, why, NULL);

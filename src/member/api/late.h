@@ -5,6 +5,8 @@
 #include "machine/machine.h"
 #include "text/refusal.h"
 
+#define LATE_NEWCOMER "only those who were members when the question was asked can report on it"
+
 /* Explains a refused report or retraction from the question's current state. Returns `why`. */
 enum status late_explain(const struct machine *machine, const struct question_id *id, bool is_retract,
                          enum status why, struct refusal *ret_refusal);

@@ -44,7 +44,7 @@ static void put_uncounted(struct note_list *list, const struct machine *machine,
     struct refusal sentence;
     uint32_t heads = machine_heads(machine), quorum = late_quorum(machine);
     if (belief->contributors > 0 || belief->items == 0 || record_belief_is_round(belief)) return;
-    if (belief->mode == MODE_POOL) {
+    if (mode_has_totals(belief->mode)) {
         (void)refusal_say(&sentence, STATUS_NOT_ALLOWED,
                           "none of it counts: the members who reported it have no weight");
     } else if (record_belief_is_open(belief)) {
@@ -150,7 +150,7 @@ static void put_own(struct note_list *list, const struct notes *notes, const str
     uint64_t at = 0;
     bool is_weightless = late_is_weightless(machine, notes->self, &why);
     if (!record_belief_is_open(belief)) return;
-    if (!is_weightless && (belief->contributors > 0 || belief->mode == MODE_POOL)) return;
+    if (!is_weightless && (belief->contributors > 0 || mode_has_totals(belief->mode))) return;
     for (unsigned i = 0; i < NOTES_NAMED && recent_next(notes->recent, &belief->question, &at, &observation); i++) {
         enum status standing = notes_standing_of(machine, &belief->question, notes->self, observation);
         if (standing == STATUS_OK && is_weightless) {

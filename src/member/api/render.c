@@ -11,8 +11,10 @@
 #include "api/shortfall.h"
 #include "base/check.h"
 #include "base/num.h"
+#include "base/rules.h"
 #include "belief/reach.h"
 #include "codec/base64.h"
+#include "publish/promise.h"
 #include "publish/terms.h"
 #include "wire/proof.h"
 
@@ -42,14 +44,8 @@ static void render_put_hypotheses(struct text *text, const struct record_belief 
 }
 
 void render_probabilities(struct text *text, const char *name, const struct record_belief *belief) {
-    double posterior[HYPOTHESES_MAX];
-    render_posterior(belief, posterior);
-    text_format(text, ", \"%s\": [", name);
-    for (uint32_t i = 0; i < belief->hypotheses_count; i++) {
-        if (i > 0) text_put_text(text, ", ");
-        text_put_double(text, posterior[i]);
-    }
-    text_put_text(text, "]");
+    text_format(text, ", \"%s\": ", name);
+    promise_render_posterior(text, belief->log_odds, belief->hypotheses_count);
 }
 
 static void render_put_numbers(struct text *text, const struct record_belief *belief) {
@@ -162,6 +158,20 @@ static void render_asker_and_shortfall(struct text *text, const struct machine *
     shortfall_put(text, &question, machine_heads(machine), belief);
 }
 
+/* Before rules 8 the record does not say it, but the machine knows while the question is open. */
+static void render_put_capped(struct text *text, const struct notes *notes, const struct record_belief *belief) {
+    uint32_t weights[MEMBERS_MAX], capped = record_capped(belief);
+    bool is_untold = notes != NULL && machine_roster(notes->machine)->rules < RULES_CAPPED &&
+                     belief->mode == MODE_POOL && belief->topic.bytes == 0;
+    const struct question *evidence = is_untold ? render_find_question(notes->machine, belief).evidence : NULL;
+    if (evidence != NULL) {
+        const struct question_context context = {.members = machine_members(notes->machine), .weights = weights};
+        for (uint32_t m = 0; m < context.members; m++) weights[m] = machine_weight(notes->machine, m);
+        capped = question_capped(evidence, &context);
+    }
+    if (capped > 0) text_format(text, ", \"capped\": %" PRIu32, capped);
+}
+
 void render_belief(struct text *text, const struct notes *notes, const struct record_belief *belief,
                    enum finality finality) {
     static const char *const finalities[] = {"local", "committed", "provisional", "final"};
@@ -186,6 +196,8 @@ void render_belief(struct text *text, const struct notes *notes, const struct re
                 belief->threshold.numerator, belief->threshold.denominator);
     render_put_support(text, belief);
     render_put_terms(text, notes, belief);
+    render_put_capped(text, notes, belief);
+    promise_render(text, belief, notes != NULL ? machine_roster(notes->machine) : NULL);
     purpose_put(text, belief);
     if (notes != NULL) {
         render_asker_and_shortfall(text, notes->machine, belief);

@@ -16,9 +16,11 @@ static void shortfall_open(struct text *text, const char *what, double has, doub
 /* In a panel nobody counts before an observation is sealed, however many have reported. */
 static void shortfall_put_reports(struct text *text, const struct machine_question *question, uint32_t heads,
                                   uint32_t has) {
+    const struct question_parameters *parameters = question_parameters(question->evidence);
     uint32_t needs = question->contributors_wanted;
+    if (question_is_trimmed(parameters)) heads = member_set_count(&parameters->asked);
     shortfall_open(text, "reports", has, needs);
-    if (question_is_pool(question_parameters(question->evidence)))
+    if (question_is_pool(parameters))
         text_format(text, "%" PRIu32 " of %" PRIu32 " members %s reported, %" PRIu32 " are needed", has, heads,
                     has == 1 ? "has" : "have", needs);
     else
@@ -63,6 +65,17 @@ static int64_t shortfall_lead_of_reports(const struct record_belief *belief, con
     return (int64_t)least;
 }
 
+/* Its lead takes in all else that a verdict needs. */
+static void shortfall_put_trimmed(struct text *text, int64_t lead, int64_t decide_at) {
+    if (lead >= decide_at) return;
+    if (lead > 0) {
+        shortfall_put_lead(text, shortfall_odds(lead), shortfall_odds(decide_at));
+        return;
+    }
+    shortfall_open(text, "lead", shortfall_odds(lead), shortfall_odds(decide_at));
+    text_put_text(text, "no answer leads once the members' most extreme totals are left out\"}");
+}
+
 /* Without the lead, margin and support are 0 by definition, so they are not named as well. */
 static void shortfall_put_all(struct text *text, const struct machine_question *question, uint32_t heads,
                               const struct record_belief *belief) {
@@ -71,7 +84,10 @@ static void shortfall_put_all(struct text *text, const struct machine_question *
     if (belief->contributors < question->contributors_wanted)
         shortfall_put_reports(text, question, heads, belief->contributors);
     if (belief->contributors == 0) return;
-    if (lead < parameters->decide_at) {
+    struct promise promise;
+    if (record_promise(belief, &promise)) {
+        shortfall_put_trimmed(text, promise.lead, parameters->decide_at);
+    } else if (lead < parameters->decide_at) {
         shortfall_put_lead(text, shortfall_odds(lead), shortfall_odds(parameters->decide_at));
     } else if (belief->flip_margin == 0 && lead_of_reports <= 0) {
         shortfall_open(text, "evidence", shortfall_odds(lead_of_reports), 1);

@@ -31,6 +31,7 @@ static enum status refuse_item(const struct request *request, enum item_kind kin
     } sentences[] = {
         {ITEM_TELL, STATUS_BAD_HASH, "content: it does not match the SHA-256 in the item before it"},
         {ITEM_TELL, STATUS_EXPIRED, "the report has ended already, or was observed more than a lifetime ago"},
+        {ITEM_TELL, STATUS_NOT_ALLOWED, LATE_NEWCOMER},
         {ITEM_RETRACT, STATUS_NOT_ALLOWED, "a vote or a reading of a series can't be retracted"},
         {ITEM_ASK, STATUS_NOT_ALLOWED,
          "the family belongs to the member that asked its first question: choose another name"},
@@ -175,7 +176,7 @@ static void note_void(struct request *request, const struct draft *draft, enum s
     if (why != STATUS_SEALED && why != STATUS_QUESTION_CLOSED) return;
     if (machine_find_question(machine, &draft->item.tell.question, &index) != STATUS_OK ||
         machine_belief_at(machine, index, &belief) != STATUS_OK || belief.contributors > 0 ||
-        belief.mode == MODE_POOL)
+        mode_has_totals(belief.mode))
         return;
     (void)refusal_say(&request->submission.ignored, STATUS_SEALED,
                       "it did not count: too few members had reported on the observation in time");

@@ -160,12 +160,13 @@ static void all_or_nothing_then_a_refusal_takes_the_whole_back(void **state) {
 
 /* What was promised for each item, and whether it stands there. */
 enum { PIECES = 10000 };
-struct promise {
+struct submit_test_promise {
     uint64_t seq;
     uint32_t index;
 };
 
-static void assert_kept_promises(struct test_cluster *cluster, const struct promise *promises, uint32_t count) {
+static void assert_kept_promises(struct test_cluster *cluster, const struct submit_test_promise *promises,
+                                 uint32_t count) {
     struct replica_batch batch;
     struct item_cursor cursor;
     struct item item;
@@ -191,7 +192,7 @@ static void assert_kept_promises(struct test_cluster *cluster, const struct prom
 /* Half of the group is away, and a sensor tells one thing a request. Nothing gets final, so nothing leaves the lane. */
 static void half_of_the_group_away_then_ten_thousand_single_pieces_are_taken(void **state) {
     (void)state;
-    static struct promise promises[PIECES];
+    static struct submit_test_promise promises[PIECES];
     struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 1, MODE_POOL, 1000);
     cluster_crash(cluster, 2);
@@ -226,7 +227,7 @@ static void half_of_the_group_away_then_ten_thousand_single_pieces_are_taken(voi
  * order, once. */
 static void whatever_happens_meanwhile_then_items_stand_where_it_was_said(void **state) {
     (void)state;
-    static struct promise promises[PIECES];
+    static struct submit_test_promise promises[PIECES];
     static uint8_t content[CONTENT_BYTES_MAX];
     for (uint64_t seed = 1; seed <= 4; seed++) {
         print_message("seed %llu\n", (unsigned long long)seed);

@@ -103,7 +103,7 @@ static void each_term_is_read_at_its_limit_and_refused_beyond(void **state) {
             struct terms read;
             terms_put(&writer, &rows[i], 2);
             struct reader reader = reader_of(writer_slice(&writer));
-            assert_int_equal(terms_take(&reader, 2, &read), over ? STATUS_BAD_VALUE : STATUS_OK);
+            assert_int_equal(terms_take(&reader, MODE_POOL, 2, &read), over ? STATUS_BAD_VALUE : STATUS_OK);
             if (!over) assert_memory_equal(&read, &rows[i], sizeof read);
         }
     }

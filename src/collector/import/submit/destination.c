@@ -162,7 +162,8 @@ static bool destination_has_usual_terms(const json_t *belief, const json_t *term
     /* Under rules 1, which had no standing questions, pools had the cap of panels. */
     bool has_cap = (is_pool && cap == question_pool_cap(QUESTION_DECIDE_AT_DEFAULT)) ||
                    (cap == QUESTION_CAP_DEFAULT && (!is_pool || !json_is_object(standing)));
-    return has_cap && (is_pool || window_s == usual_s) &&
+    bool has_promise = json_object_get(belief, "promise") != NULL; /* and so neither cap nor window */
+    return (has_promise || (has_cap && (is_pool || window_s == usual_s))) &&
            destination_amount(terms, "decide_at", QUANTA_PER_NAT) == QUESTION_DECIDE_AT_DEFAULT &&
            reply_whole(terms, "min_margin") == 0 && reply_whole(terms, "min_support") == 0 &&
            json_number_value(json_object_get(terms, "deadline")) <= 0;
