@@ -18,6 +18,7 @@ foreach name, arguments : {
   'list_meaning': [],
   'list_out': [],
   'logs': [],
+  'promise': [],
   'long_reads': [],
   'backup': [],
   'behind_proxy': [],
