@@ -3,7 +3,7 @@
  *     bench/machine [MEMBERS [REPORTS [QUESTIONS [BLOCKS]]]]     default 16 members, a million reports, one question
  * A block has a batch of each member, a batch 500 tells of two hypotheses. What is timed is the execution of blocks, from
  * encoded items to the checkpoint; making the items is not. The last tenth against the first shows whether a report
- * costs more as history grows. First in panels, where all report on the same observations, then in pools, whose evidence stays open, so
+ * costs more as history grows. First in panels, where all report on the same observations, then in pools and trimmed questions, whose evidence stays open, so
  * that the state has all of it. With several questions the tells go to one after the other. With BLOCKS the questions stand, and what was
  * told so many blocks ago counts no more. Nothing here passes or fails. */
 #include <inttypes.h>
@@ -59,6 +59,10 @@ static struct question_id bench_machine_ask(struct group *group, const struct be
     item.ask.cap = evidence_spread(EVIDENCE_GAUSSIAN);
     item.ask.decide_at = PARAMETER_LIMIT_QUANTA;
     item.ask.window_us = load->lifetime > 0 ? BLOCK_US : 1000000;
+    if (mode_is_trimmed(load->mode)) {
+        item.ask.cap = 0;
+        item.ask.window_us = 0;
+    }
     return group_say(group, 0, &item);
 }
 
@@ -147,9 +151,8 @@ static void run_machine(const struct bench_machine_load *load, int64_t *loglik) 
     double reports = (double)load->blocks * TELLS * load->members;
     uint32_t tenth = load->blocks / TENTH * TELLS * load->members;
     if (load->lifetime == 0) bench_machine_check_items(machine, (uint64_t)reports);
-    printf("%-28s %8.2f s  %6.0f ns a report  (first tenth %.0f, last tenth %.0f)\n",
-           load->mode == MODE_POOL ? "machine, pools" : "machine, panels, detectors on", total, total / reports * 1e9,
-           first / tenth * 1e9, last / tenth * 1e9);
+    printf("machine, %-19s %8.2f s  %6.0f ns a report  (first tenth %.0f, last tenth %.0f)\n",
+           question_mode_name(load->mode), total, total / reports * 1e9, first / tenth * 1e9, last / tenth * 1e9);
     printf("state                        %8.1f MB %5.0f bytes a report\n", (double)machine->setting.charged / 1e6,
            (double)machine->setting.charged / reports);
     run_snapshot(machine);
@@ -224,6 +227,8 @@ int main(int count, char **arguments) {
     run_machine(&load, loglik);
     load.mode = MODE_POOL;
     run_machine(&load, loglik);
+    for (load.mode = MODE_MEDIAN; load.lifetime == 0 && load.mode <= MODE_INDEPENDENT; load.mode++)
+        run_machine(&load, loglik);
     run_question(members, blocks, loglik);
     run_hashes(blocks * TELLS * members);
     free(load.ids);

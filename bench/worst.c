@@ -6,11 +6,12 @@
 #include <time.h>
 
 #include "base/check.h"
+#include "base/prng.h"
 #include "belief/question.h"
 #include "lab/group.h"
 #include "machine/topic_reads.h"
 
-enum { NAME_BYTES = HYPOTHESIS_BYTES_MAX + 1, ARRAY_HEAD_BYTES = 5, FAMILIES = 2048 };
+enum { NAME_BYTES = HYPOTHESIS_BYTES_MAX + 1, ARRAY_HEAD_BYTES = 5, FAMILIES = 2048, CROWDED = 256 };
 
 struct worst {
     struct group *group;
@@ -34,9 +35,9 @@ static struct item worst_ask(struct worst *w, uint32_t i) {
                         .ask = {.title = worst_name(w, 0, i),
                                 .hypotheses_count = w->hypotheses,
                                 .mode = w->mode,
-                                .cap = QUANTA_PER_NAT,
+                                .cap = mode_is_trimmed(w->mode) ? 0 : QUANTA_PER_NAT,
                                 .decide_at = PARAMETER_LIMIT_QUANTA,
-                                .window_us = QUESTION_WINDOW_DEFAULT_US}};
+                                .window_us = mode_is_trimmed(w->mode) ? 0 : QUESTION_WINDOW_DEFAULT_US}};
     for (uint32_t j = 0; j < w->hypotheses; j++) item.ask.hypotheses[j] = worst_name(w, 2 + j, j);
     return item;
 }
@@ -116,6 +117,21 @@ static double worst_block(struct worst *w, worst_maker *make, uint32_t *next, ui
     return (double)(clock() - start) / CLOCKS_PER_SEC;
 }
 
+/* Every member reports other values on each question, so that an evaluation has most to sort. */
+static void worst_crowd(struct worst *w, uint32_t members) {
+    struct prng prng = prng_seeded(1);
+    for (uint32_t m = 0; m < members; m++) {
+        for (uint32_t i = 0; i < w->spread; i++) {
+            struct item item = worst_tell(w, i);
+            item.tell.observation = slice_of_text("crowd");
+            for (uint32_t j = 0; j < w->hypotheses; j++) item.tell.loglik[j] = prng_between(&prng, 0, QUANTA_PER_NAT);
+            (void)group_say(w->group, m, &item);
+        }
+        group_emit_batch(w->group, m, ++w->now_us, false);
+        if (m % 32 == 31 || m + 1 == members) group_block(w->group);
+    }
+}
+
 static const struct worst_case {
     const char *name;
     uint32_t hypotheses;
@@ -133,6 +149,16 @@ static const struct worst_case {
     {"asks, 64 hypotheses", HYPOTHESES_MAX, MODE_POOL, 1, {NULL}, 0, worst_ask},
     {"tells, each on a pool of 64", HYPOTHESES_MAX, MODE_POOL, BATCH_ITEMS_MAX / 2, {worst_ask}, 1, worst_tell},
     {"tells, each on a panel of 64", HYPOTHESES_MAX, MODE_PANEL, BATCH_ITEMS_MAX / 2, {worst_ask}, 1, worst_tell},
+    {"asks, 64 hypotheses, trimmed", HYPOTHESES_MAX, MODE_INDEPENDENT, 1, {NULL}, 0, worst_ask},
+    {"tells, each on a trimmed 64",
+     HYPOTHESES_MAX,
+     MODE_INDEPENDENT,
+     BATCH_ITEMS_MAX / 2,
+     {worst_ask},
+     1,
+     worst_tell},
+    {"tells on crowded pools of 64", HYPOTHESES_MAX, MODE_POOL, CROWDED, {worst_ask}, 1, worst_tell},
+    {"tells on crowded trimmed 64", HYPOTHESES_MAX, MODE_INDEPENDENT, CROWDED, {worst_ask}, 1, worst_tell},
     {"retracts, each on a pool of 64",
      HYPOTHESES_MAX,
      MODE_POOL,
@@ -175,6 +201,7 @@ static double worst_run(const struct worst_case *c, uint32_t members) {
     for (uint32_t step = 0; step < 2 && c->prepare[step] != NULL; step++)
         for (uint32_t next = 0; next < c->spread * c->depth;)
             worst_block(&w, c->prepare[step], &next, c->spread * c->depth);
+    if (c->spread == CROWDED) worst_crowd(&w, members);
     double seconds = worst_block(&w, c->timed, &(uint32_t){0}, BATCH_ITEMS_MAX);
     group_free(w.group);
     return seconds;
