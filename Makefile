@@ -161,7 +161,7 @@ conformance: all ## test with third-party TAXII clients and servers, COSE and Op
 	    case $$? in 0) ;; 77) skipped="$$skipped $$test";; *) failed="$$failed $$test";; esac; \
 	    done; test -z "$$failed" || { echo "failed:$$failed"; exit 1; }; test -z "$$skipped" || echo "passed, but skipped:$$skipped"
 
-demo: all ## run a demo on this machine: one block list, eight members, two liars, a firewall
+demo: all ## run a demo on this machine: one block list, eight members, two liars, a thousand small lies, a firewall
 	@$(BUILD)/credimus demo
 
 bench: all ## run the benchmarks of docs/trust/PERFORMANCE.md

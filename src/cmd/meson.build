@@ -12,7 +12,7 @@ cmd_library_sources = files(
   'lists/allow_resolve.c', 'report/allow_view.c',
   'lists/allow_fetch.c', 'lists/allow_read.c',
   # Try it on one machine.
-  'try/demo.c', 'try/demo_alone.c', 'try/demo_group.c', 'try/demo_host.c', 'try/demo_list.c', 'try/demo_live.c',
+  'try/demo.c', 'try/demo_alone.c', 'try/demo_coin.c', 'try/demo_group.c', 'try/demo_host.c', 'try/demo_list.c', 'try/demo_live.c',
   'try/demo_questions.c', 'try/demo_screen.c', 'try/demo_story.c',
   'try/lab.c', 'try/labels.c', 'try/memory_disk.c',
   'try/processes.c', 'try/quorum.c', 'try/sim.c', 'try/testnet.c', 'try/testnet_up.c',

@@ -108,10 +108,11 @@ def works(*command):
 def check_short_story():
     said = Demo().end(0)
     check_size(said)
-    check_said(said, "1. One owner", "TLP:GREEN 192.0.2.91", "$ credimus unban alone/m0 192.0.2.91",
+    check_said(said, "1. One owner", "$ credimus report alone/m0 192.0.2.91 1 reported", "$ credimus unban alone/m0 192.0.2.91",
                "203.0.113.9 listed reported by m2 m5 m6", "ads.example not listed",
                "bank.example not listed reported by m0 m1", "198.51.100.77 listed reported by m2 m3 m4 m5 m6 m7; objections from m0 m1",
-               "198.51.100.77 203.0.113.9 login-harbor.example", "REFUSED shortened.cert", "5. Three", "credimus demo --all")
+               "198.51.100.77 203.0.113.9 login-harbor.example", "REFUSED shortened.cert",
+               f"m0 {'#' * 30}| left out", "m2 |###### counts", "sure of tails", "certifies heads", "1 time in 99, even if 2 of 8", "6. Three", "credimus demo --all")
     plain = " ".join(said.split())
     has_host = works("unshare", "-rn", "sh", "-c", "PATH=$PATH:/usr/sbin; ip link add type veth && nft add table inet t")
     assert "203.0.113.66 is dropped" in plain or (not has_host and "to show that, the demo needs" in plain), said
@@ -119,10 +120,10 @@ def check_short_story():
 
 def check_interrupted():
     """While the owner's member starts, and while the group runs. With --all, the demo can't end before the signal comes."""
-    for words, number in (("1. One owner", signal.SIGTERM), ("$ credimus import", signal.SIGINT)):
+    for words, number in (("1. One owner", signal.SIGTERM), ("ads.example", signal.SIGINT)):
         demo = Demo("--all")
         demo.read_until(words)
-        if "import" in words:
+        if "ads" in words:
             demo.note_members()
         demo.process.send_signal(number)
         assert "interrupted; nothing is left" in demo.end(128 + number)
@@ -131,7 +132,7 @@ def check_interrupted():
 def check_killed():
     """The kernel ends the members, the stopped ones too. The directory stays: nobody is left to remove it."""
     demo = Demo("--all")
-    demo.read_until("$ credimus import")
+    demo.read_until("ads.example")
     demo.pause_two()
     demo.process.kill()
     demo.process.communicate(timeout=SECONDS)
@@ -141,11 +142,11 @@ def check_killed():
 
 def check_member_lost():
     demo = Demo("--all")
-    demo.read_until("$ credimus import")
+    demo.read_until("ads.example")
     os.kill(demo.note_members()[4], signal.SIGKILL)
     said = demo.end(1)
     # Whether its end is noticed, or that it does not answer, is a matter of when.
-    assert re.search("m4 (ended unexpectedly, by signal 9|does not answer)", said) and "11. A number" not in said, said
+    assert re.search("m4 (ended unexpectedly, by signal 9|does not answer)", said) and "12. A number" not in said, said
 
 
 def try_commands(said):

@@ -119,7 +119,12 @@ int demo_tell_liars(struct demo *demo);
 int demo_tell_forgery(struct demo *demo);
 /* demo_live.c */
 int demo_tell_live(struct demo *demo);
-/* demo_questions.c */
+/* demo_coin.c */
+int demo_tell_coin(struct demo *demo);
+/* demo_questions.c. A body is consumed, and the question that was asked last is the one meant. */
+int demo_ask(struct demo *demo, json_t *body);
+int demo_report(struct demo *demo, uint32_t member, json_t *body);
+bool demo_is_final_for_all(struct demo *demo);
 int demo_tell_question(struct demo *demo);
 int demo_tell_fork(struct demo *demo);
 int demo_tell_partition(struct demo *demo);

@@ -45,8 +45,6 @@ int demo_tell_alone(struct demo *demo) {
     if (code == COMMAND_DONE)
         code = demo_run(demo, COMMAND_DONE, DEMO_WORDS("report", DEMO_OWNER_MEMBER, ALONE_ATTACKER));
     if (code == COMMAND_DONE) code = demo_wait(demo, "the attacker is listed", alone_lists_attacker);
-    if (code == COMMAND_DONE)
-        code = demo_run(demo, COMMAND_DONE, DEMO_WORDS("export", DEMO_OWNER_MEMBER, "--format", "list"));
     if (code == COMMAND_DONE) code = alone_unban(demo);
     processes_stop(&demo->processes, DEMO_OWNER);
     return code;

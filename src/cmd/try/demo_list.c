@@ -70,20 +70,18 @@ static int list_import_all(struct demo *demo) {
         const char *const words[DEMO_ARGUMENTS_MAX] = {"import", demo_lists[i].member, demo_lists[i].file, "--source",
                                                        "daily"};
         code = demo_write_file(demo, demo_lists[i].file, slice_of_text(demo_lists[i].text));
-        if (code == COMMAND_DONE) code = (i == 0 ? demo_run : demo_run_unseen)(demo, COMMAND_DONE, words);
+        if (code == COMMAND_DONE) code = demo_run_unseen(demo, COMMAND_DONE, words);
     }
     return code;
 }
 
 int demo_tell_lists(struct demo *demo) {
-    demo_say("Strangers may lie, so each runs its own member, m0 to m7. Six import the lists that they have.");
+    demo_say(
+        "Strangers may lie, so each runs its own member, m0 to m7. "
+        "Six import the lists that they have: text, JSON, CSV, ipset, hosts and Adblock files. An entry takes three members:");
     int code = demo_start_group(demo);
     if (code == COMMAND_DONE) code = list_import_all(demo);
-    if (code != COMMAND_DONE) return code;
-    demo_say("The other sources are JSON, CSV, ipset, hosts and Adblock files. An entry takes three members:");
-    code = list_print_entry(demo, (struct demo_entry){LIST_SHIELDED, 6, 0, true});
     if (code == COMMAND_DONE) code = list_print_entry(demo, (struct demo_entry){DEMO_SCANNER, 3, 0, true});
-    if (code == COMMAND_DONE) code = list_print_entry(demo, (struct demo_entry){LIST_PHISHING, 3, 0, true});
     return code == COMMAND_DONE ? list_print_entry(demo, (struct demo_entry){LIST_DOUBTED, 1, 0, false}) : code;
 }
 

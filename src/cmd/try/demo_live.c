@@ -60,7 +60,7 @@ static int live_attack(struct demo *demo, bool has_host) {
     demo_say("Servers of m2 and m3 see " LIVE_ATTACKER " guess passwords, and report it, as fail2ban would. "
              "Two could be lying%s. Then a server of m4 sees it too.",
              has_host ? ", so a packet from there still arrives" : "");
-    code = demo_run(demo, COMMAND_DONE, DEMO_WORDS("report", "m4", LIVE_ATTACKER));
+    code = demo_run_unseen(demo, COMMAND_DONE, DEMO_WORDS("report", "m4", LIVE_ATTACKER));
     if (code != COMMAND_DONE) return code;
     return demo_wait(demo, "the follower blocks the attacker", live_blocks_attacker);
 }

@@ -33,16 +33,20 @@ static const char *const read_by_all[DEMO_MEMBERS] = {NULL, "9000", "21.4", "21.
 
 /* --- asking and telling --- */
 
-/* Asks the question in the body, with the margin that its answer must have. */
-static int ask_whole(struct demo *demo, json_t *body) {
+int demo_ask(struct demo *demo, json_t *body) {
     struct reply reply;
     CHECK(body != NULL);
-    MUST(json_object_set_new(body, "min_margin", json_integer(BORNE)));
     int code = demo_call(demo, ASKER, "/v1/questions?ack=committed", body, &reply);
     if (code != COMMAND_DONE) return code;
     (void)snprintf(demo->question, sizeof demo->question, "%s", reply_text(reply.json, "question", ""));
     reply_free(&reply);
     return COMMAND_DONE;
+}
+
+/* Asks the question in the body, with the margin that its answer must have. */
+static int ask_whole(struct demo *demo, json_t *body) {
+    MUST(json_object_set_new(body, "min_margin", json_integer(BORNE)));
+    return demo_ask(demo, body);
 }
 
 static int story_ask(struct demo *demo, const char *title, const char *mode, const char *first, const char *second) {
@@ -68,8 +72,8 @@ static bool story_teller_knows(struct demo *demo) {
     return knows;
 }
 
-/* Takes ownership of the body. The member may be a block behind the one that asked. */
-static int story_report(struct demo *demo, uint32_t member, json_t *body) {
+/* The member may be a block behind the one that asked. */
+int demo_report(struct demo *demo, uint32_t member, json_t *body) {
     struct reply reply;
     demo->teller = member;
     int code = demo_wait(demo, "the member knows the question", story_teller_knows);
@@ -89,7 +93,7 @@ static int story_tell_all(struct demo *demo, const char *observation, uint32_t f
     int code = COMMAND_DONE;
     strongest_lie(lie);
     for (uint32_t i = first; i < end && code == COMMAND_DONE; i++) {
-        code = story_report(demo, i, story_words_of(demo, observation, i < LIARS ? lie : seen[i]));
+        code = demo_report(demo, i, story_words_of(demo, observation, i < LIARS ? lie : seen[i]));
     }
     return code;
 }
@@ -125,7 +129,7 @@ static bool is_final_at(struct demo *demo, uint32_t member) {
     return is_final;
 }
 
-static bool is_final_for_all(struct demo *demo) {
+bool demo_is_final_for_all(struct demo *demo) {
     bool all = true;
     for (uint32_t i = 0; i < DEMO_MEMBERS && all; i++) all = is_final_at(demo, i);
     return all;
@@ -262,11 +266,11 @@ int demo_tell_question(struct demo *demo) {
     int code = story_ask(demo, FIRST_TITLE, "panel", "malicious", "benign");
     if (code != COMMAND_DONE) return code;
     demo_say(
-        "A list is one kind of belief; the group can also be asked. m%d asks: %s Each member reports how strongly its evidence favours yes, in nats (1 nat multiplies the odds by e). "
+        "In a panel, all members judge the same thing. m%d asks: %s Each member reports how strongly its evidence favours yes, in nats (1 nat multiplies the odds by e). "
         "m0 and m1 claim the opposite, as strongly as the format allows.",
         ASKER, FIRST_TITLE);
     code = story_tell_all(demo, "the page as it was found", 0, DEMO_MEMBERS, seen_by_all);
-    if (code == COMMAND_DONE) code = demo_wait(demo, "the first verdict is final everywhere", is_final_for_all);
+    if (code == COMMAND_DONE) code = demo_wait(demo, "the first verdict is final everywhere", demo_is_final_for_all);
     if (code == COMMAND_DONE) code = story_print_evidence(demo, &sum);
     if (code == COMMAND_DONE) {
         code = demo_run(demo, 0, DEMO_WORDS("show", "m3", demo->question, "--read", "final"));
@@ -366,7 +370,7 @@ static double story_seconds(void) {
 int demo_tell_healing(struct demo *demo) {
     story_signal(demo, is_cut, SIGCONT);
     double began = story_seconds();
-    int code = demo_wait(demo, "the verdict is final everywhere after the partition", is_final_for_all);
+    int code = demo_wait(demo, "the verdict is final everywhere after the partition", demo_is_final_for_all);
     double took = story_seconds() - began;
     if (code == COMMAND_DONE)
         code = demo_wait(demo, "all members have the same root after the partition", demo_all_are_one);
@@ -444,7 +448,7 @@ int demo_tell_verdict(struct demo *demo) {
 static int tell_value(struct demo *demo, uint32_t member, const char *value) {
     json_t *body = json_pack("{s:s, s:s, s:s}", "question", demo->question, "observation", "at noon", "value", value);
     CHECK(body != NULL);
-    return story_report(demo, member, body);
+    return demo_report(demo, member, body);
 }
 
 /* Lists the readings, "9000 (lies), 21.4, ...", and computes their average. */
@@ -486,6 +490,6 @@ int demo_tell_number(struct demo *demo) {
                                          "tolerance", "0.5", "unit", "°C", "decimals", 1));
     for (uint32_t i = 0; i < DEMO_MEMBERS && code == COMMAND_DONE; i++)
         if (read_by_all[i] != NULL) code = tell_value(demo, i, read_by_all[i]);
-    if (code == COMMAND_DONE) code = demo_wait(demo, "the number is final everywhere", is_final_for_all);
+    if (code == COMMAND_DONE) code = demo_wait(demo, "the number is final everywhere", demo_is_final_for_all);
     return code == COMMAND_DONE ? explain_number(demo) : code;
 }

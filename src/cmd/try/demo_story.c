@@ -1,4 +1,4 @@
-/* A stranger gives the demo two screens. They go to the main job, a shared block list; the rest of the story waits for --all. */
+/* A stranger gives the demo two screens. They go to a shared block list and to many small lies; the rest of the story waits for --all. */
 #include <errno.h>
 #include <stdio.h>
 
@@ -14,6 +14,7 @@ static const struct {
     {"Eight organisations pool their block lists", demo_tell_lists, false},
     {"Two of them lie", demo_tell_liars, false},
     {"Anybody can check the list, offline", demo_tell_forgery, false},
+    {"The liars try a thousand small lies", demo_tell_coin, false},
     {"Three see an attacker, and a firewall drops it", demo_tell_live, false},
     {"A question, and two loud lies", demo_tell_question, true},
     {"A member contradicts itself", demo_tell_fork, true},
@@ -52,12 +53,12 @@ static void story_end(const struct demo *demo) {
     }
     (void)printf("Nothing is left behind. `credimus demo --web` keeps the members running, for your browser.\n");
     if (!demo->is_whole)
-        (void)printf("`credimus demo --all` goes on with questions, a member that is caught, and a partition.\n");
+        (void)printf("`credimus demo --all` goes on with loud lies, a member that is caught, and a partition.\n");
 }
 
 int demo_tell(struct demo *demo) {
     (void)printf(
-        "Credimus makes one block list from signed reports. All that follows really runs, on this machine.\n\n");
+        "Credimus turns signed reports into one belief that liars can't bend. All this really runs, here.\n\n");
     for (size_t i = 0; i < sizeof chapters / sizeof chapters[0]; i++) {
         if (chapters[i].is_further && !demo->is_whole) break;
         (void)printf("%s%zu. %s%s\n", demo->has_colour ? "\033[1m" : "", i + 1, chapters[i].title,
