@@ -191,7 +191,7 @@ def modelled(totals: list[float], is_independent: bool) -> str | None:
 def three_of_ten_rarely_get_their_way(
     cluster: Cluster, chance: random.Random, count: int, is_independent: bool
 ) -> None:
-    """The coin favours heads, 60:40. The model says when a question has ended; a member refuses the report if it ended sooner."""
+    """The coin favours heads, 60:40. The model says when a question ends; members refuse reports after that."""
     asks = [
         {"title": f"coin {i}", "hypotheses": ["heads", "tails"], "independent": is_independent} for i in range(count)
     ]
@@ -218,10 +218,9 @@ def three_of_ten_rarely_get_their_way(
     outcomes: list[Any] = [cluster.members[9].show(question)["outcome"] for question in totals]
     assert outcomes == [ended.get(question, (None,))[0] for question in totals], outcomes
     rounds = statistics.median(turn for _, turn in ended.values())
-    print(
-        f"independent: {is_independent}; of {count}, {outcomes.count('tails')} wrong and {outcomes.count('heads')} right; median {rounds} rounds"
-    )
-    assert outcomes.count("heads") >= count - max(count // 100, 2), outcomes
+    right, wrong = outcomes.count("heads"), outcomes.count("tails")
+    print(f"independent: {is_independent}; of {count}, {wrong} wrong and {right} right; median {rounds} rounds")
+    assert right >= count - max(count // 100, 2), outcomes
 
 
 def main() -> None:

@@ -17,7 +17,7 @@ def ask(cluster: Cluster, *options: str) -> tuple[str, str]:
     done = subprocess.run(command, capture_output=True, text=True, check=True)
     question = done.stdout.strip()
     cluster.wait_until(lambda: all(m.show(question) for m in cluster.members), "every member knows the question")
-    return question, done.stderr
+    return question, re.sub(r"credimus ask: note: .*\n", "", done.stderr)
 
 
 def tell(cluster: Cluster, question: str, honest: str, lie: str, field: str = "llr") -> dict[str, Any]:

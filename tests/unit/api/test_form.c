@@ -237,7 +237,7 @@ static void ask_with_everything_then_its_item(void **state) {
 
 static void ask_against_the_rules_then_refused(void **state) {
     (void)state;
-    form_test_refuse(form_take_ask, "{\"title\":\"t\",\"hypotheses\":[\"a\",\"b\"]}", STATUS_MISSING, "mode");
+    form_test_refuse(form_take_ask, "{\"title\":\"t\",\"hypotheses\":[\"a\",\"b\"]}", STATUS_OLDER_RULES, "rules 8");
     form_test_refuse(form_take_ask, "{\"title\":\"t\",\"hypotheses\":[\"a\",\"b\"],\"mode\":\"sum\"}",
                      STATUS_BAD_VALUE, "mode");
     form_test_refuse(form_take_ask, "{\"title\":\"t\",\"hypotheses\":[\"a\"],\"mode\":\"pool\"}",
