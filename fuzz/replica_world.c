@@ -279,13 +279,19 @@ static void set_away(uint32_t number, bool away) {
     }
 }
 
-static struct question_id questions[2];
+static struct question_id questions[4]; /* a panel, a pool, and a trimmed one of either mode */
+
+static void replica_world_trim(struct item_ask *ask) {
+    ask->mode = ask->mode == MODE_POOL ? MODE_INDEPENDENT : MODE_MEDIAN;
+    ask->cap = 0;
+    ask->window_us = 0;
+}
 
 void world_item(uint32_t dice, struct writer *ret_bytes) {
     static const char *const texts[] = {"a", "b", "c", "d", "e", "f", "g", "h"};
     struct item item = {.kind = (enum item_kind)(1 + dice % 4)};
     struct slice text = slice_of_text(texts[dice / 16 % 8]);
-    struct question_id question = questions[dice / 4 % 2];
+    struct question_id question = questions[dice / 4 % 4];
     if (item.kind == ITEM_ASK) {
         item.ask =
             (struct item_ask){.title = text, .hypotheses_count = 2, .mode = dice / 8 % 2 ? MODE_POOL : MODE_PANEL};
@@ -295,6 +301,7 @@ void world_item(uint32_t dice, struct writer *ret_bytes) {
         item.ask.decide_at = dice / 4 % 2 ? PARAMETER_LIMIT_QUANTA : 3 * QUANTA_PER_NAT;
         item.ask.window_us = 1000000;
         item.ask.deadline_us = dice / 128 % 2 ? 2000000 : 0;
+        if (dice / 256 % 2) replica_world_trim(&item.ask);
     } else if (item.kind == ITEM_TELL) {
         item.tell = (struct item_tell){.question = question, .observation = text, .loglik_count = 1};
         item.tell.loglik[0] = ((int64_t)(dice / 128 % 256) - 128) * 20000000;
@@ -320,24 +327,25 @@ static void replica_world_submit(uint32_t number, uint32_t dice) {
     replica_world_end_turn(member);
 }
 
-/* The first two asks: their ids are known before anything runs. */
+static uint32_t replica_world_dice_of_ask(uint32_t i) { return 4 + 8 * (i % 2) + 256 * (i / 2); }
+
+/* The first asks: their ids are known before anything runs. */
 static void name_questions(void) {
-    for (uint32_t i = 0; i < 2; i++) {
+    for (uint32_t i = 0; i < 4; i++) {
         uint8_t bytes[256];
         struct writer writer = writer_of(bytes, sizeof bytes);
-        world_item(i == 0 ? 4 : 4 + 8, &writer);
-        item_question_id(1 + i, writer_slice(&writer), &questions[i]);
+        world_item(replica_world_dice_of_ask(i), &writer);
+        item_question_id(1 + i % 2, writer_slice(&writer), &questions[i]);
     }
 }
 
 static void play_round(uint32_t round) {
     if (round == 0) {
-        replica_world_submit(1, 4);
-        replica_world_submit(2, 4 + 8);
+        for (uint32_t i = 0; i < 4; i++) replica_world_submit(1 + i % 2, replica_world_dice_of_ask(i));
         run_for(300000);
     }
     for (uint32_t m = 0; m < WORLD_MEMBERS; m++) {
-        if (!play.away[m]) replica_world_submit(m, 1 + 16 * (round + m) + 4 * (m & 1) + 128 * (100 + 50 * m));
+        if (!play.away[m]) replica_world_submit(m, 1 + 16 * (round + m) + 4 * (m % 4) + 128 * (100 + 50 * m));
     }
     if (round == 3) replica_world_submit(2, 2 + 16 * 2);
     run_for(round == 4 ? 1500000 : 400000);

@@ -65,6 +65,45 @@ static void write_items(const char *folder, struct prng *prng) {
     }
 }
 
+/* An ask and a record with its promise, in both trimmed modes. */
+static void wire_seeds_write_trimmed(const char *folder) {
+    static const struct promise promise = {.members = 4,
+                                           .lead = 7,
+                                           .rival = 1,
+                                           .textbook = {-3, 0},
+                                           .places = 5,
+                                           .totals = {9, PROMISE_SILENT, -20, 8, 9}};
+    const struct slice title = slice_of_text("Which?"), a = slice_of_text("a"), b = slice_of_text("b");
+    uint8_t buffer[RECORD_BELIEF_BYTES_MAX], later[PROMISE_BYTES_MAX];
+    struct writer promised = writer_of(later, sizeof later);
+    promise_put(&promised, &promise, 2);
+    for (unsigned mode = MODE_MEDIAN; mode <= MODE_INDEPENDENT; mode++) {
+        const struct item item = {
+            .kind = ITEM_ASK,
+            .ask = {.title = title, .hypotheses_count = 2, .hypotheses = {a, b}, .mode = mode, .decide_at = 5}};
+        const struct record_belief belief = {.title = title,
+                                             .hypotheses_count = 2,
+                                             .hypotheses = {a, b},
+                                             .mode = mode,
+                                             .status = QUESTION_DECIDED,
+                                             .log_odds = {0, -promise.lead},
+                                             .contributors = 4,
+                                             .items = 4,
+                                             .threshold = THRESHOLD_DEFAULT,
+                                             .opening = OPENING_NONE,
+                                             .has_terms = true,
+                                             .terms.decide_at = item.ask.decide_at,
+                                             .later = {1, writer_slice(&promised)}};
+        struct writer seed = writer_of(buffer, sizeof buffer);
+        cbor_put_array(&seed, 1);
+        item_put(&seed, &item);
+        wire_seeds_write_seed(folder, "item", "trimmed", mode, &seed);
+        seed = writer_of(buffer, sizeof buffer);
+        record_belief_put(&seed, RECORD_VERDICT, &belief);
+        wire_seeds_write_seed(folder, "record", "promise", mode, &seed);
+    }
+}
+
 static void write_votes_and_blocks(const char *folder, struct prng *prng) {
     uint8_t buffer[4096];
     for (unsigned i = 0; i < 4; i++) {
@@ -168,6 +207,7 @@ int main(int argc, char **argv) {
     struct prng prng = prng_seeded(1);
     write_headers(argv[1], &prng);
     write_items(argv[1], &prng);
+    wire_seeds_write_trimmed(argv[1]);
     write_votes_and_blocks(argv[1], &prng);
     write_frames(argv[1], &prng);
     write_certificates(argv[1]);
