@@ -78,8 +78,8 @@ test('an exception inside an objection lists nothing', sweep, args: ['--members'
   '--topics', '--prune', '--seconds', '15', '--changes', '60', '--vacant', '1', '--faults', '10', '--seed', '12280661',
   '--rules', '6', '--upgrade', '--shrink', '0'], suite: 'scenario')
 test('a rival of a batch on hold is a proof at once', sweep, args: ['--members', '4', '--byzantine', '1', '--attack', 'improviser',
-  '--topics', '--prune', '--seconds', '15', '--changes', '60', '--vacant', '1', '--faults', '20', '--seed', '42', '--shrink', '0'],
-  suite: 'scenario')
+  '--topics', '--prune', '--seconds', '15', '--changes', '60', '--vacant', '1', '--faults', '20', '--seed', '42', '--rules', '7',
+  '--shrink', '0'], suite: 'scenario')
 test('covers come and go over a crowd while members restart', sweep, args: ['--members', '4', '--byzantine', '1', '--attack',
   'improviser', '--crowd', '--seconds', '8', '--faults', '20', '--seed', '1', '--shrink', '0'], suite: ['scenario', 'slow'])
 
@@ -100,17 +100,17 @@ foreach name, arguments : {
 endforeach
 
 test('a lifted ban does not return while its member catches up', sweep, args: ['--members', '2', '--hosts', '4', '--faults', '20',
-  '--accidents', '10', '--seconds', '30', '--every', '0', '--seed', '110', '--shrink', '0'], suite: 'scenario')
+  '--accidents', '10', '--seconds', '30', '--every', '0', '--seed', '110', '--rules', '7', '--shrink', '0'], suite: 'scenario')
 
 test('an objection that is made while its member catches up stands', sweep, args: ['--members', '4', '--hosts', '6', '--faults', '20',
-  '--seconds', '30', '--every', '4000', '--accidents', '10', '--changes', '30', '--vacant', '1', '--seed', '1', '--shrink', '0'],
+  '--seconds', '30', '--every', '4000', '--accidents', '10', '--changes', '30', '--vacant', '1', '--seed', '1', '--rules', '7', '--shrink', '0'],
   suite: 'scenario')
 
 test('the one who remembers is in a view that it cannot prove', sweep, args: ['--members', '2', '--hosts', '4', '--faults', '20',
-  '--seconds', '30', '--every', '4000', '--accidents', '10', '--seed', '39', '--shrink', '0'], suite: 'scenario')
+  '--seconds', '30', '--every', '4000', '--accidents', '10', '--seed', '39', '--rules', '7', '--shrink', '0'], suite: 'scenario')
 
 test('a ban is taken back while its report moves to a renewed lane', sweep, args: ['--members', '7', '--hosts', '8', '--faults', '20',
-  '--seconds', '30', '--every', '4000', '--accidents', '10', '--changes', '20', '--vacant', '1', '--seed', '1016', '--shrink', '0'],
+  '--seconds', '30', '--every', '4000', '--accidents', '10', '--changes', '20', '--vacant', '1', '--seed', '1016', '--rules', '7', '--shrink', '0'],
   suite: 'scenario')
 
 # The sweep's stand-in signatures must not hide this attack.

@@ -39,6 +39,8 @@
     X(ATTESTED_IN_OTHER_WORDS, attested_in_other_words)                                                              \
     X(DAMAGED_PROOF_DROPPED, damaged_proof_dropped)                                                                  \
     X(STUCK_IN_RECOVERY, stuck_in_recovery)                                                                          \
+    X(TRIMMED_BY_TODAYS_HEADS, trimmed_by_todays_heads)                                                              \
+    X(TRIMMED_WITHOUT_WEIGHTS, trimmed_without_weights)                                                              \
     X(PROLONGING_NOT_STORED, prolonging_not_stored)                                                                  \
     X(LOADED_SIGHTINGS_NOT_COMPARED, loaded_sightings_not_compared)                                                  \
     X(TAKING_BACK_NOT_RETRACTED, taking_back_not_retracted)                                                          \

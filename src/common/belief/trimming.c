@@ -2,6 +2,7 @@
  *
  * Invariant: n stays that of the time of asking, and only members who were there then, and still are, have a total. A newcomer
  * would otherwise be one more than the promise counts. */
+#include "base/planted_bug.h"
 #include "belief/huber.h"
 #include "belief/state.h"
 #include "belief/trimmed.h"
@@ -19,14 +20,15 @@ static void trimming_fill_table(const struct question *question, const struct qu
                                 struct trimmed_table *ret_table) {
     const struct question_parameters *parameters = &question->parameters;
     ret_table->is_independent = parameters->mode == QUESTION_INDEPENDENT;
-    ret_table->heads = parameters->heads;
+    ret_table->heads = PLANTED_BUG(TRIMMED_BY_TODAYS_HEADS) ? context->heads : parameters->heads;
     ret_table->hypotheses = ret_table->scale = parameters->hypotheses;
     ret_table->prior = parameters->prior;
     ret_table->decide_at = parameters->decide_at;
     ret_table->count = 0;
     for (uint32_t m = 0; m < context->members; m++) {
         const int64_t *totals = trimming_totals_of(question, context, m);
-        if (totals != NULL) ret_table->rows[ret_table->count++] = (struct trimmed_row){totals, context->weights[m]};
+        uint32_t weight = PLANTED_BUG(TRIMMED_WITHOUT_WEIGHTS) ? TRIMMED_WEIGHT_ONE : context->weights[m];
+        if (totals != NULL) ret_table->rows[ret_table->count++] = (struct trimmed_row){totals, weight};
     }
 }
 

@@ -1,6 +1,6 @@
 sim_hosts_needs = [sightings_dep, follow_dep, enforce_dep]
 sim_lib = static_library('sim', 'accidents.c', 'bandwidth.c', 'certificates.c', 'checkers.c', 'delays.c', 'epochs.c', 'evidence.c', 'faults.c', 'keys.c', 'links.c', 'lists.c', 'losses.c', 'member.c', 'network.c', 'ports.c',
-  'progress.c', 'queue.c', 'run.c', 'script.c', 'second_signature.c', 'state_checks.c', 'rounds.c', 'topics.c', 'engine.c', 'watch.c', 'audit.c', 'workload.c', 'world.c', 'attacks/attacks.c',
+  'progress.c', 'queue.c', 'run.c', 'script.c', 'second_signature.c', 'state_checks.c', 'rounds.c', 'topics.c', 'trimmed_model.c', 'engine.c', 'watch.c', 'audit.c', 'workload.c', 'world.c', 'attacks/attacks.c',
   'attacks/double_signer.c', 'attacks/double_voter.c', 'attacks/equivocator.c', 'attacks/fabricator.c', 'attacks/flooder.c', 'attacks/forger.c',
   'attacks/forked_lane.c', 'attacks/mutator.c', 'attacks/oversizer.c', 'attacks/perjurer.c', 'attacks/picker.c',
   'attacks/replayer.c', 'attacks/shouter.c', 'attacks/silent.c', 'attacks/skipper.c',
@@ -9,4 +9,5 @@ sim_lib = static_library('sim', 'accidents.c', 'bandwidth.c', 'certificates.c', 
   'hosts/answers.c', 'hosts/calls.c', 'hosts/checks.c', 'hosts/clocks.c', 'hosts/follower.c', 'hosts/hosts.c', 'hosts/liar.c', 'hosts/members.c',
   'hosts/intruder.c', 'hosts/model.c', 'hosts/model_bans.c', 'hosts/owner.c', 'hosts/reporter.c', 'hosts/successors.c', 'successor.c',
   include_directories: wing_includes, dependencies: [sodium, sim_hosts_needs])
-sim_dep = declare_dependency(link_with: sim_lib, include_directories: wing_includes, dependencies: [replica_dep, verifier_dep, oracle_dep, sim_hosts_needs])
+sim_dep = declare_dependency(link_with: sim_lib, include_directories: wing_includes, dependencies: [replica_dep, verifier_dep, oracle_dep, sim_hosts_needs,
+  compiler.find_library('m', required: false)])

@@ -182,6 +182,7 @@ static void port_event(void *context, const struct replica_event *event) {
     struct sim_member *body = context;
     struct sim *sim = body->sim;
     sim_fleet_hear(body, event);
+    sim_trimmed_hear(body, event);
     if (event->kind == EVENT_MISBEHAVIOUR) sim_audit_proof(body, event->member);
     if (event->kind == EVENT_BELIEF && sim_honest(body)) sim_evidence_changed(body, event->change);
     if (event->kind == EVENT_DIVERGED && sim_honest(body))
@@ -232,5 +233,9 @@ struct replica_ports sim_ports_of(struct sim_member *body) {
                                             .read_snapshot = port_read_snapshot,
                                             .read_chunk = port_read_chunk,
                                             .read_node = port_read_node};
-    return (struct replica_ports){.storage = storage, .context = body, .send = sim_port_send, .event = port_event};
+    return (struct replica_ports){.storage = storage,
+                                  .context = body,
+                                  .send = sim_port_send,
+                                  .event = port_event,
+                                  .executed = sim_trimmed_executed};
 }

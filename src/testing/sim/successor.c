@@ -147,6 +147,7 @@ void sim_succeed(struct sim *sim, const struct sim_backup *backup) {
     struct machine *machine = machine_init(memory, bytes, &sim->genesis);
     sim_prepare_machine(machine);
     successor_found(sim, backup, machine);
+    sim_trimmed_forget(sim, machine_height(machine));
     machine_give_back(machine, region_give);
     region_give(memory, bytes);
     sim->replica_bytes = replica_bytes(&sim->replica_config);

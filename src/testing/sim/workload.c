@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "base/rules.h"
 #include "belief/question.h"
 #include "crypto/sha256.h"
 #include "sim/world.h"
@@ -22,7 +23,7 @@ enum status sim_submit(struct sim *sim, uint32_t number, const struct item *item
     bool is_commitment = has_content && slice_equal(item->tell.observation, slice_of_text(ROUND_COMMITMENT));
     const struct slice content = has_content && !is_commitment ? item->tell.observation : slice_of(NULL, 0);
     TRY(replica_submit(body->replica, sim_time(body), writer_slice(&writer), content, &seq, &index));
-    if (item->kind == ITEM_ASK) {
+    if (item->kind == ITEM_ASK && !mode_is_trimmed(item->ask.mode)) {
         sim->asks_number[sim->questions_count % 64] = item->ask.about.is_number;
         item_question_id(number, writer_slice(&writer), &sim->questions[sim->questions_count++ % 64]);
     }
@@ -157,6 +158,60 @@ static uint64_t draw_deadline_us(struct sim *sim) {
     return (uint64_t)prng_between(&sim->workload, 2000000, 10000000);
 }
 
+/* Trimmed questions. Members find them in their state, so they also report on a liar's, and on those from before they joined. */
+
+enum { TRIMMED_LOOKED_AT = 12, TRIMMED_AT_ONCE = 2 };
+
+/* Low thresholds, so that many get a verdict in a short run. */
+static enum status workload_ask_trimmed(struct sim *sim, uint32_t member, const char *title) {
+    struct item item = {.kind = ITEM_ASK,
+                        .ask = {.title = slice_of_text(title),
+                                .hypotheses = {slice_of_text("a"), slice_of_text("b"), slice_of_text("c")}}};
+    item.ask.hypotheses_count = 2 + prng_chance(&sim->workload, 1, 3);
+    item.ask.mode = prng_chance(&sim->workload, 1, 2) ? MODE_MEDIAN : MODE_INDEPENDENT;
+    item.ask.decide_at = prng_between(&sim->workload, 1, QUESTION_DECIDE_AT_DEFAULT);
+    item.ask.prior[0] = prng_between(&sim->workload, -QUANTA_PER_NAT, QUANTA_PER_NAT);
+    item.ask.waits_for_all = prng_chance(&sim->workload, 1, 4);
+    item.ask.deadline_us = draw_deadline_us(sim);
+    return sim_submit(sim, member, &item);
+}
+
+/* Reports lean to one hypothesis. Instead of repeating a report, the member may take it back. */
+static enum status workload_tell_trimmed(struct sim *sim, uint32_t member, const struct record_belief *belief,
+                                         const char *observation) {
+    struct item item = {.kind = ITEM_TELL,
+                        .tell = {.question = belief->question,
+                                 .observation = slice_of_text(observation),
+                                 .loglik_count = belief->hypotheses_count}};
+    for (uint32_t j = 0; j < belief->hypotheses_count; j++)
+        item.tell.loglik[j] = prng_between(&sim->workload, 0, 6 * QUANTA_PER_NAT);
+    item.tell.loglik[belief->question.bytes[0] % belief->hypotheses_count] += 4 * QUANTA_PER_NAT;
+    enum status status = sim_submit(sim, member, &item);
+    if (status != STATUS_DUPLICATE_OBSERVATION || prng_chance(&sim->workload, 1, 2)) return status;
+    return sim_submit(sim, member,
+                      &(struct item){.kind = ITEM_RETRACT, .retract = {item.tell.question, item.tell.observation}});
+}
+
+/* Takes every other turn, if the member's rules allow. Older rules draw nothing, so their seeds keep their runs. */
+static bool workload_act_trimmed(struct sim *sim, uint32_t member, const char *text) {
+    const struct sim_member *body = &sim->members[member];
+    struct record_belief belief;
+    uint32_t told = 0;
+    if (body->replica == NULL || replica_roster(body->replica)->rules < RULES_TRIMMED) return false;
+    if (prng_chance(&sim->workload, 1, 2)) return false;
+    for (uint64_t back = 1; back <= TRIMMED_LOOKED_AT && told < TRIMMED_AT_ONCE && body->replica != NULL; back++) {
+        uint64_t count = machine_questions_count(body->machine);
+        if (back > count || machine_belief_at(body->machine, count - back, &belief) != STATUS_OK) break;
+        if (mode_is_trimmed(belief.mode) && belief.status == QUESTION_OPEN)
+            told += workload_tell_trimmed(sim, member, &belief, text) != STATUS_NOT_ALLOWED;
+    }
+    if (told < TRIMMED_AT_ONCE || prng_chance(&sim->workload, 1, 4 * sim->config.members)) {
+        enum status status = workload_ask_trimmed(sim, member, text);
+        (void)status;
+    }
+    return true;
+}
+
 void sim_on_submit(struct sim *sim, uint32_t member) {
     if (sim->quiet) return;
     submit_later(sim, member);
@@ -170,6 +225,7 @@ void sim_on_submit(struct sim *sim, uint32_t member) {
     } else {
         snprintf(text, sizeof text, "m%u says %llu", member, (unsigned long long)++sim->members[member].observations);
     }
+    if (workload_act_trimmed(sim, member, text)) return;
     int64_t llr = prng_between(&sim->workload, -3 * QUANTA_PER_NAT, 3 * QUANTA_PER_NAT);
     bool ask = sim->questions_count == 0 || prng_chance(&sim->workload, 1, 50);
     enum status status = ask ? STATUS_QUESTION_CLOSED : sim_tell(sim, member, text, llr);

@@ -268,6 +268,8 @@ struct sim {
     struct list_oracle *oracles[SIM_TOPICS]; /* allocated on first use */
     uint64_t oracles_height;                 /* the newest that they have seen */
     uint32_t crowd;                          /* subjects of it that were submitted */
+    struct modelled_question *modelled;      /* trimmed_model.c: a list of the open ones */
+    uint64_t modelled_height;                /* the newest that the model has seen */
 
     struct sim_report report;
 };
@@ -465,6 +467,13 @@ void sim_rounds_act(struct sim *sim);
 void sim_check_rounds(struct sim_member *body);
 /* For each leaf that a member logs. */
 void sim_check_round_leaf(struct sim_member *body, uint64_t index, struct slice bytes);
+
+/* trimmed_model.c */
+/* The replica's port `executed`. */
+void sim_trimmed_executed(void *context, uint32_t member, uint64_t seq, const struct item *items, uint32_t count);
+void sim_trimmed_hear(struct sim_member *body, const struct replica_event *event);
+/* The model gives up its questions, and goes on after this height. */
+void sim_trimmed_forget(struct sim *sim, uint64_t height);
 
 /* workload.c */
 enum status sim_submit(struct sim *sim, uint32_t number, const struct item *item) MUST_USE;

@@ -63,6 +63,20 @@ static uint32_t improvise_opening(struct improviser *x) {
     return x->mood.is_reckless ? IMPROVISE_AMONG(x, uint32_t, 0, 1, HYPOTHESES_MAX - 1, OPENING_ORDINARY) : 1;
 }
 
+/* Also just before the group moves to their rules. Older rules draw nothing, so their seeds keep their runs. */
+static bool improvise_is_trimmed(struct improviser *x) {
+    return machine_roster(improvise_machine(x))->rules + x->sim->config.upgrades >= RULES_TRIMMED &&
+           improvise_below(x, 2) == 0;
+}
+
+static void improvise_trimming(struct improviser *x, struct item_ask *ask) {
+    ask->mode = IMPROVISE_AMONG(x, enum question_mode, MODE_MEDIAN, MODE_INDEPENDENT);
+    ask->cap = 0;
+    ask->rho_thousandths = ask->min_margin = ask->min_support = 0;
+    ask->window_us = ask->about.lifetime_us = 0;
+    ask->family = slice_of(NULL, 0);
+}
+
 static void improvise_ask(struct improviser *x, struct item_ask *ask) {
     static const uint8_t salt[COMMITMENT_SALT_BYTES];
     struct topic_terms drawn;
@@ -91,6 +105,7 @@ static void improvise_ask(struct improviser *x, struct item_ask *ask) {
         ask->family = improvise_family(x);
     }
     ask->waits_for_all = improvise_is_odd(x);
+    if (improvise_is_trimmed(x)) improvise_trimming(x, ask);
 }
 
 static struct record_belief improvise_question(struct improviser *x) {
