@@ -1,4 +1,4 @@
-/* Parses questions from JSON (docs/trust/belief.md 1), with the defaults of belief/question.h. */
+/* Parses questions from JSON (docs/trust/belief.md 1), with the defaults of belief/question.h; or takes them encoded. */
 #include "api/form.h"
 
 #include "api/number.h"
@@ -428,4 +428,47 @@ enum status form_take_ask(struct json *json, struct draft *draft, struct refusal
     TRY(check_ask(draft, present, form.prior_count, ret_refusal));
     if (!ask_form_has_field(present, CANARY)) return STATUS_OK;
     return find_canary(ask, form.canary, &draft->opening, ret_refusal);
+}
+
+/* What is valid in a batch, but not a client's to say. */
+static enum status ask_form_check_encoded(const struct draft *draft, struct refusal *ret_refusal) {
+    const struct item_ask *ask = &draft->item.ask;
+    const uint32_t rules = item_rules(&draft->item);
+    if (!hash_equal(&ask->commitment, &(struct hash){{0}}))
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE,
+                           "commitment: leave it at zeros, since the member makes it; ask a canary in JSON");
+    if (ask->round > 0)
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE, "round: leave it at 0, since the member counts them");
+    if (ask->window_us > QUESTION_DURATION_MAX_US || ask->deadline_us > QUESTION_DURATION_MAX_US ||
+        ask->about.lifetime_us > QUESTION_DURATION_MAX_US)
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE,
+                           "window, deadline and lifetime: expected 10,000 years at most");
+    if (rules <= draft->rules) return STATUS_OK;
+    return refusal_say(
+        ret_refusal, STATUS_OLDER_RULES,
+        "for this question the group has to move to rules %u first (credimus member propose DIR rules %u)", rules,
+        rules);
+}
+
+enum status form_take_encoded_ask(struct slice bytes, struct draft *draft, struct refusal *ret_refusal) {
+    struct reader reader = reader_of(bytes);
+    struct item_ask *ask = &draft->item.ask;
+    draft->content = slice_of(NULL, 0);
+    draft->opening = OPENING_ORDINARY;
+    draft->first_cap = 0;
+    enum status status = item_take(&reader, &draft->item, NULL);
+    if (status == STATUS_BAD_VALUE)
+        return refusal_say(
+            ret_refusal, status,
+            "a field is outside its range; the modes median and independent take no cap, rho, min_margin, min_support, window, lifetime or family");
+    if (status != STATUS_OK) return refusal_of(ret_refusal, status, "not a valid item in deterministic CBOR");
+    if (draft->item.kind != ITEM_ASK)
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE, "this path takes items of kind %d, not %d", (int)ITEM_ASK,
+                           (int)draft->item.kind);
+    if (reader.bytes > 0)
+        return refusal_say(ret_refusal, STATUS_TRAILING_BYTES, "this path takes one encoded ask in each request");
+    TRY(ask_form_check_encoded(draft, ret_refusal));
+    if (ask->about.subject.bytes > 0)
+        TRY(settle_subject(draft, &(struct ask_form){.subject = ask->about.subject}, ret_refusal));
+    return check_ask(draft, 0, 0, ret_refusal);
 }

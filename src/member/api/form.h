@@ -45,6 +45,8 @@ struct draft {
 /* Each takes one object; the refusal names the field. */
 typedef enum status (*form_take)(struct json *json, struct draft *draft, struct refusal *ret_refusal);
 enum status form_take_ask(struct json *json, struct draft *draft, struct refusal *ret_refusal) MUST_USE;
+/* The same for exactly one encoded ask, whose commitment is still zeros. */
+enum status form_take_encoded_ask(struct slice bytes, struct draft *draft, struct refusal *ret_refusal) MUST_USE;
 enum status form_take_tell(struct json *json, struct draft *draft, struct refusal *ret_refusal) MUST_USE;
 /* Converts the value to the question's scale. STATUS_TOO_FINE, STATUS_NOT_A_NUMBER, STATUS_OVER_ITEM_LIMIT, or
  * STATUS_BAD_VALUE for the wrong unit. */

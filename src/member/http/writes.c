@@ -550,11 +550,19 @@ static void submit_list(struct request *request, struct form_list list) {
 
 /* One question. */
 
-static enum status submit_question(struct request *request, struct refusal *ret_refusal) {
+static enum status writes_take_question(const struct request *request, struct draft *draft,
+                                        struct refusal *ret_refusal) {
+    if (request->is_binary)
+        return form_take_encoded_ask(slice_of(request->body, request->body_bytes), draft, ret_refusal);
     struct json json = json_of(request->body, request->body_bytes);
+    TRY(form_take_ask(&json, draft, ret_refusal));
+    return json_end(&json) == STATUS_OK ? STATUS_OK
+                                        : refusal_of(ret_refusal, STATUS_TRAILING_BYTES, "after the object");
+}
+
+static enum status submit_question(struct request *request, struct refusal *ret_refusal) {
     struct draft draft = new_draft(request, NULL);
-    TRY(form_take_ask(&json, &draft, ret_refusal));
-    if (json_end(&json) != STATUS_OK) return refusal_of(ret_refusal, STATUS_TRAILING_BYTES, "after the object");
+    TRY(writes_take_question(request, &draft, ret_refusal));
     enum status status = submit_ask(request, &draft);
     return status == STATUS_OK ? STATUS_OK : refuse_item(request, ITEM_ASK, status, ret_refusal);
 }
@@ -562,7 +570,7 @@ static enum status submit_question(struct request *request, struct refusal *ret_
 /* A list is a JSON array or JSON Lines. */
 static bool is_list(const struct request *request) {
     struct json json = json_of(request->body, request->body_bytes);
-    return request->is_lines || json_peek(&json) == '[';
+    return request->is_lines || (!request->is_binary && json_peek(&json) == '[');
 }
 
 static void submit_one_question(struct request *request) {
