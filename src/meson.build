@@ -12,7 +12,7 @@ wings = {
     'http', 'abci', 'node']},
   'testing': {'sees': ['common', 'verify', 'core', 'host', 'member'], 'rooms': ['oracle', 'sim', 'lab']},
 }
-library_rooms = ['base', 'crypto', 'codec', 'quorum', 'wire', 'verifier', 'library']
+library_rooms = ['base', 'crypto', 'codec', 'quorum', 'wire', 'belief', 'verifier', 'library']
 
 rooms = []
 foreach wing, plan : wings

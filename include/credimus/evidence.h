@@ -1,8 +1,8 @@
 /* libcredimus: builds and signs evidence exactly as members do.
  *
  * A batch is a list of items under a signed header that links to the previous batch (docs/clients/formats.md). These
- * functions are for programs that create, check or archive batches themselves. To submit evidence to a running
- * member, use its HTTP API instead.
+ * functions are for programs that create, check or archive batches themselves. A running member also takes encoded
+ * asks, tells and retractions (docs/clients/api.md, "Binary evidence").
  *
  * Each function returns 0, or an error code for credimus_verify_text and credimus_reason_name (credimus/verify.h).
  * Outputs are untouched on error. Encoders write at most `capacity` bytes to `out` and store the length in `size`.
@@ -32,8 +32,11 @@ extern "C" {
 /* The size of an id from credimus_observation_id, including the NUL. */
 #define CREDIMUS_OBSERVATION_ID_SIZE 33
 
-#define CREDIMUS_PANEL 0
-#define CREDIMUS_POOL  1
+/* The modes of a question. The first two bound the chance of a wrong verdict against a third of liars, and take rules 8. */
+#define CREDIMUS_MEDIAN      4 /* the members' evidence may overlap in any way; choose this if in doubt */
+#define CREDIMUS_INDEPENDENT 5 /* no two members share evidence */
+#define CREDIMUS_PANEL       0
+#define CREDIMUS_POOL        1
 /* The hypothesis to commit to for a question that is not a canary. */
 #define CREDIMUS_ORDINARY (-1)
 
@@ -54,21 +57,29 @@ int credimus_key(const uint8_t seed[CREDIMUS_SEED_SIZE], uint8_t secret[CREDIMUS
 
 /* --- Items --- */
 
-/* Amounts in quanta, durations in microseconds; ranges are in docs/clients/formats.md. */
+/* Amounts in quanta, durations in microseconds; ranges are in docs/clients/formats.md. Only a panel or a pool has cap, rho,
+ * min_margin, window and family. */
 struct credimus_ask {
     const char *title;
     const char *const *hypotheses;
     uint32_t hypotheses_count; /* 2 to 64 */
-    uint32_t mode;             /* CREDIMUS_PANEL or CREDIMUS_POOL */
+    uint32_t mode;             /* always set it: 0 is CREDIMUS_PANEL */
     const int64_t *prior;      /* one per hypothesis, or NULL for uniform */
-    int64_t cap;
+    int64_t cap;               /* 0: 2 nats in a panel, and half of decide_at in a pool */
     uint32_t rho_thousandths;
-    int64_t decide_at;
+    int64_t decide_at; /* 0: ln 99 */
     uint32_t min_margin;
-    uint64_t window_us;
-    uint64_t deadline_us; /* 0: none */
-    uint8_t commitment[CREDIMUS_HASH_SIZE];
-    const char *family; /* NULL: none */
+    uint64_t window_us;                     /* 0: an hour */
+    uint64_t deadline_us;                   /* 0: none */
+    uint8_t commitment[CREDIMUS_HASH_SIZE]; /* zeros for POST /v1/questions, where the member makes it */
+    const char *family;                     /* NULL: none */
+};
+
+/* Further terms of a question. Zeros ask for none. */
+struct credimus_ask_options {
+    const char *subject;    /* all who ask about it on the same terms share one question; NULL: none */
+    uint32_t min_support;   /* only in a panel or a pool */
+    uint32_t waits_for_all; /* 1: until the deadline, for which 0 then means an hour, a verdict needs every member */
 };
 
 struct credimus_tell {
@@ -81,6 +92,11 @@ struct credimus_tell {
 };
 
 int credimus_ask_encode(const struct credimus_ask *ask, uint8_t *out, size_t capacity, size_t *size);
+/* Like credimus_ask_encode. `options` may be NULL.
+ *
+ * `fault`  receives a static sentence on failure; may be NULL */
+int credimus_ask_encode_with(const struct credimus_ask *ask, const struct credimus_ask_options *options, uint8_t *out,
+                             size_t capacity, size_t *size, const char **fault);
 int credimus_tell_encode(const struct credimus_tell *tell, uint8_t *out, size_t capacity, size_t *size);
 int credimus_retract_encode(const uint8_t question[CREDIMUS_QUESTION_SIZE], const char *observation, uint8_t *out,
                             size_t capacity, size_t *size);

@@ -20,11 +20,13 @@ extern "C" {
 #define CREDIMUS_NUMBER_SIZE     25
 #define CREDIMUS_NAME_SIZE       65
 #define CREDIMUS_TOPIC_SIZE      33
+#define CREDIMUS_SENTENCE_SIZE   128
 
 /* Scratch memory that is enough for any certificate. */
 #define CREDIMUS_SCRATCH_SIZE 1048576
 
 #define CREDIMUS_HYPOTHESES_MAX 64
+#define CREDIMUS_MEMBERS_MAX    256
 
 /* The status of a question. */
 #define CREDIMUS_OPEN      0 /* still collecting evidence */
@@ -197,6 +199,38 @@ int credimus_judge_range(const uint8_t *certificate, size_t certificate_size, co
                          size_t genesis_size, const uint8_t *roster, size_t roster_size,
                          const struct credimus_demand *demand, void *scratch, size_t scratch_size,
                          struct credimus_claim *claim, struct credimus_range *range, const char **fault);
+
+/* What one member's evidence adds up to. */
+struct credimus_total {
+    int64_t total;                 /* for the leader against the rival, after its weight, in 1e-9 nat */
+    uint32_t member;               /* its place in the group, or its row in a table */
+    uint32_t is_kept;              /* 0: it was left out, which is no accusation */
+    char name[CREDIMUS_NAME_SIZE]; /* empty in a table, and if the place may have changed hands since */
+};
+
+/* A verdict is wrong at most 1 time in `one_in`, even if `liars` of the `members` lie, as long as the `assumption` holds. */
+struct credimus_promise {
+    int64_t lead; /* of the leader, in 1e-9 nat; it may be below 0, and stops at 2^61 in size */
+    /* Textbook Bayes, which one liar can set at will: each hypothesis against the likeliest, in 1e-9 nat, down to -2^61. */
+    int64_t textbook[CREDIMUS_HYPOTHESES_MAX];
+    const char *assumption; /* a sentence; static */
+    uint32_t one_in;        /* at most a billion */
+    uint32_t liars;
+    uint32_t members; /* at the time of asking */
+    uint32_t is_independent;
+    uint32_t leader;                                    /* the index of a hypothesis */
+    uint32_t rival;                                     /* the one against which the lead is least */
+    uint32_t totals_count;                              /* the other members are silent, and rank as zeros */
+    struct credimus_total totals[CREDIMUS_MEMBERS_MAX]; /* ascending */
+    char text[CREDIMUS_SENTENCE_SIZE]; /* "Wrong at most 1 time in 99, even if 3 of 10 members lie." */
+};
+
+/* Like credimus_judge_claim, and also writes `promise` for CREDIMUS_HOLDS. Only questions in the modes median and independent
+ * make one. For any other claim `members` is 0, and both sentences are empty. */
+int credimus_judge_promise(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis,
+                           size_t genesis_size, const uint8_t *roster, size_t roster_size,
+                           const struct credimus_demand *demand, void *scratch, size_t scratch_size,
+                           struct credimus_claim *claim, struct credimus_promise *promise, const char **fault);
 
 /* A subject is listed if its outcome is 0 and it is not disputed. */
 struct credimus_entry {

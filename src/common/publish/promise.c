@@ -3,7 +3,7 @@
 #include <inttypes.h>
 #include <math.h>
 
-#include "base/heap.h"
+#include "belief/promise_totals.h"
 #include "belief/promise_words.h"
 #include "belief/trimmed.h"
 
@@ -21,40 +21,20 @@ void promise_render_posterior(struct text *text, const int64_t *log_odds, uint32
     text_put_text(text, "]");
 }
 
-struct placed_total {
-    int64_t total;
-    uint32_t place;
-};
-
-static bool promise_total_less(const void *a, const void *b) {
-    const struct placed_total *x = a, *y = b;
-    return x->total != y->total ? x->total < y->total : x->place < y->place;
-}
-
-/* A reveal moves the height without evaluating anything. */
-static bool promise_has_names(const struct record_belief *belief, const struct roster *roster) {
-    return roster != NULL &&
-           (roster->height == 0 || (belief->height > roster->height && belief->opening == OPENING_NONE));
-}
-
-/* In ascending order. The silent members are not listed; they rank as zeros, after those who said 0. */
-static void promise_render_totals(struct text *text, const struct promise *promise, struct trimmed_ranks kept,
-                                  const struct roster *names) {
-    struct placed_total totals[MEMBERS_MAX];
-    uint32_t count = 0;
-    for (uint32_t m = 0; m < promise->places; m++)
-        if (promise->totals[m] != PROMISE_SILENT) totals[count++] = (struct placed_total){promise->totals[m], m};
-    heap_sort(totals, count, sizeof *totals, promise_total_less);
+static void promise_render_totals(struct text *text, const struct record_belief *belief,
+                                  const struct promise *promise, const struct roster *roster) {
+    struct ranked_total totals[MEMBERS_MAX];
+    uint32_t count = promise_totals_rank(promise, belief->mode == MODE_INDEPENDENT, totals);
     text_format(text, ", \"silent\": %" PRIu32 ", \"totals\": [", promise->members - count);
     for (uint32_t i = 0; i < count; i++) {
-        uint32_t place = totals[i].place, rank = totals[i].total > 0 ? i + promise->members - count : i;
-        text_format(text, "%s{\"member\": %" PRIu32 ", \"name\": ", i > 0 ? ", " : "", place);
-        if (names != NULL && roster_has(names, place))
-            text_put_string(text, slice_of_text(names->names[place]));
+        const char *name = promise_totals_name(belief, roster, totals[i].place);
+        text_format(text, "%s{\"member\": %" PRIu32 ", \"name\": ", i > 0 ? ", " : "", totals[i].place);
+        if (name != NULL)
+            text_put_string(text, slice_of_text(name));
         else
-            text_format(text, "\"place %" PRIu32 "\"", place);
+            text_format(text, "\"place %" PRIu32 "\"", totals[i].place);
         text_format(text, ", \"total_quanta\": %" PRId64 ", \"kept\": %s}", totals[i].total,
-                    rank >= kept.first && rank < kept.end ? "true" : "false");
+                    totals[i].is_kept ? "true" : "false");
     }
     text_put_text(text, "]");
 }
@@ -79,8 +59,7 @@ void promise_render(struct text *text, const struct record_belief *belief, const
     text_put_string(text, belief->hypotheses[belief->top]);
     text_put_text(text, ", \"rival\": ");
     text_put_string(text, belief->hypotheses[promise.rival]);
-    promise_render_totals(text, &promise, trimmed_kept(promise.members, belief->mode == MODE_INDEPENDENT),
-                          promise_has_names(belief, roster) ? roster : NULL);
+    promise_render_totals(text, belief, &promise, roster);
     text_put_text(text, "}");
     promise_render_textbook(text, &promise, belief->hypotheses_count);
 }

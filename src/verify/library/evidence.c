@@ -3,6 +3,7 @@
 #include "credimus/evidence.h"
 
 #include "base/decimal.h"
+#include "belief/question.h"
 #include "codec/cbor.h"
 #include "crypto/ed25519.h"
 #include "crypto/sha256.h"
@@ -19,7 +20,8 @@ _Static_assert(CREDIMUS_QUESTION_SIZE == (int)QUESTION_ID_BYTES && CREDIMUS_SALT
 _Static_assert(CREDIMUS_ITEM_SIZE == ITEM_BYTES_MAX && CREDIMUS_BODY_SIZE == BATCH_BYTES_MAX &&
                    CREDIMUS_HEADER_SIZE == HEADER_BYTES_MAX,
                "any item, body and header fits");
-_Static_assert(CREDIMUS_PANEL == (int)MODE_PANEL && CREDIMUS_POOL == (int)MODE_POOL,
+_Static_assert(CREDIMUS_PANEL == (int)MODE_PANEL && CREDIMUS_POOL == (int)MODE_POOL &&
+                   CREDIMUS_MEDIAN == (int)MODE_MEDIAN && CREDIMUS_INDEPENDENT == (int)MODE_INDEPENDENT,
                "the public number is the item's");
 
 /* NULL becomes the empty text, which required fields reject. */
@@ -70,7 +72,8 @@ int credimus_key(const uint8_t seed[CREDIMUS_SEED_SIZE], uint8_t secret[CREDIMUS
 
 static enum status library_ask_of(const struct credimus_ask *from, struct item_ask *ret_ask) {
     if (from->hypotheses_count > HYPOTHESES_MAX) return STATUS_TOO_MANY;
-    if (from->mode != CREDIMUS_PANEL && from->mode != CREDIMUS_POOL) return STATUS_BAD_VALUE;
+    if (from->hypotheses == NULL || from->mode > MODE_INDEPENDENT || from->mode == MODE_NUMBER)
+        return STATUS_BAD_VALUE;
     *ret_ask = (struct item_ask){.title = library_text_of(from->title),
                                  .hypotheses_count = from->hypotheses_count,
                                  .mode = (enum question_mode)from->mode,
@@ -89,10 +92,46 @@ static enum status library_ask_of(const struct credimus_ask *from, struct item_a
     return STATUS_OK;
 }
 
+/* The defaults are those of api/ask.c. */
+static void library_settle_ask(const struct credimus_ask_options *options, struct item_ask *ask) {
+    ask->about.subject = library_text_of(options->subject);
+    ask->min_support = options->min_support;
+    ask->waits_for_all = options->waits_for_all != 0;
+    if (ask->waits_for_all && ask->deadline_us == 0) ask->deadline_us = QUESTION_WINDOW_DEFAULT_US;
+    if (ask->decide_at == 0) ask->decide_at = QUESTION_DECIDE_AT_DEFAULT;
+    if (mode_is_trimmed(ask->mode)) return;
+    if (ask->cap == 0) ask->cap = ask->mode == MODE_POOL ? question_pool_cap(ask->decide_at) : QUESTION_CAP_DEFAULT;
+    if (ask->window_us == 0) ask->window_us = QUESTION_WINDOW_DEFAULT_US;
+}
+
+static const char *library_ask_fault(const struct item_ask *ask, enum status status) {
+#define LIBRARY_TAKES_NO(term) term ": the modes median and independent take none"
+    if (status != STATUS_BAD_VALUE || !mode_is_trimmed(ask->mode)) return status_text(status);
+    if (ask->cap != 0) return LIBRARY_TAKES_NO("cap");
+    if (ask->rho_thousandths != 0) return LIBRARY_TAKES_NO("rho_thousandths");
+    if (ask->min_margin != 0) return LIBRARY_TAKES_NO("min_margin");
+    if (ask->min_support != 0) return LIBRARY_TAKES_NO("min_support");
+    if (ask->window_us != 0) return LIBRARY_TAKES_NO("window_us");
+    return ask->family.bytes != 0 ? LIBRARY_TAKES_NO("family") : status_text(status);
+}
+
+int credimus_ask_encode_with(const struct credimus_ask *ask, const struct credimus_ask_options *options, uint8_t *out,
+                             size_t capacity, size_t *size, const char **fault) {
+    static const struct credimus_ask_options none;
+    struct item item = {.kind = ITEM_ASK, .ask.mode = MODE_PANEL};
+    enum status status = ask != NULL ? library_ask_of(ask, &item.ask) : STATUS_BAD_VALUE;
+    /* An empty subject would silently be none. */
+    if (options != NULL && options->subject != NULL && options->subject[0] == '\0') status = STATUS_BAD_FORMAT;
+    if (status == STATUS_OK) {
+        library_settle_ask(options != NULL ? options : &none, &item.ask);
+        status = (enum status)library_encode_item(&item, out, capacity, size);
+    }
+    if (status != STATUS_OK && fault != NULL) *fault = library_ask_fault(&item.ask, status);
+    return (int)status;
+}
+
 int credimus_ask_encode(const struct credimus_ask *ask, uint8_t *out, size_t capacity, size_t *size) {
-    struct item item = {.kind = ITEM_ASK};
-    enum status status = library_ask_of(ask, &item.ask);
-    return status == STATUS_OK ? library_encode_item(&item, out, capacity, size) : (int)status;
+    return credimus_ask_encode_with(ask, NULL, out, capacity, size, NULL);
 }
 
 static enum status library_tell_of(const struct credimus_tell *from, struct item_tell *ret_tell) {

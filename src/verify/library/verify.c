@@ -3,6 +3,7 @@
 
 #include "base/check.h"
 #include "base/decimal.h"
+#include "library/promised.h"
 #include "verifier/accuracy.h"
 #include "verifier/probability.h"
 #include "verifier/support.h"
@@ -322,6 +323,23 @@ int credimus_judge_range(const uint8_t *certificate, size_t certificate_size, co
     *range = (struct credimus_range){.members = belief->about.is_number ? belief->live.members : 0};
     library_fill_end(range->low, belief, belief->live.low);
     library_fill_end(range->high, belief, belief->live.high);
+    return answer;
+}
+
+int credimus_judge_promise(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis,
+                           size_t genesis_size, const uint8_t *roster, size_t roster_size,
+                           const struct credimus_demand *demand, void *scratch, size_t scratch_size,
+                           struct credimus_claim *claim, struct credimus_promise *promise, const char **fault) {
+    struct judging judging;
+    struct promise recorded;
+    int answer =
+        library_judge_claim(&judging, slice_of(certificate, certificate_size), slice_of(genesis, genesis_size),
+                            slice_of(roster, roster_size), demand, scratch, scratch_size, claim, fault);
+    if (answer != CREDIMUS_HOLDS) return answer;
+    if (verify_has_belief(&judging.result) && record_promise(&judging.result.belief, &recorded))
+        promised_fill(&judging.result.belief, &recorded, &judging.result.roster, promise);
+    else
+        *promise = (struct credimus_promise){.assumption = ""};
     return answer;
 }
 

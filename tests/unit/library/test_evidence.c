@@ -93,6 +93,51 @@ static void ask_out_of_range_then_refused_and_the_size_untouched(void **state) {
     assert_int_equal(size, 77);
 }
 
+static struct item_ask evidence_test_asked(const struct credimus_ask *ask,
+                                           const struct credimus_ask_options *options) {
+    static uint8_t bytes[CREDIMUS_ITEM_SIZE];
+    size_t size;
+    struct item item;
+    assert_int_equal(credimus_ask_encode_with(ask, options, bytes, sizeof bytes, &size, NULL), 0);
+    evidence_test_take(bytes, size, &item);
+    return item.ask;
+}
+
+static void terms_left_at_zero_then_the_defaults(void **state) {
+    (void)state;
+    const uint64_t hour_us = UINT64_C(3600000000);
+    struct credimus_ask ask = {.title = "Which?", .hypotheses = colours, .hypotheses_count = 3};
+    struct item_ask got = evidence_test_asked(&ask, NULL);
+    assert_true(got.mode == MODE_PANEL && got.cap == 2000000000 && got.window_us == hour_us && got.deadline_us == 0);
+    ask.mode = CREDIMUS_POOL;
+    got = evidence_test_asked(&ask, &(struct credimus_ask_options){.min_support = 3});
+    assert_true(got.cap == 2297559925 && got.min_support == 3 && !got.waits_for_all);
+    ask.mode = CREDIMUS_INDEPENDENT;
+    got = evidence_test_asked(&ask, &(struct credimus_ask_options){.subject = "sky", .waits_for_all = 1});
+    assert_true(got.mode == MODE_INDEPENDENT && got.decide_at == 4595119850 && got.cap == 0 && got.window_us == 0);
+    assert_true(got.waits_for_all && got.deadline_us == hour_us && got.about.subject.bytes == 3);
+}
+
+static void term_of_another_mode_then_refused_by_name(void **state) {
+    (void)state;
+    struct credimus_ask ask = {
+        .title = "Which?", .hypotheses = colours, .hypotheses_count = 3, .mode = CREDIMUS_MEDIAN};
+    struct credimus_ask_options options = {.min_support = 2};
+    uint8_t bytes[256];
+    size_t size;
+    const char *fault;
+    assert_int_equal(credimus_ask_encode_with(&ask, &options, bytes, sizeof bytes, &size, &fault), STATUS_BAD_VALUE);
+    assert_string_equal(fault, "min_support: the modes median and independent take none");
+    options = (struct credimus_ask_options){.subject = ""};
+    assert_int_equal(credimus_ask_encode_with(&ask, &options, bytes, sizeof bytes, &size, &fault), STATUS_BAD_FORMAT);
+    ask.cap = 1;
+    assert_int_equal(credimus_ask_encode_with(&ask, NULL, bytes, sizeof bytes, &size, &fault), STATUS_BAD_VALUE);
+    assert_string_equal(fault, "cap: the modes median and independent take none");
+    ask.mode = 3;
+    assert_int_equal(credimus_ask_encode(&ask, bytes, sizeof bytes, &size), STATUS_BAD_VALUE);
+    assert_int_equal(credimus_ask_encode_with(NULL, NULL, bytes, sizeof bytes, &size, &fault), STATUS_BAD_VALUE);
+}
+
 static void tell_then_a_member_reads_the_same(void **state) {
     (void)state;
     static const int64_t ratio[] = {-250000000};
@@ -308,6 +353,8 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(ask_then_a_member_reads_the_same),
         cmocka_unit_test(ask_out_of_range_then_refused_and_the_size_untouched),
+        cmocka_unit_test(terms_left_at_zero_then_the_defaults),
+        cmocka_unit_test(term_of_another_mode_then_refused_by_name),
         cmocka_unit_test(tell_then_a_member_reads_the_same),
         cmocka_unit_test(other_items_then_of_their_kind),
         cmocka_unit_test(decimals_then_exact_quanta),
