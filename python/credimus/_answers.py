@@ -5,6 +5,8 @@ from typing import Any, Generic, Literal, TypeAlias, TypeVar
 
 from msgspec import Struct
 
+from ._promise import Promise, Textbook, explain
+
 Ack: TypeAlias = Literal["local", "available", "committed", "final"]
 """How safe a write is: stored by this member, held by enough others, ordered by the group, certified."""
 
@@ -98,11 +100,13 @@ class Belief(Struct, frozen=True):
         intervals: How far liars could move the leading hypothesis's lead, in 1e-9 nat.
         support: The outcome holds even if the reports of any `support - 1` members are thrown out. From rules 5 on.
         disputed: The subject would be on its topic's list without the members who object.
+        promise: How rarely a verdict is wrong, with the members' totals. Like `textbook`, None unless the mode is
+            "median" or "independent".
     """
 
     question: str
     title: str
-    mode: Literal["panel", "pool", "number"]
+    mode: Literal["median", "independent", "panel", "pool", "number"]
     status: Status
     outcome: str | None
     finality: Literal["local", "committed", "provisional", "final"]
@@ -125,11 +129,17 @@ class Belief(Struct, frozen=True):
     support: int | None = None
     topic: str | None = None
     disputed: bool = False
+    promise: Promise | None = None
+    textbook: Textbook | None = None
 
     @property
     def probabilities(self) -> dict[str, float]:
         """The probability of each hypothesis; empty for a number."""
         return dict(zip(self.hypotheses, self.posterior, strict=False))
+
+    def explain(self) -> str:
+        """The outcome, its promise and textbook Bayes, in lines for people."""
+        return explain(self.outcome, self.hypotheses, self.promise, self.textbook)
 
 
 class Attachment(Struct, frozen=True):

@@ -1,4 +1,4 @@
-"""credimus/verify.h for ctypes. The library beside this file was built with it, from the same sources."""
+"""credimus/verify.h and decide.h for ctypes. The library beside this file was built with it, from the same sources."""
 
 from ctypes import (
     CDLL,
@@ -21,6 +21,10 @@ BELIEF, ABSENCE, LIST = range(3)
 GENESIS_SIZE = 26880
 FORK_SIZE = 163840
 SCRATCH_SIZE = 1 << 20
+MEMBERS_MAX = 256
+HYPOTHESES_MAX = 64
+TOTAL_MAX = 1 << 57
+WEIGHT_ONE = 65536
 
 
 class Policy(Structure):
@@ -114,6 +118,43 @@ class Range(Structure):
     _fields_ = [("members", c_uint32), ("low", c_char * 25), ("high", c_char * 25)]
 
 
+class Total(Structure):
+    """struct credimus_total"""
+
+    _fields_ = [("total", c_int64), *((name, c_uint32) for name in ("member", "is_kept")), ("name", c_char * 65)]
+
+
+class Promise(Structure):
+    """struct credimus_promise"""
+
+    _fields_ = [
+        ("lead", c_int64),
+        ("textbook", c_int64 * HYPOTHESES_MAX),
+        ("assumption", c_char_p),
+        *((name, c_uint32) for name in ("one_in", "liars", "members", "is_independent", "leader", "rival")),
+        ("totals_count", c_uint32),
+        ("totals", Total * MEMBERS_MAX),
+        ("text", c_char * 128),
+    ]
+
+
+class Table(Structure):
+    """struct credimus_table"""
+
+    _fields_ = [
+        *((name, POINTER(c_int64)) for name in ("totals", "prior")),
+        ("weights", POINTER(c_uint32)),
+        ("decide_at", c_int64),
+        *((name, c_uint32) for name in ("members", "hypotheses", "is_independent")),
+    ]
+
+
+class Decision(Structure):
+    """struct credimus_decision"""
+
+    _fields_ = [("promise", Promise), ("log_odds", c_int64 * HYPOTHESES_MAX), ("is_decided", c_uint32)]
+
+
 class Listing(Structure):
     """struct credimus_listing"""
 
@@ -165,6 +206,11 @@ library.credimus_judge_listing.argtypes = (
 library.credimus_judge_range.argtypes = (
     *BUFFER * 3, POINTER(Demand), *BUFFER, POINTER(Claim), POINTER(Range), POINTER(c_char_p),
 )  # fmt: skip
+library.credimus_judge_promise.argtypes = (
+    *BUFFER * 3, POINTER(Demand), *BUFFER, POINTER(Claim), POINTER(Promise), POINTER(c_char_p),
+)  # fmt: skip
+library.credimus_decide.argtypes = (POINTER(Table), POINTER(Decision), POINTER(c_char_p))
+library.credimus_nats.argtypes = (c_char_p, POINTER(c_int64))
 library.credimus_listing_next.argtypes = (POINTER(Listing), POINTER(List), POINTER(ListingEntry))
 library.credimus_listing_find.argtypes = (POINTER(Listing), c_char_p, POINTER(ListingEntry))
 library.credimus_list_next.argtypes = (POINTER(List), POINTER(Entry))

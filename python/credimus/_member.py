@@ -64,6 +64,7 @@ class Member:
         title: str,
         hypotheses: Iterable[str] | None = None,
         *,
+        independent: bool = False,
         evidence: Literal["same", "own"] | None = None,
         tolerance: Amount | None = None,
         unit: str | None = None,
@@ -86,12 +87,15 @@ class Member:
     ) -> str:
         """Ask the group a question and return its id. If this member asks it again, it gets the same id.
 
-        Give `hypotheses` and `evidence`, or `tolerance` if the answer is a number.
+        Give `hypotheses`, or `tolerance` if the answer is a number. A verdict on hypotheses is rarely wrong, even if
+        just under a third of the members lie. The older modes make no such promise; only they and numbers take
+        `standing`, `lifetime`, `cap`, `rho`, `min_margin`, `min_support`, `window` and `family`.
 
         Args:
             title: What is asked.
             hypotheses: 2 to 64 answers, exactly one of which is true.
-            evidence: Whether members look at the "same" thing, or each has its "own" evidence.
+            independent: No two members share evidence, so it adds up and decides sooner.
+            evidence: An older mode, in which members look at the "same" thing, or each has its "own" evidence.
             tolerance: How much more or less still counts as the same number.
             unit: The number's unit.
             decimals: The number's decimal places. Default: as many as `tolerance` has.
@@ -115,7 +119,7 @@ class Member:
         fields = {
             "title": title,
             "hypotheses": _names(hypotheses),
-            "mode": _mode(evidence, tolerance),
+            "mode": _mode(independent, evidence, tolerance),
             "tolerance": exact(tolerance),
             "unit": unit,
             "decimals": places(tolerance) if decimals is None and tolerance is not None else decimals,
@@ -502,12 +506,17 @@ class Member:
         raise BadAnswer(f"the pages of {path} repeat")
 
 
-def _mode(evidence: str | None, tolerance: Amount | None) -> str:
+def _mode(independent: bool, evidence: str | None, tolerance: Amount | None) -> str:
+    """Always by name, since a member of an earlier release has another default."""
+    if tolerance is None and evidence is None:
+        return "independent" if independent else "median"
+    if independent:
+        raise ValueError("independent goes with neither evidence nor tolerance")
     if tolerance is None and evidence in MODES:
         return MODES[evidence]
     if tolerance is not None and evidence is None:
         return "number"
-    raise ValueError('give evidence="same" or evidence="own" with hypotheses, or only a tolerance for a number')
+    raise ValueError('evidence is "same" or "own", and does not go with the tolerance of a number')
 
 
 def _names(hypotheses: Iterable[str] | None) -> list[str] | None:

@@ -1,6 +1,5 @@
 """Offline verification. libcredimus does the judging; this file converts what goes in and what comes out."""
 
-import math
 from collections.abc import Iterable
 from ctypes import c_char_p, create_string_buffer
 from datetime import datetime, timedelta, timezone
@@ -18,9 +17,9 @@ from ._connection import LIST_BYTES_MAX, FilePath
 from ._errors import InvalidCertificate, InvalidReceipt, NotChecked, UnexpectedVerdict
 from ._files import _contents
 from ._library import library
+from ._promise import Promise, Textbook, explain, promise_of, softmax, textbook_of
 from ._trust import Trust, _buffers, _canonical_genesis, _trust_of
 
-QUANTA_PER_NAT = 10**9
 EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 FAILURES = {
     _library.INVALID: (InvalidCertificate, "the certificate is not valid: "),
@@ -88,6 +87,8 @@ class Verdict(Checked, frozen=True):
         witnesses: How many members report a subject of a list. None elsewhere, and before rules 6.
         low: With `high`, the range of a number, also of an undecided one; None where it is unbounded. In a series it
             holds the value of the honest members alone.
+        promise: How rarely a verdict is wrong, with the members' totals. Like `textbook`, None for a number, a subject
+            of a topic, or a question that was asked with `evidence`.
     """
 
     question: str
@@ -116,11 +117,17 @@ class Verdict(Checked, frozen=True):
     witnesses: int | None = None
     low: Decimal | None = None
     high: Decimal | None = None
+    promise: Promise | None = None
+    textbook: Textbook | None = None
 
     @property
     def small_group(self) -> str | None:
         """What a group of one, two or three members withstands, in a sentence; None for a larger one."""
         return _small_group(self.members)
+
+    def explain(self) -> str:
+        """The outcome, its promise and textbook Bayes, in lines for people."""
+        return explain(self.outcome, tuple(self.probabilities), self.promise, self.textbook)
 
 
 class CertifiedTopic(Checked, frozen=True):
@@ -239,7 +246,7 @@ def verify_absence(
     Spell the subject as the group does (see `credimus lookup`): any other spelling is absent from every list.
     """
     demand = _demand(_library.ABSENCE, _policy(None, None, 0, threshold), topic, subject)
-    claim, _, _, founder_alone = _judge(_certificate(certificate), genesis, roster, demand, max_age)
+    claim, _, _, _, founder_alone = _judge(_certificate(certificate), genesis, roster, demand, max_age)
     return _topic(claim, founder_alone)
 
 
@@ -271,7 +278,7 @@ def judge_list(
 ) -> tuple[bytes, CertifiedTopic, _library.Listing]:
     """The listing points into the file, so keep that."""
     file, demand = _certificate(certificate), _demand(_library.LIST, _policy(None, None, 0, threshold), topic)
-    claim, listing, _, founder_alone = _judge(file, genesis, roster, demand, max_age)
+    claim, listing, _, _, founder_alone = _judge(file, genesis, roster, demand, max_age)
     return file, _topic(claim, founder_alone), listing
 
 
@@ -331,17 +338,19 @@ def _judge(
     roster: bytes | FilePath | None,
     demand: _library.Demand,
     max_age: Duration | None,
-) -> tuple[_library.Claim, _library.Listing, _library.Range, bool]:
+) -> tuple[_library.Claim, _library.Listing, _library.Range, _library.Promise, bool]:
     trust = _trust_of(genesis, roster)
     trust._compare(file)
     # A group file pins nothing, since it has always verified the certificates of earlier epochs.
     trusted = trust._first if trust._is_group_file and trust is not genesis else trust._newest
     buffers = _buffers(file, trust._genesis, trusted.file or None)
     claim, fault, scratch = _library.Claim(), c_char_p(), create_string_buffer(min(len(file), _library.SCRATCH_SIZE))
-    listing, ends = _library.Listing(), _library.Range()
+    listing, ends, promise = _library.Listing(), _library.Range(), _library.Promise()
     answer = library.credimus_judge_listing(*buffers, demand, scratch, len(scratch), claim, listing, fault)
     if answer == _library.HOLDS and claim.belief.tolerance:
         answer = library.credimus_judge_range(*buffers, demand, scratch, len(scratch), claim, ends, fault)
+    elif answer == _library.HOLDS and claim.has_terms and not claim.topic:
+        answer = library.credimus_judge_promise(*buffers, demand, scratch, len(scratch), claim, promise, fault)
     if answer != _library.HOLDS:
         failure, summary = FAILURES[answer]
         hint = "; it belongs to another group" if answer == _library.INVALID and trust._is_foreign(file) else ""
@@ -352,7 +361,7 @@ def _judge(
     founder_alone = trusted.members == 1 and 1 in (trust._newest.members, claim.belief.verdict.members)
     if trust is genesis:
         trust._learn(file)
-    return claim, listing, ends, founder_alone
+    return claim, listing, ends, promise, founder_alone
 
 
 def _time(microseconds: int) -> datetime:
@@ -363,16 +372,11 @@ def _hypotheses(belief: _library.Belief) -> tuple[str, ...]:
     return tuple(text.value.decode() for text in belief.hypotheses[: belief.hypotheses_count])
 
 
-def _probabilities(log_odds: list[int]) -> tuple[float, ...]:
-    odds = [math.exp((quanta - max(log_odds)) / QUANTA_PER_NAT) for quanta in log_odds]
-    return tuple(share / sum(odds) for share in odds)
-
-
 def _terms(claim: _library.Claim) -> CertifiedTerms:
     terms, tolerance = claim.terms, claim.belief.tolerance
     decimals = len(tolerance.partition(b".")[2]) if tolerance else 9
     return CertifiedTerms(
-        prior=_probabilities(terms.prior[: claim.belief.hypotheses_count]),
+        prior=softmax(terms.prior[: claim.belief.hypotheses_count]),
         cap=Decimal(terms.cap) / 10**decimals,
         rho=Decimal(terms.rho_thousandths) / 1000,
         decide_at=Decimal(terms.decide_at) / 10**decimals,
@@ -403,11 +407,17 @@ def _topic(claim: _library.Claim, founder_alone: bool) -> CertifiedTopic:
     )
 
 
-def _verdict(claim: _library.Claim, listing: _library.Listing, ends: _library.Range, founder_alone: bool) -> Verdict:
+def _verdict(
+    claim: _library.Claim,
+    listing: _library.Listing,
+    ends: _library.Range,
+    promise: _library.Promise,
+    founder_alone: bool,
+) -> Verdict:
     belief, verdict = claim.belief, claim.belief.verdict
     status = get_args(Status)[verdict.status]
     outcome = verdict.outcome.decode() if status == "decided" else None
-    probabilities = _probabilities(belief.log_odds[: belief.hypotheses_count])
+    probabilities = softmax(belief.log_odds[: belief.hypotheses_count])
     return Verdict(
         founder_alone=founder_alone,
         question=bytes(verdict.question).hex(),
@@ -436,4 +446,6 @@ def _verdict(claim: _library.Claim, listing: _library.Listing, ends: _library.Ra
         witnesses=listing.witnesses if listing.witnesses_wanted else None,
         low=Decimal(ends.low.decode()) if ends.low else None,
         high=Decimal(ends.high.decode()) if ends.high else None,
+        promise=promise_of(promise, _hypotheses(belief), "place") if promise.members else None,
+        textbook=textbook_of(promise, belief.hypotheses_count) if promise.members else None,
     )

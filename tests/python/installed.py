@@ -1,6 +1,8 @@
 """Runs a test in a virtual environment into which pip has installed this checkout.
 
-usage: installed.py TEST.py [SEED]      (CREDIMUS: the binary; the environment is kept in its build folder)
+usage: installed.py [--with PACKAGE] TEST.py [SEED]
+
+CREDIMUS is the binary. The environment is kept in its build folder.
 """
 
 import fcntl
@@ -21,15 +23,15 @@ def last_change() -> float:
     return max(file.stat().st_mtime for file in files if file.exists())
 
 
-def python_with_module() -> Path | None:
-    """None if pip cannot reach an index. A module that does not build is an error."""
+def python_with_module(*packages: str) -> Path | None:
+    """None if pip cannot reach an index. A module or a package that does not install is an error."""
     FOLDER.parent.mkdir(parents=True, exist_ok=True)
     with FOLDER.with_suffix(".lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)  # several tests start at once
-        return install()
+        return install(packages)
 
 
-def install() -> Path | None:
+def install(packages: tuple[str, ...]) -> Path | None:
     python, stamp = FOLDER / "bin" / "python3", FOLDER / "installed"
     pip = [python, "-m", "pip", "install", "--quiet", "--no-compile"]
     if not stamp.exists():
@@ -40,10 +42,13 @@ def install() -> Path | None:
     if not stamp.exists() or stamp.stat().st_mtime < last_change():
         subprocess.run([*pip, "--config-settings", "setup-args=-Dbuildtype=plain", SOURCE], check=True)
         stamp.touch()
+    if packages:
+        subprocess.run([*pip, *packages], check=True)
     return python
 
 
 if __name__ == "__main__":
-    if (found := python_with_module()) is None:
+    wanted, test = (sys.argv[2:3], sys.argv[3:]) if sys.argv[1] == "--with" else ([], sys.argv[1:])
+    if (found := python_with_module(*wanted)) is None:
         sys.exit(SKIPPED)
-    os.execve(found, [found, "-B", *sys.argv[1:]], {**os.environ, "PYTHONPATH": str(SOURCE / "tests" / "cluster")})
+    os.execve(found, [found, "-B", *test], {**os.environ, "PYTHONPATH": str(SOURCE / "tests" / "cluster")})

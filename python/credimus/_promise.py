@@ -1,0 +1,108 @@
+"""A verdict is worth little without its chance of being wrong. A member, a certificate and a table give it alike."""
+
+import math
+from collections.abc import Sequence
+from decimal import Decimal
+
+from msgspec import Struct
+
+from . import _library
+
+QUANTA_PER_NAT = 10**9
+
+
+class Total(Struct, frozen=True):
+    """What one member's evidence adds up to, for the leader against the rival and after its weight, in 1e-9 nat.
+
+    Attributes:
+        member: Its place in the group, or its row in a table.
+        kept: False if it was left out, which is no accusation.
+    """
+
+    member: int
+    name: str
+    total_quanta: int
+    kept: bool
+
+
+class Promise(Struct, frozen=True):
+    """A verdict is wrong at most 1 time in `one_in`, even if `liars` of the `members` lie, under the `assumption`.
+
+    Attributes:
+        text: That promise as a sentence.
+        lead_quanta: The cautious log-odds of the `leader`, in 1e-9 nat; it may be below 0.
+        rival: The hypothesis against which that lead is least.
+        silent: How many members have no total. They rank as zeros.
+        totals: Those of the others, ascending.
+    """
+
+    one_in: int
+    liars: int
+    members: int
+    text: str
+    assumption: str
+    lead_quanta: int
+    leader: str
+    rival: str
+    silent: int
+    totals: tuple[Total, ...]
+
+    @property
+    def lead(self) -> Decimal:
+        """The lead in nats."""
+        return Decimal(f"{self.lead_quanta}e-9")
+
+    def __str__(self) -> str:
+        return f"{self.text}\n{self.assumption}"
+
+
+class Textbook(Struct, frozen=True):
+    """Textbook Bayes, which takes every member at its word, so that one liar can set it at will. Don't act on it.
+
+    It adds the members' totals up if they are independent, and averages them otherwise.
+    """
+
+    posterior: tuple[float, ...]
+    log_odds_quanta: tuple[int, ...]
+
+
+def softmax(log_odds: Sequence[int]) -> tuple[float, ...]:
+    """The probabilities for log-odds in quanta."""
+    odds = [math.exp((quanta - max(log_odds)) / QUANTA_PER_NAT) for quanta in log_odds]
+    return tuple(share / sum(odds) for share in odds)
+
+
+def promise_of(found: _library.Promise, hypotheses: Sequence[str], nameless: str) -> Promise:
+    """A member without a name is called `nameless` and its number."""
+    return Promise(
+        one_in=found.one_in,
+        liars=found.liars,
+        members=found.members,
+        text=found.text.decode(),
+        assumption=found.assumption.decode(),
+        lead_quanta=found.lead,
+        leader=hypotheses[found.leader],
+        rival=hypotheses[found.rival],
+        silent=found.members - found.totals_count,
+        totals=tuple(
+            Total(one.member, one.name.decode() or f"{nameless} {one.member}", one.total, bool(one.is_kept))
+            for one in found.totals[: found.totals_count]
+        ),
+    )
+
+
+def textbook_of(found: _library.Promise, hypotheses_count: int) -> Textbook:
+    """Textbook Bayes, as the API has it."""
+    log_odds = tuple(found.textbook[:hypotheses_count])
+    return Textbook(softmax(log_odds), log_odds)
+
+
+def explain(outcome: str | None, hypotheses: Sequence[str], promise: Promise | None, textbook: Textbook | None) -> str:
+    """In the words of `credimus verify`."""
+    lines = ["no verdict" if outcome is None else f"decided: {outcome}"]
+    lines.append("This question makes no promise of how rarely it is wrong." if promise is None else str(promise))
+    if promise is not None and promise.totals and textbook is not None:
+        likeliest, share = max(zip(hypotheses, textbook.posterior, strict=True), key=lambda pair: pair[1])
+        percent = "above 99.99" if 100 * share > 99.99 else f"{100 * share:.2f}"
+        lines.append(f"Textbook Bayes, taking every member at its word, would give: {likeliest}, {percent} %.")
+    return "\n".join(lines)
