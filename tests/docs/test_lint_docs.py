@@ -97,5 +97,5 @@ if __name__ == "__main__":
     assert lint({**FILES, "docs/new.md": full, "docs/glossary.md": over, "README.md": over}) == (0, [])
     refusal = "docs/new.md:1: 501 words, over the budget of 500: move or delete facts"
     assert lint({**FILES, "docs/new.md": over}) == (1, [refusal])
-    check_sum("trust", "the manual", 74000)
+    check_sum("trust", "the manual", 75000)
     check_sum("operate", "the operators' pages", 17000)

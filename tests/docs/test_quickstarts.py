@@ -1,9 +1,10 @@
 """Runs README.md and the tutorials of docs/ as a new user would: their commands, in order, in an empty folder with a copy of examples/, against a real group;
 each must print what stands below it.
 
-usage: test_quickstarts.py SOURCE_FOLDER [--cometbft] [--write]    (CREDIMUS: the binary)
+usage: test_quickstarts.py SOURCE_FOLDER [--cometbft | --library LIBCREDIMUS] [--write]    (CREDIMUS: the binary)
 
 --cometbft runs docs/operate/cometbft.md instead, or skips where CometBFT is not installed.
+--library runs docs/use/questions.md instead, which compiles a program against that shared library.
 
 Ids, times, heights and sizes differ from run to run and may; probabilities, margins, thresholds and words may not. A line "..." stands
 for any lines, "..." within a line for any text. Three things differ from what a user types: `credimus testnet up`
@@ -31,6 +32,7 @@ from cluster import SKIPPED, free_base_port  # pylint: disable=wrong-import-posi
 from installed import python_with_module
 
 COMETBFT = cometbft.program() if "--cometbft" in sys.argv else ""
+LIBRARY = pathlib.Path(sys.argv[sys.argv.index("--library") + 1]).resolve() if "--library" in sys.argv else None
 PYTHON = None if COMETBFT else python_with_module()
 TUTORIALS = [["README.md"], ["docs/use/lists.md", "docs/use/exchange.md"], ["docs/use/juries.md"],
              ["docs/use/series.md", "examples/alarms/README.md"], ["docs/clients/python.md"]]
@@ -64,6 +66,7 @@ def as_typed(block, base):
     up = UP.fullmatch(block)
     if up is None:
         block = block.replace(f"127.0.0.1:{FIRST_API + 500}", f"127.0.0.1:{base + 1500}")
+        block = block.replace(f"$(({FIRST_API} + ", f"$(({base + 1000} + ")
         return block.replace(f"127.0.0.1:{FIRST_API}", f"127.0.0.1:{base + 1000}").replace("pgrep -f", "pgrep -P $up -f")
     return (f": >up.log\ncredimus testnet up {up[1]}{up[2]} --base-port {base} >up.log 2>&1 &\nup=$!\n"
             "until grep -q running up.log || ! kill -0 $up 2>/dev/null; do sleep 0.1; done\n"
@@ -93,6 +96,10 @@ def run_page(blocks, folder):
     base = free_base_port(2 * MEMBERS_MAX)
     environment = {"PATH": f"{tools}:{os.environ['PATH']}", "LC_ALL": "C.UTF-8", "HOME": str(work), "BASE_PORT": str(base + MEMBERS_MAX),
                    "TMPDIR": str(folder), "COMETBFT": COMETBFT}
+    if LIBRARY:
+        (folder / "credimus.pc").write_text(f"Name: credimus\nDescription: as built\nVersion: 0\nCflags: -I{SOURCE.resolve()}/include\n"
+                                            f"Libs: {LIBRARY} -Wl,-rpath,{LIBRARY.parent}\n")
+        environment["PKG_CONFIG_PATH"] = str(folder)
     end = '[ -z "${up:-}" ] || { kill -TERM $up; wait $up; }\n'
     try:
         settle = SETTLE.replace("{ports}", " ".join(str(base + 1000 + i) for i in range(MEMBERS_MAX)))
@@ -132,6 +139,8 @@ def main():
     check_comparison()
     if COMETBFT:
         sys.exit(0 if check_page(SOURCE / "docs" / "operate" / "cometbft.md") else 1)
+    if LIBRARY:
+        sys.exit(0 if check_page(SOURCE / "docs" / "use" / "questions.md") else 1)
     sys.exit(0 if all([check_page(*(SOURCE / name for name in names)) for names in TUTORIALS]) else 1)
 
 main()
