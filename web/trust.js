@@ -1,6 +1,6 @@
 // Which genesis the page verifies against: one that the user pinned, optionally with the roster of a later epoch, or
 // else the member's own. Also compares what the page shows with what a certificate says.
-import { readGenesis, readRoster, shortfallOf, smallGroup, verifyCertificate, whyNotHere, thresholdText, Refusal } from './verify.js';
+import { posteriorOf, readGenesis, readRoster, shortfallOf, smallGroup, verifyCertificate, whyNotHere, thresholdText, Refusal } from './verify.js';
 import { forkOf, handoversFrom, historyOf, linesOf, rosterBehind, toBase64 } from './forks.js';
 import { readBytes, readJson, stored, Failure } from './net.js';
 
@@ -165,7 +165,7 @@ function hasSameTerms({ terms: shown }, { terms, number }) {
   if (!shown || !terms) return shown === terms;
   const scaled = (value, decimals) => Number(`${value < 2n ** 63n ? value : 2n ** 63n - 1n}e-${decimals}`);
   const decimals = number?.decimals ?? 9;
-  const prior = posteriorOf({ logOdds: terms.prior });
+  const prior = posteriorOf(terms.prior);
   return shown.prior.length === prior.length && prior.every((share, i) => Math.abs(share - shown.prior[i]) < 1e-7) && Object.entries({
     prior_quanta: terms.prior, cap: scaled(terms.cap, decimals), rho: scaled(terms.rho, 3), decide_at: scaled(terms.decideAt, decimals),
     min_margin: terms.minMargin, min_support: terms.minSupport, min_contributors: terms.minContributors,
@@ -200,7 +200,7 @@ function contradictions(shown, certified) {
     contributors: [shown.contributors, Number(certified.contributors)],
     'log-odds': [shown.log_odds_quanta.join(' '), certified.logOdds.map(Number).join(' ')],
     intervals: [endsOf(shown.intervals.live, shown.intervals.safe), endsOf(certified.live, certified.safe)],
-    posterior: [shown.posterior.map(rounded).join(' '), posteriorOf(certified).map(rounded).join(' ')],
+    posterior: [shown.posterior.map(rounded).join(' '), posteriorOf(certified.logOdds).map(rounded).join(' ')],
   }).filter(([, [a, b]]) => a !== b).map(([what]) => what);
 }
 
@@ -209,13 +209,6 @@ const endsOf = (...intervals) => intervals.flatMap(({ members, low, high }) => [
   .map((end) => (end === null || Math.abs(Number(end)) >= 2 ** 63 ? 'unbounded' : Number(end))).join(' ');
 
 const rounded = (share) => share.toFixed(6);
-
-function posteriorOf({ logOdds }) {
-  const most = Math.max(...logOdds.map(Number));
-  const shares = logOdds.map((odds) => Math.exp((Number(odds) - most) / 1e9));
-  const sum = shares.reduce((all, share) => all + share, 0);
-  return shares.map((share) => share / sum);
-}
 
 /** @type {(result: any, what: string) => Check} */
 export function signedCheck({ signers, needed, roster, checkpoint }, what) {

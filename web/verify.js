@@ -25,6 +25,8 @@ const UINT_MAX = 2n ** 64n - 1n;
 const APART_FROM = 2n; // the level "major"
 const RULES_NEWEST = 8;
 const VALUE_MAX = 2n ** 53n - 1n;
+const TERM_MAX = 50000n * 10n ** 9n;
+const MODES = ['panel', 'pool', 'number', null, 'median', 'independent'];
 export const TOO_LARGE = 'a browser can check up to 256 MiB; use credimus verify';
 
 /** Why something does not hold. */
@@ -192,11 +194,11 @@ function checkThreshold({ numerator, denominator }, what) {
   return { numerator, denominator };
 }
 const threshold = (value, name) => checkThreshold(tuple({ numerator: uint32, denominator: uint32 })(value, name), name);
-const interval = tuple({ members: uint32, low: int, high: int });
+const interval = tuple({ members: upTo(256n), low: int, high: int });
 
 const BELIEF_PLAIN = {
   kind: number(12n, 14n), question: bytesOf(16), title: shown(512),
-  hypotheses: listOf(shown(128), 0, 64), mode: upTo(2n), status: upTo(2n),
+  hypotheses: listOf(shown(128), 0, 64), mode: upTo(5n), status: upTo(2n),
   top: upTo(63n), logOdds: listOf(number(INT_MIN, 0n), 0, 64), contributors: upTo(256n),
   items: uint, flipMargin: upTo(256n), marginExact: upTo(1n), live: interval,
   safe: interval, threshold, height: uint, commitment: hash,
@@ -211,7 +213,7 @@ const ABOUT = tuple({
   standing: orNull(tuple({ lifetime: number(1n, UINT_MAX), closed: upTo(1n), since: uint, sinceUs: uint })),
   number: orNull(ending({ ...MEASURE, tolerance: number(1n, INT_MAX), value: amount, verdict: amount }, { observedUs: number(1n, UINT_MAX) })) });
 const TERMS_WITH_TRACK = ending({
-  prior: listOf(int, 0, 64), cap: number(1n, INT_MAX), rho: upTo(1000n), decideAt: number(1n, INT_MAX), minMargin: upTo(256n),
+  prior: listOf(number(-TERM_MAX, TERM_MAX), 0, 64), cap: upTo(TERM_MAX), rho: upTo(1000n), decideAt: number(1n, TERM_MAX), minMargin: upTo(256n),
   minSupport: upTo(256n), minContributors: upTo(256n), windowUs: uint, deadlineUs: uint },
 { trackRecord: tuple({ verdicts: number(1n, 1000000n), right: upTo(1000000n) }) });
 const TERMS = (value, name) => (value?.length === 10 && value[9] === 1n
@@ -224,6 +226,9 @@ const BELIEF_WITH_TERMS = growing({
   ...BELIEF_PLAIN, about: ABOUT, terms: TERMS, support: upTo(256n), topic: orNull(topicName), disputed: upTo(1n) });
 const BELIEF = (value, name) => value.length > 20 ? BELIEF_WITH_TERMS(value, name)
   : tuple(value.length === 20 ? { ...BELIEF_PLAIN, about: ABOUT } : BELIEF_PLAIN)(value, name); // what says nothing is not written
+const PROMISE = tuple({
+  members: number(1n, 256n), lead: int, rival: upTo(63n), textbook: listOf(int, 2, 64),
+  totals: listOf(orNull(number(-INT_MAX, INT_MAX)), 1, MEMBERS_MAX) });
 
 const MARKINGS = ['green', 'amber', 'amber+strict', 'red'];
 const SHARED = { hypotheses: listOf(shown(128), 0, 64), mode: upTo(2n), lifetime: uint, marking: upTo(3n), terms: TERMS };
@@ -244,6 +249,7 @@ function readTopic(bytes) {
   const { shared, ...topic } = TOPIC(value, 'the topic');
   const list = Array.isArray(value[6]) && value[6].length === 3 && value[6][0] === 'list' ? LIST_FIELD(value[6], 'the terms of the list') : null;
   insist(!list || shared.mode === 1n, 'only a list has witnesses');
+  insist(shared.terms.cap > 0n, 'the terms have no cap');
   return { ...topic, ...shared, marking: MARKINGS[shared.marking], wanted: Number(list?.wanted ?? 0), hasCovers: list?.terms.covers === 1n };
 }
 
@@ -301,6 +307,7 @@ function checkBelief(belief) {
   const isNumber = Boolean(about.number);
   if (belief.about) checkAbout(belief);
   insist(isNumber === (belief.mode === 2n) && (isNumber ? count === 0 : count > 1), 'the belief has the hypotheses of another kind of question');
+  insist([belief.live, belief.safe].every(({ low, high }) => low <= high), 'the belief has an empty interval');
   insist(belief.logOdds.length === count, 'the belief does not have one number for each hypothesis');
   insist(new Set(belief.hypotheses).size === count, 'the belief has one hypothesis twice');
   insist(isNumber ? belief.top === 0n : belief.logOdds[Number(belief.top)] === 0n, 'the leading hypothesis has no lead');
@@ -311,11 +318,37 @@ function checkBelief(belief) {
   return { subject: null, standing: null, number: null, terms: null, support: null, topic: null, disputed: 0n, ...about, ...belief };
 }
 
+/** In the form that the API gives it, without names. The totals ascend, and those of silent members are left out. */
+function readPromise({ terms, standing, family, topic, status, hypotheses, top }, field) {
+  insist(terms && !standing && !family && !topic, 'a question of this kind has no promise');
+  insist(['cap', 'rho', 'minMargin', 'minSupport', 'windowUs', 'trackRecord', 'compat'].every((name) => !terms[name]), 'the terms do not suit a promise');
+  const { members, lead, rival, textbook, totals } = PROMISE(field, 'the promise');
+  const told = [...totals.keys()].filter((place) => totals[place] !== null).sort((a, b) => Number(totals[a] - totals[b]));
+  insist(told.length <= members && members <= totals.length && rival < hypotheses.length && rival !== top
+    && textbook.length === hypotheses.length && Math.max(...textbook.map(Number)) === 0, 'the promise does not fit the belief');
+  insist(status !== 1n || lead >= terms.decideAt, 'the verdict lacks the lead that it promises');
+  return {
+    promise: { members: Number(members), lead_quanta: Number(lead), leader: hypotheses[top], rival: hypotheses[rival],
+      totals: told.map((member) => ({ member, total_quanta: Number(totals[member]) })) },
+    textbook: { log_odds_quanta: textbook.map(Number) } };
+}
+
+/** What a belief's first later field says depends on its mode. */
+function readLater(belief, field) {
+  const modeName = MODES[belief.mode];
+  insist(modeName, 'the belief has an unknown mode');
+  if (belief.mode > 2n) return { modeName, capped: 0, ...readPromise(belief, field) };
+  insist(belief.terms?.cap !== 0n, 'the terms have no cap');
+  const isCount = modeName === 'pool' && !belief.topic && typeof field === 'bigint' && field > 0n && field <= belief.contributors;
+  return { modeName, capped: isCount ? Number(field) : 0, promise: null, textbook: null };
+}
+
 function readBelief(bytes) {
   const value = cborDecode(bytes);
   insist(Array.isArray(value) && [12n, 14n, 18n].includes(value[0]), 'the belief record has the wrong type');
   if (value[0] === 18n) return CALIBRATION(value, 'the calibration');
-  return checkBelief(BELIEF(value, 'the belief'));
+  const belief = checkBelief(BELIEF(value, 'the belief'));
+  return { ...belief, ...readLater(belief, value[24]) };
 }
 
 // Trees (RFC 9162, section 2.1).
@@ -1134,6 +1167,14 @@ export function accuracyOf(record) {
     [low, beyond] = isAccuracyShown(verdicts, right, middle) ? [middle, beyond] : [low, middle];
   }
   return Number(low) / 1e6;
+}
+
+/** The probabilities that log-odds in quanta stand for. @param {(bigint | number)[]} logOdds */
+export function posteriorOf(logOdds) {
+  const most = Math.max(...logOdds.map(Number));
+  const shares = logOdds.map((odds) => Math.exp((Number(odds) - most) / 1e9));
+  const sum = shares.reduce((all, share) => all + share, 0);
+  return shares.map((share) => share / sum);
 }
 
 const verdictAccuracy = ({ belief }) => (belief?.status === 1n && belief.terms?.trackRecord ? accuracyOf(belief.terms.trackRecord) : 0);

@@ -3,16 +3,17 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import { nearestEntry } from '../../web/covers.js';
-import { readGenesis, readRoster, shortfallOf, verifyCertificate } from '../../web/verify.js';
+import { posteriorOf, readGenesis, readRoster, shortfallOf, verifyCertificate } from '../../web/verify.js';
 
 const claims = JSON.parse(readFileSync(process.env.CLAIMS));
 const genesis = await readGenesis(claims.genesis);
 
-async function judge({ file, roster, demand: { min_support: minSupport, min_accuracy: minAccuracy, not_before_us: notBeforeUs, ...pins } }) {
+async function judge({ file, roster, demand: { min_support: minSupport, min_accuracy: minAccuracy, min_probability: least, not_before_us: notBeforeUs, ...pins } }) {
   const trusted = roster ? await readRoster(roster, genesis) : genesis.roster;
   const { ok, isChecked, result } = await verifyCertificate(new TextEncoder().encode(file), genesis, trusted);
   if (!ok) return [isChecked ? 'invalid' : 'not checked', []];
   if (shortfallOf(result, { minSupport, minAccuracy, notBeforeUs, ...pins })) return ['unexpected', []];
+  if (least && Math.max(...posteriorOf(result.belief.logOdds)) < least) return ['unexpected', []];
   return ['holds', (result.entries ?? []).filter(({ isFree }) => !isFree).map((one) => Object.values(one).slice(0, 4))];
 }
 
@@ -33,3 +34,6 @@ for (const { about, file, listing, probes } of claims.cases.filter((one) => one.
 
 for (const { about, file, witnesses } of claims.cases.filter((one) => one.witnesses))
   test(`${about}: its witnesses`, async () => assert.equal((await resultOf(file)).assurance.witnesses, witnesses));
+
+for (const { about, file, capped } of claims.cases.filter((one) => 'capped' in one))
+  test(`${about}: the members that are capped`, async () => assert.equal((await resultOf(file)).belief.capped, capped));

@@ -1,5 +1,5 @@
-"""Good and tampered certificates of topics, with the answer that the command, libcredimus, Python and the page must
-all give.
+"""Good and tampered certificates of topics and promises, with the answer that the command, libcredimus, Python and
+the page must all give.
 
 usage: claims.py OUTPUT.json
 """
@@ -131,6 +131,93 @@ def track_records() -> Iterator[Case]:
     yield case("a track record without a verdict", UNEXPECTED, file([140, 124], "undecided"), min_accuracy=0.001)
     yield case("more right verdicts than verdicts", INVALID, file([140, 141]))
     yield case("a track record of no verdicts", INVALID, file([0, 0]))
+
+
+NAT, DECIDE_AT, INT_MAX = 10**9, 4595119850, 2**63 - 1
+# A verdict with a promise, by the names of its fields. One of four members is far against it.
+PROMISED = {
+    "kind": 12, "id": bytes(16), "title": "Is the coin biased to heads?", "hypotheses": ["yes", "no"], "mode": 4,
+    "status": 1, "top": 0, "odds": [0, -5 * NAT], "contributors": 4, "items": 9, "margin": 1, "exact": 1,
+    "live": [1, -(2**63), 6 * NAT], "safe": [1, -(2**63), 6 * NAT], "threshold": [3, 4], "height": 7,
+    "commitment": bytes(32), "opening": None, "family": None, "about": [None, None, None],
+    "terms": {
+        "prior": [0, 0], "cap": 0, "rho": 0, "decide_at": DECIDE_AT, "min_margin": 0, "min_support": 0,
+        "min_contributors": 0, "window_us": 0, "deadline_us": 0, "tenth": ...,
+    },
+    "support": 1, "topic": None, "disputed": 0,
+    "promise": {
+        "members": 4, "lead": 5 * NAT, "rival": 1, "textbook": [-7 * NAT, 0],
+        "totals": [-50 * NAT, 7 * NAT, 5405465109, 9 * NAT], "sixth": ...,
+    },
+    "later": ...,
+}  # fmt: skip
+
+
+def promised(**changes: object) -> str:
+    """A field that is `...` is left out."""
+
+    def array(fields: dict[str, Any]) -> list[Any]:
+        values = (changes.get(name, value) for name, value in fields.items())
+        return [array(value) if isinstance(value, dict) else value for value in values if value is not ...]
+
+    return replace(GROUP, logged=array(PROMISED), epoch=1, rules=8).of_logged()
+
+
+def promises() -> Iterator[Case]:
+    """The sentences and the places that are kept are worked out by hand."""
+    usual, far = "Wrong at most 1 time in 99, even if 1 of 4 members lies.", [-INT_MAX, INT_MAX, INT_MAX - 1, 0]
+    maybe, three = usual.replace("Wrong", "A verdict would be wrong"), ["yes", "no", "edge"]
+    widest = {"hypotheses": [f"{j}" for j in range(64)], "prior": [0] * 64, "odds": [0] + [-9 * NAT] * 63}
+    widest |= {"textbook": [0] + [-(2**63)] * 63, "members": 256, "totals": [INT_MAX - i for i in range(256)]}
+    for about, text, kept, changes in [
+        ("by the median", usual, [2], {}),
+        ("of independent evidence", usual, [2, 1], {"mode": 5}),
+        ("about a subject", usual, [2], {"about": ["a.example", None, None], "min_contributors": 256}),
+        ("with just its lead", usual, [2], {"lead": DECIDE_AT}),
+        ("with a later field", usual, [2], {"later": ["x", None]}),
+        ("of three hypotheses", usual, [2],
+         {"hypotheses": three, "odds": [-1, 0, -1], "top": 1, "prior": [0] * 3, "rival": 2, "textbook": [0, 0, -1]}),
+        ("without a verdict", maybe, [2], {"status": 2, "lead": -(2**63), "odds": [0, 0]}),
+        ("with all silent", maybe, [], {"status": 2, "lead": -1, "totals": [None] * 4}),
+        ("with equal totals", usual, [1], {"totals": [NAT] * 4}),
+        ("with a silent member and a vacant place", usual, [3], {"mode": 5, "totals": [None, 9, None, 0, -1]}),
+        ("with extreme values", usual, [3, 2], {"mode": 5, "lead": INT_MAX, "totals": far}),
+        ("at its widest", "Wrong at most 1 time in 99, even if 85 of 256 members lie.", [128], widest),
+        ("of one member", "Wrong at most 1 time in 99, if no member lies.", [0], {"members": 1, "totals": [6 * NAT]}),
+        ("just short of 99 to 1", usual.replace("99", "98"), [2], {"decide_at": DECIDE_AT - 1}),
+        ("of the highest decide-at", usual.replace("99", "1000000000"), [2],
+         {"decide_at": 50_000 * NAT, "lead": INT_MAX}),
+        ("of the lowest decide-at", "Its decide-at is so low that a verdict may be wrong more often than right.", [2],
+         {"decide_at": 1}),
+    ]:  # fmt: skip
+        yield case(f"a promise {about}", HOLDS, promised(**changes)) | {"promise": {"text": text, "kept": kept}}
+    for changes in [
+        {"promise": ...}, {"promise": None}, {"promise": 1, "later": [4, 5 * NAT, 1, [0, 0], [0] * 4]}, {"sixth": 0},
+        {"totals": ...}, dict.fromkeys(["about", "terms", "support", "topic", "disputed", "promise"], ...),
+        {"lead": DECIDE_AT - 1}, {"lead": 2**63}, {"rival": 0}, {"rival": 2}, {"rival": -1}, {"members": 3},
+        {"members": 5}, {"members": 0, "totals": [None]}, {"members": 257, "totals": [0] * 257},
+        {"totals": [None] * 257}, {"totals": [-(2**63), 0, 0, 0]}, {"totals": [2**63, 0, 0, 0]},
+        {"totals": ["1", 0, 0, 0]}, {"textbook": [-1, -1]}, {"textbook": [1, 0]}, {"textbook": [0]},
+        {"textbook": [0, 0, 0]}, {"textbook": [0, -(2**63) - 1]}, {"cap": 1}, {"rho": 1}, {"min_margin": 1},
+        {"min_support": 1}, {"window_us": 1}, {"tenth": 1}, {"tenth": [1, 1]}, {"decide_at": 0},
+        {"decide_at": 50_000 * NAT + 1, "lead": INT_MAX}, {"prior": [0, -50_000 * NAT - 1]}, {"live": [1, 1, 0]},
+        {"safe": [257, 0, 0]}, {"mode": 1}, {"mode": 3}, {"mode": 3, "cap": 1}, {"mode": 6}, {"family": "coins"},
+        {"about": [None, [DAY_US, 1, 7, 0], None]}, {"about": [None, None, [None, 0, 1, 0, 0]]},
+        {"about": ["a.example", None, None], "topic": "threats"}, {"disputed": 1}, {"later": bytes(6144 - 40)},
+    ]:  # fmt: skip
+        yield case(f"a promise with {changes!s:.90}", INVALID, promised(**changes))
+    # 1 / (1 + e^-5) is 0.9933071..., and textbook Bayes is sure of the same answer.
+    sure = promised(textbook=[0, -40 * NAT])
+    yield case("the cautious probability", HOLDS, sure, min_probability="0.993307")
+    yield case("a millionth above the cautious probability", UNEXPECTED, sure, min_probability="0.993308")
+
+
+def capped_pools() -> Iterator[Case]:
+    """Whatever is not such a count is a later field like any other."""
+    for mode, field, capped in [(1, ..., 0), (1, 1, 1), (1, 4, 4), (1, 5, 0), (1, -1, 0), (1, [1], 0), (0, 1, 0)]:
+        file = promised(mode=mode, cap=2 * NAT, window_us=1, promise=field)
+        yield case(f"mode {mode} with the later field {field}", HOLDS, file) | {"capped": capped}
+    yield case("a topic's subject with such a field", HOLDS, replace(GROUP, later=[1]).of_subject(BAD)) | {"capped": 0}
 
 
 def absences() -> Iterator[Case]:
@@ -308,5 +395,5 @@ def epochs() -> Iterator[Case]:
 
 if __name__ == "__main__":
     cases = [*lists(), *subjects(), *logged(), *track_records(), *absences(), *every_claim(), *epochs()]
-    cases += [*covered_lists(), *covered_absences(), *witnessed_subjects()]
+    cases += [*covered_lists(), *covered_absences(), *witnessed_subjects(), *promises(), *capped_pools()]
     Path(sys.argv[1]).write_text(json.dumps({"genesis": GROUP.genesis, "cases": cases}), encoding="utf-8")

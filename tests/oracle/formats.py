@@ -115,6 +115,30 @@ BAD_ITEMS = [
     ("list terms for the end of a topic", cbor.encode([10, "threats", None, [3, 1, 256]])),
 ]
 
+# Under rules 8: the modes with a promise, whose other terms are 0.
+ASK_MEDIAN = [1, "Is the coin biased to heads?", ["yes", "no"], 4, [0, 0], 0, 0, 4595119850, 0, 0, 0, commitment(SALTS[0], None), None]
+
+
+def median_with(at, value):
+    return cbor.encode([*ASK_MEDIAN[:at], value, *ASK_MEDIAN[at + 1:]])
+
+
+ITEMS += [
+    ("ask", "by the median of the totals", cbor.encode(ASK_MEDIAN)),
+    ("ask", "of independent evidence", median_with(3, 5)),
+    ("ask", "by the median, and waits for all", cbor.encode([*ASK_MEDIAN, [None, 0, None], 0, 1])),
+]
+BAD_ITEMS += [
+    *[(f"a median with {name}", median_with(at, 1)) for name, at in (("a cap", 5), ("rho", 6), ("a margin", 8), ("a window", 9))],
+    ("a median that decides at 0", median_with(7, 0)),
+    ("a median in a family", median_with(12, "coins")),
+    ("a standing median", median_with(13, [None, 1, None])),
+    ("a median with support", cbor.encode([*ASK_MEDIAN, [None, 0, None], 1])),
+    ("a pool without a cap", median_with(3, 1)),
+    ("mode 6", median_with(3, 6)),
+    ("a topic by the median", cbor.encode([10, "threats", [["yes", "no"], 4, 86400 * 10**6, 0, [[0, 0], 0, 0, 4595119850, 0, 0, 0, 0, 0]]])),
+]
+
 # --- batches ---
 
 
@@ -212,6 +236,12 @@ RECORDS = [("question", STAYS_OPEN), ("verdict", NUMBER), ("genesis", GENESIS), 
 
 RECORDS += [("topic", cbor.encode([23, "threats", LIST_TERMS, 1, ZEROS, 0, *more]))
             for more in ([], [["list", [0, 1, 256], 3]], [["list", [None, 0, 0], 256], "later"])]
+# Under rules 8: a promise of four members at five places, of whom one is silent; a pool whose cap has cut off two.
+RECORDS += [("verdict", cbor.encode([12, question_id(cbor.encode(ASK_MEDIAN), 0), *ASK_MEDIAN[1:4], 1, 0, [0, -5 * 10**9], 3, 9, 1, 1,
+                                     *[[1, -405465109, 6594534891]] * 2, THRESHOLD, 9, commitment(SALTS[0], None), None, None, [None, None, None],
+                                     [[0, 0], 0, 0, 4595119850, 0, 0, 0, 0, 0], 1, None, 0,
+                                     [4, 5 * 10**9, 1, [0, -7135155036], [None, 7 * 10**9, None, 5405465109, 9 * 10**9]]])),
+            ("verdict", cbor.encode([*cbor.decode(VERDICT), [None, None, None], [[0, 0], 2 * 10**9, 200, 3 * 10**9, 1, 0, 0, 60 * 10**6, 0], 1, None, 0, 2]))]
 
 # --- what leaves the group ---
 

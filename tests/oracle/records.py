@@ -66,7 +66,8 @@ HASH, SUBJECT, HYPOTHESES = bstr(32), text(400), many(text(128), 64)
 NAME, TOPIC_NAME = text(64, r"[^\s\0-\x1f\x7f-\x9f+]+"), text(32, "[a-z][a-z0-9-]*")
 MEASURE = [(text(32), None), range(16)]
 
-TERMS_9 = [many(range(-AMOUNT[-1], AMOUNT[-1] + 1)), AMOUNT, range(1001), AMOUNT, COUNT, COUNT, COUNT, UINT, UINT]
+PRIOR = many(range(-AMOUNT[-1], AMOUNT[-1] + 1))
+TERMS_9 = [PRIOR, AMOUNT, range(1001), AMOUNT, COUNT, COUNT, COUNT, UINT, UINT]
 TERMS = (TERMS_9, [*TERMS_9, (1, lambda it: fits(it, [range(1, 10**6 + 1), UINT]) and it[1] <= it[0])])
 TOPIC_TERMS = (
     [HYPOTHESES, 1, UINT, range(4), TERMS],
@@ -81,7 +82,17 @@ BELIEF_19 = [
     FLAG, INTERVAL, INTERVAL, threshold, UINT, HASH, (range(-1, 64), None), (text(64), None),
 ]  # fmt: skip
 ABOUT = [(SUBJECT, None), ([POSITIVE, FLAG, UINT, UINT], None), (NUMBER, [*NUMBER, POSITIVE], None)]
-BELIEF = (BELIEF_19, [*BELIEF_19, ABOUT], with_later([*BELIEF_19, ABOUT, TERMS, COUNT, (TOPIC_NAME, None), FLAG]))
+PROMISE = [range(1, 257), INT, UINT, many(INT), many((range(1 - 2**63, 2**63), None))]
+TRIMMED = [
+    *BELIEF_19[:4], (4, 5), *BELIEF_19[5:18], None, [(SUBJECT, None), None, None],
+    [PRIOR, 0, 0, AMOUNT, 0, 0, COUNT, 0, UINT], COUNT, None, 0,
+]  # fmt: skip
+BELIEF = (
+    BELIEF_19,
+    [*BELIEF_19, ABOUT],
+    with_later([*BELIEF_19, ABOUT, TERMS, COUNT, (TOPIC_NAME, None), FLAG]),
+    lambda it: with_later(TRIMMED)(it) and fits(it[24:25], [PROMISE]) and keeps_its_promise(it),
+)
 STATE_7 = [13, UINT, HASH, UINT, HASH, HASH, HASH]
 SKILLS = many([UINT, range(-64 * 4096, 4097), COUNT, FLAG])
 CALIBRATION = [18, text(64), range(2, 65), UINT, UINT, UINT, UINT, [FLAG, FLAG], (INT, None), SKILLS, HASH, UINT]
@@ -101,6 +112,16 @@ SHAPES = {
     21: [21, [UINT, range(3, 2**64), HASH, UINT, UINT, UINT], many([COUNT, bstr(64)]), many(HASH), bstr(), bstr()],
     23: with_later([23, TOPIC_NAME, TOPIC_TERMS, UINT, HASH, UINT]),
 }
+
+
+def keeps_its_promise(belief: list[Any]) -> bool:
+    (members, lead, rival, textbook, totals), count, decide_at = belief[24], len(belief[3]), belief[20][3]
+    return all([
+        sum(it is not None for it in totals) <= members <= len(totals),
+        rival < count and rival != belief[6],
+        len(textbook) == count and max(textbook, default=None) == 0,
+        belief[5] != 1 or lead >= decide_at,
+    ])  # fmt: skip
 
 
 def is_consistent(belief: list[Any]) -> bool:

@@ -324,6 +324,19 @@ class Claim:
             return covers.nearest(subject, lambda it: self.entries[it].text if it in self.entries else None)[0]
         return covers.place(self.entries[subject].text) if subject in self.entries else "free"
 
+    def capped(self) -> int:
+        """In a pool: the members whose evidence its cap has cut off."""
+        is_said = len(self.belief) > 24 and self.belief[4] == 1 and self.belief[22] is None
+        return self.belief[24] if is_said and records.fits(self.belief[24], range(self.belief[8] + 1)) else 0
+
+    def kept(self) -> list[int]:
+        """With a promise: the places whose totals count, unless they are silent."""
+        n, _, _, _, totals = self.belief[24]
+        told = [(total, place) for place, total in enumerate(totals) if total is not None]
+        ranked, f = sorted(told + [(0, len(totals))] * (n - len(told))), (n - 1) // 3
+        kept = ranked[f : n - f] if self.belief[4] == 5 else [ranked[-(n // 2 + 1)]]
+        return [place for _, place in kept if place < len(totals)]
+
     def witnesses(self) -> int | None:
         if not self.topic or not self.topic.witnesses:
             return None

@@ -112,6 +112,14 @@ class Command(unittest.TestCase):
             self.assertNotIn("nats", shown)
         self.assertIsNone(json.loads(self.verify(LIST, "--json").stdout)["withstands"])
 
+    def test_a_promise_is_worded_with_its_kept_totals_and_a_cap_is_counted(self) -> None:
+        for case in (case for case in CLAIMS["cases"] if case.keys() & {"promise", "capped"}):
+            got = json.loads(self.verify(case["file"], "--json").stdout)
+            if promise := got.get("promise"):
+                promise = {"text": promise["text"], "kept": [it["member"] for it in promise["totals"] if it["kept"]]}
+            self.assertEqual(promise, case.get("promise"), case["about"])
+            self.assertEqual(got.get("capped", 0), case.get("capped", 0), case["about"])
+
     def test_terms_topic_marking_support_and_dispute_are_shown(self) -> None:
         self.assertRegex(self.verify(SUBJECT).stdout, r"(?s)any 2 members' reports.*threats, TLP:GREEN.*min-support 2")
         self.assertIn("  disputed:", self.verify(FILES["a disputed subject"]).stdout)

@@ -27,6 +27,7 @@ static int claims_judge(const json_t *one, struct credimus_claim *ret_claim) {
     char accuracy[16];
     (void)snprintf(accuracy, sizeof accuracy, "%.6f", json_number_value(json_object_get(json, "min_accuracy")));
     struct credimus_demand demand = {
+        .policy = {.min_probability = claims_text(json, "min_probability")},
         .min_accuracy = accuracy,
         .topic = claims_text(json, "topic"),
         .subject = claims_text(json, "subject"),

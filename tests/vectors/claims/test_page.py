@@ -70,6 +70,10 @@ class Page(unittest.TestCase):
                 self.assertEqual(answer, {"holds": "valid", "unexpected": "valid"}.get(case["answer"], case["answer"]))
                 if wanted := case.get("listing", case).get("witnesses"):
                     self.assertEqual(claim.witnesses(), wanted)
+                if "promise" in case:
+                    self.assertEqual(claim.kept(), case["promise"]["kept"])
+                if "capped" in case:
+                    self.assertEqual(claim.capped(), case["capped"])
                 for subject, place, _ in case.get("probes", []):
                     self.assertEqual(claim.place(subject), place, subject)
 
