@@ -10,16 +10,17 @@ import { mayWrite, signInPrompt } from './session.js';
 
 /** @import { Values } from './form.js' */
 
+const RULES_TRIMMED = 8;
 const DAY_S = 86400;
 const PERIODS = Object.fromEntries([600, 3600, DAY_S, 7 * DAY_S, 30 * DAY_S, 365 * DAY_S].map((seconds) => [seconds, durationOf(seconds)]));
 
 /** @param {Values} values */
-function askAnswers({ kind, answers, mode, tolerance, unit }) {
+function askAnswers({ kind, answers, mode, independent, tolerance, unit }) {
   if (kind === 'number') return { mode: 'number', tolerance, decimals: tolerance.split('.')[1]?.length ?? 0, unit: unit || undefined };
   const hypotheses = answers.split('\n').map((line) => line.trim()).filter(Boolean);
   if (hypotheses.length < 2) throw new Error('A question needs at least two possible answers, one per line');
   if (new Set(hypotheses).size < hypotheses.length) throw new Error('Each answer can be listed only once');
-  return { mode, hypotheses };
+  return { mode: independent ? 'independent' : mode, hypotheses };
 }
 
 /** @param {Values} values */
@@ -39,39 +40,59 @@ async function submitAsk(values) {
   return null;
 }
 
-const askOptions = () => folded('More options',
+const olderModes = () => [
+  choice({ name: 'mode', value: 'pool', required: true }, 'Each member has its own',
+    'A pool: separate logs, scans or sightings. Liars below a third can block a verdict, or make a wrong one while honest evidence is weak.'),
+  choice({ name: 'mode', value: 'panel' }, 'Members assess the same thing',
+    'A panel: one document, sample or event. Many small lies add up, and can turn the probabilities around.')];
+
+const boundedRule = () => onlyIf('mode', 'median',
+  choice({ type: 'checkbox', name: 'independent' }, 'The members’ evidence is independent', 'Then it adds up, and decides sooner. Leave this off if they may have seen the same things.'),
+  hint('If honest members report true likelihoods, the verdict is wrong at most 1 time in 99, whatever liars below a third say.'));
+
+const olderRules = () => [choices('Where does the evidence come from?', olderModes()),
+  html('p', { class: 'notice' }, `For verdicts with a bounded error, the group has to move to rules ${RULES_TRIMMED}. Its operators each run `,
+    html('code', {}, `credimus member propose MEMBER_DIR rules ${RULES_TRIMMED}`), '.')];
+
+/** A number has no mode in this form. @param {boolean} isBounded whether the group's rules have the bounded modes */
+const askOptions = (isBounded) => folded('More options',
   field('Subject', input('subject', { maxlength: 400 }), 'A domain, address or other thing. Members who ask the same about it share one question.'),
-  choice({ type: 'checkbox', name: 'standing' }, 'Keep it open after a verdict', 'The verdict then follows new evidence.'),
-  onlyIf('standing', 'on', field('Evidence expires after', select('lifetime', { 0: 'Never', ...PERIODS }))),
   choice({ type: 'checkbox', name: 'wait' }, 'Wait for all members', 'When time is up, by default in an hour, a quorum is enough.'),
   field('Deadline', select('deadline', { 0: 'None', ...PERIODS })),
-  field('Required margin', input('margin', { type: 'number', min: 1, max: 256, placeholder: 'The group’s default' }),
-    'No verdict until it would take at least this many liars to change it.'),
-  field('Required support', input('support', { type: 'number', min: 1, max: 256, placeholder: 'None' }),
-    'With 3, a verdict must hold even if any two members’ reports are thrown out.'));
+  isBounded && onlyIf('kind', 'choice', choices('Older modes',
+    choice({ name: 'mode', value: 'median', checked: true }, 'None', 'Only the older modes can stay open after a verdict, but their error has no bound.'), olderModes())),
+  onlyIf('mode', 'pool|panel|',
+    choice({ type: 'checkbox', name: 'standing' }, 'Keep it open after a verdict', 'The verdict then follows new evidence.'),
+    onlyIf('standing', 'on', field('Evidence expires after', select('lifetime', { 0: 'Never', ...PERIODS }))),
+    field('Required margin', input('margin', { type: 'number', min: 1, max: 256, placeholder: 'The group’s default' }),
+      'No verdict until it would take at least this many liars to change it.'),
+    field('Required support', input('support', { type: 'number', min: 1, max: 256, placeholder: 'None' }),
+      'With 3, a verdict must hold even if any two members’ reports are thrown out.')));
 
-const askForm = () => form('Ask the group', submitAsk,
+/** @param {boolean} isBounded */
+const askForm = (isBounded) => form('Ask the group', submitAsk,
   field('Question', input('title', { required: true, maxlength: 512, placeholder: 'Is login-harbor.example malicious?' })),
   choices('The answer is', choice({ name: 'kind', value: 'choice', checked: true }, 'One of several choices'), choice({ name: 'kind', value: 'number' }, 'A number')),
   onlyIf('kind', 'choice',
     field('Possible answers', html('textarea', { name: 'answers', rows: 3, required: true, dir: 'auto' }, 'yes\nno'), 'One per line. Exactly one of them must be true.'),
-    choices('Where does the evidence come from?',
-      choice({ name: 'mode', value: 'pool', required: true }, 'Each member has its own', 'Separate logs, scans or sightings. They add up.'),
-      choice({ name: 'mode', value: 'panel' }, 'Members assess the same thing', 'One document, sample or event. Their opinions merge into one.'))),
+    isBounded ? boundedRule() : olderRules()),
   onlyIf('kind', 'number',
     field('Tolerance', input('tolerance', { required: true, pattern: '\\d+(\\.\\d+)?', title: 'A number such as 0.5', placeholder: '0.5' }),
       'How far off the answer may be. Readings can have as many decimal places as you type here.'),
     field('Unit (optional)', input('unit', { maxlength: 32, placeholder: '°C' }))),
-  askOptions());
+  askOptions(isBounded));
 
 /** @returns {import('./app.js').View} */
 export function askView() {
   const intro = html('div', { class: 'stack' });
-  const fields = askForm();
+  const frame = html('div', { class: 'card' }, intro);
+  /** Built once, so live updates leave what is being typed alone. @type {HTMLFormElement} */
+  let fields;
   return {
-    element: html('div', { class: 'stack slim' }, backToList(), html('h1', {}, 'Ask a question'), html('div', { class: 'card' }, intro, fields)),
+    element: html('div', { class: 'stack slim' }, backToList(), html('h1', {}, 'Ask a question'), frame),
     title: () => 'Ask a question',
     draw() {
+      fields ??= frame.appendChild(askForm(group.status.rules >= RULES_TRIMMED));
       fields.hidden = !mayWrite();
       render(intro, mayWrite() ? hint('You are asking as ', theirs(nameOf(group.status)), '. A question cannot be edited later.') : signInPrompt('ask'));
     },

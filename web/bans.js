@@ -1,12 +1,11 @@
 // The present bans of this member's hosts, the newest first. The member searches and pages.
 import { hint, html, render } from './dom.js';
-import { searchField } from './form.js';
 import { plural } from './format.js';
 import { want } from './group.js';
 import { Lifter, reasonsOf } from './hosts.js';
 import { readBans } from './model.js';
 import { readJson } from './net.js';
-import { PAGE_ROWS, pager, queryOf } from './pager.js';
+import { PAGE_ROWS, pager, queryOf, searchField } from './pager.js';
 
 /** @param {string} address a topic's name, "/bans" and a query @returns {import('./app.js').View} */
 export function bansView(address) {

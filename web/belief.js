@@ -45,7 +45,7 @@ export function answerOf(question) {
   if (outcome !== null) return html('strong', {}, number ? amount(question, outcome) : verdictOf(question));
   if (number?.value) return [soft('About '), amount(question, number.value)];
   if (hasLeader(question)) return [soft(isOpen ? 'Leaning ' : 'Leaned '), theirs(hypotheses[top])];
-  if (contributors > 0) return soft('Evenly split');
+  if (contributors > 0 && !question.promise) return soft('Evenly split');
   if (isOpen && question.standing?.since_us > 0) return soft('No current answer');
   return soft(isOpen ? 'No answer yet' : 'No answer');
 }
@@ -99,8 +99,8 @@ export function calibratedLabel({ calibrated }) {
 }
 
 /** How much evidence there is and, for a standing question, how long it lasts. @param {Question} question */
-export function basisOf({ contributors, items, standing, status, topic, mode }) {
-  const basis = contributors > 0 && `${contributors} of ${group.members.length} members contributed, with ${plural(items, 'report')} in all. `;
+export function basisOf({ contributors, items, standing, status, topic, mode, promise }) {
+  const basis = contributors > 0 && `${contributors} of ${promise?.members ?? group.members.length} members contributed, with ${plural(items, 'report')} in all. `;
   if (!standing || (topic && mode !== 'pool')) return hint(basis);
   const since = timeOf(standing.since_us / 1000);
   let life = standing.since_us > 0 ? `The last verdict lapsed at ${since}.` : 'This question will stay open after its verdict.';

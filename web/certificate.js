@@ -1,17 +1,15 @@
 // Checks certificates in the background and shows the result. Invariant: a result is remembered together with everything
 // that was shown and trusted, so a tick never stays beside something that has changed.
-import { button, card, download, folded, hint, html, table, theirs } from './dom.js';
-import { figure, plural, sentence, timeOf } from './format.js';
+import { button, card, download, folded, hint, html, theirs } from './dom.js';
+import { sentence } from './format.js';
 import { group, want } from './group.js';
 import { openPinning } from './pinning.js';
 import { checkCertificate, trust } from './trust.js';
-import { liarsClause } from './verify.js';
 
 /** @import { Question } from './model.js' */
 /** @import { Check } from './trust.js' */
 
 const CHECKS_MAX = 200;
-const ENTRIES_SHOWN = 25;
 const RUNNING_MAX = 3;
 const RETRY_MS_FIRST = 1000;
 const RETRY_MS_MAX = 20000;
@@ -61,30 +59,17 @@ export const badge = (question) => badgeOf(checkOf(question).state);
 export const forgeryWarning = (question) => checkOf(question).state === 'bad'
   && html('p', { class: 'notice bad', role: 'alert' }, 'Do not rely on this answer: it failed verification. See the certificate for details.');
 
-/** @param {Question} question */
-export const certificateCard = (question) => checkCard(checkOf(question), `${question.question}.cert`);
+/** @param {Question} question @param {(result: any) => import('./dom.js').Child} notesOn */
+export const certificateCard = (question, notesOn) => checkCard(checkOf(question), `${question.question}.cert`, notesOn);
 
-/** @param {Check} check @param {string} fileName */
-export function checkCard({ state, says, steps, bytes }, fileName) {
+/** @param {Check} check @param {string} fileName @param {(result: any) => import('./dom.js').Child} [notesOn] a certificate that holds */
+export function checkCard({ state, says, steps, bytes, result }, fileName, notesOn) {
   return card('certificate', 'Certificate',
     html('p', { class: `check ${state}` }, badgeOf(state), html('strong', {}, BADGES[state][1])),
-    hint(says),
+    hint(says), result && notesOn?.(result),
     html('p', { class: 'actions' }, button(state === 'unpinned' ? 'Pin this group' : 'Trust settings', openPinning),
       bytes && button('Download', () => download(fileName, bytes))),
     steps && folded('What was checked',
       html('ol', {}, steps.map((step) => html('li', { class: step.ok ? null : 'bad' }, !step.ok && 'Failed: ', theirs(sentence(step.says))))),
       hint('To check it offline: ', html('code', {}, 'credimus verify FILE --genesis trust.json'))));
-}
-
-/** Only what the certificate itself says stands beside the tick. @param {Check['list']} list */
-export function certifiedEntries({ entries, height, asOfUs, assurance }) {
-  const listed = entries.filter(({ place }) => place === 'listed').sort((a, b) => b.witnesses - a.witnesses);
-  const [covers, free] = [entries.filter(({ below }) => below?.place === 'listed').length, entries.filter(({ isFree }) => isFree).length];
-  return [
-    html('p', {}, `It lists ${plural(listed.length, 'subject')} at height ${figure(height)}, as of ${timeOf(asOfUs / 1000)}.`,
-      covers > 0 && ` It lists all names below ${plural(covers, 'domain')}.`, free > 0 && ` It leaves ${plural(free, 'subject')} free.`),
-    assurance && html('p', {}, `Each entry has at least ${assurance.witnesses} of ${assurance.members} members; ${liarsClause(assurance)}.`),
-    listed.length > 0 && folded('The best supported', table(['Subject', assurance ? 'Members' : 'Support'],
-      listed.slice(0, ENTRIES_SHOWN).map((one) => [theirs(one.subject), figure(one.witnesses)]))),
-  ];
 }

@@ -1,12 +1,11 @@
 // A list as a table: who stands behind each entry, what is disputed, and what lacks one witness. The member filters and pages.
 import { loadTopics } from './adopted.js';
 import { hint, html, render, table, theirList, theirs } from './dom.js';
-import { searchField } from './form.js';
 import { entriesAddress, figure, whyAddress } from './format.js';
 import { group, nameOf, want } from './group.js';
 import { readEntries } from './model.js';
 import { readJson } from './net.js';
-import { PAGE_ROWS, pager, queryOf } from './pager.js';
+import { PAGE_ROWS, pager, queryOf, searchField } from './pager.js';
 
 /** @import { Topic } from './model.js' */
 /** @typedef {ReturnType<typeof readEntries>} Page */

@@ -16,20 +16,6 @@ export function field(label, control, help) {
 /** @type {(name: string, attributes?: object) => HTMLInputElement} */
 export const input = (name, attributes) => html('input', { name, autocomplete: 'off', dir: 'auto', ...attributes });
 
-const TYPING_MS = 200;
-
-/** Reports its text once the typing pauses.
- *  @type {(value: string, maxlength: number, placeholder: string, label: string, change: (change: {text: string}) => void) => HTMLElement} */
-export function searchField(value, maxlength, placeholder, label, change) {
-  let typing = 0;
-  const search = input('text', { type: 'search', value, maxlength, placeholder, 'aria-label': label });
-  search.oninput = () => {
-    clearTimeout(typing);
-    typing = setTimeout(() => search.isConnected && change({ text: search.value.trim() }), TYPING_MS);
-  };
-  return search;
-}
-
 /** @type {(name: string, labels: Record<string, string>, chosen?: string) => HTMLSelectElement} */
 export const select = (name, labels, chosen) => html('select', { name },
   Object.entries(labels).map(([value, label]) => html('option', { value, selected: value === chosen }, label)));
@@ -41,7 +27,8 @@ export const choice = (attributes, label, help) => html('label', { class: 'choic
 /** @type {(legend: string, ...children: Children) => HTMLElement} */
 export const choices = (legend, ...children) => html('fieldset', {}, html('legend', {}, legend), children);
 
-/** Fields that apply only while the field `name` has this value. @type {(name: string, value: string, ...children: Children) => HTMLElement} */
+/** Fields that apply only while the field `name` has this value, or one of several with `|` between them.
+ *  @type {(name: string, value: string, ...children: Children) => HTMLElement} */
 export const onlyIf = (name, value, ...children) => html('fieldset', { class: 'stack', 'data-if': name, 'data-is': value }, children);
 
 /** @param {HTMLFormElement} element @returns {Values} */
@@ -49,8 +36,9 @@ const valuesOf = (element) => Object.fromEntries([...new FormData(element)].map(
 
 /** @param {HTMLFormElement} element */
 function showApplicable(element) {
-  for (const set of element.querySelectorAll('fieldset'))
-    if (set.dataset.if) set.hidden = set.disabled = (valuesOf(element)[set.dataset.if] ?? '') !== set.dataset.is;
+  const sets = [...element.querySelectorAll('fieldset')];
+  for (const set of [...sets, ...sets]) // Twice, since one may depend on a field in a later one.
+    if (set.dataset.if) set.hidden = set.disabled = !set.dataset.is.split('|').includes(valuesOf(element)[set.dataset.if] ?? '');
 }
 
 /** `submit` returns a message on success, which clears the form. If it throws, the input is kept.

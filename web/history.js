@@ -73,9 +73,11 @@ export function historyCard(question, points) {
   if (!points.some(({ value, contributors }) => (question.number ? value !== null : contributors > 0))) return null;
   const plot = (question.number ? numberPlot : probabilityPlot)(question, points);
   const rows = points.map((point, i) => [pointTime(point), plot.lines[0].labels[i], `${point.contributors}`, `${point.flip_margin}`, point.status]);
+  const heads = ['When', question.number ? 'Value' : 'Current leader', 'Contributors', 'Liars to flip', 'Status'];
+  if (question.promise) for (const row of [heads, ...rows]) row.splice(3, 1);
   return card('history', 'Belief over time',
     hint(plot.lines.map(({ name, tone }, line) => html('span', { class: `key ${lineClass(line, tone)}` }, name)),
       plot.meaning && html('span', { class: 'key level' }, plot.meaning)),
     historyChart(plot, points),
-    folded('Show as a table', table(['When', question.number ? 'Value' : 'Current leader', 'Contributors', 'Liars to flip', 'Status'], rows.reverse())));
+    folded('Show as a table', table(heads, rows.reverse())));
 }

@@ -2,11 +2,13 @@
 import { amount, answerOf, calibratedLabel, hasLeader, leaderTone, statusChip, witnessCount } from './belief.js';
 import { badge } from './certificate.js';
 import { bar, button, hint, html, render, theirs } from './dom.js';
-import { choice, searchField, select } from './form.js';
+import { choice, select } from './form.js';
 import { figure, plural, probability, sentence } from './format.js';
 import { group, logVerdict, memory, want } from './group.js';
 import { readQuestions, readTopics } from './model.js';
 import { readJson } from './net.js';
+import { searchField } from './pager.js';
+import { promiseSentence } from './promise.js';
 
 /** @import { Listing, Question } from './model.js' */
 /** @typedef {typeof DEFAULT_QUERY} Query */
@@ -59,15 +61,15 @@ function certaintyOf(question) {
 
 /** @param {Question} question */
 function listRow(question) {
-  const { question: id, title, subject, lacks, list, status, flip_margin: margin, in_vain: inVain } = question;
+  const { question: id, title, subject, lacks, list, status, promise, flip_margin: margin, in_vain: inVain } = question;
   const notes = [subject && !title.includes(subject) && theirs(subject), lacks[0] && (list ? `Reported by members: ${witnessCount(list)}.` : sentence(lacks[0].detail)),
-    calibratedLabel(question), inVain > 0 && `${plural(inVain, 'report')} did not count.`].filter(Boolean);
+    promise && status === 'decided' && promiseSentence(question), calibratedLabel(question), inVain > 0 && `${plural(inVain, 'report')} did not count.`].filter(Boolean);
   return html('li', { class: 'row' },
     html('div', { class: 'title' }, html('a', { id: `link-${id}`, href: `#/questions/${id}` }, theirs(title)),
       hint(notes.map((note, i) => [i > 0 && ' · ', note]))),
     html('span', { class: 'answer' }, answerOf(question)),
     html('span', { class: 'meter' }, certaintyOf(question)),
-    html('span', { class: 'liars' }, margin > 0 && !list && [`${margin} of ${group.members.length}`, html('span', { class: 'narrow-only' }, ' would have to lie')]),
+    html('span', { class: 'liars' }, margin > 0 && !list && !promise && [`${margin} of ${group.members.length}`, html('span', { class: 'narrow-only' }, ' would have to lie')]),
     html('span', { class: 'state' }, statusChip(question), status !== 'open' && badge(question)));
 }
 

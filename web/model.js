@@ -72,7 +72,9 @@ const finding = object({
 
 const belief = object({
   list: maybe(finding),
-  question: questionId, title: text, subject: maybe(text), asker: maybe(text), mode: oneOf('pool', 'panel', 'number'),
+  question: questionId, title: text, subject: maybe(text), asker: maybe(text), mode: oneOf('pool', 'panel', 'number', 'median', 'independent'),
+  promise: maybe(object({ members: count, lead_quanta: number, leader: text, rival: text, totals: perMember({ total_quanta: number }) })),
+  textbook: maybe(object({ log_odds_quanta: logs })), capped: maybe(count),
   status, finality: oneOf('local', 'committed', 'provisional', 'final'), outcome: maybe(text),
   family: maybe(text), canary: maybe(text), topic: maybe(topicName), terms: maybe(terms), support: maybe(count), disputed: isTrue,
   calibrated: maybe(object({ label: text, probability: share, decided: isTrue, version: count })),
@@ -85,12 +87,20 @@ const belief = object({
   notes: listOf(object({ kind: text, observation: maybe(text), text }), NOTES_MAX), in_vain: count,
 });
 
+/** Whether each report counts at once, without waiting for others on its observation. @param {string} mode */
+export const hasTotals = (mode) => mode !== 'panel' && mode !== 'number';
+
+/** @param {ReturnType<typeof belief>} question */
+const isPromiseWhole = ({ mode, promise, textbook, hypotheses, terms: its }) => (['median', 'independent'].includes(mode)
+  ? its && promise?.members >= Math.max(1, promise?.totals.length) && promise.members <= MEMBERS_MAX && textbook?.log_odds_quanta.length === hypotheses.length : !promise);
+
 /** `top` indexes the leading hypothesis; `isOpen` means that it still takes evidence. @param {unknown} value */
 export function readQuestion(value) {
   const question = belief(value);
   const { hypotheses: { length }, log_odds_quanta: logOdds, standing } = question;
   if ((question.number ? length > 0 : length < 2) || question.posterior.length !== length || logOdds.length !== length) fail('posterior');
   if (question.number?.value && !question.number.ranges) fail('ranges');
+  if (!isPromiseWhole(question)) fail('promise');
   return { ...question, top: logOdds.indexOf(Math.max(...logOdds)), isOpen: standing ? !standing.closed : question.status === 'open' };
 }
 
@@ -209,7 +219,7 @@ export const readHistory = object({
 });
 
 export const readStatus = object({
-  member: count, name: text, chain: like(/^[0-9a-f]{64}$/), epoch: count, height: count, final_height: count,
+  member: count, name: text, chain: like(/^[0-9a-f]{64}$/), epoch: count, rules: count, height: count, final_height: count,
   peers: perMember({ heard_ms_ago: maybe(number), trouble: maybe(text) }),
   lanes: perMember({ seq: count, committed_seq: count, forked: isTrue, sealed: isTrue }), unreachable: perMember({}),
   room: object({ used: count, common: count, members: perMember({ held: count }) }),

@@ -1,5 +1,6 @@
-// Turning the pages of a table that the member pages by cursors.
+// Searching a table, and turning its pages by the member's cursors.
 import { button, html } from './dom.js';
+import { input } from './form.js';
 import { figure, plural } from './format.js';
 
 export const PAGE_ROWS = 25;
@@ -19,4 +20,18 @@ export function pager({ matched, offset, next }, rows, noun, cursors, change) {
   return [html('p', { class: 'hint', role: 'status' }, isPaged && rows > 0 && `${figure(offset + 1)}–${figure(offset + rows)} of `, plural(matched, noun)),
     isPaged && html('p', { class: 'actions' }, turn('First', cursors.length > 0 && []), turn('Previous', cursors.length > 0 && cursors.slice(0, -1)),
       turn('Next', next && [...cursors, next]))];
+}
+
+const TYPING_MS = 200;
+
+/** Reports its text once the typing pauses.
+ *  @type {(value: string, maxlength: number, placeholder: string, label: string, change: (change: {text: string}) => void) => HTMLElement} */
+export function searchField(value, maxlength, placeholder, label, change) {
+  let typing = 0;
+  const search = input('text', { type: 'search', value, maxlength, placeholder, 'aria-label': label });
+  search.oninput = () => {
+    clearTimeout(typing);
+    typing = setTimeout(() => search.isConnected && change({ text: search.value.trim() }), TYPING_MS);
+  };
+  return search;
 }

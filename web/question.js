@@ -3,10 +3,11 @@ import { answerOf, backToList, basisOf, calibratedLabel, hasLeader, statusChip, 
 import { certificateCard, forgeryWarning } from './certificate.js';
 import { card, facts, folded, hint, html, render, theirList, theirs } from './dom.js';
 import { figure, probability, timeOf } from './format.js';
-import { logVerdict } from './group.js';
+import { logVerdict, nameOf } from './group.js';
 import { historyCard } from './history.js';
 import { readHistory, readQuestion } from './model.js';
 import { readJson } from './net.js';
+import { cappedNote, doubtsOf, promiseNotes, promiseSentence, totalsChart } from './promise.js';
 import { Reports } from './reports.js';
 import { flipMargin, numberScale, posteriorBars } from './scales.js';
 import { tellCard } from './tell.js';
@@ -14,7 +15,10 @@ import { accuracyNote, supportOf, termsFacts, termsOrigin, topicLink } from './t
 
 /** @import { Point, Question } from './model.js' */
 
-const MODES = { pool: 'Each member has its own (pool)', panel: 'Members assess the same thing (panel)', number: 'Members measure the same thing' };
+const MODES = {
+  median: 'May overlap (median)', independent: 'Independent',
+  pool: 'Each member has its own (pool)', panel: 'Members assess the same thing (panel)', number: 'Members measure the same thing',
+};
 
 /** @param {Question} question */
 const questionHead = (question) => [
@@ -34,15 +38,19 @@ const roundWait = ({ round }) => round && html('p', { class: 'notice' }, `Waitin
   theirList(round.awaited.map(({ name }) => name)), round.until_us ? `, until ${timeOf(round.until_us / 1000)}.` : '.');
 
 /** @type {(question: Question, reports: Reports) => import('./dom.js').Child} */
-const oddsOf = (question, reports) => [
+const oddsOf = (question, reports) => (question.promise ? [posteriorBars(question), promiseNotes(question), whatIsMissing(question)] : [
   question.number ? numberScale(question, reports.readings(question)) : posteriorBars(question),
-  accuracyNote(question), !(question.list && question.disputed) && supportOf(question), flipMargin(question), html('p', { class: 'notice' }, calibratedLabel(question)),
-  roundWait(question), whatIsMissing(question)];
+  cappedNote(question), accuracyNote(question), !(question.list && question.disputed) && supportOf(question), flipMargin(question), html('p', { class: 'notice' }, calibratedLabel(question)),
+  roundWait(question), whatIsMissing(question)]);
+
+/** The member says "place 3" if that may have changed hands; no name has a blank. @param {Question} question */
+const totalsCard = (question) => question.promise?.totals.length > 0
+  && card('totals', 'The members’ totals', totalsChart(question, (total) => (total.name.includes(' ') ? `place ${total.member}` : nameOf(total))));
 
 /** @type {(question: Question, reports: Reports) => HTMLElement} */
 const answerCard = (question, reports) => card('belief', 'The group’s answer',
   html('p', { class: 'headline' }, html('span', {}, answerOf(question)),
-    !question.list && hasLeader(question) && html('small', {}, `${probability(question.posterior[question.top])} likely`)),
+    !question.list && hasLeader(question) && html('small', {}, `${probability(question.posterior[question.top])} likely${question.promise ? ', allowing for liars' : ''}`)),
   question.list ? [witnessesOf(question.list), folded('Odds', oddsOf(question, reports))] : oddsOf(question, reports),
   uncounted(question), basisOf(question));
 
@@ -92,8 +100,8 @@ export function questionView(id) {
       render(head, backToList(), shown ? questionHead(shown.question) : questionNotFound());
       if (!shown) return;
       const { question, points } = shown;
-      render(answer, answerCard(question, reports));
-      render(certificate, certificateCard(question));
+      render(answer, answerCard(question, reports), totalsCard(question));
+      render(certificate, certificateCard(question, (result) => [doubtsOf(result), question.promise && hint('Signed with it: ', promiseSentence(question))]));
       render(record, historyCard(question, points), reports.card(question));
       render(details, question.terms && card('terms', 'Terms', termsFacts(question.terms, question), termsOrigin(question)), detailsCard(question));
       tell.draw({ ...question, isOpen: question.isOpen && !(question.topic && question.mode !== 'pool') }, reports.all);

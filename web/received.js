@@ -1,14 +1,16 @@
 // Checks a certificate that somebody has received, and says what it proves. The file never leaves the browser.
-import { certifiedEntries, checkCard } from './certificate.js';
+import { checkCard } from './certificate.js';
+import { certifiedEntries, liarsClause, listCheck } from './certified.js';
 import { canBeCovered } from './covers.js';
 import { button, card, facts, hint, html, render, theirs } from './dom.js';
-import { ageOf, figure, sentence, timeOf } from './format.js';
+import { ageOf, figure, plural, sentence, timeOf } from './format.js';
 import { memory, want } from './group.js';
-import { listCheck, outcomeOf, readAndCheck, signedCheck, trust } from './trust.js';
-import { liarsClause, LIST_BYTES_MAX, TOO_LARGE } from './verify.js';
+import { cappedNote, doubtsOf, promiseNotes, promisingOf, totalsChart } from './promise.js';
+import { outcomeOf, readAndCheck, signedCheck, trust } from './trust.js';
+import { LIST_BYTES_MAX, TOO_LARGE } from './verify.js';
 
 /** @import { Child } from './dom.js' */
-/** @typedef {import('./trust.js').Check & {result?: any}} Finding */
+/** @typedef {import('./trust.js').Check} Finding */
 
 const DAY_US = 86400e6;
 
@@ -29,7 +31,7 @@ const absenceOf = (subject, { hasCovers }, entry) => ({
 /** @type {(belief: any, assurance: any) => Record<string, Child>} */
 const backingOf = (belief, assurance) => (assurance
   ? { 'Reported by': assurance.witnesses > 0 && `${assurance.witnesses} of ${assurance.members} members; ${liarsClause(assurance)}` }
-  : { Support: outcomeOf(belief) !== null && belief.support > 0n && `${belief.support}` });
+  : { Support: outcomeOf(belief) !== null && !belief.promise && belief.support > 0n && `${belief.support}` });
 
 /** @param {any} result @returns {Record<string, Child>} */
 function claimOf({ claim, belief, subject, topic, isCalibration, checkpoint, entry, assurance }) {
@@ -47,11 +49,27 @@ function claimOf({ claim, belief, subject, topic, isCalibration, checkpoint, ent
   };
 }
 
+/** A place may have changed hands since the belief was evaluated, and a reveal moves its height. @param {any} result @returns {Child} */
+function certifiedPromise({ belief, roster }) {
+  const question = promisingOf(belief);
+  const hasNames = roster.height === 0n || (belief.height > roster.height && belief.opening === null);
+  return [promiseNotes(question), totalsChart(question, ({ member }) => (hasNames && roster.places[member]?.name) || `place ${member}`)];
+}
+
+/** How far liars could move a belief that has no verdict. @param {any} belief */
+function swingOf({ status, topic, number, contributors, live, hypotheses, top }) {
+  if (status === 1n || topic || number || !contributors || !live.members) return null;
+  const [low, high] = [live.low, live.high].map((quanta) => (Number(quanta) / 1e9).toFixed(3));
+  return hint(plural(Number(live.members), 'liar'), live.low === -(2n ** 63n) || live.high === 2n ** 63n - 1n ? ' could swing it either way.'
+    : [' could put the lead of ', html('q', {}, theirs(hypotheses[top])), ` anywhere between ${low} and ${high} nats.`]);
+}
+
 /** A valid certificate may be about something else than its sender says, or long outdated. @param {Finding} finding */
 function claimCard({ result, list }) {
   const asOfUs = Number(result.asOfUs);
   return card('claim', 'What it says', facts({ ...claimOf(result), 'As of': `${timeOf(asOfUs / 1000)}, ${ageOf(asOfUs)}` }),
-    list && certifiedEntries(list),
+    list && certifiedEntries(list), doubtsOf(result),
+    result.belief && (result.belief.promise ? certifiedPromise(result) : [swingOf(result.belief), cappedNote(result.belief)]),
     1000 * Date.now() - asOfUs > DAY_US && html('p', { class: 'notice warn' }, 'This is more than a day old. The group may have changed its mind since.'),
     hint('Make sure that this is what you were told it is about.'));
 }

@@ -3,7 +3,7 @@ import { amount, hypothesisOf } from './belief.js';
 import { button, card, download, folded, hint, html, table, theirList, theirs } from './dom.js';
 import { odds, plural, sentence, timeOf } from './format.js';
 import { group, nameOf, want } from './group.js';
-import { readEvidence, readWritten } from './model.js';
+import { hasTotals, readEvidence, readWritten } from './model.js';
 import { post, readAll, readBytes } from './net.js';
 import { mayWrite } from './session.js';
 
@@ -51,7 +51,7 @@ function reportCaveats({ notes, isOpen, mode, topic, standing, items, contributo
   const last = lastWords(evidence);
   const observations = byObservation(evidence);
   // Heads can be counted only in a complete list, and an old verdict may have had another quorum.
-  const needsQuorum = mode !== 'pool' && !topic && !next && evidence.length >= items && (isOpen || contributors === 0);
+  const needsQuorum = !hasTotals(mode) && !topic && !next && evidence.length >= items && (isOpen || contributors === 0);
   const lifetimeS = (isOpen && mode === 'pool' && standing?.lifetime) || Infinity;
   const noteOn = ({ observation }) => notes.find((note) => note.observation === observation)?.kind;
   /** @type {Record<string, (report: Report) => boolean>} */
@@ -216,7 +216,7 @@ export class Reports {
   parts(question) {
     if (!this.#loaded) return hint(this.#problem || 'Loading…');
     const { evidence, counted } = this.#loaded;
-    const totals = counted?.length > 0 && folded('What counts now, by member', table(['Member', 'Total before the cap'], counted.map((total) =>
+    const totals = counted?.length > 0 && folded('What counts now, by member', table(['Member', question.promise ? 'Total' : 'Total before the cap'], counted.map((total) =>
       [theirs(nameOf(total)), [claimOf(question, total), total.told_us && html('span', { class: 'when' }, ` as of ${timeOf(total.told_us / 1000)}`)]])));
     if (totals && evidence.length < question.items) totals.toggleAttribute('open', true);
     return [hint(this.#problem), html('p', { class: 'notice bad', role: 'alert' }, this.#refusal && sentence(this.#refusal)),

@@ -2,7 +2,7 @@
 import { card, folded, hint, html, render, theirList, theirs } from './dom.js';
 import { choice, choices, field, form, input, onlyIf, select } from './form.js';
 import { group, nameOf, want } from './group.js';
-import { readWritten } from './model.js';
+import { hasTotals, readWritten } from './model.js';
 import { post } from './net.js';
 import { mayWrite, signInPrompt } from './session.js';
 
@@ -49,8 +49,8 @@ function tellForm(question) {
   const { number, mode } = question;
   return form('Add evidence', (values) => submitTell(question, values),
     !question.question && field('Subject', input('subject', { required: true, maxlength: 400 }), 'An address, domain, URL or hash, in any spelling.'),
-    field('Observation', input('observation', { required: true, maxlength: 128, list: mode !== 'pool' && 'observations' }),
-      mode === 'pool' ? 'A short name for what you saw, such as “scan of 1 March”.' : 'Use exactly the same name as the other members. It counts once enough of them report on it.'),
+    field('Observation', input('observation', { required: true, maxlength: 128, list: !hasTotals(mode) && 'observations' }),
+      hasTotals(mode) ? 'A short name for what you saw, such as “scan of 1 March”.' : 'Use exactly the same name as the other members. It counts once enough of them report on it.'),
     number ? field(['Value', number.unit && [' in ', theirs(number.unit)]], input('value', { type: 'number', step: 'any', required: true })) : hypothesisFields(question),
     folded('More options', field('Supporting notes', html('textarea', { name: 'content', rows: 3, dir: 'auto' }), 'Shared with all members.'),
       !number && choice({ type: 'checkbox', name: 'exact' }, 'Enter exact numbers')));

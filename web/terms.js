@@ -13,7 +13,7 @@ export function termsFacts(terms, { hypotheses, mode, lifetime, number }) {
   return facts({
     'Before any evidence': !number && hypotheses.map((name, i) => [i > 0 && ', ', theirs(name), ` ${probability(terms.prior[i] ?? 0)}`]),
     [number ? 'Tolerance' : 'Lead that decides']: size(terms.decide_at),
-    'Cap on one member': size(terms.cap),
+    'Cap on one member': terms.cap > 0 && size(terms.cap),
     'Assumed correlation': mode === 'pool' && `${terms.rho}`,
     Arithmetic: terms.compat && 'That of release 0.1, whose margin ignores silence',
     'Required support': terms.min_support > 0 && figure(terms.min_support),

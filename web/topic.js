@@ -1,6 +1,7 @@
 // One topic's page. The certificate takes seconds for a long list, and is read only on request.
 import { loadTopics, markingChip, proposalCard, topicTerms } from './adopted.js';
-import { certifiedEntries, checkCard } from './certificate.js';
+import { checkCard } from './certificate.js';
+import { certifiedEntries, checkList } from './certified.js';
 import { button, card, download, folded, hint, html, render } from './dom.js';
 import { choice, field, form, input, select } from './form.js';
 import { sentence } from './format.js';
@@ -13,7 +14,7 @@ import { Objections } from './objections.js';
 import { Pulse } from './pulse.js';
 import { seriesCards } from './series.js';
 import { tellCard } from './tell.js';
-import { checkList, trust } from './trust.js';
+import { trust } from './trust.js';
 
 /** @import { Child } from './dom.js' */
 /** @import { Topic } from './model.js' */

@@ -9,6 +9,7 @@ import { readBytes, readJson, stored, Failure } from './net.js';
  *  @property {string} says
  *  @property {{ok: boolean, says: string}[]} [steps]
  *  @property {Uint8Array<ArrayBuffer>} [bytes] the certificate file
+ *  @property {any} [result] of the verifier
  *  @property {CertifiedList} [list] */
 
 /** @typedef {object} CertifiedList
@@ -181,6 +182,9 @@ export function outcomeOf({ status, number, hypotheses, top }) {
   return number ? written(number.verdict, Number(number.decimals)) : hypotheses[Number(top)];
 }
 
+// Names are not signed.
+const promiseText = ({ promise, textbook }) => JSON.stringify([promise, textbook], (key, value) => (key === 'name' ? undefined : value));
+
 function contradictions(shown, certified) {
   const status = STATUSES[Number(certified.status)];
   return Object.entries({
@@ -190,6 +194,9 @@ function contradictions(shown, certified) {
     'verdict time': [shown.standing, standingOf(certified)].map((one) => JSON.stringify(one)),
     hypotheses: [shown.hypotheses.join('\n'), certified.hypotheses.join('\n')],
     status: [shown.status, status],
+    mode: [shown.mode, certified.modeName],
+    promise: [shown, certified].map(promiseText),
+    cap: [shown.capped >= certified.capped, true], // Before rules 8, only the member knows.
     outcome: [shown.outcome, outcomeOf(certified)],
     'flip margin': [shown.flip_margin, Number(certified.flipMargin)],
     'track record': [shown.terms?.track_record, certified.terms?.trackRecord].map((one) => `${one?.right} of ${one?.verdicts}`),
@@ -228,7 +235,7 @@ function judge(shown, result) {
   if (Number(belief.height) > shown.height) return { state: 'wait', says: 'The answer has just changed. Checking again…' };
   const wrong = contradictions(shown, belief);
   if (wrong.length > 0) return { state: 'bad', says: `What this member shows differs from what the group signed: ${wrong.join(', ')}.` };
-  return signedCheck(result, shown.isOpen ? 'the current standing' : 'this verdict');
+  return { ...signedCheck(result, shown.isOpen ? 'the current standing' : 'this verdict'), result };
 }
 
 /** @type {(read: () => Promise<Uint8Array<ArrayBuffer>>, conclude: (result: any) => Check) => Promise<Check>} */
@@ -253,21 +260,12 @@ export async function readAndCheck(read, conclude) {
 }
 
 /** @type {(path: string, demand: object, conclude: (result: any) => Check) => Promise<Check>} */
-const fetchAndCheck = (path, demand, conclude) => readAndCheck(() => readBytes(path), (result) => {
+export const fetchAndCheck = (path, demand, conclude) => readAndCheck(() => readBytes(path), (result) => {
   const shortfall = shortfallOf(result, demand);
   return shortfall ? { state: 'bad', says: `This certificate is ${shortfall}.` } : conclude(result);
 });
-
-/** @type {(result: any) => Check} */
-export function listCheck(result) {
-  const { topic: { name, hypotheses, marking }, checkpoint, asOfUs, entries, assurance } = result;
-  return { ...signedCheck(result, 'this list'), list: { topic: name, hypotheses, marking, height: Number(checkpoint.height), asOfUs: Number(asOfUs), entries, assurance } };
-}
 
 /** Fetches a question's certificate and compares it with what is shown. Throws if there is none yet.
  *  @param {import('./model.js').Question} shown */
 export const checkCertificate = (shown) =>
   fetchAndCheck(`/v1/certificates/${shown.question}`, { question: shown.question }, (result) => judge(shown, result));
-
-/** The same for a topic's complete list, which comes with the check if it holds. @param {string} topic */
-export const checkList = (topic) => fetchAndCheck(`/v1/topics/${encodeURIComponent(topic)}/certificate`, { claim: 'list', topic }, listCheck);

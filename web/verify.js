@@ -1104,14 +1104,6 @@ function assuranceOf({ topic, entries, entry, belief, roster }) {
   return { members: roster.heads, wanted: topic.wanted, witnesses, withstands: Math.max(Math.min(least, Number(quorumOf(roster.heads, roster.threshold))) - 1, 0) };
 }
 
-/** "2 liars can add nothing" or, if the group has to expect more liars than that, "3 liars could add anything".
- *  @param {{members: number, withstands: number}} assurance */
-export function liarsClause({ members, withstands }) {
-  const isSafe = withstands > 0 && withstands >= Math.floor((members - 1) / 3);
-  const liars = isSafe ? withstands : withstands + 1;
-  return `${liars} ${liars === 1 ? 'liar' : 'liars'} ${isSafe ? 'can add nothing' : 'could add anything'}`;
-}
-
 /** What a group of one, two or three withstands; null for a larger one. @param {number} members */
 export function smallGroup(members) {
   return [

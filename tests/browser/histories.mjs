@@ -12,7 +12,8 @@ globalThis.fetch = async (path) => {
   const handover = handovers[`${path}`.split('/').at(-1)];
   return new Response(handover ?? '{}', { status: handover ? 200 : 404 });
 };
-const { listCheck, loadTrust, pin, readAndCheck, trust, trustFile } = await import('../../web/trust.js');
+const { listCheck } = await import('../../web/certified.js');
+const { loadTrust, pin, readAndCheck, trust, trustFile } = await import('../../web/trust.js');
 const says = async (name) => (await readAndCheck(async () => new Uint8Array(read(name)), listCheck)).says;
 
 async function refusesOthers() {

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Starts a group and runs one of the browser tests against it; claims and epochs need no group.
 
-usage: tests/browser/run.py claims|epochs|verify|page|lists
+usage: tests/browser/run.py claims|epochs|verify|page|lists|promises
 
 environment: CREDIMUS (the binary), BROWSER (a folder in which the packages of tests/browser/package.json are installed,
 `make browser` does that; the screenshots go there as well). Skipped, exit code 77, where something is missing; says what.
@@ -13,6 +13,7 @@ import subprocess
 import sys
 
 import list_world
+import promise_world
 import world
 
 HERE = os.path.dirname(os.path.abspath(__file__))
@@ -83,7 +84,7 @@ def run(script, told, folder):
 
 
 def main():
-    if sys.argv[1:] not in (["claims"], ["epochs"], ["verify"], ["page"], ["lists"]):
+    if sys.argv[1:] not in (["claims"], ["epochs"], ["verify"], ["page"], ["lists"], ["promises"]):
         sys.exit(__doc__)
     need_node()
     if sys.argv[1] in ("claims", "epochs"):
@@ -94,6 +95,10 @@ def main():
         four, one, two = list_world.groups()
         with four, one, two:
             code = run("test_lists.mjs", dict(list_world.build(four, one, two), chromium=chromium), folder)
+        sys.exit(code)
+    if sys.argv[1] == "promises":
+        with world.Cluster(promise_world.MEMBERS) as cluster, world.Cluster(1) as alone:
+            code = run("test_promises.mjs", dict(promise_world.build(cluster, alone), chromium=chromium), folder)
         sys.exit(code)
     with world.Cluster(world.MEMBERS, rules=world.RULES) as cluster:
         told = world.build(cluster)

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import { nearestEntry } from '../../web/covers.js';
+import { promiseSentence, promisingOf, rankedTotals } from '../../web/promise.js';
 import { posteriorOf, readGenesis, readRoster, shortfallOf, verifyCertificate } from '../../web/verify.js';
 
 const claims = JSON.parse(readFileSync(process.env.CLAIMS));
@@ -37,3 +38,10 @@ for (const { about, file, witnesses } of claims.cases.filter((one) => one.witnes
 
 for (const { about, file, capped } of claims.cases.filter((one) => 'capped' in one))
   test(`${about}: the members that are capped`, async () => assert.equal((await resultOf(file)).belief.capped, capped));
+
+for (const { about, file, promise } of claims.cases.filter((one) => one.promise))
+  test(`${about}: its sentence, and the totals that are kept`, async () => {
+    const question = promisingOf((await resultOf(file)).belief);
+    const kept = rankedTotals(question).filter((one) => one.isKept && 'member' in one).map(({ member }) => member);
+    assert.deepEqual({ text: promiseSentence(question).replace(/,(?=\d)/g, ''), kept }, promise);
+  });

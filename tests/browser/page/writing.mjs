@@ -36,6 +36,7 @@ pageTest('question asked and evidence added then the group has both', async (pag
   await load(page, '#/ask');
   await signIn(page, tokenFor('write'));
   await page.locator('#field-title').fill('Is the pump leaking?');
+  await see(page, 'form .notice', /move to rules 8.*credimus member propose MEMBER_DIR rules 8/);
   await page.getByLabel('Each member has its own').check();
   await page.getByLabel('Possible answers').fill('leaking\n');
   await press(page, 'Ask the group');
