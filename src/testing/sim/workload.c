@@ -188,8 +188,9 @@ static enum status workload_tell_trimmed(struct sim *sim, uint32_t member, const
     item.tell.loglik[belief->question.bytes[0] % belief->hypotheses_count] += 4 * QUANTA_PER_NAT;
     enum status status = sim_submit(sim, member, &item);
     if (status != STATUS_DUPLICATE_OBSERVATION || prng_chance(&sim->workload, 1, 2)) return status;
-    return sim_submit(sim, member,
-                      &(struct item){.kind = ITEM_RETRACT, .retract = {item.tell.question, item.tell.observation}});
+    const struct item retraction = {
+        .kind = ITEM_RETRACT, .retract = {.question = item.tell.question, .observation = item.tell.observation}};
+    return sim_submit(sim, member, &retraction);
 }
 
 /* Takes every other turn, if the member's rules allow. Older rules draw nothing, so their seeds keep their runs. */
