@@ -264,7 +264,7 @@ def a_host_goes_on_with_its_member(work: Path) -> None:
     host.setup("host", solo.found(), "--name", "host")
     (host.root / "var/lib/credimus-follow/nftables/state").mkdir(parents=True)
     (host.root / "state").symlink_to("var/lib/credimus-follow/nftables/state")
-    (host.root / "var/spool/credimus").mkdir(parents=True)
+    (host.root / "var/spool/credimus").mkdir(0o700, parents=True)
     (host.root / "spool").symlink_to("var/spool/credimus")
     ban(host, "198.51.100.1")
     Cluster.wait_until(lambda: "listed" in run("lookup", solo.directory, "198.51.100.1").split(), "a block")

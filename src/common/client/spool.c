@@ -55,7 +55,8 @@ enum status spool_prepare(const char *directory, struct config_detail *ret_detai
         return STATUS_IO;
     }
     if (S_ISDIR(about.st_mode) && about.st_uid == geteuid() && (about.st_mode & 022) == 0) return STATUS_OK;
-    config_detail_set(ret_detail, "the spool %s must be a directory that only this user can write", directory);
+    config_detail_set(ret_detail, "the spool %s must be a directory that only this user can write (chmod go-w)",
+                      directory);
     return STATUS_NOT_ALLOWED;
 }
 

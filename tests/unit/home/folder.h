@@ -26,7 +26,8 @@ static inline const char *folder_file(struct folder *folder, const char *name) {
 }
 
 static inline void folder_put(struct folder *folder, const char *name, const char *text, mode_t mode) {
-    FILE *file = fopen(folder_file(folder, name), "w");
+    (void)chmod(folder_file(folder, name), 0600); /* only root can write over a read-only file */
+    FILE *file = fopen(folder->file, "w");
     if (file == NULL || fputs(text, file) < 0 || fclose(file) != 0 || chmod(folder->file, mode) != 0) abort();
 }
 
