@@ -142,7 +142,10 @@ void watch_on_seal(void *user, const struct question_seal *seal) {
         .top = top_of(seal->location, hypotheses),
         .reports = seal->reports,
         .report = watch->reports,
+        .opened_us = seal->opened_us,
     };
+    for (uint32_t m = 0; m < watch->members; m++)
+        sealed.latest_us = num_max_u64(sealed.latest_us, watch->moved_us[m]);
     locate_without(watch, seal, weight);
     fill_reports(watch, seal, voices);
     fill_missed(watch, seal, &sealed);

@@ -42,6 +42,8 @@ struct sealed_panel {
     const struct sealed_report *report; /* ascending by member */
     /* Bitmap of members that did not report, although their lane advanced while the observation was open. */
     uint64_t missed[MEMBERS_MAX / 64];
+    uint64_t opened_us; /* block time of the first report */
+    uint64_t latest_us; /* and of the newest batch of any lane */
 };
 
 #endif

@@ -23,8 +23,9 @@ _Static_assert(STANDING_ONE - SUSPICION_MAX >= STANDING_ONE / 5, "a fifth of the
 
 /* The detectors of one family of questions. */
 struct family_detectors {
-    bool open;  /* has had a panel */
-    bool dirty; /* has had one in this block */
+    bool open;           /* has had a panel */
+    bool dirty;          /* has had one in this block */
+    uint64_t counted_us; /* latest_us of the last panel that the detectors of uploads took; 0 under older rules */
     struct drift drift;
     struct sign sign;
     struct collusion collusion;
@@ -54,6 +55,7 @@ struct standing {
     bool enhanced;
     bool has_few_penalties; /* RULES_FEW_PENALTIES */
     bool has_straying;      /* RULES_STRAYING */
+    bool has_uploads;       /* RULES_BATCH_TIMING */
     uint32_t alarms;        /* fresh bits */
     uint32_t weights[MEMBERS_MAX];
     struct member member[MEMBERS_MAX];
@@ -191,11 +193,20 @@ static void standing_check_panel(const struct standing *standing, const struct s
     }
 }
 
+/* When a report comes, and whether in time, is a fact about its upload. An upload with 200 reports is one coincidence or one
+ * miss, so these detectors take only panels that share no batch: each opens after all batches of the one before. */
+static bool standing_watches_uploads(uint32_t detector) {
+    return detector == DETECTOR_TIMING || detector == DETECTOR_OMISSION;
+}
+
 void standing_on_panel(struct standing *standing, const struct sealed_panel *sealed) {
     standing_check_panel(standing, sealed);
     struct family_detectors *family = family_open(standing, sealed->family);
     family->dirty = true;
-    for (uint32_t d = 0; d < DETECTORS; d++) detectors[d].on_panel(family, sealed);
+    bool overlaps = standing->has_uploads && sealed->opened_us <= family->counted_us;
+    if (standing->has_uploads && !overlaps) family->counted_us = sealed->latest_us;
+    for (uint32_t d = 0; d < DETECTORS; d++)
+        if (!overlaps || !standing_watches_uploads(d)) detectors[d].on_panel(family, sealed);
 }
 
 static struct member *member_at(struct standing *standing, uint32_t member) {
@@ -264,20 +275,22 @@ static void standing_resize_detectors(struct standing *standing, uint32_t heads)
             detectors[d].resize(&standing->family[f], heads);
 }
 
+static void standing_clear_detector(struct standing *standing, uint32_t d, uint32_t member) {
+    struct member *its = &standing->member[member];
+    standing->alarms -= (uint32_t)__builtin_popcount(its->fresh[d]);
+    its->raised[d] = its->fresh[d] = 0;
+    for (uint32_t f = 0; f < STANDING_FAMILIES_MAX; f++) {
+        if (!standing->family[f].open) continue;
+        detectors[d].forget(&standing->family[f], member);
+        standing->family[f].ratios[d][member] = 0;
+    }
+}
+
 static void forget_detections(struct standing *standing, uint32_t member) {
     struct member *its = &standing->member[member];
-    for (uint32_t d = 0; d < DETECTORS; d++) {
-        standing->alarms -= (uint32_t)__builtin_popcount(its->fresh[d]);
-        its->raised[d] = its->fresh[d] = 0;
-    }
+    for (uint32_t d = 0; d < DETECTORS; d++) standing_clear_detector(standing, d, member);
     its->ratio = its->suspicion = its->straying_ratio = 0;
     straying_expire(&standing->straying[member], UINT64_MAX);
-    for (uint32_t f = 0; f < STANDING_FAMILIES_MAX; f++) {
-        for (uint32_t d = 0; d < DETECTORS && standing->family[f].open; d++) {
-            detectors[d].forget(&standing->family[f], member);
-            standing->family[f].ratios[d][member] = 0;
-        }
-    }
 }
 
 void standing_vacate(struct standing *standing, uint32_t member) {
@@ -410,7 +423,26 @@ static void standing_weigh(struct standing *standing) {
     }
 }
 
+static void renew_ratio(struct standing *standing, uint32_t member) {
+    uint32_t ratios[DETECTORS];
+    uint32_t families[DETECTORS];
+    ratios_of(standing, member, ratios, families);
+    enum detector reason = reason_of(ratios);
+    standing->member[member].ratio = reason == DETECTORS ? 0 : ratios[reason];
+}
+
+/* What older rules made of uploads would now take hundreds of further ones to fade. */
+static void standing_forget_uploads(struct standing *standing) {
+    for (uint32_t i = 0; i < standing->members; i++) {
+        for (uint32_t d = 0; d < DETECTORS; d++)
+            if (standing_watches_uploads(d)) standing_clear_detector(standing, d, i);
+        renew_ratio(standing, i);
+    }
+}
+
 void standing_begin_epoch(struct standing *standing, uint32_t rules) {
+    if (!standing->has_uploads && rules >= RULES_BATCH_TIMING) standing_forget_uploads(standing);
+    standing->has_uploads = rules >= RULES_BATCH_TIMING;
     standing->has_few_penalties = rules >= RULES_FEW_PENALTIES;
     standing->has_straying = rules >= RULES_STRAYING;
     /* A small group chose its newcomers unanimously, and its lists need their whole weight. */
@@ -431,14 +463,6 @@ static void forget_alarms(struct standing *standing) {
 static uint32_t probation_left(const struct member *its, uint64_t height) {
     uint64_t left = its->probation_end > height ? its->probation_end - height : 0;
     return (uint32_t)num_min_u64(left, STANDING_PROBATION_BLOCKS);
-}
-
-static void renew_ratio(struct standing *standing, uint32_t member) {
-    uint32_t ratios[DETECTORS];
-    uint32_t families[DETECTORS];
-    ratios_of(standing, member, ratios, families);
-    enum detector reason = reason_of(ratios);
-    standing->member[member].ratio = reason == DETECTORS ? 0 : ratios[reason];
 }
 
 /* Whether its ratio has changed. */
@@ -535,12 +559,12 @@ bool standing_take_alarm(struct standing *standing, struct standing_alarm *ret_a
 
 /* Snapshots. */
 
-OUTLET_COVERS(struct family_detectors, 8 + sizeof(struct drift) + sizeof(struct sign) + sizeof(struct collusion) +
+OUTLET_COVERS(struct family_detectors, 16 + sizeof(struct drift) + sizeof(struct sign) + sizeof(struct collusion) +
                                            sizeof(struct timing) + sizeof(struct copying_detector) +
                                            sizeof(struct omission) + DETECTORS * MEMBERS_MAX * sizeof(uint32_t));
 OUTLET_COVERS(struct member, sizeof(struct reputation) + 40 + 2 * DETECTORS * sizeof(uint32_t));
 OUTLET_COVERS(struct standing,
-              16 + MEMBERS_MAX * (sizeof(uint32_t) + sizeof(struct member) + sizeof(struct straying)) +
+              24 + MEMBERS_MAX * (sizeof(uint32_t) + sizeof(struct member) + sizeof(struct straying)) +
                   STANDING_FAMILIES_MAX * (sizeof(uint8_t *) + sizeof(struct family_detectors)));
 
 static uint16_t open_families(const struct standing *standing) {
@@ -564,6 +588,7 @@ void standing_save(const struct standing *standing, struct outlet *outlet) {
         if (!standing->family[f].open) continue;
         CHECK(!standing->family[f].dirty);
         for (uint32_t d = 0; d < DETECTORS; d++) detectors[d].save(&standing->family[f], outlet);
+        if (standing->has_uploads) outlet_put_u64(outlet, standing->family[f].counted_us);
     }
     for (uint32_t i = 0; i < standing->members && standing->has_straying; i++) {
         straying_save(&standing->straying[i], outlet);
@@ -621,6 +646,7 @@ static enum status load_families(struct standing *standing, struct reader *reade
         if ((open >> f & 1) != 0) {
             struct family_detectors *family = family_open(standing, f);
             for (uint32_t d = 0; d < DETECTORS; d++) TRY(detectors[d].load(family, reader));
+            if (standing->has_uploads) TRY(reader_u64(reader, &family->counted_us));
         }
         TRY(restore_ratios(standing, f));
     }

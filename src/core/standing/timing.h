@@ -7,7 +7,9 @@
  *
  * Honest members may share a feed or office hours, so a correlation of 1/8 + 2/(n - 1) is allowed. It misses liars
  * that keep a fixed rank or add independent jitter, but they then gain nothing from timing. Times are self-reported;
- * a false one only hides the reporter's timing. */
+ * a false one only hides the reporter's timing.
+ *
+ * Panels must be independent draws, so standing.c passes only one of those that were uploaded together. */
 #ifndef STANDING_TIMING_H
 #define STANDING_TIMING_H
 

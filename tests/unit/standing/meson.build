@@ -1,4 +1,5 @@
-foreach name : ['challenge', 'collusion', 'copying', 'drift', 'omission', 'pairs', 'penalties', 'reputation', 'save', 'sign', 'standing', 'timing']
+foreach name : ['challenge', 'collusion', 'copying', 'drift', 'omission', 'pairs', 'penalties', 'reputation', 'save', 'sign', 'standing', 'timing',
+  'uploads']
   if fs.exists('test_' + name + '.c')
     test('standing/' + name,
       executable('test_standing_' + name, 'test_' + name + '.c',
