@@ -47,6 +47,20 @@ def challenge(cluster):
     assert all(answers_of(m, "missing") == 0 == answers_of(m, "wrong") for m in cluster.members)
     for member in members_of(cluster):
         assert member["reputation"] == member["weight"] == 1 and member["suspicion"] == 0 and member["proof"] is None, member
+        assert member["challenges"] == {"right": 1, "wrong": 0, "missing": 0}, member
+        assert member["canaries"] == {"answered": 0, "score": None}, member
+
+
+def clocks(cluster: Cluster) -> None:
+    """A clock is what the signed batches of its lane say."""
+    cluster.settle()
+    first = cluster.members[0]
+    members, lanes = members_of(cluster), first.get("/v1/lanes?limit=64")["lanes"]
+    shown = [line.split() for line in cluster.run("members", first.directory).splitlines()]
+    for member, lane in zip(members, lanes, strict=True):
+        seen = [dep for batch in lane["batches"] for dep in [batch, *batch["deps"]]]
+        clock = [max(one["seq"] for one in seen if one["member"] == other) for other in range(len(members))]
+        assert member["clock"] == clock and [member["name"], "1", "0", "0", *map(str, clock)] in shown, (member, shown)
 
 
 def ask_pictures(cluster):
@@ -169,11 +183,21 @@ def reputations(cluster):
     cluster.settle()
     # Whom a member reaches and how much of a lane it holds is its own view; all else is the state.
     view = {"reachable": None, "seq": None, "committed_seq": None}
-    tables = [[{**member, **view} for member in members_of(cluster, asked)] for asked in range(4)]
-    assert all(table == tables[0] for table in tables), tables
+    tables = []
+
+    def agree() -> bool:
+        """Answers to the newest challenge may still be on their way."""
+        tables[:] = [[{**member, **view} for member in members_of(cluster, asked)] for asked in range(4)]
+        return all(table == tables[0] for table in tables)
+
+    cluster.wait_until(agree, "all members show the same table")
     reputation = [member["reputation"] for member in tables[0]]
     assert reputation[0] == 1 and min(reputation[:LIAR]) > 0.98, reputation
     assert reputation[LIAR] < 0.95 and tables[0][LIAR]["weight"] < 0.95, reputation
+    shown = cluster.run("members", cluster.members[0].directory)
+    rows = shown.splitlines()[1:]
+    assert "scored 22.4 % on 2 canaries" in rows[LIAR] and "canar" not in rows[0], shown
+    assert "Lists ignore fractions of weight" in shown, shown
     return reputation
 
 
@@ -192,6 +216,7 @@ def look_into_the_ledger(cluster, family):
 def main():
     with Cluster(4) as cluster:
         challenge(cluster)
+        clocks(cluster)
         questions = ask_pictures(cluster)
         tell_all(cluster, questions)
         reveal(cluster, questions)

@@ -2,6 +2,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/num.h"
+#include "base/rules.h"
 #include "cmd/client/client.h"
 #include "cmd/client/rules.h"
 #include "cmd/command.h"
@@ -9,10 +11,12 @@
 #include "cmd/rounds/round_view.h"
 #include "cmd/terminal/screen.h"
 
-enum { NAME_COLUMNS = 20, REVEALED_BYTES = 48 };
+enum { NAME_COLUMNS = 20, REVEALED_BYTES = 48, CLOCK_ENTRIES_SHOWN = 16 };
 
 /* Below a fifth of its threshold a detector adds no suspicion (docs/trust/belief.md, "Weight"). */
 #define RATIO_SHOWN 0.2
+/* From here on, a reputation is printed as 1.000. */
+#define REPUTATION_FULL 0.9995
 
 static double members_number_of(const json_t *object, const char *name) {
     return json_number_value(json_object_get(object, name));
@@ -43,6 +47,27 @@ static void members_print_straying(const json_t *straying, bool *is_first) {
     }
 }
 
+/* The counts may begin after the loss: older rules keep none. */
+static void members_print_reputation(const json_t *member, bool *is_first) {
+    const json_t *canaries = json_object_get(member, "canaries");
+    long long answered = reply_whole(canaries, "answered");
+    long long missed = reply_whole(json_object_get(member, "challenges"), "missing");
+    bool has_lost = answered > 0 && members_number_of(canaries, "score") < 1;
+    if (members_number_of(member, "reputation") >= REPUTATION_FULL) return;
+    if (has_lost) {
+        begin_remark(is_first);
+        (void)printf("scored %.1f %% on %lld canar%s", 100 * members_number_of(canaries, "score"), answered,
+                     answered == 1 ? "y" : "ies");
+    }
+    if (missed > 0) {
+        begin_remark(is_first);
+        (void)printf("missed %lld challenge%s", missed, missed == 1 ? "" : "s");
+    }
+    if (has_lost || missed > 0 || reply_text(member, "proof", NULL) != NULL) return;
+    begin_remark(is_first);
+    (void)printf("lost reputation by canaries or missed challenges");
+}
+
 static void members_print_remarks(json_t *member) {
     char text[64];
     bool is_first = true;
@@ -56,6 +81,7 @@ static void members_print_remarks(json_t *member) {
         (void)printf("ALARM");
     }
     members_print_detectors(member, &is_first);
+    members_print_reputation(member, &is_first);
     members_print_straying(json_object_get(member, "straying"), &is_first);
     if (strcmp(reply_text(member, "level", "connected"), "connected") != 0) {
         begin_remark(&is_first);
@@ -80,6 +106,43 @@ static void members_print_row(json_t *member) {
     (void)putchar('\n');
 }
 
+static void members_print_challenges(const char *name, const json_t *owner) {
+    static const char *const outcomes[] = {"right", "wrong", "missing"};
+    const json_t *challenges = json_object_get(owner, "challenges");
+    screen_print_cell(stdout, screen_name(name), NAME_COLUMNS);
+    for (size_t i = 0; i < sizeof outcomes / sizeof outcomes[0]; i++)
+        if (json_is_object(challenges))
+            (void)printf("  %6lld", reply_whole(challenges, outcomes[i]));
+        else
+            (void)printf("  %6s", "-");
+}
+
+/* A clock is by place, and vacant ones are left out. */
+static void members_print_clock(const json_t *members, const json_t *clock) {
+    for (size_t i = 0; i < num_min_size(json_array_size(members), CLOCK_ENTRIES_SHOWN); i++) {
+        const json_t *seq = json_array_get(clock, (size_t)reply_whole(json_array_get(members, i), "member"));
+        (void)printf("%s%lld", i == 0 ? "  " : " ", (long long)json_integer_value(seq));
+    }
+    (void)puts(json_array_size(members) > CLOCK_ENTRIES_SHOWN ? " ... (--json has all)" : "");
+}
+
+/* A member on an earlier release has neither counts nor clocks. */
+static void members_print_conduct(const json_t *answer, const json_t *members) {
+    if (json_object_get(answer, "challenges") == NULL) return;
+    (void)printf("\n%-*s  %6s  %6s  %6s  %s\n", NAME_COLUMNS, "CHALLENGES", "RIGHT", "WRONG", "MISSED",
+                 "SIGNED CLOCK");
+    for (size_t i = 0; i < json_array_size(members); i++) {
+        const json_t *member = json_array_get(members, i);
+        members_print_challenges(reply_text(member, "name", "?"), member);
+        members_print_clock(members, json_object_get(member, "clock"));
+    }
+    members_print_challenges("(all, ever)", answer);
+    (void)printf(
+        "\n\nA clock is a vector clock: the newest batch of each member, in this order, that its owner has signed as seen.\n");
+    if (reply_whole(answer, "rules") < RULES_MEMBER_ANSWERS)
+        (void)printf("Each member's answers are counted from rules %d on.\n", RULES_MEMBER_ANSWERS);
+}
+
 static void members_print_table(const json_t *answer) {
     const json_t *members = json_object_get(answer, "members");
     (void)printf("%-*s  %6s  %10s  %9s  %14s  %s\n", NAME_COLUMNS, "MEMBER", "WEIGHT", "REPUTATION", "SUSPICION",
@@ -87,7 +150,11 @@ static void members_print_table(const json_t *answer) {
     for (size_t i = 0; i < json_array_size(members); i++) members_print_row(json_array_get(members, i));
     (void)printf("\nAt height %lld. REVEALED counts the member's own questions that have a verdict.\n",
                  reply_whole(answer, "height"));
+    if (reply_whole(answer, "rules") >= RULES_WITNESSES)
+        (void)printf(
+            "Lists ignore fractions of weight: there a member counts in full, unless there is a proof against it.\n");
     rules_print(answer, members);
+    members_print_conduct(answer, members);
     influence_view_print(members);
 }
 
@@ -115,6 +182,7 @@ const struct command command_members = {
     .help = "Show each member's weight, reputation, suspicion and proofs of misbehaviour",
     .more = "Weight is reputation times one minus suspicion, and 0 after a proof. Reputation comes from honesty\n"
             "challenges and revealed canaries; suspicion from detectors that every member computes from the log.\n"
+            "A second table has each member's answers to challenges, and its signed vector clock.\n"
             "A further table for each list shows what each member holds back, cuts out, covers and takes up.",
     .arguments_min = 1,
     .arguments_max = 1,

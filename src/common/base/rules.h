@@ -61,6 +61,8 @@ enum {
     RULES_TRIMMED = 8,      /* questions can be decided by their members' trimmed totals, with a bounded error */
     RULES_CAPPED = 8,       /* a pool's record says how many members' evidence its cap has cut off */
     RULES_BATCH_TIMING = 8, /* reports that are uploaded together are not taken for so many coincidences */
+
+    RULES_MEMBER_ANSWERS = 8, /* the state counts each member's answers to challenges and canaries */
 };
 
 /* The release with only the first rules, as the field `compat` and this variable of the environment name it. */

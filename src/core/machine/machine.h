@@ -157,6 +157,8 @@ void machine_checkpoint(const struct machine *machine, struct checkpoint *ret_ch
 uint32_t machine_weight(const struct machine *machine, uint32_t member);
 /* Reputation, suspicion with its reasons, proofs, probation. */
 void machine_standing(const struct machine *machine, uint32_t member, struct standing_member *ret_standing);
+/* The newest batch of `other` that the executed batches of `member` refer to: an entry of its vector clock. */
+uint64_t machine_seen(const struct machine *machine, uint32_t member, uint32_t other);
 /* The answer item [5, height, digest] that `member` owes for the running challenge, or STATUS_NOT_FOUND. */
 enum status machine_challenge(const struct machine *machine, uint32_t member, uint64_t *ret_height,
                               struct hash *ret_digest) MUST_USE;

@@ -55,6 +55,12 @@ void machine_standing(const struct machine *machine, uint32_t member, struct sta
     if (member < machine_places(machine)) standing_member(machine->standing, member, ret_standing);
 }
 
+uint64_t machine_seen(const struct machine *machine, uint32_t member, uint32_t other) {
+    const struct watch *watch = &machine->watch;
+    CHECK(member < watch->members && other < watch->members);
+    return watch->seen[(size_t)member * watch->members + other];
+}
+
 enum status machine_challenge(const struct machine *machine, uint32_t member, uint64_t *ret_height,
                               struct hash *ret_digest) {
     if (!roster_has(&machine->membership.roster, member)) return STATUS_UNKNOWN_MEMBER;

@@ -37,6 +37,7 @@ struct family_detectors {
 
 struct member {
     struct reputation reputation;
+    struct standing_answers answers;
     bool is_absent;         /* nobody is at this place */
     uint64_t probation_end; /* height of the first block of full weight */
     uint32_t probation_left;
@@ -56,6 +57,7 @@ struct standing {
     bool has_few_penalties; /* RULES_FEW_PENALTIES */
     bool has_straying;      /* RULES_STRAYING */
     bool has_uploads;       /* RULES_BATCH_TIMING */
+    bool has_answers;       /* RULES_MEMBER_ANSWERS */
     uint32_t alarms;        /* fresh bits */
     uint32_t weights[MEMBERS_MAX];
     struct member member[MEMBERS_MAX];
@@ -237,11 +239,16 @@ void standing_on_challenge(struct standing *standing, uint32_t member, enum chal
     CHECK((unsigned)outcome < sizeof counts / sizeof counts[0]);
     struct member *its = member_at(standing, member);
     reputation_add(&its->reputation, (uint64_t)counts[outcome].good << 16, (uint64_t)counts[outcome].bad << 16);
+    if (standing->has_answers) its->answers.challenges[outcome]++;
     if (outcome == CHALLENGE_WRONG) standing_on_proof(standing, member, STANDING_PROOF_ANSWER);
 }
 
 void standing_on_canary(struct standing *standing, uint32_t member, int32_t gain) {
-    reputation_add_canary(&member_at(standing, member)->reputation, gain);
+    struct member *its = member_at(standing, member);
+    reputation_add_canary(&its->reputation, gain);
+    if (!standing->has_answers) return;
+    its->answers.canaries++;
+    its->answers.canary_loss += (uint64_t)(STANDING_ONE - gain);
 }
 
 void standing_on_proof(struct standing *standing, uint32_t member, enum standing_proof proof) {
@@ -443,6 +450,7 @@ static void standing_forget_uploads(struct standing *standing) {
 void standing_begin_epoch(struct standing *standing, uint32_t rules) {
     if (!standing->has_uploads && rules >= RULES_BATCH_TIMING) standing_forget_uploads(standing);
     standing->has_uploads = rules >= RULES_BATCH_TIMING;
+    standing->has_answers = rules >= RULES_MEMBER_ANSWERS;
     standing->has_few_penalties = rules >= RULES_FEW_PENALTIES;
     standing->has_straying = rules >= RULES_STRAYING;
     /* A small group chose its newcomers unanimously, and its lists need their whole weight. */
@@ -512,6 +520,8 @@ void standing_member(const struct standing *standing, uint32_t member, struct st
         .proven = its->proof != STANDING_PROOF_NONE,
         .proof = its->proof,
         .probation_left = its->probation_left,
+        .has_answers = standing->has_answers,
+        .answers = its->answers,
     };
     uint32_t families[DETECTORS];
     ratios_of(standing, member, found.ratios, families);
@@ -562,7 +572,8 @@ bool standing_take_alarm(struct standing *standing, struct standing_alarm *ret_a
 OUTLET_COVERS(struct family_detectors, 16 + sizeof(struct drift) + sizeof(struct sign) + sizeof(struct collusion) +
                                            sizeof(struct timing) + sizeof(struct copying_detector) +
                                            sizeof(struct omission) + DETECTORS * MEMBERS_MAX * sizeof(uint32_t));
-OUTLET_COVERS(struct member, sizeof(struct reputation) + 40 + 2 * DETECTORS * sizeof(uint32_t));
+OUTLET_COVERS(struct member,
+              sizeof(struct reputation) + sizeof(struct standing_answers) + 40 + 2 * DETECTORS * sizeof(uint32_t));
 OUTLET_COVERS(struct standing,
               24 + MEMBERS_MAX * (sizeof(uint32_t) + sizeof(struct member) + sizeof(struct straying)) +
                   STANDING_FAMILIES_MAX * (sizeof(uint8_t *) + sizeof(struct family_detectors)));
@@ -594,6 +605,19 @@ void standing_save(const struct standing *standing, struct outlet *outlet) {
         straying_save(&standing->straying[i], outlet);
         outlet_put_flag(outlet, standing->member[i].raised[DETECTOR_DRIFT] >> STRAYING_FAMILY != 0);
     }
+    for (uint32_t i = 0; i < standing->members && standing->has_answers; i++) {
+        const struct standing_answers *answers = &standing->member[i].answers;
+        outlet_put_u64s(outlet, answers->challenges, CHALLENGE_MISSING + 1);
+        outlet_put_u64(outlet, answers->canaries);
+        outlet_put_u64(outlet, answers->canary_loss);
+    }
+}
+
+static enum status standing_load_answers(struct standing_answers *answers, struct reader *reader) {
+    const uint64_t most = UINT64_C(1) << 46; /* beyond any group's life, and the loss still fits */
+    TRY(reader_u64s(reader, most, answers->challenges, CHALLENGE_MISSING + 1));
+    TRY(reader_u64_to(reader, most, &answers->canaries));
+    return reader_u64_to(reader, answers->canaries * 2 * STANDING_ONE, &answers->canary_loss);
 }
 
 static enum status load_member(struct member *its, struct reader *reader) {
@@ -672,6 +696,8 @@ enum status standing_load(struct standing *standing, struct reader *reader, uint
         renew_ratio(standing, i);
         if (its->is_absent && its->ratio > 0) return STATUS_BAD_VALUE; /* vacant places have no state */
     }
+    for (uint32_t i = 0; i < standing->members && standing->has_answers; i++)
+        TRY(standing_load_answers(&standing->member[i].answers, reader));
     standing_weigh(standing);
     return STATUS_OK;
 }

@@ -118,6 +118,13 @@ uint32_t standing_weight(const struct standing *standing, uint32_t member);
 /* All weights, by member. The array lives as long as `standing`; standing_end_block updates it. */
 const uint32_t *standing_weights(const struct standing *standing);
 
+/* What a member's reputation comes from, since it has joined. It is counted from rules 8 on, and only shown. */
+struct standing_answers {
+    uint64_t challenges[CHALLENGE_MISSING + 1]; /* by outcome */
+    uint64_t canaries;
+    uint64_t canary_loss; /* the sum of 1 - gain over them, 16 fractional bits */
+};
+
 /* As of the last standing_end_block, except for the proof, which shows at once. All fractions have 16 bits. */
 struct standing_member {
     uint32_t weight;
@@ -132,6 +139,8 @@ struct standing_member {
     bool proven;
     enum standing_proof proof;
     uint32_t probation_left; /* blocks */
+    bool has_answers;        /* false under older rules */
+    struct standing_answers answers;
 };
 void standing_member(const struct standing *standing, uint32_t member, struct standing_member *ret_member);
 

@@ -32,6 +32,39 @@ static void put_detectors(struct text *text, const struct standing_member *stand
     text_put_text(text, "}");
 }
 
+static void members_put_challenges(struct text *text, uint64_t right, uint64_t wrong, uint64_t missing) {
+    text_format(text, ", \"challenges\": {\"right\": %" PRIu64 ", \"wrong\": %" PRIu64 ", \"missing\": %" PRIu64 "}",
+                right, wrong, missing);
+}
+
+/* The score is what the canaries count for in reputation, (1 + gain) / 2, on average. */
+static void members_put_answers(struct text *text, const struct standing_member *standing) {
+    const struct standing_answers *answers = &standing->answers;
+    if (!standing->has_answers) {
+        text_put_text(text, ", \"challenges\": null, \"canaries\": null");
+        return;
+    }
+    members_put_challenges(text, answers->challenges[CHALLENGE_RIGHT], answers->challenges[CHALLENGE_WRONG],
+                           answers->challenges[CHALLENGE_MISSING]);
+    text_format(text, ", \"canaries\": {\"answered\": %" PRIu64, answers->canaries);
+    if (answers->canaries > 0)
+        put_field(text, "score", (uint32_t)(STANDING_ONE - answers->canary_loss / (2 * answers->canaries)));
+    else
+        render_word(text, "score", NULL);
+    text_put_text(text, "}");
+}
+
+static void members_put_clock(struct text *text, struct replica *replica, uint32_t member) {
+    struct replica_lane lane;
+    replica_lane(replica, member, &lane);
+    text_put_text(text, ", \"clock\": [");
+    for (uint32_t other = 0; other < replica_roster(replica)->members; other++) {
+        uint64_t seq = other == member ? lane.committed_seq : machine_seen(replica_machine(replica), member, other);
+        text_format(text, "%s%" PRIu64, other > 0 ? ", " : "", text_readable(seq));
+    }
+    text_put_text(text, "]");
+}
+
 /* This member's view of the others. */
 static void put_reach(struct text *text, struct replica *replica, const struct member_set *unreachable,
                       uint32_t member) {
@@ -73,6 +106,8 @@ static void members_put_member(struct text *text, struct replica *replica, const
     text_format(text, ", \"probation_blocks\": %" PRIu32 ", \"level\": \"%s\"", standing.probation_left,
                 level_name(machine_member(machine, member).level));
     put_reach(text, replica, unreachable, member);
+    members_put_answers(text, &standing);
+    members_put_clock(text, replica, member);
     influence_put(text, machine, member);
     text_format(text, ", \"questions\": {\"closed\": %" PRIu64 ", \"opened\": %" PRIu64 "}}", asked.closed,
                 asked.opened);
@@ -92,11 +127,14 @@ static void put_roster(struct text *text, const struct roster *roster) {
 void render_members(struct text *text, struct replica *replica, uint64_t from, uint64_t limit) {
     const struct roster *roster = replica_roster(replica);
     struct replica_reach reach;
+    struct machine_counts counts;
     uint64_t m = from;
     uint64_t put = 0;
     replica_reach(replica, &reach);
     text_format(text, "{\"height\": %" PRIu64, machine_height(replica_machine(replica)));
     put_roster(text, roster);
+    machine_counts(replica_machine(replica), &counts);
+    members_put_challenges(text, counts.answers_right, counts.answers_wrong, counts.answers_missing);
     text_put_text(text, ", \"members\": [");
     for (; m < roster->members; m++) {
         if (!roster_has(roster, (uint32_t)m)) continue;

@@ -1,6 +1,7 @@
 /* Saving and loading the standing: what is loaded goes on as what was saved. */
 #include "crowd.h"
 
+#include "base/rules.h"
 #include "standing/standing.h"
 
 enum { MEMBERS = 8, BYTES_MAX = 1 << 20 };
@@ -20,11 +21,15 @@ static struct slice save_test_save(const struct standing *standing, uint8_t *buf
 
 static const struct member_set none; /* no place is vacant */
 
+static uint32_t save_test_rules = RULES_FIRST;
+
 static struct standing *save_test_fresh(void) {
     size_t bytes = standing_bytes(MEMBERS);
     void *memory = calloc(1, bytes);
     assert_non_null(memory);
-    return standing_init(memory, bytes, MEMBERS);
+    struct standing *standing = standing_init(memory, bytes, MEMBERS);
+    standing_begin_epoch(standing, save_test_rules);
+    return standing;
 }
 
 static void save_test_assert_same(const struct standing *one, const struct standing *other) {
@@ -40,6 +45,7 @@ static void save_test_assert_same(const struct standing *one, const struct stand
         assert_int_equal(first.ratio, second.ratio);
         assert_memory_equal(first.ratios, second.ratios, sizeof first.ratios);
         assert_int_equal(first.proof, second.proof);
+        assert_memory_equal(&first.answers, &second.answers, sizeof first.answers);
         assert_int_equal(first.alarmed, second.alarmed);
         assert_int_equal(first.probation_left, second.probation_left);
         assert_int_equal(standing_weight(one, i), standing_weight(other, i));
@@ -83,6 +89,7 @@ static void one_block(struct test_crowd *crowd, struct standing *const *standing
     for (uint32_t p = 0; p < panels; p++) {
         crowd->sealed.missed[0] = 0;
         crowd->sealed.family = (uint32_t)prng_below(&crowd->prng, 3);
+        crowd->sealed.opened_us = crowd->sealed.latest_us = height;
         save_test_speak(crowd);
         for (uint32_t s = 0; s < count; s++) standing_on_panel(standings[s], &crowd->sealed);
     }
@@ -99,7 +106,8 @@ static void one_block(struct test_crowd *crowd, struct standing *const *standing
 static void saved_at_random_heights_then_goes_on_the_same(void **state) {
     (void)state;
     static uint8_t first[BYTES_MAX], second[BYTES_MAX];
-    for (uint64_t seed = 1; seed <= 4; seed++) {
+    for (uint64_t seed = 1; seed <= 8; seed++) {
+        save_test_rules = seed <= 4 ? RULES_NEWEST : RULES_FIRST;
         struct test_crowd *crowd = crowd_new(MEMBERS, 2, 2 * SPREAD, seed);
         struct standing *standings[2] = {save_test_fresh(), NULL};
         bool enhanced = false;
