@@ -27,6 +27,7 @@ class Evidence:
     topic: str | None = None
     reach: Reach | None = None
     lasts: Duration | None = None
+    round: bool = False
 
 
 def target_fields(question: str, topic: str | None) -> dict[str, object]:
@@ -49,6 +50,7 @@ def evidence_fields(evidence: Evidence) -> dict[str, object]:
         "observed_at": None if evidence.observed_at is None else in_utc(evidence.observed_at),
         "reach": evidence.reach,
         "for": None if evidence.lasts is None else exact(seconds(evidence.lasts)),
+        "round": evidence.round or None,
     }
 
 

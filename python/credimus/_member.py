@@ -152,6 +152,7 @@ class Member:
         topic: str | None = None,
         reach: Reach | None = None,
         lasts: Duration | None = None,
+        round: bool = False,
         ack: Ack = "local",
     ) -> Written:
         """Tell one observation, with exactly one of `probability`, `llr`, `loglik` and `value`.
@@ -169,11 +170,12 @@ class Member:
             topic: The subject's topic, in which a newer report on an observation replaces the older one.
             reach: In a list, whether a report on a domain is also, or only, about the names below it.
             lasts: In a list, how long the report counts, from `observed_at` or else from now.
+            round: Round nats to nine places, and a value to the question's decimals, instead of refusing more.
             ack: How safe the evidence must be before this returns.
         """
         item = Evidence(
             question, observation, probability=probability, llr=llr, loglik=loglik, value=value, unit=unit,
-            content=content, observed_at=observed_at, topic=topic, reach=reach, lasts=lasts,
+            content=content, observed_at=observed_at, topic=topic, reach=reach, lasts=lasts, round=round,
         )  # fmt: skip
         return self._write_one("/v1/evidence", evidence_fields(item), ack)
 

@@ -35,6 +35,35 @@ def cbor_means_the_same_as_json(member: Member) -> None:
     assert member.show(pool)["items"] == 0
 
 
+def a_calculators_ratios_are_rounded_on_request(cluster: Cluster) -> None:
+    member = cluster.members[0]
+    pool = member.ask(title="Ratios", **POOL)
+    number = member.ask(title="Length", mode="number", decimals=2, tolerance="0.5")
+    table = pathlib.Path(cluster.directory, "ratios.csv")
+    table.write_text("observation,llr,loglik\nb,-1.0986122886681098,\nc,,-0.1053605156578263;-2.3025850929940455\n")
+    for words in (
+        ("tell", member.directory, pool, "--observation", "a", "--llr", "0.6931471805599453"),
+        ("tell", member.directory, number, "--value", "3.14159"),
+        ("import", member.directory, str(table), "--question", pool),
+    ):
+        assert "add --round" in cluster.run(*words, expect=1)
+        cluster.run(*words, "--round", "--ack", "committed")
+    exact = [
+        {"question": pool, "observation": "a", "llr": "0.693147181"},
+        {"question": pool, "observation": "b", "llr": "-1.098612289"},
+        {"question": pool, "observation": "c", "loglik": ["-0.105360516", "-2.302585093"]},
+        {"question": number, "observation": "answer", "value": "3.14"},
+    ]
+    assert member.tell_lines(exact)["duplicates"] == len(exact)
+    lines = table.with_suffix(".jsonl")
+    lines.write_text(json.dumps({"question": pool, "observation": "d", "loglik": [0, float("-inf")]}))
+    assert "50 less than the largest" in cluster.run("import", member.directory, str(lines), expect=1)
+    for text in "-inf", "inf", "-Infinity":
+        table.write_text(f"observation,llr\nd,{text}\n")
+        assert "give -50" in cluster.run("import", member.directory, str(table), "--question", pool, expect=1)
+        assert "give -50" in cluster.run("tell", member.directory, pool, "--observation", "d", "--llr", text, expect=1)
+
+
 def one_bad_item_refuses_the_list(member: Member) -> None:
     pool = member.ask(title="Refusals", **POOL)
     good, other = tell(pool, "a", [1]), tell(pool, "b", [1])
@@ -75,5 +104,6 @@ def large_batches_outlive_a_kill_and_a_lost_segment(cluster: Cluster) -> None:
 
 with Cluster(4, rules=3) as group:
     cbor_means_the_same_as_json(group.members[0])
+    a_calculators_ratios_are_rounded_on_request(group)
     one_bad_item_refuses_the_list(group.members[0])
     large_batches_outlive_a_kill_and_a_lost_segment(group)

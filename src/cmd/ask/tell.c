@@ -17,6 +17,7 @@ enum {
     OPTION_PROBABILITY,
     OPTION_VALUE,
     OPTION_UNIT,
+    OPTION_ROUND,
     OPTION_CONTENT,
     OPTION_OBSERVED_AT,
     OPTION_ACK,
@@ -34,6 +35,7 @@ static const struct option_spec options[] = {
     {"probability", "P", "for two hypotheses: the probability of the first, starting from even odds; not 0 or 1", 0},
     {"value", "NUMBER", "your answer to a question that asks for a number", 0},
     {"unit", "UNIT", "the value's unit; refused if the question uses another", 0},
+    {"round", NULL, "round to 9 decimal places, or a value to the question's, instead of refusing more", 0},
     {"content", "FILE", "a supporting file, at most 64 KiB; its hash is kept forever", 0},
     {"observed-at", "TIME", "like 2026-01-02T03:04:05Z", 0},
     {"ack", "local|available|committed|final", "the acknowledgement to wait for (default local)", 0},
@@ -56,6 +58,7 @@ static json_t *tell_request_body(const struct invocation *invocation, uint64_t f
     evidence_set_text(tell, "observed_at", option_text(invocation, OPTION_OBSERVED_AT, NULL));
     if (option_given(invocation, OPTION_BELOW)) evidence_set_text(tell, "reach", reach_names[REACH_AND_BELOW]);
     if (option_given(invocation, OPTION_BY_HAND)) (void)json_object_set_new(tell, "by_hand", json_true());
+    if (option_given(invocation, OPTION_ROUND)) (void)json_object_set_new(tell, "round", json_true());
     if (for_us > 0) (void)json_object_set_new(tell, "for", evidence_decimal((int64_t)for_us, 6));
     json_t *loglik = evidence_list(option_text(invocation, OPTION_LOGLIK, NULL), ',');
     if (loglik != NULL) (void)json_object_set_new(tell, "loglik", loglik);

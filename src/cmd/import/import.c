@@ -30,6 +30,7 @@ enum {
     OPTION_SUBJECT,
     OPTION_SKIP_UNKNOWN,
     OPTION_CERTAIN,
+    OPTION_ROUND,
     OPTION_NO_ATOMIC,
     OPTION_ACK
 };
@@ -49,6 +50,7 @@ static const struct option_spec options[] = {
     {"subject", "NAME", "with a jury or series as --topic: the subject, for a file that names none", 0},
     {"skip-unknown", NULL, "skip subjects without a question instead of refusing the file", 0},
     {"certain", "P", "how often a 0/1 or pass/fail vote is right (default 0.9)", 0},
+    {"round", NULL, "round llr and loglik to 9 decimal places, instead of refusing more", 0},
     {"no-atomic", NULL, "send evidence in pieces, and keep the lines before a refused one", 0},
     {"ack", "local|available|committed|final", "acknowledgement to wait for (default local)", 0},
     {0},
@@ -190,6 +192,7 @@ static int import_prepare_reading(struct import *import, const char *question, s
                                            .is_fresh = strcmp(invocation->arguments[1], "-") == 0 &&
                                                        scan_before(text, "\n").bytes == text.bytes,
                                            .certain = option_text(invocation, OPTION_CERTAIN, UPLOAD_CERTAIN_DEFAULT),
+                                           .may_round = option_given(invocation, OPTION_ROUND),
                                            .guide = &import->run.importer.guide,
                                            .now_us = command_wall_us(),
                                            .belief = import_find_belief,
@@ -402,6 +405,8 @@ static int check_options(const struct import *import, const char *format) {
         return command_misuse(invocation, "--subject needs a jury or a series as --topic (see: credimus topic list)");
     if (import->is_converted && option_given(invocation, OPTION_CERTAIN))
         return command_misuse(invocation, "--certain is for jsonl and csv: %s is weighed by a --model", format);
+    if ((import->is_converted || import->topic != NULL) && option_given(invocation, OPTION_ROUND))
+        return command_misuse(invocation, "--round is for evidence on questions, with llr or loglik");
     for (size_t i = 0; i < sizeof converting / sizeof converting[0] && !import->is_converted; i++) {
         if (option_given(invocation, converting[i]) && (converting[i] != CONVERT_TOPIC || import->topic == NULL))
             return command_misuse(

@@ -136,6 +136,28 @@ enum status decimal_parse(struct slice text, uint32_t scale, int64_t *ret_value)
     return STATUS_OK;
 }
 
+/* The digits are cut as text, since there may be more of them than any integer holds. */
+enum status decimal_round(struct slice text, uint32_t scale, int64_t *ret_value) {
+    enum status status = decimal_parse(text, scale, ret_value);
+    if (status != STATUS_TOO_FINE) return status;
+    struct decimal_parts parts;
+    TRY(decimal_take_parts(text, &parts));
+    int64_t kept = decimal_places(&parts, scale);
+    int128 value = 0;
+    int first_cut = 0;
+    bool has_more = false;
+    for (size_t i = 0; i < parts.whole.bytes + parts.fraction.bytes; i++, kept--) {
+        int digit = (i < parts.whole.bytes ? parts.whole.data[i] : parts.fraction.data[i - parts.whole.bytes]) - '0';
+        if (kept > 0) value = value * 10 + digit;
+        if (kept == 0) first_cut = digit;
+        has_more |= kept < 0 && digit != 0;
+        if (value >= INT64_MAX) return STATUS_OVERFLOW;
+    }
+    value += first_cut > 5 || (first_cut == 5 && (has_more || value % 2 == 1));
+    *ret_value = (int64_t)(parts.is_negative ? -value : value);
+    return STATUS_OK;
+}
+
 /* Omits trailing zeros unless `is_full`. */
 static void decimal_put_digits(struct writer *writer, int64_t value, uint32_t scale, bool is_full) {
     CHECK(scale <= DECIMAL_SCALE_MAX);

@@ -1,5 +1,5 @@
-/* Converts between decimal text and integer multiples of 10^-scale, in any locale. Nothing is ever rounded: a value
- * too fine for the scale is refused (docs/trust/belief.md 1). */
+/* Converts between decimal text and integer multiples of 10^-scale, in any locale. Only decimal_round rounds: otherwise a
+ * value too fine for the scale is refused (docs/trust/belief.md 1). */
 #ifndef BASE_DECIMAL_H
 #define BASE_DECIMAL_H
 
@@ -19,6 +19,8 @@ enum { DECIMAL_SCALE_MAX = 18, DECIMAL_WIDE_SCALE_MAX = 38 };
 enum status decimal_parse(struct slice text, uint32_t scale, int64_t *ret_value) MUST_USE;
 /* The same for 128 bits and DECIMAL_WIDE_SCALE_MAX. */
 enum status decimal_parse_wide(struct slice text, uint32_t scale, int128 *ret_value) MUST_USE;
+/* As decimal_parse, but what is too fine becomes the nearest multiple, halves to even. */
+enum status decimal_round(struct slice text, uint32_t scale, int64_t *ret_value) MUST_USE;
 
 /* Appends the shortest text without an exponent that decimal_parse reads back as `value`: "-0.25", "3". */
 void decimal_put(struct writer *writer, int64_t value, uint32_t scale);

@@ -46,15 +46,24 @@ static enum status evidence_form_take_observation(struct json *json, void *form)
 }
 
 static enum status evidence_form_take_llr(struct json *json, void *form) {
-    struct item_tell *tell = &((struct draft *)form)->item.tell;
-    TRY(number_take_quanta(json, &tell->loglik[0]));
-    tell->loglik_count = 1;
-    return STATUS_OK;
+    struct draft *draft = form;
+    enum status status = number_take_nearest(json, &draft->item.tell.loglik[0], &draft->flaws);
+    draft->item.tell.loglik_count = 1;
+    if (draft->flaws.is_infinite)
+        draft->advice =
+            "llr: not a number. For -inf, a likelihood of zero, give -50, and 50 for inf: one report carries at most 50 nats. For NaN, leave the report out";
+    return status;
 }
 
 static enum status evidence_form_take_loglik(struct json *json, void *form) {
-    struct item_tell *tell = &((struct draft *)form)->item.tell;
-    TRY(number_take_many(json, 9, HYPOTHESES_MAX, tell->loglik, &tell->loglik_count));
+    struct draft *draft = form;
+    struct item_tell *tell = &draft->item.tell;
+    enum status status =
+        number_take_all_nearest(json, HYPOTHESES_MAX, tell->loglik, &tell->loglik_count, &draft->flaws);
+    if (draft->flaws.is_infinite)
+        draft->advice =
+            "loglik: not a number. For -inf, a likelihood of zero, give 50 less than the largest, and 50 more than the smallest for inf: one report carries at most 50 nats. For NaN, leave the report out";
+    TRY(status);
     return tell->loglik_count >= HYPOTHESES_MIN ? STATUS_OK : STATUS_WRONG_HYPOTHESES;
 }
 
@@ -136,6 +145,10 @@ static enum status evidence_form_take_by_hand(struct json *json, void *form) {
     return json_take_bool(json, &((struct draft *)form)->item.tell.marks.is_by_hand);
 }
 
+static enum status evidence_form_take_round(struct json *json, void *form) {
+    return json_take_bool(json, &((struct draft *)form)->may_round);
+}
+
 static struct item_subject *evidence_form_subject(struct draft *draft) {
     return draft->item.kind == ITEM_TELL ? &draft->item.tell.subject : &draft->item.retract.subject;
 }
@@ -182,6 +195,7 @@ enum {
     TELL_FOR,
     TELL_UNTIL,
     TELL_BY_HAND,
+    TELL_ROUND,
     TELL_FIELDS
 };
 
@@ -190,7 +204,9 @@ static const struct json_field tell_fields[TELL_FIELDS] = {
     [OBSERVATION] = {"observation", evidence_form_take_observation, false, "expected text of 1 to 128 bytes"},
     [LLR] = {"llr", evidence_form_take_llr, false, NULL},
     [LOGLIK] = {"loglik", evidence_form_take_loglik, false, "expected a list with one number for each hypothesis"},
-    [PROBABILITY] = {"probability", evidence_form_take_probability, false, "expected a number above 0 and below 1"},
+    [PROBABILITY] =
+        {"probability", evidence_form_take_probability, false,
+         "expected a number above 0 and below 1; for certainty give an llr of -50 or 50, the most that one report carries"},
     [VALUE] = {"value", evidence_form_take_value, false, NULL},
     [UNIT] = {"unit", evidence_form_take_unit, false, "expected text of up to 32 bytes"},
     [CONTENT] = {"content", evidence_form_take_content, false, "expected text of 1 to 65536 bytes"},
@@ -206,7 +222,23 @@ static const struct json_field tell_fields[TELL_FIELDS] = {
     [TELL_UNTIL] = {"until", evidence_form_take_until, false,
                     "expected an RFC 3339 time, or microseconds since 1970"},
     [TELL_BY_HAND] = {"by_hand", evidence_form_take_by_hand, false, "expected true or false"},
+    [TELL_ROUND] = {"round", evidence_form_take_round, false, "expected true or false"},
 };
+
+#define EVIDENCE_HOW_TO_ROUND "to round it, add --round, \"round\": true over HTTP, or round=True in Python"
+
+/* `round` may follow the numbers, so only the whole object shows whether they are too fine. */
+static enum status evidence_form_take_fields(struct json *json, struct draft *draft, uint32_t *ret_present,
+                                             struct refusal *ret_refusal) {
+    draft->may_round = false;
+    draft->flaws = (struct number_flaws){0};
+    draft->advice = NULL;
+    enum status status = json_take_object(json, tell_fields, TELL_FIELDS, draft, ret_present, ret_refusal);
+    if (draft->advice != NULL) return refusal_say(ret_refusal, status, "%s", draft->advice);
+    if (status != STATUS_OK || !draft->flaws.is_rounded || draft->may_round) return status;
+    return refusal_say(ret_refusal, STATUS_TOO_FINE, "%s: %s; " EVIDENCE_HOW_TO_ROUND,
+                       *ret_present >> LLR & 1 ? "llr" : "loglik", status_text(STATUS_TOO_FINE));
+}
 
 /* How many of the fields in `mask` are there. */
 static unsigned count_of(uint32_t present, uint32_t mask) { return (unsigned)__builtin_popcount(present & mask); }
@@ -275,7 +307,7 @@ enum status form_take_tell(struct json *json, struct draft *draft, struct refusa
     tell->observed_us = draft->for_us = 0;
     tell->is_value = false;
     tell->observation = slice_of_text("none");
-    TRY(json_take_object(json, tell_fields, TELL_FIELDS, draft, &present, ret_refusal));
+    TRY(evidence_form_take_fields(json, draft, &present, ret_refusal));
     TRY(evidence_form_check_target(draft, present >> QUESTION & 1, ret_refusal));
     draft->has_observation = present >> OBSERVATION & 1;
     draft->has_vote = present >> VOTE & 1;
@@ -304,9 +336,11 @@ enum status form_settle_value(struct draft *draft, const struct about *about, st
     struct slice said = draft->value;
     if (draft->unit.bytes > 0 && !slice_equal(draft->unit, about->unit))
         return evidence_refuse_unit(about->unit, ret_refusal);
-    enum status status = decimal_parse(said, about->decimals, &value);
+    enum status status = (draft->may_round ? decimal_round : decimal_parse)(said, about->decimals, &value);
     if (status == STATUS_TOO_FINE)
-        return refusal_say(ret_refusal, status, "value: \"%.*s\" has more decimals than the question takes: %" PRIu32,
+        return refusal_say(ret_refusal, status,
+                           "value: \"%.*s\" has more decimals than the question takes: %" PRIu32
+                           "; " EVIDENCE_HOW_TO_ROUND,
                            evidence_form_shown_bytes(said), (const char *)said.data, about->decimals);
     if (status == STATUS_OVERFLOW || (status == STATUS_OK && (value > VALUE_MAX || value < -VALUE_MAX)))
         return refusal_say(ret_refusal, STATUS_OVER_ITEM_LIMIT, "value: \"%.*s\" is too large",

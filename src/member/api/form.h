@@ -3,7 +3,7 @@
  *     ask      {title, hypotheses, mode | independent, prior | prior_quanta, cap, rho, decide_at, min_margin, window, deadline,
  *               canary, family, subject, standing, lifetime, min_support, wait_for_all, compat}
  *              {title, mode: "number", unit, decimals, tolerance, cap, min_margin, window, deadline, subject, standing, lifetime}
- *     tell     {question, observation, llr | loglik | probability | value, unit, content | content_base64, observed_at}
+ *     tell     {question, observation, llr | loglik | probability | value, unit, content | content_base64, observed_at, round}
  *     retract  {question, observation}
  *     close    {question}
  *
@@ -15,6 +15,7 @@
 #ifndef API_FORM_H
 #define API_FORM_H
 
+#include "api/number.h"
 #include "text/json.h"
 #include "wire/hashed_item.h"
 
@@ -38,6 +39,9 @@ struct draft {
     uint64_t for_us;   /* how long a report counts, until api/marks.h makes an end of it; 0: not said */
     bool has_observation;
     bool has_vote;
+    bool may_round;            /* the field `round` */
+    struct number_flaws flaws; /* of the log-likelihoods */
+    const char *advice;        /* if set, replaces the detail of a field's refusal */
     struct slice vote;         /* a hypothesis; with NULL data, an abstention */
     struct hashed_item hashed; /* for the caller's use; its item is NULL unless that has hashed it */
 };

@@ -6,6 +6,7 @@
 #include "base/decimal.h"
 #include "base/limits.h"
 #include "codec/rfc3339.h"
+#include "text/scan.h"
 
 enum { PROBABILITY_SCALE = 36, TIME_BYTES_MIN = 20 };
 
@@ -20,10 +21,6 @@ enum status number_take(struct json *json, uint32_t scale, int64_t low, int64_t 
     if (value < low || value > high) return STATUS_BAD_VALUE;
     *ret_value = value;
     return STATUS_OK;
-}
-
-enum status number_take_quanta(struct json *json, int64_t *ret_quanta) {
-    return number_take(json, 9, INT64_MIN, INT64_MAX, ret_quanta);
 }
 
 static enum status number_take_probability(struct json *json, int128 *ret_value) {
@@ -81,6 +78,30 @@ enum status number_take_many(struct json *json, uint32_t scale, uint32_t most, i
         TRY(number_next_element(json, count, most, &more));
         if (!more) break;
         TRY(number_take(json, scale, INT64_MIN, INT64_MAX, &ret_values[count]));
+    }
+    *ret_count = count;
+    return STATUS_OK;
+}
+
+enum status number_take_nearest(struct json *json, int64_t *ret_quanta, struct number_flaws *flaws) {
+    struct slice text;
+    enum status status = json_take_number(json, &text);
+    flaws->is_infinite |= status == STATUS_NOT_A_NUMBER;
+    TRY(status);
+    status = decimal_parse(text, 9, ret_quanta);
+    flaws->is_infinite |= status == STATUS_NOT_A_NUMBER && scan_is(text, "inf -inf +inf infinity -infinity nan -nan");
+    if (status != STATUS_TOO_FINE) return status;
+    flaws->is_rounded = true;
+    return decimal_round(text, 9, ret_quanta);
+}
+
+enum status number_take_all_nearest(struct json *json, uint32_t most, int64_t *ret_quanta, uint32_t *ret_count,
+                                    struct number_flaws *flaws) {
+    uint32_t count = 0;
+    for (bool more;; count++) {
+        TRY(number_next_element(json, count, most, &more));
+        if (!more) break;
+        TRY(number_take_nearest(json, &ret_quanta[count], flaws));
     }
     *ret_count = count;
     return STATUS_OK;

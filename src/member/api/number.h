@@ -1,7 +1,7 @@
 /* Converts clients' numbers, probabilities and times to the integers in items (docs/trust/belief.md 1).
  *
- * Invariant: an amount is read exactly or refused. Only a probability is rounded, to the nearest quantum of its
- * log-odds. */
+ * Invariant: an amount is read exactly or refused. Only a probability is rounded unasked, to the nearest quantum
+ * of its log-odds. */
 #ifndef API_NUMBER_H
 #define API_NUMBER_H
 
@@ -11,8 +11,15 @@
  * STATUS_BAD_VALUE outside the range. */
 enum status number_take(struct json *json, uint32_t scale, int64_t low, int64_t high, int64_t *ret_value) MUST_USE;
 
-/* Nats, as quanta of 1e-9. */
-enum status number_take_quanta(struct json *json, int64_t *ret_quanta) MUST_USE;
+/* The functions below set these, and never clear them. */
+struct number_flaws {
+    bool is_rounded;  /* the caller must refuse that, unless it was asked for */
+    bool is_infinite; /* or NaN, which comes with STATUS_NOT_A_NUMBER */
+};
+/* A ratio, or an array of at most `most` log-likelihoods, as the nearest quanta. */
+enum status number_take_nearest(struct json *json, int64_t *ret_quanta, struct number_flaws *flaws) MUST_USE;
+enum status number_take_all_nearest(struct json *json, uint32_t most, int64_t *ret_quanta, uint32_t *ret_count,
+                                    struct number_flaws *flaws) MUST_USE;
 
 /* A probability strictly between 0 and 1, to ln(p / (1 - p)) in quanta. STATUS_TOO_FINE beyond 36 decimal places. */
 enum status number_take_odds(struct json *json, int64_t *ret_quanta) MUST_USE;

@@ -82,6 +82,22 @@ static void tell_with_content_then_its_hash(void **state) {
     assert_true(slice_equal(draft.content, slice_of_text("h\xc3\xa9!")));
 }
 
+static void tell_with_round_then_the_nearest_quanta(void **state) {
+    (void)state;
+    assert_int_equal(form_test_take(form_take_tell, TELL "\"llr\":0.6931471805599453,\"round\":true}"), STATUS_OK);
+    assert_int_equal(draft.item.tell.loglik[0], 693147181);
+    assert_int_equal(form_test_take(form_take_tell, TELL "\"round\":true,\"loglik\":[1e-13,\"-2.5e-9\",3]}"),
+                     STATUS_OK);
+    assert_memory_equal(draft.item.tell.loglik, ((int64_t[]){0, -2, 3000000000}), 3 * sizeof(int64_t));
+    form_test_refuse(form_take_tell, TELL "\"llr\":\"1,5\"}", STATUS_NOT_A_NUMBER, status_text(STATUS_NOT_A_NUMBER));
+    form_test_refuse(form_take_tell, TELL "\"llr\":1e-13}", STATUS_TOO_FINE, "--round");
+    form_test_refuse(form_take_tell, TELL "\"loglik\":[1e-13,0],\"round\":false}", STATUS_TOO_FINE, "--round");
+    form_test_refuse(form_take_tell, TELL "\"llr\":1,\"round\":9}", STATUS_BAD_TYPE, "true or false");
+    form_test_refuse(form_take_tell, TELL "\"llr\":50.0000000006,\"round\":true}", STATUS_OVER_ITEM_LIMIT, "50 nats");
+    form_test_refuse(form_take_tell, TELL "\"round\":true,\"llr\":-Infinity}", STATUS_NOT_A_NUMBER, "give -50");
+    form_test_refuse(form_take_tell, TELL "\"loglik\":[0,\"-inf\"]}", STATUS_NOT_A_NUMBER, "leave the report out");
+}
+
 static void tell_with_numbers_against_the_rules_then_refused(void **state) {
     (void)state;
     form_test_refuse(form_take_tell, TELL "\"llr\":0.0000000000001}", STATUS_TOO_FINE,
@@ -460,6 +476,7 @@ int main(void) {
         cmocka_unit_test(tell_with_a_ratio_then_its_item),
         cmocka_unit_test(tell_with_likelihoods_or_a_probability_then_its_item),
         cmocka_unit_test(tell_with_content_then_its_hash),
+        cmocka_unit_test(tell_with_round_then_the_nearest_quanta),
         cmocka_unit_test(tell_with_numbers_against_the_rules_then_refused),
         cmocka_unit_test(tell_of_another_shape_then_refused),
         cmocka_unit_test(text_beyond_its_limit_then_too_large),

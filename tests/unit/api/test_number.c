@@ -20,7 +20,7 @@ static struct json json_of_text(const char *text) {
 
 static enum status quanta(const char *text, int64_t *ret_quanta) {
     struct json json = json_of_text(text);
-    return number_take_quanta(&json, ret_quanta);
+    return number_take(&json, 9, INT64_MIN, INT64_MAX, ret_quanta);
 }
 
 static void amount_then_exact_quanta_or_refused(void **state) {

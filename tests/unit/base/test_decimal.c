@@ -133,8 +133,36 @@ static void any_value_written_then_read_back_the_same(void **state) {
     }
 }
 
+static void rounding_gives_the_nearest_and_halves_the_even(void **state) {
+    (void)state;
+    static const struct {
+        const char *text;
+        int64_t value;
+    } cases[] = {{"1.25", 12},
+                 {"1.35", 14},
+                 {"-1.25", -12},
+                 {"-1.35", -14},
+                 {"9.96", 100},
+                 {"0.05", 0},
+                 {"5.1e-2", 1},
+                 {"9e-3", 0},
+                 {"125e-2", 12},
+                 {"7", 70},
+                 {"1e-99999999999", 0},
+                 {"1.2500000000000000000000000000000000000000000001", 13},
+                 {"922337203685477580.66", INT64_MAX}};
+    int64_t value;
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        assert_int_equal(decimal_round(slice_of_text(cases[i].text), 1, &value), STATUS_OK);
+        assert_int_equal(value, cases[i].value);
+    }
+    assert_int_equal(decimal_round(slice_of_text("922337203685477580.76"), 1, &value), STATUS_OVERFLOW);
+    assert_int_equal(decimal_round(slice_of_text("-inf"), 1, &value), STATUS_NOT_A_NUMBER);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(rounding_gives_the_nearest_and_halves_the_even),
         cmocka_unit_test(text_within_the_scale_then_its_exact_value),
         cmocka_unit_test(digits_beyond_the_scale_then_too_fine),
         cmocka_unit_test(value_beyond_64_bits_then_overflow),

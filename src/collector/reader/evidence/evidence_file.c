@@ -7,6 +7,7 @@
 #include "reader/evidence/evidence_survey.h"
 #include "reader/evidence/logs.h"
 #include "reader/evidence/upload.h"
+#include "reader/field/advice.h"
 #include "reader/sniff.h"
 #include "text/scan.h"
 
@@ -324,7 +325,14 @@ void upload_forget(struct upload_reading *reading) {
 
 enum status upload_from_json(const char *text, size_t bytes, struct upload_reading *reading,
                              struct upload *ret_upload, struct blame *ret_blame) {
-    return evidence_read(NULL, slice_of(text, bytes), reading, ret_upload, ret_blame);
+    enum status status = evidence_read(NULL, slice_of(text, bytes), reading, ret_upload, ret_blame);
+    /* Python writes these words into JSON. */
+    if (status == STATUS_BAD_FORMAT && scan_is(scan_before(slice_of_text(ret_blame->path), "["), "llr loglik") &&
+        (strstr(ret_blame->text, "'I'") != NULL || strstr(ret_blame->text, "'N'") != NULL))
+        advice_add(
+            ret_blame,
+            ". For -Infinity give -50, or in a loglik 50 less than the largest: one report carries at most 50 nats. For NaN, leave the report out");
+    return status;
 }
 
 enum status upload_from_csv(char *text, size_t bytes, struct upload_reading *reading, struct upload *ret_upload,

@@ -751,6 +751,7 @@ static enum status row_put_one(const struct evidence_row *row, uint32_t spread, 
                             .spread = spread};
     enum status status = row_fill(&work);
     if (status == STATUS_OK && row_goes_on(&work) && reading->topic != NULL) status = row_put_plain(&work, upload);
+    if (reading->may_round) MUST(json_object_set_new(work.tell, "round", json_true()));
     if (status == STATUS_OK && row_goes_on(&work) && reading->topic == NULL)
         upload_add(upload, work.tell, record->line);
     if (status == STATUS_OK) row_count(&work);

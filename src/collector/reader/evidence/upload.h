@@ -57,6 +57,7 @@ struct upload_reading {
     bool has_sensor_columns; /* several columns of readings are so many sensors, and not quantities */
     bool is_fresh;           /* a reading without a time is from now */
     bool lacks_header;       /* each line stands alone */
+    bool may_round;          /* the member is asked to round log-likelihoods that are too fine */
     const char *certain;     /* the probability that an all-or-nothing vote is right */
     const struct guide *guide;
     enum marking widest; /* the strictest marking that is shared */

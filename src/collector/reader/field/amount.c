@@ -83,29 +83,14 @@ enum status amount_read(struct slice text, bool has_decimal_comma, char ret_text
     return STATUS_OK;
 }
 
-/* The digits are cut as text, since there may be more of them than any integer holds. */
 bool amount_round(char number[AMOUNT_BYTES_MAX + 1], uint32_t decimals) {
-    enum { EXPONENT_MAX = 1000 };
-    int64_t value = 0;
-    if (decimals > DECIMAL_SCALE_MAX || decimal_parse(slice_of_text(number), decimals, &value) != STATUS_TOO_FINE)
+    struct slice text = slice_of_text(number);
+    int64_t value;
+    if (decimals > DECIMAL_SCALE_MAX || decimal_parse(text, decimals, &value) != STATUS_TOO_FINE ||
+        decimal_round(text, decimals, &value) != STATUS_OK)
         return false;
-    const char *digits = number + strspn(number, "+-"), *end = digits + strcspn(digits, "eE");
-    long exponent = *end != '\0' ? strtol(end + 1, NULL, 10) : 0;
-    if (exponent > EXPONENT_MAX) return false;
-    long kept = (long)strcspn(digits, ".eE") + (exponent < -EXPONENT_MAX ? -EXPONENT_MAX : exponent) + (long)decimals;
-    int first_cut = 0;
-    bool has_more = false;
-    value = 0;
-    for (const char *at = digits; at < end; at++) {
-        if (*at == '.') continue;
-        if (kept > 0 && value > INT64_MAX / 10 - 1) return false;
-        if (kept > 0) value = 10 * value + (*at - '0');
-        if (kept == 0) first_cut = *at - '0';
-        has_more |= kept-- < 0 && *at != '0';
-    }
-    value += first_cut > 5 || (first_cut == 5 && (has_more || value % 2 == 1));
     struct writer writer = writer_of(number, AMOUNT_BYTES_MAX);
-    decimal_put(&writer, *number == '-' ? -value : value, decimals);
+    decimal_put(&writer, value, decimals);
     number[writer.bytes] = '\0';
     return true;
 }
