@@ -1,6 +1,7 @@
 // The terms of a question or topic, and a verdict's support, in words.
 import { facts, hint, html, theirs } from './dom.js';
 import { durationOf, figure, odds, plural, probability } from './format.js';
+import { group } from './group.js';
 import { accuracyOf } from './verify.js';
 
 /** @import { Question, Terms } from './model.js' */
@@ -34,13 +35,15 @@ export function supportOf({ support, disputed }) {
 }
 
 /** What the probability is worth. A track record counts verdicts, and says nothing without one. @param {Question} question */
-export function accuracyNote({ terms, status, number, contributors }) {
+export function accuracyNote({ terms, status, number, contributors, support }) {
   const record = status === 'decided' && terms?.track_record;
   if (number || contributors === 0) return null;
   if (!record) return hint('Not measured: the probability takes the members’ word and assumes independence.');
   const bound = (Math.floor(Math.round(accuracyOf(record) * 1e6) / 1000) / 10).toFixed(1);
   return html('p', {}, html('strong', {}, 'Track record. '),
-    `Of ${figure(record.verdicts)} such verdicts, ${figure(record.right)} were right: at least ${bound} %, with 95 % confidence.`);
+    `Of ${figure(record.verdicts)} such verdicts, ${figure(record.right)} were right: at least ${bound} %, with 95 % confidence.`,
+    support > 0 && 3 * support < group.members.length
+      && html('strong', {}, ` That record is of honest judges, and ${support} of the ${group.members.length} could have made this verdict by lying.`));
 }
 
 /** @param {string} topic */

@@ -90,6 +90,21 @@ def a_minority_never_holds_half_by_default(folder: Path) -> None:
     assert shares[5] == 0 and max(shares) < 0.401 and "m5 has no vote" in str(report["warnings"]), report
 
 
+def support_keeps_a_minority_from_making_verdicts(folder: Path) -> None:
+    rows = judged([0.93, 0.92, 0.74, 0.72, 0.7, 0.7, 0.68, 0.68], ["pass", "fail"] * 100)
+    votes = save(folder / "votes.csv", rows)
+    usual, careful = report_of(votes), report_of(votes, "--min-support", "auto")
+    assert (usual["terms"]["min_support"], careful["terms"]["min_support"]) == (1, 3)
+    without, chosen = usual["by_min_support"]
+    assert careful["by_min_support"] == [without, chosen] and chosen["decided"] == careful["jury"]["decided"]
+    assert without["worst_liars"]["only_by_them"] > 0.2 and chosen["worst_liars"]["only_by_them"] == 0, usual
+    assert [row["min_support"] for row in report_of(votes, "--min-support", "2")["by_min_support"]] == [1, 2, 3]
+    assert "What the worst 2 of 8 could do" in fit(votes)
+    assert "auto or a number" in fit(votes, "--min-support", "many", expect=2)
+    three = save(folder / "votes.csv", judged([0.8] * 3, ["pass", "fail"] * 30))
+    assert "It takes 4" in fit(three, "--min-support", "auto")
+
+
 def a_jury_without_skill_is_named(folder: Path) -> None:
     report = report_of(save(folder / "votes.csv", judged([0.78] * 4, (["pass"] + ["fail"] * 15) * 25)))
     assert 'no better than always saying "fail"' in report["warnings"][0], report["warnings"]
@@ -199,6 +214,14 @@ def through_a_group(folder: Path, known: list[Row], unseen: list[Row], judges: l
         assert record in cluster.run("show", first.directory, beliefs[decided]["question"])
         assert record in cluster.run(*gate, f"{bound:.6f}")
         assert "its track record of" in cluster.run(*gate, f"{bound + 1e-6:.6f}", expect=3)
+        weak = {3 * one["support"] < len(judges): i for i, one in enumerate(beliefs) if outcomes[i]}
+        for is_weak in True, False:
+            at = weak[is_weak]
+            words = (*gate[:2], f"s{at}", *gate[3:7], f"--expect={outcomes[at]}")
+            warning = f"{beliefs[at]['support']} of the {len(judges)} could have made this verdict"
+            assert (warning in cluster.run(*words)) == is_weak
+            assert (warning in cluster.run("show", first.directory, beliefs[at]["question"])) == is_weak
+            assert json.loads(cluster.run(*words, "--json"))["rests_on_minority"] == is_weak
     right = sum(outcome == row["truth"] for outcome, row in zip(outcomes, unseen, strict=True))
     print(f"a real group decided {len(unseen) - outcomes.count(None)} of {len(unseen)}, {right} rightly; bound {bound}")
 
@@ -210,6 +233,7 @@ def main() -> None:
             the_report_finds_the_copy_and_the_guesser(folder)
             a_row_for_each_vote_gives_the_same_terms(folder)
             a_minority_never_holds_half_by_default(folder)
+            support_keeps_a_minority_from_making_verdicts(folder)
             a_jury_without_skill_is_named(folder)
             combine_decides_by_fitted_terms(folder)
             what_cannot_be_fitted_is_refused_by_name(folder)

@@ -233,12 +233,15 @@ static void show_print_support(const json_t *belief) {
         (void)printf("  Support %lld. %s\n", support, support_sentence((uint32_t)support, sentence));
 }
 
-static void show_print_accuracy(const json_t *belief) {
+static void show_print_accuracy(const json_t *belief, uint32_t members) {
     char sentence[ACCURACY_SENTENCE_BYTES];
     struct track_record record = {0};
     if (number_view_is(belief) || reply_whole(belief, "contributors") == 0) return;
     if (strcmp(reply_text(belief, "status", ""), "decided") == 0) record = terms_view_track_record(belief);
     (void)printf("  %s\n", accuracy_sentence(record, sentence));
+    uint32_t support = (uint32_t)reply_whole(belief, "support");
+    if (accuracy_rests_on_minority(record, support, members))
+        (void)printf("  " ACCURACY_OF_MINORITY "\n", support, members);
 }
 
 static void show_print_subject(const json_t *belief) {
@@ -269,7 +272,7 @@ static void show_print_belief(const json_t *belief, uint32_t members, bool wants
     show_print_family(belief);
     show_print_opening(belief);
     if (has_odds) terms_view_print(belief);
-    if (lacks_promise) show_print_accuracy(belief);
+    if (lacks_promise) show_print_accuracy(belief, members);
     (void)printf("  %s at threshold %s, height %lld.\n", finality_text(reply_text(belief, "finality", "?")),
                  reply_text(belief, "threshold", "?"), reply_whole(belief, "height"));
 }

@@ -13,6 +13,7 @@
 #include "fit/judges.h"
 #include "import/weigh/ballots.h"
 #include "quorum/quorum.h"
+#include "text/scan.h"
 #include "wire/field.h"
 
 enum {
@@ -38,7 +39,9 @@ static const struct option_spec options[] = {
     {"max-share", "SHARE",
      "the most that one member has of all strength, up to 1 (default: under a third hold under half)", 0},
     {"decide-at", "NATS", "the lead needed for a verdict (default 0.1)", 0},
-    {"min-support", "N", "a verdict must hold without the votes of any N - 1 members (default 1)", 0},
+    {"min-support", "N|auto",
+     "a verdict must hold without the votes of any N - 1 members; auto: of any that are under a third (default 1)",
+     0},
     {"min-contributors", "N", "the votes needed for a verdict (default: three quarters of the judges)", 0},
     {"hold-out", "N", "count the track record on this many answers, and fit on the rest (default: cross-validate)",
      0},
@@ -64,18 +67,29 @@ static int fit_take_decimal(const struct invocation *invocation, uint32_t option
                           (int)most, text);
 }
 
+/* `auto` is 0 until the judges are counted. */
+static int fit_take_support(const struct invocation *invocation, uint32_t *ret_support) {
+    const char *text = option_text(invocation, OPTION_MIN_SUPPORT, "1");
+    uint64_t support = 0;
+    if (strcmp(text, "auto") != 0 && !scan_only(slice_of_text(text), SCAN_DIGITS))
+        return command_misuse(invocation, "--min-support takes auto or a number of judges, not \"%s\"", text);
+    int code = strcmp(text, "auto") == 0 ? COMMAND_DONE
+                                         : option_number(invocation, OPTION_MIN_SUPPORT, 1, MEMBERS_MAX, 1, &support);
+    *ret_support = (uint32_t)support;
+    return code;
+}
+
 static int fit_take_plan(const struct invocation *invocation, struct trial_plan *ret_plan) {
-    uint64_t support = 0, contributors = 0, held_out = 0;
+    uint64_t contributors = 0, held_out = 0;
     int64_t share = 0;
     int code = fit_take_decimal(invocation, OPTION_MAX_SHARE, "0.4", 1, &share);
     if (code == COMMAND_DONE) code = fit_take_decimal(invocation, OPTION_DECIDE_AT, "0.1", 100, &ret_plan->decide_at);
-    if (code == COMMAND_DONE) code = option_number(invocation, OPTION_MIN_SUPPORT, 1, MEMBERS_MAX, 1, &support);
+    if (code == COMMAND_DONE) code = fit_take_support(invocation, &ret_plan->min_support);
     if (code == COMMAND_DONE)
         code = option_number(invocation, OPTION_MIN_CONTRIBUTORS, 1, MEMBERS_MAX, 0, &contributors);
     if (code == COMMAND_DONE) code = option_number(invocation, OPTION_HOLD_OUT, 1, TRACK_RECORD_MAX, 0, &held_out);
     if (code == COMMAND_DONE) code = option_number(invocation, OPTION_SEED, 0, UINT64_MAX, 1, &ret_plan->seed);
     ret_plan->share = (double)share / (double)QUANTA_PER_NAT;
-    ret_plan->min_support = (uint32_t)support;
     ret_plan->min_contributors = (uint32_t)contributors;
     ret_plan->held_out = (size_t)held_out;
     return code;
@@ -230,6 +244,15 @@ static void fit_try_variants(struct fitting *fitting) {
     }
 }
 
+static void fit_try_supports(struct fitting *fitting) {
+    struct trial_plan plan = fitting->plan;
+    plan.seeks_worst = true;
+    for (plan.min_support = 1; plan.min_support <= MEMBERS_MAX; plan.min_support++)
+        if (plan.min_support == 1 || plan.min_support == quorum_minority(fitting->cases.judges) + 1 ||
+            plan.min_support == fitting->plan.min_support)
+            fit_try(&fitting->cases, plan, &fitting->supports);
+}
+
 static int fit_write_terms(const struct fit_job *job) {
     if (!option_given(job->invocation, OPTION_OUTPUT)) return COMMAND_DONE;
     json_t *terms = fitting_terms_json(&job->fitting);
@@ -247,6 +270,7 @@ static int fit_write_terms(const struct fit_job *job) {
 static int fit_report(struct fit_job *job) {
     struct fitting *fitting = &job->fitting;
     int64_t total = 0;
+    if (fitting->plan.min_support == 0) fitting->plan.min_support = quorum_minority(fitting->cases.judges) + 1;
     if (!option_given(job->invocation, OPTION_MAX_SHARE))
         trial_plan_bound_minority(&fitting->plan, fitting->cases.judges);
     fitting->plan.share = fmax(fitting->plan.share, 1.0 / judges_voting(&fitting->cases));
@@ -269,6 +293,7 @@ static int fit_report(struct fit_job *job) {
     int code = fit_write_terms(job);
     if (code != COMMAND_DONE) return code;
     fit_try_variants(fitting);
+    fit_try_supports(fitting);
     json_t *report = fitting_json(fitting);
     if (job->invocation->json) {
         command_print_json(report, JSON_REAL_PRECISION(6));

@@ -66,6 +66,12 @@ static json_t *fitting_trial_json(const struct trial_plan *plan, const struct tr
                                                 fitting_ratio((double)trial->supported, verdicts), "margin_above_1",
                                                 fitting_ratio((double)trial->unturned, verdicts))));
     MUST(json_object_set_new(json, "minority_lying", fitting_record_json(trial->lied, trial->judged)));
+    MUST(json_object_set_new(json, "min_support", json_integer(plan->min_support)));
+    if (plan->seeks_worst)
+        MUST(json_object_set_new(
+            json, "worst_liars",
+            json_pack("{s:o, s:o}", "wrong", fitting_ratio((double)trial->worst_wrong, (double)trial->judged),
+                      "only_by_them", fitting_ratio((double)trial->worst_made, (double)trial->judged))));
     return json;
 }
 
@@ -167,6 +173,7 @@ json_t *fitting_json(const struct fitting *fitting) {
     CHECK(json != NULL);
     MUST(json_object_set_new(json_object_get(json, "majority"), "minority_lying",
                              fitting_record_json(trial->lied_majority, trial->judged)));
+    MUST(json_object_set_new(json, "by_min_support", fitting_variants_json(&fitting->supports)));
     MUST(json_object_set_new(json, "minority", fitting_minority_json(fitting)));
     MUST(json_object_set_new(json, "warnings", fitting_warnings(fitting)));
     return json;

@@ -132,6 +132,30 @@ static void fit_view_minority(const json_t *report) {
         100 * fit_view_number(jury, "right_of_all"), 100 * fit_view_number(unbounded, "right_of_all"));
 }
 
+static void fit_view_worst(const json_t *report) {
+    const json_t *variants = json_object_get(report, "by_min_support");
+    long long liars = reply_whole(json_object_get(report, "minority"), "judges");
+    size_t judges = json_array_size(json_object_get(report, "judges"));
+    if (liars == 0) {
+        (void)printf("\nWith %zu judges, one liar is a third or more. It takes 4 to withstand one.\n", judges);
+        return;
+    }
+    (void)printf("\nWhat the worst %lld of %zu could do, chosen anew for each subject\n", liars, judges);
+    (void)printf("  %-18s          ALL ARE HONEST            WITH LIARS, OF ALL\n", "");
+    (void)printf("  %-18s     DECIDED       RIGHT          WRONG   ONLY BY THEM\n", "--min-support");
+    for (size_t i = 0; i < json_array_size(variants); i++) {
+        const json_t *variant = json_array_get(variants, i);
+        long long support = reply_whole(variant, "min_support");
+        (void)printf("  %-3lld%-15s", support, support == liars + 1 ? " (auto)" : "");
+        fit_view_percents(variant, 12, (const char *[]){"decided", "observed", NULL});
+        fit_view_percents(json_object_get(variant, "worst_liars"), 15,
+                          (const char *[]){"wrong", "only_by_them", NULL});
+        (void)printf("%s\n",
+                     support == reply_whole(json_object_get(report, "jury"), "min_support") ? "  these terms" : "");
+    }
+    (void)printf("  ONLY BY THEM: wrong verdicts that the other judges' votes would not give.\n");
+}
+
 static void fit_view_answers(const json_t *outcomes) {
     (void)printf("A verdict carries the record of its own answer, which --min-accuracy judges:\n");
     for (size_t h = 0; h < json_array_size(outcomes); h++) {
@@ -194,6 +218,7 @@ void fitting_print(const json_t *report) {
     fit_view_errors(json_object_get(report, "errors"), columns);
     fit_view_rules(report);
     fit_view_minority(report);
+    fit_view_worst(report);
     fit_view_calibration(report);
     (void)printf("\nWhat other terms would give\n");
     fit_view_variants(report, "by_max_share", "max_share", "--max-share");

@@ -25,6 +25,7 @@ struct fitting {
     struct trial_result trial;
     struct fitting_variants shares;
     struct fitting_variants leads;
+    struct fitting_variants supports; /* 1, f + 1 and the plan's own, ascending */
 };
 
 /* fit_json.c. The terms, as `topic propose --terms` reads them, and the whole report. */

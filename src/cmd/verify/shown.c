@@ -195,6 +195,11 @@ static json_t *shown_accuracy(struct track_record record) {
     return record.verdicts > 0 ? json_real((double)accuracy_bound(record) / ACCURACY_ONE) : json_null();
 }
 
+static bool shown_rests_on_minority(const struct verify_result *result) {
+    return accuracy_rests_on_minority(verify_track_record(&result->belief), result->belief.support,
+                                      roster_heads(&result->roster));
+}
+
 static void verify_print_json(const struct verify_result *result) {
     const struct record_belief *belief = &result->belief;
     char question[2 * QUESTION_ID_BYTES + 1];
@@ -212,6 +217,8 @@ static void verify_print_json(const struct verify_result *result) {
     verify_add_number(json, belief);
     MUST(json_object_set_new(json, "support", belief->has_terms ? json_integer(belief->support) : json_null()));
     MUST(json_object_set_new(json, "accuracy", shown_accuracy(verify_track_record(belief))));
+    if (verify_track_record(belief).verdicts > 0)
+        MUST(json_object_set_new(json, "rests_on_minority", json_boolean(shown_rests_on_minority(result))));
     MUST(json_object_set_new(json, "disputed", json_boolean(belief->is_disputed)));
     shown_add_claim(json, result);
     signers_add(json, result);
@@ -316,6 +323,8 @@ static void print_report(const struct verify_result *result) {
     print_standing(belief);
     shown_print_claim(result);
     if (!belief->about.is_number) (void)printf("  %s\n", accuracy_sentence(verify_track_record(belief), sentence));
+    if (shown_rests_on_minority(result))
+        (void)printf("  " ACCURACY_OF_MINORITY "\n", belief->support, roster_heads(&result->roster));
     signers_print(result);
 }
 

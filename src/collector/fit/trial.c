@@ -169,6 +169,55 @@ static void trial_judge_lies(struct trial_result *trial, const struct cases *uns
     trial_count(&trial->lied_majority, trial_majority(unseen, &lied), one);
 }
 
+/* The liars are those who gain most for the wrong answer: their own strength, and again what they take from its strongest rival. */
+static struct member_set trial_worst_liars(const struct trial_court *court, const struct known_case *one,
+                                           uint32_t wrong) {
+    const int64_t *strengths = court->rules->strengths;
+    uint32_t n = court->group.heads, rival = one->truth;
+    int64_t sums[JURY_HYPOTHESES_MAX] = {0}, gains[MEMBERS_MAX];
+    struct member_set liars = {{0}};
+    for (uint32_t j = 0; j < n; j++)
+        if (one->votes[j] != CASE_NO_VOTE) sums[one->votes[j]] += strengths[j];
+    for (uint32_t h = 0; h < court->terms.hypotheses_count; h++)
+        if (h != wrong && sums[h] > sums[rival]) rival = h;
+    for (uint32_t j = 0; j < n; j++)
+        gains[j] = one->votes[j] == wrong ? -1 : one->votes[j] == rival ? 2 * strengths[j] : strengths[j];
+    for (uint32_t i = 0; i < quorum_minority(n); i++) (void)member_set_add(&liars, trial_strongest(gains, n, &liars));
+    return liars;
+}
+
+/* Whether the votes of all but the liars have the lead for a verdict, however few they are. */
+static bool trial_honest_lead(const struct trial_court *court, const struct known_case *one,
+                              const struct member_set *liars, uint32_t answer) {
+    struct topic_terms terms = court->terms;
+    struct question_result result;
+    int64_t votes[MEMBERS_MAX];
+    terms.terms.min_support = terms.terms.min_contributors = 1;
+    for (uint32_t j = 0; j < court->group.heads; j++)
+        votes[j] = one->votes[j] == CASE_NO_VOTE || member_set_has(liars, j) ? -1 : one->votes[j];
+    jury_evaluate(&terms, &court->group, court->rules->strengths, votes, &result);
+    return result.decided && result.top == answer;
+}
+
+static void trial_judge_worst(struct trial_result *trial, const struct trial_court *court,
+                              const struct known_case *one) {
+    uint8_t votes[MEMBERS_MAX] = {0};
+    const struct known_case lied = {votes, one->truth};
+    bool is_wrong = false, is_made = false;
+    for (uint32_t wrong = 0; wrong < court->terms.hypotheses_count && !is_made; wrong++) {
+        struct question_result result;
+        if (wrong == one->truth) continue;
+        const struct member_set liars = trial_worst_liars(court, one, wrong);
+        for (uint32_t j = 0; j < court->group.heads; j++)
+            votes[j] = member_set_has(&liars, j) ? (uint8_t)wrong : one->votes[j];
+        if (!trial_decide(court, &lied, &result) || result.top == one->truth) continue;
+        is_wrong = true;
+        is_made = !trial_honest_lead(court, one, &liars, result.top);
+    }
+    trial->worst_wrong += is_wrong;
+    trial->worst_made += is_made;
+}
+
 static void trial_judge(struct trial_result *trial, const struct cases *unseen, const struct trial_plan *plan,
                         const struct trial_rules *rules) {
     uint32_t n = unseen->judges, weights[MEMBERS_MAX];
@@ -188,6 +237,7 @@ static void trial_judge(struct trial_result *trial, const struct cases *unseen, 
         trial_count(&trial->best_judge, one->votes[rules->best_judge], one);
         trial_count(&trial->commonest, rules->commonest, one);
         trial_judge_lies(trial, unseen, &court, one);
+        if (plan->seeks_worst) trial_judge_worst(trial, &court, one);
     }
     trial->judged += unseen->count;
 }

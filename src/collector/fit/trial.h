@@ -24,6 +24,7 @@ struct trial_plan {
     int64_t decide_at;    /* these three as in struct terms */
     uint32_t min_support; /* at least 1 */
     uint32_t min_contributors;
+    bool seeks_worst; /* count `worst_wrong` and `worst_made`, which takes several times as long */
     /* This many cases are kept out of the fit, and judged with its strengths. 0: all are fitted, and each is judged with
      * strengths from the folds that it is not in. */
     size_t held_out;
@@ -53,6 +54,10 @@ struct trial_result {
     /* If the strongest judges that are fewer than a third always vote for the same wrong answer. */
     struct track_record lied;
     struct track_record lied_majority;
+    /* Cases in which that many judges, chosen anew for each, can bring about a wrong verdict; and those of them in which the
+     * others' votes alone would not lead to it. Where judges abstain or there are more than two answers, these are lower bounds. */
+    size_t worst_wrong;
+    size_t worst_made;
 };
 
 /* The default: a share of 0.4, or less if that many judges would hold half. */

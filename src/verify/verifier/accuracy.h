@@ -17,7 +17,14 @@ enum status accuracy_parse(struct slice text, uint32_t *ret_accuracy) MUST_USE;
 /* What a probability under terms with this record is worth, as whole sentences. Returns static text or `buffer`. */
 enum { ACCURACY_SENTENCE_BYTES = 160 };
 const char *accuracy_sentence(struct track_record record, char buffer[ACCURACY_SENTENCE_BYTES]);
-/* The same for a family's labels, which have no track record. */
+/* A record counts honest votes. True if the verdict falls without the votes of fewer than a third of the members. */
+static inline bool accuracy_rests_on_minority(struct track_record record, uint32_t support, uint32_t members) {
+    return record.verdicts > 0 && support > 0 && 3 * (uint64_t)support < members;
+}
+/* What then follows the record, for printf with the support and the members. */
+#define ACCURACY_OF_MINORITY                                                                                         \
+    "That record is of honest judges, and %u of the %u could have made this verdict by lying."
+/* For a family's labels, which have no track record. */
 #define ACCURACY_OF_FAMILIES                                                                                         \
     "Not measured: probabilities come from how members agree, and are too high if most of them err together."
 

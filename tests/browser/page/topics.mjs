@@ -203,3 +203,14 @@ pageTest('an open round of a jury says whom it waits for, and shows no secret ba
   await see(page, '.check.unpinned');
   await shot(page, 'jury');
 });
+
+pageTest('a track record says if fewer than a third could have made its verdict', async (page) => {
+  const question = world.asked.decided;
+  let support = 2;
+  await edit(page, `questions/${question}`, (belief) => Object.assign(belief, { support, terms: { ...belief.terms, track_record: { verdicts: 77, right: 74 } } }));
+  await load(page, `#/questions/${question}`);
+  await see(page, '#belief', /at least 90\.2 %.*2 of the 8 could have made this verdict by lying/);
+  support = 3;
+  await page.reload();
+  await see(page, '#belief', /with 95 % confidence\.Support 3/);
+});

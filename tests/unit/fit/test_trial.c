@@ -128,8 +128,56 @@ static void too_few_answers_or_one_class_are_refused(void **state) {
     assert_int_equal(trial_check(&cases, &usual), TRIAL_TOO_FEW);
 }
 
+/* Whether any two judges can give the wrong answer its lead, also without the votes of any `removed`. */
+static bool trial_test_can_mislead(const struct known_case *one, const int64_t *strengths, uint32_t removed) {
+    for (uint32_t liars = 0; liars < 1u << BENCH_JUDGES_MAX; liars++) {
+        bool holds = __builtin_popcount(liars) == 2;
+        for (uint32_t out = 0; out < 1u << BENCH_JUDGES_MAX && holds; out++) {
+            int64_t lead = 0;
+            if ((uint32_t)__builtin_popcount(out) > removed) continue;
+            for (uint32_t j = 0; j < BENCH_JUDGES_MAX; j++)
+                if ((out >> j & 1) == 0)
+                    lead += (liars >> j & 1) != 0 || one->votes[j] != one->truth ? strengths[j] : -strengths[j];
+            holds = lead >= usual.decide_at;
+        }
+        if (holds) return true;
+    }
+    return false;
+}
+
+static void no_pair_of_judges_does_worse_than_the_worst(void **state) {
+    (void)state;
+    enum { COUNT = 200, HELD_OUT = 100 };
+    struct prng prng = bench_prng();
+    for (uint32_t run = 0; run < 20; run++) {
+        struct trial_plan plan = usual;
+        struct trial_result trial;
+        struct known_case shuffled[COUNT] = {0};
+        struct prng order = prng_seeded(plan.seed);
+        size_t wrong = 0;
+        plan.held_out = HELD_OUT;
+        plan.seeks_worst = true;
+        plan.min_support = run % 2 == 0 ? 1 : 3;
+        bench_draw_judges(&bench, &prng, 2, BENCH_JUDGES_MAX);
+        bench.abstaining = 0;
+        struct cases cases = bench_draw_cases(&bench, &prng, COUNT);
+        trial_run(&cases, &plan, &trial);
+        /* The trial holds out the first of this order. */
+        for (size_t i = 0; i < COUNT; i++) {
+            size_t place = (size_t)prng_below(&order, i + 1);
+            shuffled[i] = shuffled[place];
+            shuffled[place] = cases.list[i];
+        }
+        for (size_t i = 0; i < HELD_OUT; i++)
+            wrong += trial_test_can_mislead(&shuffled[i], trial.strengths, plan.min_support - 1);
+        assert_int_equal(trial.worst_wrong, wrong);
+        assert_int_equal(trial.worst_made == 0, plan.min_support > 1);
+    }
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(no_pair_of_judges_does_worse_than_the_worst),
         cmocka_unit_test(the_bound_holds_for_95_juries_in_100),
         cmocka_unit_test(judges_who_guess_get_no_good_record),
         cmocka_unit_test(a_smaller_share_buys_support),
