@@ -616,6 +616,7 @@ static void fixed_script_then_the_pinned_root_of_each_rules(void **state) {
         [5] = "0f53d8c154461fd64f8f8ad4c3a1762942e30994a8071adbe4cbf6f2170e3584",
         [6] = "9142e46304dd5a1e87cbcbb64414ac642aeb10dac523ea37601e2903941136ea",
         [7] = "6f790bc7a4ed02b7351533779c78e6372410eb151b2c815cea1c82b415c60c30",
+        [8] = "786c93d4082ee4179ffd4236e9368b73f3b5fe03c45f35210cce13b27abb625e",
     };
     for (uint32_t rules = RULES_FIRST; rules <= RULES_NEWEST; rules++) {
         char root[2 * HASH_BYTES + 1];
