@@ -1,4 +1,5 @@
 """Runs scripts/lint-docs on a small repository: each valid reference passes, and its nearest mistake is reported."""
+import re
 import shutil
 import subprocess
 import sys
@@ -72,17 +73,19 @@ def check(name: str, cases: list[tuple[str, str, str, str]]) -> None:
         assert got == wanted, (got[0], set(got[1]) ^ set(wanted[1]))
 
 
-def check_sum(folder: str, what: str, budget: int) -> None:
+def check_sum(folder: str, what: str) -> None:
     """Pages that are each within their own budget reach that of their sum, and then pass it by a word."""
+    budget = int(re.search(rf'\("{what}", .*, (\d+)\),', Path(LINT).read_text(encoding="utf-8"))[1])
     pages = {f"docs/{folder}/{i}.md": "a " * 500 for i in range(budget // 500)}
     last = f"docs/{folder}/last.md"
     index = "".join(f"[a]({name.removeprefix('docs/')})" for name in (*pages, last))
     if what == "the manual":
         pages[f"docs/{folder}/0.md"] = "a " * 499  # the index is one word
     files = {"Makefile": "", "docs/README.md": index, **pages}
-    assert lint({**files, last: ""}) == (0, [])
+    rest = "a " * (budget % 500)
+    assert lint({**files, last: rest}) == (0, [])
     refusal = f"docs/README.md:1: {budget + 1} words in {what}, over the budget of {budget}: move or delete facts"
-    assert lint({**files, last: "a"}) == (1, [refusal])
+    assert lint({**files, last: rest + "a"}) == (1, [refusal])
 
 
 if __name__ == "__main__":
@@ -97,5 +100,5 @@ if __name__ == "__main__":
     assert lint({**FILES, "docs/new.md": full, "docs/glossary.md": over, "README.md": over}) == (0, [])
     refusal = "docs/new.md:1: 501 words, over the budget of 500: move or delete facts"
     assert lint({**FILES, "docs/new.md": over}) == (1, [refusal])
-    check_sum("trust", "the manual", 75000)
-    check_sum("operate", "the operators' pages", 17000)
+    check_sum("trust", "the manual")
+    check_sum("operate", "the operators' pages")
