@@ -235,7 +235,7 @@ function judge(shown, result) {
   if (Number(belief.height) > shown.height) return { state: 'wait', says: 'The answer has just changed. Checking again…' };
   const wrong = contradictions(shown, belief);
   if (wrong.length > 0) return { state: 'bad', says: `What this member shows differs from what the group signed: ${wrong.join(', ')}.` };
-  return { ...signedCheck(result, shown.isOpen ? 'the current standing' : 'this verdict'), result };
+  return { ...signedCheck(result, shown.isOpen ? 'the current standing' : `this ${shown.outcome === null ? 'result' : 'verdict'}`), result };
 }
 
 /** @type {(read: () => Promise<Uint8Array<ArrayBuffer>>, conclude: (result: any) => Check) => Promise<Check>} */
