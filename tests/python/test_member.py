@@ -71,12 +71,12 @@ class Client(unittest.TestCase):
         self.assertEqual(first.read(question).log_odds_quanta, (0, -1098612289))
         self.assertRaisesRegex(Refused, "TOO_FINE", first.tell, question, "c", llr="1.0000000001")
         for amount in math.nan, math.inf, -math.inf, Decimal(0).ln():
-            self.assertRaisesRegex(Refused, "NOT_A_NUMBER.*give -50", first.tell, question, "c", llr=amount)
-            self.assertRaisesRegex(Refused, "NOT_A_NUMBER.*50 less", first.tell, question, "c", loglik=[0, amount])
+            self.assertRaisesRegex(Refused, "give -50.*NOT_A_NUMBER", first.tell, question, "c", llr=amount)
+            self.assertRaisesRegex(Refused, "50 less.*NOT_A_NUMBER", first.tell, question, "c", loglik=[0, amount])
 
     def test_a_ratio_is_rounded_on_request(self) -> None:
         question, ratio = self.ask(), Decimal(2).ln()
-        self.assertRaisesRegex(Refused, "TOO_FINE.*round=True", first.tell, question, "a", llr=ratio)
+        self.assertRaisesRegex(Refused, "round=True.*TOO_FINE", first.tell, question, "a", llr=ratio)
         first.tell(question, "a", llr=ratio, round=True)
         first.tell_many([Evidence(question, "b", llr=-math.log(2), round=True)], ack="committed")
         near = Decimal("0.693147181")
