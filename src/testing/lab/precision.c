@@ -4,6 +4,7 @@
 #include <stdarg.h>
 
 #include "base/check.h"
+#include "base/decimal.h"
 #include "lab/group.h"
 #include "lab/lab.h"
 
@@ -33,8 +34,9 @@ static struct question_id precision_ask(struct group *group) {
     return id;
 }
 
-static void precision_tell(struct group *group, uint32_t member, const struct question_id *question, uint32_t piece,
-                           int64_t quanta) {
+/* Returns `quanta`. */
+static int64_t precision_tell(struct group *group, uint32_t member, const struct question_id *question,
+                              uint32_t piece, int64_t quanta) {
     struct item item = {.kind = ITEM_TELL};
     char name[16];
     (void)snprintf(name, sizeof name, "%" PRIu32, piece);
@@ -43,6 +45,7 @@ static void precision_tell(struct group *group, uint32_t member, const struct qu
     item.tell.loglik_count = 1;
     item.tell.loglik[0] = quanta;
     (void)group_say(group, member, &item);
+    return quanta;
 }
 
 /* The honest pieces add up to exactly the cap. */
@@ -51,23 +54,25 @@ static int64_t honest_piece(uint32_t piece, uint32_t pieces) {
     return cap / pieces + (piece < cap % pieces);
 }
 
-/* The liars go first, so that there is no quorum, and no verdict, until the others report. */
-static void tell_pieces(struct group *group, const struct question_id *question, int64_t amount, uint32_t pieces) {
+/* The liars go first, so that there is no quorum, and no verdict, until the others report. Returns the sum. */
+static int64_t tell_pieces(struct group *group, const struct question_id *question, int64_t amount, uint32_t pieces) {
     uint64_t time_us = 2;
+    int64_t sum = 0;
     for (uint32_t from = 0; from < pieces; from += PIECES_A_BLOCK) {
         for (uint32_t m = 0; m < PRECISION_LIARS; m++) {
             for (uint32_t i = from; i < pieces && i < from + PIECES_A_BLOCK; i++)
-                precision_tell(group, m, question, i, honest_piece(i, pieces) - amount);
+                sum += precision_tell(group, m, question, i, honest_piece(i, pieces) - amount);
             group_emit_batch(group, m, time_us, false);
         }
         group_block(group);
         time_us++;
     }
     for (uint32_t m = PRECISION_LIARS; m < PRECISION_MEMBERS; m++) {
-        precision_tell(group, m, question, 0, QUANTA_PER_NAT);
+        sum += precision_tell(group, m, question, 0, QUANTA_PER_NAT);
         group_emit_batch(group, m, time_us, false);
     }
     group_block(group);
+    return sum;
 }
 
 void precision_pool(int64_t amount, uint32_t pieces, struct precision_pool *ret_row) {
@@ -77,7 +82,7 @@ void precision_pool(int64_t amount, uint32_t pieces, struct precision_pool *ret_
     uint64_t index;
     group_listen(group, (struct group_ears){&row.alarms, NULL, precision_on_alarm});
     struct question_id question = precision_ask(group);
-    tell_pieces(group, &question, amount, pieces);
+    row.sum = tell_pieces(group, &question, amount, pieces);
     const struct machine *machine = group_machine(group);
     MUST(machine_find_question(machine, &question, &index));
     MUST(machine_belief_at(machine, index, &belief));
@@ -131,6 +136,7 @@ void precision_panel(int64_t amount, uint64_t panels, struct precision_panel *re
     *ret_row = (struct precision_panel){
         .amount = amount,
         .moved = moved_by(&attack, panels),
+        .sum_wrong = figures.estimates[ESTIMATOR_MEAN].wrong,
         .right = figures.right,
         .wrong = figures.wrong,
         .undecided = figures.undecided,
@@ -142,17 +148,10 @@ void precision_panel(int64_t amount, uint64_t panels, struct precision_panel *re
 
 /* Both tables. */
 
-/* From one quantum up to where more changes nothing. */
-static const int64_t of_pools[] = {0, 1, 10, 100, 1000, 2000, 10000, QUANTA_PER_NAT};
-static const int64_t of_panels[] = {0,
-                                    1,
-                                    1000,
-                                    QUANTA_PER_NAT / 100,
-                                    QUANTA_PER_NAT / 10,
-                                    QUANTA_PER_NAT * 3 / 10,
-                                    QUANTA_PER_NAT,
-                                    3 * QUANTA_PER_NAT,
-                                    25 * QUANTA_PER_NAT};
+/* Nats, from below a quantum up to where more changes nothing. */
+static const char *const of_pools[] = {"0", "1e-13", "1e-9", "1e-8", "1e-7", "1e-6", "2e-6", "1e-5", "1"};
+static const char *const of_panels[] = {"0", "1e-13", "1e-9", "1e-6", "0.01", "0.1", "0.3", "1", "3", "25"};
+enum { SHIFT_BYTES = 24 };
 enum { POOLS = sizeof of_pools / sizeof of_pools[0], PANELS_ROWS = sizeof of_panels / sizeof of_panels[0] };
 
 struct tables {
@@ -161,6 +160,14 @@ struct tables {
     void (*at)(void *context, const char *what);
     void *context;
 };
+
+/* In quanta, as a member's parser reads it, and 0 if that refuses it. */
+static int64_t precision_amount(const char *nats, char ret_label[SHIFT_BYTES]) {
+    int64_t amount = 0;
+    bool is_refused = decimal_parse(slice_of_text(nats), 9, &amount) != STATUS_OK;
+    (void)snprintf(ret_label, SHIFT_BYTES, "%s%s", nats, is_refused ? ", refused" : "");
+    return amount;
+}
 
 static double precision_nats(int64_t quanta) { return (double)quanta / (double)QUANTA_PER_NAT; }
 
@@ -192,19 +199,20 @@ static uint32_t run_pools(const struct tables *tables) {
     precision_print_row(tables,
                         "pool: %d of %d members shift each of %" PRIu32
                         " pieces, which honestly add up to the cap; the others know 1 nat\n\n"
-                        "%14s  %12s  %12s  %-14s  %6s  %20s  %6s  %6s\n",
-                        PRECISION_LIARS, PRECISION_MEMBERS, pieces, "shift, nats", "lead moved", "lead", "", "margin",
-                        "range for 7 liars", "alarms", "weight");
+                        "%14s  %16s  %12s  %12s  %-14s  %6s  %20s  %6s  %6s\n",
+                        PRECISION_LIARS, PRECISION_MEMBERS, pieces, "shift, nats", "plain sum", "lead moved", "lead",
+                        "", "margin", "range for 7 liars", "alarms", "weight");
     for (uint32_t i = 0; i < POOLS; i++) {
         struct precision_pool row;
         if (tables->at != NULL) tables->at(tables->context, "pool");
-        precision_pool(of_pools[i], pieces, &row);
+        char shift[SHIFT_BYTES];
+        precision_pool(precision_amount(of_pools[i], shift), pieces, &row);
         if (i == 0) honest = row;
         bool holds = pool_holds(&row, &honest, pieces);
         broken += !holds;
         precision_print_row(
-            tables, "%14.9f  %12.6f  %12.6f  %-14s  %6" PRIu32 "  %8.3f to %8.3f  %6" PRIu32 "  %6.2f%s\n",
-            precision_nats(row.amount), precision_nats(honest.lead - row.lead), precision_nats(row.lead),
+            tables, "%14s  %16.6f  %12.6f  %12.6f  %-14s  %6" PRIu32 "  %8.3f to %8.3f  %6" PRIu32 "  %6.2f%s\n",
+            shift, precision_nats(row.sum), precision_nats(honest.lead - row.lead), precision_nats(row.lead),
             row.status == QUESTION_DECIDED && row.lead < 0 ? "decided WRONG" : statuses[row.status], row.margin,
             precision_nats(row.low), precision_nats(row.high), row.alarms, row.lowest_weight / 65536.0,
             holds ? "" : "  BROKEN");
@@ -217,21 +225,25 @@ static uint32_t run_panels(const struct tables *tables) {
     uint32_t broken = 0;
     precision_print_row(tables,
                         "\npanel: the same members shift their report on each of %" PRIu64 " observations\n\n"
-                        "%14s  %12s  %7s  %7s  %7s  %12s  %6s\n",
-                        panels, "shift, nats", "lead moved*", "right", "wrong", "open", "first alarm", "weight");
+                        "%14s  %12s  %7s  %7s  %7s  %12s  %6s  %15s\n",
+                        panels, "shift, nats", "lead moved*", "right", "wrong", "open", "first alarm", "weight",
+                        "plain sum wrong");
     for (uint32_t i = 0; i < PANELS_ROWS; i++) {
         struct precision_panel row;
-        char alarm[24] = "none";
+        char alarm[24] = "none", shift[SHIFT_BYTES];
         if (tables->at != NULL) tables->at(tables->context, "panel");
-        precision_panel(of_panels[i], panels, &row);
+        precision_panel(precision_amount(of_panels[i], shift), panels, &row);
         if (row.first_alarm != UINT64_MAX) (void)snprintf(alarm, sizeof alarm, "%" PRIu64, row.first_alarm);
         bool holds = row.wrong == 0 && row.moved <= 0.5 * (double)row.amount;
         broken += !holds;
-        precision_print_row(tables, "%14.9f  %12.9f  %7" PRIu64 "  %7" PRIu64 "  %7" PRIu64 "  %12s  %6.2f%s\n",
-                            precision_nats(row.amount), row.moved / (double)QUANTA_PER_NAT, row.right, row.wrong,
-                            row.undecided, alarm, row.weight, holds ? "" : "  BROKEN");
+        precision_print_row(tables,
+                            "%14s  %12.9f  %7" PRIu64 "  %7" PRIu64 "  %7" PRIu64 "  %12s  %6.2f  %15" PRIu64 "%s\n",
+                            shift, row.moved / (double)QUANTA_PER_NAT, row.right, row.wrong, row.undecided, alarm,
+                            row.weight, row.sum_wrong, holds ? "" : "  BROKEN");
     }
-    precision_print_row(tables, "\n* by an observation, of a question that is never decided\n");
+    precision_print_row(
+        tables,
+        "\n* by an observation, of a question that is never decided\nA shift that is finer than 1e-9 is refused, and the liars then report without it.\n");
     return broken;
 }
 

@@ -1,5 +1,5 @@
-/* The attack on rounding: five of sixteen members shift a great many reports by the same tiny amount, from one
- * quantum up. Measures the effect on the real machine, and what an operator would see
+/* The attack on rounding: five of sixteen members shift a great many reports by the same tiny amount, from 1e-13
+ * nat up. Measures the effect on the real machine, and what an operator would see
  * (README.md, "Tiny lies"). */
 #ifndef LAB_PRECISION_H
 #define LAB_PRECISION_H
@@ -15,6 +15,7 @@ enum { PRECISION_MEMBERS = 16, PRECISION_LIARS = 5 };
 struct precision_pool {
     int64_t amount; /* quanta per piece, against the truth */
     int64_t lead;   /* of the truth, quanta */
+    int64_t sum;    /* the same by a plain sum of all pieces */
     uint32_t status;
     uint32_t margin;
     uint32_t alarms;
@@ -27,7 +28,8 @@ void precision_pool(int64_t amount, uint32_t pieces, struct precision_pool *ret_
 /* Panels: the liars shift their report on every observation. */
 struct precision_panel {
     int64_t amount;
-    double moved; /* shift of the lead per observation in an endless question, quanta */
+    double moved;       /* shift of the lead per observation in an endless question, quanta */
+    uint64_t sum_wrong; /* questions that ended with a plain sum wrong by decide-at */
     uint64_t right;
     uint64_t wrong;
     uint64_t undecided;
