@@ -37,6 +37,7 @@ def check_refusals():
     for arguments, word in [(["--fraction", 50], "at most 49"), (["--adversaries", 50, "--labels", "a", "--truth", "b"], "at most 49"),
                             (["--attack", "nonsense"], "unknown attack"), (["--members", 3], "--members"),
                             (["--fraction", "32,10"], "ascending"), (["--labels", "a"], "--truth"),
+                            (["--verdicts", "--members", 7], "not --members"),
                             (["--labels", "/nonexistent", "--truth", "/nonexistent"], "/nonexistent")]:
         refused = lab(*arguments)
         assert refused.returncode != 0 and word in refused.stderr, (arguments, refused)
@@ -59,6 +60,20 @@ def check_outputs():
         assert balance.open == [] and "prefers-color-scheme:dark" in text and "://" not in text
 
 
+def check_verdicts():
+    with tempfile.TemporaryDirectory() as folder:
+        table = os.path.join(folder, "verdicts.csv")
+        run = lab("--verdicts", "--quick", "--csv", table)
+        assert run.returncode == 0 and "1e-13, refused" in run.stdout, run
+        with open(table, encoding="utf-8") as file:
+            rows = list(csv.DictReader(file))
+    assert {row["rule"] for row in rows if row["table"] == "bias"} == {"sum", "panel", "pool", "median", "independent"}
+    for row in rows:
+        assert int(row["right"]) + int(row["wrong"]) + int(row["undecided"]) == int(row["questions"]), row
+        assert (int(row["refused"]) > 0) == (row["bias"] == "1e-13"), row
+        assert row["bias"] != "50" or row["rule"] != "sum" or row["wrong"] == row["questions"], row
+
+
 def accuracies(labels, truth, adversaries, canaries):
     run = lab("--labels", labels, "--truth", truth, "--adversaries", adversaries, "--canaries", canaries, "--seeds", 10)
     assert run.returncode == 0, run
@@ -70,6 +85,7 @@ def main():
     folder = os.environ.get("BLUEBIRD", "")
     check_refusals()
     check_outputs()
+    check_verdicts()
     stations = lab("--stations", "--quick")
     assert stations.returncode == 0 and "framed" in stations.stdout, stations
     labels, truth = os.path.join(folder, "labels.csv"), os.path.join(folder, "truth.csv")

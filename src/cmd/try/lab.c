@@ -16,6 +16,7 @@
 #include "lab/precision.h"
 #include "lab/stations.h"
 #include "lab/sweep.h"
+#include "lab/verdicts.h"
 
 enum {
     OPTION_ATTACK,
@@ -38,6 +39,7 @@ enum {
     OPTION_CANARIES,
     OPTION_PRECISION,
     OPTION_LISTS,
+    OPTION_VERDICTS,
 };
 enum { PANELS_DEFAULT = 300, PANELS_QUICK = 60, PANELS_MAX = 10000000, SEEDS_DEFAULT = 3, SEEDS_MAX = 100000 };
 
@@ -62,6 +64,8 @@ static const struct option_spec options[] = {
     {"canaries", "N", "percent of the tasks that are canaries (default 0)", 0},
     {"precision", NULL, "measure the combined effect of many tiny lies instead; takes seconds with --quick", 0},
     {"lists", NULL, "attack a list instead, under older rules and the newest; takes seconds with --quick", 0},
+    {"verdicts", NULL, "count wrong verdicts under each rule instead, while a third lie; takes seconds with --quick",
+     0},
     {0},
 };
 
@@ -166,14 +170,22 @@ static int read_plan(const struct invocation *invocation, struct sweep_plan *pla
 
 static void on_run(void *context, size_t done) { progress_at(context, done); }
 
-static int lab_write_file(const struct invocation *invocation, uint32_t option, const struct sweep *sweep,
-                          void (*print)(FILE *out, const struct sweep *sweep)) {
+/* One of the two. */
+struct lab_results {
+    const struct sweep *sweep;
+    const struct verdicts *verdicts;
+};
+
+static int lab_write_file(const struct invocation *invocation, uint32_t option, const struct lab_results *results) {
     char *text = NULL;
     size_t bytes = 0;
     if (!option_given(invocation, option)) return COMMAND_DONE;
     FILE *out = open_memstream(&text, &bytes);
     CHECK(out != NULL);
-    print(out, sweep);
+    if (results->verdicts != NULL)
+        verdicts_print_csv(out, results->verdicts);
+    else
+        (option == OPTION_CSV ? sweep_print_csv : sweep_print_page)(out, results->sweep);
     MUST(fclose(out));
     int code = output_write(invocation, invocation->values[option], slice_of(text, bytes));
     free(text);
@@ -191,8 +203,9 @@ static int run_sweep(const struct invocation *invocation) {
     sweep_print_table(stdout, &sweep);
     uint64_t broken = sweep_broken(&sweep);
     printf("\nwrong verdicts with a margin above the number of liars: %" PRIu64 "\n", broken);
-    code = lab_write_file(invocation, OPTION_CSV, &sweep, sweep_print_csv);
-    if (code == COMMAND_DONE) code = lab_write_file(invocation, OPTION_HTML, &sweep, sweep_print_page);
+    const struct lab_results results = {.sweep = &sweep};
+    code = lab_write_file(invocation, OPTION_CSV, &results);
+    if (code == COMMAND_DONE) code = lab_write_file(invocation, OPTION_HTML, &results);
     sweep_free(&sweep);
     return code == COMMAND_DONE && broken > 0 ? COMMAND_REFUSED : code;
 }
@@ -235,6 +248,27 @@ static int run_precision(const struct invocation *invocation) {
     progress_end(&progress);
     if (broken > 0) printf("%u rows are outside their bounds\n", broken);
     return broken == 0 ? COMMAND_DONE : COMMAND_REFUSED;
+}
+
+static int lab_run_verdicts(const struct invocation *invocation) {
+    struct verdicts verdicts;
+    uint64_t seed;
+    for (uint32_t option = 0; option < OPTION_VERDICTS; option++)
+        if (option_given(invocation, option) && option != OPTION_SEED && option != OPTION_QUICK &&
+            option != OPTION_CSV)
+            return command_misuse(invocation, "--verdicts takes only --quick, --seed and --csv, not --%s",
+                                  options[option].name);
+    int code = option_number(invocation, OPTION_SEED, 0, UINT32_MAX, 1, &seed);
+    if (code != COMMAND_DONE) return code;
+    verdicts_plan(!option_given(invocation, OPTION_QUICK), false, seed, &verdicts);
+    struct progress progress = progress_begin("cells", verdicts.count);
+    verdicts_play(&verdicts, on_run, &progress);
+    progress_end(&progress);
+    verdicts_print_tables(stdout, &verdicts);
+    const struct verdicts_summary summary = verdicts_sum_up(&verdicts);
+    printf("cells with more wrong verdicts than promised: %u of %u\n", summary.exceeding, summary.wagers);
+    code = lab_write_file(invocation, OPTION_CSV, &(struct lab_results){.verdicts = &verdicts});
+    return code == COMMAND_DONE && summary.exceeding > 0 ? COMMAND_REFUSED : code;
 }
 
 static int lab_run_lists(const struct invocation *invocation) {
@@ -331,6 +365,7 @@ static int run_labels(const struct invocation *invocation) {
 
 static int lab_run_command(const struct invocation *invocation) {
     static const uint32_t of_labels[] = {OPTION_LABELS, OPTION_TRUTH, OPTION_ADVERSARIES, OPTION_CANARIES};
+    if (option_given(invocation, OPTION_VERDICTS)) return lab_run_verdicts(invocation);
     for (size_t i = 0; i < sizeof of_labels / sizeof *of_labels; i++) {
         if (option_given(invocation, of_labels[i])) return run_labels(invocation);
     }

@@ -10,6 +10,7 @@
 #include "lab/lists.h"
 #include "lab/precision.h"
 #include "lab/sweep.h"
+#include "lab/verdicts.h"
 
 enum { ABOUT_BYTES = 160 };
 enum bound { AT_MOST, AT_LEAST, BELOW };
@@ -31,6 +32,7 @@ struct bench {
     uint32_t lowest_honest;
     struct list_figures lists;
     struct common_figures common;
+    struct verdicts_summary wagers;
 };
 
 static void lab_check_describe(char ret_about[ABOUT_BYTES], const char *format, ...)
@@ -106,6 +108,32 @@ static struct lab_figures lab_check_runs(const struct lab_config *config, uint64
 }
 
 /* What each bound measures. */
+
+/* The next three use what this one has played. */
+static double lab_check_exceeding(struct bench *bench, char ret_about[ABOUT_BYTES]) {
+    struct verdicts verdicts;
+    verdicts_plan(bench->is_full, true, 1, &verdicts);
+    verdicts_play(&verdicts, NULL, NULL);
+    bench->wagers = verdicts_sum_up(&verdicts);
+    lab_check_describe(ret_about, "of %u, with %u wrong verdicts in %u questions", bench->wagers.wagers,
+                       bench->wagers.wrong, bench->wagers.questions);
+    return bench->wagers.exceeding;
+}
+
+static double lab_check_coin_wrong(struct bench *bench, char ret_about[ABOUT_BYTES]) {
+    lab_check_describe(ret_about, "the worst of both rules and five groups");
+    return bench->wagers.wrong_share;
+}
+
+static double lab_check_coin_right(struct bench *bench, char ret_about[ABOUT_BYTES]) {
+    lab_check_describe(ret_about, "likewise");
+    return bench->wagers.right_share;
+}
+
+static double lab_check_coin_rounds(struct bench *bench, char ret_about[ABOUT_BYTES]) {
+    lab_check_describe(ret_about, "the worst of five groups");
+    return bench->wagers.independent_flips;
+}
 
 static double broken_margins(struct bench *bench, char ret_about[ABOUT_BYTES]) {
     sweep_all(bench);
@@ -250,7 +278,7 @@ static double lab_check_drip(struct bench *bench, char ret_about[ABOUT_BYTES]) {
 
 /* Tiny lies never have more effect than their sum. */
 static double lab_check_imprecise(struct bench *bench, char ret_about[ABOUT_BYTES]) {
-    lab_check_describe(ret_about, "of %u, amounts from one quantum up", precision_rows());
+    lab_check_describe(ret_about, "of %u, amounts from 1e-13 nat up", precision_rows());
     return precision_run(NULL, bench->is_full, NULL, NULL);
 }
 
@@ -385,6 +413,10 @@ static const struct lab_check_row {
     enum bound bound;
     double limit;
 } rows[] = {
+    {"settings with more wrong verdicts than certified", lab_check_exceeding, AT_MOST, 0},
+    {"coin: share of wrong verdicts", lab_check_coin_wrong, AT_MOST, VERDICTS_WRONG_SHARE_MAX},
+    {"coin: share of right verdicts", lab_check_coin_right, AT_LEAST, VERDICTS_RIGHT_SHARE_MIN},
+    {"coin: rounds if independent, median", lab_check_coin_rounds, AT_MOST, VERDICTS_INDEPENDENT_FLIPS_MAX},
     {"wrong verdicts, margin or support above the liars", broken_margins, AT_MOST, 0},
     {"wrong verdicts decided at 32 % liars", wrong_at_a_third, AT_MOST, 0},
     {"the same by support", lab_check_wrong_by_support, AT_MOST, 0},

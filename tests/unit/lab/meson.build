@@ -1,4 +1,4 @@
-foreach name : ['attacks', 'check', 'crowd', 'estimators', 'evidence', 'lists', 'run', 'sweep']
+foreach name : ['attacks', 'check', 'crowd', 'estimators', 'evidence', 'lists', 'run', 'sweep', 'wager']
   test(name, executable('test_lab_' + name, 'test_' + name + '.c', dependencies: [lab_dep, cmocka]),
     suite: ['lab'] + (name == 'check' ? ['slow'] : []))
 endforeach
