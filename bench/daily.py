@@ -55,7 +55,7 @@ def credimus(binary: str) -> Iterator[System]:
         """An unchanged list must not have cost an item."""
         sent = 0
         for member in cluster.members:
-            member.get("/v1/questions?limit=1")
+            member.get("/v1/questions?limit=1&topics=false")
             sent += sum(map(int, ITEMS_SENT.findall(member.get("/metrics"))))
         assert sent_by.setdefault(day.files[0], sent) == sent > 0
 

@@ -15,7 +15,8 @@ static bool questions_search_portion(struct request *request) {
             search_begin(&index->catalog, &request->questions, &request->from, (uint32_t)request->limit);
         request->asked_height = machine_height(index_machine(index));
     }
-    if (follow_reach(index, request->asked_height, search_needs(request->search)))
+    if ((search_has_topics(request->search) ? follow_reach_lists : follow_reach)(index, request->asked_height,
+                                                                                 search_needs(request->search)))
         request->page = search_step(request->search);
     return request->page != NULL;
 }
@@ -36,7 +37,8 @@ static void questions_put_page(struct request *request, struct text *text) {
                       render_finality(&question.belief, false, http_certified_height(http)));
         separator = ", ";
     }
-    text_format(text, "], \"total\": %" PRIu64 ", \"matched\": %" PRIu64, page->total, page->matched);
+    text_format(text, "], \"total\": %" PRIu64 ", \"matched\": %" PRIu64,
+                page->total + follow_count_deferred(http_index(http)), page->matched);
     text_format(text, ", \"counts\": {\"open\": %" PRIu64 ", \"decided\": %" PRIu64 ", \"undecided\": %" PRIu64 "}",
                 page->by_status[QUESTION_OPEN], page->by_status[QUESTION_DECIDED],
                 page->by_status[QUESTION_UNDECIDED]);

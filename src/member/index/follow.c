@@ -47,6 +47,23 @@ static void follow_note_prefix(struct index *index, const struct record_belief *
     if (bits < STORE_PREFIX_BITS) index->store.position.has_prefix[strchr(network.text, ':') != NULL][bits] = true;
 }
 
+static bool follow_is_of_list(const struct record_belief *belief) {
+    return belief->topic.bytes > 0 && belief->mode == MODE_POOL;
+}
+
+static bool follow_defers(const struct index *index, const struct record_belief *belief) {
+    return index->store.position.lists == STORE_LISTS_DEFERRED && follow_is_of_list(belief);
+}
+
+uint64_t follow_count_deferred(const struct index *index) {
+    struct machine_topic topic;
+    uint64_t count = 0;
+    if (index->store.position.lists != STORE_LISTS_DEFERRED) return 0;
+    for (struct slice name = {0}; machine_topic_next(index_machine(index), name, &topic); name = topic.record.name)
+        count += topic_is_list(&topic.record.terms) ? topic.subjects : 0;
+    return count;
+}
+
 /* Writing rows. */
 
 static bool follow_has_ended(struct index *index) {
@@ -122,16 +139,26 @@ static bool follow_is_hidden(struct index *index, const struct machine_change *c
 
 /* Most reports on a list's subject leave its verdict alone. New rules may move a question into a topic. */
 static bool follow_spares_row(const struct index *index, int64_t number, const struct record_belief *belief) {
-    return belief->topic.bytes > 0 && belief->mode == MODE_POOL && belief->verdict_height < belief->height &&
+    return follow_is_of_list(belief) && belief->verdict_height < belief->height &&
            index->follower.rules == machine_roster(index_machine(index))->rules &&
            !catalog_minds_fickle(&index->catalog, number);
+}
+
+/* Does what the coming or going of its row would do to others. */
+static void follow_note_deferred(struct index *index, const struct question_id *id, int64_t number, bool is_gone) {
+    index->store.position.unswept_rows += is_gone;
+    if (is_gone || number < index->follower.newest) return;
+    index->follower.newest = number;
+    if (follow_has_ended(index)) ended_supersede(&index->catalog, id, number, true);
 }
 
 static void follow_note_row(struct index *index, const struct machine_change *change, bool is_gone) {
     const struct record_belief *belief = change->belief;
     struct catalog_row row;
     row.number = (int64_t)change->question.number;
-    if (!is_gone && row.number > catalog_last(&index->catalog)) {
+    if (follow_defers(index, belief)) {
+        follow_note_deferred(index, &belief->question, row.number, is_gone);
+    } else if (!is_gone && row.number > catalog_last(&index->catalog)) {
         catalog_describe(belief, change->question.asker == index->self, &row);
         follow_add_row(index, &row, belief);
     } else if (is_gone || !follow_spares_row(index, row.number, belief)) {
@@ -150,6 +177,7 @@ void follow_note(struct index *index, const struct machine_change *change, uint6
         timeline_add(&index->timeline, question->number, belief, machine_time_us(index_machine(index)));
     mentions_changed(index, &belief->question, (int64_t)question->number);
     follow_note_row(index, change, is_gone);
+    if (!is_gone) pruning_spare(&index->pruning, (int64_t)question->number);
     follow_note_prefix(index, belief);
     if (question->is_forgotten) follow_note_family(index, belief->family);
     if (is_hidden) return;
@@ -207,6 +235,8 @@ static void follow_drain(struct index *index) {
     priority_free(queue);
     follower->is_draining = false;
     index->store.position.height = follower->draining_height;
+    if (index->store.position.lists == STORE_LISTS_LOADING && !follower->is_loading)
+        index->store.position.lists = STORE_LISTS_INDEXED;
 }
 
 /* Rebuilding. */
@@ -222,12 +252,15 @@ static void follow_rebuild(struct index *index, const char *objection) {
         index_log(index, INDEX_LOG_WARNING, STORE_FILE " %s: rebuilding it %s", objection,
                   is_in_memory ? "in memory, until the next start" : "from the ledger");
     store_renew(&index->store, is_in_memory);
+    if (index->pruning.stage != PRUNING_IDLE) pruning_sweep(index);
     catalog_begin(&index->catalog);
     index->mentions = (struct mentions){0};
     index->store.position.moves_since_us = checkpoint.height > 0 ? machine_time_us(machine) + 1 : 0;
     if (machine_roster(machine)->rules >= RULES_FORGETTING) {
         index->store.position.unread_leaves = checkpoint.size;
         index->store.position.forgotten_height = checkpoint.height;
+    } else {
+        index->store.position.lists = STORE_LISTS_INDEXED; /* new rules will move questions with rows into a list */
     }
     priority_free(&follower->filling);
     priority_free(&follower->draining);
@@ -265,10 +298,22 @@ static void follow_load(struct index *index) {
     for (unsigned i = 0; i < 2 * FOLLOW_PORTION && follower->is_loading; i++) {
         follower->is_loading = follow_load_next(index, &at);
         if (!follower->is_loading || machine_belief_at(machine, at, &belief) != STATUS_OK) continue;
+        follow_note_prefix(index, &belief);
+        if (follow_defers(index, &belief)) continue;
+        if (index->store.position.lists == STORE_LISTS_LOADING && !follow_is_of_list(&belief)) continue;
         struct machine_question question = machine_glance(machine, at);
         if (record_belief_is_round(&belief) && belief.is_closed) follow_keep_ended(index, &question, &belief);
         priority_push(&follower->draining, &(struct follow_change){(int64_t)question.number, belief.question});
     }
+}
+
+/* The rest of the index is whole, and stays in use. */
+static void follow_load_lists(struct index *index) {
+    struct follower *follower = &index->follower;
+    index->store.position.lists = STORE_LISTS_LOADING;
+    if (!follower->is_draining) follow_begin_drain(index);
+    follower->is_loading = true;
+    follower->has_after = false;
 }
 
 /* False if nothing before this leaf is kept. A block's last leaf is its state. */
@@ -407,7 +452,8 @@ void follow_commit(struct index *index) {
 }
 
 static bool follow_has_reached(const struct index *index, uint64_t height) {
-    return follow_is_whole(index) && index->store.position.height >= height;
+    const struct store_position *position = &index->store.position;
+    return follow_is_whole(index) && position->height >= height && position->lists != STORE_LISTS_LOADING;
 }
 
 bool follow_reach(struct index *index, uint64_t height, enum catalog_key key) {
@@ -418,6 +464,11 @@ bool follow_reach(struct index *index, uint64_t height, enum catalog_key key) {
     bool is_ranked = catalog_rank_all(&index->catalog, key);
     if (!is_ranked) follow_commit(index);
     return is_ranked;
+}
+
+bool follow_reach_lists(struct index *index, uint64_t height, enum catalog_key key) {
+    if (index->store.position.lists == STORE_LISTS_DEFERRED && follow_is_whole(index)) follow_load_lists(index);
+    return follow_reach(index, height, key) && index->store.position.lists == STORE_LISTS_INDEXED;
 }
 
 /* Starting and stopping. */
@@ -446,6 +497,7 @@ void follow_start(struct index *index) {
                                                                     : "is behind the ledger's snapshot");
     else
         follower->is_rebuilding = !follow_is_whole(index);
+    if (index->store.position.lists == STORE_LISTS_LOADING) follow_load_lists(index);
     for (unsigned i = 0; i < FOLLOW_PORTIONS_AT_START && !follow_is_whole(index); i++) follow_step(index);
 }
 

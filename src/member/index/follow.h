@@ -2,7 +2,10 @@
  *
  * What can be appended is written at once: mentions, history, and the rows of new questions. Questions whose rows have to
  * change are queued and written later, in portions and in the order of the file. A rebuild queues every question in the same way, and then
- * searches the log for those that have left the state. */
+ * searches the log for those that have left the state.
+ *
+ * The subjects of lists are many, and the state finds each by itself. So their rows are **deferred** until somebody first searches among
+ * them or reads TAXII. Their mentions and history can't be made up later, and are always written. */
 #ifndef INDEX_FOLLOW_H
 #define INDEX_FOLLOW_H
 
@@ -22,6 +25,7 @@ struct follower {
     uint32_t rules;      /* of the block before */
     bool knows_ended;    /* until the end of the block or portion */
     bool has_ended;      /* whether index/ended.h has any question */
+    int64_t newest;      /* the highest number of a deferred subject since the start */
     size_t queued;       /* since the last portion */
 
     const char *objection; /* against the file that was found at the start */
@@ -63,5 +67,9 @@ bool follow_is_whole(const struct index *index);
 /* For readers: whether the catalog has all changes up to the height, ranked by the key. If not, it does one portion of
  * that work first. */
 bool follow_reach(struct index *index, uint64_t height, enum catalog_key key);
+/* The same, and with the rows of lists' subjects. */
+bool follow_reach_lists(struct index *index, uint64_t height, enum catalog_key key);
+/* The subjects that have no rows for that reason. */
+uint64_t follow_count_deferred(const struct index *index);
 
 #endif

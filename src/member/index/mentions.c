@@ -155,19 +155,18 @@ uint64_t mentions_next(struct index *index, int64_t number, struct store_lane_pl
 /* Pruning. */
 
 struct mentions_sieve {
-    struct catalog *catalog;
+    struct index *index;
     uint64_t first[MEMBERS_MAX]; /* the oldest batch of each lane */
 };
 
 static bool mentions_keeps(void *context, const struct chunk_key *key) {
     struct mentions_sieve *sieve = context;
-    struct catalog_row row;
     return (uint64_t)key->step >= sieve->first[key->part % MEMBERS_MAX] &&
-           catalog_get(sieve->catalog, key->number, &row);
+           pruning_keeps_question(sieve->index, key->number);
 }
 
 bool mentions_sweep(struct index *index, struct runs_place *place) {
-    struct mentions_sieve sieve = {.catalog = &index->catalog};
+    struct mentions_sieve sieve = {.index = index};
     for (uint32_t m = 0; m < machine_members(index_machine(index)) && index->pruning.base > 0; m++) {
         sieve.first[m] = replica_next_batch(index_replica(index), m, 0);
         if (sieve.first[m] == 0) sieve.first[m] = UINT64_MAX;

@@ -1,20 +1,33 @@
 /* Passes over the side files (index/pruning.h). */
 #include "index/pruning.h"
 
+#include <stdlib.h>
+
+#include "base/check.h"
 #include "base/num.h"
 #include "index/index.h"
+#include "machine/topic_reads.h"
 
 enum { PRUNING_PORTION = 256 };
 /* A pass reads all history, so the next one waits until this share of the kept heights is overdue, or of the rows
  * is gone. */
 enum { PRUNING_SHARE = 16, PRUNING_ROWS_SHARE = 4 };
 
+/* Marks for each subject, and subjects that are marked in one portion. */
+enum { PRUNING_MARKS_EACH = 64, PRUNING_MARKS_MIN = 1 << 16, PRUNING_MARKED_AT_ONCE = 4096 };
+
+void pruning_free(struct pruning *pruning) {
+    free(pruning->marks);
+    pruning->marks = NULL;
+}
+
 void pruning_sweep(struct index *index) {
     struct pruning *pruning = &index->pruning;
+    pruning_free(pruning);
     *pruning = (struct pruning){.before_us = pruning->before_us,
                                 .base = pruning->base,
                                 .below = pruning->base,
-                                .stage = PRUNING_MENTIONS,
+                                .stage = PRUNING_SUBJECTS,
                                 .rows = index->store.position.unswept_rows};
 }
 
@@ -43,12 +56,49 @@ static bool pruning_drop_moves(struct index *index) {
     return true;
 }
 
+void pruning_spare(struct pruning *pruning, int64_t number) {
+    if (pruning->marks == NULL) return;
+    uint64_t mark = (uint64_t)number % pruning->marks_count;
+    pruning->marks[mark / 8] |= (uint8_t)(1U << mark % 8);
+}
+
+static bool pruning_mark_subject(void *context, uint64_t at) {
+    struct index *index = context;
+    index->pruning.marked = machine_subject(index_machine(index), at).id;
+    pruning_spare(&index->pruning, (int64_t)machine_glance(index_machine(index), at).number);
+    return ++index->pruning.looked < PRUNING_MARKED_AT_ONCE;
+}
+
+static bool pruning_mark_subjects(struct index *index) {
+    struct pruning *pruning = &index->pruning;
+    const struct machine *machine = index_machine(index);
+    const struct question_id after = pruning->marked;
+    bool is_first = pruning->marks == NULL;
+    if (index->store.position.lists == STORE_LISTS_INDEXED) return false;
+    if (is_first) {
+        pruning->marks_count = PRUNING_MARKS_MIN + PRUNING_MARKS_EACH * machine_subjects_count(machine) +
+                               machine_height(machine) % PRUNING_MARKS_MIN;
+        pruning->marks = calloc(pruning->marks_count / 8 + 1, 1);
+        CHECK(pruning->marks != NULL);
+    }
+    pruning->looked = 0;
+    machine_subjects_each(machine, is_first ? NULL : &after, pruning_mark_subject, index);
+    return pruning->looked == PRUNING_MARKED_AT_ONCE;
+}
+
+bool pruning_keeps_question(struct index *index, int64_t number) {
+    const struct pruning *pruning = &index->pruning;
+    struct catalog_row row;
+    uint64_t mark = pruning->marks != NULL ? (uint64_t)number % pruning->marks_count : 0;
+    return (pruning->marks != NULL && (pruning->marks[mark / 8] >> mark % 8 & 1) != 0) ||
+           catalog_get(&index->catalog, number, &row);
+}
+
 static bool pruning_keeps_point(void *context, const struct chunk_key *key) {
     struct index *index = context;
     uint64_t height = (uint64_t)key->step;
-    struct catalog_row row;
     if (height < index->store.position.kept_from) return false;
-    return height > index->store.position.height || catalog_get(&index->catalog, key->number, &row) ||
+    return height > index->store.position.height || pruning_keeps_question(index, key->number) ||
            store_failure(&index->store) != NULL;
 }
 
@@ -71,7 +121,7 @@ static void pruning_drop_retries(struct index *index) {
 }
 
 static bool pruning_has_lost_many_rows(struct index *index) {
-    uint64_t counts[CATALOG_CLASSES], rows = 0, gone = index->store.position.unswept_rows;
+    uint64_t counts[CATALOG_CLASSES], rows = follow_count_deferred(index), gone = index->store.position.unswept_rows;
     if (gone < PRUNING_PORTION) return false;
     catalog_count(&index->catalog, 0, counts);
     for (size_t i = 0; i < CATALOG_CLASSES; i++) rows += counts[i];
@@ -92,6 +142,7 @@ bool pruning_step(struct index *index) {
     if (pruning->stage == PRUNING_IDLE && pruning_is_overdue(index)) pruning_sweep(index);
     switch (pruning->stage) {
     case PRUNING_IDLE: return false;
+    case PRUNING_SUBJECTS: is_more = pruning_mark_subjects(index); break;
     case PRUNING_MENTIONS: is_more = mentions_sweep(index, &pruning->place); break;
     case PRUNING_TIMELINE:
         is_more = timeline_sweep(&index->timeline, &pruning->place, (struct runs_sieve){pruning_keeps_point, index});
@@ -103,6 +154,7 @@ bool pruning_step(struct index *index) {
     pruning->stage = pruning->stage == PRUNING_COLLECTION ? PRUNING_IDLE : pruning->stage + 1;
     pruning->place = (struct runs_place){0};
     if (pruning->stage != PRUNING_IDLE) return true;
+    pruning_free(pruning);
     index->store.position.swept_below = pruning->below;
     index->store.position.unswept_rows -= num_min_u64(pruning->rows, index->store.position.unswept_rows);
     return true;

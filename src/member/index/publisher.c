@@ -173,8 +173,8 @@ static bool publisher_begin_trimming(struct index *index) {
 static bool publisher_portion(struct index *index) {
     if (!index->publisher.is_in_pass) publisher_begin_pass(index);
     if (index->publisher.is_trimming) return trimming_step(index);
-    if (!follow_reach(index, num_max_u64(index->publisher.pass_height, index->publisher.start_height),
-                      CATALOG_BY_VERDICT))
+    if (!follow_reach_lists(index, num_max_u64(index->publisher.pass_height, index->publisher.start_height),
+                            CATALOG_BY_VERDICT))
         return false;
     return recap_step(index) && publisher_visit_verdicts(index) && publisher_visit_published(index) &&
            !publisher_begin_trimming(index);

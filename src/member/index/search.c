@@ -275,6 +275,8 @@ enum catalog_key search_needs(const struct search *search) {
     return search->text[0] == '\0' || catalog_is_fickle(search->walk.key) ? search->walk.key : CATALOG_BY_NUMBER;
 }
 
+bool search_has_topics(const struct search *search) { return !search->query.is_own && !search->query.skips_topics; }
+
 const struct search_page *search_step(struct search *search) {
     const struct index_store *store = search->catalog->store;
     bool has_text = search->text[0] != '\0';

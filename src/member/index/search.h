@@ -52,6 +52,8 @@ struct search *search_begin(struct catalog *catalog, const struct search_query *
                             uint32_t limit);
 /* The key by which the catalog must be ranked before each step. */
 enum catalog_key search_needs(const struct search *search);
+/* Whether the subjects of topics can match. */
+bool search_has_topics(const struct search *search);
 /* The page once it is ready, owned by the search; until then NULL. */
 const struct search_page *search_step(struct search *search);
 /* Whether a belief, which may have changed since its row was read, still passes the filters. */

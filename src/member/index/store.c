@@ -5,7 +5,9 @@
 #include "disk/gather.h"
 
 /* Raise it with any change of an existing table, the position or the meaning of a column; older files are then rebuilt. */
-enum { STORE_VERSION = 7 };
+enum { STORE_VERSION = 8 };
+/* A file in which lists are indexed keeps the version before, whose position does not say so. */
+enum { STORE_VERSION_WITH_LISTS = 7 };
 enum { STORE_POSITION_BYTES = 1024 };
 /* The time of booting follows from two clocks, and moves when one of them is set. */
 #define STORE_BOOT_SLACK_US UINT64_C(2000000)
@@ -134,7 +136,8 @@ static void store_put_position(struct index_store *store) {
     const uint64_t *const numbers[] = STORE_NUMBERS(position);
     uint8_t bytes[STORE_POSITION_BYTES];
     struct writer writer = writer_of(bytes, sizeof bytes);
-    writer_put_u32(&writer, STORE_VERSION);
+    writer_put_u32(&writer, position->lists == STORE_LISTS_INDEXED ? STORE_VERSION_WITH_LISTS : STORE_VERSION);
+    if (position->lists != STORE_LISTS_INDEXED) writer_put_u8(&writer, (uint8_t)position->lists);
     writer_put(&writer, position->chain.bytes, HASH_BYTES);
     writer_put_u32(&writer, position->member);
     writer_put_u32(&writer, position->unread_batch.member);
@@ -151,9 +154,13 @@ static void store_put_position(struct index_store *store) {
 static enum status store_take_position(struct reader *reader, struct store_position *position) {
     uint64_t *const numbers[] = STORE_NUMBERS(position);
     uint32_t version;
+    uint8_t lists = STORE_LISTS_INDEXED;
     struct slice chain;
     TRY(reader_u32(reader, &version));
-    if (version != STORE_VERSION) return STATUS_VERSION;
+    if (version != STORE_VERSION && version != STORE_VERSION_WITH_LISTS) return STATUS_VERSION;
+    if (version == STORE_VERSION) TRY(reader_u8(reader, &lists));
+    if (lists > STORE_LISTS_INDEXED) return STATUS_BAD_VALUE;
+    position->lists = (enum store_lists)lists;
     TRY(reader_take(reader, HASH_BYTES, &chain));
     memcpy(position->chain.bytes, chain.data, HASH_BYTES);
     TRY(reader_u32(reader, &position->member));

@@ -63,6 +63,9 @@ struct store_published {
     uint64_t renewed_us;
 };
 
+/* Whether the subjects of lists have rows in the catalog (index/follow.h). */
+enum store_lists { STORE_LISTS_DEFERRED, STORE_LISTS_LOADING, STORE_LISTS_INDEXED };
+
 struct store_position {
     struct hash chain;
     uint32_t member;
@@ -78,6 +81,7 @@ struct store_position {
     uint64_t unswept_rows;                /* deleted since that pass began */
     uint64_t forgotten_height;            /* when a question with a verdict was last dropped, at the latest */
     uint64_t moves_since_us;              /* no move is missing from this block time on */
+    enum store_lists lists;
     struct store_published published;
     int64_t ranked_below[STORE_KEYS_MAX]; /* for each sort key, the rows below this number are ranked */
     /* The prefix lengths of the networks that have been on a list, for IPv4 and IPv6. */
