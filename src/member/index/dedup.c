@@ -94,24 +94,34 @@ static void dedup_journal_key(struct dedup *dedup, uint64_t key) {
 }
 
 void dedup_foresee(const struct dedup *dedup, const struct hashed_item *hashed) {
-    if (dedup->young.slots > 0) PROBE_FORESEE(dedup_slots(&dedup->young), dedup_key_of(hashed));
+    const struct dedup_table *table = dedup->passing.count > 0 ? &dedup->passing : &dedup->young;
+    if (table->slots > 0) PROBE_FORESEE(dedup_slots(table), dedup_key_of(hashed));
 }
 
-void dedup_add(struct dedup *dedup, const struct hashed_item *hashed, struct dedup_place place) {
+static void dedup_add_to(struct dedup *dedup, struct dedup_table *table, const struct hashed_item *hashed,
+                         struct dedup_place place) {
     uint64_t key = dedup_key_of(hashed);
-    if (key == 0 || !dedup_make_room(&dedup->young)) return;
-    struct dedup_entry *entry = entry_of(&dedup->young, key);
+    if (key == 0 || !dedup_make_room(table)) return;
+    struct dedup_entry *entry = entry_of(table, key);
     /* A later item was accepted because the earlier one was refused. */
     if (entry->key == key && entry->place >= dedup_pack_place(place)) return;
-    dedup->young.count += entry->key == 0;
+    table->count += entry->key == 0;
     *entry = (struct dedup_entry){key, hashed_item_digest(hashed), dedup_pack_place(place)};
     dedup_journal_key(dedup, key);
 }
 
+void dedup_add(struct dedup *dedup, const struct hashed_item *hashed, struct dedup_place place) {
+    dedup_add_to(dedup, &dedup->young, hashed, place);
+}
+
+void dedup_add_passing(struct dedup *dedup, const struct hashed_item *hashed, struct dedup_place place) {
+    dedup_add_to(dedup, &dedup->passing, hashed, place);
+}
+
 void dedup_remove(struct dedup *dedup, const struct hashed_item *hashed) {
-    struct dedup_table *tables[] = {&dedup->young, &dedup->old};
+    struct dedup_table *tables[] = {&dedup->young, &dedup->old, &dedup->passing};
     uint64_t key = dedup_key_of(hashed);
-    for (size_t i = 0; key != 0 && i < 2; i++) {
+    for (size_t i = 0; key != 0 && i < sizeof tables / sizeof *tables; i++) {
         const struct dedup_entry *entry = dedup_find_entry(tables[i], key);
         if (entry != NULL && entry->digest == hashed_item_digest(hashed)) dedup_erase_key(tables[i], key);
     }
@@ -123,7 +133,10 @@ void dedup_mark(struct dedup *dedup) {
 }
 
 void dedup_rewind(struct dedup *dedup) {
-    for (size_t i = 0; i < dedup->journal_count; i++) dedup_erase_key(&dedup->young, dedup->journal[i]);
+    for (size_t i = 0; i < dedup->journal_count; i++) {
+        dedup_erase_key(&dedup->young, dedup->journal[i]);
+        dedup_erase_key(&dedup->passing, dedup->journal[i]);
+    }
     dedup->journal_count = 0;
 }
 
@@ -146,6 +159,10 @@ void dedup_forget_before(struct dedup *dedup, uint64_t seq) {
     dedup_sift(&dedup->old, dedup_pack_place((struct dedup_place){seq, 0}));
 }
 
+void dedup_forget_passing(struct dedup *dedup, uint64_t seq) {
+    dedup_sift(&dedup->passing, dedup_pack_place((struct dedup_place){seq, 0}));
+}
+
 static size_t refused_slot(uint64_t place) {
     return (size_t)(place * UINT64_C(0x9e3779b97f4a7c15) >> 40) % DEDUP_REFUSED_SLOTS;
 }
@@ -155,9 +172,12 @@ void dedup_refused(struct dedup *dedup, struct dedup_place place) {
 }
 
 static const struct dedup_entry *dedup_look_up(const struct dedup *dedup, uint64_t key) {
-    const struct dedup_entry *young = key != 0 ? dedup_find_entry(&dedup->young, key) : NULL;
-    const struct dedup_entry *old = key != 0 ? dedup_find_entry(&dedup->old, key) : NULL;
-    const struct dedup_entry *entry = young != NULL && (old == NULL || young->place > old->place) ? young : old;
+    const struct dedup_table *tables[] = {&dedup->old, &dedup->young, &dedup->passing};
+    const struct dedup_entry *entry = NULL;
+    for (size_t i = 0; key != 0 && i < sizeof tables / sizeof *tables; i++) {
+        const struct dedup_entry *found = dedup_find_entry(tables[i], key);
+        if (found != NULL && (entry == NULL || found->place > entry->place)) entry = found;
+    }
     if (entry == NULL || dedup->refused[refused_slot(entry->place)] == entry->place) return NULL;
     return entry;
 }
@@ -180,6 +200,7 @@ enum dedup_answer dedup_find(const struct dedup *dedup, const struct hashed_item
 void dedup_free(struct dedup *dedup) {
     dedup_free_table(&dedup->young);
     dedup_free_table(&dedup->old);
+    dedup_free_table(&dedup->passing);
     free(dedup->journal);
     *dedup = (struct dedup){0};
 }

@@ -3,7 +3,7 @@
  *
  * Only a help: what was said is in the lane, and who may say what is the replica's to judge. What is not remembered
  * is merely refused as a second one. The newest DEDUP_GENERATION items are remembered, and up to as many before them,
- * but none that the ledger's history has dropped. */
+ * but none that the ledger's history has dropped. A **passing** item is refused only until it is executed, so it may go then. */
 #ifndef INDEX_DEDUP_H
 #define INDEX_DEDUP_H
 
@@ -46,6 +46,7 @@ struct dedup_table {
 struct dedup {
     struct dedup_table young;
     struct dedup_table old;
+    struct dedup_table passing;
     uint64_t *journal; /* keys added since dedup_mark */
     size_t journal_count;
     size_t journal_capacity;
@@ -57,6 +58,7 @@ struct dedup {
 bool dedup_remembers(enum item_kind kind);
 /* Records an item's position. Ignores other kinds. */
 void dedup_add(struct dedup *dedup, const struct hashed_item *hashed, struct dedup_place place);
+void dedup_add_passing(struct dedup *dedup, const struct hashed_item *hashed, struct dedup_place place);
 /* The item, in these words, will never be executed. */
 void dedup_remove(struct dedup *dedup, const struct hashed_item *hashed);
 /* Sets the point to rewind to. */
@@ -64,6 +66,8 @@ void dedup_mark(struct dedup *dedup);
 void dedup_rewind(struct dedup *dedup);
 /* Forgets the items of earlier batches, and gives their memory back. */
 void dedup_forget_before(struct dedup *dedup, uint64_t seq);
+/* The same for passing items alone. */
+void dedup_forget_passing(struct dedup *dedup, uint64_t seq);
 /* Execution refused the item at this position, so it counts as never submitted. */
 void dedup_refused(struct dedup *dedup, struct dedup_place place);
 /* `ret_place` is set unless the answer is DEDUP_UNKNOWN. */

@@ -196,6 +196,7 @@ void index_close(struct index *index) {
     priority_free(&index->provisional);
     mentions_free(&index->mentions);
     moves_free(&index->moves);
+    pruning_free(&index->pruning);
     filter_free(&index->filter);
     trimming_free(&index->publisher.trimming);
     sidecar_free(&index->timeline);
@@ -207,6 +208,7 @@ void index_close(struct index *index) {
 }
 
 void index_drop_caches(struct index *index) {
+    index->recall.passing_left = 0;
     sidecar_drop_cache(&index->store.file);
     sidecar_drop_cache(&index->timeline);
     sidecar_drop_cache(&index->publisher.collection);

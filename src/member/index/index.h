@@ -76,12 +76,13 @@ struct index {
         size_t capacity;
     } refused; /* own items, of the block that is being executed */
     struct recall {
-        bool is_seeking;    /* `done` is still moving back */
-        uint64_t items;     /* that it has passed */
-        uint64_t done;      /* the last batch that was read */
-        uint64_t last;      /* the newest one to be read */
-        uint64_t said_from; /* the first batch whose items were submitted since the start */
-        uint8_t *body;      /* of the batch after `done`; NULL between batches */
+        bool is_seeking;       /* `done` is still moving back */
+        uint64_t items;        /* that it has passed */
+        uint64_t done;         /* the last batch that was read */
+        uint64_t last;         /* the newest one to be read */
+        uint64_t said_from;    /* the first batch whose items were submitted since the start */
+        uint64_t passing_left; /* when the executed ones were last dropped (index/dedup.h) */
+        uint8_t *body;         /* of the batch after `done`; NULL between batches */
         uint64_t seq;
         struct item_cursor cursor;
         uint32_t index;

@@ -5,13 +5,36 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "index/index.h"
+#include "machine/topic_reads.h"
 
 /* In one turn of the loop: about ten milliseconds. */
 enum { ITEMS_A_STEP = 8192, BATCHES_A_STEP = 64 };
 
+/* Fewer passing items aren't worth a look. */
+enum { RECALL_PASSING_MIN = 4096 };
+
+/* Once a report on a list's subject is executed, the next one replaces it. */
+static void recall_add(struct index *index, const struct hashed_item *hashed, struct dedup_place place) {
+    const struct item *item = hashed->item;
+    struct machine_topic topic;
+    bool is_passing = item->kind == ITEM_TELL && item->tell.subject.text.bytes > 0 &&
+                      machine_find_topic(index_machine(index), item->tell.subject.topic, &topic) == STATUS_OK &&
+                      topic_is_list(&topic.record.terms);
+    (is_passing ? dedup_add_passing : dedup_add)(&index->dedup, hashed, place);
+}
+
+/* Only when there are twice as many as it has left, so that a long queue is not sifted over and over. */
+static void recall_forget_executed(struct index *index) {
+    struct replica_lane lane;
+    if (index->dedup.passing.count < RECALL_PASSING_MIN + 2 * index->recall.passing_left) return;
+    replica_lane(index_replica(index), index->self, &lane);
+    dedup_forget_passing(&index->dedup, lane.committed_seq + 1);
+    index->recall.passing_left = index->dedup.passing.count;
+}
+
 void recall_submitted(struct index *index, const struct hashed_item *hashed, struct dedup_place place) {
     index->recall.said_from = num_min_u64(index->recall.said_from, place.seq);
-    dedup_add(&index->dedup, hashed, place);
+    recall_add(index, hashed, place);
 }
 
 void recall_executed(struct index *index, uint64_t seq, const struct item *items, uint32_t count) {
@@ -44,7 +67,7 @@ static void recall_requeued(void *context, struct replica_place place, struct sl
     struct item item;
     MUST(item_take(&reader, &item, NULL));
     const struct hashed_item hashed = hashed_item_of(&item, bytes);
-    dedup_add(&((struct index *)context)->dedup, &hashed, (struct dedup_place){place.seq, place.index});
+    recall_add(context, &hashed, (struct dedup_place){place.seq, place.index});
 }
 
 void recall_queue(struct index *index) {
@@ -62,7 +85,7 @@ void recall_on_event(struct index *index, const struct replica_event *event) {
     if (event->kind == EVENT_QUEUE_LEAVES) recall_queue(index);
     if (event->kind != EVENT_ITEM_MOVED || replica_was_said(event->status)) return;
     if (event->status == STATUS_OK)
-        dedup_add(&index->dedup, event->moved, (struct dedup_place){event->to_seq, event->to_item});
+        recall_add(index, event->moved, (struct dedup_place){event->to_seq, event->to_item});
     else
         dedup_remove(&index->dedup, event->moved);
 }
@@ -136,6 +159,7 @@ bool recall_step(struct index *index) {
     struct slice bytes;
     unsigned batches = 0;
     dedup_mark(&index->dedup);
+    recall_forget_executed(index);
     for (unsigned i = 0; i < ITEMS_A_STEP && !recall_is_whole(index); i++) {
         if (recall->body == NULL) {
             if (batches++ == BATCHES_A_STEP) break;
@@ -146,7 +170,7 @@ bool recall_step(struct index *index) {
         } else if (items_next(&recall->cursor, &item, &bytes) == STATUS_OK) {
             recent_add(&index->recent, &item);
             const struct hashed_item hashed = hashed_item_of(&item, bytes);
-            dedup_add(&index->dedup, &hashed, (struct dedup_place){recall->seq, recall->index++});
+            recall_add(index, &hashed, (struct dedup_place){recall->seq, recall->index++});
         } else {
             end_batch(index);
         }

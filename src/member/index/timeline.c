@@ -19,7 +19,7 @@ const struct sidecar_layout timeline_layout = {
     .file = "history.db",
     .has_runs = true,
     .crowd = TIMELINE_POINTS * 3 / 2,
-    .setup = "",
+    .setup = "PRAGMA journal_size_limit = 4194304",
 };
 
 /* Some bytes of the id keep the file of another group from being believed. */

@@ -145,9 +145,32 @@ static void history_pruned_then_its_items_and_their_memory_go(void **state) {
     free(dedup);
 }
 
+static void passing_item_is_known_until_it_is_executed(void **state) {
+    (void)state;
+    static struct dedup_test_said said;
+    struct dedup *dedup = calloc(1, sizeof *dedup);
+    struct dedup_place place;
+    dedup_test_add(dedup, ITEM_TELL, "o", 1, 3, 0);
+    dedup_test_add(dedup, ITEM_TELL, "p", 1, 3, 1);
+    dedup_test_say(ITEM_TELL, "o", 2, &said);
+    dedup_mark(dedup);
+    dedup_add_passing(dedup, &said.hashed, (struct dedup_place){7, 0});
+    dedup_forget_passing(dedup, 7);
+    assert_true(dedup_find(dedup, &said.hashed, &place) == DEDUP_SAME && place.seq == 7);
+    dedup_forget_passing(dedup, 8);
+    assert_int_equal(dedup->passing.count, 0);
+    assert_int_equal(dedup_test_find(dedup, ITEM_TELL, "p", 1, &place), DEDUP_SAME);
+    dedup_add_passing(dedup, &said.hashed, (struct dedup_place){9, 0});
+    dedup_rewind(dedup);
+    assert_int_not_equal(dedup_find(dedup, &said.hashed, &place), DEDUP_SAME);
+    dedup_free(dedup);
+    free(dedup);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(said_once_then_known_by_its_words),
+        cmocka_unit_test(passing_item_is_known_until_it_is_executed),
         cmocka_unit_test(refused_when_executed_then_as_if_not_said),
         cmocka_unit_test(history_pruned_then_its_items_and_their_memory_go),
         cmocka_unit_test(random_additions_and_rewinds_then_as_a_list_has_it),
