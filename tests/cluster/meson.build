@@ -28,6 +28,7 @@ foreach name, arguments : {
   'bulk': [],
   'canary': [],
   'clone': [],
+  'contents': [],
   'combine': [],
   'damage': [],
   'days': [],

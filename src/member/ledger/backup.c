@@ -284,6 +284,29 @@ static enum status backup_absorb_bodies(struct backup_job *copying, sqlite3 *dat
     return status == STATUS_NOT_FOUND ? STATUS_OK : status;
 }
 
+#define BACKUP_SHARED "FROM content WHERE typeof(bytes) = 'integer'"
+
+/* One batch at a time, for the same reason. */
+static enum status backup_unshare_contents(struct backup_job *copying, sqlite3 *database) {
+    static const char NEXT[] = "SELECT batch " BACKUP_SHARED " AND batch > ?1 ORDER BY batch LIMIT 1";
+    sqlite3_stmt *next = NULL, *unshare = NULL;
+    enum status status = database_status(database, sqlite3_prepare_v2(database, NEXT, -1, &next, NULL));
+    if (status == STATUS_OK)
+        status = database_status(database, sqlite3_prepare_v2(database, CONTENT_UNSHARE, -1, &unshare, NULL));
+    for (uint64_t batch = 0; status == STATUS_OK;) {
+        database_bind_number(next, 1, batch);
+        status = database_row(next);
+        batch = column_number(next, 0);
+        (void)sqlite3_reset(next);
+        database_bind_number(unshare, 1, batch);
+        if (status == STATUS_OK) status = database_run(unshare);
+        if (status == STATUS_OK) status = backup_report_progress(copying, 0);
+    }
+    (void)sqlite3_finalize(next);
+    (void)sqlite3_finalize(unshare);
+    return status == STATUS_NOT_FOUND ? STATUS_OK : status;
+}
+
 /* Takes the copy back to the oldest version that can hold it, so that an earlier release can restore it. Pages that
  * belong to a snapshot are entered into their table again when it is next needed. */
 static enum status backup_lower_version(sqlite3 *database, uint64_t version) {
@@ -292,6 +315,7 @@ static enum status backup_lower_version(sqlite3 *database, uint64_t version) {
         const char *needs; /* counts what the version before can't hold */
         const char *undo;
     } steps[] = {
+        {SCHEMA_VERSION_SHARING, "SELECT count(*) " BACKUP_SHARED, ""},
         {SCHEMA_VERSION_PAGES,
          "SELECT (SELECT count(*) FROM meta WHERE key = 'base') + "
          "(SELECT count(*) FROM page WHERE height > (SELECT coalesce(max(height), 0) FROM snapshot))",
@@ -322,11 +346,12 @@ static enum status backup_absorb_into(struct backup_job *copying, sqlite3 *datab
     TRY(segment_attach(database, source));
     TRY(database_execute(database, "PRAGMA cell_size_check = ON; PRAGMA journal_mode = OFF; BEGIN"));
     if (version >= SCHEMA_VERSION_SEGMENTS) TRY(backup_absorb_bodies(copying, database));
+    if (version >= SCHEMA_VERSION_SHARING) TRY(backup_unshare_contents(copying, database));
     TRY(backup_lower_version(database, version));
     return database_execute(database, "COMMIT");
 }
 
-/* A copy must be self-contained, so bodies move from segments into their rows. Its schema was checked: no trigger
+/* A copy must be self-contained, so bodies move from segments into their rows, and each content gets its own bytes. Its schema was checked: no trigger
  * runs. */
 static enum status backup_absorb_segments(struct backup_job *copying) {
     sqlite3 *database = NULL;

@@ -51,7 +51,8 @@ static void check_batch_content(struct checking *checking, uint64_t id, sqlite3_
 
 /* `body` is NULL when it is damaged itself: then contents are compared with their own hashes only. */
 static enum status check_contents(struct checking *checking, uint64_t id, const struct slice *body, uint32_t count) {
-    static const char TEXT[] = "SELECT item, sha256, bytes FROM content WHERE batch = ?1 ORDER BY item";
+    static const char TEXT[] = "SELECT item, " CONTENT_COLUMN("sha256") ", " CONTENT_COLUMN(
+        "bytes") " FROM content c WHERE batch = ?1 ORDER BY item";
     sqlite3_stmt *statement = NULL;
     TRY(database_status(checking->database, sqlite3_prepare_v2(checking->database, TEXT, -1, &statement, NULL)));
     database_bind_number(statement, 1, id);

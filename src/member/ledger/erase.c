@@ -11,7 +11,7 @@ static const char SETTINGS[] = "PRAGMA secure_delete = ON; PRAGMA cache_spill = 
 
 /* Where a content can be stored, and the steps to erase it. */
 enum place { IN_BATCH, WAITING, PLACES };
-enum step { FIND, NOTE, ERASE, STEPS };
+enum step { UNSHARE, FIND, NOTE, ERASE, STEPS };
 
 struct erase_search {
     struct ledger *ledger;
@@ -27,8 +27,9 @@ static enum status erase_content(struct erase_search *search, uint64_t row, uint
     sqlite3_stmt *const *statements = search->statements[search->place];
     for (size_t i = 0; i < STEPS; i++) {
         database_bind_number(statements[i], 1, row);
-        database_bind_number(statements[i], 2, item);
+        if (i != UNSHARE) database_bind_number(statements[i], 2, item);
     }
+    TRY(database_run(statements[UNSHARE]));
     enum status status = database_row(statements[FIND]);
     uint64_t bytes = column_number(statements[FIND], 0);
     bool was_erased = status == STATUS_OK && sqlite3_column_type(statements[FIND], 0) == SQLITE_NULL;
@@ -114,7 +115,8 @@ static enum status look_through_all(struct erase_search *search) {
 /* Identical contents of other tells are not erased, only counted for the report. */
 static enum status count_elsewhere(struct erase_search *search) {
     static const char *const TEXTS[PLACES] = {
-        [IN_BATCH] = "SELECT count(*) FROM content WHERE bytes IS NOT NULL AND sha256 IN temp.erased_now",
+        [IN_BATCH] = ("SELECT count(*) FROM content c WHERE bytes IS NOT NULL AND " CONTENT_COLUMN(
+            "sha256") " IN temp.erased_now"),
         [WAITING] = "SELECT count(*) FROM waiting WHERE content IS NOT NULL AND sha256 IN temp.erased_now",
     };
     CHECK(search->places <= PLACES);
@@ -128,12 +130,13 @@ static enum status count_elsewhere(struct erase_search *search) {
 
 static enum status erase_prepare(struct erase_search *search) {
     sqlite3 *database = search->ledger->database;
-    /* Queued items have no index, so ?2 is 0. */
+    /* Queued items have no index, so ?2 is 0, and they share nothing. */
     static const char *const TEXTS[PLACES][STEPS] = {
-        [IN_BATCH] = {"SELECT length(bytes) FROM content WHERE batch = ?1 AND item = ?2",
+        [IN_BATCH] = {(CONTENT_UNSHARE), "SELECT length(bytes) FROM content WHERE batch = ?1 AND item = ?2",
                       "INSERT INTO temp.erased_now SELECT sha256 FROM content WHERE batch = ?1 AND item = ?2",
                       "UPDATE content SET bytes = NULL WHERE batch = ?1 AND item = ?2"},
-        [WAITING] = {"SELECT length(content) FROM waiting WHERE id = ?1 + ?2 AND sha256 IS NOT NULL",
+        [WAITING] = {"SELECT ?1 WHERE 0",
+                     "SELECT length(content) FROM waiting WHERE id = ?1 + ?2 AND sha256 IS NOT NULL",
                      "INSERT INTO temp.erased_now SELECT sha256 FROM waiting WHERE id = ?1 + ?2",
                      "UPDATE waiting SET content = NULL WHERE id = ?1 + ?2"},
     };

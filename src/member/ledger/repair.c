@@ -104,6 +104,8 @@ static enum status repair_contents(struct ledger *ledger, uint64_t batch, const 
     enum status status;
     TRY(header_read(pieces[0], &ledger->chain, &header, &hash));
     TRY(items_open(pieces[1], header.count, &cursor));
+    database_bind_number(ledger->statements[STATEMENT_UNSHARE_CONTENTS], 1, batch);
+    TRY(database_run(ledger->statements[STATEMENT_UNSHARE_CONTENTS]));
     for (uint32_t i = 0; (status = items_next(&cursor, &item, &bytes)) == STATUS_OK; i++)
         if (item.kind == ITEM_TELL && item.tell.has_content)
             TRY(repair_content(ledger, batch, i, &item.tell.content, repair_content_of(pieces[2], i)));

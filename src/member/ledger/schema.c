@@ -9,7 +9,7 @@
  * `meta`, 'base' is the height up to which history is pruned or about to be,
  * 'doubt' flags suspect data from the previous run (ledger/mend.h), 'patrol' and 'patrolled' track the scrub
  * (ledger/scrub.h), 'resubmitted HASH' names an abandoned batch that has had its turn, and 'note 0', 'note 1' and so on are local notes (ledger_keep_note). `body.items` of a large batch
- * is an integer, its place in a segment (ledger/segment.h). */
+ * is an integer, its place in a segment (ledger/segment.h). So may `content.bytes` be (CONTENT_COLUMN). */
 #include "ledger/schema.h"
 
 #include "ledger/segment.h"
@@ -177,6 +177,7 @@ const struct migration SCHEMA_MIGRATIONS[SCHEMA_VERSION_NEWEST + 1] = {
     [SCHEMA_VERSION_WAITING] = {SCHEMA_WAITING, STATEMENT_FIND_PAGE},
     [SCHEMA_VERSION_SEGMENTS] = {"", STATEMENT_FIND_PAGE},
     [SCHEMA_VERSION_PAGES] = {SCHEMA_PAGES, STATEMENT_COUNT},
+    [SCHEMA_VERSION_SHARING] = {"", STATEMENT_COUNT},
 };
 
 /* Shared pages are stored at height 0, prefixed by their leaf hash; a snapshot's chunk then holds the page's index. */
@@ -222,10 +223,10 @@ const char *const STATEMENT_TEXTS[STATEMENT_COUNT] = {
                               "FROM batch b JOIN body d ON d.batch = b.id WHERE b.prefix = ?1 AND b.hash = ?2"),
     [STATEMENT_FIND_ERASED] = ("SELECT 1 FROM batch b JOIN content c ON c.batch = b.id "
                                "WHERE b.prefix = ?1 AND b.hash = ?2 AND c.item = ?3 AND c.bytes IS NULL"),
-    [STATEMENT_MEASURE_CONTENTS] =
-        "SELECT count(*), coalesce(sum(length(bytes)), 0) FROM content WHERE batch = ?1 AND bytes IS NOT NULL",
-    [STATEMENT_READ_CONTENTS] =
-        "SELECT item, bytes FROM content WHERE batch = ?1 AND bytes IS NOT NULL ORDER BY item",
+    [STATEMENT_MEASURE_CONTENTS] = ("SELECT count(*), coalesce(sum(length(" CONTENT_COLUMN(
+        "bytes") ")), 0) FROM content c WHERE batch = ?1 AND bytes IS NOT NULL"),
+    [STATEMENT_READ_CONTENTS] = ("SELECT item, " CONTENT_COLUMN(
+        "bytes") " FROM content c WHERE batch = ?1 AND bytes IS NOT NULL ORDER BY item"),
     [STATEMENT_READ_NEXT] =
         "SELECT seq FROM batch WHERE member = ?1 AND seq > ?2 AND height IS NOT NULL ORDER BY seq LIMIT 1",
     [STATEMENT_READ_LANE] =
@@ -262,6 +263,7 @@ const char *const STATEMENT_TEXTS[STATEMENT_COUNT] = {
     [STATEMENT_FIND_PLACE] = "SELECT id FROM batch WHERE member = ?1 AND seq = ?2 AND height IS NOT NULL",
     [STATEMENT_MEND_BATCH] = "UPDATE batch SET prefix = ?2, hash = ?3 WHERE id = ?1",
     [STATEMENT_MEND_CONTENT] = "UPDATE content SET sha256 = ?3, bytes = ?4 WHERE batch = ?1 AND item = ?2",
+    [STATEMENT_UNSHARE_CONTENTS] = (CONTENT_UNSHARE),
     [STATEMENT_MEND_HEIGHT] = "UPDATE height SET block_hash = ?2, block = ?3 WHERE height = ?1",
     [STATEMENT_MEND_ROOT] = "UPDATE height SET root = ?2 WHERE height = ?1",
     [STATEMENT_MEND_FINALIZATION] = "UPDATE height SET finalization = x'' WHERE height = ?1",

@@ -9,7 +9,8 @@ enum {
     SCHEMA_VERSION_WAITING = 3,  /* an item was queued */
     SCHEMA_VERSION_SEGMENTS = 4, /* a body is stored in a segment (ledger/segment.h) */
     SCHEMA_VERSION_PAGES = 5,    /* a page was stored (ledger/page.h), or history was pruned (ledger/tidy.h) */
-    SCHEMA_VERSION_NEWEST = 5,
+    SCHEMA_VERSION_SHARING = 6,  /* a content refers to an equal one */
+    SCHEMA_VERSION_NEWEST = 6,
 };
 /* "cred": how `file` and SQLite tell a ledger from other databases. */
 #define SCHEMA_APPLICATION_ID 0x63726564
@@ -19,6 +20,16 @@ enum { SCHEMA_TABLES_COUNT = 17 };
 extern const char *const SCHEMA_TABLES[SCHEMA_TABLES_COUNT];
 /* The bytes and the index of each chunk of the snapshot of a height. */
 extern const char SNAPSHOT_CHUNKS[];
+
+/* In a large batch, a content that equals an earlier one has no hash, and that one's `item` in place of its bytes. This is a
+ * column of `content c` either way. If the earlier one is lost, it is empty, and so shows as damage. */
+#define CONTENT_COLUMN(name)                                                                                         \
+    "CASE typeof(c.bytes) WHEN 'integer' THEN coalesce((SELECT f." name " FROM content f "                           \
+    "WHERE f.batch = c.batch AND f.item = c.bytes AND typeof(f.bytes) = 'blob'), x'') ELSE c." name " END"
+/* Gives each content of batch ?1 its own bytes, which has to be done before any of them is changed. */
+#define CONTENT_UNSHARE                                                                                              \
+    "REPLACE INTO content SELECT batch, item, " CONTENT_COLUMN("sha256") ", " CONTENT_COLUMN(                        \
+        "bytes") " FROM content c WHERE batch = ?1 AND typeof(bytes) = 'integer' ORDER BY item"
 
 enum statement {
     STATEMENT_BEGIN,
@@ -77,6 +88,7 @@ enum statement {
     STATEMENT_FIND_PLACE,
     STATEMENT_MEND_BATCH,
     STATEMENT_MEND_CONTENT,
+    STATEMENT_UNSHARE_CONTENTS,
     STATEMENT_MEND_HEIGHT,
     STATEMENT_MEND_ROOT,
     STATEMENT_MEND_FINALIZATION,

@@ -17,7 +17,7 @@ enum {
     SEGMENT_BLOCK_BYTES = 4096, /* each commit starts on a new one, so that a torn write can't harm an earlier one */
     SEGMENT_BODY_BYTES_MIN = 64 * 1024,    /* smaller bodies aren't worth the additional sync */
     SEGMENT_DIRECT_BYTES_MIN = 256 * 1024, /* smaller ones aren't worth waiting for the disk one by one */
-    SEGMENT_BYTES = 64 * 1024 * 1024,      /* the first commit beyond this size closes a segment */
+    SEGMENT_BYTES = 16 * 1024 * 1024,      /* the first commit beyond this size closes a segment */
 };
 
 /* The items of `batch b JOIN body d` wherever they are, on a connection given to segment_attach. Empty if they are

@@ -27,20 +27,41 @@ static enum status find_batch(struct ledger *ledger, const struct hash *hash, ui
     return STATUS_OK;
 }
 
-static enum status add_contents(struct ledger *ledger, uint64_t batch, struct slice contents) {
+/* A feed attaches the same few sentences to thousands of reports. A smaller batch isn't worth a newer version of the ledger. */
+enum { WRITE_SHARING_CONTENTS_MIN = 64, WRITE_SHARED_SLOTS = 512 };
+
+/* The last content with its own bytes, among those whose hashes begin alike. */
+struct write_shared {
+    struct slice bytes;
+    uint32_t item;
+};
+
+/* Only a new batch shares contents: in another, the earlier one may have been erased. */
+static enum status add_contents(struct ledger *ledger, uint64_t batch, struct slice contents, bool is_new) {
+    struct write_shared shared[WRITE_SHARED_SLOTS] = {0};
     struct frame_contents cursor;
     uint32_t index;
     struct slice content;
     TRY(frame_contents_open(contents, &cursor));
+    bool shares = is_new && cursor.left >= WRITE_SHARING_CONTENTS_MIN;
     enum status status;
     while ((status = frame_contents_next(&cursor, &index, &content)) == STATUS_OK) {
         struct hash sha256;
         sha256_of(content, &sha256);
+        struct write_shared *earlier = &shared[database_prefix(&sha256) % WRITE_SHARED_SLOTS];
+        bool is_shared = shares && content.bytes > 0 && slice_equal(earlier->bytes, content);
+        if (is_shared) TRY(ledger_migrate(ledger, SCHEMA_VERSION_SHARING));
         sqlite3_stmt *statement = ledger->statements[STATEMENT_ADD_CONTENT];
         database_bind_number(statement, 1, batch);
         database_bind_number(statement, 2, index);
-        database_bind_hash(statement, 3, &sha256);
-        database_bind_bytes(statement, 4, content);
+        if (is_shared) {
+            database_bind_bytes(statement, 3, slice_of("", 0));
+            database_bind_number(statement, 4, earlier->item);
+        } else {
+            database_bind_hash(statement, 3, &sha256);
+            database_bind_bytes(statement, 4, content);
+            *earlier = (struct write_shared){content, index};
+        }
         TRY(database_run(statement));
     }
     return status == STATUS_NOT_FOUND ? STATUS_OK : status;
@@ -74,7 +95,7 @@ static enum status write_add_batch(struct ledger *ledger, const struct write *wr
     database_bind_bytes(bytes, 2, write->pieces[0]);
     TRY(write_bind_body(ledger, bytes, 3, write->pieces[1]));
     TRY(database_run(bytes));
-    return contents.bytes > 0 ? add_contents(ledger, id, contents) : STATUS_OK;
+    return contents.bytes > 0 ? add_contents(ledger, id, contents, true) : STATUS_OK;
 }
 
 /* Rewrites a batch that was unreadable at startup, has another signature in a block, or got its contents late. Erased
@@ -82,7 +103,7 @@ static enum status write_add_batch(struct ledger *ledger, const struct write *wr
 static enum status write_batch_again(struct ledger *ledger, uint64_t id, const struct write *write) {
     cache_drop(&ledger->cache, &write->batch.hash);
     TRY(repair_batch(ledger, id, write->pieces));
-    return write->pieces[2].bytes > 0 ? add_contents(ledger, id, write->pieces[2]) : STATUS_OK;
+    return write->pieces[2].bytes > 0 ? add_contents(ledger, id, write->pieces[2], false) : STATUS_OK;
 }
 
 static enum status keep_batch(struct ledger *ledger, const struct write *write) {
