@@ -57,10 +57,10 @@ cmd_library_sources = files(
   # Read, back up, restore and refound a ledger.
   'recover/backup.c', 'recover/copying.c', 'recover/describe.c', 'recover/erase.c', 'recover/founding_log.c', 'recover/last_state.c',
   'recover/continue.c', 'recover/leftovers.c', 'recover/log.c', 'recover/refound.c', 'recover/restore.c', 'recover/resubmit.c',
-  'recover/archive.c', 'recover/backup_all.c', 'recover/live_copy.c', 'recover/snapshot_case.c',
+  'recover/archive.c', 'recover/gzip_stream.c', 'recover/backup_all.c', 'recover/live_copy.c', 'recover/snapshot_case.c',
   'recover/snapshot_restore.c', 'recover/snapshot_save.c', 'recover/snapshot_verify.c',
 )
-cmd_deps = [compiler.find_library('m', required: false), base_dep, crypto_dep, codec_dep, quorum_dep, wire_dep,
+cmd_deps = [compiler.find_library('m', required: false), zlib, base_dep, crypto_dep, codec_dep, quorum_dep, wire_dep,
   verifier_dep, machine_dep, ledger_dep, node_dep, sim_dep, lab_dep, jansson, curl, libuv,
   transport_dep, abci_dep, client_dep, confine_dep, enforce_dep, import_dep, follow_dep, fit_dep, sqlite, libcrypto]
 cmd_lib = static_library('cmd', cmd_library_sources, include_directories: source_root, dependencies: cmd_deps,

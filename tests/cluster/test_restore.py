@@ -5,6 +5,7 @@ usage: test_restore.py alone|group|pair|files
 """
 
 import contextlib
+import gzip
 import hashlib
 import io
 import json
@@ -247,6 +248,13 @@ def bad_files_change_nothing(work: Path, file: Path) -> None:
         ("key", forged(file, lambda files: files.pop("member/key"))),
         ("cut short", forged(file, lambda files: files.update({"member/ledger.db": files["member/ledger.db"][:-1]}))),
     ]
+    packed = gzip.compress(whole)
+    cases += [
+        ("is cut off", packed[: len(packed) // 2]),
+        ("altered", packed[:5000] + bytes(100) + packed[5100:]),
+        ("altered", gzip.compress(whole + b"\0")),
+        ("not a file of", gzip.compress(b"# a list\n" * 100)),
+    ]
     for why, content in cases:
         bad.write_bytes(content)
         refuses(work, why, bad, "--alone")
@@ -267,9 +275,9 @@ def a_busy_member_is_copied_whole(work: Path, alpha: Machine) -> None:
     reporter.start()
     try:
         Cluster.wait_until(lambda: acknowledged[0] > 0, "a report")
-        for _ in range(4):
+        for options in ((), ("--gzip",), ("--gzip",), ()):
             before = acknowledged[0]
-            back_up(alpha, work / "busy.tar", "--keep", "3")
+            back_up(alpha, work / "busy.tar", "--keep", "3", *options)
             (work / "sightings.db").write_bytes(unpacked(work / "busy.tar")["member/sightings.db"])
             with contextlib.closing(sqlite3.connect(work / "sightings.db")) as copy:
                 assert (
@@ -286,6 +294,8 @@ def files(work: Path) -> None:
     alpha, file = Machine(work, "alpha"), work / "alpha.tar"
     alpha.found()
     back_up(alpha, file)
+    back_up(alpha, work / "packed.tar", "--gzip")
+    assert (work / "packed.tar").stat().st_size < file.stat().st_size / 4
     assert "already exists" in back_up(alpha, file, expect=1)
     assert "is no backup" in back_up(alpha, alpha.root / "log", "--keep", "2", expect=1)
     a_busy_member_is_copied_whole(work, alpha)
@@ -310,7 +320,7 @@ def files(work: Path) -> None:
     assert "group continue" in said and "the others" not in said, said
     bad_files_change_nothing(work, file)
     # A member that has not had a single ban.
-    alpha, _ = restored(work, "alpha", file, "--alone")
+    alpha, _ = restored(work, "alpha", work / "packed.tar", "--alone")
     report(alpha, FIRST)
     lists(alpha, FIRST)
 

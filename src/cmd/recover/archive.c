@@ -10,6 +10,7 @@
 #include "base/num.h"
 #include "client/connection.h"
 #include "cmd/command.h"
+#include "cmd/recover/gzip_stream.h"
 #include "cmd/terminal/interrupt.h"
 #include "cmd/terminal/screen.h"
 #include "home/backup_mark.h"
@@ -51,11 +52,7 @@ bool archive_is_local(const char *name) {
     return false;
 }
 
-bool archive_is_one(int file) {
-    char begins[sizeof ARCHIVE_MANIFEST];
-    return pread(file, begins, sizeof begins, 0) == (ssize_t)sizeof begins &&
-           memcmp(begins, ARCHIVE_MANIFEST, sizeof begins) == 0;
-}
+bool archive_is_one(int file) { return gzip_stream_begins(file, ARCHIVE_MANIFEST, sizeof ARCHIVE_MANIFEST); }
 
 void archive_manifest_free(struct archive_manifest *manifest) {
     json_decref(manifest->feeds);
@@ -150,9 +147,12 @@ enum status archive_add(struct archive *archive, const struct archive_entry *ent
 enum status archive_end(struct archive *archive) {
     uint8_t trailer[ARCHIVE_TRAILER_BYTES];
     archive_trailer(archive->digest, trailer);
-    TRY(archive_put(archive, trailer, sizeof trailer));
-    if (fflush(archive->stream) == 0 && fsync(fileno(archive->stream)) == 0) return STATUS_OK;
-    return archive_fail(archive, archive->path, "written");
+    return archive_put(archive, trailer, sizeof trailer);
+}
+
+enum status archive_close(struct archive *archive, int file) {
+    return fclose(archive->stream) == 0 && fsync(file) == 0 ? STATUS_OK
+                                                            : archive_fail(archive, archive->path, "written");
 }
 
 /* Reading. */
@@ -166,7 +166,8 @@ static enum status archive_take(struct archive *archive, void *ret_data, size_t 
         sha256_add(&archive->digest, ret_data, bytes);
         return archive_go_on(archive);
     }
-    if (ferror(archive->stream) != 0) return archive_fail(archive, archive->path, "read");
+    if (ferror(archive->stream) != 0)
+        return errno == EBADMSG ? archive_refuse_altered(archive) : archive_fail(archive, archive->path, "read");
     return archive_refuse(archive, STATUS_TRUNCATED, "is cut off; copy it again, or take an earlier backup");
 }
 
@@ -229,7 +230,7 @@ static enum status archive_take_first(struct archive *archive, struct tar_file *
             "has only a ledger, since it was made without --all; with the member's other files, `credimus restore` takes it");
     if (memcmp(header, ARCHIVE_MANIFEST, sizeof ARCHIVE_MANIFEST) != 0)
         return archive_refuse(archive, STATUS_BAD_FORMAT,
-                              "is not a file of `credimus backup --all`, or it was packed, encrypted or altered");
+                              "is not a file of `credimus backup --all`, or it was repacked, encrypted or altered");
     TRY(status);
     bool is_sound = tar_read_header(header, ret_file) == STATUS_OK && ret_file->bytes <= ARCHIVE_MANIFEST_BYTES_MAX;
     return is_sound ? STATUS_OK : archive_refuse_altered(archive);

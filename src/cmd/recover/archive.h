@@ -8,7 +8,7 @@
  *     feeds/FILE              the files of /etc/credimus/feeds
  *     sha256                  the digest of all bytes before its header
  *
- * The digest catches damage and proves nothing: whoever can change an archive also has the key in it.
+ * All of it may be compressed (cmd/recover/gzip_stream.h). The digest catches damage and proves nothing: whoever can change an archive also has the key in it.
  *
  * Invariant: a name that the reader hands out is one of those folders and a single plain component. */
 #ifndef CMD_RECOVER_ARCHIVE_H
@@ -72,8 +72,9 @@ struct archive {
 enum status archive_begin(struct archive *archive, const struct archive_manifest *manifest) MUST_USE;
 /* The first `bytes` of an open file. */
 enum status archive_add(struct archive *archive, const struct archive_entry *entry, int file) MUST_USE;
-/* Leaves it durable. */
 enum status archive_end(struct archive *archive) MUST_USE;
+/* Closes the stream, also if it fails, and leaves it durable. `file` is another descriptor of the same file. */
+enum status archive_close(struct archive *archive, int file) MUST_USE;
 
 /* Reading. STATUS_TRUNCATED; STATUS_CORRUPT if it was altered; STATUS_VERSION; STATUS_NOT_ALLOWED for a name or a kind of file
  * that it may not hold; STATUS_BAD_FORMAT if it is no archive; STATUS_TOO_LARGE, STATUS_IO. Nothing that is read may be believed

@@ -17,12 +17,13 @@
 #include "home/config.h"
 #include "home/owner.h"
 
-enum { OPTION_ALL, OPTION_KEEP };
+enum { OPTION_ALL, OPTION_KEEP, OPTION_GZIP };
 enum { BACKUP_KEEP_MAX = 1000 };
 
 static const struct option_spec backup_options[] = {
     {"all", NULL, "also the key and all else that `credimus setup restore` needs", 0},
     {"keep", "N", "with --all: replace FILE, and keep the earlier ones as FILE.1 and so on, N files in all", 0},
+    {"gzip", NULL, "with --all: compress FILE, which tar and `credimus setup restore` notice by themselves", 0},
     {0},
 };
 
@@ -53,7 +54,8 @@ static int backup_run_with_config(const struct invocation *invocation, uint32_t 
         return command_refuse(invocation, status_name(STATUS_NOT_FOUND),
                               "%s: there is no ledger yet; it is created when the member first starts",
                               config->ledger_path);
-    if (option_given(invocation, OPTION_ALL)) return backup_all_run(invocation, keep);
+    if (option_given(invocation, OPTION_ALL))
+        return backup_all_run(invocation, keep, option_given(invocation, OPTION_GZIP));
     if (OWNER_CALL(invocation->arguments[1], lstat(invocation->arguments[1], &found)) == 0)
         return command_refuse(invocation, status_name(STATUS_CONFLICT),
                               "%s already exists; move it away or choose another name", invocation->arguments[1]);
@@ -74,6 +76,8 @@ static int backup_run(const struct invocation *invocation) {
     int code = option_number(invocation, OPTION_KEEP, 1, BACKUP_KEEP_MAX, 0, &keep);
     if (code != COMMAND_DONE) return code;
     if (keep > 0 && !option_given(invocation, OPTION_ALL)) return command_misuse(invocation, "--keep needs --all");
+    if (option_given(invocation, OPTION_GZIP) && !option_given(invocation, OPTION_ALL))
+        return command_misuse(invocation, "--gzip needs --all");
     struct node_config *config = calloc(1, sizeof *config);
     CHECK(config != NULL);
     int lock = keep > 0 ? backup_mark_begin(directory) : -1;

@@ -18,6 +18,7 @@
 #include "base/check.h"
 #include "cmd/recover/archive.h"
 #include "cmd/recover/copying.h"
+#include "cmd/recover/gzip_stream.h"
 #include "cmd/recover/live_copy.h"
 #include "cmd/setup/own_member.h"
 #include "cmd/terminal/interrupt.h"
@@ -40,6 +41,7 @@ struct backup_all {
     char stage[CONFIG_PATH_BYTES]; /* a private folder beside the file, for the databases' copies and the archive */
     bool is_packaged;              /* the directory is where the units look for it */
     bool lacks_database;
+    bool compresses;
     struct archive_manifest manifest;
     struct ledger_copied copied;
     uint64_t settings_bytes;
@@ -255,17 +257,30 @@ static int backup_all_gather(struct backup_all *all) {
 
 /* Writing. */
 
-static int backup_all_write(struct backup_all *all, const char *draft) {
-    struct archive archive = {.stream = fopen(draft, "wxe"), .path = all->path, .detail = &all->detail};
-    if (archive.stream == NULL) return backup_all_fail(all, draft);
+/* Takes over `other`, a second descriptor of the file. */
+static int backup_all_fill(struct backup_all *all, int file, int other) {
+    struct archive archive = {
+        .stream = gzip_stream_write(other, all->compresses), .path = all->path, .detail = &all->detail};
     enum status status = archive_begin(&archive, &all->manifest);
     for (uint32_t i = 0; status == STATUS_OK && i < all->count; i++)
         status = archive_add(&archive, &all->entries[i], all->files[i]);
     if (status == STATUS_OK) status = archive_end(&archive);
-    all->bytes = (uint64_t)ftello(archive.stream);
-    (void)fclose(archive.stream);
+    if (status == STATUS_OK)
+        status = archive_close(&archive, file);
+    else
+        (void)fclose(archive.stream);
+    all->bytes = (uint64_t)lseek(file, 0, SEEK_CUR);
     return status == STATUS_OK ? COMMAND_DONE
                                : command_refuse(all->invocation, status_name(status), "%s", all->detail.text);
+}
+
+static int backup_all_write(struct backup_all *all, const char *draft) {
+    int file = open(draft, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+    if (file < 0) return backup_all_fail(all, draft);
+    int other = fcntl(file, F_DUPFD_CLOEXEC, 0),
+        code = other < 0 ? backup_all_fail(all, draft) : backup_all_fill(all, file, other);
+    (void)close(file);
+    return code;
 }
 
 /* Numbers, not dates, so that a wrong clock can't make an old backup the newest. */
@@ -357,10 +372,11 @@ static void backup_all_print(const struct backup_all *all) {
         "It has the member's key. Keep it secret, and on another machine; `credimus setup restore` takes it.\n");
 }
 
-int backup_all_run(const struct invocation *invocation, uint32_t keep) {
+int backup_all_run(const struct invocation *invocation, uint32_t keep, bool compresses) {
     struct backup_all *all = calloc(1, sizeof *all);
     CHECK(all != NULL);
     all->invocation = invocation;
+    all->compresses = compresses;
     all->path = invocation->arguments[1];
     enum status status = node_config_load(invocation->arguments[0], &all->config, &all->detail);
     node_config_wipe(&all->config);

@@ -12,6 +12,7 @@
 
 #include "base/check.h"
 #include "cmd/options.h"
+#include "cmd/recover/gzip_stream.h"
 #include "cmd/setup/own_member.h"
 #include "cmd/setup/revival.h"
 #include "cmd/terminal/interrupt.h"
@@ -241,8 +242,7 @@ static int restoring_step(struct site *site, void *work) {
                                       .path = site->invocation->arguments[0],
                                       .goes_alone = option_given(site->invocation, OPTION_ALONE)};
     STEP(site_check(site, file_open(job->plan.path, false, &file, &job->detail), &job->detail));
-    job->plan.stream = fdopen(file, "r");
-    CHECK(job->plan.stream != NULL);
+    job->plan.stream = gzip_stream_read(file);
     interrupt_catch();
     int code = restoring_restore(site, job);
     (void)fclose(job->plan.stream);
