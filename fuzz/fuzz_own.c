@@ -32,7 +32,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     (void)own_copy_take(&copy, slice_of(data, bytes), own_copy_since(&copy), &taken);
     own_copy_empty(&copy);
     (void)overlay_settle(&copy.overlay, fuzz_own_hear, NULL);
-    require(copy.overlay.tree.root == NULL && copy.overlay.entries[OVERLAY_OWN] == 0);
+    require(subject_tree_is_empty(&copy.overlay.tree) && copy.overlay.entries[OVERLAY_OWN] == 0);
     own_copy_free(&copy);
     return 0;
 }

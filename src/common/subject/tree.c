@@ -6,6 +6,9 @@
 
 #include "base/check.h"
 #include "base/num.h"
+#include "subject/packed.h"
+
+enum { SUBJECT_V4_KEY_BITS = 8 + 32, SUBJECT_V4_TEXT_BYTES = 15 };
 
 /* A text without a key gets one that contains no other. */
 static void subject_tree_key(struct slice subject, struct cover_key *ret_key) {
@@ -15,6 +18,38 @@ static void subject_tree_key(struct slice subject, struct cover_key *ret_key) {
     memcpy(ret_key->bytes + 1, subject.data, subject.bytes);
     ret_key->bytes[1 + subject.bytes] = 0;
     ret_key->bits = 8 * ((uint32_t)subject.bytes + 2);
+}
+
+/* The IPv4 addresses that a key contains. Any other key comes after all of them. */
+struct subject_span {
+    uint64_t first;
+    uint32_t last;
+};
+
+static bool subject_is_v4(struct cover_bits key) { return key.count >= 8 && key.bytes[0] == '4'; }
+
+static bool subject_can_be_packed(struct cover_bits key) {
+    return key.count == SUBJECT_V4_KEY_BITS && subject_is_v4(key);
+}
+
+static struct subject_span subject_span_of(struct cover_bits key) {
+    uint64_t first = 0;
+    if (!subject_is_v4(key)) return (struct subject_span){UINT64_C(1) << 32, UINT32_MAX};
+    for (size_t i = 1; i < cover_bytes(key.count); i++) first |= (uint64_t)key.bytes[i] << 8 * (4 - i);
+    return (struct subject_span){first, (uint32_t)(first + (UINT64_C(1) << (SUBJECT_V4_KEY_BITS - key.count)) - 1)};
+}
+
+static struct packed_record *subject_tree_find_packed(const struct subject_tree *tree, struct cover_bits key) {
+    return subject_can_be_packed(key) ? packed_find(tree->packed, subject_span_of(key).last) : NULL;
+}
+
+static struct slice subject_spell_packed(const struct packed_record *record, uint8_t room[SUBJECT_V4_TEXT_BYTES]) {
+    struct writer writer = writer_of(room, SUBJECT_V4_TEXT_BYTES);
+    for (int shift = 24; shift >= 0; shift -= 8) {
+        writer_put_decimal(&writer, record->address >> shift & 0xff);
+        if (shift > 0) writer_put_u8(&writer, '.');
+    }
+    return writer_slice(&writer);
 }
 
 static struct cover_bits subject_node_bits(const struct subject_node *node) {
@@ -68,14 +103,24 @@ static struct subject_node *subject_tree_descend(const struct subject_tree *tree
     return node;
 }
 
+static struct subject_node *subject_tree_find_key(const struct subject_tree *tree, struct cover_bits key) {
+    struct subject_node *parent, *node = subject_tree_descend(tree, key, &parent);
+    return node != NULL && node->has_value && cover_compare(subject_node_bits(node), key) == 0 ? node : NULL;
+}
+
 struct subject_node *subject_tree_find(const struct subject_tree *tree, struct slice subject) {
     struct cover_key key;
-    struct subject_node *parent;
     subject_tree_key(subject, &key);
-    struct subject_node *node = subject_tree_descend(tree, cover_bits_of(&key), &parent);
-    bool is_found =
-        node != NULL && node->has_value && cover_compare(subject_node_bits(node), cover_bits_of(&key)) == 0;
-    return is_found ? node : NULL;
+    return subject_tree_find_key(tree, cover_bits_of(&key));
+}
+
+void *subject_tree_value(const struct subject_tree *tree, struct slice subject) {
+    struct cover_key key;
+    subject_tree_key(subject, &key);
+    struct packed_record *record = subject_tree_find_packed(tree, cover_bits_of(&key));
+    if (record != NULL) return record->value;
+    const struct subject_node *node = subject_tree_find_key(tree, cover_bits_of(&key));
+    return node != NULL ? subject_node_value(node) : NULL;
 }
 
 /* Puts it in the place that its key has below `parent`. */
@@ -137,7 +182,13 @@ struct subject_node *subject_tree_add(struct subject_tree *tree, struct slice su
         node = NULL;
     }
     if (node != NULL && node->bits == key.bits && node->has_value) return node;
-    return subject_tree_insert(tree, parent, subject_node_with_value(tree, &key, subject), node);
+    node = subject_tree_insert(tree, parent, subject_node_with_value(tree, &key, subject), node);
+    struct packed_record *record = subject_tree_find_packed(tree, cover_bits_of(&key));
+    if (record == NULL) return node;
+    memcpy(subject_node_value(node), record->value, tree->value_bytes);
+    subject_node_set_due(node, record->due_us);
+    packed_remove(tree->packed, record);
+    return node;
 }
 
 void subject_tree_remove(struct subject_tree *tree, struct subject_node *node) {
@@ -152,7 +203,21 @@ void subject_tree_remove(struct subject_tree *tree, struct subject_node *node) {
     }
 }
 
+void subject_tree_pack(struct subject_tree *tree, struct subject_node *node) {
+    const struct cover_bits key = subject_node_bits(node);
+    if (!subject_can_be_packed(key)) return;
+    if (tree->packed == NULL) tree->packed = packed_new(tree->value_bytes);
+    if (packed_put(tree->packed, subject_span_of(key).last, subject_node_due_us(node), subject_node_value(node)))
+        subject_tree_remove(tree, node);
+}
+
+bool subject_tree_is_empty(const struct subject_tree *tree) {
+    return tree->root == NULL && packed_next(tree->packed, 0, UINT32_MAX) == NULL;
+}
+
 void subject_tree_free(struct subject_tree *tree) {
+    packed_free(tree->packed);
+    tree->packed = NULL;
     for (struct subject_node *node = tree->root, *next; node != NULL; node = next) {
         struct subject_node **child = &node->children[node->children[0] == NULL];
         next = *child != NULL ? *child : node->parent;
@@ -167,19 +232,67 @@ void subject_tree_free(struct subject_tree *tree) {
 
 /* Walks. */
 
-/* The next node, with a value or without, that is inside `top`; if that is NULL, anywhere. */
-static struct subject_node *subject_node_step(const struct subject_node *node, const struct subject_node *top) {
-    struct subject_node *child = node->children[node->children[0] == NULL];
-    if (child != NULL) return child;
+/* The next node, with a value or without, that is not inside `node` but inside `top`; if that is NULL, anywhere. */
+static struct subject_node *subject_node_skip(const struct subject_node *node, const struct subject_node *top) {
     for (; node != top && node->parent != NULL; node = node->parent)
         if (node->parent->children[1] != node && node->parent->children[1] != NULL) return node->parent->children[1];
     return NULL;
 }
 
-struct subject_node *subject_tree_next(const struct subject_tree *tree, const struct subject_node *node) {
-    struct subject_node *next = node != NULL ? subject_node_step(node, NULL) : tree->root;
-    while (next != NULL && !next->has_value) next = next->children[0];
-    return next;
+/* The same with those inside it. */
+static struct subject_node *subject_node_step(const struct subject_node *node, const struct subject_node *top) {
+    struct subject_node *child = node->children[node->children[0] == NULL];
+    return child != NULL ? child : subject_node_skip(node, top);
+}
+
+/* The first node, with a value or without, that does not come before the key. */
+static struct subject_node *subject_tree_seek(const struct subject_tree *tree, struct cover_bits key) {
+    struct subject_node *parent, *node = subject_tree_descend(tree, key, &parent);
+    if (node != NULL) return cover_compare(subject_node_bits(node), key) >= 0 ? node : subject_node_skip(node, NULL);
+    if (parent == NULL) return NULL;
+    return parent->children[1] != NULL ? parent->children[1] : subject_node_skip(parent, NULL);
+}
+
+/* Merges the nodes from this one on, as far as `top` contains them, with the packed addresses of a span. */
+static bool subject_tree_walk(const struct subject_tree *tree, const struct subject_node *node, struct cover_bits top,
+                              struct subject_span span, subject_visit *visit, void *context) {
+    uint8_t text[SUBJECT_V4_TEXT_BYTES];
+    struct packed_record *record = packed_next(tree->packed, span.first, span.last);
+    for (;;) {
+        while (node != NULL && !node->has_value) node = node->children[0];
+        if (node != NULL && !cover_contains(top, subject_node_bits(node))) node = NULL;
+        if (record != NULL && (node == NULL || record->address < subject_span_of(subject_node_bits(node)).first)) {
+            if (!visit(context, subject_spell_packed(record, text), record->value)) return false;
+            record = packed_next(tree->packed, record->address + 1, span.last);
+        } else if (node != NULL) {
+            if (!visit(context, subject_node_text(node), subject_node_value(node))) return false;
+            node = subject_node_step(node, NULL);
+        } else {
+            return true;
+        }
+    }
+}
+
+bool subject_tree_each_after(const struct subject_tree *tree, struct slice after, subject_visit *visit,
+                             void *context) {
+    struct cover_key key;
+    const struct cover_bits all = {(const uint8_t *)"", 0};
+    if (after.bytes == 0)
+        return subject_tree_walk(tree, tree->root, all, (struct subject_span){0, UINT32_MAX}, visit, context);
+    subject_tree_key(after, &key);
+    const struct cover_bits bits = cover_bits_of(&key);
+    const struct subject_node *node = subject_tree_seek(tree, bits);
+    if (node != NULL && cover_compare(subject_node_bits(node), bits) == 0) node = subject_node_step(node, NULL);
+    const struct subject_span rest = {subject_span_of(bits).first + subject_can_be_packed(bits), UINT32_MAX};
+    return subject_tree_walk(tree, node, all, rest, visit, context);
+}
+
+void subject_tree_each_within(const struct subject_tree *tree, struct slice subject, subject_visit *visit,
+                              void *context) {
+    struct cover_key key;
+    subject_tree_key(subject, &key);
+    const struct cover_bits top = cover_bits_of(&key);
+    (void)subject_tree_walk(tree, subject_tree_seek(tree, top), top, subject_span_of(top), visit, context);
 }
 
 struct subject_node *subject_node_above(const struct subject_node *node) {
@@ -209,18 +322,31 @@ void subject_node_set_due(struct subject_node *node, uint64_t due_us) {
     subject_node_tell_above(node);
 }
 
-void subject_node_wake_all(struct subject_node *node) {
-    for (struct subject_node *inside = node; inside != NULL; inside = subject_node_step(inside, node)) {
+uint64_t subject_tree_soonest_us(const struct subject_tree *tree) {
+    return num_min_u64(subject_node_soonest_us(tree->root), packed_soonest_us(tree->packed));
+}
+
+void subject_tree_wake(struct subject_tree *tree, struct subject_node *node) {
+    struct subject_node *top = node != NULL ? node : tree->root;
+    const struct subject_span span =
+        node != NULL ? subject_span_of(subject_node_bits(node)) : (struct subject_span){0, UINT32_MAX};
+    for (struct subject_node *inside = top; inside != NULL; inside = subject_node_step(inside, top)) {
         inside->soonest_us = 0;
         if (inside->has_value) subject_node_tail(inside)->due_us = 0;
     }
-    if (node != NULL) subject_node_tell_above(node->parent);
+    if (top != NULL) subject_node_tell_above(top->parent);
+    if (span.first <= span.last) packed_wake(tree->packed, (uint32_t)span.first, span.last);
 }
 
-struct subject_node *subject_tree_due(const struct subject_tree *tree, uint64_t now_us) {
+/* Nothing lies inside an address, so the packed ones come last. */
+struct subject_node *subject_tree_due(struct subject_tree *tree, uint64_t now_us) {
     struct subject_node *node = tree->root;
+    uint8_t text[SUBJECT_V4_TEXT_BYTES];
     CHECK(now_us < SUBJECT_NEVER_DUE);
-    if (subject_node_soonest_us(node) > now_us) return NULL;
+    if (subject_node_soonest_us(node) > now_us) {
+        const struct packed_record *record = packed_due(tree->packed, now_us);
+        return record != NULL ? subject_tree_add(tree, subject_spell_packed(record, text)) : NULL;
+    }
     while (subject_node_due_us(node) > now_us)
         node = node->children[subject_node_soonest_us(node->children[0]) > now_us];
     return node;

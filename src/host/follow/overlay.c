@@ -28,10 +28,15 @@ void overlay_free(struct overlay *overlay) {
 
 /* The two lists. */
 
+static bool overlay_clear_side(void *side, struct slice subject, void *value) {
+    (void)subject;
+    ((struct overlay_subject *)value)->sides[*(enum overlay_side *)side] = (struct overlay_sayings){0};
+    return true;
+}
+
 void overlay_begin(struct overlay *overlay, enum overlay_side side, const struct blocklist_choice *choice) {
-    for (struct subject_node *node = NULL; (node = subject_tree_next(&overlay->tree, node)) != NULL;)
-        overlay_subject_of(node)->sides[side] = (struct overlay_sayings){0};
-    subject_node_wake_all(overlay->tree.root);
+    (void)subject_tree_each_after(&overlay->tree, slice_of(NULL, 0), overlay_clear_side, &side);
+    subject_tree_wake(&overlay->tree, NULL);
     overlay->choices[side] = *choice;
     overlay->entries[side] = 0;
 }
@@ -76,9 +81,10 @@ void overlay_set(struct overlay *overlay, enum overlay_side side, struct slice s
     overlay->entries[side] += said->itself != BLOCKLIST_INHERITS;
     overlay->entries[side] -= was.itself != BLOCKLIST_INHERITS;
     if (said->inside != was.inside)
-        subject_node_wake_all(node);
+        subject_tree_wake(&overlay->tree, node);
     else
         subject_node_set_due(node, 0);
+    subject_tree_pack(&overlay->tree, node);
 }
 
 /* Their union. */
@@ -115,9 +121,9 @@ static struct overlay_sayings overlay_unite(const struct subject_node *node) {
 }
 
 /* NULL if it says nothing. */
-static struct list_entry *overlay_spell(const struct subject_node *node, struct overlay_sayings shown,
+static struct list_entry *overlay_spell(struct slice subject, struct overlay_sayings shown,
                                         struct list_entry *ret_entry) {
-    *ret_entry = (struct list_entry){.subject = subject_node_text(node),
+    *ret_entry = (struct list_entry){.subject = subject,
                                      .support = MEMBERS_MAX,
                                      .is_free = shown.itself == BLOCKLIST_FREES,
                                      .has_witnesses = true,
@@ -128,62 +134,65 @@ static struct list_entry *overlay_spell(const struct subject_node *node, struct 
     return shown.itself != BLOCKLIST_INHERITS ? ret_entry : NULL;
 }
 
-static struct list_entry *overlay_entry(const struct subject_node *node, struct list_entry *ret_entry) {
-    return overlay_spell(node, overlay_subject_of(node)->shown, ret_entry);
-}
-
 bool overlay_settle(struct overlay *overlay, overlay_listener *tell, void *context) {
     bool has_changed = false;
     for (struct subject_node *node; (node = subject_tree_due(&overlay->tree, 0)) != NULL;) {
         struct overlay_subject *subject = overlay_subject_of(node);
         const struct overlay_sayings was = subject->shown;
+        const struct slice text = subject_node_text(node);
         struct list_entry entry;
         subject->shown = overlay_unite(node);
         bool is_new = was.itself != subject->shown.itself || was.inside != subject->shown.inside;
-        if (is_new && tell != NULL) tell(context, subject_node_text(node), overlay_entry(node, &entry));
+        if (is_new && tell != NULL) tell(context, text, overlay_spell(text, subject->shown, &entry));
         has_changed |= is_new;
         if (subject->sides[OVERLAY_GROUP].itself == BLOCKLIST_INHERITS &&
-            subject->sides[OVERLAY_OWN].itself == BLOCKLIST_INHERITS)
+            subject->sides[OVERLAY_OWN].itself == BLOCKLIST_INHERITS) {
             subject_tree_remove(&overlay->tree, node);
-        else
+        } else {
             subject_node_set_due(node, SUBJECT_NEVER_DUE);
+            subject_tree_pack(&overlay->tree, node);
+        }
     }
     return has_changed;
 }
 
-void overlay_each(const struct overlay *overlay, void (*visit)(void *context, const struct list_entry *entry),
-                  void *context) {
+struct overlay_walk {
+    void (*visit)(void *context, const struct list_entry *entry);
+    void *context;
+};
+
+static bool overlay_visit(void *context, struct slice subject, void *value) {
+    const struct overlay_walk *walk = context;
     struct list_entry entry;
-    for (const struct subject_node *node = NULL; (node = subject_tree_next(&overlay->tree, node)) != NULL;)
-        if (overlay_entry(node, &entry) != NULL) visit(context, &entry);
+    if (overlay_spell(subject, ((const struct overlay_subject *)value)->shown, &entry) != NULL)
+        walk->visit(walk->context, &entry);
+    return true;
 }
 
-/* A network without an entry is put in for a moment, to find its place. */
+void overlay_each(const struct overlay *overlay, void (*visit)(void *context, const struct list_entry *entry),
+                  void *context) {
+    (void)subject_tree_each_after(&overlay->tree, slice_of(NULL, 0), overlay_visit,
+                                  &(struct overlay_walk){visit, context});
+}
+
 void overlay_each_within(struct overlay *overlay, const struct prefix *network,
                          void (*visit)(void *context, const struct list_entry *entry), void *context) {
     char text[PREFIX_TEXT_BYTES];
-    struct list_entry entry;
     prefix_text(network, text);
-    bool is_new = subject_tree_find(&overlay->tree, slice_of_text(text)) == NULL;
-    struct subject_node *top = subject_tree_add(&overlay->tree, slice_of_text(text));
-    for (const struct subject_node *node = top;
-         node != NULL &&
-         cover_contains((struct cover_bits){top->key, top->bits}, (struct cover_bits){node->key, node->bits});
-         node = subject_tree_next(&overlay->tree, node))
-        if (overlay_entry(node, &entry) != NULL) visit(context, &entry);
-    if (is_new) subject_tree_remove(&overlay->tree, top);
+    subject_tree_each_within(&overlay->tree, slice_of_text(text), overlay_visit,
+                             &(struct overlay_walk){visit, context});
 }
 
 bool overlay_find(const struct overlay *overlay, enum overlay_side side, struct slice subject,
                   struct list_entry *ret_entry) {
-    const struct subject_node *node = subject_tree_find(&overlay->tree, subject);
-    return node != NULL && overlay_spell(node, overlay_subject_of(node)->sides[side], ret_entry) != NULL;
+    const struct overlay_subject *found = subject_tree_value(&overlay->tree, subject);
+    return found != NULL && overlay_spell(subject, found->sides[side], ret_entry) != NULL;
 }
 
 unsigned overlay_sides_blocking(const struct overlay *overlay, struct slice subject) {
-    const struct subject_node *node = subject_tree_find(&overlay->tree, subject);
+    const struct overlay_subject *found = subject_tree_value(&overlay->tree, subject);
     unsigned sides = 0;
-    for (unsigned side = 0; node != NULL && side < OVERLAY_SIDES; side++)
-        sides |= (unsigned)(overlay_subject_of(node)->sides[side].itself == BLOCKLIST_BLOCKS) << side;
+    for (unsigned side = 0; found != NULL && side < OVERLAY_SIDES; side++)
+        sides |= (unsigned)(found->sides[side].itself == BLOCKLIST_BLOCKS) << side;
     return sides;
 }

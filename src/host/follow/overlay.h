@@ -36,7 +36,7 @@ void overlay_each(const struct overlay *overlay, void (*visit)(void *context, co
 /* The same for the entries within a network, which is no wider than a cover may be. */
 void overlay_each_within(struct overlay *overlay, const struct prefix *network,
                          void (*visit)(void *context, const struct list_entry *entry), void *context);
-/* What one list says of that very subject, read by the list's choice. False if it says nothing. */
+/* What one list says of that very subject, read by the list's choice. False if it says nothing. The entry borrows `subject`. */
 bool overlay_find(const struct overlay *overlay, enum overlay_side side, struct slice subject,
                   struct list_entry *ret_entry);
 /* A bit for each side whose entry of that very subject blocks it. */

@@ -7,6 +7,7 @@
 #include "index/list_changes.h"
 #include "subject/tree.h"
 #include "text/array.h"
+#include "text/intern.h"
 #include "wire/delta.h"
 
 /* A report is packed into words: its source, its reach, then its ratios. */
@@ -19,15 +20,16 @@ struct own_reports_packed {
 
 /* A value of the tree. One without reports is there only while it is due. */
 struct own_subject {
-    struct own_reports_packed reports;
-    struct placement placement;
-    uint64_t end_us;  /* of the first of its reports to end */
-    uint64_t version; /* the list's when they were read; 0: they may have changed */
+    const int64_t *reports;            /* interned; NULL: none */
+    const struct placement *placement; /* likewise */
+    uint64_t end_us;                   /* of the first of its reports to end */
+    uint64_t version;                  /* the list's when they were read; 0: they may have changed */
 };
 
 struct own_list {
     struct subject_tree tree;
     struct subject_tree inbox; /* touched during the pass */
+    struct interned_set interned;
     bool is_in_pass;
     uint64_t version; /* grows when all reports have to be read again */
     struct list_rule rule;
@@ -44,6 +46,11 @@ struct own_list {
 
 static struct own_subject *own_subject_of(const struct subject_node *node) { return subject_node_value(node); }
 
+static const struct placement *own_placement_of(const struct own_subject *own) {
+    static const struct placement none;
+    return own->placement != NULL ? own->placement : &none;
+}
+
 static size_t own_list_report_words(const struct own_list *list) {
     return OWN_RATIOS + list->rule.terms.hypotheses_count - 1;
 }
@@ -57,15 +64,21 @@ struct own_list *own_list_new(uint64_t position) {
     return list;
 }
 
-static void own_list_forget_reports(struct own_list *list) {
-    for (struct subject_node *node = NULL; (node = subject_tree_next(&list->tree, node)) != NULL;) {
-        free(own_subject_of(node)->reports.words);
-        own_subject_of(node)->reports = (struct own_reports_packed){0};
-    }
+static bool own_list_forget_reports(void *interned, struct slice subject, void *value) {
+    struct own_subject *own = value;
+    (void)subject;
+    intern_release(interned, own->reports);
+    own->reports = NULL;
+    return true;
+}
+
+static bool own_list_forget_all(void *interned, struct slice subject, void *value) {
+    intern_release(interned, ((struct own_subject *)value)->placement);
+    return own_list_forget_reports(interned, subject, value);
 }
 
 void own_list_free(struct own_list *list) {
-    own_list_forget_reports(list);
+    (void)subject_tree_each_after(&list->tree, slice_of(NULL, 0), own_list_forget_all, &list->interned);
     subject_tree_free(&list->tree);
     subject_tree_free(&list->inbox);
     text_free(&list->journal);
@@ -79,11 +92,12 @@ void own_list_set_terms(struct own_list *list, const struct record_topic *topic)
     terms.list.witnesses = WITNESSES_AUTO;
     terms.terms.min_contributors = 1;
     terms.terms.min_margin = 0;
-    if (terms.hypotheses_count != list->rule.terms.hypotheses_count) own_list_forget_reports(list);
+    if (terms.hypotheses_count != list->rule.terms.hypotheses_count)
+        (void)subject_tree_each_after(&list->tree, slice_of(NULL, 0), own_list_forget_reports, &list->interned);
     witnesses_rule(hearing_listing(list->hearing), &terms, 1, &list->rule);
     list->has_covers = record_topic_has_covers(topic);
     list->version++;
-    subject_node_wake_all(list->tree.root);
+    subject_tree_wake(&list->tree, NULL);
 }
 
 void own_list_touch(struct own_list *list, struct slice subject) {
@@ -93,24 +107,35 @@ void own_list_touch(struct own_list *list, struct slice subject) {
     subject_node_set_due(node, 0);
 }
 
-/* A network that is no subject is put in for a moment, to find its place. */
+static bool own_list_note_touched(void *inbox, struct slice subject, void *value) {
+    (void)value;
+    (void)subject_tree_add(inbox, subject);
+    return true;
+}
+
+static bool own_list_take_touched(void *list, struct slice subject, void *value) {
+    (void)value;
+    own_list_touch(list, subject);
+    return true;
+}
+
+/* A network that is no subject is put in for a moment, to find those above it. The tree must not change while it is walked. */
 bool own_list_touch_around(struct own_list *list, struct slice network) {
-    bool is_new = subject_tree_find(&list->tree, network) == NULL;
+    struct subject_tree touched = {0};
+    bool is_new = subject_tree_value(&list->tree, network) == NULL;
+    subject_tree_each_within(&list->tree, network, own_list_note_touched, &touched);
     struct subject_node *top = subject_tree_add(&list->tree, network);
-    const struct cover_bits key = {top->key, top->bits};
     bool has_key = top->kind != COVER_NONE;
-    for (const struct subject_node *node = is_new ? subject_tree_next(&list->tree, top) : top;
-         node != NULL && cover_contains(key, (struct cover_bits){node->key, node->bits});
-         node = subject_tree_next(&list->tree, node))
-        own_list_touch(list, subject_node_text(node));
     for (const struct subject_node *above = top; (above = subject_node_above(above)) != NULL;)
-        own_list_touch(list, subject_node_text(above));
+        (void)subject_tree_add(&touched, subject_node_text(above));
     if (is_new) subject_tree_remove(&list->tree, top);
+    (void)subject_tree_each_after(&touched, slice_of(NULL, 0), own_list_take_touched, list);
+    subject_tree_free(&touched);
     return has_key;
 }
 
 bool own_list_has(const struct own_list *list, struct slice subject) {
-    return subject_tree_find(&list->tree, subject) != NULL || subject_tree_find(&list->inbox, subject) != NULL;
+    return subject_tree_value(&list->tree, subject) != NULL || subject_tree_value(&list->inbox, subject) != NULL;
 }
 
 bool own_list_is_in_pass(const struct own_list *list) { return list->is_in_pass; }
@@ -192,9 +217,9 @@ struct own_court {
 
 static void own_court_hear_node(const struct own_court *court, struct hearing *hearing, enum nearness nearness,
                                 const struct subject_node *node) {
-    const struct own_reports_packed *reports = &own_subject_of(node)->reports;
-    for (size_t at = 0; at < reports->count; at += own_list_report_words(court->list)) {
-        const int64_t *words = reports->words + at;
+    const int64_t *reports = own_subject_of(node)->reports;
+    for (size_t at = 0; at < intern_bytes(reports) / sizeof *reports; at += own_list_report_words(court->list)) {
+        const int64_t *words = reports + at;
         const struct report_marks marks = {.reach = (enum reach_of_name)words[OWN_REACH]};
         if (!hearing_take(hearing, nearness,
                           &(struct heard_report){0, (uint64_t)words[OWN_SOURCE], &marks, words + OWN_RATIOS}))
@@ -211,7 +236,24 @@ static void own_court_hear(const void *context, struct hearing *hearing, bool wi
         own_court_hear_node(court, hearing, court->has_host && above == court->above ? NEAR_HOST : NEAR_COVER, above);
 }
 
-static struct placement own_list_judge(const struct own_list *list, const struct subject_node *node) {
+/* Field by field, so that equal ones have equal padding. */
+static const struct placement *own_list_intern(struct own_list *list, const struct placement *placement) {
+    struct placement plain;
+    memset(&plain, 0, sizeof plain);
+    for (size_t i = 0; i < FACETS; i++) {
+        plain.facets[i].place = placement->facets[i].place;
+        plain.facets[i].is_said = placement->facets[i].is_said;
+        plain.facets[i].support = placement->facets[i].support;
+        plain.facets[i].witnesses = placement->facets[i].witnesses;
+        plain.facets[i].holder = placement->facets[i].holder;
+    }
+    plain.outcome = placement->outcome;
+    plain.reaches = placement->reaches;
+    return intern_hold(&list->interned, slice_of(&plain, sizeof plain));
+}
+
+/* Interned. */
+static const struct placement *own_list_judge(struct own_list *list, const struct subject_node *node) {
     static const uint32_t weights[MEMBERS_MAX] = {HUBER_WEIGHT_ONE}, held[MEMBERS_MAX];
     static const struct question_context alone = {.members = 1, .heads = 1, .quorum = 1, .weights = weights};
     const struct subject_node *above = list->has_covers ? subject_node_above(node) : NULL;
@@ -226,14 +268,14 @@ static struct placement own_list_judge(const struct own_list *list, const struct
         .source_context = &court,
         .kind = list->has_covers ? (enum cover_kind)node->kind : COVER_NONE,
         .inherited =
-            above != NULL ? placement_inside(&own_subject_of(above)->placement, court.has_host) : LIST_ABSENT,
+            above != NULL ? placement_inside(own_placement_of(own_subject_of(above)), court.has_host) : LIST_ABSENT,
         .held = held,
         .holders = {WITNESSES_NOBODY, WITNESSES_NOBODY}};
     struct question_result belief;
     struct finding finding;
     struct placement placement;
     (void)hearing_place(list->hearing, &c, &belief, &finding, &placement);
-    return placement;
+    return own_list_intern(list, &placement);
 }
 
 void own_list_hear(struct own_list *list, const struct own_report *report) {
@@ -251,14 +293,15 @@ void own_list_hear(struct own_list *list, const struct own_report *report) {
 
 /* Takes the reports that were just heard. All that goes by them is due if they have changed. */
 static void own_list_renew(struct own_list *list, struct subject_node *node) {
-    struct own_reports_packed *reports = &own_subject_of(node)->reports;
-    bool is_same = slice_equal(slice_of(reports->words, reports->count * sizeof *reports->words),
-                               slice_of(list->heard.words, list->heard.count * sizeof *reports->words));
+    const int64_t *reports =
+        intern_hold(&list->interned, slice_of(list->heard.words, list->heard.count * sizeof *reports));
+    bool is_same = reports == own_subject_of(node)->reports;
     struct subject_node *twin = is_same ? NULL : own_list_twin(list, node);
-    free(reports->words);
-    *reports = list->heard;
+    free(list->heard.words);
+    intern_release(&list->interned, own_subject_of(node)->reports);
+    own_subject_of(node)->reports = reports;
     if (twin != NULL) subject_node_set_due(twin, 0);
-    if (!is_same && list->has_covers) subject_node_wake_all(node);
+    if (!is_same && list->has_covers) subject_tree_wake(&list->tree, node);
     own_subject_of(node)->end_us = list->end_us;
     own_subject_of(node)->version = list->version;
 }
@@ -267,7 +310,7 @@ static void own_list_renew(struct own_list *list, struct subject_node *node) {
 static void own_list_place(struct own_list *list, struct subject_node *node, own_reader *read, void *context) {
     struct own_subject *own = own_subject_of(node);
     const struct slice subject = subject_node_text(node);
-    const struct placement was = own->placement;
+    const struct placement was = *own_placement_of(own), *held = own->placement;
     if (own->version != list->version || own->end_us <= list->now_us) {
         list->heard = (struct own_reports_packed){0};
         list->end_us = SUBJECT_NEVER_DUE;
@@ -275,15 +318,15 @@ static void own_list_place(struct own_list *list, struct subject_node *node, own
         own_list_renew(list, node);
     }
     subject_node_set_due(node, PLANTED_BUG(OWN_LIST_MISSES_ENDS) ? SUBJECT_NEVER_DUE : own->end_us);
-    own->placement = own->reports.count > 0 ? own_list_judge(list, node) : (struct placement){0};
-    own_list_note(list, subject, &was, &own->placement);
-    if (own->reports.count == 0) subject_tree_remove(&list->tree, node);
+    own->placement = own->reports != NULL ? own_list_judge(list, node) : NULL;
+    intern_release(&list->interned, held);
+    own_list_note(list, subject, &was, own_placement_of(own));
+    (own->reports != NULL ? subject_tree_pack : subject_tree_remove)(&list->tree, node);
 }
 
 uint64_t own_list_work(struct own_list *list, uint64_t now_us, uint32_t count, own_reader *read, void *context) {
     if (!list->is_in_pass) {
-        for (struct subject_node *node = NULL; (node = subject_tree_next(&list->inbox, node)) != NULL;)
-            own_list_touch(list, subject_node_text(node));
+        (void)subject_tree_each_after(&list->inbox, slice_of(NULL, 0), own_list_take_touched, list);
         subject_tree_free(&list->inbox);
         list->now_us = now_us;
         own_list_age(list);
@@ -292,31 +335,32 @@ uint64_t own_list_work(struct own_list *list, uint64_t now_us, uint32_t count, o
          count--)
         own_list_place(list, node, read, context);
     list->is_in_pass = subject_tree_soonest_us(&list->tree) <= list->now_us;
-    return list->is_in_pass || list->inbox.root != NULL ? 0 : subject_tree_soonest_us(&list->tree);
+    return list->is_in_pass || !subject_tree_is_empty(&list->inbox) ? 0 : subject_tree_soonest_us(&list->tree);
 }
 
 /* The whole list. */
 
-/* A subject that has gone meanwhile is put back for a moment, to find its successor. */
-static struct subject_node *own_list_after(struct own_list *list, struct slice subject) {
-    if (subject.bytes == 0) return subject_tree_next(&list->tree, NULL);
-    bool has_gone = subject_tree_find(&list->tree, subject) == NULL;
-    struct subject_node *node = subject_tree_add(&list->tree, subject), *next = subject_tree_next(&list->tree, node);
-    if (has_gone) subject_tree_remove(&list->tree, node);
-    return next;
+struct own_walk {
+    struct own_cursor *cursor;
+    uint32_t left;
+    own_visit *visit;
+    void *context;
+};
+
+static bool own_list_visit(void *context, struct slice subject, void *value) {
+    struct own_walk *walk = context;
+    struct list_entry entry;
+    if (walk->left-- == 0) return false;
+    if (placement_entry(own_placement_of(value), subject, &entry)) walk->visit(walk->context, &entry);
+    memcpy(walk->cursor->subject, subject.data, subject.bytes);
+    walk->cursor->bytes = subject.bytes;
+    return true;
 }
 
 bool own_list_each(struct own_list *list, struct own_cursor *cursor, uint32_t count, own_visit *visit,
                    void *context) {
-    struct subject_node *node = own_list_after(list, slice_of(cursor->subject, cursor->bytes));
-    for (; node != NULL && count > 0; node = subject_tree_next(&list->tree, node), count--) {
-        const struct slice subject = subject_node_text(node);
-        struct list_entry entry;
-        if (placement_entry(&own_subject_of(node)->placement, subject, &entry)) visit(context, &entry);
-        memcpy(cursor->subject, subject.data, subject.bytes);
-        cursor->bytes = subject.bytes;
-    }
-    return node == NULL;
+    return subject_tree_each_after(&list->tree, slice_of(cursor->subject, cursor->bytes), own_list_visit,
+                                   &(struct own_walk){cursor, count, visit, context});
 }
 
 static void own_list_put_entry(void *text, const struct list_entry *entry) {
@@ -328,6 +372,6 @@ bool own_list_put(struct own_list *list, struct own_cursor *cursor, uint32_t cou
 }
 
 bool own_list_entry(const struct own_list *list, struct slice subject, struct list_entry *ret_entry) {
-    const struct subject_node *node = subject_tree_find(&list->tree, subject);
-    return node != NULL && placement_entry(&own_subject_of(node)->placement, subject_node_text(node), ret_entry);
+    const struct own_subject *own = subject_tree_value(&list->tree, subject);
+    return own != NULL && placement_entry(own_placement_of(own), subject, ret_entry);
 }

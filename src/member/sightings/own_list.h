@@ -60,7 +60,7 @@ bool own_list_put(struct own_list *list, struct own_cursor *cursor, uint32_t cou
 /* The same for any use of the entries. */
 typedef void own_visit(void *context, const struct list_entry *entry);
 bool own_list_each(struct own_list *list, struct own_cursor *cursor, uint32_t count, own_visit *visit, void *context);
-/* As it was last placed; false if it has no entry. */
+/* As it was last placed; false if it has no entry. The entry borrows `subject`. */
 bool own_list_entry(const struct own_list *list, struct slice subject, struct list_entry *ret_entry);
 
 #endif

@@ -157,7 +157,7 @@ static void it_blocks_what_either_list_alone_would(void **state) {
     }
     for (enum overlay_side side = 0; side < OVERLAY_SIDES; side++) overlay_begin(&overlay, side, &told.choice);
     (void)overlay_settle(&overlay, NULL, NULL);
-    assert_null(overlay.tree.root);
+    assert_true(subject_tree_is_empty(&overlay.tree));
     overlay_free(&overlay);
     allowlist_free(&allowed);
 }

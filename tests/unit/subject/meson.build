@@ -1,4 +1,4 @@
-foreach name : ['subject']
+foreach name : ['subject', 'tree']
   test('subject ' + name,
     executable('test_subject_' + name, 'test_' + name + '.c',
       c_args: ['-DVECTORS="@0@"'.format(meson.project_source_root() / 'tests' / 'vectors'),
