@@ -243,7 +243,25 @@ def no_list_is_enforced_without_the_members_word() -> None:
             await_verdicts(follower, "192.0.2.2", "192.0.2.1")
 
 
+def a_large_update_is_logged_as_counts() -> None:
+    with Cluster(1, engine="native") as cluster, Follower(cluster, "host") as follower:
+        member, many = cluster.members[0], [f"45.1.{n // 200}.{n % 200 + 1}" for n in range(1000)]
+        tell([member], ["45.0.0.1"])
+        follower.start(source(member), "-o", str(follower.output), "--type", "ip", "--log-changes")
+        follower.await_listed("45.0.0.1")
+        tell([member], many)
+        follower.await_listed(many[-1])
+        member.post("/v1/retract?ack=final", [{"topic": "threats", "subject": s, "observation": "o"} for s in many[:60]])
+        follower.await_listed(many[0], is_listed=False)
+        tell([member], ["45.0.0.2"])
+        follower.await_listed("45.0.0.2")
+        log = follower.log()
+        assert re.findall(r"(\d+) have come or changed, and (\d+) have gone", log) == [("950", "0"), ("0", "10")], log
+        assert log.count(" is blocked by ") == 51 and "45.0.0.2 is blocked by" in log
+
+
 STORIES: list[Callable[[], None]] = [
+    a_large_update_is_logged_as_counts,
     the_members_word_counts_whatever_the_group_does,
     a_bad_part_of_the_allow_list_harms_no_other,
     a_member_of_the_last_release_is_followed_all_the_same,

@@ -1,5 +1,6 @@
 /* The child's side of a fetcher (follow/fetcher.h). It loads its token, gives up its rights, and then makes one call after another.
  * It ends with _exit, since the sandbox would break the exit handlers of sanitizers. */
+#include <malloc.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -89,6 +90,9 @@ static enum status fetching_serve_one(const struct channel *channel, struct clie
     reply_free(&reply);
     client_set_remark(client, NULL);
     free(frame.data);
+#ifdef __GLIBC__
+    (void)malloc_trim(0); /* a whole list leaves megabytes behind */
+#endif
     return status;
 }
 

@@ -117,6 +117,7 @@ static void follower_watch_age(struct list_follower *follower) {
 }
 
 static void follower_tend(struct list_follower *follower, bool is_last) {
+    follower_count_entries(follower);
     bool may_retry = is_last || follower->ticks++ % FOLLOWER_RETRY_TICKS == 0;
     char trouble[sizeof follower->trouble] = "";
     follower_put_trouble(follower, false, trouble, sizeof trouble);
@@ -178,6 +179,7 @@ static void follower_on_news(void *context, const struct copy_outcome *outcome, 
     host_clock_hear(facts->as_of_us);
     follower_store_news(follower, outcome);
     if (!follower->settings.is_once) outlets_show_news(&follower->outlets, outcome, follower_is_expired(follower));
+    follower_count_entries(follower);
     if (follower->mirror != NULL) mirror_note(follower->mirror, outcome);
     follower->has_had_news = true;
     follower->changes += outcome->subjects_count;
@@ -217,6 +219,7 @@ static void follower_on_own_news(void *context) {
     follower->has_had_news = true;
     follower->outlets.is_held &= follower->own->heard_us == 0;
     if (!follower->settings.is_once) outlets_show_own(&follower->outlets);
+    follower_count_entries(follower);
     if (follower->lifted.is_unsaved && follower->files_trouble.text[0] == '\0') follower_save_files(follower);
 }
 

@@ -46,7 +46,8 @@ struct list_follower {
     uv_timer_t tick;
     uint64_t ticks;
     uint64_t changes;
-    bool has_had_news; /* since the last tick */
+    uint64_t named, unnamed[2]; /* in the log, of the present update; the others by whether they have an entry */
+    bool has_had_news;          /* since the last tick */
     bool has_fork;
     bool is_stale;
     bool are_turns_done;
@@ -68,6 +69,8 @@ void follower_show_allowed(struct list_follower *follower);
 /* For follower.c. */
 void follower_save_files(struct list_follower *follower);
 overlay_listener follower_name_entry;
+/* After an update of the outlets: logs how many of its changes were not named. */
+void follower_count_entries(struct list_follower *follower);
 void follower_on_override(void *context, enum override_origin origin, const struct override *before,
                           const struct override *after);
 

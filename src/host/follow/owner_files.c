@@ -11,6 +11,9 @@
 
 /* The log. */
 
+/* Of one update. Bans come a few at a time, and public lists by the thousand. */
+enum { FOLLOWER_NAMED_MAX = 50 };
+
 static void follower_name_override(const char *where, const struct override *before, const struct override *after) {
     char room[PREFIX_TEXT_BYTES];
     node_log(LOG_INFO, "%s is %s %s", override_text(after != NULL ? after : before, room),
@@ -25,6 +28,10 @@ void follower_name_entry(void *context, struct slice text, const struct list_ent
     enum list_place place = entry != NULL ? list_entry_place(entry) : LIST_ABSENT;
     struct subject subject;
     unsigned sides = 1;
+    if (follower->named++ >= FOLLOWER_NAMED_MAX) {
+        follower->unnamed[entry != NULL]++;
+        return;
+    }
     subject_of(text, &subject);
     if (entry == NULL) {
         node_log(LOG_INFO, "%s is no longer listed", subject.text);
@@ -39,6 +46,13 @@ void follower_name_entry(void *context, struct slice text, const struct list_ent
         node_log(LOG_INFO, "%s is on %s, but the owner has freed it", subject.text, lists[sides]);
     else
         node_log(LOG_INFO, "%s is blocked by %s", subject.text, lists[sides]);
+}
+
+void follower_count_entries(struct list_follower *follower) {
+    if (follower->named > FOLLOWER_NAMED_MAX)
+        node_log(LOG_INFO, "further entries: %" PRIu64 " have come or changed, and %" PRIu64 " have gone",
+                 follower->unnamed[1], follower->unnamed[0]);
+    follower->named = follower->unnamed[0] = follower->unnamed[1] = 0;
 }
 
 /* Changes. */
