@@ -153,8 +153,8 @@ struct topic_walk {
 
 static bool topic_walk_leaf(void *context, struct trie_leaf *leaf) {
     const struct topic_walk *walk = context;
-    const struct topic_listed *listed = (const struct topic_listed *)leaf;
-    walk->visit(walk->context, &listed->entry, &listed->id);
+    const struct list_entry entry = topic_listed_entry(leaf);
+    walk->visit(walk->context, &entry, &((const struct topic_listed *)leaf)->id);
     return true;
 }
 
@@ -200,12 +200,6 @@ const struct budgets *machine_budgets(const struct machine *machine, struct slic
     return topic_is_list(&found->shown.record.terms) ? &found->budgets : NULL;
 }
 
-static const struct list_entry *topic_reads_entry(const struct topic_slot *topic, struct slice subject) {
-    struct hash key = topic_key_of_text(subject);
-    const struct topic_listed *listed = (const struct topic_listed *)trie_find(&topic->list, &key);
-    return listed != NULL ? &listed->entry : NULL;
-}
-
 struct topic_reads_search {
     const struct topic_slot *topic;
     const struct machine_finding *finding;
@@ -216,9 +210,10 @@ static enum status topic_reads_look(void *context, struct slice subject, struct 
     const struct topic_reads_search *search = context;
     for (uint32_t i = 0; i < search->finding->subjects_count; i++) {
         if (!slice_equal(row_subject(subjects_row_at(search->finding->subjects[i])), subject)) continue;
-        const struct list_entry *entry = topic_reads_entry(search->topic, subject);
-        if (entry == NULL) break;
-        *ret_entry = *entry;
+        const struct hash key = topic_key_of_text(subject);
+        const struct trie_leaf *leaf = trie_find(&search->topic->list, &key);
+        if (leaf == NULL) break;
+        *ret_entry = topic_listed_entry(leaf);
         return STATUS_OK;
     }
     return STATUS_NOT_FOUND;
@@ -231,7 +226,7 @@ static void topic_reads_find_entry(const struct topic_slot *topic, const struct 
     struct nearest nearest;
     MUST(nearest_find(&list, subject, &nearest));
     finding->place = nearest.place;
-    if (nearest_is_found(&nearest)) finding->entry = topic_reads_entry(topic, nearest.entry.subject);
+    if (nearest_is_found(&nearest)) finding->entry = nearest.entry;
 }
 
 /* Before RULES_WITNESSES, by the subject's own reports and the members' present weights. */
@@ -302,7 +297,7 @@ enum status machine_absence_proof(const struct machine *machine, const struct it
     const struct trie_leaf *neighbour = trie_prove(list, &key, &ret_absence->path);
     ret_absence->key = ret_absence->value = (struct hash){{0}};
     if (neighbour == NULL) return STATUS_OK;
-    *ret_entry = ((const struct topic_listed *)neighbour)->entry;
+    *ret_entry = topic_listed_entry(neighbour);
     if (hash_equal(&neighbour->key, &key)) return STATUS_CONFLICT;
     list_entry_put(&writer, ret_entry);
     ret_absence->key = neighbour->key;

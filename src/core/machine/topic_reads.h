@@ -104,9 +104,9 @@ const struct budgets *machine_budgets(const struct machine *machine, struct slic
 
 /* What a list says about any text, whether or not somebody has reported on it. */
 struct machine_finding {
-    /* By the nearest entry, as every output has it. That is the subject's own, its twin's or a cover's; NULL if there is none. */
+    /* By the nearest entry, as every output has it. That is the subject's own, its twin's or a cover's; all zeros if there is none. */
     enum list_place place;
-    const struct list_entry *entry;
+    struct list_entry entry;
     /* By the reports that count for it now. */
     uint32_t wanted; /* witnesses */
     struct member_set witnesses;

@@ -244,6 +244,19 @@ bool topic_table_review(struct topic_table *table) {
     return has_changed;
 }
 
+struct list_entry topic_listed_entry(const struct trie_leaf *leaf) {
+    const struct topic_listed *listed = (const struct topic_listed *)leaf;
+    return (struct list_entry){.subject = slice_of(listed->subject, listed->subject_bytes),
+                               .outcome = listed->outcome,
+                               .support = listed->support,
+                               .is_disputed = listed->is_disputed,
+                               .is_free = listed->is_free,
+                               .has_witnesses = listed->has_witnesses,
+                               .witnesses = listed->witnesses,
+                               .below = {listed->is_below_said, (enum list_place)listed->below_place,
+                                         listed->below_support, listed->below_witnesses}};
+}
+
 static void topic_unlist(struct topic_slot *topic, struct pool *pool, const struct list_entry *entry) {
     struct hash key = topic_key_of_text(entry->subject);
     struct trie_leaf *leaf = trie_find(&topic->list, &key);
@@ -260,8 +273,20 @@ static void topic_enlist(struct topic_slot *topic, struct pool *pool, const stru
     struct hash key = topic_key_of_text(entry->subject);
     struct topic_listed *listed = pool_take_raw(pool, sizeof *listed + entry->subject.bytes);
     CHECK(listed != NULL);
-    *listed = (struct topic_listed){trie_leaf_new(&key), *id, *entry};
-    listed->entry.subject.data = memcpy(listed->subject, entry->subject.data, entry->subject.bytes);
+    *listed = (struct topic_listed){.leaf = trie_leaf_new(&key),
+                                    .id = *id,
+                                    .subject_bytes = (uint16_t)entry->subject.bytes,
+                                    .support = (uint16_t)entry->support,
+                                    .witnesses = (uint16_t)entry->witnesses,
+                                    .below_support = (uint16_t)entry->below.support,
+                                    .below_witnesses = (uint16_t)entry->below.witnesses,
+                                    .outcome = (uint8_t)entry->outcome,
+                                    .below_place = (uint8_t)entry->below.place,
+                                    .is_disputed = entry->is_disputed,
+                                    .is_free = entry->is_free,
+                                    .has_witnesses = entry->has_witnesses,
+                                    .is_below_said = entry->below.is_said};
+    memcpy(listed->subject, entry->subject.data, entry->subject.bytes);
     list_entry_put(&writer, entry);
     trie_leaf_set(&listed->leaf, writer_slice(&writer), TRIE_NEVER);
     trie_put(&topic->list, pool, &listed->leaf);

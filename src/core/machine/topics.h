@@ -38,13 +38,19 @@ struct topic_slot {
     struct budgets budgets;     /* zeros before RULES_BUDGETS */
 };
 
-/* A leaf of a list. It has a copy of its entry, so that reading a list visits no row. */
+/* A leaf of a list. It has a copy of its entry, so that reading a list visits no row. That of an IPv4 address takes two cache lines. */
 struct topic_listed {
     struct trie_leaf leaf;
     struct question_id id;
-    struct list_entry entry;
+    uint16_t subject_bytes;
+    uint16_t support, witnesses, below_support, below_witnesses;
+    uint8_t outcome, below_place;
+    bool is_disputed : 1, is_free : 1, has_witnesses : 1, is_below_said : 1;
     uint8_t subject[];
 };
+_Static_assert(MEMBERS_MAX <= UINT16_MAX && HYPOTHESES_MAX <= UINT8_MAX, "an entry's numbers fit");
+/* The subject is borrowed from the leaf. */
+struct list_entry topic_listed_entry(const struct trie_leaf *leaf);
 
 struct topic_proposal {
     struct hash name; /* SHA-256 */

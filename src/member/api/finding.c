@@ -6,7 +6,7 @@
 #include "base/check.h"
 
 const struct list_entry *finding_cover(const struct machine_finding *finding, struct slice subject) {
-    return finding->entry != NULL && !slice_equal(finding->entry->subject, subject) ? finding->entry : NULL;
+    return finding->entry.subject.bytes > 0 && !slice_equal(finding->entry.subject, subject) ? &finding->entry : NULL;
 }
 
 static void finding_put_cover(struct text *text, const struct list_entry *cover) {
@@ -25,7 +25,7 @@ static void finding_put_holder(struct text *text, const struct machine *machine,
                                const struct machine_finding *finding) {
     uint32_t holder = MEMBERS_MAX;
     for (uint32_t i = 0; i < finding->subjects_count && finding->place == LIST_DISPUTED; i++)
-        if (slice_equal(machine_subject(machine, finding->subjects[i]).name.text, finding->entry->subject))
+        if (slice_equal(machine_subject(machine, finding->subjects[i]).name.text, finding->entry.subject))
             holder = machine_subject_holder(machine, finding->subjects[i]);
     text_put_text(text, ", \"held_by\": ");
     if (holder < MEMBERS_MAX)
@@ -57,9 +57,8 @@ static const char *finding_standing(enum list_place place) {
 
 static void finding_put_details(struct text *text, const struct machine *machine, struct slice subject,
                                 const struct machine_finding *finding) {
-    bool has_below =
-        finding->entry != NULL && finding_cover(finding, subject) == NULL && finding->entry->below.is_said;
-    render_word(text, "below", has_below ? finding_standing(finding->entry->below.place) : NULL);
+    bool has_below = finding_cover(finding, subject) == NULL && finding->entry.below.is_said;
+    render_word(text, "below", has_below ? finding_standing(finding->entry.below.place) : NULL);
     render_set(text, "witnessed_by", render_roster(machine), &finding->witnesses);
     render_set(text, "objected_by", render_roster(machine), &finding->objectors);
     finding_put_holder(text, machine, finding);

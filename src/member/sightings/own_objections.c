@@ -343,7 +343,7 @@ bool own_objections_is_banned(struct fleet *fleet, const struct item_subject *na
 static bool own_objections_is_listed(const struct fleet *fleet, const struct item_subject *name) {
     struct machine_finding finding;
     return machine_list_find(fleet_machine(fleet), name, &finding) == STATUS_OK && finding.place != LIST_ABSENT &&
-           finding.entry != NULL && slice_equal(finding.entry->subject, name->text);
+           slice_equal(finding.entry.subject, name->text);
 }
 
 void own_objections_widen(struct fleet *fleet, struct slice topic, bool undoes, struct subject *subject) {

@@ -147,8 +147,8 @@ static enum unban_rest unbanning_find_listing(const struct unbanning *run, const
         *ret_subject = machine_subject(fleet_machine(run->fleet), finding->subjects[i]).name.text;
         if (unbanning_has_source(run, finding->subjects[i])) return UNBAN_SOURCE;
     }
-    if (finding->place != LIST_LISTED || finding->entry == NULL) return UNBAN_FREE;
-    *ret_subject = finding->entry->subject;
+    if (finding->place != LIST_LISTED || finding->entry.subject.bytes == 0) return UNBAN_FREE;
+    *ret_subject = finding->entry.subject;
     if (!is_witness || member_set_count(&finding->witnesses) > finding->wanted) return UNBAN_GROUP;
     return ports->may_submit(ports->context) ? UNBAN_FREE : UNBAN_HALTED;
 }

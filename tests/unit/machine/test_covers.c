@@ -16,7 +16,7 @@ static void covers_test_takes(struct stage *stage, uint32_t witnesses, const cha
     assert_int_equal(covers_test_place(stage, subject), LIST_ABSENT);
     covers_test_say(stage, witnesses - 1, witnesses, subject, ratio);
     assert_int_equal(covers_test_place(stage, subject), LIST_LISTED);
-    assert_int_equal(covers_test_find(stage, subject).entry->witnesses, witnesses);
+    assert_int_equal(covers_test_find(stage, subject).entry.witnesses, witnesses);
 }
 
 static void an_entry_takes_more_than_a_third(void **state) {
@@ -172,7 +172,7 @@ static uint32_t cover_model_repeated(const struct cover_model *model, const stru
     uint32_t count = 0;
     for (uint32_t url = MODEL_FIRST_URL; url < MODEL_SUBJECTS; url++) {
         const struct machine_finding found = covers_test_find(stage, model->texts[url]);
-        if (found.place != LIST_DISPUTED || !slice_equal(found.entry->subject, slice_of_text(model->texts[url])))
+        if (found.place != LIST_DISPUTED || !slice_equal(found.entry.subject, slice_of_text(model->texts[url])))
             continue;
         count += machine_subject_holder(machine_of(stage), found.subjects[0]) == MEMBERS_MAX &&
                  (cover_model_place(model, stage, model->parents[url], true) == LIST_DISPUTED ||
@@ -374,7 +374,7 @@ static void a_minority_weighs_as_one_and_a_third_in_full(void **state) {
     assert_int_equal(covers_test_held(&stage, 10) + covers_test_held(&stage, 11), 0);
     covers_test_say(&stage, 6, 7, "a.example", PLAIN);
     assert_int_equal(covers_test_place(&stage, "a.example"), LIST_LISTED);
-    assert_int_equal(covers_test_find(&stage, "a.example").entry->support, 6);
+    assert_int_equal(covers_test_find(&stage, "a.example").entry.support, 6);
     assert_int_equal(covers_test_held(&stage, 9), 0);
     covers_test_say(&stage, 8, 9, "a.example", -STRONG);
     assert_int_equal(covers_test_place(&stage, "a.example"), LIST_DISPUTED);
@@ -496,12 +496,12 @@ static void a_group_that_moves_keeps_its_number_and_gets_covers(void **state) {
         covers_test_tell(&stage, "b.example", "list", PLAIN, (struct report_marks){.reach = REACH_AND_BELOW});
     assert_int_equal(stage_say(&stage, 0, marked, NULL), STATUS_OLDER_RULES);
     assert_int_equal(covers_test_topic(&stage).record.entries, 1);
-    assert_false(covers_test_find(&stage, "a.example").entry->has_witnesses);
+    assert_false(covers_test_find(&stage, "a.example").entry.has_witnesses);
     covers_test_all(&stage, 0, 8, move);
     empty_block(&stage, 0);
     stage_check_snapshot(&stage, 0);
     assert_int_equal(covers_test_topic(&stage).record.witnesses, 3);
-    assert_int_equal(covers_test_find(&stage, "a.example").entry->witnesses, 3);
+    assert_int_equal(covers_test_find(&stage, "a.example").entry.witnesses, 3);
     assert_int_equal(covers_test_place(&stage, "198.64.0.7"), LIST_LISTED);
     covers_test_all(&stage, 0, 3, marked);
     assert_int_equal(covers_test_place(&stage, "www.b.example"), LIST_LISTED);
