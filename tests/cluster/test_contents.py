@@ -1,4 +1,4 @@
-"""Equal contents of a large batch are stored once, and each still is its report's own: to read, erase, repair and back up."""
+"""Equal contents of a large batch are stored once, and can still be read, erased, repaired and backed up one by one."""
 
 import contextlib
 import signal
@@ -65,7 +65,9 @@ def damage_is_found_and_repaired(member: Member, ids: dict[str, str], harm: str)
 with Cluster(4, engine="native") as group:
     group.damages = True
     first, second, third, fourth = group.members
-    lines = [{"topic": "threats", "subject": s, "observation": "list", "llr": 3, "content": CONTENTS[s]} for s in SUBJECTS]
+    lines = [
+        {"topic": "threats", "subject": s, "observation": "list", "llr": 3, "content": CONTENTS[s]} for s in SUBJECTS
+    ]
     first.tell_lines(lines, "final")
     group.settle()
     questions = {each["title"]: each["question"] for each in first.get("/v1/questions?limit=100")["questions"]}

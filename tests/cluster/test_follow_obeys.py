@@ -251,7 +251,8 @@ def a_large_update_is_logged_as_counts() -> None:
         follower.await_listed("45.0.0.1")
         tell([member], many)
         follower.await_listed(many[-1])
-        member.post("/v1/retract?ack=final", [{"topic": "threats", "subject": s, "observation": "o"} for s in many[:60]])
+        gone = [{"topic": "threats", "subject": subject, "observation": "o"} for subject in many[:60]]
+        member.post("/v1/retract?ack=final", gone)
         follower.await_listed(many[0], is_listed=False)
         tell([member], ["45.0.0.2"])
         follower.await_listed("45.0.0.2")
