@@ -48,6 +48,8 @@ static void list_of_indicators_publishes_them(void **state) {
     assert_true(text_is(reports.list[0].id, "list 7"));
     assert_int_equal(reports.list[0].confidence, 30);
     assert_int_equal(reports.list[0].count, 2);
+    assert_int_equal(table_test_read_text("domain,count\nshop.example,\"1,300\"\n"), STATUS_OK);
+    assert_int_equal(reports.list[0].count, 1300);
 }
 
 static void lists_to_be_blocked_are_taken(void **state) {
@@ -79,6 +81,8 @@ static void wrong_rows_are_refused_by_line_and_reason(void **state) {
         {"time,sensor,alarm\n1,a,4.2\n", STATUS_BAD_VALUE, 2, "alarm"},
         {"time,sensor,alarm\n1/2/2026,a,1\n", STATUS_BAD_VALUE, 2, "time"},
         {"sensor,alarm,count\na,1,0\n", STATUS_BAD_VALUE, 2, "count"},
+        {"sensor,alarm,count\na,1,\"1,30\"\n", STATUS_BAD_VALUE, 2, "count"},
+        {"sensor,alarm,count\na,1,\"0,300\"\n", STATUS_BAD_VALUE, 2, "count"},
         {"sensor,alarm,confidence\na,1,150\n", STATUS_BAD_VALUE, 2, "confidence"},
         {"sensor,alarm\n\xff,1\n", STATUS_BAD_FORMAT, 2, "sensor"},
         {"sensor,time\na,1\n", STATUS_MISSING, 1, ""},

@@ -127,11 +127,25 @@ static enum status table_take_time(struct report_table *table, uint64_t *ret_us)
     return table->layout->has_guessed_time ? STATUS_OK : status;
 }
 
+/* A count is whole, so the marks in "1,300" and "1 300" can only group its digits. A dot may be the decimal point of "2.000". */
+static struct slice table_ungrouped(struct slice text, char room[AMOUNT_BYTES_MAX + 1]) {
+    size_t bytes = 0;
+    if (text.bytes > AMOUNT_BYTES_MAX || text.bytes % 4 == 0 || scan_begins(text, "0")) return text;
+    for (size_t at = 0; at < text.bytes; at++) {
+        bool is_mark = (text.bytes - at) % 4 == 0;
+        if (!scan_only(slice_of(text.data + at, 1), is_mark ? ", '" : SCAN_DIGITS)) return text;
+        if (!is_mark) room[bytes++] = (char)text.data[at];
+    }
+    return slice_of(room, bytes);
+}
+
 static enum status table_take_count(struct report_table *table, uint64_t *ret_count) {
     struct cell cell = table_cell(table, COLUMN_COUNT);
+    char digits[AMOUNT_BYTES_MAX + 1];
     int64_t count = 1;
     if (!meaning_is_blank(cell.value) &&
-        (decimal_parse(cell.value, 0, &count) != STATUS_OK || count < 1 || count > (int64_t)REPORT_COUNT_MAX))
+        (decimal_parse(table_ungrouped(cell.value, digits), 0, &count) != STATUS_OK || count < 1 ||
+         count > (int64_t)REPORT_COUNT_MAX))
         return table_refuse(table, &cell, STATUS_BAD_VALUE, "is not a count of 1 or more", NULL);
     *ret_count = (uint64_t)count;
     return STATUS_OK;
