@@ -181,6 +181,12 @@ static int allow_fill_fixed(const struct invocation *invocation, struct allow_en
         if (allowlist_is_too_wide(&entry->covers.networks.at[i]))
             return command_misuse(invocation,
                                   "%s would end most blocking; if you mean that, say for how long with --for", shown);
+    /* Firewalls such as CSF match these by reverse DNS. */
+    if (entry->covers.texts[ALLOW_BELOW].count + entry->covers.texts[ALLOW_MATCHING].count > 0 && !invocation->json)
+        (void)fprintf(
+            stderr,
+            "credimus allow: warning: %s frees only names, and no address, since reverse DNS is not asked; for a crawler, add the URL of its ranges\n",
+            shown);
     return COMMAND_DONE;
 }
 

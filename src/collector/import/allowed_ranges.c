@@ -51,7 +51,8 @@ static void ranges_walk(struct ranges_walk *walk, json_t *json, unsigned depth, 
     json_object_foreach(json, key, value) {
         walk->has_blocked |= json_array_size(value) > 0 &&
                              scan_is(slice_of_text(key), "blacklist blocklist denylist block blocked deny denied");
-        if (!scan_is(slice_of_text(key), "version errors messages"))
+        /* A prefix's parent is the wider network that it was cut from. */
+        if (!scan_is(slice_of_text(key), "version errors messages parent parents supernet"))
             ranges_walk(walk, value, depth + 1, is_in_array, is_chosen || strcasecmp(key, walk->part) == 0);
     }
 }

@@ -137,6 +137,9 @@ static void providers_documents_are_read_as_files_and_as_answers(void **state) {
         ", 'tags': ['OCI']}, {'cidr': " V6 ", 'tags': []}]}]}",
         "[{'id': 1, 'serviceArea': 'Mail', 'ips': [" V4 ", " V6 "], 'tcpPorts': '80,443'}]",
         "{'ips': [" V4 "], 'ipv6': [" V6 "]}",
+        "{'data': {'ipv4_prefixes': [{'prefix': " V4
+        ", 'parent': {'prefix': '203.0.64.0/18'}}], 'ipv6_prefixes': [{'prefix': " V6
+        ", 'parent': '2001:db8::/32'}]}}",
     };
     (void)state;
     for (size_t i = 0; i < sizeof documents / sizeof *documents; i++) {
