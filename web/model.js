@@ -187,8 +187,9 @@ export const readSources = object({
     token: maybe(text), topic: maybe(topicName), origin: maybe(text), last_failure_us: maybe(count), failure: maybe(text),
     lists: maybe(listOf(object({
       name: text, state: oneOf('ok', 'failing', 'stale'), entries: count, last_success_us: maybe(count), stale_from_us: maybe(count),
-      origin: maybe(text), publisher: maybe(text), terms: maybe(text), failure: maybe(text),
+      origin: maybe(text), publisher: maybe(text), terms: maybe(text), failure: maybe(text), notice: maybe(text),
     }))),
+    support: maybe(object({ entries: count, orphaned: count, paired: count, first: maybe(text), second: maybe(text) })),
   })),
 });
 

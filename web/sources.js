@@ -1,6 +1,6 @@
 // Where this member's reports come from and who follows its lists, each with its last sign of life. Those in trouble come first.
 import { card, hint, html, render, table, theirs } from './dom.js';
-import { ageOf, figure, plural, sentence, timeOf } from './format.js';
+import { ageOf, figure, percent, plural, sentence, timeOf } from './format.js';
 import { group, nameOf } from './group.js';
 import { Pulse, STATES } from './pulse.js';
 
@@ -42,13 +42,20 @@ const followerRow = (follower) => [follower.token ? theirs(follower.token) : 'Wi
 
 /** @param {NonNullable<Shown['sources'][0]['lists']>[0]} list @returns {Children} */
 const listRow = (list) => [
-  [theirs(list.name), list.publisher && hint(theirs(list.publisher)), list.origin && hint(theirs(list.origin)), list.terms && hint('Terms: ', theirs(list.terms)),
+  [theirs(list.name), list.publisher && hint(theirs(list.publisher)), list.notice && hint(theirs(list.notice)), list.origin && hint(theirs(list.origin)), list.terms && hint('Terms: ', theirs(list.terms)),
     list.failure && html('p', { class: 'hint bad' }, theirs(sentence(list.failure)))],
   [stateChip(list), list.state === 'failing' && list.stale_from_us && hint(`Its last good copy counts until ${timeOf(list.stale_from_us / 1000)}.`), list.state === 'stale' && hint('It does not count.')],
   figure(list.entries), when(list.last_success_us)];
 
+/** @param {NonNullable<Shown['sources'][0]['support']>} support @returns {Children} */
+const supportHints = ({ entries, paired, first, second, orphaned }) => [
+  paired > 0 && hint(`${figure(paired)} of its ${figure(entries)} entries (${percent(paired, entries)}) rest on one pair: `, theirs(first ?? '?'), ' and ', theirs(second ?? '?'),
+    '. Two publishers are not always two observers.'),
+  orphaned > 0 && html('p', { class: 'hint bad' }, `${figure(orphaned)} of its ${figure(entries)} entries need a list that does not count, and are running out.`)];
+
 /** @param {Shown['sources'][0]} source @param {number} place @returns {Child} */
-const listsCard = ({ name, lists }, place) => lists?.length ? card(`lists-${place}`, 'Lists of a feed', hint('The feed ', theirs(name), ' reports what enough of these have.'),
+const listsCard = ({ name, lists, support }, place) => lists?.length ? card(`lists-${place}`, 'Lists of a feed', hint('The feed ', theirs(name), ' reports what enough of these have.'),
+  support && supportHints(support),
   worstFirst(['List', 'State', 'Entries', 'Last good copy'], lists, listRow, '')) : null;
 
 /** @param {Shown} shown */

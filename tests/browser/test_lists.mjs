@@ -16,6 +16,18 @@ pageTest('the first view says whether it works, and for whom', async (page) => {
   assert.equal(await count(page, 'main :is(img, b)'), 0);
 });
 
+pageTest('a feed of several lists shows what it rests on', async (page) => {
+  const note = (fields) => fetch(`${world.url}/v1/topics/threats/sources`, {
+    method: 'POST', headers: { Authorization: `Bearer ${world.token}`, 'Content-Type': 'application/json' }, body: JSON.stringify({ name: 'set', ...fields }),
+  });
+  const support = { entries: 80, paired: 40, first: 'one', second: world.markup, orphaned: 7 };
+  assert.ok((await note({ kind: 'feed', lists: [{ name: 'one', notice: '(c) 2026 One' }], support })).ok);
+  await load(page, '#/sources');
+  await see(page, '[id^=lists-]', /40 of its 80 entries \(50%\) rest on one pair: one and <img.*7 of its 80 entries need a list.*\(c\) 2026 One/);
+  assert.equal(await count(page, 'main img'), 0);
+  assert.ok((await note({ removed: true })).ok);
+});
+
 pageTest('a count leads to its entries, which can be paged, searched and filtered', async (page) => {
   await load(page, TOPIC);
   await page.locator('#counts').getByRole('link', { name: '59', exact: true }).click();

@@ -52,8 +52,23 @@ static void traffic_print_list(const json_t *list) {
                  strcmp(state, "failing") == 0 ? ", its last good copy counts"
                  : strcmp(state, "stale") == 0 ? ", does not count"
                                                : "");
+    if (reply_text(list, "notice", NULL) != NULL)
+        (void)printf("    %s\n", screen_cleaned(reply_text(list, "notice", ""), text, sizeof text));
     if (reply_text(list, "failure", NULL) != NULL)
         (void)printf("    %s\n", screen_cleaned(reply_text(list, "failure", ""), text, sizeof text));
+}
+
+static void traffic_print_support(const json_t *support) {
+    char first[TRAFFIC_TEXT_BYTES], second[TRAFFIC_TEXT_BYTES];
+    long long entries = reply_whole(support, "entries"), paired = reply_whole(support, "paired");
+    if (entries <= 0 || paired > UINT32_MAX) return;
+    if (paired > 0)
+        (void)printf("  %lld of its %lld entries (%lld %%) rest on one pair: %s and %s\n", paired, entries,
+                     100 * paired / entries, screen_cleaned(reply_text(support, "first", "?"), first, sizeof first),
+                     screen_cleaned(reply_text(support, "second", "?"), second, sizeof second));
+    if (reply_whole(support, "orphaned") > 0)
+        (void)printf("  %lld of its %lld entries need a list that does not count, and are running out\n",
+                     reply_whole(support, "orphaned"), entries);
 }
 
 static void traffic_print_source(const json_t *source) {
@@ -76,6 +91,7 @@ static void traffic_print_source(const json_t *source) {
                      screen_cleaned(reply_text(source, "failure", ""), text, sizeof text));
     for (size_t i = 0; i < json_array_size(json_object_get(source, "lists")); i++)
         traffic_print_list(json_array_get(json_object_get(source, "lists"), i));
+    traffic_print_support(json_object_get(source, "support"));
 }
 
 bool traffic_view_print_sources(const json_t *answer, size_t rows) {

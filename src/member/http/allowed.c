@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "http/state.h"
+#include "publish/allowlist_packed.h"
 
 static uint64_t allowed_now_s(const struct http *http) { return http_now(http).wall_us / 1000000; }
 
@@ -32,6 +33,12 @@ struct own_allowlist *allowed_look(struct http *http) {
     (void)own_allowlist_look(&fleet->allowed, fleet->directory, allowed_now_s(http));
     if (fleet->allowed.has_changed) hosts_wake(http, 0);
     return &fleet->allowed;
+}
+
+void allowed_handle(struct request *request) {
+    struct text text = {0};
+    text.data = allowlist_pack(&allowed_look(request->http)->list, &text.bytes);
+    answer_text(request, MHD_HTTP_OK, "application/octet-stream", &text);
 }
 
 static void allowed_see(struct http *http, const struct allow_holder *holder, const char *address) {

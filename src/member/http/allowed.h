@@ -12,6 +12,8 @@ struct request;
 void allowed_open(struct http *http);
 /* The allow list as it is now. */
 struct own_allowlist *allowed_look(struct http *http);
+/* GET /v1/allowed, for feeds, which must not report what the member allows. */
+void allowed_handle(struct request *request);
 /* The request comes from the machine that has this token. */
 void allowed_see_host(const struct request *request, const struct api_token *token);
 /* Stores what a host with a valid token declares, and writes the answer's JSON. */

@@ -322,9 +322,13 @@ static bool causes_allow_list_has_trouble(const struct situation *s, struct caus
 }
 
 static bool causes_list_is_stale(const struct situation *s, struct cause *ret_cause) {
-    return s->stale.list != NULL &&
-           causes_describe(ret_cause, "%s%s does not count in the feed %s: %.200s", s->stale.list,
-                           s->stale.lists > 1 ? ", not the only such list," : "", s->stale.source, s->stale.why);
+    char others[40] = "", lost[100] = "";
+    if (s->stale.lists > 1) (void)snprintf(others, sizeof others, ", one of %" PRIu32 " such lists,", s->stale.lists);
+    if (s->stale.orphaned > 0)
+        (void)snprintf(lost, sizeof lost, "; %" PRIu64 " of the feed's %" PRIu64 " entries are running out",
+                       s->stale.orphaned, s->stale.entries);
+    return s->stale.list != NULL && causes_describe(ret_cause, "%s%s does not count in the feed %s: %.200s%s",
+                                                    s->stale.list, others, s->stale.source, s->stale.why, lost);
 }
 
 static bool causes_has_overstep(const struct situation *s, struct cause *ret_cause) {

@@ -101,6 +101,7 @@ struct situation {
     struct {
         const char *source, *list, *why; /* of the first; NULL: there is none, and except for the status */
         uint32_t lists;
+        uint64_t orphaned, entries; /* of the first one's feed */
     } stale;
     const struct own_allowlist *allowed; /* NULL except for the status */
     uint64_t tls_from_us, tls_until_us;  /* of the API's certificate; 0 without one, and except for the status */

@@ -21,7 +21,7 @@ static void invitation_put_witnesses(struct text *text, const struct machine *ma
     text_format(text, ", \"witnesses\": %" PRIu32, voted == WITNESSES_AUTO ? witnesses_default(heads) : voted);
 }
 
-/* Only names, which every member sees in the reports anyway. A list's URL may hold a key. */
+/* Only names and notices, which every member sees in the reports anyway. A list's URL may hold a key. */
 static void invitation_put_lists(struct text *text, const struct source_book *book) {
     const struct source_page *page = source_book_find(book, slice_of_text(TOPIC_THREATS), book->common_tag.bytes);
     if (page != NULL && page->last.lists_count > 0) {
@@ -32,6 +32,13 @@ static void invitation_put_lists(struct text *text, const struct source_book *bo
     for (size_t i = 0; page != NULL && i < page->last.lists_count; i++) {
         if (i > 0) text_put_text(text, ", ");
         text_put_string(text, slice_of_text(page->last.lists[i].name));
+    }
+    const char *separator = "], \"notices\": [";
+    for (size_t i = 0; page != NULL && i < page->last.lists_count; i++) {
+        if (page->last.lists[i].notice[0] == '\0') continue;
+        text_put_text(text, separator);
+        text_put_string(text, slice_of_text(page->last.lists[i].notice));
+        separator = ", ";
     }
     text_put_text(text, "]}\n");
 }

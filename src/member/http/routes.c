@@ -1,4 +1,5 @@
 /* The table of routes (http/router.h). A test compares it with web/openapi.yaml. */
+#include "http/allowed.h"
 #include "http/arguments.h"
 #include "http/clock.h"
 #include "http/contents.h"
@@ -49,6 +50,7 @@ const struct route routes[] = {
     {"POST", "/v1/hosts/{host}", ROLE_ENROL, .handle = enrolment_handle, .keys = {hosts_key}},
     {"POST", "/v1/hosts/{host}/retract", ROLE_WRITE, .handle = hosts_handle_take_back, .keys = {hosts_key},
         ROUTE_TAKES_BACK(HTTP_DISK_FULL), .arguments = {{"forget", &hosts_forget, "false"}}},
+    {"GET", "/v1/allowed", ROLE_READ, .handle = allowed_handle, .is_volatile = true},
     {"GET", "/v1/sources", ROLE_READ, .handle = sources_handle_list, .is_volatile = true},
     {"POST", "/v1/topics/{topic}/sources", ROLE_WRITE, .handle = sources_handle_run, .keys = {key_topic},
         .worst_disk = HTTP_DISK_FULL},

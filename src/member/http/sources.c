@@ -222,8 +222,18 @@ static void sources_put_lists(struct text *text, const struct source_run *run, u
         sources_put_text(text, "publisher", list->publisher);
         sources_put_text(text, "terms", list->terms);
         sources_put_text(text, "failure", list->failure);
+        if (list->notice[0] != '\0') sources_put_text(text, "notice", list->notice);
         text_put_text(text, i + 1 < run->lists_count ? "}" : "}]");
     }
+}
+
+static void sources_put_support(struct text *text, const struct source_support *support) {
+    if (support->entries == 0) return;
+    text_format(text, ", \"support\": {\"entries\": %" PRIu64 ", \"orphaned\": %" PRIu64 ", \"paired\": %" PRIu64,
+                support->entries, support->orphaned, support->paired);
+    sources_put_text(text, "first", support->pair[0]);
+    sources_put_text(text, "second", support->pair[1]);
+    text_put_text(text, "}");
 }
 
 static void sources_put_row(struct text *text, const struct source_row *row, uint64_t now_s) {
@@ -244,6 +254,7 @@ static void sources_put_row(struct text *text, const struct source_row *row, uin
     sources_put_time(text, "last_failure_us", row->page->failure_s);
     sources_put_text(text, "failure", row->page->last.failure);
     sources_put_lists(text, &row->page->last, now_s);
+    sources_put_support(text, &row->page->last.support);
     text_put_text(text, "}");
 }
 
@@ -275,6 +286,8 @@ void sources_look(struct http *http, struct situation *situation) {
                 continue;
             situation->stale.source = page->last.name;
             situation->stale.list = list->name;
+            situation->stale.orphaned = page->last.support.orphaned;
+            situation->stale.entries = page->last.support.entries;
             situation->stale.why = list->failure[0] != '\0' ? list->failure : "it has not been fetched for two days";
         }
 }
@@ -414,6 +427,10 @@ static enum status sources_take_list_failure(struct json *json, void *list) {
     return sources_take_text(json, ((struct source_list *)list)->failure, SOURCE_BOOK_TEXT_BYTES + 1);
 }
 
+static enum status sources_take_list_notice(struct json *json, void *list) {
+    return sources_take_text(json, ((struct source_list *)list)->notice, SOURCE_BOOK_TEXT_BYTES + 1);
+}
+
 static enum status sources_take_list_entries(struct json *json, void *list) {
     return sources_take_count(json, &((struct source_list *)list)->entries);
 }
@@ -429,6 +446,7 @@ static enum status sources_take_lists(struct json *json, void *form) {
         {"publisher", sources_take_list_publisher, false, NULL},
         {"terms", sources_take_list_terms, false, NULL},
         {"failure", sources_take_list_failure, false, NULL},
+        {"notice", sources_take_list_notice, false, NULL},
         {"entries", sources_take_list_entries, false, NULL},
         {"last_success", sources_take_list_success, false, NULL},
     };
@@ -449,6 +467,43 @@ static enum status sources_take_lists(struct json *json, void *form) {
     }
 }
 
+static enum status sources_take_entries(struct json *json, void *form) {
+    return sources_take_count(json, &sources_run_of(form)->support.entries);
+}
+
+static enum status sources_take_orphaned(struct json *json, void *form) {
+    return sources_take_count(json, &sources_run_of(form)->support.orphaned);
+}
+
+static enum status sources_take_paired(struct json *json, void *form) {
+    return sources_take_count(json, &sources_run_of(form)->support.paired);
+}
+
+static enum status sources_take_first(struct json *json, void *form) {
+    return sources_take_text(json, sources_run_of(form)->support.pair[0], SOURCE_BOOK_NAME_BYTES + 1);
+}
+
+static enum status sources_take_second(struct json *json, void *form) {
+    return sources_take_text(json, sources_run_of(form)->support.pair[1], SOURCE_BOOK_NAME_BYTES + 1);
+}
+
+static enum status sources_take_support(struct json *json, void *form) {
+    static const struct json_field fields[] = {
+        {"entries", sources_take_entries, true, NULL}, {"orphaned", sources_take_orphaned, false, NULL},
+        {"paired", sources_take_paired, false, NULL},  {"first", sources_take_first, false, NULL},
+        {"second", sources_take_second, false, NULL},
+    };
+    const struct source_support *support = &sources_run_of(form)->support;
+    struct refusal refusal;
+    uint32_t present;
+    TRY(json_take_object(json, fields, sizeof fields / sizeof fields[0], form, &present, &refusal));
+    return num_max_u64(support->paired, support->orphaned) <= support->entries ? STATUS_OK : STATUS_BAD_VALUE;
+}
+
+static enum status sources_take_worked(struct json *json, void *form) {
+    return json_take_bool(json, &sources_run_of(form)->has_worked);
+}
+
 static enum status sources_read_form(struct request *request, struct sources_form *form,
                                      struct refusal *ret_refusal) {
     static const struct json_field fields[] = {
@@ -460,6 +515,8 @@ static enum status sources_read_form(struct request *request, struct sources_for
         {"every", sources_take_every, false, "whole seconds"},
         {"reports", sources_take_reports, false, "a whole number"},
         {"lists", sources_take_lists, false, "up to 32 objects, each with a name of its own"},
+        {"support", sources_take_support, false, "an object with entries, and parts of them"},
+        {"worked", sources_take_worked, false, "true or false"},
         {"removed", sources_take_removed, false, "true or false"},
     };
     struct json json = json_of(request->body, request->body_bytes);

@@ -11,7 +11,19 @@
 #include "text/array.h"
 #include "wire/field.h"
 
-enum { BOOK_READ, BOOK_PUT, BOOK_DELETE, BOOK_READ_LISTS, BOOK_PUT_LIST, BOOK_DELETE_LISTS };
+enum {
+    BOOK_READ,
+    BOOK_PUT,
+    BOOK_DELETE,
+    BOOK_READ_LISTS,
+    BOOK_PUT_LIST,
+    BOOK_DELETE_LISTS,
+    BOOK_PUT_NOTICE,
+    BOOK_DELETE_NOTICES,
+    BOOK_READ_SUPPORT,
+    BOOK_PUT_SUPPORT,
+    BOOK_DELETE_SUPPORT
+};
 enum { BOOK_TEXTS = 4, BOOK_NUMBERS = 8 };
 
 static const struct sidecar_layout book_layout = {
@@ -21,15 +33,22 @@ static const struct sidecar_layout book_layout = {
         "CREATE TABLE IF NOT EXISTS sources(topic TEXT, name TEXT, origin TEXT, failure TEXT, kind, repeats, served,"
         " failing, first, success, failed, period, PRIMARY KEY (topic, name)) WITHOUT ROWID;"
         "CREATE TABLE IF NOT EXISTS lists(topic TEXT, source TEXT, name TEXT, origin TEXT, publisher TEXT, terms TEXT,"
-        " failure TEXT, entries, success)",
+        " failure TEXT, entries, success);"
+        "CREATE TABLE IF NOT EXISTS notices(topic TEXT, source TEXT, name TEXT, notice TEXT);"
+        "CREATE TABLE IF NOT EXISTS support(topic TEXT, source TEXT, first TEXT, second TEXT, entries, paired, orphaned)",
     .statements = {
         [BOOK_READ] = ("SELECT topic, name, origin, failure, kind, repeats, served, failing, first, success, failed,"
                        " period FROM sources"),
         [BOOK_PUT] = "REPLACE INTO sources VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12)",
         [BOOK_DELETE] = "DELETE FROM sources WHERE topic = ?1 AND name = ?2",
-        [BOOK_READ_LISTS] = "SELECT * FROM lists ORDER BY rowid",
+        [BOOK_READ_LISTS] = "SELECT * FROM lists LEFT JOIN notices USING (topic, source, name) ORDER BY lists.rowid",
         [BOOK_PUT_LIST] = "INSERT INTO lists VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9)",
         [BOOK_DELETE_LISTS] = "DELETE FROM lists WHERE topic = ?1 AND source = ?2",
+        [BOOK_PUT_NOTICE] = "INSERT INTO notices VALUES (?1, ?2, ?3, ?4)",
+        [BOOK_DELETE_NOTICES] = "DELETE FROM notices WHERE topic = ?1 AND source = ?2",
+        [BOOK_READ_SUPPORT] = "SELECT * FROM support",
+        [BOOK_PUT_SUPPORT] = "INSERT INTO support VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)",
+        [BOOK_DELETE_SUPPORT] = "DELETE FROM support WHERE topic = ?1 AND source = ?2",
     }};
 
 /* Pages. */
@@ -125,12 +144,22 @@ static void book_put(struct source_book *book, int name, const struct source_pag
                                             page->first_s, page->success_s, page->failure_s, page->period_s};
     book_run(book, name, texts, BOOK_TEXTS, numbers);
     book_run(book, BOOK_DELETE_LISTS, texts, BOOK_TEXTS, numbers);
+    book_run(book, BOOK_DELETE_NOTICES, texts, BOOK_TEXTS, numbers);
+    book_run(book, BOOK_DELETE_SUPPORT, texts, BOOK_TEXTS, numbers);
+    const struct source_support *support = &run->support;
+    if (name == BOOK_PUT && support->entries > 0)
+        book_run(book, BOOK_PUT_SUPPORT,
+                 (const char *const[]){run->topic, run->name, support->pair[0], support->pair[1]}, BOOK_TEXTS,
+                 (const uint64_t[]){support->entries, support->paired, support->orphaned});
     for (size_t i = 0; i < run->lists_count && name == BOOK_PUT; i++) {
         const struct source_list *list = &run->lists[i];
         const char *const its[] = {run->topic,      run->name,   list->name,   list->origin,
                                    list->publisher, list->terms, list->failure};
         book_run(book, BOOK_PUT_LIST, its, sizeof its / sizeof *its,
                  (const uint64_t[]){list->entries, list->success_s});
+        if (list->notice[0] != '\0')
+            book_run(book, BOOK_PUT_NOTICE, (const char *const[]){run->topic, run->name, list->name, list->notice},
+                     BOOK_TEXTS, numbers);
     }
 }
 
@@ -175,9 +204,22 @@ static void book_read_list(struct source_book *book, sqlite3_stmt *row) {
     for (int i = 0; i < 4; i++) book_read_text(row, 3 + i, texts[i], SOURCE_BOOK_TEXT_BYTES + 1);
     list.entries = num_min_u64((uint64_t)sqlite3_column_int64(row, 7), UINT32_MAX);
     list.success_s = num_min_u64((uint64_t)sqlite3_column_int64(row, 8), UINT32_MAX);
+    book_read_text(row, 9, list.notice, sizeof list.notice);
     struct source_page *page = book_page_of(book, &run);
     if (page != NULL && list.name[0] != '\0' && page->last.lists_count < SOURCE_BOOK_LISTS_MAX)
         book_add_list(&page->last, &list);
+}
+
+static void book_read_support(struct source_book *book, sqlite3_stmt *row) {
+    struct source_run run = {0};
+    uint64_t *const numbers[] = {&run.support.entries, &run.support.paired, &run.support.orphaned};
+    book_read_text(row, 0, run.topic, sizeof run.topic);
+    book_read_text(row, 1, run.name, sizeof run.name);
+    for (int i = 0; i < 2; i++) book_read_text(row, 2 + i, run.support.pair[i], sizeof run.support.pair[i]);
+    for (int i = 0; i < 3; i++)
+        *numbers[i] = num_min_u64((uint64_t)sqlite3_column_int64(row, BOOK_TEXTS + i), UINT32_MAX);
+    struct source_page *page = book_page_of(book, &run);
+    if (page != NULL) page->last.support = run.support;
 }
 
 void source_book_open(struct source_book *book, const char *directory) {
@@ -190,6 +232,8 @@ void source_book_open(struct source_book *book, const char *directory) {
         book_read_page(book, book->file.statements[BOOK_READ]);
     while (sidecar_begin(&book->file) && sidecar_step(&book->file, book->file.statements[BOOK_READ_LISTS]))
         book_read_list(book, book->file.statements[BOOK_READ_LISTS]);
+    while (sidecar_begin(&book->file) && sidecar_step(&book->file, book->file.statements[BOOK_READ_SUPPORT]))
+        book_read_support(book, book->file.statements[BOOK_READ_SUPPORT]);
     book_commit(book);
 }
 
@@ -212,6 +256,7 @@ bool source_book_note(struct source_book *book, const struct source_run *run, ui
     if (page == NULL) page = book_insert(book, &(struct source_page){.last = last, .first_s = now_s});
     const struct source_run *lister = has_failed && run->lists_count == 0 ? &page->last : run;
     for (size_t i = 0; i < lister->lists_count; i++) book_add_list(&last, &lister->lists[i]);
+    last.support = lister->support;
     free(page->last.lists);
     uint64_t before_s = num_max_u64(page->first_s, num_max_u64(page->success_s, page->failure_s));
     if (has_failed)
@@ -221,7 +266,8 @@ bool source_book_note(struct source_book *book, const struct source_run *run, ui
     page->last = last;
     page->is_failing = has_failed;
     page->period_s = num_max_u64(run->every_s, now_s - num_min_u64(before_s, now_s));
-    *(has_failed ? &page->failure_s : &page->success_s) = now_s;
+    if (has_failed) page->failure_s = now_s;
+    if (!has_failed || run->has_worked) page->success_s = now_s;
     book_put(book, BOOK_PUT, page);
     book_commit(book);
     return true;

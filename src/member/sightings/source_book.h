@@ -29,8 +29,17 @@ struct source_list {
     char publisher[SOURCE_BOOK_TEXT_BYTES + 1];
     char terms[SOURCE_BOOK_TEXT_BYTES + 1];
     char failure[SOURCE_BOOK_TEXT_BYTES + 1]; /* empty: its last download was good */
+    char notice[SOURCE_BOOK_TEXT_BYTES + 1];  /* of copyright, from its copy */
     uint64_t entries;
     uint64_t success_s; /* 0: never */
+};
+
+/* What the entries of such a feed rest on. */
+struct source_support {
+    uint64_t entries; /* 0: it doesn't say */
+    uint64_t paired;  /* the most that need the same two lists, which follow */
+    char pair[2][SOURCE_BOOK_NAME_BYTES + 1];
+    uint64_t orphaned; /* those that need a list which does not count */
 };
 
 struct source_run {
@@ -44,6 +53,8 @@ struct source_run {
     uint64_t served;           /* of a platform: its reports */
     struct source_list *lists; /* a page owns them, and keeps them through a failed run that names none */
     size_t lists_count;
+    struct source_support support; /* it is kept as they are */
+    bool has_worked;               /* despite its failure; not stored */
 };
 
 struct source_page {
