@@ -1,4 +1,4 @@
-/* Fuzz target: the files that describe a set of lists. A zero byte begins the next file. A set that is accepted can list something,
+/* Fuzz target: the files that describe a set of lists. A zero byte begins the next file. A set knows of its lists' slips,
  * and kinship in it is mutual. The same bytes are read as the set's well-known services, each of which is a URL or one network. */
 #include <stdlib.h>
 
@@ -9,10 +9,12 @@
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);
 
 static void fuzz_list_set_check(const struct list_set *set) {
-    require(set->witnesses >= 1 && set->witnesses <= set->count && set->count <= LIST_SET_MAX);
+    require(set->witnesses >= 1 && set->count <= LIST_SET_MAX);
     for (uint32_t i = 0; i < set->count; i++) {
         const struct set_list *list = &set->lists[i];
-        require(list->name[0] != '\0' && list->place != NULL && list->interval_s <= LIST_SET_INTERVAL_S_MAX);
+        require(list->name[0] != '\0' && list->place != NULL &&
+                (list->slip != NULL || list->interval_s <= LIST_SET_INTERVAL_S_MAX));
+        require(list->slip == NULL || set->slip != NULL);
         for (uint32_t other = 0; other < i; other++) {
             require((list->kin >> other & 1) == (set->lists[other].kin >> i & 1));
             require(strcmp(list->name, set->lists[other].name) != 0);
@@ -34,14 +36,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     struct list_set_draft draft = {0};
     struct list_set set;
     struct config_detail detail;
-    enum status status = STATUS_OK;
-    for (size_t from = 0, to; from < bytes && status == STATUS_OK; from = to + 1) {
+    for (size_t from = 0, to; from < bytes; from = to + 1) {
         for (to = from; to < bytes && data[to] != 0;) to++;
-        status = list_set_parse(&draft, "file", slice_of(data + from, to - from), &detail);
+        list_set_parse(&draft, "file", slice_of(data + from, to - from));
     }
     (void)list_set_add_place(&draft, "https://lists.example/a.txt");
-    if (status == STATUS_OK && list_set_finish(&draft, &(struct set_list){0}, &set, &detail) == STATUS_OK)
-        fuzz_list_set_check(&set);
+    if (list_set_finish(&draft, &(struct set_list){0}, NULL, &set, &detail) == STATUS_OK) fuzz_list_set_check(&set);
     list_set_draft_free(&draft);
     fuzz_list_set_well_known(slice_of(data, bytes));
     return 0;

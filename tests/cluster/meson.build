@@ -52,6 +52,7 @@ foreach name, arguments : {
   'meaning': [],
   'feed_order': [],
   'feed_set': [],
+  'set_changes': [],
   'public_lists': [],
   'setup': [],
   'starter': [],

@@ -3,70 +3,13 @@
 import json
 import pathlib
 import sys
-from typing import Any
 
 from clocks import DAY, Calendar
 from cluster import SKIPPED
 from feed_servers import Fault
-from publishers import Publishers, reported
+from set_owner import HOUR, Owner, span
 
-HOUR = 3600
 KEY = "5f1c0a7be3d94c62a8b07d41e69f23c5"
-
-
-def span(first: int, end: int) -> set[str]:
-    return {f"2001:db8::{number + 1:x}" for number in range(first, end)}
-
-
-class Owner:
-    """Has a source of its own, on three lists of which each shares 20 entries with each other one."""
-
-    def __init__(self, cluster: Calendar, source: str, **settings: str) -> None:
-        self.cluster, self.member, self.source, self.server = cluster, cluster.members[0], source, Publishers()
-        self.lists = {
-            "a": span(0, 40) | span(100, 130),
-            "b": span(20, 60) | span(200, 230),
-            "c": span(0, 20) | span(40, 60),
-        }
-        for name, subjects in self.lists.items():
-            self.server.publish(name, sorted(subjects))
-        sections = (f"[{name}]\nurl = {self.server.root}/{name}\n{settings.get(name, '')}\n" for name in self.lists)
-        self.options = ["--lists", self.write(f"{source}.conf", "".join(sections)), "--allow-http"]
-
-    def write(self, name: str, text: str, encoding: str = "utf-8") -> str:
-        path = pathlib.Path(self.cluster.directory, name)
-        path.write_bytes(text.encode(encoding))
-        path.chmod(0o600)
-        return str(path)
-
-    def wait(self, seconds: int) -> None:
-        self.cluster.move_to(self.cluster.ahead + seconds)
-
-    def say(self, *more: str, expect: int = 0) -> str:
-        self.server.asked.clear()
-        command = ("feed", self.member.directory, "--source", self.source, *self.options, *more)
-        return self.cluster.run(*command, expect=expect)
-
-    def run(self, *more: str) -> dict[str, Any]:
-        return json.loads(self.say("--json", *more))
-
-    def held(self) -> set[str]:
-        return reported(self.member, self.source)
-
-    def shown(self) -> dict[str, dict[str, Any]]:
-        (source,) = (row for row in self.member.get("/v1/sources")["sources"] if row["name"] == self.source)
-        return {row["name"]: row for row in source["lists"]}
-
-    def stale(self) -> list[str]:
-        return [cause["detail"] for cause in self.member.status()["causes"] if cause["cause"] == "list_stale"]
-
-    def why(self, subject: str) -> list[str]:
-        answer = json.loads(self.cluster.run("why", self.member.directory, subject, "--json"))
-        return [
-            r["content_text"]
-            for r in answer["reports"]
-            if r["observation"] == f"@{self.source}" and r["fate"] == "counts"
-        ]
 
 
 def two_lists_make_an_entry(cluster: Calendar) -> None:
@@ -237,17 +180,17 @@ def mistakes_are_named(cluster: Calendar) -> None:
         ("not encrypted", "--source", "s", *owner.options[:2]),
     ):
         assert words in cluster.run("feed", owner.member.directory, *options, expect=2), words
+    assert owner.server.asked == []
     for words, text, status in (
         ("bad.conf:2: unknown setting", "[a]\nintervall = 1h\n", 1),
         ("bad.conf:3: this setting is given twice", "[a]\ninterval = 1h\ninterval = 2h\n", 1),
-        ("bad.conf:2: a URL has no blanks", f"[d]\nurl = {a} # daily\n", 1),
+        ("bad.conf:2: a URL has no blanks", f"[d]\nurl = {a} daily\n", 1),
         ("bad.conf:1: a line is a [NAME]", "203.0.113.7\n", 1),
         ("list aa: it has no url", "[aa]\nenabled = no\n", 2),
         ("at least 2d", "[a]\nstale-after = 30\n", 2),
         ("names of other lists", "[a]\ncopies = z\n", 2),
     ):
         assert words in owner.say("--lists", owner.write("bad.conf", text), expect=status), words
-    assert owner.server.asked == []
 
 
 def main() -> None:

@@ -196,10 +196,13 @@ static int confined_read_settings(const struct invocation *invocation, struct co
 
 int confined_run(struct confined_job *job, int (*work)(const struct invocation *invocation)) {
     if (confined_is_child()) {
+        job->sandbox.has_network &= !confined_is_offline();
         inside_enter(&job->sandbox);
         return work(job->invocation);
     }
-    struct confined_parent parent = {.child = {.reads_stream = job->reads_stream, .on_wait = confined_pass_interrupt},
+    struct confined_parent parent = {.child = {.reads_stream = job->reads_stream,
+                                               .is_offline = job->is_offline,
+                                               .on_wait = confined_pass_interrupt},
                                      .job = job};
     int code = confined_read_settings(job->invocation, &parent);
     if (code != COMMAND_DONE) return code;

@@ -38,6 +38,7 @@ struct confined_job {
     const char *urls[SANDBOX_PATHS_MAX];
     size_t urls_count;
     bool reads_stream;
+    bool is_offline;    /* the parent's: this child gets no network, whatever its URLs */
     bool needs_ports;   /* it is worth a warning if the sandbox's ports can't be closed */
     bool is_mute;       /* it has no standard output */
     const char *output; /* the file that the parent writes for it, or NULL */
@@ -74,6 +75,7 @@ bool confined_answer(const struct channel *channel, struct slice head, struct sl
 /* For main: true if this first argument makes the process a child. */
 bool confined_adopt(const char *argument);
 bool confined_is_child(void);
+bool confined_is_offline(void);
 /* For a child that has a protocol of its own. */
 int confined_socket(void);
 void confined_tell(enum confined_kind kind, struct slice head, struct slice body);

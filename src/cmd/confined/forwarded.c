@@ -12,6 +12,7 @@ enum { FORWARDED_TARGET_BYTES_MAX = 8192 };
 const struct forwarded_route forwarded_routes[] = {
     {"/v1/genesis", "", false},
     {"/v1/status", "", false},
+    {"/v1/allowed", "", false},
     {"/v1/topics", "", false},
     {"/v1/topics/*/reports", "", false},
     {"/v1/topics/*/reports", "text/plain", false},

@@ -14,19 +14,27 @@
 #include "cmd/terminal/output.h"
 #include "confine/child.h"
 #include "home/owner.h"
+#include "text/scan.h"
 
 static struct channel inside_channel = {.socket = -1, .takes_files = true};
+static bool inside_is_offline;
 
 bool confined_adopt(const char *argument) {
+    char number[16];
     uint64_t socket;
-    if (strncmp(argument, CHILD_ARGUMENT, strlen(CHILD_ARGUMENT)) != 0 ||
-        options_number(argument + strlen(CHILD_ARGUMENT), STDERR_FILENO + 1, INT_MAX, &socket) != STATUS_OK)
-        return false;
+    struct slice rest = slice_of_text(argument);
+    if (!scan_prefix(&rest, CHILD_ARGUMENT)) return false;
+    bool is_offline = scan_suffix(&rest, CHILD_OFFLINE);
+    (void)snprintf(number, sizeof number, "%.*s", (int)rest.bytes, (const char *)rest.data);
+    if (options_number(number, STDERR_FILENO + 1, INT_MAX, &socket) != STATUS_OK) return false;
+    inside_is_offline = is_offline;
     inside_channel.socket = (int)socket;
     return true;
 }
 
 bool confined_is_child(void) { return inside_channel.socket >= 0; }
+
+bool confined_is_offline(void) { return inside_is_offline; }
 
 int confined_socket(void) { return inside_channel.socket; }
 

@@ -110,15 +110,36 @@ static int feed_check_path(const struct invocation *invocation, const char *path
     return COMMAND_DONE;
 }
 
-static int feed_check_url(const struct invocation *invocation, const char *url, const struct feed *feed) {
+/* This and the next return what is wrong, or NULL. */
+static const char *feed_fault_of_url(const char *url, bool allows_http, CURLU *ret_url) {
     if (options_is_url(url) && feed_has_key_in_host(url))
-        return command_misuse(invocation, FEED_KEY_MARK " can only stand in the URL's path or query");
-    if (!options_is_url(url) || curl_url_set(feed->url, CURLUPART_URL, url, 0) != CURLUE_OK)
-        return command_misuse(invocation, "the feed's address must be a URL that starts with https://");
-    if (feed_url_has(feed->url, CURLUPART_USER, "") || feed_url_has(feed->url, CURLUPART_PASSWORD, ""))
-        return command_misuse(invocation, "other users can see credentials in a URL; use --user NAME --auth FILE");
-    if (strncmp(url, "https://", 8) != 0 && !option_given(invocation, FEED_ALLOW_HTTP))
-        return command_misuse(invocation, "http:// is not encrypted; use https://, or add --allow-http");
+        return FEED_KEY_MARK " can only stand in the URL's path or query";
+    if (!options_is_url(url) || curl_url_set(ret_url, CURLUPART_URL, url, 0) != CURLUE_OK)
+        return "the feed's address must be a URL that starts with https://";
+    if (feed_url_has(ret_url, CURLUPART_USER, "") || feed_url_has(ret_url, CURLUPART_PASSWORD, ""))
+        return "other users can see credentials in a URL; use --user NAME --auth FILE";
+    if (strncmp(url, "https://", 8) != 0 && !allows_http)
+        return "http:// is not encrypted; use https://, or add --allow-http";
+    return NULL;
+}
+
+static const char *feed_fault_of_secret(const struct feed_access *access) {
+    static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_";
+    const char *header = access->header;
+    if (access->user != NULL && access->secret_file == NULL) return "--user needs --auth FILE with the password";
+    if (header != NULL && access->secret_file == NULL) return "--auth-header needs --auth FILE with the key";
+    if (access->is_in_url && access->secret_file == NULL) return FEED_KEY_MARK " needs --auth FILE with the key";
+    if ((access->user != NULL) + (header != NULL) + access->is_in_url > 1)
+        return "the secret goes to one place: give --user, --auth-header or " FEED_KEY_MARK;
+    if (header != NULL &&
+        (header[0] == '\0' || header[strspn(header, letters)] != '\0' || strlen(header) > FEED_HEADER_NAME_BYTES_MAX))
+        return "--auth-header takes only the name of a header, such as Auth-Key";
+    return NULL;
+}
+
+static int feed_check_url(const struct invocation *invocation, const char *url, const struct feed *feed) {
+    const char *wrong = feed_fault_of_url(url, option_given(invocation, FEED_ALLOW_HTTP), feed->url);
+    if (wrong != NULL) return command_misuse(invocation, "%s", wrong);
     if (feed->protocol == &feed_taxii && !feed_url_has(feed->url, CURLUPART_PATH, "/collections/"))
         return command_misuse(invocation,
                               "--taxii takes the URL of one collection, https://HOST/ROOT/collections/ID/; "
@@ -143,23 +164,6 @@ static int feed_read_filter(const struct invocation *invocation, struct feed *fe
     return COMMAND_DONE;
 }
 
-static int feed_check_secret(const struct invocation *invocation, const struct feed_access *access) {
-    static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_";
-    const char *header = access->header;
-    if (access->user != NULL && access->secret_file == NULL)
-        return command_misuse(invocation, "--user needs --auth FILE with the password");
-    if ((header != NULL || access->is_in_url) && access->secret_file == NULL)
-        return command_misuse(invocation, "%s needs --auth FILE with the key",
-                              header != NULL ? "--auth-header" : FEED_KEY_MARK);
-    if ((access->user != NULL) + (header != NULL) + access->is_in_url > 1)
-        return command_misuse(invocation,
-                              "the secret goes to one place: give --user, --auth-header or " FEED_KEY_MARK);
-    if (header != NULL &&
-        (header[0] == '\0' || header[strspn(header, letters)] != '\0' || strlen(header) > FEED_HEADER_NAME_BYTES_MAX))
-        return command_misuse(invocation, "--auth-header takes only the name of a header, such as Auth-Key");
-    return COMMAND_DONE;
-}
-
 static int feed_read_limits(const struct invocation *invocation, uint64_t retries, struct feed_access *access) {
     int code = convert_option_seconds(invocation, FEED_TIMEOUT, 120, &access->timeout_s);
     if (code != COMMAND_DONE) return code;
@@ -175,8 +179,8 @@ static int feed_read_access(const struct invocation *invocation, const char *url
                                    .is_in_url = strstr(url, FEED_KEY_MARK) != NULL,
                                    .ca_file = option_text(invocation, FEED_CA, NULL),
                                    .certificate_file = option_text(invocation, FEED_CERT, NULL)};
-    int code = feed_check_secret(invocation, access);
-    return code == COMMAND_DONE ? feed_read_limits(invocation, 5, access) : code;
+    const char *wrong = feed_fault_of_secret(access);
+    return wrong == NULL ? feed_read_limits(invocation, 5, access) : command_misuse(invocation, "%s", wrong);
 }
 
 static int feed_read_pace(const struct invocation *invocation, struct feed *feed) {
@@ -184,6 +188,7 @@ static int feed_read_pace(const struct invocation *invocation, struct feed *feed
     if (code == COMMAND_DONE) code = convert_option_seconds(invocation, FEED_SINCE, 0, &feed->since_s);
     if (code == COMMAND_DONE) code = convert_option_seconds(invocation, FEED_EVERY, 0, &feed->every_s);
     if (code == COMMAND_DONE) code = convert_option_seconds(invocation, FEED_INTERVAL, 0, &feed->interval_s);
+    feed->access.has_interval = feed->interval_s > 0;
     feed->is_urgent = option_given(invocation, FEED_NOW);
     if (code == COMMAND_DONE && feed->is_urgent && feed->every_s > 0)
         return command_misuse(invocation, "--now is for one run, and can't be used with --every");
@@ -335,6 +340,24 @@ static int feed_describe_list(const struct invocation *invocation, const struct 
     return COMMAND_DONE;
 }
 
+static const char *feed_check_list(const struct set_list *list, enum list_setting *ret_setting) {
+    const struct feed_access *access = &list->access;
+    const char *wrong = feed_fault_of_secret(access);
+    secrets_add_url(list->place);
+    *ret_setting = access->user != NULL ? LIST_USER : access->header != NULL ? LIST_AUTH_HEADER : LIST_URL;
+    if (wrong != NULL) return wrong;
+    *ret_setting = LIST_URL;
+    if (strcmp(list->place, "-") == 0) return "a feed can't follow standard input; use `credimus import`";
+    if (strstr(list->place, "://") == NULL)
+        return access->secret_file != NULL || access->certificate_file != NULL ? "a key needs a URL" : NULL;
+    CURLU *url = curl_url();
+    CHECK(url != NULL);
+    wrong = feed_fault_of_url(list->place, list->allows_http, url);
+    curl_url_cleanup(url);
+    return wrong;
+}
+
+/* Its last good copy stands in for a list until the next run, so the others need not wait for retries. */
 static int feed_describe_set(const struct invocation *invocation, struct list_set_draft *draft,
                              struct list_set *ret_set) {
     struct list_description usual = {0}, *list = &usual;
@@ -343,8 +366,7 @@ static int feed_describe_set(const struct invocation *invocation, struct list_se
     int code = COMMAND_DONE;
     for (uint32_t i = 0; i < invocation->repeats_count && code == COMMAND_DONE; i++) {
         const struct option_repeat *repeat = &invocation->repeats[i];
-        enum status status = repeat->option == FEED_LISTS ? list_set_read(draft, repeat->value, &detail) : STATUS_OK;
-        if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
+        if (repeat->option == FEED_LISTS) list_set_read(draft, repeat->value);
         if (repeat->option == FEED_LISTS) list = &usual;
         if (repeat->option == FEED_LIST) list = list_set_add_place(draft, repeat->value);
         if (list == NULL) return command_misuse(invocation, "a set has at most %d lists", LIST_SET_MAX);
@@ -357,25 +379,14 @@ static int feed_describe_set(const struct invocation *invocation, struct list_se
         options_duration(usual.settings[LIST_INTERVAL], &interval_us) != STATUS_OK)
         return command_misuse(invocation, OPTIONS_DURATION_REFUSAL, "interval", usual.settings[LIST_INTERVAL]);
     draft->witnesses = (uint32_t)witnesses;
-    const struct set_list defaults = {.interval_s = interval_us / 1000000, .access.ca_file = usual.settings[LIST_CA]};
-    if (list_set_finish(draft, &defaults, ret_set, &detail) == STATUS_OK) return COMMAND_DONE;
+    if (option_given(invocation, FEED_WITNESSES)) draft->witnesses_line = NULL;
+    struct set_list defaults = {.interval_s = interval_us / 1000000,
+                                .access.ca_file = usual.settings[LIST_CA],
+                                .allows_http = option_given(invocation, FEED_ALLOW_HTTP)};
+    code = feed_read_limits(invocation, 0, &defaults.access);
+    if (code != COMMAND_DONE || list_set_finish(draft, &defaults, feed_check_list, ret_set, &detail) == STATUS_OK)
+        return code;
     return command_misuse(invocation, "%s", detail.text);
-}
-
-/* Its last good copy stands in for a list until the next run, so the others need not wait for retries. */
-static int feed_check_list(const struct invocation *invocation, const struct feed *feed, struct set_list *list) {
-    struct feed_access *access = &list->access;
-    secrets_add_url(list->place);
-    int code = feed_check_secret(invocation, access);
-    if (code == COMMAND_DONE && strstr(list->place, "://") != NULL)
-        code = feed_check_url(invocation, list->place, feed);
-    else if (code == COMMAND_DONE && strcmp(list->place, "-") == 0)
-        code = command_misuse(invocation, "a feed can't follow standard input; use `credimus import`");
-    else if (code == COMMAND_DONE && (access->secret_file != NULL || access->certificate_file != NULL))
-        code = command_misuse(invocation, "a key needs a URL");
-    if (code == COMMAND_DONE) return feed_read_limits(invocation, 0, access);
-    if (!invocation->json) (void)fprintf(stderr, "credimus feed: that is about the list %s\n", list->name);
-    return code;
 }
 
 static int feed_read_set(struct engine_run *run, struct list_set_draft *draft, struct list_set *set,
@@ -390,11 +401,14 @@ static int feed_read_set(struct engine_run *run, struct list_set_draft *draft, s
     if (code == COMMAND_DONE) code = feed_read_filter(invocation, feed);
     if (code == COMMAND_DONE) code = feed_describe_set(invocation, draft, set);
     if (code == COMMAND_DONE) code = feed_read_pace(invocation, feed);
-    for (uint32_t i = 0; i < set->count && code == COMMAND_DONE; i++)
-        code = feed_check_list(invocation, feed, &set->lists[i]);
     if (code != COMMAND_DONE) return code;
     (void)snprintf(feed->name, sizeof feed->name, "%" PRIu32 " of %" PRIu32 " list%s", set->witnesses, set->count,
                    tally_plural(set->count));
+    if (set->unreadable != NULL) (void)snprintf(feed->name, sizeof feed->name, "its lists");
+    feed->settings = draft->digest;
+    for (char *const *word = invocation->line; *word != NULL; word++)
+        feed->settings = 31 * feed->settings + convert_digest(slice_of_text(*word));
+    feed->is_offline = confined_is_offline();
     feed->interval_s = 0;
     feed->identity = list_copies_feed(feed->convert.wish.topic, feed->convert.source);
     return COMMAND_DONE;
@@ -434,7 +448,10 @@ static int feed_run_once(struct engine_run *run, const struct feed *feed) {
     struct run_result result = {.is_skipped = outcome.is_skipped,
                                 .served = outcome.served,
                                 .pause_s = outcome.pause_s,
-                                .lists_count = outcome.lists_count};
+                                .lists_count = outcome.lists_count,
+                                .support = outcome.support,
+                                .needs_network = outcome.needs_network,
+                                .has_worked = outcome.has_worked};
     memcpy(result.lists, outcome.lists, sizeof result.lists);
     run_note_send(&result);
     return code;
@@ -448,7 +465,8 @@ static void feed_add_set(const struct invocation *invocation, const struct list_
     for (const struct set_list *list = set->lists; list < set->lists + set->count; list++) {
         const char *const places[] = {list->place, list->access.secret_file, list->access.ca_file,
                                       list->access.certificate_file};
-        for (size_t i = 0; i < sizeof places / sizeof places[0]; i++) confined_add(job, places[i]);
+        for (size_t i = 0; i < sizeof places / sizeof places[0] && list->slip == NULL; i++)
+            confined_add(job, places[i]);
     }
     confined_add(job, option_text(invocation, CONVERT_MODEL, NULL));
 }
@@ -482,6 +500,16 @@ static int feed_note_run(const struct broker *broker, const struct feed *feed, i
     return code;
 }
 
+/* A sandbox with a network takes 65,000 system calls, and most runs of a set download nothing. So a child without one goes first. */
+static int feed_run_child(struct broker *broker, const struct feed *feed) {
+    broker->job.is_offline =
+        feed->set != NULL && !feed->is_urgent && broker->job.sandbox.has_network && !broker->job.reads_stream;
+    int code = broker_run(broker, feed_work);
+    if (!broker->job.is_offline || !run_note_receive(broker).needs_network) return code;
+    broker->job.is_offline = false;
+    return broker_run(broker, feed_work);
+}
+
 /* With --every, a failed run is reported and the next one resumes it. Each run has a new child, which sees renewed
  * certificates and forgets whatever a server did to the last one. */
 static int feed_follow(struct engine_run *run, const struct feed *feed) {
@@ -490,7 +518,7 @@ static int feed_follow(struct engine_run *run, const struct feed *feed) {
     int code = broker_connect(&broker, true);
     if (code == COMMAND_DONE) interrupt_catch();
     while (code == COMMAND_DONE) {
-        code = feed_note_run(&broker, feed, broker_run(&broker, feed_work));
+        code = feed_note_run(&broker, feed, feed_run_child(&broker, feed));
         uint64_t pause_s = num_min_u64(run_note_receive(&broker).pause_s, FEED_DAY_S);
         (void)fflush(stdout);
         if (feed->every_s == 0 || feed->is_removed || broker.job.is_refused) break;

@@ -21,26 +21,43 @@ void run_note_send(const struct run_result *result) {
     writer_put_u8(&writer, result->is_plain_list);
     writer_put_u64(&writer, result->served);
     writer_put_u64(&writer, result->pause_s);
+    writer_put_u8(&writer, result->needs_network);
+    writer_put_u8(&writer, result->has_worked);
+    const struct set_support *support = &result->support;
+    const uint64_t numbers[] = {support->entries, support->paired, support->pair[0], support->pair[1],
+                                support->orphaned};
+    for (size_t i = 0; i < sizeof numbers / sizeof *numbers; i++) writer_put_u64(&writer, numbers[i]);
     writer_put_u8(&writer, (uint8_t)result->lists_count);
     for (const struct set_list_state *list = result->lists; list < result->lists + result->lists_count; list++) {
         writer_put_u64(&writer, list->entries);
         writer_put_u64(&writer, list->success_s);
         writer_put(&writer, list->name, strlen(list->name) + 1);
         writer_put(&writer, list->failure, strlen(list->failure) + 1);
+        writer_put(&writer, list->notice, strlen(list->notice) + 1);
     }
     confined_tell(CONFINED_RESULT, writer_slice(&writer), slice_of_text(command_last_error()));
 }
 
 static enum status run_note_take_lists(struct reader *reader, struct run_result *result) {
-    uint8_t count;
+    struct set_support *support = &result->support;
+    uint64_t *const numbers[] = {&support->entries, &support->paired, &support->pair[0], &support->pair[1],
+                                 &support->orphaned};
+    uint8_t count, needs_network, has_worked;
+    TRY(reader_u8(reader, &needs_network));
+    TRY(reader_u8(reader, &has_worked));
+    result->needs_network = needs_network != 0;
+    result->has_worked = has_worked != 0;
+    for (size_t i = 0; i < sizeof numbers / sizeof *numbers; i++) TRY(reader_u64(reader, numbers[i]));
     TRY(reader_u8(reader, &count));
     if (count > LIST_SET_MAX) return STATUS_TOO_MANY;
     for (struct set_list_state *list = result->lists; list < result->lists + count; list++) {
-        const char *name, *failure;
+        const char *name, *failure, *notice;
         TRY(reader_u64(reader, &list->entries));
         TRY(reader_u64(reader, &list->success_s));
         TRY(channel_take_text(reader, &name));
         TRY(channel_take_text(reader, &failure));
+        TRY(channel_take_text(reader, &notice));
+        (void)snprintf(list->notice, sizeof list->notice, "%s", notice);
         (void)snprintf(list->name, sizeof list->name, "%s", name);
         (void)snprintf(list->failure, sizeof list->failure, "%s", failure);
     }
@@ -82,6 +99,7 @@ static json_t *run_note_lists(const struct list_set *set, const struct run_resul
                       "last_success", (json_int_t)num_min_u64(state->success_s, UINT32_MAX));
         run_note_set_text(json, "name", state->name);
         run_note_set_text(json, "failure", state->failure);
+        run_note_set_text(json, "notice", state->notice);
         for (const struct set_list *list = set->lists; list < set->lists + set->count; list++) {
             char origin[RUN_NOTE_TEXT_BYTES + 1];
             if (strcmp(list->name, state->name) != 0) continue;
@@ -95,6 +113,17 @@ static json_t *run_note_lists(const struct list_set *set, const struct run_resul
     return lists;
 }
 
+static json_t *run_note_support(const struct run_result *result) {
+    const struct set_support *support = &result->support;
+    json_t *json = json_pack("{s:I, s:I}", "entries", (json_int_t)num_min_u64(support->entries, UINT32_MAX),
+                             "orphaned", (json_int_t)num_min_u64(support->orphaned, UINT32_MAX));
+    if (support->paired == 0 || num_max_u64(support->pair[0], support->pair[1]) >= result->lists_count) return json;
+    MUST(json_object_set_new(json, "paired", json_integer((json_int_t)num_min_u64(support->paired, UINT32_MAX))));
+    run_note_set_text(json, "first", result->lists[support->pair[0]].name);
+    run_note_set_text(json, "second", result->lists[support->pair[1]].name);
+    return json;
+}
+
 static json_t *run_note_json(const struct run_note *note, const struct run_result *result, int code) {
     json_t *json = json_pack("{s:s, s:b, s:I, s:I}", "kind", note->kind, "repeats", note->repeats, "every",
                              (json_int_t)num_min_u64(note->every_s, UINT32_MAX), "reports",
@@ -103,7 +132,10 @@ static json_t *run_note_json(const struct run_note *note, const struct run_resul
     run_note_set_text(json, "origin", note->origin);
     if (note->set != NULL && result->lists_count > 0)
         MUST(json_object_set_new(json, "lists", run_note_lists(note->set, result)));
+    if (note->set != NULL && result->support.entries > 0)
+        MUST(json_object_set_new(json, "support", run_note_support(result)));
     if (code == COMMAND_DONE) return json;
+    if (result->has_worked) MUST(json_object_set_new(json, "worked", json_true()));
     evidence_set_text(json, "failure", "the run has failed; its output says why");
     run_note_set_text(json, "failure", result->failure);
     return json;
@@ -125,16 +157,25 @@ static bool run_note_call(struct client *client, const char *topic, const json_t
     return !is_refused;
 }
 
+/* Release 0.4 knows less of a set, and 0.3 no lists at all. False if nothing is left to drop. */
+static bool run_note_drop_newest(json_t *json) {
+    const json_t *lists = json_object_get(json, "lists");
+    bool has_dropped = json_object_del(json, "support") == 0;
+    has_dropped |= json_object_del(json, "worked") == 0;
+    for (size_t i = 0; i < json_array_size(lists); i++)
+        has_dropped |= json_object_del(json_array_get(lists, i), "notice") == 0;
+    return has_dropped || json_object_del(json, "lists") == 0;
+}
+
 void run_note_post(const struct broker *broker, const struct run_note *note, int code) {
     const struct run_result result = run_note_receive(broker);
-    if (broker->client == NULL || !broker->writes || result.is_skipped || code == COMMAND_USAGE ||
+    if (broker->client == NULL || !broker->writes || result.is_skipped ||
+        (code == COMMAND_USAGE && (note->set == NULL || note->set->slips + result.lists_count == 0)) ||
         !topic_name_valid(slice_of_text(note->topic)))
         return;
     json_t *json = run_note_json(note, &result, code);
     client_set_timeout(broker->client, RUN_NOTE_PATIENCE_S);
-    /* An older member knows no lists. */
-    if (!run_note_call(broker->client, note->topic, json) && json_object_del(json, "lists") == 0)
-        (void)run_note_call(broker->client, note->topic, json);
+    while (!run_note_call(broker->client, note->topic, json) && run_note_drop_newest(json)) continue;
     client_set_timeout(broker->client, RUN_NOTE_USUAL_PATIENCE_S);
     json_decref(json);
 }

@@ -18,6 +18,9 @@ struct run_result {
     char failure[RUN_NOTE_TEXT_BYTES + 1];
     struct set_list_state lists[LIST_SET_MAX];
     uint32_t lists_count;
+    struct set_support support;
+    bool needs_network; /* this and the next are as in struct feed_outcome */
+    bool has_worked;
 };
 
 /* In the child, at its end. It adds the last error that was printed. */

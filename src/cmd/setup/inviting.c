@@ -66,6 +66,12 @@ static void inviting_print_terms(const json_t *terms) {
         : witnesses == 1
             ? "."
             : ".\nTheir entries stay on the group's list only if enough members follow them: credimus setup member --public-lists");
+    for (size_t i = 0; i < json_array_size(json_object_get(terms, "notices")) && i < LIST_SET_MAX; i++) {
+        char shown[LIST_SET_NOTICE_BYTES_MAX + 1];
+        const char *notice = json_string_value(json_array_get(json_object_get(terms, "notices"), i));
+        (void)printf("One of the lists says: %s\n",
+                     screen_cleaned(notice != NULL ? notice : "?", shown, sizeof shown));
+    }
     if (witnesses == 1)
         (void)puts(
             "The group's list takes one witness: any single member, or whoever breaks into it, can get any address blocked for all.");

@@ -25,7 +25,8 @@
 #define PUBLIC_WAIT_S "60"
 
 static const char public_lists_template[] =
-    "# Your changes to the starter set of public lists; see `man credimus-setup-member`. For example:\n"
+    "# Your changes to the starter set of public lists; see `man credimus-feed`.\n"
+    "\n# A larger set is refused, since it may not fit a small server.\nmax-entries = 200000\n\n# For example:\n"
     "#\n# [binarydefense]\n# enabled = no\n"
     "#\n# [abuseipdb]\n# enabled = yes\n# auth = " PUBLIC_FOLDER "abuseipdb.key\n"
     "#\n# [mine]\n# url = https://lists.example/attackers.txt\n# interval = 1h\n";
@@ -52,13 +53,18 @@ static struct site_path public_lists_allow_file(const struct site *site) {
 
 /* Hands the set, as the owner has amended it, to `use` unless that is NULL. */
 static int public_lists_read(const struct site *site, void (*use)(const struct list_set *set)) {
-    const struct site_path changes = site_path(site, PUBLIC_FOLDER PUBLIC_SET);
+    const struct site_path changes = site_path(site, PUBLIC_FOLDER PUBLIC_SET),
+                           packaged = site_packaged(site, PUBLIC_SET);
     struct list_set_draft draft = {0};
     struct list_set set;
     struct config_detail detail;
-    enum status status = list_set_read(&draft, site_packaged(site, PUBLIC_SET).text, &detail);
-    if (status == STATUS_OK && site_has(changes.text)) status = list_set_read(&draft, changes.text, &detail);
-    if (status == STATUS_OK) status = list_set_finish(&draft, &(struct set_list){0}, &set, &detail);
+    list_set_read(&draft, packaged.text);
+    if (site_has(changes.text)) list_set_read(&draft, changes.text);
+    enum status status = list_set_finish(&draft, &(struct set_list){0}, NULL, &set, &detail);
+    if (status == STATUS_OK && (set.unreadable != NULL || set.slip != NULL)) {
+        status = set.unreadable != NULL ? STATUS_IO : STATUS_BAD_FORMAT;
+        config_detail_set(&detail, "%s", set.unreadable != NULL ? set.unreadable : set.slip);
+    }
     if (status == STATUS_OK && use != NULL) use(&set);
     list_set_draft_free(&draft);
     return site_check(site, status, &detail);
@@ -149,7 +155,8 @@ static void public_lists_print_run(const json_t *source, const struct public_fee
         (void)printf("%zu of %zu public lists have answered, and the member reports %lld of their entries\n", good,
                      json_array_size(lists), reply_whole(source, "reports"));
     else if (good == 0 && json_array_size(lists) > 0)
-        (void)puts("no public list could be fetched; the member runs all the same, and tries again every 15 minutes");
+        (void)puts(
+            "no public list could be fetched; the member runs all the same, and tries again as often as the publishers allow");
     else
         (void)printf("the feed has failed, and tries again every 15 minutes: %s\n",
                      screen_cleaned(reply_text(source, "failure", "?"), why, sizeof why));

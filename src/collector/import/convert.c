@@ -169,7 +169,7 @@ enum status convert_read(const struct convert *convert, struct past *past, int64
     reports->own_creator = NULL;
     if (convert->input != NULL) input_free(convert->input);
     TRY(convert_judge_echoed(convert, reports));
-    if (status == STATUS_NOT_FOUND && convert->replaces) return STATUS_OK;
+    if (status == STATUS_NOT_FOUND && (convert->replaces || convert->recall != NULL)) return STATUS_OK;
     if (status == STATUS_OK && reports->is_list && !is_source) status = reports_order(reports, &blame.line);
     return status == STATUS_OK ? STATUS_OK : convert_refuse(convert, convert->file, status, &blame);
 }

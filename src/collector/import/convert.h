@@ -37,7 +37,10 @@ struct convert {
     struct served_place place; /* of a page */
     /* NULL, or it sees each claim of a named source, and may add what the file can't say. */
     void (*annotate)(void *context, struct claim *claim);
-    void *annotate_context;
+    /* NULL, or it sees a claim for each of that source's reports that a file which doesn't replace lacks, and may give it an end
+     * and a content. A report whose end has passed is retracted. */
+    void (*recall)(void *context, struct claim *claim);
+    void *annotate_context; /* of both */
     /* From convert_begin on. */
     uint64_t model_digest;
     struct model *model;

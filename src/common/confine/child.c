@@ -65,14 +65,16 @@ static void child_run_program(char **arguments, char **environment) {
     (void)execve((const char *)getauxval(AT_EXECFN), arguments, environment); /* NOLINT(performance-no-int-to-ptr) */
 }
 
-static _Noreturn void child_become(pid_t parent, int end, char *const *arguments, bool has_output) {
+static _Noreturn void child_become(const struct child *child, pid_t parent, int end, char *const *arguments,
+                                   bool has_output) {
     static const int ignored[] = {SIGINT, SIGTERM, SIGHUP};
-    char name[] = "credimus", mark[32];
+    char name[] = "credimus", mark[40];
     size_t count = child_count(arguments);
     char **all = calloc(count + 3, sizeof *all);
     CHECK(all != NULL);
     for (size_t i = 0; i < sizeof ignored / sizeof *ignored; i++) (void)signal(ignored[i], SIG_IGN);
-    (void)snprintf(mark, sizeof mark, CHILD_ARGUMENT "%d", fcntl(end, F_DUPFD, STDERR_FILENO + 1));
+    (void)snprintf(mark, sizeof mark, CHILD_ARGUMENT "%d%s", fcntl(end, F_DUPFD, STDERR_FILENO + 1),
+                   child->is_offline ? CHILD_OFFLINE : "");
     all[0] = name;
     all[1] = mark;
     memcpy(all + 2, arguments, count * sizeof *all);
@@ -123,7 +125,7 @@ enum status child_start(struct child *child, char *const *arguments, bool has_ou
     (void)prctl(PR_SET_DUMPABLE, 0);
     (void)signal(SIGCHLD, SIG_DFL);
     child->pid = fork();
-    if (child->pid == 0) child_become(parent, ends[1], arguments, has_output);
+    if (child->pid == 0) child_become(child, parent, ends[1], arguments, has_output);
     int error = errno;
     /* With a standard stream closed, the channel could take its place. */
     child->channel =

@@ -9,12 +9,15 @@
 
 /* The child's first argument: this, and the descriptor of its channel. */
 #define CHILD_ARGUMENT "--confined="
+/* It follows the descriptor if the child is to do without the network. */
+#define CHILD_OFFLINE ",offline"
 
 /* It points into itself, so it must not be copied. */
 struct child {
     /* Set by the caller. */
     uint64_t patience_ms; /* how long it may be silent */
     bool reads_stream;    /* its input may keep it waiting, so only its CPU time counts as silence */
+    bool is_offline;
     void (*on_wait)(struct child *child);
 
     pid_t pid;

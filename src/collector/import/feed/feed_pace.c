@@ -53,7 +53,8 @@ void feed_pace_note(const struct feed_run *run) {
     struct import_error error = run->convert.importer->error;
     bool has_served = feed->path != NULL || feed_server_has_served(run->server);
     uint64_t pause_s = run->failure.asks_for_pause ? run->failure.retry_after_s : 0;
-    bool begins_interval = feed->interval_s > 0 && has_served && !run->convert.is_dry;
+    bool is_refused = pause_s == 0 && feed_server_has_refused(run->server);
+    bool begins_interval = feed->interval_s > 0 && (has_served || is_refused) && !run->convert.is_dry;
     if (!begins_interval && pause_s == 0 && !feed->is_urgent) return;
     enum status status = convert_open_past(&run->convert, &past);
     run->convert.importer->error = error;

@@ -215,7 +215,10 @@ static void feed_print_list(const struct feed_run *run) {
     else
         (void)fprintf(out, "%" PRIu64 " listed, %" PRIu64 " %s, %" PRIu64 " retracted\n", run->objects,
                       run->tally.counts[TALLY_ITEMS], convert->is_dry ? "would be submitted" : "submitted",
-                      run->tally.counts[TALLY_RETRACTED]);
+                      run->tally.counts[TALLY_RETRACTED] - run->tally.freed);
+    if (run->tally.freed > 0)
+        (void)fprintf(out, "  %s besides, for the allow list or a change of the set: %" PRIu64 "\n",
+                      convert->is_dry ? "would be taken back" : "taken back", run->tally.freed);
     if (run->tally.unsure > 0)
         (void)fprintf(out,
                       "  %" PRIu64
@@ -256,19 +259,24 @@ static void feed_print(const struct feed_run *run, bool is_complete) {
 
 static enum status feed_report(struct feed_run *run, bool is_complete) {
     const struct convert *convert = &run->feed->convert;
-    if (is_complete || run->pages > 0) feed_print(run, is_complete);
+    bool is_set = run->feed->set != NULL;
+    if (run->outcome->needs_network) return STATUS_OK;
+    if (is_complete || (run->pages > 0 && !(is_set && convert->importer->is_json))) feed_print(run, is_complete);
     if (is_complete) return STATUS_OK;
     if (importer_is_interrupted(convert->importer)) (void)feed_fail(&run->failure, STATUS_UNAVAILABLE, "interrupted");
     if (run->failure.status == STATUS_OK) return convert->importer->error.status;
     return importer_fail(convert->importer, run->failure.status, "%s: %s%s", convert->file, run->failure.why,
-                         run->pages == 0 || convert->is_dry ? ""
-                         : feed_is_baffled(run)             ? "; the next run reads the same again"
-                                                            : "; the next run resumes from here");
+                         run->pages == 0 || convert->is_dry || is_set ? ""
+                         : feed_is_baffled(run)                       ? "; the next run reads the same again"
+                                                                      : "; the next run resumes from here");
 }
 
 static bool feed_read(struct feed_run *run) {
     if (convert_begin(&run->convert) != STATUS_OK) return false;
     if (run->feed->is_removed) return feed_sweep_all(run);
+    if (run->convert.destination.is_clock_in_doubt && !run->convert.is_dry)
+        return feed_fail(&run->failure, STATUS_UNAVAILABLE,
+                         "the member doubts its clock (see: credimus status), so nothing was fetched or stored");
     if (run->feed->set != NULL) return feed_set.read(run);
     if (!feed_pace_admit(run)) return false;
     if (run->due_in_s > 0) return true;
@@ -294,7 +302,7 @@ enum status feed_run(const struct feed *feed, struct feed_outcome *ret_outcome) 
     run.seen = json_object();
     code = feed_report(&run, feed_read(&run));
     (void)fflush(stdout);
-    ret_outcome->is_skipped = run.due_in_s > 0;
+    ret_outcome->is_skipped = run.due_in_s > 0 || ret_outcome->needs_network;
     ret_outcome->served = code == STATUS_OK ? feed_count_served(&run) : 0;
     ret_outcome->pause_s = run.failure.retry_after_s;
     convert_end(&run.convert);

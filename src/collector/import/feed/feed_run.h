@@ -48,6 +48,8 @@ struct feed {
     uint64_t pages_max;
     char key[2 * HASH_BYTES + 1]; /* of the bookmark */
     uint64_t identity;            /* of what it serves, whatever the options that weigh it (import/store/served.h) */
+    uint64_t settings;            /* of a set: a digest of the command line and the set's files */
+    bool is_offline;              /* the sandbox has no network, so a set's run ends where it would download */
     bool keeps_vanished;
     bool is_removed; /* nothing is fetched, and all that it has served is retracted */
 };
@@ -76,6 +78,9 @@ struct feed_outcome {
     uint64_t pause_s; /* how long the server wants to be left alone */
     struct set_list_state lists[LIST_SET_MAX];
     uint32_t lists_count; /* 0 unless a set's lists were looked at */
+    struct set_support support;
+    bool needs_network; /* so it was skipped */
+    bool has_worked;    /* it fails only for a slip in the set's description */
 };
 
 /* Runs once and prints the result. */

@@ -31,7 +31,7 @@ struct feed_server {
     CURL *curl;
     struct curl_slist *headers;
     char *url_key; /* the secret, escaped, if it goes into URLs */
-    bool has_served;
+    bool has_served, has_refused, was_reached;
     struct tokens tokens;
     char error[CURL_ERROR_SIZE];
 };
@@ -200,6 +200,10 @@ void feed_server_close(struct feed_server *server) {
 
 bool feed_server_has_served(const struct feed_server *server) { return server->has_served; }
 
+bool feed_server_has_refused(const struct feed_server *server) { return server->has_refused; }
+
+bool feed_server_was_reached(const struct feed_server *server) { return server->was_reached; }
+
 /* Judging an answer. Each of these returns false for a failure. */
 
 bool feed_fail(struct feed_failure *failure, enum status status, const char *format, ...) {
@@ -341,7 +345,7 @@ static CURLcode feed_transfer(struct feed_server *server, const struct feed_requ
     CHECK(first != NULL);
     const char *url = first;
     CURLcode code = CURLE_OK;
-    long status = 0;
+    long status = 0, sent = 0;
     (void)curl_easy_setopt(server->curl, CURLOPT_HTTPHEADER,
                            request->condition != NULL ? &conditional : server->headers);
     (void)curl_easy_setopt(server->curl, CURLOPT_WRITEDATA, page);
@@ -351,12 +355,15 @@ static CURLcode feed_transfer(struct feed_server *server, const struct feed_requ
         *page = (struct feed_page){.date_s = time(NULL), .bytes_max = feed_bytes_max(server)};
         (void)curl_easy_setopt(server->curl, CURLOPT_URL, url);
         code = curl_easy_perform(server->curl);
+        (void)curl_easy_getinfo(server->curl, CURLINFO_REQUEST_SIZE, &sent);
+        server->was_reached |= sent > 0;
         url = feed_follows(server, feed_location(server)) ? feed_location(server) : NULL;
     }
     crypto_wipe(first, strlen(first));
     free(first);
     (void)curl_easy_getinfo(server->curl, CURLINFO_RESPONSE_CODE, &status);
     server->has_served |= status == 200 || status == 304;
+    server->has_refused |= status > 200 && status < 500 && status != 408;
     page->is_unchanged = status == 304 && request->condition != NULL;
     return code;
 }
@@ -381,7 +388,8 @@ bool feed_server_fetch(struct feed_server *server, const struct feed_request *re
     (void)curl_easy_setopt(server->curl, CURLOPT_HTTPGET, 1L);
     if (request->body != NULL) (void)curl_easy_setopt(server->curl, CURLOPT_POSTFIELDS, request->body);
     for (uint64_t retried = 0; !feed_attempt(server, request, ret_page, ret_failure); retried++) {
-        bool may_repeat = ret_failure->status == STATUS_TOO_OFTEN ||
+        bool is_invited = !server->access->has_interval || ret_failure->retry_after_s > 0;
+        bool may_repeat = (ret_failure->status == STATUS_TOO_OFTEN && is_invited) ||
                           (ret_failure->status == STATUS_UNAVAILABLE && !request->is_single_use);
         if (!may_repeat || !feed_server_back_off(server, ret_failure, retried)) return false;
     }

@@ -38,6 +38,7 @@ struct feed_access {
     const char *certificate_file;
     uint64_t timeout_s;
     uint64_t retries;
+    bool has_interval; /* so a 429 is only repeated if the server says when */
 };
 
 struct feed_request {
@@ -85,6 +86,10 @@ enum status feed_server_open(struct importer *importer, const struct feed_dialec
 void feed_server_close(struct feed_server *server);
 /* Whether it has sent a page, even a bad one, or said that the page is unchanged. */
 bool feed_server_has_served(const struct feed_server *server);
+/* Whether it has answered with a redirect or an error that is not its own, such as 403 or 429. */
+bool feed_server_has_refused(const struct feed_server *server);
+/* Whether any request was sent to it. */
+bool feed_server_was_reached(const struct feed_server *server);
 
 /* Fetches a page, with retries. Its text is the caller's to free. False: there is no page, and `ret_failure` says why. */
 bool feed_server_fetch(struct feed_server *server, const struct feed_request *request, struct feed_page *ret_page,

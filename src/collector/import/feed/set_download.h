@@ -14,14 +14,14 @@ enum { SET_SKETCH_BUCKETS = 256 };
 struct set_reading {
     struct reports reports;
     uint64_t entries; /* 0: there is none */
-    uint64_t digest;  /* of the subjects alone, in any order */
+    uint64_t text_digest;
+    uint64_t digest; /* of the subjects alone, in any order */
     /* The least hash of a subject in each bucket. Two lists agree in about as large a share of buckets as of their subjects. */
     uint32_t sketch[SET_SKETCH_BUCKETS];
 };
 
 struct set_download {
     const struct set_list *list;
-    uint64_t address;
     struct last_copy copy;
     struct set_reading reading; /* of the copy */
     bool is_asked;              /* in this run */
@@ -32,12 +32,20 @@ struct set_download {
     uint64_t pause_s;
 };
 
-/* Fills and stores `downloads`, which are zeroed, one for each list. False only if the whole run has to stop. */
+/* Fills `downloads`, which are zeroed, one for each list, but reads no copy. Only these two return false, and only if the whole run
+ * has to stop. */
+bool set_download_plan(struct feed_run *run, struct past *past, struct set_download *downloads, uint64_t now_s);
+/* Reads the copies, asks for the lists that are due, and stores what comes of it. */
 bool set_download_all(struct feed_run *run, struct set_download *downloads, uint64_t now_s);
 void set_download_free(struct set_download *download);
 
 static inline bool set_download_counts(const struct set_download *download, uint64_t now_s) {
-    return download->reading.entries > 0 && now_s < download->copy.state.success_s + LIST_SET_COPY_S;
+    return download->copy.state.success_s > 0 && now_s < download->copy.state.success_s + LIST_SET_COPY_S;
+}
+
+/* Whether it is new in the set, and has had no good copy yet. */
+static inline bool set_download_is_awaited(const struct set_download *download, uint64_t now_s) {
+    return download->copy.state.success_s == 0 && now_s < download->copy.first_s + LIST_SET_COPY_S;
 }
 
 #endif

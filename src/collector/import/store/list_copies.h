@@ -19,17 +19,20 @@ struct last_copy {
     uint64_t peak;     /* the most entries that it has had lately */
     uint64_t peak_s;
     uint64_t changed_s; /* since when it has these entries */
+    uint64_t settings;  /* of the list at its last request; 0: unknown */
 };
 
 uint64_t list_copies_feed(const char *topic, const char *source);
 
+/* All but the text. */
 void list_copy_load(struct past *past, uint64_t feed, uint64_t address, struct last_copy *ret_copy);
+struct text list_copy_load_text(struct past *past, uint64_t feed, uint64_t address);
 /* The text is written only if it is new. */
 void list_copy_save(struct past *past, uint64_t feed, uint64_t address, const struct last_copy *copy, bool is_new);
 /* Forgets the lists at all other addresses. */
 void list_copies_keep(struct past *past, uint64_t feed, const uint64_t *addresses, size_t count);
 
-/* What was last submitted, as lines of a subject, a tab and the names of its lists. Returns when, or 0. */
+/* What was last submitted (import/feed/set_result.h). Returns when, or 0. Saving drops the result of release 0.4. */
 uint64_t list_copies_load_result(struct past *past, uint64_t feed, struct text *ret_lines);
 void list_copies_save_result(struct past *past, uint64_t feed, struct slice lines, bool is_new, uint64_t now_s);
 

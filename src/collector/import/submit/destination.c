@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <math.h>
 #include <stdio.h>
+#include <time.h>
 
 #include "base/check.h"
 #include "base/rules.h"
@@ -121,6 +122,17 @@ struct destination_end destination_end_of(const struct destination *destination,
     return is_sooner ? (struct destination_end){.until_us = until_us} : (struct destination_end){.for_s = for_s};
 }
 
+static void destination_take_clock(struct destination *destination, const json_t *status) {
+    const json_t *causes = json_object_get(status, "causes");
+    long long clock_us = reply_whole(status, "wall_us");
+    destination->clock_s = (uint64_t)(clock_us > 0 ? clock_us / 1000000 : time(NULL));
+    for (size_t i = 0; i < json_array_size(causes); i++) {
+        const char *cause = reply_text(json_array_get(causes, i), "cause", "");
+        destination->is_clock_in_doubt |= strcmp(cause, "clock_in_doubt") == 0;
+        destination->is_clock_behind |= strcmp(cause, "clock_behind") == 0;
+    }
+}
+
 enum status destination_find(struct destination *destination) {
     struct reply reply;
     enum status code = importer_get(destination->importer, "/v1/status", &reply);
@@ -128,6 +140,7 @@ enum status destination_find(struct destination *destination) {
     destination->rules = reply_whole(reply.json, "rules");
     destination->remembers_since_us = (uint64_t)reply_whole(reply.json, "remembers_since_us");
     (void)snprintf(destination->member, sizeof destination->member, "%s", reply_text(reply.json, "name", ""));
+    destination_take_clock(destination, reply.json);
     reply_free(&reply);
     if (destination->rules < RULES_WITNESSES && destination->wish->for_s > 0)
         return importer_fail(

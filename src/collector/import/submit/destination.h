@@ -29,6 +29,9 @@ struct destination {
     /* The rest is filled by destination_find. */
     long long rules;
     uint64_t remembers_since_us; /* as in the member's status; 0: it doesn't say */
+    uint64_t clock_s;            /* the member's, by which reports end */
+    bool is_clock_in_doubt;      /* so the member takes no reports */
+    bool is_clock_behind;        /* the group's last block */
     char member[MEMBER_NAME_BYTES_MAX + 1];
     json_t *topics;    /* all of the group's; the caller releases it */
     const char *topic; /* NULL: reports go to questions, and what follows is not set */

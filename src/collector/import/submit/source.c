@@ -150,9 +150,6 @@ static enum tally_kind source_compare(const struct source_change *change, const 
                                       const struct own_page_report *report) {
     const struct destination *destination = &change->convert->destination;
     struct destination_end end = destination_end_of(destination, claim->until_us, change->now_s);
-    if (claim->has_left)
-        return (uint64_t)report->until_us + SOURCE_CLOCK_AHEAD_S * UINT64_C(1000000) < claim->until_us ? TALLY_RENEWED
-                                                                                                       : TALLY_KNOWN;
     if (claim->has_new_content || claim->llr != source_held_llr(destination, report) || claim->reach != report->reach)
         return TALLY_REPLACED;
     return source_is_due(destination, report, end, change->now_s) ? TALLY_RENEWED : TALLY_KNOWN;
@@ -174,6 +171,24 @@ static void source_add_retraction(struct source_change *change, const struct own
     json_decref(line);
 }
 
+static void source_recall(struct source_change *change, const struct own_page_subject *held,
+                          const struct own_page_report *report) {
+    const struct convert *convert = change->convert;
+    struct claim claim = {
+        .subject = held->subject, .llr = source_held_llr(&convert->destination, report), .reach = report->reach};
+    convert->recall(convert->annotate_context, &claim);
+    int64_t until_s = (int64_t)(claim.until_us / 1000000);
+    bool has_that_end = report->until_us > 0 && llabs(report->until_us / 1000000 - until_s) <= SOURCE_CLOCK_AHEAD_S;
+    if (claim.until_us == 0 || has_that_end) return;
+    if (until_s < change->now_s + SOURCE_ENDING_S) {
+        source_add_retraction(change, held, report);
+        change->tally->freed++;
+        return;
+    }
+    source_add_line(change, held->subject, &claim, &change->tells);
+    change->tally->counts[TALLY_RENEWED]++;
+}
+
 static void source_compare_held(struct source_change *change, const struct own_page_subject *held,
                                 const struct own_page_report *report) {
     struct slice text = held->subject;
@@ -184,6 +199,8 @@ static void source_compare_held(struct source_change *change, const struct own_p
         enum tally_kind kind = source_compare(change, claim, report);
         change->tally->counts[kind]++;
         change->is_current[claim - change->claims.list] = kind == TALLY_KNOWN;
+    } else if (!change->convert->replaces && change->convert->recall != NULL) {
+        if (!is_ending) source_recall(change, held, report);
     } else if (change->convert->replaces || (!change->reports->is_list && reports_mention(change->reports, text))) {
         if (!is_ending) source_add_retraction(change, held, report);
         if (!change->has_past) return;
@@ -384,7 +401,7 @@ static enum status source_tell(const struct convert *convert, struct reports *re
 }
 
 enum status source_import(const struct convert *convert, struct past *past, int64_t now_s, struct tally *total) {
-    struct reports reports = {0};
+    struct reports reports = {.keeps_entries = convert->annotate != NULL};
     struct tally tally = {0};
     enum status code = convert_read(convert, past, now_s, &reports);
     if (code == STATUS_OK && !convert_finds_unknown(convert, &reports))

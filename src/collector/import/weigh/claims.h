@@ -14,7 +14,6 @@ struct claim {
     /* These are only set by `annotate` (import/convert.h). */
     struct slice content;
     bool has_new_content; /* so it is sent again */
-    bool has_left;        /* it only prolongs a report to `until_us` */
 };
 
 struct claims {

@@ -116,6 +116,7 @@ void tally_add(struct tally *tally, const struct tally *more) {
     if (tally->counts[TALLY_INVALID] == 0) tally->first_invalid = more->first_invalid;
     for (unsigned i = 0; i < TALLY_KINDS; i++) tally->counts[i] += more->counts[i];
     tally->unsure += more->unsure;
+    tally->freed += more->freed;
     tally->understood += more->understood;
     for (unsigned i = 0; i < OMISSIONS; i++) names_join(&tally->causes[i], &more->causes[i]);
     names_join(&tally->restrictions, &more->restrictions);

@@ -51,6 +51,7 @@ enum tally_kind {
 
 struct tally {
     uint64_t counts[TALLY_KINDS];
+    uint64_t freed;  /* those of the retracted ones that `recall` has ended (import/convert.h) */
     uint64_t unsure; /* reports with less than full confidence */
     struct blame first_invalid;
     uint64_t understood; /* reports that were read, whatever became of them */
