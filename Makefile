@@ -69,7 +69,7 @@ ifeq ($(MESON_TESTTHREADS),)
 unexport MESON_TESTTHREADS
 endif
 
-.PHONY: all check check-all check-rest release-check upgrades analyzer asan-cluster detectors jails interop blocklists networks public-lists browser cometbft conformance cluster-long follow-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim planted-bugs canaries lab arm64 format deb apt-repository container-test deploy-test install clean help
+.PHONY: all check check-all check-rest release-check upgrades analyzer asan-cluster detectors jails interop blocklists networks public-lists starter-set browser cometbft conformance cluster-long follow-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim planted-bugs canaries lab arm64 format deb apt-repository container-test deploy-test install clean help
 .DEFAULT_GOAL := all
 
 all: ## build the binary (build/credimus), installing missing packages first
@@ -131,6 +131,9 @@ networks: all ## the same for recorded lists with networks, also with --for 14d 
 public-lists: all ## a lone owner, and sixteen members with five liars, follow five recorded lists (five minutes; NETWORKS=FOLDER)
 	@CREDIMUS=$(BUILD)/credimus python3 -B tests/cluster/test_public_lists.py days || $(SKIPPED)
 	@CREDIMUS=$(BUILD)/credimus python3 -B tests/cluster/test_public_lists.py group || $(SKIPPED)
+
+starter-set: all ## the starter set through 32 recorded days, judged by the attackers of small servers (five minutes; OUTSIDE=FOLDER)
+	@CREDIMUS=$(BUILD)/credimus python3 -B tests/cluster/test_outside.py || $(SKIPPED)
 
 soak: ## run members under load and random faults for M minutes, checking for leaks (make soak M=60 SEED=7)
 	$(ENSURE) check
