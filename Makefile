@@ -132,7 +132,7 @@ public-lists: all ## a lone owner, and sixteen members with five liars, follow f
 	@CREDIMUS=$(BUILD)/credimus python3 -B tests/cluster/test_public_lists.py days || $(SKIPPED)
 	@CREDIMUS=$(BUILD)/credimus python3 -B tests/cluster/test_public_lists.py group || $(SKIPPED)
 
-starter-set: all ## the starter set through 32 recorded days, judged by the attackers of small servers (five minutes; OUTSIDE=FOLDER)
+starter-set: all ## the starter set through 32 recorded days, judged by the attackers of small servers (ten minutes; OUTSIDE=FOLDER)
 	@CREDIMUS=$(BUILD)/credimus python3 -B tests/cluster/test_outside.py || $(SKIPPED)
 
 soak: ## run members under load and random faults for M minutes, checking for leaks (make soak M=60 SEED=7)
