@@ -91,7 +91,7 @@ def a_slip_stops_at_most_its_list(cluster: Calendar) -> None:
         ("[a] # mine\nenabled = maybe\n", 2, 1),
         ("[a]\nurl = ftp://lists.invalid/a\n", 2, 2),
         ("[a]\n\ninterval = soon\n", 3, 2),
-        ("[b\nenabled = no\n", 1, 1),
+        ("[a\nenabled = no\n", 1, 1),
         ("witnesses = 22\n", 1, 2),
         ("[b]\nwitnesses = 1\n", 2, 1),
         ("[new]\ninterval = 1h\n", 1, 2),
@@ -108,6 +108,31 @@ def a_slip_stops_at_most_its_list(cluster: Calendar) -> None:
     assert owner.row()["state"] == "ok" and owner.stale() == [] and owner.asked() == ""
     pathlib.Path(owner.changes).unlink()
     assert "slips.mine" in owner.say(expect=1) and "slips.mine" in owner.row()["failure"]
+    cluster.run("source", "remove", owner.member.directory, owner.source)
+
+
+def a_slip_never_changes_what_the_owner_had_chosen(cluster: Calendar) -> None:
+    """The first file's settings would come back if the broken line were only skipped."""
+    owner = Keeper(cluster, "choices")
+    owner.publish(d=span(500, 540))
+    own = f"[d]\nurl = {owner.server.root}/d\nalone = yes\n"
+    for text, right, *slips in (
+        ("witnesses = 1\n", "witnesses", "witneses"),
+        ("witnesses = 3\n", "3", "3x"),
+        ("[b]\nenabled = no\n", "[b]", "[b", "b]", "[b c]"),
+        (own, "yes", "yess"),
+        (own, "url =", "url"),
+        (own, "[d]", "[d"),
+    ):
+        owner.amend(text)
+        held = owner.held()
+        for slip in slips:
+            owner.amend(text.replace(right, slip), expect=1)
+            assert owner.held() == held, (text, slip)
+    owner.amend("max-entries = 60\n")
+    owner.publish(**{name: owner.lists[name] | span(900, 910) for name in "ab"})
+    owner.amend("max-entries = 60,\n", "--now", expect=1)
+    assert owner.held() == span(0, 60)
     cluster.run("source", "remove", owner.member.directory, owner.source)
 
 
@@ -267,6 +292,7 @@ def main() -> None:
     with Calendar(1) as cluster:
         status_says_what_it_rests_on(cluster)
         a_slip_stops_at_most_its_list(cluster)
+        a_slip_never_changes_what_the_owner_had_chosen(cluster)
         a_change_frees_what_it_rules_out(cluster)
         nothing_allowed_is_witnessed(cluster)
         a_refusal_counts_like_a_download(cluster)

@@ -54,21 +54,27 @@ struct list_set_parser {
 
 /* Each returns what is wrong, or NULL. */
 
+/* A broken header stops the list that it seems to name, since the lines below it might have turned that off. */
 static const char *list_set_take_name(struct list_set_parser *parser, struct slice line) {
     struct list_set_draft *draft = parser->draft;
+    const char *wrong = NULL;
+    bool is_opened = scan_prefix(&line, "["), is_closed = scan_suffix(&line, "]");
+    struct slice whole = scan_trim(line), name = scan_before(whole, " \t]");
+    bool is_a_name = scan_only(name, LIST_SET_LETTERS) && name.bytes <= LIST_SET_NAME_BYTES_MAX;
     parser->list = NULL;
     parser->is_lost = true;
-    if (!scan_suffix(&line, "]")) return "a list begins with [NAME], on a line of its own";
-    struct slice name = scan_trim(line);
-    if (!scan_only(name, LIST_SET_LETTERS) || name.bytes > LIST_SET_NAME_BYTES_MAX)
-        return "a list's name has 1 to 64 letters, digits, dots, dashes or underscores";
+    if (!is_opened || !is_closed)
+        wrong = "a list begins with [NAME], on a line of its own";
+    else if (!is_a_name || name.bytes < whole.bytes)
+        wrong = "a list's name has 1 to 64 letters, digits, dots, dashes or underscores";
+    if (!is_a_name) return wrong;
     uint32_t at = list_set_find(draft, name);
     if (at == LIST_SET_DESCRIBED_MAX) return "there are too many lists";
     if (at == draft->count) memcpy(draft->lists[draft->count++].name, name.data, name.bytes);
     parser->list = &draft->lists[at];
     parser->list->line = parser->line;
-    parser->is_lost = false;
-    return NULL;
+    parser->is_lost = wrong != NULL;
+    return wrong;
 }
 
 static const char *list_set_take_above(struct list_set_parser *parser, struct slice key, const char *value) {
@@ -146,6 +152,7 @@ static const char *list_set_take_setting(struct list_set_parser *parser, struct 
     int setting = scan_rank(key, LIST_SET_KEYS);
     if (scan_is(key, "witnesses")) {
         list_set_note_slip(parser->draft, NULL, parser->line, "`witnesses` belongs above the first [NAME]");
+        parser->draft->has_doubtful_top = true;
         return NULL;
     }
     if (setting < 0) return "unknown setting; `man credimus-feed` has those of a list";
@@ -167,13 +174,14 @@ void list_set_parse(struct list_set_draft *draft, const char *name, struct slice
     draft->digest = 31 * draft->digest + convert_digest(text);
     for (unsigned number = 1; text.bytes > 0; number++) {
         struct slice line = scan_trim(scan_line(&text));
-        bool is_name = scan_prefix(&line, "[");
+        struct slice bare = scan_trim(scan_before(line, "#;"));
+        bool is_name = scan_begins(line, "[") || (!scan_has(bare, "=") && scan_has(bare, "]"));
         if (!is_name && (line.bytes == 0 || scan_begins(line, "#;") || parser.is_lost)) continue;
         config_detail_set(&place, "%s:%u", name, number);
         parser.line = text_pages_keep(&draft->texts, place.text);
-        const char *wrong =
-            is_name ? list_set_take_name(&parser, scan_before(line, "#;")) : list_set_take_setting(&parser, line);
+        const char *wrong = is_name ? list_set_take_name(&parser, bare) : list_set_take_setting(&parser, line);
         if (wrong != NULL) list_set_note_slip(draft, parser.list, parser.line, wrong);
+        draft->has_doubtful_top |= wrong != NULL && parser.list == NULL;
         parser.is_lost &= is_name || parser.list != NULL;
     }
 }
@@ -365,11 +373,12 @@ enum status list_set_finish(struct list_set_draft *draft, const struct set_list 
                                  .entries_max = draft->entries_max > 0 ? draft->entries_max : LIST_SET_ENTRIES_MAX};
     if (draft->unreadable != NULL) return STATUS_OK;
     ret_set->has_bad_syntax = draft->slips > 0;
+    ret_set->has_doubtful_top = draft->has_doubtful_top;
     list_set_trace(draft, origins);
     for (uint32_t i = 0; i < draft->count; i++) {
         struct list_description *from = &draft->lists[i];
         uint32_t count = ret_set->count;
-        bool is_enabled = !list_set_says(from, LIST_ENABLED, LIST_SET_NO);
+        bool is_enabled = from->slip != NULL || !list_set_says(from, LIST_ENABLED, LIST_SET_NO);
         if (from->settings[LIST_URL] == NULL)
             TRY(list_set_refuse(draft, from, LIST_URL, "it has no url", ret_detail));
         if (is_enabled && count == LIST_SET_MAX)

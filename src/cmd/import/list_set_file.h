@@ -56,6 +56,7 @@ struct list_set_draft {
     const char *file;           /* the last */
     const char *slip;           /* the first */
     uint32_t slips;
+    bool has_doubtful_top; /* as in struct list_set */
     const char *unreadable;
     uint64_t digest; /* of the files */
     struct text_pages texts;

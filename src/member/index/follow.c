@@ -307,7 +307,7 @@ static void follow_load(struct index *index) {
     }
 }
 
-/* The rest of the index is whole, and stays in use. */
+/* The rest of the index is whole, and is kept. Searches wait until the rows are there. */
 static void follow_load_lists(struct index *index) {
     struct follower *follower = &index->follower;
     index->store.position.lists = STORE_LISTS_LOADING;

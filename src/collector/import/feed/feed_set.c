@@ -215,8 +215,9 @@ static enum status set_find_result(struct set_run *set) {
     const struct list_set *lists = run->feed->set;
     uint32_t counting = (uint32_t)__builtin_popcount(set->judge.counting), alone = set_counting_alone(set);
     /* Only the last result knows the witnesses in place of a slip. Otherwise it can wait until the lists have made room. */
-    if (lists->witnesses > lists->count) TRY(set_load_last(set));
-    uint32_t witnesses = lists->witnesses > lists->count ? set->last.witnesses : lists->witnesses;
+    bool is_in_doubt = lists->has_doubtful_top || lists->witnesses > lists->count;
+    if (is_in_doubt) TRY(set_load_last(set));
+    uint32_t witnesses = is_in_doubt ? set->last.witnesses : lists->witnesses;
     TRY(set_combine(set, alone, 1, 0));
     TRY(set_combine(set, set->judge.counting, witnesses, 1));
 #ifdef __GLIBC__
@@ -231,17 +232,18 @@ static enum status set_find_result(struct set_run *set) {
                         "an entry takes %" PRIu32 " lists, but only %" PRIu32 " of the %" PRIu32
                         " can be used; nothing new is reported",
                         witnesses, counting, lists->count);
-    else if (entries > lists->entries_max && entries <= LIST_SET_ENTRIES_MAX)
+    else if (entries > set->last.entries_max && entries <= LIST_SET_ENTRIES_MAX)
+        (void)feed_fail(
+            &run->failure, STATUS_TOO_MANY,
+            "the set %s would have %" PRIu64 " entries, and may have %" PRIu64
+            ", so nothing new is reported, and its entries run out; if that is right, write `max-entries = %" PRIu64
+            "` at the top of %s",
+            run->convert.source, entries, set->last.entries_max, set_words_room_for(entries), lists->file);
+    else if (entries > set->last.entries_max)
         (void)feed_fail(&run->failure, STATUS_TOO_MANY,
                         "the set %s would have %" PRIu64 " entries, and may have %" PRIu64
-                        ", so its last good result stays; if that is right, write `max-entries = %" PRIu64
-                        "` at the top of %s",
-                        run->convert.source, entries, lists->entries_max, set_words_room_for(entries), lists->file);
-    else if (entries > lists->entries_max)
-        (void)feed_fail(&run->failure, STATUS_TOO_MANY,
-                        "the set %s would have %" PRIu64 " entries, and may have %" PRIu64
-                        ", so its last good result stays; take a list out of it",
-                        run->convert.source, entries, lists->entries_max);
+                        ", so nothing new is reported, and its entries run out; take a list out of it",
+                        run->convert.source, entries, set->last.entries_max);
     if (run->failure.status != STATUS_OK) set_withhold(set);
     return STATUS_OK;
 }

@@ -44,6 +44,7 @@ struct list_set {
     const char *slip; /* the first, of the set or of any list */
     uint32_t slips;
     bool has_bad_syntax;    /* otherwise all of them are in what its settings mean */
+    bool has_doubtful_top;  /* one may hide `witnesses` or `entries_max`, so those of the last result hold */
     const char *unreadable; /* why one of its files can't be read; it has no lists then */
 };
 

@@ -19,13 +19,13 @@ static uint32_t result_bit(uint32_t list) { return UINT32_C(1) << list; }
 
 /* Judging. */
 
-/* As the merger counts them: originals first, and none that is kin to one that counts. */
+/* As the merger counts them: originals first, and none that is kin to one that counts. A slip may hide that a list counts alone. */
 static bool result_suffices(const struct list_set *set, uint32_t witnesses, uint32_t lists) {
     uint32_t counted = 0;
     for (int wants_copiers = 0; wants_copiers <= 1; wants_copiers++)
         for (uint32_t rest = lists; rest != 0; rest &= rest - 1) {
             const struct set_list *list = &set->lists[__builtin_ctz(rest)];
-            if (list->is_alone) return true;
+            if (list->is_alone || list->slip != NULL) return true;
             if (list->is_copier == wants_copiers && (list->kin & counted) == 0) counted |= rest & (~rest + 1);
         }
     return (uint32_t)__builtin_popcount(counted) >= witnesses;
@@ -92,9 +92,13 @@ static uint32_t result_place_list(struct result_reader *reader, struct slice nam
 /* A number of witnesses that the set can't reach is a slip, unless it is the one that it had. */
 static void result_read_head(struct result_reader *reader, struct slice head) {
     struct set_result *result = reader->result;
-    uint64_t witnesses = num_max_u64(result_take_hex(&head), 1);
-    if (result->witnesses > reader->judge->set->count && reader->judge->set->slips > 0)
+    uint64_t witnesses = num_max_u64(result_take_hex(&head), 1), entries_max = result_take_hex(&head);
+    if (reader->judge->set->has_doubtful_top) {
+        result->witnesses = (uint32_t)num_min_u64(witnesses, LIST_SET_MAX);
+        result->entries_max = num_min_u64(entries_max, LIST_SET_ENTRIES_MAX);
+    } else if (result->witnesses > reader->judge->set->count && reader->judge->set->slips > 0) {
         result->witnesses = (uint32_t)num_min_u64(witnesses, result->witnesses);
+    }
     result->is_narrowed = result->witnesses > witnesses;
     while (head.bytes > 0 && reader->lists_count < LIST_SET_MAX) {
         struct slice name = scan_until(&head, " ");
@@ -149,6 +153,7 @@ void set_result_load(struct text text, uint64_t time_s, const struct set_judge *
     *ret_result = (struct set_result){.text = text,
                                       .time_s = time_s,
                                       .witnesses = set->witnesses,
+                                      .entries_max = set->entries_max,
                                       .digest = text.bytes > 0 ? convert_digest(slice_of(text.data, text.bytes)) : 0};
     for (uint32_t i = 0; i < set->count; i++) ret_result->addresses[i] = set->lists[i].address;
     if (!reader.is_old) result_read_head(&reader, scan_line(&rest));
@@ -187,7 +192,8 @@ void set_result_settle(struct set_result *result, const struct set_result *last,
     struct set_agreement *found = result->agreements;
     size_t found_count = result->count;
     array_sort(found, found_count, sizeof *found, result_compare);
-    *result = (struct set_result){.time_s = judge->now_s, .witnesses = last->witnesses};
+    *result =
+        (struct set_result){.time_s = judge->now_s, .witnesses = last->witnesses, .entries_max = last->entries_max};
     memcpy(result->addresses, last->addresses, sizeof result->addresses);
     for (size_t at = 0, old = 0; at < found_count || old < last->count;) {
         int order = at == found_count    ? 1
@@ -268,7 +274,7 @@ struct set_support set_result_support(const struct set_result *result, const str
 /* Current agreements have no time, so the text stays the same while the lists do. */
 struct text set_result_text(const struct set_result *result, const struct set_judge *judge) {
     struct text text = {.is_unbounded = true};
-    text_format(&text, RESULT_HEAD "%" PRIx32, result->witnesses);
+    text_format(&text, RESULT_HEAD "%" PRIx32 " %" PRIx64, result->witnesses, result->entries_max);
     for (uint32_t i = 0; i < judge->set->count; i++)
         text_format(&text, " %s %" PRIx64, judge->set->lists[i].name, result->addresses[i]);
     for (size_t i = 0; i < result->count; i++) {

@@ -2,7 +2,7 @@
  * and no others. So a set's **result** remembers which lists agreed on each entry, and when they last did. Each run judges these
  * **agreements** again, by the present settings and the member's allow list.
  *
- * It is stored as text, with numbers in hex. The first line has the witnesses, and each list's name and address. Each further one has
+ * It is stored as text, with numbers in hex. The first line has the witnesses, the most entries, and each list's name and address. Each further one has
  * a subject, a tab, the bits of its lists and, unless it is current, its time. Release 0.4 has only current entries, with the names of
  * their lists. Times are the member's, since its clock ends the reports. */
 #ifndef IMPORT_SET_RESULT_H
@@ -26,6 +26,7 @@ struct set_result {
     size_t count;
     uint64_t time_s; /* 0: there is none */
     uint32_t witnesses;
+    uint64_t entries_max;
     uint64_t addresses[LIST_SET_MAX]; /* whose word each bit stands for */
     /* Of one that was loaded. */
     struct text text;
