@@ -166,15 +166,6 @@ void node_release_replica(struct node *node) {
     node->memory = NULL;
 }
 
-/* The state's pool grows at its end, so huge pages there waste one at most, and spare its tries most misses of the TLB. They have to be
- * asked for before any part of them is touched. */
-static void restore_announce_pages(void *pages, size_t bytes) {
-    enum { HUGE_PAGE_BYTES = 2 << 20 };
-    uint8_t *end = (uint8_t *)pages + bytes;
-    if ((uintptr_t)end % HUGE_PAGE_BYTES == 0) region_expect_much(end, HUGE_PAGE_BYTES);
-    region_populate(pages, bytes);
-}
-
 /* Creates an empty replica. */
 static enum status restore_make_replica(struct node *node) {
     struct replica_config config = {.genesis = &node->config->genesis,
@@ -192,7 +183,7 @@ static enum status restore_make_replica(struct node *node) {
     if (node->memory == NULL) return STATUS_IO;
     node->replica = replica_init(node->memory, node->memory_bytes, &config, &ports);
     machine_supply(replica_machine(node->replica), restore_take_region);
-    machine_announce_pages(replica_machine(node->replica), restore_announce_pages);
+    machine_announce_pages(replica_machine(node->replica), region_populate);
     return STATUS_OK;
 }
 
