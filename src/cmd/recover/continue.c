@@ -27,6 +27,7 @@
 #include "home/directory.h"
 #include "home/keys.h"
 #include "home/successors_file.h"
+#include "wire/successor.h"
 
 enum {
     OPTION_WITHOUT,
@@ -110,7 +111,7 @@ static int continue_make_empty(struct continuing *c) {
                               .members = PLACES_MIN,
                               .vacant = PLACES_MIN - 1,
                               .state_bytes_max = c->config.genesis.state_bytes_max,
-                              .rules = RULES_NEWEST};
+                              .rules = successor_rules(known->rules)};
     if (c->config.member != 0)
         return command_refuse(
             c->invocation, status_name(STATUS_CONFLICT),

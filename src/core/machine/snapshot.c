@@ -7,6 +7,7 @@
  * execution reads, but no derived data, which could contradict the rest. Nothing in it depends on memory layout: no
  * pointers, capacities or hash table order. */
 #include "wire/snapshot.h"
+#include "wire/successor.h"
 
 #include "base/check.h"
 #include "base/num.h"
@@ -395,7 +396,7 @@ void machine_heir(const struct machine *machine, struct genesis *ret_heir) {
     *ret_heir = machine->genesis;
     ret_heir->created_us = machine->setting.now_us;
     ret_heir->threshold = roster->threshold;
-    ret_heir->rules = RULES_NEWEST;
+    ret_heir->rules = successor_rules(roster->rules);
     ret_heir->members = roster->members;
     ret_heir->vacant = roster->members - heads;
     memcpy(ret_heir->member_names, roster->names, sizeof ret_heir->member_names);

@@ -31,6 +31,7 @@ static struct refound_test_past past_to(uint64_t seed, uint32_t blocks, bool end
         workload_execute(past.workload, past.world);
     }
     machine_heir(past.world->machine, &past.heir);
+    assert_int_equal(past.heir.rules, genesis.rules < 8 ? 7 : genesis.rules);
     return past;
 }
 
@@ -91,7 +92,7 @@ static void state_taken_over_then_what_was_known_is_known(void **state) {
         assert_int_equal(machine_height(machine), 91);
         assert_true(machine_time_us(machine) == now_us);
         assert_int_equal(machine_roster(machine)->epoch, 0);
-        assert_int_equal(machine_roster(machine)->rules, RULES_NEWEST);
+        assert_int_equal(machine_roster(machine)->rules, past.heir.rules);
         /* The log goes on: with the genesis of the successor, then with its first state. */
         struct hash leaf, root;
         uint8_t bytes[GENESIS_BYTES_MAX];
