@@ -24,15 +24,17 @@ static int ask_cli_ask(const char *more) {
 
 static void what_members_look_at_is_said_in_either_way(void **state) {
     (void)state;
+    assert_int_equal(ask_cli_ask(""), COMMAND_REFUSED);
+    assert_int_equal(ask_cli_ask("--independent"), COMMAND_REFUSED);
     assert_int_equal(ask_cli_ask("--evidence=same"), COMMAND_REFUSED);
     assert_int_equal(ask_cli_ask("--evidence=own"), COMMAND_REFUSED);
     assert_int_equal(ask_cli_ask("--mode=panel"), COMMAND_REFUSED);
     assert_int_equal(ask_cli_ask("--mode=pool"), COMMAND_REFUSED);
 }
 
-static void not_said_or_said_twice_then_a_misuse(void **state) {
+static void said_wrongly_or_twice_then_a_misuse(void **state) {
     (void)state;
-    assert_int_equal(ask_cli_ask(""), COMMAND_USAGE);
+    assert_int_equal(ask_cli_ask("--independent --mode=pool"), COMMAND_USAGE);
     assert_int_equal(ask_cli_ask("--evidence=pool"), COMMAND_USAGE);
     assert_int_equal(ask_cli_ask("--mode=own"), COMMAND_USAGE);
     assert_int_equal(ask_cli_ask("--evidence=own --mode=pool"), COMMAND_USAGE);
@@ -41,7 +43,7 @@ static void not_said_or_said_twice_then_a_misuse(void **state) {
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(what_members_look_at_is_said_in_either_way),
-        cmocka_unit_test(not_said_or_said_twice_then_a_misuse),
+        cmocka_unit_test(said_wrongly_or_twice_then_a_misuse),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
