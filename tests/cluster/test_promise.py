@@ -235,7 +235,7 @@ def main() -> None:
             the_older_modes_say_what_they_do_not_withstand,
         ):
             story(cluster)
-    with Cluster(10) as cluster:
+    with Cluster(10, engine="native") as cluster:  # it takes hundreds of blocks
         for is_independent in (True, False) if len(sys.argv) > 2 else (True,):
             three_of_ten_rarely_get_their_way(cluster, chance, count, is_independent)
 
