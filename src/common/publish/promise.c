@@ -7,16 +7,23 @@
 #include "belief/promise_words.h"
 #include "belief/trimmed.h"
 
-void promise_render_posterior(struct text *text, const int64_t *log_odds, uint32_t count) {
-    double odds[HYPOTHESES_MAX], sum = 0;
+/* The leading hypothesis has 0 and none is above it: nothing overflows, and the sum is at least 1. */
+void promise_posterior(const int64_t *log_odds, uint32_t count, double *ret_posterior) {
+    double sum = 0;
     for (uint32_t j = 0; j < count; j++) {
-        odds[j] = exp((double)log_odds[j] / (double)QUANTA_PER_NAT);
-        sum += odds[j];
+        ret_posterior[j] = exp((double)log_odds[j] / (double)QUANTA_PER_NAT);
+        sum += ret_posterior[j];
     }
+    for (uint32_t j = 0; j < count; j++) ret_posterior[j] /= sum;
+}
+
+void promise_render_posterior(struct text *text, const int64_t *log_odds, uint32_t count) {
+    double posterior[HYPOTHESES_MAX];
+    promise_posterior(log_odds, count, posterior);
     text_put_text(text, "[");
     for (uint32_t j = 0; j < count; j++) {
         if (j > 0) text_put_text(text, ", ");
-        text_put_double(text, odds[j] / sum);
+        text_put_double(text, posterior[j]);
     }
     text_put_text(text, "]");
 }

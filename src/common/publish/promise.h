@@ -6,7 +6,8 @@
 #include "wire/record.h"
 #include "wire/roster.h"
 
-/* A list of the probabilities that these log-odds stand for. The largest of them is 0. */
+/* The probabilities that these log-odds stand for, as numbers and as a list. The largest of the log-odds is 0. */
+void promise_posterior(const int64_t *log_odds, uint32_t count, double *ret_posterior);
 void promise_render_posterior(struct text *text, const int64_t *log_odds, uint32_t count);
 
 /* The further fields "promise" and "textbook", or nothing for a belief in another mode. A place may have changed hands, so

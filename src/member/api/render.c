@@ -2,7 +2,6 @@
 #include "api/render.h"
 
 #include <inttypes.h>
-#include <math.h>
 #include <stdlib.h>
 
 #include "api/finding.h"
@@ -25,13 +24,7 @@ enum finality render_finality(const struct record_belief *belief, bool is_local,
 }
 
 void render_posterior(const struct record_belief *belief, double *ret_posterior) {
-    double sum = 0;
-    for (uint32_t i = 0; i < belief->hypotheses_count; i++) {
-        /* The leading hypothesis has 0 and none is above it: nothing overflows, and the sum is at least 1. */
-        ret_posterior[i] = exp((double)belief->log_odds[i] / (double)QUANTA_PER_NAT);
-        sum += ret_posterior[i];
-    }
-    for (uint32_t i = 0; i < belief->hypotheses_count; i++) ret_posterior[i] /= sum;
+    promise_posterior(belief->log_odds, belief->hypotheses_count, ret_posterior);
 }
 
 static void render_put_hypotheses(struct text *text, const struct record_belief *belief) {
