@@ -202,7 +202,6 @@ static void set_withhold(struct set_run *set) {
 static enum status set_load_last(struct set_run *set) {
     struct past *past;
     struct text text;
-    set_result_free(&set->last);
     TRY(convert_open_past(&set->run->convert, &past));
     uint64_t time_s = list_copies_load_result(past, set->run->feed->identity, &text);
     past_close(past);
@@ -224,7 +223,7 @@ static enum status set_find_result(struct set_run *set) {
     /* The member needs the memory next. */
     (void)malloc_trim(0);
 #endif
-    TRY(set_load_last(set));
+    if (!is_in_doubt) TRY(set_load_last(set));
     set_result_settle(&set->result, &set->last, &set->judge);
     uint64_t entries = set_result_support(&set->result, &set->judge).entries;
     if (counting < witnesses && !run->convert.forces && (alone == 0 || run->convert.replaces))

@@ -84,8 +84,10 @@ uint64_t list_copies_load_result(struct past *past, uint64_t feed, struct text *
     struct last_copy copy;
     uint64_t address = LIST_COPIES_RESULT;
     list_copy_load(past, feed, address, &copy);
-    if (copy.state.success_s == 0) address = LIST_COPIES_OLD_RESULT;
-    list_copy_load(past, feed, address, &copy);
+    if (copy.state.success_s == 0) {
+        address = LIST_COPIES_OLD_RESULT;
+        list_copy_load(past, feed, address, &copy);
+    }
     *ret_lines = list_copy_load_text(past, feed, address);
     return copy.state.success_s;
 }
