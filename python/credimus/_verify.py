@@ -349,7 +349,7 @@ def _judge(
     answer = library.credimus_judge_listing(*buffers, demand, scratch, len(scratch), claim, listing, fault)
     if answer == _library.HOLDS and claim.belief.tolerance:
         answer = library.credimus_judge_range(*buffers, demand, scratch, len(scratch), claim, ends, fault)
-    elif answer == _library.HOLDS and claim.has_terms and not claim.topic:
+    elif answer == _library.HOLDS and claim.has_terms and not claim.terms.cap:  # only a promise goes without a cap
         answer = library.credimus_judge_promise(*buffers, demand, scratch, len(scratch), claim, promise, fault)
     if answer != _library.HOLDS:
         failure, summary = FAILURES[answer]
