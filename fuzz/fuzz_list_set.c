@@ -9,7 +9,10 @@
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);
 
 static void fuzz_list_set_check(const struct list_set *set) {
+    bool has_alone = false;
     require(set->witnesses >= 1 && set->count <= LIST_SET_MAX);
+    for (uint32_t i = 0; i < set->count; i++) has_alone |= set->lists[i].is_alone;
+    require(set->witnesses <= set->count || has_alone || set->slip != NULL);
     for (uint32_t i = 0; i < set->count; i++) {
         const struct set_list *list = &set->lists[i];
         require(list->name[0] != '\0' && list->place != NULL &&
