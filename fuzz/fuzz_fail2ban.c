@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "cmd/setup/jail_lifts.h"
-#include "cmd/setup/jails.h"
+#include "fail2ban/jail_lifts.h"
+#include "fail2ban/jails.h"
 #include "require.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);

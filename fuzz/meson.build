@@ -19,7 +19,7 @@ fuzz_targets = {
   'fuzz_delta': {'sources': [], 'dependencies': [wire_dep]},
   'fuzz_ed25519': {'sources': [], 'dependencies': [crypto_dep]},
   'fuzz_envelope': {'sources': [], 'dependencies': [reader_dep]},
-  'fuzz_fail2ban': {'sources': [], 'dependencies': [cmd_dep]},
+  'fuzz_fail2ban': {'sources': [], 'dependencies': [fail2ban_dep]},
   'fuzz_follow': {'sources': [], 'dependencies': [follow_dep]},
   'fuzz_overrides': {'sources': [], 'dependencies': [follow_dep, sightings_dep]},
   'fuzz_successors': {'sources': [], 'dependencies': [follow_dep]},

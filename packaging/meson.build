@@ -34,7 +34,7 @@ report_unit = configure_file(input: 'systemd/credimus-report.service.in', output
 source_unit = configure_file(input: 'systemd/credimus-source@.service.in', output: 'credimus-source@.service',
   configuration: report_values, install_dir: unit_dir)
 fail2ban_unban = executable('fail2ban-unban', '../src/cmd/fail2ban_unban.c', include_directories: source_root,
-  dependencies: [cmd_dep], install: true, install_dir: get_option('libexecdir') / 'credimus')
+  dependencies: [fail2ban_dep], install: true, install_dir: get_option('libexecdir') / 'credimus')
 unban_unit = configure_file(input: 'systemd/credimus-unban.service.in', output: 'credimus-unban.service',
   configuration: unit_values + {'libexecdir': get_option('prefix') / get_option('libexecdir')}, install_dir: unit_dir)
 install_data('systemd/credimus-report.timer', install_dir: unit_dir)

@@ -7,7 +7,7 @@ wings = {
   'core': {'sees': ['common', 'verify'], 'rooms': ['lane', 'agreement', 'calibration', 'standing', 'partition',
     'machine', 'replica']},
   'collector': {'sees': ['common', 'verify'], 'rooms': ['fit', 'reader', 'import']},
-  'host': {'sees': ['common', 'verify'], 'rooms': ['follow', 'enforce']},
+  'host': {'sees': ['common', 'verify'], 'rooms': ['fail2ban', 'follow', 'enforce']},
   'member': {'sees': ['common', 'verify', 'core'], 'rooms': ['disk', 'api', 'index', 'sightings', 'ledger', 'transport',
     'http', 'abci', 'node']},
   'testing': {'sees': ['common', 'verify', 'core', 'host', 'member'], 'rooms': ['oracle', 'sim', 'lab']},

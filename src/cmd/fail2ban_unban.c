@@ -1,10 +1,10 @@
-/* The program of credimus-unban.service (cmd/setup/jail_lifts.h). It runs as root, so it is apart from `credimus`, and links nothing
+/* The program of credimus-unban.service (fail2ban/jail_lifts.h). It runs as root, so it is apart from `credimus`, and links nothing
  * that speaks to a network. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "cmd/setup/jail_lifts.h"
+#include "fail2ban/jail_lifts.h"
 
 int main(int count, char **words) {
     if (count != 4) {

@@ -20,7 +20,7 @@ cmd_library_sources = files(
   'group/card.c', 'group/fingerprint.c', 'group/group.c', 'group/group_about.c', 'group/joining.c', 'group/key.c',
   'group/member.c', 'group/member_learn.c', 'group/moving.c',
   # Set up a machine by its role.
-  'setup/fail2ban_config.c', 'setup/fail2ban_socket.c', 'setup/jails.c', 'setup/jail_lifts.c', 'setup/reporting.c', 'setup/spared.c',
+  'setup/reporting.c', 'setup/spared.c',
   'setup/restoring.c', 'setup/revival.c', 'setup/signs.c',
   'setup/public_lists.c', 'setup/test_ban.c', 'setup/well_known.c',
   'setup/host.c', 'setup/inviting.c', 'setup/own_addresses.c', 'setup/own_member.c', 'setup/site.c', 'setup/ticket.c', 'setup/undo.c',
@@ -62,7 +62,7 @@ cmd_library_sources = files(
 )
 cmd_deps = [compiler.find_library('m', required: false), zlib, base_dep, crypto_dep, codec_dep, quorum_dep, wire_dep,
   verifier_dep, machine_dep, ledger_dep, node_dep, sim_dep, lab_dep, jansson, curl, libuv,
-  transport_dep, abci_dep, client_dep, confine_dep, enforce_dep, import_dep, follow_dep, fit_dep, sqlite, libcrypto]
+  transport_dep, abci_dep, client_dep, confine_dep, enforce_dep, fail2ban_dep, import_dep, follow_dep, fit_dep, sqlite, libcrypto]
 cmd_lib = static_library('cmd', cmd_library_sources, include_directories: source_root, dependencies: cmd_deps,
   c_args: version_argument)
 cmd_dep = declare_dependency(link_with: cmd_lib, include_directories: source_root, dependencies: cmd_deps)

@@ -18,9 +18,9 @@
 #include "cmd/operate/traffic_view.h"
 #include "cmd/operate/trouble.h"
 #include "cmd/options.h"
-#include "cmd/setup/jails.h"
 #include "cmd/terminal/screen.h"
 #include "cmd/try/testnet.h"
+#include "fail2ban/jails.h"
 
 enum { OPTION_CLUSTER, OPTION_TRUST_CLOCK };
 enum { NAME_BYTES = 128, STATUS_TRAFFIC_ROWS = 12 };
@@ -508,7 +508,8 @@ static int status_trust_clock(const struct invocation *invocation) {
 static int status_run(const struct invocation *invocation) {
     int code = option_given(invocation, OPTION_TRUST_CLOCK) ? status_trust_clock(invocation) : COMMAND_DONE;
     if (code != COMMAND_DONE) return code;
-    if (invocation->is_local && !invocation->json && local_machine()->is_host) jails_print_gaps();
+    if (invocation->is_local && !invocation->json && local_machine()->is_host)
+        jails_print_gaps(getenv(LOCAL_ROOT_VARIABLE));
     if (!option_given(invocation, OPTION_CLUSTER)) return status_show_one(invocation);
     if (options_is_url(invocation->arguments[0]))
         return command_misuse(

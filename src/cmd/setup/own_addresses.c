@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "cmd/setup/jails.h"
+#include "fail2ban/jails.h"
 #include "subject/subject.h"
 #include "text/scan.h"
 

@@ -5,7 +5,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "cmd/setup/fail2ban_socket.h"
+#include "fail2ban/fail2ban_socket.h"
 #include "home/keys.h"
 #include "text/scan.h"
 

@@ -4,8 +4,8 @@
 #ifndef CMD_REPORTING_H
 #define CMD_REPORTING_H
 
-#include "cmd/setup/jails.h"
 #include "cmd/setup/site.h"
+#include "fail2ban/jails.h"
 
 #define REPORTING_SETTINGS FAIL2BAN_FOLDER "/jail.d/" JAILS_SETTINGS_FILE
 

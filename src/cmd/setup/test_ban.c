@@ -8,9 +8,9 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "cmd/setup/fail2ban_socket.h"
-#include "cmd/setup/jails.h"
 #include "enforce/nft_batch.h"
+#include "fail2ban/fail2ban_socket.h"
+#include "fail2ban/jails.h"
 
 /* A jail of its own, so that no other action runs: a real one might mail the address, or report it elsewhere. */
 #define TEST_BAN_JAIL "credimus-test"

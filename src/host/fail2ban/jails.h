@@ -3,10 +3,10 @@
  * fail2ban can't extend a default, and jails pass arguments to the last line of `action_`. So the action is only named in
  * JAILS_SETTINGS_FILE, and JAILS_ATTACHED_FILE, which is read last, adds it in each jail's own section. Jails that are not
  * enabled get it too, so that they report once they are. */
-#ifndef CMD_JAILS_H
-#define CMD_JAILS_H
+#ifndef FAIL2BAN_JAILS_H
+#define FAIL2BAN_JAILS_H
 
-#include "cmd/setup/fail2ban_config.h"
+#include "fail2ban/fail2ban_config.h"
 #include "text/text.h"
 
 /* Both are in jail.d. packaging/debian's scripts remove them. */
@@ -38,7 +38,7 @@ void jails_put_attached(const char *folder, json_t *jails, struct text *text);
 json_t *jails_of_kind(const char *folder, json_t *jails, enum jail_kind kind);
 /* Prints a line that names those jails, with the next step if one is needed, unless there are none. */
 void jails_print(const json_t *names, enum jail_kind kind);
-/* For `status`: those lines for the jails that should report and don't, on this machine or below $CREDIMUS_ROOT. */
-void jails_print_gaps(void);
+/* For `status`: those lines for the jails that should report and don't, on this machine or below `root`. */
+void jails_print_gaps(const char *root);
 
 #endif

@@ -1,4 +1,4 @@
-#include "cmd/setup/fail2ban_socket.h"
+#include "fail2ban/fail2ban_socket.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "cmd/setup/fail2ban_config.h"
+#include "fail2ban/fail2ban_config.h"
 #include "text/text.h"
 
 #define FAIL2BAN_END "<F2B_END_COMMAND>"

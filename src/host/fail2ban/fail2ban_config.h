@@ -2,8 +2,8 @@
  * so that set-up and `status` can judge the jails without running it, and without being root.
  *
  * It is lenient, since only fail2ban itself can say whether a configuration is valid: what it can't read is left out. */
-#ifndef CMD_FAIL2BAN_CONFIG_H
-#define CMD_FAIL2BAN_CONFIG_H
+#ifndef FAIL2BAN_CONFIG_H
+#define FAIL2BAN_CONFIG_H
 
 #include <jansson.h>
 

@@ -3,10 +3,10 @@
  *
  * The follower talks to the network, so its file is hostile: no link is followed, and all that fail2ban is ever sent is an
  * address that fail2ban has named itself. */
-#ifndef CMD_JAIL_LIFTS_H
-#define CMD_JAIL_LIFTS_H
+#ifndef FAIL2BAN_JAIL_LIFTS_H
+#define FAIL2BAN_JAIL_LIFTS_H
 
-#include "cmd/setup/fail2ban_socket.h"
+#include "fail2ban/fail2ban_socket.h"
 #include "subject/prefix.h"
 
 /* Four times what a follower writes. */

@@ -1,8 +1,8 @@
 /* Each run of fail2ban-client starts Python, which is too slow for asking every jail when an owner waits to get back in. This
  * speaks to the running server as that client does: a pickled list of words goes in, and a pickled (code, value) comes back.
  * Nothing is unpickled; the value's strings are merely collected in their order. */
-#ifndef CMD_FAIL2BAN_SOCKET_H
-#define CMD_FAIL2BAN_SOCKET_H
+#ifndef FAIL2BAN_SOCKET_H
+#define FAIL2BAN_SOCKET_H
 
 #include <jansson.h>
 

@@ -1,4 +1,4 @@
-#include "cmd/setup/jail_lifts.h"
+#include "fail2ban/jail_lifts.h"
 
 #include <fcntl.h>
 #include <poll.h>

@@ -1,4 +1,4 @@
-#include "cmd/setup/fail2ban_config.h"
+#include "fail2ban/fail2ban_config.h"
 
 #include <ctype.h>
 #include <dirent.h>

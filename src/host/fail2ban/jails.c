@@ -1,4 +1,4 @@
-#include "cmd/setup/jails.h"
+#include "fail2ban/jails.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -7,8 +7,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "cmd/client/local.h"
-#include "cmd/setup/fail2ban_socket.h"
+#include "fail2ban/fail2ban_socket.h"
 #include "text/scan.h"
 
 #define JAILS_KNOWN "%(known/action)s"
@@ -180,9 +179,8 @@ static bool jails_are_stopped(const char *folder, json_t *jails) {
     return should_report && access(fail2ban_socket_of(folder).path, F_OK) != 0 && errno == ENOENT;
 }
 
-void jails_print_gaps(void) {
+void jails_print_gaps(const char *root) {
     char folder[CONFIG_PATH_BYTES];
-    const char *root = getenv(LOCAL_ROOT_VARIABLE);
     (void)snprintf(folder, sizeof folder, "%s" FAIL2BAN_FOLDER, root != NULL ? root : "");
     json_t *jails = jails_read(folder, true);
     for (enum jail_kind kind = JAIL_SILENT; kind <= JAIL_TANGLED; kind++) {
