@@ -1,22 +1,20 @@
 #include "cmd/acting.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "cmd/options.h"
 #include "home/owner.h"
-#include "text/scan.h"
 
 /* NULL: it has none. */
 static const char *acting_directory(const struct invocation *invocation) {
     const struct command *command = invocation->command;
-    struct slice words = slice_of_text(command->arguments);
-    for (uint32_t i = 0; i < invocation->arguments_count; i++)
-        if (scan_is(scan_word(&words), i == 0 ? "member_dir [member_dir] dir" : "member_dir [member_dir]"))
-            return invocation->arguments[i];
-    for (uint32_t i = 0; command->options != NULL && command->options[i].name != NULL; i++)
-        if (command->options[i].value != NULL && strcmp(command->options[i].value, "MEMBER_DIR") == 0)
-            return invocation->values[i];
-    return command->remote && invocation->arguments_count > 0 ? invocation->arguments[0] : NULL;
+    uint32_t place = command_directory(command) == COMMAND_MEMBER_SECOND;
+    if (command_directory(command) == COMMAND_NO_DIRECTORY) return NULL;
+    if (command_directory(command) != COMMAND_MEMBER_OPTION)
+        return place < invocation->arguments_count ? invocation->arguments[place] : NULL;
+    while (strcmp(command->options[place].name, "member") != 0) place++;
+    return invocation->values[place];
 }
 
 static void acting_name_files(const struct invocation *invocation, const char *directory) {

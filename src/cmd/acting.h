@@ -5,8 +5,7 @@
 
 #include "cmd/command.h"
 
-/* Runs the command. Root acts for the owner of the argument or option that the table calls MEMBER_DIR, or of a first
- * argument called DIR, and is root again afterwards. */
+/* Runs the command. Root acts for the owner of its `directory`, and is root again afterwards. */
 int command_run(const struct invocation *invocation);
 
 #endif

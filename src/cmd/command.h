@@ -26,9 +26,15 @@ struct option_spec {
 
 struct invocation;
 
-/* The member for a command line with these arguments, if they name none. NULL: they do, or there is none; `ret_error`, of
- * OPTIONS_ERROR_BYTES, may then say why. */
-typedef const char *member_finder(struct invocation *invocation, int count, char **arguments, char *ret_error);
+/* Where a command line names a member's directory. Root acts for its owner (cmd/acting.h), and one that is left out is found on
+ * this machine (cmd/client/local.h). */
+enum command_directory {
+    COMMAND_NO_DIRECTORY,
+    COMMAND_MEMBER_FIRST, /* the first argument; `remote` implies this */
+    COMMAND_MEMBER_SECOND,
+    COMMAND_MEMBER_OPTION, /* --member, which is never found */
+    COMMAND_NEW_FIRST,     /* nor is a directory that the command makes */
+};
 
 struct command {
     const char *name;                  /* "ask", or two words: "key new" */
@@ -43,10 +49,16 @@ struct command {
     bool json;     /* it has --json */
     bool remote;   /* uses the API, so the first argument may be a URL or omitted (cmd/options.h) */
     bool confines; /* reads foreign files in a child (cmd/confined/confined.h), and so has --sandbox */
-    /* Lets MEMBER_DIR be left out (cmd/client/local.h); may be NULL. */
-    member_finder *find_member;
+    enum command_directory directory;
+    bool works_on_host; /* a host's token will do */
+    bool
+        takes_word; /* any word may be meant as the next argument, since a mistyped directory would be refused there too */
     int (*run)(const struct invocation *invocation);
 };
+
+static inline enum command_directory command_directory(const struct command *command) {
+    return command->remote ? COMMAND_MEMBER_FIRST : command->directory;
+}
 
 struct option_repeat {
     uint32_t option;
@@ -59,7 +71,7 @@ struct invocation {
     char *const *line; /* all of argv after the program's name; set by main */
     bool json;
     bool help;
-    bool is_local;      /* the first argument is from `find_member` */
+    bool is_local;      /* the member was found on this machine */
     bool needs_sandbox; /* --sandbox required */
     const char *url;    /* --url */
     const char *token;  /* --token: the file */

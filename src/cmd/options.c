@@ -11,6 +11,7 @@
 #include "base/decimal.h"
 #include "base/num.h"
 #include "client/connection.h"
+#include "cmd/client/local.h"
 #include "cmd/terminal/screen.h"
 #include "cmd/typo.h"
 #include "home/owner.h"
@@ -214,10 +215,6 @@ bool options_is_directory(const char *path) {
     return OWNER_CALL(path, stat(path, &about)) == 0 && S_ISDIR(about.st_mode);
 }
 
-static bool options_takes_member(const struct command *command) {
-    return command->remote || strncmp(command->arguments, "MEMBER_DIR", strlen("MEMBER_DIR")) == 0;
-}
-
 static const char *options_usual_member(void) {
     const char *usual = getenv(OPTIONS_MEMBER_VARIABLE);
     return usual != NULL && *usual != '\0' ? usual : NULL;
@@ -226,7 +223,7 @@ static const char *options_usual_member(void) {
 /* The default for MEMBER_DIR, or NULL if the arguments include it. */
 static const char *options_member_of(const struct invocation *invocation, int count, char **arguments) {
     const char *usual = options_usual_member();
-    if (!options_takes_member(invocation->command)) return NULL;
+    if (command_directory(invocation->command) != COMMAND_MEMBER_FIRST) return NULL;
     if (invocation->url != NULL) return invocation->url;
     if (usual == NULL || count >= (int)invocation->command->arguments_max) return NULL;
     if (count == 0) return usual;
@@ -267,9 +264,9 @@ static enum status take_arguments(struct invocation *invocation, int count, char
     }
     const char *member = options_member_of(invocation, count, arguments);
     uint32_t taken = 0;
-    if (member == NULL && command->find_member != NULL && options_usual_member() == NULL) {
+    if (member == NULL && options_usual_member() == NULL) {
         ret_error[0] = '\0';
-        member = command->find_member(invocation, count, arguments, ret_error);
+        member = local_find_member(invocation, count, arguments, ret_error);
         if (ret_error[0] != '\0') return STATUS_USAGE;
         invocation->is_local = member != NULL;
     }
@@ -284,6 +281,10 @@ static enum status take_arguments(struct invocation *invocation, int count, char
     }
     for (int i = 0; i < count; i++) invocation->arguments[taken++] = arguments[i];
     invocation->arguments_count = taken;
+    if (invocation->is_local && command->directory == COMMAND_MEMBER_SECOND) {
+        invocation->arguments[0] = invocation->arguments[1];
+        invocation->arguments[1] = member;
+    }
     return STATUS_OK;
 }
 
@@ -334,6 +335,9 @@ void options_print_help(FILE *out, const struct command *command) {
                   command->arguments, count > 0 || options_shared(command, 0) != NULL ? " [options]" : "",
                   command->help);
     if (command->more != NULL) screen_print_wrapped(out, command->more, 0, options_help_width());
+    if (local_finds_for(command))
+        (void)fprintf(out, "On %s from `credimus setup`, MEMBER_DIR may be left out.\n",
+                      command->works_on_host ? "a member or host" : "a member's machine");
     (void)fprintf(out, "\noptions:\n");
     for (uint32_t i = 0; options_at(command, i) != NULL; i++) {
         const struct option_spec *spec = options_at(command, i);

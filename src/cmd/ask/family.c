@@ -248,5 +248,6 @@ const struct command command_family = {
     .arguments_max = 2,
     .json = true,
     .remote = true,
+    .takes_word = true,
     .run = family_run_command,
 };

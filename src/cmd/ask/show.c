@@ -408,5 +408,6 @@ const struct command command_show = {
     .arguments_max = 2,
     .json = true,
     .remote = true,
+    .takes_word = true,
     .run = show_run,
 };

@@ -3,6 +3,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "cmd/setup/own_member.h"
@@ -105,17 +106,20 @@ const struct local_machine *local_machine(void) {
 /* A mistyped directory must stay an error, so only what can't be meant as one is taken for the next argument. */
 static bool local_is_wanted(const struct command *command, int count, char **arguments) {
     struct subject subject;
+    struct stat about;
+    if (command->directory == COMMAND_MEMBER_SECOND) return count == 1;
     if (count == 0) return true;
     if (count >= (int)command->arguments_max || options_is_directory(arguments[0])) return false;
     if (count + 1 == (int)command->arguments_min || strcmp(arguments[0], "-") == 0) return true;
+    if (command->takes_word ? strchr(arguments[0], '/') == NULL : stat(arguments[0], &about) == 0) return true;
     subject_of(slice_of_text(arguments[0]), &subject);
     return subject.kind != SUBJECT_TEXT && subject.kind != SUBJECT_URL && !options_is_url(arguments[0]);
 }
 
-static const char *local_find(struct invocation *invocation, bool takes_host, char ret_error[OPTIONS_ERROR_BYTES]) {
+static const char *local_find(struct invocation *invocation, char ret_error[OPTIONS_ERROR_BYTES]) {
     const struct local_machine *machine = local_machine();
     if (machine->members == 1) return machine->member;
-    if (machine->is_host && takes_host) {
+    if (machine->is_host && invocation->command->works_on_host) {
         if (invocation->token == NULL) invocation->token = machine->host.token;
         if (invocation->ca == NULL) invocation->ca = machine->host.ca;
         return machine->host.url;
@@ -134,10 +138,10 @@ static const char *local_find(struct invocation *invocation, bool takes_host, ch
     return NULL;
 }
 
-const char *local_find_member(struct invocation *invocation, int count, char **arguments, char *ret_error) {
-    return local_is_wanted(invocation->command, count, arguments) ? local_find(invocation, false, ret_error) : NULL;
-}
-
-const char *local_find_member_or_host(struct invocation *invocation, int count, char **arguments, char *ret_error) {
-    return local_is_wanted(invocation->command, count, arguments) ? local_find(invocation, true, ret_error) : NULL;
+const char *local_find_member(struct invocation *invocation, int count, char **arguments,
+                              char ret_error[OPTIONS_ERROR_BYTES]) {
+    const struct command *command = invocation->command;
+    char unwanted[OPTIONS_ERROR_BYTES];
+    if (!local_finds_for(command) || !local_is_wanted(command, count, arguments)) return NULL;
+    return local_find(invocation, count == 0 && command->arguments_min == 0 ? unwanted : ret_error);
 }

@@ -38,12 +38,13 @@ void local_machine_read(const char *root, struct local_machine *ret_machine);
 /* The same below $CREDIMUS_ROOT, read once. */
 const struct local_machine *local_machine(void);
 
-/* For a command's `find_member`. The first gives the directory of this machine's one member. Where there is none, the second gives the
- * URL of this host's member, and sets the invocation's `token` and `ca` to the host's unless they are given. */
-member_finder local_find_member, local_find_member_or_host;
-
-/* For a command's help. */
-#define LOCAL_HELP        "On a machine that `credimus setup` has made a member or a host, MEMBER_DIR may be left out."
-#define LOCAL_MEMBER_HELP "On the member's own machine, MEMBER_DIR may be left out."
+static inline bool local_finds_for(const struct command *command) {
+    return command_directory(command) == COMMAND_MEMBER_FIRST || command->directory == COMMAND_MEMBER_SECOND;
+}
+/* The directory of this machine's one member, for a command line with these arguments. Where there is none and the command works on
+ * a host, it is the URL of this host's member, and the invocation's `token` and `ca` are set to the host's unless they are given.
+ * NULL if the arguments may name a member themselves, or there is none; `ret_error` may then say why. */
+const char *local_find_member(struct invocation *invocation, int count, char **arguments,
+                              char ret_error[OPTIONS_ERROR_BYTES]);
 
 #endif

@@ -267,6 +267,7 @@ const struct command command_cometbft_init = {
             "You need it only to edit config.toml before the first start, or to run CometBFT yourself.",
     .arguments_min = 1,
     .arguments_max = 1,
+    .directory = COMMAND_MEMBER_FIRST,
     .run = supervisor_run_init,
 };
 
@@ -280,5 +281,6 @@ const struct command command_cometbft_start = {
         "The program is $COMETBFT, or cometbft on the PATH or in ~/go/bin.",
     .arguments_min = 1,
     .arguments_max = 1,
+    .directory = COMMAND_MEMBER_FIRST,
     .run = supervisor_run_start,
 };

@@ -410,6 +410,7 @@ const struct command command_member_new = {
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
+    .directory = COMMAND_NEW_FIRST,
     .run = joining_run_new,
 };
 
@@ -420,6 +421,7 @@ const struct command command_member_card = {
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
+    .directory = COMMAND_MEMBER_FIRST,
     .run = run_card,
 };
 
@@ -433,5 +435,6 @@ const struct command command_member_join = {
     .arguments_min = 2,
     .arguments_max = 2,
     .json = true,
+    .directory = COMMAND_MEMBER_FIRST,
     .run = run_join,
 };

@@ -79,6 +79,7 @@ const struct command command_key_next = {
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
+    .directory = COMMAND_MEMBER_FIRST,
     .run = key_run_next,
 };
 

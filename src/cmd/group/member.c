@@ -7,7 +7,6 @@
 #include "base/size.h"
 #include "cmd/client/client.h"
 #include "cmd/client/evidence.h"
-#include "cmd/client/local.h"
 #include "cmd/client/rules.h"
 #include "cmd/command.h"
 #include "cmd/group/moving.h"
@@ -360,12 +359,10 @@ const struct command command_member_list = {
     .name = "member list",
     .arguments = "MEMBER_DIR",
     .help = "Show the current members and any proposed changes",
-    .more = LOCAL_MEMBER_HELP,
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
     .remote = true,
-    .find_member = local_find_member,
     .run = run_list,
 };
 
@@ -384,5 +381,6 @@ const struct command command_member_propose = {
     .arguments_max = 4,
     .json = true,
     .remote = true,
+    .takes_word = true,
     .run = run_propose,
 };

@@ -108,5 +108,6 @@ const struct command command_member_learn = {
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
+    .directory = COMMAND_MEMBER_FIRST,
     .run = member_learn_run,
 };

@@ -196,5 +196,6 @@ const struct command command_member_move = {
     .arguments_min = 1,
     .arguments_max = 2,
     .json = true,
+    .directory = COMMAND_MEMBER_FIRST,
     .run = moving_run,
 };

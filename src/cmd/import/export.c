@@ -635,5 +635,6 @@ const struct command command_export = {
     .json = true,
     .remote = true,
     .confines = true,
+    .takes_word = true,
     .run = export_run,
 };

@@ -4,7 +4,6 @@
 #include <stdio.h>
 
 #include "base/check.h"
-#include "cmd/client/local.h"
 #include "cmd/import/engine.h"
 #include "cmd/import/run_note.h"
 #include "cmd/operate/traffic_view.h"
@@ -31,12 +30,10 @@ const struct command command_source_list = {
     .name = "source list",
     .arguments = "MEMBER_DIR",
     .help = "Show each import, feed and host, with its size and last success",
-    .more = LOCAL_MEMBER_HELP,
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
     .remote = true,
-    .find_member = local_find_member,
     .run = source_list_run,
 };
 

@@ -4,7 +4,6 @@
 
 #include "base/check.h"
 #include "cmd/client/client.h"
-#include "cmd/client/local.h"
 #include "cmd/import/engine.h"
 #include "cmd/lists/found.h"
 #include "cmd/lists/inquiry.h"
@@ -149,13 +148,13 @@ const struct command command_lookup = {
         "how many members report on it or its cover; any listed networks or domain that contain it; and whether files "
         "leave it out. With --json, each line is an object.\n"
         "Further columns say whether this member's hosts block it, why, until when, and how to lift that. "
-        "A host's token gets only those, and a host answers also while its member is away.\n" LOCAL_HELP,
+        "A host's token gets only those, and a host answers also while its member is away.",
     .options = options,
     .arguments_min = 2,
     .arguments_max = COMMAND_ARGUMENTS_MAX,
     .is_main = true,
     .json = true,
     .remote = true,
-    .find_member = local_find_member_or_host,
+    .works_on_host = true,
     .run = lookup_run,
 };

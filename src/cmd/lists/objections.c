@@ -4,7 +4,6 @@
 
 #include "base/check.h"
 #include "cmd/client/client.h"
-#include "cmd/client/local.h"
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
 #include "wire/terms.h"
@@ -147,6 +146,5 @@ const struct command command_objections = {
     .arguments_max = 1,
     .json = true,
     .remote = true,
-    .find_member = local_find_member,
     .run = objections_run,
 };

@@ -8,7 +8,6 @@
 #include "base/rules.h"
 #include "belief/budgets.h"
 #include "cmd/client/evidence.h"
-#include "cmd/client/local.h"
 #include "cmd/lists/found.h"
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
@@ -315,6 +314,5 @@ const struct command command_unblock = {
     .is_main = true,
     .json = true,
     .remote = true,
-    .find_member = local_find_member,
     .run = unblock_run,
 };

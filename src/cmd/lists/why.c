@@ -8,7 +8,6 @@
 
 #include "base/check.h"
 #include "cmd/client/evidence.h"
-#include "cmd/client/local.h"
 #include "cmd/lists/found.h"
 #include "cmd/lists/inquiry.h"
 #include "cmd/options.h"
@@ -277,13 +276,13 @@ const struct command command_why = {
         "and which command frees it. A host's token gets only that, and a host answers also while its member is away.\n"
         "It also counts the members for and against, and shows their reports with the supporting content. "
         "It does the same for the networks and domains that contain the subject.\n"
-        "Long and binary contents are not printed whole; use --save or --json.\n" LOCAL_HELP,
+        "Long and binary contents are not printed whole; use --save or --json.",
     .options = options,
     .arguments_min = 2,
     .arguments_max = 2,
     .is_main = true,
     .json = true,
     .remote = true,
-    .find_member = local_find_member_or_host,
+    .works_on_host = true,
     .run = why_run,
 };

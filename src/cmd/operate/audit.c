@@ -101,5 +101,6 @@ const struct command command_audit = {
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
+    .directory = COMMAND_MEMBER_FIRST,
     .run = audit_run,
 };

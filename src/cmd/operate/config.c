@@ -407,6 +407,7 @@ const struct command command_config_check = {
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
+    .directory = COMMAND_MEMBER_FIRST,
     .run = config_run_check,
 };
 
@@ -419,5 +420,6 @@ const struct command command_config_show = {
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
+    .directory = COMMAND_MEMBER_FIRST,
     .run = config_run_show,
 };

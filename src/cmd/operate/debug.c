@@ -365,5 +365,6 @@ const struct command command_debug_bundle = {
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
+    .directory = COMMAND_MEMBER_FIRST,
     .run = debug_run,
 };

@@ -5,7 +5,6 @@
 
 #include "base/check.h"
 #include "client/connection.h"
-#include "cmd/client/local.h"
 #include "cmd/operate/audit_reader.h"
 #include "cmd/options.h"
 #include "cmd/terminal/output.h"
@@ -428,6 +427,7 @@ const struct command command_token_add = {
     .arguments_min = 2,
     .arguments_max = 2,
     .json = true,
+    .directory = COMMAND_MEMBER_FIRST,
     .run = token_run_add,
 };
 
@@ -441,6 +441,7 @@ const struct command command_token_revoke = {
     .arguments_min = 2,
     .arguments_max = 2,
     .json = true,
+    .directory = COMMAND_MEMBER_FIRST,
     .run = token_run_revoke,
 };
 
@@ -448,10 +449,10 @@ const struct command command_token_list = {
     .name = "token list",
     .arguments = "MEMBER_DIR",
     .help = "List a member's API tokens, and when each was last used",
-    .more = "The last use comes from the audit log, and is exact to an hour. " LOCAL_MEMBER_HELP,
+    .more = "The last use comes from the audit log, and is exact to an hour.",
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
-    .find_member = local_find_member,
+    .directory = COMMAND_MEMBER_FIRST,
     .run = token_run_list,
 };

@@ -26,5 +26,6 @@ const struct command command_start = {
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,
+    .directory = COMMAND_MEMBER_FIRST,
     .run = start_run,
 };

@@ -529,7 +529,7 @@ const struct command command_status = {
     .arguments = "MEMBER_DIR",
     .help = "Show what is blocked, sources, followers, and a member's health",
     .more = "On a host it shows what the member's hosts block, the newest bans, and how this host's follower stands. "
-            "If the member does not answer, it shows the last of these, and exits with status 1.\n" LOCAL_HELP "\n"
+            "If the member does not answer, it shows the last of these, and exits with status 1.\n"
             "--cluster prints one row per member, and exits with status 1 if any of them does not answer.",
     .options = options,
     .arguments_min = 1,
@@ -537,6 +537,6 @@ const struct command command_status = {
     .is_main = true,
     .json = true,
     .remote = true,
-    .find_member = local_find_member_or_host,
+    .works_on_host = true,
     .run = status_run,
 };

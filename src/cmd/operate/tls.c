@@ -194,5 +194,6 @@ const struct command command_tls_new = {
     .arguments_min = 1,
     .arguments_max = 1 + AUTHORITY_NAMES_MAX - 4,
     .json = true,
+    .directory = COMMAND_MEMBER_FIRST,
     .run = tls_run_new,
 };

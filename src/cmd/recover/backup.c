@@ -104,5 +104,6 @@ const struct command command_backup = {
     .arguments_min = 2,
     .arguments_max = 2,
     .json = true,
+    .directory = COMMAND_MEMBER_FIRST,
     .run = backup_run,
 };

@@ -352,5 +352,6 @@ const struct command command_group_continue = {
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
+    .directory = COMMAND_MEMBER_FIRST,
     .run = continue_run,
 };

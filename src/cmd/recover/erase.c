@@ -148,5 +148,6 @@ const struct command command_erase = {
     .arguments_min = 3,
     .arguments_max = 3,
     .json = true,
+    .directory = COMMAND_MEMBER_FIRST,
     .run = erase_run,
 };

@@ -333,5 +333,6 @@ const struct command command_log = {
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
+    .directory = COMMAND_MEMBER_FIRST,
     .run = log_run,
 };

@@ -102,5 +102,6 @@ const struct command command_restore = {
     .arguments_min = 2,
     .arguments_max = 2,
     .json = true,
+    .directory = COMMAND_MEMBER_SECOND,
     .run = restore_run,
 };

@@ -177,5 +177,6 @@ const struct command command_resubmit = {
     .arguments_min = 2,
     .arguments_max = 2,
     .json = true,
+    .directory = COMMAND_MEMBER_FIRST,
     .run = resubmit_run,
 };

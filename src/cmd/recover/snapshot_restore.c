@@ -283,5 +283,6 @@ const struct command command_snapshot_restore = {
     .arguments_min = 2,
     .arguments_max = 2,
     .json = true,
+    .directory = COMMAND_MEMBER_SECOND,
     .run = snapshot_restore_run,
 };

@@ -174,5 +174,6 @@ const struct command command_snapshot_save = {
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
+    .directory = COMMAND_MEMBER_OPTION,
     .run = snapshot_save_run,
 };

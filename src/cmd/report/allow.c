@@ -3,7 +3,6 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "cmd/client/local.h"
 #include "cmd/lists/allow.h"
 #include "cmd/options.h"
 #include "cmd/report/allow_view.h"
@@ -412,7 +411,7 @@ const struct command command_allow = {
     .help = "Set what this member's hosts never block or report",
     .more =
         "A change works at once on the member and on all hosts that follow its own list, whatever the group lists. "
-        "It also takes back what hosts have reported. Other members are not affected; `credimus unblock` speaks to them. " LOCAL_MEMBER_HELP
+        "It also takes back what hosts have reported. Other members are not affected; `credimus unblock` speaks to them."
         "\n"
         "An ENTRY is one line of an allow list, a host name or a URL. Adding it again replaces its end. "
         "A network wider than /8, or /16 in IPv6, needs --for.\n"
@@ -430,6 +429,6 @@ const struct command command_allow = {
     .arguments_max = COMMAND_ARGUMENTS_MAX,
     .json = true,
     .confines = true,
-    .find_member = local_find_member,
+    .directory = COMMAND_MEMBER_FIRST,
     .run = allow_dispatch,
 };

@@ -288,5 +288,6 @@ const struct command command_report = {
     .json = true,
     .remote = true,
     .confines = true,
+    .works_on_host = true,
     .run = report_run,
 };

@@ -169,7 +169,7 @@ const struct command command_unban = {
             "To keep an address from being banned, use `credimus allow`. "
             "If a feed or the group lists it, use `credimus unblock`.\n"
             "A host lifts up to 100 bans at once, and then one a minute. "
-            "A token that may only report lifts only its own bans.\n" LOCAL_HELP,
+            "A token that may only report lifts only its own bans.",
     .exit_statuses = "0: the subjects are not banned any more, or were not.\n"
                      "1: one is still dropped or was refused, or the member is away.\n"
                      "2: usage error.",
@@ -179,6 +179,6 @@ const struct command command_unban = {
     .is_main = true,
     .json = true,
     .remote = true,
-    .find_member = local_find_member_or_host,
+    .works_on_host = true,
     .run = unban_run,
 };

@@ -98,5 +98,6 @@ const struct command command_series = {
     .arguments_max = 2,
     .json = true,
     .remote = true,
+    .takes_word = true,
     .run = series_run,
 };

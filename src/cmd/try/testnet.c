@@ -226,5 +226,6 @@ const struct command command_testnet_new = {
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,
+    .directory = COMMAND_NEW_FIRST,
     .run = testnet_run,
 };

@@ -263,5 +263,6 @@ const struct command command_testnet_up = {
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,
+    .directory = COMMAND_NEW_FIRST,
     .run = testnet_up_run,
 };

@@ -125,5 +125,6 @@ const struct command command_certificate = {
     .is_main = true,
     .json = true,
     .remote = true,
+    .takes_word = true,
     .run = certificate_run,
 };
