@@ -77,6 +77,12 @@ int command_misuse(const struct invocation *invocation, const char *format, ...)
     return COMMAND_USAGE;
 }
 
+int command_conclude(const struct invocation *invocation, enum status status, const char *sentence) {
+    if (status == STATUS_OK) return COMMAND_DONE;
+    return status == STATUS_USAGE ? command_misuse(invocation, "%s", sentence)
+                                  : command_refuse(invocation, status_name(status), "%s", sentence);
+}
+
 uint64_t command_wall_us(void) {
     struct timespec now;
     MUST(clock_gettime(CLOCK_REALTIME, &now));

@@ -193,6 +193,8 @@ int command_refuse(const struct invocation *invocation, const char *error, const
 /* Prints a usage error that points to --help, and returns COMMAND_USAGE. */
 int command_misuse(const struct invocation *invocation, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
+/* Ends work that has returned a status and a sentence: COMMAND_DONE, or one of the two above. */
+int command_conclude(const struct invocation *invocation, enum status status, const char *sentence);
 /* The sentence of the last error that this process has printed, or an empty one. */
 const char *command_last_error(void);
 

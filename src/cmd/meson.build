@@ -58,6 +58,7 @@ cmd_library_sources = files(
   'recover/backup.c', 'recover/copying.c', 'recover/describe.c', 'recover/erase.c', 'recover/founding_log.c', 'recover/last_state.c',
   'recover/continue.c', 'recover/leftovers.c', 'recover/log.c', 'recover/refound.c', 'recover/restore.c', 'recover/resubmit.c',
   'recover/archive.c', 'recover/gzip_stream.c', 'recover/backup_all.c', 'recover/live_copy.c', 'recover/snapshot_case.c',
+  'recover/checked_copy.c', 'recover/group_continue.c', 'recover/refounding.c',
   'recover/snapshot_restore.c', 'recover/snapshot_save.c', 'recover/snapshot_verify.c',
 )
 cmd_deps = [compiler.find_library('m', required: false), zlib, base_dep, crypto_dep, codec_dep, quorum_dep, wire_dep,

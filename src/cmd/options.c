@@ -14,6 +14,7 @@
 #include "cmd/client/local.h"
 #include "cmd/terminal/screen.h"
 #include "cmd/typo.h"
+#include "home/directory.h"
 #include "home/owner.h"
 
 enum {
@@ -210,10 +211,7 @@ static enum status take_options(struct invocation *invocation, int count, char *
 
 bool options_is_url(const char *text) { return client_is_url(text); }
 
-bool options_is_directory(const char *path) {
-    struct stat about;
-    return OWNER_CALL(path, stat(path, &about)) == 0 && S_ISDIR(about.st_mode);
-}
+bool options_is_directory(const char *path) { return directory_exists(path); }
 
 static const char *options_usual_member(void) {
     const char *usual = getenv(OPTIONS_MEMBER_VARIABLE);

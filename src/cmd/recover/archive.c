@@ -9,10 +9,9 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "client/connection.h"
-#include "cmd/command.h"
 #include "cmd/recover/gzip_stream.h"
 #include "cmd/terminal/interrupt.h"
-#include "cmd/terminal/screen.h"
+#include "codec/rfc3339.h"
 #include "home/backup_mark.h"
 #include "home/directory.h"
 #include "home/reserve.h"
@@ -53,6 +52,16 @@ bool archive_is_local(const char *name) {
 }
 
 bool archive_is_one(int file) { return gzip_stream_begins(file, ARCHIVE_MANIFEST, sizeof ARCHIVE_MANIFEST); }
+
+json_t *archive_json_text(const char *text) {
+    char plain[CONFIG_PATH_BYTES];
+    json_t *json = json_string(text);
+    if (json != NULL) return json;
+    (void)snprintf(plain, sizeof plain, "%s", text);
+    for (char *at = plain; *at != '\0'; at++)
+        if ((unsigned char)*at >= 0x80) *at = '?';
+    return json_string(plain);
+}
 
 void archive_manifest_free(struct archive_manifest *manifest) {
     json_decref(manifest->feeds);
@@ -113,7 +122,7 @@ enum status archive_begin(struct archive *archive, const struct archive_manifest
     bytes_to_hex(manifest->chain.bytes, HASH_BYTES, chain);
     json_t *json = json_pack("{s:i, s:s, s:s, s:s, s:s, s:o, s:O, s:O}", ARCHIVE_MARK, ARCHIVE_VERSION, "release",
                              CREDIMUS_VERSION, "made", rfc3339_put(manifest->made_us, RFC3339_SECONDS, made), "name",
-                             manifest->name, "chain", chain, "root", command_json_text(manifest->root), "feeds",
+                             manifest->name, "chain", chain, "root", archive_json_text(manifest->root), "feeds",
                              manifest->feeds, "left_out", manifest->left_out);
     char *text = json_dumps(json, JSON_INDENT(2));
     CHECK(text != NULL);
@@ -194,18 +203,17 @@ static bool archive_has_texts(const json_t *list, bool (*valid)(const char *text
 
 static enum status archive_read_manifest(const struct archive *archive, json_t *json,
                                          struct archive_manifest *ret_manifest) {
-    char release[32];
     struct archive_manifest manifest = {.feeds = json_object_get(json, "feeds"),
                                         .left_out = json_object_get(json, "left_out")};
     const char *name = reply_text(json, "name", ""), *root = reply_text(json, "root", "");
     /* Whatever the format, a later release may have stored what this one can't open. */
     if (reply_whole(json, ARCHIVE_MARK) > ARCHIVE_VERSION ||
         strverscmp(reply_text(json, "release", ""), CREDIMUS_VERSION) > 0) {
-        config_detail_set(archive->detail, "%s is from a newer release (%s); upgrade credimus here", archive->path,
-                          screen_cleaned(reply_text(json, "release", "?"), release, sizeof release));
+        config_detail_set(archive->detail, "%s is from a newer release (%.31s); upgrade credimus here", archive->path,
+                          reply_text(json, "release", "?"));
         return STATUS_VERSION;
     }
-    if (reply_whole(json, ARCHIVE_MARK) != ARCHIVE_VERSION || !ticket_name_valid(name) ||
+    if (reply_whole(json, ARCHIVE_MARK) != ARCHIVE_VERSION || !directory_name_valid(name) ||
         strlen(root) >= sizeof manifest.root || !archive_has_texts(manifest.feeds, archive_feed_valid) ||
         !archive_has_texts(manifest.left_out, NULL) ||
         rfc3339_read_strict(slice_of_text(reply_text(json, "made", "")), &manifest.made_us) != STATUS_OK ||
@@ -282,7 +290,6 @@ enum status archive_next(struct archive *archive, struct archive_entry *ret_entr
     if (status == STATUS_BAD_FORMAT) return archive_refuse_altered(archive);
     if (strcmp(file.name, ARCHIVE_DIGEST) == 0) return archive_take_trailer(archive, &before, blocks);
     if (status != STATUS_OK || !archive_place(&file, ret_entry)) {
-        screen_clean(file.name);
         config_detail_set(archive->detail, "%s holds %s, %s; no backup does, so don't trust this file", archive->path,
                           file.name, status != STATUS_OK ? "which is no plain file" : "a path outside its folders");
         return STATUS_NOT_ALLOWED;

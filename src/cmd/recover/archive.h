@@ -17,8 +17,8 @@
 #include <stdio.h>
 
 #include "cmd/operate/tar.h"
-#include "cmd/setup/ticket.h"
 #include "crypto/sha256.h"
+#include "home/directory.h"
 
 /* A member's directory has about 40 files, and each is held open while an archive is written. */
 enum { ARCHIVE_FILES_MAX = 512 };
@@ -38,13 +38,15 @@ struct archive_entry {
 };
 
 struct archive_manifest {
-    char name[TICKET_NAME_BYTES_MAX + 1]; /* of the member's directory and service */
-    char root[CONFIG_PATH_BYTES / 2];     /* as in `setup --root`; mostly empty */
+    char name[DIRECTORY_NAME_BYTES_MAX + 1]; /* of the member's directory and service */
+    char root[CONFIG_PATH_BYTES / 2];        /* as in `setup --root`; mostly empty */
     uint64_t made_us;
     struct hash chain;
     json_t *feeds;    /* an array of the names whose timers were enabled */
     json_t *left_out; /* an array of sentences about files that are missing; not cleaned for the screen */
 };
+/* A JSON string of any bytes, such as a path. */
+json_t *archive_json_text(const char *text);
 void archive_manifest_free(struct archive_manifest *manifest);
 
 /* Whether an archive can hold a file of that name. */

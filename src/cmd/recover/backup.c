@@ -13,6 +13,7 @@
 #include "cmd/recover/backup_all.h"
 #include "cmd/recover/copying.h"
 #include "cmd/recover/describe.h"
+#include "cmd/terminal/screen.h"
 #include "home/backup_mark.h"
 #include "home/config.h"
 #include "home/owner.h"
@@ -44,6 +45,40 @@ static void backup_print(const struct invocation *invocation, const struct ledge
     command_print_json(json, JSON_COMPACT);
 }
 
+static void backup_all_print(const struct invocation *invocation, const struct backup_made *made) {
+    char sentence[512];
+    const json_t *left_out = made->manifest.left_out;
+    if (invocation->json) {
+        command_print_json(json_pack("{s:o, s:I, s:I, s:i, s:O}", "file", command_json_text(invocation->arguments[1]),
+                                     "height", (json_int_t)made->height, "bytes", (json_int_t)made->bytes, "files",
+                                     (int)made->count, "left_out", left_out),
+                           JSON_COMPACT);
+        return;
+    }
+    (void)printf("%s: all of %s at height %" PRIu64 ", %" PRIu32 " files, %" PRIu64 " bytes\n",
+                 invocation->arguments[1], made->manifest.name, made->height, made->count, made->bytes);
+    for (size_t i = 0; i < json_array_size(left_out); i++)
+        (void)printf("left out: %s\n",
+                     screen_cleaned(json_string_value(json_array_get(left_out, i)), sentence, sizeof sentence));
+    (void)printf(
+        "It has the member's key. Keep it secret, and on another machine; `credimus setup restore` takes it.\n");
+}
+
+static int backup_run_all(const struct invocation *invocation, uint32_t keep) {
+    const struct backup_plan plan = {.directory = invocation->arguments[0],
+                                     .path = invocation->arguments[1],
+                                     .keep = keep,
+                                     .compresses = option_given(invocation, OPTION_GZIP),
+                                     .meter = copying_show};
+    struct config_detail detail;
+    struct backup_made made;
+    enum status status = backup_all_run(&plan, &made, &detail);
+    if (status != STATUS_OK) return command_conclude(invocation, status, detail.text);
+    backup_all_print(invocation, &made);
+    archive_manifest_free(&made.manifest);
+    return made.lacks_database ? COMMAND_REFUSED : COMMAND_DONE;
+}
+
 static int backup_run_with_config(const struct invocation *invocation, uint32_t keep, struct node_config *config) {
     struct config_detail detail;
     struct ledger_copied copied;
@@ -54,18 +89,16 @@ static int backup_run_with_config(const struct invocation *invocation, uint32_t 
         return command_refuse(invocation, status_name(STATUS_NOT_FOUND),
                               "%s: there is no ledger yet; it is created when the member first starts",
                               config->ledger_path);
-    if (option_given(invocation, OPTION_ALL))
-        return backup_all_run(invocation, keep, option_given(invocation, OPTION_GZIP));
+    if (option_given(invocation, OPTION_ALL)) return backup_run_all(invocation, keep);
     if (OWNER_CALL(invocation->arguments[1], lstat(invocation->arguments[1], &found)) == 0)
         return command_refuse(invocation, status_name(STATUS_CONFLICT),
                               "%s already exists; move it away or choose another name", invocation->arguments[1]);
-    struct copying copying = {.invocation = invocation,
-                              .what = config->ledger_path,
-                              .copy = {.source = config->ledger_path,
-                                       .path = invocation->arguments[1],
-                                       .chain = &config->chain,
-                                       .member = config->member}};
-    int code = copying_run(&copying, &copied);
+    struct checked_copy copying = {.what = config->ledger_path,
+                                   .copy = {.source = config->ledger_path,
+                                            .path = invocation->arguments[1],
+                                            .chain = &config->chain,
+                                            .member = config->member}};
+    int code = copying_run(invocation, &copying, &copied);
     if (code == COMMAND_DONE) backup_print(invocation, &copied);
     return code;
 }

@@ -17,15 +17,13 @@
 
 #include "base/check.h"
 #include "cmd/recover/archive.h"
-#include "cmd/recover/copying.h"
+#include "cmd/recover/checked_copy.h"
 #include "cmd/recover/gzip_stream.h"
 #include "cmd/recover/live_copy.h"
-#include "cmd/setup/own_member.h"
 #include "cmd/terminal/interrupt.h"
-#include "cmd/terminal/output.h"
-#include "cmd/terminal/screen.h"
 #include "home/directory.h"
 #include "home/keys.h"
+#include "home/machine_clock.h"
 #include "home/owner.h"
 #include "text/scan.h"
 
@@ -34,14 +32,13 @@
 enum { BACKUP_ALL_PATH_BYTES = 2 * CONFIG_PATH_BYTES, BACKUP_ALL_ENV_BYTES = 1 << 16 };
 
 struct backup_all {
-    const struct invocation *invocation;
+    const struct backup_plan *plan;
     const char *path;
     struct node_config config;
-    struct config_detail detail;
+    struct config_detail *detail;
     char stage[CONFIG_PATH_BYTES]; /* a private folder beside the file, for the databases' copies and the archive */
     bool is_packaged;              /* the directory is where the units look for it */
     bool lacks_database;
-    bool compresses;
     struct archive_manifest manifest;
     struct ledger_copied copied;
     uint64_t settings_bytes;
@@ -51,16 +48,16 @@ struct backup_all {
     int files[ARCHIVE_FILES_MAX]; /* open, so that replacing one meanwhile does no harm */
 };
 
-static int backup_all_fail(const struct backup_all *all, const char *path) {
-    return command_refuse(all->invocation, status_name(errno == ENOSPC ? STATUS_DISK_FULL : STATUS_IO),
-                          "no backup was made: %s: %s", path, strerror(errno));
+static enum status backup_all_fail(const struct backup_all *all, const char *path) {
+    enum status status = errno == ENOSPC ? STATUS_DISK_FULL : STATUS_IO;
+    return config_refuse(all->detail, status, "no backup was made: %s: %s", path, strerror(errno));
 }
 
 static void backup_all_leave_out(struct backup_all *all, const char *path, const char *why) {
     char sentence[512];
     (void)snprintf(sentence, sizeof sentence, "%.400s (%s)", path, why);
     if (json_array_size(all->manifest.left_out) < ARCHIVE_FILES_MAX)
-        MUST(json_array_append_new(all->manifest.left_out, command_json_text(sentence)));
+        MUST(json_array_append_new(all->manifest.left_out, archive_json_text(sentence)));
 }
 
 /* Where the member lives. */
@@ -74,18 +71,18 @@ static void backup_all_locate(struct backup_all *all) {
     if (strcmp(whole, ".") == 0 && getcwd(whole, sizeof whole) == NULL) whole[0] = '\0';
     char *slash = strrchr(whole, '/');
     const char *name = slash != NULL ? slash + 1 : whole, *known = all->config.learned.names[all->config.member];
-    (void)snprintf(all->manifest.name, sizeof all->manifest.name, "%.*s", TICKET_NAME_BYTES_MAX,
-                   ticket_name_valid(name)    ? name
-                   : ticket_name_valid(known) ? known
-                                              : "first");
-    if (!ticket_name_valid(name)) return;
-    (void)snprintf(above, sizeof above, OWN_MEMBERS_FOLDER "/%s", all->manifest.name);
+    (void)snprintf(all->manifest.name, sizeof all->manifest.name, "%.*s", DIRECTORY_NAME_BYTES_MAX,
+                   directory_name_valid(name)    ? name
+                   : directory_name_valid(known) ? known
+                                                 : "first");
+    if (!directory_name_valid(name)) return;
+    (void)snprintf(above, sizeof above, DIRECTORY_PACKAGED "/%s", all->manifest.name);
     all->is_packaged = stat(all->config.directory, &given) == 0 && stat(above, &packaged) == 0 &&
                        given.st_dev == packaged.st_dev && given.st_ino == packaged.st_ino;
     if (slash != NULL) *slash = '\0';
     if (all->is_packaged || realpath(slash != NULL ? whole : ".", above) == NULL) return;
     struct slice root = slice_of_text(above);
-    all->is_packaged = scan_suffix(&root, OWN_MEMBERS_FOLDER) && root.bytes < sizeof all->manifest.root;
+    all->is_packaged = scan_suffix(&root, DIRECTORY_PACKAGED) && root.bytes < sizeof all->manifest.root;
     if (all->is_packaged) memcpy(all->manifest.root, root.data, root.bytes);
 }
 
@@ -106,13 +103,13 @@ static const char *backup_all_judge(const struct backup_all *all, const struct a
 }
 
 /* Takes over `file`, which is -1 if `path` could not be opened. */
-static int backup_all_take(struct backup_all *all, enum archive_folder folder, const char *name, const char *path,
-                           int file) {
+static enum status backup_all_take(struct backup_all *all, enum archive_folder folder, const char *name,
+                                   const char *path, int file) {
     struct stat about = {0};
     struct archive_entry entry = {.folder = folder};
     if (file < 0 && errno == EMFILE) return backup_all_fail(all, path);
     if (file < 0 && errno != ENOENT && errno != ENXIO) backup_all_leave_out(all, path, strerror(errno));
-    if (file < 0) return COMMAND_DONE;
+    if (file < 0) return STATUS_OK;
     (void)fstat(file, &about);
     entry.bytes = (uint64_t)about.st_size;
     entry.is_public = (about.st_mode & S_IROTH) != 0;
@@ -122,38 +119,38 @@ static int backup_all_take(struct backup_all *all, enum archive_folder folder, c
         all->settings_bytes += folder != ARCHIVE_MEMBER ? entry.bytes : 0;
         all->entries[all->count] = entry;
         all->files[all->count++] = file;
-        return COMMAND_DONE;
+        return STATUS_OK;
     }
     (void)close(file);
     if (why == NULL)
-        return command_refuse(
-            all->invocation, status_name(STATUS_TOO_MANY),
+        return config_refuse(
+            all->detail, STATUS_TOO_MANY,
             "no backup was made: it would have more than %d files; move your own away from beside %s",
             ARCHIVE_FILES_MAX, path);
     backup_all_leave_out(all, path, why);
-    return COMMAND_DONE;
+    return STATUS_OK;
 }
 
-static int backup_all_take_copy(struct backup_all *all, const char *name, const char *copy) {
+static enum status backup_all_take_copy(struct backup_all *all, const char *name, const char *copy) {
     int file = open(copy, O_RDONLY | O_CLOEXEC);
     if (file < 0 || unlink(copy) != 0) return backup_all_fail(all, copy);
     return backup_all_take(all, ARCHIVE_MEMBER, name, copy, file);
 }
 
-static int backup_all_take_ledger(struct backup_all *all) {
+static enum status backup_all_take_ledger(struct backup_all *all) {
     char copy[BACKUP_ALL_PATH_BYTES];
     MUST(config_path(all->stage, LEDGER_FILE, copy, sizeof copy));
-    struct copying copying = {.invocation = all->invocation,
-                              .what = all->config.ledger_path,
-                              .copy = {.source = all->config.ledger_path,
-                                       .path = copy,
-                                       .chain = &all->config.chain,
-                                       .member = all->config.member}};
-    STEP(copying_run(&copying, &all->copied));
+    struct checked_copy copying = {.what = all->config.ledger_path,
+                                   .meter = all->plan->meter,
+                                   .copy = {.source = all->config.ledger_path,
+                                            .path = copy,
+                                            .chain = &all->config.chain,
+                                            .member = all->config.member}};
+    TRY(checked_copy_run(&copying, &all->copied, all->detail));
     return backup_all_take_copy(all, LEDGER_FILE, copy);
 }
 
-static int backup_all_take_database(struct backup_all *all, const char *name, const char *path) {
+static enum status backup_all_take_database(struct backup_all *all, const char *name, const char *path) {
     char copy[BACKUP_ALL_PATH_BYTES];
     MUST(config_path(all->stage, name, copy, sizeof copy));
     enum status status = live_copy(path, copy);
@@ -164,16 +161,16 @@ static int backup_all_take_database(struct backup_all *all, const char *name, co
                          status == STATUS_BUSY      ? "it was being written"
                          : status == STATUS_CORRUPT ? "it is damaged"
                                                     : "it can't be read");
-    return COMMAND_DONE;
+    return STATUS_OK;
 }
 
 static int backup_all_open(const char *path) {
     return owner_open(path, O_RDONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
 }
 
-static int backup_all_take_own(struct backup_all *all, const char *name, const char *path) {
+static enum status backup_all_take_own(struct backup_all *all, const char *name, const char *path) {
     static const char *const databases[] = {"sightings.db", "sources.db", "imports.db", "taxii.db"};
-    if (archive_is_local(name) || strcmp(name, LEDGER_FILE) == 0) return COMMAND_DONE;
+    if (archive_is_local(name) || strcmp(name, LEDGER_FILE) == 0) return STATUS_OK;
     for (size_t i = 0; i < sizeof databases / sizeof *databases; i++)
         if (strcmp(name, databases[i]) == 0) return backup_all_take_database(all, name, path);
     return backup_all_take(all, ARCHIVE_MEMBER, name, path, backup_all_open(path));
@@ -188,7 +185,7 @@ static int backup_all_open_env(const struct backup_all *all, const char *path) {
 }
 
 static bool backup_all_is_others_feed(const struct backup_all *all, int file) {
-    static const char members[] = OWN_MEMBERS_FOLDER "/";
+    static const char members[] = DIRECTORY_PACKAGED "/";
     char text[BACKUP_ALL_ENV_BYTES] = "";
     bool names_another = false;
     if (pread(file, text, sizeof text - 1, 0) < 0) return false;
@@ -211,46 +208,48 @@ static void backup_all_note_timer(struct backup_all *all, const char *env) {
         MUST(json_array_append_new(all->manifest.feeds, json_string(name)));
 }
 
-static int backup_all_take_feed(struct backup_all *all, const char *name, const char *path) {
+static enum status backup_all_take_feed(struct backup_all *all, const char *name, const char *path) {
     if (fnmatch("?*.env", name, 0) != 0)
         return backup_all_take(all, ARCHIVE_FEEDS, name, path, backup_all_open(path));
     uint32_t before = all->count;
     int file = backup_all_open_env(all, path);
     if (file >= 0 && backup_all_is_others_feed(all, file)) {
         (void)close(file);
-        return COMMAND_DONE;
+        return STATUS_OK;
     }
-    STEP(backup_all_take(all, ARCHIVE_FEEDS, name, path, file));
+    TRY(backup_all_take(all, ARCHIVE_FEEDS, name, path, file));
     if (all->count > before) backup_all_note_timer(all, name);
-    return COMMAND_DONE;
+    return STATUS_OK;
 }
 
-static int backup_all_take_folder(struct backup_all *all, const char *folder,
-                                  int (*take)(struct backup_all *all, const char *name, const char *path)) {
+static enum status backup_all_take_folder(struct backup_all *all, const char *folder,
+                                          enum status (*take)(struct backup_all *all, const char *name,
+                                                              const char *path)) {
     char path[BACKUP_ALL_PATH_BYTES];
     struct dirent **names;
-    int count = OWNER_CALL(folder, scandir(folder, &names, NULL, alphasort)), code = COMMAND_DONE;
-    if (count < 0) return errno == ENOENT ? COMMAND_DONE : backup_all_fail(all, folder);
+    int count = OWNER_CALL(folder, scandir(folder, &names, NULL, alphasort));
+    enum status status = STATUS_OK;
+    if (count < 0) return errno == ENOENT ? STATUS_OK : backup_all_fail(all, folder);
     for (int i = 0; i < count; i++) {
         const char *name = names[i]->d_name;
         MUST(config_path(folder, name, path, sizeof path));
-        if (code == COMMAND_DONE && strcmp(name, ".") != 0 && strcmp(name, "..") != 0) code = take(all, name, path);
+        if (status == STATUS_OK && strcmp(name, ".") != 0 && strcmp(name, "..") != 0) status = take(all, name, path);
         free(names[i]);
     }
     free(names);
-    return code;
+    return status;
 }
 
-static int backup_all_gather(struct backup_all *all) {
+static enum status backup_all_gather(struct backup_all *all) {
     char path[CONFIG_PATH_BYTES];
     const char *const tls[] = {all->config.tls.certificate, all->config.tls.key};
-    STEP(backup_all_take_ledger(all));
-    STEP(backup_all_take_folder(all, all->config.directory, backup_all_take_own));
+    TRY(backup_all_take_ledger(all));
+    TRY(backup_all_take_folder(all, all->config.directory, backup_all_take_own));
     for (size_t i = 0; i < sizeof tls / sizeof *tls; i++)
         if (strchr(tls[i], '/') != NULL) backup_all_leave_out(all, tls[i], "not in the member's directory itself");
-    if (!all->is_packaged) return COMMAND_DONE;
+    if (!all->is_packaged) return STATUS_OK;
     (void)snprintf(path, sizeof path, "%s/etc/credimus/%s.env", all->manifest.root, all->manifest.name);
-    STEP(backup_all_take(all, ARCHIVE_SERVICE, ARCHIVE_SERVICE_FILE, path, backup_all_open_env(all, path)));
+    TRY(backup_all_take(all, ARCHIVE_SERVICE, ARCHIVE_SERVICE_FILE, path, backup_all_open_env(all, path)));
     (void)snprintf(path, sizeof path, "%s" ARCHIVE_FEEDS_FOLDER, all->manifest.root);
     return backup_all_take_folder(all, path, backup_all_take_feed);
 }
@@ -258,9 +257,9 @@ static int backup_all_gather(struct backup_all *all) {
 /* Writing. */
 
 /* Takes over `other`, a second descriptor of the file. */
-static int backup_all_fill(struct backup_all *all, int file, int other) {
+static enum status backup_all_fill(struct backup_all *all, int file, int other) {
     struct archive archive = {
-        .stream = gzip_stream_write(other, all->compresses), .path = all->path, .detail = &all->detail};
+        .stream = gzip_stream_write(other, all->plan->compresses), .path = all->path, .detail = all->detail};
     enum status status = archive_begin(&archive, &all->manifest);
     for (uint32_t i = 0; status == STATUS_OK && i < all->count; i++)
         status = archive_add(&archive, &all->entries[i], all->files[i]);
@@ -270,21 +269,26 @@ static int backup_all_fill(struct backup_all *all, int file, int other) {
     else
         (void)fclose(archive.stream);
     all->bytes = (uint64_t)lseek(file, 0, SEEK_CUR);
-    return status == STATUS_OK ? COMMAND_DONE
-                               : command_refuse(all->invocation, status_name(status), "%s", all->detail.text);
+    return status;
 }
 
-static int backup_all_write(struct backup_all *all, const char *draft) {
+static enum status backup_all_write(struct backup_all *all, const char *draft) {
     int file = open(draft, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     if (file < 0) return backup_all_fail(all, draft);
-    int other = fcntl(file, F_DUPFD_CLOEXEC, 0),
-        code = other < 0 ? backup_all_fail(all, draft) : backup_all_fill(all, file, other);
+    int other = fcntl(file, F_DUPFD_CLOEXEC, 0);
+    enum status status = other < 0 ? backup_all_fail(all, draft) : backup_all_fill(all, file, other);
     (void)close(file);
-    return code;
+    return status;
+}
+
+/* Unlike rename, link never replaces an existing file. */
+static enum status backup_all_name(const struct backup_all *all, const char *draft) {
+    return link(draft, all->path) == 0 && file_sync_name(all->path) == STATUS_OK ? STATUS_OK
+                                                                                 : backup_all_fail(all, all->path);
 }
 
 /* Numbers, not dates, so that a wrong clock can't make an old backup the newest. */
-static int backup_all_rotate(const struct backup_all *all, const char *draft, uint32_t keep) {
+static enum status backup_all_rotate(const struct backup_all *all, const char *draft, uint32_t keep) {
     char from[BACKUP_ALL_PATH_BYTES], to[BACKUP_ALL_PATH_BYTES];
     for (uint32_t age = keep - 1; age > 0; age--) {
         (void)snprintf(from, sizeof from, age > 1 ? "%s.%" PRIu32 : "%s", all->path, age - 1);
@@ -292,7 +296,7 @@ static int backup_all_rotate(const struct backup_all *all, const char *draft, ui
         bool is_linked = age == 1 && link(from, to) == 0; /* FILE stays, for whoever is about to fetch it */
         if (!is_linked && rename(from, to) != 0 && errno != ENOENT) return backup_all_fail(all, from);
     }
-    if (rename(draft, all->path) == 0 && file_sync_name(all->path) == STATUS_OK) return COMMAND_DONE;
+    if (rename(draft, all->path) == 0 && file_sync_name(all->path) == STATUS_OK) return STATUS_OK;
     return backup_all_fail(all, all->path);
 }
 
@@ -322,79 +326,62 @@ static void backup_all_clear_stages(const struct backup_all *all) {
     globfree(&found);
 }
 
-static int backup_all_check_place(const struct backup_all *all, uint32_t keep) {
+static enum status backup_all_check_place(const struct backup_all *all, uint32_t keep) {
     struct stat about;
-    if (lstat(all->path, &about) != 0) return COMMAND_DONE;
+    if (lstat(all->path, &about) != 0) return STATUS_OK;
     int file = keep > 0 ? open(all->path, O_RDONLY | O_NONBLOCK | O_NOFOLLOW | O_CLOEXEC) : -1;
     bool is_earlier = file >= 0 && archive_is_one(file);
     if (file >= 0) (void)close(file);
-    if (is_earlier) return COMMAND_DONE;
-    return command_refuse(all->invocation, status_name(STATUS_CONFLICT),
-                          "%s already exists%s; move it away or choose another name", all->path,
-                          keep > 0 ? ", and is no backup" : "");
+    if (is_earlier) return STATUS_OK;
+    return config_refuse(all->detail, STATUS_CONFLICT, "%s already exists%s; move it away or choose another name",
+                         all->path, keep > 0 ? ", and is no backup" : "");
 }
 
-static int backup_all_make(struct backup_all *all, uint32_t keep) {
+static enum status backup_all_make(struct backup_all *all, uint32_t keep) {
     char draft[BACKUP_ALL_PATH_BYTES];
     int hold = -1;
-    STEP(backup_all_check_place(all, keep));
+    TRY(backup_all_check_place(all, keep));
     backup_all_clear_stages(all);
     if (snprintf(all->stage, sizeof all->stage, "%s" BACKUP_ALL_STAGE "XXXXXX", all->path) >= (int)sizeof all->stage)
-        return command_misuse(all->invocation, "the file's path is too long");
+        return config_refuse(all->detail, STATUS_USAGE, "the file's path is too long");
     if (mkdtemp(all->stage) == NULL) return backup_all_fail(all, all->path);
     MUST(config_path(all->stage, "archive", draft, sizeof draft));
-    int code = directory_hold(all->stage, &hold, &all->detail) == STATUS_OK ? backup_all_gather(all)
-                                                                            : backup_all_fail(all, all->stage);
-    if (code == COMMAND_DONE) code = backup_all_write(all, draft);
-    if (code == COMMAND_DONE)
-        code = keep > 0 ? backup_all_rotate(all, draft, keep) : output_name(all->invocation, draft, all->path);
+    enum status status = directory_hold(all->stage, &hold, all->detail) == STATUS_OK
+                             ? backup_all_gather(all)
+                             : backup_all_fail(all, all->stage);
+    if (status == STATUS_OK) status = backup_all_write(all, draft);
+    if (status == STATUS_OK) status = keep > 0 ? backup_all_rotate(all, draft, keep) : backup_all_name(all, draft);
     directory_release(hold);
     backup_all_clear_stage(all->stage);
-    return code;
+    return status;
 }
 
-static void backup_all_print(const struct backup_all *all) {
-    char sentence[512];
-    const json_t *left_out = all->manifest.left_out;
-    if (all->invocation->json) {
-        command_print_json(json_pack("{s:o, s:I, s:I, s:i, s:O}", "file", command_json_text(all->path), "height",
-                                     (json_int_t)all->copied.height, "bytes", (json_int_t)all->bytes, "files",
-                                     (int)all->count, "left_out", left_out),
-                           JSON_COMPACT);
-        return;
-    }
-    (void)printf("%s: all of %s at height %" PRIu64 ", %" PRIu32 " files, %" PRIu64 " bytes\n", all->path,
-                 all->manifest.name, all->copied.height, all->count, all->bytes);
-    for (size_t i = 0; i < json_array_size(left_out); i++)
-        (void)printf("left out: %s\n",
-                     screen_cleaned(json_string_value(json_array_get(left_out, i)), sentence, sizeof sentence));
-    (void)printf(
-        "It has the member's key. Keep it secret, and on another machine; `credimus setup restore` takes it.\n");
-}
-
-int backup_all_run(const struct invocation *invocation, uint32_t keep, bool compresses) {
+enum status backup_all_run(const struct backup_plan *plan, struct backup_made *ret_made,
+                           struct config_detail *ret_detail) {
     struct backup_all *all = calloc(1, sizeof *all);
     CHECK(all != NULL);
-    all->invocation = invocation;
-    all->compresses = compresses;
-    all->path = invocation->arguments[1];
-    enum status status = node_config_load(invocation->arguments[0], &all->config, &all->detail);
+    all->plan = plan;
+    all->detail = ret_detail;
+    all->path = plan->path;
+    enum status status = node_config_load(plan->directory, &all->config, ret_detail);
     node_config_wipe(&all->config);
-    int code =
-        status == STATUS_OK ? COMMAND_DONE : command_refuse(invocation, status_name(status), "%s", all->detail.text);
-    all->manifest = (struct archive_manifest){
-        .made_us = command_wall_us(), .chain = all->config.chain, .feeds = json_array(), .left_out = json_array()};
-    if (code == COMMAND_DONE) {
+    all->manifest = (struct archive_manifest){.made_us = machine_clock_read().wall_us,
+                                              .chain = all->config.chain,
+                                              .feeds = json_array(),
+                                              .left_out = json_array()};
+    if (status == STATUS_OK) {
         const mode_t mask = umask(077);
         interrupt_catch();
         backup_all_locate(all);
-        code = OWNER_CALL(all->path, backup_all_make(all, keep));
+        status = (enum status)OWNER_CALL(all->path, backup_all_make(all, plan->keep));
         (void)umask(mask);
     }
-    if (code == COMMAND_DONE) backup_all_print(all);
-    if (all->lacks_database) code = COMMAND_REFUSED;
     for (uint32_t i = 0; i < all->count; i++) (void)close(all->files[i]);
-    archive_manifest_free(&all->manifest);
+    if (status == STATUS_OK)
+        *ret_made =
+            (struct backup_made){all->manifest, all->copied.height, all->bytes, all->count, all->lacks_database};
+    else
+        archive_manifest_free(&all->manifest);
     free(all);
-    return code;
+    return status;
 }

@@ -2,10 +2,27 @@
 #ifndef CMD_RECOVER_BACKUP_ALL_H
 #define CMD_RECOVER_BACKUP_ALL_H
 
-#include "cmd/command.h"
+#include "cmd/recover/archive.h"
+#include "cmd/recover/checked_copy.h"
 
-/* The arguments are the directory and the file. With `keep` 0 an existing file is refused. Otherwise it becomes FILE.1, and so on,
- * until there are `keep` files in all. Returns COMMAND_DONE, or prints the error and returns the exit status. */
-int backup_all_run(const struct invocation *invocation, uint32_t keep, bool compresses);
+struct backup_plan {
+    const char *directory;
+    const char *path;
+    uint32_t
+        keep; /* 0: an existing file is refused. Otherwise it becomes FILE.1, and so on, until there are so many in all */
+    bool compresses;
+    checked_copy_meter *meter;
+};
+
+struct backup_made {
+    struct archive_manifest manifest; /* the caller frees it */
+    uint64_t height;
+    uint64_t bytes;
+    uint32_t count;
+    bool lacks_database;
+};
+
+enum status backup_all_run(const struct backup_plan *plan, struct backup_made *ret_made,
+                           struct config_detail *ret_detail) MUST_USE;
 
 #endif

@@ -1,34 +1,19 @@
-/* Copies a ledger for `backup` and `restore`, with a progress bar and a clean stop on Ctrl-C. */
+/* What the commands that copy a ledger share. Functions that return an int return COMMAND_DONE, or print the error and return the
+ * exit status. */
 #ifndef CMD_COPYING_H
 #define CMD_COPYING_H
 
 #include "cmd/command.h"
-#include "home/config.h"
-#include "ledger/backup.h"
+#include "cmd/recover/checked_copy.h"
 
-struct copying {
-    const struct invocation *invocation;
-    const char *what;        /* the file that a refusal names first */
-    struct ledger_copy copy; /* source, path, chain and member; the rest is filled in here */
-    /* As in ledger/backup.h; may be NULL. */
-    enum status (*ready)(void *context);
-    void *ready_context;
-};
-
-/* Returns COMMAND_DONE, or prints the error and returns the exit status. */
-int copying_run(struct copying *copying, struct ledger_copied *ret_copied);
-
-/* Refuses a path that has a ledger or the remains of one: an orphaned write-ahead log would be applied to the new
- * ledger. Returns as above. */
-int copying_refuse_leftovers(const struct invocation *invocation, const char *ledger_path);
-/* Refuses a member whose CometBFT node has no blocks: a node can't start behind its member. Returns as above. */
-int copying_refuse_empty_node(const struct invocation *invocation, const struct node_config *config);
-/* Removes an abandoned ledger and SQLite's auxiliary files. */
-void copying_remove_leftovers(const char *ledger_path);
-
-/* Reads the configuration and locks the directory until directory_release, so that the member can't start. Returns as
- * above. */
+/* A progress bar, as a checked_copy_meter. */
+void copying_show(uint64_t done_bytes, uint64_t total_bytes);
+/* A checked copy with that bar. */
+int copying_run(const struct invocation *invocation, struct checked_copy *copying, struct ledger_copied *ret_copied);
+/* As checked_copy_hold. */
 int copying_hold(const struct invocation *invocation, const char *directory, struct node_config *ret_config,
                  int *ret_hold);
+/* Refuses a member that has a ledger, or whose CometBFT node has no blocks: a node can't start behind its member. */
+int copying_check_member(const struct invocation *invocation, const struct node_config *config);
 
 #endif

@@ -12,21 +12,22 @@
 #include "replica/silent.h"
 #include "wire/roster.h"
 
-static int last_state_refuse(const struct last_state *state, const char *what, uint64_t height, enum status status) {
-    return command_refuse(state->invocation, status_name(status),
-                          "REFUSED %s: height %" PRIu64
-                          " can't be carried over: %s. Use another member's ledger, backup or snapshot",
-                          what, height, status_text(status));
+static enum status last_state_refuse(const struct last_state *state, const char *what, uint64_t height,
+                                     enum status status) {
+    return config_refuse(state->detail, status,
+                         "REFUSED %s: height %" PRIu64
+                         " can't be carried over: %s. Use another member's ledger, backup or snapshot",
+                         what, height, status_text(status));
 }
 
-static int last_state_take_memory(struct last_state *state, size_t bytes) {
+static enum status last_state_take_memory(struct last_state *state, size_t bytes) {
     last_state_free(state);
     state->memory = region_take(bytes);
     state->memory_bytes = bytes;
-    if (state->memory != NULL) return COMMAND_DONE;
-    return command_refuse(state->invocation, status_name(STATUS_NO_SPACE),
-                          "can't reserve %zu GiB of address space (mostly never used): raise the limit (ulimit -v)",
-                          bytes >> 30);
+    if (state->memory != NULL) return STATUS_OK;
+    return config_refuse(state->detail, STATUS_NO_SPACE,
+                         "can't reserve %zu GiB of address space (mostly never used): raise the limit (ulimit -v)",
+                         bytes >> 30);
 }
 
 void last_state_free(struct last_state *state) {
@@ -39,18 +40,17 @@ void last_state_free(struct last_state *state) {
 /* --- a replica that executes and says nothing --- */
 
 /* The key belongs to no member, so the replica signs nothing. */
-static int last_state_make_replica(struct last_state *state, struct ledger *ledger, uint32_t member,
-                                   struct replica **ret_replica) {
+static enum status last_state_make_replica(struct last_state *state, struct ledger *ledger, uint32_t member,
+                                           struct replica **ret_replica) {
     static const uint8_t nobody[SECRET_BYTES];
     const struct replica_config config = {.genesis = state->genesis, .self = member, .secret = nobody};
     const struct replica_ports ports = {
         .storage = ledger_storage(ledger), .send = silent_send, .event = silent_event};
-    int code = last_state_take_memory(state, replica_bytes(&config));
-    if (code != COMMAND_DONE) return code;
+    TRY(last_state_take_memory(state, replica_bytes(&config)));
     *ret_replica = replica_init(state->memory, state->memory_bytes, &config, &ports);
     state->machine = replica_machine(*ret_replica);
     machine_supply(state->machine, region_take);
-    return COMMAND_DONE;
+    return STATUS_OK;
 }
 
 static enum status last_state_load_snapshot(struct ledger *ledger, struct replica *replica,
@@ -116,16 +116,17 @@ static enum status last_state_check_certified(const struct last_state *state, co
 
 /* --- before a wrong time --- */
 
-static int last_state_refuse_time(const struct last_state *state, const char *what) {
+static enum status last_state_refuse_time(const struct last_state *state, const char *what) {
     char time[RFC3339_BYTES];
-    return command_refuse(
-        state->invocation, status_name(STATUS_NOT_FOUND),
+    return config_refuse(
+        state->detail, STATUS_NOT_FOUND,
         "REFUSED %s: it has no state from %s or before. Name an older backup with --from, or begin again with --empty",
         what, rfc3339_put(state->as_of_us, RFC3339_SECONDS, time));
 }
 
 /* Block time never goes back, so the height can be bisected. The ledger is verified, and its newest state has been too. */
-static int last_state_go_back(struct last_state *state, const char *what, struct ledger *ledger, uint32_t member) {
+static enum status last_state_go_back(struct last_state *state, const char *what, struct ledger *ledger,
+                                      uint32_t member) {
     struct replica *replica;
     uint64_t first = num_max_u64(ledger_base(ledger), 2) - 1, early = first - 1,
              late = machine_height(state->machine);
@@ -137,18 +138,17 @@ static int last_state_go_back(struct last_state *state, const char *what, struct
         *(time_us <= state->as_of_us ? &early : &late) = middle;
     }
     if (early < first) return last_state_refuse_time(state, what);
-    int code = last_state_make_replica(state, ledger, member, &replica);
-    if (code != COMMAND_DONE) return code;
+    TRY(last_state_make_replica(state, ledger, member, &replica));
     enum status status = last_state_replay(state, ledger, replica, early);
-    return status == STATUS_OK ? COMMAND_DONE : last_state_refuse(state, what, early, status);
+    return status == STATUS_OK ? STATUS_OK : last_state_refuse(state, what, early, status);
 }
 
 static bool last_state_is_too_late(const struct last_state *state) {
     return state->as_of_us > 0 && machine_time_us(state->machine) > state->as_of_us;
 }
 
-int last_state_of_ledger(struct last_state *state, const char *what, struct ledger *ledger, uint32_t member,
-                         bool uncertified) {
+enum status last_state_of_ledger(struct last_state *state, const char *what, struct ledger *ledger, uint32_t member,
+                                 bool uncertified) {
     struct checkpoint certified = {.height = 0};
     struct checkpoint_signature signatures[MEMBERS_MAX];
     struct replica *replica;
@@ -157,34 +157,30 @@ int last_state_of_ledger(struct last_state *state, const char *what, struct ledg
     if (status != STATUS_OK && status != STATUS_NOT_FOUND) return last_state_refuse(state, what, 0, status);
     state->newest = ledger_height(ledger);
     if (state->newest == 0)
-        return command_refuse(state->invocation, status_name(STATUS_NOT_FOUND),
-                              "REFUSED %s: it contains no blocks, so there is nothing to carry over", what);
+        return config_refuse(state->detail, STATUS_NOT_FOUND,
+                             "REFUSED %s: it contains no blocks, so there is nothing to carry over", what);
     if (certified.height == 0 && !uncertified)
-        return command_refuse(state->invocation, status_name(STATUS_BELOW_THRESHOLD),
-                              "REFUSED %s: it contains no certified state. "
-                              "Add --uncertified to use its newest state anyway, trusting this ledger alone",
-                              what);
+        return config_refuse(state->detail, STATUS_BELOW_THRESHOLD,
+                             "REFUSED %s: it contains no certified state. "
+                             "Add --uncertified to use its newest state anyway, trusting this ledger alone",
+                             what);
     uint64_t until = uncertified ? state->newest : certified.height;
     if (member >= MEMBERS_MAX || until > state->newest) return last_state_refuse(state, what, until, STATUS_CORRUPT);
-    int code = last_state_make_replica(state, ledger, member, &replica);
-    if (code != COMMAND_DONE) return code;
+    TRY(last_state_make_replica(state, ledger, member, &replica));
     status = last_state_replay(state, ledger, replica, until);
     if (status == STATUS_OK && !uncertified)
         status = last_state_check_certified(state, &certified, signatures, count);
     if (status != STATUS_OK) return last_state_refuse(state, what, until, status);
-    return last_state_is_too_late(state) ? last_state_go_back(state, what, ledger, member) : COMMAND_DONE;
+    return last_state_is_too_late(state) ? last_state_go_back(state, what, ledger, member) : STATUS_OK;
 }
 
-int last_state_of_snapshot(struct last_state *state, const struct snapshot_case *judged) {
-    int code = last_state_take_memory(state, machine_bytes(state->genesis));
-    if (code != COMMAND_DONE) return code;
+enum status last_state_of_snapshot(struct last_state *state, const char *what,
+                                   const struct proven_snapshot *snapshot) {
+    TRY(last_state_take_memory(state, machine_bytes(state->genesis)));
     state->machine = machine_init(state->memory, state->memory_bytes, state->genesis);
     machine_supply(state->machine, region_take);
-    state->newest = judged->head.height;
-    enum status status =
-        machine_load_proven(state->machine, &judged->result.parameters.snapshot, snapshot_case_bytes(judged));
+    state->newest = snapshot->height;
+    enum status status = machine_load_proven(state->machine, snapshot->proof, snapshot->bytes);
     if (status == STATUS_OK && last_state_is_too_late(state)) return last_state_refuse_time(state, "the snapshot");
-    return status == STATUS_OK
-               ? COMMAND_DONE
-               : last_state_refuse(state, state->invocation->arguments[0], judged->head.height, status);
+    return status == STATUS_OK ? STATUS_OK : last_state_refuse(state, what, snapshot->height, status);
 }

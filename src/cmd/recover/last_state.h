@@ -2,13 +2,13 @@
 #ifndef CMD_LAST_STATE_H
 #define CMD_LAST_STATE_H
 
-#include "cmd/recover/snapshot_case.h"
+#include "home/config.h"
 #include "ledger/ledger.h"
 #include "machine/machine.h"
 
-/* Zero it and set `invocation` and `genesis`; release it with last_state_free. */
+/* Zero it and set `detail` and `genesis`; release it with last_state_free. */
 struct last_state {
-    const struct invocation *invocation;
+    struct config_detail *detail;  /* says why a function has failed */
     const struct genesis *genesis; /* of that chain */
     uint64_t as_of_us;             /* 0, or the state is that of the last block that is dated no later */
     void *memory;
@@ -18,12 +18,17 @@ struct last_state {
 };
 
 /* Loads the newest certified height or, with `uncertified`, the newest of all; the ledger may be modified. Blocks are
- * replayed from the latest snapshot and compared with what was signed. `what` names the source in errors. Returns
- * COMMAND_DONE, or prints the error and returns the exit status. */
-int last_state_of_ledger(struct last_state *state, const char *what, struct ledger *ledger, uint32_t member,
-                         bool uncertified);
+ * replayed from the latest snapshot and compared with what was signed. `what` names the source in errors. */
+enum status last_state_of_ledger(struct last_state *state, const char *what, struct ledger *ledger, uint32_t member,
+                                 bool uncertified) MUST_USE;
 /* The same from a verified snapshot. */
-int last_state_of_snapshot(struct last_state *state, const struct snapshot_case *judged);
+struct proven_snapshot {
+    const struct record_snapshot *proof;
+    struct slice bytes;
+    uint64_t height;
+};
+enum status last_state_of_snapshot(struct last_state *state, const char *what,
+                                   const struct proven_snapshot *snapshot) MUST_USE;
 void last_state_free(struct last_state *state);
 
 #endif

@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "cmd/recover/copying.h"
+#include "cmd/recover/checked_copy.h"
 #include "cmd/terminal/interrupt.h"
 #include "home/keys.h"
 #include "home/owner.h"
@@ -82,7 +82,7 @@ static enum status live_copy_fold(const char *target) {
 
 static enum status live_copy_once(const char *source, const char *target) {
     struct live_copy_look before, after;
-    copying_remove_leftovers(target);
+    checked_copy_remove(target);
     live_copy_look(source, &before);
     /* A file's date moves in ticks of up to 10 ms, so a write in the tick of that look would not show. */
     if (!before.has_log) (void)usleep(LIVE_COPY_PAUSE_US / 10);

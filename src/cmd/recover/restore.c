@@ -47,15 +47,14 @@ static void restore_print(const struct restore_job *restoring, const struct ledg
 
 static int copy_in(struct restore_job *restoring) {
     struct ledger_copied copied;
-    struct copying copying = {.invocation = restoring->invocation,
-                              .what = restoring->invocation->arguments[0],
-                              .copy = {.source = restoring->invocation->arguments[0],
-                                       .path = restoring->config.ledger_path,
-                                       .chain = &restoring->config.chain,
-                                       .member = restoring->config.member},
-                              .ready = restore_leave_marks,
-                              .ready_context = restoring};
-    int code = copying_run(&copying, &copied);
+    struct checked_copy copying = {.what = restoring->invocation->arguments[0],
+                                   .copy = {.source = restoring->invocation->arguments[0],
+                                            .path = restoring->config.ledger_path,
+                                            .chain = &restoring->config.chain,
+                                            .member = restoring->config.member},
+                                   .ready = restore_leave_marks,
+                                   .ready_context = restoring};
+    int code = copying_run(restoring->invocation, &copying, &copied);
     if (code == COMMAND_DONE) {
         restore_print(restoring, &copied);
     } else {
@@ -73,8 +72,7 @@ static int restore_run_with_config(struct restore_job *restoring) {
     restoring->is_alone = (learned == STATUS_OK || learned == STATUS_NOT_FOUND) &&
                           roster_heads(&restoring->config.learned) == 1 &&
                           roster_has(&restoring->config.learned, restoring->config.member);
-    code = copying_refuse_leftovers(invocation, restoring->config.ledger_path);
-    if (code == COMMAND_DONE) code = copying_refuse_empty_node(invocation, &restoring->config);
+    code = copying_check_member(invocation, &restoring->config);
     if (code == COMMAND_DONE) code = copy_in(restoring);
     directory_release(hold);
     return code;

@@ -147,3 +147,22 @@ void snapshot_case_free(struct snapshot_case *judged) {
     free(judged->file);
     free(judged);
 }
+
+enum status snapshot_source_read(void *context, const char *path, const struct genesis *genesis,
+                                 struct proven_snapshot *ret_snapshot) {
+    struct snapshot_source *source = context;
+    struct snapshot_case *judged = source->judged = calloc(1, sizeof *judged);
+    CHECK(judged != NULL);
+    judged->genesis = *genesis;
+    source->code = pinned_load(source->invocation, source->roster_option, genesis, &judged->pinned);
+    if (source->code == COMMAND_DONE) source->code = snapshot_case_read(source->invocation, path, judged);
+    if (source->code != COMMAND_DONE) return STATUS_BAD_FORMAT;
+    *ret_snapshot = (struct proven_snapshot){&judged->result.parameters.snapshot, snapshot_case_bytes(judged),
+                                             judged->head.height};
+    return STATUS_OK;
+}
+
+int snapshot_source_conclude(struct snapshot_source *source, enum status status, const struct config_detail *detail) {
+    if (source->judged != NULL) snapshot_case_free(source->judged);
+    return source->code != COMMAND_DONE ? source->code : command_conclude(source->invocation, status, detail->text);
+}

@@ -3,6 +3,7 @@
 #ifndef CMD_SNAPSHOT_CASE_H
 #define CMD_SNAPSHOT_CASE_H
 
+#include "cmd/recover/last_state.h"
 #include "cmd/verify/pinned.h"
 #include "verifier/snapshot.h"
 #include "wire/snapshot_file.h"
@@ -32,5 +33,17 @@ int snapshot_case_judge(const struct invocation *invocation, const char *what, s
 /* Reads and verifies a snapshot file. Returns as above. */
 int snapshot_case_read(const struct invocation *invocation, const char *path, struct snapshot_case *judged);
 void snapshot_case_free(struct snapshot_case *judged);
+
+/* The source of a successor (cmd/recover/refound.h), should it be a snapshot. Set the first two fields. */
+struct snapshot_source {
+    const struct invocation *invocation;
+    uint32_t roster_option; /* where the command has PINNED_OPTION */
+    struct snapshot_case *judged;
+    int code;
+};
+enum status snapshot_source_read(void *context, const char *path, const struct genesis *genesis,
+                                 struct proven_snapshot *ret_snapshot) MUST_USE;
+/* Releases it, and is command_conclude unless an error has been printed already. */
+int snapshot_source_conclude(struct snapshot_source *source, enum status status, const struct config_detail *detail);
 
 #endif

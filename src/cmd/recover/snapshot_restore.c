@@ -188,7 +188,7 @@ static int snapshot_restore_put_in_place(struct snapshot_restore_job *restoring)
     if (code == COMMAND_DONE)
         code = output_name(restoring->invocation, restoring->name, restoring->config.ledger_path);
     if (code == COMMAND_DONE) return code;
-    copying_remove_leftovers(restoring->name);
+    checked_copy_remove(restoring->name);
     directory_unmark(restoring->config.directory, restoring->marks);
     return code;
 }
@@ -227,8 +227,7 @@ static void snapshot_restore_print(const struct snapshot_restore_job *restoring)
 static int snapshot_restore_ledger(struct snapshot_restore_job *restoring) {
     const struct invocation *invocation = restoring->invocation;
     restoring->judged->genesis = restoring->config.genesis;
-    int code = copying_refuse_leftovers(invocation, restoring->config.ledger_path);
-    if (code == COMMAND_DONE) code = copying_refuse_empty_node(invocation, &restoring->config);
+    int code = copying_check_member(invocation, &restoring->config);
     if (code == COMMAND_DONE)
         code = pinned_load(invocation, OPTION_ROSTER, &restoring->config.genesis, &restoring->judged->pinned);
     if (code == COMMAND_DONE) code = snapshot_case_read(invocation, invocation->arguments[0], restoring->judged);

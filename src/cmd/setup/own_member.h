@@ -6,7 +6,7 @@
 #include "cmd/setup/site.h"
 #include "home/token_file.h"
 
-#define OWN_MEMBERS_FOLDER "/var/lib/credimus"
+#define OWN_MEMBERS_FOLDER DIRECTORY_PACKAGED
 
 /* clang-format off */
 #define OWN_MEMBER_OPTION {"member", "NAME", "which member of this machine, if it has several", 0}

@@ -60,11 +60,12 @@ static enum status revival_extract(struct revival *revival) {
 
 /* The file `handovers` may lag behind the ledger, or be ahead of it. */
 static int revival_read_roster(struct revival *revival, const char *path) {
-    struct last_state state = {.invocation = revival->site->invocation, .genesis = &revival->config.genesis};
+    struct last_state state = {.detail = &revival->detail, .genesis = &revival->config.genesis};
     struct ledger *ledger;
     STEP(revival_check(revival, ledger_open(path, &revival->config.chain, revival->config.member, &ledger,
                                             revival->detail.text, sizeof revival->detail.text)));
-    int code = last_state_of_ledger(&state, revival->plan->path, ledger, revival->config.member, true);
+    int code = revival_check(revival,
+                             last_state_of_ledger(&state, revival->plan->path, ledger, revival->config.member, true));
     if (code == COMMAND_DONE && machine_roster(state.machine)->epoch > revival->roster.epoch)
         revival->roster = *machine_roster(state.machine);
     last_state_free(&state);
@@ -76,17 +77,17 @@ static int revival_read_roster(struct revival *revival, const char *path) {
 static int revival_take_ledger(struct revival *revival) {
     const struct site_path unchecked = revival_path(revival, REVIVAL_UNCHECKED);
     struct ledger_copied copied = {0};
-    struct copying copying = {.invocation = revival->site->invocation,
-                              .what = revival->plan->path,
-                              .copy = {.source = unchecked.text,
-                                       .path = revival->config.ledger_path,
-                                       .chain = &revival->config.chain,
-                                       .member = revival->config.member}};
-    if (revival->config.genesis.engine == ENGINE_NATIVE) STEP(copying_run(&copying, &copied));
+    struct checked_copy copying = {.what = revival->plan->path,
+                                   .copy = {.source = unchecked.text,
+                                            .path = revival->config.ledger_path,
+                                            .chain = &revival->config.chain,
+                                            .member = revival->config.member}};
+    if (revival->config.genesis.engine == ENGINE_NATIVE)
+        STEP(copying_run(revival->site->invocation, &copying, &copied));
     revival->height = copied.height;
     revival->roster = revival->config.learned;
     if (revival->height > 0) STEP(revival_read_roster(revival, unchecked.text));
-    copying_remove_leftovers(unchecked.text);
+    checked_copy_remove(unchecked.text);
     return COMMAND_DONE;
 }
 
@@ -140,20 +141,20 @@ static int revival_look_around(struct revival *revival, bool listens) {
 }
 
 /* A member that is alone needs nobody else's signature on its newest state. */
-static int revival_go_alone(const struct revival *revival) {
+static int revival_go_alone(struct revival *revival) {
     const struct roster *roster = &revival->roster;
     struct text others = {0};
     for (uint32_t m = 0; m < roster->members; m++)
         if (m != revival->config.member && roster_has(roster, m)) text_format(&others, "%s,", roster->names[m]);
     text_put(&others, "", 1);
     CHECK(!others.failed);
-    int code = continue_member(&(struct continue_plan){.invocation = revival->site->invocation,
-                                                       .directory = revival->plan->folder,
-                                                       .without = others.data[0] != '\0' ? others.data : NULL,
-                                                       .roster_option = CONTINUE_NO_OPTION,
-                                                       .is_uncertified = roster_heads(roster) == 1,
-                                                       .is_empty = revival->height == 0 && roster_heads(roster) == 1,
-                                                       .is_quiet = true});
+    const struct continue_plan plan = {.directory = revival->plan->folder,
+                                       .without = others.data[0] != '\0' ? others.data : NULL,
+
+                                       .is_uncertified = roster_heads(roster) == 1,
+                                       .is_empty = revival->height == 0 && roster_heads(roster) == 1,
+                                       .meter = copying_show};
+    int code = revival_check(revival, continue_member(&plan, NULL, &revival->detail));
     text_free(&others);
     return code;
 }

@@ -16,11 +16,6 @@ _Static_assert(TICKET_BYTES_MAX / 3 * 4 + 32 <= TICKET_TEXT_BYTES, "and so does 
 static const char *const ticket_prefixes[TICKET_KINDS] = {
     "credimus-host:", "credimus-invitation:", "credimus-answer:"};
 
-bool ticket_name_valid(const char *name) {
-    size_t bytes = strspn(name, TICKET_LOWER "-");
-    return name[0] >= 'a' && name[bytes] == '\0' && bytes <= TICKET_NAME_BYTES_MAX;
-}
-
 bool ticket_address_valid(const char *address) {
     char host[CONFIG_ADDRESS_BYTES];
     uint16_t port;

@@ -13,12 +13,16 @@
 #ifndef CMD_TICKET_H
 #define CMD_TICKET_H
 
-#include "home/config.h"
+#include "home/directory.h"
 
 enum ticket_kind { TICKET_HOST, TICKET_INVITATION, TICKET_ANSWER, TICKET_KINDS };
 
 /* A terminal takes lines of 4095 bytes. A name leaves room for a prefix in a token's. */
-enum { TICKET_TEXT_BYTES = 4096, TICKET_AUTHORITY_BYTES_MAX = 2048, TICKET_NAME_BYTES_MAX = 24 };
+enum {
+    TICKET_TEXT_BYTES = 4096,
+    TICKET_AUTHORITY_BYTES_MAX = 2048,
+    TICKET_NAME_BYTES_MAX = DIRECTORY_NAME_BYTES_MAX
+};
 
 struct ticket {
     enum ticket_kind kind;
@@ -33,8 +37,7 @@ struct ticket {
     size_t authority_bytes;
 };
 
-/* A lower-case letter, then those, digits and hyphens. */
-bool ticket_name_valid(const char *name);
+static inline bool ticket_name_valid(const char *name) { return directory_name_valid(name); }
 /* HOST:PORT, of letters, digits and the punctuation of names and addresses. */
 bool ticket_address_valid(const char *address);
 

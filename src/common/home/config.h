@@ -169,6 +169,8 @@ struct config_detail {
 /* As printf; cut off when it is too long. */
 void config_detail_set(struct config_detail *ret_detail, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
+/* The same, as an expression whose value is `error`. */
+#define config_refuse(ret_detail, error, ...) (config_detail_set(ret_detail, __VA_ARGS__), (enum status)(error))
 
 /* Reads everything that a member needs to run. STATUS_NOT_FOUND when a file is missing, STATUS_IO when it can't be
  * read, STATUS_BAD_FORMAT for text that is not the JSON or hex it should be, STATUS_BAD_VALUE for a value out of

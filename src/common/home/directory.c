@@ -25,6 +25,16 @@ static const struct {
     {STARTED_FILE, "this member has signed; its ledger must not be lost\n", MARK_STARTED},
 };
 
+bool directory_name_valid(const char *name) {
+    size_t bytes = strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789-");
+    return name[0] >= 'a' && name[bytes] == '\0' && bytes <= DIRECTORY_NAME_BYTES_MAX;
+}
+
+bool directory_exists(const char *path) {
+    struct stat about;
+    return OWNER_CALL(path, stat(path, &about)) == 0 && S_ISDIR(about.st_mode);
+}
+
 enum status directory_hold(const char *directory, int *ret_hold, struct config_detail *ret_detail) {
     int hold = owner_open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (hold < 0) {
@@ -52,7 +62,7 @@ void directory_release(int hold) {
 }
 
 void directory_start_command(const char *directory, bool is_node, char ret_command[DIRECTORY_COMMAND_BYTES]) {
-    static const char services[] = "/var/lib/credimus/";
+    static const char services[] = DIRECTORY_PACKAGED "/";
     char *resolved = realpath(directory, NULL);
     const char *path = resolved != NULL ? resolved : directory;
     const char *name = strncmp(path, services, sizeof services - 1) == 0 ? path + sizeof services - 1 : "";

@@ -19,6 +19,14 @@
 /* What the member had accepted beyond its old group's last state, until it has submitted that to the successor. */
 #define CARRIED_FILE "carried.items"
 
+/* Where the packaged units look for members, and the names that those may have: a lower-case letter, then those, digits and
+ * hyphens. */
+#define DIRECTORY_PACKAGED "/var/lib/credimus"
+enum { DIRECTORY_NAME_BYTES_MAX = 24 };
+bool directory_name_valid(const char *name);
+/* Whether a path leads to any directory. */
+bool directory_exists(const char *path);
+
 /* Locks the directory (flock) until directory_release or the end of the process. STATUS_LOCKED: another process runs
  * the member, even one whose ledger was moved away, or restores it. STATUS_IO. */
 enum status directory_hold(const char *directory, int *ret_hold, struct config_detail *ret_detail) MUST_USE;
