@@ -9,7 +9,7 @@ fuzz_targets = {
   'fuzz_cbor': {'sources': ['../tests/unit/codec/cbor_oracle.c'], 'dependencies': [codec_dep]},
   'fuzz_cose': {'sources': [], 'dependencies': [codec_dep]},
   'fuzz_note': {'sources': [], 'dependencies': [codec_dep]},
-  'fuzz_archive': {'sources': [], 'dependencies': [cmd_dep]},
+  'fuzz_archive': {'sources': [], 'dependencies': [recovery_dep]},
   'fuzz_block': {'sources': [], 'dependencies': [wire_dep]},
   'fuzz_blocklist': {'sources': [], 'dependencies': [import_dep]},
   'fuzz_certificate': {'sources': fuzz_samples, 'dependencies': [verifier_dep]},

@@ -9,7 +9,7 @@ wings = {
   'collector': {'sees': ['common', 'verify'], 'rooms': ['fit', 'reader', 'import']},
   'host': {'sees': ['common', 'verify'], 'rooms': ['fail2ban', 'follow', 'enforce']},
   'member': {'sees': ['common', 'verify', 'core'], 'rooms': ['disk', 'api', 'index', 'sightings', 'ledger', 'transport',
-    'http', 'abci', 'node']},
+    'http', 'abci', 'recovery', 'node']},
   'testing': {'sees': ['common', 'verify', 'core', 'host', 'member'], 'rooms': ['oracle', 'sim', 'lab']},
 }
 library_rooms = ['base', 'crypto', 'codec', 'quorum', 'wire', 'belief', 'verifier', 'library']

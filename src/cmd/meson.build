@@ -2,8 +2,8 @@
 cmd_library_sources = files(
   # The table of commands and the command line.
   'acting.c', 'command.c', 'commands.c', 'completion.c', 'options.c', 'typo.c',
-  # Shared: the screen, output files, Ctrl-C.
-  'terminal/interrupt.c', 'terminal/output.c', 'terminal/pager.c', 'terminal/progress.c', 'terminal/screen.c',
+  # Shared: the screen and output files.
+  'terminal/output.c', 'terminal/pager.c', 'terminal/progress.c', 'terminal/screen.c',
   # Shared: the client of a member's API.
   'client/client.c', 'client/evidence.c', 'client/find_question.c', 'client/local.c', 'client/rules.c',
   'client/succession.c',
@@ -26,9 +26,9 @@ cmd_library_sources = files(
   'setup/host.c', 'setup/inviting.c', 'setup/own_addresses.c', 'setup/own_member.c', 'setup/site.c', 'setup/ticket.c', 'setup/undo.c',
   # Run a member and diagnose it.
   'operate/causes.c', 'operate/config.c', 'operate/debug.c', 'operate/reach.c', 'operate/redact.c', 'operate/start.c',
-  'operate/status.c', 'operate/tar.c', 'operate/traffic_view.c', 'operate/trouble.c',
+  'operate/status.c', 'operate/traffic_view.c', 'operate/trouble.c',
   # Who may use a member's API.
-  'operate/audit.c', 'operate/audit_reader.c', 'operate/named_tokens.c', 'operate/ownership.c',
+  'operate/audit.c', 'operate/audit_reader.c', 'operate/named_tokens.c',
   'operate/tls.c', 'operate/token.c',
   # Set up and run a member's CometBFT node.
   'cometbft/home.c', 'cometbft/program.c', 'cometbft/settings.c', 'cometbft/supervisor.c',
@@ -55,14 +55,12 @@ cmd_library_sources = files(
   # Measure a jury's judges.
   'fit/fit.c', 'fit/fit_json.c', 'fit/fit_view.c', 'fit/fit_warnings.c',
   # Read, back up, restore and refound a ledger.
-  'recover/backup.c', 'recover/copying.c', 'recover/describe.c', 'recover/erase.c', 'recover/founding_log.c', 'recover/last_state.c',
-  'recover/continue.c', 'recover/leftovers.c', 'recover/log.c', 'recover/refound.c', 'recover/restore.c', 'recover/resubmit.c',
-  'recover/archive.c', 'recover/gzip_stream.c', 'recover/backup_all.c', 'recover/live_copy.c', 'recover/snapshot_case.c',
-  'recover/checked_copy.c', 'recover/group_continue.c', 'recover/refounding.c',
+  'recover/backup.c', 'recover/copying.c', 'recover/describe.c', 'recover/erase.c', 'recover/group_continue.c', 'recover/log.c',
+  'recover/refounding.c', 'recover/restore.c', 'recover/resubmit.c', 'recover/snapshot_case.c',
   'recover/snapshot_restore.c', 'recover/snapshot_save.c', 'recover/snapshot_verify.c',
 )
 cmd_deps = [compiler.find_library('m', required: false), zlib, base_dep, crypto_dep, codec_dep, quorum_dep, wire_dep,
-  verifier_dep, machine_dep, ledger_dep, node_dep, sim_dep, lab_dep, jansson, curl, libuv,
+  verifier_dep, machine_dep, ledger_dep, recovery_dep, node_dep, sim_dep, lab_dep, jansson, curl, libuv,
   transport_dep, abci_dep, client_dep, confine_dep, enforce_dep, fail2ban_dep, import_dep, follow_dep, fit_dep, sqlite, libcrypto]
 cmd_lib = static_library('cmd', cmd_library_sources, include_directories: source_root, dependencies: cmd_deps,
   c_args: version_argument)

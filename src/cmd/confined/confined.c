@@ -12,9 +12,9 @@
 #include "base/check.h"
 #include "cmd/confined/inside.h"
 #include "cmd/options.h"
-#include "cmd/terminal/interrupt.h"
 #include "cmd/terminal/output.h"
 #include "confine/child.h"
+#include "home/interrupt.h"
 #include "home/owner.h"
 
 /* Many times what the largest file takes. */

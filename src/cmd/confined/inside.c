@@ -10,9 +10,9 @@
 #include "base/check.h"
 #include "cmd/confined/confined.h"
 #include "cmd/options.h"
-#include "cmd/terminal/interrupt.h"
 #include "cmd/terminal/output.h"
 #include "confine/child.h"
+#include "home/interrupt.h"
 #include "home/owner.h"
 #include "text/scan.h"
 

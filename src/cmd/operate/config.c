@@ -12,7 +12,6 @@
 
 #include "base/check.h"
 #include "cmd/command.h"
-#include "cmd/operate/ownership.h"
 #include "cmd/operate/reach.h"
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
@@ -21,8 +20,9 @@
 #include "home/config.h"
 #include "home/keys.h"
 #include "home/token_file.h"
+#include "http/api_tls.h"
 #include "ledger/ledger.h"
-#include "node/api_tls.h"
+#include "recovery/ownership.h"
 
 enum { VALUE_BYTES = 2 * CONFIG_ADDRESS_BYTES };
 

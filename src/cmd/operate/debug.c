@@ -22,13 +22,13 @@
 #include "cmd/client/client.h"
 #include "cmd/command.h"
 #include "cmd/operate/redact.h"
-#include "cmd/operate/tar.h"
 #include "cmd/options.h"
 #include "codec/rfc3339.h"
 #include "crypto/secret.h"
 #include "home/keys.h"
 #include "home/owner.h"
 #include "ledger/check.h"
+#include "recovery/tar.h"
 
 enum { OPTION_OUTPUT, OPTION_LOG };
 

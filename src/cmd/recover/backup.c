@@ -1,6 +1,6 @@
 /* credimus backup: copies a member's ledger to one file, even while it runs (ledger/backup.h). The key and tokens are
  * left out, so a backup lets its holder read and verify everything but sign nothing. With --all they are in it
- * (cmd/recover/backup_all.h). */
+ * (recovery/backup_all.h). */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -10,13 +10,13 @@
 #include "base/check.h"
 #include "cmd/command.h"
 #include "cmd/options.h"
-#include "cmd/recover/backup_all.h"
 #include "cmd/recover/copying.h"
 #include "cmd/recover/describe.h"
 #include "cmd/terminal/screen.h"
 #include "home/backup_mark.h"
 #include "home/config.h"
 #include "home/owner.h"
+#include "recovery/backup_all.h"
 
 enum { OPTION_ALL, OPTION_KEEP, OPTION_GZIP };
 enum { BACKUP_KEEP_MAX = 1000 };

@@ -4,7 +4,7 @@
 #define CMD_COPYING_H
 
 #include "cmd/command.h"
-#include "cmd/recover/checked_copy.h"
+#include "recovery/checked_copy.h"
 
 /* A progress bar, as a checked_copy_meter. */
 void copying_show(uint64_t done_bytes, uint64_t total_bytes);

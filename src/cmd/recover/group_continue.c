@@ -1,15 +1,15 @@
-/* credimus group continue: the command line of cmd/recover/continue.h. */
+/* credimus group continue: the command line of recovery/continue.h. */
 #include <inttypes.h>
 #include <stdio.h>
 
 #include "base/check.h"
 #include "cmd/group/group_about.h"
 #include "cmd/options.h"
-#include "cmd/recover/continue.h"
 #include "cmd/recover/copying.h"
 #include "cmd/recover/snapshot_case.h"
 #include "codec/rfc3339.h"
 #include "home/directory.h"
+#include "recovery/continue.h"
 
 enum {
     OPTION_WITHOUT,

@@ -1,4 +1,4 @@
-/* credimus refound: the command line of cmd/recover/refound.h. */
+/* credimus refound: the command line of recovery/refound.h. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -6,9 +6,9 @@
 #include "base/check.h"
 #include "cmd/options.h"
 #include "cmd/recover/copying.h"
-#include "cmd/recover/refound.h"
 #include "cmd/recover/snapshot_case.h"
 #include "cmd/terminal/screen.h"
+#include "recovery/refound.h"
 
 enum { OPTION_GENESIS, OPTION_ROSTER, OPTION_ALSO, OPTION_WITHOUT, OPTION_KEYS, OPTION_UNCERTIFIED };
 

@@ -1,4 +1,4 @@
-/* credimus resubmit: hands a member the items that `credimus refound` saved for it (cmd/recover/leftovers.h).
+/* credimus resubmit: hands a member the items that `credimus refound` saved for it (recovery/leftovers.h).
  *
  * An item may depend on an earlier one, such as evidence on its question. So the member takes as many as it can, and a
  * refusal counts only once everything before it has been executed. */

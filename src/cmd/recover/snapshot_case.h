@@ -3,8 +3,8 @@
 #ifndef CMD_SNAPSHOT_CASE_H
 #define CMD_SNAPSHOT_CASE_H
 
-#include "cmd/recover/last_state.h"
 #include "cmd/verify/pinned.h"
+#include "recovery/last_state.h"
 #include "verifier/snapshot.h"
 #include "wire/snapshot_file.h"
 
@@ -34,7 +34,7 @@ int snapshot_case_judge(const struct invocation *invocation, const char *what, s
 int snapshot_case_read(const struct invocation *invocation, const char *path, struct snapshot_case *judged);
 void snapshot_case_free(struct snapshot_case *judged);
 
-/* The source of a successor (cmd/recover/refound.h), should it be a snapshot. Set the first two fields. */
+/* The source of a successor (recovery/refound.h), should it be a snapshot. Set the first two fields. */
 struct snapshot_source {
     const struct invocation *invocation;
     uint32_t roster_option; /* where the command has PINNED_OPTION */

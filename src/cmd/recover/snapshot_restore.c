@@ -16,10 +16,10 @@
 #include "cmd/options.h"
 #include "cmd/recover/copying.h"
 #include "cmd/recover/snapshot_case.h"
-#include "cmd/terminal/interrupt.h"
 #include "cmd/terminal/output.h"
 #include "cmd/terminal/progress.h"
 #include "home/directory.h"
+#include "home/interrupt.h"
 #include "ledger/begin.h"
 
 enum { OPTION_URL, OPTION_TOKEN, OPTION_ROSTER };

@@ -10,9 +10,9 @@
 #include "cmd/client/client.h"
 #include "cmd/options.h"
 #include "cmd/recover/snapshot_case.h"
-#include "cmd/terminal/interrupt.h"
 #include "cmd/terminal/output.h"
 #include "cmd/terminal/progress.h"
+#include "home/interrupt.h"
 #include "home/owner.h"
 
 enum { OPTION_GENESIS, OPTION_URL, OPTION_TOKEN, OPTION_MEMBER, OPTION_ROSTER };

@@ -1,4 +1,4 @@
-/* credimus setup restore: makes a running member of an archive (cmd/recover/archive.h), on a machine that has none of that name.
+/* credimus setup restore: makes a running member of an archive (recovery/archive.h), on a machine that has none of that name.
  *
  * Invariant: the member gets its directory's name only when it is safe to start (cmd/setup/revival.h), and until then a refusal
  * leaves the machine as it was. Root itself only checks the archive's frame, and writes the settings of services that run as the
@@ -12,14 +12,14 @@
 
 #include "base/check.h"
 #include "cmd/options.h"
-#include "cmd/recover/gzip_stream.h"
 #include "cmd/setup/own_member.h"
 #include "cmd/setup/revival.h"
-#include "cmd/terminal/interrupt.h"
 #include "cmd/terminal/screen.h"
 #include "home/directory.h"
+#include "home/interrupt.h"
 #include "home/keys.h"
 #include "home/owner.h"
+#include "recovery/gzip_stream.h"
 
 enum { OPTION_GROUP = 1, OPTION_ALONE };
 

@@ -6,15 +6,15 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "cmd/recover/continue.h"
 #include "cmd/recover/copying.h"
-#include "cmd/recover/last_state.h"
 #include "cmd/setup/own_member.h"
 #include "cmd/setup/signs.h"
-#include "cmd/terminal/interrupt.h"
 #include "home/directory.h"
+#include "home/interrupt.h"
 #include "home/keys.h"
 #include "home/owner.h"
+#include "recovery/continue.h"
+#include "recovery/last_state.h"
 
 /* The archive's ledger, until it is checked. No archive has a file of this name. */
 #define REVIVAL_UNCHECKED "unchecked.part"

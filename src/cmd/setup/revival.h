@@ -4,9 +4,9 @@
 #ifndef CMD_SETUP_REVIVAL_H
 #define CMD_SETUP_REVIVAL_H
 
-#include "cmd/recover/archive.h"
 #include "cmd/setup/site.h"
 #include "home/group_file.h"
+#include "recovery/archive.h"
 
 struct revival_plan {
     const struct site *site;

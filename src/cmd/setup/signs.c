@@ -6,8 +6,8 @@
 
 #include "base/check.h"
 #include "client/connection.h"
-#include "cmd/terminal/interrupt.h"
 #include "crypto/ed25519.h"
+#include "home/interrupt.h"
 #include "home/keys.h"
 #include "node/authority.h"
 #include "transport/transport.h"

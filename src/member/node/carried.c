@@ -36,7 +36,7 @@ enum status node_carried_open(struct node *node) {
     return status;
 }
 
-/* An item, and its content if one follows (cmd/recover/leftovers.h). */
+/* An item, and its content if one follows (recovery/leftovers.h). */
 static enum status carried_take(struct reader *reader, struct slice *ret_item, struct slice *ret_content) {
     struct item item;
     *ret_content = slice_of(NULL, 0);

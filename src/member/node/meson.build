@@ -13,7 +13,7 @@ node_witness_lib = static_library('node_witness', 'witness.c', include_directori
   dependencies: [home_dep, crypto_dep, ledger_dep])
 node_witness_dep = declare_dependency(link_with: node_witness_lib, include_directories: wing_includes,
   dependencies: [home_dep, crypto_dep, ledger_dep])
-node_lib = static_library('node', 'address_book.c', 'gossip.c', 'peer_info.c', 'announce.c', 'api_tls.c', 'arrival.c', 'carried.c', 'certificate.c', 'clock.c', 'handovers.c', 'founding.c', 'health.c', 'idle.c', 'indexing.c', 'list_copies.c', 'files.c', 'marks.c', 'mending.c', 'members.c', 'node.c', 'notify.c', 'old_key.c', 'salts.c', 'signing_record.c', 'scrub.c', 'ports.c', 'receipt.c', 'reload.c', 'replaced.c', 'restore.c', 'service.c', 'snapshots.c', 'trace.c',
+node_lib = static_library('node', 'address_book.c', 'gossip.c', 'peer_info.c', 'announce.c', 'arrival.c', 'carried.c', 'certificate.c', 'clock.c', 'handovers.c', 'founding.c', 'health.c', 'idle.c', 'indexing.c', 'list_copies.c', 'files.c', 'marks.c', 'mending.c', 'members.c', 'node.c', 'notify.c', 'old_key.c', 'salts.c', 'signing_record.c', 'scrub.c', 'ports.c', 'receipt.c', 'reload.c', 'replaced.c', 'restore.c', 'service.c', 'snapshots.c', 'trace.c',
   'allow_upkeep.c', 'authority.c', 'tls_renewal.c',
   'cometbft/bridge.c', 'cometbft/consensus.c', 'cometbft/handshake.c', 'cometbft/muting.c',
   'cometbft/state_sync.c', 'cometbft/validators.c',

@@ -1,4 +1,4 @@
-#include "node/api_tls.h"
+#include "http/api_tls.h"
 
 #include <stdlib.h>
 #include <unistd.h>

@@ -1,6 +1,6 @@
 /* Writes the old group's log into the file that a successor's members read it from (node/founding.c). */
-#ifndef CMD_FOUNDING_LOG_H
-#define CMD_FOUNDING_LOG_H
+#ifndef RECOVERY_FOUNDING_LOG_H
+#define RECOVERY_FOUNDING_LOG_H
 
 #include <stdio.h>
 

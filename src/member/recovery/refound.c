@@ -3,7 +3,7 @@
  *
  * Invariants: the same source and options give the same bytes, unless the plan `is_fresh`; the source is not modified; the new directory is
  * complete or absent. */
-#include "cmd/recover/refound.h"
+#include "recovery/refound.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -15,14 +15,14 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "cmd/recover/checked_copy.h"
-#include "cmd/recover/founding_log.h"
-#include "cmd/recover/last_state.h"
-#include "cmd/recover/leftovers.h"
 #include "home/directory.h"
 #include "home/keys.h"
 #include "home/machine_clock.h"
 #include "home/owner.h"
+#include "recovery/checked_copy.h"
+#include "recovery/founding_log.h"
+#include "recovery/last_state.h"
+#include "recovery/leftovers.h"
 
 enum { DETAIL_BYTES = 512, LIST_BYTES = 4096 };
 

@@ -2,7 +2,7 @@
  * can't take, it names, now and at the restore.
  *
  * Invariants: the ledger is copied first, so no other file is older than it. FILE is whole or absent. */
-#include "cmd/recover/backup_all.h"
+#include "recovery/backup_all.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -16,15 +16,15 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "cmd/recover/archive.h"
-#include "cmd/recover/checked_copy.h"
-#include "cmd/recover/gzip_stream.h"
-#include "cmd/recover/live_copy.h"
-#include "cmd/terminal/interrupt.h"
 #include "home/directory.h"
+#include "home/interrupt.h"
 #include "home/keys.h"
 #include "home/machine_clock.h"
 #include "home/owner.h"
+#include "recovery/archive.h"
+#include "recovery/checked_copy.h"
+#include "recovery/gzip_stream.h"
+#include "recovery/live_copy.h"
 #include "text/scan.h"
 
 #define BACKUP_ALL_STAGE ".part-"

@@ -1,6 +1,6 @@
 /* Recovers the last state of a halted chain from a ledger or snapshot, for `refound`. */
-#ifndef CMD_LAST_STATE_H
-#define CMD_LAST_STATE_H
+#ifndef RECOVERY_LAST_STATE_H
+#define RECOVERY_LAST_STATE_H
 
 #include "home/config.h"
 #include "ledger/ledger.h"

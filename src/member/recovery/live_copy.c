@@ -1,6 +1,6 @@
 /* The pair is consistent if the file has not changed meanwhile, or if its write-ahead log has not begun anew. In the second case
  * every page that was written to the file is also in the log, which is copied last. */
-#include "cmd/recover/live_copy.h"
+#include "recovery/live_copy.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -8,10 +8,10 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "cmd/recover/checked_copy.h"
-#include "cmd/terminal/interrupt.h"
+#include "home/interrupt.h"
 #include "home/keys.h"
 #include "home/owner.h"
+#include "recovery/checked_copy.h"
 
 /* A feed may write imports.db for some seconds on end. The log's header has the salts that change when it begins anew. */
 enum { LIVE_COPY_TRIES = 40, LIVE_COPY_PAUSE_US = 250000, LIVE_COPY_HEADER_BYTES = 32 };

@@ -1,4 +1,4 @@
-#include "cmd/recover/last_state.h"
+#include "recovery/last_state.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

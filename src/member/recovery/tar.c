@@ -1,5 +1,5 @@
 /* Each file is one header block followed by its bytes, padded to whole blocks. */
-#include "cmd/operate/tar.h"
+#include "recovery/tar.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 /* Every way back begins with a copy of a ledger that is checked row by row (ledger/backup.h). That can take minutes, so it shows
  * its progress and stops at Ctrl-C. */
-#ifndef CMD_RECOVER_CHECKED_COPY_H
-#define CMD_RECOVER_CHECKED_COPY_H
+#ifndef RECOVERY_CHECKED_COPY_H
+#define RECOVERY_CHECKED_COPY_H
 
 #include "home/config.h"
 #include "ledger/backup.h"

@@ -1,10 +1,10 @@
 /* Makes a successor's files, for `credimus refound` and `credimus group continue` (docs/trust/protocol.md 9). */
-#ifndef CMD_RECOVER_REFOUND_H
-#define CMD_RECOVER_REFOUND_H
+#ifndef RECOVERY_REFOUND_H
+#define RECOVERY_REFOUND_H
 
-#include "cmd/recover/checked_copy.h"
-#include "cmd/recover/last_state.h"
-#include "cmd/recover/leftovers.h"
+#include "recovery/checked_copy.h"
+#include "recovery/last_state.h"
+#include "recovery/leftovers.h"
 
 /* Reads and verifies a source that is a snapshot, whose memory stays the caller's. It reports its own failure. */
 struct refound_snapshots {

@@ -1,5 +1,5 @@
-/* Tests of cmd/operate/tar.h, for sizes that no other test can afford. */
-#include "cmd/operate/tar.h"
+/* Tests of recovery/tar.h, for sizes that no other test can afford. */
+#include "recovery/tar.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,4 +1,4 @@
-#include "cmd/recover/founding_log.h"
+#include "recovery/founding_log.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -4,7 +4,7 @@
  *
  * Invariant: the old genesis leaves first and the new one comes last, so an interrupted run leaves no directory that starts
  * on a mixture of both chains. */
-#include "cmd/recover/continue.h"
+#include "recovery/continue.h"
 
 #include <dirent.h>
 #include <errno.h>

@@ -1,7 +1,7 @@
 /* A running member keeps its small databases, such as sightings.db, locked for itself, so SQLite's own backup can't read them.
  * But SQLite recovers from any state that a crash can leave. A **live copy** is such a state: the file, and then its log. */
-#ifndef CMD_RECOVER_LIVE_COPY_H
-#define CMD_RECOVER_LIVE_COPY_H
+#ifndef RECOVERY_LIVE_COPY_H
+#define RECOVERY_LIVE_COPY_H
 
 #include "base/status.h"
 

@@ -1,7 +1,7 @@
 /* A ledger repeats itself so much that gzip leaves a fifth of it. This puts zlib behind a stdio stream, so that an archive
- * (cmd/recover/archive.h) is written and read in one way whether or not it is compressed. */
-#ifndef CMD_RECOVER_GZIP_STREAM_H
-#define CMD_RECOVER_GZIP_STREAM_H
+ * (recovery/archive.h) is written and read in one way whether or not it is compressed. */
+#ifndef RECOVERY_GZIP_STREAM_H
+#define RECOVERY_GZIP_STREAM_H
 
 #include <stdbool.h>
 #include <stdio.h>

@@ -1,14 +1,14 @@
-#include "cmd/recover/checked_copy.h"
+#include "recovery/checked_copy.h"
 
 #include <fcntl.h>
 #include <stdio.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "cmd/recover/archive.h"
-#include "cmd/terminal/interrupt.h"
 #include "home/directory.h"
+#include "home/interrupt.h"
 #include "home/owner.h"
+#include "recovery/archive.h"
 
 static bool checked_copy_on_copied(void *context, uint64_t done_bytes, uint64_t total_bytes) {
     const struct checked_copy *copying = context;

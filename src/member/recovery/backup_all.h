@@ -1,9 +1,9 @@
-/* `credimus backup --all`: gathers a member's files into an archive (cmd/recover/archive.h). */
-#ifndef CMD_RECOVER_BACKUP_ALL_H
-#define CMD_RECOVER_BACKUP_ALL_H
+/* `credimus backup --all`: gathers a member's files into an archive (recovery/archive.h). */
+#ifndef RECOVERY_BACKUP_ALL_H
+#define RECOVERY_BACKUP_ALL_H
 
-#include "cmd/recover/archive.h"
-#include "cmd/recover/checked_copy.h"
+#include "recovery/archive.h"
+#include "recovery/checked_copy.h"
 
 struct backup_plan {
     const char *directory;

@@ -1,4 +1,4 @@
-#include "cmd/terminal/interrupt.h"
+#include "home/interrupt.h"
 
 #include <signal.h>
 #include <stddef.h>

@@ -1,6 +1,6 @@
 /* The files with which a member's API speaks TLS (docs/operate/access.md). */
-#ifndef NODE_API_TLS_H
-#define NODE_API_TLS_H
+#ifndef HTTP_API_TLS_H
+#define HTTP_API_TLS_H
 
 #include "home/config.h"
 #include "http/https.h"

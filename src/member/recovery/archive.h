@@ -8,17 +8,17 @@
  *     feeds/FILE              the files of /etc/credimus/feeds
  *     sha256                  the digest of all bytes before its header
  *
- * All of it may be compressed (cmd/recover/gzip_stream.h). The digest catches damage and proves nothing: whoever can change an archive also has the key in it.
+ * All of it may be compressed (recovery/gzip_stream.h). The digest catches damage and proves nothing: whoever can change an archive also has the key in it.
  *
  * Invariant: a name that the reader hands out is one of those folders and a single plain component. */
-#ifndef CMD_RECOVER_ARCHIVE_H
-#define CMD_RECOVER_ARCHIVE_H
+#ifndef RECOVERY_ARCHIVE_H
+#define RECOVERY_ARCHIVE_H
 
 #include <stdio.h>
 
-#include "cmd/operate/tar.h"
 #include "crypto/sha256.h"
 #include "home/directory.h"
+#include "recovery/tar.h"
 
 /* A member's directory has about 40 files, and each is held open while an archive is written. */
 enum { ARCHIVE_FILES_MAX = 512 };

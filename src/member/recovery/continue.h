@@ -1,9 +1,9 @@
 /* Turns a stopped member's directory into a member of a successor, for `credimus group continue` and for a restore. */
-#ifndef CMD_RECOVER_CONTINUE_H
-#define CMD_RECOVER_CONTINUE_H
+#ifndef RECOVERY_CONTINUE_H
+#define RECOVERY_CONTINUE_H
 
-#include "cmd/recover/refound.h"
 #include "home/group_file.h"
+#include "recovery/refound.h"
 
 /* `setup restore` leaves this empty file. Only its date matters, and only while the member is forgetful (home/directory.h). */
 #define CONTINUE_RESTORED_FILE "restored"

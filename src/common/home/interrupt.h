@@ -1,6 +1,6 @@
 /* Lets a command poll for Ctrl-C and stop cleanly. */
-#ifndef CMD_INTERRUPT_H
-#define CMD_INTERRUPT_H
+#ifndef HOME_INTERRUPT_H
+#define HOME_INTERRUPT_H
 
 #include <stdbool.h>
 

@@ -1,6 +1,6 @@
 /* Tar archives (POSIX.1-1988 ustar) of regular files: their headers, and a whole one in memory, whose files have mode 0600. */
-#ifndef CMD_TAR_H
-#define CMD_TAR_H
+#ifndef RECOVERY_TAR_H
+#define RECOVERY_TAR_H
 
 #include <stdint.h>
 

@@ -1,4 +1,4 @@
-#include "cmd/operate/ownership.h"
+#include "recovery/ownership.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,6 +1,6 @@
 /* Whether the owner of a member's directory, as whom the member runs, can use the files in it. */
-#ifndef CMD_OWNERSHIP_H
-#define CMD_OWNERSHIP_H
+#ifndef RECOVERY_OWNERSHIP_H
+#define RECOVERY_OWNERSHIP_H
 
 #include "home/config.h"
 

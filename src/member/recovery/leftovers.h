@@ -1,6 +1,6 @@
 /* Collects the acknowledged items that a ledger has beyond a given state, so that members can resubmit them. */
-#ifndef CMD_LEFTOVERS_H
-#define CMD_LEFTOVERS_H
+#ifndef RECOVERY_LEFTOVERS_H
+#define RECOVERY_LEFTOVERS_H
 
 #include <stdio.h>
 

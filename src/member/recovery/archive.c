@@ -1,4 +1,4 @@
-#include "cmd/recover/archive.h"
+#include "recovery/archive.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -9,12 +9,12 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "client/connection.h"
-#include "cmd/recover/gzip_stream.h"
-#include "cmd/terminal/interrupt.h"
 #include "codec/rfc3339.h"
 #include "home/backup_mark.h"
 #include "home/directory.h"
+#include "home/interrupt.h"
 #include "home/reserve.h"
+#include "recovery/gzip_stream.h"
 #include "text/scan.h"
 
 #define ARCHIVE_MANIFEST "credimus-backup.json"

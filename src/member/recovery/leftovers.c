@@ -1,4 +1,4 @@
-#include "cmd/recover/leftovers.h"
+#include "recovery/leftovers.h"
 
 #include <jansson.h>
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-#include "cmd/recover/gzip_stream.h"
+#include "recovery/gzip_stream.h"
 
 #include <errno.h>
 #include <limits.h>
