@@ -33,7 +33,7 @@ def main() -> None:
         validators_are_members(cluster, rest)
         cluster.wait_until(lambda: tell(fifth, question) or fifth.node.height() > leaving.node.height() + 100,
                            "the member that left gets no more blocks")
-        assert leaving.node.call("net_info")["n_peers"] == "0"
+        cluster.wait_until(lambda: leaving.node.call("net_info").get("n_peers") == "0", "its node has no peers")
         tell(fifth, question, "final")
         certificate = f"{cluster.directory}/last.cert"
         cluster.run("certificate", fifth.directory, question, "-o", certificate)
