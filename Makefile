@@ -96,12 +96,13 @@ upgrades: all ## build every release, and upgrade a running group of each one me
 	$(ENSURE) $(if $(COMETBFT),check,cometbft)
 	@scripts/upgrades $(BUILD)
 
-cluster-long: ## run the long network, clock, disk and crash tests (about ten minutes; needs root)
+cluster-long: ## run the long network, clock, disk, crash and twin tests (about twenty minutes; needs root)
 	$(ENSURE) check
 	$(WITH_TESTS)
 	@$(NINJA) $(BUILD) credimus tests/cluster/credimus-next
 	@CREDIMUS_LONG=yes scripts/run-tests $(BUILD) --suite net --setup=long
 	@CREDIMUS=$(BUILD)/credimus python3 -B tests/cluster/test_report_kill.py
+	@for n in 2 4 7; do CREDIMUS_LONG=yes CREDIMUS=$(BUILD)/credimus python3 -B tests/cluster/test_twins.py $$n || exit 1; done
 
 detectors: all ## run the recipes for reporting with real fail2ban, CrowdSec, Cowrie and Suricata, which it downloads (a minute; needs root)
 	$(ENSURE) check

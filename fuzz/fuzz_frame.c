@@ -17,7 +17,10 @@ static void walk_contents(struct slice encoded) {
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     struct slice input = slice_of(data, bytes);
     struct frame frame;
-    if (frame_read(input, &frame) != STATUS_OK) return 0;
+    struct presence presence;
+    bool is_read = frame_read(input, &frame) == STATUS_OK;
+    require((frame_read_presence(input, &presence) == STATUS_OK) == (is_read && frame.type == FRAME_PRESENCE));
+    if (!is_read) return 0;
     if (frame.type == FRAME_BATCH) walk_contents(frame.batch.contents);
     struct writer writer = writer_for(input.bytes);
     frame_put(&writer, &frame);

@@ -285,7 +285,7 @@ groups:
             No follower with this token has asked any member for changes for 15 minutes. If it is retired, revoke the
             token. Otherwise its firewall has an old list.
       - alert: CredimusBansStopped
-        expr: credimus_cause{cause=~"file_unusable|outdated|nobody_remembers|memory_lost|uncertifiable|key_copied|state_full|clock_in_doubt|clock_behind"} == 1
+        expr: credimus_cause{cause=~"file_unusable|outdated|nobody_remembers|memory_lost|uncertifiable|key_copied|ledger_conflicts|convicted|state_full|clock_in_doubt|clock_behind"} == 1
         for: 2m
         labels:
           severity: critical

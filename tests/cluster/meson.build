@@ -110,6 +110,11 @@ foreach part : ['alone', 'group', 'pair', 'files']
     depends: credimus)
 endforeach
 
+foreach arguments : [['2'], ['4'], ['7'], ['conflict'], ['back', '2'], ['back', '4'], ['back', '5']]
+  test('cluster twins ' + ' '.join(arguments), python, args: [files('test_twins.py')] + arguments, env: cluster_environment,
+    suite: 'cluster', depends: credimus)
+endforeach
+
 no_idle_timeout = shared_module('no_idle_timeout', 'no_idle_timeout.c',
   dependencies: [microhttpd, compiler.find_library('dl', required: false)], override_options: ['b_sanitize=none'])
 test('cluster consumers', python, args: [files('test_consumers.py'), no_idle_timeout], env: cluster_environment,

@@ -1,5 +1,5 @@
-"""A member's directory is copied and both copies run: a proof of misbehaviour that anybody can check, and never two histories. The same with a key
-that the genesis does not know."""
+"""A member's directory is copied and both copies run without their guard: a proof of misbehaviour that anybody can check, and never two histories.
+The same with a key that the genesis does not know."""
 import itertools
 import json
 import os
@@ -134,6 +134,7 @@ def story(is_rotated):
         print(f"proof against {said['name']} ({said['kind']} at {said['at']}), one history among the others")
 
 
+os.environ["CREDIMUS_TWIN_GUARD"] = "off"
 noticed()
 story(is_rotated=False)
 story(is_rotated=True)

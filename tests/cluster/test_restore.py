@@ -325,5 +325,6 @@ def files(work: Path) -> None:
     lists(alpha, FIRST)
 
 
-with tempfile.TemporaryDirectory() as folder, RUNNING:
-    {"alone": alone, "group": group, "pair": pair, "files": files}[sys.argv[1]](Path(folder))
+if __name__ == "__main__":
+    with tempfile.TemporaryDirectory() as folder, RUNNING:
+        {"alone": alone, "group": group, "pair": pair, "files": files}[sys.argv[1]](Path(folder))

@@ -50,8 +50,16 @@ static const struct {
      "If it is right, wait until NTP or other machines confirm it, or run: credimus status MEMBER_DIR --trust-clock",
      NULL},
     {"key_copied", "KEY IN USE ELSEWHERE",
-     "Look for a second process running from a copy of its directory, and stop one of them. "
-     "If you have none, the key has been stolen: replace it (credimus key next).",
+     "Stop for good the machine that you don't want, such as the old one after a restore. The other then works within seconds. "
+     "If you have only one, the key has been stolen: replace it (credimus key next).",
+     "serving the other"},
+    {"ledger_conflicts", "ITS LEDGER WOULD CONVICT IT",
+     "Keep this machine off, and use the other. To use this one instead, stop both, move ledger.db* aside here, and start only this one.",
+     NULL},
+    {"convicted", "CAUGHT CHEATING",
+     "Stop any other machine with its key. A new key alone does not help, so have it admitted anew; its hosts need no change. "
+     "Here, run `credimus key next MEMBER_DIR` and reload the member. "
+     "The others all run `credimus member propose DIR remove NAME`, and then `credimus member propose DIR add NAME KEY --place PLACE`.",
      NULL},
     {"memory_lost", "TOO MANY FORGOT AT ONCE",
      "There is no way to tell what they signed, so this group can't continue. "
@@ -84,7 +92,8 @@ static const struct {
      "Too few members are voting. Run credimus status on the others to see why.", NULL},
     {"behind", "CATCHING UP", "Just wait.", NULL},
     {"uncertifiable", "NO MORE CERTIFICATES",
-     "Vote to remove it, which takes its own vote too. Otherwise stop this member and run: credimus group continue DIR --without NAME",
+     "Vote to remove it, which takes its own vote too. Otherwise the others stop and run: credimus group continue DIR --without NAME. "
+     "To come back, it runs `credimus setup undo member --force`, and is invited anew (credimus setup invite NAME).",
      "caught"},
     {"newcomer_awaited", "WAITING FOR A NEWCOMER",
      "It joins with the file of `credimus group save`, and starts; it must reach every member. "

@@ -113,7 +113,9 @@ int demo_copy_ledger(struct demo *demo) {
 int demo_start(struct demo *demo, uint32_t place) {
     char directory[CONFIG_PATH_BYTES];
     demo_directory(demo, place, directory);
-    if (processes_start(&demo->processes, place, directory)) return COMMAND_DONE;
+    /* A liar does without the guard that would let its copy give way. */
+    bool is_told = setenv(TWIN_GUARD_VARIABLE, place == 0 || place == DEMO_COPY ? "off" : "on", 1) == 0;
+    if (is_told && processes_start(&demo->processes, place, directory)) return COMMAND_DONE;
     return demo_fail(demo, "cannot start a process: %s", strerror(errno));
 }
 

@@ -291,7 +291,7 @@ int demo_tell_fork(struct demo *demo) {
     double before = weight_of_guilty(demo, READER);
     int code = story_ask(demo, SECOND_TITLE, "pool", "yes", "no");
     if (code != COMMAND_DONE) return code;
-    demo_say("m0 starts a second process with the same key and a copy of its ledger. "
+    demo_say("m0 starts a second process with the same key and a copy of its ledger, and keeps it from giving way. "
              "Asked \"%s\", one says yes and the other no, before either can hear of the other. "
              "Both sign as m0, at the same position in m0's lane (its own chain of reports).",
              SECOND_TITLE);

@@ -791,6 +791,11 @@ enum status node_config_write(const struct node_config *config, struct config_de
     return status;
 }
 
+bool config_is_unguarded(void) {
+    const char *guard = getenv(TWIN_GUARD_VARIABLE);
+    return guard != NULL && strcmp(guard, "off") == 0;
+}
+
 enum config_compat config_compat(void) {
     const char *release = getenv(COMPAT_VARIABLE);
     if (release == NULL || release[0] == '\0') return CONFIG_COMPAT_NONE;

@@ -471,6 +471,29 @@ static enum status ready_frame_take(struct reader *reader, struct frame *ret_fra
     return readiness_take(reader, &ret_frame->ready);
 }
 
+/* 30 presence */
+
+static void presence_frame_put(struct writer *writer, const struct frame *frame) {
+    presence_put(writer, &frame->presence);
+}
+
+static enum status presence_frame_take(struct reader *reader, struct frame *ret_frame) {
+    return presence_take(reader, &ret_frame->presence);
+}
+
+enum status frame_read_presence(struct slice bytes, struct presence *ret_presence) {
+    struct reader reader = reader_of(bytes);
+    struct presence presence;
+    uint64_t type;
+    TRY(cbor_take_array_exactly(&reader, 2));
+    TRY(cbor_take_uint(&reader, &type));
+    if (type != FRAME_PRESENCE) return STATUS_BAD_VALUE;
+    TRY(presence_take(&reader, &presence));
+    TRY(reader_end(&reader));
+    *ret_presence = presence;
+    return STATUS_OK;
+}
+
 /* `fields` counts the type itself. */
 static const struct codec {
     const char *name;
@@ -507,6 +530,7 @@ static const struct codec {
     [FRAME_FETCH_PIECE] = {"fetch piece", 3, fetch_piece_put, fetch_piece_take},
     [FRAME_PIECE] = {"piece", 3, piece_frame_put, piece_frame_take},
     [FRAME_READY] = {"ready", 2, ready_frame_put, ready_frame_take},
+    [FRAME_PRESENCE] = {"presence", 2, presence_frame_put, presence_frame_take},
 };
 
 void frame_put(struct writer *writer, const struct frame *frame) {

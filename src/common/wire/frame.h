@@ -34,6 +34,7 @@
  *     27 fetch piece  [27, end, top]                       answered by 28
  *     28 piece        [28, end, piece of the log]          empty if the sender lacks it (wire/log_piece.h)
  *     29 ready        [29, readiness]                      from a newcomer to a small group (wire/readiness.h)
+ *     30 presence     [30, presence]                       between two machines with one key (wire/presence.h)
  *
  * Those from 20 on are sent only to members that support rules 2, and from 27 on, rules 5. Number 0 is taken by
  * wire/notice.h.
@@ -46,6 +47,7 @@
 #include "wire/certificate.h"
 #include "wire/checkpoint.h"
 #include "wire/log_piece.h"
+#include "wire/presence.h"
 #include "wire/readiness.h"
 #include "wire/vote.h"
 
@@ -79,6 +81,7 @@ enum frame_type {
     FRAME_FETCH_PIECE,
     FRAME_PIECE,
     FRAME_READY,
+    FRAME_PRESENCE,
     FRAME_TYPE_COUNT,
 };
 
@@ -166,6 +169,7 @@ struct frame {
         struct renewal renewal;
         uint64_t wait;
         struct readiness ready;
+        struct presence presence;
         struct member_set missed;
         struct {
             uint64_t height;
@@ -193,6 +197,8 @@ void frame_put(struct writer *writer, const struct frame *frame);
 /* Strict; slices borrow from `bytes`. Nested encodings (header, block, certificates, proofs) are left as byte strings
  * for their own readers. `ret_frame` is undefined on failure: it is too large to copy for every frame. */
 enum status frame_read(struct slice bytes, struct frame *ret_frame) MUST_USE;
+/* The same for a presence alone. Any other frame is refused at its first bytes. */
+enum status frame_read_presence(struct slice bytes, struct presence *ret_presence) MUST_USE;
 
 enum status frame_contents_open(struct slice contents, struct frame_contents *ret_contents) MUST_USE;
 /* STATUS_NOT_FOUND at the end, STATUS_TRAILING_BYTES when bytes are left there; indexes ascend strictly, contents are

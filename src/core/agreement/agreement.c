@@ -252,10 +252,10 @@ void agreement_start(struct agreement *a, uint64_t now_us, bool muted) {
     agreement_advance(a, now_us);
 }
 
-void agreement_mute(struct agreement *a) { a->muted = true; }
+void agreement_mute(struct agreement *a) { a->muted = a->withholds = true; }
 
 void agreement_unmute(struct agreement *a, uint64_t now_us, uint64_t view) {
-    a->muted = false;
+    a->muted = a->withholds = false;
     a->forgot_below = num_max_u64(a->forgot_below, view);
     if (!agreement_is_small(a)) a->unmuted_view = num_max_u64(a->unmuted_view, view);
     a->armed = false;

@@ -100,7 +100,7 @@ enum status agreement_restore_certificate(struct agreement *agreement, struct sl
 enum status agreement_restore_vote(struct agreement *agreement, const struct vote *vote) MUST_USE;
 /* `muted`: nothing is signed until agreement_unmute. */
 void agreement_start(struct agreement *agreement, uint64_t now_us, bool muted);
-/* Nothing is signed from now on until agreement_unmute. */
+/* Until agreement_unmute nothing is signed, and no earlier vote is repeated: a twin may have voted otherwise. */
 void agreement_mute(struct agreement *agreement);
 /* Resumes signing from `view`, which must be above every forgotten vote (docs/trust/protocol.md 2, amnesia). A small group
  * can't reach that view without this member, which therefore signs in the lower ones too. */

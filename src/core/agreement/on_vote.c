@@ -150,6 +150,7 @@ static void send_vote_of(struct agreement *a, uint32_t member, uint32_t to, cons
 }
 
 void agreement_send_own_vote(struct agreement *a, uint32_t to, const struct view *view, enum vote_kind kind) {
+    if (a->muted && a->withholds) return;
     send_vote_of(a, a->config.self, to, view, kind);
 }
 

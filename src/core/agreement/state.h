@@ -81,6 +81,7 @@ struct agreement {
     struct view *views;              /* VIEWS_UNFINALIZED_MAX, by number modulo that */
 
     bool muted;
+    bool withholds;         /* by agreement_mute */
     uint64_t unmuted_view;  /* nothing is signed in lower views: votes in them may have been forgotten */
     uint64_t forgot_below;  /* our votes in lower views may come back from others */
     uint64_t reserved_view; /* notarize votes up to it may leave before they are durable */

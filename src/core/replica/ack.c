@@ -22,6 +22,8 @@ static void send_acks(struct replica *r, uint32_t to, const struct member_set *l
     r->out->ack.count = 0;
     for (uint32_t m = member_set_next(lanes, 0); m < r->members; m = member_set_next(lanes, m + 1)) {
         struct cut_tip tip = lanes_tip(&r->lanes, m);
+        /* Until the others have replied, a twin may have signed in place of our newest batches. */
+        if (m == r->self && r->recovering) continue;
         if (tip.seq > 0) r->out->ack.tips[r->out->ack.count++] = (struct tip){m, tip.seq, tip.hash};
     }
     if (r->out->ack.count > 0) replica_send_frame(r, to, r->out);

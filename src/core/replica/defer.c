@@ -27,6 +27,7 @@ void replica_defer_frame(struct replica *r, enum frame_type type) {
     case FRAME_CERTIFICATE:
     case FRAME_ATTESTATION:
     case FRAME_HEARTBEAT:
+    case FRAME_PRESENCE:
     case FRAME_FETCH_BATCH:
     case FRAME_FETCH_BLOCK: break;
     /* An ack vouches only for earlier writes. */

@@ -82,10 +82,14 @@ enum status replica_take_proof(struct replica *r, struct slice bytes, bool forwa
 }
 
 static void make_proof(struct replica *r, enum proof_kind kind, struct slice a, struct slice b) {
+    struct proof proof;
     uint8_t bytes[PROOF_BYTES_MAX];
     struct writer writer = writer_of(bytes, sizeof bytes);
     proof_put(&writer, kind, a, b);
     CHECK(writer_status(&writer) == STATUS_OK);
+    if (proof_read(writer_slice(&writer), &r->chain, &proof) == STATUS_OK &&
+        replica_check_proof_epoch(r, writer_slice(&writer)) == STATUS_OK && replica_withholds_proof(r, proof.member))
+        return;
     enum status taken = replica_take_proof(r, writer_slice(&writer), true);
     /* One half may come from the ledger, whose signatures are checked only by the scrub. */
     CHECK(taken != STATUS_NOT_PROOF);

@@ -5,7 +5,9 @@
 #include "replica/state.h"
 
 void replica_send(struct replica *r, uint32_t to, struct slice frame) {
-    replica_defer_frame(r, frame_type_of(frame));
+    enum frame_type type = frame_type_of(frame);
+    if (replica_is_silent(r) && type != FRAME_PRESENCE) return;
+    replica_defer_frame(r, type);
     r->ports.send(r->ports.context, to, frame);
 }
 
@@ -181,6 +183,7 @@ static frame_handler *const handlers[FRAME_TYPE_COUNT] = {
     [FRAME_FETCH_PIECE] = replica_on_fetch_piece,
     [FRAME_PIECE] = replica_on_piece,
     [FRAME_READY] = replica_on_ready,
+    [FRAME_PRESENCE] = replica_on_presence,
 };
 
 /* Refuses frames that could finalize blocks while the execution backlog is full, or a snapshot is expected. The
@@ -281,6 +284,13 @@ static bool frame_is_from_guest(struct replica *r, uint32_t from, struct slice b
 
 void replica_on_frame(struct replica *r, struct replica_time now, uint32_t from, struct slice bytes) {
     if (from == r->self || r->diverged) return;
+    /* It convinces whoever brings it, and is no sign that the sender serves this process. */
+    if (from < MEMBERS_MAX && frame_read_presence(bytes, &r->frame->presence) == STATUS_OK) {
+        r->now = now;
+        (void)replica_on_presence(r, from, r->frame);
+        return;
+    }
+    if (replica_is_silent(r)) return;
     if (!keyring_has(&r->keyring, from) && !frame_is_from_guest(r, from, bytes)) return;
     r->now = now;
     r->counters.frames_in++;
@@ -289,6 +299,7 @@ void replica_on_frame(struct replica *r, struct replica_time now, uint32_t from,
         return;
     }
     replica_watch_heard(r, from);
+    member_set_add(&r->twin.served_by, from);
     enum status status = frame_read(bytes, r->frame);
     const char *name = status == STATUS_OK ? frame_name(r->frame->type) : NULL;
     uint64_t word = status == STATUS_OK ? replica_own_word(r, from) : 0;

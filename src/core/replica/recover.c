@@ -101,6 +101,7 @@ static void finish_when_ready(struct replica *r) {
     uint64_t votes_from = signed_view(r) + !PLANTED_BUG(VOTES_TOO_EARLY_AFTER_AMNESIA);
     agreement_unmute(r->agreement, r->now.mono_us, r->forgot ? votes_from : 0);
     r->forgot = false;
+    if (lanes_outstanding(&r->lanes, r->self) > 0) replica_ack_again(r); /* those have waited */
     replica_resubmit(r);
 }
 

@@ -114,7 +114,7 @@ static void renew_request(struct replica *r) {
     uint64_t begun = r->executed_cut.lives[r->self].begun;
     if (r->renewing.nonce == 0 || !own->has_renewal || own->renewal.begun != begun) {
         struct renewal renewal = {.member = r->self, .begun = begun, .nonce = replica_nonce(r)};
-        r->renewing.nonce = renewal.nonce;
+        r->renewal_nonce = r->renewing.nonce = renewal.nonce;
         renewal_sign(&renewal, &r->chain, r->signer);
         keep_renewal(r, &renewal);
     }
@@ -143,6 +143,9 @@ static void begin_own_life(struct replica *r, const struct renewal *renewal) {
         r->is_sure |= r->lane_closed;
         r->lane_closed = false;
     }
+    /* A twin has asked for this life, and may have signed in it. */
+    if (r->renewal_nonce != renewal->nonce && r->heads > 1 && !r->restoring && replica_is_guarded(r))
+        r->lane_closed = true;
     r->renewing = (struct renewing){0};
     replica_event(r, &(struct replica_event){.kind = EVENT_LANE, .member = r->self});
     replica_resubmit(r);

@@ -114,6 +114,7 @@ struct replica *replica_init(void *memory, size_t bytes, const struct replica_co
     if (config->learned != NULL) replica_learn(r, config->learned);
     r->wants_history = config->wants_history;
     r->leaves_lane_alone = config->leaves_lane_alone;
+    r->twin.is_unguarded = config->is_unguarded;
     r->ports = *ports;
     r->threshold = r->genesis.threshold;
     replica_places_take(r, &arena, n, config->wants_key_tables);
@@ -153,6 +154,7 @@ void replica_start(struct replica *r, struct replica_time now, enum replica_memo
     r->recover_nonce = replica_nonce(r);
     r->recover_since_us = now.mono_us;
     replica_watch_start(r);
+    replica_twin_start(r);
     replica_handover_start(r);
     /* The genesis is leaf 0 of every log, and it has to be in the ledger before the first height. */
     if (machine_height(r->machine) == 0) {
@@ -163,6 +165,7 @@ void replica_start(struct replica *r, struct replica_time now, enum replica_memo
         r->ports.storage.persist_leaf(r->ports.storage.context, 0, writer_slice(&writer), &leaf);
     }
     agreement_start(r->agreement, now.mono_us, r->recovering);
+    if (r->forgot) agreement_mute(r->agreement);
     r->available_seq = r->lanes.lanes[r->self].base.seq; /* what is executed is available */
     r->lanes_moved = true;
     r->retry = true;
@@ -202,6 +205,7 @@ void replica_on_tick(struct replica *r, struct replica_time now) {
     if (r->diverged) return;
     r->saved_height = r->saving_height; /* no tick comes between a flush and its commit */
     if (now.mono_us >= r->heartbeat_at_us) {
+        replica_twin_tick(r);
         send_heartbeat(r);
         replica_save_certified(r);
         replica_missed_tick(r);
@@ -276,6 +280,7 @@ void replica_on_link(struct replica *r, struct replica_time now, uint32_t member
     if (member >= MEMBERS_MAX || member == r->self) return;
     r->now = now;
     r->known[member].link_up = up;
+    member_set_remove(&r->twin.served_by, member);
     if (r->diverged || member >= r->members) return;
     if (up) {
         r->peers[member].heartbeat_replied_us = 0;

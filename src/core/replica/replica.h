@@ -26,6 +26,7 @@ struct replica_config {
     bool wants_key_tables;  /* worthwhile when running for more than a few blocks */
     bool wants_history;     /* a newcomer fetches the full history, if peers still have it */
     bool leaves_lane_alone; /* for a simulated liar, whose batches and renewals are signed elsewhere */
+    bool is_unguarded;      /* for a liar: it signs on beside a twin */
     uint64_t delta_us;      /* expected bound on message delay; 0: 100 ms */
     uint64_t heartbeat_us;  /* 0: 250 ms */
 };
@@ -229,6 +230,16 @@ struct replica_status {
     struct checkpoint checkpoint;
     struct replica_counters counters;
 };
+/* What another machine with this member's key does. From TWIN_GOES_ON on, this one is silent. */
+enum replica_twin {
+    TWIN_NONE,
+    TWIN_ALLEGED, /* by more partners than the group can do without */
+    TWIN_GIVES_WAY,
+    TWIN_GOES_ON,
+    TWIN_CONTRADICTS, /* what it has signed and this ledger would make a proof */
+};
+/* `ret_partners`: those who say that they serve the other. */
+enum replica_twin replica_twin(const struct replica *replica, struct member_set *ret_partners);
 /* Sets the secret of this member's proposed next key (copied; NULL: none). The current key signs until an epoch's
  * roster lists the new one. */
 void replica_set_next_secret(struct replica *replica, const uint8_t *secret);

@@ -179,6 +179,22 @@ struct renewing {
     uint64_t say_us;   /* when to repeat the request */
 };
 
+/* What is known of another machine with this member's key (twin.c). Times are monotonic; 0: never. */
+struct twin_watch {
+    bool is_unguarded;
+    bool is_contradicted;
+    uint64_t met_us;             /* when it last proved to be there */
+    uint64_t gave_way_us;        /* and to outrank this one */
+    uint64_t knocked_us;         /* by any partner */
+    struct member_set served_by; /* whose present link has brought more than presences */
+    struct twin_partner {
+        uint64_t knocked_us;
+        uint64_t counted_us;
+        uint32_t knocks;    /* in a row */
+        uint32_t presences; /* since counted_us */
+    } partners[MEMBERS_MAX];
+};
+
 /* Delayed acknowledgements to members other than the lane's owner (ack.c). */
 struct acks {
     uint64_t due_us;            /* next check; 0: none */
@@ -365,6 +381,8 @@ struct replica {
     uint64_t recover_view;     /* highest view in any reply */
     uint64_t recover_done_us;  /* when enough had replied; 0: not yet */
     struct renewing renewing;
+    uint64_t renewal_nonce; /* of this process's last request, even if it has lapsed */
+    struct twin_watch twin;
     struct leftover_search leftovers;
     struct arriving arriving;
     struct backfill backfill;
@@ -492,6 +510,20 @@ void replica_drop_leftovers(struct replica *r, uint32_t member);
 bool replica_admits(const struct replica *r, uint32_t place);
 void replica_admit_tick(struct replica *r);
 enum status replica_on_ready(struct replica *r, uint32_t from, const struct frame *frame);
+
+/* twin.c */
+/* A silent member sends and takes nothing but presences. */
+static inline bool replica_is_silent(const struct replica *r) {
+    return r->twin.gave_way_us != 0 || r->twin.is_contradicted;
+}
+/* Without a key in the roster, what is signed at its place is a predecessor's. */
+static inline bool replica_is_guarded(const struct replica *r) { return r->signer != NULL && !r->twin.is_unguarded; }
+void replica_twin_start(struct replica *r);
+void replica_twin_tick(struct replica *r);
+enum status replica_on_presence(struct replica *r, uint32_t from, const struct frame *frame);
+/* This member could prove `guilty` a liar. If that is itself, and it is still asking, the half in its ledger may never have
+ * left. It then falls silent for good instead. */
+bool replica_withholds_proof(struct replica *r, uint32_t guilty);
 
 /* wait.c */
 enum status replica_on_wait(struct replica *r, uint32_t from, const struct frame *frame);

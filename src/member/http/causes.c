@@ -98,7 +98,31 @@ static bool is_without_engine(const struct situation *s, struct cause *ret_cause
            causes_describe(ret_cause, "its consensus node is not connected, so it neither votes nor executes blocks");
 }
 
+static bool causes_ledger_conflicts(const struct situation *s, struct cause *ret_cause) {
+    return s->twin == TWIN_CONTRADICTS &&
+           causes_describe(
+               ret_cause,
+               "another machine with its key has signed what conflicts with its ledger, so it sends nothing");
+}
+
+static bool causes_twin_is_served(const struct situation *s, struct cause *ret_cause) {
+    ret_cause->members = s->twin_partners;
+    if (s->twin == TWIN_ALLEGED)
+        return causes_describe(ret_cause, "partners say that another machine uses its key, and serve only that one");
+    return s->twin == TWIN_GOES_ON &&
+           causes_describe(ret_cause, "another machine runs with its key, so this one gives way and signs nothing");
+}
+
+static bool causes_is_convicted(const struct situation *s, struct cause *ret_cause) {
+    return s->is_convicted &&
+           causes_describe(ret_cause,
+                           "the group holds a proof against place %" PRIu32 ", so its reports count for nothing",
+                           s->status.self);
+}
+
 static bool is_copied(const struct situation *s, struct cause *ret_cause) {
+    if (s->twin == TWIN_GIVES_WAY)
+        return causes_describe(ret_cause, "another machine runs with its key, and gives way to this one");
     return s->status.is_copied &&
            causes_describe(ret_cause, "someone else is using its key: the others hold signatures that it never made");
 }
@@ -208,7 +232,7 @@ static bool is_voting_later(const struct situation *s, struct cause *ret_cause) 
 }
 
 static bool is_lane_forked(const struct situation *s, struct cause *ret_cause) {
-    return s->lane.forked &&
+    return s->lane.forked && !s->is_convicted &&
            causes_describe(ret_cause,
                            "its evidence is rejected: it signed two different batches for the same position");
 }
@@ -433,12 +457,15 @@ static const struct {
     {"disk_full", is_disk_full, true},
     {"disk_low", is_disk_low, false},
     {"file_lost", causes_has_lost_file, false},
+    {"ledger_conflicts", causes_ledger_conflicts, true},
+    {"key_copied", causes_twin_is_served, true},
     {"nobody_remembers", causes_is_stranded, true},
     {"mending", causes_is_mending, false},
     {"no_engine", is_without_engine, false},
     {"engine_stuck", causes_engine_is_stuck, false},
     {"clock_in_doubt", causes_doubt_clock, false},
     {"key_copied", is_copied, false},
+    {"convicted", causes_is_convicted, false},
     {"memory_lost", is_memory_lost, false},
     {"recovering", is_recovering, false},
     {"no_quorum", is_without_quorum, false},

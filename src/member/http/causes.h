@@ -11,7 +11,9 @@
  *     no_engine     the process that orders its blocks is not connected
  *     engine_stuck  it is, but does not bring the blocks that the others have
  *     clock_in_doubt  its clock has jumped, and it signs nothing until that is cleared up
- *     key_copied    somebody else signs with its key
+ *     key_copied    another machine has its key; `members`: who serves that one instead
+ *     ledger_conflicts  that one has signed what conflicts with this ledger: the member sends nothing
+ *     convicted     the group holds a proof against it. Only in the status
  *     memory_lost   more members forgot what they signed than may at one time; `members`: who, this one left out
  *     recovering    it forgot what it signed and asks the others; `members`: whose answers are not there
  *     no_quorum     it hears too few; `members`: whom it does not hear
@@ -74,6 +76,9 @@ struct situation {
     bool knows_clocks;      /* of the others */
     int64_t clock_ahead_us; /* of theirs, then */
     struct member_set convicted;
+    bool is_convicted; /* this member, in a group that is not small; only for the status */
+    enum replica_twin twin;
+    struct member_set twin_partners;
     struct machine_admission admission; /* its height is 0 if there is none */
     struct replica_peer newcomer;       /* at the admitted place */
     struct machine_room room;           /* zeros, except for the status */

@@ -104,6 +104,7 @@ void http_look(struct http *http, struct situation *ret_situation) {
     replica_status(replica, &s.status);
     replica_lane(replica, http->self, &s.lane);
     replica_reach(replica, &reach);
+    s.twin = replica_twin(replica, &s.twin_partners);
     const struct http_backend *backend = http_backend(http);
     s.lacks_engine = backend->lacks_engine != NULL && backend->lacks_engine(backend->context);
     s.engine_quiet_us = backend->engine_quiet_us != NULL ? backend->engine_quiet_us(backend->context) : 0;
@@ -138,6 +139,8 @@ static void situation_look_at_upkeep(struct http *http, struct situation *s) {
 void http_look_at_all(struct http *http, struct situation *ret_situation) {
     http_look(http, ret_situation);
     http_look_at_small_group(http, ret_situation);
+    ret_situation->is_convicted = ret_situation->status.is_member && !roster_is_small(ret_situation->roster) &&
+                                  machine_member(http_machine(http), http->self).proof != 0;
     http_look_at_tls(http, ret_situation);
     ret_situation->allowed = http_allowed(http);
     http_look_at_hosts(http, ret_situation);

@@ -12,7 +12,8 @@ enum { GOSSIP_NEWS_MS = 100, GOSSIP_ROUND_MS = 10 * 1000 };
 enum { GOSSIP_RULES = 6 };
 
 static bool gossip_reaches(const struct node *node, uint32_t member) {
-    return transport_link_up(node->transport, member) && transport_rules(node->transport, member) >= GOSSIP_RULES;
+    return !node_is_silent(node) && transport_link_up(node->transport, member) &&
+           transport_rules(node->transport, member) >= GOSSIP_RULES;
 }
 
 /* Empty if there is nothing to say. Valid until the next call. */

@@ -198,10 +198,11 @@ bool node_mark_amnesia(struct node *node) {
     replica_status(node->replica, &status);
     if (!status.lane_closed) return true;
     if (key_mark_exists(node, LANE_CLOSED_FILE) && (node->forgetful || !status.forgetful)) return true;
-    node_log(LOG_WARNING,
-             status.is_copied
-                 ? "another process is signing with this member's key: stop one of them, or replace the key"
-                 : "another member holds something signed by this one that is newer than its ledger");
+    if (!node_is_silent(node))
+        node_log(LOG_WARNING,
+                 status.is_copied
+                     ? "another process is signing with this member's key: stop one of them, or replace the key"
+                     : "another member holds something signed by this one that is newer than its ledger");
     node->forgetful = status.forgetful;
     if (leave_amnesia_marks(node) == STATUS_OK) return true;
     node->forgetful = false;

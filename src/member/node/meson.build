@@ -1,5 +1,5 @@
 # The turn stands alone: it needs a replica and whoever owns it.
-node_turn_lib = static_library('node_turn', 'turn.c', include_directories: wing_includes,
+node_turn_lib = static_library('node_turn', 'turn.c', 'twin.c', include_directories: wing_includes,
   dependencies: [base_dep, replica_dep])
 node_turn_dep = declare_dependency(link_with: node_turn_lib, include_directories: wing_includes,
   dependencies: [base_dep, replica_dep])

@@ -119,6 +119,7 @@ static void node_on_turn(uv_prepare_t *handle) {
     if (node->closing) return;
     bridge_resume(node->bridge);
     node_carry_on(node);
+    node_follow_twin(node);
     if (node->mending->height > 0) turn_touched(&node->turn); /* nothing is deferred, so it can restart at any turn */
     if (http_is_watched(node->http) && node_has_new_certificate(node)) turn_touched(&node->turn);
     turn_end(&node->turn, node_now(node));
@@ -180,6 +181,7 @@ static const char *refusal_text(enum status why) {
     case STATUS_UNKNOWN_MEMBER: return "its key does not belong to a member";
     case STATUS_CONFLICT: return "it presented a different key than expected";
     case STATUS_NOT_ALLOWED: return "it does not recognise this member's key";
+    case STATUS_DUPLICATE: return "another machine with the same key is connected already";
     case STATUS_BAD_FORMAT: return "it does not speak the members' protocol (TLS 1.3)";
     case STATUS_TRUNCATED: return "it disconnected before authenticating";
     case STATUS_UNAVAILABLE: return "it did not authenticate in time";
@@ -363,6 +365,7 @@ static enum status node_open_transport(struct node *node) {
         .loop = node->loop,
         .listen_host = host,
         .listen_port = port,
+        .hides_run = config_is_unguarded(),
         .callbacks = {node, node_on_transport_frame, node_on_transport_link, node_on_transport_refused}};
     char words[TRANSPORT_WORDS_BYTES];
     node_transport_config(node, &config);

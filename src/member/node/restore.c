@@ -173,6 +173,7 @@ static enum status restore_make_replica(struct node *node) {
                                     .secret = node->config->secret,
                                     .learned = &node->config->learned,
                                     .wants_key_tables = true,
+                                    .is_unguarded = config_is_unguarded(),
                                     .wants_history = node->wants_history};
     if (node->config->has_next_secret) config.next_secret = node->config->next_secret;
     if (node->config->has_old_secret) config.old_secret = node->config->old_secret;

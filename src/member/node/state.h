@@ -126,6 +126,7 @@ struct node {
     uint64_t remembers_since_us; /* its first start, or its last amnesia */
     bool forgetful;              /* amnesia: the mark is on the disk */
     bool lane_moved;             /* our lane was closed or renewed; the markers need updating */
+    enum replica_twin twin;      /* as last logged */
     struct old_key old_key;
     struct carried carried;
     uint8_t *successors; /* as they are served */
@@ -262,6 +263,11 @@ void node_service_ready(struct node *node);
 void node_service_close(struct node *node);
 /* As SIGHUP does, in a later turn. */
 void node_reload_soon(void *context);
+
+/* twin.c: before a turn ends. */
+void node_follow_twin(struct node *node);
+/* Whether it has given way to another machine with its key. */
+bool node_is_silent(const struct node *node);
 
 /* idle.c: after each commit. */
 void node_await_idle(struct node *node);

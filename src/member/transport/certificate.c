@@ -60,6 +60,12 @@ uint32_t certificate_rules(const X509 *certificate) {
     return rules_of((const char *)text.data, text.bytes);
 }
 
+uint64_t certificate_run_of(const X509 *certificate) {
+    uint64_t run;
+    return ASN1_INTEGER_get_uint64(&run, X509_get0_serialNumber(certificate)) == 1 && run >= CERTIFICATE_RUN_MIN ? run
+                                                                                                                 : 0;
+}
+
 bool certificate_early_votes(const X509 *certificate) {
     return slice_equal(x509_subject(certificate, NID_organizationalUnitName), slice_of_text(early_votes));
 }
@@ -115,18 +121,19 @@ bool certificate_comment(const X509 *certificate, uint64_t *ret_wall_us, char re
     return is_read;
 }
 
-static bool certificate_fill(X509 *certificate, EVP_PKEY *key, uint64_t wall_us, const char *words) {
+static bool certificate_fill(X509 *certificate, EVP_PKEY *key, uint64_t run, uint64_t wall_us, const char *words) {
     return X509_set_version(certificate, X509_VERSION_3) == 1 &&
-           ASN1_INTEGER_set(X509_get_serialNumber(certificate), 1) == 1 && certificate_set_name(certificate) &&
+           ASN1_INTEGER_set_uint64(X509_get_serialNumber(certificate), run != 0 ? run : 1) == 1 &&
+           certificate_set_name(certificate) &&
            ASN1_TIME_set_string_X509(X509_getm_notBefore(certificate), valid_from) == 1 &&
            ASN1_TIME_set_string_X509(X509_getm_notAfter(certificate), valid_until) == 1 &&
            X509_set_pubkey(certificate, key) == 1 && certificate_set_comment(certificate, wall_us, words) &&
            X509_sign(certificate, key, NULL) > 0;
 }
 
-X509 *certificate_make(EVP_PKEY *key, uint64_t wall_us, const char *words) {
+X509 *certificate_make(EVP_PKEY *key, uint64_t run, uint64_t wall_us, const char *words) {
     X509 *certificate = X509_new();
-    if (certificate != NULL && certificate_fill(certificate, key, wall_us, words)) return certificate;
+    if (certificate != NULL && certificate_fill(certificate, key, run, wall_us, words)) return certificate;
     X509_free(certificate);
     return NULL;
 }

@@ -6,6 +6,9 @@
  *
  * The description is the owner's release. It is no part of the comment, whose end earlier releases take for an address.
  *
+ * The serial number is the owner's **run**: a random number that tells its process from another with the same key. Earlier
+ * releases have 1 there.
+ *
  * The comment holds the owner's clock and self-description: "1767323045000006 words". It only helps operators diagnose
  * connection problems. */
 #ifndef TRANSPORT_CERTIFICATE_H
@@ -25,7 +28,11 @@ EVP_PKEY *certificate_key(const uint8_t secret[SECRET_BYTES]);
 enum { CERTIFICATE_WORDS_BYTES = 512, CERTIFICATE_VERSION_BYTES = 32 };
 
 /* `words` are printable ASCII, shorter than CERTIFICATE_WORDS_BYTES. NULL when OpenSSL refuses. Freed by X509_free. */
-X509 *certificate_make(EVP_PKEY *key, uint64_t wall_us, const char *words);
+X509 *certificate_make(EVP_PKEY *key, uint64_t run, uint64_t wall_us, const char *words);
+
+/* Any run is at least this, and any other serial number counts as the run 0. */
+#define CERTIFICATE_RUN_MIN (UINT64_C(1) << 63)
+uint64_t certificate_run_of(const X509 *certificate);
 
 /* The newest rules that the owner knows: RULES_FIRST when the certificate does not say. Any certificate will do. */
 uint32_t certificate_rules(const X509 *certificate);

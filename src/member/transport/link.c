@@ -9,6 +9,7 @@
 #include "transport/listener.h"
 #include "transport/peers.h"
 #include "transport/state.h"
+#include "transport/waiting.h"
 
 /* The protocol's heartbeats notice a silent peer first; these only make the kernel drop a dead connection. */
 #define KEEPALIVE_SECONDS 15
@@ -174,6 +175,7 @@ static void link_on_stall(struct link *link, int result) {
 
 static void link_come_up(struct link *link) {
     link->state = LINK_UP;
+    link->run = tls_peer_run(link->session);
     (void)uv_timer_stop(&link->deadline);
     if (!link->dialled) listener_forget(link);
     peers_on_link_up(link);
@@ -231,10 +233,12 @@ static void link_deliver(struct link *link) {
         struct slice frame;
         status = frames_next(&link->frames, &frame);
         if (status != STATUS_OK) break;
+        if (!waiting_admits(link, frame)) continue;
         link->peer->stats.frames_in += 1;
         link->peer->stats.bytes_in += frame.bytes;
         transport_tell_frame(link->transport, link->peer->number, frame);
     }
+    if (link->frames.end > link->frames.start) waiting_note_life(link);
     if (status != STATUS_OK && status != STATUS_MISSING) link_end(link, status);
 }
 

@@ -37,11 +37,15 @@ struct link {
     enum status verdict; /* on the peer's key, when it was refused */
     enum tls_identity identity;
     uint64_t opened_at_ms;
-    size_t parts;          /* open libuv handles and requests; the last frees the link */
-    size_t unproved_bytes; /* received during the handshake */
-    size_t greeting_bytes; /* of the greeting, received */
+    uint64_t run;            /* of the other end, once up (transport/certificate.h) */
+    uint64_t heard_us;       /* waiting_note_life; 0: never */
+    uint64_t waits_since_us; /* 0: it never had to */
+    uint64_t knocks;         /* sent while it waits */
+    size_t parts;            /* open libuv handles and requests; the last frees the link */
+    size_t unproved_bytes;   /* received during the handshake */
+    size_t greeting_bytes;   /* of the greeting, received */
     uv_tcp_t tcp;
-    uv_timer_t deadline; /* of the handshake */
+    uv_timer_t deadline; /* of the handshake; then for knocks */
     uv_connect_t connect;
     uv_getaddrinfo_t resolve;
     uv_write_t write;

@@ -6,6 +6,7 @@
 #include "transport/dialer.h"
 #include "transport/listener.h"
 #include "transport/state.h"
+#include "transport/waiting.h"
 
 static enum status peers_check_one(uint32_t self, const uint8_t self_key[KEY_BYTES],
                                    const struct transport_member *members, size_t index) {
@@ -48,6 +49,7 @@ struct transport_peer *peers_find(struct transport *transport, uint32_t number) 
 /* Ends all connections for this peer. */
 static void peers_disconnect(struct transport_peer *peer) {
     peer->stale = false;
+    if (peer->waiting != NULL) link_end(peer->waiting, STATUS_OK);
     if (peer->link != NULL) link_end(peer->link, STATUS_OK);
     if (peer->attempt != NULL) link_end(peer->attempt, STATUS_OK);
     listener_end_claims(peer);
@@ -140,6 +142,8 @@ static void peers_read_info(struct transport_peer *peer, const struct link *link
     struct transport_peer_info *info = &peer->info;
     info->trouble = TROUBLE_NONE;
     info->has_words = tls_peer_words(link->session, &info->ahead_us, info->words);
+    if (info->has_words && link->waits_since_us != 0) /* the clock was read before that */
+        info->ahead_us += (int64_t)(uv_hrtime() / 1000 - link->waits_since_us);
     tls_peer_version(link->session, info->version);
 }
 
@@ -151,10 +155,17 @@ static bool peers_prevails(const struct link *link) {
 
 void peers_on_link_up(struct link *link) {
     struct transport_peer *peer = link->peer;
-    if (peer->link != NULL && peers_prevails(peer->link) && link->opened_at_ms <= peer->up_at_ms) {
+    if (waiting_begin(link)) return;
+    peer->lacks_run = link->run == 0;
+    bool has_crossed = peer->link != NULL && peers_prevails(peer->link) && link->opened_at_ms <= peer->up_at_ms;
+    if (has_crossed || (link->transport->stands_back && peer->lacks_run))
         link_end(link, STATUS_OK);
-        return;
-    }
+    else
+        peers_take_link(link);
+}
+
+void peers_take_link(struct link *link) {
+    struct transport_peer *peer = link->peer;
     if (peer->attempt != NULL && peer->attempt != link && !peers_prevails(peer->attempt))
         link_end(peer->attempt, STATUS_OK);
     if (peer->link != NULL) link_end(peer->link, STATUS_OK);
@@ -181,6 +192,7 @@ void peers_on_link_end(struct link *link, enum link_state before) {
         peer->attempt = NULL;
         peer->info.is_announced = link->is_announced;
     }
+    if (peer->waiting == link) peer->waiting = NULL;
     bool was_up = peer->link == link;
     if (was_up) {
         peer->link = NULL;

@@ -28,8 +28,10 @@ struct transport_peer *peers_find(struct transport *transport, uint32_t number);
  * UNKNOWN_MEMBER, NOT_ALLOWED as transport_callbacks.on_refused. */
 enum status peers_judge_key(struct link *link, const uint8_t *key) MUST_USE;
 
-/* Makes an authenticated link its peer's current one, replacing any other. The callbacks may end it. */
+/* Decides what becomes of a link that has just been authenticated. */
 void peers_on_link_up(struct link *link);
+/* Makes it its peer's current one, replacing any other. The callbacks may end it. */
+void peers_take_link(struct link *link);
 
 /* The link has just ended, from state `before`. */
 void peers_on_link_end(struct link *link, enum link_state before);

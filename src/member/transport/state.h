@@ -31,6 +31,8 @@ struct transport_peer {
     bool announced_is_next; /* if it has both */
     struct link *link;      /* up, or NULL */
     struct link *attempt;   /* being dialled, or NULL */
+    struct link *waiting;   /* up, but of another process than `link` (transport/waiting.h); or NULL */
+    bool lacks_run;         /* as of its last link */
     struct transport_peer_info info;
     uint32_t rules;             /* newest supported, as of its last link; 0: never linked */
     bool early_votes;           /* supported, as of that link */
@@ -59,6 +61,7 @@ struct transport {
     uint32_t unflushed; /* frames wait only for members below this number */
     size_t parts;       /* handles and links that libuv still knows; the last one frees the transport */
     bool closing;
+    bool stands_back;
     void (*closed)(void *context);
     void *closed_context;
     struct link *half_open_oldest;

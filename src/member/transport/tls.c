@@ -121,7 +121,7 @@ static uint64_t tls_wall_us(void) {
 
 /* Each session gets a fresh certificate, which carries the time. */
 static bool identity_use(const struct tls *tls, const struct identity *identity, SSL *session) {
-    X509 *certificate = certificate_make(identity->key, tls_wall_us(), tls->words);
+    X509 *certificate = certificate_make(identity->key, tls->run, tls_wall_us(), tls->words);
     bool is_used = certificate != NULL && SSL_use_certificate(session, certificate) == 1 &&
                    SSL_use_PrivateKey(session, identity->key) == 1;
     X509_free(certificate);
@@ -153,6 +153,11 @@ uint32_t tls_peer_rules(const SSL *session) {
 bool tls_peer_early_votes(const SSL *session) {
     const X509 *certificate = SSL_get0_peer_certificate(session);
     return certificate != NULL && certificate_early_votes(certificate);
+}
+
+uint64_t tls_peer_run(const SSL *session) {
+    const X509 *certificate = SSL_get0_peer_certificate(session);
+    return certificate != NULL ? certificate_run_of(certificate) : 0;
 }
 
 void tls_peer_version(const SSL *session, char ret_version[CERTIFICATE_VERSION_BYTES]) {

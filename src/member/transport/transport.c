@@ -1,5 +1,6 @@
 #include "transport/transport.h"
 
+#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -73,6 +74,8 @@ static void transport_configure(struct transport *transport, const struct transp
     peers_init(transport);
     memcpy(transport->key, config->secret + SECRET_BYTES - KEY_BYTES, KEY_BYTES);
     transport_set_words(transport, config->words != NULL ? config->words : "");
+    randombytes_buf(&transport->tls.run, sizeof transport->tls.run);
+    transport->tls.run = config->hides_run ? 0 : transport->tls.run | CERTIFICATE_RUN_MIN;
     transport->callbacks = config->callbacks;
     transport->queue_bytes_max = config->queue_bytes_max != 0 ? config->queue_bytes_max : TRANSPORT_QUEUE_BYTES;
     uint64_t min_ms = config->reconnect_min_ms != 0 ? config->reconnect_min_ms : TRANSPORT_RECONNECT_MIN_MS;
@@ -170,6 +173,16 @@ enum status transport_set_identity(struct transport *transport, const uint8_t *s
 
 void transport_set_words(struct transport *transport, const char *words) {
     (void)snprintf(transport->tls.words, sizeof transport->tls.words, "%s", words);
+}
+
+void transport_stand_back(struct transport *transport, bool stands_back) {
+    transport->stands_back = stands_back;
+    for (uint32_t number = 0; number < MEMBERS_MAX && !transport->closing; number++) {
+        struct transport_peer *peer = peers_find(transport, number);
+        if (peer == NULL || !peer->lacks_run) continue;
+        if (stands_back && peer->link != NULL) link_end(peer->link, STATUS_OK);
+        if (!stands_back) dialer_resume(peer);
+    }
 }
 
 void transport_peer_info(const struct transport *transport, uint32_t member, struct transport_peer_info *ret_info) {

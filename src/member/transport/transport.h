@@ -6,8 +6,8 @@
  * convince a third party is signed at a higher layer (protocol section 2 and 4).
  *
  * Each pair has one link, dialled by the lower-numbered member. After a few seconds without one the other dials too, in
- * case the first lacks its address or can't dial out. A newly authenticated connection replaces the old link, since the
- * dialler may have restarted.
+ * case the first lacks its address or can't dial out. A newly authenticated connection replaces the old link, unless
+ * it comes from another process while that link is alive (transport/waiting.h).
  *
  * Inside TLS, the acceptor first sends a greeting of four zero bytes to confirm that it accepted the dialler's key,
  * which a TLS 1.3 client can't otherwise know. Both then send frames: a 4-byte big-endian length, 1 .. FRAME_BYTES_MAX,
@@ -68,7 +68,8 @@ struct transport_callbacks {
      *   BAD_FORMAT      not our TLS 1.3 profile
      *   TRUNCATED       closed before authenticating     TOO_MANY     too many bytes before authenticating
      *   UNAVAILABLE     authentication timed out         BUSY         evicted by newer connections
-     *   TOO_LARGE       a frame above FRAME_BYTES_MAX    BAD_VALUE    an empty frame, or no greeting */
+     *   TOO_LARGE       a frame above FRAME_BYTES_MAX    BAD_VALUE    an empty frame, or no greeting
+     *   DUPLICATE       it waits, since another process with its key has the link */
     void (*on_refused)(void *context, const char *peer_address, enum status why);
 };
 
@@ -86,6 +87,7 @@ struct transport_config {
     uint64_t reconnect_min_ms;              /* 0: TRANSPORT_RECONNECT_MIN_MS */
     uint64_t reconnect_max_ms;              /* 0: TRANSPORT_RECONNECT_MAX_MS */
     uint64_t fallback_ms; /* how long the accepting side waits before it dials too; 0: 30 minimum backoffs */
+    bool hides_run;       /* so that partners can't tell this process from another that does the same */
     struct transport_callbacks callbacks;
 };
 
@@ -139,6 +141,9 @@ enum status transport_set_identity(struct transport *transport, const uint8_t *s
  * TRANSPORT_WORDS_BYTES - 1. */
 enum { TRANSPORT_WORDS_BYTES = 512, TRANSPORT_VERSION_BYTES = 32 };
 void transport_set_words(struct transport *transport, const char *words);
+
+/* While it stands back, it keeps no link with a release that would take the link of another process for this one's. */
+void transport_stand_back(struct transport *transport, bool stands_back);
 
 /* Why there is no link to a member. */
 enum transport_trouble {

@@ -157,6 +157,7 @@ static struct replica *body_boot(struct sim_member *body) {
     const struct roster learned = {.epoch = body->link_epoch, .members = sim->config.members};
     if (sim_is_small(sim)) config.learned = &learned; /* the daemon keeps the handovers beside its key */
     config.self = body->number;
+    config.is_unguarded = !sim_honest(body);
     config.leaves_lane_alone = sim_attacker_owns_lane(body);
     memset(body->pruned, 0, sizeof body->pruned);
     sim_configure_keys(body, secrets, &config);

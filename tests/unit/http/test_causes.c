@@ -176,6 +176,10 @@ static void somebody_else_has_the_key_then_told_beside_what_comes_of_it(void **s
     causes_test_expect(s, "key_copied");
     s.status.recovering = s.status.lane_closed = true;
     causes_test_expect(s, "key_copied recovering lane_closed");
+    s.twin = TWIN_GOES_ON;
+    causes_test_expect(s, "key_copied");
+    s.twin = TWIN_CONTRADICTS;
+    causes_test_expect(s, "ledger_conflicts");
 }
 
 /* As the replica does (replica/recover.c): who forgot reminds nobody, and q answers are needed, or all others'. */

@@ -336,11 +336,12 @@ static void requests_that_are_forged_stale_or_repeated_then_refused_and_nothing_
     cluster_inject(cluster, 0, 3, &frame);
     cluster_run(cluster, 3 * SECONDS);
     assert_int_equal(cluster_height(cluster, 0), height);
-    /* A good one works once, and is stale for ever after. */
+    /* A good one works once, and is stale for ever after. This process has not made it, and so renews once more. */
     ask_for(cluster, 3, 0, 8, 3, &frame);
     cluster_inject(cluster, 0, 3, &frame);
     cluster_run(cluster, 3 * SECONDS);
-    for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) assert_int_equal(cluster_lane(cluster, m, 3).begun, SEQ_STRIDE);
+    for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++)
+        assert_int_equal(cluster_lane(cluster, m, 3).begun, 2 * SEQ_STRIDE);
     height = cluster_height(cluster, 0);
     cluster_inject(cluster, 0, 3, &frame);
     cluster_inject(cluster, 1, 3, &frame);

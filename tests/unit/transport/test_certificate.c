@@ -16,7 +16,7 @@ static X509 *own_certificate(void) {
     uint8_t seed[ED25519_SEED_BYTES] = {1}, secret[SECRET_BYTES], key[KEY_BYTES], found[KEY_BYTES];
     ed25519_from_seed(seed, secret, key);
     EVP_PKEY *pair = certificate_key(secret);
-    X509 *certificate = certificate_make(pair, 1767323045000006, "a word");
+    X509 *certificate = certificate_make(pair, CERTIFICATE_RUN_MIN + 7, 1767323045000006, "a word");
     assert_non_null(certificate);
     assert_int_equal(certificate_raw_key(X509_get0_pubkey(certificate), found), STATUS_OK);
     assert_memory_equal(found, key, KEY_BYTES);
@@ -28,6 +28,11 @@ static void own_certificate_then_the_newest_rules_of_this_release(void **state) 
     (void)state;
     X509 *certificate = own_certificate();
     assert_int_equal(certificate_rules(certificate), RULES_NEWEST);
+    assert_int_equal(certificate_run_of(certificate), CERTIFICATE_RUN_MIN + 7);
+    for (long serial = -1; serial <= 1; serial++) {
+        assert_int_equal(ASN1_INTEGER_set(X509_get_serialNumber(certificate), serial), 1);
+        assert_int_equal(certificate_run_of(certificate), 0);
+    }
     X509_free(certificate);
 }
 

@@ -494,6 +494,17 @@ void sample_frame(struct prng *prng, enum frame_type type, uint8_t *contents, st
         to->ready.height = 1 + sample_u64(prng) / 2;
         for (size_t i = 0; i < SIGNATURE_BYTES; i++) to->ready.signature[i] = (uint8_t)prng_next(prng);
         break;
+    case FRAME_PRESENCE:
+        to->presence = (struct presence){.member = (uint32_t)prng_below(prng, MEMBERS_MAX),
+                                         .step = (enum presence_step)prng_below(prng, PRESENCE_LAST + 1)};
+        if (to->presence.step == PRESENCE_KNOCK) break;
+        to->presence.rank = (enum presence_rank)prng_below(prng, RANK_WORKING + 1);
+        to->presence.run = sample_u64(prng) | 1;
+        to->presence.stamp_us = sample_u64(prng);
+        to->presence.heard_run = sample_u64(prng);
+        to->presence.heard_stamp_us = sample_u64(prng);
+        for (size_t i = 0; i < SIGNATURE_BYTES; i++) to->presence.signature[i] = (uint8_t)prng_next(prng);
+        break;
     case FRAME_TYPE_COUNT: break;
     }
 }

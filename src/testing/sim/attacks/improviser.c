@@ -83,8 +83,8 @@ static void improviser_move(struct improviser *x, const struct flying *model) {
         if (improvise_writing(x, frame)) improviser_spread(x, frame);
         return;
     }
-    for (uint32_t tries = 0; tries == 0 || (tries < FRAME_TYPE_COUNT && !improviser_meddles(x, frame->type)); tries++)
-        frame->type = (enum frame_type)(FRAME_HELLO + improvise_below(x, FRAME_TYPE_COUNT - FRAME_HELLO));
+    for (uint32_t tries = 0; tries == 0 || (tries < FRAME_PRESENCE && !improviser_meddles(x, frame->type)); tries++)
+        frame->type = (enum frame_type)(FRAME_HELLO + improvise_below(x, FRAME_PRESENCE - FRAME_HELLO));
     if (model == NULL) model = x->seen[frame->type];
     if (model != NULL && frame_read(slice_of(model->data, model->bytes), frame) != STATUS_OK) return;
     if (improvise_frame(x, frame)) improviser_spread(x, frame);

@@ -237,6 +237,7 @@ bool improvise_frame(struct improviser *x, struct frame *frame) {
     case FRAME_READY:
         frame->ready.height = 1 + improvise_number(x, improvise_status(x).checkpoint.height) % INT64_MAX;
         break;
+    case FRAME_PRESENCE: /* sim/twins.c lies about these */
     case FRAME_TYPE_COUNT: return false;
     }
     return true;
