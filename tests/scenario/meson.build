@@ -57,6 +57,10 @@ seeds = {
 foreach name, arguments : seeds
   test(name, simulate, args: ['--members', '4', '--rules', '3', '--shrink', '0'] + arguments, suite: 'scenario')
 endforeach
+foreach members : ['2', '4', '7']
+  test('twins convict nobody among ' + members, sweep, args: ['--members', members, '--twins', '30', '--seconds', '120', '--every', '4000',
+    '--shrink', '0'], suite: 'scenario')
+endforeach
 test('ledgers are lost, damaged and old, one after the other and together', simulate, args: ['--members', '8', '--accidents', '15', '--every', '2000',
   '--seeds', '4', '--shrink', '0'], suite: 'scenario')
 foreach name, seed : {

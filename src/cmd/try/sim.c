@@ -34,6 +34,7 @@ enum {
     OPTION_BYZANTINE,
     OPTION_ATTACK,
     OPTION_ACCIDENTS,
+    OPTION_TWINS,
     OPTION_TOPICS,
     OPTION_CROWD,
     OPTION_HOSTS,
@@ -76,6 +77,7 @@ static const struct option_spec options[] = {
     {"attack", "NAME", "how they lie (default mix: a changing mixture)", 0},
     {"accidents", "N", "ledgers lost, damaged or rolled back per minute, never more at once than the group tolerates",
      0},
+    {"twins", "N", "second machines started with an honest member's key per minute, one at a time", 0},
     {"topics", NULL, "members also report in topics, change and end them, and attach contents", 0},
     {"crowd", NULL, "as --topics, and one network has more subjects than a block settles", 0},
     {"hosts", "N", "0 to 64 hosts, spread over the members, that report bans and block what is listed (default 0)",
@@ -292,6 +294,19 @@ static int read_config(const struct invocation *invocation, struct sim_config *r
     return COMMAND_DONE;
 }
 
+static int sim_read_twins(const struct invocation *invocation, struct sim_config *c) {
+    uint64_t twins;
+    int code = option_number(invocation, OPTION_TWINS, 0, 600, 0, &twins);
+    if (code != COMMAND_DONE || twins == 0) return code;
+    c->twins = (uint32_t)twins;
+    if (c->members - c->vacant < 2 || c->rules < 2 || c->submit_every_us == 0)
+        return command_misuse(invocation, "--twins needs two members, rules 2 or newer, and submissions");
+    if (c->faults.per_minute + c->accidents + c->changes + c->byzantine + c->hosts > 0 || c->is_external)
+        return command_misuse(invocation,
+                              "--twins can't go with other faults, liars, --changes, --hosts or --external");
+    return COMMAND_DONE;
+}
+
 static int sim_read_hosts(const struct invocation *invocation, struct sim_config *config) {
     uint64_t hosts, jumps, successors;
     int code = option_number(invocation, OPTION_HOSTS, 0, SIM_HOSTS_MAX, 0, &hosts);
@@ -354,6 +369,7 @@ static int sim_run_command(const struct invocation *invocation) {
     if (option_given(invocation, OPTION_SCRIPT)) return run_script(invocation->values[OPTION_SCRIPT]);
     int code = read_config(invocation, &config, &runs);
     if (code == COMMAND_DONE) code = sim_read_hosts(invocation, &config);
+    if (code == COMMAND_DONE) code = sim_read_twins(invocation, &config);
     code = sim_option_number(invocation, OPTION_SEEDS, 1, SEEDS_MAX, 1, &seeds, code);
     if (code != COMMAND_DONE) return code;
     if (config.attack != NULL && strcmp(config.attack, "mix") == 0) config.attack = NULL;

@@ -16,6 +16,7 @@ bool sim_carries(const struct sim *sim, uint32_t from, uint32_t to) {
 }
 
 bool sim_link_up(const struct sim *sim, uint32_t a, uint32_t b) {
+    if (sim_twins_have_links(sim, a) || sim_twins_have_links(sim, b)) return false;
     return sim_carries(sim, a, b) || sim_carries(sim, b, a);
 }
 

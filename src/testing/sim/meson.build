@@ -1,6 +1,6 @@
 sim_hosts_needs = [sightings_dep, follow_dep, enforce_dep]
 sim_lib = static_library('sim', 'accidents.c', 'bandwidth.c', 'certificates.c', 'checkers.c', 'delays.c', 'epochs.c', 'evidence.c', 'faults.c', 'keys.c', 'links.c', 'lists.c', 'losses.c', 'member.c', 'network.c', 'ports.c',
-  'progress.c', 'queue.c', 'run.c', 'script.c', 'second_signature.c', 'state_checks.c', 'rounds.c', 'topics.c', 'trimmed_model.c', 'engine.c', 'watch.c', 'audit.c', 'workload.c', 'world.c', 'attacks/attacks.c',
+  'progress.c', 'queue.c', 'run.c', 'script.c', 'second_signature.c', 'state_checks.c', 'rounds.c', 'topics.c', 'twins.c', 'trimmed_model.c', 'engine.c', 'watch.c', 'audit.c', 'workload.c', 'world.c', 'attacks/attacks.c',
   'attacks/double_signer.c', 'attacks/double_voter.c', 'attacks/equivocator.c', 'attacks/fabricator.c', 'attacks/flooder.c', 'attacks/forger.c',
   'attacks/forked_lane.c', 'attacks/mutator.c', 'attacks/oversizer.c', 'attacks/perjurer.c', 'attacks/picker.c',
   'attacks/replayer.c', 'attacks/shouter.c', 'attacks/silent.c', 'attacks/skipper.c',

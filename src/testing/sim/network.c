@@ -129,7 +129,7 @@ void sim_deliver(struct sim *sim, const struct sim_event *event) {
     struct sim_member *sender = &sim->members[event->from];
     bool arrives =
         body->replica != NULL && body->life == event->life && sim_carries(sim, sender->number, body->number);
-    if (arrives) {
+    if (arrives && sim_twins_admit(sender, body, slice_of(event->frame->data, event->frame->bytes))) {
         struct slice bytes = slice_of(event->frame->data, event->frame->bytes);
         if (sim_honest(sender)) sim_audit_said(sender, body, bytes);
         if (sim_honest(body)) sim_audit_heard(body, sender->number, bytes);

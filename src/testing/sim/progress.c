@@ -220,6 +220,7 @@ static void set_clocks(struct sim *sim) {
 
 static void heal_everything(struct sim *sim) {
     sim->quiet = true;
+    sim_twins_end(sim);
     set_clocks(sim);
     sim_heal(sim);
     for (uint32_t i = 0; i < sim->bodies; i++) {

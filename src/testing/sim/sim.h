@@ -80,6 +80,7 @@ struct sim_config {
     /* Honest ledgers lost, damaged or rolled back per minute (sim/accidents.c). Accidents may hit anyone and overlap,
      * as long as at most n - q members have amnesia at once. */
     uint32_t accidents;
+    uint32_t twins; /* second machines with an honest key, at most so many a minute (sim/twins.c); no other faults */
     const char *attack;   /* from sim/attacks; NULL: liars switch attacks every few seconds */
     struct slice choices; /* a fuzzer's bytes, each of which shifts one choice of the improviser */
     uint32_t hosts;       /* that report and block (sim/hosts/hosts.h); needs rules 6, and no `has_topics` */

@@ -45,6 +45,7 @@ static void world_handle_event(struct sim *sim, const struct sim_event *event) {
     case ON_SUBMIT: sim_on_submit(sim, event->body); break;
     case ON_ATTACK: sim_on_attack(sim, event); break;
     case ON_ROUND: sim_on_round(sim); break;
+    case ON_TWINS: sim_twins_on_tick(sim); break;
     case ON_CHANGE: sim_on_change(sim); break;
     case ON_HOSTS: sim_hosts_on_event(sim, event); break;
     case ON_COMING:
@@ -202,6 +203,7 @@ struct sim *sim_open(const struct sim_config *config, const struct sim_disk *dis
     sim_hosts_open(sim, prng_fork(&prng));
     for (uint32_t i = 0; i < sim->bodies; i++) sim_body_restart(&sim->members[i]);
     sim_start_workload(sim);
+    sim_twins_open(sim);
     if (config->is_external) sim_engine_open(sim);
     return sim;
 }
@@ -210,6 +212,7 @@ void sim_close(struct sim *sim) {
     if (sim == NULL) return;
     for (uint32_t i = 0; i < sim->bodies; i++) sim_body_close(&sim->members[i]);
     for (size_t i = 0; i < sim->events_count; i++) sim_frame_drop(sim->events[i].frame);
+    free(sim->twins);
     sim_hosts_close(sim);
     sim_founding_free(sim);
     sim_engine_close(sim->engine);

@@ -1,7 +1,7 @@
 /* The simulator's private state.
  *
  * A body is one running copy of a member. Bodies below `members` are the members themselves; the rest are twins,
- * which share a liar's key. Faults, links and clocks belong to members, lives and disks to bodies. */
+ * which share a member's key. Faults, links and clocks belong to members, lives and disks to bodies. */
 #ifndef SIM_WORLD_H
 #define SIM_WORLD_H
 
@@ -28,6 +28,7 @@ enum event_kind {
     ON_ATTACK,
     ON_CHANGE,
     ON_ROUND,
+    ON_TWINS,
     ON_COMING, /* `extra`: the epoch in which it joins or is gone */
     ON_GOING,
     ON_HOSTS /* sim/hosts/state.h says what its fields mean */
@@ -263,6 +264,7 @@ struct sim {
     uint16_t *losses;              /* [from * n + to]: bitmask of frame kinds to drop; NULL: none */
     struct certificate_room *room; /* certificate buffers, allocated on first use */
     struct sim_hosts *hosts;       /* NULL: there are none */
+    struct sim_twins *twins;       /* NULL: there are none */
     struct sim_engine *engine;     /* NULL under the native one */
     enum sim_watch watch;
     struct list_oracle *oracles[SIM_TOPICS]; /* allocated on first use */
@@ -360,6 +362,15 @@ bool sim_accident_waits(const struct sim_member *body, enum sim_start how);
 bool sim_heals_alone(const struct sim *sim);
 void sim_accidents_voted(struct sim_member *body, const struct vote *vote);
 void sim_accidents_heard(struct sim_member *body, const struct vote *vote);
+
+/* twins.c */
+void sim_twins_open(struct sim *sim);
+void sim_twins_on_tick(struct sim *sim);
+void sim_twins_end(struct sim *sim);
+/* Whether that member has a twin now, so that its links are not the usual ones. */
+bool sim_twins_have_links(const struct sim *sim, uint32_t member);
+/* Whether a frame that has arrived gets to the receiver's replica. */
+bool sim_twins_admit(struct sim_member *sender, struct sim_member *receiver, struct slice frame);
 
 /* evidence.c */
 void sim_evidence_changed(struct sim_member *body, const struct machine_change *change);
