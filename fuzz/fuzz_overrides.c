@@ -1,6 +1,7 @@
 /* Fuzz target: the overrides that a member sends, and the small files in which a member and a follower keep the owner's word. What is
  * accepted is written again so that it reads back the same, and can be made an allow list. */
 #include "follow/lifted.h"
+#include "follow/source.h"
 #include "follow/stored.h"
 #include "fuzz_wire.h"
 #include "sightings/own_objections.h"
@@ -14,17 +15,25 @@ static void fuzz_overrides_updates(struct slice input) {
     struct text text = {0};
     (void)override_copy_replay(&copy, whole.topic, input);
     overrides_update_put_head(&text, &whole);
-    for (enum override_origin origin = 0; origin < OVERRIDE_ORIGINS; origin++)
-        for (size_t i = 0; i < copy.sets[origin].count; i++)
-            override_put(&text, origin, &copy.sets[origin].at[i], true);
+    override_sets_put(&text, copy.sets, OVERRIDE_ORIGINS);
     overrides_update_put_end(&text, &whole);
     require(override_copy_replay(&again, whole.topic, fuzz_overrides_slice(&text)));
     for (size_t origin = 0; origin < OVERRIDE_ORIGINS; origin++) {
         (void)override_set_find(&copy.sets[origin], &probe);
         require(!override_set_replace(&copy.sets[origin], again.sets[origin], NULL, NULL));
     }
+    kept_free(&again.kept);
     override_copy_free(&copy);
     text_free(&text);
+}
+
+static void fuzz_overrides_held(struct slice input) {
+    struct overrides_held held, again;
+    char line[SOURCE_REMARK_BYTES];
+    if (overrides_held_read(input, &held) != STATUS_OK) return;
+    overrides_held_put(&held, line, sizeof line);
+    require(overrides_held_read(slice_of_text(line + strlen(OVERRIDES_HELD_HEADER ": ")), &again) == STATUS_OK);
+    require(again.date_s == held.date_s && again.kept == held.kept && strcmp(again.names, held.names) == 0);
 }
 
 static void fuzz_overrides_host(struct slice input) {
@@ -78,6 +87,7 @@ static void fuzz_overrides_objection(struct slice input) {
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     const struct slice input = slice_of(data, bytes);
     fuzz_overrides_updates(input);
+    fuzz_overrides_held(input);
     fuzz_overrides_host(input);
     fuzz_overrides_settings(input);
     fuzz_overrides_lifted(input);

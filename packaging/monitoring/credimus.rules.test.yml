@@ -562,6 +562,8 @@ tests:
         values: "1x20"
       - series: 'credimus_cause{instance="a", job="credimus", cause="follower_failing"}'
         values: "1x20"
+      - series: 'credimus_cause{instance="a", job="credimus", cause="forgotten"}'
+        values: "1x20"
       - series: 'credimus_cause{instance="a", job="credimus", cause="file_damaged"}'
         values: "1x20"
       - series: 'credimus_cause{instance="a", job="credimus", cause="backup_failed"}'
@@ -585,6 +587,13 @@ tests:
             exp_annotations:
               summary: "a follower of a does not apply its list (follower_failing)"
               description: "A follower with a token says that a part of it fails, or has kept asking for the same changes for half a minute. Or a host has not asked for 15 minutes. `credimus status` names it. Look at its log, or revoke its token if it is retired."
+      - eval_time: 15m
+        alertname: CredimusForgotten
+        exp_alerts:
+          - exp_labels: {severity: "warning", instance: "a", job: "credimus", cause: "forgotten"}
+            exp_annotations:
+              summary: "hosts of a keep entries that it has forgotten"
+              description: "The member was restored, and lacks what was allowed, unblocked or lifted since the backup. Its hosts let that through for a week. `credimus status` names it. Repeat those commands, or you may be locked out then."
       - eval_time: 15m
         alertname: CredimusFileDamaged
         exp_alerts:

@@ -306,6 +306,16 @@ groups:
             A follower with a token says that a part of it fails, or has kept asking for the same changes for half a
             minute. Or a host has not asked for 15 minutes. `credimus status` names it. Look at its log, or revoke its
             token if it is retired.
+      - alert: CredimusForgotten
+        expr: credimus_cause{cause="forgotten"} == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "hosts of {{ $labels.instance }} keep entries that it has forgotten"
+          description: >-
+            The member was restored, and lacks what was allowed, unblocked or lifted since the backup. Its hosts let
+            that through for a week. `credimus status` names it. Repeat those commands, or you may be locked out then.
       - alert: CredimusFileDamaged
         expr: credimus_cause{cause=~"file_damaged|file_lost"} == 1
         for: 1m

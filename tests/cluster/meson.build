@@ -77,6 +77,7 @@ foreach name, arguments : {
   'pipe': [],
   'report': [],
   'unban': [],
+  'lifts': [],
   'report_kill': ['4'],
   'prune': [],
   'recovery': [],

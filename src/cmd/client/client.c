@@ -22,6 +22,13 @@ static enum status load_for_reads(const char *directory, struct node_config *ret
     return node_config_load_public(directory, ret_config, ret_detail);
 }
 
+struct client *client_try(const struct invocation *invocation, const char *directory) {
+    struct config_detail detail;
+    struct client *client;
+    return client_at_directory(invocation, directory, load_for_reads, NULL, &client, &detail) == STATUS_OK ? client
+                                                                                                           : NULL;
+}
+
 /* From --token or the environment. */
 static const char *token_file(const struct invocation *invocation) {
     const char *usual = getenv(OPTIONS_TOKEN_VARIABLE);

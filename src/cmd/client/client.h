@@ -16,6 +16,8 @@ void client_delegate(client_opener *opener);
 /* Like client_open, but reads no token and prints nothing on failure. */
 enum status client_open_quietly(const struct invocation *invocation, const char *directory,
                                 struct client **ret_client, struct config_detail *ret_detail) MUST_USE;
+/* For reads that a command can do without. NULL on failure, of which it prints nothing. */
+struct client *client_try(const struct invocation *invocation, const char *directory);
 /* Fetches the genesis and the member's place for client_config, if the client was opened by URL. Returns as
  * client_demand does. */
 int client_meet(struct client *client);

@@ -104,7 +104,10 @@ int inquiry_ask(struct ban_inquiry *inquiry, struct slice lines, json_t **ret_an
         subject_of(scan_trim(scan_until(&lines, "\n")), &subject);
         if (subject.bytes == 0) continue;
         json_t *of_member = json_array_get(json_object_get(reply.json, "subjects"), json_array_size(answers));
-        MUST(json_array_append_new(answers, inquiry_answer(inquiry, &subject, of_member)));
+        json_t *answer = inquiry_answer(inquiry, &subject, of_member),
+               *unapplied = json_object_get(reply.json, "unapplied");
+        if (json_array_size(unapplied) > 0) MUST(json_object_set(answer, "unapplied", unapplied));
+        MUST(json_array_append_new(answers, answer));
     }
     reply_free(&reply);
     *ret_answers = answers;

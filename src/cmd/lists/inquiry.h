@@ -27,7 +27,7 @@ int inquiry_open(const struct invocation *invocation, const char *topic, struct 
 void inquiry_close(struct ban_inquiry *inquiry);
 
 /* An array with {"subject", "hosts", "this_host"} for each line that is not blank. The last two are Blockings, and are missing where
- * nobody can tell. Returns as client_demand does. */
+ * nobody can tell. "unapplied" names the hosts that lag, if any do. Returns as client_demand does. */
 int inquiry_ask(struct ban_inquiry *inquiry, struct slice lines, json_t **ret_answers);
 /* The counts and newest bans of a topic; NULL if the member doesn't tell. */
 json_t *inquiry_survey(struct ban_inquiry *inquiry, const char *topic);

@@ -4,7 +4,10 @@
 
 #include "base/num.h"
 #include "cmd/lists/inquiry.h"
+#include "cmd/lists/unapplied.h"
 #include "cmd/terminal/screen.h"
+#include "publish/overrides.h"
+#include "publish/sighting.h"
 
 enum { INQUIRY_TEXT_BYTES = 1024, INQUIRY_SPAN_BYTES = 32, INQUIRY_NAME_COLUMNS_MAX = 44 };
 
@@ -106,6 +109,11 @@ static void inquiry_print_listing(const json_t *listing, const json_t *blocking)
 }
 
 static void inquiry_print_sparing(const json_t *spared) {
+    if (inquiry_is(spared, "origin", THIS_HOST_KEPT)) {
+        inquiry_print_field("let through as ", spared, "entry", ", which the member has forgotten");
+        inquiry_print_time(", until ", spared, "until_us");
+        return;
+    }
     if (inquiry_is(spared, "by", "filter")) {
         inquiry_print_field("never blocked, since it is ", spared, "origin", "");
         return;
@@ -189,6 +197,34 @@ static const char *inquiry_verb(const json_t *hosts) {
     return inquiry_is(hosts, "lift", "unban") ? "unban" : inquiry_is(hosts, "lift", "unblock") ? "unblock" : NULL;
 }
 
+/* An unban ends the bans of its very subject, and of the IPv6 networks to which a host widens an address. Other networks have to
+ * be named, the widest first, or `unban` would find the subject still in them. */
+static void inquiry_print_cure(const struct ban_inquiry *inquiry, const json_t *answer) {
+    const json_t *hosts = json_object_get(answer, "hosts"), *bans = json_object_get(hosts, "bans");
+    const char *subject = reply_text(answer, "subject", ""), *verb = inquiry_verb(hosts);
+    const char *by_bits[128 + 1] = {[128] = subject};
+    bool is_first = true, is_needed = !inquiry_is(hosts, "lift", "unban") || json_array_size(bans) == 0;
+    for (size_t i = 0; i < json_array_size(bans) && inquiry_is(hosts, "lift", "unban"); i++) {
+        const char *banned = reply_text(json_array_get(bans, i), "subject", subject);
+        struct prefix network;
+        if (override_read_network(banned, &network) && !(network.is_v6 && network.bits >= SIGHTING_IPV6_BITS_MIN))
+            by_bits[network.bits] = banned;
+        else if (strcmp(banned, subject) != 0 && strchr(subject, '/') != NULL &&
+                 !override_read_network(subject, &network))
+            by_bits[0] = banned; /* the host of a URL */
+        else
+            is_needed = true;
+    }
+    for (size_t bits = 0; bits < 128U + is_needed; bits++) {
+        if (by_bits[bits] == NULL) continue;
+        if (is_first)
+            inquiry_print_command(inquiry, verb, inquiry->topic, by_bits[bits]);
+        else
+            inquiry_print_word(by_bits[bits]);
+        is_first = false;
+    }
+}
+
 void inquiry_print_columns(const struct ban_inquiry *inquiry, const json_t *answer) {
     const json_t *hosts = json_object_get(answer, "hosts"), *here = inquiry_own_part(answer);
     const char *subject = reply_text(answer, "subject", ""), *verb = inquiry_verb(hosts);
@@ -202,7 +238,7 @@ void inquiry_print_columns(const struct ban_inquiry *inquiry, const json_t *answ
     }
     if (verb != NULL) {
         (void)fputs("\tlift: ", stdout);
-        inquiry_print_command(inquiry, verb, inquiry->topic, subject);
+        inquiry_print_cure(inquiry, answer);
     } else if (inquiry_local_way(inquiry, answer) != NULL) {
         (void)fputs("\tlift: ", stdout);
         inquiry_print_local_command(inquiry_local_way(inquiry, answer), subject);
@@ -214,7 +250,7 @@ static void inquiry_print_remedies(const struct ban_inquiry *inquiry, const json
     const char *subject = reply_text(answer, "subject", ""), *verb = inquiry_verb(hosts);
     if (verb != NULL) {
         (void)fputs("To free it on all hosts: ", stdout);
-        inquiry_print_command(inquiry, verb, inquiry->topic, subject);
+        inquiry_print_cure(inquiry, answer);
         (void)putchar('\n');
     }
     if (inquiry_local_way(inquiry, answer) != NULL) {
@@ -233,10 +269,13 @@ void inquiry_print_account(const struct ban_inquiry *inquiry, const json_t *answ
     if (hosts != NULL) {
         inquiry_print_field("", answer, "subject", "");
         if (inquiry->has_hosts)
-            (void)printf(" is %sblocked on this member's hosts.\n", inquiry_is_blocked(hosts) ? "" : "not ");
+            (void)printf(" is %sblocked on this member's hosts%s.\n", inquiry_is_blocked(hosts) ? "" : "not ",
+                         json_object_get(answer, "unapplied") != NULL ? " that are up to date" : "");
         else
             (void)puts(" at this member, whose own list no host follows:");
         inquiry_print_reasons(hosts, "  ", "\n", SIZE_MAX);
+        unapplied_print(json_object_get(answer, "unapplied"),
+                        inquiry_is_blocked(hosts) ? "It may be let through on " : "It may be STILL DROPPED on ");
     }
     if (here != NULL) {
         inquiry_print_field("", answer, "subject", "");
@@ -340,6 +379,7 @@ void inquiry_print_host(const json_t *host) {
     } else {
         (void)puts("what this host blocks is not known");
     }
+    unapplied_print_kept(json_object_get(host, "kept"));
     for (size_t i = 0; i < json_array_size(troubles); i++)
         (void)printf("  ! %s\n", screen_cleaned(json_string_value(json_array_get(troubles, i)), text, sizeof text));
 }

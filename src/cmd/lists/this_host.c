@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "base/num.h"
 #include "cmd/terminal/screen.h"
 #include "follow/stored.h"
 #include "home/directory.h"
@@ -49,6 +50,11 @@ static enum blocking_sparer this_host_spare(void *context, const struct subject 
     if (this_host_frees(&state->own.overrides.sets[OVERRIDE_ALLOWED], subject, ret_reason)) return SPARED_BY_ALLOW;
     if (this_host_frees(&state->own.overrides.sets[OVERRIDE_OBJECTED], subject, ret_reason))
         return SPARED_BY_OBJECTION;
+    for (size_t i = 0; i < OVERRIDE_ORIGINS && ret_reason != NULL; i++) {
+        if (!this_host_frees(&state->own.overrides.kept.sets[i], subject, ret_reason)) continue;
+        memcpy(ret_reason->origin, THIS_HOST_KEPT, sizeof THIS_HOST_KEPT);
+        return SPARED_BY_HOST;
+    }
     for (const struct allowed_part *part = state->host.first; part != NULL && ret_reason != NULL; part = part->next) {
         if (!this_host_frees(&part->set, subject, ret_reason)) continue;
         (void)screen_cleaned(part->place, ret_reason->origin, sizeof ret_reason->origin);
@@ -139,6 +145,20 @@ static void this_host_note(json_t *troubles, bool is_so, const char *sentence) {
     if (is_so) MUST(json_array_append_new(troubles, command_json_text(sentence)));
 }
 
+static json_t *this_host_kept(const struct kept_overrides *kept) {
+    static const char *const origins[] = {"allow", "objection", "lift"};
+    char room[PREFIX_TEXT_BYTES];
+    json_t *all = json_array();
+    for (enum override_origin origin = 0; origin <= OVERRIDE_LIFTED; origin++)
+        for (const struct override *at = kept->sets[origin].at;
+             at != NULL && at < kept->sets[origin].at + kept->sets[origin].count; at++)
+            MUST(json_array_append_new(all, json_pack("{s:o, s:s, s:I}", "entry",
+                                                      command_json_text(override_text(at, room)), "by",
+                                                      origins[origin], "until_us",
+                                                      (json_int_t)num_min_u64(at->time_s, UINT32_MAX) * 1000000)));
+    return all;
+}
+
 json_t *this_host_describe(struct this_host *host) {
     const struct stored_state *state = host->state;
     if (state == NULL)
@@ -153,9 +173,10 @@ json_t *this_host_describe(struct this_host *host) {
     this_host_note(troubles, state->is_own_expired, "the member's own list has expired, and blocks nothing");
     host->counts = (struct blocking_counts){0};
     overlay_each(&state->own.overlay, this_host_count, host);
-    return json_pack("{s:s, s:o, s:I, s:I, s:I, s:o, s:o}", "topic", host->topic, "troubles", troubles, "blocked",
-                     (json_int_t)host->counts.blocked, "by_own", (json_int_t)host->counts.by_list[BLOCKING_OWN],
-                     "by_group", (json_int_t)host->counts.by_list[BLOCKING_GROUP], "silent_since_us",
+    return json_pack("{s:s, s:o, s:o, s:I, s:I, s:I, s:o, s:o}", "topic", host->topic, "troubles", troubles, "kept",
+                     this_host_kept(&state->own.overrides.kept), "blocked", (json_int_t)host->counts.blocked,
+                     "by_own", (json_int_t)host->counts.by_list[BLOCKING_OWN], "by_group",
+                     (json_int_t)host->counts.by_list[BLOCKING_GROUP], "silent_since_us",
                      is_silent ? json_integer((json_int_t)state->heard_us) : json_null(), "as_of_us",
                      copy_facts(state->copy)->height > 0 ? json_integer((json_int_t)copy_facts(state->copy)->as_of_us)
                                                          : json_null());

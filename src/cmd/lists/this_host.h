@@ -7,6 +7,9 @@
 #include "cmd/client/local.h"
 #include "subject/subject.h"
 
+/* The origin of a reason that the host has kept (follow/kept.h). */
+#define THIS_HOST_KEPT "forgotten by the member"
+
 struct this_host;
 
 /* NULL if the follower is for another topic or, unless `chain` is NULL, for another group. `settings` is borrowed. */
@@ -20,7 +23,7 @@ const char *this_host_allow_path(const struct this_host *host);
 
 /* A Blocking; NULL after a failure. */
 json_t *this_host_explain(struct this_host *host, const struct subject *subject);
-/* {"topic", "troubles"} and, unless it has failed, "blocked", "by_own", "by_group", "silent_since_us" and "as_of_us". */
+/* {"topic", "troubles"} and, unless it has failed, "blocked", "by_own", "by_group", "silent_since_us", "as_of_us" and "kept". */
 json_t *this_host_describe(struct this_host *host);
 
 #endif

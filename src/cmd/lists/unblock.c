@@ -9,6 +9,7 @@
 #include "belief/budgets.h"
 #include "cmd/client/evidence.h"
 #include "cmd/lists/found.h"
+#include "cmd/lists/unapplied.h"
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
 #include "crypto/sha256.h"
@@ -30,7 +31,8 @@ struct unblocking {
     struct reply topic;
     json_t *before; /* the subject, looked up */
     json_t *after;
-    json_t *own; /* what the member says of its own hosts; NULL: it is of 0.3.0 */
+    json_t *own;    /* what the member says of its own hosts; NULL: it is of 0.3.0 */
+    long long kept; /* by hosts, before an undo */
     bool is_beyond_budget;
     bool counts_heads; /* the group has RULES_BUDGETS; known only if the subject stays listed */
 };
@@ -54,6 +56,7 @@ static int unblock_tell_hosts(struct unblocking *run) {
     (void)snprintf(path, sizeof path, "/v1/topics/%s/unblocks?undo=%s&below=%s", run->name,
                    option_given(run->invocation, OPTION_UNDO) ? "true" : "false",
                    unblock_reaches_below(run) ? "true" : "false");
+    if (option_given(run->invocation, OPTION_UNDO)) run->kept = unapplied_count_kept(run->client);
     enum status status = client_call(run->client, path, slice_of_text(subject), "text/plain", &reply, &detail);
     if (status != STATUS_OK) return command_refuse(run->invocation, status_name(status), "%s", detail.text);
     int code = reply.status / 100 == 2 || reply.status == HTTP_NOT_FOUND ? COMMAND_DONE
@@ -112,7 +115,7 @@ static void unblock_add_objection(const struct unblocking *run, json_t *item) {
 }
 
 /* A member takes a repeated retraction for a retry, so only the state can tell whether there is anything to undo. */
-static int unblock_check_undo(const struct unblocking *run) {
+static int unblock_check_undo(struct unblocking *run) {
     char path[128], tag[2 * OBSERVATION_TAG_BYTES + 1];
     struct reply reply;
     struct hash hash;
@@ -128,6 +131,11 @@ static int unblock_check_undo(const struct unblocking *run) {
         has_objection |= strcmp(reply_text(json_array_get(reports, i), "tag", ""), tag) == 0;
     reply_free(&reply);
     if (has_objection || unblock_own_is(run, "stood")) return COMMAND_DONE;
+    /* The member had forgotten it, so there is nothing to retract either. */
+    if (run->own != NULL && unapplied_await_release(run->client, run->kept)) {
+        MUST(json_object_set_new(run->own, "stood", json_true()));
+        return COMMAND_DONE;
+    }
     return command_refuse(run->invocation, status_name(STATUS_UNKNOWN_OBSERVATION),
                           "this member has made no objection to it with `credimus unblock`; "
                           "`credimus why` shows its reports, and `credimus retract` takes any of them back");

@@ -10,6 +10,7 @@
 #include "cmd/client/evidence.h"
 #include "cmd/lists/found.h"
 #include "cmd/lists/inquiry.h"
+#include "cmd/lists/unapplied.h"
 #include "cmd/options.h"
 #include "cmd/terminal/output.h"
 #include "codec/utf8.h"
@@ -18,6 +19,8 @@
 
 /* Of each member, beyond those that count. One that floods a subject must not hide the others. */
 enum { WHY_REPORTS_MAX = 4096 };
+/* A host that is applying a change right now is not worth naming. */
+enum { WHY_HOSTS_WAIT_MS = 2000 };
 
 enum { OPTION_TOPIC, OPTION_QUESTION, OPTION_ALL, OPTION_SAVE, OPTION_ODDS };
 
@@ -195,7 +198,7 @@ static void why_print_both(const struct ban_inquiry *inquiry, const json_t *answ
     if (leads) inquiry_print_account(inquiry, answer);
     if (leads) (void)putchar('\n');
     why_print_subject(answer, view);
-    if (leads || !inquiry_has_news(answer)) return;
+    if (leads || !(inquiry_has_news(answer) || json_object_get(answer, "unapplied") != NULL)) return;
     (void)putchar('\n');
     inquiry_print_account(inquiry, answer);
 }
@@ -236,7 +239,13 @@ static int why_ask_group(const struct invocation *invocation, struct client *cli
 /* Adds to the group's answer, if there is one. */
 static int why_ask_hosts(struct ban_inquiry *inquiry, json_t **answer) {
     json_t *answers;
-    int code = inquiry_ask(inquiry, slice_of_text(inquiry->invocation->arguments[1]), &answers);
+    const struct slice subject = slice_of_text(inquiry->invocation->arguments[1]);
+    int code = inquiry_ask(inquiry, subject, &answers);
+    if (code == COMMAND_DONE && json_object_get(json_array_get(answers, 0), "unapplied") != NULL) {
+        json_decref(answers);
+        json_decref(unapplied_await(inquiry->client, inquiry->topic, subject, WHY_HOSTS_WAIT_MS));
+        code = inquiry_ask(inquiry, subject, &answers);
+    }
     if (code != COMMAND_DONE) return code;
     json_t *found = json_array_get(answers, 0);
     if (json_array_size(answers) != 1)

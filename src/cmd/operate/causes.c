@@ -119,6 +119,11 @@ static const struct {
     {"host_silent", "A HOST HAS STOPPED FOLLOWING",
      "It gets no new bans or unbans. Run credimus status there. If it is retired: credimus source remove MEMBER_DIR HOST",
      NULL},
+    {"forgotten", "HOSTS KEEP WHAT THIS MEMBER HAS FORGOTTEN",
+     "It was restored from a backup or an image. On that host, credimus status shows all of it. "
+     "To keep an entry for good, repeat your `credimus allow --add`, `unblock` or `unban`. "
+     "To end one now: credimus allow --remove ENTRY, or credimus unblock --undo ENTRY",
+     NULL},
     {"host_room", "LITTLE ROOM FOR BANS",
      "Let them end sooner (credimus setup host --for TIME), or raise the group's budget: credimus member propose DIR budget SIZE",
      NULL},

@@ -3,7 +3,9 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "cmd/client/client.h"
 #include "cmd/lists/allow.h"
+#include "cmd/lists/unapplied.h"
 #include "cmd/options.h"
 #include "cmd/report/allow_view.h"
 #include "cmd/terminal/screen.h"
@@ -11,6 +13,7 @@
 #include "home/owner.h"
 #include "import/allowed.h"
 #include "import/secrets.h"
+#include "sightings/own_memory.h"
 #include "text/scan.h"
 
 /* The member asks for every name once a minute, and reads their book as often. Files are for more. */
@@ -275,22 +278,55 @@ static void allow_tell_what_is_left(const struct invocation *invocation, const c
 }
 
 static int allow_remove_from(const struct invocation *invocation, enum allow_book_kind kind, const char *text,
-                             size_t *removed) {
+                             size_t *removed, struct allowlist *covers) {
     struct allow_change change;
     int code = allow_begin(invocation, kind, &change);
     if (code != COMMAND_DONE) return code;
+    const struct allow_entry *entry = allow_book_find(&change.book, text);
+    if (entry != NULL) allowlist_keep_all(covers, &entry->covers);
     size_t count = allow_book_drop(&change.book, allow_has_text, text);
     *removed += count;
     return allow_end(&change, count > 0 ? allow_save(&change) : COMMAND_DONE);
 }
 
+/* Hosts may keep an entry that this member has forgotten (follow/kept.h). `ret_was_kept` is known only if none was `removed`. */
+static int allow_remove_from_hosts(const struct invocation *invocation, const struct allow_typed *typed,
+                                   size_t removed, struct allowlist *covers, bool *ret_was_kept) {
+    struct allow_change change;
+    struct config_detail detail;
+    struct blame blame = {0};
+    if (typed->origin == ALLOW_FROM_NAME) allowlist_keep(covers, ALLOW_BELOW, typed->text, ALLOW_ANY_KIND);
+    if (typed->origin == ALLOW_FROM_OWNER &&
+        allowed_read_entry(covers, slice_of_text(typed->text), &blame) != STATUS_OK)
+        return COMMAND_DONE;
+    allowlist_settle(covers);
+    int code = allow_begin(invocation, allow_book_of(typed->origin), &change);
+    if (code != COMMAND_DONE) return code;
+    struct client *client = removed == 0 ? client_try(invocation, invocation->arguments[0]) : NULL;
+    long long kept = client != NULL ? unapplied_count_kept(client) : 0;
+    enum status status = own_memory_remove(invocation->arguments[0], covers, allow_now_s(), &detail);
+    code =
+        allow_end(&change, status == STATUS_OK ? COMMAND_DONE
+                                               : command_refuse(invocation, status_name(status), "%s", detail.text));
+    *ret_was_kept = code == COMMAND_DONE && unapplied_await_release(client, kept);
+    client_close(client);
+    return code;
+}
+
 static int allow_remove(const struct invocation *invocation) {
     char shown[256], left[512];
     struct allow_typed typed;
+    struct allowlist covers = {0};
     size_t removed = 0;
+    bool was_kept = false;
     int code = allow_spell(invocation, OPTION_REMOVE, &typed);
-    if (code == COMMAND_DONE) code = allow_remove_from(invocation, allow_book_of(typed.origin), typed.text, &removed);
-    if (code == COMMAND_DONE) code = allow_remove_from(invocation, ALLOW_BOOK_DECLARED, typed.text, &removed);
+    if (code == COMMAND_DONE)
+        code = allow_remove_from(invocation, allow_book_of(typed.origin), typed.text, &removed, &covers);
+    if (code == COMMAND_DONE)
+        code = allow_remove_from(invocation, ALLOW_BOOK_DECLARED, typed.text, &removed, &covers);
+    if (code == COMMAND_DONE) code = allow_remove_from_hosts(invocation, &typed, removed, &covers, &was_kept);
+    allowlist_free(&covers);
+    removed += was_kept;
     if (code != COMMAND_DONE) return code;
     allow_tell_what_is_left(invocation, typed.text, left, sizeof left);
     (void)screen_cleaned(typed.text, shown, sizeof shown);
@@ -423,7 +459,7 @@ const struct command command_allow = {
         "Each FILE is an allow list, or a directory of them. Together they replace the earlier files, and /dev/null clears those; "
         "the other entries stay.\n"
         "If a file of the list is damaged, its copy is in force, and `--renew all` writes it anew.\n"
-        "Hosts and partners are on the list by themselves. --remove also takes an address that a host has declared.",
+        "Hosts and partners are on the list by themselves. --remove also takes an address that a host has declared, and what hosts have kept after a restore.",
     .options = allow_options,
     .arguments_min = 1,
     .arguments_max = COMMAND_ARGUMENTS_MAX,

@@ -6,11 +6,14 @@
 #include "base/check.h"
 #include "cmd/client/client.h"
 #include "cmd/client/local.h"
+#include "cmd/lists/unapplied.h"
 #include "cmd/report/courier.h"
 #include "cmd/terminal/screen.h"
 #include "text/scan.h"
 #include "wire/line.h"
 
+/* For the hosts. One that writes a large list to a file takes some seconds. */
+enum { UNBAN_WAIT_MS = 10000 };
 enum { OPTION_TOPIC, OPTION_SPOOL, OPTION_BANNED_AT, OPTION_BANTIME };
 
 static const struct option_spec options[] = {
@@ -72,6 +75,28 @@ static void unban_print_line(const struct invocation *invocation, const json_t *
     else
         (void)printf("%s was not banned by %s\n", subject, is_total ? "any of your hosts" : "this host");
     if (json_is_object(still)) unban_print_rest(invocation, subject, still);
+    if (json_is_true(json_object_get(line, "returns")))
+        (void)printf(
+            "Other members list %s too, so it is free only until the group goes on. To free it for good, run%s: credimus unblock %s%s\n",
+            subject, options_is_url(invocation->arguments[0]) ? " on the member" : "", unban_directory(invocation),
+            subject);
+}
+
+/* Returns whether a host may still drop a subject that the member has freed. */
+static bool unban_await_hosts(const struct courier *courier, json_t *answer) {
+    const json_t *unbans = json_object_get(answer, "unbans");
+    struct text freed = {0};
+    for (size_t i = 0; i < json_array_size(unbans); i++)
+        if (!json_is_object(json_object_get(json_array_get(unbans, i), "still")))
+            text_format(&freed, "%s\n", reply_text(json_array_get(unbans, i), "subject", ""));
+    (void)fflush(stdout);
+    json_t *hosts = freed.bytes > 0 ? unapplied_await(courier->client, courier->address.topic,
+                                                      slice_of(freed.data, freed.bytes), UNBAN_WAIT_MS)
+                                    : NULL;
+    text_free(&freed);
+    if (hosts != NULL) MUST(json_object_set_new(answer, "unapplied", hosts));
+    if (!courier->invocation->json) unapplied_print(hosts, "It may be STILL DROPPED on ");
+    return json_array_size(hosts) > 0;
 }
 
 static int unban_print(struct courier *courier, struct slice lines, json_t *answer) {
@@ -85,6 +110,7 @@ static int unban_print(struct courier *courier, struct slice lines, json_t *answ
         has_lifted |= json_array_size(json_object_get(line, "lifted")) > 0;
         if (!invocation->json) unban_print_line(invocation, line, is_total);
     }
+    if (is_total && !option_given(invocation, OPTION_BANTIME)) is_dropped |= unban_await_hosts(courier, answer);
     if (invocation->json)
         reply_print(answer);
     else if (!is_total)
@@ -165,14 +191,16 @@ const struct command command_unban = {
     .arguments = "MEMBER_DIR SUBJECT...",
     .help = "Lift a ban on all your hosts",
     .more = "It ends what your hosts have reported of the subject, also while the group is halted. "
+            "It waits until all hosts have applied that, and names those that have not. "
             "An IPv6 address lifts its /64. The subject is not shielded: its next ban counts, as a first one. "
             "To keep an address from being banned, use `credimus allow`. "
             "If a feed or the group lists it, use `credimus unblock`.\n"
             "A host lifts up to 100 bans at once, and then one a minute. "
             "A token that may only report lifts only its own bans.",
-    .exit_statuses = "0: the subjects are not banned any more, or were not.\n"
-                     "1: one is still dropped or was refused, or the member is away.\n"
-                     "2: usage error.",
+    .exit_statuses =
+        "0: the subjects are not banned any more, or were not.\n"
+        "1: one is still dropped or was refused, a host has not applied the change, or the member is away.\n"
+        "2: usage error.",
     .options = options,
     .arguments_min = 2,
     .arguments_max = COMMAND_ARGUMENTS_MAX,

@@ -2,14 +2,17 @@
 
 #include <arpa/inet.h>
 #include <inttypes.h>
+#include <stdio.h>
 
+#include "base/num.h"
 #include "text/array.h"
 #include "wire/line.h"
 #include "wire/terms.h"
 
 #define OVERRIDES_FIRST_LINE "credimus/overrides/1"
 
-static const char *const override_origin_names[OVERRIDE_ORIGINS] = {"allowed", "objected", "lifted", "seen"};
+static const char *const override_origin_names[OVERRIDE_ORIGINS] = {"allowed", "objected", "lifted",  "seen",
+                                                                    "ended",   "memory",   "removed", "undone"};
 static const char *const override_reach_names[OVERRIDE_NETWORK + 1] = {[ALLOW_EXACT] = "exact",
                                                                        [ALLOW_BELOW] = "below",
                                                                        [ALLOW_CONTAINING] = "containing",
@@ -31,6 +34,15 @@ static void override_set_append(struct override_set *set, struct override overri
     CHECK((override.text == NULL) == (override.reach == OVERRIDE_NETWORK));
     set->at = array_extended(set->at, set->count, sizeof *set->at);
     set->at[set->count++] = override;
+}
+
+void override_set_add_copy(struct override_set *set, const struct override *override, uint64_t time_s) {
+    override_set_append(set, *override, override->text);
+    set->at[set->count - 1].time_s = time_s;
+}
+
+const struct override *override_set_same(const struct override_set *set, const struct override *override) {
+    return set->count > 0 ? bsearch(override, set->at, set->count, sizeof *set->at, override_compare) : NULL;
 }
 
 /* Most networks are in both of an allow list's sets, and become one override. */
@@ -226,6 +238,11 @@ void override_put(struct text *text, enum override_origin origin, const struct o
     text_put_text(text, "\n");
 }
 
+void override_sets_put(struct text *text, const struct override_set *sets, unsigned origins) {
+    for (enum override_origin origin = 0; origin < origins; origin++)
+        for (size_t i = 0; i < sets[origin].count; i++) override_put(text, origin, &sets[origin].at[i], true);
+}
+
 bool override_read_network(const char *text, struct prefix *ret_network) {
     char address[PREFIX_TEXT_BYTES] = "";
     struct prefix network = {.is_v6 = strchr(text, ':') != NULL};
@@ -266,6 +283,16 @@ static struct slice override_take_field(struct slice *line) {
     size_t taken = field.bytes + (end != NULL);
     *line = slice_of(line->data + taken, line->bytes - taken);
     return field;
+}
+
+void override_put_first_origins(struct text *text, struct slice lines) {
+    for (struct slice line; line_take(&lines, &line) == STATUS_OK;) {
+        struct slice fields = line;
+        (void)override_take_field(&fields);
+        if (override_rank(override_take_field(&fields), override_origin_names, OVERRIDE_ORIGINS) <
+            OVERRIDE_FIRST_ORIGINS)
+            text_put(text, line.data, line.bytes + 1);
+    }
 }
 
 /* The caller frees the text. */
@@ -368,5 +395,31 @@ enum status overrides_update_take(struct slice *rest, struct overrides_update *r
     if (!topic_name_valid(update.topic) || update.position == 0) return STATUS_BAD_FORMAT;
     *rest = left;
     *ret_update = update;
+    return STATUS_OK;
+}
+
+/* What a host holds. */
+
+static void overrides_make_printable(char *text) {
+    for (; *text != '\0'; text++)
+        if (*text < ' ' || *text > '~') *text = '?';
+}
+
+void overrides_held_put(const struct overrides_held *held, char *ret_line, size_t capacity) {
+    (void)snprintf(ret_line, capacity, OVERRIDES_HELD_HEADER ": %" PRIu64 " %" PRIu64 " %" PRIu64 " %s", held->date_s,
+                   held->kept, held->until_s, held->names);
+    overrides_make_printable(ret_line);
+}
+
+enum status overrides_held_read(struct slice value, struct overrides_held *ret_held) {
+    struct overrides_held held = {0};
+    TRY(line_decimal(override_take_field(&value), &held.date_s));
+    TRY(line_decimal(override_take_field(&value), &held.kept));
+    TRY(line_decimal(override_take_field(&value), &held.until_s));
+    held.kept = num_min_u64(held.kept, UINT32_MAX);
+    held.until_s = num_min_u64(held.until_s, UINT32_MAX);
+    memcpy(held.names, value.data, num_min_size(value.bytes, sizeof held.names - 1));
+    overrides_make_printable(held.names);
+    *ret_held = held;
     return STATUS_OK;
 }

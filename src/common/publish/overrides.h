@@ -15,9 +15,21 @@
 #include "publish/allowlist.h"
 #include "text/text.h"
 
-/* A lift frees nothing. It tells a host that its own fail2ban should forget the ban too. Nor does a **seen** address: it is the
- * one for which a host has banned an IPv6 /64, and is passed on to bouncers that can't match networks. */
-enum override_origin { OVERRIDE_ALLOWED, OVERRIDE_OBJECTED, OVERRIDE_LIFTED, OVERRIDE_SEEN, OVERRIDE_ORIGINS };
+enum override_origin {
+    OVERRIDE_ALLOWED,
+    OVERRIDE_OBJECTED,
+    OVERRIDE_LIFTED, /* tells a host that its own fail2ban should forget the ban too */
+    OVERRIDE_SEEN,   /* the address for which a host has banned an IPv6 /64, for bouncers that can't match networks */
+    /* A host of 0.4.0 would refuse the rest, so they go only to one that sends OVERRIDES_HELD_HEADER. */
+    OVERRIDE_ENDED,   /* frees the subject from a certified list that is older than its time */
+    OVERRIDE_MEMORY,  /* how far the member's memory reaches; its time is a count */
+    OVERRIDE_REMOVED, /* withdraws an entry of the allow list that a host has kept */
+    OVERRIDE_UNDONE,  /* the same for an objection */
+    OVERRIDE_ORIGINS,
+};
+enum { OVERRIDE_FIRST_ORIGINS = OVERRIDE_ENDED };
+/* How long a host keeps what its member has forgotten: enough for an owner who looks in once a week. */
+enum { OVERRIDES_KEPT_S = 7 * 86400 };
 /* The reach of an address or a network, beside those of enum allowlist_reach. */
 enum { OVERRIDE_NETWORK = ALLOW_REACHES };
 
@@ -41,6 +53,7 @@ void override_set_add_allowlist(struct override_set *set, const struct allowlist
 void override_set_add_subject(struct override_set *set, const struct subject *subject, enum allowlist_reach reach,
                               uint64_t time_s);
 void override_set_add_network(struct override_set *set, struct prefix network);
+void override_set_add_copy(struct override_set *set, const struct override *override, uint64_t time_s);
 void override_set_settle(struct override_set *set);
 void override_set_free(struct override_set *set);
 
@@ -55,12 +68,18 @@ bool override_set_replace_within(struct override_set *set, const struct prefix *
 void override_set_spell(const struct override_set *set, struct allowlist *list);
 /* An override that covers the whole subject, or NULL. It is for single questions, and goes through the set. */
 const struct override *override_set_find(const struct override_set *set, const struct subject *subject);
+/* The one of a settled set that differs at most in its time, or NULL. */
+const struct override *override_set_same(const struct override_set *set, const struct override *override);
 /* Its text, or its network's. */
 const char *override_text(const struct override *override, char ret_room[PREFIX_TEXT_BYTES]);
 
 /* Lines. */
 
 void override_put(struct text *text, enum override_origin origin, const struct override *override, bool is_added);
+/* Adds all that the first `origins` sets have. */
+void override_sets_put(struct text *text, const struct override_set *sets, unsigned origins);
+/* Those of these written lines that a host of 0.4.0 can read. */
+void override_put_first_origins(struct text *text, struct slice lines);
 /* As the last field of a line: any bytes but NUL, with %XX for those that are not printable ASCII, and for blanks and '%'. */
 void override_put_escaped(struct text *text, const char *plain);
 /* The inverse, for the caller to free. NULL for an empty text, and for what would not be written so. */
@@ -88,5 +107,18 @@ void overrides_update_put_head(struct text *text, const struct overrides_update 
 void overrides_update_put_end(struct text *text, const struct overrides_update *update);
 /* Takes one update off `rest`. Accepts only what can be written. STATUS_VERSION, STATUS_BAD_FORMAT, STATUS_OVERFLOW. */
 enum status overrides_update_take(struct slice *rest, struct overrides_update *ret_update) MUST_USE;
+
+/* What a host says of itself when it asks for them: "<date> <kept> <until> <names>". A member must not believe it. */
+#define OVERRIDES_HELD_HEADER "Credimus-Held"
+struct overrides_held {
+    uint64_t date_s;  /* of its certified list */
+    uint64_t kept;    /* overrides that the member has forgotten */
+    uint64_t until_s; /* when it gives up the first of them */
+    char names[160];  /* of as many as fit, separated by blanks */
+};
+/* The whole header, in printable ASCII. */
+void overrides_held_put(const struct overrides_held *held, char *ret_line, size_t capacity);
+/* Its value. What is not printable becomes a question mark. STATUS_BAD_FORMAT, STATUS_OVERFLOW. */
+enum status overrides_held_read(struct slice value, struct overrides_held *ret_held) MUST_USE;
 
 #endif

@@ -160,8 +160,10 @@ void fetcher_ask(struct fetcher *fetcher, const struct source_request *request) 
     fetcher->is_asked = true;
     MUST(uv_timer_start(&fetcher->patience, fetcher_on_late,
                         FETCHER_PATIENCE_MS + fetcher->bytes_max / FETCHER_BYTES_PER_MS, 0));
-    fetcher_send(fetcher, FETCHER_ASK, slice_of(NULL, 0),
-                 (const char *const[]){request->path, request->condition, request->remark}, 3);
+    fetcher_send(
+        fetcher, FETCHER_ASK, slice_of(NULL, 0),
+        (const char *const[]){request->path, request->condition, request->remark, fetcher_or_empty(request->lines)},
+        4);
 }
 
 static void fetcher_on_closed(uv_handle_t *handle) {

@@ -23,7 +23,7 @@ enum { FETCHER_HELD_MS = 500 };
 enum fetcher_kind {
     FETCHER_TARGET,  /* to the child, once: u64 bytes_max, then the URL, token file, authorities and proxy as texts */
     FETCHER_ENTERED, /* from it, once: a byte for what its sandbox lacks */
-    FETCHER_ASK,     /* the path, the condition and the remark as texts */
+    FETCHER_ASK,     /* the path, the condition, the remark and any lines to post, as texts */
     FETCHER_ANSWER,  /* u16 status, the condition as a text, the body */
     FETCHER_FAILURE, /* a sentence */
 };

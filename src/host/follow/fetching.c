@@ -77,16 +77,19 @@ static enum status fetching_serve_one(const struct channel *channel, struct clie
     struct channel_frame frame;
     struct config_detail detail;
     struct reply reply;
-    const char *path, *condition, *remark;
+    const char *path, *condition, *remark, *lines;
     TRY(channel_receive(channel, FETCHING_FRAME_BYTES_MAX, &frame));
     struct reader reader = channel_reader(&frame);
     TRY(channel_take_text(&reader, &path));
     TRY(channel_take_text(&reader, &condition));
     TRY(channel_take_text(&reader, &remark));
+    TRY(channel_take_text(&reader, &lines));
     client_set_remark(client, remark);
-    if (fetching_get(client, path, condition, bytes_max, &reply, &detail) != STATUS_OK)
-        fetching_fail(channel, detail.text);
-    enum status status = fetching_tell(channel, &reply);
+    enum status status = lines[0] != '\0'
+                             ? client_call_text(client, path, slice_of_text(lines), "text/plain", &reply, &detail)
+                             : fetching_get(client, path, condition, bytes_max, &reply, &detail);
+    if (status != STATUS_OK) fetching_fail(channel, detail.text);
+    status = fetching_tell(channel, &reply);
     reply_free(&reply);
     client_set_remark(client, NULL);
     free(frame.data);

@@ -73,6 +73,7 @@ static void follower_progress(void *context, struct own_progress *ret_progress) 
     const struct list_follower *follower = context;
     const struct outlets *outlets = &follower->outlets;
     *ret_progress = (struct own_progress){.height = copy_facts(follower->copy)->height,
+                                          .date_s = copy_facts(follower->copy)->as_of_us / 1000000,
                                           .is_applied = outlets->has_begun && !outlets_are_busy(outlets)};
     for (uint32_t i = 0; i < outlets->count; i++) {
         const struct list_outlet *outlet = outlets->places[i].outlet;
@@ -169,6 +170,9 @@ static void follower_store_news(struct list_follower *follower, const struct cop
     lineage->is_unsaved |= !follower->journal.is_behind;
     bytes_to_hex(chain->bytes, HASH_BYTES, digits);
     node_log(LOG_INFO, "the member has gone on as a successor, and this host with it: chain %.16s", digits);
+    /* The new list may have a ban that was lifted, and only the member's answer shows that. */
+    if (follower->own != NULL && follower->own->retry_ms > 0 && !follower->own->is_done)
+        own_feed_renew(follower->own);
 }
 
 static void follower_on_lineage(void *context) { follower_save_files(context); }

@@ -4,6 +4,7 @@
 
 #include "base/check.h"
 #include "base/planted_bug.h"
+#include "wire/field.h"
 
 void outlets_add(struct outlets *outlets, const char *name, struct list_outlet *outlet) {
     CHECK(outlets->count < OUTLETS_MAX && !outlets->has_begun);
@@ -71,10 +72,28 @@ static bool outlets_have_covers(const struct outlets *outlets) {
     return copy_facts(outlets->copy)->has_covers || outlets->own->overlay.choices[OVERLAY_OWN].has_covers;
 }
 
+static void outlets_lay_end(void *overlay, const struct override *before, const struct override *after) {
+    char room[PREFIX_TEXT_BYTES];
+    const struct slice subject = slice_of_text(override_text(after != NULL ? after : before, room));
+    if ((before == NULL || after == NULL) && field_text_valid(subject, SUBJECT_BYTES_MAX))
+        overlay_set_ended(overlay, subject, after != NULL);
+}
+
+static void outlets_lay_ends(struct outlets *outlets) {
+    const struct override_set *ends = &outlets->own->overrides.sets[OVERRIDE_ENDED];
+    struct override_set newer = {0};
+    for (size_t i = 0; i < ends->count; i++)
+        if (ends->at[i].time_s > copy_facts(outlets->copy)->as_of_us / 1000000)
+            override_set_add_copy(&newer, &ends->at[i], 0);
+    (void)override_set_replace(&outlets->ended, newer, outlets_lay_end, &outlets->own->overlay);
+    outlets->own->overrides.ends_anew = false;
+}
+
 static void outlets_lay_all(struct outlets *outlets) {
     struct overlay *overlay = &outlets->own->overlay;
     overlay_begin(overlay, OVERLAY_GROUP, &outlets->choice);
     if (!outlets->is_expired) copy_each(outlets->copy, outlets_lay, overlay);
+    outlets_lay_ends(outlets);
     bool has_group = copy_facts(outlets->copy)->height > 0;
     (void)overlay_settle(overlay, has_group == outlets->has_group ? outlets_name : NULL, outlets);
     outlets->has_group = has_group;
@@ -89,6 +108,7 @@ static struct allowlist outlets_gather_allowed(const struct outlets *outlets) {
     if (outlets->own != NULL) {
         override_set_spell(&outlets->own->overrides.sets[OVERRIDE_ALLOWED], &allowed);
         override_set_spell(&outlets->own->overrides.sets[OVERRIDE_OBJECTED], &allowed);
+        kept_spell(&outlets->own->overrides.kept, &allowed);
         outlets->own->overrides.frees_anew = false;
     }
     for (const struct allowed_part *part = outlets->host != NULL ? outlets->host->first : NULL; part != NULL;
@@ -129,7 +149,8 @@ void outlets_show_news(struct outlets *outlets, const struct copy_outcome *outco
         outlets_show_all(outlets, is_expired);
         return;
     }
-    if (is_expired || outcome->subjects_count == 0) return;
+    if (is_expired || outcome->subjects_count + outlets->ended.count == 0) return;
+    if (outlets->own != NULL) outlets_lay_ends(outlets);
     for (size_t i = 0; i < outcome->subjects_count; i++) {
         const struct list_entry *found = copy_find(outlets->copy, outcome->subjects[i], &entry) ? &entry : NULL;
         if (outlets->own != NULL)
@@ -209,6 +230,7 @@ void outlets_show_allowed(struct outlets *outlets) {
 
 void outlets_show_own(struct outlets *outlets) {
     bool frees_anew = outlets->own->overrides.frees_anew;
+    if (outlets->own->overrides.ends_anew) outlets_lay_ends(outlets);
     if ((frees_anew && !outlets_change_allowed(outlets)) || !outlets->has_begun ||
         outlets->choice.has_covers != outlets_have_covers(outlets))
         outlets_show_all(outlets, outlets->is_expired);
@@ -229,5 +251,6 @@ void outlets_close(struct outlets *outlets) {
     for (uint32_t i = 0; i < outlets->count; i++)
         if (outlets->places[i].outlet->close != NULL) outlets->places[i].outlet->close(outlets->places[i].outlet);
     allowlist_free(&outlets->allowed);
+    override_set_free(&outlets->ended);
     outlets->count = 0;
 }

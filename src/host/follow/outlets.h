@@ -2,6 +2,8 @@
  * (publish/outlet.h), and is the one place that decides what they are shown:
  *
  *     blocked = (the group's list + the member's own list) - the member's allow list and objections - the host's allow list
+ *
+ * The group's list counts without the bans that have ended since its date, and the member's word with what it has forgotten.
  */
 #ifndef FOLLOW_OUTLETS_H
 #define FOLLOW_OUTLETS_H
@@ -19,6 +21,7 @@ struct outlets {
     struct blocklist_choice choice;
     const struct host_allowed *host; /* NULL: the host has no allow list */
     struct allowlist allowed;        /* all that the member and the host free */
+    struct override_set ended;       /* the member's ends that are newer than the group's list */
     /* NULL, or told of each entry that changes after the first list; without an own list, not of those in a whole new one. */
     overlay_listener *on_entry;
     void *context;

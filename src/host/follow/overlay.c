@@ -11,6 +11,7 @@ struct overlay_sayings {
 struct overlay_subject {
     struct overlay_sayings sides[OVERLAY_SIDES];
     struct overlay_sayings shown;
+    bool is_ended;
 };
 
 static struct overlay_subject *overlay_subject_of(const struct subject_node *node) {
@@ -87,12 +88,30 @@ void overlay_set(struct overlay *overlay, enum overlay_side side, struct slice s
     subject_tree_pack(&overlay->tree, node);
 }
 
+void overlay_set_ended(struct overlay *overlay, struct slice subject, bool is_ended) {
+    struct subject_node *node = subject_tree_add(&overlay->tree, subject);
+    overlay_subject_of(node)->is_ended = is_ended;
+    subject_tree_wake(&overlay->tree, node);
+    subject_tree_pack(&overlay->tree, node);
+}
+
+/* A ban of a name says nothing of those below it. */
+static struct overlay_sayings overlay_said(const struct overlay *overlay, const struct overlay_subject *subject,
+                                           enum overlay_side side, bool is_network) {
+    struct overlay_sayings said = subject->sides[side];
+    if (side != OVERLAY_GROUP || !subject->is_ended) return said;
+    said.itself = overlay->choices[side].has_covers ? BLOCKLIST_FREES : BLOCKLIST_INHERITS;
+    if (is_network) said.inside = said.itself;
+    return said;
+}
+
 /* Their union. */
 
 /* No outlet nests URLs. */
-static bool overlay_is_covered(const struct subject_node *node, enum overlay_side side) {
+static bool overlay_is_covered(const struct overlay *overlay, const struct subject_node *node,
+                               enum overlay_side side) {
     while (node->kind != COVER_URL && (node = subject_node_above(node)) != NULL) {
-        uint8_t inside = overlay_subject_of(node)->sides[side].inside;
+        uint8_t inside = overlay_said(overlay, overlay_subject_of(node), side, node->kind == COVER_NETWORK).inside;
         if (inside != BLOCKLIST_INHERITS) return inside == BLOCKLIST_BLOCKS;
     }
     return false;
@@ -103,11 +122,12 @@ static bool overlay_blocks(uint8_t saying, bool is_covered) {
 }
 
 /* A subject that a list names keeps its entry inside a cover, for the formats without wildcards. */
-static struct overlay_sayings overlay_unite(const struct subject_node *node) {
+static struct overlay_sayings overlay_unite(const struct overlay *overlay, const struct subject_node *node) {
     bool is_covered = false, is_named = false, itself = false, inside = false;
     for (enum overlay_side side = 0; side < OVERLAY_SIDES; side++) {
-        const struct overlay_sayings said = overlay_subject_of(node)->sides[side];
-        bool is_covered_here = overlay_is_covered(node, side);
+        const struct overlay_sayings said =
+            overlay_said(overlay, overlay_subject_of(node), side, node->kind == COVER_NETWORK);
+        bool is_covered_here = overlay_is_covered(overlay, node, side);
         is_covered |= is_covered_here;
         is_named |= said.itself == BLOCKLIST_BLOCKS;
         itself |= overlay_blocks(said.itself, is_covered_here);
@@ -141,12 +161,12 @@ bool overlay_settle(struct overlay *overlay, overlay_listener *tell, void *conte
         const struct overlay_sayings was = subject->shown;
         const struct slice text = subject_node_text(node);
         struct list_entry entry;
-        subject->shown = overlay_unite(node);
+        subject->shown = overlay_unite(overlay, node);
         bool is_new = was.itself != subject->shown.itself || was.inside != subject->shown.inside;
         if (is_new && tell != NULL) tell(context, text, overlay_spell(text, subject->shown, &entry));
         has_changed |= is_new;
         if (subject->sides[OVERLAY_GROUP].itself == BLOCKLIST_INHERITS &&
-            subject->sides[OVERLAY_OWN].itself == BLOCKLIST_INHERITS) {
+            subject->sides[OVERLAY_OWN].itself == BLOCKLIST_INHERITS && !subject->is_ended) {
             subject_tree_remove(&overlay->tree, node);
         } else {
             subject_node_set_due(node, SUBJECT_NEVER_DUE);
@@ -186,13 +206,13 @@ void overlay_each_within(struct overlay *overlay, const struct prefix *network,
 bool overlay_find(const struct overlay *overlay, enum overlay_side side, struct slice subject,
                   struct list_entry *ret_entry) {
     const struct overlay_subject *found = subject_tree_value(&overlay->tree, subject);
-    return found != NULL && overlay_spell(subject, found->sides[side], ret_entry) != NULL;
+    return found != NULL && overlay_spell(subject, overlay_said(overlay, found, side, false), ret_entry) != NULL;
 }
 
 unsigned overlay_sides_blocking(const struct overlay *overlay, struct slice subject) {
     const struct overlay_subject *found = subject_tree_value(&overlay->tree, subject);
     unsigned sides = 0;
     for (unsigned side = 0; found != NULL && side < OVERLAY_SIDES; side++)
-        sides |= (unsigned)(found->sides[side].itself == BLOCKLIST_BLOCKS) << side;
+        sides |= (unsigned)(overlay_said(overlay, found, side, false).itself == BLOCKLIST_BLOCKS) << side;
     return sides;
 }

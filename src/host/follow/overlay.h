@@ -25,6 +25,8 @@ void overlay_begin(struct overlay *overlay, enum overlay_side side, const struct
 /* `entry` NULL: the subject has none any more. */
 void overlay_set(struct overlay *overlay, enum overlay_side side, struct slice subject,
                  const struct list_entry *entry);
+/* While a subject's ban counts as ended, the group's list frees it, whatever that says of it or of its covers. */
+void overlay_set_ended(struct overlay *overlay, struct slice subject, bool is_ended);
 
 /* Entries are for a list that has covers if either of the two has. They have all the support there is. */
 typedef void overlay_listener(void *context, struct slice subject, const struct list_entry *entry);

@@ -30,16 +30,20 @@ static void override_copy_tell(void *context, const struct override *before, con
 void override_copy_apply(struct override_copy *copy, const struct overrides_update *update, size_t bytes) {
     static const struct override_set none;
     bool is_whole = update->since == 0;
+    copy->is_forgetful = is_whole && kept_compare(&copy->kept, copy->sets, update);
     for (enum override_origin origin = 0; origin < OVERRIDE_ORIGINS; origin++) {
         struct override_set *set = &copy->sets[origin], next = {0};
         bool is_named = (update->origins >> origin & 1) != 0;
         if (!is_whole && !is_named) continue;
         if (is_named) next = override_set_changed(is_whole ? &none : set, origin, update->changes);
+        if (origin >= OVERRIDE_REMOVED) kept_withdraw(&copy->kept, origin, set, &next);
         bool differs =
             override_set_replace(set, next, override_copy_tell, &(struct override_copy_turn){copy, origin});
         copy->frees_anew |= differs && (origin == OVERRIDE_ALLOWED || origin == OVERRIDE_OBJECTED);
         copy->sees_anew |= differs && origin == OVERRIDE_SEEN;
+        copy->ends_anew |= differs && origin == OVERRIDE_ENDED;
     }
+    copy->frees_anew |= copy->kept.has_changed;
     if (is_whole) copy->whole_bytes = bytes;
     if (is_whole || update->position != copy->position)
         copy->changes_bytes = is_whole ? 0 : copy->changes_bytes + bytes;
@@ -60,4 +64,5 @@ bool override_copy_replay(struct override_copy *copy, struct slice topic, struct
 
 void override_copy_free(struct override_copy *copy) {
     for (size_t i = 0; i < OVERRIDE_ORIGINS; i++) override_set_free(&copy->sets[i]);
+    kept_free(&copy->kept);
 }

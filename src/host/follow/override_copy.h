@@ -3,7 +3,7 @@
 #ifndef FOLLOW_OVERRIDE_COPY_H
 #define FOLLOW_OVERRIDE_COPY_H
 
-#include "publish/overrides.h"
+#include "follow/kept.h"
 
 /* Once the changes are larger than this and than the last whole update, a whole one is due. That bounds the disk. */
 enum { OVERRIDE_COPY_CHANGES_BYTES_MIN = 1 << 18 };
@@ -15,6 +15,9 @@ struct override_copy {
     size_t whole_bytes, changes_bytes;
     bool frees_anew; /* what it frees has changed; for the outlets to clear */
     bool sees_anew;  /* the same for the seen addresses */
+    bool ends_anew;  /* and for the ends */
+    struct kept_overrides kept;
+    bool is_forgetful; /* the last update has shown that the member has gone back */
     /* NULL, or told of each change, as an override_listener is. The position is then still the old one. */
     void (*on_change)(void *context, enum override_origin origin, const struct override *before,
                       const struct override *after);

@@ -24,6 +24,13 @@ void own_copy_empty(struct own_copy *copy) {
     copy->position = 0;
 }
 
+bool own_copy_release(struct own_copy *copy, bool has_news) {
+    struct override_copy *overrides = &copy->overrides;
+    bool has_released = kept_release(&overrides->kept, has_news ? overrides->sets : NULL, &copy->overlay);
+    overrides->frees_anew |= has_released;
+    return has_released;
+}
+
 static const char *own_copy_refusal(const struct own_copy *copy, const struct own_update *update, uint64_t since) {
     if (update->version == 1 && !hash_equal(&update->chain, &copy->chain)) return "it is of another group";
     if (!slice_equal(update->topic, copy->topic)) return "it is of another topic";
@@ -71,6 +78,7 @@ const char *own_copy_take(struct own_copy *copy, struct slice answer, struct own
     if (after.bytes == 0) return NULL;
     ret_taken->overrides = (struct own_piece){after, overrides.since == 0, overrides.position != asked.overrides};
     override_copy_apply(&copy->overrides, &overrides, after.bytes);
+    (void)own_copy_release(copy, copy->overrides.frees_anew);
     return NULL;
 }
 

@@ -46,6 +46,8 @@ const char *own_copy_take(struct own_copy *copy, struct slice answer, struct own
                           struct own_taken *ret_taken);
 /* Takes a run of updates of the list for as long as they are good. Returns whether all were. */
 bool own_copy_replay(struct own_copy *copy, struct slice updates);
+/* Gives up what is kept beyond its time or its need. `kept.now_s` is set. Returns whether there was any. */
+bool own_copy_release(struct own_copy *copy, bool has_news);
 /* Leaves the overrides. */
 void own_copy_empty(struct own_copy *copy);
 

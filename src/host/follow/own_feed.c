@@ -14,6 +14,7 @@
 #include "follow/journal.h"
 #include "home/keys.h"
 #include "home/log.h"
+#include "publish/overrides_file.h"
 
 enum {
     OWN_FEED_HTTP_OK = 200,
@@ -29,6 +30,8 @@ enum {
     OWN_FEED_PAUSE_MS = 20,
     /* A failing disk costs a whole list each time. */
     OWN_FEED_REWRITE_MS = 60000,
+    /* In this time a host earns as many unbans as it returns lifts at once. */
+    OWN_FEED_RETURN_MS = 1800000,
     /* The file's time may lag by this part of --expire, to spare a router's flash. */
     OWN_FEED_STAMP_PARTS = 1000,
     OWN_FEED_STAMP_US_MAX = 600 * 1000000,
@@ -50,6 +53,7 @@ bool own_feed_is_safe(const char *url) {
 const char *own_feed_disk_trouble(const struct own_feed *feed) {
     const char *text =
         feed->list_file.trouble.text[0] != '\0' ? feed->list_file.trouble.text : feed->overrides_file.trouble.text;
+    if (text[0] == '\0') text = feed->kept_trouble.text;
     return text[0] != '\0' ? text : NULL;
 }
 
@@ -92,10 +96,29 @@ void own_feed_load(struct own_feed *feed, const char *directory, const struct tu
                    uint64_t expire_us) {
     feed->settings = settings;
     feed->expire_us = expire_us;
+    feed->directory = directory;
     (void)own_feed_replay(feed, &feed->overrides_file, directory, OWN_FEED_OVERRIDES_FILE);
     uint64_t heard_us = own_feed_replay(feed, &feed->list_file, directory, OWN_FEED_FILE);
     if (feed->copy.position > 0) feed->heard_us = feed->stamped_us = heard_us;
     (void)own_feed_expire(feed);
+    overrides_file_load(directory, KEPT_FILE, feed->copy.overrides.kept.sets);
+    feed->copy.overrides.kept.now_s = host_clock_us() / 1000000;
+    feed->copy.overrides.frees_anew = true;
+    (void)own_copy_release(&feed->copy, true);
+}
+
+static void own_feed_store_kept(struct own_feed *feed) {
+    struct kept_overrides *kept = &feed->copy.overrides.kept;
+    struct overrides_held held = {0};
+    if (!kept->has_changed) return;
+    kept_summarise(kept, &held);
+    if (held.kept > 0 && feed->copy.overrides.is_forgetful)
+        node_log(LOG_WARNING,
+                 "own: the member has gone back to an earlier state, so this host keeps what it has forgotten: %s",
+                 held.names);
+    feed->copy.overrides.is_forgetful = false;
+    feed->kept_trouble.text[0] = '\0';
+    kept->has_changed = overrides_file_save(feed->directory, KEPT_FILE, kept->sets, &feed->kept_trouble) != STATUS_OK;
 }
 
 static void own_file_note(struct own_file *file, bool is_written) {
@@ -147,6 +170,8 @@ static void own_feed_ask(uv_timer_t *timer);
 static void own_feed_rest(struct own_feed *feed) {
     if (feed->fetcher != NULL) fetcher_close(feed->fetcher);
     feed->fetcher = NULL;
+    if (feed->returning.count > 0) feed->return_ms = 0;
+    override_set_free(&feed->returning);
 }
 
 static void own_feed_go_on(struct own_feed *feed, uint64_t due_ms) {
@@ -181,6 +206,8 @@ static bool own_feed_take(struct own_feed *feed, const struct source_answer *ans
                           bytes > 0 ? ": " : "", bytes, bytes > 0 ? (const char *)answer->body.data : "");
         return false;
     }
+    feed->copy.overrides.kept.now_s = host_clock_us() / 1000000;
+    feed->copy.overrides.kept.heard_s = feed->heard_us / 1000000;
     const char *why = own_copy_take(&feed->copy, answer->body, feed->asked, ret_taken);
     if (why == NULL) return true;
     config_detail_set(ret_why, "its own list is refused: %s", why);
@@ -199,12 +226,27 @@ static void own_feed_name_gaps(struct own_feed *feed) {
     feed->has_warned = is_first;
 }
 
+/* Lifts that were not taken stay in force here, and are sent again later. */
+static void own_feed_on_returned(struct own_feed *feed, const struct source_answer *answer) {
+    static const char too_often[] = "\"too_often\"";
+    if (answer->status == OWN_FEED_HTTP_OK && answer->body.bytes > 0 &&
+        memmem(answer->body.data, answer->body.bytes, too_often, strlen(too_often)) == NULL)
+        kept_note_returned(&feed->copy.overrides.kept, &feed->returning);
+    (void)own_copy_release(&feed->copy, false);
+    override_set_free(&feed->returning);
+    MUST(uv_timer_start(&feed->timer, own_feed_ask, 0, 0));
+}
+
 /* Only one that has brought changes is followed by the next request at once, so that no answer can make us spin. */
 static void own_feed_on_answer(void *context, const struct source_answer *answer) {
     struct own_feed *feed = context;
     struct config_detail why;
     struct own_taken taken;
     uint64_t now_ms = uv_now(feed->timer.loop);
+    if (feed->returning.count > 0) {
+        own_feed_on_returned(feed, answer);
+        return;
+    }
     if (answer->status == OWN_FEED_HTTP_UNPROCESSABLE && feed->first_version_ms == 0) {
         feed->first_version_ms = now_ms + OWN_FEED_FIRST_VERSION_MS;
         MUST(uv_timer_start(&feed->timer, own_feed_ask, 0, 0));
@@ -218,6 +260,8 @@ static void own_feed_on_answer(void *context, const struct source_answer *answer
     feed->retry_ms = 0;
     feed->trouble.text[0] = '\0';
     if (now_ms >= feed->first_version_ms) feed->first_version_ms = 0;
+    if (feed->copy.overrides.is_forgetful) feed->return_ms = 0;
+    own_feed_store_kept(feed);
     own_file_store(&feed->overrides_file, &taken.overrides, now_ms);
     own_file_store(&feed->list_file, &taken.list, now_ms);
     own_feed_name_gaps(feed);
@@ -246,6 +290,24 @@ static void own_feed_write_path(struct own_feed *feed, bool waits, char ret_path
     text_free(&path);
 }
 
+/* False if there is none, or it is too early. */
+static bool own_feed_return_lifts(struct own_feed *feed) {
+    struct source_request request = {.condition = ""};
+    struct text lines = {0};
+    if (feed->retry_ms > 0 || feed->asked_ms < feed->return_ms) return false;
+    feed->returning = kept_put_lifts(&feed->copy.overrides.kept, &lines);
+    if (feed->returning.count == 0) return false;
+    feed->return_ms = feed->asked_ms + OWN_FEED_RETURN_MS;
+    text_put(&lines, "", 1);
+    CHECK(!lines.failed);
+    request.lines = lines.data;
+    (void)snprintf(request.path, sizeof request.path, "/v1/topics/%.*s/unbans", (int)feed->settings->topic.bytes,
+                   (const char *)feed->settings->topic.data);
+    fetcher_ask(feed->fetcher, &request);
+    text_free(&lines);
+    return true;
+}
+
 static void own_feed_ask(uv_timer_t *timer) {
     struct own_feed *feed = timer->data;
     const struct turns_settings *settings = feed->settings;
@@ -258,12 +320,16 @@ static void own_feed_ask(uv_timer_t *timer) {
         own_feed_on_failure(feed, strerror(errno));
         return;
     }
+    if (own_feed_return_lifts(feed)) return;
     feed->asked = own_copy_since(&feed->copy);
     if (feed->list_file.is_behind && feed->asked_ms >= feed->list_file.rewrite_ms) feed->asked.list = 0;
     if (feed->overrides_file.is_behind && feed->asked_ms >= feed->overrides_file.rewrite_ms)
         feed->asked.overrides = 0;
     /* The first answer after a failure is to show at once that the member is back. */
     own_feed_write_path(feed, !settings->is_once && feed->retry_ms == 0, request.path);
+    struct overrides_held held = {.date_s = feed->told.date_s};
+    kept_summarise(&feed->copy.overrides.kept, &held);
+    overrides_held_put(&held, request.remark, sizeof request.remark);
     fetcher_ask(feed->fetcher, &request);
 }
 
@@ -301,11 +367,15 @@ static void own_feed_retell(struct own_feed *feed) {
 void own_feed_tend(struct own_feed *feed) {
     own_feed_sync(feed);
     own_feed_retell(feed);
-    if (feed->retry_ms > 0 && own_feed_expire(feed)) feed->listener->on_news(feed->context);
+    feed->copy.overrides.kept.now_s = host_clock_us() / 1000000;
+    bool has_expired = feed->retry_ms > 0 && own_feed_expire(feed);
+    if (own_copy_release(&feed->copy, false) || has_expired) feed->listener->on_news(feed->context);
+    own_feed_store_kept(feed);
 }
 
 void own_feed_stop(struct own_feed *feed) {
     own_feed_sync(feed);
+    own_feed_store_kept(feed);
     own_feed_rest(feed);
     uv_close((uv_handle_t *)&feed->timer, NULL);
 }

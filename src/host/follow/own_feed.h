@@ -2,7 +2,8 @@
  * answers one after the other, and its time is when the member was last heard. After too long a silence the copy is emptied, since
  * the ends of its entries can no longer arrive. The member's overrides have a second such file, and stay.
  *
- * Each request also tells the member what the follower has applied, and what troubles it. */
+ * Each request also tells the member what the follower has applied, and what troubles it. Between two of them it returns the lifts
+ * that the member has forgotten (follow/kept.h). */
 #ifndef FOLLOW_OWN_FEED_H
 #define FOLLOW_OWN_FEED_H
 
@@ -16,7 +17,7 @@
 enum { OWN_FEED_TROUBLE_BYTES = 256 };
 
 struct own_progress {
-    uint64_t height, dropped_packets;
+    uint64_t height, date_s, dropped_packets;
     bool is_applied;                      /* the outlets have all that the copies have */
     char trouble[OWN_FEED_TROUBLE_BYTES]; /* empty: none */
 };
@@ -48,7 +49,11 @@ struct own_feed {
     uint64_t expire_us;
     const struct own_feed_listener *listener;
     void *context;
+    const char *directory;
     struct own_file list_file, overrides_file;
+    struct config_detail kept_trouble; /* of that file; empty: none */
+    struct override_set returning;     /* the lifts in the present request */
+    uint64_t return_ms;                /* when the next may be sent */
     uv_timer_t timer;
     struct fetcher *fetcher; /* NULL while it rests */
     struct own_asked asked;  /* in the last request */

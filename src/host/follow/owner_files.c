@@ -67,7 +67,11 @@ void follower_on_override(void *context, enum override_origin origin, const stru
     struct list_follower *follower = context;
     char room[PREFIX_TEXT_BYTES];
     bool is_lift = origin == OVERRIDE_LIFTED;
-    if (origin == OVERRIDE_SEEN) return;
+    if (origin > OVERRIDE_LIFTED) return;
+    /* A member that has gone back has the lifts that later bans have overtaken, and fail2ban must not lift those. */
+    if (is_lift && after != NULL && follower->own->copy.overrides.is_forgetful &&
+        after->time_s < follower->own->heard_us / 1000000)
+        return;
     if (is_lift ? after == NULL : before != NULL && after != NULL) return;
     if (after != NULL) follower_note_freed(follower, after);
     if (!follower->logs_changes || follower->own->copy.overrides.position == 0) return;

@@ -39,6 +39,7 @@ struct source_request {
     char path[SOURCE_PATH_BYTES];
     const char *condition;            /* may be empty */
     char remark[SOURCE_REMARK_BYTES]; /* a further header; likewise */
+    const char *lines;                /* to be posted; NULL: it is a GET */
 };
 
 struct source_answer {

@@ -10,6 +10,7 @@
 #include "base/num.h"
 #include "follow/journal.h"
 #include "follow/own_feed.h"
+#include "publish/overrides_file.h"
 #include "wire/line.h"
 
 #define STORED_FIRST_LINE        "credimus/following/1"
@@ -79,6 +80,9 @@ static void stored_take_own(struct stored_state *state, const char *directory, c
     struct stat about;
     (void)own_copy_replay(&state->own, files[STORED_OWN]);
     (void)override_copy_replay(&state->own.overrides, state->own.topic, files[STORED_OVERRIDES]);
+    overrides_file_load(directory, KEPT_FILE, state->own.overrides.kept.sets);
+    state->own.overrides.kept.now_s = now_us / 1000000;
+    (void)own_copy_release(&state->own, true);
     (void)snprintf(path, sizeof path, "%s/" OWN_FEED_FILE, directory);
     if (state->own.position == 0 || stat(path, &about) != 0) return;
     state->heard_us = (uint64_t)about.st_mtime * 1000000;

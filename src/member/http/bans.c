@@ -2,7 +2,9 @@
 
 #include "api/render.h"
 #include "base/check.h"
+#include "http/applied.h"
 #include "http/state.h"
+#include "machine/topic_reads.h"
 #include "sightings/fleet_blocking.h"
 #include "text/scan.h"
 
@@ -42,13 +44,19 @@ static bool bans_is_look_up(const struct request *request) {
 
 static bool bans_is_too_long(const struct bans_run *run) { return run->text.bytes >> 20 >= BANS_ANSWER_MIB_MAX; }
 
-static bool bans_explain_lines(struct bans_run *run, const struct blocking_view *view) {
+static bool bans_explain_lines(struct bans_run *run, const struct fleet_blocking *blocking) {
     for (uint32_t i = 0; i < BANS_PORTION && run->rest.bytes > 0; i++) {
         struct subject subject;
         struct blocking answer;
+        struct machine_finding finding;
         subject_of(scan_trim(scan_until(&run->rest, "\n")), &subject);
         if (subject.bytes == 0) continue;
-        blocking_explain(view, &subject, &answer);
+        blocking_explain(&blocking->view, &subject, &answer);
+        run->is_outranked |= !answer.is_blocked && answer.spared.by == SPARED_BY_NOTHING &&
+                             machine_list_find(fleet_machine(blocking->fleet),
+                                               &(struct item_subject){blocking->topic.name, subject_text(&subject)},
+                                               &finding) == STATUS_OK &&
+                             finding.place == LIST_LISTED;
         if (run->text.bytes > 0) text_put_text(&run->text, ",\n");
         blocking_put(&run->text, &answer);
     }
@@ -63,8 +71,7 @@ static bool bans_portion(struct request *request) {
     MUST(machine_find_topic(http_machine(request->http), slice_of_text(request->topic), &topic));
     fleet_blocking_open(&blocking, &request->http->hosts.fleet, &topic.record,
                         bans_has_hosts(request) ? own_lists_open(request) : NULL);
-    bool is_done =
-        run->survey != NULL ? ban_survey_work(run->survey, &blocking) : bans_explain_lines(run, &blocking.view);
+    bool is_done = run->survey != NULL ? ban_survey_work(run->survey, &blocking) : bans_explain_lines(run, &blocking);
     fleet_blocking_close(&blocking);
     return is_done;
 }
@@ -115,6 +122,7 @@ static void bans_answer(struct request *request) {
         if (run->text.bytes > 0) text_put(&text, run->text.data, run->text.bytes);
         text.failed |= run->text.failed;
         text_put_text(&text, "]");
+        if (run->text.bytes > 0) applied_put_missing(&text, request, run->is_outranked);
     }
     text_put_text(&text, "}\n");
     answer_json(request, MHD_HTTP_OK, &text);

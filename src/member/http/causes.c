@@ -395,8 +395,10 @@ static bool causes_host_lacks_room(const struct situation *s, struct cause *ret_
 static bool causes_follower_is_failing(const struct situation *s, struct cause *ret_cause) {
     const struct followers_health *health = &s->upkeep.followers;
     if (health->failing == 0) return false;
-    const char *what = health->is_ahead ? "has a list from beyond this member's height, and takes none of its changes"
-                                        : "keeps asking, and applies nothing";
+    const char *what =
+        health->is_ahead
+            ? "has a list from beyond this member's height, and takes none of its changes. If this member is alone and was put back to an image, run `credimus group continue`"
+            : "keeps asking, and applies nothing";
     return causes_describe(ret_cause, "%s at %s%s %s%s", health->visit->name.token, health->visit->name.address,
                            health->failing > 1 ? ", not the only such follower," : "",
                            health->says != NULL ? "says: " : what, health->says != NULL ? health->says : "");
@@ -409,6 +411,16 @@ static bool causes_host_is_silent(const struct situation *s, struct cause *ret_c
                ret_cause, "%s%s has not asked for the list for %" PRIu64 " minutes%s", health->token->name,
                health->silent > 1 ? ", not the only such host," : "", health->silent_us / 60000000,
                token_state_at(health->token, s->now.wall_us) == TOKEN_EXPIRED ? "; its token has expired" : "");
+}
+
+static bool causes_has_forgotten(const struct situation *s, struct cause *ret_cause) {
+    const struct follower_visit *keeper = s->upkeep.keeper;
+    char time[RFC3339_BYTES];
+    return keeper != NULL &&
+           causes_describe(ret_cause,
+                           "until %s, %s lets through what this member no longer knows of (%" PRIu64 " in all): %s",
+                           rfc3339_put(keeper->progress.held.until_s * 1000000, RFC3339_SECONDS, time),
+                           keeper->name.token, keeper->progress.held.kept, keeper->progress.held.names);
 }
 
 /* At the same pace, half as much as is free leaves twice the member's age to act in. An archive by choice hears only of that. */
@@ -487,6 +499,7 @@ static const struct {
     {"file_unusable", causes_file_is_unusable, false},
     {"follower_failing", causes_follower_is_failing, false},
     {"host_silent", causes_host_is_silent, false},
+    {"forgotten", causes_has_forgotten, false},
     {"host_room", causes_host_lacks_room, false},
     {"file_damaged", causes_file_was_damaged, false},
     {"list_stale", causes_list_is_stale, false},

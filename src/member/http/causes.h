@@ -36,6 +36,7 @@
  *     host_room     a host's sightings have nearly used up their room. Likewise
  *     follower_failing  a follower says that it is in trouble, or is stuck. Likewise
  *     host_silent   a host has stopped following. Likewise
+ *     forgotten     hosts keep entries, objections or lifts that this member has forgotten. Likewise
  *     list_stale    one of the lists that a feed combines does not count. Likewise
  *     backup_failed the last regular backup has failed. Likewise
  *     history_grows nothing bounds the ledger, and it is getting large. Likewise
@@ -101,6 +102,7 @@ struct situation {
         bool were_sightings_damaged, are_tokens_unusable, is_taxii_damaged, has_backup_failed;
         struct fleet_fullness fullest;
         struct followers_health followers;
+        const struct follower_visit *keeper; /* NULL: no host keeps anything */
         struct http_kept kept;
     } upkeep;
     struct {

@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "codec/rfc3339.h"
 #include "crypto/sha256.h"
+#include "http/applied.h"
 #include "http/metrics.h"
 #include "http/state.h"
 #include "wire/delta.h"
@@ -84,7 +85,7 @@ static enum status followers_span(struct http *http, const struct follower_visit
 }
 
 /* A follower that is ahead of a member that is up to date has its list from elsewhere, such as from before a restore. */
-static bool followers_lacks_list(struct http *http, const struct follower_visit *visit) {
+bool followers_lacks_list(struct http *http, const struct follower_visit *visit) {
     struct list_span span;
     uint64_t since_us;
     enum status status = followers_span(http, visit, &span);
@@ -134,6 +135,7 @@ void followers_note_own(const struct request *request) {
     visit->overrides_position = request->own.overrides_since;
     visit->own_mono_us = http_now(request->http).mono_us;
     visit->progress = request->own_wanted.progress;
+    applied_note(request, visit);
     benefit_add(&request->http->hosts.fleet.benefit, slice_of_text(request->topic), BENEFIT_DROPPED,
                 drop_counter_advance(&visit->drops, visit->progress.dropped_packets), visit->last_us / 1000000);
     visit->height = num_max_u64(visit->height, visit->progress.height);
@@ -259,6 +261,7 @@ static void followers_put_one(struct text *text, struct http *http, const struct
     if (followers_own_version(visit) > 1)
         text_format(text, ", \"applied\": %s, \"dropped_packets\": %" PRIu64,
                     visit->progress.is_applied ? "true" : "false", text_readable(visit->progress.dropped_packets));
+    applied_put_kept(text, visit);
     if (followers_is_stuck(http, visit)) text_put_text(text, ", \"stuck\": true");
     if (followers_trouble(visit) != NULL) {
         text_put_text(text, ", \"trouble\": ");

@@ -10,6 +10,7 @@
 #include <netinet/in.h>
 
 #include "home/tokens.h"
+#include "publish/overrides.h"
 #include "sightings/benefit.h"
 #include "text/text.h"
 
@@ -32,6 +33,7 @@ struct follower_progress {
     uint64_t height, dropped_packets;
     bool is_applied;                      /* its outlets have all that it has fetched */
     char trouble[FOLLOWER_TROUBLE_BYTES]; /* printable ASCII; empty: none */
+    struct overrides_held held;
 };
 
 struct follower_visit {
@@ -49,6 +51,8 @@ struct follower_visit {
     /* Of its last request for the own list. */
     unsigned own_version; /* 0: there was none */
     uint64_t own_position, overrides_position;
+    uint64_t applied_position, applied_overrides; /* the last that its outlets had */
+    bool knows_ends;                              /* it is newer than 0.4.0 */
     uint64_t own_mono_us;
     struct follower_progress progress;
     struct drop_counter drops;
@@ -78,6 +82,8 @@ struct followers_health followers_look(struct http *http);
 void followers_note_own(const struct request *request);
 /* Whether a host of 0.3.0, which gets no overrides, has lately asked for the topic's own list. */
 bool followers_have_old_host(struct http *http, const char *topic);
+/* Whether the group has certified changes that the follower lacks, or it has a list from elsewhere. */
+bool followers_lacks_list(struct http *http, const struct follower_visit *visit);
 /* GET /v1/followers */
 void followers_handle(struct request *request);
 void followers_put_metrics(struct text *text, struct http *http);

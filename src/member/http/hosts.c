@@ -6,6 +6,7 @@
 
 #include "base/num.h"
 #include "http/allowed.h"
+#include "http/applied.h"
 #include "http/arguments.h"
 #include "http/clock.h"
 #include "http/state.h"
@@ -219,7 +220,7 @@ void hosts_handle_sightings(struct request *request) {
 
 static void hosts_put_unbanned(void *context, const struct fleet_unbanned *unbanned) {
     static const char *const reasons[] = {
-        [UNBAN_BAN] = "ban", [UNBAN_SOURCE] = "source", [UNBAN_GROUP] = "group", [UNBAN_HALTED] = "halted"};
+        [UNBAN_BAN] = "ban", [UNBAN_SOURCE] = "source", [UNBAN_GROUP] = "group", [UNBAN_OWN] = "halted"};
     struct request *request = context;
     struct text *text = &request->hosts.answer;
     text_format(text, "%s{\"line\": %" PRIu64 ", \"subject\": ", request->submission.accepted++ > 0 ? ",\n" : "",
@@ -227,8 +228,9 @@ static void hosts_put_unbanned(void *context, const struct fleet_unbanned *unban
     text_put_string(text, subject_text(unbanned->subject));
     text_put_text(text, ", \"lifted\": [");
     if (unbanned->lifted != NULL) text_put_string(text, subject_text(unbanned->lifted));
-    if (unbanned->rest == UNBAN_FREE) {
-        text_put_text(text, "], \"still\": null}");
+    bool is_outranked = unbanned->rest >= UNBAN_GROUP && unbanned->stands_still && applied_all_know_ends(request);
+    if (unbanned->rest == UNBAN_FREE || is_outranked || (unbanned->rest == UNBAN_OWN && !unbanned->stands_still)) {
+        text_format(text, "], \"still\": null%s}", unbanned->rest == UNBAN_GROUP ? ", \"returns\": true" : "");
         return;
     }
     text_format(text, "], \"still\": {\"reason\": \"%s\", \"subject\": ", reasons[unbanned->rest]);

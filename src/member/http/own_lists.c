@@ -93,6 +93,9 @@ static bool own_lists_await_news(struct request *request) {
 void own_lists_handle(struct request *request) {
     struct machine_topic found;
     if (!topics_find_kind(request, MODE_POOL, &found)) return;
+    const char *held = head_value(request, OVERRIDES_HELD_HEADER);
+    request->own.has_all_origins =
+        held != NULL && overrides_held_read(slice_of_text(held), &request->own_wanted.progress.held) == STATUS_OK;
     if (!request->is_waiting) followers_note_own(request);
     if (!request->is_waiting) (void)http_clock_hear(request);
     struct own_topic *topic = own_lists_open(request);

@@ -3,6 +3,7 @@
 
 #include "base/num.h"
 #include "home/backup_mark.h"
+#include "http/applied.h"
 #include "http/causes.h"
 #include "http/state.h"
 
@@ -133,6 +134,7 @@ static void situation_look_at_upkeep(struct http *http, struct situation *s) {
     s->upkeep.has_backup_failed = backup_mark_tells_failure(fleet->directory);
     s->upkeep.fullest = fleet_find_fullest(fleet);
     s->upkeep.followers = followers_look(http);
+    s->upkeep.keeper = applied_find_keeper(http);
     s->upkeep.kept = http_kept(http);
 }
 

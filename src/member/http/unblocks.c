@@ -86,6 +86,7 @@ void unblocks_handle_say(struct request *request) {
         answer_refusal(request, &refusal);
         return;
     }
+    if (wanted->undoes) own_memory_undo(fleet, &subject);
     hosts_wake(request->http, 0);
     text_put_text(&text, "{\"subject\": ");
     text_put_string(&text, name.text);

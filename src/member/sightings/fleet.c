@@ -36,6 +36,7 @@ void fleet_open(struct fleet *fleet, const struct fleet_ports *ports, struct sig
 void fleet_close(struct fleet *fleet) {
     own_lists_free(&fleet->own);
     own_objections_free(&fleet->objections);
+    own_memory_free(&fleet->memory);
     own_allowlist_free(&fleet->allowed);
     benefit_close(&fleet->benefit);
     filter_free(&fleet->filter);

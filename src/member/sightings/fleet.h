@@ -15,6 +15,7 @@
 #include "sightings/benefit.h"
 #include "sightings/own_allowlist.h"
 #include "sightings/own_lists.h"
+#include "sightings/own_memory.h"
 #include "sightings/own_objections.h"
 #include "sightings/sightings.h"
 #include "text/refusal.h"
@@ -52,6 +53,7 @@ struct fleet {
     bool is_unusable; /* the record could not be used at the last fleet_work */
     struct own_lists own;
     struct own_objections objections;
+    struct own_memory memory;
     struct benefit benefit;
     struct filter filter;
     uint64_t swept_ms;      /* monotonic */
@@ -98,7 +100,7 @@ enum unban_rest {
     UNBAN_BAN,    /* a network around it is banned, or it was banned again since */
     UNBAN_SOURCE, /* the member reports it otherwise: by an import, a feed or by hand */
     UNBAN_GROUP,  /* the group lists it without this member */
-    UNBAN_HALTED, /* the group lists it, and can't take this member's retraction now */
+    UNBAN_OWN,    /* the group lists it thanks to this member, until it has taken the retraction */
 };
 
 /* Of one line. Valid during the visit. */
@@ -108,6 +110,7 @@ struct fleet_unbanned {
     const struct subject *lifted; /* the widest whose ban has ended; NULL: there was none */
     enum unban_rest rest;
     struct slice rest_subject;
+    bool stands_still; /* the group's list does, so only the lift can free it from that */
 };
 typedef void fleet_unban_visit(void *context, const struct fleet_unbanned *unbanned);
 
@@ -166,6 +169,8 @@ void fleet_count_line(const struct fleet *fleet, struct sighting_host *host, str
 /* unbans.c: whether an unban has made this ban of the host's void. */
 bool fleet_is_lifted(const struct fleet *fleet, const struct sighting_host *host, struct slice topic,
                      const struct sighting *sighting);
+/* unbans.c: whether the state has a report of that very subject for this member's hosts, even one that has ended. */
+bool hosts_are_reporting(const struct fleet *fleet, const struct item_subject *name);
 /* hosts_telling.c: submits a portion of what the record asks for. Returns how soon it wants to be called again, or
  * UINT64_MAX if not before the ledger's next commit. */
 uint64_t hosts_tell(struct fleet *fleet, const struct allowlist *allowed);

@@ -7,6 +7,19 @@
 #include "crypto/sha256.h"
 #include "machine/topic_reads.h"
 
+/* Whether the subject's ban has ended since the state's time. */
+static bool fleet_blocking_has_ended(const struct fleet_blocking *blocking, struct slice text) {
+    const struct override_set *ends = &blocking->own->overrides.sets[OVERRIDE_ENDED];
+    struct override_set one = {0};
+    struct subject subject;
+    if (ends->count == 0) return false;
+    subject_of(text, &subject);
+    override_set_add_subject(&one, &subject, ALLOW_EXACT, 0);
+    const struct override *end = one.count > 0 ? override_set_same(ends, one.at) : NULL;
+    override_set_free(&one);
+    return end != NULL && end->time_s > machine_time_us(fleet_machine(blocking->fleet)) / 1000000;
+}
+
 static bool fleet_blocking_entry(void *context, enum blocking_list list, struct slice subject,
                                  struct list_entry *ret_entry) {
     const struct fleet_blocking *blocking = context;
@@ -15,9 +28,14 @@ static bool fleet_blocking_entry(void *context, enum blocking_list list, struct 
     uint64_t index;
     if (blocking->own == NULL) return false;
     if (list == BLOCKING_OWN) return own_list_entry(blocking->own->list, subject, ret_entry);
-    return machine_subject_id(machine, &(struct item_subject){blocking->topic.name, subject}, &id) == STATUS_OK &&
-           machine_find_question(machine, &id, &index) == STATUS_OK && machine_is_subject(index) &&
-           machine_subject_entry(machine, index, ret_entry);
+    bool is_found =
+        machine_subject_id(machine, &(struct item_subject){blocking->topic.name, subject}, &id) == STATUS_OK &&
+        machine_find_question(machine, &id, &index) == STATUS_OK && machine_is_subject(index) &&
+        machine_subject_entry(machine, index, ret_entry);
+    if (!fleet_blocking_has_ended(blocking, subject)) return is_found;
+    *ret_entry = (struct list_entry){
+        .subject = subject, .is_free = true, .below = is_found ? ret_entry->below : (struct list_below){0}};
+    return true;
 }
 
 /* The owner's word. */
@@ -129,7 +147,6 @@ static uint64_t fleet_blocking_group_end(const struct machine_finding *finding, 
     return finding->wanted > 0 ? end_us : 0;
 }
 
-/* A halted group can't hear that a ban was lifted, so its entry stays. */
 static void fleet_blocking_detail(void *context, enum blocking_list list, const struct subject *subject,
                                   struct blocking_listing *listing) {
     const struct fleet_blocking *blocking = context;
@@ -154,7 +171,7 @@ static void fleet_blocking_detail(void *context, enum blocking_list list, const 
     }
     uint32_t others = member_set_count(&finding.witnesses) -
                       (*own_us == 0 && member_set_has(&finding.witnesses, fleet->ports.self));
-    listing->outlasts_bans = others >= finding.wanted || !fleet->ports.may_submit(fleet->ports.context);
+    listing->outlasts_bans = others >= finding.wanted;
     *own_us = num_max_u64(*own_us, ends.of_bans_us);
     uint64_t end_us = fleet_blocking_group_end(&finding, &ends);
     listing->until_us = end_us > blocking->now_us ? end_us : 0;

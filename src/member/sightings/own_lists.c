@@ -24,6 +24,7 @@ static void own_lists_drop(struct own_topic **link) {
     *link = topic->next;
     own_list_free(topic->list);
     own_overrides_free(&topic->overrides);
+    own_ends_free(&topic->ends);
     free(topic);
 }
 
@@ -140,12 +141,22 @@ static bool own_round_is_allowed(const struct own_round *round, struct slice tex
            (subject.kind != SUBJECT_DOMAIN || allowlist_covers_below(round->allowed, subject.text));
 }
 
+static void own_round_note_end(const struct own_round *round, const struct item_subject *name, bool is_recorded) {
+    struct list_entry entry;
+    struct subject subject;
+    if (!is_recorded || own_objections_is_banned(round->fleet, name)) return;
+    if (!own_list_entry(round->topic->list, name->text, &entry) && !hosts_are_reporting(round->fleet, name)) return;
+    subject_of(name->text, &subject);
+    own_ends_note(round->topic, &subject, fleet_now(round->fleet).wall_us / 1000000, false);
+}
+
 static void own_round_read(void *context, struct own_list *list, struct slice subject) {
     const struct own_round *round = context;
     const struct item_subject name = {round->record.name, subject};
     struct question_id id;
     uint64_t index;
     bool is_recorded = own_round_read_record(round, &name);
+    own_round_note_end(round, &name, is_recorded);
     round->fleet->own.has_news |= own_overrides_renew_seen(round->fleet, round->topic, round->allowed, subject);
     uint64_t objection_source = own_round_read_objection(round, &name);
     MUST(machine_subject_id(round->machine, &name, &id));
@@ -159,6 +170,8 @@ static void own_round_read(void *context, struct own_list *list, struct slice su
             machine_end_us(told.told_us, told.marks.until_us, round->record.terms.lifetime_us), told.ratios};
         if (told.member != round->fleet->ports.self || (objection_source != 0 && report.source == objection_source))
             continue;
+        if (!is_recorded && report.source == round->hosts_source && report.end_us <= fleet_now(round->fleet).wall_us)
+            own_round_note_end(round, &name, true);
         if (!(is_recorded && report.source == round->hosts_source) &&
             !(told.ratios[0] > 0 && own_round_is_allowed(round, subject)))
             own_list_hear(list, &report);
@@ -211,6 +224,11 @@ static uint64_t own_round_work(struct own_round *round) {
     if (own_list_is_in_pass(topic->list) || topic->stage != OWN_FILLED) return 1;
     round->fleet->own.has_news |= topic->shown != own_list_position(topic->list);
     topic->shown = own_list_position(topic->list);
+    if (topic->freeing_passes > 0 && --topic->freeing_passes == 0) {
+        topic->freed_position = topic->shown;
+        topic->freed_overrides = own_overrides_position(&topic->overrides);
+        topic->freed_s = now_us / 1000000;
+    }
     return (num_max_u64(due_us, now_us) - now_us) / 1000 + 1;
 }
 

@@ -6,6 +6,7 @@
 
 #include "publish/allowlist.h"
 #include "sightings/blocking.h"
+#include "sightings/own_ends.h"
 #include "sightings/own_list.h"
 #include "sightings/own_overrides.h"
 #include "wire/item.h"
@@ -30,6 +31,7 @@ struct own_topic {
     char name[TOPIC_NAME_BYTES_MAX + 1];
     struct own_list *list;
     struct own_overrides overrides;
+    struct own_ends ends;
     struct own_census census;
     uint64_t asked_ms;
     uint64_t terms_height;
@@ -38,7 +40,15 @@ struct own_topic {
     struct question_id filled_id; /* all zeros: none yet */
     size_t filled_buckets;
     uint64_t shown; /* the last position between two passes; 0: there was none */
+    /* A host has the owner's last word once it has applied these two positions. They are known after so many more passes. */
+    uint64_t freed_position, freed_overrides, freed_s;
+    uint32_t freeing_passes;
 };
+
+/* The owner's word has changed. What is touched during a pass waits for the next. */
+static inline void own_topic_note_freeing(struct own_topic *topic) {
+    topic->freeing_passes = own_list_is_in_pass(topic->list) ? 2 : 1;
+}
 
 /* Starts zeroed. */
 struct own_lists {

@@ -75,10 +75,32 @@ static bool own_overrides_renew_lifted(struct fleet *fleet, struct own_topic *to
     return own_overrides_replace(topic, OVERRIDE_LIFTED, next);
 }
 
+static bool own_overrides_renew_memory(const struct own_memory *memory, struct own_topic *topic) {
+    bool has_changed = false;
+    if (topic->overrides.memory_seen == memory->changes) return false;
+    topic->overrides.memory_seen = memory->changes;
+    for (enum override_origin origin = OVERRIDE_MEMORY; origin < OVERRIDE_ORIGINS; origin++) {
+        const struct override_set *set = &memory->sets[origin];
+        struct override_set next = {0};
+        for (size_t i = 0; i < set->count; i++) override_set_add_copy(&next, &set->at[i], set->at[i].time_s);
+        has_changed |= own_overrides_replace(topic, origin, next);
+    }
+    return has_changed;
+}
+
 bool own_overrides_renew(struct fleet *fleet, struct own_topic *topic, const struct allowlist *allowed) {
-    bool has_changed = own_overrides_renew_allowed(topic, allowed);
+    struct override_set ends;
+    bool has_changed = topic->overrides.memory_seen == 0;
+    has_changed |= own_overrides_renew_allowed(topic, allowed);
     has_changed |= own_overrides_renew_objected(fleet, topic);
     has_changed |= own_overrides_renew_lifted(fleet, topic);
+    own_memory_look(fleet);
+    if (has_changed) {
+        own_memory_count(fleet, topic->overrides.floor);
+        own_topic_note_freeing(topic);
+    }
+    has_changed |= own_overrides_renew_memory(&fleet->memory, topic);
+    if (own_ends_renew(fleet, topic, &ends)) has_changed |= own_overrides_replace(topic, OVERRIDE_ENDED, ends);
     return has_changed;
 }
 
@@ -111,17 +133,23 @@ static bool own_overrides_has_position(const struct own_overrides *overrides, ui
     return position == overrides->floor || overrides->journal.data[position - overrides->floor - 1] == '\n';
 }
 
-void own_overrides_put(const struct own_overrides *overrides, struct slice topic, uint64_t since, struct text *text) {
+void own_overrides_put(const struct own_overrides *overrides, struct slice topic, uint64_t since,
+                       bool has_all_origins, struct text *text) {
     const struct overrides_update update = {.topic = topic,
                                             .since = own_overrides_has_position(overrides, since) ? since : 0,
                                             .position = own_overrides_position(overrides)};
     text->is_unbounded = true;
     overrides_update_put_head(text, &update);
-    if (update.since > 0 && since < update.position)
-        text_put(text, overrides->journal.data + (since - overrides->floor), (size_t)(update.position - since));
-    for (enum override_origin origin = 0; update.since == 0 && origin < OVERRIDE_ORIGINS; origin++)
-        for (size_t i = 0; i < overrides->sets[origin].count; i++)
-            override_put(text, origin, &overrides->sets[origin].at[i], true);
+    if (update.since == 0) {
+        override_sets_put(text, overrides->sets, has_all_origins ? OVERRIDE_ORIGINS : OVERRIDE_FIRST_ORIGINS);
+    } else if (since < update.position) {
+        const struct slice lines =
+            slice_of(overrides->journal.data + (since - overrides->floor), (size_t)(update.position - since));
+        if (has_all_origins)
+            text_put(text, lines.data, lines.bytes);
+        else
+            override_put_first_origins(text, lines);
+    }
     overrides_update_put_end(text, &update);
 }
 

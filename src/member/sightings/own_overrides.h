@@ -24,7 +24,7 @@ struct own_overrides {
     struct text journal;
     uint64_t floor;   /* the position of its start: above 0, and unlike any from before a restart */
     bool has_allowed; /* the set is that of the present allow list */
-    uint64_t objections_seen, lifts_seen, lifts_seen_s;
+    uint64_t objections_seen, lifts_seen, lifts_seen_s, memory_seen;
 };
 
 static inline uint64_t own_overrides_position(const struct own_overrides *overrides) {
@@ -36,7 +36,8 @@ bool own_overrides_renew(struct fleet *fleet, struct own_topic *topic, const str
 bool own_overrides_renew_seen(struct fleet *fleet, struct own_topic *topic, const struct allowlist *allowed,
                               struct slice text);
 /* Writes the update for a host at that position: the changes if the journal has them, and otherwise all. */
-void own_overrides_put(const struct own_overrides *overrides, struct slice topic, uint64_t since, struct text *text);
+void own_overrides_put(const struct own_overrides *overrides, struct slice topic, uint64_t since,
+                       bool has_all_origins, struct text *text);
 void own_overrides_free(struct own_overrides *overrides);
 
 #endif

@@ -66,20 +66,35 @@ static bool unbanning_is_of_hosts(const struct unbanning *run, const struct mach
     return memcmp(report->tag, run->of_hosts.bytes, OBSERVATION_TAG_BYTES) == 0;
 }
 
-/* Whether the state has a report for this member's hosts that the record doesn't know, as after the loss of sightings.db. */
-static bool unbanning_is_orphan(const struct unbanning *run, const struct item_subject *name) {
-    const struct machine *machine = fleet_machine(run->fleet);
+bool hosts_are_reporting(const struct fleet *fleet, const struct item_subject *name) {
+    const struct machine *machine = fleet_machine(fleet);
     struct question_id id;
+    struct hash tag;
     uint64_t index;
-    if (sightings_look_up(run->fleet->record, name) != NULL || machine_subject_id(machine, name, &id) != STATUS_OK ||
+    if (machine_subject_id(machine, name, &id) != STATUS_OK ||
         machine_find_question(machine, &id, &index) != STATUS_OK || !machine_is_subject(index))
         return false;
+    sha256_of(slice_of_text(HOSTS_OBSERVATION), &tag);
     for (uint32_t i = 0, count = machine_subject(machine, index).reports; i < count; i++) {
         struct machine_report report;
         machine_subject_report(machine, index, i, &report);
-        if (report.member == run->fleet->ports.self && unbanning_is_of_hosts(run, &report)) return true;
+        if (report.member == fleet->ports.self && memcmp(report.tag, tag.bytes, OBSERVATION_TAG_BYTES) == 0)
+            return true;
     }
     return false;
+}
+
+/* Whether the state has a report for this member's hosts that the record doesn't know, as after the loss of sightings.db. */
+static bool unbanning_is_orphan(const struct unbanning *run, const struct item_subject *name) {
+    return sightings_look_up(run->fleet->record, name) == NULL && hosts_are_reporting(run->fleet, name);
+}
+
+/* A host's list may have what this member has never heard of, so it counts even if no ban has ended. */
+static void unbanning_tell_hosts(const struct unbanning *run, const struct subject *subject) {
+    struct own_topic *topic = own_lists_find(&run->fleet->own, run->request->topic->name);
+    if (topic == NULL || !run->unban.is_total) return;
+    own_ends_note(topic, subject, run->unban.now_us / 1000000, true);
+    own_topic_note_freeing(topic);
 }
 
 /* True if a ban of exactly this subject has ended. */
@@ -96,6 +111,7 @@ static void unbanning_note(const struct unbanning *run, struct subject key, bool
     (void)sighting_widen_to(&key, SIGHTING_IPV6_BITS_DEFAULT);
     const struct item_subject name = unbanning_name(run, &key);
     sightings_note_lift(run->fleet->record, &name, &run->unban, has_ended);
+    unbanning_tell_hosts(run, &key);
 }
 
 /* Ends the bans of the subject, and of each IPv6 network to which a host may have widened it. False if there were none. */
@@ -109,6 +125,7 @@ static bool unbanning_lift(const struct unbanning *run, const struct subject *su
         has_ended = true;
     } while (unbans_widen(&wide, SIGHTING_IPV6_BITS_MIN));
     unbanning_note(run, *subject, has_ended);
+    if (has_ended) unbanning_tell_hosts(run, ret_widest);
     return has_ended;
 }
 
@@ -141,16 +158,14 @@ static bool unbanning_has_source(const struct unbanning *run, uint64_t index) {
 
 static enum unban_rest unbanning_find_listing(const struct unbanning *run, const struct machine_finding *finding,
                                               struct slice *ret_subject) {
-    const struct fleet_ports *ports = &run->fleet->ports;
-    bool is_witness = member_set_has(&finding->witnesses, ports->self);
+    bool is_witness = member_set_has(&finding->witnesses, run->fleet->ports.self);
     for (uint32_t i = 0; is_witness && i < finding->subjects_count; i++) {
         *ret_subject = machine_subject(fleet_machine(run->fleet), finding->subjects[i]).name.text;
         if (unbanning_has_source(run, finding->subjects[i])) return UNBAN_SOURCE;
     }
     if (finding->place != LIST_LISTED || finding->entry.subject.bytes == 0) return UNBAN_FREE;
     *ret_subject = finding->entry.subject;
-    if (!is_witness || member_set_count(&finding->witnesses) > finding->wanted) return UNBAN_GROUP;
-    return ports->may_submit(ports->context) ? UNBAN_FREE : UNBAN_HALTED;
+    return own_ends_is_listed_by_others(run->fleet, finding) ? UNBAN_GROUP : UNBAN_OWN;
 }
 
 /* `wide` is room for the answer. */
@@ -200,6 +215,7 @@ static enum sighting_fate unbanning_take_line(struct unbanning *run, struct slic
         run->unban.host->unbans_paid_until_us +=
             UINT64_C(1000000) * (unbanned.lifted != NULL ? UNBANS_COST_S : UNBANS_IDLE_COST_S);
     unbanned.rest = unbanning_find_rest(run, &asked.subject, &rest, &unbanned.rest_subject);
+    unbanned.stands_still = !run->fleet->ports.may_submit(run->fleet->ports.context);
     visit(context, &unbanned);
     return SIGHTING_TAKEN;
 }

@@ -1,5 +1,6 @@
 /* A member's overrides, from their lines to the pieces of a firewall, change by change, beside the formula itself. */
 #include "../crypto/seeded.h"
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "enforce/blocked.h"
@@ -106,7 +107,7 @@ static void obeying_answer(struct obeying *test, struct prng *prng, bool may_be_
     overrides_update_put_head(&text, &overrides);
     for (uint64_t count = prng_below(prng, 8); count > 0; count--) {
         size_t i = (size_t)prng_below(prng, OBEYING_NETWORKS - !may_be_huge) + !may_be_huge;
-        enum override_origin origin = (enum override_origin)prng_below(prng, OVERRIDE_ORIGINS);
+        enum override_origin origin = (enum override_origin)prng_below(prng, OVERRIDE_ENDED + 1);
         const struct override override = {NULL, prng_below(prng, 2), prefix_of(obeying_networks[i]), OVERRIDE_NETWORK,
                                           ALLOW_KIND(SUBJECT_ADDRESS)};
         test->freed[origin][i] = prng_chance(prng, 1, 6);
@@ -229,9 +230,61 @@ static void lifted_keeps_the_newest_of_one_day(void **state) {
     free(lifted);
 }
 
+/* Returns how much the host keeps after a whole update with these lines. */
+static uint64_t keeping_after(struct own_copy *own, const char *lines) {
+    struct text text = {0};
+    struct own_taken taken;
+    struct overrides_held held = {0};
+    text_format(&text,
+                "credimus/own/2\ntopic threats\nmarking 0\ncovers 1\nsince 0\nposition 1\n"
+                "credimus/overrides/1\ntopic threats\nsince 0\n%sposition 1\n",
+                lines);
+    assert_null(own_copy_take(own, slice_of(text.data, text.bytes), (struct own_asked){0}, &taken));
+    kept_summarise(&own->overrides.kept, &held);
+    text_free(&text);
+    return held.kept;
+}
+
+#define KEEPING_ENTRY       "add allowed 0 network 4 192.0.2.7\n"
+#define KEEPING_MARKS(h, n) "add memory " #h " exact 1 chain-a\nadd memory " #n " exact 1 run-1\n"
+#define KEEPING_REMOVAL(at) "add removed " #at " network 4 192.0.2.0/24\n"
+
+static void a_host_keeps_only_what_was_forgotten(void **state) {
+    static const struct {
+        const char *before, *after;
+        uint64_t kept;
+    } cases[] = {
+        {KEEPING_MARKS(5, 3), KEEPING_MARKS(5, 3) "add memory 0 exact 1 run-2\n", 0},
+        {KEEPING_MARKS(5, 3), KEEPING_MARKS(5, 2) "add memory 9 exact 1 run-2\n", 1}, /* an image */
+        {KEEPING_MARKS(5, 3), KEEPING_MARKS(4, 3), 1},                                /* an older ledger */
+        {KEEPING_MARKS(5, 3), "", 0},                                                 /* 0.4.0 */
+        {"", KEEPING_MARKS(5, 3), 0},                                                 /* its upgrade */
+        {KEEPING_MARKS(5, 3), KEEPING_MARKS(5, 2) "add allowed 0 network 4 192.0.2.0/28\n", 0},
+        {KEEPING_MARKS(5, 3), KEEPING_MARKS(5, 2) KEEPING_REMOVAL(7), 0},
+        {KEEPING_MARKS(5, 3) KEEPING_REMOVAL(8), KEEPING_MARKS(5, 2) KEEPING_REMOVAL(7), 1}, /* it was added again */
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        char before[256];
+        struct own_copy own;
+        own_copy_init(&own, &(struct hash){{0}}, slice_of_text("threats"));
+        own.overrides.kept.now_s = 1000;
+        (void)snprintf(before, sizeof before, KEEPING_ENTRY "%s", cases[i].before);
+        assert_int_equal(keeping_after(&own, before), 0);
+        assert_int_equal(keeping_after(&own, cases[i].after), cases[i].kept);
+        own.overrides.kept.now_s += OVERRIDES_KEPT_S - 1;
+        assert_int_equal(keeping_after(&own, cases[i].after), cases[i].kept);
+        own.overrides.kept.now_s++;
+        assert_int_equal(own_copy_release(&own, false), cases[i].kept > 0);
+        assert_int_equal(keeping_after(&own, cases[i].after), 0);
+        own_copy_free(&own);
+    }
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_firewall_follows_the_formula_without_rebuilding),
+        cmocka_unit_test(a_host_keeps_only_what_was_forgotten),
         cmocka_unit_test(only_what_can_be_written_is_read),
         cmocka_unit_test(lifted_keeps_the_newest_of_one_day),
     };

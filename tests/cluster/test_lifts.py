@@ -1,0 +1,225 @@
+"""An unban frees an address whatever the group's list does, and a restore locks nobody out. `test_lifts.py STORY` runs one story."""
+
+import json
+import re
+import signal
+import sys
+import time
+
+import clocks
+from cluster import Cluster, Member
+from following import Follower, certificate
+from hosts import Host, reported
+from small import ready
+from test_successors import put_back, save, stop
+
+OWNER, OTHER = "198.51.100.52", "198.51.100.53"
+
+
+def follow(follower: Follower, host: Host) -> None:
+    follower.start(f"{host.url},{host.token_file}", "--own", "-o", str(follower.output))
+    Cluster.wait_until(follower.output.exists, "the host has a list")
+
+
+def start(member: Member) -> None:
+    member.start()
+    Cluster.wait_until(lambda: member.cluster.answers(member), "the member answers")
+
+
+def await_certified(follower: Follower, subject: str) -> None:
+    def has_it() -> bool:
+        files = [follower.state / name for name in ("list.cert", "changes")]
+        return any(file.exists() and f"entry {subject}\t" in file.read_text() for file in files)
+
+    Cluster.wait_until(has_it, f"the host has {subject} in the group's list")
+
+
+def forgotten(member: Member) -> str:
+    return "".join(cause["detail"] for cause in member.status()["causes"] if cause["cause"] == "forgotten")
+
+
+def catch_up(follower: Follower, host: Host, subject: str) -> None:
+    """The host has then applied all that came before."""
+    host.report(subject)
+    follower.await_listed(subject)
+
+
+def a_halted_group() -> None:
+    with Cluster(2, engine="native") as cluster, Follower(cluster, "host") as host:
+        member, partner = cluster.members
+        web, theirs = Host(member, "web", role="report,own"), Host(partner, "theirs")
+        follow(host, web)
+        for one in web, theirs:
+            one.report(OWNER, OTHER, "2001:db8:1::5")
+            one.report("--for", "15s", "203.0.113.1")
+        await_certified(host, "203.0.113.1")
+        partner.kill()
+        cluster.wait_until(lambda: "stale_since_us" in member.status(), "the group is halted", seconds=40)
+        said = cluster.run("unban", member.directory, OWNER, "2001:db8:1::9")
+        assert "STILL" not in said and {OWNER, "2001:db8:1::/64"}.isdisjoint(host.listed()), said
+        assert "is not blocked on this member's hosts." in cluster.run("why", member.directory, OWNER)
+        host.await_listed("203.0.113.1", False)
+
+        # Neither side forgets that in a restart, and the next ban counts.
+        member.kill()
+        host.stop()
+        host.output.unlink()
+        follow(host, web)
+        assert host.listed() == [OTHER]
+        start(member)
+        cluster.run("unban", member.directory, OWNER)
+        catch_up(host, web, "203.0.113.2")
+        host.await_listed("203.0.113.1", False)
+        assert OWNER not in host.listed()
+        catch_up(host, web, OWNER)
+
+        # A host that has not applied a lift is named.
+        assert host.process is not None
+        host.process.send_signal(signal.SIGSTOP)
+        assert "STILL DROPPED on web" in cluster.run("unban", member.directory, OTHER, expect=1)
+        assert "STILL DROPPED on web" in cluster.run("why", member.directory, OTHER)
+        host.process.send_signal(signal.SIGCONT)
+        assert json.loads(cluster.run("unban", member.directory, OTHER, "--json"))["unapplied"] == []
+
+        # A host of 0.4.0 gets no line that it would refuse, and is not taken to have freed anything.
+        answer = member.request("GET", "/v1/topics/threats/own?version=2", token=Host(member, "old", role="own").token)
+        assert set(re.findall(r"^add (\w+)", answer.decode(), re.M)) == {"lifted"}
+        assert "the group is halted" in cluster.run("unban", member.directory, OTHER, expect=1)
+
+
+def a_lift_does_not_undo_a_running_group() -> None:
+    with Cluster(4, engine="native") as cluster, Follower(cluster, "host") as host:
+        member = cluster.members[0]
+        web = Host(member, "web", role="report,own")
+        follow(host, web)
+        for other in cluster.members[1:]:
+            Host(other, f"of{other.number}").report(OWNER)
+        host.await_listed(OWNER)
+        cluster.wait_until(lambda: reported(cluster.members[3]), "all have reported it")
+        assert "STILL DROPPED, since the group's list" in cluster.run("unban", member.directory, OWNER, expect=1)
+        catch_up(host, web, OTHER)
+        assert OWNER in host.listed()
+        for other in cluster.members[2:]:
+            other.kill()
+        cluster.wait_until(lambda: "stale_since_us" in member.status(), "the group is halted", seconds=40)
+        assert "only until the group goes on" in cluster.run("unban", member.directory, OWNER)
+        assert OWNER not in host.listed()
+        for other in cluster.members[2:]:
+            other.start()
+        host.await_listed(OWNER)
+
+
+def an_old_image() -> None:
+    with Cluster(1, engine="native") as cluster, Follower(cluster, "host") as host:
+        member = cluster.members[0]
+        web = Host(member, "web", role="report,own")
+        image = save(member, "image")
+        start(member)
+        follow(host, web)
+        for subject in [*(f"203.0.113.{n}" for n in range(1, 9)), "192.0.2.64/26", OWNER]:
+            web.report(subject)
+            await_certified(host, subject)
+        stop(member)
+        put_back(member, image)
+        start(member)
+        cluster.run("unban", member.directory, OWNER, "192.0.2.64")
+        assert OWNER not in host.listed() and "192.0.2.64/26" not in host.listed() and "192.0.2.65" in host.listed()
+
+
+def a_clock_in_doubt() -> None:
+    if not clocks.Calendar.can_run():
+        return
+    with clocks.Calendar(1) as cluster, Follower(cluster, "host") as host:
+        member = cluster.members[0]
+        web = Host(member, "web", role="report,own")
+        follow(host, web)
+        web.post(OWNER, "?for=8")
+        await_certified(host, OWNER)
+        clocks.set_clock(cluster.clock, 400 * 86400)
+        host.await_listed(OWNER, False)
+        assert OWNER.encode() in certificate(member)
+
+
+def a_restore() -> None:
+    with Cluster(1, engine="native") as cluster, Follower(cluster, "host") as host:
+        member = cluster.members[0]
+        web = Host(member, "web", role="report,own")
+        allowed, removed, objected, undone, lifted, again, early = (f"198.51.100.{n}" for n in range(10, 80, 10))
+        follow(host, web)
+        web.report(allowed, removed, objected, undone, lifted, again)
+        cluster.run("unban", member.directory, again)
+        cluster.run("allow", member.directory, "--add", early)
+        cluster.run("allow", member.directory, "--remove", allowed, expect=1)
+        reported(member)
+        time.sleep(2)  # the lift is older than the ban that follows
+        backup = save(member, "backup")
+
+        # What is withdrawn while the member is stopped is not forgotten, however it is done.
+        cluster.run("allow", member.directory, "--add", OTHER, "--for", "3s")
+        start(member)
+        cluster.wait_until(lambda: OTHER in (host.state / "overrides").read_text(), "the host has it")
+        stop(member)
+        time.sleep(3)
+        start(member)
+        catch_up(host, web, OTHER)
+
+        for subject in allowed, removed:
+            cluster.run("allow", member.directory, "--add", subject)
+        for subject in objected, undone:
+            cluster.run("unblock", member.directory, subject)
+        cluster.run("unban", member.directory, lifted)
+        catch_up(host, web, again)
+        assert set(host.listed()) == {OTHER, again}
+        lifts = (host.state / "lifted").read_text().count(again)
+
+        stop(member)
+        put_back(member, backup)
+        cluster.run("allow", member.directory, "--remove", early)
+        cluster.run("group", "continue", member.directory)
+        start(member)
+        ready(cluster, member)
+        cluster.wait_until(lambda: lifted not in reported(member), "the host has returned the lift")
+        catch_up(host, web, early)
+        host.await_listed(OTHER, False)
+        assert host.listed() == [early] and (host.state / "lifted").read_text().count(again) == lifts
+        cluster.wait_until(lambda: "(4 in all)" in forgotten(member), "the status counts them")
+        assert all(subject in forgotten(member) for subject in (allowed, removed, objected, undone))
+
+        # They outlast a restart of either side, can be withdrawn, and a returned lift shields nobody.
+        host.stop()
+        stop(member)
+        start(member)
+        follow(host, web)
+        catch_up(host, web, lifted)
+        assert set(host.listed()) == {early, lifted}
+        assert f"removed {removed}" in cluster.run("allow", member.directory, "--remove", removed)
+        cluster.run("unblock", member.directory, "--undo", undone)
+        cluster.run("allow", member.directory, "--remove", objected, expect=1)
+        host.await_listed(undone)
+        assert set(host.listed()) == {early, lifted, removed, undone}
+        cluster.run("allow", member.directory, "--add", allowed)
+        cluster.run("unblock", member.directory, objected)
+        cluster.wait_until(lambda: not forgotten(member), "the member knows all again")
+        cluster.run("allow", member.directory, "--remove", allowed)
+        host.await_listed(allowed)
+
+
+def why_prints_a_cure() -> None:
+    with Cluster(1, engine="native") as cluster, Follower(cluster, "host") as host:
+        member = cluster.members[0]
+        web = Host(member, "web", role="report,own")
+        follow(host, web)
+        web.report("198.51.100.128/26", "198.51.100.130", "2001:db8::/40", "2001:db8:1::5", "203.0.113.0/28")
+        reported(member)
+        for subject in "198.51.100.130", "2001:db8:1::5", "203.0.113.3":
+            told = re.findall(r"all hosts: credimus (.*)", cluster.run("why", member.directory, subject))[0]
+            cluster.run(*told.split())
+        assert host.listed() == []
+
+
+STORIES = [a_halted_group, a_lift_does_not_undo_a_running_group, an_old_image, a_clock_in_doubt, a_restore, why_prints_a_cure]
+
+if __name__ == "__main__":
+    for story in STORIES:
+        if sys.argv[1:] in ([], [story.__name__]):
+            story()
