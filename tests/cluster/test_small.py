@@ -11,6 +11,7 @@ import signal
 import sys
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
+from datetime import datetime, timezone
 from pathlib import Path
 
 from cluster import Cluster, Member
@@ -143,6 +144,34 @@ def two_of_three_forget_and_then_one_vanishes() -> None:
         assert listed(cluster, pair[1], own_genesis(pair[0])) == {"before.example", "after.example", "frozen.example"}
 
 
+def both_forget_and_go_on_as_status_says() -> None:
+    with Cluster(2, engine="native") as cluster:
+        pair, backup = cluster.members, os.path.join(cluster.directory, "backup")
+        report(pair, "saved.example", ack="final")
+        settled(cluster, pair)
+        cluster.run("backup", pair[1].directory, backup)
+        report(pair, "unsaved.example", ack="final")
+        for member in pair:
+            lose_ledger(member)
+        for member in pair:
+            member.start()
+        for member in pair:
+            await_cause(member, "nobody_remembers")
+            advice = " ".join(cluster.run("status", member.directory).split())
+            assert "group continue" in advice and "--as-of" in advice, advice
+            assert member.status()["height"] == 0
+        for member in pair:
+            member.kill(signal.SIGTERM)
+        now = datetime.now(timezone.utc).isoformat()
+        for member in pair:
+            cluster.run("group", "continue", member.directory, "--from", backup, "--as-of", now)
+            member.start()
+        ready(cluster, *pair)
+        report(pair, "anew.example", ack="final")
+        settled(cluster, pair)
+        assert listed(cluster, pair[0], own_genesis(pair[1])) == {"saved.example", "anew.example"}
+
+
 def a_newcomer_meets_no_founder() -> None:
     """It has to take the history from a member that its genesis does not name."""
     with Cluster(1, engine="native") as cluster:
@@ -218,6 +247,7 @@ STORIES: list[Callable[[], None]] = [
     a_newcomer_that_never_starts,
     the_founder_loses_its_ledger,
     two_of_three_forget_and_then_one_vanishes,
+    both_forget_and_go_on_as_status_says,
     a_newcomer_meets_no_founder,
     an_old_group_invites,
     a_lone_member_loses_its_ledger,

@@ -35,7 +35,8 @@ static const struct {
      NULL},
     {"nobody_remembers", "NOBODY REMEMBERS WHAT WAS SIGNED",
      "If the group has other members by now, fetch them: credimus member learn DIR --url URL. "
-     "Otherwise stop the member, and go on as a successor: credimus group continue DIR [--from BACKUP]",
+     "Otherwise stop the member, and go on as a successor: credimus group continue DIR [--from BACKUP]. "
+     "Partners all do so, from the newest backup that any of them has, and with the same --as-of TIME.",
      NULL},
     {"mending", "REPAIRING ITS LEDGER", "It resumes once a member that has that height answers. Check the disk.",
      NULL},

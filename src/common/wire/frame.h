@@ -160,7 +160,8 @@ struct frame {
             struct tip tip;
             uint64_t epoch; /* the sender's; applies to both views */
             uint64_t view;  /* the sender's; 0: it has amnesia too, which only a small group says */
-            /* The last view that the sender may have signed in: above `view` after amnesia. */
+            /* The last view that the sender may have signed in: above `view` after amnesia. 0: its lane is closed,
+             * which only a small group says. */
             uint64_t signed_view;
         } recovered;
         struct slice proof;

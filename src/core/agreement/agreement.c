@@ -235,9 +235,12 @@ enum status agreement_restore_vote(struct agreement *a, const struct vote *vote)
         a->unmuted_view = num_max_u64(a->unmuted_view, vote->view + 1);
         return STATUS_OK;
     }
+    enum status kept = agreement_keep_vote(a, vote);
+    /* In a small group this may be a forgotten vote that came back. Its view may then lie beyond one that can't end without
+     * us, and a certificate may hold the vote that we cast in its place. */
+    if (agreement_is_small(a)) return STATUS_OK;
     /* A member that voted in a view had entered it. */
     a->view = num_max_u64(a->view, vote->view);
-    enum status kept = agreement_keep_vote(a, vote);
     return kept == STATUS_CONFLICT ? STATUS_CORRUPT : STATUS_OK;
 }
 

@@ -136,8 +136,10 @@ void agreement_remind(struct agreement *agreement, uint32_t member);
 void agreement_on_heartbeat(struct agreement *agreement, uint64_t now_us, uint32_t from, uint64_t view,
                             uint64_t height);
 /* Sends a peer the certificates that justify this member's current view, and returns the view that they lead to. That
- * is an earlier one if the member has restarted from a forgotten vote that came back without its certificate. */
+ * is an earlier one if a member of a larger group has restarted from a forgotten vote that came back without its certificate. */
 uint64_t agreement_prove_view(struct agreement *agreement, uint32_t to);
+/* The newest view whose certificate or block this member lacks to propose a block, or 0. Asks the peers for it. */
+uint64_t agreement_seek_gap(struct agreement *agreement, uint64_t now_us);
 /* Catching up: `blocks` must directly follow the newest final one, and `finalization` must name the last. All or
  * nothing. Fails with STATUS_STALE, STATUS_MISSING (a gap before them), STATUS_NOT_LINKED or a certificate error. */
 enum status agreement_on_range(struct agreement *agreement, uint64_t now_us, const struct slice *blocks,

@@ -57,19 +57,26 @@ static bool notarized_is_held(struct agreement *a, uint64_t now_us, const struct
     return true;
 }
 
-/* Picks the newest notarized block held. A view whose block is missing may be skipped only if also nullified. */
-static bool choose_parent(struct agreement *a, uint64_t now_us, struct hash *ret_parent, uint64_t *ret_height) {
+/* Picks the newest notarized block held, and returns 0. A view whose block is missing may be skipped only if also
+ * nullified. Otherwise that view is returned, and asked for. */
+static uint64_t choose_parent(struct agreement *a, uint64_t now_us, struct hash *ret_parent, uint64_t *ret_height) {
     for (uint64_t number = a->view - 1; number > a->final_view; number--) {
         const struct view *view = agreement_view_at(a, number);
-        if (view != NULL && notarized_is_held(a, now_us, view, ret_parent, ret_height)) return true;
+        if (view != NULL && notarized_is_held(a, now_us, view, ret_parent, ret_height)) return 0;
         if (view == NULL || view->certificates[VOTE_NULLIFY].bytes.bytes == 0) {
             agreement_ask_views(a, now_us, number);
-            return false;
+            return number;
         }
     }
     *ret_parent = a->final_hash;
     *ret_height = a->final_height;
-    return true;
+    return 0;
+}
+
+uint64_t agreement_seek_gap(struct agreement *a, uint64_t now_us) {
+    struct hash parent;
+    uint64_t height;
+    return choose_parent(a, now_us, &parent, &height);
 }
 
 /* Asks the host for the payload. False when there is nothing to propose. */
@@ -102,7 +109,7 @@ void agreement_try_propose(struct agreement *a, uint64_t now_us) {
     struct view *view = agreement_view_open(a, a->view);
     struct hash parent, hash;
     uint64_t parent_height;
-    if (!may_propose(view) || !choose_parent(a, now_us, &parent, &parent_height)) return;
+    if (!may_propose(view) || choose_parent(a, now_us, &parent, &parent_height) != 0) return;
     a->nothing_to_build = !proposal_build_block(a, &parent, parent_height + 1, may_be_empty);
     if (a->nothing_to_build || !keep_built(a, view, &hash)) return;
     agreement_trace(a, TRACE_PROPOSAL_MADE, a->view, (struct agreement_trace){.block = &hash});

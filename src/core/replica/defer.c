@@ -64,7 +64,9 @@ bool replica_may_defer(const struct replica *r, struct replica_time now) {
 }
 
 /* A finalization normally holds the votes of others, who answer only what has left here. A member that is alone needs
- * nobody, and could show a certificate for a block that a crash then replaces. */
+ * nobody, and could show a certificate for a block that a crash then replaces. In a group of two or three, the others may
+ * all forget their votes, so ours must not be lost either. */
 bool replica_saves_first(const struct replica *r, uint64_t height) {
-    return r->heads == 1 && r->signer != NULL && !r->restoring && height > r->saved_height;
+    bool is_at_risk = r->heads == 1 || (quorum_is_small(r->heads) && r->hasty_height > r->saved_height);
+    return is_at_risk && r->signer != NULL && !r->restoring && height > r->saved_height;
 }

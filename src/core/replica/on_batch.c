@@ -174,11 +174,13 @@ static enum status take_leftover(struct replica *r, uint32_t from, const struct 
         replica_defer_write(r);
         replica_resubmit_note(r, tip);
     }
+    replica_resubmit(r);
+    /* The peer stops returning it once we acknowledge it. Until its items are executed, we could lose them again. */
+    if (replica_is_resubmitting(r) || r->lanes.lanes[r->self].base.seq < r->abandoned.last_seq) return STATUS_OK;
     r->out->type = FRAME_ACK;
     r->out->ack.count = 1;
     r->out->ack.tips[0] = *tip;
     replica_send_frame(r, from, r->out);
-    replica_resubmit(r);
     return STATUS_OK;
 }
 

@@ -23,6 +23,7 @@ void replica_status(const struct replica *r, struct replica_status *ret_status) 
                                           .recovering = r->recovering && r->forgot,
                                           .is_mending = r->is_unread,
                                           .votes_from = agreement_signs_from(r->agreement),
+                                          .lost_view = replica_lost_view(r),
                                           .is_stranded = replica_is_stranded(r),
                                           .forgetful = replica_is_forgetful(r),
                                           .lane_closed = r->lane_closed,

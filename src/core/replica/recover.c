@@ -18,6 +18,9 @@
  * others must reply, if only that they forgot too, and the member first executes all that those who remember have. Alone,
  * it has nobody to ask, and waits for a successor.
  *
+ * There, a single peer may be all that could expose an old copy. If a peer has lost its own ledger and not yet renewed its
+ * lane, it says so, and a member that starts meanwhile renews its lane too.
+ *
  * Invariant: a restart may skip amnesia only once no forgotten view can still be voted in
  * (replica_status.forgetful). */
 #include "base/check.h"
@@ -73,21 +76,27 @@ static uint32_t answers_needed(const struct replica *r) {
     return r->forgot && r->quorum < r->heads ? r->quorum : r->quorum - 1;
 }
 
+/* Whether the group could go on from our ledger alone, should a peer in `view` lose its own next. The newest certificate
+ * is not enough: a proposal needs those of all views since its parent's. */
+static bool recover_can_stand_in(struct replica *r, uint64_t view) {
+    return !agreement_is_behind(r->agreement, view) && r->queue_count == 0 &&
+           agreement_seek_gap(r->agreement, r->now.mono_us) == 0;
+}
+
 /* A founder that replays its group's history is alone at first, and would fork it by going on from there. */
-static bool recover_suffices_in_small(const struct replica *r) {
+static bool recover_suffices_in_small(struct replica *r) {
     if (r->roster.epoch < r->learned_epoch) return false;
     for (uint32_t m = 0; m < r->members; m++)
         if (m != r->self && roster_has(&r->roster, m) && !r->peers[m].recovered && !r->peers[m].forgot_too)
             return false;
-    return !r->forgot || recover_answer_count(r) > 0;
+    return !r->forgot || (recover_answer_count(r) > 0 && recover_can_stand_in(r, agreement_view(r->agreement)));
 }
 
 bool replica_is_stranded(const struct replica *r) {
     if (r->roster.epoch < r->learned_epoch) return r->learned_alone;
     if (!quorum_is_small(r->heads) || r->signer == NULL) return false;
     for (uint32_t m = 0; m < r->members; m++)
-        if (m != r->self && roster_has(&r->roster, m) && (!r->peers[m].forgot_too || r->peers[m].recovered))
-            return false;
+        if (m != r->self && roster_has(&r->roster, m) && !r->peers[m].forgot_too) return false;
     return r->forgot || (r->is_unread && r->heads == 1);
 }
 
@@ -98,6 +107,7 @@ static void finish_when_ready(struct replica *r) {
     if (!all_answered(r) && r->now.mono_us < r->recover_done_us + RECOVER_US) return;
     r->recovering = false;
     r->lanes_moved = true;
+    if (r->lane_doubted) replica_renew_tick(r); /* before our votes let the peer's renewal through */
     uint64_t votes_from = signed_view(r) + !PLANTED_BUG(VOTES_TOO_EARLY_AFTER_AMNESIA);
     agreement_unmute(r->agreement, r->now.mono_us, r->forgot ? votes_from : 0);
     r->forgot = false;
@@ -195,6 +205,7 @@ enum status replica_on_recover(struct replica *r, uint32_t from, uint64_t nonce)
     r->out->recovered.view = proven;
     r->out->recovered.signed_view =
         num_max_u64(num_max_u64(view, signed_view(r)), agreement_abstains_to(r->agreement));
+    if (r->lane_closed && quorum_is_small(r->heads)) r->out->recovered.signed_view = 0;
     replica_send_frame(r, from, r->out);
     return STATUS_OK;
 }
@@ -210,11 +221,11 @@ static bool lane_is_back(const struct replica *r, const struct tip *tip) {
 /* Whether a reply accounts for our votes. Peers drop the votes of final views, so on an ordinary start we must first
  * finalize as much as the sender. Then we cannot vote in those views, nor be reminded of them later by a peer that
  * returns with an old ledger and has amnesia itself. */
-static bool tells_of_votes(const struct replica *r, uint64_t view, uint64_t voted) {
+static bool tells_of_votes(struct replica *r, uint64_t view, uint64_t voted) {
     uint64_t own_view = agreement_view(r->agreement);
     if (!r->forgot) return !agreement_is_behind(r->agreement, view);
-    if (quorum_is_small(r->heads) && (agreement_is_behind(r->agreement, view) || r->queue_count > 0)) return false;
-    return view <= own_view && voted <= own_view + r->members;
+    if (view > own_view) return false;
+    return quorum_is_small(r->heads) ? recover_can_stand_in(r, view) : voted <= own_view + r->members;
 }
 
 enum status replica_on_recovered(struct replica *r, uint32_t from, const struct frame *frame) {
@@ -223,6 +234,8 @@ enum status replica_on_recovered(struct replica *r, uint32_t from, const struct 
     const struct tip *tip = &frame->recovered.tip;
     if (frame->recovered.view == 0 && quorum_is_small(r->heads)) {
         r->peers[from].forgot_too = r->forgot;
+        /* An earlier reply may have come from an old copy that had not noticed yet. */
+        r->peers[from].recovered = false;
         return STATUS_OK;
     }
     r->peers[from].forgot_too = false;
@@ -238,6 +251,9 @@ enum status replica_on_recovered(struct replica *r, uint32_t from, const struct 
     }
     if (r->engine->is_native && !tells_of_votes(r, view, voted)) return STATUS_MISSING;
     r->peers[from].recovered = true;
+    if (frame->recovered.signed_view == 0 && quorum_is_small(r->heads)) r->lane_doubted = true;
+    /* A small group votes on at once, so a distant claim need not be refused there. */
+    voted = num_min_u64(voted, agreement_view(r->agreement) + r->members);
     if (r->engine->is_native && r->forgot) r->recover_view = num_max_u64(r->recover_view, voted);
     finish_when_ready(r);
     return STATUS_OK;

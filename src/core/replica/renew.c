@@ -88,7 +88,7 @@ static bool is_ahead(const struct replica *r) {
 static bool is_wanted(const struct replica *r) {
     const struct lane *lane = &r->lanes.lanes[r->self];
     if (!has_lives(r) || r->signer == NULL || r->recovering || lane->forked || lane->sealed) return false;
-    return !r->leaves_lane_alone && (r->lane_closed || is_ahead(r));
+    return !r->leaves_lane_alone && (r->lane_closed || r->lane_doubted || is_ahead(r));
 }
 
 /* Whether the old life appears to have nothing left that can be ordered. */
@@ -104,7 +104,7 @@ static bool is_at_rest(struct replica *r) {
 
 /* Reports the clock as the cause. */
 static void tell_clock(struct replica *r) {
-    if (r->renewing.nonce == 0 && !r->lane_closed)
+    if (r->renewing.nonce == 0 && !r->lane_closed && !r->lane_doubted)
         replica_event(r,
                       &(struct replica_event){.kind = EVENT_LANE, .member = r->self, .status = STATUS_CLOCK_AHEAD});
 }
@@ -141,7 +141,7 @@ static void begin_own_life(struct replica *r, const struct renewal *renewal) {
     /* After amnesia, a life started by an older request may contain forgotten batches. */
     if (r->renewing.nonce == renewal->nonce) {
         r->is_sure |= r->lane_closed;
-        r->lane_closed = false;
+        r->lane_closed = r->lane_doubted = false;
     }
     /* A twin has asked for this life, and may have signed in it. */
     if (r->renewal_nonce != renewal->nonce && r->heads > 1 && !r->restoring && replica_is_guarded(r))
@@ -174,12 +174,16 @@ void replica_drop_leftovers(struct replica *r, uint32_t member) {
         if (r->leftovers.of[i].tip.member == member) r->leftovers.of[i].tip.seq = 0;
 }
 
-/* Resends void batches with backoff until their owners acknowledge them. Owners resubmit any items that are new. */
+/* Resends void batches with backoff until their owners acknowledge them. Owners resubmit any items that are new, and
+ * acknowledge once those are executed, so a lane that has moved cuts the wait short. */
 void replica_leftovers_tick(struct replica *r) {
     for (uint32_t i = 0; i < LEFTOVERS_MAX; i++) {
         const struct tip *tip = &r->leftovers.of[i].tip;
-        bool is_due = tip->seq != 0 && r->now.mono_us >= r->leftovers.of[i].due_us;
+        if (tip->seq == 0) continue;
+        uint64_t executed = r->executed_cut.tips[tip->member].seq;
+        bool is_due = r->now.mono_us >= r->leftovers.of[i].due_us || executed != r->leftovers.of[i].executed;
         if (!is_due || !r->known[tip->member].link_up || !replica_may_reply(r, tip->member)) continue;
+        r->leftovers.of[i].executed = executed;
         enum status sent = replica_on_fetch_batch(r, tip->member, tip);
         r->leftovers.of[i].due_us = r->now.mono_us + (LEFTOVER_US << r->leftovers.of[i].attempts++);
         if (sent != STATUS_OK || r->leftovers.of[i].attempts == LEFTOVER_ATTEMPTS) r->leftovers.of[i].tip.seq = 0;

@@ -166,6 +166,7 @@ void replica_start(struct replica *r, struct replica_time now, enum replica_memo
     }
     agreement_start(r->agreement, now.mono_us, r->recovering);
     if (r->forgot) agreement_mute(r->agreement);
+    r->abandoned.last_seq = lanes_tip(&r->lanes, r->self).seq;
     r->available_seq = r->lanes.lanes[r->self].base.seq; /* what is executed is available */
     r->lanes_moved = true;
     r->retry = true;
@@ -214,6 +215,7 @@ void replica_on_tick(struct replica *r, struct replica_time now) {
         replica_answer_challenge(r);
         replica_tell_time(r);
         replica_wait_tick(r);
+        replica_gap_tick(r);
         replica_admit_tick(r);
         replica_renew_tick(r);
         replica_leftovers_tick(r);
@@ -261,6 +263,9 @@ uint64_t replica_deadline_us(const struct replica *r) {
 void replica_learn(struct replica *r, const struct roster *roster) {
     if (roster->epoch <= r->learned_epoch) return;
     r->learned_epoch = roster->epoch;
+    member_set_clear(&r->learned_members);
+    for (uint32_t m = 0; m < roster->members; m++)
+        if (roster_has(roster, m)) member_set_add(&r->learned_members, m);
     r->learned_alone = roster_heads(roster) == 1 && roster_has(roster, r->self);
 }
 

@@ -217,6 +217,8 @@ struct replica_status {
     bool recovering; /* asking after amnesia, which takes q replies */
     /* First view it may vote in after recovering from amnesia; otherwise 0. */
     uint64_t votes_from;
+    /* A view whose certificate every member of its small group has lost, so only a successor can go on; otherwise 0. */
+    uint64_t lost_view;
     bool is_stranded; /* every member of its small group has amnesia, so only a successor can go on */
     bool forgetful;   /* while set, a restart must assume amnesia again */
     bool lane_closed; /* after amnesia, until the lane is renewed */

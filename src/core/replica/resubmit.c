@@ -167,6 +167,7 @@ static void say_again(struct replica *r, struct slice header_bytes, struct slice
     r->is_saying_again = false;
     if (items.count == 0) return;
     if (!r->abandoned.is_overtaken) r->abandoned.said_seq = moved.to_seq;
+    r->abandoned.last_seq = moved.to_seq;
     replica_emit_batch(r, list_end(&items), items.count, list_end(&kept));
 }
 

@@ -213,6 +213,7 @@ struct abandoned {
     uint32_t count;
     struct tip tips[LANE_OUTSTANDING_MAX + HELD_LANE_MAX]; /* ascending by seq */
     uint64_t first_epoch; /* of this member at its place; older batches are a predecessor's */
+    uint64_t last_seq;    /* the newest batch that may hold resubmitted items */
     /* What tells a resubmitted report from one that a client has submitted since. */
     uint64_t ended_from; /* the first seq of the life that ended while this process ran; 0: none */
     uint64_t said_seq;   /* the last batch that went ahead of the queue */
@@ -228,6 +229,7 @@ struct leftover_search {
         struct tip tip; /* seq 0: free */
         uint32_t attempts;
         uint64_t due_us;
+        uint64_t executed; /* the owner's lane at the last attempt */
     } of[LEFTOVERS_MAX];
 };
 
@@ -359,14 +361,17 @@ struct replica {
     bool started;
     bool restoring;
     bool took_up; /* started from a snapshot, so earlier blocks were not seen */
-    /* A member that is alone executes only what it has saved (defer.c). */
+    /* A member of a small group executes a block only once its vote for it is saved (defer.c). */
     uint64_t saving_height; /* the newest final block at the last flush */
     uint64_t saved_height;
+    uint64_t hasty_height; /* the newest block that became final while a vote of ours may have been unsaved */
 
     bool recovering;  /* waiting for recovery replies; nothing is signed meanwhile */
     bool forgot;      /* amnesia, known or presumed */
     bool is_unread;   /* MEMORY_UNREAD; `recovering` then never ends */
     bool lane_closed; /* after amnesia, until the lane is renewed */
+    /* Likewise, after a start that a peer could not vouch for (recover.c). No marker file keeps this. */
+    bool lane_doubted;
     /* This process renewed the lane after amnesia, so no peer should hold anything newer. */
     bool is_sure;
     uint64_t copied_us;     /* when one did anyway; 0: never */
@@ -374,7 +379,10 @@ struct replica {
     bool outdated;          /* because of the next epoch's rules */
     uint64_t learned_epoch; /* the group is known to have reached it */
     bool learned_alone;     /* and to have only this member there */
+    struct member_set learned_members;
     uint64_t ready_said_us; /* when this member last passed on a readiness, monotonic */
+    uint64_t gap_view;      /* whose certificate no peer has supplied; 0: none */
+    uint64_t gap_since_us;
     uint64_t recover_nonce;
     uint64_t recover_at_us;
     uint64_t recover_since_us; /* start of recovery */
@@ -752,6 +760,10 @@ void replica_votes_seen(void *context, const struct vote *a, const struct vote *
 enum status replica_take_proof(struct replica *r, struct slice bytes, bool forward);
 /* After each height: tells the agreement which leaders are proven liars. */
 void replica_pass_over_liars(struct replica *r);
+
+/* gap.c */
+void replica_gap_tick(struct replica *r);
+uint64_t replica_lost_view(const struct replica *r);
 
 /* recover.c */
 bool replica_is_forgetful(const struct replica *r);

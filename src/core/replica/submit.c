@@ -33,7 +33,7 @@ bool replica_may_write(const struct replica *r) {
     const struct lane *lane = &r->lanes.lanes[r->self];
     struct tip next = {.member = r->self, .seq = lanes_tip(&r->lanes, r->self).seq + 1};
     return r->signer != NULL && !r->diverged && !r->recovering && !r->lane_closed && !lane->forked && !lane->sealed &&
-           !r->leaves_lane_alone && !r->is_lane_paused && !replica_holds_back(r, &next);
+           !r->lane_doubted && !r->leaves_lane_alone && !r->is_lane_paused && !replica_holds_back(r, &next);
 }
 
 void replica_pause_lane(struct replica *r, bool is_paused) { r->is_lane_paused = is_paused; }

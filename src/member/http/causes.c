@@ -143,6 +143,10 @@ static bool is_memory_lost(const struct situation *s, struct cause *ret_cause) {
 }
 
 static bool causes_is_stranded(const struct situation *s, struct cause *ret_cause) {
+    if (s->status.lost_view != 0 && !s->status.is_stranded && has_quorum(s))
+        return causes_describe(ret_cause,
+                               "all members have lost track of how view %" PRIu64 " ended, so no block can follow",
+                               s->status.lost_view);
     return s->status.is_stranded &&
            causes_describe(ret_cause, "%s, so it signs nothing: it might contradict a certificate that it gave out",
                            causes_heads_of(s) == 1

@@ -92,6 +92,9 @@ static void small_group_then_its_own_causes(void **state) {
     causes_test_expect(s, "uncertifiable key_awaited");
     s.status.recovering = s.status.is_stranded = true;
     causes_test_expect(s, "nobody_remembers");
+    s = well();
+    s.status.lost_view = 7;
+    causes_test_expect(s, "nobody_remembers");
 }
 
 static void disk_or_another_state_then_named(void **state) {
