@@ -113,6 +113,20 @@ test('an objection that is made while its member catches up stands', sweep, args
 test('the one who remembers is in a view that it cannot prove', sweep, args: ['--members', '2', '--hosts', '4', '--faults', '20',
   '--seconds', '30', '--every', '4000', '--accidents', '10', '--seed', '39', '--rules', '7', '--shrink', '0'], suite: 'scenario')
 
+foreach name, arguments : {
+  'two members in a storm of accidents': ['--members', '2'],
+  'three members who may all forget': ['--members', '3', '--reckless'],
+}
+  test(name, sweep, args: ['--faults', '60', '--accidents', '40', '--seconds', '30', '--every', '4000', '--seeds', '20', '--shrink', '0']
+    + arguments, suite: 'scenario')
+endforeach
+
+test('a founder loses the block that admits its partner', sweep, args: ['--members', '1', '--vacant', '4', '--changes', '120',
+  '--seconds', '30', '--faults', '10', '--accidents', '10', '--seed', '500046', '--shrink', '0'], suite: 'scenario')
+
+test('a clock steps towards the block that shows the lists to be fresh', sweep, args: ['--members', '2', '--faults', '60',
+  '--accidents', '40', '--seconds', '30', '--every', '4000', '--seed', '61235159', '--rules', '7', '--shrink', '0'], suite: 'scenario')
+
 test('a ban is taken back while its report moves to a renewed lane', sweep, args: ['--members', '7', '--hosts', '8', '--faults', '20',
   '--seconds', '30', '--every', '4000', '--accidents', '10', '--changes', '20', '--vacant', '1', '--seed', '1016', '--rules', '7', '--shrink', '0'],
   suite: 'scenario')

@@ -35,6 +35,7 @@ enum {
     OPTION_ATTACK,
     OPTION_ACCIDENTS,
     OPTION_TWINS,
+    OPTION_RECKLESS,
     OPTION_TOPICS,
     OPTION_CROWD,
     OPTION_HOSTS,
@@ -78,6 +79,8 @@ static const struct option_spec options[] = {
     {"accidents", "N", "ledgers lost, damaged or rolled back per minute, never more at once than the group tolerates",
      0},
     {"twins", "N", "second machines started with an honest member's key per minute, one at a time", 0},
+    {"reckless", NULL,
+     "the --accidents may strike all members of a small group at once, who must then ask for a successor", 0},
     {"topics", NULL, "members also report in topics, change and end them, and attach contents", 0},
     {"crowd", NULL, "as --topics, and one network has more subjects than a block settles", 0},
     {"hosts", "N", "0 to 64 hosts, spread over the members, that report bans and block what is listed (default 0)",
@@ -274,6 +277,12 @@ static int read_config(const struct invocation *invocation, struct sim_config *r
     if (members < genesis_members_min((uint32_t)rules, c->is_external ? ENGINE_COMETBFT : ENGINE_NATIVE))
         return command_misuse(invocation, "fewer than %d members take rules %d and the native engine", MEMBERS_MIN,
                               RULES_SMALL_GROUPS);
+    c->is_reckless = option_given(invocation, OPTION_RECKLESS);
+    if (c->is_reckless && (accidents == 0 || members >= MEMBERS_MIN || byzantine + changes > 0))
+        return command_misuse(
+            invocation,
+            "--reckless needs --accidents and fewer than %d members, and can't go with --byzantine or --changes",
+            MEMBERS_MIN);
     c->vacant = genesis_vacant_for((uint32_t)members, (uint32_t)vacant);
     c->members = (uint32_t)members + c->vacant;
     c->rules = (uint32_t)rules;

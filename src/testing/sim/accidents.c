@@ -3,7 +3,7 @@
  *
  * The group tolerates at most n - q members with amnesia at once, so an accident that would exceed that is postponed.
  * An old copy can be detected only by peers that hold what it lacks, so it waits until every quorum has such a peer.
- * A small group needs one honest member that remembers. Liars have no accidents. */
+ * A small group needs one honest member that remembers, unless --reckless lets all forget. Liars have no accidents. */
 #include <stdlib.h>
 
 #include "base/check.h"
@@ -90,8 +90,21 @@ static bool accidents_leave_a_witness(struct sim *sim) {
     return true;
 }
 
+/* An old copy that nobody has corrected yet takes itself for the one that remembers, and nothing could show that it is wrong. */
+static bool accidents_may_overrun(const struct sim *sim) {
+    for (uint32_t i = 0; i < sim->config.members; i++) {
+        const struct sim_member *body = &sim->members[i];
+        if (body->restart == START_CLONE || body->is_unwitting) return false;
+    }
+    return sim->config.is_reckless;
+}
+
 bool sim_accident_waits(const struct sim_member *body, enum sim_start how) {
     if (body->sim->config.accidents == 0 || !sim_honest(body)) return false;
+    if (how != START_CLONE && is_one_too_many(body) && accidents_may_overrun(body->sim)) {
+        body->sim->is_overrun = true;
+        return false;
+    }
     if (is_one_too_many(body) || (sim_is_small(body->sim) && !accidents_leave_a_witness(body->sim))) return true;
     return how == START_CLONE && body->replica != NULL && !is_known_to_enough(body);
 }

@@ -180,9 +180,16 @@ bool sim_counts(const struct sim *sim, uint32_t member) {
     return !sim->liar[member] && !member_set_has(&sim_newest_epoch(sim)->absent, member);
 }
 
+static bool epochs_have_all_forgotten(const struct sim *sim) {
+    for (uint32_t m = 0; m < sim->config.members; m++)
+        if (sim_counts(sim, m) && (!sim->lost[m] || sim->members[m].remembers != MEMORY_LOST)) return false;
+    return true;
+}
+
 /* The block that ended its epoch alone may have reached nobody. */
 bool sim_is_stranded(const struct sim *sim) {
     uint64_t reached = 0, stranded_in = UINT64_MAX;
+    if (sim->is_overrun && epochs_have_all_forgotten(sim)) return true;
     for (uint32_t m = 0; m < sim->config.members; m++) {
         struct replica_status status;
         if (sim->liar[m] || sim->members[m].replica == NULL) continue;

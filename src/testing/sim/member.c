@@ -105,9 +105,13 @@ void sim_after_input(struct sim_member *body) {
     sim_take_key(body);
     replica_lane(body->replica, body->number, &own);
     replica_status(body->replica, &status);
+    if (status.lost_view != 0 && sim->liars == 0 && !sim_is_stranded(sim))
+        sim_violation(sim, "a certificate is lost to all members", "view %llu, says member %u",
+                      (unsigned long long)status.lost_view, body->number);
     body->remembers = memory;
     memcpy(body->durable_votes, body->votes, sizeof body->votes);
     body->is_sure = !status.is_asking;
+    if (body->is_sure || memory == MEMORY_LOST) body->is_unwitting = false;
     body_prune(body, status.checkpoint.height);
     body->acknowledged_seq = num_max_u64(body->acknowledged_seq, own.tip.seq);
     body->newest_wall_us = num_max_u64(body->newest_wall_us, own.wall_us);
@@ -154,7 +158,8 @@ static struct replica *body_boot(struct sim_member *body) {
     struct replica_config config = sim->replica_config;
     struct replica_ports ports = sim_ports_of(body);
     uint8_t secrets[3][SECRET_BYTES];
-    const struct roster learned = {.epoch = body->link_epoch, .members = sim->config.members};
+    const struct roster learned = {
+        .epoch = body->link_epoch, .members = sim->config.members, .absent = sim->epochs[body->link_epoch]->absent};
     if (sim_is_small(sim)) config.learned = &learned; /* the daemon keeps the handovers beside its key */
     config.self = body->number;
     config.is_unguarded = !sim_honest(body);
@@ -178,6 +183,7 @@ static void body_start(struct sim_member *body) {
     struct sim *sim = body->sim;
     if (body->restart == START_FORGOTTEN || body->restart == START_COPY) body->remembers = MEMORY_LOST;
     if (body->restart == START_CLONE) body->remembers = body->copy_remembers;
+    if (body->restart == START_CLONE) body->is_unwitting = true;
     struct replica *replica = body_boot(body);
     if (body->flip != 0 && restore_flipped(body, replica)) {
         body_shut_down(body);

@@ -1,6 +1,7 @@
 /* Liveness checks: the group makes progress once faults have ended, and is silent when idle. */
 #include "base/check.h"
 #include "base/num.h"
+#include "machine/subjects.h"
 #include "quorum/quorum.h"
 #include "sim/world.h"
 
@@ -187,6 +188,20 @@ static bool progress_check_recoveries(struct sim *sim) {
     return true;
 }
 
+/* Where nobody remembers, the group has to stand still. Each member with amnesia must then tell its owner to make a successor. */
+static bool progress_check_way_on(struct sim *sim) {
+    for (uint32_t i = 0; i < sim->config.members; i++) {
+        struct replica_status status;
+        if (!sim_counts(sim, i) || sim->members[i].replica == NULL) continue;
+        replica_status(sim->members[i].replica, &status);
+        if (!status.is_member || !status.forgetful || status.is_stranded || status.lost_view != 0) continue;
+        tell_where_they_stand(sim);
+        sim_violation(sim, "nobody remembers, and a member does not say so", "member %u", i);
+        return false;
+    }
+    return true;
+}
+
 /* The latest batch date accepted by an honest member. */
 static uint64_t latest_taken_us(const struct sim *sim) {
     uint64_t latest_us = 0;
@@ -264,7 +279,8 @@ bool sim_settle(struct sim *sim, uint64_t limit_us) {
         if (live && !sim->config.is_external) check_views(sim, view); /* only the native engine has views */
         return sim->report.violation == NULL;
     }
-    if (!live || sim_is_stranded(sim)) return true;
+    if (!live) return true;
+    if (sim_is_stranded(sim)) return progress_check_way_on(sim);
     if (!is_live(sim)) return progress_check_recoveries(sim);
     tell_where_they_stand(sim);
     if (all_done(sim, &duty)) blame_lost_item(sim);
@@ -305,12 +321,25 @@ static bool progress_send_guests_home(struct sim *sim) {
     return true;
 }
 
+/* Every few minutes even an idle group makes a block, to show that its lists are fresh. A clock that has stepped forward can
+ * bring that into the time in which silence is expected, which then begins after it. */
+static bool progress_pass_pulse(struct sim *sim) {
+    for (uint32_t m = 0; m < sim->config.members; m++) {
+        const struct sim_member *body = &sim->members[m];
+        if (!sim_counts(sim, m) || body->replica == NULL) continue;
+        uint64_t last_us = num_max_u64(machine_time_us(body->machine), sim->genesis.created_us);
+        if (last_us + SUBJECTS_PULSE_US <= sim_time(body).wall_us + IDLE_US + STEP_US)
+            return sim_run_until(sim, sim->now_us + 2 * IDLE_US);
+    }
+    return true;
+}
+
 bool sim_idle(struct sim *sim) {
     if (sim->liars > 0 || sim_is_stranded(sim)) return true;
     if (sim->called_for > sim->newest_epoch && !progress_send_guests_home(sim)) return false;
     if (!is_calm(sim) && !sim_run_until(sim, sim->now_us + CALM_US)) return false;
     /* Counts cover only the current second. First let empty batches pass the last window, and late votes arrive. */
-    if (!sim_run_until(sim, sim->now_us + IDLE_US)) return false;
+    if (!sim_run_until(sim, sim->now_us + IDLE_US) || !progress_pass_pulse(sim)) return false;
     uint64_t until_us = sim->now_us + IDLE_US;
     while (sim->now_us < until_us && sim_run_until(sim, sim->now_us + STEP_US) && is_silent(sim)) {
     }

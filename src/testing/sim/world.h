@@ -141,6 +141,7 @@ struct sim_member {
     enum sim_start restart;             /* how it restarts */
     enum replica_memory remembers;      /* stands in for the daemon's marker files */
     bool is_sure;                       /* recovery completed, in this life or the last */
+    bool is_unwitting;                  /* it runs from an old copy, and has neither noticed nor finished asking */
     uint32_t generation;                /* of its key, which outlives its disk */
     uint64_t flip;                      /* seed for a bit flip; 0: none */
     uint64_t link_epoch;                /* whose roster governs its links */
@@ -239,6 +240,7 @@ struct sim {
     struct sim_fault *faults;
     uint32_t faults_count;
     bool quiet;       /* no more faults and submissions */
+    bool is_overrun;  /* an accident has struck the last member that remembered */
     bool has_settled; /* sim_settle has seen every honest member finish */
     struct sim_epoch **epochs;
     uint64_t epochs_count;
