@@ -7,6 +7,18 @@
 
 const struct command *const commands[] = {&command_sim, NULL};
 
+/* The simulator takes no member, and the search for one would need most of the program. The linker's --wrap demands this name. */
+/* NOLINTBEGIN(bugprone-reserved-identifier, readability-non-const-parameter) */
+const char *__wrap_local_find_member(struct invocation *invocation, int count, char **arguments, char *ret_error);
+const char *__wrap_local_find_member(struct invocation *invocation, int count, char **arguments, char *ret_error) {
+    (void)invocation;
+    (void)count;
+    (void)arguments;
+    (void)ret_error;
+    return NULL;
+}
+/* NOLINTEND(bugprone-reserved-identifier, readability-non-const-parameter) */
+
 /* What a world gives back is kept for the next one, also what is large: asking the system again costs a fault for each page. */
 static void keep_memory(void) {
     mallopt(M_MMAP_THRESHOLD, 1 << 25);
