@@ -17,7 +17,7 @@ import clocks
 from cluster import Cluster, Member
 from following import Follower, Handler, Server, relay, source
 from roster import in_epoch
-from small import ready, report, vote
+from small import admit, ready, report, vote
 
 
 def stop(member: Member) -> None:
@@ -154,6 +154,42 @@ def only_the_members_own_key() -> None:
         assert "member.example" in certified(host)
 
 
+def a_hasty_successor_leaves_no_partner() -> None:
+    with Cluster(1, engine="native") as cluster:
+        member, host = cluster.members[0], Follower(cluster, "host")
+        report([member], "alone.example", ack="final")
+        backup = save(member, "backup")
+        archive = os.path.join(cluster.directory, "backup.tar")
+        cluster.run("backup", member.directory, archive, "--all")
+        start(member, "still.example")
+        partner = admit(cluster, [member])
+        report([member, partner], "both.example", ack="final")
+        host.once(source(member), "--own")
+        stop(partner)
+        grown = save(member, "grown")
+
+        put_back(member, backup)
+        go_on(member, "hasty.example")
+        refuses(host, source(member), "has forgotten its partners")
+        stop(member)
+        put_back(member, grown)
+        partner.start()
+        member.start()
+        ready(cluster, member, partner)
+        report([member, partner], "back.example", ack="final")
+        host.once(source(member), "--own")
+        assert "back.example" in certified(host)
+
+        stop(member)
+        stop(partner)
+        root = os.path.join(cluster.directory, "root")
+        cluster.run("setup", "restore", archive, "--alone", "--root", root)
+        put_back(member, os.path.join(root, "var/lib/credimus/m0"))
+        start(member, "meant.example")
+        host.once(source(member), "--own")
+        assert certified(host) == {"alone.example", "meant.example"}
+
+
 def a_certificate_is_renewed() -> None:
     """One was made long ago by `setup`, and one by a clock that was ahead."""
     preload = clocks.library()
@@ -189,7 +225,12 @@ def a_certificate_is_renewed() -> None:
         assert "api.example" in cluster.run("tls", "new", member.directory)
 
 
-STORIES: list[Callable[[], None]] = [two_restores_from_one_backup, only_the_members_own_key, a_certificate_is_renewed]
+STORIES: list[Callable[[], None]] = [
+    two_restores_from_one_backup,
+    only_the_members_own_key,
+    a_hasty_successor_leaves_no_partner,
+    a_certificate_is_renewed,
+]
 
 if __name__ == "__main__":
     with ThreadPoolExecutor(len(STORIES)) as pool:

@@ -150,7 +150,7 @@ static int revival_go_alone(struct revival *revival) {
     CHECK(!others.failed);
     const struct continue_plan plan = {.directory = revival->plan->folder,
                                        .without = others.data[0] != '\0' ? others.data : NULL,
-
+                                       .leaves_all = revival->plan->goes_alone,
                                        .is_uncertified = roster_heads(roster) == 1,
                                        .is_empty = revival->height == 0 && roster_heads(roster) == 1,
                                        .meter = copying_show};

@@ -84,11 +84,11 @@ static enum status successors_file_choose_key(struct successors_file *file, stru
     return key_load(path, file->secret, key, ret_detail);
 }
 
-enum status successors_file_extend(const struct node_config *config, const struct genesis *heir, uint64_t now_us,
+enum status successors_file_extend(const struct node_config *config, const struct genesis *heir, uint64_t signed_us,
                                    struct config_detail *ret_detail) {
     struct successors_file *file = successors_file_open(config);
     size_t bytes;
-    file->next = (struct successor){.after = config->chain, .genesis = *heir, .signed_us = now_us};
+    file->next = (struct successor){.after = config->chain, .genesis = *heir, .signed_us = signed_us};
     enum status status = successors_file_choose_key(file, ret_detail);
     if (status == STATUS_OK) {
         uint8_t *text = successors_file_sign(file, file->secret, &bytes);
@@ -106,7 +106,8 @@ uint8_t *successors_file_load(const struct node_config *config, uint64_t now_us,
     const struct successors own = successors_until(&file->stored, &config->chain, config->member);
     struct config_detail detail;
     bool signs = own.statements.bytes == 0 && genesis_succeeds(genesis) && genesis_has(genesis, config->member);
-    file->next = (struct successor){.after = genesis->after.chain, .genesis = *genesis, .signed_us = now_us};
+    file->next = (struct successor){
+        .after = genesis->after.chain, .genesis = *genesis, .signed_us = successor_time(now_us, false)};
     uint8_t *text =
         signs ? successors_file_sign(file, config->secret, ret_bytes) : successors_file_spell(&own, NULL, ret_bytes);
     if (signs && file_replace(file->path, 0644, slice_of(text, *ret_bytes), &detail) != STATUS_OK)

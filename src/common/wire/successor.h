@@ -33,6 +33,13 @@ struct successor {
     uint8_t signature[SIGNATURE_BYTES];
 };
 
+/* A member that has only presumed that it had no other partners must say so, or its hosts would leave those that it has forgotten.
+ * 0.4.0 would refuse a further line. So the signed time says it, by being the last microsecond of a second. */
+static inline bool successor_presumes(uint64_t signed_us) { return signed_us % 1000000 == 999999; }
+static inline uint64_t successor_time(uint64_t now_us, bool presumes) {
+    return presumes ? now_us - now_us % 1000000 + 999999 : now_us - successor_presumes(now_us);
+}
+
 struct successors {
     struct hash chain; /* the member's, in which the statements end */
     uint32_t place;

@@ -123,11 +123,23 @@ static void lineage_follow_handovers(struct lineage_walk *walk) {
     while (handover_file_next(&rest, &walk->successor.after, walk->scratch, &next) == STATUS_OK) walk->roster = next;
 }
 
+/* Whether the successor lacks a member that the host knows of from a later state than the successor's. */
+static bool lineage_forgets_partner(const struct lineage *lineage, const struct successor *successor) {
+    const struct verified_copy *newest = copy_heir(lineage->copy) != NULL ? copy_heir(lineage->copy) : lineage->copy;
+    const struct roster *roster = copy_roster(newest);
+    if (hash_equal(&successor->after, &lineage->chain) &&
+        copy_facts(newest)->height <= successor->genesis.after.height)
+        return false;
+    for (uint32_t m = 0; m < roster->members; m++)
+        if (roster_has(roster, m) && !genesis_has(&successor->genesis, m)) return true;
+    return false;
+}
+
 /* A rival, too, must have the key that the member has now: one that it has replaced may be stolen. */
 static const char *lineage_judge(const struct lineage *lineage, struct slice news, uint32_t place,
                                  struct lineage_walk *walk) {
     const struct verified_copy *heir = copy_heir(lineage->copy);
-    bool is_rival = true;
+    bool is_rival = true, is_first = true, is_hasty = false;
     if (news.bytes == 0) return "the member is in a group that does not succeed this host's" LINEAGE_REMEDY;
     walk->roster = *copy_roster(heir != NULL ? heir : lineage->copy);
     while (news.bytes > 0) {
@@ -137,10 +149,15 @@ static const char *lineage_judge(const struct lineage *lineage, struct slice new
         if (!roster_has(&walk->roster, place) ||
             successor_verify(&walk->successor, place, walk->roster.keys[place]) != STATUS_OK)
             return "the member's successor is refused: another key than this member's has signed it" LINEAGE_REMEDY;
+        is_hasty |= is_first && successor_presumes(walk->successor.signed_us) &&
+                    lineage_forgets_partner(lineage, &walk->successor);
+        is_first = false;
         roster_of(&walk->successor.genesis, &walk->roster);
     }
     if (is_rival && (walk->successor.signed_us <= lineage->since_us || PLANTED_BUG(SECOND_RESTORE_REFUSED)))
         return "the member's successor is refused: it is older than the one that this host follows" LINEAGE_REMEDY;
+    if (is_hasty)
+        return "the member's successor is refused: it has forgotten its partners. Restore it again with --group FILE, or with --alone if they are gone";
     return NULL;
 }
 

@@ -5,6 +5,8 @@
  * Two restores from one backup give rivals, of which neither succeeds the other. The one that was signed later wins. A wrong
  * clock at the first can't lock the second out, since no statement counts as newer than the moment at which the host took it.
  *
+ * A backup may be older than the member's partners. The host then stays with them, unless its owner has meant to leave them.
+ *
  * Invariants: a chain that was left is never taken again. What is refused changes nothing but `refusal`. */
 #ifndef FOLLOW_LINEAGE_H
 #define FOLLOW_LINEAGE_H

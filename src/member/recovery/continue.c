@@ -212,7 +212,9 @@ static enum status continue_install(struct continuing *c) {
     int hold;
     enum status status = directory_hold(c->config.directory, &hold, c->detail);
     if (status != STATUS_OK) return status;
-    status = successors_file_extend(&c->config, &c->heir->genesis, machine_clock_read().wall_us, c->detail);
+    bool presumes = c->plan->without == NULL && !c->plan->leaves_all;
+    status = successors_file_extend(&c->config, &c->heir->genesis,
+                                    successor_time(machine_clock_read().wall_us, presumes), c->detail);
     if (status == STATUS_OK && !(continue_move_out(c) && continue_move_in(c))) {
         status = STATUS_IO;
         config_detail_set(c->detail, "can't move the files: %s. Move those in %s back, and try again",

@@ -14,7 +14,8 @@ struct continue_plan {
     const char *without, *keys; /* as in struct refound_plan, or NULL */
     uint64_t as_of_us;          /* as in struct refound_plan */
     bool is_uncertified;
-    bool is_empty; /* it begins alone and from nothing */
+    bool is_empty;   /* it begins alone and from nothing */
+    bool leaves_all; /* the owner means to go on without any partner, also one that the source does not know */
     bool is_dry_run;
     struct refound_snapshots snapshots; /* needed only with `from` */
     checked_copy_meter *meter;
