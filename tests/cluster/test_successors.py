@@ -190,6 +190,21 @@ def a_hasty_successor_leaves_no_partner() -> None:
         assert certified(host) == {"alone.example", "meant.example"}
 
 
+def an_empty_list_is_certified_at_once() -> None:
+    with Cluster(1, engine="native") as cluster:
+        member = cluster.members[0]
+        cluster.run("report", member.directory, "192.0.2.1")
+        cluster.wait_until(lambda: member.status()["height"] > 0, "the ban is listed")
+        cluster.run("unban", member.directory, "192.0.2.1")
+        cluster.wait_until(lambda: b"192.0.2.1" not in member.get("/v1/topics/threats/list"), "the list is empty")
+        for options in (), ("--empty",):
+            stop(member)
+            height = json.loads(cluster.run("group", "continue", member.directory, "--json", *options))["after_height"]
+            member.start()
+            ready(cluster, member)
+            cluster.wait_until(lambda height=height: member.status()["height"] > height, "it signs", seconds=30)
+
+
 def a_certificate_is_renewed() -> None:
     """One was made long ago by `setup`, and one by a clock that was ahead."""
     preload = clocks.library()
@@ -229,6 +244,7 @@ STORIES: list[Callable[[], None]] = [
     two_restores_from_one_backup,
     only_the_members_own_key,
     a_hasty_successor_leaves_no_partner,
+    an_empty_list_is_certified_at_once,
     a_certificate_is_renewed,
 ]
 

@@ -443,7 +443,10 @@ static bool subjects_await_epoch(const struct machine *machine) {
 uint64_t subjects_next_due_us(const struct machine *machine) {
     const struct subjects *subjects = &machine->subjects;
     uint64_t now_us = machine->setting.now_us;
-    if (machine->sweep.passes > 0 || forgetting_is_behind(machine) || subjects->due_us <= now_us ||
+    /* Nobody has signed a successor's founding state, so its lists have no certificate before its first block. */
+    bool is_founding =
+        genesis_succeeds(&machine->genesis) && machine->setting.height == machine->genesis.after.height;
+    if (is_founding || machine->sweep.passes > 0 || forgetting_is_behind(machine) || subjects->due_us <= now_us ||
         subjects_await_epoch(machine))
         return subjects_after(now_us, 1);
     uint32_t pulses_from = machine->setting.height > 0 ? RULES_TOPICS : RULES_FRESH;

@@ -34,6 +34,9 @@ static const char *const continue_chain_files[] = {
     STARTED_FILE,  FORGETFUL_FILE,    LANE_CLOSED_FILE, HANDOVERS_FILE,        "addresses",
     FOUNDING_FILE, FOUNDING_LOG_FILE, CARRIED_FILE,     CONTINUE_RESTORED_FILE};
 
+/* A new group signs its first list when it is this old, and hosts keep their old one until then. */
+#define CONTINUE_PULSE_US (UINT64_C(300) * 1000000)
+
 struct continuing {
     const struct continue_plan *plan;
     struct config_detail *detail;
@@ -77,7 +80,7 @@ static enum status continue_make_empty(struct continuing *c) {
             c->detail, STATUS_CONFLICT,
             "--empty is for a group of one, but this group has other members, who may hold its state; to leave them, found a new group");
     /* A new group's first member is at place 0, and its config.json must say so. */
-    struct genesis genesis = {.created_us = machine_clock_read().wall_us,
+    struct genesis genesis = {.created_us = machine_clock_read().wall_us - CONTINUE_PULSE_US,
                               .threshold = known->threshold,
                               .members = PLACES_MIN,
                               .vacant = PLACES_MIN - 1,
