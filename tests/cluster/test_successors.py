@@ -205,6 +205,47 @@ def an_empty_list_is_certified_at_once() -> None:
             cluster.wait_until(lambda height=height: member.status()["height"] > height, "it signs", seconds=30)
 
 
+def second_histories_raise_alarms() -> None:
+    def replace_key(epoch: int) -> None:
+        key = cluster.run("key", "next", member.directory).strip()
+        member.post("/v1/reload", "")
+        vote(cluster, [member], "replace-key", "m0", key)
+        in_epoch(cluster, [member], epoch)
+        report([member], f"{key[:8]}.example", ack="final")
+
+    with Cluster(1, engine="native") as cluster, Follower(cluster, "host") as host:
+        member = cluster.members[0]
+        report([member], "first.example", ack="final")
+        images = [save(member, "epoch0")]
+        start(member, "lost.example")
+        host.start(source(member), "-o", str(host.output))
+        cluster.wait_until(lambda: host.output.exists() and "lost.example" in host.listed(), "the host follows")
+        stop(member)
+        put_back(member, images[0])
+        assert host.process is not None
+        host.process.send_signal(signal.SIGSTOP)
+        start(member, "other.example")
+        for count in range(3):
+            report([member], f"{count}.example", ack="final")
+        host.process.send_signal(signal.SIGCONT)
+        host.await_listed("2.example")
+        cluster.wait_until(lambda: "signed a second history" in host.log(), "the alarm is raised", seconds=30)
+        host.stop()
+
+        replace_key(1)
+        images.append(save(member, "epoch1"))
+        start(member, "true.example")
+        replace_key(2)
+        host.once(source(member))
+        for epoch, (image, name) in enumerate(zip(images, ("history.fork", "history.fork.later"), strict=True)):
+            stop(member)
+            put_back(member, image)
+            start(member, "forged.example")
+            replace_key(epoch + 1)
+            assert name in host.once(source(member), expect=1)
+            cluster.run("proof", "verify", str(host.state / name), "--genesis", cluster.genesis)
+
+
 def a_certificate_is_renewed() -> None:
     """One was made long ago by `setup`, and one by a clock that was ahead."""
     preload = clocks.library()
@@ -245,6 +286,7 @@ STORIES: list[Callable[[], None]] = [
     only_the_members_own_key,
     a_hasty_successor_leaves_no_partner,
     an_empty_list_is_certified_at_once,
+    second_histories_raise_alarms,
     a_certificate_is_renewed,
 ]
 

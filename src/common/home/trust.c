@@ -76,6 +76,13 @@ char *trust_fork(const struct trust *trust, const struct history *history) {
     return (char *)proof.data;
 }
 
+uint64_t trust_fork_epoch(struct slice proof) {
+    const struct history shared = history_of(proof);
+    uint64_t epoch = shared.first_epoch;
+    for (size_t i = 0; i < shared.handovers.bytes; i++) epoch += shared.handovers.data[i] == '\n';
+    return epoch;
+}
+
 /* The history file. */
 
 char *trust_spell(const struct trust *trust) {

@@ -31,6 +31,8 @@ void trust_advance(struct trust *trust, const struct history *history, const str
 enum status trust_learn(struct trust *trust, const struct history *history) MUST_USE;
 /* The proof that this history forks from the known one, as a text for the caller to free; or NULL. */
 char *trust_fork(const struct trust *trust, const struct history *history);
+/* The epoch in which the histories of such a proof part. */
+uint64_t trust_fork_epoch(struct slice proof);
 
 /* The history file, as a text for the caller to free. */
 char *trust_spell(const struct trust *trust);

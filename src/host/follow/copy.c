@@ -346,8 +346,10 @@ void copy_set_fork(struct verified_copy *copy, const char *proof) {
 static bool copy_forks(struct verified_copy *copy, const struct history *history) {
     char *proof = trust_fork(&copy->known, history);
     if (proof == NULL) return false;
-    free(copy->fork);
-    copy->fork = proof;
+    bool is_older =
+        copy->fork != NULL && trust_fork_epoch(slice_of_text(proof)) < trust_fork_epoch(slice_of_text(copy->fork));
+    free(is_older ? proof : copy->fork);
+    if (!is_older) copy->fork = proof;
     return true;
 }
 

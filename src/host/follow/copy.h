@@ -43,7 +43,8 @@ struct copy_outcome {
     uint64_t too_old_us; /* the date of a first list that is refused for it; else 0 */
     /* The rest is for COPY_NEWER, and valid until the next call. */
     struct copy_facts before;
-    bool is_anew; /* the first list, or one with more changes than a delta holds: they are not named */
+    bool is_anew;           /* the first list, or one with more changes than a delta holds: they are not named */
+    bool is_second_history; /* for turns.c to set: the only member was behind the list before */
     const struct slice *subjects; /* whose entries came, changed or went */
     size_t subjects_count;
 };

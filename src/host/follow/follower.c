@@ -166,6 +166,8 @@ static void follower_store_news(struct list_follower *follower, const struct cop
     char digits[2 * HASH_BYTES + 1];
     journal_note(&follower->journal, follower->copy, outcome);
     follower->is_history_unsaved |= outcome->is_anew || copy_facts(follower->copy)->epoch != outcome->before.epoch;
+    if (outcome->is_second_history) follower->second_history_us = host_clock_us();
+    if (!hash_equal(&outcome->before.chain, chain)) follower->second_history_us = 0;
     if (lineage == NULL || outcome->before.height == 0 || hash_equal(&outcome->before.chain, chain)) return;
     lineage->is_unsaved |= !follower->journal.is_behind;
     bytes_to_hex(chain->bytes, HASH_BYTES, digits);

@@ -48,7 +48,8 @@ struct list_follower {
     uint64_t changes;
     uint64_t named, unnamed[2]; /* in the log, of the present update; the others by whether they have an entry */
     bool has_had_news;          /* since the last tick */
-    bool has_fork;
+    bool has_fork, has_later_fork;
+    uint64_t second_history_us; /* when it has taken a lone member's; 0: never in this chain */
     bool is_stale;
     bool are_turns_done;
     bool is_ending;

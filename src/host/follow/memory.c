@@ -3,14 +3,19 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/num.h"
 #include "follow/follower.h"
+#include "follow/host_clock.h"
 #include "home/keys.h"
 #include "home/log.h"
 
 #define MEMORY_HISTORY_FILE "history"
 #define MEMORY_FORK_FILE    "history.fork"
+#define MEMORY_LATER_FILE   "history.fork.later"
 
-enum { MEMORY_PATH_BYTES = CONFIG_PATH_BYTES + 16 };
+enum { MEMORY_PATH_BYTES = CONFIG_PATH_BYTES + 32 };
+/* Nothing is left to do about a second history that the follower has taken, so its alarm ends by itself. */
+#define MEMORY_SECOND_HISTORY_US (UINT64_C(86400) * 1000000)
 
 static const char *memory_path(const struct list_follower *follower, const char *name,
                                char ret_path[MEMORY_PATH_BYTES]) {
@@ -44,15 +49,31 @@ void follower_load_history(struct list_follower *follower) {
     follower->is_history_unsaved = copy_facts(follower->copy)->height > 0;
 }
 
+/* One more than the epoch of the proof in that file; 0: there is none. */
+static uint64_t memory_proven(const struct list_follower *follower, const char *name) {
+    size_t bytes = 0;
+    uint8_t *data = journal_read(follower->journal.directory, name, &bytes);
+    uint64_t epochs = data != NULL ? trust_fork_epoch(slice_of(data, bytes)) + 1 : 0;
+    free(data);
+    return epochs;
+}
+
+/* The first proof stays, and a further one must be against later members, so that a forger can't wear out the disk. */
+static void memory_save_proof(struct list_follower *follower, const char *proof) {
+    char path[MEMORY_PATH_BYTES];
+    uint64_t first = memory_proven(follower, MEMORY_FORK_FILE), later = memory_proven(follower, MEMORY_LATER_FILE);
+    if ((first > 0 && trust_fork_epoch(slice_of_text(proof)) < num_max_u64(first, later)) ||
+        file_replace(memory_path(follower, first > 0 ? MEMORY_LATER_FILE : MEMORY_FORK_FILE, path), 0644,
+                     slice_of_text(proof), &follower->files_trouble) == STATUS_OK)
+        copy_set_fork(follower->copy, NULL);
+}
+
 void follower_save_history(struct list_follower *follower) {
     char path[MEMORY_PATH_BYTES];
     const char *proof = copy_fork(follower->copy);
-    /* The first proof stays, so that a forger can't wear out the disk. */
-    bool is_saved = access(memory_path(follower, MEMORY_FORK_FILE, path), F_OK) == 0;
-    follower->has_fork = is_saved || proof != NULL;
-    if (proof != NULL &&
-        (is_saved || file_replace(path, 0644, slice_of_text(proof), &follower->files_trouble) == STATUS_OK))
-        copy_set_fork(follower->copy, NULL);
+    follower->has_fork = proof != NULL || access(memory_path(follower, MEMORY_FORK_FILE, path), F_OK) == 0;
+    if (proof != NULL) memory_save_proof(follower, proof);
+    follower->has_later_fork = access(memory_path(follower, MEMORY_LATER_FILE, path), F_OK) == 0;
     if (!follower->is_history_unsaved) return;
     char *text = trust_spell(copy_known(follower->copy));
     follower->is_history_unsaved = file_replace(memory_path(follower, MEMORY_HISTORY_FILE, path), 0600,
@@ -61,6 +82,13 @@ void follower_save_history(struct list_follower *follower) {
 }
 
 const char *follower_history_trouble(const struct list_follower *follower) {
+    if (follower->has_later_fork)
+        return "keys of later members have signed two histories too. The proof is " MEMORY_LATER_FILE
+               " in the state directory: check it with `credimus proof verify`, and move it away to end this alarm";
+    if (!follower->has_fork && follower->second_history_us > 0 &&
+        host_clock_us() < follower->second_history_us + MEMORY_SECOND_HISTORY_US)
+        return "the only member has gone back and signed a second history, which this follower has taken. "
+               "Unless its machine was put back to an image, its key is stolen. `credimus group continue` there ends this alarm";
     if (!follower->has_fork) return NULL;
     return "keys of this group have signed two histories. The proof is " MEMORY_FORK_FILE
            " in the state directory: check it with `credimus proof verify`, and move it away to end this alarm";

@@ -49,9 +49,10 @@ struct turns_place {
     struct fetcher *fetcher; /* NULL while it rests */
     uint64_t started_ms;     /* its fetcher */
     bool is_asked;
-    bool may_wait;  /* the last request */
-    bool is_midway; /* it has said SOURCE_GO_ON */
-    bool is_done;   /* with `is_once` */
+    bool may_wait;      /* the last request */
+    bool is_midway;     /* it has said SOURCE_GO_ON */
+    bool is_done;       /* with `is_once` */
+    bool has_gone_back; /* it is a lone member, and does not know the list that it has signed */
     uint64_t asked_ms;
     uint64_t due_ms;
     uint64_t retry_ms;
@@ -204,8 +205,12 @@ static void turns_take_answer(struct turns_place *place, const struct source_ans
     /* A delta leaves out the handovers at which it may have forked. */
     if (answer->status == TURNS_HTTP_TOO_EARLY || (result.outcome.why != NULL && delta_is_named(answer->body)))
         turns_doubt(place);
+    place->has_gone_back |= (answer->status == TURNS_HTTP_TOO_EARLY || result.outcome.verdict == COPY_MISFIT) &&
+                            !place->source.is_mirror && roster_heads(copy_roster(turns->copy)) == 1;
     if (asks_successors && place->source.lineage->is_unsaved) turns->listener->on_lineage(turns->context);
     if (result.outcome.verdict == COPY_NEWER) {
+        result.outcome.is_second_history = place->has_gone_back && roster_heads(copy_roster(turns->copy)) == 1;
+        place->has_gone_back = false;
         turns_promote(turns, place);
         turns->listener->on_news(turns->context, &result.outcome, place->target->url);
     }
