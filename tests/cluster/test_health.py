@@ -151,6 +151,12 @@ def a_file_is_made_anew_also_in_the_pause_after_writing_it() -> None:
             follower.await_listed("192.0.2.1")
             follower.stop()
 
+        broken.touch()
+        follower.start(source(member), "-o", str(follower.output), "--hook", f"test ! -e {broken}")
+        cluster.wait_until(lambda: follower.metric("trouble") == 1, "the hook fails")
+        follower.output.write_text("")
+        follower.await_listed("192.0.2.1")
+
 
 def followers_that_say_nothing_are_found_out() -> None:
     with clocks.FastForward() as cluster:

@@ -212,10 +212,9 @@ static void file_outlet_on_watch(uv_timer_t *timer) {
 static void file_outlet_on_due(uv_timer_t *timer) {
     struct file_outlet *file = timer->data;
     file->phase = FILE_OUTLET_IDLE;
-    if (file->is_outdated)
+    /* A hook that is tried again must not get a file that was deleted or damaged meanwhile. */
+    if (file->is_outdated || file->is_unloaded)
         file_outlet_start_writer(file);
-    else if (file->is_unloaded)
-        file_outlet_load(file);
     else if (S_ISREG(file->left.st_mode))
         MUST(uv_timer_start(timer, file_outlet_on_watch, FILE_OUTLET_WATCH_MS, FILE_OUTLET_WATCH_MS));
 }
