@@ -8,7 +8,7 @@ import time
 
 import clocks
 from cluster import Cluster, Member
-from following import Follower, certificate
+from following import Follower, certificate, tell
 from hosts import Host, reported
 from small import ready
 from test_successors import put_back, save, stop
@@ -204,6 +204,34 @@ def a_restore() -> None:
         host.await_listed(allowed)
 
 
+def an_unblock_holds_or_says_so() -> None:
+    def objections() -> dict[str, bool]:
+        return {one["subject"]: one["certified"] for one in member.get("/v1/topics/threats/unblocks")["unblocks"]}
+
+    def is_listed(subject: str) -> bool:
+        cluster.settle()
+        return bool(member.get(f"/v1/topics/threats/lookup?subject={subject}")["subjects"][0]["list"]["standing"] == "listed")
+
+    with Cluster(4, engine="native") as cluster:
+        member, *others = cluster.members
+        address, network = "2001:db8:1:3::7", "2001:db8:1:3::/64"
+        tell(others, [network, OWNER])
+        said = cluster.run("unblock", member.directory, "198.51.100.0/24", expect=1)
+        assert f"unblock each by itself: {OWNER}" in said, said
+        cluster.run("unblock", member.directory, "--undo", "198.51.100.0/24")
+
+        for undone in address, network:
+            cluster.run("unblock", member.directory, address)
+            cluster.wait_until(lambda: objections() == {address: True, network: True}, "the group has both", seconds=30)
+            cluster.run("unblock", member.directory, "--undo", undone)
+            assert objections() == {}
+        cluster.run("unblock", member.directory, address)
+        cluster.wait_until(lambda: all(objections().values()), "the group has both")
+        cluster.run("retract", others[2].directory, network, "o", "--topic", "threats")
+        tell(others[2:], ["2001:db8:1:3::/65", "2001:db8:1:3:8000::/65"])
+        assert is_listed("2001:db8:1:3::8") and not is_listed(address)
+
+
 def why_prints_a_cure() -> None:
     with Cluster(1, engine="native") as cluster, Follower(cluster, "host") as host:
         member = cluster.members[0]
@@ -217,7 +245,15 @@ def why_prints_a_cure() -> None:
         assert host.listed() == []
 
 
-STORIES = [a_halted_group, a_lift_does_not_undo_a_running_group, an_old_image, a_clock_in_doubt, a_restore, why_prints_a_cure]
+STORIES = [
+    a_halted_group,
+    a_lift_does_not_undo_a_running_group,
+    an_old_image,
+    a_clock_in_doubt,
+    a_restore,
+    an_unblock_holds_or_says_so,
+    why_prints_a_cure,
+]
 
 if __name__ == "__main__":
     for story in STORIES:

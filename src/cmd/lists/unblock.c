@@ -13,6 +13,7 @@
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
 #include "crypto/sha256.h"
+#include "publish/overrides.h"
 #include "text/fields.h"
 
 enum { OPTION_REASON, OPTION_UNDO, OPTION_TOPIC };
@@ -33,6 +34,7 @@ struct unblocking {
     json_t *after;
     json_t *own;    /* what the member says of its own hosts; NULL: it is of 0.3.0 */
     long long kept; /* by hosts, before an undo */
+    json_t *inside; /* a page of the entries that stay listed in a network; NULL: unknown, or there is none */
     bool is_beyond_budget;
     bool counts_heads; /* the group has RULES_BUDGETS; known only if the subject stays listed */
 };
@@ -71,6 +73,7 @@ static int unblock_tell_hosts(struct unblocking *run) {
 
 /* Before the wait for the group, and not on standard output, whose lines programs know. */
 static void unblock_print_hosts(const struct unblocking *run) {
+    static const long long DAY_S = 86400;
     char subject[SUBJECT_BYTES_MAX + 1];
     bool undoes = option_given(run->invocation, OPTION_UNDO);
     if (run->invocation->json || !unblock_own_is(run, "has_hosts") || (undoes && !unblock_own_is(run, "stood")))
@@ -91,9 +94,12 @@ static void unblock_print_hosts(const struct unblocking *run) {
     if (unblock_own_is(run, "banned"))
         (void)fputs("  If only today's ban was a mistake, take this back with --undo, and run `credimus unban`.\n",
                     stderr);
-    (void)fputs(
-        "  The objection ends with the topic's lifetime. For an address of your own, use `credimus allow --add`.\n",
-        stderr);
+    long long lifetime_s = reply_whole(run->topic.json, "lifetime_us") / 1000000;
+    if (lifetime_s >= 2 * DAY_S)
+        (void)fprintf(stderr, "  This ends after %lld days.", lifetime_s / DAY_S);
+    else
+        (void)fputs("  This does not last for ever; `credimus status` shows until when.", stderr);
+    (void)fputs(" To let an address of your own through for good, use `credimus allow --add`.\n", stderr);
 }
 
 /* Sending. */
@@ -171,10 +177,11 @@ enum unblock_result {
     UNBLOCK_NO_BUDGET,
     UNBLOCK_COVERED,
     UNBLOCK_TOO_WIDE,
+    UNBLOCK_LISTED_INSIDE,
 };
 
-static const char *const unblock_result_names[] = {"held_back", "dropped",   "not_listed", "taken_back",
-                                                   "overruled", "no_budget", "covered",    "too_wide"};
+static const char *const unblock_result_names[] = {"held_back", "dropped", "not_listed", "taken_back",   "overruled",
+                                                   "no_budget", "covered", "too_wide",   "listed_inside"};
 
 static const json_t *unblock_host(const json_t *found) {
     const json_t *cover = found_is(found, "listed") ? found_cover(found) : NULL;
@@ -204,6 +211,34 @@ static int unblock_read_rules(struct unblocking *run) {
     return COMMAND_DONE;
 }
 
+/* An objection to a network holds back nothing that is listed by itself. A member of 0.4.0 refuses the question. */
+static void unblock_look_inside(struct unblocking *run) {
+    char escaped[3 * PREFIX_TEXT_BYTES], path[256];
+    const char *subject = reply_text(run->after, "subject", "");
+    struct config_detail detail;
+    struct prefix network;
+    struct reply reply;
+    if (!override_read_network(subject, &network) || prefix_is_address(&network) ||
+        strchr(run->invocation->arguments[1], '/') == NULL || option_given(run->invocation, OPTION_UNDO))
+        return;
+    path_escape(subject, escaped);
+    (void)snprintf(path, sizeof path, "/v1/topics/%s/entries?limit=5&within=%s", run->name, escaped);
+    if (client_call(run->client, path, slice_of(NULL, 0), NULL, &reply, &detail) != STATUS_OK) return;
+    if (reply_whole(reply.json, "matched") > 0) run->inside = json_incref(reply.json);
+    reply_free(&reply);
+}
+
+static void unblock_print_inside(const json_t *inside) {
+    const json_t *entries = json_object_get(inside, "entries");
+    char subject[SUBJECT_BYTES_MAX + 1];
+    (void)printf("Entries in it that stay listed: %lld. For other members' lists, unblock each by itself:",
+                 reply_whole(inside, "matched"));
+    for (size_t i = 0; i < json_array_size(entries); i++)
+        (void)printf(" %s",
+                     screen_cleaned(reply_text(json_array_get(entries, i), "subject", "?"), subject, sizeof subject));
+    (void)puts(reply_whole(inside, "matched") > (long long)json_array_size(entries) ? " and more" : "");
+}
+
 static enum unblock_result unblock_failure_of(const struct unblocking *run) {
     if (!run->is_beyond_budget) return UNBLOCK_OVERRULED;
     bool is_wide = budgets_is_too_wide(slice_of_text(reply_text(run->after, "subject", "")));
@@ -216,6 +251,7 @@ static enum unblock_result unblock_result_of(const struct unblocking *run) {
     if (unblock_stays_listed(run)) return unblock_failure_of(run);
     if (found_is(run->after, "disputed") || found_has_below(run->after, "disputed")) return UNBLOCK_HELD_BACK;
     return found_is(run->before, "listed") || found_has_below(run->before, "listed") ? UNBLOCK_DROPPED
+           : run->inside != NULL                                                     ? UNBLOCK_LISTED_INSIDE
                                                                                      : UNBLOCK_NOT_LISTED;
 }
 
@@ -235,6 +271,9 @@ static void unblock_print(const struct unblocking *run, enum unblock_result resu
     case UNBLOCK_DROPPED: (void)printf("is no longer listed in %s.\n", run->name); break;
     case UNBLOCK_NOT_LISTED:
         (void)printf("is not listed in %s. The objection stays, in case it should be.\n", run->name);
+        break;
+    case UNBLOCK_LISTED_INSIDE:
+        (void)printf("is not listed in %s as a whole, so the objection frees nothing there.\n", run->name);
         break;
     case UNBLOCK_TAKEN_BACK:
         (void)printf("is %s in %s. This member's objection is taken back.\n",
@@ -262,6 +301,7 @@ static void unblock_print(const struct unblocking *run, enum unblock_result resu
                      run->name);
         break;
     }
+    if (run->inside != NULL) unblock_print_inside(run->inside);
     if (result >= UNBLOCK_OVERRULED)
         (void)puts(
             unblock_own_is(run, "has_hosts") && !unblock_own_is(run, "has_old_hosts")
@@ -297,7 +337,9 @@ static int unblock_run(const struct invocation *invocation) {
     if (code == COMMAND_DONE)
         code = found_look_up_text(run.client, run.name, reply_text(run.before, "subject", ""), &run.after);
     if (code == COMMAND_DONE && unblock_stays_listed(&run)) code = unblock_read_rules(&run);
+    if (code == COMMAND_DONE && !unblock_stays_listed(&run)) unblock_look_inside(&run);
     if (code == COMMAND_DONE) code = unblock_report(&run);
+    json_decref(run.inside);
     json_decref(run.before);
     json_decref(run.after);
     json_decref(run.own);

@@ -8,6 +8,7 @@
 #include "api/render.h"
 #include "base/check.h"
 #include "http/resource.h"
+#include "publish/overrides.h"
 
 static enum status entries_take_standing(struct request *request, const char *value) {
     static const char *const names[ENTRIES_STANDINGS] = {"listed", "disputed", "nearly", "reported"};
@@ -25,6 +26,16 @@ static bool entries_has_text(struct slice subject, const char *wanted) {
     for (size_t from = 0; same < bytes && from + bytes <= subject.bytes; from++)
         for (same = 0; same < bytes && tolower(subject.data[from + same]) == tolower((uint8_t)wanted[same]);) same++;
     return same == bytes;
+}
+
+/* A network may be too wide to have a key as a cover, so this goes by the numbers. */
+static bool entries_is_within(struct slice subject, const char *wanted) {
+    char text[PREFIX_TEXT_BYTES] = "";
+    struct prefix outer, inner;
+    if (wanted == NULL) return true;
+    if (subject.bytes < sizeof text) memcpy(text, subject.data, subject.bytes);
+    return override_read_network(wanted, &outer) && override_read_network(text, &inner) &&
+           prefix_contains(&outer, &inner);
 }
 
 /* What can be told without gathering the subject's reports and covers. */
@@ -60,7 +71,8 @@ static bool entries_visit(struct request *request, uint64_t index, const struct 
     const struct machine *machine = http_machine(request->http);
     struct entries_run *run = &request->entries;
     struct machine_finding finding;
-    if (!entries_has_text(name->text, request->questions.text) || !entries_may_match(machine, index, run->standing))
+    if (!entries_has_text(name->text, request->questions.text) || !entries_may_match(machine, index, run->standing) ||
+        !entries_is_within(name->text, request->subject))
         return true;
     MUST(machine_list_find(machine, name, &finding));
     for (uint32_t i = 1; i < finding.subjects_count; i++)

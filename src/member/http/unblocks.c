@@ -72,6 +72,7 @@ void unblocks_handle_say(struct request *request) {
                         "give one subject, such as an address, a domain, a URL or a hash");
         return;
     }
+    const struct subject asked = subject;
     own_objections_widen(fleet, topic.record.name, wanted->undoes, &subject);
     const struct item_subject name = {topic.record.name, subject_text(&subject)};
     const struct own_objection *known = own_objections_find(own_objections_all(fleet), &name);
@@ -82,7 +83,8 @@ void unblocks_handle_say(struct request *request) {
                                           wanted->reaches_below && subject.kind == SUBJECT_DOMAIN ? REACH_AND_BELOW
                                                                                                   : REACH_ITSELF};
     if ((stood || !wanted->undoes) &&
-        own_objections_say(fleet, &name, wanted->undoes ? NULL : &terms, &refusal) != STATUS_OK) {
+        (own_objections_say_partner(fleet, &name, &asked, wanted->undoes ? NULL : &terms, &refusal) != STATUS_OK ||
+         own_objections_say(fleet, &name, wanted->undoes ? NULL : &terms, &refusal) != STATUS_OK)) {
         answer_refusal(request, &refusal);
         return;
     }

@@ -22,6 +22,9 @@ enum {
     /* Whoever has said it submits it too, with its reason, and gets this long for that. */
     OBJECTIONS_GRACE_MS = 10000,
     OBJECTIONS_RETRY_MS = 600000,
+    /* An address and its network were objected to by one command if their times are this close. The address follows the network. */
+    OBJECTIONS_PAIRED_S = 60,
+    OBJECTIONS_PARTNER_MS = 500,
 };
 /* Keeps a time in microseconds from overflowing. */
 #define OBJECTIONS_TIME_S_MAX (REPORT_UNTIL_MAX_US / 1000000)
@@ -346,11 +349,23 @@ static bool own_objections_is_listed(const struct fleet *fleet, const struct ite
            slice_equal(finding.entry.subject, name->text);
 }
 
+/* Whether both stand, and the first is an IPv6 address that was objected to together with the second. */
+static bool own_objections_are_paired(const struct own_objection *address, const struct own_objection *network) {
+    struct prefix inner, outer;
+    if (address == NULL || network == NULL || strcmp(address->topic, network->topic) != 0) return false;
+    const struct objection_terms *a = own_objection_terms(address), *b = own_objection_terms(network);
+    return a->until_s > 0 && b->until_s > 0 && a->since_s <= b->since_s + OBJECTIONS_PAIRED_S &&
+           b->since_s <= a->since_s + OBJECTIONS_PAIRED_S && override_read_network(address->subject, &inner) &&
+           override_read_network(network->subject, &outer) && inner.bits == 128 && outer.bits < 128 &&
+           outer.bits >= SIGHTING_IPV6_BITS_MIN && prefix_contains(&outer, &inner);
+}
+
 void own_objections_widen(struct fleet *fleet, struct slice topic, bool undoes, struct subject *subject) {
     enum { USUAL_BITS = 64 };
     char text[PREFIX_TEXT_BYTES];
     if (subject->kind != SUBJECT_ADDRESS || strchr(subject->text, ':') == NULL) return;
-    if (undoes && own_objections_stands(fleet, &(struct item_subject){topic, subject_text(subject)})) return;
+    const struct item_subject asked = {topic, subject_text(subject)};
+    bool needs_pair = undoes && own_objections_stands(fleet, &asked);
     for (struct prefix network = prefix_of(subject->text); network.bits-- > SIGHTING_IPV6_BITS_MIN;) {
         network.bytes[network.bits / 8] &= (uint8_t) ~(0x80U >> network.bits % 8);
         prefix_text(&network, text);
@@ -358,6 +373,9 @@ void own_objections_widen(struct fleet *fleet, struct slice topic, bool undoes, 
         bool is_blocked = !undoes && (own_objections_is_banned(fleet, &name) ||
                                       (network.bits == USUAL_BITS && own_objections_is_listed(fleet, &name)));
         if (!is_blocked && !own_objections_stands(fleet, &name)) continue;
+        if (needs_pair && !own_objections_are_paired(own_objections_find(&fleet->objections, &asked),
+                                                     own_objections_find(&fleet->objections, &name)))
+            continue;
         subject_of(name.text, subject);
         return;
     }
@@ -382,6 +400,30 @@ enum status own_objections_say(struct fleet *fleet, const struct item_subject *s
     }
     objection->awaits_lane = was_pending;
     objection->submit_ms = fleet_now(fleet).mono_us / 1000 + OBJECTIONS_GRACE_MS;
+    return STATUS_OK;
+}
+
+static enum status own_objections_say_soon(struct fleet *fleet, const struct item_subject *subject,
+                                           const struct objection_terms *terms, struct refusal *ret_refusal) {
+    TRY(own_objections_say(fleet, subject, terms, ret_refusal));
+    own_objections_place(&fleet->objections, subject)->submit_ms =
+        fleet_now(fleet).mono_us / 1000 + OBJECTIONS_PARTNER_MS;
+    return STATUS_OK;
+}
+
+enum status own_objections_say_partner(struct fleet *fleet, const struct item_subject *wide,
+                                       const struct subject *asked, const struct objection_terms *terms,
+                                       struct refusal *ret_refusal) {
+    const struct own_objections *all = own_objections_all(fleet);
+    const struct own_objection *network = own_objections_find(all, wide);
+    if (terms != NULL && !slice_equal(wide->text, subject_text(asked)))
+        return own_objections_say_soon(fleet, &(struct item_subject){wide->topic, subject_text(asked)}, terms,
+                                       ret_refusal);
+    for (size_t i = 0; terms == NULL && i < all->count; i++) {
+        const struct item_subject name = own_objection_name(all->at[i]);
+        if (own_objections_are_paired(all->at[i], network))
+            TRY(own_objections_say_soon(fleet, &name, NULL, ret_refusal));
+    }
     return STATUS_OK;
 }
 

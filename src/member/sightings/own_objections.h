@@ -75,6 +75,11 @@ bool own_objections_is_banned(struct fleet *fleet, const struct item_subject *na
 /* Hosts ban IPv6 by the /64, and the owner's next address is another one in it. This turns an IPv6 address into the network by which
  * it is banned, or with `undoes` objected to, if there is one. */
 void own_objections_widen(struct fleet *fleet, struct slice topic, bool undoes, struct subject *subject);
+/* Liars could dodge an objection to such a network by reporting its halves, but not one to the address. So the two are made and
+ * withdrawn together. This does the part that the caller does not, whose subject is `wide`. As own_objections_say. */
+enum status own_objections_say_partner(struct fleet *fleet, const struct item_subject *wide,
+                                       const struct subject *asked, const struct objection_terms *terms,
+                                       struct refusal *ret_refusal) MUST_USE;
 /* The owner objects, or with NULL withdraws. It is durable on return. STATUS_TOO_MANY or STATUS_IO, with a refusal. */
 enum status own_objections_say(struct fleet *fleet, const struct item_subject *subject,
                                const struct objection_terms *terms, struct refusal *ret_refusal) MUST_USE;
