@@ -3,6 +3,7 @@
 import json
 import re
 import signal
+import subprocess
 import sys
 import time
 
@@ -10,6 +11,7 @@ import clocks
 from cluster import Cluster, Member
 from following import Follower, certificate, tell
 from hosts import Host, reported
+from set_owner import Owner
 from small import ready
 from test_successors import put_back, save, stop
 
@@ -245,6 +247,21 @@ def why_prints_a_cure() -> None:
         assert host.listed() == []
 
 
+def a_host_is_told_why() -> None:
+    if not clocks.Calendar.can_run():
+        return
+    with clocks.Calendar(1) as cluster:
+        member = cluster.members[0]
+        web = Host(member, "web", role="report,own")
+        access = ("--url", web.url, "--token", web.token_file)
+        Owner(cluster, "public").say()
+        assert "public lists that have it: a, c\n" in cluster.run("why", *access, "2001:db8::1")
+        cluster.run("report", member.directory, OWNER)
+        assert "banned by hand at the member, until" in cluster.run("why", *access, OWNER)
+        done = subprocess.run([cluster.binary, "unblock", member.directory, OWNER], capture_output=True, text=True)
+        assert "This ends after 180 days." in done.stderr, done.stderr
+
+
 STORIES = [
     a_halted_group,
     a_lift_does_not_undo_a_running_group,
@@ -253,6 +270,7 @@ STORIES = [
     a_restore,
     an_unblock_holds_or_says_so,
     why_prints_a_cure,
+    a_host_is_told_why,
 ]
 
 if __name__ == "__main__":

@@ -183,6 +183,7 @@ def a_hasty_successor_leaves_no_partner() -> None:
         stop(member)
         stop(partner)
         root = os.path.join(cluster.directory, "root")
+        os.mkdir(root)
         cluster.run("setup", "restore", archive, "--alone", "--root", root)
         put_back(member, os.path.join(root, "var/lib/credimus/m0"))
         start(member, "meant.example")

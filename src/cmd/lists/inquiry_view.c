@@ -94,8 +94,21 @@ static void inquiry_print_local_command(const char *allow_path, const char *subj
     inquiry_print_word(path);
 }
 
+/* The member's own tokens have the names of their files, which mean nothing to an owner. */
+static bool inquiry_is_by_member(const json_t *ban) {
+    return inquiry_is(ban, "host", TOKEN_FILE) || inquiry_is(ban, "host", TOKEN_WRITE_FILE);
+}
+
+static const char *inquiry_cell(const json_t *ban, const char *name) {
+    return strcmp(name, "host") == 0 && inquiry_is_by_member(ban) ? "(by hand)"
+                                                                  : screen_name(reply_text(ban, name, "-"));
+}
+
 static void inquiry_print_ban(const json_t *ban, const json_t *blocking) {
-    inquiry_print_field("banned by ", ban, "host", "");
+    if (inquiry_is_by_member(ban))
+        (void)fputs("banned by hand at the member", stdout);
+    else
+        inquiry_print_field("banned by ", ban, "host", "");
     inquiry_print_field(" in the jail \"", ban, "jail", "\"");
     if (!inquiry_is(ban, "subject", reply_text(blocking, "subject", "")))
         inquiry_print_field(" as ", ban, "subject", "");
@@ -274,6 +287,8 @@ void inquiry_print_account(const struct ban_inquiry *inquiry, const json_t *answ
         else
             (void)puts(" at this member, whose own list no host follows:");
         inquiry_print_reasons(hosts, "  ", "\n", SIZE_MAX);
+        inquiry_print_field("  public lists that have it: ", json_array_get(json_object_get(hosts, "lists"), 0),
+                            "public_lists", "\n");
         unapplied_print(json_object_get(answer, "unapplied"),
                         inquiry_is_blocked(hosts) ? "It may be let through on " : "It may be STILL DROPPED on ");
     }
@@ -304,10 +319,9 @@ static void inquiry_print_counts(const char *who, const json_t *counts) {
 static void inquiry_print_cell(const json_t *bans, const json_t *ban, const char *name, const char *head) {
     size_t columns = strlen(head);
     for (size_t i = 0; i < json_array_size(bans); i++)
-        columns =
-            (size_t)num_max_u64(columns, screen_columns(screen_name(reply_text(json_array_get(bans, i), name, "-"))));
+        columns = (size_t)num_max_u64(columns, screen_columns(inquiry_cell(json_array_get(bans, i), name)));
     (void)fputs("  ", stdout);
-    screen_print_cell(stdout, ban != NULL ? screen_name(reply_text(ban, name, "-")) : head,
+    screen_print_cell(stdout, ban != NULL ? inquiry_cell(ban, name) : head,
                       num_min_size(columns, INQUIRY_NAME_COLUMNS_MAX));
 }
 

@@ -85,7 +85,7 @@ static void unblock_print_hosts(const struct unblocking *run) {
     }
     (void)fprintf(
         stderr,
-        "credimus unblock: your own hosts let %s through from now on, whatever the group does, even if it is banned again.\n",
+        "credimus unblock: your own hosts let %s through from now on, whoever lists it, and even if it is banned again.\n",
         subject);
     if (unblock_own_is(run, "has_old_hosts"))
         (void)fputs(
@@ -94,7 +94,7 @@ static void unblock_print_hosts(const struct unblocking *run) {
     if (unblock_own_is(run, "banned"))
         (void)fputs("  If only today's ban was a mistake, take this back with --undo, and run `credimus unban`.\n",
                     stderr);
-    long long lifetime_s = reply_whole(run->topic.json, "lifetime_us") / 1000000;
+    long long lifetime_s = (long long)json_number_value(json_object_get(run->topic.json, "lifetime"));
     if (lifetime_s >= 2 * DAY_S)
         (void)fprintf(stderr, "  This ends after %lld days.", lifetime_s / DAY_S);
     else

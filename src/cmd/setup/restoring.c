@@ -172,8 +172,8 @@ static int restoring_start(struct site *site, const struct restoring_job *job) {
 static void restoring_print_way(const struct restoring_job *job, bool is_successor) {
     const char *name = job->member.name, *directory = job->member.directory.text;
     if (is_successor)
-        (void)printf("\n%s goes on alone, as a successor with a new genesis. Its hosts follow by themselves.\n"
-                     "Other followers and verifiers need the new %s/" GENESIS_FILE ".\n",
+        (void)printf("\n%s goes on alone from the backup, and your hosts follow automatically.\n"
+                     "If anybody else fetches or verifies your list, give them the new %s/" GENESIS_FILE ".\n",
                      name, directory);
     else
         (void)printf(

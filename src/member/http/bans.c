@@ -3,10 +3,12 @@
 #include "api/render.h"
 #include "base/check.h"
 #include "http/applied.h"
+#include "http/contents.h"
 #include "http/state.h"
 #include "machine/topic_reads.h"
 #include "sightings/fleet_blocking.h"
 #include "text/scan.h"
+#include "wire/field.h"
 
 /* Lines in one portion: a few milliseconds. */
 enum { BANS_PORTION = 64 };
@@ -44,7 +46,35 @@ static bool bans_is_look_up(const struct request *request) {
 
 static bool bans_is_too_long(const struct bans_run *run) { return run->text.bytes >> 20 >= BANS_ANSWER_MIB_MAX; }
 
-static bool bans_explain_lines(struct bans_run *run, const struct fleet_blocking *blocking) {
+/* A host may not read the member's reports, but the names of public lists betray nothing. A feed of such lists has them in each
+ * report's content (import/feed/feed_set.c). */
+static void bans_name_public_lists(struct request *request, struct blocking_listing *listing) {
+    const struct machine *machine = http_machine(request->http);
+    const struct item_subject name = {slice_of_text(request->topic), slice_of_text(listing->entry)};
+    struct contents_search search = {.member = http_self(request->http)};
+    struct machine_report report;
+    uint64_t index;
+    if (name.text.bytes == 0 || machine_subject_id(machine, &name, &search.question) != STATUS_OK ||
+        machine_find_question(machine, &search.question, &index) != STATUS_OK || !machine_is_subject(index))
+        return;
+    for (uint32_t i = 0; i < machine_subject(machine, index).reports && listing->public_lists[0] == '\0'; i++) {
+        machine_subject_report(machine, index, i, &report);
+        if (report.member != search.member || report.ratios[0] <= 0) continue;
+        const struct source_page *page = source_book_find(&request->http->sources.book, name.topic, report.tag);
+        if (page == NULL || page->last.lists_count == 0) continue;
+        struct slice content = contents_find(http_index(request->http), &search, report.tag);
+        const struct slice names =
+            scan_prefix(&content, "listed by ") ? scan_before(content, ";") : slice_of_text("");
+        if (field_text_valid(names, sizeof listing->public_lists - 1))
+            memcpy(listing->public_lists, names.data, names.bytes);
+        else
+            (void)snprintf(listing->public_lists, sizeof listing->public_lists, "some lists of the feed %s",
+                           page->last.name);
+    }
+}
+
+static bool bans_explain_lines(struct request *request, const struct fleet_blocking *blocking) {
+    struct bans_run *run = &request->bans;
     for (uint32_t i = 0; i < BANS_PORTION && run->rest.bytes > 0; i++) {
         struct subject subject;
         struct blocking answer;
@@ -57,6 +87,9 @@ static bool bans_explain_lines(struct bans_run *run, const struct fleet_blocking
                                                &(struct item_subject){blocking->topic.name, subject_text(&subject)},
                                                &finding) == STATUS_OK &&
                              finding.place == LIST_LISTED;
+        /* That reads batches, so it is only for a single subject. */
+        if (run->text.bytes == 0 && run->rest.bytes == 0)
+            bans_name_public_lists(request, &answer.lists[BLOCKING_OWN]);
         if (run->text.bytes > 0) text_put_text(&run->text, ",\n");
         blocking_put(&run->text, &answer);
     }
@@ -71,7 +104,8 @@ static bool bans_portion(struct request *request) {
     MUST(machine_find_topic(http_machine(request->http), slice_of_text(request->topic), &topic));
     fleet_blocking_open(&blocking, &request->http->hosts.fleet, &topic.record,
                         bans_has_hosts(request) ? own_lists_open(request) : NULL);
-    bool is_done = run->survey != NULL ? ban_survey_work(run->survey, &blocking) : bans_explain_lines(run, &blocking);
+    bool is_done =
+        run->survey != NULL ? ban_survey_work(run->survey, &blocking) : bans_explain_lines(request, &blocking);
     fleet_blocking_close(&blocking);
     return is_done;
 }

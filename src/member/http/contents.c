@@ -4,7 +4,12 @@
 
 #include <inttypes.h>
 
+#include "crypto/sha256.h"
 #include "http/resource.h"
+#include "index/mentions.h"
+
+/* A member can bury a report among others on the subject, so these bound the search for one. */
+enum { CONTENTS_MENTIONS_MAX = 256, CONTENTS_BATCHES_MAX = 4 };
 
 static void contents_move_on(struct contents_walk *walk) {
     if (frame_contents_next(&walk->rest, &walk->item, &walk->content) != STATUS_OK) walk->item = UINT32_MAX;
@@ -34,6 +39,47 @@ void contents_put_attachment(struct text *text, struct contents_walk *walk, cons
         text_format(text, "\"%s\", \"bytes\": null", contents_is_erased(walk, place->least) ? "erased" : "missing");
     text_format(text, ", \"url\": \"/v1/contents/%" PRIu64 "-%" PRIu64 "-%" PRIu64 "\"}", place->major, place->minor,
                 place->least);
+}
+
+/* The content of the batch's last such report, which is empty if this member lacks it. False if there is none. */
+static bool contents_search_batch(struct index *index, struct contents_search *search, const uint8_t *tag,
+                                  uint64_t seq, struct slice *ret_content) {
+    struct replica_batch batch;
+    struct header header;
+    struct item_cursor cursor;
+    struct item item;
+    struct slice bytes;
+    struct hash hash;
+    uint32_t found = UINT32_MAX;
+    if (index_read_batch(index, search->member, seq, &batch, &header) != STATUS_OK) return false;
+    search->bytes += batch.body.bytes;
+    if (items_open(batch.body, header.count, &cursor) != STATUS_OK) return false;
+    for (uint32_t i = 0; items_next(&cursor, &item, &bytes) == STATUS_OK; i++) {
+        if (item.kind != ITEM_TELL || !question_id_equal(&item.tell.question, &search->question)) continue;
+        sha256_of(item.tell.observation, &hash);
+        if (memcmp(hash.bytes, tag, OBSERVATION_TAG_BYTES) == 0) found = i;
+    }
+    struct contents_walk walk = contents_walk_of(index, &batch);
+    if (found != UINT32_MAX && contents_seek(&walk, found)) *ret_content = walk.content;
+    return found != UINT32_MAX;
+}
+
+struct slice contents_find(struct index *index, struct contents_search *search,
+                           const uint8_t tag[OBSERVATION_TAG_BYTES]) {
+    struct index_question question;
+    struct slice content = {0};
+    uint64_t newest[CONTENTS_BATCHES_MAX], seq = 0;
+    uint32_t count = 0;
+    if (!index_look(index, &search->question, &question)) return content;
+    while ((seq = mentions_next(index, question.number, (struct store_lane_place){search->member, seq + 1})) !=
+           UINT64_MAX) {
+        if (count == CONTENTS_MENTIONS_MAX) return content;
+        newest[count++ % CONTENTS_BATCHES_MAX] = seq;
+        search->mentions++;
+    }
+    for (uint32_t back = 1; back <= count && back <= CONTENTS_BATCHES_MAX; back++)
+        if (contents_search_batch(index, search, tag, newest[(count - back) % CONTENTS_BATCHES_MAX], &content)) break;
+    return content;
 }
 
 /* Takes a number and the hyphen after it, which the last one lacks. */

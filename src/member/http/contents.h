@@ -24,6 +24,16 @@ bool contents_seek(struct contents_walk *walk, uint64_t item);
 /* , "attachment": {"state", "bytes", "url"} for a tell that names a content. Places must ascend. */
 void contents_put_attachment(struct text *text, struct contents_walk *walk, const struct cursor *place);
 
+struct contents_search {
+    struct question_id question;
+    uint32_t member;
+    uint32_t mentions; /* what the search has cost */
+    uint64_t bytes;
+};
+/* The content of the member's newest report with that tag; empty if it is not found. Borrowed until the next read of a batch. */
+struct slice contents_find(struct index *index, struct contents_search *search,
+                           const uint8_t tag[OBSERVATION_TAG_BYTES]);
+
 route_key contents_key;
 void contents_handle(struct request *request);
 

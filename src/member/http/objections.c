@@ -12,13 +12,11 @@
 #include "crypto/sha256.h"
 #include "http/contents.h"
 #include "http/resource.h"
-#include "index/mentions.h"
 
 /* A reason is a line or two; the report's content has the rest. */
 enum { REASON_BYTES_MAX = 300 };
-/* A member can bury its reason among other reports on the subject, and in large batches. These bound the search for one,
- * and the bytes that are read for a page. */
-enum { REASON_MENTIONS_MAX = 256, REASON_BATCHES_MAX = 4, REASONS_BYTES_PER_PAGE = 8 * 1024 * 1024 };
+/* A member can bury its reason in large batches. */
+enum { REASONS_BYTES_PER_PAGE = 8 * 1024 * 1024 };
 /* What the search costs, in visits of a subject. */
 enum { REASON_BYTES_PER_WORK = 64, REASON_MENTION_WORK = 16 };
 
@@ -80,46 +78,14 @@ static bool objections_is_by_hand(const struct machine *machine, uint64_t index,
     return false;
 }
 
-/* The content of the batch's last such objection, which is empty if this member lacks it. False if there is none. */
-static bool objections_search_batch(struct request *request, struct store_lane_place place,
-                                    struct slice *ret_content) {
-    struct index *index = http_index(request->http);
-    struct replica_batch batch;
-    struct header header;
-    struct item_cursor cursor;
-    struct item item;
-    struct slice bytes;
-    uint32_t found = UINT32_MAX;
-    if (index_read_batch(index, place.member, place.seq, &batch, &header) != STATUS_OK) return false;
-    request->witnesses.reading += batch.body.bytes;
-    request->witnesses.work += batch.body.bytes / REASON_BYTES_PER_WORK;
-    if (items_open(batch.body, header.count, &cursor) != STATUS_OK) return false;
-    for (uint32_t i = 0; items_next(&cursor, &item, &bytes) == STATUS_OK; i++)
-        if (item.kind == ITEM_TELL && question_id_equal(&item.tell.question, &request->witnesses.last) &&
-            slice_equal(item.tell.observation, slice_of_text(OBSERVATION_UNBLOCK)))
-            found = i;
-    struct contents_walk walk = contents_walk_of(index, &batch);
-    if (found != UINT32_MAX && contents_seek(&walk, found)) *ret_content = walk.content;
-    return found != UINT32_MAX;
-}
-
-/* Of the subject that the walk is at. Borrowed until the next read of a batch. */
+/* Of the subject that the walk is at. */
 static struct slice objections_find_content(struct request *request, uint32_t member) {
-    struct index *index = http_index(request->http);
-    struct index_question question;
-    struct slice content = {0};
-    uint64_t newest[REASON_BATCHES_MAX], seq = 0;
-    uint32_t count = 0;
-    if (!index_look(index, &request->witnesses.last, &question)) return content;
-    while ((seq = mentions_next(index, question.number, (struct store_lane_place){member, seq + 1})) != UINT64_MAX) {
-        if (count == REASON_MENTIONS_MAX) return content;
-        newest[count++ % REASON_BATCHES_MAX] = seq;
-        request->witnesses.work += REASON_MENTION_WORK;
-    }
-    for (uint32_t back = 1; back <= count && back <= REASON_BATCHES_MAX; back++) {
-        struct store_lane_place place = {member, newest[(count - back) % REASON_BATCHES_MAX]};
-        if (objections_search_batch(request, place, &content)) break;
-    }
+    struct contents_search search = {.question = request->witnesses.last, .member = member};
+    struct hash tag;
+    sha256_of(slice_of_text(OBSERVATION_UNBLOCK), &tag);
+    const struct slice content = contents_find(http_index(request->http), &search, tag.bytes);
+    request->witnesses.reading += search.bytes;
+    request->witnesses.work += search.bytes / REASON_BYTES_PER_WORK + (uint64_t)search.mentions * REASON_MENTION_WORK;
     return content;
 }
 

@@ -175,6 +175,8 @@ void blocking_put(struct text *text, const struct blocking *blocking) {
         blocking_open(text, "list", list == BLOCKING_OWN ? "own" : "group");
         blocking_put_text(text, "entry", blocking->lists[list].entry);
         blocking_put_number(text, "until_us", blocking->lists[list].until_us);
+        if (blocking->lists[list].public_lists[0] != '\0')
+            blocking_put_text(text, "public_lists", blocking->lists[list].public_lists);
         text_put_text(text, "}");
         separator = ", ";
     }

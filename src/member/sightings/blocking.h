@@ -15,7 +15,7 @@
 #include "wire/topic.h"
 
 /* Of one subject, whose newest bans are named. */
-enum { BLOCKING_BANS_MAX = 16, BLOCKING_JAIL_BYTES = 128 };
+enum { BLOCKING_BANS_MAX = 16, BLOCKING_JAIL_BYTES = 128, BLOCKING_PUBLIC_BYTES = 256 };
 
 enum blocking_list { BLOCKING_OWN, BLOCKING_GROUP, BLOCKING_LISTS };
 enum blocking_sparer { SPARED_BY_NOTHING, SPARED_BY_ALLOW, SPARED_BY_OBJECTION, SPARED_BY_HOST, SPARED_BY_FILTER };
@@ -33,9 +33,10 @@ struct blocking_ban {
 
 /* Why a list blocks a subject. */
 struct blocking_listing {
-    char entry[SUBJECT_BYTES_MAX + 1]; /* the subject or its cover; empty: the list does not block it */
-    uint64_t until_us;                 /* unless it is reported again; 0: unknown */
-    bool outlasts_bans;                /* it would stay if this member's bans were lifted */
+    char entry[SUBJECT_BYTES_MAX + 1];        /* the subject or its cover; empty: the list does not block it */
+    uint64_t until_us;                        /* unless it is reported again; 0: unknown */
+    char public_lists[BLOCKING_PUBLIC_BYTES]; /* behind the member's report; empty: none, or nobody has asked */
+    bool outlasts_bans;                       /* it would stay if this member's bans were lifted */
 };
 
 /* Why no list may block a subject. Texts are empty if unknown. */
