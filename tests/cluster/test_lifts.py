@@ -89,6 +89,37 @@ def a_halted_group() -> None:
         assert "the group is halted" in cluster.run("unban", member.directory, OTHER, expect=1)
 
 
+def an_older_host_is_asked_again() -> None:
+    """It applies a lift only with the group's next list, and says so only when its request ends."""
+
+    def ask(height: int, query: str = "") -> None:
+        path = f"/v1/topics/threats/own?version=2&height={height}&since={positions[0]}&overrides={positions[1]}{query}"
+        positions[:] = re.findall(r"^position (\d+)", member.request("GET", path, token=old.token).decode(), re.M)
+
+    def unapplied() -> list[dict[str, str]]:
+        found: list[dict[str, str]] = member.get(f"/v1/topics/threats/bans?subject={OWNER}")["unapplied"]
+        return found
+
+    with Cluster(1, engine="native") as cluster:
+        member, positions = cluster.members[0], ["0", "0"]
+        old = Host(member, "old", role="report,own")
+        old.report(OWNER)
+        reported(member)
+        before = member.status()["height"]
+        ask(before)
+        member.post("/v1/topics/threats/unbans", OWNER, kind="text/plain")
+        reported(member)
+        time.sleep(1.5)  # the member has seen the retraction
+        ask(before)
+        after = member.status()["height"]
+        member.request("GET", f"/v1/topics/threats/certificate?since={after}", token=old.token)
+        began = time.monotonic()
+        ask(before, "&wait=true")
+        assert time.monotonic() - began < 15 and unapplied() == [{"host": "old", "state": "older"}]
+        ask(after)
+        assert unapplied() == []
+
+
 def a_lift_does_not_undo_a_running_group() -> None:
     with Cluster(4, engine="native") as cluster, Follower(cluster, "host") as host:
         member = cluster.members[0]
@@ -187,6 +218,8 @@ def a_restore() -> None:
         cluster.wait_until(lambda: "(4 in all)" in forgotten(member), "the status counts them")
         assert all(subject in forgotten(member) for subject in (allowed, removed, objected, undone))
 
+        assert "may be let through on web" in cluster.run("why", member.directory, allowed)
+
         # They outlast a restart of either side, can be withdrawn, and a returned lift shields nobody.
         host.stop()
         stop(member)
@@ -265,6 +298,7 @@ def a_host_is_told_why() -> None:
 STORIES = [
     a_halted_group,
     a_lift_does_not_undo_a_running_group,
+    an_older_host_is_asked_again,
     an_old_image,
     a_clock_in_doubt,
     a_restore,

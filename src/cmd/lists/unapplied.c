@@ -8,6 +8,26 @@
 enum { UNAPPLIED_RELEASE_MS = 4000, UNAPPLIED_PAUSE_MS_MIN = 20, UNAPPLIED_PAUSE_MS_MAX = 320 };
 enum { UNAPPLIED_SHOWN_MAX = 20 };
 
+/* The last stands for any other. */
+static const struct unapplied_state {
+    const char *name;
+    bool may_pass;
+    const char *words;
+} unapplied_states[] = {
+    {"unknown", false, "the member can't tell, since it no longer answers"},
+    {"silent", false, "is not in touch with the member. Run `credimus status` there, or remove it if it is retired"},
+    {"keeps", false, "keeps entries that the member has forgotten. See `credimus status`"},
+    {"older", true,
+     "runs an older release, and waits for a new list. Upgrade it, or use `credimus unblock` on the member"},
+    {NULL, true, "has not applied the latest changes. Run `credimus status` there"},
+};
+
+static const struct unapplied_state *unapplied_state_of(const json_t *host) {
+    const struct unapplied_state *state = unapplied_states;
+    while (state->name != NULL && strcmp(state->name, reply_text(host, "state", "")) != 0) state++;
+    return state;
+}
+
 /* False once the time is over. */
 static bool unapplied_pause(uint64_t until_ms, unsigned *pause_ms) {
     if (client_now_ms() >= until_ms) return false;
@@ -43,24 +63,16 @@ json_t *unapplied_await(struct client *client, const char *topic, struct slice l
         if (newer != NULL) hosts = newer;
         may_follow = hosts == NULL;
         for (size_t i = 0; i < json_array_size(hosts); i++)
-            may_follow |= strcmp(reply_text(json_array_get(hosts, i), "state", ""), "silent") != 0;
+            may_follow |= unapplied_state_of(json_array_get(hosts, i))->may_pass;
     }
     if (hosts == NULL) return json_pack("[{s:s, s:s}]", "host", "any host", "state", "unknown");
     return json_is_array(hosts) ? hosts : NULL;
 }
 
 void unapplied_print(const json_t *hosts, const char *before) {
-    for (size_t i = 0; i < json_array_size(hosts) && i < UNAPPLIED_SHOWN_MAX; i++) {
-        const char *state = reply_text(json_array_get(hosts, i), "state", "");
-        (void)printf(
-            "%s%s, which %s.\n", before, screen_name(reply_text(json_array_get(hosts, i), "host", "?")),
-            strcmp(state, "unknown") == 0 ? "the member can't tell, since it no longer answers"
-            : strcmp(state, "silent") == 0
-                ? "is not in touch with the member. Run `credimus status` there, or remove it if it is retired"
-            : strcmp(state, "older") == 0
-                ? "runs an older release, and waits for a new list. Upgrade it, or use `credimus unblock` on the member"
-                : "has not applied the latest changes. Run `credimus status` there");
-    }
+    for (size_t i = 0; i < json_array_size(hosts) && i < UNAPPLIED_SHOWN_MAX; i++)
+        (void)printf("%s%s, which %s.\n", before, screen_name(reply_text(json_array_get(hosts, i), "host", "?")),
+                     unapplied_state_of(json_array_get(hosts, i))->words);
     if (json_array_size(hosts) > UNAPPLIED_SHOWN_MAX)
         (void)printf("%s%zu more hosts.\n", before, json_array_size(hosts) - UNAPPLIED_SHOWN_MAX);
 }

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "base/num.h"
+#include "publish/allowlist_answer.h"
 
 enum {
     /* Of each origin. */
@@ -19,13 +20,16 @@ static bool kept_has_mark(const struct override_set *marks, const struct overrid
     return same != NULL && same->time_s >= mark->time_s;
 }
 
-/* A member of 0.4.0 has no marks, and could not withdraw what is kept. */
-static bool kept_is_forgetful(const struct override_set *held, const struct overrides_update *update) {
+/* A bit for each origin that the member may have forgotten. The first mark is of the group's state, which has only objections, and
+ * the last of the member's files. A member of 0.4.0 has no marks, and could not withdraw what is kept. */
+static unsigned kept_find_forgotten(const struct override_set *held, const struct overrides_update *update) {
     struct override_set marks = override_set_changed(&(struct override_set){0}, OVERRIDE_MEMORY, update->changes);
-    bool is_forgetful = held->count > 0 && marks.count > 0 &&
-                        !(kept_has_mark(&marks, held->at) && kept_has_mark(&marks, held->at + held->count - 1));
+    unsigned origins = held->count == 0 || marks.count == 0                 ? 0
+                       : !kept_has_mark(&marks, held->at + held->count - 1) ? ~0U
+                       : !kept_has_mark(&marks, held->at)                   ? 1U << OVERRIDE_OBJECTED
+                                                                            : 0;
     override_set_free(&marks);
-    return is_forgetful;
+    return origins;
 }
 
 /* Takes out what `other` has, or covers. */
@@ -53,15 +57,19 @@ bool kept_compare(struct kept_overrides *kept, const struct override_set held[OV
                   const struct overrides_update *update) {
     static const enum override_origin origins[] = {OVERRIDE_ALLOWED, OVERRIDE_OBJECTED, OVERRIDE_LIFTED,
                                                    OVERRIDE_ENDED};
-    if (!kept_is_forgetful(&held[OVERRIDE_MEMORY], update)) return false;
+    unsigned forgotten = kept_find_forgotten(&held[OVERRIDE_MEMORY], update);
     for (size_t i = 0; i < sizeof origins / sizeof *origins; i++) {
+        if ((forgotten >> origins[i] & 1) == 0) continue;
         bool is_lift = origins[i] >= OVERRIDE_LIFTED;
         struct override_set *set = &kept->sets[is_lift ? OVERRIDE_LIFTED : origins[i]], missing = {0};
         struct override_set next = override_set_changed(&missing, origins[i], update->changes);
         uint64_t until_s = (is_lift && kept->heard_s > 0 ? kept->heard_s + 1 : kept->now_s) + OVERRIDES_KEPT_S;
         for (size_t n = 0; n < held[origins[i]].count; n++) {
             const struct override *at = &held[origins[i]].at[n];
-            if (override_set_same(&next, at) == NULL)
+            /* Such an entry had an end, which hosts are not told, and would stop most blocking for a week. */
+            bool is_too_wide = origins[i] == OVERRIDE_ALLOWED && at->reach == OVERRIDE_NETWORK &&
+                               allowlist_is_too_wide(&at->network);
+            if (!is_too_wide && override_set_same(&next, at) == NULL)
                 override_set_add_copy(&missing, at,
                                       origins[i] == OVERRIDE_OBJECTED ? num_min_u64(at->time_s, until_s) : until_s);
         }
@@ -73,7 +81,7 @@ bool kept_compare(struct kept_overrides *kept, const struct override_set held[OV
         override_set_free(&missing);
         override_set_free(&next);
     }
-    return true;
+    return forgotten != 0;
 }
 
 void kept_withdraw(struct kept_overrides *kept, enum override_origin origin, const struct override_set *held,

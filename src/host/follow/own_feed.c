@@ -32,6 +32,8 @@ enum {
     OWN_FEED_REWRITE_MS = 60000,
     /* In this time a host earns as many unbans as it returns lifts at once. */
     OWN_FEED_RETURN_MS = 1800000,
+    /* After such a request has had no answer. */
+    OWN_FEED_RETURN_AGAIN_MS = 30000,
     /* The file's time may lag by this part of --expire, to spare a router's flash. */
     OWN_FEED_STAMP_PARTS = 1000,
     OWN_FEED_STAMP_US_MAX = 600 * 1000000,
@@ -170,7 +172,7 @@ static void own_feed_ask(uv_timer_t *timer);
 static void own_feed_rest(struct own_feed *feed) {
     if (feed->fetcher != NULL) fetcher_close(feed->fetcher);
     feed->fetcher = NULL;
-    if (feed->returning.count > 0) feed->return_ms = 0;
+    if (feed->returning.count > 0) feed->return_ms = feed->asked_ms + OWN_FEED_RETURN_AGAIN_MS;
     override_set_free(&feed->returning);
 }
 

@@ -8,16 +8,25 @@
 
 /* A host that waits for changes comes back every 20 seconds. After a start, all have called within the second span. */
 enum { APPLIED_SILENT_US = 30 * 1000000, APPLIED_START_US = 15 * 1000000 };
+/* `unban` waits no longer. */
+enum { APPLIED_OLDER_S = 12 };
 enum { APPLIED_NAMED_VISITS = FOLLOWERS_SET_SLOTS * FOLLOWERS_NAMED_SETS };
 
 /* A token has the last of these that one of its addresses has, since a silent one may be its former address. */
-enum applied_state { APPLIED_UNKNOWN, APPLIED_SILENT, APPLIED_ALL, APPLIED_OLDER, APPLIED_BEHIND };
+enum applied_state { APPLIED_UNKNOWN, APPLIED_SILENT, APPLIED_ALL, APPLIED_KEEPS, APPLIED_OLDER, APPLIED_BEHIND };
 
 void applied_note(const struct request *request, struct follower_visit *visit) {
     visit->knows_ends = request->own.has_all_origins;
     if (!visit->progress.is_applied) return;
     visit->applied_position = visit->own_position;
     visit->applied_overrides = visit->overrides_position;
+    visit->applied_height = visit->progress.height;
+}
+
+bool applied_is_awaited(struct request *request, const struct own_topic *topic) {
+    return !request->own_wanted.progress.is_applied ||
+           (request->own.is_second && !request->own.has_all_origins &&
+            http_now(request->http).wall_us / 1000000 - topic->ends.lifted_s < APPLIED_OLDER_S);
 }
 
 static bool applied_is_silent(struct http *http, const struct follower_visit *visit) {
@@ -57,13 +66,16 @@ static enum applied_state applied_judge(struct http *http, const struct own_topi
                        followers_lacks_list(http, visit)
                    ? APPLIED_BEHIND
                    : APPLIED_ALL;
-    bool has_list = certified >= needed && visit->unapplied[0] == '\0' &&
-                    ((visit->height >= needed && visit->height <= certified) || !followers_lacks_list(http, visit));
+    struct follower_visit applied = *visit;
+    if (visit->own_version > 1) applied.height = visit->applied_height;
+    bool has_list =
+        certified >= needed && visit->unapplied[0] == '\0' &&
+        ((applied.height >= needed && applied.height <= certified) || !followers_lacks_list(http, &applied));
     return has_list && !is_outranked ? APPLIED_ALL : APPLIED_OLDER;
 }
 
-void applied_put_missing(struct text *text, struct request *request, bool is_outranked) {
-    static const char *const names[] = {"silent", "silent", NULL, "older", "behind"};
+void applied_put_missing(struct text *text, struct request *request, bool is_outranked, bool is_blocked) {
+    static const char *const names[] = {"silent", "silent", NULL, "keeps", "older", "behind"};
     struct http *http = request->http;
     const struct own_topic *topic = own_lists_find(&http->hosts.fleet.own, slice_of_text(request->topic));
     const struct token_table *table = caller_table(http);
@@ -75,13 +87,15 @@ void applied_put_missing(struct text *text, struct request *request, bool is_out
         if (visit == NULL) continue;
         enum applied_state state = applied_judge(http, topic, visit, is_outranked);
         if (state != APPLIED_ALL && applied_is_silent(http, visit)) state = APPLIED_SILENT;
+        if (state == APPLIED_ALL && is_blocked && visit->progress.held.kept > 0) state = APPLIED_KEEPS;
         for (uint32_t t = 0; t < table->count; t++)
             if (state > states[t] && strcmp(table->at[t].name, visit->name.token) == 0) states[t] = (uint8_t)state;
     }
     text_put_text(text, ", \"unapplied\": [");
     for (uint32_t t = 0; topic != NULL && t < table->count; t++) {
         const struct api_token *token = &table->at[t];
-        bool is_expected = token->is_enrolled && token->has_own_too && strcmp(request->topic, TOPIC_THREATS) == 0;
+        const char *followed = token->topics.count > 0 ? token->topics.names[0] : TOPIC_THREATS;
+        bool is_expected = token->is_enrolled && token->has_own_too && strcmp(request->topic, followed) == 0;
         if (states[t] == APPLIED_ALL || token->revoked_us != 0 || (states[t] == APPLIED_UNKNOWN && !is_expected))
             continue;
         if (states[t] == APPLIED_UNKNOWN && now.mono_us < http->metrics.started_us + APPLIED_START_US)

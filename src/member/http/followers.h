@@ -51,8 +51,8 @@ struct follower_visit {
     /* Of its last request for the own list. */
     unsigned own_version; /* 0: there was none */
     uint64_t own_position, overrides_position;
-    uint64_t applied_position, applied_overrides; /* the last that its outlets had */
-    bool knows_ends;                              /* it is newer than 0.4.0 */
+    uint64_t applied_position, applied_overrides, applied_height; /* the last that its outlets had */
+    bool knows_ends;                                              /* it is newer than 0.4.0 */
     uint64_t own_mono_us;
     struct follower_progress progress;
     struct drop_counter drops;

@@ -2,6 +2,7 @@
 
 #include <sodium.h>
 
+#include "http/applied.h"
 #include "http/arguments.h"
 #include "http/clock.h"
 #include "http/state.h"
@@ -83,9 +84,9 @@ static void own_lists_answer_whole(struct request *request, const struct own_top
 }
 
 /* False once it has waited long enough. */
-static bool own_lists_await_news(struct request *request) {
+static bool own_lists_await_news(struct request *request, const struct own_topic *topic) {
     if (!request->delta.may_wait) return false;
-    uint64_t wait_ms = request->own_wanted.progress.is_applied ? OWN_LISTS_WAIT_MS : OWN_LISTS_UNAPPLIED_WAIT_MS;
+    uint64_t wait_ms = applied_is_awaited(request, topic) ? OWN_LISTS_UNAPPLIED_WAIT_MS : OWN_LISTS_WAIT_MS;
     if (!waiting_add(request, wait_ms) && !request->is_late) answer_over_share(request, "waiting places");
     return request->is_answered || !request->is_late;
 }
@@ -108,7 +109,7 @@ void own_lists_handle(struct request *request) {
                             "this member is still gathering its own list; try again in a moment");
     } else if (kind == OWN_ANSWER_WHOLE) {
         own_lists_answer_whole(request, topic, &update);
-    } else if (own_answer_has_news(&request->own, topic, &update) || !own_lists_await_news(request)) {
+    } else if (own_answer_has_news(&request->own, topic, &update) || !own_lists_await_news(request, topic)) {
         own_answer_put_changes(&request->own, topic, &update);
         own_lists_send(request);
     }

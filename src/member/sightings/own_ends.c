@@ -19,6 +19,7 @@ enum {
 
 void own_ends_note(struct own_topic *topic, const struct subject *subject, uint64_t now_s, bool is_lift) {
     struct override_set *set = is_lift ? &topic->ends.lifted : &topic->ends.over;
+    if (is_lift) topic->ends.lifted_s = num_max_u64(topic->ends.lifted_s, now_s);
     if (is_lift || set->count < ENDS_OVER_MAX) override_set_add_subject(set, subject, ALLOW_EXACT, now_s);
 }
 

@@ -23,6 +23,7 @@ struct own_ends {
     bool was_running;
     uint64_t height, state_s, now_s; /* at the last renewal */
     uint64_t certified_height, certified_ms;
+    uint64_t lifted_s;      /* when it has last heard of a lift */
     bool awaits_retraction; /* the state still has the report of an end */
     uint64_t freed_height;  /* otherwise, a list of this height has none */
 };

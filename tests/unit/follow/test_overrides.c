@@ -256,9 +256,10 @@ static void a_host_keeps_only_what_was_forgotten(void **state) {
     } cases[] = {
         {KEEPING_MARKS(5, 3), KEEPING_MARKS(5, 3) "add memory 0 exact 1 run-2\n", 0},
         {KEEPING_MARKS(5, 3), KEEPING_MARKS(5, 2) "add memory 9 exact 1 run-2\n", 1}, /* an image */
-        {KEEPING_MARKS(5, 3), KEEPING_MARKS(4, 3), 1},                                /* an older ledger */
-        {KEEPING_MARKS(5, 3), "", 0},                                                 /* 0.4.0 */
-        {"", KEEPING_MARKS(5, 3), 0},                                                 /* its upgrade */
+        {KEEPING_MARKS(5, 3) "add objected 9999999 exact 2 a.example\n", KEEPING_MARKS(4, 3), 1},
+        {KEEPING_MARKS(5, 3) "add allowed 0 network 4 0.0.0.0/1\n", KEEPING_MARKS(5, 2), 1}, /* an older ledger */
+        {KEEPING_MARKS(5, 3), "", 0},                                                        /* 0.4.0 */
+        {"", KEEPING_MARKS(5, 3), 0},                                                        /* its upgrade */
         {KEEPING_MARKS(5, 3), KEEPING_MARKS(5, 2) "add allowed 0 network 4 192.0.2.0/28\n", 0},
         {KEEPING_MARKS(5, 3), KEEPING_MARKS(5, 2) KEEPING_REMOVAL(7), 0},
         {KEEPING_MARKS(5, 3) KEEPING_REMOVAL(8), KEEPING_MARKS(5, 2) KEEPING_REMOVAL(7), 1}, /* it was added again */
