@@ -46,7 +46,8 @@ static void fuzz_allowed_store(enum allow_book_kind kind, struct allow_book *boo
 static void fuzz_allowed_declaration(const char *text) {
     static struct filter filter;
     struct allow_book book = {0};
-    (void)allow_fleet_declare(&book, &filter, &(struct allow_holder){ALLOW_FROM_HOST, text, {{0}}}, &text, 1, 1);
+    (void)allow_fleet_declare(&book, &filter, &(struct allow_holder){ALLOW_FROM_HOST, text, {{0}}},
+                              &(struct allow_wish){&text, 1, .sessions = strlen(text) % 2}, 1);
     const struct prefix *network = book.count > 0 ? book.at[0].covers.networks.at : NULL;
     require(network == NULL || network->bits >= (network->is_v6 ? 56 : 24));
     fuzz_allowed_store(ALLOW_BOOK_DECLARED, &book);

@@ -52,8 +52,8 @@ export class Lifter {
 }
 
 /** @param {Page} page */
-export const reasonsOf = ({ by_own: own, by_group: group }) =>
-  `${figure(own)} through this member’s own list, and ${figure(group)} through the group’s. An entry can be on both.`;
+export const reasonsOf = ({ blocked, by_own: own }) =>
+  (blocked > own ? `${figure(own)} from your own hosts and lists, and ${figure(blocked - own)} more from partners.` : 'All from your own hosts and lists.');
 
 /** @param {Page} page @returns {Child} */
 const benefitOf = ({ benefit, has_hosts: hasHosts }) => benefit && html('p', { class: 'benefit' },

@@ -10,7 +10,7 @@ import { readJson } from './net.js';
 /** @typedef {ReturnType<typeof readMoves>} Moves */
 
 const DAY_MS = 86400000;
-const KINDS = { added: ['Added', '+', 'threat'], dropped: ['Dropped', '−', 'clear'], disputed: ['Disputed', '', 'warn'] };
+const KINDS = { added: ['Added', '+', 'threat'], dropped: ['Removed', '−', 'clear'], disputed: ['Disputed', '', 'warn'] };
 
 /** @param {string} topic */
 export function whyForm(topic) {

@@ -197,6 +197,11 @@ export const readFollowers = object({
   followers: listOf(object({ topic: topicName, token: maybe(text), address: maybe(text), state: oneOf('current', 'behind', 'silent'), last_visit_us: count })),
 });
 
+export const readHosts = object({
+  hosts: listOf(object({ name: text, state: oneOf('ok', 'waiting', 'trouble', 'silent'), trouble: maybe(text), observes: isTrue, bans: count,
+    last_ban_us: maybe(count), address: maybe(text), last_visit_us: maybe(count), allowed: listOf(text) })),
+});
+
 export const readOverlap = object({
   listed: count, own: object({ new: count, listed_before: count }),
   sources: listOf(object({ name: text, listed: count, objections: count, entries: count, alone: count, closest: maybe(text), in_closest: count, copy: isTrue }), MEMBERS_MAX),

@@ -11,7 +11,7 @@ const FRESH_MS = 4000; // There may be thousands of followers, and their visits 
 
 /** The word and the tone of each state, the worst first. @type {Record<string, [string, string]>} */
 export const STATES = {
-  stale: ['stale', 'bad'], failing: ['failing', 'bad'], silent: ['silent', 'bad'], waiting: ['waiting', 'warn'], behind: ['catching up', 'open'],
+  stale: ['stale', 'bad'], failing: ['failing', 'bad'], trouble: ['in trouble', 'bad'], silent: ['silent', 'bad'], waiting: ['waiting', 'warn'], behind: ['catching up', 'open'],
   ok: ['working', 'good'], current: ['up to date', 'good'],
 };
 

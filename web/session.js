@@ -57,6 +57,6 @@ export const signInPrompt = (action) => [
 export function wireSignIn() {
   byId('sign-in').append(form('Sign in', signIn,
     field('Access token', input('token', { type: 'password', required: true, autofocus: true }),
-      'Paste the contents of a token file from the member’s directory. It is sent only to this member, and forgotten when you close the tab.'),
+      'To get one, run “credimus token add browser --role write” on the member’s machine. It is sent only to this member, and forgotten when you close the tab.'),
     !isSecureContext && html('p', { class: 'notice warn' }, 'This connection is not encrypted. Others on the network could read your token.')));
 }

@@ -2,10 +2,13 @@
 import { card, hint, html, render, table, theirs } from './dom.js';
 import { ageOf, figure, percent, plural, sentence, timeOf } from './format.js';
 import { group, nameOf } from './group.js';
+import { readHosts } from './model.js';
+import { readJson } from './net.js';
 import { Pulse, STATES } from './pulse.js';
 
 /** @import { Child, Children } from './dom.js' */
 /** @typedef {Pulse['shown']} Shown */
+/** @typedef {ReturnType<typeof readHosts>['hosts']} Hosts */
 
 const ROWS_SHOWN = 200;
 const KINDS = { import: 'Import', feed: 'Feed', platform: 'TAXII or MISP' };
@@ -32,9 +35,11 @@ const importRow = (source) => [
     html('p', { class: source.state !== 'ok' && source.last_failure_us >= source.last_success_us ? 'hint bad' : 'hint' }, 'Failed ', when(source.last_failure_us), ': ', theirs(sentence(source.failure)))],
   stateChip(source), figure(source.reports), when(source.last_success_us), [KINDS[source.kind] ?? theirs(source.kind), ` into ${source.topic}`]];
 
-/** @param {Shown['sources'][0]} host @returns {Children} */
-const hostRow = (host) => [[theirs(host.name), host.token !== 'valid' && hint('Its token is ', theirs(host.token ?? 'unknown'), '.')],
-  stateChip(host), figure(host.reports), when(host.last_success_us)];
+/** @param {Hosts[0]} host @returns {Children} */
+const hostRow = (host) => [
+  [theirs(host.name), host.observes && hint('It only observes.'), host.trouble && html('p', { class: 'hint bad' }, 'It ', theirs(host.trouble), '.')],
+  stateChip(host), [theirs(host.address ?? '–'), host.allowed.length > 0 && hint('Allowed: ', theirs(host.allowed.join(', ')))],
+  figure(host.bans), when(host.last_ban_us), when(host.last_visit_us)];
 
 /** @param {Shown['followers'][0]} follower @returns {Children} */
 const followerRow = (follower) => [follower.token ? theirs(follower.token) : 'Without a token', stateChip(follower),
@@ -58,17 +63,18 @@ const listsCard = ({ name, lists, support }, place) => lists?.length ? card(`lis
   support && supportHints(support),
   worstFirst(['List', 'State', 'Entries', 'Last good copy'], lists, listRow, '')) : null;
 
-/** @param {Shown} shown */
-const sourceCards = ({ sources, followers, other_reports: others }) => [
+/** @param {Shown} shown @param {Hosts} hosts */
+const sourceCards = ({ sources, followers, other_reports: others }, hosts) => [
+  card('hosts', 'Hosts', worstFirst(['Host', 'State', 'Address', 'Bans', 'Last ban', 'Last visit'], hosts, hostRow, ['None yet. Add a server with ', code('credimus setup host'), '.']),
+    hosts.length > 0 && hint(code('credimus source remove NAME'), ' retires a host with its token, bans and addresses.')),
   card('imports', 'Feeds and imports',
     worstFirst(['Source', 'State', 'Reports', 'Last success', 'Kind'], sources.filter(({ kind }) => kind !== 'host'), importRow,
       ['None yet. Add one with ', code('credimus feed'), ' or ', code('credimus import'), '.']),
     others > 0 && hint(`Besides: ${plural(others, 'report')} by hand, from STIX or MISP, or of a source with no run on record.`),
     sources.length > 0 && hint('A source’s reports go on counting after it has stopped. ', code('credimus source remove'), ' takes them back.')),
   ...sources.map(listsCard),
-  card('hosts', 'Reporting hosts', worstFirst(['Host', 'State', 'Reports', 'Last report'], sources.filter(({ kind }) => kind === 'host'), hostRow,
-    ['None yet. A server sends its bans with ', code('credimus report'), '.'])),
-  card('followers', 'Followers', worstFirst(['Follower', 'State', 'Address', 'Last visit', 'List'], followers, followerRow,
+  card('followers', 'Other followers', worstFirst(['Follower', 'State', 'Address', 'Last visit', 'List'],
+    followers.filter(({ token }) => !hosts.some(({ name }) => name === token)), followerRow,
     ['None since this member started. A firewall keeps its list up to date with ', code('credimus follow'), '.'])),
 ];
 
@@ -76,13 +82,17 @@ const sourceCards = ({ sources, followers, other_reports: others }) => [
 export function sourcesView() {
   const pulse = new Pulse();
   const element = html('div', { class: 'stack sources' });
+  /** @type {Hosts} */
+  let hosts = [];
   return {
     element,
     title: () => 'Sources and followers',
-    load: () => pulse.load(),
+    load: async () => {
+      [{ hosts }] = await Promise.all([readJson('/v1/hosts').then(readHosts), pulse.load()]);
+    },
     draw: () => render(element,
       html('div', { class: 'intro' }, html('h1', {}, 'Sources and followers'),
         html('p', { class: 'soft' }, 'Where the reports of ', theirs(nameOf(group.status)), ' come from, and who gets the list from it.')),
-      pulse.shown ? sourceCards(pulse.shown) : html('p', { class: 'notice bad' }, pulse.problem)),
+      pulse.shown ? sourceCards(pulse.shown, hosts) : html('p', { class: 'notice bad' }, pulse.problem)),
   };
 }

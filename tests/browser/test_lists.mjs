@@ -11,7 +11,7 @@ pageTest('the first view says whether it works, and for whom', async (page) => {
   await see(page, '.tiles', /sources1 failing2 working.*followers1 (up to date|silent).*in advance1 of 333% of the attackers that m0/);
   await page.locator('.tile').first().click();
   await see(page, '#imports tbody', /^dead.*Failed just now: .*<b>missing\.txt.*failing0never.*onerror.*working1just now/);
-  await see(page, '#hosts tbody', /^mailworking2just now/);
+  await see(page, '#hosts tbody', /^mailworking.*2just now/);
   await see(page, '#followers tbody', /^edge.*127\.0\.0\.1/);
   assert.equal(await count(page, 'main :is(img, b)'), 0);
 });
@@ -119,7 +119,7 @@ pageTest('a group of one is not told about liars or shares, and can unblock', as
 pageTest('the page leads with what the hosts block while the group is halted, and lifts a ban', async (page) => {
   const isBlocked = async (subject) => (await api(`topics/threats/bans?subject=${subject}`, undefined, world.halted)).subjects[0].blocked;
   await page.goto(`${world.halted.url}/#/`);
-  await see(page, 'main .card', /^Your hosts block 30 entries in threats30 through this member’s own list, and 0 through the group’s/);
+  await see(page, 'main .card', /^Your hosts block 30 entries in threatsAll from your own hosts and lists/);
   assert.match(await page.locator('main .card').first().innerText(), /^Your hosts block/);
   await see(page, '.benefit', 'In 14 days they dropped 0 attempts (packets), and made 30 new bans. Others knew 0 of those first');
   await see(page, '#topic-threats', 'On the group’s list0');

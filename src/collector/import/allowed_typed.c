@@ -83,6 +83,9 @@ static bool typed_range_of(struct slice word, struct address_range *ret_range) {
         return typed_join(slice_of(word.data, at), '-', slice_of(dash + skipped, word.bytes - at - skipped),
                           ret_range);
     }
+    struct slice bits = word, bracketed = scan_until(&bits, "/");
+    if (bits.bytes > 0 && scan_prefix(&bracketed, "[") && scan_suffix(&bracketed, "]"))
+        return typed_join(bracketed, '/', bits, ret_range);
     if (!scan_begins(word, TYPED_HEX ":[")) return false;
     subject_of(word, &subject);
     return (subject.kind == SUBJECT_ADDRESS || subject.kind == SUBJECT_NETWORK) &&
@@ -164,8 +167,18 @@ static enum typed_line typed_judge_remark(struct slice word, struct slice rest, 
 /* A hosts file sends names to one of these. */
 static bool typed_is_sink(struct slice word) { return scan_is(word, "0.0.0.0 127.0.0.1 :: ::1"); }
 
+/* "gateway.office.example 203.0.113.7": takes the name, if an address follows it. */
+static void typed_take_leading_name(struct allowlist *list, struct slice *rest) {
+    struct slice after = *rest, name = typed_word(&after), further = after;
+    struct address_range range;
+    if (scan_begins(after, SCAN_BLANKS) && !typed_resembles_addresses(name) && !typed_range_of(name, &range) &&
+        typed_range_of(typed_word(&further), &range) && typed_take_name(list, name))
+        *rest = after;
+}
+
 static enum typed_line typed_read_words(struct allowlist *list, struct slice rest) {
     bool is_hosts_file = false;
+    typed_take_leading_name(list, &rest);
     for (unsigned entries = 0;; entries++) {
         bool follows_comma = scan_begins(scan_trim(rest), ",");
         struct slice word = typed_word(&rest);

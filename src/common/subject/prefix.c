@@ -31,6 +31,13 @@ void prefix_text(const struct prefix *prefix, char ret_text[PREFIX_TEXT_BYTES]) 
     if (!prefix_is_address(prefix)) (void)snprintf(ret_text + bytes, PREFIX_TEXT_BYTES - bytes, "/%u", prefix->bits);
 }
 
+struct prefix prefix_subnet(struct prefix address) {
+    if (!address.is_v6 || !prefix_is_address(&address)) return address;
+    memset(address.bytes + 8, 0, 8);
+    address.bits = 64;
+    return address;
+}
+
 struct prefix prefix_half(const struct prefix *prefix, bool is_upper) {
     struct prefix half = *prefix;
     CHECK(!prefix_is_address(prefix));

@@ -16,6 +16,8 @@ struct prefix {
 struct prefix prefix_of(const char *text);
 void prefix_text(const struct prefix *prefix, char ret_text[PREFIX_TEXT_BYTES]);
 bool prefix_is_address(const struct prefix *prefix);
+/* The /64 of an address of IPv6, which is what a ban drops; anything else as it is. */
+struct prefix prefix_subnet(struct prefix address);
 /* The lower or upper half of a network. */
 struct prefix prefix_half(const struct prefix *prefix, bool is_upper);
 bool prefix_contains(const struct prefix *outer, const struct prefix *inner);

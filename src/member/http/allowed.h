@@ -16,8 +16,10 @@ struct own_allowlist *allowed_look(struct http *http);
 void allowed_handle(struct request *request);
 /* The request comes from the machine that has this token. */
 void allowed_see_host(const struct request *request, const struct api_token *token);
-/* Stores what a host with a valid token declares, and writes the answer's JSON. */
-enum status allowed_declare(struct http *http, const struct api_token *token, const char *const *texts, size_t count,
+/* Stores what a host with a valid token declares, and begins the answer's JSON. */
+enum status allowed_declare(struct http *http, const struct api_token *token, const struct allow_wish *wish,
                             struct text *answer, struct config_detail *ret_detail) MUST_USE;
+/* The same answer for a host that declares what it has before. */
+void allowed_recall(struct http *http, const struct api_token *token, struct text *answer);
 
 #endif

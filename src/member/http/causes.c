@@ -349,6 +349,18 @@ static bool causes_allow_list_has_trouble(const struct situation *s, struct caus
     return count == 1 && causes_describe(ret_cause, "%s", first);
 }
 
+static bool causes_allow_entry_ends(const struct situation *s, struct cause *ret_cause) {
+    char until[RFC3339_BYTES];
+    const struct allow_entry *entry = s->allowed != NULL ? own_allowlist_ending(s->allowed) : NULL;
+    if (entry == NULL) return false;
+    uint64_t ends_s = allow_entry_ends_s(entry);
+    return causes_describe(ret_cause, "%.64s is allowed only until %s, since %s%s", entry->text,
+                           rfc3339_put(ends_s * 1000000, RFC3339_SECONDS, until),
+                           ends_s == entry->until_s ? "it is just the address from which you set up "
+                                                    : "nothing is heard from the host that has declared it, ",
+                           entry->holder);
+}
+
 static bool causes_list_is_stale(const struct situation *s, struct cause *ret_cause) {
     char others[40] = "", lost[100] = "";
     if (s->stale.lists > 1) (void)snprintf(others, sizeof others, ", one of %" PRIu32 " such lists,", s->stale.lists);
@@ -399,10 +411,7 @@ static bool causes_host_lacks_room(const struct situation *s, struct cause *ret_
 static bool causes_follower_is_failing(const struct situation *s, struct cause *ret_cause) {
     const struct followers_health *health = &s->upkeep.followers;
     if (health->failing == 0) return false;
-    const char *what =
-        health->is_ahead
-            ? "has a list from beyond this member's height, and takes none of its changes. If this member is alone and was put back to an image, run `credimus group continue`"
-            : "keeps asking, and applies nothing";
+    const char *what = health->is_ahead ? FOLLOWERS_AHEAD : FOLLOWERS_STUCK;
     return causes_describe(ret_cause, "%s at %s%s %s%s", health->visit->name.token, health->visit->name.address,
                            health->failing > 1 ? ", not the only such follower," : "",
                            health->says != NULL ? "says: " : what, health->says != NULL ? health->says : "");
@@ -510,6 +519,7 @@ static const struct {
     {"backup_failed", causes_backup_has_failed, false},
     {"history_grows", causes_history_grows, false},
     {"allow_list", causes_allow_list_has_trouble, false},
+    {"allow_ending", causes_allow_entry_ends, false},
     {"host_over_bounds", causes_has_overstep, false},
     {"tls_ending", causes_tls_is_ending, false},
 };

@@ -30,6 +30,7 @@
  *     objections    objections hold back much of a list; `members`: whose. Only in the status
  *     few_witnesses as many members as may lie could add anything to a list. Likewise
  *     allow_list    a part of the allow list can't be read or renewed, or a host's address was refused. Likewise
+ *     allow_ending  an address that a host has declared ends within a week. Likewise
  *     host_over_bounds  a host has tried more than its token may. Likewise
  *     file_unusable a file that hosts or subscribers depend on can't be used. Likewise
  *     file_damaged  one was damaged, and has been made anew. Likewise

@@ -143,6 +143,21 @@ void followers_note_own(const struct request *request) {
         visit, visit->own_stalled_us, has_moved, request->own.is_second && followers_lacks_own(request->http, visit));
 }
 
+void followers_forget(struct followers *followers, const char *token) {
+    for (struct follower_visit **set = followers->slots; set < followers->slots + FOLLOWERS_MAX;
+         set += FOLLOWERS_SET_SLOTS) {
+        size_t kept = 0;
+        for (size_t i = 0; i < FOLLOWERS_SET_SLOTS; i++) {
+            struct follower_visit *visit = set[i];
+            set[i] = NULL;
+            if (visit != NULL && strcmp(visit->name.token, token) != 0)
+                set[kept++] = visit;
+            else
+                free(visit);
+        }
+    }
+}
+
 void followers_free(struct followers *followers) {
     for (size_t i = 0; i < FOLLOWERS_MAX; i++) free(followers->slots[i]);
 }
@@ -167,8 +182,8 @@ bool followers_have_old_host(struct http *http, const char *topic) {
     return false;
 }
 
-/* NULL: none. A host's word is the newer one, since it breaks a waiting request off for news. */
-static const char *followers_trouble(const struct follower_visit *visit) {
+/* A host's word is the newer one, since it breaks a waiting request off for news. */
+const char *followers_trouble(const struct follower_visit *visit) {
     if (followers_own_version(visit) > 1 && visit->progress.trouble[0] != '\0') return visit->progress.trouble;
     return visit->unapplied[0] != '\0' ? visit->unapplied : NULL;
 }
@@ -180,8 +195,17 @@ static enum follower_state followers_state_of(struct http *http, const struct fo
     return lacks ? FOLLOWER_BEHIND : FOLLOWER_CURRENT;
 }
 
+const char *followers_state_name(struct http *http, const struct follower_visit *visit) {
+    return follower_state_names[followers_state_of(http, visit)];
+}
+
+bool followers_is_ahead(struct http *http, const struct follower_visit *visit) {
+    struct list_span span;
+    return followers_span(http, visit, &span) == STATUS_TOO_EARLY;
+}
+
 /* Only requests count, so a follower that asks seldom is not stuck in between. */
-static bool followers_is_stuck(struct http *http, const struct follower_visit *visit) {
+bool followers_is_stuck(struct http *http, const struct follower_visit *visit) {
     return (visit->list_stalled_us > 0 && visit->list_mono_us >= visit->list_stalled_us + FOLLOWERS_STUCK_US &&
             followers_lacks_list(http, visit)) ||
            (visit->own_stalled_us > 0 && visit->own_mono_us >= visit->own_stalled_us + FOLLOWERS_STUCK_US &&
@@ -190,7 +214,6 @@ static bool followers_is_stuck(struct http *http, const struct follower_visit *v
 
 static void followers_look_at_failing(struct http *http, const struct token_table *table,
                                       const struct follower_visit *visit, struct followers_health *health) {
-    struct list_span span;
     if (http_now(http).mono_us - visit->last_mono_us > FOLLOWERS_GONE_US ||
         (followers_trouble(visit) == NULL && !followers_is_stuck(http, visit)))
         return;
@@ -199,7 +222,7 @@ static void followers_look_at_failing(struct http *http, const struct token_tabl
     if (health->failing++ > 0 && memcmp(&health->visit->name, &visit->name, sizeof visit->name) < 0) return;
     health->visit = visit;
     health->says = followers_trouble(visit);
-    health->is_ahead = followers_span(http, visit, &span) == STATUS_TOO_EARLY;
+    health->is_ahead = followers_is_ahead(http, visit);
 }
 
 /* A host is expected if it has enrolled, or has asked for the own list. Other followers may have turned to another member. */
@@ -253,7 +276,7 @@ static void followers_put_one(struct text *text, struct http *http, const struct
     text_format(text, "{\"topic\": \"%s\"", visit->name.topic);
     render_word(text, "token", visit->name.token[0] != '\0' ? visit->name.token : NULL);
     render_word(text, "address", visit->name.address[0] != '\0' ? visit->name.address : NULL);
-    render_word(text, "state", follower_state_names[followers_state_of(http, visit)]);
+    render_word(text, "state", followers_state_name(http, visit));
     render_word(text, "first_visit", rfc3339_put(visit->first_us, RFC3339_SECONDS, time));
     render_word(text, "last_visit", rfc3339_put(visit->last_us, RFC3339_SECONDS, time));
     if (followers_own_version(visit) > 0)

@@ -281,6 +281,8 @@ void hosts_handle_take_back(struct request *request) {
     }
     request->submission.accepted = fleet_take_back(&request->http->hosts.fleet, request->hosts.name);
     if (host != NULL && request->hosts.forgets) sightings_forget(record, host);
+    if (request->hosts.forgets && request->hosts.name[0] != '\0')
+        followers_forget(http_followers(request->http), request->hosts.name);
     text_format(&request->hosts.answer, "{\"taken_back\": %" PRIu64 "}\n", request->submission.accepted);
     hosts_answer_when_durable(request);
 }

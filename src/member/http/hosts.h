@@ -5,6 +5,7 @@
 
 #include <uv.h>
 
+#include "http/host_records.h"
 #include "http/own_lists.h"
 #include "http/router.h"
 #include "sightings/fleet.h"
@@ -16,6 +17,8 @@ struct hosts {
     uv_timer_t timer;
     const struct token_table *tokens; /* for the allow list, as looked for in the second `tokens_s` */
     uint64_t tokens_s;
+    uint64_t stamped; /* the last round in which the declarations of living hosts were renewed */
+    struct host_records records;
 };
 
 /* Of one request. */
@@ -52,5 +55,6 @@ bool hosts_have_record(struct request *request);
 
 /* enrolment.c */
 void enrolment_handle(struct request *request);
+void enrolment_handle_check_in(struct request *request);
 
 #endif

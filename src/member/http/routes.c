@@ -47,6 +47,8 @@ const struct route routes[] = {
     {"GET", "/v1/topics/{topic}/unblocks", ROLE_READ, .handle = unblocks_handle_list, .is_volatile = true, .keys = {key_topic}},
     {"POST", "/v1/topics/{topic}/unblocks", ROLE_WRITE, .handle = unblocks_handle_say, .keys = {key_topic},
         ROUTE_TAKES_BACK(HTTP_DISK_FULL), .arguments = {{"undo", &unblocks_undo, "false"}, {"below", &unblocks_below, "false"}}},
+    {"GET", "/v1/hosts", ROLE_READ, .handle = host_records_handle, .is_volatile = true},
+    {"POST", "/v1/check-in", ROLE_OWN, .handle = enrolment_handle_check_in, .has_body = true, .is_volatile = true},
     {"POST", "/v1/hosts/{host}", ROLE_ENROL, .handle = enrolment_handle, .keys = {hosts_key}},
     {"POST", "/v1/hosts/{host}/retract", ROLE_WRITE, .handle = hosts_handle_take_back, .keys = {hosts_key},
         ROUTE_TAKES_BACK(HTTP_DISK_FULL), .arguments = {{"forget", &hosts_forget, "false"}}},

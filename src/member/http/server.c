@@ -289,6 +289,7 @@ static void server_on_handle_closed(uv_handle_t *handle) {
     if (http->hosts.fleet.record != NULL) sightings_close(http->hosts.fleet.record);
     source_book_close(&http->sources.book);
     followers_free(&http->followers);
+    free(http->hosts.records.at);
     list_file_free(&http->lists);
     stances_free(&http->lists);
     if (http->closed != NULL) http->closed(http->closed_context);

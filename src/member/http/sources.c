@@ -108,7 +108,7 @@ struct source_row {
     uint64_t reports;
     uint64_t success_s;
     uint64_t stale_s; /* from when; 0: never */
-    bool is_refused;  /* a host that has lately been, for lack of room */
+    bool is_failing;  /* a host that says so, or has lately been refused for lack of room */
 };
 
 struct source_rows {
@@ -132,7 +132,7 @@ static struct source_row sources_row_of_page(const struct source_page *page) {
                                    page->last.repeats ? num_max_u64(page->success_s, page->first_s) + patience_s : 0};
 }
 
-/* Only a token that was made for reporting is expected to go on, until it is revoked. */
+/* Only a token that was made for reporting is expected to go on, until it is revoked. A host that calls may just have no bans. */
 static struct source_row sources_row_of_host(const struct http *http, const struct token_table *table,
                                              const struct sighting_host *host, const char *name) {
     const struct api_token *token = caller_token_named(http, table, name);
@@ -142,11 +142,16 @@ static struct source_row sources_row_of_host(const struct http *http, const stru
                              .token = token != NULL ? token_state_name(state) : "gone",
                              .reports = host != NULL ? host->live : 0,
                              .success_s = host != NULL ? host->success_s : 0};
-    row.is_refused =
+    row.is_failing =
         host != NULL && host->overstep == SIGHTING_NO_ROOM && fleet_has_overstepped(&http->hosts.fleet, host);
     if (state == TOKEN_REVOKED || token->role != ROLE_REPORT) return row;
     row.is_for_reports = state == TOKEN_VALID;
-    row.stale_s = num_max_u64(row.success_s, token->created_us / 1000000) + SOURCES_STALE_S_MIN;
+    const struct host_record *record = host_records_find(http, &token->hash);
+    uint64_t heard_s = token->created_us / 1000000;
+    if (record != NULL && token->has_own_too)
+        heard_s = sources_now_s(http) - (http_now(http).mono_us - record->heard_us) / 1000000;
+    row.is_failing |= host_record_trouble(http, record) != NULL;
+    row.stale_s = num_max_u64(row.success_s, heard_s) + SOURCES_STALE_S_MIN;
     return row;
 }
 
@@ -183,7 +188,7 @@ static const char *const sources_state_names[SOURCE_STATES] = {"ok", "waiting", 
 
 static enum source_health sources_state_of(const struct source_row *row, uint64_t now_s) {
     if (row->stale_s > 0 && now_s >= row->stale_s) return SOURCE_STALE;
-    if (row->is_refused || (row->page != NULL && row->page->is_failing)) return SOURCE_FAILING;
+    if (row->is_failing || (row->page != NULL && row->page->is_failing)) return SOURCE_FAILING;
     return row->success_s > 0 ? SOURCE_OK : SOURCE_WAITING;
 }
 

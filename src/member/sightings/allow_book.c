@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "base/num.h"
 #include "codec/utf8.h"
 #include "crypto/sha256.h"
 #include "home/keys.h"
@@ -50,6 +51,12 @@ const char *allow_book_name(enum allow_book_kind kind) {
 
 const char *allow_entry_label(const struct allow_entry *entry) {
     return entry->origin == ALLOW_FROM_URL ? entry->holder : entry->text;
+}
+
+uint64_t allow_entry_ends_s(const struct allow_entry *entry) {
+    uint64_t until_s = entry->until_s != 0 ? entry->until_s : UINT64_MAX;
+    if (entry->origin != ALLOW_FROM_DECLARED) return until_s;
+    return num_min_u64(until_s, num_max_u64(entry->since_s, entry->answered_s) + ALLOW_DECLARED_LASTS_S);
 }
 
 /* A clock that was set back must not end the renewals. */

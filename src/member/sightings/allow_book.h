@@ -17,7 +17,7 @@ enum allow_origin {
     ALLOW_FROM_OWNER,    /* a fixed entry of `allow --add` */
     ALLOW_FROM_NAME,     /* a host name, with its last good answer */
     ALLOW_FROM_URL,      /* a provider's ranges, likewise */
-    ALLOW_FROM_DECLARED, /* what a host has called its own at set-up */
+    ALLOW_FROM_DECLARED, /* what a host calls its own */
     ALLOW_FROM_HOST,     /* an address from which a host's token has called */
     ALLOW_FROM_PARTNER,  /* an address at which another member's key has answered */
     ALLOW_ORIGINS,
@@ -50,8 +50,8 @@ struct allow_entry {
     struct hash key; /* the hash of the host's token; of a partner, its number in the first two bytes */
     uint64_t since_s;
     uint64_t until_s;
-    uint64_t answered_s; /* the last good answer; when an address was last seen */
-    uint64_t tried_s;
+    uint64_t answered_s; /* the last good answer; when an address or the host that has declared it was last seen */
+    uint64_t tried_s;    /* of a declared entry: not 0 if it goes once its host stops declaring it */
     struct allowlist covers; /* settled */
     bool is_live;            /* not stored: it has not ended, nor has its host or partner */
 };
@@ -69,6 +69,14 @@ const char *allow_book_name(enum allow_book_kind kind);
 
 static inline bool allow_entry_has_ended(const struct allow_entry *entry, uint64_t now_s) {
     return entry->until_s != 0 && entry->until_s <= now_s;
+}
+/* What a host has declared ends so long after its last call. So does the address from which it was set up, after that. */
+enum { ALLOW_DECLARED_LASTS_S = 30 * 86400 };
+/* When it ends if nothing changes; UINT64_MAX: never. */
+uint64_t allow_entry_ends_s(const struct allow_entry *entry);
+/* The owner has removed it, and it only keeps its host from declaring it anew. */
+static inline bool allow_entry_is_removed(const struct allow_entry *entry) {
+    return entry->origin == ALLOW_FROM_DECLARED && entry->covers.networks.count == 0 && entry->trouble[0] == '\0';
 }
 /* The first byte of `key` in a fixed entry or a URL that came with the starter set of public lists. */
 enum { ALLOW_KEY_WELL_KNOWN = 1 };

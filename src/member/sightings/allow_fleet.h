@@ -19,6 +19,7 @@ enum {
     ALLOW_DECLARED_MAX = 32,
     ALLOW_DECLARED_AREA_OF_ENTRY = 256,
     ALLOW_DECLARED_AREA_OF_HOST = 1024,
+    ALLOW_DECLARED_AREA_WITHOUT_LINE = 512,
     ALLOW_DECLARED_AREA_OF_ALL = 16384,
     /* So many refusals of a host are kept, for so long. */
     ALLOW_REFUSALS_KEPT = 4,
@@ -44,10 +45,20 @@ bool allow_fleet_has_token(const struct token_table *tokens, const struct allow_
 bool allow_fleet_see(struct own_allowlist *watch, struct filter *filter, const struct allow_holder *holder,
                      const char *address, uint64_t now_s);
 
+struct allow_wish {
+    const char *const *texts;
+    size_t count;
+    size_t sessions; /* so many of the last texts are addresses from which set-up has run */
+    bool
+        is_whole; /* as from release 0.4: it replaces all that the host has declared, and none of it is a session's */
+    bool has_line;
+};
+
 /* Replaces what the host has declared in the book, whose other hosts are all live. Each text becomes an entry, with a trouble if
- * it is refused, unless it is private or repeated. Returns the place of the host's first entry; the others follow. */
+ * it is refused, unless it is private or repeated. Unless the wish is whole, earlier sessions and entries of release 0.4 stay, and what
+ * the owner has removed stays removed. Returns the place of the host's first entry; the others follow. */
 size_t allow_fleet_declare(struct allow_book *book, struct filter *filter, const struct allow_holder *host,
-                           const char *const *texts, size_t count, uint64_t now_s);
+                           const struct allow_wish *wish, uint64_t now_s);
 /* Drops all but the first few refusals from that place on, before the book is saved. */
 void allow_fleet_trim_refusals(struct allow_book *book, size_t first, uint64_t now_s);
 

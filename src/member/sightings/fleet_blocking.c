@@ -53,7 +53,7 @@ static void fleet_blocking_name_entry(const struct allow_entry *entry, struct bl
     (void)snprintf(sparing->origin, sizeof sparing->origin, "%s%s",
                    allow_entry_is_well_known(entry) ? "a well-known service" : origins[entry->origin],
                    entry->origin >= ALLOW_FROM_DECLARED ? entry->holder : "");
-    if (entry->origin < ALLOW_FROM_DECLARED) sparing->until_us = entry->until_s * 1000000;
+    if (entry->origin <= ALLOW_FROM_DECLARED) sparing->until_us = entry->until_s * 1000000;
 }
 
 static enum blocking_sparer fleet_blocking_spare(void *context, const struct subject *subject,

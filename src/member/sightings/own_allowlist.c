@@ -62,7 +62,7 @@ static void own_allowlist_judge(struct own_allowlist *watch, struct own_allow_bo
     for (size_t i = 0; i < own->book.count; i++) {
         struct allow_entry *entry = &own->book.at[i];
         bool is_live =
-            !allow_entry_has_ended(entry, now_s) &&
+            !allow_entry_has_ended(entry, now_s) && !allow_entry_is_removed(entry) &&
             (entry->origin < ALLOW_FROM_DECLARED || watch->vouches == NULL || watch->vouches(watch->context, entry));
         own->is_touched |= is_live != entry->is_live;
         entry->is_live = is_live;
@@ -155,6 +155,29 @@ const struct allow_entry *own_allowlist_find(const struct own_allowlist *watch, 
             if (inside == NULL) inside = entry;
         }
     return inside;
+}
+
+static bool own_allowlist_outlasts(const struct own_allowlist *watch, const struct allow_entry *ending) {
+    struct subject subject;
+    subject_of(slice_of_text(ending->text), &subject);
+    for (const struct own_allow_book *own = watch->books; own < watch->books + ALLOW_BOOKS; own++)
+        for (const struct allow_entry *entry = own->book.at; entry < own->book.at + own->book.count; entry++)
+            if (entry->is_live && allow_entry_ends_s(entry) > watch->judged_s + OWN_ALLOWLIST_NOTICE_S &&
+                allowlist_covers(&entry->covers, &subject))
+                return true;
+    return false;
+}
+
+const struct allow_entry *own_allowlist_ending(const struct own_allowlist *watch) {
+    const struct allow_book *book = &watch->books[ALLOW_BOOK_DECLARED].book;
+    for (size_t i = 0; i < book->count; i++) {
+        const struct allow_entry *entry = &book->at[i];
+        uint64_t ends_s = allow_entry_ends_s(entry);
+        if (entry->is_live && entry->trouble[0] == '\0' && ends_s > watch->judged_s &&
+            ends_s <= watch->judged_s + OWN_ALLOWLIST_NOTICE_S && !own_allowlist_outlasts(watch, entry))
+            return entry;
+    }
+    return NULL;
 }
 
 static bool own_allowlist_is_troubled(const struct own_allowlist *watch, const struct allow_entry *entry) {

@@ -43,11 +43,14 @@ struct own_allowlist {
 const struct allowlist *own_allowlist_look(struct own_allowlist *watch, const char *directory, uint64_t now_s);
 void own_allowlist_free(struct own_allowlist *watch);
 
-/* The next two tell of the last look. */
+/* The next three tell of the last look. */
 
 /* The live entry that covers the subject; or else, for a network, one that covers a part of it; or NULL. Valid until the next
  * look. */
 const struct allow_entry *own_allowlist_find(const struct own_allowlist *watch, const struct subject *subject);
+/* A declared entry that ends within a week, after which nothing else allows its address; or NULL. */
+enum { OWN_ALLOWLIST_NOTICE_S = 7 * 86400 };
+const struct allow_entry *own_allowlist_ending(const struct own_allowlist *watch);
 /* Counts the books that can't be read, the names and URLs that could not be renewed, and the refused declarations that no other
  * entry covers. `ret_first` is a sentence about the most serious one. */
 enum { OWN_ALLOWLIST_SENTENCE_BYTES = 640 };

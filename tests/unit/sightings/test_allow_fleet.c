@@ -58,7 +58,9 @@ static size_t allow_test_declare(struct allow_book *book, uint8_t host, unsigned
         (void)snprintf(texts[i], sizeof texts[i], "11.%u.%zu.0/%u", second, i, bits);
         all[i] = texts[i];
     }
-    size_t first = allow_fleet_declare(book, &filter, &holder, all, count, ALLOW_TEST_NOW_S);
+    size_t first =
+        allow_fleet_declare(book, &filter, &holder,
+                            &(struct allow_wish){all, count, .is_whole = true, .has_line = true}, ALLOW_TEST_NOW_S);
     allow_fleet_trim_refusals(book, first, ALLOW_TEST_NOW_S);
     for (size_t i = first; i < book->count; i++) taken += book->at[i].covers.networks.count;
     assert_true(book->count - first - taken <= ALLOW_REFUSALS_KEPT);
@@ -100,10 +102,42 @@ static void a_book_that_is_cut_off_or_changed_is_refused(void **state) {
     allow_book_free(&again);
 }
 
+/* The entries as "TEXT", with + for a session's, - for one that is removed, and ! for one that is refused. */
+static void allow_test_wish(struct allow_book *book, struct allow_wish wish, uint64_t now_s, const char *expected) {
+    struct filter filter = {0};
+    char all[256] = "";
+    (void)allow_fleet_declare(book, &filter, &(struct allow_holder){ALLOW_FROM_HOST, "web", {{1}}}, &wish, now_s);
+    for (const struct allow_entry *entry = book->at; entry < book->at + book->count; entry++)
+        (void)snprintf(all + strlen(all), sizeof all - strlen(all), "%s%s ", entry->text,
+                       entry->trouble[0] != '\0'       ? "!"
+                       : allow_entry_is_removed(entry) ? "-"
+                       : entry->until_s != 0           ? "+"
+                                                       : "");
+    assert_string_equal(all, expected);
+    filter_free(&filter);
+}
+
+static void a_host_changes_only_what_follows_it(void **state) {
+    static const char *const texts[] = {"11.0.0.1", "11.0.0.2", "11.0.0.3"};
+    struct allow_book book = {0};
+    uint64_t now_s = ALLOW_TEST_NOW_S;
+    (void)state;
+    allow_test_wish(&book, (struct allow_wish){texts, 2, .is_whole = true}, now_s, "11.0.0.1 11.0.0.2 ");
+    allow_test_wish(&book, (struct allow_wish){texts + 1, 2, .sessions = 1}, now_s, "11.0.0.1 11.0.0.2 11.0.0.3+ ");
+    allowlist_free(&book.at[1].covers);
+    allow_test_wish(&book, (struct allow_wish){texts + 1, 1, .has_line = true}, now_s,
+                    "11.0.0.1 11.0.0.2- 11.0.0.3+ ");
+    allow_test_wish(&book, (struct allow_wish){texts, 1, .sessions = 1}, now_s, "11.0.0.1 11.0.0.3+ ");
+    allow_test_wish(&book, (struct allow_wish){texts + 1, 1, .sessions = 0}, now_s + ALLOW_DECLARED_LASTS_S,
+                    "11.0.0.1 11.0.0.2 ");
+    allow_book_free(&book);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_partner_that_calls_from_everywhere_gets_a_few_addresses),
         cmocka_unit_test(declarations_are_bounded_for_each_host_and_for_all),
+        cmocka_unit_test(a_host_changes_only_what_follows_it),
         cmocka_unit_test(a_book_that_is_cut_off_or_changed_is_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
