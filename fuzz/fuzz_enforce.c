@@ -46,14 +46,15 @@ static void fuzz_spares(struct slice input) {
     spares_take_member(&spares, url, input.bytes % 2 == 0);
     free(url);
     require(spares_take_kinds(&spares, input) != STATUS_OK || spares_take_ports(&spares, input) != STATUS_OK);
+    if (spares_take_guarded(&spares, input) == STATUS_OK) require(spares.guarded[0].first <= spares.guarded[0].last);
     spares_put(&writer, &spares);
     struct reader reader = reader_of(writer_slice(&writer));
     require(spares_read(&reader, &policy.spares) == STATUS_OK && reader.bytes == 0);
     spares_put(&rewriter, &policy.spares);
     require(memcmp(sent, again, sizeof sent) == 0);
-    struct nft_batch batch = {.names = &names, .data = malloc((size_t)4 * NFT_BATCH_ROOM_BYTES)};
+    struct nft_batch batch = {.names = &names, .data = malloc((size_t)8 * NFT_BATCH_ROOM_BYTES)};
     nft_batch_begin(&batch);
-    nft_batch_replace_table(&batch, &policy);
+    nft_batch_replace_table(&batch, &policy, input.bytes % 3 == 0);
     nft_batch_end(&batch);
     free(batch.data);
 }

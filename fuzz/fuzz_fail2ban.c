@@ -17,7 +17,11 @@ static void fuzz_fail2ban_jails(struct slice text) {
     json_t *jails = json_object(), *added = json_object(), *section;
     const char *name;
     fail2ban_config_add(jails, text);
-    jails_put_attached("/dev/null", jails, &attached);
+    char *earlier = strndup((const char *)text.data, text.bytes);
+    jails_put_attached("/dev/null", jails, earlier, text.bytes % 2 == 0, &attached);
+    free(earlier);
+    text_free(&attached);
+    jails_put_attached("/dev/null", jails, "", true, &attached);
     json_decref(jails_of_kind("/dev/null", jails, JAIL_SILENT));
     fail2ban_config_add(added, slice_of(attached.data, attached.bytes));
     json_object_foreach(added, name, section) require(json_object_size(section) <= 1);

@@ -40,6 +40,7 @@ fuzz_targets = {
   'fuzz_improviser': {'sources': ['../src/cmd/try/memory_disk.c', '../tests/scenario/hash_signature.c'],
     'dependencies': [sim_dep, ledger_dep],
     'link_args': ['-Wl,--wrap=ed25519_verify,--wrap=ed25519_sign,--wrap=ed25519_key_check_stored,--wrap=second_signature_put']},
+  'fuzz_host_settings': {'sources': [], 'dependencies': [cmd_dep]},
   'fuzz_item': {'sources': [], 'dependencies': [wire_dep]},
   'fuzz_labels': {'sources': [], 'dependencies': [cmd_dep]},
   'fuzz_library': {'sources': [], 'dependencies': [library_dep, home_dep]},

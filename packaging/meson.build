@@ -37,7 +37,9 @@ fail2ban_unban = executable('fail2ban-unban', '../src/cmd/fail2ban_unban.c', inc
   dependencies: [fail2ban_dep], install: true, install_dir: get_option('libexecdir') / 'credimus')
 unban_unit = configure_file(input: 'systemd/credimus-unban.service.in', output: 'credimus-unban.service',
   configuration: unit_values + {'libexecdir': get_option('prefix') / get_option('libexecdir')}, install_dir: unit_dir)
-install_data('systemd/credimus-report.timer', install_dir: unit_dir)
+configure_file(input: 'systemd/credimus-check.service.in', output: 'credimus-check.service', configuration: report_values,
+  install_dir: unit_dir)
+install_data('systemd/credimus-check.timer', 'systemd/credimus-report.timer', install_dir: unit_dir)
 configure_file(input: 'fail2ban/credimus.conf.in', output: 'credimus.conf', configuration: report_values,
   install_dir: get_option('datadir') / 'credimus' / 'fail2ban')
 install_data('systemd/nftables.conf', install_dir: unit_dir / 'credimus-follow@nftables.service.d')

@@ -23,9 +23,11 @@ cmd_library_sources = files(
   'setup/reporting.c', 'setup/spared.c',
   'setup/restoring.c', 'setup/revival.c', 'setup/signs.c',
   'setup/public_lists.c', 'setup/test_ban.c', 'setup/well_known.c',
-  'setup/host.c', 'setup/inviting.c', 'setup/own_addresses.c', 'setup/own_member.c', 'setup/site.c', 'setup/ticket.c', 'setup/undo.c',
+  'setup/enrolling.c', 'setup/host.c', 'setup/host_choices.c', 'setup/host_settings.c',
+  'setup/inviting.c', 'setup/own_addresses.c', 'setup/own_member.c', 'setup/site.c', 'setup/ticket.c', 'setup/undo.c',
   # Run a member and diagnose it.
   'operate/causes.c', 'operate/config.c', 'operate/debug.c', 'operate/reach.c', 'operate/redact.c', 'operate/start.c',
+  'operate/health.c', 'operate/host_health.c', 'operate/notifier.c',
   'operate/status.c', 'operate/traffic_view.c', 'operate/trouble.c',
   # Who may use a member's API.
   'operate/audit.c', 'operate/audit_reader.c', 'operate/named_tokens.c',
@@ -37,7 +39,7 @@ cmd_library_sources = files(
   'ask/retract.c', 'ask/reveal.c', 'ask/show.c', 'ask/tell.c', 'ask/terms_view.c', 'ask/undecided.c',
   # Vote on topics, and look subjects up.
   'rounds/gate.c', 'rounds/round_view.c', 'rounds/series.c', 'rounds/vote.c',
-  'lists/inquiry.c', 'lists/inquiry_view.c', 'lists/this_host.c', 'lists/unapplied.c',
+  'lists/inquiry.c', 'lists/inquiry_view.c', 'lists/this_host.c', 'lists/unapplied.c', 'lists/wall_view.c',
   'lists/found.c', 'lists/objections.c', 'lists/unblock.c', 'lists/influence_view.c', 'lists/witness_view.c',
   'lists/lookup.c', 'lists/topic.c', 'lists/watch.c', 'lists/watch_entries.c', 'lists/why.c', 'lists/why_view.c',
   # Report from hosts.

@@ -150,5 +150,10 @@ foreach name : ['allow', 'split', 'quarter', 'flap', 'process', 'clock', 'upgrad
     suite: ['cluster', 'net'] + ('net ' + name in main_job ? ['main'] : []), depends: [credimus, credimus_next])
 endforeach
 
+foreach part : ['settings', 'visitors', 'records', 'addresses', 'notifier']
+  test('cluster net hosts ' + part, python, args: [files('test_net_hosts.py'), part], env: cluster_environment,
+    suite: ['cluster', 'net'], depends: credimus)
+endforeach
+
 test('cluster fit llmbar', python, args: [files('test_fit.py'), 'llmbar'], env: cluster_environment, suite: 'cluster',
   depends: credimus)

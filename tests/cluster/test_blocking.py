@@ -106,7 +106,7 @@ def a_ban_is_explained_on_both_machines_and_lifted_as_told(site: Site) -> None:
     for root in (site.member, site.host):
         said = says(root, r"^\S+ is blocked on this member's hosts.*banned by shop7.*in (60|59) min", "why", BANNED)
         assert JAIL[:-1] in said and "\u202e" not in said and f": credimus unban {BANNED}\n" in said, said
-        says(root, r"^hosts block 2 entries of threats.*shop7", "status")
+        says(root, r"\nhosts block 2 entries of threats.*shop7", "status")
         says(root, r"hosts: blocked; banned by shop7 .* as 2001:db8:7::/64.*\tlift: \S+ unban", "lookup", NEIGHBOUR)
         assert "mistyped" in run(root, "why", "198.51.100.700") and "mistyped" not in said
         assert "hosts: free" in run(root, "lookup", "198.51.100.8")
@@ -159,7 +159,8 @@ def a_host_answers_while_its_member_is_away(site: Site) -> None:
     site.daemon.kill()
     site.daemon.wait()
     said = says(site.host, r"^\S+ is blocked on this host.*does not answer", "why", BANNED)
-    says(site.host, r"^this host blocks \d+ entries.*does not answer", "status", expect=1)
+    away = r"^CRITICAL: the member does not answer.*this host blocks (\d+ entries|nothing)"
+    says(site.host, away, "status", expect=1)
     subprocess.run(re.findall(r"To free it on this host alone: (.*)", said)[0], shell=True, check=True)
     says(site.host, r"this host: free; on this host's allow list as .*allow/mine", "lookup", BANNED)
     Cluster.wait_until(lambda: site.enforced([BANNED]) == [False], "the follower frees it")
@@ -192,7 +193,7 @@ def a_halted_group_hides_nothing_and_bans_are_paged() -> None:
         for host in hosts:
             host.post("".join(f"198.51.{100 + i // 200}.{i % 200}\n" for i in range(350)))
         cluster.wait_until(lambda: member.get(path)["blocked"] == 350, "the own list has them")
-        assert cluster.run("status", member.directory).startswith("hosts block 350 entries of threats: 350 through")
+        assert "\n\nhosts block 350 entries of threats\n" in cluster.run("status", member.directory)
         said = cluster.run("why", member.directory, BANNED)
         assert said.startswith(f"{BANNED} is blocked") and "by mail" in said and "nobody reports" not in said, said
         seen, cursor = [], ""

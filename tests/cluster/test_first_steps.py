@@ -45,7 +45,8 @@ def a_plain_list_needs_no_option(cluster: Cluster) -> None:
         assert notes.endswith(": 3 added, 0 removed, 0 unchanged\n"), notes
     cluster.settle()
     status = run(cluster, "status", "m0")[0]
-    assert status.startswith("list threats: 3 listed, 0 disputed, of 3 reported\n") and "question" not in status, status
+    assert status.startswith("OK: all is well\n\nlist threats: 3 listed, 0 disputed, of 3 reported\n"), status
+    assert "question" not in status, status
     run(cluster, "retract", "m0", ENTRIES[0], "unknown", "--topic", "threats")
 
 

@@ -167,7 +167,7 @@ def a_released_host_is_mended(host: Host, line: str) -> None:
 
     host.write("jail.d/later.local", host.enabling(["later", "postfix"]))
     host.write("filter.d/later.conf", "[Definition]\nfailregex = ^from <HOST>$\n")
-    assert "jails that do not report: later;" in host.run(BINARY, "status", expect=None)
+    assert "jails that do not report: later\n" in host.run(BINARY, "status", expect=None)
     host.setup("host")
     assert "do not report" not in host.run(BINARY, "status", expect=None)
 

@@ -183,7 +183,10 @@ def it_refuses_by_name(wall: Machine) -> None:
     for words, options in (
         ("--spare takes", ("--nftables", "--spare", "replies,")),
         ("--spare takes", ("--nftables", "--spare", "ssh:65536")),
-        ("--spare-port takes", ("--nftables", "--spare-port", "1,2,3,4,5,6,7,8,9")),
+        ("--spare-port takes", ("--nftables", "--spare-port", ",".join(map(str, range(1, 26))))),
+        ("--ports takes", ("--nftables", "--ports", "22,65536")),
+        ("--ports takes", ("--nftables", "--ports", "30-22")),
+        ("needs --nftables", ("--nftables-table", "filter", "--observe")),
         ("needs --nftables", ("--nftables-table", "filter", "--spare", "ssh")),
         ("needs --nftables", ("--nftables-table", "filter", "--spare-port", "22")),
     ):

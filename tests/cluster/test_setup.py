@@ -160,7 +160,7 @@ def hosts_keep_their_terms(host: Machine) -> None:
     def terms(*options: str) -> tuple[str, str]:
         host.setup("host", *options)
         action = (host.root / "etc/fail2ban/jail.d/credimus.conf").read_text()
-        spared = re.findall("--spare (.*)", (host.etc / "lists/nftables.env").read_text())
+        spared = re.findall("--spare (?:untracked-)?(.*)", (host.etc / "lists/nftables.env").read_text())
         return re.findall(r'for="(\w+)"', action)[0], "".join(spared)[:12]
 
     assert terms() == ("14d", "")

@@ -68,10 +68,20 @@ const char *local_host_option(const struct local_host *host, const char *name) {
     return NULL;
 }
 
+void local_host_parse(struct local_host *host) {
+    char *rest = NULL;
+    host->url = host->token = host->genesis = NULL;
+    host->options_count = 0;
+    for (char *at = host->settings; (at = strstr(at, "\\\n")) != NULL;) at[0] = at[1] = ' ';
+    for (char *line = strtok_r(host->settings, "\n", &rest); line != NULL; line = strtok_r(NULL, "\n", &rest))
+        local_take_setting(host, line);
+    host->ca = local_host_option(host, "--ca");
+}
+
 static void local_read_host(const char *root, struct local_machine *machine) {
     struct local_host *host = &machine->host;
     struct config_detail detail;
-    char path[CONFIG_PATH_BYTES], *rest = NULL;
+    char path[CONFIG_PATH_BYTES];
     size_t bytes;
     if (snprintf(host->state, sizeof host->state, "%s" LOCAL_HOST_STATE, root) >= (int)sizeof host->state) return;
     (void)snprintf(path, sizeof path, "%s" LOCAL_HOST_SETTINGS, root);
@@ -79,11 +89,11 @@ static void local_read_host(const char *root, struct local_machine *machine) {
         file_read_text(path, host->settings, sizeof host->settings - 1, &bytes, &detail) != STATUS_OK)
         return;
     host->settings[bytes] = '\0';
-    for (char *line = strtok_r(host->settings, "\n", &rest); line != NULL; line = strtok_r(NULL, "\n", &rest))
-        local_take_setting(host, line);
-    host->ca = local_host_option(host, "--ca");
-    machine->is_host = host->url != NULL && options_is_url(host->url) &&
-                       (host->token == NULL || local_has(machine, host->token, R_OK) || errno != EACCES);
+    memcpy(machine->host_text, host->settings, bytes + 1);
+    local_host_parse(host);
+    machine->is_broken_host = host->url == NULL || !options_is_url(host->url);
+    machine->is_host =
+        !machine->is_broken_host && (host->token == NULL || local_has(machine, host->token, R_OK) || errno != EACCES);
 }
 
 void local_machine_read(const char *root, struct local_machine *ret_machine) {
@@ -135,6 +145,10 @@ static const char *local_find(struct invocation *invocation, char ret_error[OPTI
         (void)snprintf(ret_error, OPTIONS_ERROR_BYTES,
                        "this machine is only a host; run this on the machine of its member, %.160s",
                        machine->host.url);
+    else if (machine->is_broken_host)
+        (void)snprintf(ret_error, OPTIONS_ERROR_BYTES,
+                       "MEMBERS= in " LOCAL_HOST_SETTINGS
+                       " does not begin with a URL; mend that, or run `credimus setup host` with a line");
     return NULL;
 }
 

@@ -22,6 +22,8 @@ struct local_host {
     char settings[LOCAL_SETTINGS_BYTES];
 };
 
+/* Cuts `settings` into the other fields, but for `state`. */
+void local_host_parse(struct local_host *host);
 /* The value of an option, such as "--allow"; NULL if it is not given. */
 const char *local_host_option(const struct local_host *host, const char *name);
 
@@ -29,7 +31,9 @@ struct local_machine {
     uint32_t members;               /* that this user may see */
     char member[CONFIG_PATH_BYTES]; /* the directory of one of them */
     bool is_host;
+    bool is_broken_host; /* it has the settings of one, and they name no member */
     struct local_host host;
+    char host_text[LOCAL_SETTINGS_BYTES];
     char denied[CONFIG_PATH_BYTES]; /* what this user may not read; empty: nothing */
 };
 

@@ -21,24 +21,42 @@ static int outlet_check_type(const struct outlet_site *site, const char *option)
     return command_misuse(site->invocation, "--%s blocks only addresses, so --type must be ip, ipv4 or ipv6", option);
 }
 
+bool nftables_read_spares(const struct invocation *invocation, struct spares *spares,
+                          char ret_error[OPTIONS_ERROR_BYTES]) {
+    static const struct {
+        const char *option, *takes;
+        enum status (*take)(struct spares *spares, struct slice text);
+    } options[] = {
+        {"spare", "words between commas: replies, untracked-replies, ssh or ssh:PORT", spares_take_kinds},
+        {"spare-port", "ports from 1 to 65535 between commas, like 80,443", spares_take_ports},
+        {"ports", "ports from 1 to 65535 or ranges between commas, like 22,6000-6010, or all", spares_take_guarded},
+        {"observe", NULL, NULL},
+    };
+    for (size_t i = 0; i < sizeof options / sizeof *options; i++) {
+        const char *value = list_output_value(invocation, options[i].option);
+        if (value == NULL) continue;
+        if (list_output_value(invocation, "nftables-table") != NULL)
+            (void)snprintf(
+                ret_error, OPTIONS_ERROR_BYTES,
+                "--%s makes rules in the follower's own table, so it needs --nftables without --nftables-table",
+                options[i].option);
+        else if (options[i].take != NULL && options[i].take(spares, slice_of_text(value)) != STATUS_OK)
+            (void)snprintf(ret_error, OPTIONS_ERROR_BYTES, "--%s takes up to %d %s, not \"%.80s\"", options[i].option,
+                           SPARES_PORTS_MAX, options[i].takes, value);
+        else
+            continue;
+        return false;
+    }
+    spares->observes = list_output_value(invocation, "observe") != NULL;
+    return true;
+}
+
 /* Without a firewall nothing is dropped, so a host's settings can be tried with a file in its place. */
-static int nftables_take_spares(const struct invocation *invocation, bool has_foreign_table, struct spares *spares) {
-    const char *kinds = list_output_value(invocation, "spare"), *ports = list_output_value(invocation, "spare-port");
+static int nftables_take_spares(const struct invocation *invocation, struct spares *spares) {
+    char error[OPTIONS_ERROR_BYTES];
     const char *proxy = getenv(CLIENT_PROXY_VARIABLE);
     bool has_proxy = proxy != NULL && proxy[0] != '\0';
-    if (has_foreign_table && (kinds != NULL || ports != NULL))
-        return command_misuse(
-            invocation,
-            "--%s makes rules in the follower's own table, so it needs --nftables without --nftables-table",
-            kinds != NULL ? "spare" : "spare-port");
-    if (kinds != NULL && spares_take_kinds(spares, slice_of_text(kinds)) != STATUS_OK)
-        return command_misuse(invocation,
-                              "--spare takes replies, ssh and up to %d times ssh:PORT, between commas, not \"%s\"",
-                              SPARES_PORTS_MAX, kinds);
-    if (ports != NULL && spares_take_ports(spares, slice_of_text(ports)) != STATUS_OK)
-        return command_misuse(invocation,
-                              "--spare-port takes up to %d ports between commas, like 7100,8100, not \"%s\"",
-                              SPARES_PORTS_MAX, ports);
+    if (!nftables_read_spares(invocation, spares, error)) return command_misuse(invocation, "%s", error);
     if (list_output_value(invocation, "own") != NULL)
         spares_take_member(spares, has_proxy ? proxy : invocation->arguments[0], has_proxy);
     return COMMAND_DONE;
@@ -51,7 +69,7 @@ int nftables_outlet_open(const struct outlet_site *site, struct list_outlet **re
     char topic[TOPIC_NAME_BYTES_MAX + 1], detail[FIREWALL_DETAIL_BYTES];
     bool is_wanted =
         list_output_value(invocation, "nftables") != NULL || settings.name != NULL || settings.table != NULL;
-    int code = nftables_take_spares(invocation, settings.table != NULL, &settings.spares);
+    int code = nftables_take_spares(invocation, &settings.spares);
     if (code != COMMAND_DONE || !is_wanted) return code;
     if (outlet_check_type(site, "nftables") != COMMAND_DONE) return COMMAND_USAGE;
     (void)snprintf(topic, sizeof topic, "%.*s", (int)site->topic.bytes, (const char *)site->topic.data);

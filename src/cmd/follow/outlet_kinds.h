@@ -4,7 +4,8 @@
 
 #include <uv.h>
 
-#include "cmd/command.h"
+#include "cmd/options.h"
+#include "enforce/spares.h"
 #include "follow/outlets.h"
 
 /* What an outlet is opened with. All of it outlives the outlet. */
@@ -24,5 +25,8 @@ struct outlet_site {
 typedef int outlet_opener(const struct outlet_site *site, struct list_outlet **ret_outlet);
 
 outlet_opener nftables_outlet_open, bouncers_outlet_open, file_outlet_open;
+/* The options of `follow` that make its firewall's rules, into zeroed spares. False, with a sentence, if one is wrong. */
+bool nftables_read_spares(const struct invocation *invocation, struct spares *spares,
+                          char ret_error[OPTIONS_ERROR_BYTES]);
 
 #endif

@@ -21,7 +21,8 @@ static bool allow_resolve_take(const struct channel_frame *result, bool is_name,
     prefixes_settle(&answer.networks);
     is_good = is_good && allowlist_answer_fits(&answer.networks, is_name, ret_why);
     for (size_t i = 0; i < answer.networks.count && is_good; i++)
-        allowlist_keep_network(list, answer.networks.at[i], ALLOW_KIND(SUBJECT_ADDRESS));
+        allowlist_keep_network(list, is_name ? prefix_subnet(answer.networks.at[i]) : answer.networks.at[i],
+                               ALLOW_KIND(SUBJECT_ADDRESS));
     allowlist_free(&answer);
     return is_good;
 }

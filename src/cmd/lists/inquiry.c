@@ -6,8 +6,7 @@
 /* Whoever has another answer at hand does not wait long for the member's. */
 enum { INQUIRY_TIMEOUT_S = 3, INQUIRY_USUAL_TIMEOUT_S = 60, INQUIRY_NEWEST = 5, INQUIRY_PATH_BYTES = 128 };
 
-/* With other arguments the command is about that member alone, as on any machine. */
-static bool inquiry_is_of_this_host(const struct invocation *invocation) {
+bool inquiry_is_of_this_host(const struct invocation *invocation) {
     if (!invocation->is_local && invocation->token == NULL) return false;
     const struct local_machine *machine = local_machine();
     return machine->is_host && (invocation->is_local ||

@@ -21,6 +21,8 @@ struct ban_inquiry {
     struct this_host *host;       /* NULL: this machine is no host of that member */
 };
 
+/* With other arguments a command is about that member alone, as on any machine. */
+bool inquiry_is_of_this_host(const struct invocation *invocation);
 /* Returns as client_open does, and needs inquiry_close even then. A member's refusal is left to the caller's next request
  * unless `is_limited`. */
 int inquiry_open(const struct invocation *invocation, const char *topic, struct ban_inquiry *ret_inquiry);

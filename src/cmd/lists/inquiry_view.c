@@ -5,6 +5,7 @@
 #include "base/num.h"
 #include "cmd/lists/inquiry.h"
 #include "cmd/lists/unapplied.h"
+#include "cmd/lists/wall_view.h"
 #include "cmd/terminal/screen.h"
 #include "publish/overrides.h"
 #include "publish/sighting.h"
@@ -304,6 +305,8 @@ void inquiry_print_account(const struct ban_inquiry *inquiry, const json_t *answ
     if (subject.kind == SUBJECT_TEXT) (void)puts("It is no address, network, domain, URL or hash. Is it mistyped?");
     if (inquiry->host != NULL && this_host_failure(inquiry->host) != NULL)
         (void)puts("This host's own copy can't be read; see `credimus status`.");
+    wall_view_print_visits(json_object_get(answer, "kernel"),
+                           inquiry_is_blocked(json_object_get(answer, "this_host")));
     inquiry_print_remedies(inquiry, answer);
 }
 
@@ -311,9 +314,12 @@ void inquiry_print_account(const struct ban_inquiry *inquiry, const json_t *answ
 
 static void inquiry_print_counts(const char *who, const json_t *counts) {
     long long blocked = reply_whole(counts, "blocked");
-    (void)printf("%s %lld entr%s of %s: %lld through the own list, %lld through the group's\n", who, blocked,
-                 blocked == 1 ? "y" : "ies", screen_name(reply_text(counts, "topic", "?")),
-                 reply_whole(counts, "by_own"), reply_whole(counts, "by_group"));
+    long long others = blocked - reply_whole(counts, "by_own");
+    (void)printf("%s %lld entr%s of %s", who, blocked, blocked == 1 ? "y" : "ies",
+                 screen_name(reply_text(counts, "topic", "?")));
+    if (others > 0)
+        (void)printf(": %lld from your own hosts and lists, and %lld more from partners", blocked - others, others);
+    (void)putchar('\n');
 }
 
 static void inquiry_print_cell(const json_t *bans, const json_t *ban, const char *name, const char *head) {
@@ -385,15 +391,19 @@ void inquiry_print_host(const json_t *host) {
     const json_t *troubles = json_object_get(host, "troubles");
     char text[INQUIRY_TEXT_BYTES];
     if (json_object_get(host, "blocked") != NULL) {
-        inquiry_print_counts("this host blocks", host);
+        if (!wall_view_print(json_object_get(host, "kernel"), reply_text(host, "topic", "?")))
+            inquiry_print_counts("by its follower's files, this host blocks", host);
         inquiry_print_time("  ! it has not heard its member since ", host, "silent_since_us");
         if (reply_whole(host, "silent_since_us") > 0) (void)putchar('\n');
-        inquiry_print_time("  the group's list dates from ", host, "as_of_us");
+        inquiry_print_time("  its list dates from ", host, "as_of_us");
         if (reply_whole(host, "as_of_us") > 0) (void)putchar('\n');
     } else {
         (void)puts("what this host blocks is not known");
     }
     unapplied_print_kept(json_object_get(host, "kept"));
-    for (size_t i = 0; i < json_array_size(troubles); i++)
-        (void)printf("  ! %s\n", screen_cleaned(json_string_value(json_array_get(troubles, i)), text, sizeof text));
+    for (size_t i = 0; i < json_array_size(troubles); i++) {
+        const char *trouble = json_string_value(json_array_get(troubles, i));
+        if (json_object_get(host, "blocked") == NULL || strstr(trouble, "has expired") != NULL)
+            (void)printf("  ! %s\n", screen_cleaned(trouble, text, sizeof text));
+    }
 }

@@ -4,6 +4,7 @@
 
 #include "base/check.h"
 #include "base/num.h"
+#include "cmd/lists/wall_view.h"
 #include "cmd/terminal/screen.h"
 #include "follow/stored.h"
 #include "home/directory.h"
@@ -173,9 +174,10 @@ json_t *this_host_describe(struct this_host *host) {
     this_host_note(troubles, state->is_own_expired, "the member's own list has expired, and blocks nothing");
     host->counts = (struct blocking_counts){0};
     overlay_each(&state->own.overlay, this_host_count, host);
-    return json_pack("{s:s, s:o, s:o, s:I, s:I, s:I, s:o, s:o}", "topic", host->topic, "troubles", troubles, "kept",
-                     this_host_kept(&state->own.overrides.kept), "blocked", (json_int_t)host->counts.blocked,
-                     "by_own", (json_int_t)host->counts.by_list[BLOCKING_OWN], "by_group",
+    return json_pack("{s:s, s:o*, s:o, s:o, s:I, s:I, s:I, s:o, s:o}", "topic", host->topic, "kernel",
+                     wall_view_read(NULL), "troubles", troubles, "kept", this_host_kept(&state->own.overrides.kept),
+                     "blocked", (json_int_t)host->counts.blocked, "by_own",
+                     (json_int_t)host->counts.by_list[BLOCKING_OWN], "by_group",
                      (json_int_t)host->counts.by_list[BLOCKING_GROUP], "silent_since_us",
                      is_silent ? json_integer((json_int_t)state->heard_us) : json_null(), "as_of_us",
                      copy_facts(state->copy)->height > 0 ? json_integer((json_int_t)copy_facts(state->copy)->as_of_us)

@@ -23,7 +23,8 @@ const char *this_host_allow_path(const struct this_host *host);
 
 /* A Blocking; NULL after a failure. */
 json_t *this_host_explain(struct this_host *host, const struct subject *subject);
-/* {"topic", "troubles"} and, unless it has failed, "blocked", "by_own", "by_group", "silent_since_us", "as_of_us" and "kept". */
+/* {"topic", "troubles"} and, unless it has failed, "blocked", "by_own", "by_group", "silent_since_us", "as_of_us", "kept" and
+ * "kernel" (cmd/lists/wall_view.h). */
 json_t *this_host_describe(struct this_host *host);
 
 #endif

@@ -11,6 +11,7 @@
 #include "cmd/lists/found.h"
 #include "cmd/lists/inquiry.h"
 #include "cmd/lists/unapplied.h"
+#include "cmd/lists/wall_view.h"
 #include "cmd/options.h"
 #include "cmd/terminal/output.h"
 #include "codec/utf8.h"
@@ -254,6 +255,11 @@ static int why_ask_hosts(struct ban_inquiry *inquiry, json_t **answer) {
         *answer = json_pack("{s:s}", "topic", inquiry->topic);
     bool is_silent = !inquiry->is_limited && !inquiry->has_hosts && inquiry->host == NULL && !inquiry_has_news(found);
     if (code == COMMAND_DONE && !is_silent) (void)json_object_update_missing(*answer, found);
+    if (code == COMMAND_DONE && inquiry->host != NULL) {
+        struct subject subject;
+        subject_of(slice_of_text(reply_text(found, "subject", "")), &subject);
+        (void)json_object_set_new(*answer, "kernel", wall_view_read(&subject));
+    }
     json_decref(answers);
     return code;
 }

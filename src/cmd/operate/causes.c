@@ -2,11 +2,15 @@
 #include "cmd/operate/causes.h"
 
 #include <stdbool.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "base/check.h"
 #include "base/limits.h"
 #include "cmd/client/client.h"
+#include "cmd/operate/health.h"
 #include "cmd/terminal/screen.h"
+#include "text/scan.h"
 
 enum { TEXT_BYTES = 512, NAMED_MAX = 8 };
 
@@ -143,8 +147,11 @@ static const struct {
      NULL},
     {"allow_list", "ALLOW LIST NEEDS A LOOK",
      "Blocking goes on. To see every entry and its trouble: credimus allow MEMBER_DIR --list", NULL},
+    {"allow_ending", "AN ALLOWED ADDRESS RUNS OUT",
+     "If it is yours, keep it: credimus allow --add ADDRESS. Otherwise: credimus allow --remove ADDRESS", NULL},
     {"host_over_bounds", "A HOST GOES BEYOND ITS BOUNDS",
-     "If it was broken into: credimus source remove MEMBER_DIR HOST. "
+     "A network that you have banned there by hand is refused too; report it at the member. "
+     "If the host was broken into: credimus source remove MEMBER_DIR HOST. "
      "If it needs more: credimus token add MEMBER_DIR HOST --amend, with --kinds any or --max-area COUNT",
      NULL},
     {"tls_ending", "TLS CERTIFICATE RUNS OUT",
@@ -215,6 +222,58 @@ static void print_unknown(FILE *out, const struct causes_witness *witness) {
 void causes_print(FILE *out, const struct causes_witness *witnesses, size_t count) {
     for (unsigned row = 0; row < CAUSES; row++) print_known(out, witnesses, count, row);
     for (size_t i = 0; i < count; i++) print_unknown(out, &witnesses[i]);
+}
+
+/* As troubles. */
+
+/* The group stands still or takes no ban, or will soon. */
+#define CAUSES_CRITICAL                                                                                              \
+    "diverged outdated disk_full disk_low nobody_remembers no_engine engine_stuck clock_in_doubt key_copied memory_lost no_quorum lane_forked uncertifiable state_full file_unusable"
+/* They pass by themselves, or are the members' choice. */
+#define CAUSES_HARMLESS "votes_later lane_closed behind newcomer_awaited key_awaited objections few_witnesses"
+
+static bool causes_is_of_host(const char *name, const json_t *cause, const json_t *hosts) {
+    const struct slice first = scan_before(slice_of_text(reply_text(cause, "detail", "")), " ,");
+    for (size_t i = 0; i < json_array_size(hosts) && scan_is(slice_of_text(name), "host_silent follower_failing");
+         i++)
+        if (slice_equal(first, slice_of_text(reply_text(json_array_get(hosts, i), "name", "")))) return true;
+    return false;
+}
+
+static void causes_add_trouble(const struct causes_witness *witness, struct health_kind kind, const char *named,
+                               json_t *troubles) {
+    char *line = NULL;
+    size_t bytes = 0;
+    FILE *out = open_memstream(&line, &bytes);
+    CHECK(out != NULL);
+    print_witness(out, witness, find_cause(witness->status, kind.key), named);
+    MUST(fclose(out));
+    kind.level = scan_is(slice_of_text(kind.key), CAUSES_CRITICAL)   ? HEALTH_CRITICAL
+                 : scan_is(slice_of_text(kind.key), CAUSES_HARMLESS) ? HEALTH_OK
+                                                                     : HEALTH_WARNING;
+    health_add(troubles, kind, "%.*s", (int)bytes - 5, line + 4);
+    free(line);
+}
+
+void causes_add_troubles(const struct causes_witness *witness, const json_t *hosts, json_t *troubles) {
+    const json_t *causes = json_object_get(witness->status, "causes");
+    for (unsigned row = 0; row < CAUSES; row++) {
+        const char *name = table[row].cause;
+        if (causes_include(witness->status, name) &&
+            !causes_is_of_host(name, find_cause(witness->status, name), hosts))
+            causes_add_trouble(
+                witness, (struct health_kind){.key = name, .title = table[row].title, .next = table[row].way_out},
+                table[row].members, troubles);
+    }
+    for (size_t i = 0; i < json_array_size(causes); i++) {
+        const char *name = reply_text(json_array_get(causes, i), "cause", "?");
+        if (!causes_is_known(name))
+            causes_add_trouble(
+                witness,
+                (struct health_kind){
+                    .key = name, .title = name, .next = "The member's release knows more of this than this program."},
+                "members", troubles);
+    }
 }
 
 /* Misbehaviour. */

@@ -9,25 +9,27 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "cmd/client/client.h"
-#include "cmd/client/local.h"
 #include "cmd/client/rules.h"
 #include "cmd/command.h"
 #include "cmd/lists/inquiry.h"
 #include "cmd/lists/witness_view.h"
 #include "cmd/operate/causes.h"
+#include "cmd/operate/notifier.h"
 #include "cmd/operate/traffic_view.h"
 #include "cmd/operate/trouble.h"
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
 #include "cmd/try/testnet.h"
-#include "fail2ban/jails.h"
 
-enum { OPTION_CLUSTER, OPTION_TRUST_CLOCK };
+enum { OPTION_CLUSTER, OPTION_TRUST_CLOCK, OPTION_CHECK, OPTION_NOTIFY };
 enum { NAME_BYTES = 128, STATUS_TRAFFIC_ROWS = 12 };
 
 static const struct option_spec options[] = {
     {"cluster", NULL, "show every member whose directory is next to this one", 0},
     {"trust-clock", NULL, "first tell a member whose clock has jumped that the clock is right; needs the role admin",
+     0},
+    {"check", NULL, "print only whether all is well, and the troubles; exit as a monitoring plugin does", 0},
+    {"notify", "PROGRAM", "give that to this program, if it has changed for three runs in a row; a timer does this",
      0},
     {0},
 };
@@ -85,10 +87,10 @@ static void status_print_room(const json_t *room) {
     (void)putchar('\n');
 }
 
-static void status_print_list(const json_t *list) {
+static void status_print_list(const json_t *list, bool is_alone) {
     (void)printf("list %s: %lld listed, %lld disputed, of %lld reported", screen_name(reply_text(list, "topic", "?")),
                  reply_whole(list, "listed"), reply_whole(list, "disputed"), reply_whole(list, "subjects"));
-    if (json_object_get(list, "witnesses_wanted") != NULL) {
+    if (!is_alone && json_object_get(list, "witnesses_wanted") != NULL) {
         (void)fputs("\n  ", stdout);
         witness_view_print_promise(list);
     }
@@ -106,7 +108,7 @@ static void status_print_lists(const struct ban_inquiry *inquiry, const json_t *
         bool leads = inquiry->invocation->is_local || reply_whole(survey, "blocked") != reply_whole(list, "listed");
         if (!status_is_list(list)) continue;
         if (survey != NULL && leads) inquiry_print_survey(inquiry, survey);
-        status_print_list(list);
+        status_print_list(list, reply_whole(status, "heads") == 1);
         if (survey != NULL && !leads) inquiry_print_survey(inquiry, survey);
         count++;
     }
@@ -131,10 +133,14 @@ static const char *status_version(const json_t *member, char ret_text[NAME_BYTES
 static void status_print_member(const struct client *client, const json_t *status) {
     char name[NAME_BYTES];
     bool is_member = json_is_true(json_object_get(status, "is_member"));
-    (void)printf("%s%s%lld, %lld members at %lld places, API %s\n",
-                 is_member ? screen_cleaned(reply_text(status, "name", "?"), name, sizeof name) : "",
-                 is_member ? ", place " : "place ", reply_whole(status, "member"), reply_whole(status, "heads"),
-                 reply_whole(status, "places"), client_base(client));
+    if (is_member && reply_whole(status, "heads") == 1)
+        (void)printf("%s, the only member, API %s\n",
+                     screen_cleaned(reply_text(status, "name", "?"), name, sizeof name), client_base(client));
+    else
+        (void)printf("%s%s%lld, %lld members at %lld places, API %s\n",
+                     is_member ? screen_cleaned(reply_text(status, "name", "?"), name, sizeof name) : "",
+                     is_member ? ", place " : "place ", reply_whole(status, "member"), reply_whole(status, "heads"),
+                     reply_whole(status, "places"), client_base(client));
     if (!is_member)
         (void)printf(
             "  NOT A MEMBER in this epoch: its key is not in the roster, so it follows the log but signs nothing\n");
@@ -236,7 +242,7 @@ static void status_add_survey(struct ban_inquiry *inquiry, const char *topic, js
     json_decref(survey);
 }
 
-static void print_one(const struct ban_inquiry *inquiry, const json_t *status, const json_t *topics) {
+static void print_one(const struct ban_inquiry *inquiry, json_t *status, const json_t *topics) {
     const struct causes_witness witness = {reply_text(status, "name", "?"), status};
     status_print_lists(inquiry, status, topics);
     if (inquiry->host != NULL) {
@@ -244,19 +250,21 @@ static void print_one(const struct ban_inquiry *inquiry, const json_t *status, c
         (void)putchar('\n');
     }
     inquiry_print_gap(stdout, inquiry);
+    traffic_view_print_hosts(status, STATUS_TRAFFIC_ROWS);
     (void)traffic_view_print_sources(status, STATUS_TRAFFIC_ROWS);
     traffic_view_print_followers(status, STATUS_TRAFFIC_ROWS);
     status_print_member(inquiry->client, status);
-    causes_print(stdout, &witness, 1);
     status_print_awaited(status);
-    (void)printf("\n");
-    print_peers(status);
+    if (json_array_size(json_object_get(status, "peers")) > 0) {
+        (void)printf("\n");
+        print_peers(status);
+    }
     print_troubles(inquiry->client, status);
     causes_print_misbehaviour(stdout, &witness, 1);
 }
 
 /* Earlier releases and rules have no topics. */
-static int status_show_member(struct ban_inquiry *inquiry) {
+static int status_show_member(struct ban_inquiry *inquiry, json_t *troubles) {
     struct client *client = inquiry->client;
     struct reply reply;
     int code = client_get(client, status_path, &reply);
@@ -264,6 +272,8 @@ static int status_show_member(struct ban_inquiry *inquiry) {
     json_t *lists = json_object();
     status_add_answer(client, "/v1/sources", (const char *[]){"sources", "other_reports", NULL}, reply.json);
     status_add_answer(client, "/v1/followers", (const char *[]){"followers", NULL}, reply.json);
+    status_add_answer(client, "/v1/hosts", (const char *[]){"hosts", NULL}, reply.json);
+    (void)json_object_set_new(reply.json, "health", health_json(troubles));
     status_add_answer(client, "/v1/topics", (const char *[]){"topics", NULL}, lists);
     const json_t *topics = json_object_get(lists, "topics");
     for (size_t i = 0; i < json_array_size(topics); i++)
@@ -281,11 +291,12 @@ static int status_show_member(struct ban_inquiry *inquiry) {
 }
 
 /* All that a host can know. As everywhere, a member that does not answer is a failure. */
-static int status_show_host(struct ban_inquiry *inquiry) {
+static int status_show_host(struct ban_inquiry *inquiry, json_t *troubles) {
     static const char *const states[] = {"answers", "older", "refuses", "away"};
     json_t *status = json_pack("{s:o, s:s}", "url", command_json_text(client_base(inquiry->client)), "member_state",
                                states[inquiry->member]);
     CHECK(status != NULL);
+    MUST(json_object_set_new(status, "health", health_json(troubles)));
     status_add_survey(inquiry, inquiry->topic, status);
     if (inquiry->host != NULL) MUST(json_object_set_new(status, "this_host", this_host_describe(inquiry->host)));
     const json_t *survey = json_object_get(json_object_get(status, "blocking"), inquiry->topic);
@@ -303,9 +314,40 @@ static int status_show_host(struct ban_inquiry *inquiry) {
 
 static int status_show_one(const struct invocation *invocation) {
     struct ban_inquiry inquiry;
-    int code = inquiry_open(invocation, TOPIC_THREATS, &inquiry);
-    if (code == COMMAND_DONE) code = inquiry.is_limited ? status_show_host(&inquiry) : status_show_member(&inquiry);
+    json_t *troubles;
+    int code = health_gather(invocation, &troubles);
+    if (code != COMMAND_DONE) return code;
+    if (!invocation->json) {
+        health_print(stdout, troubles, true);
+        (void)putchar('\n');
+    }
+    code = inquiry_open(invocation, TOPIC_THREATS, &inquiry);
+    if (code == COMMAND_DONE) code = (inquiry.is_limited ? status_show_host : status_show_member)(&inquiry, troubles);
     inquiry_close(&inquiry);
+    json_decref(troubles);
+    return code;
+}
+
+/* A member whose directory can't be read is as dead as one that is stopped, and the timer must tell of it. */
+static int status_check(const struct invocation *invocation) {
+    const char *program = option_text(invocation, OPTION_NOTIFY, NULL);
+    json_t *troubles;
+    int code = health_gather(invocation, &troubles);
+    if (code != COMMAND_DONE && program == NULL) {
+        if (!invocation->json) (void)printf("UNKNOWN: %s\n", command_last_error());
+        return HEALTH_UNKNOWN;
+    }
+    if (code != COMMAND_DONE) {
+        troubles = json_array();
+        health_add(
+            troubles,
+            (struct health_kind){"member", HEALTH_CRITICAL, "THE MEMBER CAN'T BE ASKED", "Run credimus status."},
+            "%s", command_last_error());
+    }
+    code = program != NULL ? notifier_run(invocation, program, troubles) : (int)health_verdict(troubles);
+    if (program == NULL && invocation->json) command_print_json(health_json(troubles), 0);
+    if (program == NULL && !invocation->json) health_print(stdout, troubles, false);
+    json_decref(troubles);
     return code;
 }
 
@@ -508,8 +550,10 @@ static int status_trust_clock(const struct invocation *invocation) {
 static int status_run(const struct invocation *invocation) {
     int code = option_given(invocation, OPTION_TRUST_CLOCK) ? status_trust_clock(invocation) : COMMAND_DONE;
     if (code != COMMAND_DONE) return code;
-    if (invocation->is_local && !invocation->json && local_machine()->is_host)
-        jails_print_gaps(getenv(LOCAL_ROOT_VARIABLE));
+    if (option_given(invocation, OPTION_CHECK) || option_given(invocation, OPTION_NOTIFY))
+        return option_given(invocation, OPTION_CLUSTER)
+                   ? command_misuse(invocation, "--cluster has no verdict; check each member by itself")
+                   : status_check(invocation);
     if (!option_given(invocation, OPTION_CLUSTER)) return status_show_one(invocation);
     if (options_is_url(invocation->arguments[0]))
         return command_misuse(
@@ -527,10 +571,14 @@ static int status_run(const struct invocation *invocation) {
 const struct command command_status = {
     .name = "status",
     .arguments = "MEMBER_DIR",
-    .help = "Show what is blocked, sources, followers, and a member's health",
+    .help = "Say whether all is well, what is blocked, and how each host is",
     .more = "On a host it shows what the member's hosts block, the newest bans, and how this host's follower stands. "
             "If the member does not answer, it shows the last of these, and exits with status 1.\n"
             "--cluster prints one row per member, and exits with status 1 if any of them does not answer.",
+    .exit_statuses = "0 the member answers; with --check, all is well\n"
+                     "1 it does not; with --check, a warning\n"
+                     "2 usage error; with --check, a critical trouble\n"
+                     "3 with --check, it can't be told",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,

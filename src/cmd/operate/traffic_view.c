@@ -7,9 +7,9 @@
 #include "cmd/client/client.h"
 #include "cmd/terminal/screen.h"
 
-enum { TRAFFIC_AGE_BYTES = 32, TRAFFIC_TEXT_BYTES = 512, TRAFFIC_NAME_COLUMNS = 20 };
+enum { TRAFFIC_TEXT_BYTES = 512, TRAFFIC_NAME_COLUMNS = 20 };
 
-static const char *traffic_age(uint64_t time_us, char ret_text[TRAFFIC_AGE_BYTES]) {
+const char *traffic_age(uint64_t time_us, char ret_text[TRAFFIC_AGE_BYTES]) {
     static const struct {
         const char *name;
         uint64_t seconds;
@@ -106,6 +106,44 @@ bool traffic_view_print_sources(const json_t *answer, size_t rows) {
                      others);
     (void)putchar('\n');
     return true;
+}
+
+static void traffic_print_host(const json_t *host) {
+    char age[TRAFFIC_AGE_BYTES];
+    const char *token = reply_text(host, "token", "valid"), *follower = reply_text(host, "follower", "");
+    traffic_print_name(reply_text(host, "name", "?"));
+    (void)printf("%-18s %6lld  %-12s ", screen_name(reply_text(host, "address", "-")), reply_whole(host, "bans"),
+                 traffic_age((uint64_t)reply_whole(host, "last_ban_us"), age));
+    (void)printf("%-12s %s%s%s", traffic_age((uint64_t)reply_whole(host, "last_visit_us"), age),
+                 screen_name(reply_text(host, "state", "?")), strcmp(follower, "behind") == 0 ? ", behind" : "",
+                 json_is_true(json_object_get(host, "observes")) ? ", only observes" : "");
+    (void)printf("%s%s\n", strcmp(token, "valid") != 0 ? ", token " : "",
+                 strcmp(token, "valid") != 0 ? screen_name(token) : "");
+}
+
+/* Takes the rows of the hosts out of one of the other tables. */
+static void traffic_drop_hosts(json_t *answer, const char *table, const char *field, const json_t *names) {
+    json_t *rows = json_object_get(answer, table);
+    for (size_t i = json_array_size(rows); i-- > 0;) {
+        const json_t *row = json_array_get(rows, i);
+        if (strcmp(reply_text(row, "kind", "host"), "host") == 0 && !json_is_false(json_object_get(row, "obeys")) &&
+            json_object_get(names, reply_text(row, field, "")) != NULL)
+            (void)json_array_remove(rows, i);
+    }
+}
+
+void traffic_view_print_hosts(json_t *answer, size_t rows) {
+    const json_t *hosts = json_object_get(answer, "hosts");
+    if (json_array_size(hosts) == 0) return;
+    json_t *names = json_object();
+    for (size_t i = 0; i < json_array_size(hosts); i++)
+        (void)json_object_set_new(names, reply_text(json_array_get(hosts, i), "name", "?"), json_true());
+    traffic_drop_hosts(answer, "sources", "name", names);
+    traffic_drop_hosts(answer, "followers", "token", names);
+    json_decref(names);
+    (void)printf("%-20s %-18s %6s  %-12s %-12s %s\n", "HOST", "ADDRESS", "BANS", "LAST BAN", "LAST VISIT", "STATE");
+    traffic_print_rows(hosts, rows, "ok", traffic_print_host);
+    (void)putchar('\n');
 }
 
 static void traffic_print_follower(const json_t *follower) {

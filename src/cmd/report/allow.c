@@ -277,6 +277,23 @@ static void allow_tell_what_is_left(const struct invocation *invocation, const c
     own_allowlist_free(&all);
 }
 
+static bool allow_is_in_force_as(const struct allow_entry *entry, const void *text) {
+    return allow_has_text(entry, text) && !allow_entry_is_removed(entry);
+}
+
+/* An entry that its host goes on declaring stays, and covers nothing. Returns how many there were. */
+static size_t allow_empty_declared(struct allow_book *book, const char *text) {
+    size_t count = 0;
+    for (size_t i = 0; i < book->count; i++) {
+        struct allow_entry *entry = &book->at[i];
+        if (entry->origin != ALLOW_FROM_DECLARED || entry->tried_s == 0 || !allow_is_in_force_as(entry, text))
+            continue;
+        allowlist_free(&entry->covers);
+        count++;
+    }
+    return count;
+}
+
 static int allow_remove_from(const struct invocation *invocation, enum allow_book_kind kind, const char *text,
                              size_t *removed, struct allowlist *covers) {
     struct allow_change change;
@@ -284,7 +301,8 @@ static int allow_remove_from(const struct invocation *invocation, enum allow_boo
     if (code != COMMAND_DONE) return code;
     const struct allow_entry *entry = allow_book_find(&change.book, text);
     if (entry != NULL) allowlist_keep_all(covers, &entry->covers);
-    size_t count = allow_book_drop(&change.book, allow_has_text, text);
+    size_t count = allow_empty_declared(&change.book, text);
+    count += allow_book_drop(&change.book, allow_is_in_force_as, text);
     *removed += count;
     return allow_end(&change, count > 0 ? allow_save(&change) : COMMAND_DONE);
 }

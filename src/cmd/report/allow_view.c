@@ -82,7 +82,9 @@ void allow_view_print(const struct allow_entry *entry) {
 }
 
 static bool allow_view_vouch(void *tokens, const struct allow_entry *entry) {
-    return entry->origin == ALLOW_FROM_PARTNER || allow_fleet_has_token(tokens, entry, command_wall_us() / 1000000);
+    uint64_t now_s = command_wall_us() / 1000000;
+    return entry->origin == ALLOW_FROM_PARTNER ||
+           (allow_fleet_has_token(tokens, entry, now_s) && now_s < allow_entry_ends_s(entry));
 }
 
 /* The books are loaded here, since a look at the directory would also mend them, which is the member's job. */

@@ -2,92 +2,45 @@
  * packets, starts only after its allow list is there. */
 #include "cmd/setup/host.h"
 
-#include <ctype.h>
+#include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "base/check.h"
 #include "cmd/client/client.h"
-#include "cmd/client/local.h"
-#include "cmd/client/succession.h"
-#include "cmd/options.h"
 #include "cmd/report/courier.h"
 #include "cmd/report/redirect.h"
-#include "cmd/setup/own_addresses.h"
-#include "cmd/setup/reporting.h"
+#include "cmd/setup/host_setup.h"
 #include "cmd/setup/spared.h"
 #include "cmd/setup/test_ban.h"
-#include "crypto/sha256.h"
+#include "enforce/wall.h"
 #include "follow/stored.h"
 #include "home/group_file.h"
 #include "home/keys.h"
 #include "node/authority.h"
 
-/* packaging/debian/credimus.postrm removes the same. */
-#define HOST_FOLDER    "/etc/credimus/host"
-#define HOST_TOKEN     HOST_FOLDER "/token"
-#define HOST_GENESIS   HOST_FOLDER "/genesis.json"
-#define HOST_AUTHORITY HOST_FOLDER "/member.crt"
-#define HOST_ALLOW     "/etc/credimus/allow"
-#define HOST_ALLOWED   HOST_ALLOW "/setup"
-#define HOST_SETTINGS  LOCAL_HOST_SETTINGS
-#define HOST_UNIT      TEST_BAN_UNIT
-#define HOST_TABLE     TEST_BAN_TABLE
-#define HOST_USER      "credimus-follow"
-#define HOST_NOTICE    "# Written by `credimus setup host`, and removed by `credimus setup undo host`.\n"
-/* With this length a host gets what release 0.3 gave: no connection is spared but those with a member. */
-#define HOST_FIRST_LENGTH "14d"
-
-#define HOST_LENGTH_MAX_US (UINT64_C(14) * 86400 * 1000000)
-enum { HOST_TEXT_BYTES = 1 << 16, HOST_LENGTH_BYTES = 24 };
-enum { OPTION_NAME = 1, OPTION_FOR, OPTION_REPLACE, OPTION_MEND };
+#define HOST_UNIT TEST_BAN_UNIT
 
 static const struct option_spec host_options[] = {
     SITE_OPTION,
     {"name", "NAME", "the name of this host's token at the member (default: the host's name)", 0},
-    {"for", "TIME",
-     "how long a ban lasts, up to 14d (default: as before, or auto: an hour, then a day, then 14 days)", 0},
-    {"replace", NULL, "take the place of this host's earlier member, and of a host's token of the same name", 0},
-    {"mend", NULL, "only attach to fail2ban's jails again; needs no line and no member", 0},
+    {"replace", NULL, "take the place of this host's earlier member, and of a dead host of the same name", 0},
+    {"mend", NULL, "only apply settings, and attach to fail2ban's jails again; needs no line and no member", 0},
+    {"check-in", NULL, "only tell the member how this host is, and what fail2ban ignores; a timer does this", 0},
+    {"for", "TIME", "how long a ban lasts, up to 14d (at first auto: an hour, then a day, then 14 days)", 0},
+    {"observe", NULL, "drop nothing, and only record who would be dropped", 0},
+    {"enforce", NULL, "end that, and drop", 0},
+    {"ports", "LIST|all", "drop only what goes to these ports, like 22,6000-6010 (at first: all)", 0},
+    {"spare-port", "LIST|none", "keep these TCP ports open to listed addresses, like 80,443", 0},
+    {"jails", "LIST|all|none", "report the bans of only these jails (at first: all)", 0},
+    {"skip-jails", "LIST|none", "report no ban of these jails", 0},
+    {"track", "yes|no",
+     "whether to know replies by connection tracking (at first: only if this machine tracks already)", 0},
     {0},
 };
+_Static_assert(sizeof host_options / sizeof *host_options == HOST_OPTIONS + 1, "each has its number");
 
-struct host_setup {
-    struct ticket ticket;
-    bool has_line;     /* otherwise the ticket is made from the earlier settings, and has no token */
-    bool is_set_up;    /* by an earlier run */
-    bool is_new_group; /* the follower's stored list is of another group */
-    bool is_new_member;
-    bool spares;
-    char length[HOST_LENGTH_BYTES];
-    struct client *client;
-    struct genesis genesis;
-    struct succession succession;
-    struct text allowed;
-    json_t *declared;
-    char name[TOKEN_NAME_BYTES_MAX + 1];
-    char token[CONFIG_TOKEN_CHARACTERS + 2];
-    char text[HOST_TEXT_BYTES];
-};
-
-static int host_take_name(const struct site *site, struct host_setup *host) {
-    char own[256] = "";
-    (void)gethostname(own, sizeof own - 1);
-    own[strcspn(own, ".")] = '\0';
-    for (char *at = own; *at != '\0'; at++) *at = (char)tolower((unsigned char)*at);
-    const char *name = option_text(site->invocation, OPTION_NAME, own);
-    if (!token_name_valid(name))
-        return command_misuse(
-            site->invocation,
-            "\"%.80s\" can't name a token; give --name a lower-case letter, then up to %d such letters, digits and any of -_.@",
-            name, TOKEN_NAME_BYTES_MAX - 1);
-    memcpy(host->name, name, strlen(name) + 1);
-    return COMMAND_DONE;
-}
-
-/* Empty if there is no such file. */
-static int host_read(const struct site *site, struct host_setup *host, const char *path) {
+int host_read(const struct site *site, struct host_setup *host, const char *path) {
     struct config_detail detail;
     size_t bytes = 0;
     enum status status = file_read(path, false, host->text, sizeof host->text - 1, &bytes, &detail);
@@ -97,43 +50,55 @@ static int host_read(const struct site *site, struct host_setup *host, const cha
 
 /* What an earlier run has left. */
 
-/* What follows `key` in the text that was read last, up to one of `ends`. */
-static void host_recall_value(const struct host_setup *host, const char *key, const char *ends, char *ret_value,
-                              size_t capacity) {
-    const char *at = strstr(host->text, key);
-    if (at != NULL)
-        (void)snprintf(ret_value, capacity, "%.*s", (int)strcspn(at + strlen(key), ends), at + strlen(key));
+/* False if there are none, or set-up has not written them. */
+static bool host_load_settings(const struct site *site, struct host_settings *settings, enum status *ret_status,
+                               struct config_detail *ret_detail) {
+    size_t bytes = 0;
+    *ret_status = file_read_text(site_path(site, HOST_SETTINGS).text, settings->text, sizeof settings->text - 1,
+                                 &bytes, ret_detail);
+    settings->text[*ret_status == STATUS_OK ? bytes : 0] = '\0';
+    return strstr(settings->text, "# Written by `credimus setup host`") != NULL;
 }
 
-static bool host_length_valid(const char *length) {
-    uint64_t length_us;
-    return strcmp(length, "auto") == 0 ||
-           (strlen(length) < HOST_LENGTH_BYTES && length[strspn(length, "0123456789.smhdw")] == '\0' &&
-            options_duration(length, &length_us) == STATUS_OK && length_us >= 1000000 &&
-            length_us <= HOST_LENGTH_MAX_US);
-}
-
-/* A host keeps the length of its bans and its rules, until --for names others. */
 static int host_recall(const struct site *site, struct host_setup *host) {
-    const char *given = option_text(site->invocation, OPTION_FOR, NULL);
-    if (given != NULL && !host_length_valid(given))
-        return command_misuse(site->invocation, "--for takes auto, or a time of at most 14d, such as 12h");
-    STEP(host_read(site, host, site_path(site, HOST_SETTINGS).text));
-    host->is_set_up = host->text[0] != '\0';
-    if (host->is_set_up && strncmp(host->text, HOST_NOTICE, strlen(HOST_NOTICE)) != 0)
+    char fault[OPTIONS_ERROR_BYTES];
+    struct host_settings *settings = &host->settings;
+    struct config_detail detail;
+    enum status status;
+    const char *root = site->root;
+    host->is_set_up = host_load_settings(site, settings, &status, &detail);
+    if (status != STATUS_NOT_FOUND) STEP(site_check(site, status, &detail));
+    if (!host->is_set_up && settings->text[0] != '\0')
         return site_refuse(site, STATUS_CONFLICT,
                            HOST_SETTINGS " was written by hand; give that follower another name first");
-    host_recall_value(host, "MEMBERS=https://", ",\n", host->ticket.api, sizeof host->ticket.api);
-    host->spares = given != NULL ? strcmp(given, HOST_FIRST_LENGTH) != 0
-                                 : !host->is_set_up || strstr(host->text, " --spare ") != NULL;
-    STEP(host_read(site, host, site_path(site, REPORTING_SETTINGS).text));
-    host_recall_value(host, " for=\"", "\"", host->length, sizeof host->length);
-    if (given != NULL || !host_length_valid(host->length))
-        (void)snprintf(host->length, sizeof host->length, "%s",
-                       given != NULL  ? given
-                       : host->spares ? "auto"
-                                      : HOST_FIRST_LENGTH);
+    if (!host->is_set_up)
+        (void)snprintf(settings->text, sizeof settings->text,
+                       HOST_NOTICE "MEMBERS=\nGENESIS=%s" HOST_GENESIS
+                                   "\nOPTIONS=--nftables --own --ca %s" HOST_AUTHORITY " --allow %s" HOST_ALLOW "\n",
+                       root, root, root);
+    (void)host_settings_judge(settings, fault);
+    if (settings->words.url != NULL && strncmp(settings->words.url, "https://", strlen("https://")) == 0)
+        (void)snprintf(host->ticket.api, sizeof host->ticket.api, "%s", settings->words.url + strlen("https://"));
     return COMMAND_DONE;
+}
+
+static int host_judge_settings(const struct site *site, struct host_settings *settings) {
+    char fault[OPTIONS_ERROR_BYTES];
+    if (host_settings_judge(settings, fault)) return COMMAND_DONE;
+    return site_refuse(site, STATUS_BAD_FORMAT,
+                       "%s is broken, so nothing was changed: %s. Mend it, and run this again",
+                       site_path(site, HOST_SETTINGS).text, fault);
+}
+
+/* Further sources stay, and so does the first while it is the same member. */
+static int host_name_member(const struct site *site, struct host_setup *host) {
+    char source[CONFIG_ADDRESS_BYTES + CONFIG_PATH_BYTES + 16];
+    const char *earlier = host->settings.words.url;
+    (void)snprintf(source, sizeof source, "https://%s", host->ticket.api);
+    bool is_same = earlier != NULL && strcmp(earlier, source) == 0 && host->settings.words.token != NULL;
+    (void)snprintf(source, sizeof source, "https://%s,%s", host->ticket.api, site_path(site, HOST_TOKEN).text);
+    if (!is_same) host_settings_set_first(&host->settings, "MEMBERS", source);
+    return host_judge_settings(site, &host->settings);
 }
 
 /* The follower may have gone on with its member since. */
@@ -144,13 +109,20 @@ static bool host_earlier_chain(const struct site *site, struct host_setup *host,
     return true;
 }
 
-/* A host that is set up needs no line for the same member. */
+/* A host that is set up needs no line for the same member, and an owner who only changes a setting is not asked for one. */
 static int host_take_ticket(const struct site *site, struct host_setup *host) {
     struct ticket *ticket = &host->ticket;
     STEP(host_read(site, host, site_path(site, HOST_AUTHORITY).text));
     bool is_known = ticket_address_valid(ticket->api) && host_earlier_chain(site, host, &ticket->chain) &&
                     authority_unwrap(slice_of_text(host->text), ticket->authority, sizeof ticket->authority,
                                      &ticket->authority_bytes);
+    bool changes = false;
+    for (uint32_t option = HOST_OPTION_FOR; option < HOST_OPTIONS; option++)
+        changes |= option_given(site->invocation, option);
+    for (uint32_t option = HOST_OPTION_NAME; option <= HOST_OPTION_REPLACE; option++)
+        changes &= !option_given(site->invocation, option);
+    if (is_known && changes && site->invocation->arguments_count == 0 && isatty(STDIN_FILENO) == 1)
+        return COMMAND_DONE;
     host->has_line = true;
     return is_known ? site_offer_ticket(site, TICKET_HOST, ticket, &host->has_line)
                     : site_take_ticket(site, TICKET_HOST, ticket);
@@ -166,134 +138,10 @@ static int host_check_earlier(const struct site *site, struct host_setup *host) 
     size_t bytes = authority_wrap(slice_of(host->ticket.authority, host->ticket.authority_bytes), pem);
     host->is_new_member = host->text[0] == '\0' ? host->is_new_group
                                                 : strlen(host->text) != bytes || memcmp(host->text, pem, bytes) != 0;
-    if (!host->is_new_member || option_given(site->invocation, OPTION_REPLACE)) return COMMAND_DONE;
+    if (!host->is_new_member || option_given(site->invocation, HOST_OPTION_REPLACE)) return COMMAND_DONE;
     return site_refuse(site, STATUS_CONFLICT,
                        "this host is set up for another %s, and was left so; to change over, add --replace",
                        host->is_new_group ? "group" : "member");
-}
-
-/* Enrolling. */
-
-static int host_post(const struct site *site, struct host_setup *host, struct client *client, bool is_plain,
-                     struct reply *ret_reply) {
-    char path[128], digits[2 * HASH_BYTES + 1];
-    struct config_detail detail;
-    struct hash hash;
-    sha256_of(slice_of(host->token, CONFIG_TOKEN_CHARACTERS), &hash);
-    bytes_to_hex(hash.bytes, HASH_BYTES, digits);
-    (void)snprintf(path, sizeof path, "/v1/hosts/%s", host->name);
-    json_t *json =
-        json_pack("{s:s, s:O*, s:o*}", "sha256", digits, "addresses", is_plain ? NULL : host->declared, "replace",
-                  !is_plain && option_given(site->invocation, OPTION_REPLACE) ? json_true() : NULL);
-    size_t bytes = json_dumpb(json, host->text, sizeof host->text, 0);
-    json_decref(json);
-    return site_check(site,
-                      client_call(client, path, slice_of(host->text, bytes), "application/json", ret_reply, &detail),
-                      &detail);
-}
-
-/* The words are the member's. */
-static void host_print_plainly(const char *text) {
-    for (size_t i = 0; text != NULL && text[i] != '\0' && i < 200; i++)
-        (void)putchar(text[i] >= ' ' && text[i] < 127 ? text[i] : '?');
-}
-
-static void host_print_declared(const json_t *answer) {
-    const json_t *taken = json_object_get(answer, "addresses"), *refused = json_object_get(answer, "refused");
-    if (taken == NULL)
-        (void)printf(
-            "the member's release keeps no addresses of hosts, so only this host spares them; upgrade the member, and run this again with a line\n");
-    for (size_t i = 0; i < json_array_size(taken); i++) {
-        (void)fputs(i == 0 ? "never blocked on any of your hosts: " : ", ", stdout);
-        host_print_plainly(json_string_value(json_array_get(taken, i)));
-    }
-    if (json_array_size(taken) > 0) (void)putchar('\n');
-    for (size_t i = 0; i < json_array_size(refused); i++) {
-        (void)fputs("spared by this host only: ", stdout);
-        host_print_plainly(reply_text(json_array_get(refused, i), "address", ""));
-        (void)fputs(", since the member says: ", stdout);
-        host_print_plainly(reply_text(json_array_get(refused, i), "detail", ""));
-        (void)putchar('\n');
-    }
-}
-
-/* A member of release 0.3 takes nothing but the hash. */
-static int host_register(const struct site *site, struct host_setup *host, struct client *client) {
-    struct reply reply;
-    STEP(host_post(site, host, client, false, &reply));
-    if (reply.status == 400 || reply.status == 413) {
-        reply_free(&reply);
-        STEP(host_post(site, host, client, true, &reply));
-    }
-    int code = COMMAND_DONE;
-    if (reply.status == 409)
-        code = site_refuse(
-            site, STATUS_CONFLICT,
-            "the member has a token called %s already. Choose another --name, add --replace if it was this host's, or revoke it there: credimus token revoke /var/lib/credimus/%s %s",
-            host->name, host->ticket.name, host->name);
-    else if (reply.status != 200)
-        code = client_refuse(site->invocation, &reply);
-    else
-        host_print_declared(reply.json);
-    reply_free(&reply);
-    return code;
-}
-
-/* Whether the member takes a token of this host's or the line's. `ret_name` may be NULL. */
-static bool host_is_known_by(const struct site *site, const struct host_setup *host, const char *token,
-                             char ret_name[TOKEN_NAME_BYTES_MAX + 1]) {
-    struct config_detail detail;
-    struct client *client;
-    struct reply reply;
-    if (site_dial(site, &host->ticket, token, &client, &detail) != STATUS_OK) return false;
-    bool is_answered = client_call(client, "/v1/token", slice_of(NULL, 0), NULL, &reply, &detail) == STATUS_OK;
-    bool is_taken = is_answered && reply.status == 200;
-    if (is_taken && ret_name != NULL)
-        (void)snprintf(ret_name, TOKEN_NAME_BYTES_MAX + 1, "%s", reply_text(reply.json, "name", ""));
-    if (is_answered) reply_free(&reply);
-    client_close(client);
-    return is_taken;
-}
-
-#define HOST_NEW_LINE "run `credimus setup member` at the member"
-
-static int host_register_by_line(const struct site *site, struct host_setup *host) {
-    struct client *client;
-    STEP(site_meet(site, &host->ticket, NULL, "this line has expired or was replaced; for a new one, " HOST_NEW_LINE,
-                   &client));
-    int code = host_register(site, host, client);
-    client_close(client);
-    return code;
-}
-
-/* Only a line's token may declare addresses, so a host that was broken into can't shield its attacker. */
-static int host_declare_again(const struct site *site, struct host_setup *host) {
-    struct config_detail detail;
-    (void)printf("this host has its token already, and keeps it\n");
-    if (host->has_line && token_name_valid(host->name) && host_is_known_by(site, host, NULL, NULL)) {
-        STEP(site_check(site, token_load(site_path(site, HOST_TOKEN).text, host->token, &detail), &detail));
-        return host_register_by_line(site, host);
-    }
-    (void)printf(
-        "the member keeps the addresses that this host has declared before; to declare others takes a new line\n");
-    return COMMAND_DONE;
-}
-
-/* A token that the member still takes is kept. No other member gets to see it. */
-static int host_enrol(const struct site *site, struct host_setup *host) {
-    const struct site_path token = site_path(site, HOST_TOKEN);
-    if (!host->is_new_member && host_is_known_by(site, host, token.text, host->name)) {
-        STEP(host_declare_again(site, host));
-    } else if (host->has_line) {
-        STEP(host_take_name(site, host));
-        token_draw(host->token);
-        STEP(host_register_by_line(site, host));
-        (void)printf("the member %s has added the token %s for this host\n", host->ticket.name, host->name);
-        host->token[CONFIG_TOKEN_CHARACTERS] = '\n';
-        STEP(site_write(site, token.text, host->token, HOST_USER));
-    }
-    return site_meet(site, &host->ticket, token.text,
-                     "the member takes this host's token no more; for a new line, " HOST_NEW_LINE, &host->client);
 }
 
 static int host_pin(const struct site *site, struct host_setup *host) {
@@ -312,34 +160,18 @@ static int host_pin(const struct site *site, struct host_setup *host) {
 
 static int host_find_addresses(const struct site *site, struct host_setup *host) {
     STEP(host_read(site, host, site_path(site, HOST_ALLOWED).text));
-    host->declared = own_addresses_put(site,
-                                       host->text[0] != '\0' ? host->text
-                                                             : HOST_NOTICE
-                                           "# Put your own entries into other files of this folder.\n127.0.0.0/8\n",
-                                       host->ticket.api, &host->allowed);
-    text_put(&host->allowed, "", 1);
-    CHECK(!host->allowed.failed);
+    own_addresses_find(site,
+                       host->text[0] != '\0' ? host->text
+                                             : HOST_NOTICE
+                           "# Put your own entries into other files of this folder.\n127.0.0.0/8\n",
+                       host->ticket.api, &host->own);
     return COMMAND_DONE;
 }
 
 static int host_block(struct site *site, struct host_setup *host) {
-    const char *root = site->root;
-    struct text settings = {0};
-    STEP(site_write(site, site_path(site, HOST_ALLOWED).text, host->allowed.data, NULL));
-    text_format(&settings, HOST_NOTICE "MEMBERS=https://%s,%s" HOST_TOKEN "\n", host->ticket.api, root);
-    text_format(&settings, "GENESIS=%s" HOST_GENESIS "\n", root);
-    text_format(&settings, "OPTIONS=--nftables --own --ca %s" HOST_AUTHORITY, root);
-    text_format(&settings, " --allow %s" HOST_ALLOW, root);
-    if (host->spares) {
-        text_put_text(&settings, " --log-changes");
-        spared_put_connections(site, &settings);
-    }
-    spared_put_members(site, &settings);
-    text_put(&settings, "\n", 2);
-    CHECK(!settings.failed);
-    int code = site_write(site, site_path(site, HOST_SETTINGS).text, settings.data, NULL);
-    text_free(&settings);
-    STEP(code);
+    STEP(site_write(site, site_path(site, HOST_ALLOWED).text, host->own.list.data, NULL));
+    STEP(site_write(site, site_path(site, HOST_SETTINGS).text, host->settings.text, NULL));
+    if (!host->is_set_up) STEP(site_systemctl(site, WORDS("enable", "--now", SITE_CHECK_TIMER)));
     if (host->is_new_group || host->is_new_member) {
         STEP(site_systemctl(site, WORDS("stop", HOST_UNIT)));
         STEP(site_systemctl(site, WORDS("clean", "--what=state", HOST_UNIT)));
@@ -348,43 +180,43 @@ static int host_block(struct site *site, struct host_setup *host) {
     return site_systemctl(site, WORDS("restart", HOST_UNIT));
 }
 
-/* Where the options lack the members' ports, the end of their line; otherwise NULL. */
-static const char *host_unspared_end(const char *settings) {
-    const char *line = strstr(settings, "\nOPTIONS=--nftables --own ");
-    if (line == NULL || strncmp(settings, HOST_NOTICE, strlen(HOST_NOTICE)) != 0 ||
-        strstr(line, " --spare-port") != NULL || strstr(line, " --nftables-table") != NULL)
-        return NULL;
-    const char *end = line + 1 + strcspn(line + 1, "\r\n");
-    return end[-1] != '\\' ? end : NULL;
+/* A follower that the owner has stopped stays so. */
+static int host_apply_settings(struct site *site, struct host_settings *settings) {
+    struct host_settings earlier = {0};
+    struct config_detail detail;
+    enum status status;
+    (void)host_load_settings(site, &earlier, &status, &detail);
+    if (strcmp(earlier.text, settings->text) == 0) return COMMAND_DONE;
+    STEP(host_judge_settings(site, settings));
+    STEP(site_write(site, site_path(site, HOST_SETTINGS).text, settings->text, NULL));
+    return site_systemctl(site, WORDS("try-restart", HOST_UNIT));
 }
 
 int host_spare_members(struct site *site) {
-    const struct site_path path = site_path(site, HOST_SETTINGS);
-    char earlier[LOCAL_SETTINGS_BYTES];
+    struct host_settings settings = {0};
     struct config_detail detail;
-    struct text settings = {0};
-    size_t bytes;
-    if (file_read(path.text, false, earlier, sizeof earlier - 1, &bytes, &detail) != STATUS_OK) return COMMAND_DONE;
-    earlier[bytes] = '\0';
-    const char *end = host_unspared_end(earlier);
-    if (end == NULL) return COMMAND_DONE;
-    text_put(&settings, earlier, (size_t)(end - earlier));
-    spared_put_members(site, &settings);
-    text_put(&settings, end, strlen(end) + 1);
-    CHECK(!settings.failed);
-    bool is_changed = strcmp(settings.data, earlier) != 0;
-    int code = site_write(site, path.text, settings.data, NULL);
-    text_free(&settings);
-    STEP(code);
-    return is_changed ? site_systemctl(site, WORDS("try-restart", HOST_UNIT)) : COMMAND_DONE;
+    enum status status;
+    if (!host_load_settings(site, &settings, &status, &detail)) return COMMAND_DONE;
+    spared_add_members(site, &settings);
+    return host_apply_settings(site, &settings);
 }
 
 static int host_report(struct site *site, struct host_setup *host, struct reporting *ret_reporting) {
+    char member[CONFIG_ADDRESS_BYTES + 8];
+    const struct invocation *invocation = site->invocation;
+    (void)snprintf(member, sizeof member, "https://%s", host->ticket.api);
     (void)snprintf(host->text, sizeof host->text,
-                   "credimus[actname=" JAILS_ACTION ", member=\"https://%s\", token=\"%s" HOST_TOKEN
-                   "\", for=\"%s\", options=\"--ca %s" HOST_AUTHORITY "\"]",
-                   host->ticket.api, site->root, host->length, site->root);
-    return reporting_attach(site, HOST_NOTICE, host->text, ret_reporting);
+                   "credimus[actname=" JAILS_ACTION ", member=\"\", token=\"%s" HOST_TOKEN
+                   "\", for=\"\", options=\"--ca %s" HOST_AUTHORITY "\"]",
+                   site->root, site->root);
+    const struct reporting_wish wish = {HOST_NOTICE,
+                                        host->text,
+                                        member,
+                                        host->length,
+                                        option_text(invocation, HOST_OPTION_JAILS, NULL),
+                                        option_text(invocation, HOST_OPTION_SKIP_JAILS, NULL),
+                                        option_given(invocation, HOST_OPTION_MEND)};
+    return reporting_attach(site, &wish, ret_reporting);
 }
 
 /* After fail2ban has the new name, so that nothing more is spooled for the old one. */
@@ -401,17 +233,13 @@ static int host_move_spools(const struct site *site, const struct host_setup *ho
     return site_check(site, status, &detail);
 }
 
-static void host_print_way_back(const struct host_setup *host) {
-    if (strcmp(host->length, "auto") == 0)
-        (void)printf("a ban lasts an hour on all your hosts, the next one a day, and then 14 days\n");
-    else
-        (void)printf("a ban lasts %s on all your hosts; `credimus setup host --for auto` begins with an hour\n",
-                     host->length);
+static void host_print_way_back(const struct site *site) {
+    site_print_notifying(site);
     (void)fputs("Locked out? Keep this where you can read it without this host:\n"
                 "  on any of your machines:  credimus unban ADDRESS\n"
                 "  if that does not help:    credimus why ADDRESS\n"
                 "  while the member is away: echo ADDRESS >>" HOST_ALLOW "/mine\n"
-                "  to stop all blocking:     systemctl stop " HOST_UNIT "; nft delete table inet " HOST_TABLE "\n"
+                "  to stop all blocking:     credimus setup undo blocking\n"
                 "  the whole page:           ",
                 stdout);
     (void)puts(site_installed("share/doc/credimus/docs/use/locked-out.md").text);
@@ -419,9 +247,9 @@ static void host_print_way_back(const struct host_setup *host) {
 
 static int host_mend(struct site *site, struct host_setup *host) {
     struct reporting reporting;
-    if (!ticket_address_valid(host->ticket.api))
-        return site_refuse(site, STATUS_NOT_FOUND, "this machine is not set up as a host; run `credimus setup host`");
-    STEP(host_spare_members(site));
+    STEP(host_choices_take(site, host));
+    STEP(host_judge_settings(site, &host->settings));
+    STEP(host_apply_settings(site, &host->settings));
     STEP(host_report(site, host, &reporting));
     if (reporting.gap != NULL) (void)printf("%s\n", reporting.gap);
     return COMMAND_DONE;
@@ -430,18 +258,29 @@ static int host_mend(struct site *site, struct host_setup *host) {
 /* The way back is printed before anything can fail that leaves the host blocking. */
 static int host_take_steps(struct site *site, struct host_setup *host) {
     struct reporting reporting;
+    bool mends = option_given(site->invocation, HOST_OPTION_MEND),
+         checks_in = option_given(site->invocation, HOST_OPTION_CHECK_IN);
     STEP(host_recall(site, host));
-    if (option_given(site->invocation, OPTION_MEND)) return host_mend(site, host);
+    if ((mends || checks_in) && host->is_set_up && host->settings.words.url == NULL)
+        return host_judge_settings(site, &host->settings);
+    if ((mends || checks_in) && !ticket_address_valid(host->ticket.api))
+        return site_refuse(site, STATUS_NOT_FOUND, "this machine is not set up as a host; run `credimus setup host`");
+    if (mends || checks_in) return mends ? host_mend(site, host) : enrolling_check_in(site, host);
+    STEP(host_choices_take(site, host));
     STEP(host_take_ticket(site, host));
     STEP(host_check_earlier(site, host));
+    STEP(host_name_member(site, host));
+    host_choices_advise(site, host);
+    STEP(host_judge_settings(site, &host->settings));
     STEP(host_find_addresses(site, host));
-    STEP(host_enrol(site, host));
+    STEP(enrolling_run(site, host));
     STEP(host_pin(site, host));
     STEP(host_block(site, host));
     int code = host_report(site, host, &reporting);
     if (code == COMMAND_DONE) code = host_move_spools(site, host);
     if (code == COMMAND_DONE && site->root[0] == '\0') code = test_ban_run(site, host->client, reporting.jail);
-    host_print_way_back(host);
+    host_choices_print(host);
+    host_print_way_back(site);
     STEP(code);
     (void)printf("this host is set up with the member %s; to take it back: credimus setup undo host\n",
                  host->has_line ? host->ticket.name : host->ticket.api);
@@ -453,8 +292,7 @@ static int host_set_up(struct site *site, void *work) {
     struct host_setup *host = work;
     int code = host_take_steps(site, host);
     client_close(host->client);
-    text_free(&host->allowed);
-    json_decref(host->declared);
+    own_addresses_free(&host->own);
     return code;
 }
 
@@ -462,12 +300,36 @@ static int host_run(const struct invocation *invocation) {
     return site_run(invocation, host_set_up, sizeof(struct host_setup));
 }
 
+/* Below a root the kernel is not set-up's to change. */
+static int host_remove_table(const struct site *site) {
+    char fault[OPTIONS_ERROR_BYTES];
+    struct host_settings settings = {0};
+    struct config_detail detail;
+    enum status status;
+    bool is_good = host_load_settings(site, &settings, &status, &detail) && host_settings_judge(&settings, fault);
+    const char *name = is_good ? host_settings_wall(&settings) : TOPIC_THREATS;
+    if (name == NULL) return COMMAND_DONE;
+    int error = site->root[0] == '\0' ? wall_remove(name) : 0;
+    if (error != 0 && error != ENOENT)
+        return site_refuse(site, STATUS_IO,
+                           "the table inet credimus_%s goes on blocking, since it can't be deleted: %s", name,
+                           strerror(error));
+    (void)printf(site->root[0] == '\0' ? "the table inet credimus_%s is gone, so nothing is blocked\n"
+                                       : "left to you: nft delete table inet credimus_%s\n",
+                 name);
+    return COMMAND_DONE;
+}
+
+int host_stop_blocking(struct site *site) {
+    STEP(site_systemctl(site, WORDS("stop", HOST_UNIT)));
+    STEP(host_remove_table(site));
+    (void)printf("blocking comes back at the next boot, or with: systemctl start " HOST_UNIT "\n");
+    return COMMAND_DONE;
+}
+
 static int host_unblock(struct site *site) {
     STEP(site_systemctl(site, WORDS("disable", "--now", HOST_UNIT)));
-    if (site_ask(site, WORDS("nft", "delete", "table", "inet", HOST_TABLE)))
-        (void)printf("deleted the table inet " HOST_TABLE ", so nothing is blocked\n");
-    else if (!site_ask(site, WORDS("nft", "--version")))
-        (void)printf("left to you: nft delete table inet " HOST_TABLE "\n");
+    STEP(host_remove_table(site));
     (void)site_ask(site, WORDS("systemctl", "clean", "--what=state", HOST_UNIT));
     return COMMAND_DONE;
 }
@@ -484,7 +346,7 @@ int host_undo(struct site *site) {
     STEP(reporting_detach(site));
     for (size_t i = 0; i < sizeof files / sizeof *files; i++)
         STEP(site_remove(site, site_path(site, "%s", files[i]).text));
-    (void)printf("at the member, end this host's token too: credimus token revoke MEMBER_DIR NAME\n");
+    (void)printf("at the member, retire this host too: credimus source remove NAME\n");
     return COMMAND_DONE;
 }
 
@@ -495,7 +357,8 @@ const struct command command_setup_host = {
     .more =
         "LINE is from `credimus setup member`. It holds a secret, which as an argument would show in `ps` and the shell's history; "
         "without it, the line is read from standard input. A host that is set up needs none.\n"
-        "The host gets a token of its own. It attaches to fail2ban's jails, starts the follower, and proves the whole way with a test ban.",
+        "The host gets a token of its own. It attaches to fail2ban's jails, starts the follower, and proves the whole way with a test ban.\n"
+        "A further run changes only the settings that it names.",
     .options = host_options,
     .arguments_max = 1,
     .is_main = true,

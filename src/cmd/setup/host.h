@@ -6,7 +6,9 @@
 
 /* Takes back all that `setup host` has done on this machine. */
 int host_undo(struct site *site);
-/* If this machine is a host whose firewall spares no ports yet, has it spare those of the machine's members. Its other options stay. */
+/* Stops the follower, and takes its table out of the kernel. */
+int host_stop_blocking(struct site *site);
+/* If this machine is a host, has its firewall spare the ports of the machine's members. Its other options stay. */
 int host_spare_members(struct site *site);
 
 #endif

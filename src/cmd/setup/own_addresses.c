@@ -8,6 +8,8 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "cmd/terminal/screen.h"
+#include "fail2ban/fail2ban_socket.h"
 #include "fail2ban/jails.h"
 #include "subject/subject.h"
 #include "text/scan.h"
@@ -24,12 +26,6 @@ enum {
     OWN_V4_BITS_MIN = 16,
     OWN_V6_BITS_MIN = 32,
     OWN_SUBNET_BITS = 64,
-};
-
-struct own_addresses {
-    const char *earlier;
-    struct text *list;
-    json_t *declared;
 };
 
 /* One spelling. A zone is dropped, and so is the wrapping of IPv4 in IPv6. */
@@ -55,23 +51,29 @@ static bool own_addresses_is_private(const struct prefix *prefix) {
     return false;
 }
 
-static void own_addresses_declare(struct own_addresses *own, const char *text) {
-    for (size_t i = 0; i < json_array_size(own->declared); i++)
-        if (strcmp(json_string_value(json_array_get(own->declared, i)), text) == 0) return;
-    if (json_array_size(own->declared) < OWN_DECLARED_MAX)
-        MUST(json_array_append_new(own->declared, json_string(text)));
+static bool own_addresses_has(const json_t *array, struct slice text) {
+    for (size_t i = 0; i < json_array_size(array); i++) {
+        const char *each = json_string_value(json_array_get(array, i));
+        if (each != NULL && slice_equal(slice_of_text(each), text)) return true;
+    }
+    return false;
 }
 
-static void own_addresses_add(struct own_addresses *own, const struct prefix *prefix, const char *whose) {
+/* `kind` is the array that it is declared in, `all` if only there, or NULL. */
+static void own_addresses_add(struct own_addresses *own, const struct prefix *prefix, const char *whose,
+                              json_t *kind) {
     char text[PREFIX_TEXT_BYTES], line[OWN_LINE_BYTES];
     prefix_text(prefix, text);
-    if (!own_addresses_is_private(prefix) &&
-        (strcmp(whose, OWN_HOST) == 0 || strcmp(whose, OWN_CLIENT) == 0 || strcmp(whose, OWN_IGNORED) == 0))
-        own_addresses_declare(own, text);
+    if (kind != NULL && !own_addresses_is_private(prefix) && json_array_size(own->all) < OWN_DECLARED_MAX) {
+        if (!own_addresses_has(kind, slice_of_text(text))) MUST(json_array_append_new(kind, json_string(text)));
+        if (!own_addresses_has(own->all, slice_of_text(text)))
+            MUST(json_array_append_new(own->all, json_string(text)));
+    }
     int length = snprintf(line, sizeof line, "\n%s ", text);
-    if (memmem(own->list->data, own->list->bytes, line, (size_t)length) != NULL) return;
-    text_format(own->list, "%s # %s\n", text, whose);
-    if (strstr(own->earlier, line) == NULL) (void)printf("never blocked: %s, %s\n", text, whose);
+    if (whose == NULL || memmem(own->list.data, own->list.bytes, line, (size_t)length) != NULL) return;
+    text_format(&own->list, "%s # %s\n", text, whose);
+    if (!own->is_quiet && kind != own->sessions && strstr(own->earlier, line) == NULL)
+        (void)printf("never blocked: %s, %s\n", text, whose);
 }
 
 static bool own_addresses_of_socket(const struct sockaddr *address, struct prefix *ret_prefix) {
@@ -83,12 +85,8 @@ static bool own_addresses_of_socket(const struct sockaddr *address, struct prefi
            own_addresses_parse(slice_of_text(text), ret_prefix);
 }
 
-/* The /64 of a public address of IPv6, which is what a ban drops; any other address as it is. */
 static struct prefix own_addresses_widen(struct prefix address) {
-    if (!address.is_v6 || own_addresses_is_private(&address)) return address;
-    memset(address.bytes + OWN_SUBNET_BITS / 8, 0, sizeof address.bytes - OWN_SUBNET_BITS / 8);
-    address.bits = OWN_SUBNET_BITS;
-    return address;
+    return own_addresses_is_private(&address) ? address : prefix_subnet(address);
 }
 
 /* One ban of a neighbour would drop all on the link, the router too. Only this host spares them. */
@@ -97,7 +95,7 @@ static void own_addresses_of_link(struct own_addresses *own, const struct ifaddr
     const struct prefix subnet = own_addresses_widen(address);
     if (prefix_is_address(&subnet) || link->ifa_netmask == NULL) return;
     memcpy(&mask, link->ifa_netmask, sizeof mask);
-    if (mask.sin6_addr.s6_addr[OWN_SUBNET_BITS / 8] == 0) own_addresses_add(own, &subnet, "its own subnet");
+    if (mask.sin6_addr.s6_addr[OWN_SUBNET_BITS / 8] == 0) own_addresses_add(own, &subnet, "its own subnet", NULL);
 }
 
 /* Whether the machine has a public address of IPv6. */
@@ -108,8 +106,8 @@ static bool own_addresses_of_interfaces(struct own_addresses *own) {
     if (getifaddrs(&all) != 0) return false;
     for (const struct ifaddrs *at = all; at != NULL; at = at->ifa_next) {
         if (!own_addresses_of_socket(at->ifa_addr, &prefix)) continue;
-        own_addresses_add(own, &prefix, OWN_HOST);
-        own_addresses_of_link(own, at, prefix);
+        own_addresses_add(own, &prefix, own->is_quiet ? NULL : OWN_HOST, own->lasting);
+        if (!own->is_quiet) own_addresses_of_link(own, at, prefix);
         has_v6 |= prefix.is_v6 && !own_addresses_is_private(&prefix);
     }
     freeifaddrs(all);
@@ -133,7 +131,7 @@ static void own_addresses_of_member(struct own_addresses *own, const char *api) 
     uint16_t port;
     MUST(config_address_split(api, host, &port));
     const struct prefixes found = own_addresses_resolve(host);
-    for (size_t i = 0; i < found.count; i++) own_addresses_add(own, &found.at[i], "its member");
+    for (size_t i = 0; i < found.count; i++) own_addresses_add(own, &found.at[i], "its member", NULL);
     free(found.at);
 }
 
@@ -145,7 +143,7 @@ static void own_addresses_of_resolvers(struct own_addresses *own, const char *pa
     while (fgets(line, sizeof line, file) != NULL) {
         struct slice rest = slice_of_text(line);
         if (scan_prefix(&rest, "nameserver") && own_addresses_parse(scan_trim(rest), &prefix))
-            own_addresses_add(own, &prefix, "a resolver");
+            own_addresses_add(own, &prefix, "a resolver", NULL);
     }
     (void)fclose(file);
 }
@@ -189,7 +187,7 @@ bool own_session_find(struct own_session *ret_session) {
 /* A client changes its IPv6 address daily, within its /64. */
 static void own_addresses_add_client(struct own_addresses *own, struct prefix client) {
     client = own_addresses_widen(client);
-    own_addresses_add(own, &client, OWN_CLIENT);
+    own_addresses_add(own, &client, OWN_CLIENT, own->sessions);
 }
 
 /* A connection shows one family. The client's name may show the other, and counts only if it leads back to the client. */
@@ -234,15 +232,32 @@ static void own_addresses_of_ignored(struct own_addresses *own, struct slice wor
     (void)snprintf(text, sizeof text, "%.*s", (int)word.bytes, word.data);
     if (json_object_get(seen, text) != NULL || scan_is(word, "localhost")) return;
     MUST(json_object_set_new_nocheck(seen, text, json_true()));
-    if (!own_addresses_parse(word, &prefix))
-        (void)printf("not taken from " OWN_IGNORED ": %s; for a name, run at the member: credimus allow --add NAME\n",
+    bool is_address = own_addresses_parse(word, &prefix);
+    if (is_address && own_addresses_is_private(&prefix)) return;
+    if (is_address && prefix.bits >= (prefix.is_v6 ? OWN_V6_BITS_MIN : OWN_V4_BITS_MIN))
+        own_addresses_add(own, &prefix, OWN_IGNORED, own->lasting);
+    else if (!own->is_quiet)
+        (void)printf(is_address ? "not taken from " OWN_IGNORED ", since it is very wide: %s\n"
+                                : "not taken from " OWN_IGNORED
+                                  ": %s; for a name, run at the member: credimus allow --add NAME\n",
                      text);
-    else if (own_addresses_is_private(&prefix))
-        return;
-    else if (prefix.bits < (prefix.is_v6 ? OWN_V6_BITS_MIN : OWN_V4_BITS_MIN))
-        (void)printf("not taken from " OWN_IGNORED ", since it is very wide: %s\n", text);
-    else
-        own_addresses_add(own, &prefix, OWN_IGNORED);
+}
+
+/* False if it does not run, or has not answered for every jail. */
+static bool own_addresses_of_server(struct own_addresses *own, const struct site *site) {
+    const struct fail2ban_socket server = fail2ban_socket_of(site_path(site, FAIL2BAN_FOLDER).text);
+    json_t *jails = fail2ban_jails(&server), *seen = json_object();
+    bool is_whole = json_array_size(jails) > 0;
+    for (size_t i = 0; is_whole && i < json_array_size(jails); i++) {
+        json_t *words = fail2ban_ask(&server, WORDS("get", json_string_value(json_array_get(jails, i)), "ignoreip"));
+        is_whole = words != NULL;
+        for (size_t w = 0; w < json_array_size(words); w++)
+            own_addresses_of_ignored(own, slice_of_text(json_string_value(json_array_get(words, w))), seen);
+        json_decref(words);
+    }
+    json_decref(seen);
+    json_decref(jails);
+    return is_whole;
 }
 
 static void own_addresses_of_jails(struct own_addresses *own, const struct site *site) {
@@ -259,30 +274,99 @@ static void own_addresses_of_jails(struct own_addresses *own, const struct site 
     json_decref(jails);
 }
 
+/* The list. */
+
 /* Earlier entries stay, since the operator may come back from there. Only those of ignoreip follow their source. */
-static void own_addresses_keep(struct own_addresses *own) {
+static void own_addresses_keep(struct own_addresses *own, const char *earlier, bool is_quiet) {
     struct prefix prefix;
-    for (struct slice rest = slice_of_text(own->earlier); rest.bytes > 0;) {
+    *own = (struct own_addresses){.lasting = json_array(),
+                                  .sessions = json_array(),
+                                  .all = json_array(),
+                                  .earlier = earlier,
+                                  .is_quiet = is_quiet};
+    for (struct slice rest = slice_of_text(earlier); rest.bytes > 0;) {
         const struct slice line = scan_line(&rest);
         if (scan_has(line, "# " OWN_IGNORED)) continue;
-        if (scan_has(line, "# " OWN_CLIENT) && own_addresses_parse(line, &prefix)) {
-            own_addresses_add(own, &prefix, OWN_CLIENT);
-            continue;
-        }
-        if (line.bytes > 0) text_put(own->list, line.data, line.bytes);
-        text_put_text(own->list, "\n");
+        if (scan_has(line, "# " OWN_CLIENT) && own_addresses_parse(line, &prefix))
+            own_addresses_add(own, &prefix, NULL, own->all);
+        if (line.bytes > 0) text_put(&own->list, line.data, line.bytes);
+        text_put_text(&own->list, "\n");
     }
 }
 
+static void own_addresses_end(struct text *list) {
+    text_put(list, "", 1);
+    CHECK(!list->failed);
+}
+
 /* systemd-resolved keeps the real resolvers in a file of its own. */
-json_t *own_addresses_put(const struct site *site, const char *earlier, const char *api, struct text *list) {
-    struct own_addresses own = {.earlier = earlier, .list = list, .declared = json_array()};
-    own_addresses_keep(&own);
-    bool has_v6 = own_addresses_of_interfaces(&own);
-    own_addresses_of_member(&own, api);
-    own_addresses_of_session(&own, site, has_v6);
-    own_addresses_of_resolvers(&own, "/etc/resolv.conf");
-    own_addresses_of_resolvers(&own, "/run/systemd/resolve/resolv.conf");
-    own_addresses_of_jails(&own, site);
-    return own.declared;
+void own_addresses_find(const struct site *site, const char *earlier, const char *api, struct own_addresses *own) {
+    own_addresses_keep(own, earlier, false);
+    bool has_v6 = own_addresses_of_interfaces(own);
+    own_addresses_of_member(own, api);
+    own_addresses_of_session(own, site, has_v6);
+    own_addresses_of_resolvers(own, "/etc/resolv.conf");
+    own_addresses_of_resolvers(own, "/run/systemd/resolve/resolv.conf");
+    own_addresses_of_jails(own, site);
+    own_addresses_end(&own->list);
+}
+
+bool own_addresses_renew(const struct site *site, const char *earlier, struct own_addresses *own) {
+    own_addresses_keep(own, earlier, true);
+    (void)own_addresses_of_interfaces(own);
+    bool is_whole = own_addresses_of_server(own, site);
+    own_addresses_end(&own->list);
+    return is_whole;
+}
+
+static void own_addresses_print_answer(const struct own_addresses *own, const json_t *answer) {
+    const json_t *taken = json_object_get(answer, "addresses"), *refused = json_object_get(answer, "refused");
+    char text[OWN_LINE_BYTES], why[2 * OWN_LINE_BYTES];
+    if (taken == NULL)
+        (void)printf(
+            "the member's release keeps no addresses of hosts, so only this host spares them; upgrade the member, and run this again with a line\n");
+    for (size_t i = 0; i < json_array_size(taken); i++) {
+        const char *address = json_string_value(json_array_get(taken, i));
+        (void)printf("%s%s", i == 0 ? "never blocked on any of your hosts: " : ", ",
+                     screen_cleaned(address != NULL ? address : "", text, sizeof text));
+    }
+    if (json_array_size(taken) > 0) (void)putchar('\n');
+    for (size_t i = 0; i < json_array_size(refused); i++)
+        (void)printf("spared by this host only: %s, since the member says: %s\n",
+                     screen_cleaned(reply_text(json_array_get(refused, i), "address", ""), text, sizeof text),
+                     screen_cleaned(reply_text(json_array_get(refused, i), "detail", ""), why, sizeof why));
+    for (size_t i = 0; json_object_get(answer, "removed") != NULL && i < json_array_size(own->sessions); i++) {
+        const char *client = json_string_value(json_array_get(own->sessions, i));
+        if (own_addresses_has(taken, slice_of_text(client)) &&
+            !own_addresses_has(own->lasting, slice_of_text(client)))
+            (void)printf(
+                "%s, from which you run this, is allowed for 30 days; to keep it, run at the member: credimus allow --add %s\n",
+                client, client);
+    }
+}
+
+/* A member of release 0.4 names nothing as removed, and would forget what this host no longer has. */
+void own_addresses_settle(struct own_addresses *own, const json_t *answer) {
+    const json_t *taken = json_object_get(answer, "addresses"), *removed = json_object_get(answer, "removed");
+    struct text list = {0};
+    if (!own->is_quiet) own_addresses_print_answer(own, answer);
+    if (removed == NULL || own->list.data == NULL) return;
+    for (struct slice rest = slice_of_text(own->list.data); rest.bytes > 0;) {
+        const struct slice line = scan_line(&rest), address = scan_before(line, " ");
+        if ((scan_has(line, "# " OWN_IGNORED) || scan_has(line, "# " OWN_CLIENT)) &&
+            (own_addresses_has(taken, address) || own_addresses_has(removed, address)))
+            continue;
+        if (line.bytes > 0) text_put(&list, line.data, line.bytes);
+        text_put_text(&list, "\n");
+    }
+    own_addresses_end(&list);
+    text_free(&own->list);
+    own->list = list;
+}
+
+void own_addresses_free(struct own_addresses *own) {
+    text_free(&own->list);
+    json_decref(own->lasting);
+    json_decref(own->sessions);
+    json_decref(own->all);
 }

@@ -228,6 +228,7 @@ static void own_member_print_backup(const struct site *site, const struct own_me
 }
 
 int own_member_enable(struct site *site, const struct own_member *member) {
+    if (!own_member_has(member, STARTED_FILE)) STEP(site_systemctl(site, WORDS("enable", "--now", SITE_CHECK_TIMER)));
     STEP(site_systemctl(site, WORDS("enable", "--now", member->unit)));
     STEP(site_systemctl(site, WORDS("enable", "--now", member->timer)));
     if (site->root[0] == '\0') own_member_print_backup(site, member);
@@ -254,16 +255,24 @@ int own_member_start(struct site *site, struct own_member *member, const char *a
 
 /* Its tickets. */
 
-int own_member_revoke(struct site *site, const struct own_member *member, const char *token) {
+/* `ret_until_us` is 0 if it has no such token that is valid, and UINT64_MAX if that does not expire. */
+static int own_member_find_token(const struct site *site, const struct own_member *member, const char *token,
+                                 uint64_t *ret_until_us) {
     struct config_detail detail;
     struct token_table table;
-    bool is_valid = false;
     STEP(site_check(site, token_file_load(own_member_file(member, TOKENS_FILE).text, &table, &detail), &detail));
-    for (uint32_t i = 0; i < table.count; i++)
-        is_valid |=
-            strcmp(table.at[i].name, token) == 0 && token_state_at(&table.at[i], command_wall_us()) == TOKEN_VALID;
+    *ret_until_us = 0;
+    for (const struct api_token *at = table.at; at < table.at + table.count; at++)
+        if (strcmp(at->name, token) == 0 && token_state_at(at, command_wall_us()) == TOKEN_VALID)
+            *ret_until_us = at->expires_us != 0 ? at->expires_us : UINT64_MAX;
     free(table.at);
-    if (!is_valid) return COMMAND_DONE;
+    return COMMAND_DONE;
+}
+
+int own_member_revoke(struct site *site, const struct own_member *member, const char *token) {
+    uint64_t until_us = 0;
+    STEP(own_member_find_token(site, member, token, &until_us));
+    if (until_us == 0) return COMMAND_DONE;
     STEP(site_call(site, &command_token_revoke, WORDS(member->directory.text, token)));
     (void)printf("revoked the token %s, so the line that has it works no more\n", token);
     return COMMAND_DONE;
@@ -310,7 +319,7 @@ int own_member_offer(struct site *site, const struct own_member *member, const c
 
 /* setup member */
 
-enum { OPTION_MEMBER = 1, OPTION_NAT, OPTION_EXPIRES, OPTION_PUBLIC_LISTS };
+enum { OPTION_MEMBER = 1, OPTION_NAT, OPTION_EXPIRES, OPTION_PUBLIC_LISTS, OPTION_KEEP_LINE };
 
 static const struct option_spec own_member_options[] = {
     SITE_OPTION,
@@ -318,6 +327,7 @@ static const struct option_spec own_member_options[] = {
     OWN_NAT_OPTION,
     {"expires", "TIME", "how long the line for hosts works (default 1h)", 0},
     {"public-lists", NULL, "also block what two of some public lists of attackers have; a terminal asks", 0},
+    {"keep-line", NULL, "leave a line for hosts that is still valid as it is, and print no new one", 0},
     {0},
 };
 
@@ -352,6 +362,16 @@ static bool own_member_has_offered(const struct own_member *member) {
     return has_offered;
 }
 
+static int own_member_print_page(const struct site *site, const struct own_member *member) {
+    struct own_address api = {0};
+    STEP(own_member_locate(site, member, &api));
+    (void)printf("its page is at https://%s/; a browser warns of the certificate until you import %s\n"
+                 "to sign in there, paste what this prints: credimus token add browser --role write\n",
+                 api.whole, own_member_file(member, TLS_AUTHORITY_FILE).text);
+    site_print_notifying(site);
+    return COMMAND_DONE;
+}
+
 static int own_member_set_up(struct site *site, void *work) {
     const struct invocation *invocation = site->invocation;
     struct own_member *member = work;
@@ -373,7 +393,15 @@ static int own_member_set_up(struct site *site, void *work) {
         STEP(own_member_found(site, member));
     STEP(own_member_start(site, member, address));
     if (is_given || is_agreed) STEP(public_lists_turn_on(site, member));
-    return own_member_offer(site, member, lifetime);
+    STEP(own_member_print_page(site, member));
+    uint64_t until_us = 0;
+    if (option_given(invocation, OPTION_KEEP_LINE))
+        STEP(own_member_find_token(site, member, OWN_HOSTS_TOKEN, &until_us));
+    if (until_us == 0) return own_member_offer(site, member, lifetime);
+    (void)printf("the line for hosts stays valid until %s\n",
+                 until_us == UINT64_MAX ? "it is revoked"
+                                        : rfc3339_put(until_us, RFC3339_SECONDS, (char[RFC3339_BYTES]){0}));
+    return COMMAND_DONE;
 }
 
 static int own_member_run(const struct invocation *invocation) {

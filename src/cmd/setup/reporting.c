@@ -23,6 +23,8 @@ struct reporting_change {
     struct fail2ban_socket server;
     struct text before; /* all that fail2ban would tell its server without our files */
     char *earlier[REPORTING_FILES], *wanted[REPORTING_FILES]; /* NULL: no such file */
+    char *added;                                              /* what the owner has added to the second */
+    bool is_upgrade;
 };
 
 static struct site_path reporting_path(const struct site_path *folder, const char *name) {
@@ -111,6 +113,9 @@ static int reporting_refuse_broken(const struct site *site) {
 static int reporting_compare(struct reporting_change *change, struct text *after) {
     struct config_detail detail;
     struct site *site = change->site;
+    STEP(site_check(site,
+                    file_replace(reporting_file(&change->copy, 1).text, 0600, slice_of_text(change->added), &detail),
+                    &detail));
     if (reporting_ask_client(change, "-d", &change->before) != 0) return reporting_refuse_broken(site);
     for (size_t i = 0; i < REPORTING_FILES; i++)
         STEP(site_check(
@@ -277,7 +282,7 @@ static int reporting_activate(struct reporting_change *change, const json_t *jai
         return COMMAND_DONE;
     }
     reporting_find_jail(change, reporting);
-    return site_systemctl(site, WORDS("start", REPORTING_UNBAN_UNIT));
+    return change->is_upgrade ? COMMAND_DONE : site_systemctl(site, WORDS("start", REPORTING_UNBAN_UNIT));
 }
 
 /* The whole change. */
@@ -285,35 +290,119 @@ static int reporting_activate(struct reporting_change *change, const json_t *jai
 static int reporting_finish(struct reporting_change *change, struct reporting *reporting) {
     json_t *jails = jails_read(change->folder.text, true),
            *names = jails_of_kind(change->folder.text, jails, JAIL_REPORTS);
-    if (json_array_size(names) == 0 && reporting->gap == NULL)
+    json_t *skipped = jails_of_kind(change->folder.text, jails, JAIL_SKIPPED);
+    if (json_array_size(names) + json_array_size(skipped) == 0 && reporting->gap == NULL)
         reporting->gap = "no jail of fail2ban reports; enable one, and " REPORTING_AGAIN;
     int code = change->site->root[0] == '\0' ? reporting_activate(change, jails, names, reporting) : COMMAND_DONE;
     for (enum jail_kind kind = 0; code == COMMAND_DONE && kind < JAIL_KINDS; kind++) {
         json_t *found = jails_of_kind(change->folder.text, jails, kind);
-        jails_print(found, kind);
+        char *line = jails_line(found, kind);
+        if (json_array_size(found) > 0)
+            (void)printf("%s%s\n", line,
+                         kind == JAIL_SILENT || kind == JAIL_TANGLED ? "; see `man credimus-setup-host`" : "");
+        free(line);
         json_decref(found);
     }
+    json_decref(skipped);
     json_decref(names);
     json_decref(jails);
     return code;
 }
 
-static void reporting_compose(struct reporting_change *change, const char *notice, const char *action) {
-    struct text settings = {0}, attached = {0};
+/* Gives the text after `key`, up to one of `ends`, a new value. False if the key is not there. */
+static bool reporting_set(char **text, const char *key, const char *ends, const char *value) {
+    char *earlier = *text;
+    const char *at = strstr(earlier, key);
+    if (at == NULL) return false;
+    at += strlen(key);
+    int bytes = asprintf(text, "%.*s%s%s", (int)(at - earlier), earlier, value, at + strcspn(at, ends));
+    CHECK(bytes >= 0);
+    free(earlier);
+    return true;
+}
+
+/* Makes an option of the names in `list` that `less` lacks. Frees the list, in which each has a comma before it. */
+static void reporting_set_names(char **text, const char *option, struct text *list, const char *less) {
+    char key[64], *rest = NULL, *earlier = *text;
+    struct text value = {0};
+    text_put(list, "", 1);
+    CHECK(!list->failed);
+    text_put_text(&value, "=");
+    for (char *name = strtok_r(list->data, ",", &rest); name != NULL; name = strtok_r(NULL, ",", &rest)) {
+        name += strspn(name, " ");
+        if (jails_list_has(less, name)) continue;
+        text_put_text(&value, value.bytes > 1 ? "," : " ");
+        for (; *name != '\0'; name++) text_put(&value, *name == '%' ? "%%" : name, *name == '%' ? 2 : 1);
+    }
+    text_put(&value, "", 1);
+    CHECK(!value.failed);
+    (void)snprintf(key, sizeof key, "\n%s ", option);
+    if (!reporting_set(text, key, "\r\n", value.data) && value.data[1] != '\0') {
+        int bytes = asprintf(text, "%s%s%s\n", earlier, key + (earlier[strlen(earlier) - 1] == '\n'), value.data);
+        CHECK(bytes >= 0);
+        free(earlier);
+    }
+    text_free(&value);
+    text_free(list);
+}
+
+/* A jail that the owner has taken out by hand joins those that are skipped, and one that --jails names leaves them. */
+static void reporting_choose_jails(const struct reporting_change *change, const struct reporting_wish *wish,
+                                   char **text) {
+    struct text only = {0}, skipped = {0};
+    json_t *config = json_object();
+    fail2ban_config_add(config, slice_of_text(*text));
+    char *earlier = fail2ban_config_value(config, "DEFAULT", JAILS_SKIPPED_OPTION);
+    if (wish->only != NULL) {
+        text_put_text(&only, wish->only);
+        reporting_set_names(text, JAILS_ONLY_OPTION, &only, "");
+    }
+    bool skips_none = wish->skipped != NULL && strcmp(wish->skipped, "none") == 0;
+    const char *named = wish->skipped != NULL ? wish->skipped : earlier;
+    if (!skips_none && named != NULL) text_put_text(&skipped, named);
+    if (!skips_none) jails_put_taken_out(change->folder.text, &skipped);
+    reporting_set_names(text, JAILS_SKIPPED_OPTION, &skipped,
+                        wish->skipped == NULL && wish->only != NULL ? wish->only : "");
+    free(earlier);
+    json_decref(config);
+}
+
+/* The file of release 0.3 has no such option, and is replaced. */
+static char *reporting_compose_settings(const struct reporting_change *change, const struct reporting_wish *wish) {
+    const char *earlier = change->earlier[0];
+    char *text;
+    int bytes = earlier != NULL && strstr(earlier, "\n" JAILS_OPTION) != NULL
+                    ? asprintf(&text, "%s", earlier)
+                    : asprintf(&text,
+                               "%s# " JAILS_ATTACHED_FILE " gives this action to the jails.\n[DEFAULT]\n" JAILS_OPTION
+                               " = %s\n",
+                               wish->notice, wish->action);
+    CHECK(bytes >= 0);
+    (void)reporting_set(&text, " member=\"", "\"", wish->member);
+    (void)reporting_set(&text, " for=\"", "\"", wish->length);
+    reporting_choose_jails(change, wish, &text);
+    return text;
+}
+
+static char *reporting_compose_attached(const struct reporting_change *change, const char *notice, json_t *jails,
+                                        bool attaches) {
+    struct text text = {0};
+    text_format(&text, "%s# After you have added a jail or changed its action, run: credimus setup host --mend\n",
+                notice);
+    jails_put_attached(change->folder.text, jails, change->earlier[1] != NULL ? change->earlier[1] : "", attaches,
+                       &text);
+    text_put(&text, "", 1);
+    CHECK(!text.failed);
+    return text.data;
+}
+
+static void reporting_compose(struct reporting_change *change, const struct reporting_wish *wish) {
     json_t *jails = jails_read(change->folder.text, false);
-    text_format(&settings,
-                "%s# " JAILS_ATTACHED_FILE " gives this action to the jails.\n[DEFAULT]\n" JAILS_OPTION " = ",
-                notice);
-    text_put_text(&settings, action);
-    text_put(&settings, "\n", 2);
-    text_format(&attached, "%s# After you have added a jail or changed its action, run: credimus setup host --mend\n",
-                notice);
-    jails_put_attached(change->folder.text, jails, &attached);
-    text_put(&attached, "", 1);
+    change->wanted[0] = reporting_compose_settings(change, wish);
+    fail2ban_config_add(jails, slice_of_text(change->wanted[0]));
+    change->wanted[1] = reporting_compose_attached(change, wish->notice, jails, true);
+    change->added = reporting_compose_attached(change, wish->notice, jails, false);
     json_decref(jails);
-    CHECK(!settings.failed && !attached.failed);
-    change->wanted[0] = settings.data;
-    change->wanted[1] = attached.data;
 }
 
 /* Without jails to attach to, only the settings are written, which no jail uses. */
@@ -329,8 +418,10 @@ static int reporting_apply(struct reporting_change *change, struct reporting *re
         reporting->gap =
             "nothing is reported, since " FAIL2BAN_FOLDER
             "/action.d/credimus.conf is missing; copy it from share/credimus/fail2ban, and " REPORTING_AGAIN;
-    STEP(site_systemctl(site, WORDS("enable", "--now", "credimus-report.timer")));
-    STEP(site_systemctl(site, WORDS("enable", REPORTING_UNBAN_UNIT)));
+    if (!change->is_upgrade) {
+        STEP(site_systemctl(site, WORDS("enable", "--now", "credimus-report.timer")));
+        STEP(site_systemctl(site, WORDS("enable", REPORTING_UNBAN_UNIT)));
+    }
     if (reporting->gap != NULL) return reporting_write(change, (char *const[]){change->wanted[0], NULL});
     if (has_client) STEP(reporting_rehearse(change));
     STEP(reporting_write(change, change->wanted));
@@ -338,16 +429,18 @@ static int reporting_apply(struct reporting_change *change, struct reporting *re
     return reporting_finish(change, reporting);
 }
 
-int reporting_attach(struct site *site, const char *notice, const char *action, struct reporting *ret_reporting) {
+int reporting_attach(struct site *site, const struct reporting_wish *wish, struct reporting *ret_reporting) {
     struct reporting_change change = {
         .site = site, .folder = site_path(site, FAIL2BAN_FOLDER), .copy = site_scratch(site, "fail2ban")};
     *ret_reporting = (struct reporting){0};
     change.server = fail2ban_socket_of(change.folder.text);
     for (size_t i = 0; i < REPORTING_FILES; i++)
         change.earlier[i] = reporting_read(reporting_file(&change.folder, i).text);
-    reporting_compose(&change, notice, action);
+    change.is_upgrade = wish->is_upgrade && change.earlier[1] != NULL;
+    reporting_compose(&change, wish);
     int code = reporting_apply(&change, ret_reporting);
     text_free(&change.before);
+    free(change.added);
     for (size_t i = 0; i < REPORTING_FILES; i++) {
         free(change.earlier[i]);
         free(change.wanted[i]);

@@ -16,8 +16,17 @@ struct reporting {
     const char *gap;                 /* why no ban is reported for now, and what to do; NULL if they are */
 };
 
-/* Attaches `action`, which is credimus[...], to the jails that should report, and names them. `notice` heads the files. */
-int reporting_attach(struct site *site, const char *notice, const char *action, struct reporting *ret_reporting);
+/* What the owner has changed in the earlier files stays, unless this names it. */
+struct reporting_wish {
+    const char *notice;          /* heads the files */
+    const char *action;          /* credimus[...], for a new file */
+    const char *member, *length; /* two of its arguments */
+    const char *only, *skipped;  /* as --jails and --skip-jails; NULL: as before */
+    bool is_upgrade;             /* which enables no unit that the owner may have disabled */
+};
+
+/* Attaches the action to the jails that should report, and names them. */
+int reporting_attach(struct site *site, const struct reporting_wish *wish, struct reporting *ret_reporting);
 int reporting_detach(struct site *site);
 
 #endif

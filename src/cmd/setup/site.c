@@ -306,6 +306,12 @@ int site_systemctl(struct site *site, const char *const *words) {
 
 /* People. */
 
+void site_print_notifying(const struct site *site) {
+    if (!site->is_container && !site_has(site_path(site, "/etc/credimus/notify").text))
+        (void)printf("to get mail or a message when something breaks, see %s\n",
+                     site_installed("share/doc/credimus/docs/operate/health.md").text);
+}
+
 static int site_judge_ticket(const struct site *site, const char *text, enum ticket_kind kind,
                              struct ticket *ret_ticket) {
     static const char *const steps[TICKET_KINDS] = {"host", "join", "admit"};

@@ -74,6 +74,11 @@ int site_capture(struct site *site, const char *const *words, struct text *ret_o
 /* Runs systemctl; the last word is a unit. Below a root it only prints the command. */
 int site_systemctl(struct site *site, const char *const *words);
 
+/* It runs the owner's program when the verdict on health changes. */
+#define SITE_CHECK_TIMER "credimus-check.timer"
+/* Says how to give it one, unless there is one. */
+void site_print_notifying(const struct site *site);
+
 /* The ticket in the first argument, or else on standard input. */
 int site_take_ticket(const struct site *site, enum ticket_kind kind, struct ticket *ret_ticket);
 /* The same where none is needed. If none is given, the ticket stays as it is. */

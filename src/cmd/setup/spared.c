@@ -11,7 +11,6 @@
 #include "text/scan.h"
 #include "wire/line.h"
 
-/* As many as `follow` takes. */
 enum { SPARED_PORTS_MAX = 8, SPARED_CONFIG_BYTES_MAX = 1 << 18 };
 
 struct spared_ports {
@@ -78,14 +77,21 @@ static struct spared_ports spared_member_ports(const struct site *site) {
     return ports;
 }
 
-void spared_put_connections(struct site *site, struct text *options) {
-    const struct spared_ports ssh = spared_ssh_ports(site);
-    text_put_text(options, " --spare replies");
-    for (size_t i = 0; i < ssh.count; i++) text_format(options, ",ssh:%u", ssh.at[i]);
+static void spared_extend(struct host_settings *settings, const char *option, const char *before,
+                          struct spared_ports ports) {
+    for (size_t i = 0; i < ports.count; i++) {
+        char word[16];
+        (void)snprintf(word, sizeof word, "%s%u", before, ports.at[i]);
+        host_settings_extend_option(settings, option, word);
+    }
 }
 
-void spared_put_members(const struct site *site, struct text *options) {
-    const struct spared_ports members = spared_member_ports(site);
-    for (size_t i = 0; i < members.count; i++)
-        text_format(options, i == 0 ? " --spare-port %u" : ",%u", members.at[i]);
+void spared_add_sessions(struct site *site, struct host_settings *settings) {
+    spared_extend(settings, "--spare", "ssh:", spared_ssh_ports(site));
+}
+
+/* In the owner's own table, the rules are the owner's too. */
+void spared_add_members(const struct site *site, struct host_settings *settings) {
+    if (host_settings_option(settings, "--nftables-table") == NULL)
+        spared_extend(settings, "--spare-port", "", spared_member_ports(site));
 }

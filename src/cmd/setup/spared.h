@@ -2,12 +2,12 @@
 #ifndef CMD_SPARED_H
 #define CMD_SPARED_H
 
+#include "cmd/setup/host_settings.h"
 #include "cmd/setup/site.h"
-#include "text/text.h"
 
-/* Each adds an option of `follow`. The first is for replies and for open sessions on sshd's ports, and the second for the ports of
- * this machine's members, if it has any. */
-void spared_put_connections(struct site *site, struct text *options);
-void spared_put_members(const struct site *site, struct text *options);
+/* Each adds what the settings lack. The first is for open sessions on sshd's ports, and the second for the ports of this machine's
+ * members, if it has any. */
+void spared_add_sessions(struct site *site, struct host_settings *settings);
+void spared_add_members(const struct site *site, struct host_settings *settings);
 
 #endif

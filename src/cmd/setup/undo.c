@@ -86,13 +86,15 @@ static int undo_step(struct site *site, void *work) {
                  {"public-lists", 1, public_lists_undo}};
     const struct invocation *invocation = site->invocation;
     if (strcmp(invocation->arguments[0], "host") == 0 && invocation->arguments_count == 1) return host_undo(site);
+    if (strcmp(invocation->arguments[0], "blocking") == 0 && invocation->arguments_count == 1)
+        return host_stop_blocking(site);
     for (size_t i = 0; i < sizeof steps / sizeof *steps; i++) {
         if (strcmp(invocation->arguments[0], steps[i].step) != 0 || invocation->arguments_count != steps[i].arguments)
             continue;
         STEP(own_member_find(site, option_text(invocation, OPTION_MEMBER, NULL), work));
         return steps[i].undo(site, work);
     }
-    return command_misuse(invocation, "expected: member, public-lists, host, invite NAME, join or admit");
+    return command_misuse(invocation, "expected: member, public-lists, host, blocking, invite NAME, join or admit");
 }
 
 static int undo_run(const struct invocation *invocation) {
@@ -106,6 +108,7 @@ const struct command command_setup_undo = {
     .more = "`member` and `join` stop the member and move its directory aside, unless its group still counts on it. "
             "`public-lists` stops downloading them, and takes their reports back. "
             "`host` stops blocking and reporting, and removes what `setup host` wrote. "
+            "`blocking` only stops that until the next boot, and needs no member. "
             "`invite NAME` ends an invitation, and `admit` withdraws this member's vote.",
     .options = undo_options,
     .arguments_min = 1,

@@ -4,7 +4,6 @@
 #include <errno.h>
 #include <linux/capability.h>
 #include <poll.h>
-#include <stdio.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -89,19 +88,12 @@ static int firewall_child_open(struct firewall_child *child) {
     int error = nft_sets_open(&child->sets);
     if (error != 0) return error;
     if (!syscalls_load_for_netfilter()) return ENOSYS;
-    return policy->spares.replies && !policy->tracks ? FIREWALL_UNTRACKED : 0;
-}
-
-static void firewall_child_name(struct nft_names *names, const char *name, const char *table) {
-    (void)snprintf(names->table, NFT_NAME_BYTES, "%s%s", table != NULL ? "" : "credimus_",
-                   table != NULL ? table : name);
-    for (unsigned set = 0; set < NFT_SETS; set++)
-        (void)snprintf(names->sets[set], NFT_NAME_BYTES, "%s_%s", name, nft_kinds[set].name);
+    return policy->spares.replies && !policy->spares.is_untracked && !policy->tracks ? FIREWALL_UNTRACKED : 0;
 }
 
 _Noreturn void firewall_child_run(int channel, const char *name, const char *table) {
     struct firewall_child child = {.channel = channel, .sets.owns_table = table == NULL, .error = FIREWALL_CHANGED};
-    firewall_child_name(&child.sets.names, name, table);
+    child.sets.names = nft_names_of(name, table);
     sandbox_keep_capabilities(1U << CAP_NET_ADMIN);
     int answer = firewall_child_open(&child);
     firewall_child_answer(&child, answer);

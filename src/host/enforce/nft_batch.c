@@ -2,6 +2,7 @@
 #include "enforce/nft_batch.h"
 
 #include <arpa/inet.h>
+#include <endian.h>
 #include <linux/netfilter.h>
 #include <linux/netfilter/nf_conntrack_common.h>
 #include <linux/netfilter/nf_conntrack_tuple_common.h>
@@ -12,9 +13,10 @@
 #include <netinet/ip.h>
 #include <netinet/ip6.h>
 #include <netinet/tcp.h>
+#include <stdio.h>
 
-/* The numbers by which nft knows a key's type. */
-enum { NFT_TYPE_IPV4 = 7, NFT_TYPE_IPV6 = 8 };
+/* The numbers by which nft knows a key's type. A key of several has six bits for each. */
+enum { NFT_TYPE_IPV4 = 7, NFT_TYPE_IPV6 = 8, NFT_TYPE_PROTOCOL = 12, NFT_TYPE_PORT = 13, NFT_TYPE_BITS = 6 };
 /* Before connection tracking, or right after it and before NAT. Either way a dropped packet leaves no state. */
 enum { NFT_PRIORITY_RAW = -300, NFT_PRIORITY_TRACKED = -199, NFT_LOOPBACK_INDEX = 1 };
 /* Places in the headers of TCP and UDP. */
@@ -36,6 +38,26 @@ unsigned nft_set_of(const struct prefix *piece) {
 }
 uint32_t nft_set_flags(unsigned set) { return nft_kinds[set].bits == 0 ? NFT_SET_INTERVAL : 0; }
 uint32_t nft_set_key_bytes(unsigned set) { return nft_kinds[set].is_v6 ? 16 : 4; }
+
+struct nft_names nft_names_of(const char *name, const char *table) {
+    struct nft_names names;
+    (void)snprintf(names.table, NFT_NAME_BYTES, "%s%s", table != NULL ? "" : "credimus_",
+                   table != NULL ? table : name);
+    for (unsigned set = 0; set < NFT_SETS; set++)
+        (void)snprintf(names.sets[set], NFT_NAME_BYTES, "%s_%s", name, nft_kinds[set].name);
+    return names;
+}
+
+const char *nft_record_name(unsigned record, bool observes) {
+    static const char *const names[2][NFT_RECORDS] = {
+        {"dropped_v4", "dropped_ports_v4", "dropped_v6", "dropped_ports_v6"},
+        {"observed_v4", "observed_ports_v4", "observed_v6", "observed_ports_v6"}};
+    return names[observes][record];
+}
+
+uint64_t nft_record_lasts_ms(unsigned record) {
+    return UINT64_C(86400000) * (nft_record_has_ports(record) ? NFT_RECORD_PORTS_DAYS : NFT_RECORD_DAYS);
+}
 
 /* Messages. */
 
@@ -64,7 +86,7 @@ struct nlmsghdr *nft_batch_request(void *data, const struct nft_names *names, ui
     struct nlmsghdr *message = nft_put_header(data, NFNL_SUBSYS_NFTABLES << 8 | type, flags, NFPROTO_INET);
     mnl_attr_put_strz(message, NFTA_SET_TABLE, names->table);
     if (set < NFT_SETS) mnl_attr_put_strz(message, NFTA_SET_NAME, names->sets[set]);
-    if (type == NFT_MSG_GETCHAIN) mnl_attr_put_strz(message, NFTA_CHAIN_NAME, NFT_CHAIN);
+    if (type == NFT_MSG_GETCHAIN) mnl_attr_put_strz(message, NFTA_CHAIN_NAME, NFT_HOOK_CHAIN);
     return message;
 }
 
@@ -104,6 +126,23 @@ void nft_batch_make_set(struct nft_batch *batch, unsigned set) {
     nft_put_number(message, NFTA_SET_KEY_TYPE, nft_kinds[set].is_v6 ? NFT_TYPE_IPV6 : NFT_TYPE_IPV4);
     nft_put_number(message, NFTA_SET_KEY_LEN, nft_set_key_bytes(set));
     nft_put_number(message, NFTA_SET_ID, set + 1);
+}
+
+/* Each part of a key fills whole registers of four bytes. */
+static void nft_make_record(struct nft_batch *batch, unsigned record, bool observes) {
+    struct nlmsghdr *message = nft_open_message(batch, NFT_MSG_NEWSET, NLM_F_CREATE, NFT_SETS);
+    bool is_v6 = nft_record_is_v6(record), has_ports = nft_record_has_ports(record);
+    uint32_t type = is_v6 ? NFT_TYPE_IPV6 : NFT_TYPE_IPV4;
+    if (has_ports) type = (type << NFT_TYPE_BITS | NFT_TYPE_PROTOCOL) << NFT_TYPE_BITS | NFT_TYPE_PORT;
+    mnl_attr_put_strz(message, NFTA_SET_NAME, nft_record_name(record, observes));
+    nft_put_number(message, NFTA_SET_FLAGS, NFT_SET_TIMEOUT | NFT_SET_EVAL);
+    nft_put_number(message, NFTA_SET_KEY_TYPE, type);
+    nft_put_number(message, NFTA_SET_KEY_LEN, (is_v6 ? 16U : 4U) + (has_ports ? 8U : 0U));
+    nft_put_number(message, NFTA_SET_ID, NFT_SETS + record + 1);
+    mnl_attr_put_u64(message, NFTA_SET_TIMEOUT, htobe64(nft_record_lasts_ms(record)));
+    struct nlattr *description = mnl_attr_nest_start(message, NFTA_SET_DESC);
+    nft_put_number(message, NFTA_SET_DESC_SIZE, NFT_RECORD_KEYS_MAX);
+    mnl_attr_nest_end(message, description);
 }
 
 void nft_batch_empty_set(struct nft_batch *batch, unsigned set) {
@@ -245,12 +284,14 @@ static void nft_look_up(struct nlmsghdr *message, const char *set) {
     mnl_attr_nest_end(message, element);
 }
 
-static struct nlattr *nft_open_rule(struct nft_batch *batch) {
+static struct nlattr *nft_open_rule_in(struct nft_batch *batch, const char *chain) {
     struct nlmsghdr *message = nft_open_message(batch, NFT_MSG_NEWRULE, NLM_F_CREATE | NLM_F_APPEND, NFT_SETS);
     batch->rules_count++;
-    mnl_attr_put_strz(message, NFTA_RULE_CHAIN, NFT_CHAIN);
+    mnl_attr_put_strz(message, NFTA_RULE_CHAIN, chain);
     return mnl_attr_nest_start(message, NFTA_RULE_EXPRESSIONS);
 }
+
+static struct nlattr *nft_open_rule(struct nft_batch *batch) { return nft_open_rule_in(batch, NFT_CHAIN); }
 
 static void nft_close_rule(struct nlmsghdr *message, struct nlattr *rule, uint32_t verdict) {
     struct nft_expression expression = {"immediate", {{NFTA_IMMEDIATE_DREG, NFT_REG_VERDICT}}};
@@ -258,6 +299,7 @@ static void nft_close_rule(struct nlmsghdr *message, struct nlattr *rule, uint32
     struct nlattr *data = mnl_attr_nest_start(message, NFTA_IMMEDIATE_DATA);
     struct nlattr *inner = mnl_attr_nest_start(message, NFTA_DATA_VERDICT);
     nft_put_number(message, NFTA_VERDICT_CODE, verdict);
+    if (verdict == (uint32_t)NFT_GOTO) mnl_attr_put_strz(message, NFTA_VERDICT_CHAIN, NFT_CHAIN);
     struct nlattr *const open[] = {inner, data, fields, element, rule};
     for (size_t i = 0; i < sizeof open / sizeof open[0]; i++) mnl_attr_nest_end(message, open[i]);
 }
@@ -344,10 +386,38 @@ static void nft_spare_tracked_replies(struct nft_batch *batch, const struct nft_
     nft_close_rule(batch->open, rule, NF_ACCEPT);
 }
 
+/* fib saddr type local accept */
+static void nft_spare_own_addresses(struct nft_batch *batch) {
+    struct nlattr *rule = nft_open_rule(batch);
+    nft_match_own_address(batch->open, NFTA_FIB_F_SADDR, NFT_CMP_EQ);
+    nft_close_rule(batch->open, rule, NF_ACCEPT);
+}
+
+/* meta l4proto != tcp meta l4proto != udp accept; th dport != FIRST-LAST ... accept */
+static void nft_spare_unguarded(struct nft_batch *batch, const struct spares *spares) {
+    struct nlattr *rule = nft_open_rule(batch);
+    nft_match_protocol(batch->open, NFT_CMP_NEQ, IPPROTO_TCP);
+    nft_match_protocol(batch->open, NFT_CMP_NEQ, IPPROTO_UDP);
+    nft_close_rule(batch->open, rule, NF_ACCEPT);
+    rule = nft_open_rule(batch);
+    for (size_t i = 0; i < SPARES_PORTS_MAX && spares->guarded[i].first != 0; i++) {
+        struct nft_expression range = {"range", {{NFTA_RANGE_SREG, NFT_REG_1}, {NFTA_RANGE_OP, NFT_RANGE_NEQ}}};
+        nft_load_payload(batch->open, NFT_PAYLOAD_TRANSPORT_HEADER, NFT_DESTINATION_PORT, 2);
+        struct nlattr *fields, *element = nft_open_expression(batch->open, &range, &fields);
+        nft_put_value(batch->open, NFTA_RANGE_FROM_DATA, &(uint16_t){htons(spares->guarded[i].first)}, 2);
+        nft_put_value(batch->open, NFTA_RANGE_TO_DATA, &(uint16_t){htons(spares->guarded[i].last)}, 2);
+        mnl_attr_nest_end(batch->open, fields);
+        mnl_attr_nest_end(batch->open, element);
+    }
+    nft_close_rule(batch->open, rule, NF_ACCEPT);
+}
+
 static void nft_spare_all(struct nft_batch *batch, const struct nft_policy *policy) {
     const struct spares *spares = &policy->spares;
     nft_spare_loopback(batch);
+    nft_spare_own_addresses(batch);
     nft_spare_neighbours(batch);
+    if (spares->guarded[0].first != 0) nft_spare_unguarded(batch, spares);
     if (policy->tracks) {
         nft_spare_tracked_replies(batch, policy);
     } else if (spares->replies) {
@@ -364,32 +434,91 @@ static void nft_spare_all(struct nft_batch *batch, const struct nft_policy *poli
     }
 }
 
-/* ip saddr @SET fib saddr type != local counter drop */
-static void nft_drop_sources(struct nft_batch *batch, unsigned set) {
+static void nft_load_sender(struct nlmsghdr *message, bool is_v6, bool is_subnet) {
     static const uint64_t upper_half[2] = {UINT64_MAX, 0};
-    struct nlattr *rule = nft_open_rule(batch);
-    struct nlmsghdr *message = batch->open;
-    nft_load_source(message, nft_kinds[set].is_v6);
-    if (nft_kinds[set].bits == 64) nft_keep_bits(message, upper_half, sizeof upper_half);
-    nft_look_up(message, batch->names->sets[set]);
-    nft_match_own_address(message, NFTA_FIB_F_SADDR, NFT_CMP_NEQ);
-    nft_put_expression(message, (struct nft_expression){.name = "counter"});
-    nft_close_rule(message, rule, NF_DROP);
+    nft_load_source(message, is_v6);
+    if (is_subnet) nft_keep_bits(message, upper_half, sizeof upper_half);
 }
 
-void nft_batch_replace_table(struct nft_batch *batch, const struct nft_policy *policy) {
+/* ip saddr @SET, and then goto block, or counter drop */
+static void nft_treat_listed(struct nft_batch *batch, unsigned set, bool drops) {
+    struct nlattr *rule = nft_open_rule_in(batch, drops ? NFT_CHAIN : NFT_HOOK_CHAIN);
+    nft_load_sender(batch->open, nft_kinds[set].is_v6, nft_kinds[set].bits == 64);
+    nft_look_up(batch->open, batch->names->sets[set]);
+    if (drops) nft_put_expression(batch->open, (struct nft_expression){.name = "counter"});
+    nft_close_rule(batch->open, rule, drops ? NF_DROP : (uint32_t)NFT_GOTO);
+}
+
+/* Behind the sender, which takes so many registers. */
+static void nft_load_service(struct nlmsghdr *message, uint32_t registers) {
+    uint32_t first = NFT_REG32_00 + registers;
+    nft_put_expression(message,
+                       (struct nft_expression){"meta", {{NFTA_META_DREG, first}, {NFTA_META_KEY, NFT_META_L4PROTO}}});
+    nft_put_expression(message, (struct nft_expression){"payload",
+                                                        {{NFTA_PAYLOAD_DREG, first + 1},
+                                                         {NFTA_PAYLOAD_BASE, NFT_PAYLOAD_TRANSPORT_HEADER},
+                                                         {NFTA_PAYLOAD_OFFSET, NFT_DESTINATION_PORT},
+                                                         {NFTA_PAYLOAD_LEN, 2}}});
+}
+
+/* [meta l4proto PROTOCOL] update @RECORD { ip saddr [. meta l4proto . th dport] counter }. A full set ends the rule, so it has no verdict. */
+static void nft_record_sender(struct nft_batch *batch, unsigned record, bool observes, uint8_t protocol) {
+    struct nft_expression update = {"dynset",
+                                    {{NFTA_DYNSET_SREG_KEY, NFT_REG_1}, {NFTA_DYNSET_OP, NFT_DYNSET_OP_UPDATE}}};
+    struct nlattr *rule = nft_open_rule(batch);
+    struct nlmsghdr *message = batch->open;
+    bool is_v6 = nft_record_is_v6(record);
+    if (protocol != 0) nft_match_protocol(message, NFT_CMP_EQ, protocol);
+    nft_load_sender(message, is_v6, is_v6);
+    if (protocol != 0) nft_load_service(message, is_v6 ? 4 : 1);
+    struct nlattr *fields, *element = nft_open_expression(message, &update, &fields);
+    mnl_attr_put_strz(message, NFTA_DYNSET_SET_NAME, nft_record_name(record, observes));
+    struct nlattr *counter = mnl_attr_nest_start(message, NFTA_DYNSET_EXPR);
+    mnl_attr_put_strz(message, NFTA_EXPR_NAME, "counter");
+    struct nlattr *const open[] = {counter, fields, element, rule};
+    for (size_t i = 0; i < sizeof open / sizeof open[0]; i++) mnl_attr_nest_end(message, open[i]);
+}
+
+static struct nlmsghdr *nft_name_chain(struct nft_batch *batch, uint16_t type, const char *name) {
+    struct nlmsghdr *message = nft_open_message(batch, type, type == NFT_MSG_NEWCHAIN ? NLM_F_CREATE : 0, NFT_SETS);
+    mnl_attr_put_strz(message, NFTA_CHAIN_NAME, name);
+    return message;
+}
+
+/* Leaves a table with nothing but the record. */
+static void nft_clear_table(struct nft_batch *batch, bool observes, bool keeps_record) {
+    if (keeps_record) {
+        (void)nft_open_message(batch, NFT_MSG_DELRULE, 0, NFT_SETS);
+        (void)nft_name_chain(batch, NFT_MSG_DELCHAIN, NFT_HOOK_CHAIN);
+        (void)nft_name_chain(batch, NFT_MSG_DELCHAIN, NFT_CHAIN);
+        for (unsigned set = 0; set < NFT_SETS; set++) (void)nft_open_message(batch, NFT_MSG_DELSET, 0, set);
+        return;
+    }
     /* Only a table that is there can be deleted. */
     (void)nft_open_message(batch, NFT_MSG_NEWTABLE, NLM_F_CREATE, NFT_SETS);
-    (void)nft_open_message(batch, NFT_MSG_DELTABLE, 0, NFT_SETS);
+    nft_batch_delete_table(batch);
     (void)nft_open_message(batch, NFT_MSG_NEWTABLE, NLM_F_CREATE, NFT_SETS);
+    for (unsigned record = 0; record < NFT_RECORDS; record++) nft_make_record(batch, record, observes);
+}
+
+void nft_batch_delete_table(struct nft_batch *batch) { (void)nft_open_message(batch, NFT_MSG_DELTABLE, 0, NFT_SETS); }
+
+void nft_batch_replace_table(struct nft_batch *batch, const struct nft_policy *policy, bool keeps_record) {
+    bool observes = policy->spares.observes;
+    nft_clear_table(batch, observes, keeps_record);
     for (unsigned set = 0; set < NFT_SETS; set++) nft_batch_make_set(batch, set);
-    struct nlmsghdr *message = nft_open_message(batch, NFT_MSG_NEWCHAIN, NLM_F_CREATE, NFT_SETS);
-    mnl_attr_put_strz(message, NFTA_CHAIN_NAME, NFT_CHAIN);
+    (void)nft_name_chain(batch, NFT_MSG_NEWCHAIN, NFT_CHAIN);
+    struct nlmsghdr *message = nft_name_chain(batch, NFT_MSG_NEWCHAIN, NFT_HOOK_CHAIN);
     mnl_attr_put_strz(message, NFTA_CHAIN_TYPE, "filter");
     struct nlattr *hook = mnl_attr_nest_start(message, NFTA_CHAIN_HOOK);
     nft_put_number(message, NFTA_HOOK_HOOKNUM, NF_INET_PRE_ROUTING);
     nft_put_number(message, NFTA_HOOK_PRIORITY, (uint32_t)(policy->tracks ? NFT_PRIORITY_TRACKED : NFT_PRIORITY_RAW));
     mnl_attr_nest_end(message, hook);
+    for (unsigned set = 0; set < NFT_SETS; set++) nft_treat_listed(batch, set, false);
     nft_spare_all(batch, policy);
-    for (unsigned set = 0; set < NFT_SETS; set++) nft_drop_sources(batch, set);
+    for (unsigned record = 0; record < NFT_RECORDS; record++) {
+        nft_record_sender(batch, record, observes, nft_record_has_ports(record) ? IPPROTO_TCP : 0);
+        if (nft_record_has_ports(record)) nft_record_sender(batch, record, observes, IPPROTO_UDP);
+    }
+    for (unsigned set = 0; set < NFT_SETS && !observes; set++) nft_treat_listed(batch, set, true);
 }

@@ -163,6 +163,7 @@ int nft_sets_commit(struct nft_sets *sets) {
     nft_batch_end(&sets->batch);
     for (unsigned races = 0; error == ERESTART && races < NFT_RACES_MAX; races++) error = nft_try_batch(sets);
     if (error == 0 && sets->is_resetting && sets->owns_table) error = nft_note_new_table(sets);
+    if (sets->is_resetting) sets->has_reset_failed = error != 0;
     memcpy(sets->fingerprints, sets->next_fingerprints, sizeof sets->fingerprints);
     nft_start_over(sets);
     return error;
@@ -188,10 +189,18 @@ static int nft_make_missing_sets(struct nft_sets *sets) {
     return nft_send_batch(sets);
 }
 
+/* A restart or a repair should not forget who has come. But a table that only looks like ours must not fail every attempt. */
+static bool nft_may_keep_record(const struct nft_sets *sets) {
+    const struct nft_names records = nft_record_names(&sets->names, sets->policy.spares.observes);
+    struct nft_table_survey survey;
+    return !sets->has_reset_failed && nft_survey_table(sets->socket, &sets->names, &survey) == 0 && survey.is_plain &&
+           nft_survey_presence(sets->socket, &records, 0) != ENOENT;
+}
+
 int nft_sets_reset(struct nft_sets *sets) {
     int error = sets->owns_table ? 0 : nft_make_missing_sets(sets);
     nft_start_over(sets);
-    if (sets->owns_table) nft_batch_replace_table(&sets->batch, &sets->policy);
+    if (sets->owns_table) nft_batch_replace_table(&sets->batch, &sets->policy, nft_may_keep_record(sets));
     for (unsigned set = 0; set < NFT_SETS && !sets->owns_table; set++) nft_batch_empty_set(&sets->batch, set);
     memset(sets->next_fingerprints, 0, sizeof sets->next_fingerprints);
     sets->is_resetting = true;
@@ -207,7 +216,7 @@ static bool nft_can_track(struct nft_sets *sets) {
     policy.tracks = true;
     sets->batch.names = &names;
     nft_batch_begin(&sets->batch);
-    nft_batch_replace_table(&sets->batch, &policy);
+    nft_batch_replace_table(&sets->batch, &policy, false);
     sets->batch.names = &sets->names;
     return nft_send_batch(sets) == 0;
 }
@@ -239,7 +248,7 @@ int nft_sets_open(struct nft_sets *sets) {
     if (data == MAP_FAILED) return errno;
     sets->batch = (struct nft_batch){.names = &sets->names, .data = data};
     sets->policy.first_client_port = spares_first_client_port();
-    sets->policy.tracks = sets->policy.spares.replies && nft_can_track(sets);
+    sets->policy.tracks = sets->policy.spares.replies && !sets->policy.spares.is_untracked && nft_can_track(sets);
     nft_start_over(sets);
     int error = nft_survey_generation(sets->socket, &sets->generation);
     return error != 0 ? error : nft_listen(sets, true);

@@ -28,7 +28,8 @@ struct nft_sets {
     uint64_t counted_packets; /* by the present rules, when they were last read */
     uint64_t dropped_packets; /* by all rules that this process has made */
     bool is_resetting;        /* the batch begins by emptying everything */
-    bool has_pieces;          /* in the batch */
+    bool has_reset_failed;
+    bool has_pieces; /* in the batch */
 };
 
 /* Lasts as long as the process. */

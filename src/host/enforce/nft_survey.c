@@ -6,6 +6,7 @@
 #include <linux/netfilter.h>
 #include <linux/netfilter/nf_tables.h>
 #include <linux/netfilter/nfnetlink.h>
+#include <stdio.h>
 
 #include "enforce/firewall_order.h"
 
@@ -120,16 +121,47 @@ uint64_t nft_piece_fingerprint(const struct prefix *piece) {
            nft_fingerprint((uint64_t)NFT_SET_ELEM_INTERVAL_END << 32, slice_of(end.bytes, nft_set_key_bytes(set)));
 }
 
-static void nft_visit_elements(void *sum, const struct nlmsghdr *message) {
+struct nft_names nft_record_names(const struct nft_names *names, bool observes) {
+    struct nft_names records = *names;
+    _Static_assert((int)NFT_RECORDS <= (int)NFT_SETS, "each has a place");
+    for (unsigned record = 0; record < NFT_RECORDS; record++)
+        (void)snprintf(records.sets[record], NFT_NAME_BYTES, "%s", nft_record_name(record, observes));
+    return records;
+}
+
+static uint64_t nft_packets_of(struct slice counter) {
+    return nft_number_of(nft_find(nft_find(counter, NFTA_EXPR_DATA), NFTA_COUNTER_PACKETS));
+}
+
+struct nft_element_walk {
+    nft_element_visit *visit;
+    void *context;
+};
+
+static void nft_visit_elements(void *context, const struct nlmsghdr *message) {
+    const struct nft_element_walk *walk = context;
     struct slice elements = nft_field(message, NFTA_SET_ELEM_LIST_ELEMENTS), element;
     for (uint16_t type; nft_take_attribute(&elements, &type, &element);)
-        *(uint64_t *)sum += nft_fingerprint(nft_number_of(nft_find(element, NFTA_SET_ELEM_FLAGS)) << 32,
-                                            nft_find(nft_find(element, NFTA_SET_ELEM_KEY), NFTA_DATA_VALUE));
+        walk->visit(walk->context,
+                    &(struct nft_element){nft_find(nft_find(element, NFTA_SET_ELEM_KEY), NFTA_DATA_VALUE),
+                                          (uint32_t)nft_number_of(nft_find(element, NFTA_SET_ELEM_FLAGS)),
+                                          nft_packets_of(nft_find(element, NFTA_SET_ELEM_EXPR)),
+                                          nft_number_of(nft_find(element, NFTA_SET_ELEM_EXPIRATION))});
+}
+
+int nft_survey_elements(int socket, const struct nft_names *names, unsigned set, nft_element_visit *visit,
+                        void *context) {
+    return nft_ask(socket, names, NFT_MSG_GETSETELEM, NLM_F_DUMP, set, nft_visit_elements,
+                   &(struct nft_element_walk){visit, context});
+}
+
+static void nft_add_fingerprint(void *sum, const struct nft_element *element) {
+    *(uint64_t *)sum += nft_fingerprint((uint64_t)element->flags << 32, element->key);
 }
 
 int nft_survey_set(int socket, const struct nft_names *names, unsigned set, uint64_t *ret_fingerprint) {
     uint64_t sum = 0;
-    int error = nft_ask(socket, names, NFT_MSG_GETSETELEM, NLM_F_DUMP, set, nft_visit_elements, &sum);
+    int error = nft_survey_elements(socket, names, set, nft_add_fingerprint, &sum);
     if (error == 0) *ret_fingerprint = sum;
     return error;
 }
@@ -138,8 +170,8 @@ int nft_survey_set(int socket, const struct nft_names *names, unsigned set, uint
 
 static void nft_visit_table(void *context, const struct nlmsghdr *message) {
     struct nft_table_survey *survey = context;
-    survey->is_plain =
-        nft_number(message, NFTA_TABLE_FLAGS) == 0 && nft_number(message, NFTA_TABLE_USE) == NFT_SETS + 1;
+    survey->is_awake = nft_number(message, NFTA_TABLE_FLAGS) == 0;
+    survey->is_plain = survey->is_awake && nft_number(message, NFTA_TABLE_USE) == NFT_TABLE_PARTS;
     survey->fingerprint = nft_fingerprint(survey->fingerprint, nft_field(message, NFTA_TABLE_HANDLE));
 }
 
@@ -156,7 +188,7 @@ static void nft_visit_rule(void *context, const struct nlmsghdr *message) {
     survey->fingerprint = nft_fingerprint(survey->fingerprint, nft_field(message, NFTA_RULE_HANDLE));
     for (uint16_t type; nft_take_attribute(&expressions, &type, &expression);) {
         if (slice_equal(nft_find(expression, NFTA_EXPR_NAME), slice_of("counter", sizeof "counter")))
-            survey->packets += nft_number_of(nft_find(nft_find(expression, NFTA_EXPR_DATA), NFTA_COUNTER_PACKETS));
+            survey->packets += nft_packets_of(expression);
         else
             survey->fingerprint = nft_fingerprint(survey->fingerprint, expression);
     }

@@ -30,9 +30,22 @@ int nft_survey_presence(int socket, const struct nft_names *names, unsigned set)
 uint64_t nft_piece_fingerprint(const struct prefix *piece);
 int nft_survey_set(int socket, const struct nft_names *names, unsigned set, uint64_t *ret_fingerprint);
 
+/* The sets of the record, in the places of the list's. */
+struct nft_names nft_record_names(const struct nft_names *names, bool observes);
+
+struct nft_element {
+    struct slice key;
+    uint32_t flags;
+    uint64_t packets, left_ms; /* of the record */
+};
+typedef void nft_element_visit(void *context, const struct nft_element *element);
+int nft_survey_elements(int socket, const struct nft_names *names, unsigned set, nft_element_visit *visit,
+                        void *context);
+
 struct nft_table_survey {
     uint64_t fingerprint; /* of the table, its chain and its rules, without their counters */
-    bool is_plain;        /* it is awake, has only our sets and our chain, and that accepts by default */
+    bool is_awake;
+    bool is_plain; /* it is also made of only our sets and chains, and accepts by default */
     unsigned rules_count;
     uint64_t packets; /* the sum of the counters */
 };

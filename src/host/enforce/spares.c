@@ -34,13 +34,27 @@ static enum status spares_take_kind(struct spares *spares, struct slice word) {
     if (slice_equal(word, slice_of_text("ssh"))) return spares_add(spares->ssh_ports, SPARES_SSH_PORT);
     if (word.bytes > 4 && memcmp(word.data, "ssh:", 4) == 0)
         return spares_add(spares->ssh_ports, spares_port_of(slice_of(word.data + 4, word.bytes - 4)));
-    if (!slice_equal(word, slice_of_text("replies"))) return STATUS_BAD_VALUE;
+    bool is_untracked = slice_equal(word, slice_of_text("untracked-replies"));
+    if (!is_untracked && !slice_equal(word, slice_of_text("replies"))) return STATUS_BAD_VALUE;
+    spares->is_untracked |= is_untracked;
     spares->replies = true;
     return STATUS_OK;
 }
 
 static enum status spares_take_port(struct spares *spares, struct slice word) {
     return spares_add(spares->open_ports, spares_port_of(word));
+}
+
+static enum status spares_take_range(struct spares *spares, struct slice word) {
+    const uint8_t *dash = word.bytes > 0 ? memchr(word.data, '-', word.bytes) : NULL;
+    size_t before = dash != NULL ? (size_t)(dash - word.data) : word.bytes, at = 0;
+    uint16_t first = spares_port_of(slice_of(word.data, before));
+    uint16_t last = dash != NULL ? spares_port_of(slice_of(dash + 1, word.bytes - before - 1)) : first;
+    if (first == 0 || last < first) return STATUS_BAD_VALUE;
+    while (at < SPARES_PORTS_MAX && spares->guarded[at].first != 0) at++;
+    if (at == SPARES_PORTS_MAX) return STATUS_TOO_LARGE;
+    spares->guarded[at] = (struct spares_range){first, last};
+    return STATUS_OK;
 }
 
 static enum status spares_take_each(struct spares *spares, struct slice text,
@@ -59,6 +73,19 @@ enum status spares_take_kinds(struct spares *spares, struct slice text) {
 
 enum status spares_take_ports(struct spares *spares, struct slice text) {
     return spares_take_each(spares, text, spares_take_port);
+}
+
+enum status spares_take_guarded(struct spares *spares, struct slice text) {
+    return slice_equal(text, slice_of_text("all")) ? STATUS_OK : spares_take_each(spares, text, spares_take_range);
+}
+
+bool spares_guard(const struct spares *spares, uint16_t port) {
+    bool is_guarded = spares->guarded[0].first == 0;
+    for (size_t i = 0; i < SPARES_PORTS_MAX; i++) {
+        if (spares->open_ports[i] == port) return false;
+        is_guarded |= spares->guarded[i].first <= port && port <= spares->guarded[i].last;
+    }
+    return is_guarded;
 }
 
 void spares_take_member(struct spares *spares, const char *url, bool is_proxy) {
@@ -82,7 +109,11 @@ void spares_take_member(struct spares *spares, const char *url, bool is_proxy) {
 
 void spares_put(struct writer *writer, const struct spares *spares) {
     writer_put_u8(writer, spares->replies);
+    writer_put_u8(writer, spares->is_untracked);
+    writer_put_u8(writer, spares->observes);
     for (size_t i = 0; i < SPARES_PORTS_MAX; i++) {
+        writer_put_u16(writer, spares->guarded[i].first);
+        writer_put_u16(writer, spares->guarded[i].last);
         writer_put_u16(writer, spares->ssh_ports[i]);
         writer_put_u16(writer, spares->open_ports[i]);
     }
@@ -95,9 +126,13 @@ void spares_put(struct writer *writer, const struct spares *spares) {
 enum status spares_read(struct reader *reader, struct spares *ret_spares) {
     struct spares spares = {0};
     struct slice address;
-    uint8_t replies, is_v6;
+    uint8_t replies, is_untracked, observes, is_v6;
     TRY(reader_u8(reader, &replies));
+    TRY(reader_u8(reader, &is_untracked));
+    TRY(reader_u8(reader, &observes));
     for (size_t i = 0; i < SPARES_PORTS_MAX; i++) {
+        TRY(reader_u16(reader, &spares.guarded[i].first));
+        TRY(reader_u16(reader, &spares.guarded[i].last));
         TRY(reader_u16(reader, &spares.ssh_ports[i]));
         TRY(reader_u16(reader, &spares.open_ports[i]));
     }
@@ -105,7 +140,9 @@ enum status spares_read(struct reader *reader, struct spares *ret_spares) {
     TRY(reader_u8(reader, &is_v6));
     TRY(reader_u8(reader, &spares.member_address.bits));
     TRY(reader_take(reader, sizeof spares.member_address.bytes, &address));
-    if (replies > 1 || is_v6 > 1) return STATUS_BAD_VALUE;
+    if ((replies | is_untracked | observes | is_v6) > 1) return STATUS_BAD_VALUE;
+    spares.is_untracked = is_untracked == 1;
+    spares.observes = observes == 1;
     spares.replies = replies == 1;
     spares.member_address.is_v6 = is_v6 == 1;
     memcpy(spares.member_address.bytes, address.data, address.bytes);

@@ -1,5 +1,6 @@
 #include "fail2ban/fail2ban_socket.h"
 
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -10,7 +11,8 @@
 #include "fail2ban/fail2ban_config.h"
 #include "text/text.h"
 
-#define FAIL2BAN_END "<F2B_END_COMMAND>"
+#define FAIL2BAN_END      "<F2B_END_COMMAND>"
+#define FAIL2BAN_FAREWELL "<F2B_CLOSE_COMMAND>" FAIL2BAN_END
 
 /* The server answers after it has run the actions, to each of which it gives a minute. */
 enum { FAIL2BAN_TIMEOUT_S = 90, FAIL2BAN_PIECE_BYTES = 16384 };
@@ -31,7 +33,7 @@ struct fail2ban_socket fail2ban_socket_of(const char *folder) {
 /* The size of the number that follows an opcode, or -1 for an opcode that no answer has. */
 static int pickle_argument_bytes(uint8_t opcode) {
     static const char *const by_size[] = {
-        [0] = "()]}Naestu\x85\x86\x87\x88\x89\x94", [1] = "Khq\x80\x8c", [2] = "M", [4] = "JXjr", [8] = "G\x95"};
+        [0] = "()]}NRaestu\x85\x86\x87\x88\x89\x93\x94", [1] = "Khq\x80\x8c", [2] = "M", [4] = "JXjr", [8] = "G\x95"};
     for (int size = 0; size <= 8; size++)
         if (opcode != 0 && by_size[size] != NULL && strchr(by_size[size], opcode) != NULL) return size;
     return -1;
@@ -88,8 +90,20 @@ static json_t *fail2ban_receive(int connection) {
     return strings;
 }
 
+/* A server that was killed leaves its socket behind. */
+bool fail2ban_is_stopped(const struct fail2ban_socket *server) {
+    struct sockaddr_un address = {.sun_family = AF_UNIX};
+    if (strlen(server->path) >= sizeof address.sun_path) return false;
+    memcpy(address.sun_path, server->path, strlen(server->path));
+    int connection = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    if (connection < 0) return false;
+    int error = connect(connection, (const struct sockaddr *)&address, sizeof address) == 0 ? 0 : errno;
+    if (error == 0) (void)send(connection, FAIL2BAN_FAREWELL, strlen(FAIL2BAN_FAREWELL), MSG_NOSIGNAL);
+    (void)close(connection);
+    return error == ENOENT || error == ECONNREFUSED;
+}
+
 json_t *fail2ban_ask(const struct fail2ban_socket *server, const char *const *words) {
-    static const char farewell[] = "<F2B_CLOSE_COMMAND>" FAIL2BAN_END;
     const struct timeval timeout = {.tv_sec = FAIL2BAN_TIMEOUT_S};
     struct sockaddr_un address = {.sun_family = AF_UNIX};
     json_t *strings = NULL;
@@ -102,7 +116,7 @@ json_t *fail2ban_ask(const struct fail2ban_socket *server, const char *const *wo
     if (connect(connection, (const struct sockaddr *)&address, sizeof address) == 0 &&
         fail2ban_send(connection, words)) {
         strings = fail2ban_receive(connection);
-        (void)send(connection, farewell, sizeof farewell - 1, MSG_NOSIGNAL);
+        (void)send(connection, FAIL2BAN_FAREWELL, strlen(FAIL2BAN_FAREWELL), MSG_NOSIGNAL);
     }
     (void)close(connection);
     return strings;

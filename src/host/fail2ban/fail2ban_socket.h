@@ -15,6 +15,8 @@ struct fail2ban_socket {
 
 /* As the configuration in `folder` names it. */
 struct fail2ban_socket fail2ban_socket_of(const char *folder);
+/* Whether it is certain that no server listens. It waits for nothing, and needs no root. */
+bool fail2ban_is_stopped(const struct fail2ban_socket *server);
 /* Sends a command, whose words end with NULL. Returns an array of the answer's strings, or NULL if the server is not there or
  * refuses. The caller releases it. */
 json_t *fail2ban_ask(const struct fail2ban_socket *server, const char *const *words);

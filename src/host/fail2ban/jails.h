@@ -16,12 +16,18 @@
 #define JAILS_OPTION "action_credimus"
 #define JAILS_ACTION "credimus-setup"
 
-#define JAILS_STOPPED "fail2ban is stopped, so nothing is reported until: systemctl enable --now fail2ban"
+/* The owner's choice, in JAILS_SETTINGS_FILE. Each has names between commas; without the first, all jails are chosen. */
+#define JAILS_ONLY_OPTION    "credimus_jails"
+#define JAILS_SKIPPED_OPTION "credimus_skip_jails"
+
+#define JAILS_START   "systemctl enable --now fail2ban"
+#define JAILS_STOPPED "fail2ban is stopped, so nothing is reported until: " JAILS_START
 
 enum jail_kind {
     JAIL_REPORTS,
     JAIL_SILENT,  /* it should report, and does not */
     JAIL_TANGLED, /* its action quotes itself, as when two files extend it with %(known/action)s */
+    JAIL_SKIPPED, /* by the owner's choice, or since the owner has taken it out of JAILS_ATTACHED_FILE */
     JAIL_NO_ADDRESS,
     JAIL_LETS_IN,
     JAIL_BLOCKS_NOTHING,
@@ -32,13 +38,19 @@ enum jail_kind {
 json_t *jails_read(const char *folder, bool with_setup);
 bool jails_is_enabled(const json_t *jails, const char *name);
 enum jail_kind jails_judge(const char *folder, const json_t *jails, const char *name);
-/* The sections of JAILS_ATTACHED_FILE, for jails that were read without set-up's files. */
-void jails_put_attached(const char *folder, json_t *jails, struct text *text);
+/* Whether fail2ban has a section for each name between commas, or is not installed. Otherwise it names the first that it lacks. */
+bool jails_are_known(const char *folder, const char *list, char *ret_unknown, size_t capacity);
+bool jails_list_has(const char *list, const char *name);
+/* Adds ",NAME" for each jail that the owner has taken out of JAILS_ATTACHED_FILE. */
+void jails_put_taken_out(const char *folder, struct text *list);
+/* The text of JAILS_ATTACHED_FILE, for jails that were read without set-up's files and then given the owner's choice. What the owner
+ * has added to the `earlier` text stays. Unless it `attaches`, there is only that. */
+void jails_put_attached(const char *folder, json_t *jails, const char *earlier, bool attaches, struct text *text);
 /* An array with the names of the enabled jails of one kind. */
 json_t *jails_of_kind(const char *folder, json_t *jails, enum jail_kind kind);
-/* Prints a line that names those jails, with the next step if one is needed, unless there are none. */
-void jails_print(const json_t *names, enum jail_kind kind);
-/* For `status`: those lines for the jails that should report and don't, on this machine or below `root`. */
-void jails_print_gaps(const char *root);
+/* A line that names those jails. The caller frees it. */
+char *jails_line(const json_t *names, enum jail_kind kind);
+/* Whether some jail should report, and fail2ban does not run. */
+bool jails_are_stopped(const char *folder, json_t *jails);
 
 #endif

@@ -44,7 +44,7 @@ static bool resolver_is_void(const char *address) {
     return strcmp(address, "0.0.0.0") == 0 || strcmp(address, "::") == 0;
 }
 
-/* Only single addresses count, so even a child that was taken over frees little. */
+/* Only single addresses count, each of IPv6 for its /64, so even a child that was taken over frees little. */
 static void resolver_on_answer(void *context, const struct source_answer *answer) {
     struct override_set addresses = {0};
     struct slice rest = answer->body, line;
@@ -53,7 +53,7 @@ static void resolver_on_answer(void *context, const struct source_answer *answer
     while (answer->status == RESOLVER_FOUND && addresses.count < RESOLVER_ADDRESSES_MAX &&
            line_take(&rest, &line) == STATUS_OK)
         if (subject_read(SUBJECT_ADDRESS, line, &subject) && !resolver_is_void(subject.text))
-            override_set_add_subject(&addresses, &subject, ALLOW_EXACT, 0);
+            override_set_add_network(&addresses, prefix_subnet(prefix_of(subject.text)));
     override_set_settle(&addresses);
     (void)snprintf(why, sizeof why, "%.*s", (int)num_min_size(rest.bytes, sizeof why), (const char *)rest.data);
     resolver_conclude(context, addresses, addresses.count > 0 ? NULL : why[0] != '\0' ? why : "it has no address");

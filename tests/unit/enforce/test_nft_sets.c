@@ -100,6 +100,7 @@ static void nft_test_flood(void) {
 /* Once by its notices, and once after they were lost. */
 static void nft_test_notices(bool owns_table, const char *commands, int answer) {
     for (unsigned is_lost = 0; is_lost < 2; is_lost++) {
+        if (owns_table) nft_test_run("flush ruleset");
         nft_test_fill(owns_table);
         if (is_lost) nft_test_flood();
         nft_test_run(commands);
@@ -116,10 +117,11 @@ static void it_notices_every_change_of_its_table(void **state) {
         "add element inet t n4 { 198.51.100.0/24 }",
         "delete element inet t a4 { 192.0.2.1 }; add element inet t a4 { 192.0.2.2 }",
         "flush chain inet t block",
-        "delete rule inet t block handle 9",
-        "replace rule inet t block handle 9 accept",
+        "flush chain inet t look_up",
+        "delete rule inet t block handle 19",
+        "replace rule inet t block handle 19 accept",
         "insert rule inet t block accept",
-        "add chain inet t block { type filter hook prerouting priority -300; policy drop; }",
+        "add chain inet t look_up { type filter hook prerouting priority -300; policy drop; }",
         "add chain inet t more",
         "add table inet t { flags dormant; }",
     };
