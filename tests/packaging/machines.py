@@ -107,7 +107,7 @@ class Machine:
         (self.root / "usr/sbin/policy-rc.d").unlink()
         shutil.copy(PACKAGE, self.root / "srv/new.deb")
         network.call("systemctl", "--root", str(self.root), "enable", "nftables")
-        network.call("systemctl", "--root", str(self.root), "disable", "fail2ban", "ssh")
+        network.call("systemctl", "--root", str(self.root), "disable", "fail2ban", "ssh", "nginx", "exim4")
 
     def delete(self) -> None:
         """Leaves an empty machine of the same name and address, which has not booted yet."""
