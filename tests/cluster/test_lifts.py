@@ -1,4 +1,4 @@
-"""An unban frees an address whatever the group's list does, and a restore locks nobody out. `test_lifts.py STORY` runs one story."""
+"""An unban frees an address whatever the list does, and a restore locks nobody out. Arguments: one story, or none."""
 
 import json
 import re
@@ -245,7 +245,8 @@ def an_unblock_holds_or_says_so() -> None:
 
     def is_listed(subject: str) -> bool:
         cluster.settle()
-        return bool(member.get(f"/v1/topics/threats/lookup?subject={subject}")["subjects"][0]["list"]["standing"] == "listed")
+        (found,) = member.get(f"/v1/topics/threats/lookup?subject={subject}")["subjects"]
+        return bool(found["list"]["standing"] == "listed")
 
     with Cluster(4, engine="native") as cluster:
         member, *others = cluster.members
