@@ -114,12 +114,13 @@ def bans_arrive(*machines: Machine) -> Iterator[None]:
             thread.join()
 
 
-def trial(work: Path, members: list[Machine], number: int, spare: int, chance: random.Random) -> int:
-    """Leaves one of the two in the member's place, and returns the port that is free."""
+def trial(work: Path, members: list[Machine], number: int, spare: int, chance: random.Random) -> None:
+    """Partners dial one of the two, by chance. One is left in the member's place."""
     order, is_restored = ("before", "during", "after")[number % 3], number % 2 == 0
     place = chance.randrange(len(members))
     old, others = members[place], members[:place] + members[place + 1 :]
-    ports = chance.sample([port_of(old), spare], 2)
+    home = port_of(old)
+    ports = chance.sample([home, spare], 2)
     with bans_arrive(old):
         if is_restored:
             back_up(old, work / f"{number}.tar")
@@ -146,19 +147,21 @@ def trial(work: Path, members: list[Machine], number: int, spare: int, chance: r
         assert gives_way(loser) and "gives way to this one" in causes(winner)["key_copied"]
         assert "Stop for good" in told(loser) and "this one gives way" in (loser.root / "log").read_text()
     gone, kept = (winner, loser) if number % 5 == 0 else (loser, winner)
-    free = port_of(gone)
     lose(gone)
     members[place] = kept
     witnesses(kept, *others)
+    stop(kept, signal.SIGTERM)
+    move(kept, home)
+    kept.start()
+    witnesses(kept, *others)
     assert not any(map(proofs, members))
     print(f"{old.name}: {order=}, {is_restored=}, keeps the {'winner' if kept is winner else 'loser'}", flush=True)
-    return free
 
 
 def twins(work: Path, count: int) -> None:
-    chance, members, free = dice(2), found(work, count), next(PORTS)
+    chance, members, spare = dice(2), found(work, count), next(PORTS)
     for number in range(20 if os.environ.get("CREDIMUS_LONG") else 3):
-        free = trial(work, members, number, free, chance)
+        trial(work, members, number, spare, chance)
 
 
 def diverge(work: Path, old: Machine, others: list[Machine]) -> Machine:
