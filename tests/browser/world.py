@@ -173,6 +173,7 @@ def build(cluster):
 
 def main():
     """By hand: a world to look at, until the standard input ends."""
+    os.environ["CREDIMUS_TWIN_GUARD"] = "off"  # for the liar and its copy
     with Cluster(MEMBERS, rules=RULES) as cluster:
         told = build(cluster)
         if "--liar" in sys.argv:
