@@ -236,8 +236,9 @@ def back(work: Path, count: int) -> None:
     old.process.send_signal(signal.SIGHUP)
     all_vote(others, "remove", old.name)
     all_vote(others, "add", old.name, key, "--place", re.search(r"against place (\d+)", advice)[1])
-    witnesses(old, *others)
+    wait(lambda: status(old)["epoch"] == status(others[0])["epoch"], "it has heard of its admission")
     assert "convicted" not in causes(old)
+    witnesses(old, *others)
     lose(others.pop())  # so that a certificate needs its signature
     witnesses(old, *others)
 

@@ -72,10 +72,14 @@ static uint32_t rules_proposed(const struct machine *machine, const struct roste
     return newest;
 }
 
-static void http_look_at_small_group(struct http *http, struct situation *s) {
+static void http_look_at_members(struct http *http, struct situation *s) {
     struct replica *replica = http_replica(http);
     const struct machine *machine = replica_machine(replica);
-    if (!roster_is_small(s->roster) || machine_next_roster(machine) != NULL) return;
+    if (machine_next_roster(machine) != NULL) return; /* the standings are still those of the epoch before */
+    if (!roster_is_small(s->roster)) {
+        s->is_convicted = s->status.is_member && machine_member(machine, http->self).proof != 0;
+        return;
+    }
     for (uint32_t m = 0; m < s->roster->members; m++)
         if (roster_has(s->roster, m) && machine_member(machine, m).proof != 0) (void)member_set_add(&s->convicted, m);
     if (machine_admission(machine, &s->admission)) replica_peer(replica, s->admission.change.member, &s->newcomer);
@@ -140,9 +144,7 @@ static void situation_look_at_upkeep(struct http *http, struct situation *s) {
 
 void http_look_at_all(struct http *http, struct situation *ret_situation) {
     http_look(http, ret_situation);
-    http_look_at_small_group(http, ret_situation);
-    ret_situation->is_convicted = ret_situation->status.is_member && !roster_is_small(ret_situation->roster) &&
-                                  machine_member(http_machine(http), http->self).proof != 0;
+    http_look_at_members(http, ret_situation);
     http_look_at_tls(http, ret_situation);
     ret_situation->allowed = http_allowed(http);
     http_look_at_hosts(http, ret_situation);
