@@ -240,12 +240,12 @@ static int why_ask_group(const struct invocation *invocation, struct client *cli
 /* Adds to the group's answer, if there is one. */
 static int why_ask_hosts(struct ban_inquiry *inquiry, json_t **answer) {
     json_t *answers;
-    const struct slice subject = slice_of_text(inquiry->invocation->arguments[1]);
-    int code = inquiry_ask(inquiry, subject, &answers);
+    const struct slice asked = slice_of_text(inquiry->invocation->arguments[1]);
+    int code = inquiry_ask(inquiry, asked, &answers);
     if (code == COMMAND_DONE && json_object_get(json_array_get(answers, 0), "unapplied") != NULL) {
         json_decref(answers);
-        json_decref(unapplied_await(inquiry->client, inquiry->topic, subject, WHY_HOSTS_WAIT_MS));
-        code = inquiry_ask(inquiry, subject, &answers);
+        json_decref(unapplied_await(inquiry->client, inquiry->topic, asked, WHY_HOSTS_WAIT_MS));
+        code = inquiry_ask(inquiry, asked, &answers);
     }
     if (code != COMMAND_DONE) return code;
     json_t *found = json_array_get(answers, 0);
