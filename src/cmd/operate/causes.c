@@ -33,9 +33,9 @@ static const struct {
     {"disk_full", "DISK FULL", "Free some space and it will resume. Never delete the ledger or the files next to it.",
      NULL},
     {"disk_low", "DISK NEARLY FULL", "Free some space and it will accept evidence again.", NULL},
-    {"file_lost", "A FILE HAS VANISHED",
-     "Put back the key, genesis.json or config.json before the member restarts. "
-     "For a file of the ledger, stop it cleanly and start it again: it fetches what is lost. Check the disk.",
+    {"file_lost", "A FILE IS LOST OR DAMAGED",
+     "Put it back before the member restarts; a backup has it as member/NAME. If you removed it on purpose, restart the member. "
+     "`credimus config check` names all such files. Check the disk.",
      NULL},
     {"nobody_remembers", "NOBODY REMEMBERS WHAT WAS SIGNED",
      "If the group has other members by now, fetch them: credimus member learn DIR --url URL. "

@@ -2,13 +2,11 @@
  *
  * `check` goes through every file, so one run reports all problems; `show` lists the effective values and their
  * sources. Neither prints a secret or needs a running member. */
-#include <errno.h>
 #include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include "base/check.h"
 #include "cmd/command.h"
@@ -16,13 +14,9 @@
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
 #include "codec/rfc3339.h"
-#include "crypto/secret.h"
 #include "home/config.h"
-#include "home/keys.h"
-#include "home/token_file.h"
-#include "http/api_tls.h"
 #include "ledger/ledger.h"
-#include "recovery/ownership.h"
+#include "recovery/directory_check.h"
 
 enum { VALUE_BYTES = 2 * CONFIG_ADDRESS_BYTES };
 
@@ -43,127 +37,20 @@ struct check {
     uint32_t errors;
 };
 
-/* `sentence` describes the problem, and is ignored if there is none. */
-static void add_finding(struct check *check, const char *name, enum status status, const char *sentence) {
-    char text[sizeof(struct config_detail)] = "";
-    if (status != STATUS_OK) {
-        check->errors++;
-        (void)snprintf(text, sizeof text, "%s", sentence);
-        screen_clean(text);
-    }
+static void config_on_found(void *context, const struct directory_finding *found) {
+    struct check *check = context;
+    char text[sizeof(struct config_detail)];
+    (void)screen_cleaned(found->sentence, text, sizeof text);
     if (check->invocation->json) {
-        json_t *finding = json_pack("{s:s, s:b, s:s, s:s}", "file", name, "ok", status == STATUS_OK, "error",
-                                    status_name(status), "detail", text);
+        json_t *finding =
+            json_pack("{s:s, s:b, s:s, s:s, s:s*}", "file", found->name, "ok", found->status == STATUS_OK, "error",
+                      status_name(found->status), "detail", text, "remedy", found->remedy);
         CHECK(finding != NULL);
         MUST(json_array_append_new(check->findings, finding));
-    } else {
-        (void)printf("%-13s %s\n", name, status == STATUS_OK ? "ok" : text);
+        return;
     }
-}
-
-/* The path of a file in the directory; empty if it is too long, so that every file fails the same way. */
-static const char *config_check_path(const struct check *check, const char *name, char ret_path[CONFIG_PATH_BYTES]) {
-    if (config_path(check->invocation->arguments[0], name, ret_path, CONFIG_PATH_BYTES) != STATUS_OK) ret_path[0] = 0;
-    return ret_path;
-}
-
-static void check_genesis(struct check *check) {
-    struct config_detail detail;
-    char path[CONFIG_PATH_BYTES];
-    enum status status = genesis_load(config_check_path(check, GENESIS_FILE, path), &check->config.genesis, &detail);
-    add_finding(check, GENESIS_FILE, status, detail.text);
-}
-
-/* config.json can only be checked against a valid genesis. */
-static bool config_check_settings(struct check *check) {
-    struct config_detail detail;
-    bool has_genesis = check->errors == 0;
-    enum status status = node_config_load_public(check->invocation->arguments[0], &check->config, &detail);
-    if (has_genesis) {
-        add_finding(check, CONFIG_FILE, status, detail.text);
-    } else {
-        add_finding(check, CONFIG_FILE, STATUS_MISSING, "not checked: needs a valid " GENESIS_FILE);
-    }
-    return status == STATUS_OK;
-}
-
-/* The restricted tokens are optional. */
-static void check_token(struct check *check, const char *name, bool is_required) {
-    struct config_detail detail;
-    char path[CONFIG_PATH_BYTES];
-    char token[CONFIG_TOKEN_CHARACTERS + 1];
-    enum status status = token_load(config_check_path(check, name, path), token, &detail);
-    crypto_wipe(token, sizeof token);
-    if (status != STATUS_NOT_FOUND || is_required) add_finding(check, name, status, detail.text);
-}
-
-/* Only the current key is required. */
-static void check_key(struct check *check, const char *name, bool is_required, bool has_config) {
-    struct config_detail detail;
-    char path[CONFIG_PATH_BYTES];
-    uint8_t secret[SECRET_BYTES];
-    uint8_t key[KEY_BYTES];
-    const struct node_config *config = &check->config;
-    enum status status = key_load(config_check_path(check, name, path), secret, key, &detail);
-    crypto_wipe(secret, sizeof secret);
-    if (status == STATUS_OK && has_config) status = node_config_check_key(config, path, key, &detail);
-    if (status != STATUS_NOT_FOUND || is_required) add_finding(check, name, status, detail.text);
-}
-
-static void config_check_named_tokens(struct check *check) {
-    struct config_detail detail;
-    struct token_table table = {0};
-    char path[CONFIG_PATH_BYTES];
-    enum status status = token_file_load(config_check_path(check, TOKENS_FILE, path), &table, &detail);
-    if (status != STATUS_OK || table.count > 0) add_finding(check, TOKENS_FILE, status, detail.text);
-    free(table.at);
-}
-
-static void config_check_owner(struct check *check, bool has_config) {
-    struct config_detail detail;
-    enum status status =
-        ownership_check(check->invocation->arguments[0], has_config ? &check->config : NULL, &detail);
-    if (status != STATUS_OK) add_finding(check, "owner", status, detail.text);
-}
-
-static void config_check_tls(struct check *check, bool has_config) {
-    struct config_detail detail;
-    struct https_identity *identity = NULL;
-    if (!has_config || !config_has_tls(&check->config)) return;
-    enum status status = api_tls_load(&check->config, &identity, &detail);
-    if (status == STATUS_OK) status = api_tls_check_time(&check->config, identity, command_wall_us(), &detail);
-    https_identity_release(identity);
-    add_finding(check, "tls", status, detail.text);
-}
-
-/* They may be missing. */
-static void check_handovers(struct check *check, bool has_config) {
-    struct config_detail detail;
-    if (!has_config) return;
-    enum status status = node_config_learn(&check->config, &detail);
-    if (status != STATUS_NOT_FOUND) add_finding(check, HANDOVERS_FILE, status, detail.text);
-}
-
-/* The database is created and renamed inside the directory. */
-static void check_directory(struct check *check) {
-    struct config_detail detail;
-    const char *directory = check->invocation->arguments[0];
-    struct stat about;
-    enum status status = STATUS_OK;
-    if (stat(directory, &about) != 0 || access(directory, R_OK | W_OK | X_OK) != 0) {
-        status = STATUS_IO;
-        config_detail_set(&detail, "%s cannot be written by this user (%s), but the member keeps its ledger there",
-                          directory, strerror(errno));
-    } else if (!S_ISDIR(about.st_mode)) {
-        status = STATUS_IO;
-        config_detail_set(&detail, "%s is not a directory", directory);
-    } else if ((about.st_mode & 022) != 0) {
-        status = STATUS_NOT_ALLOWED;
-        config_detail_set(&detail,
-                          "%s can be written by others (mode %04o), who could replace the key: chmod go-w %s",
-                          directory, (unsigned)(about.st_mode & 07777), directory);
-    }
-    add_finding(check, "directory", status, detail.text);
+    (void)printf("%-13s %s\n", found->name, found->status == STATUS_OK ? "ok" : text);
+    if (found->remedy != NULL) (void)printf("%-13s without a backup, %s\n", "", found->remedy);
 }
 
 /* The name in the genesis. Only a running member knows who holds the place now. */
@@ -218,19 +105,9 @@ static int config_run_check(const struct invocation *invocation) {
     CHECK(check != NULL);
     check->invocation = invocation;
     check->findings = json_array();
-    check_genesis(check);
-    bool has_config = config_check_settings(check);
-    check_key(check, KEY_FILE, true, has_config);
-    check_key(check, KEY_NEXT_FILE, false, has_config);
-    check_key(check, KEY_OLD_FILE, false, has_config);
-    check_token(check, TOKEN_FILE, true);
-    check_token(check, TOKEN_WRITE_FILE, false);
-    check_token(check, TOKEN_READ_FILE, false);
-    config_check_named_tokens(check);
-    config_check_tls(check, has_config);
-    check_handovers(check, has_config);
-    check_directory(check);
-    config_check_owner(check, has_config);
+    check->errors = directory_check(
+        &(struct directory_check){invocation->arguments[0], DIRECTORY_FOR_START, config_on_found, check},
+        &check->config);
     int code = COMMAND_DONE;
     if (option_given(invocation, OPTION_PEERS) && check->errors == 0) {
         if (invocation->json) check->peers = json_array();

@@ -26,6 +26,7 @@
 #include "codec/rfc3339.h"
 #include "crypto/secret.h"
 #include "home/keys.h"
+#include "home/member_files.h"
 #include "home/owner.h"
 #include "ledger/check.h"
 #include "recovery/tar.h"
@@ -108,15 +109,13 @@ static void learn_key(struct redact *redact, const char *path) {
 }
 
 static void learn_secrets(struct bundle *bundle) {
-    static const char *const tokens[] = {TOKEN_FILE, TOKEN_WRITE_FILE, TOKEN_READ_FILE};
-    static const char *const keys[] = {KEY_FILE, KEY_NEXT_FILE, KEY_OLD_FILE};
     char path[CONFIG_PATH_BYTES];
-    for (size_t i = 0; i < sizeof tokens / sizeof tokens[0]; i++) {
-        if (config_path(bundle->directory, tokens[i], path, sizeof path) == STATUS_OK)
-            learn_token(&bundle->redact, path);
-    }
-    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
-        if (config_path(bundle->directory, keys[i], path, sizeof path) == STATUS_OK) learn_key(&bundle->redact, path);
+    for (const struct member_file *row = member_files; row->name != NULL; row++) {
+        if ((row->traits & FILE_SECRET) == 0 ||
+            config_path(bundle->directory, row->name, path, sizeof path) != STATUS_OK)
+            continue;
+        learn_token(&bundle->redact, path);
+        learn_key(&bundle->redact, path);
     }
 }
 

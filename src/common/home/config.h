@@ -1,18 +1,5 @@
-/* The files in a member's directory, parsed strictly and written whole.
- *
- *     config.json    which member this is, where it listens, where the others are
- *     genesis.json   the group at its beginning: names, keys, threshold (a copy; the same for every member)
- *     key            the seed of the member's Ed25519 key; mode 0600 (home/keys.h)
- *     key.next       the proposed replacement key; optional; mode 0600
- *     key.old        the previous key, for opening commitments and for lagging peers; optional
- *     salts          opens commitments whose key is gone (node/salts.h); optional; mode 0600
- *     token          API token with full access; mode 0600
- *     token-write    API token for writes, but not administration; optional; mode 0600
- *     token-read     read-only API token for remote clients; optional; mode 0600
- *     tokens.json    the hashes of named tokens (home/token_file.h); optional; mode 0600
- *     handovers      proof of the current roster (`credimus member learn`, wire/handover_file.h); optional
- *     addresses      where the members say they are (node/address_book.h); optional
- *     ledger.db      everything the member has signed and agreed to (ledger/ledger.h)
+/* A member's configuration, parsed strictly and written whole. home/member_files.h lists the files of its directory.
+ * This is config.json:
  *
  *     {"member": 0, "listen": "127.0.0.1:7100", "api": "127.0.0.1:8100",
  *      "peers": ["127.0.0.1:7100", null, ...],                  one per place in the genesis; null: unknown;

@@ -19,9 +19,9 @@ enum { TOKEN_FILE_VERSION = 2, TOKEN_FILE_BYTES_MAX = 2048 * TOKENS_MAX };
 
 /* Reading. */
 
-/* NULL is no time. The beginning of 1970 must not pass for that. */
+/* NULL is no time. The first second of 1970 must not pass for that, also once it is saved without its fraction. */
 static bool token_file_take_time(const char *text, uint64_t *ret_us) {
-    return text == NULL || (rfc3339_read(slice_of_text(text), ret_us) == STATUS_OK && *ret_us > 0);
+    return text == NULL || (rfc3339_read(slice_of_text(text), ret_us) == STATUS_OK && *ret_us >= 1000000);
 }
 
 static bool token_file_find_word(const char *const *words, const char *text, unsigned *ret_at) {
@@ -236,6 +236,17 @@ enum status token_file_enrol(const char *path, const struct api_token *token, bo
 
 /* Watching. */
 
+/* A line in the lock's file says that this one has existed, so that its loss is noticed (home/member_files.h). */
+static void token_watch_mark_existence(const char *path) {
+    char name[CONFIG_RESOLVED_BYTES + sizeof ".lock"];
+    struct stat about;
+    (void)snprintf(name, sizeof name, "%s.lock", path);
+    int lock = open(name, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK, 0600);
+    if (lock < 0) return;
+    if (fstat(lock, &about) == 0 && about.st_size == 0) (void)dprintf(lock, "this member has named tokens\n");
+    (void)close(lock);
+}
+
 void token_watch_free(struct token_watch *watch) {
     if (watch->held != NULL) (void)fclose(watch->held);
     free(watch->table.at);
@@ -259,6 +270,7 @@ const struct token_table *token_watch_look(struct token_watch *watch, const stru
     watch->table.changes = changes;
     watch->table.is_unusable = status != STATUS_OK;
     watch->must_retry = status == STATUS_IO;
+    if (watch->table.count > 0) token_watch_mark_existence(path);
     if (status == STATUS_OK)
         node_log(LOG_INFO, TOKENS_FILE " is in effect, with %u entries", watch->table.count);
     else if (!is_same)

@@ -35,10 +35,15 @@ static enum status api_tls_read_pair(struct api_tls_file *chain, struct api_tls_
 
 enum status api_tls_load(const struct node_config *config, struct https_identity **ret_identity,
                          struct config_detail *ret_detail) {
+    return api_tls_load_pair(config, &config->tls, ret_identity, ret_detail);
+}
+
+enum status api_tls_load_pair(const struct node_config *config, const struct config_tls *pair,
+                              struct https_identity **ret_identity, struct config_detail *ret_detail) {
     struct api_tls_file *files = calloc(2, sizeof *files);
     CHECK(files != NULL);
-    config_file_resolve(config, config->tls.certificate, files[0].path);
-    config_file_resolve(config, config->tls.key, files[1].path);
+    config_file_resolve(config, pair->certificate, files[0].path);
+    config_file_resolve(config, pair->key, files[1].path);
     enum status status = api_tls_read_pair(&files[0], &files[1], ret_identity, ret_detail);
     crypto_wipe(&files[1], sizeof files[1]);
     free(files);

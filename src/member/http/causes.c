@@ -81,9 +81,7 @@ static bool is_disk_low(const struct situation *s, struct cause *ret_cause) {
 }
 
 static bool causes_has_lost_file(const struct situation *s, struct cause *ret_cause) {
-    return s->lost_file != NULL &&
-           causes_describe(ret_cause, "the file %s has vanished from its directory while it was running",
-                           s->lost_file);
+    return s->lost_file != NULL && causes_describe(ret_cause, "%s", s->lost_file);
 }
 
 static bool causes_is_mending(const struct situation *s, struct cause *ret_cause) {

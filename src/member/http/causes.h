@@ -6,7 +6,7 @@
  *     rules_ahead   members propose rules that this release does not know: it would stop
  *     disk_full     only reads go on until there is room
  *     disk_low      no evidence is taken
- *     file_lost     a file of its directory has vanished
+ *     file_lost     a file of its directory has vanished, or is damaged
  *     mending       it fetches a damaged height again, and signs nothing meanwhile
  *     no_engine     the process that orders its blocks is not connected
  *     engine_stuck  it is, but does not bring the blocks that the others have

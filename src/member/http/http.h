@@ -150,7 +150,7 @@ struct http_backend {
     bool (*lacks_engine)(void *context);
     /* How long an external engine has brought nothing; 0 without one. May be NULL. */
     uint64_t (*engine_quiet_us)(void *context);
-    /* The name of a file that has vanished from the member's directory, or NULL. The function may be NULL too. */
+    /* A sentence about a file of the member's directory that is lost or damaged, or NULL. The function may be NULL too. */
     const char *(*lost_file)(void *context);
     /* Makes the commitment that hides `hypothesis`: a canary's true answer, or OPENING_ORDINARY. The same question
      * always gets the same one. */

@@ -7,6 +7,7 @@
 #include "home/clock_guard.h"
 #include "home/config.h"
 #include "home/log.h"
+#include "home/member_files.h"
 #include "home/token_file.h"
 #include "http/http.h"
 #include "index/list_changes.h"
@@ -79,6 +80,16 @@ struct node_clock {
     bool has_told; /* of the present doubt */
 };
 
+/* files.c */
+enum { FILE_WATCH_SENTENCE_BYTES = 400 };
+struct file_watch {
+    bool seen[MEMBER_FILES_MAX]; /* by row: the file has been there */
+    bool was_served;             /* at the last look, like the next two */
+    bool is_troubled;
+    struct hash stamp;
+    char trouble[FILE_WATCH_SENTENCE_BYTES]; /* empty: none */
+};
+
 struct node {
     struct node_config *config;
     uv_loop_t *loop; /* it outlives a restart from a snapshot, as does the bridge */
@@ -118,8 +129,7 @@ struct node {
     bool restarts;           /* closing to restart with the same ledger */
     struct mending *mending; /* it outlives a restart */
     struct witness witness;
-    const char *lost_file;
-    uint32_t files_seen; /* a bit for each watched file that has been there */
+    struct file_watch files;
     struct announcer announcer;
     bool lacked_past;            /* as last logged */
     struct ledger_health health; /* as last logged */

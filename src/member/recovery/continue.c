@@ -8,7 +8,6 @@
 
 #include <dirent.h>
 #include <errno.h>
-#include <fnmatch.h>
 #include <inttypes.h>
 #include <limits.h>
 #include <stdio.h>
@@ -23,16 +22,11 @@
 #include "home/directory.h"
 #include "home/keys.h"
 #include "home/machine_clock.h"
+#include "home/member_files.h"
 #include "home/successors_file.h"
 #include "wire/successor.h"
 
 #define CONTINUE_STAGE "successor.part"
-
-/* What belongs to one chain, in the order in which it leaves. */
-static const char *const continue_chain_files[] = {
-    GENESIS_FILE,  "ledger.db*",      "index.db*",      "history.db*",         "witness",
-    STARTED_FILE,  FORGETFUL_FILE,    LANE_CLOSED_FILE, HANDOVERS_FILE,        "addresses",
-    FOUNDING_FILE, FOUNDING_LOG_FILE, CARRIED_FILE,     CONTINUE_RESTORED_FILE};
 
 /* A new group signs its first list when it is this old, and hosts keep their old one until then. */
 #define CONTINUE_PULSE_US (UINT64_C(300) * 1000000)
@@ -186,9 +180,9 @@ static bool continue_move_out(const struct continuing *c) {
     struct dirent **names;
     int count = scandir(c->config.directory, &names, NULL, NULL);
     bool is_done = count >= 0 && (mkdir(c->before, 0700) == 0 || errno == EEXIST);
-    for (size_t f = 0; is_done && f < sizeof continue_chain_files / sizeof continue_chain_files[0]; f++) {
-        for (int i = 0; is_done && i < count; i++) {
-            if (fnmatch(continue_chain_files[f], names[i]->d_name, 0) != 0) continue;
+    for (size_t f = 0; is_done && member_files[f].name != NULL; f++) {
+        for (int i = 0; is_done && (member_files[f].traits & FILE_OF_CHAIN) != 0 && i < count; i++) {
+            if (member_file_named(names[i]->d_name) != &member_files[f]) continue;
             continue_path(c->config.directory, names[i]->d_name, path);
             is_done = continue_move(path, c->before, names[i]->d_name);
         }

@@ -9,21 +9,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "home/member_files.h"
 #include "home/owner.h"
-
-/* What a member and its commands open. Other files in the directory are none of their business. */
-static const struct {
-    const char *pattern;
-    int mode;
-} ownership_files[] = {
-    {"{config.json,genesis.json,joining.json,founding,handovers,addresses,key,key.next,key.old}", R_OK},
-    {"{carried.items,clock,successors,unblocks}", R_OK},
-    {"allowed{.copy,-*}", R_OK},
-    {"allowed.lock", R_OK | W_OK},
-    {"{token,token-write,token-read,tokens.json,allowed,started,forgetful,lane-closed,cometbft/config/*}", R_OK},
-    {"{ledger,index,history,taxii,imports,sightings,sources}.db{,-*}", R_OK | W_OK},
-    {"{witness,salts,audit-*.log,tokens.json.lock,cometbft,cometbft/data,cometbft/data/*}", R_OK | W_OK},
-};
 
 struct ownership {
     uint32_t locked; /* files that the owner can't use */
@@ -36,16 +23,17 @@ static void ownership_try(struct ownership *ownership, const char *name, int mod
 }
 
 static void ownership_try_all(struct ownership *ownership, const struct node_config *config) {
-    for (size_t i = 0; i < sizeof ownership_files / sizeof *ownership_files; i++) {
+    for (const struct member_file *row = member_files; row->name != NULL; row++) {
         glob_t found = {0};
-        (void)glob(ownership_files[i].pattern, GLOB_BRACE, NULL, &found);
+        if ((row->traits & FILE_UNUSED) == 0) (void)glob(row->name, 0, NULL, &found);
         for (size_t at = 0; at < found.gl_pathc; at++)
-            ownership_try(ownership, found.gl_pathv[at], ownership_files[i].mode);
+            if (member_file_named(found.gl_pathv[at]) == row)
+                ownership_try(ownership, found.gl_pathv[at], (row->traits & FILE_WRITTEN) != 0 ? R_OK | W_OK : R_OK);
         globfree(&found);
     }
     if (config == NULL || !config_has_tls(config)) return;
-    ownership_try(ownership, config->tls.certificate, R_OK);
-    ownership_try(ownership, config->tls.key, R_OK);
+    if (member_file_named(config->tls.certificate) == NULL) ownership_try(ownership, config->tls.certificate, R_OK);
+    if (member_file_named(config->tls.key) == NULL) ownership_try(ownership, config->tls.key, R_OK);
 }
 
 enum status ownership_check(const char *directory, const struct node_config *config,
