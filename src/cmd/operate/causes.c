@@ -141,6 +141,10 @@ static const struct {
      "See why: journalctl -u 'credimus-backup@*'. Then run it again: systemctl start credimus-backup@NAME. "
      "If you make no such backups any more, delete the member's file backup-begun.",
      NULL},
+    {"backup_outdated", "THE BACKUP IS OUT OF DATE",
+     "Make a new one, and copy it to another machine: systemctl start credimus-backup@NAME. "
+     "If you make no backups any more, delete the member's file backup-made.",
+     NULL},
     {"history_grows", "HISTORY GROWS FOR EVER",
      "Add \"retain\": \"21d\" to its config.json, and reload it. Older blocks are then deleted for good; the lists stay whole. "
      "For an archive, make that \"retain\": 0, and give it a larger disk in time.",

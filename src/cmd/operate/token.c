@@ -8,6 +8,7 @@
 #include "crypto/secret.h"
 #include "home/keys.h"
 #include "home/owner.h"
+#include "recovery/backup_tokens.h"
 
 /* A member would never read a file such as DIR/token-ci. One with a dot is taken for a draft that will be renamed. */
 static enum status token_check_name(const char *path, const char *name, struct config_detail *ret_detail) {
@@ -60,10 +61,24 @@ static enum status token_replace_file(const char *path, char ret_token[CONFIG_TO
     return status == STATUS_OK ? file_sync_name(path) : status;
 }
 
+/* After a restore, the file's earlier token has a name, and must end with it. */
+static enum status token_end_restored(const char *path, struct config_detail *ret_detail) {
+    char directory[CONFIG_PATH_BYTES];
+    const char *slash = strrchr(path, '/'), *name = slash != NULL ? slash + 1 : path;
+    uint32_t count = 0;
+    (void)snprintf(directory, sizeof directory, "%.*s.", (int)(name - path), path);
+    for (unsigned role = ROLE_READ; role <= ROLE_ADMIN; role++)
+        if (role_files[role] != NULL && strcmp(name, role_files[role]) == 0)
+            TRY((enum status)OWNER_CALL(path, backup_tokens_end(directory, (enum role)role, &count, ret_detail)));
+    if (count > 0) (void)fprintf(stderr, "The token that this file had before a restore is revoked too.\n");
+    return STATUS_OK;
+}
+
 static int token_run(const struct invocation *invocation) {
     char token[CONFIG_TOKEN_CHARACTERS + 1];
     struct config_detail detail;
-    enum status status = token_replace_file(invocation->arguments[0], token, &detail);
+    enum status status = token_end_restored(invocation->arguments[0], &detail);
+    if (status == STATUS_OK) status = token_replace_file(invocation->arguments[0], token, &detail);
     if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
     if (invocation->json)
         command_print_json(json_pack("{s:s}", "token", token), 0);

@@ -2,10 +2,13 @@
  * left out, so a backup lets its holder read and verify everything but sign nothing. With --all they are in it
  * (recovery/backup_all.h). */
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "base/check.h"
 #include "cmd/command.h"
@@ -45,51 +48,95 @@ static void backup_print(const struct invocation *invocation, const struct ledge
     command_print_json(json, JSON_COMPACT);
 }
 
-static void backup_all_print(const struct invocation *invocation, const struct backup_made *made) {
-    char sentence[512];
-    const json_t *left_out = made->manifest.left_out;
-    if (invocation->json) {
-        command_print_json(json_pack("{s:o, s:I, s:I, s:i, s:O}", "file", command_json_text(invocation->arguments[1]),
-                                     "height", (json_int_t)made->height, "bytes", (json_int_t)made->bytes, "files",
-                                     (int)made->count, "left_out", left_out),
-                           JSON_COMPACT);
-        return;
+static void backup_print_sentences(const char *label, const json_t *sentences, const json_t *but) {
+    char sentence[1024];
+    for (size_t i = 0; i < json_array_size(sentences); i++) {
+        bool is_said = false;
+        for (size_t j = 0; j < json_array_size(but); j++)
+            is_said |= json_equal(json_array_get(sentences, i), json_array_get(but, j));
+        if (!is_said)
+            (void)printf("%s: %s\n", label,
+                         screen_cleaned(json_string_value(json_array_get(sentences, i)), sentence, sizeof sentence));
     }
-    (void)printf("%s: all of %s at height %" PRIu64 ", %" PRIu32 " files, %" PRIu64 " bytes\n",
-                 invocation->arguments[1], made->manifest.name, made->height, made->count, made->bytes);
-    for (size_t i = 0; i < json_array_size(left_out); i++)
-        (void)printf("left out: %s\n",
-                     screen_cleaned(json_string_value(json_array_get(left_out, i)), sentence, sizeof sentence));
+}
+
+static int backup_all_print(const struct invocation *invocation, const struct backup_made *made) {
+    const struct archive_manifest *manifest = &made->manifest;
+    bool is_complete = json_array_size(manifest->damage) == 0;
+    if (invocation->json) {
+        command_print_json(json_pack("{s:o, s:I, s:I, s:i, s:O, s:O}", "file", command_json_text(made->path),
+                                     "height", (json_int_t)made->height, "bytes", (json_int_t)made->bytes, "files",
+                                     (int)made->count, "left_out", manifest->left_out, "damage", manifest->damage),
+                           JSON_COMPACT);
+        return is_complete ? COMMAND_DONE : COMMAND_REFUSED;
+    }
+    (void)printf("%s: %s of %s at height %" PRIu64 ", %" PRIu32 " files, %" PRIu64 " bytes\n", made->path,
+                 is_complete ? "all" : "only a part", manifest->name, made->height, made->count, made->bytes);
+    backup_print_sentences("left out", manifest->left_out, manifest->damage);
+    backup_print_sentences("damaged", manifest->damage, NULL);
     (void)printf(
         "It has the member's key. Keep it secret, and on another machine; `credimus setup restore` takes it.\n");
+    if (is_complete) return COMMAND_DONE;
+    return command_refuse(
+        invocation, status_name(STATUS_CORRUPT),
+        "this backup is incomplete, so keep the earlier ones. Put the damaged files back from one of those; "
+        "`credimus config check %s` says what else helps",
+        invocation->arguments[0]);
 }
 
-static int backup_run_all(const struct invocation *invocation, uint32_t keep) {
-    const struct backup_plan plan = {.directory = invocation->arguments[0],
-                                     .path = invocation->arguments[1],
-                                     .keep = keep,
-                                     .compresses = option_given(invocation, OPTION_GZIP),
-                                     .meter = copying_show};
+static bool backup_is_piped(const char *path) {
+    struct stat about;
+    return strcmp(path, "-") == 0 || (OWNER_CALL(path, stat(path, &about)) == 0 && S_ISFIFO(about.st_mode));
+}
+
+/* All that the command says goes to standard error from here on. A file of the shell's gets the mode of any other backup. */
+static int backup_open_stream(const struct invocation *invocation, struct backup_plan *plan) {
+    struct stat about;
+    bool is_output = strcmp(plan->path, "-") == 0;
+    (void)signal(SIGPIPE, SIG_IGN);
+    plan->stream = is_output ? fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, STDERR_FILENO + 1)
+                             : owner_open(plan->path, O_WRONLY | O_CLOEXEC);
+    if (is_output) plan->path = "standard output";
+    if (plan->stream < 0 || dup2(STDERR_FILENO, STDOUT_FILENO) < 0 || fstat(plan->stream, &about) != 0)
+        return command_refuse(invocation, status_name(STATUS_IO), "%s can't be written: %s", plan->path,
+                              strerror(errno));
+    if (isatty(plan->stream))
+        return command_misuse(
+            invocation, "standard output is a terminal, and a backup has the member's key; pipe it, or name a file");
+    if (S_ISREG(about.st_mode)) (void)OWNER_CALL(invocation->arguments[1], fchmod(plan->stream, 0600));
+    return COMMAND_DONE;
+}
+
+static int backup_run_all(const struct invocation *invocation, const struct backup_plan *plan) {
     struct config_detail detail;
     struct backup_made made;
-    enum status status = backup_all_run(&plan, &made, &detail);
+    enum status status = backup_all_run(plan, &made, &detail);
     if (status != STATUS_OK) return command_conclude(invocation, status, detail.text);
-    backup_all_print(invocation, &made);
+    int code = backup_all_print(invocation, &made);
     archive_manifest_free(&made.manifest);
-    return made.lacks_database ? COMMAND_REFUSED : COMMAND_DONE;
+    return code;
 }
 
-static int backup_run_with_config(const struct invocation *invocation, uint32_t keep, struct node_config *config) {
+/* With --all, a member that has run is saved however damaged it is. */
+static bool backup_has_run(const char *directory) {
+    char path[CONFIG_PATH_BYTES];
+    return config_path(directory, STARTED_FILE, path, sizeof path) == STATUS_OK && owner_access(path, F_OK) == 0;
+}
+
+static int backup_run_with_config(const struct invocation *invocation, const struct backup_plan *plan,
+                                  struct node_config *config) {
     struct config_detail detail;
     struct ledger_copied copied;
     struct stat found;
+    if (option_given(invocation, OPTION_ALL) && backup_has_run(plan->directory))
+        return backup_run_all(invocation, plan);
     enum status status = node_config_load_public(invocation->arguments[0], config, &detail);
     if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
     if (stat(config->ledger_path, &found) != 0 && errno != EACCES)
         return command_refuse(invocation, status_name(STATUS_NOT_FOUND),
                               "%s: there is no ledger yet; it is created when the member first starts",
                               config->ledger_path);
-    if (option_given(invocation, OPTION_ALL)) return backup_run_all(invocation, keep);
+    if (option_given(invocation, OPTION_ALL)) return backup_run_all(invocation, plan);
     if (OWNER_CALL(invocation->arguments[1], lstat(invocation->arguments[1], &found)) == 0)
         return command_refuse(invocation, status_name(STATUS_CONFLICT),
                               "%s already exists; move it away or choose another name", invocation->arguments[1]);
@@ -111,11 +158,24 @@ static int backup_run(const struct invocation *invocation) {
     if (keep > 0 && !option_given(invocation, OPTION_ALL)) return command_misuse(invocation, "--keep needs --all");
     if (option_given(invocation, OPTION_GZIP) && !option_given(invocation, OPTION_ALL))
         return command_misuse(invocation, "--gzip needs --all");
+    struct backup_plan plan = {.directory = directory,
+                               .path = invocation->arguments[1],
+                               .stream = -1,
+                               .keep = (uint32_t)keep,
+                               .compresses = option_given(invocation, OPTION_GZIP),
+                               .meter = copying_show};
+    if (backup_is_piped(plan.path)) {
+        if (keep > 0 || !option_given(invocation, OPTION_ALL))
+            return command_misuse(invocation, "a pipe needs --all, and takes no --keep");
+        code = backup_open_stream(invocation, &plan);
+    }
+    if (code != COMMAND_DONE) return code;
     struct node_config *config = calloc(1, sizeof *config);
     CHECK(config != NULL);
     int lock = keep > 0 ? backup_mark_begin(directory) : -1;
-    code = backup_run_with_config(invocation, (uint32_t)keep, config);
+    code = backup_run_with_config(invocation, &plan, config);
     if (keep > 0) backup_mark_end(directory, lock, code == COMMAND_DONE);
+    if (plan.stream >= 0) (void)close(plan.stream);
     free(config);
     return code;
 }
@@ -126,8 +186,8 @@ const struct command command_backup = {
     .help = "Back up a member to one file, even while it runs",
     .more =
         "With --all, FILE has all that an owner would miss: key, ledger, genesis, configuration, TLS authority, tokens, "
-        "allow list, sightings, objections, and the feeds with their settings. It is a tar file, and as secret as the key. "
-        "If one of the member's databases is damaged, FILE is saved without it, and the exit status is 1. "
+        "allow list, sightings, objections, and the feeds with their settings. It is a tar file, and as secret as the key; - is standard output. "
+        "If the member is damaged, FILE has what is left, and the exit status is 1. "
         "--keep is for regular runs: after a failure, `credimus status` warns until the next one has succeeded.\n"
         "Without --all, FILE has only the ledger, for audits and for `credimus restore`.\n"
         "The ledger is a consistent copy, checked row by row as in `credimus log --check`. "

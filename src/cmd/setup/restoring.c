@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <pwd.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -21,12 +22,13 @@
 #include "home/owner.h"
 #include "recovery/gzip_stream.h"
 
-enum { OPTION_GROUP = 1, OPTION_ALONE };
+enum { OPTION_GROUP = 1, OPTION_ALONE, OPTION_DRY_RUN };
 
 static const struct option_spec restoring_options[] = {
     SITE_OPTION,
     {"group", "FILE", "a partner's `credimus group save`, if the members have changed since the backup", 0},
     {"alone", NULL, "go on alone, since all partners are gone for good", 0},
+    {"dry-run", NULL, "only check that FILE would restore; it changes nothing and calls nobody", 0},
     {0},
 };
 
@@ -36,6 +38,9 @@ struct restoring_job {
     struct group_file *group;
     struct archive_manifest manifest;
     struct config_detail detail;
+    FILE *input;
+    FILE *spool; /* what a pipe has given */
+    bool is_damaged;
     uint32_t settings_count;
     struct archive_entry settings[ARCHIVE_FILES_MAX]; /* each waits in the scratch folder */
 };
@@ -48,17 +53,42 @@ static struct site_path restoring_waiting(const struct site *site, const struct 
     return site_scratch(site, name);
 }
 
-static enum status restoring_read(const struct site *site, struct restoring_job *job) {
-    struct archive archive = {.stream = job->plan.stream, .path = job->plan.path, .detail = &job->detail};
+/* It has no name, and lies on the member's disk, since the scratch folder is memory. */
+static enum status restoring_open_spool(const struct site *site, struct restoring_job *job) {
+    char name[CONFIG_RESOLVED_BYTES];
+    struct site_path folder = site_path(site, OWN_MEMBERS_FOLDER);
+    while (folder.text[0] != '\0' && !site_has(folder.text)) *strrchr(folder.text, '/') = '\0';
+    (void)snprintf(name, sizeof name, "%s/.restoring-XXXXXX", folder.text);
+    int file = mkostemp(name, O_CLOEXEC);
+    if (file < 0 || unlink(name) != 0)
+        return config_refuse(&job->detail, STATUS_IO, "%s can't be created: %s", name, strerror(errno));
+    job->spool = fdopen(file, "w+");
+    CHECK(job->spool != NULL);
+    return STATUS_OK;
+}
+
+/* Leaves the plan's stream at the beginning of the archive. */
+static enum status restoring_read(const struct site *site, struct restoring_job *job, bool is_pipe) {
+    if (is_pipe) TRY(restoring_open_spool(site, job));
+    struct archive archive = {
+        .stream = job->input, .path = job->plan.path, .detail = &job->detail, .spool = job->spool};
     struct archive_entry entry;
     enum status status;
-    TRY(archive_open(&archive, &job->manifest));
     while ((status = archive_next(&archive, &entry)) == STATUS_OK) {
         if (entry.folder == ARCHIVE_MEMBER) continue;
-        TRY(archive_extract(&archive, &entry, restoring_waiting(site, &entry).text));
+        status = archive_extract(&archive, &entry, restoring_waiting(site, &entry).text);
+        if (status != STATUS_OK) break;
         job->settings[job->settings_count++] = entry;
     }
-    return status == STATUS_NOT_FOUND ? STATUS_OK : status;
+    job->manifest = archive.manifest;
+    archive.manifest = (struct archive_manifest){0};
+    archive_free(&archive);
+    if (status != STATUS_NOT_FOUND) return status;
+    if (is_pipe && fflush(job->spool) != 0)
+        return config_refuse(&job->detail, STATUS_IO, "%s can't be stored: %s", job->plan.path, strerror(errno));
+    if (is_pipe) job->plan.stream = job->spool;
+    rewind(job->plan.stream);
+    return STATUS_OK;
 }
 
 /* An empty directory is no member. systemd leaves one, for example. */
@@ -120,7 +150,9 @@ static int restoring_put_setting(const struct site *site, struct restoring_job *
 /* The settings come first, so that a run that is cut short here can be repeated. */
 static int restoring_move_in(struct site *site, struct restoring_job *job) {
     const char *directory = job->member.directory.text;
-    STEP(revival_run(&job->plan));
+    int code = revival_run(&job->plan);
+    job->is_damaged = code == REVIVAL_DAMAGED;
+    if (code != COMMAND_DONE && !job->is_damaged) return code;
     for (uint32_t i = 0; i < job->settings_count; i++) STEP(restoring_put_setting(site, job, &job->settings[i]));
     if (rename(job->plan.folder, directory) != 0 || file_sync_name(directory) != STATUS_OK)
         return site_refuse(site, STATUS_IO, "%s can't be moved to %s: %s", job->plan.folder, directory,
@@ -217,13 +249,27 @@ static int restoring_load(const struct site *site, struct own_member *member) {
     return code;
 }
 
-static int restoring_restore(struct site *site, struct restoring_job *job) {
+/* As the member's user, where root can become that. */
+static int restoring_try(const struct site *site, struct restoring_job *job) {
+    const struct site_path folder = site_scratch(site, "member");
+    const struct passwd *user = geteuid() == 0 ? getpwnam("credimus") : NULL;
+    if (mkdir(folder.text, 0700) != 0 ||
+        (user != NULL && (chown(folder.text, user->pw_uid, user->pw_gid) != 0 || chmod(site->scratch, 0711) != 0)))
+        return site_refuse(site, STATUS_IO, "%s can't be created: %s", folder.text, strerror(errno));
+    job->plan.folder = folder.text;
+    int code = revival_run(&job->plan);
+    job->plan.folder = NULL;
+    return code;
+}
+
+static int restoring_restore(struct site *site, struct restoring_job *job, bool is_pipe) {
     const char *group = option_text(site->invocation, OPTION_GROUP, NULL);
     if (group != NULL && job->plan.goes_alone)
         return command_misuse(site->invocation, "give either --group or --alone");
-    STEP(site_check(site, restoring_read(site, job), &job->detail));
+    if (!job->plan.is_dry) STEP(site_check(site, restoring_read(site, job, is_pipe), &job->detail));
     if (group != NULL) STEP(site_check(site, group_file_load(group, &job->group, &job->detail), &job->detail));
     job->plan.group = job->group;
+    if (job->plan.is_dry) return restoring_try(site, job);
     STEP(own_member_name(site, job->manifest.name, &job->member));
     STEP(restoring_check_vacant(site, &job->member));
     STEP(restoring_install(site, job));
@@ -232,26 +278,64 @@ static int restoring_restore(struct site *site, struct restoring_job *job) {
     bool is_successor = !hash_equal(&job->member.config.chain, &job->manifest.chain);
     restoring_print_way(job, is_successor);
     restoring_print_losses(job, is_successor);
-    return code;
+    if (!job->is_damaged) return code;
+    return site_refuse(
+        site, STATUS_CORRUPT,
+        "%s is restored, but has damaged files. `credimus config check %s` names them; mend them, and restart it",
+        job->member.name, job->member.directory.text);
+}
+
+static int restoring_open(const struct site *site, struct restoring_job *job, int *ret_file) {
+    bool is_input = strcmp(job->plan.path, "-") == 0;
+    if (is_input && isatty(STDIN_FILENO))
+        return command_misuse(site->invocation,
+                              "standard input is a terminal; pipe the backup into this command, or name its file");
+    *ret_file = is_input ? fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0)
+                         : owner_open(job->plan.path, O_RDONLY | O_NOCTTY | O_CLOEXEC);
+    if (is_input) job->plan.path = "standard input";
+    if (*ret_file >= 0) return COMMAND_DONE;
+    return site_refuse(site, errno == ENOENT ? STATUS_NOT_FOUND : STATUS_IO, "%s can't be read: %s", job->plan.path,
+                       strerror(errno));
 }
 
 static int restoring_step(struct site *site, void *work) {
     struct restoring_job *job = work;
-    int file;
+    int file = -1;
     job->plan = (struct revival_plan){.site = site,
                                       .path = site->invocation->arguments[0],
-                                      .goes_alone = option_given(site->invocation, OPTION_ALONE)};
-    STEP(site_check(site, file_open(job->plan.path, false, &file, &job->detail), &job->detail));
-    job->plan.stream = gzip_stream_read(file);
+                                      .goes_alone = option_given(site->invocation, OPTION_ALONE),
+                                      .is_dry = option_given(site->invocation, OPTION_DRY_RUN)};
+    STEP(restoring_open(site, job, &file));
+    bool is_pipe = lseek(file, 0, SEEK_CUR) < 0;
+    job->plan.stream = job->input = gzip_stream_read(file);
     interrupt_catch();
-    int code = restoring_restore(site, job);
-    (void)fclose(job->plan.stream);
+    int code = restoring_restore(site, job, is_pipe);
+    (void)fclose(job->input);
+    if (job->spool != NULL) (void)fclose(job->spool);
     archive_manifest_free(&job->manifest);
     group_file_free(job->group);
     return code;
 }
 
+/* It needs neither root nor systemd, so its site is a temporary folder. That is not in /tmp, which may be memory. */
+static int restoring_run_dry(const struct invocation *invocation) {
+    const char *folder = getenv("TMPDIR");
+    struct site site = {.invocation = invocation, .root = "/"};
+    (void)snprintf(site.scratch, sizeof site.scratch, "%.200s/credimus-dry-run.XXXXXX",
+                   folder != NULL && folder[0] != '\0' ? folder : "/var/tmp");
+    if (mkdtemp(site.scratch) == NULL)
+        return site_refuse(&site, STATUS_IO, "%s can't be created: %s", site.scratch, strerror(errno));
+    struct restoring_job *job = calloc(1, sizeof *job);
+    CHECK(job != NULL);
+    int code = restoring_step(&site, job);
+    site_empty(site.scratch);
+    (void)rmdir(site.scratch);
+    free(job);
+    return code;
+}
+
 static int restoring_run(const struct invocation *invocation) {
+    if (option_given(invocation, OPTION_DRY_RUN)) return restoring_run_dry(invocation);
     return site_run(invocation, restoring_step, sizeof(struct restoring_job));
 }
 
@@ -259,10 +343,11 @@ const struct command command_setup_restore = {
     .name = "setup restore",
     .arguments = "FILE",
     .help = "Bring a member back from its backup, on a new machine",
-    .more = "FILE is from `credimus backup --all`, or from the timer, which writes to /var/backups/credimus. "
-            "The member gets its old name, key, tokens, TLS authority, allow list and feeds, and is started.\n"
-            "One with partners recovers from them. One that is alone goes on as a successor, and its hosts follow. "
-            "Nothing changes if the file is not intact, or if the member still runs, here or at its address.",
+    .more =
+        "FILE is from `credimus backup --all`, or from the timer, which writes to /var/backups/credimus; - is standard input. "
+        "The member gets its old name, key, tokens, TLS authority, allow list and feeds, and is started.\n"
+        "One with partners recovers from them. One that is alone goes on as a successor, and its hosts follow. "
+        "Nothing changes if the file is not intact, or if the member still runs, here or at its address.",
     .options = restoring_options,
     .arguments_min = 1,
     .arguments_max = 1,

@@ -1,6 +1,7 @@
 #include "cmd/setup/revival.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <stdlib.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -9,12 +10,17 @@
 #include "cmd/recover/copying.h"
 #include "cmd/setup/own_member.h"
 #include "cmd/setup/signs.h"
+#include "cmd/terminal/screen.h"
 #include "home/directory.h"
 #include "home/interrupt.h"
 #include "home/keys.h"
+#include "home/member_files.h"
 #include "home/owner.h"
+#include "recovery/backup_tokens.h"
 #include "recovery/continue.h"
+#include "recovery/directory_check.h"
 #include "recovery/last_state.h"
+#include "text/scan.h"
 
 /* The archive's ledger, until it is checked. No archive has a file of this name. */
 #define REVIVAL_UNCHECKED "unchecked.part"
@@ -26,6 +32,8 @@ struct revival {
     struct config_detail detail;
     struct roster roster; /* the newest that is known */
     uint64_t height;
+    struct archive archive;
+    uint32_t faults;
 };
 
 static struct site_path revival_path(const struct revival *revival, const char *name) {
@@ -41,21 +49,51 @@ static int revival_check(struct revival *revival, enum status status) {
 /* Unpacking. */
 
 static enum status revival_extract(struct revival *revival) {
-    struct archive archive = {
-        .stream = revival->plan->stream, .path = revival->plan->path, .detail = &revival->detail};
-    struct archive_manifest manifest;
+    struct archive *archive = &revival->archive;
     struct archive_entry entry;
     enum status status;
-    rewind(archive.stream);
-    TRY(archive_open(&archive, &manifest));
-    archive_manifest_free(&manifest);
-    while ((status = archive_next(&archive, &entry)) == STATUS_OK) {
-        if (entry.folder != ARCHIVE_MEMBER || archive_is_local(entry.name)) continue;
+    *archive =
+        (struct archive){.stream = revival->plan->stream, .path = revival->plan->path, .detail = &revival->detail};
+    while ((status = archive_next(archive, &entry)) == STATUS_OK) {
+        if (entry.folder != ARCHIVE_MEMBER || member_file_is(entry.name, FILE_LOCAL)) continue;
         bool is_ledger = strcmp(entry.name, LEDGER_FILE) == 0;
-        TRY(archive_extract(&archive, &entry,
-                            revival_path(revival, is_ledger ? REVIVAL_UNCHECKED : entry.name).text));
+        TRY(archive_extract(archive, &entry, revival_path(revival, is_ledger ? REVIVAL_UNCHECKED : entry.name).text));
     }
     return status == STATUS_NOT_FOUND ? STATUS_OK : status;
+}
+
+/* The folder's name is only temporary. */
+static void revival_on_found(void *context, const struct directory_finding *finding) {
+    const struct revival *revival = context;
+    char sentence[sizeof revival->detail.text];
+    struct slice rest = slice_of_text(finding->sentence);
+    if (finding->status == STATUS_OK) return;
+    if (scan_prefix(&rest, revival->plan->folder)) (void)scan_prefix(&rest, "/");
+    (void)printf("damaged: %s\n", screen_cleaned((const char *)rest.data, sentence, sizeof sentence));
+    if (finding->remedy != NULL) (void)printf("  without an earlier backup, %s\n", finding->remedy);
+}
+
+/* The manifest also knows of what has left no trace in the archive. */
+static int revival_check_files(struct revival *revival) {
+    char sentence[512];
+    const struct archive_manifest *manifest = &revival->archive.manifest;
+    const char *folder = revival->plan->folder;
+    uint32_t kept_tokens;
+    STEP(revival_check(revival, backup_tokens_restore(folder, manifest->tokens, &kept_tokens, &revival->detail)));
+    revival->faults =
+        directory_check(&(struct directory_check){folder, DIRECTORY_FOR_BACKUP, revival_on_found, revival}, NULL);
+    for (size_t i = 0; revival->faults == 0 && i < json_array_size(manifest->damage); i++)
+        (void)printf(
+            "damaged before the backup: %s\n",
+            screen_cleaned(json_string_value(json_array_get(manifest->damage, i)), sentence, sizeof sentence));
+    STEP(revival_check(revival, node_config_load(folder, &revival->config, &revival->detail)));
+    if (revival->config.genesis.engine == ENGINE_NATIVE && !site_has(revival_path(revival, REVIVAL_UNCHECKED).text))
+        return site_refuse(revival->site, STATUS_NOT_FOUND, "%s has no ledger; take an earlier backup",
+                           revival->plan->path);
+    if (kept_tokens > 0 && !revival->plan->is_dry)
+        (void)printf(
+            "the token files are new; your copies of the old ones work on, and `credimus token list` has them as restored-*\n");
+    return COMMAND_DONE;
 }
 
 /* The file `handovers` may lag behind the ledger, or be ahead of it. */
@@ -159,15 +197,34 @@ static int revival_go_alone(struct revival *revival) {
     return code;
 }
 
+static int revival_tell(const struct revival *revival, bool is_alone) {
+    char made[RFC3339_BYTES], sentence[512];
+    const struct archive_manifest *manifest = &revival->archive.manifest;
+    for (size_t i = 0; i < json_array_size(manifest->left_out); i++)
+        (void)printf("left out: %s\n", screen_cleaned(json_string_value(json_array_get(manifest->left_out, i)),
+                                                      sentence, sizeof sentence));
+    if (revival->faults + json_array_size(manifest->damage) > 0)
+        return site_refuse(revival->site, STATUS_CORRUPT,
+                           "%s is incomplete; mend the member and make a new backup, or use an earlier one",
+                           revival->plan->path);
+    (void)printf("%s is a complete backup of %s, from %s, at height %" PRIu64
+                 ".\nRestored, it would %s. Nothing was changed.\n",
+                 revival->plan->path, manifest->name, rfc3339_put(manifest->made_us, RFC3339_SECONDS, made),
+                 revival->height,
+                 is_alone ? "go on alone, as a successor" : "ask its partners what it has signed since");
+    return COMMAND_DONE;
+}
+
 static int revival_revive(struct revival *revival) {
     const struct revival_plan *plan = revival->plan;
     uint32_t marks;
     STEP(revival_check(revival, revival_extract(revival)));
     STEP(revival_check(revival, directory_mark_restored(plan->folder, &marks, &revival->detail)));
-    STEP(revival_check(revival, node_config_load(plan->folder, &revival->config, &revival->detail)));
+    STEP(revival_check_files(revival));
     STEP(revival_take_ledger(revival));
     if (plan->group != NULL) STEP(revival_take_group(revival));
     bool is_alone = roster_heads(&revival->roster) == 1 && roster_has(&revival->roster, revival->config.member);
+    if (plan->is_dry) return revival_tell(revival, is_alone || plan->goes_alone);
     STEP(revival_look_around(revival, is_alone && !plan->goes_alone));
     if (is_alone || plan->goes_alone) return revival_go_alone(revival);
     return revival_check(revival, file_replace(revival_path(revival, CONTINUE_RESTORED_FILE).text, 0600,
@@ -187,7 +244,9 @@ static int revival_work(const struct revival_plan *plan) {
     revival->site = plan->site;
     site_empty(plan->folder); /* of a run that was killed */
     int code = revival_revive(revival);
-    if (code != COMMAND_DONE) site_empty(plan->folder);
+    if (code != COMMAND_DONE || plan->is_dry) site_empty(plan->folder);
+    if (code == COMMAND_DONE && revival->faults > 0) code = REVIVAL_DAMAGED;
+    archive_free(&revival->archive);
     node_config_wipe(&revival->config);
     free(revival);
     return code;

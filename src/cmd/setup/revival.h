@@ -15,7 +15,11 @@ struct revival_plan {
     const char *folder;
     const struct group_file *group; /* from a partner, or NULL */
     bool goes_alone;                /* whoever else is or may be a member */
+    bool is_dry;                    /* it only checks and tells, and leaves the folder empty */
 };
+
+/* Beside the exit statuses: the directory is safe to start, but some of its files need mending, which has been said. */
+enum { REVIVAL_DAMAGED = 3 };
 
 /* The archive is hostile, and its ledger goes through SQLite. So the work is done by a child that has become the folder's owner for
  * good. The folder is empty after a failure. Returns as in cmd/setup/site.h. */

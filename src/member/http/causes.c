@@ -395,7 +395,12 @@ static bool causes_file_was_damaged(const struct situation *s, struct cause *ret
 
 static bool causes_backup_has_failed(const struct situation *s, struct cause *ret_cause) {
     return s->upkeep.has_backup_failed &&
-           causes_describe(ret_cause, "its last regular backup has failed, or lacks a database");
+           causes_describe(ret_cause, "its last regular backup has failed, or is incomplete");
+}
+
+static bool causes_backup_is_outdated(const struct situation *s, struct cause *ret_cause) {
+    return s->upkeep.outdated_backup != NULL &&
+           causes_describe(ret_cause, "since its last backup, %s", s->upkeep.outdated_backup);
 }
 
 static bool causes_host_lacks_room(const struct situation *s, struct cause *ret_cause) {
@@ -515,6 +520,7 @@ static const struct {
     {"file_damaged", causes_file_was_damaged, false},
     {"list_stale", causes_list_is_stale, false},
     {"backup_failed", causes_backup_has_failed, false},
+    {"backup_outdated", causes_backup_is_outdated, false},
     {"history_grows", causes_history_grows, false},
     {"allow_list", causes_allow_list_has_trouble, false},
     {"allow_ending", causes_allow_entry_ends, false},

@@ -40,6 +40,7 @@
  *     forgotten     hosts keep entries, objections or lifts that this member has forgotten. Likewise
  *     list_stale    one of the lists that a feed combines does not count. Likewise
  *     backup_failed the last regular backup has failed. Likewise
+ *     backup_outdated  a restore from the last one would undo a change of members, keys or tokens. Likewise
  *     history_grows nothing bounds the ledger, and it is getting large. Likewise
  *     tls_ending    the API's certificate ends soon, or has ended. Likewise
  *
@@ -100,6 +101,7 @@ struct situation {
     } overstep;
     struct {                           /* zeros, except for the status */
         const char *sightings_trouble; /* NULL: none */
+        const char *outdated_backup;   /* likewise */
         bool were_sightings_damaged, are_tokens_unusable, is_taxii_damaged, has_backup_failed;
         struct fleet_fullness fullest;
         struct followers_health followers;

@@ -152,6 +152,8 @@ struct http_backend {
     uint64_t (*engine_quiet_us)(void *context);
     /* A sentence about a file of the member's directory that is lost or damaged, or NULL. The function may be NULL too. */
     const char *(*lost_file)(void *context);
+    /* Likewise about what has happened since the last backup. */
+    const char *(*outdated_backup)(void *context);
     /* Makes the commitment that hides `hypothesis`: a canary's true answer, or OPENING_ORDINARY. The same question
      * always gets the same one. */
     void (*commit)(void *context, const struct item_ask *ask, uint32_t hypothesis, struct hash *ret_commitment);

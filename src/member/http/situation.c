@@ -136,6 +136,8 @@ static void situation_look_at_upkeep(struct http *http, struct situation *s) {
     s->upkeep.are_tokens_unusable = caller_table(http)->is_unusable;
     s->upkeep.is_taxii_damaged = sidecar_is_damaged(&http->index->publisher.collection);
     s->upkeep.has_backup_failed = backup_mark_tells_failure(fleet->directory);
+    s->upkeep.outdated_backup =
+        http->backend.outdated_backup != NULL ? http->backend.outdated_backup(http->backend.context) : NULL;
     s->upkeep.fullest = fleet_find_fullest(fleet);
     s->upkeep.followers = followers_look(http);
     s->upkeep.keeper = applied_find_keeper(http);

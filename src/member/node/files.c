@@ -92,3 +92,27 @@ const char *node_lost_file(void *context) {
     const struct file_watch *watch = &((struct node *)context)->files;
     return watch->trouble[0] != '\0' ? watch->trouble : NULL;
 }
+
+/* It is judged when somebody asks, so that a new backup counts at once. Tokens expire, so an answer holds for a minute. */
+const char *node_outdated_backup(void *context) {
+    struct node *node = context;
+    const struct roster *roster = replica_roster(node->replica);
+    const uint64_t now_us = node_now(node).wall_us, moment[] = {roster->epoch, now_us / 60000000};
+    struct sha256 stamp;
+    struct hash judged;
+    struct stat about;
+    sha256_begin(&stamp);
+    sha256_add(&stamp, moment, sizeof moment);
+    for (const struct member_file *row = member_files; row->name != NULL; row++) {
+        if (row->form != FORM_TOKEN && row->form != FORM_TOKENS && row->form != FORM_AUTHORITY) continue;
+        (void)files_look(node, row->name, &about);
+        files_stamp(&stamp, &about);
+    }
+    (void)files_look(node, BACKUP_NOTE_FILE, &about);
+    files_stamp(&stamp, &about);
+    sha256_end(&stamp, &judged);
+    if (!hash_equal(&judged, &node->files.judged))
+        backup_note_judge(node->config, roster, now_us, node->files.outdated);
+    node->files.judged = judged;
+    return node->files.outdated[0] != '\0' ? node->files.outdated : NULL;
+}

@@ -416,6 +416,7 @@ static enum status open_http(struct node *node) {
                                          .lacks_engine = backend_lacks_engine,
                                          .engine_quiet_us = backend_engine_quiet_us,
                                          .lost_file = node_lost_file,
+                                         .outdated_backup = node_outdated_backup,
                                          .commit = backend_commit,
                                          .open = backend_open,
                                          .certificate = node_certificate,

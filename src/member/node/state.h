@@ -22,6 +22,7 @@
 #include "node/notify.h"
 #include "node/turn.h"
 #include "node/witness.h"
+#include "recovery/backup_note.h"
 #include "replica/certificate.h"
 #include "transport/transport.h"
 
@@ -88,6 +89,8 @@ struct file_watch {
     bool is_troubled;
     struct hash stamp;
     char trouble[FILE_WATCH_SENTENCE_BYTES]; /* empty: none */
+    struct hash judged;                      /* all that the next one depends on */
+    char outdated[BACKUP_NOTE_SENTENCE_BYTES];
 };
 
 struct node {
@@ -304,6 +307,7 @@ bool node_mending_is_done(struct node *node);
 void node_watch_files(struct node *node);
 /* The first of them that only a restart or the operator can replace, or NULL. */
 const char *node_lost_file(void *context);
+const char *node_outdated_backup(void *context);
 
 /* reload.c: reads the member's directory again. */
 void node_reload(struct node *node);

@@ -1,7 +1,7 @@
 /* It takes every file that is not known to be needless, so a file that a later release adds is in the backup by itself. What it
  * can't take, it names, now and at the restore.
  *
- * Invariants: the ledger is copied first, so no other file is older than it. FILE is whole or absent. */
+ * Invariants: the ledger is copied first, so no other file is older than it. FILE is whole or absent. No token in it commands the member. */
 #include "recovery/backup_all.h"
 
 #include <dirent.h>
@@ -11,25 +11,35 @@
 #include <glob.h>
 #include <inttypes.h>
 #include <limits.h>
+#include <poll.h>
 #include <stdlib.h>
 #include <sys/file.h>
+#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include "base/check.h"
+#include "crypto/secret.h"
 #include "home/directory.h"
 #include "home/interrupt.h"
 #include "home/keys.h"
 #include "home/machine_clock.h"
+#include "home/member_files.h"
 #include "home/owner.h"
 #include "recovery/archive.h"
+#include "recovery/backup_note.h"
+#include "recovery/backup_series.h"
+#include "recovery/backup_tokens.h"
 #include "recovery/checked_copy.h"
+#include "recovery/directory_check.h"
 #include "recovery/gzip_stream.h"
 #include "recovery/live_copy.h"
 #include "text/scan.h"
 
 #define BACKUP_ALL_STAGE ".part-"
 
-enum { BACKUP_ALL_PATH_BYTES = 2 * CONFIG_PATH_BYTES, BACKUP_ALL_ENV_BYTES = 1 << 16 };
+/* Larger files are not searched for tokens. */
+enum { BACKUP_ALL_SEARCHED_BYTES = 1 << 16 };
+enum { BACKUP_ALL_PATH_BYTES = 2 * CONFIG_PATH_BYTES, BACKUP_ALL_ENV_BYTES = 1 << 16, BACKUP_ALL_DRAIN_MS = 10 };
 
 struct backup_all {
     const struct backup_plan *plan;
@@ -38,7 +48,9 @@ struct backup_all {
     struct config_detail *detail;
     char stage[CONFIG_PATH_BYTES]; /* a private folder beside the file, for the databases' copies and the archive */
     bool is_packaged;              /* the directory is where the units look for it */
-    bool lacks_database;
+    struct token_table named;
+    json_t *trusted; /* for the note */
+    char named_as[CONFIG_PATH_BYTES];
     struct archive_manifest manifest;
     struct ledger_copied copied;
     uint64_t settings_bytes;
@@ -49,15 +61,26 @@ struct backup_all {
 };
 
 static enum status backup_all_fail(const struct backup_all *all, const char *path) {
-    enum status status = errno == ENOSPC ? STATUS_DISK_FULL : STATUS_IO;
+    enum status status = errno == ENOSPC || errno == EDQUOT ? STATUS_DISK_FULL : STATUS_IO;
     return config_refuse(all->detail, status, "no backup was made: %s: %s", path, strerror(errno));
 }
 
-static void backup_all_leave_out(struct backup_all *all, const char *path, const char *why) {
+static void backup_all_append(json_t *sentences, const char *sentence) {
+    if (json_array_size(sentences) < ARCHIVE_FILES_MAX)
+        MUST(json_array_append_new(sentences, archive_json_text(sentence)));
+}
+
+/* One of the member's own makes the backup incomplete. */
+static void backup_all_leave_out(struct backup_all *all, const char *path, const char *why, bool is_own) {
     char sentence[512];
     (void)snprintf(sentence, sizeof sentence, "%.400s (%s)", path, why);
-    if (json_array_size(all->manifest.left_out) < ARCHIVE_FILES_MAX)
-        MUST(json_array_append_new(all->manifest.left_out, archive_json_text(sentence)));
+    backup_all_append(all->manifest.left_out, sentence);
+    if (is_own) backup_all_append(all->manifest.damage, sentence);
+}
+
+static void backup_all_on_found(void *context, const struct directory_finding *finding) {
+    const struct backup_all *all = context;
+    if (finding->status != STATUS_OK) backup_all_append(all->manifest.damage, finding->sentence);
 }
 
 /* Where the member lives. */
@@ -71,6 +94,7 @@ static void backup_all_locate(struct backup_all *all) {
     if (strcmp(whole, ".") == 0 && getcwd(whole, sizeof whole) == NULL) whole[0] = '\0';
     char *slash = strrchr(whole, '/');
     const char *name = slash != NULL ? slash + 1 : whole, *known = all->config.learned.names[all->config.member];
+    if (known[0] == '\0') known = all->config.genesis.member_names[all->config.member];
     (void)snprintf(all->manifest.name, sizeof all->manifest.name, "%.*s", DIRECTORY_NAME_BYTES_MAX,
                    directory_name_valid(name)    ? name
                    : directory_name_valid(known) ? known
@@ -88,6 +112,15 @@ static void backup_all_locate(struct backup_all *all) {
 
 /* Gathering. */
 
+static bool backup_all_has_token(const struct backup_all *all, int file) {
+    uint8_t text[BACKUP_ALL_SEARCHED_BYTES + 1];
+    ssize_t got = pread(file, text, sizeof text, 0);
+    bool has_token = got > 0 && got <= BACKUP_ALL_SEARCHED_BYTES &&
+                     backup_tokens_are_in(all->manifest.tokens, &all->named, slice_of(text, (size_t)got));
+    crypto_wipe(text, sizeof text);
+    return has_token;
+}
+
 /* Why a file does not belong in a backup, or NULL. Earlier backups would make each one larger than the last. */
 static const char *backup_all_judge(const struct backup_all *all, const struct archive_entry *entry, int file,
                                     const struct stat *about) {
@@ -95,6 +128,7 @@ static const char *backup_all_judge(const struct backup_all *all, const struct a
     char begins[sizeof sqlite];
     if (!S_ISREG(about->st_mode)) return S_ISDIR(about->st_mode) ? "a folder" : "no plain file";
     if (archive_is_one(file)) return "another backup";
+    if (backup_all_has_token(all, file)) return "it has a token that commands the member";
     if (entry->folder != ARCHIVE_MEMBER)
         return all->settings_bytes + entry->bytes > ARCHIVE_SETTINGS_BYTES_MAX ? "too large" : NULL;
     bool is_database =
@@ -107,8 +141,10 @@ static enum status backup_all_take(struct backup_all *all, enum archive_folder f
                                    const char *path, int file) {
     struct stat about = {0};
     struct archive_entry entry = {.folder = folder};
+    bool is_own =
+        folder == ARCHIVE_MEMBER && member_file_named(name) != NULL && !member_file_is(name, FILE_MAY_BE_EMPTY);
     if (file < 0 && errno == EMFILE) return backup_all_fail(all, path);
-    if (file < 0 && errno != ENOENT && errno != ENXIO) backup_all_leave_out(all, path, strerror(errno));
+    if (file < 0 && errno != ENOENT && errno != ENXIO) backup_all_leave_out(all, path, strerror(errno), is_own);
     if (file < 0) return STATUS_OK;
     (void)fstat(file, &about);
     entry.bytes = (uint64_t)about.st_size;
@@ -127,7 +163,7 @@ static enum status backup_all_take(struct backup_all *all, enum archive_folder f
             all->detail, STATUS_TOO_MANY,
             "no backup was made: it would have more than %d files; move your own away from beside %s",
             ARCHIVE_FILES_MAX, path);
-    backup_all_leave_out(all, path, why);
+    backup_all_leave_out(all, path, why, is_own);
     return STATUS_OK;
 }
 
@@ -146,8 +182,13 @@ static enum status backup_all_take_ledger(struct backup_all *all) {
                                             .path = copy,
                                             .chain = &all->config.chain,
                                             .member = all->config.member}};
-    TRY(checked_copy_run(&copying, &all->copied, all->detail));
-    return backup_all_take_copy(all, LEDGER_FILE, copy);
+    enum status status = checked_copy_run(&copying, &all->copied, all->detail);
+    if (status == STATUS_OK) return backup_all_take_copy(all, LEDGER_FILE, copy);
+    if (status != STATUS_CORRUPT && status != STATUS_BAD_FORMAT && status != STATUS_WRONG_CHAIN &&
+        status != STATUS_NOT_FOUND)
+        return status;
+    backup_all_append(all->manifest.damage, all->detail->text);
+    return STATUS_OK;
 }
 
 static enum status backup_all_take_database(struct backup_all *all, const char *name, const char *path) {
@@ -156,11 +197,11 @@ static enum status backup_all_take_database(struct backup_all *all, const char *
     enum status status = live_copy(path, copy);
     if (status == STATUS_OK) return backup_all_take_copy(all, name, copy);
     if (status == STATUS_IO) return backup_all_fail(all, copy);
-    all->lacks_database = true;
     backup_all_leave_out(all, path,
                          status == STATUS_BUSY      ? "it was being written"
                          : status == STATUS_CORRUPT ? "it is damaged"
-                                                    : "it can't be read");
+                                                    : "it can't be read",
+                         true);
     return STATUS_OK;
 }
 
@@ -169,10 +210,10 @@ static int backup_all_open(const char *path) {
 }
 
 static enum status backup_all_take_own(struct backup_all *all, const char *name, const char *path) {
-    static const char *const databases[] = {"sightings.db", "sources.db", "imports.db", "taxii.db"};
-    if (archive_is_local(name) || strcmp(name, LEDGER_FILE) == 0) return STATUS_OK;
-    for (size_t i = 0; i < sizeof databases / sizeof *databases; i++)
-        if (strcmp(name, databases[i]) == 0) return backup_all_take_database(all, name, path);
+    const struct member_file *row = member_file_named(name);
+    if (row != NULL && ((row->traits & FILE_LOCAL) != 0 || row->form == FORM_TOKEN || strcmp(name, LEDGER_FILE) == 0))
+        return STATUS_OK;
+    if (member_file_is(name, FILE_DATABASE)) return backup_all_take_database(all, name, path);
     return backup_all_take(all, ARCHIVE_MEMBER, name, path, backup_all_open(path));
 }
 
@@ -240,13 +281,23 @@ static enum status backup_all_take_folder(struct backup_all *all, const char *fo
     return status;
 }
 
+static void backup_all_learn_tokens(struct backup_all *all) {
+    char path[CONFIG_RESOLVED_BYTES];
+    config_file_resolve(&all->config, TOKENS_FILE, path);
+    if (token_file_load(path, &all->named, all->detail) != STATUS_OK) all->named = (struct token_table){0};
+    all->trusted = backup_note_gather(all->config.directory);
+    all->manifest.tokens = backup_tokens_hash(all->config.directory);
+}
+
 static enum status backup_all_gather(struct backup_all *all) {
     char path[CONFIG_PATH_BYTES];
     const char *const tls[] = {all->config.tls.certificate, all->config.tls.key};
-    TRY(backup_all_take_ledger(all));
+    if (all->config.ledger_path[0] != '\0') TRY(backup_all_take_ledger(all));
+    backup_all_learn_tokens(all);
     TRY(backup_all_take_folder(all, all->config.directory, backup_all_take_own));
     for (size_t i = 0; i < sizeof tls / sizeof *tls; i++)
-        if (strchr(tls[i], '/') != NULL) backup_all_leave_out(all, tls[i], "not in the member's directory itself");
+        if (strchr(tls[i], '/') != NULL)
+            backup_all_leave_out(all, tls[i], "not in the member's directory itself", false);
     if (!all->is_packaged) return STATUS_OK;
     (void)snprintf(path, sizeof path, "%s/etc/credimus/%s.env", all->manifest.root, all->manifest.name);
     TRY(backup_all_take(all, ARCHIVE_SERVICE, ARCHIVE_SERVICE_FILE, path, backup_all_open_env(all, path)));
@@ -256,48 +307,73 @@ static enum status backup_all_gather(struct backup_all *all) {
 
 /* Writing. */
 
-/* Takes over `other`, a second descriptor of the file. */
-static enum status backup_all_fill(struct backup_all *all, int file, int other) {
-    struct archive archive = {
-        .stream = gzip_stream_write(other, all->plan->compresses), .path = all->path, .detail = all->detail};
+static enum status backup_all_fill(struct backup_all *all, int file) {
+    int other = fcntl(file, F_DUPFD_CLOEXEC, 0);
+    if (other < 0) return backup_all_fail(all, all->path);
+    struct archive archive = {.stream = gzip_stream_write(other, all->plan->compresses, &all->bytes),
+                              .path = all->path,
+                              .detail = all->detail};
     enum status status = archive_begin(&archive, &all->manifest);
     for (uint32_t i = 0; status == STATUS_OK && i < all->count; i++)
         status = archive_add(&archive, &all->entries[i], all->files[i]);
     if (status == STATUS_OK) status = archive_end(&archive);
-    if (status == STATUS_OK)
-        status = archive_close(&archive, file);
-    else
-        (void)fclose(archive.stream);
-    all->bytes = (uint64_t)lseek(file, 0, SEEK_CUR);
-    return status;
+    archive_free(&archive);
+    bool is_closed = fclose(archive.stream) == 0;
+    if (status != STATUS_OK || (is_closed && (fsync(file) == 0 || errno == EINVAL))) return status;
+    return backup_all_fail(all, all->path);
 }
 
-static enum status backup_all_write(struct backup_all *all, const char *draft) {
-    int file = open(draft, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-    if (file < 0) return backup_all_fail(all, draft);
-    int other = fcntl(file, F_DUPFD_CLOEXEC, 0);
-    enum status status = other < 0 ? backup_all_fail(all, draft) : backup_all_fill(all, file, other);
-    (void)close(file);
-    return status;
+/* A small backup fits into a pipe, so the writes succeed even if its reader then ends without it. */
+static enum status backup_all_send(struct backup_all *all) {
+    struct pollfd watch = {.fd = all->plan->stream};
+    struct stat about;
+    int unread = 0;
+    TRY(backup_all_fill(all, watch.fd));
+    for (bool is_gone = false; fstat(watch.fd, &about) == 0 && S_ISFIFO(about.st_mode) &&
+                               ioctl(watch.fd, FIONREAD, &unread) == 0 && unread > 0;) {
+        errno = is_gone ? EPIPE : EINTR;
+        if (is_gone || interrupt_seen()) return backup_all_fail(all, all->path);
+        is_gone = poll(&watch, 1, BACKUP_ALL_DRAIN_MS) > 0;
+    }
+    return STATUS_OK;
+}
+
+/* From the disk, and not from its cache. Takes over the file. */
+static enum status backup_all_read_back(struct backup_all *all, int file) {
+    struct config_detail why;
+    (void)posix_fadvise(file, 0, 0, POSIX_FADV_DONTNEED);
+    (void)lseek(file, 0, SEEK_SET);
+    struct archive archive = {.stream = gzip_stream_read(file), .path = "the new file", .detail = &why};
+    enum status status = archive_verify(&archive);
+    archive_free(&archive);
+    (void)fclose(archive.stream);
+    if (status == STATUS_OK) return STATUS_OK;
+    return config_refuse(all->detail, status,
+                         "no backup was made, and the earlier ones are kept; check the disk of %s: %.*s", all->path,
+                         (int)strcspn(why.text, ";"), why.text);
+}
+
+static bool backup_all_is_complete(const struct backup_all *all) {
+    return json_array_size(all->manifest.damage) == 0;
 }
 
 /* Unlike rename, link never replaces an existing file. */
-static enum status backup_all_name(const struct backup_all *all, const char *draft) {
-    return link(draft, all->path) == 0 && file_sync_name(all->path) == STATUS_OK ? STATUS_OK
-                                                                                 : backup_all_fail(all, all->path);
-}
-
-/* Numbers, not dates, so that a wrong clock can't make an old backup the newest. */
-static enum status backup_all_rotate(const struct backup_all *all, const char *draft, uint32_t keep) {
-    char from[BACKUP_ALL_PATH_BYTES], to[BACKUP_ALL_PATH_BYTES];
-    for (uint32_t age = keep - 1; age > 0; age--) {
-        (void)snprintf(from, sizeof from, age > 1 ? "%s.%" PRIu32 : "%s", all->path, age - 1);
-        (void)snprintf(to, sizeof to, "%s.%" PRIu32, all->path, age);
-        bool is_linked = age == 1 && link(from, to) == 0; /* FILE stays, for whoever is about to fetch it */
-        if (!is_linked && rename(from, to) != 0 && errno != ENOENT) return backup_all_fail(all, from);
-    }
-    if (rename(draft, all->path) == 0 && file_sync_name(all->path) == STATUS_OK) return STATUS_OK;
-    return backup_all_fail(all, all->path);
+static enum status backup_all_save(struct backup_all *all) {
+    char draft[BACKUP_ALL_PATH_BYTES];
+    const uint32_t keep = all->plan->keep;
+    MUST(config_path(all->stage, "archive", draft, sizeof draft));
+    int file = open(draft, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+    if (file < 0) return backup_all_fail(all, draft);
+    enum status status = backup_all_fill(all, file);
+    if (status == STATUS_OK && keep > 0)
+        status = backup_all_read_back(all, file);
+    else
+        (void)close(file);
+    TRY(status);
+    if (keep > 0 && backup_all_is_complete(all)) return backup_series_add(all->path, draft, keep, all->detail);
+    if (keep > 0) (void)snprintf(all->named_as, sizeof all->named_as, "%s" BACKUP_INCOMPLETE_ENDING, all->path);
+    bool is_named = (keep > 0 ? rename(draft, all->named_as) : link(draft, all->named_as)) == 0;
+    return is_named && file_sync_name(all->path) == STATUS_OK ? STATUS_OK : backup_all_fail(all, all->named_as);
 }
 
 /* It goes by the open folder, since the one above may be another user's, who could put a link in its place. A stage that is not
@@ -317,11 +393,11 @@ static void backup_all_clear_stage(const char *stage) {
 }
 
 /* Those of runs that were killed. They may hold the key. */
-static void backup_all_clear_stages(const struct backup_all *all) {
+static void backup_all_clear_stages(const char *beside) {
     char pattern[BACKUP_ALL_PATH_BYTES];
     glob_t found = {0};
-    (void)snprintf(pattern, sizeof pattern, "%s" BACKUP_ALL_STAGE "??????", all->path);
-    if (strpbrk(all->path, "*?[\\") == NULL) (void)glob(pattern, 0, NULL, &found);
+    (void)snprintf(pattern, sizeof pattern, "%s" BACKUP_ALL_STAGE "??????", beside);
+    if (strpbrk(beside, "*?[\\") == NULL) (void)glob(pattern, 0, NULL, &found);
     for (size_t i = 0; i < found.gl_pathc; i++) backup_all_clear_stage(found.gl_pathv[i]);
     globfree(&found);
 }
@@ -337,23 +413,40 @@ static enum status backup_all_check_place(const struct backup_all *all, uint32_t
                          all->path, keep > 0 ? ", and is no backup" : "");
 }
 
-static enum status backup_all_make(struct backup_all *all, uint32_t keep) {
-    char draft[BACKUP_ALL_PATH_BYTES];
+/* The stage is made beside that path. */
+static enum status backup_all_make(struct backup_all *all, const char *beside) {
     int hold = -1;
-    TRY(backup_all_check_place(all, keep));
-    backup_all_clear_stages(all);
-    if (snprintf(all->stage, sizeof all->stage, "%s" BACKUP_ALL_STAGE "XXXXXX", all->path) >= (int)sizeof all->stage)
+    if (all->plan->stream < 0) TRY(backup_all_check_place(all, all->plan->keep));
+    backup_all_clear_stages(beside);
+    if (snprintf(all->stage, sizeof all->stage, "%s" BACKUP_ALL_STAGE "XXXXXX", beside) >=
+        (int)sizeof all->stage - NAME_MAX / 8)
         return config_refuse(all->detail, STATUS_USAGE, "the file's path is too long");
-    if (mkdtemp(all->stage) == NULL) return backup_all_fail(all, all->path);
-    MUST(config_path(all->stage, "archive", draft, sizeof draft));
+    if (mkdtemp(all->stage) == NULL) return backup_all_fail(all, beside);
     enum status status = directory_hold(all->stage, &hold, all->detail) == STATUS_OK
                              ? backup_all_gather(all)
                              : backup_all_fail(all, all->stage);
-    if (status == STATUS_OK) status = backup_all_write(all, draft);
-    if (status == STATUS_OK) status = keep > 0 ? backup_all_rotate(all, draft, keep) : backup_all_name(all, draft);
+    if (status == STATUS_OK) status = all->plan->stream < 0 ? backup_all_save(all) : backup_all_send(all);
     directory_release(hold);
     backup_all_clear_stage(all->stage);
     return status;
+}
+
+/* A stream's stage has only copies of databases. It is not in /tmp, which may be memory. */
+static enum status backup_all_work(struct backup_all *all) {
+    char temporary[CONFIG_PATH_BYTES];
+    const char *folder = getenv("TMPDIR"), *beside = all->plan->stream < 0 ? all->path : temporary;
+    (void)snprintf(temporary, sizeof temporary, "%s/credimus-backup",
+                   folder != NULL && folder[0] != '\0' ? folder : "/var/tmp");
+    (void)snprintf(all->named_as, sizeof all->named_as, "%s", all->path);
+    (void)snprintf(all->config.directory, sizeof all->config.directory, "%s", all->plan->directory);
+    (void)directory_check(
+        &(struct directory_check){all->plan->directory, DIRECTORY_FOR_BACKUP, backup_all_on_found, all},
+        &all->config);
+    all->manifest.chain = all->config.chain;
+    backup_all_locate(all);
+    TRY((enum status)OWNER_CALL(beside, backup_all_make(all, beside)));
+    if (backup_all_is_complete(all)) backup_note_leave(&all->config, all->copied.height, all->trusted);
+    return STATUS_OK;
 }
 
 enum status backup_all_run(const struct backup_plan *plan, struct backup_made *ret_made,
@@ -363,25 +456,24 @@ enum status backup_all_run(const struct backup_plan *plan, struct backup_made *r
     all->plan = plan;
     all->detail = ret_detail;
     all->path = plan->path;
-    enum status status = node_config_load(plan->directory, &all->config, ret_detail);
-    node_config_wipe(&all->config);
     all->manifest = (struct archive_manifest){.made_us = machine_clock_read().wall_us,
-                                              .chain = all->config.chain,
                                               .feeds = json_array(),
-                                              .left_out = json_array()};
-    if (status == STATUS_OK) {
-        const mode_t mask = umask(077);
-        interrupt_catch();
-        backup_all_locate(all);
-        status = (enum status)OWNER_CALL(all->path, backup_all_make(all, plan->keep));
-        (void)umask(mask);
-    }
+                                              .left_out = json_array(),
+                                              .damage = json_array()};
+    const mode_t mask = umask(077);
+    interrupt_catch();
+    enum status status = backup_all_work(all);
+    (void)umask(mask);
     for (uint32_t i = 0; i < all->count; i++) (void)close(all->files[i]);
-    if (status == STATUS_OK)
-        *ret_made =
-            (struct backup_made){all->manifest, all->copied.height, all->bytes, all->count, all->lacks_database};
-    else
+    if (status == STATUS_OK) {
+        *ret_made = (struct backup_made){
+            .manifest = all->manifest, .height = all->copied.height, .bytes = all->bytes, .count = all->count};
+        memcpy(ret_made->path, all->named_as, sizeof all->named_as);
+    } else {
         archive_manifest_free(&all->manifest);
+    }
+    json_decref(all->trusted);
+    free(all->named.at);
     free(all);
     return status;
 }
