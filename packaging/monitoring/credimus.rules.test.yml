@@ -600,14 +600,14 @@ tests:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus", cause: "file_damaged"}
             exp_annotations:
               summary: "a file of a was damaged or lost (file_damaged)"
-              description: "A file has vanished from the member's directory, or `sightings.db` was damaged and has been made anew. Check the disk. `credimus status` names the file."
+              description: "A file of the member's directory is lost or damaged, or `sightings.db` was damaged and has been made anew. Check the disk. `credimus status` names the file."
       - eval_time: 15m
         alertname: CredimusBackupFailed
         exp_alerts:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus", cause: "backup_failed"}
             exp_annotations:
               summary: "the last backup of a has failed"
-              description: "The last daily backup has failed, or lacks a database. `journalctl -u 'credimus-backup@*'` says why. Mend that, and run `systemctl start credimus-backup@NAME`."
+              description: "The last daily backup has failed, or is incomplete. `journalctl -u 'credimus-backup@*'` says why. Mend that, and run `systemctl start credimus-backup@NAME`."
       - eval_time: 15m
         alertname: CredimusRoomRunsOut
         exp_alerts:

@@ -324,7 +324,7 @@ groups:
         annotations:
           summary: "a file of {{ $labels.instance }} was damaged or lost ({{ $labels.cause }})"
           description: >-
-            A file has vanished from the member's directory, or `sightings.db` was damaged and has been made anew. Check
+            A file of the member's directory is lost or damaged, or `sightings.db` was damaged and has been made anew. Check
             the disk. `credimus status` names the file.
       - alert: CredimusBackupFailed
         expr: credimus_cause{cause="backup_failed"} == 1
@@ -334,7 +334,7 @@ groups:
         annotations:
           summary: "the last backup of {{ $labels.instance }} has failed"
           description: >-
-            The last daily backup has failed, or lacks a database. `journalctl -u 'credimus-backup@*'` says why. Mend
+            The last daily backup has failed, or is incomplete. `journalctl -u 'credimus-backup@*'` says why. Mend
             that, and run `systemctl start credimus-backup@NAME`.
       - alert: CredimusRoomRunsOut
         expr: credimus_cause{cause=~"host_room|history_grows"} == 1

@@ -43,7 +43,7 @@ cmd_library_sources = files(
   'lists/found.c', 'lists/objections.c', 'lists/unblock.c', 'lists/influence_view.c', 'lists/witness_view.c',
   'lists/lookup.c', 'lists/topic.c', 'lists/watch.c', 'lists/watch_entries.c', 'lists/why.c', 'lists/why_view.c',
   # Report from hosts.
-  'report/allow.c', 'report/courier.c', 'report/from.c', 'report/listener.c', 'report/redirect.c', 'report/report.c', 'report/unban.c',
+  'report/allow.c', 'report/courier.c', 'report/from.c', 'report/listener.c', 'report/redirect.c', 'report/report.c', 'report/taken_back.c', 'report/unban.c',
   # Import files, follow feeds, export.
   'import/convert_options.c', 'import/engine.c', 'import/export.c', 'import/feed.c', 'import/import.c',
   'import/guide_options.c', 'import/list_set_file.c', 'import/run_note.c', 'import/source.c',

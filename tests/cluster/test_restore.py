@@ -242,7 +242,7 @@ def bad_files_change_nothing(work: Path, file: Path) -> None:
         ("only a ledger", unpacked(file)["member/ledger.db"]),
         ("no plain file", forged(file, lambda files: files.update({"member/more": b""}), link="member/more")),
         ("newer release (99.0.0)", forged(file, with_manifest(release="99.0.0"))),
-        ("newer release", forged(file, with_manifest(credimus_backup=2))),
+        ("newer release", forged(file, with_manifest(credimus_backup=3))),
         ("altered", forged(file, with_manifest(name="../alpha"))),
         ("altered", forged(file, with_manifest(feeds=["a b"]))),
         ("key", forged(file, lambda files: files.pop("member/key"))),

@@ -8,6 +8,7 @@
 #include "cmd/import/run_note.h"
 #include "cmd/operate/traffic_view.h"
 #include "cmd/options.h"
+#include "cmd/report/taken_back.h"
 #include "cmd/terminal/screen.h"
 #include "home/tokens.h"
 #include "import/submit/source.h"
@@ -118,10 +119,13 @@ static int source_remove_host(const struct invocation *invocation, struct client
     if (code == COMMAND_DONE) code = client_demand(client, path, slice_of("", 0), "text/plain", &reply);
     long long count = reply_whole(reply.json, "taken_back");
     if (code == COMMAND_DONE && invocation->json)
-        command_print_json(json_pack("{s:I, s:b}", "taken_back", (json_int_t)count, "revoked", revokes), 0);
+        command_print_json(json_pack("{s:I, s:b, s:O*}", "taken_back", (json_int_t)count, "revoked", revokes,
+                                     "host_unknown", json_object_get(reply.json, "host_unknown")),
+                           0);
     if (code == COMMAND_DONE && !invocation->json)
         (void)printf("%s is removed: %lld taken back%s. What other hosts have seen too stays reported.\n",
                      screen_name(name), count, revokes ? ", and its token revoked" : "");
+    if (code == COMMAND_DONE) taken_back_warn(reply.json);
     reply_free(&reply);
     return code;
 }

@@ -8,6 +8,7 @@
 #include "cmd/confined/confined.h"
 #include "cmd/options.h"
 #include "cmd/report/listener.h"
+#include "cmd/report/taken_back.h"
 #include "text/text.h"
 
 enum {
@@ -206,6 +207,7 @@ static int report_take_back(const struct invocation *invocation) {
     if (code == COMMAND_DONE && !invocation->json)
         (void)printf("%lld taken back; what other hosts of this member have seen too stays reported\n",
                      reply_whole(reply.json, "taken_back"));
+    if (code == COMMAND_DONE) taken_back_warn(reply.json);
     reply_free(&reply);
     client_close(client);
     return code;

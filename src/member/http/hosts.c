@@ -271,6 +271,24 @@ enum status hosts_hear_retraction(struct http *http, const struct item *item, st
     return fleet_hear_retraction(&http->hosts.fleet, item, ret_refusal);
 }
 
+enum { HOSTS_UNKNOWN_NAMED = 1000 };
+
+struct hosts_unknown {
+    struct text *answer;
+    uint64_t count;
+};
+
+static void hosts_put_unknown(void *context, const struct item_subject *name) {
+    struct hosts_unknown *unknown = context;
+    if (++unknown->count > HOSTS_UNKNOWN_NAMED) return;
+    text_put_text(unknown->answer,
+                  unknown->count > 1 ? ", {\"topic\": " : ", \"host_unknown\": {\"bans\": [{\"topic\": ");
+    text_put_string(unknown->answer, name->topic);
+    text_put_text(unknown->answer, ", \"subject\": ");
+    text_put_string(unknown->answer, name->text);
+    text_put_text(unknown->answer, "}");
+}
+
 void hosts_handle_take_back(struct request *request) {
     struct sightings *record = request->http->hosts.fleet.record;
     if (!hosts_have_record(request)) return;
@@ -283,7 +301,11 @@ void hosts_handle_take_back(struct request *request) {
     if (host != NULL && request->hosts.forgets) sightings_forget(record, host);
     if (request->hosts.forgets && request->hosts.name[0] != '\0')
         followers_forget(http_followers(request->http), request->hosts.name);
-    text_format(&request->hosts.answer, "{\"taken_back\": %" PRIu64 "}\n", request->submission.accepted);
+    text_format(&request->hosts.answer, "{\"taken_back\": %" PRIu64, request->submission.accepted);
+    struct hosts_unknown unknown = {.answer = &request->hosts.answer};
+    hosts_each_unknown(&request->http->hosts.fleet, hosts_put_unknown, &unknown);
+    if (unknown.count > 0) text_format(unknown.answer, "], \"count\": %" PRIu64 "}", unknown.count);
+    text_put_text(unknown.answer, "}\n");
     hosts_answer_when_durable(request);
 }
 

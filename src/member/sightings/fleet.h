@@ -174,5 +174,7 @@ bool hosts_are_reporting(const struct fleet *fleet, const struct item_subject *n
 /* hosts_telling.c: submits a portion of what the record asks for. Returns how soon it wants to be called again, or
  * UINT64_MAX if not before the ledger's next commit. */
 uint64_t hosts_tell(struct fleet *fleet, const struct allowlist *allowed);
+/* Visits the hosts' live reports that the record does not know, as after it was lost. It goes through the whole state. */
+void hosts_each_unknown(struct fleet *fleet, sightings_visit *visit, void *context);
 
 #endif

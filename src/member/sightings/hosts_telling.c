@@ -174,3 +174,31 @@ uint64_t hosts_tell(struct fleet *fleet, const struct allowlist *allowed) {
     telling_do_portion(fleet, allowed);
     return sightings_due_count(fleet->record) > 0 ? 1 : UINT64_MAX;
 }
+
+struct telling_search {
+    struct telling_round round;
+    sightings_visit *visit;
+    void *context;
+};
+
+static bool telling_search_row(void *context, uint64_t index) {
+    const struct telling_search *search = context;
+    const struct telling_round *round = &search->round;
+    const struct machine_subject subject = machine_subject(round->machine, index);
+    struct machine_report report;
+    struct machine_topic topic;
+    if (telling_find_report(round, &subject.id, &report) &&
+        sightings_look_up(round->fleet->record, &subject.name) == NULL &&
+        machine_find_topic(round->machine, subject.name.topic, &topic) == STATUS_OK &&
+        machine_end_us(report.told_us, report.marks.until_us, own_objections_lifetime_us(&topic.record)) >
+            round->now.wall_us)
+        search->visit(search->context, &subject.name);
+    return true;
+}
+
+void hosts_each_unknown(struct fleet *fleet, sightings_visit *visit, void *context) {
+    struct telling_search search = {
+        {.fleet = fleet, .machine = fleet_machine(fleet), .now = fleet_now(fleet)}, visit, context};
+    sha256_of(slice_of_text(HOSTS_OBSERVATION), &search.round.observation);
+    machine_subjects_each(search.round.machine, NULL, telling_search_row, &search);
+}
