@@ -17,6 +17,7 @@
 #include "base/size.h"
 #include "crypto/secret.h"
 #include "home/address.h"
+#include "home/directory.h"
 #include "home/keys.h"
 #include "wire/handover_file.h"
 
@@ -627,6 +628,11 @@ bool node_config_is_misplaced(const char *directory, struct config_detail *ret_d
 /* Usually the directory is wrong, or its member has not joined yet. */
 static void explain_no_genesis(const char *directory, struct config_detail *ret_detail) {
     if (node_config_is_misplaced(directory, ret_detail)) return;
+    if (config_has_file(directory, STARTED_FILE)) {
+        config_detail_set(ret_detail, "%s/" GENESIS_FILE " is missing; put it back from a backup or any member",
+                          directory);
+        return;
+    }
     config_detail_set(ret_detail,
                       "the member in %s has no " GENESIS_FILE " yet: join a group with credimus member join %s FILE",
                       directory, directory);

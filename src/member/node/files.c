@@ -1,6 +1,5 @@
 /* Notices files of a running member that are lost or damaged. It would otherwise run on from memory and through its open
  * descriptors, and find out at its next start. Lost bodies are fetched again; the rest is reported. */
-#include <errno.h>
 #include <stdio.h>
 #include <sys/stat.h>
 
@@ -12,8 +11,9 @@
 static bool files_look(const struct node *node, const char *name, struct stat *ret_about) {
     char path[CONFIG_RESOLVED_BYTES];
     config_file_resolve(node->config, name, path);
+    if (stat(path, ret_about) == 0) return true;
     *ret_about = (struct stat){0};
-    return stat(path, ret_about) == 0 || errno != ENOENT;
+    return false;
 }
 
 static void files_stamp(struct sha256 *stamp, const struct stat *about) {
@@ -49,7 +49,7 @@ static void files_find_loss(struct node *node, char trouble[FILE_WATCH_SENTENCE_
         bool *was_seen = &node->files.seen[row - member_files], is_watched = (row->traits & FILE_WATCHED) != 0;
         if (!is_watched && (row->traits & FILE_SECRET) == 0) continue;
         bool is_there = files_look(node, row->name, &about);
-        bool is_whole = is_there && (about.st_size > 0 || (row->traits & FILE_MAY_BE_EMPTY) != 0);
+        bool is_whole = is_there && about.st_size > 0;
         if ((row->traits & FILE_WRITTEN) == 0) files_stamp(&stamp, &about);
         *was_seen |= is_whole && is_watched;
         if (!*was_seen || is_whole) continue;

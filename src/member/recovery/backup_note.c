@@ -1,11 +1,14 @@
 #include "recovery/backup_note.h"
 
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "base/check.h"
 #include "client/connection.h"
 #include "crypto/sha256.h"
 #include "home/keys.h"
+#include "home/member_files.h"
+#include "home/owner.h"
 #include "recovery/backup_tokens.h"
 
 #define BACKUP_NOTE_MARK      "credimus_backup_made"
@@ -58,12 +61,25 @@ json_t *backup_note_gather(const char *directory) {
     return trusted;
 }
 
+/* The member makes a database anew, and a successor drops the files of a chain. */
+static json_t *backup_note_list_files(const struct node_config *config) {
+    char path[CONFIG_RESOLVED_BYTES];
+    json_t *files = json_object();
+    for (const struct member_file *row = member_files; row->name != NULL; row++) {
+        if ((row->traits & (FILE_WATCHED | FILE_DATABASE | FILE_OF_CHAIN)) != FILE_WATCHED) continue;
+        config_file_resolve(config, row->name, path);
+        if (owner_access(path, F_OK) == 0) MUST(json_object_set_new(files, row->name, json_true()));
+    }
+    return files;
+}
+
 void backup_note_leave(const struct node_config *config, uint64_t height, json_t *trusted) {
     char path[CONFIG_RESOLVED_BYTES], chain[2 * HASH_BYTES + 1];
     struct config_detail ignored;
     bytes_to_hex(config->chain.bytes, HASH_BYTES, chain);
-    json_t *note = json_pack("{s:i, s:s, s:I, s:O?}", BACKUP_NOTE_MARK, BACKUP_NOTE_VERSION, "chain", chain, "height",
-                             (json_int_t)height, "trusted", trusted);
+    json_t *note =
+        json_pack("{s:i, s:s, s:I, s:O?, s:o}", BACKUP_NOTE_MARK, BACKUP_NOTE_VERSION, "chain", chain, "height",
+                  (json_int_t)height, "trusted", trusted, "files", backup_note_list_files(config));
     char *text = json_dumps(note, JSON_COMPACT);
     CHECK(text != NULL);
     config_file_resolve(config, BACKUP_NOTE_FILE, path);
@@ -71,6 +87,20 @@ void backup_note_leave(const struct node_config *config, uint64_t height, json_t
     (void)status;
     free(text);
     json_decref(note);
+}
+
+static json_t *backup_note_load(const char *directory) {
+    void *data;
+    const struct slice text = backup_note_read(directory, BACKUP_NOTE_FILE, &data);
+    json_t *note = json_loadb(data, text.bytes, 0, NULL);
+    free(data);
+    return note;
+}
+
+json_t *backup_note_files(const char *directory) {
+    json_t *note = backup_note_load(directory), *files = json_incref(json_object_get(note, "files"));
+    json_decref(note);
+    return files;
 }
 
 /* A token that has expired anyway lets nobody in. */
@@ -109,12 +139,9 @@ void backup_note_compare(json_t *note, const json_t *trusted, const struct hash 
 
 void backup_note_judge(const struct node_config *config, const struct roster *roster, uint64_t now_us,
                        char ret_sentence[BACKUP_NOTE_SENTENCE_BYTES]) {
-    void *data;
-    const struct slice text = backup_note_read(config->directory, BACKUP_NOTE_FILE, &data);
-    json_t *note = json_loadb(data, text.bytes, 0, NULL),
+    json_t *note = backup_note_load(config->directory),
            *trusted = note != NULL ? backup_note_gather(config->directory) : NULL;
     backup_note_compare(note, trusted, &config->chain, roster, now_us, ret_sentence);
     json_decref(trusted);
     json_decref(note);
-    free(data);
 }

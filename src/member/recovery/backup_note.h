@@ -1,5 +1,6 @@
 /* A restore from an old backup lets a revoked token in again, or brings back a key that the group has dropped. The member can't see
- * its backups, so each complete one leaves a **note** of what it trusts, and the member says when that no longer holds. */
+ * its backups, so each complete one leaves a **note** of what it trusts, and the member says when that no longer holds.
+ * The note also names the optional files, since their loss would otherwise look as if they had never been there. */
 #ifndef RECOVERY_BACKUP_NOTE_H
 #define RECOVERY_BACKUP_NOTE_H
 
@@ -14,6 +15,8 @@ json_t *backup_note_gather(const char *directory);
 /* `trusted` is from before the backup read those files. A directory that takes no note stops no backup. */
 void backup_note_leave(const struct node_config *config, uint64_t height, json_t *trusted);
 
+/* A new object whose keys are the files that the last complete backup has, and that must not go unnoticed. NULL: there is none. */
+json_t *backup_note_files(const char *directory);
 /* Says what has happened since the last complete backup; empty if nothing has, or there was none. */
 void backup_note_judge(const struct node_config *config, const struct roster *roster, uint64_t now_us,
                        char ret_sentence[BACKUP_NOTE_SENTENCE_BYTES]);

@@ -13,6 +13,7 @@
 #include "home/owner.h"
 #include "home/token_file.h"
 #include "http/api_tls.h"
+#include "recovery/backup_note.h"
 #include "recovery/ownership.h"
 #include "sightings/allow_book.h"
 
@@ -22,6 +23,7 @@ struct directory_pass {
     struct config_detail detail;
     char
         path[CONFIG_PATH_BYTES]; /* of the present row; empty if too long, so that every file fails in the same way */
+    json_t *backed_up;           /* as from backup_note_files */
     bool has_config;
     uint32_t faults;
 };
@@ -84,11 +86,19 @@ static enum status directory_read_pair(struct directory_pass *pass, const struct
     return status;
 }
 
+static enum status directory_read_any(struct directory_pass *pass, const struct member_file *row) {
+    if ((row->traits & (FILE_LOCAL | FILE_MAY_BE_EMPTY)) != 0 || directory_size_of(pass, row->name) != 0)
+        return STATUS_OK;
+    return config_refuse(&pass->detail, STATUS_TRUNCATED, "%s is empty", pass->path);
+}
+
+/* Its key may be kept elsewhere. */
 static enum status directory_read_authority(struct directory_pass *pass, const struct member_file *row) {
     struct config_tls pair;
     (void)snprintf(pair.certificate, sizeof pair.certificate, "%s", row->name);
     (void)snprintf(pair.key, sizeof pair.key, "%s", row->needed_beside);
-    return directory_size_of(pass, pair.key) < 0 ? STATUS_OK : directory_read_pair(pass, &pair, false);
+    if (directory_size_of(pass, pair.key) >= 0) return directory_read_pair(pass, &pair, false);
+    return directory_read_any(pass, row);
 }
 
 /* A book is sound as long as its copy is. */
@@ -128,10 +138,7 @@ static bool directory_read(struct directory_pass *pass, const struct member_file
     case FORM_AUTHORITY:
         if (pass->has_config) *ret_status = directory_read_authority(pass, row);
         return false;
-    case FORM_ANY:
-        if ((row->traits & (FILE_LOCAL | FILE_MAY_BE_EMPTY)) == 0 && directory_size_of(pass, row->name) == 0)
-            *ret_status = config_refuse(&pass->detail, STATUS_TRUNCATED, "%s is empty", pass->path);
-        return false;
+    case FORM_ANY: *ret_status = directory_read_any(pass, row); return false;
     case FORM_TLS:
     case FORM_ALLOWED:
     case FORM_PART: break;
@@ -152,6 +159,11 @@ static void directory_check_row(struct directory_pass *pass, const struct member
         is_told = directory_read(pass, row, &status);
     else if (row->needed_beside != NULL && directory_size_of(pass, row->needed_beside) > 0)
         status = config_refuse(&pass->detail, STATUS_NOT_FOUND, "%s is missing", pass->path);
+    else if (json_object_get(pass->backed_up, row->name) != NULL)
+        status = config_refuse(
+            &pass->detail, STATUS_NOT_FOUND,
+            "%s is missing since the last complete backup; if you meant that, delete " BACKUP_NOTE_FILE " beside it",
+            pass->path);
     if (is_told || status != STATUS_OK)
         directory_tell(pass, row->name, status, status == STATUS_MISSING ? NULL : row->remedy);
 }
@@ -174,6 +186,7 @@ uint32_t directory_check(const struct directory_check *check, struct node_config
     struct directory_pass *pass = calloc(1, sizeof *pass);
     CHECK(pass != NULL);
     pass->check = check;
+    pass->backed_up = backup_note_files(check->directory);
     for (const struct member_file *row = member_files; row->name != NULL; row++) directory_check_row(pass, row);
     if (check->purpose == DIRECTORY_FOR_START) {
         directory_tell(pass, "directory", directory_check_mode(check->directory, &pass->detail), NULL);
@@ -183,6 +196,7 @@ uint32_t directory_check(const struct directory_check *check, struct node_config
     }
     if (ret_config != NULL && pass->has_config) *ret_config = pass->config;
     uint32_t faults = pass->faults;
+    json_decref(pass->backed_up);
     free(pass);
     return faults;
 }
