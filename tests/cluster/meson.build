@@ -116,6 +116,17 @@ foreach arguments : [['2'], ['4'], ['7'], ['conflict'], ['back', '2'], ['back', 
     suite: 'cluster', depends: credimus)
 endforeach
 
+foreach part : ['names', 'damage', 'recipes']
+  test('cluster member_files ' + part, python, args: [files('test_member_files.py'), part], env: cluster_environment,
+    suite: ['cluster'] + (part == 'names' ? ['main'] : []), depends: credimus)
+endforeach
+
+bad_disk = shared_module('bad_disk', 'bad_disk.c', override_options: ['b_sanitize=none'])
+foreach part : ['series', 'streams', 'secrets', 'outdated', 'leak']
+  test('cluster safe_backup ' + part, python, args: [files('test_safe_backup.py'), part, bad_disk], env: cluster_environment,
+    suite: 'cluster', depends: credimus)
+endforeach
+
 no_idle_timeout = shared_module('no_idle_timeout', 'no_idle_timeout.c',
   dependencies: [microhttpd, compiler.find_library('dl', required: false)], override_options: ['b_sanitize=none'])
 test('cluster consumers', python, args: [files('test_consumers.py'), no_idle_timeout], env: cluster_environment,

@@ -203,18 +203,18 @@ def unpacked(file: Path) -> Files:
 
 
 def forged(file: Path, change: Callable[[Files], object], link: str = "") -> bytes:
-    """Changed on purpose, with a digest that fits."""
-    files, whole, packed = unpacked(file), file.read_bytes(), io.BytesIO()
-    digest = files.pop("sha256")
+    """Changed on purpose, with digests that fit."""
+    files, packed = unpacked(file), io.BytesIO()
+    del files["sha256sums"]
     change(files)
+    files["sha256sums"] = "".join(f"{hashlib.sha256(data).hexdigest()}  {name}\n" for name, data in files.items()).encode()
     with tarfile.open(fileobj=packed, mode="w", format=tarfile.USTAR_FORMAT) as archive:
         for name, content in files.items():
             entry = tarfile.TarInfo(name)
             entry.size, entry.mode = len(content), 0o600
             entry.type = tarfile.SYMTYPE if name == link else tarfile.REGTYPE
             archive.addfile(entry, io.BytesIO(content))
-        body = packed.getvalue()
-    return body + whole[-2048:].replace(digest[:64], hashlib.sha256(body).hexdigest().encode())
+    return packed.getvalue()
 
 
 def with_manifest(**fields: object) -> Callable[[Files], object]:
