@@ -34,7 +34,7 @@ MADE_AT_A_START = {"index.db*", "history.db*", "witness", "started", "clock", "r
 # The member does without these, and their loss is harmless or their owner's wish.
 NEEDLESS = {
     *("audit-*.log", "audit-*.log.1", "addresses", "imports.db", "allowed*.copy", "*.lock"),
-    "backup-made",
+    *("backup-made", "served"),
 }
 MAY_BE_DELETED = {"token-write", "token-read", "key.next", "key.old", "founding-log"}
 # A small member that is well and alone has none of these. test_mending.py removes the files of large batches.
@@ -75,6 +75,8 @@ def busy_member(work: Path) -> tuple[Machine, Machine]:
     (work / "mine").write_text("198.51.100.200\n")
     run("allow", alpha.directory, work / "mine")
     run("allow", alpha.directory, "--add", OFFICE)
+    run("allow", alpha.directory, "--add", SECOND)
+    run("allow", alpha.directory, "--remove", SECOND)
     run("import", alpha.directory, "-", "--source", "mine", text=f"{LOST}\n")
     run("unblock", alpha.directory, "198.51.100.99")
     alpha.call(token := (alpha.directory / "token").read_text().strip(), "/taxii2/")
@@ -177,7 +179,10 @@ def damage(work: Path) -> None:
         shutil.rmtree(copy.root)
 
     with ThreadPoolExecutor(WORKERS) as pool:
-        runs = [pool.submit(on_a_copy, case) for case in [(name, is_deleted) for name in present.values() for is_deleted in (False, True)]]
+        runs = [
+            pool.submit(on_a_copy, case)
+            for case in [(name, is_deleted) for name in present.values() for is_deleted in (False, True)]
+        ]
     failures = [str(one.exception()) for one in runs if one.exception() is not None]
     assert not failures, "\n".join(failures)
 

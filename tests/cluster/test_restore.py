@@ -207,7 +207,9 @@ def forged(file: Path, change: Callable[[Files], object], link: str = "") -> byt
     files, packed = unpacked(file), io.BytesIO()
     del files["sha256sums"]
     change(files)
-    files["sha256sums"] = "".join(f"{hashlib.sha256(data).hexdigest()}  {name}\n" for name, data in files.items()).encode()
+    files["sha256sums"] = "".join(
+        f"{hashlib.sha256(data).hexdigest()}  {name}\n" for name, data in files.items()
+    ).encode()
     with tarfile.open(fileobj=packed, mode="w", format=tarfile.USTAR_FORMAT) as archive:
         for name, content in files.items():
             entry = tarfile.TarInfo(name)

@@ -52,7 +52,17 @@ def dry_run(file: Path, expect: int = 0) -> str:
 
 def damage_displaces_nothing(alpha: Machine, file: Path) -> None:
     good, incomplete = contents(file.parent), file.with_name("alpha.tar.incomplete")
-    vital = ("tokens.json", "tls.key", "tls.crt", "tls-ca.crt", "tls-ca.key", "key", "token", "config.json", "ledger.db")
+    vital = (
+        "tokens.json",
+        "tls.key",
+        "tls.crt",
+        "tls-ca.crt",
+        "tls-ca.key",
+        "key",
+        "token",
+        "config.json",
+        "ledger.db",
+    )
     for name, is_deleted in [*((name, how) for name in vital for how in (False, True)), ("sightings.db", False)]:
         path = alpha.directory / name
         shutil.copy2(path, saved := alpha.root / "saved")
@@ -240,7 +250,9 @@ def secrets(work: Path) -> None:
         path.unlink()
     alpha.start()
     lists(alpha, EARLY)
-    done = subprocess.run([BINARY, "source", "remove", alpha.directory, "mail"], capture_output=True, text=True, check=True)
+    done = subprocess.run(
+        [BINARY, "source", "remove", alpha.directory, "mail"], capture_output=True, text=True, check=True
+    )
     assert f"{EARLY} in threats" in done.stderr and "credimus unban" in done.stderr, done
     run("unban", alpha.directory, EARLY)
     lists(alpha)
