@@ -104,7 +104,7 @@ def alone(work: Path) -> None:
     # Twice from one file. The host reports with its old token, to the old authority.
     for address, options in ((FIRST, ()), (SECOND, ("--alone",))):
         alpha, said = restored(work, "alpha", file, *options)
-        assert "as a successor" in said and "Lost is what" in said, said
+        assert "goes on alone" in said and "Lost is what" in said, said
         assert "credimus-feed@daily.timer" in said and "credimus-backup@alpha.timer" in said, said
         assert {path.name for path in (alpha.etc / "feeds").iterdir()} == {"daily.env", "daily.key"}
         assert (alpha.etc / "feeds/daily.env").read_text() == f"CREDIMUS_MEMBER={alpha.directory}\n"
