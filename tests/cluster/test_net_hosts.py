@@ -100,6 +100,19 @@ def visitors() -> None:
             assert [web.drops(source, port) for port in (22, 23, 443, 5999, 6000, 6010, 6011)] == [1, 0, 0, 0, 1, 1, 0]
         assert re.search(r"has dropped \d packets from it:\n.*\n.* 22 \(", web.run(f"why {LISTED}"))
 
+        # Only the first fragment names the port.
+        for source, family, address in (
+            (LISTED, socket.AF_INET, network.address(0)),
+            (LISTED_V6, socket.AF_INET6, "fd77::1"),
+        ):
+            for port, outcome in ((5000, ConnectionRefusedError), (6000, TimeoutError)):
+                with socket.socket(family, socket.SOCK_DGRAM) as caller, contextlib.suppress(outcome):
+                    caller.settimeout(1)
+                    caller.bind((source, 0))
+                    caller.connect((address, port))
+                    caller.send(bytes(4000))
+                    caller.recv(1)
+
         web.run("setup host --ports all")
         web.follow()
         with socket.socket(type=socket.SOCK_DGRAM) as scanner:
