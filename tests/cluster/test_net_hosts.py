@@ -69,6 +69,12 @@ def settings() -> None:
         assert "web says: " in alpha.run("status --check", 1)
         web.run("setup host --spare-port none --enforce --ports all --track no")
         assert web.settings.read_text() == edited.replace(" --ports=25", "")
+        # Within quotes, systemd needs no backslash. A comment has no quotes.
+        folded = f"# NOTE='tis mine\n{before}OPTIONS='{first}\n  --observe\n  --ports=25'\nHTTPS_PROXY=\n"
+        web.settings.write_text(folded)
+        assert "would drop only on port 25;" in web.run("setup host")
+        assert "drops listed addresses only on port 22\n" in web.run("setup host --enforce --ports 22")
+        assert web.settings.read_text() == folded.replace(" --observe", "").replace("=25", "=22")
         web.settings.write_text(edited.replace("MEMBERS=", "MEMBER="))
         assert "MEMBERS= in" in web.run("status", 2)
         web.join(alpha)
