@@ -147,6 +147,13 @@ def records() -> None:
         blog.join(alpha, "--replace")
         shutil.copytree(shop.root / "etc", clone.root / "etc", dirs_exist_ok=True)
         clone.settings.write_text(shop.settings.read_text().replace(str(shop.root), str(clone.root)))
+        clone.write("etc/machine-id", "c" * 32)
+        for machine in (shop, clone):
+            machine.run("setup host --check-in")
+        assert "shares its token" not in alpha.run("status --check", None)
+        shop.run("setup host --check-in")
+        assert "www shares its token with another machine" in alpha.run("status --check", 1)
+        shutil.copy(shop.root / "etc/machine-id", clone.root / "etc")
         assert "takes a line" in clone.run("setup host --name other", 1)
         assert "becomes a host of its own" in clone.join(alpha)
         # Behind the same NAT as the first.
