@@ -175,6 +175,14 @@ def records() -> None:
             "partner|liar|places|own list", said.split("the only member")[0].replace("partners 0", "")
         ), said
 
+        # A host that has stopped blocking still lives, and reports.
+        blog.stop()
+        alpha.stop()
+        alpha.come_up()
+        blog.run("setup host --check-in")
+        heir = Host(work, "heir", 2)
+        assert "is alive on another" in heir.run("setup host --name www.blog.example --replace", 1, alpha.line)
+
         alpha.run("source remove www.blog.example")
         assert "www.blog" not in alpha.run("status --json") and "give its line" in blog.run("status --check", 2)
         wait(lambda: not shop.drops(LISTED), "its ban is gone")

@@ -97,6 +97,8 @@ bool host_records_is_elsewhere(const struct request *request, const struct api_t
         is_other |= host_records_is_other(visit->name.address, caller, addresses, count);
     }
     if (record == NULL) return is_other;
+    /* One whose follower has stopped still says so. */
+    is_alive |= record->trouble[0] != '\0' && now_us - record->checked_us <= HOST_CALLER_US;
     for (const struct host_caller *at = record->callers; at < record->callers + 2; at++)
         is_other |=
             machine != 0 && at->machine != 0 && at->machine != machine && now_us - at->called_us <= HOST_CALLER_US;
