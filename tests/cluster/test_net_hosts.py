@@ -18,7 +18,7 @@ from pathlib import Path
 import clocks
 import network
 from cluster import Cluster
-from owners import HOTEL, LISTED, LISTED_V6, OFFICE, OTHER, SHARED, Host, Member, world
+from owners import HOTEL, HUB, LISTED, LISTED_V6, OFFICE, OTHER, SHARED, Host, Member, world
 
 wait = Cluster.wait_until
 
@@ -256,6 +256,10 @@ def notifier() -> None:
             return told.read_text()
 
         assert turns(4) == ""
+        blind = alpha.write("blind", alpha.run("token add blind --role list").splitlines()[0])
+        blind.chmod(0o600)
+        said = alpha.run(f"status https://{HUB}:8100 --check --token {blind} --ca {alpha.directory}/tls-ca.crt", 3)
+        assert said.startswith("UNKNOWN: this token can't see") and "--role read" in said, said
         alpha.stop()
         assert turns(2) == ""
         alpha.come_up()
