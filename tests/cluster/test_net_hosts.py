@@ -286,5 +286,16 @@ def notifier() -> None:
         web.run(f"setup host --skip-jails {shlex.quote(name)}")
         assert turns(3) == "OK: all is well\n"
 
+        # A member that has just started can't know yet that a host is mended.
+        web.stop()
+        web.run("setup host --check-in")
+        notify = f"status --notify {web.root}/notify"
+        assert "web says: " in "".join(alpha.run(notify) for _ in range(3))
+        alpha.stop()
+        alpha.come_up()
+        assert "".join(alpha.run(notify) for _ in range(4)) == ""
+        web.follow()
+        assert "".join(alpha.run(notify) for _ in range(4)) == "OK: all is well\n"
+
 
 {each.__name__: each for each in (settings, visitors, records, addresses, notifier)}[sys.argv[1]]()

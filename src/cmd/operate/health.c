@@ -120,10 +120,15 @@ static void health_look_at_hosts(const json_t *hosts, const char *own_name, json
         const json_t *host = json_array_get(hosts, i);
         const char *name = reply_text(host, "name", "?"), *trouble = reply_text(host, "trouble", NULL);
         bool is_silent = strcmp(reply_text(host, "state", ""), "silent") == 0;
+        (void)snprintf(key, sizeof key, "host %.100s", name);
+        if (strcmp(reply_text(host, "state", ""), "waiting") == 0)
+            health_add(
+                troubles,
+                (struct health_kind){key, HEALTH_OK, "A HOST IS AWAITED", "In five minutes that is a warning."},
+                "%s has not asked for the list since its set-up, or since the member has started", name);
         if (trouble == NULL || (strcmp(name, own_name) == 0 &&
                                 (health_has(troubles, HOST_HEALTH_FOLLOWER) || strncmp(trouble, "says: ", 6) == 0)))
             continue;
-        (void)snprintf(key, sizeof key, "host %.100s", name);
         (void)snprintf(next, sizeof next, "%sRun credimus status there. If it is retired: credimus source remove %s",
                        is_silent ? "It gets no new bans or unbans. " : "", token_name_valid(name) ? name : "HOST");
         health_add(troubles,
