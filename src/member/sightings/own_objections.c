@@ -493,7 +493,7 @@ void own_objections_work(struct fleet *fleet) {
     replica_status(fleet_replica(fleet), &status);
     if (!own_objections_state_is_current(fleet, &status)) return;
     /* The state then shows all that this member has said. */
-    bool is_idle = status.outstanding + status.waiting == 0;
+    bool is_idle = status.outstanding + status.waiting + status.abandoned == 0;
     for (size_t i = 0; i < all->count; i++) {
         struct own_objection *objection = all->at[i];
         if (!objection->is_pending) continue;
