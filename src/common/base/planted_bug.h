@@ -61,6 +61,12 @@
     X(FREED_STAYS_FREE, freed_stays_free)                                                                            \
     X(PENDING_OBJECTION_NOT_STORED, pending_objection_not_stored)                                                    \
     X(OBJECTION_NOT_SUBMITTED, objection_not_submitted)                                                              \
+    X(OLDER_LIST_OUTRANKS_LIFT, older_list_outranks_lift)                                                            \
+    X(END_OUTLIVES_NEW_BAN, end_outlives_new_ban)                                                                    \
+    X(FORGOTTEN_ENTRY_DROPPED, forgotten_entry_dropped)                                                              \
+    X(FORGOTTEN_OBJECTION_DROPPED, forgotten_objection_dropped)                                                      \
+    X(FORGOTTEN_LIFT_DROPPED, forgotten_lift_dropped)                                                                \
+    X(KEPT_BEYOND_WITHDRAWAL, kept_beyond_withdrawal)                                                                \
     X(CLOCK_JUMP_BELIEVED, clock_jump_believed)                                                                      \
     X(CLOCK_BELIEVED_AT_START, clock_believed_at_start)                                                              \
     X(DATES_TAKEN_FOR_AGES, dates_taken_for_ages)                                                                    \

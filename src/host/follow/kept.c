@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "base/num.h"
+#include "base/planted_bug.h"
 #include "publish/allowlist_answer.h"
 
 enum {
@@ -58,6 +59,9 @@ bool kept_compare(struct kept_overrides *kept, const struct override_set held[OV
     static const enum override_origin origins[] = {OVERRIDE_ALLOWED, OVERRIDE_OBJECTED, OVERRIDE_LIFTED,
                                                    OVERRIDE_ENDED};
     unsigned forgotten = kept_find_forgotten(&held[OVERRIDE_MEMORY], update);
+    if (PLANTED_BUG(FORGOTTEN_ENTRY_DROPPED)) forgotten &= ~(1U << OVERRIDE_ALLOWED);
+    if (PLANTED_BUG(FORGOTTEN_OBJECTION_DROPPED)) forgotten &= ~(1U << OVERRIDE_OBJECTED);
+    if (PLANTED_BUG(FORGOTTEN_LIFT_DROPPED)) forgotten &= ~(1U << OVERRIDE_LIFTED | 1U << OVERRIDE_ENDED);
     for (size_t i = 0; i < sizeof origins / sizeof *origins; i++) {
         if ((forgotten >> origins[i] & 1) == 0) continue;
         bool is_lift = origins[i] >= OVERRIDE_LIFTED;
@@ -87,6 +91,7 @@ bool kept_compare(struct kept_overrides *kept, const struct override_set held[OV
 void kept_withdraw(struct kept_overrides *kept, enum override_origin origin, const struct override_set *held,
                    const struct override_set *next) {
     struct override_set news = {0};
+    if (PLANTED_BUG(KEPT_BEYOND_WITHDRAWAL)) return;
     for (size_t i = 0; i < next->count; i++)
         if (!kept_has_mark(held, &next->at[i])) override_set_add_copy(&news, &next->at[i], 0);
     kept_subtract(kept, &kept->sets[origin == OVERRIDE_REMOVED ? OVERRIDE_ALLOWED : OVERRIDE_OBJECTED], &news);

@@ -83,7 +83,8 @@ static void outlets_lay_ends(struct outlets *outlets) {
     const struct override_set *ends = &outlets->own->overrides.sets[OVERRIDE_ENDED];
     struct override_set newer = {0};
     for (size_t i = 0; i < ends->count; i++)
-        if (ends->at[i].time_s > copy_facts(outlets->copy)->as_of_us / 1000000)
+        if (ends->at[i].time_s > copy_facts(outlets->copy)->as_of_us / 1000000 &&
+            !PLANTED_BUG(OLDER_LIST_OUTRANKS_LIFT))
             override_set_add_copy(&newer, &ends->at[i], 0);
     (void)override_set_replace(&outlets->ended, newer, outlets_lay_end, &outlets->own->overlay);
     outlets->own->overrides.ends_anew = false;

@@ -1,6 +1,7 @@
 #include "sightings/own_ends.h"
 
 #include "base/num.h"
+#include "base/planted_bug.h"
 #include "machine/topic_reads.h"
 #include "sightings/fleet.h"
 
@@ -21,6 +22,17 @@ void own_ends_note(struct own_topic *topic, const struct subject *subject, uint6
     struct override_set *set = is_lift ? &topic->ends.lifted : &topic->ends.over;
     if (is_lift) topic->ends.lifted_s = num_max_u64(topic->ends.lifted_s, now_s);
     if (is_lift || set->count < ENDS_OVER_MAX) override_set_add_subject(set, subject, ALLOW_EXACT, now_s);
+}
+
+void own_ends_note_ban(struct own_topic *topic, struct slice text) {
+    const struct override_set *told = &topic->overrides.sets[OVERRIDE_ENDED];
+    struct override_set end = {0};
+    struct subject subject;
+    if (told->count == 0 || PLANTED_BUG(END_OUTLIVES_NEW_BAN)) return;
+    subject_of(text, &subject);
+    override_set_add_subject(&end, &subject, ALLOW_EXACT, 0);
+    topic->ends.is_overtaken |= end.count > 0 && override_set_same(told, end.at) != NULL;
+    override_set_free(&end);
 }
 
 void own_ends_free(struct own_ends *ends) {
@@ -73,6 +85,7 @@ static void ends_review_told(struct ends_round *round, bool has_news) {
     const struct override_set *told = &round->topic->overrides.sets[OVERRIDE_ENDED];
     for (size_t i = 0; i < told->count; i++) {
         const struct override *end = &told->at[i];
+        if (round->topic->ends.is_overtaken && ends_look(round, end).is_banned) continue;
         if (has_news && end->time_s + OWN_ENDS_LEAD_S >= round->topic->ends.state_s)
             ends_judge(round, end);
         else if (end->time_s + ENDS_KEPT_S >= round->state_s)
@@ -131,7 +144,7 @@ bool own_ends_renew(struct fleet *fleet, struct own_topic *topic, struct overrid
     struct own_ends *ends = &topic->ends;
     const struct machine *machine = fleet_machine(fleet);
     uint64_t now_s = fleet_now(fleet).wall_us / 1000000;
-    if (ends->now_s == now_s && ends->lifted.count == 0) return false;
+    if (ends->now_s == now_s && ends->lifted.count == 0 && !ends->is_overtaken) return false;
     struct ends_round round = {fleet, topic, now_s, machine_time_us(machine) / 1000000,
                                .is_running = fleet->ports.may_submit(fleet->ports.context)};
     bool has_news = ends->height != machine_height(machine) || ends->was_running != round.is_running;
@@ -144,6 +157,7 @@ bool own_ends_renew(struct fleet *fleet, struct own_topic *topic, struct overrid
     ends->was_running = round.is_running;
     ends->state_s = round.state_s;
     ends->now_s = now_s;
+    ends->is_overtaken = false;
     *ret_next = round.next;
     return true;
 }

@@ -21,6 +21,7 @@ struct own_ends {
     struct override_set lifted, over; /* not told yet */
     bool has_begun;                   /* the record's lifts were read */
     bool was_running;
+    bool is_overtaken;               /* a ban has followed one that was told */
     uint64_t height, state_s, now_s; /* at the last renewal */
     uint64_t certified_height, certified_ms;
     uint64_t lifted_s;      /* when it has last heard of a lift */
@@ -29,6 +30,8 @@ struct own_ends {
 };
 
 void own_ends_note(struct own_topic *topic, const struct subject *subject, uint64_t now_s, bool is_lift);
+/* The subject is banned. Its end must go in the same answer, or a host would later take that ban for lifted (follow/kept.h). */
+void own_ends_note_ban(struct own_topic *topic, struct slice subject);
 /* Whether the ends have to be told anew. `ret_next` then has them all. */
 bool own_ends_renew(struct fleet *fleet, struct own_topic *topic, struct override_set *ret_next);
 void own_ends_free(struct own_ends *ends);

@@ -144,7 +144,11 @@ static bool own_round_is_allowed(const struct own_round *round, struct slice tex
 static void own_round_note_end(const struct own_round *round, const struct item_subject *name, bool is_recorded) {
     struct list_entry entry;
     struct subject subject;
-    if (!is_recorded || own_objections_is_banned(round->fleet, name)) return;
+    if (!is_recorded) return;
+    if (own_objections_is_banned(round->fleet, name)) {
+        own_ends_note_ban(round->topic, name->text);
+        return;
+    }
     if (!own_list_entry(round->topic->list, name->text, &entry) && !hosts_are_reporting(round->fleet, name)) return;
     subject_of(name->text, &subject);
     own_ends_note(round->topic, &subject, fleet_now(round->fleet).wall_us / 1000000, false);
@@ -221,6 +225,8 @@ static uint64_t own_round_work(struct own_round *round) {
     round->fleet->own.has_news |= own_overrides_renew(round->fleet, topic, round->allowed);
     own_round_fill(round);
     uint64_t due_us = own_list_work(topic->list, now_us, OWN_LISTS_PORTION, own_round_read, round);
+    if (topic->ends.is_overtaken)
+        round->fleet->own.has_news |= own_overrides_renew(round->fleet, topic, round->allowed);
     if (own_list_is_in_pass(topic->list) || topic->stage != OWN_FILLED) return 1;
     round->fleet->own.has_news |= topic->shown != own_list_position(topic->list);
     topic->shown = own_list_position(topic->list);
