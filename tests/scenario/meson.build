@@ -97,6 +97,8 @@ foreach name, arguments : {
   'members come and go': ['--members', '4', '--changes', '60', '--vacant', '1', '--accidents', '10'],
   'a member lies': ['--members', '4', '--byzantine', '1'],
   'clocks jump': ['--members', '2', '--jumps', '30'],
+  'the members go back to images': ['--members', '2', '--images', '20'],
+  'a lone member signs a second history': ['--members', '1', '--images', '30'],
   'the members are restored or drop a partner': ['--members', '2', '--successors', '20'],
 }
   test('bans reach every host while ' + name, sweep, args: ['--hosts', '5', '--faults', '20', '--seconds', '20', '--every', '4000',
@@ -109,6 +111,9 @@ test('a lifted ban does not return while its member catches up', sweep, args: ['
 test('an objection that is made while its member catches up stands', sweep, args: ['--members', '4', '--hosts', '6', '--faults', '20',
   '--seconds', '30', '--every', '4000', '--accidents', '10', '--changes', '30', '--vacant', '1', '--seed', '1', '--rules', '7', '--shrink', '0'],
   suite: 'scenario')
+
+test('an objection is undone while it moves to a renewed lane', sweep, args: ['--members', '4', '--hosts', '5', '--faults', '20',
+  '--seconds', '30', '--every', '4000', '--images', '20', '--seed', '114', '--shrink', '0'], suite: 'scenario')
 
 test('the one who remembers is in a view that it cannot prove', sweep, args: ['--members', '2', '--hosts', '4', '--faults', '20',
   '--seconds', '30', '--every', '4000', '--accidents', '10', '--seed', '39', '--rules', '7', '--shrink', '0'], suite: 'scenario')

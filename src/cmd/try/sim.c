@@ -41,6 +41,7 @@ enum {
     OPTION_HOSTS,
     OPTION_JUMPS,
     OPTION_SUCCESSORS,
+    OPTION_IMAGES,
     OPTION_PRUNE,
     OPTION_UPGRADE,
     OPTION_EXTERNAL,
@@ -88,6 +89,8 @@ static const struct option_spec options[] = {
     {"jumps", "N", "with --hosts: how often a minute clocks jump by hours or years, or members are off for days", 0},
     {"successors", "N",
      "with --hosts: how often a minute the members take a backup, go on from one, or drop a partner", 0},
+    {"images", "N", "with --hosts: how often a minute a member's machine is saved as an image, or goes back to one",
+     0},
     {"prune", NULL, "every other member forgets which batches it executed, as after pruning", 0},
     {"upgrade", NULL, "the first of the --changes moves from --rules to the newest", 0},
     {"external", NULL, "a stand-in for CometBFT orders the blocks", 0},
@@ -317,17 +320,21 @@ static int sim_read_twins(const struct invocation *invocation, struct sim_config
 }
 
 static int sim_read_hosts(const struct invocation *invocation, struct sim_config *config) {
-    uint64_t hosts, jumps, successors;
+    uint64_t hosts, jumps, successors, images;
     int code = option_number(invocation, OPTION_HOSTS, 0, SIM_HOSTS_MAX, 0, &hosts);
     code = sim_option_number(invocation, OPTION_JUMPS, 0, 600, 0, &jumps, code);
     code = sim_option_number(invocation, OPTION_SUCCESSORS, 0, 600, 0, &successors, code);
+    code = sim_option_number(invocation, OPTION_IMAGES, 0, 600, 0, &images, code);
     if (code != COMMAND_DONE) return code;
-    if (hosts == 0 && jumps + successors > 0)
-        return command_misuse(invocation, "--%s needs --hosts", jumps > 0 ? "jumps" : "successors");
+    const char *going_back = successors > 0 ? "successors" : "images";
+    if (hosts == 0 && jumps + successors + images > 0)
+        return command_misuse(invocation, "--%s needs --hosts", jumps > 0 ? "jumps" : going_back);
     if (hosts == 0) return COMMAND_DONE;
-    if (successors > 0 && (option_given(invocation, OPTION_BYZANTINE) || option_given(invocation, OPTION_CHANGES) ||
-                           option_given(invocation, OPTION_EXTERNAL)))
-        return command_misuse(invocation, "--successors can't go with --byzantine, --changes or --external");
+    if (successors + images > 0 &&
+        (option_given(invocation, OPTION_BYZANTINE) || option_given(invocation, OPTION_CHANGES) ||
+         option_given(invocation, OPTION_EXTERNAL)))
+        return command_misuse(invocation, "--%s can't go with --byzantine, --changes or --external", going_back);
+    config->images = (uint32_t)images;
     config->successors = (uint32_t)successors;
     config->jumps = (uint32_t)jumps;
     if (config->rules < RULES_WITNESSES)

@@ -100,7 +100,7 @@ static bool accidents_may_overrun(const struct sim *sim) {
 }
 
 bool sim_accident_waits(const struct sim_member *body, enum sim_start how) {
-    if (body->sim->config.accidents == 0 || !sim_honest(body)) return false;
+    if (body->sim->config.accidents + body->sim->config.images == 0 || !sim_honest(body)) return false;
     if (how != START_CLONE && is_one_too_many(body) && accidents_may_overrun(body->sim)) {
         body->sim->is_overrun = true;
         return false;

@@ -285,6 +285,7 @@ void sim_body_restart(struct sim_member *body) {
     if (is_copy && body->copy != NULL) {
         sim_body_replace_disk(body, body->copy);
         body->copy = NULL;
+        sim_fleet_on_old_copy(body);
     }
     body_start(body);
     if (body->replica != NULL) sim_tell_body(body, true);

@@ -7,7 +7,7 @@ sim_lib = static_library('sim', 'accidents.c', 'bandwidth.c', 'certificates.c', 
   'attacks/improviser.c', 'attacks/improviser_frames.c', 'attacks/improviser_items.c', 'attacks/improviser_lane.c', 'attacks/improviser_values.c',
   'attacks/slow_leader.c', 'attacks/swapper.c', 'attacks/twins.c', 'attacks/withholder_of_batches.c', 'attacks/withholder_of_votes.c',
   'hosts/answers.c', 'hosts/calls.c', 'hosts/checks.c', 'hosts/clocks.c', 'hosts/follower.c', 'hosts/hosts.c', 'hosts/liar.c', 'hosts/members.c',
-  'hosts/intruder.c', 'hosts/model.c', 'hosts/model_bans.c', 'hosts/owner.c', 'hosts/reporter.c', 'hosts/successors.c', 'successor.c',
+  'hosts/images.c', 'hosts/intruder.c', 'hosts/keeper.c', 'hosts/model.c', 'hosts/model_bans.c', 'hosts/model_kept.c', 'hosts/owner.c', 'hosts/reporter.c', 'hosts/successors.c', 'successor.c',
   include_directories: wing_includes, dependencies: [sodium, sim_hosts_needs])
 sim_dep = declare_dependency(link_with: sim_lib, include_directories: wing_includes, dependencies: [replica_dep, verifier_dep, oracle_dep, sim_hosts_needs,
   compiler.find_library('m', required: false)])

@@ -86,17 +86,17 @@ struct sim_config {
     uint32_t hosts;       /* that report and block (sim/hosts/hosts.h); needs rules 6, and no `has_topics` */
     uint32_t jumps;       /* of clocks a minute, in place of FAULT_CLOCK_STEP (sim/hosts/clocks.c); needs hosts */
     uint32_t successors;  /* backups, restores and dropped partners a minute; needs hosts, and no liars or changes */
-    bool
-        is_reckless; /* `accidents` may leave no member of a small group with its memory; needs no liars or changes */
-    bool has_topics; /* members also report in topics, vote on them, and attach contents */
-    bool is_crowded; /* with topics: a network has more subjects than one block settles */
-    bool prunes;     /* every other member forgets which batches it executed, as after pruning */
-    bool is_external; /* a stand-in for CometBFT orders the blocks */
-    bool grows;       /* the genesis lacks the vacant places, and the first `changes` fill them all */
-    bool upgrades;    /* the first of the `changes` is to the newest rules */
-    bool has_outages; /* some of the `changes` set raise-for to a few seconds */
-    uint64_t run_us;  /* sim_run stops at this time */
-    uint64_t heights; /* or at this height; 0: any */
+    uint32_t images;      /* of members' machines, taken or gone back to a minute; needs the same */
+    bool is_reckless;     /* `accidents` may strike all of a small group; needs no liars or changes */
+    bool has_topics;      /* members also report in topics, vote on them, and attach contents */
+    bool is_crowded;      /* with topics: a network has more subjects than one block settles */
+    bool prunes;          /* every other member forgets which batches it executed, as after pruning */
+    bool is_external;     /* a stand-in for CometBFT orders the blocks */
+    bool grows;           /* the genesis lacks the vacant places, and the first `changes` fill them all */
+    bool upgrades;        /* the first of the `changes` is to the newest rules */
+    bool has_outages;     /* some of the `changes` set raise-for to a few seconds */
+    uint64_t run_us;      /* sim_run stops at this time */
+    uint64_t heights;     /* or at this height; 0: any */
     /* If not NULL, replaces the faults drawn from the seed. Must outlive the simulator. */
     const struct sim_fault *schedule;
     uint32_t schedule_count;

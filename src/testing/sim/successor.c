@@ -102,7 +102,6 @@ static void successor_end_chain(struct sim *sim) {
     sim_evidence_close(sim);
     sim->kept_batches = sim->executed_batches = sim->executed_items = sim->bygone_questions = (struct hashes){0};
     sim_epochs_close(sim);
-    sim_founding_free(sim);
 }
 
 /* The beginning of the new one. */
@@ -138,6 +137,7 @@ static void successor_open_members(struct sim *sim) {
 void sim_succeed(struct sim *sim, const struct sim_backup *backup) {
     CHECK(sim->liars == 0 && sim->config.changes == 0 && !sim->config.is_external);
     successor_end_chain(sim);
+    sim_founding_free(sim);
     sim->genesis = backup->heir;
     sim->genesis.created_us = SIM_EPOCH_US + sim->now_us;
     genesis_chain(&sim->genesis, &sim->chain);
@@ -152,4 +152,18 @@ void sim_succeed(struct sim *sim, const struct sim_backup *backup) {
     region_give(memory, bytes);
     sim->replica_bytes = replica_bytes(&sim->replica_config);
     successor_open_members(sim);
+}
+
+void sim_rewind(struct sim *sim, const struct sim_backup *backup) {
+    CHECK(sim->liars == 0 && sim->config.changes == 0 && genesis_count(&sim->genesis) == 1);
+    successor_end_chain(sim);
+    sim->finals_count = backup->heir.after.height;
+    memcpy(sim->finals, backup->finals, sim->finals_count * sizeof *sim->finals);
+    sim_trimmed_forget(sim, sim->finals_count);
+    successor_open_members(sim);
+    for (uint32_t m = 0; m < sim->bodies; m++) {
+        if (!sim_counts(sim, m)) continue;
+        sim_body_replace_disk(&sim->members[m], sim->disk->clone(backup->disk));
+        sim->lost[m] = false; /* the second history has to be whole */
+    }
 }

@@ -307,6 +307,8 @@ struct sim_backup *sim_back_up(const struct sim_member *body, uint32_t without);
 void sim_backup_free(const struct sim *sim, struct sim_backup *backup);
 /* Leaves all members down, with new disks. */
 void sim_succeed(struct sim *sim, const struct sim_backup *backup);
+/* The same for a lone member that goes back to its disk in the present chain, and signs a second history. */
+void sim_rewind(struct sim *sim, const struct sim_backup *backup);
 void sim_founding_free(struct sim *sim);
 
 /* ports.c */

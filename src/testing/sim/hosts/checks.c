@@ -47,9 +47,12 @@ void sim_check_retraction(struct sim_member *body, uint32_t subject, bool is_tak
 }
 
 /* Returns whether the firewall's set is the formula's, and is a violation only if that `is_due`. */
-static bool checks_formula(struct sim_host *host, struct model_terms terms, bool is_due) {
+static bool checks_formula(struct sim_host *host, const struct model_terms *terms, struct model_kept kept,
+                           bool is_due) {
     struct sim *sim = host->sim;
-    const struct model_range owed = model_blocked(sim->hosts->model, host->height, terms, host->allowed_entries);
+    const struct model_range owed =
+        model_blocked(sim->hosts->model, host->list, copy_facts(host->copy)->as_of_us / SIM_SECOND_US, terms,
+                      host->is_old ? NULL : &kept, host->allowed_entries);
     uint32_t blocked = 0;
     for (size_t i = 0; i < host->firewall.count; i++)
         blocked |= model_probes_in(sim->hosts->model, &host->firewall.at[i]);
@@ -65,18 +68,17 @@ static bool checks_formula(struct sim_host *host, struct model_terms terms, bool
 
 /* An answer has all that the member knew at its last turn, whatever the group and the other hosts do. */
 void sim_check_firewall(struct sim_host *host) {
-    if (host->knows_firewall) (void)checks_formula(host, host->terms, true);
+    if (host->knows_firewall) (void)checks_formula(host, &host->terms, host->kept, true);
 }
 
 void sim_check_copy(struct sim_host *host) {
     unsigned long long height =
         sim_model_height(host->sim, &copy_facts(host->copy)->chain, copy_facts(host->copy)->height);
-    const struct model_list list = model_list_at(host->sim->hosts->model, height);
-    const struct hash digest = model_digest_of(host->copy);
+    host->list = sim_model_find_list(host->sim, host->copy);
     if (height < host->height)
         sim_violation(host->sim, "a host goes back to an older list", "%s, from height %llu to %llu", host->name,
                       (unsigned long long)host->height, height);
-    if (!list.is_known || !hash_equal(&digest, &list.digest))
+    if (host->list == UINT64_MAX)
         sim_violation(host->sim, "a host's copy is not the certified list", "%s at height %llu", host->name, height);
     host->height = height;
 }
@@ -98,14 +100,18 @@ static bool checks_has_member(const struct sim_host *host) {
     return sim_counts(host->sim, host->member) && sim_fleet_of(&host->sim->members[host->member]) != NULL;
 }
 
+/* By now no lift shields what others list, and hosts have returned those that they kept. An intruder may have no unbans left. */
 static bool checks_firewall(struct sim_host *host, bool is_due) {
     const struct sim *sim = host->sim;
+    const struct sim_member *body = &sim->members[host->member];
     if (!checks_has_member(host)) return true;
-    bool is_behind = sim_fleet_is_behind(&sim->members[host->member]);
-    return checks_formula(host,
-                          model_terms_of(sim->hosts->model, host->member, sim_fleet_now_s(sim, host->member),
-                                         CHECKS_GRACE_S, is_behind),
-                          is_due);
+    struct model_terms terms = model_terms_of(sim->hosts->model, host->member, sim_fleet_now_s(sim, host->member),
+                                              CHECKS_GRACE_S, sim_fleet_is_behind(body));
+    struct model_kept kept = host->kept;
+    for (uint32_t i = 0; i < MODEL_NARROW && !sim_fleet_is_behind(body); i++)
+        if (sim_fleet_is_outvoted(body, i)) terms.ended &= ~(1U << i);
+    if (!host->is_broken_into) kept.lifted.may = 0;
+    return checks_formula(host, &terms, kept, is_due);
 }
 
 /* The newest height that an honest member could serve. */
@@ -122,10 +128,11 @@ static uint64_t checks_served_height(const struct sim *sim) {
 }
 
 static bool checks_has_list(struct sim_host *host, uint64_t height, bool is_due) {
-    const struct model_list held = model_list_at(host->sim->hosts->model, host->height);
-    const struct model_list served = model_list_at(host->sim->hosts->model, height);
+    const struct model_list held = model_list_at(host->sim->hosts->model, host->list);
+    const struct sim_chain *chain = host->sim->hosts->chain;
+    const struct model_list served = model_list_at(host->sim->hosts->model, height - chain->base + chain->history);
     /* Only its own member can take it into a successor. */
-    bool has_to_move = host->sim->hosts->chain->base > 0 && host->height <= host->sim->hosts->chain->base;
+    bool has_to_move = chain->base > 0 && host->height <= chain->base;
     if (host->height >= height || (has_to_move ? !checks_has_member(host) : hash_equal(&held.digest, &served.digest)))
         return true;
     if (is_due)

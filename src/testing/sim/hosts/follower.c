@@ -45,7 +45,7 @@ static void follower_on_commit(struct list_outlet *outlet) {
 
 /* Its life. */
 
-void sim_follower_start(struct sim_host *host, struct slice stored_list) {
+void sim_follower_start(struct sim_host *host, struct slice stored_list, struct kept_overrides stored_kept) {
     struct sim *sim = host->sim;
     host->copy = copy_new(
         &(struct copy_trust){.genesis = &sim->hosts->first_chain->genesis, .topic = slice_of_text(TOPIC_THREATS)});
@@ -65,6 +65,11 @@ void sim_follower_start(struct sim_host *host, struct slice stored_list) {
     host->wants_whole = !own_copy_replay(&host->own, slice_of(host->own_file.data, host->own_file.bytes));
     host->wants_whole |= !override_copy_replay(&host->own.overrides, host->own.topic,
                                                slice_of(host->overrides_file.data, host->overrides_file.bytes));
+    kept_free(&host->own.overrides.kept);
+    host->own.overrides.kept = stored_kept;
+    host->own.overrides.frees_anew = true;
+    sim_keeper_set_clock(host);
+    (void)own_copy_release(&host->own, true);
     sim_check_copy(host);
     outlets_show_all(&host->outlets, false);
     sim_check_firewall(host);
@@ -93,10 +98,13 @@ void sim_follower_crash(struct sim_host *host) {
     if (loses_power) {
         host->firewall.count = 0;
         host->own_file.bytes = prng_below(prng, host->own_file.bytes + 1);
-        host->terms.own = (struct model_range){0, UINT32_MAX};
+        host->terms.banned = (struct model_range){0, UINT32_MAX};
+        host->kept.lifted.must = 0;
     }
+    const struct kept_overrides kept = host->own.overrides.kept;
+    host->own.overrides.kept = (struct kept_overrides){0};
     sim_follower_stop(host);
-    sim_follower_start(host, slice_of(list, bytes));
+    sim_follower_start(host, slice_of(list, bytes), kept);
     free(list);
 }
 
@@ -136,6 +144,7 @@ void sim_follower_hear_own(struct sim_call *call) {
     struct own_taken taken;
     sim_call_begin(call, call->status == SIM_HTTP_OK ? FOLLOWER_PAUSE_US : FOLLOWER_RETRY_US);
     if (call->status != SIM_HTTP_OK) return;
+    sim_keeper_set_clock(host);
     const char *why = own_copy_take(&host->own, answer, call->since, &taken);
     host->wants_whole = why != NULL;
     if (why != NULL) {
@@ -145,6 +154,8 @@ void sim_follower_hear_own(struct sim_call *call) {
     follower_store(&host->own_file, &taken.list);
     follower_store(&host->overrides_file, &taken.overrides);
     outlets_show_own(&host->outlets);
+    host->own.overrides.kept.has_changed = false;
+    sim_keeper_hear(host, &call->terms);
     host->terms = call->terms;
     sim_check_firewall(host);
 }
@@ -163,6 +174,7 @@ void sim_follower_hear_list(struct sim_call *call) {
     const struct source_answer answer = {call->status, "", slice_of(call->answer.data, call->answer.bytes),
                                          SIM_EPOCH_US + sim->now_us};
     struct source_result result = {.verdict = SOURCE_FAILED, .outcome.verdict = COPY_NO_NEWER};
+    sim_keeper_tend(host);
     if (call->status != 0) result = source_hear(&call->source, host->copy, &answer, 0);
     sim_check_lineage(host);
     if (host->lineage.is_unsaved) {

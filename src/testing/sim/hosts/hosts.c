@@ -15,6 +15,7 @@
 #define HOSTS_CRASH_EVERY_US    (10 * SIM_SECOND_US)
 /* Of a token that may report networks, if its host is broken into. */
 enum { HOSTS_INTRUDER_AREA = 1000 };
+enum { HOSTS_OLD_ONE_IN = 4 };
 
 bool sim_hosts_mishap(struct sim *sim, uint64_t one_in) {
     return sim->config.faults.per_minute > 0 && !sim->quiet && prng_chance(&sim->hosts->prng, 1, one_in);
@@ -61,6 +62,9 @@ void sim_hosts_on_event(struct sim *sim, const struct sim_event *event) {
     case HOSTS_ON_SUCCESSOR:
         if (hosts_repeat(sim, HOSTS_ON_SUCCESSOR, 60 * SIM_SECOND_US / sim->config.successors))
             sim_successors_on_accident(sim);
+        break;
+    case HOSTS_ON_IMAGE:
+        if (hosts_repeat(sim, HOSTS_ON_IMAGE, 60 * SIM_SECOND_US / sim->config.images)) sim_images_on_accident(sim);
         break;
     case HOSTS_ON_CRASH:
         if (hosts_repeat(sim, HOSTS_ON_CRASH, HOSTS_CRASH_EVERY_US)) sim_follower_crash(hosts_draw(sim));
@@ -109,12 +113,13 @@ void sim_hosts_open(struct sim *sim, struct prng prng) {
         struct sim_host *host = &hosts->hosts[i];
         host->sim = sim;
         host->number = i;
+        host->is_old = (sim->config.seed + i) % HOSTS_OLD_ONE_IN == 0;
         host->member = hosts_next_member(sim, i > 0 ? hosts->hosts[i - 1].member + 1 : 0);
         (void)snprintf(host->name, sizeof host->name, "h%u", i);
         for (enum sim_channel channel = 0; channel < SIM_CHANNELS; channel++)
             host->calls[channel] = (struct sim_call){.host = host, .channel = channel, .member = host->member};
         hosts_give_token(host);
-        sim_follower_start(host, slice_of(NULL, 0));
+        sim_follower_start(host, slice_of(NULL, 0), (struct kept_overrides){0});
     }
     (void)hosts_repeat(sim, HOSTS_ON_ATTACK, HOSTS_ATTACK_EVERY_US);
     (void)hosts_repeat(sim, HOSTS_ON_OWNER, hosts_owner_every_us(sim));
@@ -122,6 +127,7 @@ void sim_hosts_open(struct sim *sim, struct prng prng) {
     if (sim->config.jumps > 0) (void)hosts_repeat(sim, HOSTS_ON_JUMP, 60 * SIM_SECOND_US / sim->config.jumps);
     if (sim->config.successors > 0)
         (void)hosts_repeat(sim, HOSTS_ON_SUCCESSOR, 60 * SIM_SECOND_US / sim->config.successors);
+    if (sim->config.images > 0) (void)hosts_repeat(sim, HOSTS_ON_IMAGE, 60 * SIM_SECOND_US / sim->config.images);
     if (sim->config.faults.per_minute > 0) (void)hosts_repeat(sim, HOSTS_ON_CRASH, HOSTS_CRASH_EVERY_US);
 }
 
@@ -142,6 +148,7 @@ void sim_hosts_close(struct sim *sim) {
         sim_owner_remove_directory(&hosts->fleets[m]);
     }
     for (uint32_t i = 0; i < SIM_OLD_ANSWERS; i++) text_free(&hosts->old_answers[i]);
+    sim_images_drop(sim);
     sim_successors_close(sim);
     model_free(hosts->model);
     free(hosts->hosts);

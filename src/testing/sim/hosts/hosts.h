@@ -8,6 +8,7 @@
  *     clocks.c    clocks that jump
  *     model.c     what should be blocked        checks.c   the comparison with that
  *     successors.c  backups, restores and dropped partners
+ *     images.c    whole directories that go back   keeper.c   what a host keeps then
  *
  * This is what the rest of the simulator calls. Without hosts each of these does nothing, and draws no random number. */
 #ifndef SIM_HOSTS_HOSTS_H
@@ -26,6 +27,8 @@ void sim_fleet_start(struct sim_member *body);
 void sim_fleet_hear(struct sim_member *body, const struct replica_event *event);
 void sim_fleet_committed(struct sim_member *body);
 void sim_fleet_stop(struct sim_member *body);
+/* The member is about to start from the old copy of its ledger. */
+void sim_fleet_on_old_copy(struct sim_member *body);
 /* A newcomer takes the place, and the hosts that were there. */
 void sim_fleet_replace(struct sim_member *body);
 

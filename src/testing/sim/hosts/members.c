@@ -1,5 +1,6 @@
 /* A member's side of its hosts: the ports and the timer that http/hosts.c gives the fleet in the daemon. The record of sightings
  * and the owner's files lie beside the ledger, so a crash leaves what was committed of them, and a lost ledger leaves them whole. */
+#include "api/finding.h"
 #include "base/check.h"
 #include "base/num.h"
 #include "machine/topic_reads.h"
@@ -23,11 +24,21 @@ uint64_t sim_fleet_now_s(const struct sim *sim, uint32_t member) {
     return sim_clock_owed_us(&sim->members[member]) / SIM_SECOND_US;
 }
 
+static bool members_is_replaying(const struct sim_member *body) {
+    return machine_height(body->machine) < members_place(body)->highest_height;
+}
+
+bool sim_fleet_is_outvoted(const struct sim_member *body, uint32_t subject) {
+    const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text(model_subjects[subject])};
+    struct machine_finding finding;
+    if (machine_list_find(body->machine, &name, &finding) != STATUS_OK || finding.place != LIST_LISTED) return false;
+    return !member_set_has(&finding.witnesses, body->number) || member_set_count(&finding.witnesses) > finding.wanted;
+}
+
 bool sim_fleet_is_behind(const struct sim_member *body) {
     struct replica_status status;
     replica_status(body->replica, &status);
-    return !status.is_member || members_place(body)->restored != RESTORED_NOT ||
-           machine_height(body->machine) < members_place(body)->highest_height;
+    return !status.is_member || members_place(body)->restored != RESTORED_NOT || members_is_replaying(body);
 }
 
 /* The fleet's ports. */
@@ -63,15 +74,22 @@ static void members_answer_waiting(struct sim_member *body, unsigned status) {
     }
 }
 
-void sim_fleet_replace(struct sim_member *body) {
+/* The record is faster in memory, and is a file only if the directory may go back. */
+void sim_fleet_empty(struct sim_member *body) {
+    const struct sim_config *config = &body->sim->config;
     struct sim_fleet *place = members_place(body);
     struct hash key;
-    if (place == NULL) return;
     for (size_t i = 0; i < sizeof key.bytes; i++) key.bytes[i] = (uint8_t)prng_next(&body->sim->hosts->prng);
     if (place->record != NULL) sightings_close(place->record);
-    place->record = sightings_open(NULL, &key);
-    place->highest_height = body->sim->finals_count;
     sim_owner_make_directory(place);
+    place->record = sightings_open(config->successors + config->images > 0 ? place->directory : NULL, &key);
+}
+
+void sim_fleet_replace(struct sim_member *body) {
+    struct sim_fleet *place = members_place(body);
+    if (place == NULL) return;
+    sim_fleet_empty(body);
+    place->highest_height = body->sim->finals_count;
     sim_clock_replace(body);
     model_replace_member(body->sim->hosts->model, body->number);
 }
@@ -97,7 +115,8 @@ void sim_fleet_start(struct sim_member *body) {
     fleet_open(&place->fleet, &ports, place->record, place->directory);
     place->up_us = body->sim->now_us;
     place->is_up = true;
-    sim_successors_on_start(body);
+    if (members_is_replaying(body)) model_doubt_memory(body->sim->hosts->model, body->number, false);
+    sim_successors_follow(body);
     sim_fleet_wake(body, SIM_TURN_US);
 }
 
@@ -112,6 +131,8 @@ void sim_fleet_stop(struct sim_member *body) {
                                 .directory = place->directory,
                                 .highest_height = place->highest_height,
                                 .restored = place->restored,
+                                .backup = place->backup,
+                                .image = place->image,
                                 .last_objected = place->last_objected};
     model_crash(body->sim->hosts->model, body->number);
     members_answer_waiting(body, 0);
@@ -171,11 +192,14 @@ void sim_fleet_on_timer(struct sim_member *body) {
     sim_clock_judge(body);
     if (!members_commit(body, place->record)) return;
     model_tick(sim->hosts->model, body->number, sim_fleet_now_s(sim, body->number));
+    for (uint32_t i = 0; i < MODEL_NARROW; i++)
+        if (sim_fleet_is_outvoted(body, i)) model_outvote(sim->hosts->model, body->number, i);
     sim_fleet_wake(body, 1000 * num_max_u64(fleet_work(&place->fleet), 1));
     place->terms = model_terms_of(sim->hosts->model, body->number, sim_fleet_now_s(sim, body->number), 0,
                                   sim_fleet_is_behind(body));
+    place->terms.is_replaying = members_is_replaying(body);
     sim_check_record(body);
-    if (place->restored == RESTORED_BEHIND && sim_has_reported(body)) place->restored = RESTORED_NOT;
+    sim_successors_follow(body);
     if (!place->has_submitted) return;
     place->has_submitted = false;
     sim_after_input(body);

@@ -10,6 +10,9 @@
 #include "subject/subject.h"
 #include "text/array.h"
 
+/* A member tells hosts of a lift for a day, and clocks step by an hour. */
+enum { MODEL_LIFT_TOLD_S = 12 * 3600 };
+
 const char *const model_subjects[MODEL_SUBJECTS] = {
     "198.51.100.1",     "198.51.100.2",    "198.51.100.3",      "198.51.100.17",     "198.51.100.40",
     "198.51.100.200",   "198.51.100.0/28", "198.51.100.0/26",   "198.51.100.32/28",  "203.0.113.4",
@@ -17,30 +20,33 @@ const char *const model_subjects[MODEL_SUBJECTS] = {
     "203.0.113.128/30", "2001:db8:7::/56", "2001:db8:0:1::/64", "2001:db8:0:2::/64", "2001:db8:7:1::/64",
     "2001:db8:0:1::1",  "2001:db8:0:1::2", "2001:db8:0:2::9",   "2001:db8:7:1::9"};
 
-const struct model_row model_rows[MODEL_ROWS] = {{"198.51.100.1", 0},
-                                                 {"198.51.100.2", 1},
-                                                 {"198.51.100.3", 2},
-                                                 {"198.51.100.17", 3},
-                                                 {"198.51.100.40", 4},
-                                                 {"198.51.100.200", 5},
-                                                 {"198.51.100.0/28", 6},
-                                                 {"198.51.100.0/26", 7},
-                                                 {"198.51.100.32/28", 8},
-                                                 {"203.0.113.4", 9},
-                                                 {"203.0.113.5", 10},
-                                                 {"203.0.113.6", 11},
-                                                 {"203.0.113.77", 12},
-                                                 {"203.0.113.130", 13},
-                                                 {"203.0.113.255", 14},
-                                                 {"203.0.113.128/30", 15},
-                                                 {"2001:db8:7::/56", 16},
-                                                 {"2001:db8:0:1::1", 20},
-                                                 {"2001:DB8:0:1:0:0:0:2", 21},
-                                                 {"2001:db8:0:2::9", 22},
-                                                 {"2001:db8:7:1::9", 23},
-                                                 {"10.0.0.1", -1},
-                                                 {"0.0.0.0/0", -1},
-                                                 {"Failed password for root", -1}};
+const struct model_row model_rows[MODEL_ROWS_ALL] = {{"198.51.100.1", 0},
+                                                     {"198.51.100.2", 1},
+                                                     {"198.51.100.3", 2},
+                                                     {"198.51.100.17", 3},
+                                                     {"198.51.100.40", 4},
+                                                     {"198.51.100.200", 5},
+                                                     {"198.51.100.0/28", 6},
+                                                     {"198.51.100.0/26", 7},
+                                                     {"198.51.100.32/28", 8},
+                                                     {"203.0.113.4", 9},
+                                                     {"203.0.113.5", 10},
+                                                     {"203.0.113.6", 11},
+                                                     {"203.0.113.77", 12},
+                                                     {"203.0.113.130", 13},
+                                                     {"203.0.113.255", 14},
+                                                     {"203.0.113.128/30", 15},
+                                                     {"2001:db8:7::/56", 16},
+                                                     {"2001:db8:0:1::1", 20},
+                                                     {"2001:DB8:0:1:0:0:0:2", 21},
+                                                     {"2001:db8:0:2::9", 22},
+                                                     {"2001:db8:7:1::9", 23},
+                                                     {"10.0.0.1", -1},
+                                                     {"0.0.0.0/0", -1},
+                                                     {"Failed password for root", -1},
+                                                     {"2001:db8:0:1::/64", 17},
+                                                     {"2001:db8:0:2::/64", 18},
+                                                     {"2001:db8:7:1::/64", 19}};
 
 /* Subjects themselves, and what lies within them or around them. */
 const char *const model_allowable[MODEL_ALLOWABLE] = {"198.51.100.1",    "198.51.100.15",    "198.51.100.32/27",
@@ -157,7 +163,6 @@ struct hash model_digest_of(const struct verified_copy *copy) {
 struct model_reading {
     struct ban_model *model;
     struct model_list list;
-    uint8_t bits[MODEL_PROBES]; /* of the nearest entry so far, which decides */
 };
 
 static void model_read_entry(void *context, const struct list_entry *entry, const struct question_id *id) {
@@ -171,8 +176,8 @@ static void model_read_entry(void *context, const struct list_entry *entry, cons
     bool blocks = list_entry_place(entry) == LIST_LISTED;
     if (blocks) prefixes_add(&reading->model->listed, prefix);
     for (uint32_t i = 0, probes = model_probes_in(reading->model, &prefix); i < MODEL_PROBES; i++) {
-        if ((probes >> i & 1) == 0 || prefix.bits <= reading->bits[i]) continue;
-        reading->bits[i] = prefix.bits;
+        if ((probes >> i & 1) == 0 || prefix.bits <= reading->list.bits[i]) continue;
+        reading->list.bits[i] = prefix.bits;
         reading->list.probes = (reading->list.probes & ~(1U << i)) | (uint32_t)blocks << i;
     }
 }
@@ -198,32 +203,68 @@ struct model_list model_list_at(const struct ban_model *model, uint64_t height) 
 struct model_terms model_terms_of(const struct ban_model *model, uint32_t number, uint64_t now_s, uint64_t grace_s,
                                   bool is_behind) {
     const struct model_member *member = &model->members[number];
-    struct model_terms terms = {0};
+    struct model_terms terms = {.now_s = now_s,
+                                .serial = model->serial,
+                                .doubts = member->doubts,
+                                .returns = member->returns,
+                                .directories = member->directories};
     for (uint32_t i = 0; i < MODEL_ALLOWABLE; i++) {
-        if (member->allowed_until_s[i] > now_s) terms.freed.must |= model->allowable_probes[i];
-        if (member->allowed_until_s[i] > now_s - grace_s) terms.freed.may |= model->allowable_probes[i];
+        terms.allowed.must |= (uint32_t)(member->allowed_until_s[i] > now_s) << i;
+        terms.allowed.may |= (uint32_t)(member->allowed_until_s[i] > now_s - grace_s) << i;
+        terms.allowed_for_good |= (uint32_t)(member->allowed_until_s[i] == MODEL_FOR_GOOD) << i;
     }
     for (uint32_t i = 0; i < MODEL_SUBJECTS; i++) {
         const struct model_end end = model_end_of(model, number, i);
-        const uint32_t probes = model->subject_probes[i];
+        const uint64_t lifted_s = member->committed.lifted_s[i];
         bool may_return = is_behind && (member->was_banned >> i & 1) != 0 &&
                           (member->committed.lifts[SIM_HOSTS_MAX][i].sure_us == 0);
-        if (end.earliest_s > now_s && !model_is_allowed(model, number, i, now_s - grace_s)) terms.own.must |= probes;
+        if (end.earliest_s > now_s && !model_is_allowed(model, number, i, now_s - grace_s))
+            terms.banned.must |= 1U << i;
         if (may_return || (end.latest_s > now_s - grace_s && !model_is_allowed(model, number, i, now_s)))
-            terms.own.may |= probes;
-        if (model_objects(model, number, i) && !is_behind) terms.freed.must |= probes;
-        if (((is_behind ? member->was_objected : member->objected) >> i & 1) != 0) terms.freed.may |= probes;
+            terms.banned.may |= 1U << i;
+        if (lifted_s + MODEL_LIFT_TOLD_S > now_s) terms.lifted |= 1U << i;
+        if ((terms.lifted & ~member->committed.outvoted) >> i & 1) terms.outranks_s[i] = lifted_s;
     }
+    terms.objected = is_behind ? (struct model_range){0, member->was_objected}
+                               : (struct model_range){member->objected, member->objected};
+    terms.ended = member->was_unbanned | (member->was_banned & ~terms.banned.must);
     return terms;
 }
 
-struct model_range model_blocked(const struct ban_model *model, uint64_t height, struct model_terms terms,
+/* What is left of a list without the subjects that have ended. Entries inside those still count. */
+static struct model_range model_outrank(const struct ban_model *model, const struct model_list *list, uint64_t date_s,
+                                        const struct model_terms *terms) {
+    struct model_range left = {list->probes, list->probes};
+    for (uint32_t i = 0; i < MODEL_SUBJECTS; i++) {
+        uint32_t probes = model->subject_probes[i];
+        for (uint32_t probe = 0; probe < MODEL_PROBES; probe++)
+            if (list->bits[probe] > model->subjects[i].bits) probes &= ~(1U << probe);
+        if ((terms->ended >> i & 1) != 0) left.must &= ~probes;
+        if (date_s < terms->outranks_s[i]) left.may &= ~probes;
+    }
+    return left;
+}
+
+static uint32_t model_freed(const struct ban_model *model, uint32_t allowed, uint32_t subjects) {
+    return model_probes_of(model->allowable_probes, MODEL_ALLOWABLE, allowed) |
+           model_probes_of(model->subject_probes, MODEL_SUBJECTS, subjects);
+}
+
+struct model_range model_blocked(const struct ban_model *model, uint64_t height, uint64_t date_s,
+                                 const struct model_terms *terms, const struct model_kept *kept,
                                  uint32_t host_allowed) {
-    uint32_t group = model_list_at(model, height).probes, host = 0;
-    for (uint32_t i = 0; i < MODEL_ALLOWABLE; i++)
-        if ((host_allowed >> i & 1) != 0) host |= model->allowable_probes[i];
-    return (struct model_range){(group | terms.own.must) & ~terms.freed.may & ~host,
-                                (group | terms.own.may) & ~terms.freed.must & ~host};
+    static const struct model_kept nothing;
+    const struct model_list list = model_list_at(model, height);
+    const struct model_range group =
+        kept != NULL ? model_outrank(model, &list, date_s, terms) : (struct model_range){list.probes, list.probes};
+    if (kept == NULL) kept = &nothing;
+    uint32_t must = group.must | model_probes_of(model->subject_probes, MODEL_SUBJECTS, terms->banned.must);
+    uint32_t may = group.may | model_probes_of(model->subject_probes, MODEL_SUBJECTS, terms->banned.may);
+    must &= ~model_freed(model, host_allowed | terms->allowed.may | kept->allowed.may,
+                         terms->objected.may | kept->objected.may | kept->lifted.may);
+    may &= ~model_freed(model, host_allowed | terms->allowed.must | kept->allowed.must,
+                        terms->objected.must | kept->objected.must | kept->lifted.must);
+    return (struct model_range){must, may};
 }
 
 bool model_was_said(const struct ban_model *model, uint32_t member, const struct prefix *piece) {

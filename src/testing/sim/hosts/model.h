@@ -2,6 +2,7 @@
  *
  *     blocked = (the group's list + the member's own list) - the member's allow list and objections - the host's allow list
  *
+ * A ban that has ended is also taken from a group's list that is older, and a host keeps what its member has forgotten.
  * The model is told what owners and hosts do, and when a member has acknowledged it. They choose from small tables, and the
  * formula is evaluated for **probes**: addresses in, beside and between these. A set of probes is a word of bits.
  *
@@ -28,7 +29,9 @@ struct model_row {
     const char *line; /* as a host sends it */
     int subject;      /* what it names; -1: a member refuses it */
 };
-extern const struct model_row model_rows[MODEL_ROWS];
+/* Those from MODEL_ROWS on are never drawn. Hosts return lifts with them. */
+enum { MODEL_ROWS_ALL = MODEL_ROWS + 3 };
+extern const struct model_row model_rows[MODEL_ROWS_ALL];
 extern const char *const model_allowable[MODEL_ALLOWABLE];
 extern const char *const model_probes[MODEL_PROBES];
 
@@ -62,6 +65,12 @@ void model_commit(struct ban_model *model, uint32_t member);
 void model_crash(struct ban_model *model, uint32_t member);
 /* A newcomer knows nothing of its predecessor's hosts and owner. */
 void model_replace_member(struct ban_model *model, uint32_t member);
+/* What is in the member's directory now, to go back to. */
+struct model_member *model_save_member(const struct ban_model *model, uint32_t member);
+void model_restore_member(struct ban_model *model, uint32_t member, const struct model_member *saved);
+void model_free_member(struct model_member *saved);
+/* The group lists the subject without this member, whose lift then need not outrank the list. */
+void model_outvote(struct ban_model *model, uint32_t member, uint32_t subject);
 /* The member reads its clock. */
 void model_tick(struct ban_model *model, uint32_t member, uint64_t now_s);
 
@@ -86,10 +95,11 @@ bool model_has_end_in(const struct ban_model *model, uint32_t member, uint64_t f
 
 struct model_list {
     bool is_known;
-    struct hash digest; /* of its entries, in any order */
-    uint32_t probes;    /* that it blocks */
+    struct hash digest;         /* of its entries, in any order */
+    uint32_t probes;            /* that it blocks */
+    uint8_t bits[MODEL_PROBES]; /* of the nearest entry, which decides */
 };
-/* The group goes on as a successor. The model counts its heights from the number returned, above all earlier ones. */
+/* The group goes on as a successor, or from an image. The model counts its heights from the number returned, above all earlier ones. */
 uint64_t model_begin_chain(struct ban_model *model);
 /* An honest member has executed a block. */
 void model_note_list(struct ban_model *model, const struct machine *machine);
@@ -100,19 +110,45 @@ struct hash model_digest_of(const struct verified_copy *copy);
 struct model_range {
     uint32_t must, may;
 };
-/* A member's two terms of the formula. */
+/* What a member's answer says. The sets have a bit for each subject, or for each of model_allowable. */
 struct model_terms {
-    struct model_range own, freed;
+    struct model_range banned, objected, allowed;
+    uint32_t allowed_for_good;
+    uint32_t ended;                      /* their bans may have been lifted, or have run out */
+    uint32_t lifted;                     /* surely for all hosts, with no ban since */
+    uint64_t outranks_s[MODEL_SUBJECTS]; /* a list from before this time must not block it */
+    uint64_t now_s, serial;              /* when it was made */
+    uint32_t doubts, returns;            /* as counted by model_doubt_memory */
+    uint32_t directories;                /* how often the member's has been replaced */
+    bool is_replaying;                   /* the caller sets it: the member is below a height that it has had */
+};
+/* What a host keeps beyond that. Starts zeroed. */
+struct model_kept {
+    struct model_range allowed, objected, lifted;
+    uint64_t until_s; /* from then on it must keep nothing */
 };
 /* What has ended may linger for `grace_s`. A member that `is_behind` its own past, as after the loss of its ledger, may also go by
  * what it had reported or objected to then; but not against an unban. */
 struct model_terms model_terms_of(const struct ban_model *model, uint32_t member, uint64_t now_s, uint64_t grace_s,
                                   bool is_behind);
-/* The formula. `host_allowed` has a bit for each of model_allowable. */
-struct model_range model_blocked(const struct ban_model *model, uint64_t height, struct model_terms terms,
+/* The formula, for a list of that height and date. `host_allowed` has a bit for each of model_allowable. `kept` is NULL for a host of release 0.4.0, which keeps nothing
+ * and hears of no ends. */
+struct model_range model_blocked(const struct ban_model *model, uint64_t height, uint64_t date_s,
+                                 const struct model_terms *terms, const struct model_kept *kept,
                                  uint32_t host_allowed);
 uint32_t model_probes_in(const struct ban_model *model, const struct prefix *prefix);
 /* Whether all of the piece was ever in the group's list, or in a ban that the member has committed. */
 bool model_was_said(const struct ban_model *model, uint32_t member, const struct prefix *piece);
+
+/* model_kept.c */
+
+/* The owner withdraws what lies within these, also if only hosts have it. */
+void model_remove_entry(struct ban_model *model, uint32_t member, uint32_t entry);
+void model_undo_objection(struct ban_model *model, uint32_t member, uint32_t subject);
+/* Hosts may take the member for forgetful, and must if it `has_gone_back` to a backup or an image. */
+void model_doubt_memory(struct ban_model *model, uint32_t member, bool has_gone_back);
+/* A host that had `heard` takes an answer with `terms`. */
+void model_keep(const struct ban_model *model, uint32_t member, struct model_kept *kept,
+                const struct model_terms *heard, const struct model_terms *terms);
 
 #endif

@@ -66,6 +66,8 @@ void model_ban(struct ban_model *model, const struct model_line *line) {
     if (token->only_addresses && prefix->bits < (prefix->is_v6 ? 64 : 32)) return;
     if (seen_s + for_s <= now_s || model_is_allowed(model, token->member, named, now_s)) return;
     struct model_record *record = model_write(model, line->host);
+    model->members[token->member].banned_at[wide] = ++model->serial;
+    record->lifted_s[wide] = 0;
     struct model_ban ban = {
         .host = line->host,
         .subject = model_is_allowed(model, token->member, wide, now_s) ? named : wide,
@@ -113,6 +115,12 @@ static void model_lift_subject(struct model_record *record, const struct model_l
     model_drop_ended(record);
 }
 
+static bool model_has_ban(const struct model_record *record, uint32_t subject) {
+    for (size_t i = 0; i < record->count; i++)
+        if (record->bans[i].subject == subject) return true;
+    return false;
+}
+
 /* It also ends the bans of the IPv6 networks around its subject, but is remembered for a wide one only if that was banned. */
 void model_unban(struct ban_model *model, const struct model_line *line) {
     if (model_rows[line->row].subject < 0) return;
@@ -127,7 +135,12 @@ void model_unban(struct ban_model *model, const struct model_line *line) {
         model_lift_subject(record, line, lifts_all, i);
         lift->maybe_us = num_max_u64(lift->maybe_us, line->seen_us);
         lift->sure_us = num_min_u64(lift->sure_us, line->now_us);
-        if (i == model_widened(model, named)) lift->sure_us = num_max_u64(lift->sure_us, line->seen_us);
+        model->members[model->hosts[line->host].member].was_unbanned |= 1U << i;
+        if (i != model_widened(model, named)) continue;
+        lift->sure_us = num_max_u64(lift->sure_us, line->seen_us);
+        if (!lifts_all || model_has_ban(record, i)) continue;
+        record->lifted_s[i] = line->now_us / MODEL_SECOND_US;
+        record->outvoted &= ~(1U << i);
     }
 }
 
@@ -165,14 +178,49 @@ void model_crash(struct ban_model *model, uint32_t number) {
     model_copy_record(&member->written, &member->committed);
 }
 
-void model_replace_member(struct ban_model *model, uint32_t number) {
-    struct model_member *member = &model->members[number];
-    free(member->written.bans);
-    free(member->committed.bans);
-    *member = (struct model_member){.was_objected = member->was_objected, .was_banned = member->was_banned};
+struct model_member *model_save_member(const struct ban_model *model, uint32_t number) {
+    const struct model_member *member = &model->members[number];
+    struct model_member *saved = calloc(1, sizeof *saved);
+    CHECK(saved != NULL);
+    model_copy_record(&saved->committed, &member->committed);
+    memcpy(saved->allowed_until_s, member->allowed_until_s, sizeof saved->allowed_until_s);
+    saved->objected = member->objected;
+    saved->stored = member->stored;
+    return saved;
 }
 
+void model_restore_member(struct ban_model *model, uint32_t number, const struct model_member *saved) {
+    struct model_member *member = &model->members[number];
+    model_copy_record(&member->committed, &saved->committed);
+    memcpy(member->allowed_until_s, saved->allowed_until_s, sizeof saved->allowed_until_s);
+    member->objected = saved->objected;
+    /* A withdrawal that comes back from another history is news to hosts again. */
+    for (uint32_t i = 0; i < MODEL_WITHDRAWALS; i++)
+        if (saved->stored.at[i] > member->stored.at[i]) member->said.at[i] = ++model->serial;
+    member->stored = saved->stored;
+    member->directories++;
+    model_crash(model, number);
+}
+
+void model_free_member(struct model_member *saved) {
+    free(saved->committed.bans);
+    free(saved);
+}
+
+void model_replace_member(struct ban_model *model, uint32_t number) {
+    static const struct model_member nothing;
+    model_restore_member(model, number, &nothing);
+    model_doubt_memory(model, number, false);
+}
+
+void model_outvote(struct ban_model *model, uint32_t member, uint32_t subject) {
+    model->members[member].written.outvoted |= 1U << subject;
+    model->members[member].committed.outvoted |= 1U << subject;
+}
+
+/* A lift counts from no later than the earliest time that the clock has shown since. */
 static void model_tick_record(struct model_record *record, uint64_t now_s) {
+    for (size_t i = 0; i < MODEL_SUBJECTS; i++) record->lifted_s[i] = num_min_u64(record->lifted_s[i], now_s);
     for (size_t i = 0; i < record->count; i++)
         if (record->bans[i].end.earliest_s <= now_s) record->bans[i].end.earliest_s = 0;
 }

@@ -57,6 +57,23 @@ static bool owner_is_entry(const struct allow_entry *entry, const void *text) {
     return strcmp(entry->text, text) == 0;
 }
 
+/* What only hosts have kept is withdrawn half of the time, and else repeated. */
+static bool owner_ends_kept(const struct sim_host *host, struct model_range kept, uint32_t row) {
+    return (kept.may >> row & 1) != 0 && prng_chance(owner_prng(host), 1, 2);
+}
+
+static void owner_withdraw_entry(struct sim_host *host, uint32_t entry) {
+    struct sim *sim = host->sim;
+    struct config_detail detail;
+    struct allowlist covers = {0};
+    allowlist_keep_network(&covers, prefix_of(model_allowable[entry]), ALLOW_KIND(SUBJECT_ADDRESS));
+    allowlist_settle(&covers);
+    MUST(own_memory_remove(sim->hosts->fleets[host->member].directory, &covers, sim_fleet_now_s(sim, host->member),
+                           &detail));
+    allowlist_free(&covers);
+    model_remove_entry(sim->hosts->model, host->member, entry);
+}
+
 static void owner_allow(struct sim_host *host) {
     struct sim *sim = host->sim;
     const char *directory = sim->hosts->fleets[host->member].directory;
@@ -70,7 +87,10 @@ static void owner_allow(struct sim_host *host) {
         return;
     }
     allow_book_drop_ended(&book, now_s);
-    if (allow_book_drop(&book, owner_is_entry, model_allowable[drawn]) == 0) {
+    if (allow_book_drop(&book, owner_is_entry, model_allowable[drawn]) > 0 ||
+        owner_ends_kept(host, host->kept.allowed, drawn)) {
+        owner_withdraw_entry(host, drawn);
+    } else {
         struct allow_entry *entry = allow_book_add(&book, ALLOW_FROM_OWNER, model_allowable[drawn]);
         if (prng_chance(owner_prng(host), 2, 3))
             entry->until_s = now_s + (uint64_t)prng_between(owner_prng(host), OWNER_ALLOWS_MIN_S, OWNER_ALLOWS_MAX_S);
@@ -157,6 +177,14 @@ static uint32_t owner_draw_subject(struct sim_host *host) {
     return place->last_objected;
 }
 
+static void owner_withdraw_objection(struct sim_host *host, uint32_t number) {
+    struct subject subject;
+    subject_of(slice_of_text(model_subjects[number]), &subject);
+    own_memory_undo(&sim_fleet_of(owner_body(host))->fleet, &subject);
+    model_undo_objection(host->sim->hosts->model, host->member, number);
+    sim_fleet_wake(owner_body(host), SIM_TURN_US);
+}
+
 /* The command tells the member, and then the group. Sometimes it is cut off in between. */
 static void owner_unblock(struct sim_host *host) {
     struct sim_member *body = owner_body(host);
@@ -169,6 +197,10 @@ static void owner_unblock(struct sim_host *host) {
     struct refusal refusal;
     if (place == NULL) return;
     const struct own_objection *known = own_objections_find(own_objections_all(&place->fleet), &name);
+    if (undoes || owner_ends_kept(host, host->kept.objected, subject)) {
+        owner_withdraw_objection(host, subject);
+        if (!undoes) return;
+    }
     if (undoes && (known == NULL || own_objection_terms(known)->until_s == 0)) return;
     MUST(machine_find_topic(body->machine, name.topic, &topic));
     const struct objection_terms terms = {now_s, now_s + own_objections_lifetime_us(&topic.record) / SIM_SECOND_US,

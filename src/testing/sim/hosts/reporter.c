@@ -87,6 +87,7 @@ void sim_reporter_hear(struct sim_call *call) {
     struct sim_host *host = call->host;
     if (call->status == SIM_HTTP_OK) {
         if (!host->spool[0].is_unban) host->sim->report.bans += host->spool[0].count;
+        if (host->spool[0].is_return) sim_keeper_on_returned(host, host->spool[0].lines[0]);
         memmove(host->spool, host->spool + 1, --host->spooled * sizeof *host->spool);
     }
     sim_call_begin(call, call->status == SIM_HTTP_OK ? 1 : REPORTER_RETRY_US);

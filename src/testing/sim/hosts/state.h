@@ -24,6 +24,7 @@ enum sim_hosts_event {
     HOSTS_ON_OWNER,  /* an owner acts */
     HOSTS_ON_INTRUDER,
     HOSTS_ON_SUCCESSOR,
+    HOSTS_ON_IMAGE,
     HOSTS_ON_JUMP,
     HOSTS_ON_CRASH, /* of a host */
 };
@@ -56,6 +57,7 @@ struct sim_ban {
     struct clock_reading spooled; /* by the host's clock, */
     int64_t off_s;                /* which was wrong by so much */
     bool is_unban;
+    bool is_return; /* of a lift that the member has forgotten */
     /* An intruder's, in place of the rows: so many addresses or networks, from the first on. */
     uint32_t flood, first;
     bool is_wide;
@@ -86,6 +88,7 @@ struct sim_host {
     struct token_bounds bounds;
     bool lifts_all;
     bool is_broken_into;
+    bool is_old;       /* it asks as release 0.4.0 does */
     uint64_t latest_s; /* its member's clock at any of its requests */
     struct sim_call calls[SIM_CHANNELS];
     struct verified_copy *copy;
@@ -102,8 +105,11 @@ struct sim_host {
     struct text own_file, overrides_file, allowed_file, lineage_file;
     uint32_t allowed_entries; /* a bit for each of model_allowable */
     struct model_terms terms; /* of the last answer that it took */
+    struct model_kept kept;   /* beyond those */
+    uint64_t heard_s;         /* when that was */
     struct prefixes firewall;
     uint64_t height;     /* the highest that its copy has had, as the model counts */
+    uint64_t list;       /* where the model has that list, which is higher in a second history */
     uint64_t chain_base; /* likewise, of the newest chain that it has taken */
 };
 
@@ -115,7 +121,9 @@ struct sim_fleet {
     uint64_t highest_height; /* that it has executed */
     uint32_t last_objected;
     /* After a successor, its state is behind its record until it has reported what differs. */
-    enum { RESTORED_NOT, RESTORED_UNSEEN, RESTORED_BEHIND } restored;
+    /* After an image among partners its record is behind its state, and they may return its old reports at any time. */
+    enum { RESTORED_NOT, RESTORED_UNSEEN, RESTORED_BEHIND, RESTORED_AMONG_PARTNERS } restored;
+    struct sim_directory *backup, *image; /* NULL: none */
     /* These don't. */
     struct fleet fleet;
     struct model_terms terms; /* as of its last turn */
@@ -133,13 +141,14 @@ struct sim_chain {
     const struct sim_chain *earlier; /* the one that it succeeds */
     struct genesis genesis;
     struct hash id;
-    uint64_t base; /* of its heights in the model */
+    uint64_t base;    /* of its heights in the model */
+    uint64_t history; /* the same for its lists. After an image, a chain with the same id has a higher one */
 };
 
 struct sim_hosts {
     struct sim_chain *chain; /* the present one */
     const struct sim_chain *first_chain, *backup_chain;
-    struct sim_backup *backup; /* NULL: none */
+    struct sim_backup *backup, *image; /* NULL: none */
     struct prng prng;
     struct sim_host *hosts;
     struct sim_fleet *fleets; /* by member */
@@ -185,10 +194,33 @@ void sim_owner_lift_again(struct sim_member *body);
 void sim_successors_open(struct sim *sim);
 void sim_successors_close(struct sim *sim);
 void sim_successors_on_accident(struct sim *sim);
-void sim_successors_on_start(struct sim_member *body);
+/* NULL if the one that is drawn is down, or has lost its memory. */
+struct sim_member *sim_successors_draw_source(struct sim *sim);
+/* After sim_rewind. */
+void sim_successors_begin_history(struct sim *sim);
+/* At a member's start, and at each of its turns. */
+void sim_successors_follow(struct sim_member *body);
 void sim_answer_successors(struct sim_call *call);
 void sim_check_lineage(struct sim_host *host);
 uint64_t sim_model_height(const struct sim *sim, const struct hash *id, uint64_t height);
+/* Where the model has the list of that copy; UINT64_MAX if in no history. */
+uint64_t sim_model_find_list(const struct sim *sim, const struct verified_copy *copy);
+
+/* images.c */
+/* All files beside the ledger, and what the model knows of them. */
+struct sim_directory *sim_directory_save(const struct sim_member *body);
+/* The member is down. */
+void sim_directory_restore(struct sim_member *body, const struct sim_directory *saved);
+void sim_directory_drop(struct sim_directory **saved);
+void sim_images_on_accident(struct sim *sim);
+void sim_images_drop(struct sim *sim);
+
+/* keeper.c */
+void sim_keeper_set_clock(struct sim_host *host);
+void sim_keeper_tend(struct sim_host *host);
+/* The host has taken an answer with these terms, and still has the earlier ones. */
+void sim_keeper_hear(struct sim_host *host, const struct model_terms *terms);
+void sim_keeper_on_returned(struct sim_host *host, uint32_t row);
 
 /* intruder.c */
 void sim_intruder_act(struct sim_host *host);
@@ -198,6 +230,10 @@ void sim_intruder_note_lift(struct sim_fleet *place, bool has_ended);
 void sim_intruder_check(struct sim_host *host, const struct sim_fleet *place, bool was_refused);
 
 /* members.c */
+/* Gives the member an empty directory and record. */
+void sim_fleet_empty(struct sim_member *body);
+/* Whether the group, by the member's state, has enough witnesses of the subject without that member. */
+bool sim_fleet_is_outvoted(const struct sim_member *body, uint32_t subject);
 /* NULL while the member is down, and for a liar's twin. */
 struct sim_fleet *sim_fleet_of(const struct sim_member *body);
 uint64_t sim_fleet_now_s(const struct sim *sim, uint32_t member);
@@ -229,7 +265,7 @@ void sim_answer_list(struct sim_member *body, struct sim_call *call);
 void sim_liar_answer(struct sim_call *call);
 
 /* follower.c */
-void sim_follower_start(struct sim_host *host, struct slice stored_list);
+void sim_follower_start(struct sim_host *host, struct slice stored_list, struct kept_overrides stored_kept);
 void sim_follower_stop(struct sim_host *host);
 void sim_follower_crash(struct sim_host *host);
 /* Adds an entry to the host's allow list, or removes it. */
