@@ -69,7 +69,7 @@ def replay(group: Calendar, histories: dict[days.Place, bytes], consumer: int) -
 
 
 def main() -> None:
-    if "NETWORKS" not in os.environ or not Calendar.can_run():
+    if "NETWORKS" not in os.environ or Calendar.obstacle():
         sys.exit(f"{__doc__}\nIt needs libfaketime.")
     histories, holds = days.recorded_networks(os.environ["NETWORKS"]), True
     print("| consumer | new attackers | hits by overlap, % | with the liar | by foresight | with the liar |")

@@ -16,20 +16,21 @@ import list_world
 import promise_world
 import world
 
+sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "cluster"))
+import skips
+
 HERE = os.path.dirname(os.path.abspath(__file__))
-SKIPPED = 77
 NODE_MIN = 18  # that of Debian 12; playwright-core stays below 1.62, which needs 20
 PACKAGES = ["playwright-core", "axe-core"]
 
 
 def skip(why):
-    print(f"skipped: {why}; `make browser` installs what is missing")
-    sys.exit(SKIPPED)
+    skips.skip(f"{why}; `make browser` installs what is missing")
 
 
 def need_node():
     if shutil.which("node") is None:
-        skip("there is no node")
+        skip("node is missing")
     version = subprocess.run(["node", "--version"], capture_output=True, text=True, check=True).stdout
     major = int(version.lstrip("v").split(".")[0])
     if major < NODE_MIN:
@@ -41,7 +42,7 @@ def need_node():
 def need_browser(folder):
     browser = next((path for path in map(shutil.which, ["chromium", "chromium-browser"]) if path), None)
     if browser is None:
-        skip("there is no chromium")
+        skip("chromium is missing")
     for package in PACKAGES:
         if not os.path.isfile(os.path.join(folder, "node_modules", package, "package.json")):
             skip(f"{package} is not installed in {folder}")

@@ -7,6 +7,9 @@ import tempfile
 import unittest
 from collections.abc import Iterable
 from pathlib import Path
+from typing import NoReturn
+
+import skips
 
 CREDIMUS = os.path.abspath(os.environ.get("CREDIMUS", "build/credimus"))
 
@@ -21,6 +24,12 @@ class ListCase(unittest.TestCase):
     def setUp(self) -> None:
         self.folder = Path(tempfile.mkdtemp(prefix="credimus-lists-"))
         self.addCleanup(shutil.rmtree, self.folder)
+
+    def skipTest(self, reason: str) -> NoReturn:
+        """unittest only counts them."""
+        print()  # after unittest's dots
+        skips.skip_part(self.id().rpartition(".")[2], reason)
+        raise unittest.SkipTest(reason)
 
     def write(self, name: str, lines: Iterable[str]) -> str:
         (self.folder / name).write_text("".join(f"{line}\n" for line in lines))

@@ -16,6 +16,10 @@ def library():
     return found[0] if found else None
 
 
+def no_library() -> str | None:
+    return None if library() else "libfaketime is missing"
+
+
 def faked(preload: str, path: str) -> dict[str, str]:
     """The environment of a process whose clock is off by what the file says."""
     return {"LD_PRELOAD": preload, "FAKETIME_TIMESTAMP_FILE": path, "FAKETIME_NO_CACHE": "1",
@@ -68,9 +72,9 @@ class Calendar(Cluster):
         self.variables = faked(library(), self.clock)
 
     @staticmethod
-    def can_run() -> bool:
+    def obstacle() -> str | None:
         """CometBFT has a clock of its own."""
-        return library() is not None and ENGINE == "native"
+        return no_library() or (None if ENGINE == "native" else "moving the clock takes the native engine")
 
     def move_to(self, seconds: int) -> None:
         self.ahead = seconds

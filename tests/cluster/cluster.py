@@ -15,7 +15,6 @@ import time
 
 from cometbft import Node
 
-SKIPPED = 77  # what Meson takes for a skipped test
 SANITIZED = "CREDIMUS_SANITIZED" in os.environ  # the program's memory is then the sanitizer's, and says nothing
 ENGINE = os.environ.get("CREDIMUS_ENGINE", "native")  # of every cluster that names none, from rules 3 on
 

@@ -8,16 +8,16 @@ import os
 import shutil
 import signal
 import subprocess
-import sys
 from pathlib import Path
+
+import skips
 
 
 def program() -> str:
     """The path of CometBFT; skips the test where there is none."""
     found = shutil.which(os.environ.get("COMETBFT") or "cometbft") or shutil.which(Path.home() / "go/bin/cometbft")
     if found is None:
-        print("skipped: CometBFT is not installed; `make cometbft` gets it and runs this test")
-        sys.exit(77)
+        skips.skip("CometBFT is missing; `make cometbft` gets it and runs this test")
     return os.path.abspath(found)
 
 

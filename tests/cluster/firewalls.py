@@ -16,6 +16,7 @@ from ipaddress import ip_address
 from pathlib import Path
 
 import network
+import skips
 from cluster import Cluster
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -35,7 +36,7 @@ def recipe(language: str, containing: str = "") -> str:
 def unpacked(path: str) -> str:
     found = Path(os.environ.get("CREDIMUS_INTEROP", ROOT / "build/interop")).resolve() / path
     if not found.exists():
-        network.skip(f"{found} is missing: `make interop` downloads it")
+        skips.skip(f"{found} is missing: `make interop` downloads it")
     return str(found)
 
 

@@ -14,7 +14,8 @@ import signal
 import subprocess
 import sys
 
-from cluster import SKIPPED, Cluster
+from cluster import Cluster
+from skips import skip
 
 INSIDE = "CREDIMUS_INSIDE_NAMESPACES"
 TOOLS = {"unshare": "util-linux", "nsenter": "util-linux", "mount": "mount", "prlimit": "util-linux", "ip": "iproute2", "nft": "nftables"}
@@ -22,11 +23,6 @@ SUBNET = "10.77.0"
 PORT, API_PORT = 7100, 8100
 # Where these tests are shorter in `make check-all` than they should be for a release; `make cluster-long` sets it.
 LONG = "CREDIMUS_LONG" in os.environ
-
-
-def skip(reason):
-    print(f"skipped: {reason}", flush=True)
-    sys.exit(SKIPPED)
 
 
 def call(*command, text=None):

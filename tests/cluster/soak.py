@@ -15,8 +15,9 @@ import sys
 import threading
 import time
 
+import skips
 import network
-from clocks import Clocks, library
+from clocks import Clocks, library, no_library
 from cluster import Refused
 from roster import in_epoch, key_of, next_key, nothing_waits, post_change
 from story import NO_ANSWER, Story
@@ -339,10 +340,8 @@ def arguments():
 
 def main():
     minutes, seed = arguments()
-    preload = library()
-    clocks = Clocks(preload) if preload else None
-    print(f"soak: {MEMBERS} members, {minutes:g} minutes, seed {seed}"
-          f"{'' if clocks else '; clocks are left alone, libfaketime is missing (package libfaketime)'}", flush=True)
+    clocks = Clocks(library()) if skips.can_try("wrong clocks", no_library()) else None
+    print(f"soak: {MEMBERS} members, {minutes:g} minutes, seed {seed}", flush=True)
     end = time.monotonic() + 60 * minutes
     with Story("soak", MEMBERS, delays=True, before=lambda cluster: prepare(cluster, clocks, minutes)) as story:
         resources = Resources(story.members, story.watch)

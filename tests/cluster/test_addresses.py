@@ -7,6 +7,7 @@ import signal
 import tempfile
 from pathlib import Path
 
+import skips
 from cluster import Cluster, Member, Refused, free_base_port
 from roster import in_epoch, log_of
 
@@ -128,7 +129,7 @@ def main() -> None:
         a_move_spreads_while_the_group_is_halted(cluster)
         addresses_survive_a_restart_and_obey_the_operator(cluster)
         assert not any("refused addresses" in log_of(member) for member in cluster.members)
-    if "CREDIMUS_OLD" in os.environ:
+    if skips.can_try("beside an old release", skips.unset("CREDIMUS_OLD")):
         an_old_release_is_sent_no_notice()
 
 

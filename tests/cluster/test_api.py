@@ -1,10 +1,10 @@
 """The API of a running member, as a client sees it: repetition across a restart, events, crowds of idle and deaf clients, metrics that promtool accepts."""
 import json
 import resource
-import shutil
 import socket
 import subprocess
 
+import skips
 from cluster import Cluster, Refused
 
 STREAMS = 10000
@@ -200,8 +200,7 @@ def check_stream_crowd(member):
 def check_metrics(member):
     text = member.get("/metrics").decode()
     assert "credimus_http_items_repeated_total 0\n" not in text, "repetitions are counted"
-    if shutil.which("promtool") is None:
-        print("promtool is not installed (Debian's package prometheus): the metrics are not checked by it")
+    if not skips.can_try("the form of the metrics", skips.missing("promtool")):
         return
     done = subprocess.run(["promtool", "check", "metrics"], input=text, capture_output=True, text=True, timeout=60)
     assert done.returncode == 0, done.stdout + done.stderr

@@ -7,13 +7,13 @@ import http.client
 import json
 import os
 import pathlib
-import shutil
 import signal
 import socket
 import subprocess
 from collections.abc import Callable
 
-from cluster import SKIPPED, Cluster, Member, free_base_port
+import skips
+from cluster import Cluster, Member, free_base_port
 
 SAMPLES = pathlib.Path(__file__).resolve().parents[2] / "packaging" / "proxy"
 BARE_NGINX = "server {{ listen 127.0.0.1:{port}; location / {{ proxy_pass http://{api}; }} }}\n"
@@ -65,7 +65,7 @@ def caddy_sample(folder: pathlib.Path, port: int, api: str) -> list[str]:
 
 def haproxy(folder: pathlib.Path, port: int, api: str) -> list[str]:
     (folder / "haproxy.cfg").write_text(
-        HAPROXY.format(port=port, api=api, user="user haproxy" if os.geteuid() == 0 else "")
+        HAPROXY.format(port=port, api=api, user="user www-data" if os.geteuid() == 0 else "")
     )
     return ["haproxy", "-db", "-f", str(folder / "haproxy.cfg")]
 
@@ -80,6 +80,8 @@ SETUPS = {
     "Caddy, the sample": ("caddy", caddy_sample),
     "HAProxy": ("haproxy", haproxy),
 }
+# Only their system user gives these away, and only root can start them as one.
+SILENT = ("nginx that says nothing", "HAProxy")
 
 
 def ask(port: int, path: str, token: str | None = None, host: str | None = None) -> tuple[int, str]:
@@ -154,7 +156,7 @@ def by_setting(cluster: Cluster, member: Member) -> None:
         member.configure(reads_without_token=readers)
         member.process.send_signal(signal.SIGHUP)
         cluster.wait_until(lambda code=code: ask(port, "/v1/status")[0] == code, f"{readers}: {code}")
-    if os.geteuid() == 0 and shutil.which("setpriv"):
+    if skips.can_try("a service of this machine", skips.not_root() or skips.missing("setpriv")):
         # A service of this machine, which could be a proxy that says nothing.
         fetch = [
             "setpriv",
@@ -176,7 +178,6 @@ def by_setting(cluster: Cluster, member: Member) -> None:
 
 
 def main() -> None:
-    tried = []
     with Cluster(4) as cluster:
         member = cluster.members[0]
         path = os.path.join(member.directory, "token-read")
@@ -188,14 +189,10 @@ def main() -> None:
         by_setting(cluster, member)
         folder = pathlib.Path(cluster.directory)
         os.chmod(folder, 0o755)
-        for name, (program, make) in SETUPS.items():
-            if shutil.which(program):
-                behind(cluster, member, folder / f"proxy-{len(tried)}", make, tokens)
-                tried.append(name)
+        for number, (name, (program, make)) in enumerate(SETUPS.items()):
+            if skips.can_try(name, skips.missing(program) or (skips.not_root() if name in SILENT else None)):
+                behind(cluster, member, folder / f"proxy-{number}", make, tokens)
                 print(f"{name}: closed without a token, open with one", flush=True)
-    if len(tried) < len(SETUPS):
-        print(f"skipped: {len(SETUPS) - len(tried)} of {len(SETUPS)} proxies are not installed (nginx, caddy, haproxy)")
-        raise SystemExit(SKIPPED)
 
 
 main()

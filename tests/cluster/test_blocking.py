@@ -12,6 +12,7 @@ import subprocess
 import tempfile
 from pathlib import Path
 
+import skips
 from cluster import Cluster, Refused, dice, free_base_port
 from hosts import Host
 
@@ -175,7 +176,7 @@ def a_member_that_is_also_a_host_answers_while_its_daemon_is_down(site: Site) ->
     for part in ("etc/credimus/lists", "var/lib/credimus-follow"):
         (site.member / part).parent.mkdir(parents=True, exist_ok=True)
         (site.member / part).symlink_to(site.host / part)
-    if os.geteuid() == 0:
+    if skips.can_try("a member of another user", skips.not_root()):
         site.member.parent.chmod(0o755)
         site.host.chmod(0o700)
         subprocess.run(["chown", "-R", "65534:65534", site.directory], check=True)

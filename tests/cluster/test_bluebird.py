@@ -2,9 +2,9 @@
 import csv
 import math
 import os
-import sys
 
-from cluster import SKIPPED, Cluster, Refused
+import skips
+from cluster import Cluster, Refused
 
 MEMBERS = 8
 RELIABILITY = 0.7  # what a label is taken to be worth; the same for everybody
@@ -14,8 +14,7 @@ def main():
     folder = os.environ.get("BLUEBIRD", "")
     labels_path, truth_path = os.path.join(folder, "labels.csv"), os.path.join(folder, "truth.csv")
     if not folder:
-        print("skipped: BLUEBIRD names no folder with the Bluebird data (src/testing/lab/README.md)")
-        sys.exit(SKIPPED)
+        skips.skip("BLUEBIRD is not set")
     with open(truth_path) as file:
         rows = list(csv.reader(file))
     truth = {row[0]: row[1] for row in rows if row[1] in ("1", "2")}

@@ -11,8 +11,9 @@ import sys
 import time
 from pathlib import Path
 
+import skips
 from clocks import DAY, Calendar, faked, library, set_clock
-from cluster import SKIPPED, Cluster, Refused
+from cluster import Cluster, Refused
 from hosts import Host, reported
 
 YEAR = 365 * DAY
@@ -179,9 +180,7 @@ def a_restore_doubts_the_new_machines_clock(site: Site) -> None:
 
 
 def main() -> None:
-    if not Calendar.can_run():
-        print("skipped: moving the clock takes libfaketime and the native engine")
-        sys.exit(SKIPPED)
+    skips.require(Calendar.obstacle())
     with Site() as site:
         for step in (
             a_jump_signs_nothing_and_drops_nothing,

@@ -12,6 +12,7 @@ import subprocess
 import sys
 from pathlib import Path
 
+import skips
 from cluster import Cluster, Member
 from feed_servers import Request, Server
 
@@ -78,7 +79,7 @@ def check_powers(scene: Scene, url: str) -> None:
                             "signal parent", "fork", "run a program"}, free
     newest = landlock_abi()
     if newest < 4:
-        print(f"skipped: Landlock {newest} can't close the member's ports" + " or files" * (newest == 0))
+        skips.skip_part("the member's ports" + " and files" * (newest == 0), f"this kernel has Landlock {newest}")
     for abi in sorted({min(abi, newest) for abi in (0, 1, 2, 3, 4, 5, 6, newest)}):
         allowed = READS if abi == 0 else set()
         for command in offline if abi in (0, newest) else offline[:1]:
@@ -183,7 +184,7 @@ def main() -> None:
         abci.listen()
         has_seccomp = "without seccomp" not in scene.run(*scene.importing(scene.plain)).stderr
         if not has_seccomp:
-            print("skipped: this system has no seccomp, so the child's powers are not tried")
+            skips.skip_part("the child's powers", "this system has no seccomp")
         else:
             check_powers(scene, server.root)
             check_tcp_abci(server.root)

@@ -13,6 +13,7 @@ import urllib.request
 from collections.abc import Iterator
 from pathlib import Path
 
+import skips
 from cluster import Cluster, Member
 
 FILES = 1112  # 600 connections, so that few requests fill a share
@@ -141,7 +142,7 @@ def an_output_is_no_more_open_than_the_umask_or_the_old_file(cluster: Cluster) -
     assert mode_under(0o077) == mode_under(0o022) == 0o600
     path.chmod(0o664)
     assert mode_under(0o077) == 0o664
-    if os.geteuid() == 0:
+    if skips.can_try("a file of another user", skips.not_root()):
         os.chown(path, 1, 2)
         assert mode_under(0o077) == 0o664 and (path.stat().st_uid, path.stat().st_gid) == (1, 2)
         Path(cluster.directory).chmod(0o1700)  # like /tmp, where anybody could have made that file

@@ -11,8 +11,9 @@ import sys
 from concurrent.futures import ThreadPoolExecutor
 
 import days
+import skips
 from clocks import DAY, Calendar
-from cluster import SKIPPED, Cluster, Member, dice
+from cluster import Cluster, Member, dice
 
 
 def each_day_gives_what_three_lists_have(cluster: Cluster, histories: list[bytes]) -> None:
@@ -91,19 +92,15 @@ def reports_last_for_their_time(histories: dict[days.Place, bytes], length: int,
 
 
 def folder_named(variable: str) -> str:
-    if not os.environ.get(variable):
-        print(f"skipped: {variable} does not name a folder with histories.txt.xz")
-        sys.exit(SKIPPED)
+    skips.require(skips.unset(variable))
     return os.environ[variable]
 
 
 def follow_networks(histories: dict[days.Place, bytes], span: int) -> None:
     length = len(next(iter(histories.values())))
     networks_count_for_what_they_contain(histories, length)
-    if Calendar.can_run():
+    if skips.can_try("--for", Calendar.obstacle()):
         reports_last_for_their_time(histories, length, span)
-    else:
-        print("skipped --for: moving the clock takes libfaketime and the native engine")
 
 
 def main() -> None:

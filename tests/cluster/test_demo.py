@@ -13,6 +13,7 @@ import time
 import urllib.request
 from pathlib import Path
 
+import skips
 from cluster import Cluster
 
 BINARY = os.environ.get("CREDIMUS") or os.path.join(os.getcwd(), "build", "credimus")
@@ -115,6 +116,8 @@ def check_short_story():
                f"m0 {'#' * 30}| left out", "m2 |###### counts", "sure of tails", "certifies heads", "1 time in 99, even if 2 of 8", "6. Three", "credimus demo --all")
     plain = " ".join(said.split())
     has_host = works("unshare", "-rn", "sh", "-c", "PATH=$PATH:/usr/sbin; ip link add type veth && nft add table inet t")
+    if not has_host:
+        skips.skip_part("the firewall", "this machine allows no network namespace with veth and nftables")
     assert "203.0.113.66 is dropped" in plain or (not has_host and "to show that, the demo needs" in plain), said
 
 

@@ -15,6 +15,7 @@ import time
 from pathlib import Path
 
 import network
+import skips
 from cluster import Cluster
 from hosts import Host, recipe, reported, sources
 
@@ -301,7 +302,7 @@ def suricata_reports_who_came_from_outside(cluster: Cluster) -> None:
 
 def main() -> None:
     if os.geteuid() != 0:
-        network.skip("it takes root to run Cowrie as another user")
+        skips.skip("it takes root to run Cowrie as another user")
     network.enter()
     with Cluster(4) as cluster:
         for test in (

@@ -9,7 +9,8 @@ import subprocess
 import sys
 import tempfile
 
-from cluster import ENGINE, SKIPPED, Cluster, Member, Refused
+import skips
+from cluster import ENGINE, Cluster, Member, Refused
 from hosts import Host, reported
 
 DISK_BYTES = 128 << 20
@@ -32,8 +33,7 @@ class SmallDisk(Cluster):
                 mounted = subprocess.CompletedProcess([], 1, "", str(missing))
             if mounted.returncode != 0:
                 shutil.rmtree(self.directory)
-                print(f"skipped: no file system of its own for a member (mount: {mounted.stderr.strip()})")
-                sys.exit(SKIPPED)
+                skips.skip(f"no file system of its own for a member (mount: {mounted.stderr.strip()})")
             shutil.copytree(aside, self.disk, dirs_exist_ok=True)
         # What it says must be readable when its disk is full.
         self.log = os.path.join(self.directory, "m0.log")

@@ -16,7 +16,8 @@ import subprocess
 import sys
 import tempfile
 
-from cluster import SANITIZED, Cluster, SKIPPED
+import skips
+from cluster import SANITIZED, Cluster
 
 ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..")
 EXAMPLES = os.path.join(ROOT, "examples")
@@ -342,8 +343,7 @@ def main():
     if sys.argv[1:] == ["schemas"]:
         validator = os.environ.get("STIX_VALIDATOR") or shutil.which("stix2_validator")
         if validator is None:
-            print("stix2-validator is absent (pip install stix2-validator)")
-            sys.exit(SKIPPED)
+            skips.skip("stix2_validator is missing")
         schemas(validator)
         return
     with Cluster(4) as cluster, tempfile.TemporaryDirectory() as folder:

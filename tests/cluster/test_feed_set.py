@@ -2,10 +2,9 @@
 
 import json
 import pathlib
-import sys
 
+import skips
 from clocks import DAY, Calendar
-from cluster import SKIPPED
 from feed_servers import Fault
 from set_owner import HOUR, Owner, span
 
@@ -194,9 +193,7 @@ def mistakes_are_named(cluster: Calendar) -> None:
 
 
 def main() -> None:
-    if not Calendar.can_run():
-        print("skipped: moving the clock takes libfaketime and the native engine")
-        sys.exit(SKIPPED)
+    skips.require(Calendar.obstacle())
     with Calendar(1) as cluster:
         two_lists_make_an_entry(cluster)
         a_bad_day_changes_nothing(cluster)

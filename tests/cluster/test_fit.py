@@ -18,7 +18,8 @@ from decimal import Decimal
 from pathlib import Path
 from typing import Any
 
-from cluster import SKIPPED, Cluster
+import skips
+from cluster import Cluster
 
 BINARY = os.environ.get("CREDIMUS", "build/credimus")
 SPLITS, FITTED = 20, 100
@@ -240,8 +241,7 @@ def main() -> None:
             through_a_group(folder, made_up(140)[:FITTED], made_up(140)[FITTED:], ["m0", "m1", "m2", "m3"])
             return
         if "LLMBAR" not in os.environ:
-            print("skipped: set LLMBAR to a folder with the votes.csv of LLMBar, which is not part of the product")
-            sys.exit(SKIPPED)
+            skips.skip("LLMBAR is not set")
         votes = Path(os.environ["LLMBAR"]) / "votes.csv"
         with votes.open(newline="") as file:
             rows = list(csv.DictReader(file))

@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Any
 
 import clocks
+import skips
 from cluster import Cluster, Member, Refused
 from following import TOPIC, Follower, free_port, source, tell
 from hosts import Host, reported, sources
@@ -159,6 +160,8 @@ def a_file_is_made_anew_also_in_the_pause_after_writing_it() -> None:
 
 
 def followers_that_say_nothing_are_found_out() -> None:
+    if not skips.can_try("silent followers", clocks.no_library()):
+        return
     with clocks.FastForward() as cluster:
         member = cluster.members[0]
         host, line = Host(member, "mail", role="report,own"), Host(member, "line", "--topics", "threats", role="enrol")
@@ -250,7 +253,7 @@ STORIES = [
     a_regular_backup_that_fails_is_named_until_one_succeeds,
     a_damaged_record_of_imports_is_made_anew,
     a_new_member_has_a_bound_and_an_old_one_keeps_its_history,
-    *([followers_that_say_nothing_are_found_out] if clocks.library() else []),
+    followers_that_say_nothing_are_found_out,
 ]
 
 for story in STORIES:

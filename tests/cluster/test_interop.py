@@ -18,6 +18,7 @@ from ipaddress import ip_network
 from pathlib import Path
 
 import network
+import skips
 from firewalls import BOUNCER_KEY, ROOT, Machine, Site, recipe, unpacked
 from resolvers import A, ask, start_upstream
 
@@ -46,7 +47,7 @@ http.server.HTTPServer(("127.0.0.1", 8000), Site).serve_forever()
 def need(*programs: str) -> None:
     for program in programs:
         if shutil.which(program) is None:
-            network.skip(f"{program} is missing: scripts/install-deps resolvers")
+            skips.skip(f"{program} is missing")
 
 
 def local_recipe(host: Machine, language: str, containing: str = "") -> str:
@@ -284,6 +285,13 @@ def try_transfer(site: Site) -> None:
     resolver.run("ip", "address", "add", "192.0.2.54/24", "dev", "eth0")
     with resolver.entered():
         upstream = start_upstream()
+    if not Path("/etc/bind").exists():
+        # BIND is only unpacked. The folder appears in this test's namespace alone.
+        for name in ("upper", "work"):
+            Path("/run/etc", name).mkdir(parents=True)
+        layers = "lowerdir=/etc,upperdir=/run/etc/upper,workdir=/run/etc/work"
+        network.call("mount", "-t", "overlay", "-o", layers, "overlay", "/etc")
+        Path("/etc/bind").mkdir()
     network.call("mount", "-t", "tmpfs", "tmpfs", "/etc/bind")
     network.call("rndc-confgen", "-a")
     site.tell("evil.example", *(f"host{n}.example" for n in range(200)))

@@ -6,6 +6,8 @@ import re
 import subprocess
 import tempfile
 
+import skips
+
 # Coherent liars among the people, canaries, in percent; the least accuracy of the calibrated verdicts, 10 seeds.
 BOUNDS = [(0, 0, 0.875), (25, 0, 0.90), (32, 0, 0.91), (40, 0, 0.91), (49, 10, 0.85)]
 
@@ -89,8 +91,7 @@ def main():
     stations = lab("--stations", "--quick")
     assert stations.returncode == 0 and "framed" in stations.stdout, stations
     labels, truth = os.path.join(folder, "labels.csv"), os.path.join(folder, "truth.csv")
-    if not folder:
-        print("BLUEBIRD names no folder with the Bluebird data; all else was checked")
+    if not skips.can_try("real answers", skips.unset("BLUEBIRD")):
         return
     for adversaries, canaries, least in BOUNDS:
         found = accuracies(labels, truth, adversaries, canaries)

@@ -8,6 +8,7 @@ import sys
 import time
 
 import clocks
+import skips
 from cluster import Cluster, Member
 from following import Follower, certificate, tell
 from hosts import Host, reported
@@ -160,7 +161,7 @@ def an_old_image() -> None:
 
 
 def a_clock_in_doubt() -> None:
-    if not clocks.Calendar.can_run():
+    if not skips.can_try("a clock in doubt", clocks.Calendar.obstacle()):
         return
     with clocks.Calendar(1) as cluster, Follower(cluster, "host") as host:
         member = cluster.members[0]
@@ -282,7 +283,7 @@ def why_prints_a_cure() -> None:
 
 
 def a_host_is_told_why() -> None:
-    if not clocks.Calendar.can_run():
+    if not skips.can_try("a host is told why", clocks.Calendar.obstacle()):
         return
     with clocks.Calendar(1) as cluster:
         member = cluster.members[0]

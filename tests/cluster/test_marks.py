@@ -4,6 +4,7 @@ import json
 import time
 from typing import Any
 
+import skips
 from clocks import DAY, Calendar
 from cluster import Cluster, Refused
 from feed_servers import indicator, sighting
@@ -164,8 +165,7 @@ def main() -> None:
         ):
             print(case.__name__, flush=True)
             case(Importer(cluster))
-    if not Calendar.can_run():
-        print("skipped renewals: moving the clock takes libfaketime and the native engine")
+    if not skips.can_try("renewals", Calendar.obstacle()):
         return
     with Calendar(4) as calendar:
         reports_are_renewed_after_half_their_time(calendar)

@@ -5,9 +5,9 @@ import os
 import pathlib
 import re
 import shlex
-import shutil
 import subprocess
 
+import skips
 from cluster import Cluster
 
 # {member} is a directory or a URL; {question} is an id.
@@ -176,7 +176,9 @@ def check_corrected(cluster: Cluster, names: dict[str, str]) -> None:
     assert cluster.run("token", "new", "spare") != cluster.run("token", "new", "spare")
     usual = {**os.environ, "CREDIMUS_MEMBER": "m3"}
     assert "would start" in subprocess.check_output([cluster.binary, "config", "check"], env=usual, text=True)
-    for shell in filter(shutil.which, COMPLETERS):
+    for shell in COMPLETERS:
+        if not skips.can_try("completion", skips.missing(shell)):
+            continue
         for line in ("show m0", "tell {url}", "close --url {url} --token m0/token", "import m0 junk --question"):
             command = [shell, "-c", COMPLETERS[shell], cluster.binary, line.format(**names)]
             assert names["question"] in subprocess.check_output(command, text=True, timeout=120), (shell, line)

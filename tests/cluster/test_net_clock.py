@@ -2,6 +2,7 @@
 none the worse: its lane counts on. The one ahead is not acknowledged before its time has come, which stops nobody else; when that hour has
 passed for the others too, or its own clock is set right, all that it was told meanwhile is committed.
 The monotonic clock is left alone, as on a real machine."""
+import skips
 import network
 from clocks import Clocks, library
 from story import Story
@@ -17,7 +18,7 @@ def main():
     network.enter()
     preload = library()
     if preload is None:
-        network.skip("libfaketime is missing (package libfaketime)")
+        skips.skip("libfaketime is missing (package libfaketime)")
     clocks = Clocks(preload)
     with Story("clock +1 h on m3, -1 h on m2", 4, before=clocks.prepare) as story:
         fast, slow, others = story.members[3], story.members[2], story.members[:2]

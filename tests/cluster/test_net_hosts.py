@@ -17,6 +17,7 @@ from pathlib import Path
 
 import clocks
 import network
+import skips
 from cluster import Cluster
 from owners import HOTEL, HUB, LISTED, LISTED_V6, OFFICE, OTHER, SHARED, Host, Member, world
 
@@ -200,7 +201,7 @@ def records() -> None:
 
 def addresses() -> None:
     """Those of a set-up and of a dead host end, with notice. Those of a host that calls don't."""
-    preload = clocks.library() or network.skip("libfaketime is missing")
+    preload = clocks.library() or skips.skip("libfaketime is missing")
     with world(2) as work:
         clock = str(work / "clock")
         clocks.set_clock(clock, 0)

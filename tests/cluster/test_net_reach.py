@@ -8,7 +8,8 @@ import signal
 import subprocess
 
 import network
-from clocks import Clocks, library
+import skips
+from clocks import Clocks, library, no_library
 from cluster import Member
 
 MEMBERS, ASKS = 5, 4
@@ -96,8 +97,7 @@ def while_it_runs(cluster: network.NetCluster) -> None:
 
 def main() -> None:
     network.enter()
-    preload = library()
-    clocks = Clocks(preload) if preload else None
+    clocks = Clocks(library()) if skips.can_try("a wrong clock", no_library()) else None
     cluster = network.NetCluster(MEMBERS)
     if clocks is not None:
         clocks.prepare(cluster)

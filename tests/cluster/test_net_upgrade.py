@@ -2,6 +2,7 @@
 goes on without each of them, and with members of both versions."""
 import os
 
+import skips
 import network
 from network import call
 from story import Story
@@ -19,7 +20,7 @@ def main():
     network.enter()
     following = os.environ.get("CREDIMUS_NEXT", "")
     if not os.access(following, os.X_OK):
-        network.skip("CREDIMUS_NEXT names no second program (the build folder has credimus-next when tests are built)")
+        skips.skip("CREDIMUS_NEXT names no second program (the build folder has credimus-next when tests are built)")
     with Story("rolling restart with a version bump", 4) as story:
         old, new = version(story.cluster.binary), version(following)
         assert old != new, old

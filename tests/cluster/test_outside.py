@@ -7,13 +7,12 @@ import os
 import pathlib
 import re
 import statistics
-import sys
 from concurrent.futures import ThreadPoolExecutor
 
 import days
 import outside
+import skips
 from clocks import Calendar
-from cluster import SKIPPED
 from publishers import Publishers
 
 PACKAGED = pathlib.Path(__file__).resolve().parents[2] / "packaging/public.lists"
@@ -41,9 +40,7 @@ def listed(cluster: Calendar) -> set[str]:
 
 
 def main() -> None:
-    if not Calendar.can_run() or not os.environ.get("OUTSIDE"):
-        print("skipped: this takes libfaketime, the native engine, and OUTSIDE=FOLDER")
-        sys.exit(SKIPPED)
+    skips.require(skips.unset("OUTSIDE") or Calendar.obstacle())
     recording, server = outside.Recording(os.environ["OUTSIDE"]), Publishers()
     kept, first = outside.Score(recording), outside.Score(recording)
     entries: set[str] = set()

@@ -5,6 +5,7 @@ import os
 import pathlib
 import re
 
+import skips
 from clocks import DAY, Calendar
 from cluster import Cluster, Member, Refused
 from feed_servers import Taxii, indicator
@@ -166,7 +167,7 @@ def the_book_is_bounded(cluster: Cluster) -> None:
 
 
 def main() -> None:
-    with (Calendar if Calendar.can_run() else Cluster)(1) as cluster:
+    with (Calendar if skips.can_try("silence", Calendar.obstacle()) else Cluster)(1) as cluster:
         each_run_is_seen(cluster)
         hosts_and_followers_are_seen(cluster)
         entries_are_paged(cluster)

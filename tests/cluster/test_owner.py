@@ -6,9 +6,9 @@ import shutil
 import signal
 import sqlite3
 import subprocess
-import sys
 
-from cluster import SKIPPED, Cluster
+import skips
+from cluster import Cluster
 
 SERVICE = 990
 
@@ -163,17 +163,14 @@ def config_check_tries_the_files_as_their_owner(cluster: Cluster, folder: pathli
 
 
 def main() -> None:
-    if os.geteuid() != 0:
-        print("skipped: needs root")
-        sys.exit(SKIPPED)
+    skips.require(skips.not_root())
     cluster = Cluster(4, engine="native")
     folder = pathlib.Path(cluster.members[0].directory)
     try:
         give(folder)
     except OSError as why:
         shutil.rmtree(cluster.directory)
-        print(f"skipped: files can't be given to another user: {why}")
-        sys.exit(SKIPPED)
+        skips.skip(f"files can't be given to another user: {why}")
     with cluster:
         roots_own_files_stay_usable(cluster, folder)
         # Also where the owner can't reach its own directory, as with a container's volume.

@@ -3,14 +3,15 @@
 import contextlib
 import itertools
 import json
+import os
 import pathlib
-import shutil
 import signal
 import socket
 import subprocess
 from collections.abc import Iterator
 from typing import IO, Any
 
+import skips
 from cluster import Cluster, free_base_port
 
 NUMBERS = itertools.count()
@@ -100,16 +101,15 @@ def running(*command: str, stdout: int | None = None) -> Iterator[subprocess.Pop
 
 
 def mosquitto_is_bridged(cluster: Cluster) -> None:
-    broker = shutil.which("mosquitto") or shutil.which("mosquitto", path="/usr/sbin")
-    if broker is None or shutil.which("mosquitto_sub") is None:
-        print("skipped: it needs the packages mosquitto and mosquitto-clients")
+    os.environ["PATH"] += ":/usr/sbin"
+    if not skips.can_try("a real broker", skips.missing("mosquitto", "mosquitto_sub")):
         return
     port = free_base_port(1)
     settings = pathlib.Path(cluster.directory, "mosquitto.conf")
     settings.write_text(f"listener {port} 127.0.0.1\nallow_anonymous true\n")
     at = ("-h", "127.0.0.1", "-p", str(port))
     publish = ("mosquitto_pub", *at, "-q", "1", "-t", "harbour/pier", "-m")
-    with running(broker, "-c", str(settings)):
+    with running("mosquitto", "-c", str(settings)):
         cluster.wait_until(lambda: socket.create_connection(("127.0.0.1", port)).close() is None, "the broker")
         # A retained message reaches the subscriber whenever that has connected.
         subprocess.run([*publish, '{"level": 2.1, "battery": 90}', "-r"], check=True)

@@ -12,8 +12,9 @@ import sys
 from concurrent.futures import ThreadPoolExecutor
 
 import days
+import skips
 from clocks import DAY, Calendar
-from cluster import SKIPPED, Member, dice
+from cluster import Member, dice
 from publishers import Publishers, reported
 
 LISTS = 5
@@ -106,9 +107,7 @@ def generated(chance: random.Random, subjects: int, length: int) -> Histories:
 
 def main() -> None:
     part = sys.argv[1] if sys.argv[1:2] in (["days"], ["group"]) else None
-    if not Calendar.can_run() or (part and not os.environ.get("NETWORKS")):
-        print("skipped: this takes libfaketime, the native engine, and for recorded lists NETWORKS=FOLDER")
-        sys.exit(SKIPPED)
+    skips.require((skips.unset("NETWORKS") if part else None) or Calendar.obstacle())
     chance = dice(2 if part else 1)
     if part is None:
         a_lone_owner_follows_each_day(generated(chance, 300, 7), 7, 4)

@@ -21,6 +21,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 import cometbft
+import skips
 from cluster import Cluster, Member, Refused
 
 ENGINES = ("native", "cometbft") if os.environ.get("COMETBFT") or "cometbft" in sys.argv else ("native",)
@@ -412,6 +413,8 @@ def run_column(engine: str, procedures: list[Procedure]) -> None:
 
 
 def main() -> None:
+    if "cometbft" not in ENGINES:
+        skips.skip_part("the other engine", "COMETBFT is not set")
     wanted = set(sys.argv[1:])
     assert wanted <= {"all", *ENGINES, *(each.run.__name__ for each in PROCEDURES)}, __doc__
     if "cometbft" in wanted:

@@ -22,6 +22,7 @@ from dataclasses import dataclass
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from ipaddress import IPv4Network, IPv6Network, ip_address, ip_network
 
+import skips
 from blocklists import CREDIMUS, ListCase, entries
 from cluster import dice
 from resolvers import AAAA, UPSTREAM, A, ask, start_upstream
@@ -158,7 +159,7 @@ class Resolvers(ListCase):
 
     def start(self, *command: str, ready: Callable[[], bool] | None = None) -> None:
         if shutil.which(program := "rbldnsd" if "rbldnsd" in command else command[0]) is None:
-            self.skipTest(f"{program} is missing: scripts/install-deps resolvers")
+            self.skipTest(f"{program} is missing")
         with (self.folder / "log").open("w") as log:
             server = subprocess.Popen(command, cwd=self.folder, stdout=log, stderr=log)
         self.addCleanup(server.wait)
@@ -344,8 +345,7 @@ class Resolvers(ListCase):
 os.environ["PATH"] += ":/usr/sbin"
 if "CREDIMUS_OWN_NETWORK" not in os.environ:
     if subprocess.run(["unshare", "-rn", "true"], capture_output=True).returncode != 0:
-        print("skipped: this machine allows no network namespace")
-        sys.exit(77)
+        skips.skip("this machine allows no network namespace")
     os.environ["CREDIMUS_OWN_NETWORK"] = "1"
     os.execvp("unshare", ["unshare", "-rn", sys.executable, *sys.argv])
 subprocess.run(["ip", "link", "set", "lo", "up"], check=True)

@@ -6,13 +6,12 @@ usage: test_rule_lists.py [SEED]
 import os
 import pathlib
 import random
-import shutil
 import subprocess
-import sys
 from collections.abc import Callable
 
 import rule_lists
-from cluster import SKIPPED, Cluster, dice, free_base_port
+import skips
+from cluster import Cluster, dice, free_base_port
 from resolvers import UPSTREAM, A, ask, start_upstream
 
 ZONE_HEAD = ["$TTL 60", "@ SOA localhost. root.localhost. 1 60 60 60 60", "@ NS localhost."]
@@ -119,9 +118,7 @@ class Bench:
 
 def main() -> None:
     os.environ["PATH"] += ":/usr/sbin"
-    if not all(map(shutil.which, ["dnsmasq", "unbound", "named"])):
-        print("skipped: dnsmasq, Unbound or BIND is missing (scripts/install-deps resolvers)")
-        sys.exit(SKIPPED)
+    skips.require(skips.missing("dnsmasq", "unbound", "named"))
     with Cluster(4) as cluster:
         bench = Bench(cluster, dice())
         bench.compare(HOSTS, bench.dnsmasq("--addn-hosts"), [])

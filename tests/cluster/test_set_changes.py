@@ -6,10 +6,9 @@ import pathlib
 import re
 import sqlite3
 import subprocess
-import sys
 
+import skips
 from clocks import DAY, Calendar, set_clock
-from cluster import SKIPPED
 from set_owner import HOUR, Owner, span
 
 NOTICE = "(c) 2026 The List Project"
@@ -286,9 +285,7 @@ def a_wrong_clock_leaves_no_trace(cluster: Calendar) -> None:
 
 
 def main() -> None:
-    if not Calendar.can_run():
-        print("skipped: moving the clock takes libfaketime and the native engine")
-        sys.exit(SKIPPED)
+    skips.require(Calendar.obstacle())
     with Calendar(1) as cluster:
         status_says_what_it_rests_on(cluster)
         a_slip_stops_at_most_its_list(cluster)

@@ -14,6 +14,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import clocks
+import skips
 from cluster import Cluster, Member
 from following import Follower, Handler, Server, relay, source
 from roster import in_epoch
@@ -251,7 +252,7 @@ def a_certificate_is_renewed() -> None:
     """One was made long ago by `setup`, and one by a clock that was ahead."""
     preload = clocks.library()
     if preload is None:
-        print("skipped the renewal of certificates, which takes libfaketime")
+        skips.skip_part("the renewal of certificates", "libfaketime is missing")
         return
     with Cluster(1, engine="native") as cluster:
         member, host = cluster.members[0], Follower(cluster, "host")

@@ -13,6 +13,7 @@ import time
 from pathlib import Path
 
 import clocks
+import skips
 from cluster import Cluster, Member
 from following import certificate
 from hosts import ROOT, Host, reported
@@ -296,7 +297,7 @@ def main() -> None:
         a_host_is_bounded(member)
         an_older_member_still_gets_bans(web)
     an_unban_needs_no_group()
-    if clocks.library():
+    if skips.can_try("a late end", clocks.no_library()):
         an_unban_does_not_wait_for_a_late_end()
 
 

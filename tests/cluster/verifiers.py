@@ -3,12 +3,12 @@
 Run it through tests/python/installed.py, which provides the module. Without node, the page's verifier is left out."""
 
 import json
-import shutil
 import subprocess
 import sys
 from pathlib import Path
 
 import credimus
+import skips
 from cluster import Cluster, Member
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -56,7 +56,7 @@ def verified_list(cluster: Cluster, member: Member, subject: str) -> tuple[int, 
     whole, one = (verifier.verify(path.read_bytes(), roster) for path in (file, single))
     assert (len(whole.signed.roster.members), whole.witnesses()) == (members, shown["witnesses"]), shown
     assert one.subject == subject and whole.place(subject) == "listed"
-    if shutil.which("node"):
+    if skips.can_try("the page's verifier", skips.missing("node")):
         said = output_of("node", "--input-type=module", "-e", PAGE, ROOT / "web" / "verify.js", cluster.genesis, file)
         assert json.loads(said) == [members, shown["entries"], warning], said
     return members, {entry.subject for entry in claim.entries if entry.outcome == "malicious"}

@@ -17,7 +17,8 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "cluster"))
-from cluster import SKIPPED, Cluster, Member, Refused
+import skips
+from cluster import Cluster, Member, Refused
 from roster import in_epoch, log_of, settled
 
 OLD, NEW = os.environ.get("CREDIMUS_OLD", ""), os.environ.get("CREDIMUS", "build/credimus")
@@ -106,8 +107,7 @@ def goes_back(cluster: Mixed, member: Member) -> None:
 
 def main() -> None:
     if not os.access(OLD, os.X_OK):
-        print("skipped: CREDIMUS_OLD names no released program")
-        sys.exit(SKIPPED)
+        skips.skip("CREDIMUS_OLD is not set")
     with Mixed(4) as cluster:
         question = cluster.members[0].ask(
             title="Who is new?", hypotheses=["a", "b"], mode="pool", cap=1000, decide_at=10000

@@ -3,11 +3,10 @@
 import hashlib
 import ipaddress
 import re
-import shutil
 import struct
-import sys
 import unittest
 
+import skips
 from blocklists import ListCase
 
 CONFIGURATION = [
@@ -97,7 +96,5 @@ class Suricata(ListCase):
         )
 
 
-if shutil.which("suricata") is None:
-    print("skipped: this needs Suricata 7.0.3 or later (on Debian 12, from bookworm-backports)")
-    sys.exit(77)
+skips.require(skips.missing("suricata"))
 unittest.main()

@@ -6,8 +6,10 @@ import sys
 import tempfile
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "cluster"))
+import skips
+
 LINT = Path(__file__).resolve().parents[2] / "scripts" / "lint-docs"
-SKIPPED = 77
 FILES = {
     "Makefile": "check: all\n",
     ".gitignore": "ignored.c\n",
@@ -90,8 +92,7 @@ def check_sum(folder: str, what: str) -> None:
 
 if __name__ == "__main__":
     if shutil.which("git") is None:
-        print("skipped: git is not installed")
-        sys.exit(SKIPPED)
+        skips.skip("git is not installed")
     check("docs/page.md", MARKDOWN)
     check("src/lane/lane.c", COMMENTS)
     assert lint({**FILES, "docs/README.md": "[a](guide.md#guide)\n"}) == (0, [])

@@ -28,7 +28,8 @@ sys.path.insert(0, str(SOURCE / "tests" / "python"))
 import cometbft
 import pages  # pylint: disable=wrong-import-position
 from pages import same  # pylint: disable=wrong-import-position
-from cluster import SKIPPED, free_base_port  # pylint: disable=wrong-import-position
+import skips
+from cluster import free_base_port  # pylint: disable=wrong-import-position
 from installed import python_with_module
 
 COMETBFT = cometbft.program() if "--cometbft" in sys.argv else ""
@@ -134,8 +135,7 @@ def check_page(path, *sequels):
 def main():
     for tool in ("awk", "curl", "pgrep", "sed", "sha256sum"):
         if shutil.which(tool) is None:
-            print(f"skipped: {tool} is not installed")
-            sys.exit(SKIPPED)
+            skips.skip(f"{tool} is not installed")
     check_comparison()
     if COMETBFT:
         sys.exit(0 if check_page(SOURCE / "docs" / "operate" / "cometbft.md") else 1)

@@ -10,6 +10,9 @@ import shutil
 import subprocess
 import sys
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "cluster"))
+import skips
+
 BUILD, SOURCE = pathlib.Path(sys.argv[1]), pathlib.Path(sys.argv[2])
 ROOT = BUILD / "tests" / "library" / "root"
 WORK = BUILD / "tests" / "library" / "work"
@@ -67,13 +70,11 @@ def check_pages():
     text = "".join(page.read_text() for page in pages)
     for name in (SOURCE / "tests" / "library" / "symbols.txt").read_text().split():
         assert f".Fn {name}" in text or f".Fo {name}" in text, f"no page in packaging/man speaks of {name}"
-    if shutil.which("mandoc"):
+    if skips.can_try("linting the pages", skips.missing("mandoc")):
         said = subprocess.run(["mandoc", "-Tlint", *map(str, pages)], capture_output=True, text=True, check=False).stdout
         # The pages refer to each other, and none of them is installed where mandoc looks.
         wrong = [line for line in said.splitlines() if "referenced manual not found" not in line]
         assert not wrong, "\n".join(wrong)
-    else:
-        print("mandoc is not installed: the pages were not linted")
 
 
 def compiled(program, source, *words):
@@ -121,7 +122,7 @@ def main():
     for program in (compiled("quiet", quiet, *flags), compiled("quiet-static", quiet, *static)):
         run(program, good, genesis, env=environment)
         run(program, forged, genesis, expect=INVALID, env=environment)
-    if shutil.which("c++"):
+    if skips.can_try("the headers in C++", skips.missing("c++")):
         (WORK / "both.cc").write_text("#include <credimus/decide.h>\n#include <credimus/evidence.h>\n#include <credimus/verify.h>\nint main() {}\n")
         run("c++", "-Wall", "-Wextra", "-Wpedantic", "-Werror", "-o", WORK / "both", WORK / "both.cc", *flags)
     version = pkg_config(pc, "--modversion")[0]

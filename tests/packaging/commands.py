@@ -2,15 +2,8 @@
 import os
 import re
 import subprocess
-import sys
 
-SKIPPED = 77  # what Meson takes for a skipped test
 BINARY = os.environ.get("CREDIMUS") or os.path.join(os.getcwd(), "build", "credimus")
-
-
-def skip(why):
-    print(f"skipped: {why}")
-    sys.exit(SKIPPED)
 
 
 def output(*arguments):

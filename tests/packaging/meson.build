@@ -1,4 +1,4 @@
-# What is handed to operators beside the binary. A test that lacks its tool is skipped and says which.
+# What is handed to operators beside the binary.
 foreach name, arguments : {
   'manual': [manual, manual_sources],
   'completion': [completion_bash, completion_zsh],

@@ -2,11 +2,14 @@
 
 usage: test_completion.py BASH_FILE ZSH_FILE
 """
-import shutil
 import subprocess
 import sys
+from pathlib import Path
 
-from commands import commands, skip
+from commands import commands
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "cluster"))
+import skips
 
 BASH = r"""
 source "$1"
@@ -67,8 +70,8 @@ def check_zsh(found):
 def main():
     found = commands()
     check_bash(found)
-    if shutil.which("zsh") is None:
-        skip("no zsh to try its completion in (Debian: zsh); that of bash was tried")
+    if not skips.can_try("zsh's completion", skips.missing("zsh")):
+        return
     check_zsh(found)
     print(f"bash and zsh complete {len(found)} commands and their options")
 

@@ -4,12 +4,15 @@ usage: test_manual.py CREDIMUS_MANUAL SOURCES
 """
 import os
 import re
-import shutil
 import subprocess
 import sys
 import tempfile
+from pathlib import Path
 
-from commands import commands, output, skip
+from commands import commands, output
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "cluster"))
+import skips
 
 
 def check_page(name, options, text):
@@ -45,8 +48,8 @@ def main():
         for line in output("config", "show", os.path.join(group, "m0")).splitlines():
             key = line.split()[0].split("[")[0]
             assert "genesis.json" in line or key in ("NAME", "key", "key.next", "key.old", "token", "token-write", "token-read") or f".It Cm {key}\n" in format_page, key
-        if shutil.which("mandoc") is None:
-            skip("no mandoc to lint the pages with (Debian: mandoc); all else was checked")
+        if not skips.can_try("linting the pages", skips.missing("mandoc")):
+            return
         pages = [os.path.join(folder, f) for f in os.listdir(folder) if f.endswith(".1")]
         pages += [os.path.join(sys.argv[2], f) for f in os.listdir(sys.argv[2]) if f.endswith(".5")]
         lint = subprocess.run(["mandoc", "-Tlint", "-Wstyle", *pages], capture_output=True, text=True)

@@ -6,12 +6,13 @@ usage: test_monitoring.py SOURCE_ROOT
 import json
 import os
 import re
-import shutil
 import subprocess
 import sys
 import tempfile
+from pathlib import Path
 
-from commands import skip
+sys.path.append(str(Path(__file__).resolve().parents[1] / "cluster"))
+import skips
 
 
 def read(*path):
@@ -67,8 +68,8 @@ def main():
     causes = {name for names in re.findall(r'cause=~?"([^"]+)"', rules) for name in names.split("|")}
     assert causes and causes <= told, f"no member has the causes {causes - told}"
     check_panels(dashboard["panels"])
-    if shutil.which("promtool") is None:
-        skip("no promtool to try the rules with (Debian: prometheus); names and guide were checked")
+    if not skips.can_try("whether the alerts fire", skips.missing("promtool")):
+        return
     here = os.path.join(sys.argv[1], "packaging", "monitoring")
     promtool("check", "rules", os.path.join(here, "credimus.rules.yml"))
     promtool("test", "rules", os.path.join(here, "credimus.rules.test.yml"))

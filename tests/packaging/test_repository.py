@@ -7,6 +7,9 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 from publisher import KEYRING, SUITE, TOP, Publisher, publishing
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "cluster"))
+import skips
+
 
 def package(publisher: Publisher, version: str, architecture: str = "amd64", text: str = "empty") -> Path:
     tree = publisher.work / f"{version}-{architecture}-{text}"
@@ -122,9 +125,7 @@ def a_subkey_tells_its_end(publisher: Publisher) -> None:
 
 
 def main() -> None:
-    if not all(map(shutil.which, ("apt-ftparchive", "gpg", "gpg-agent"))):
-        print("skipped: needs apt-ftparchive and gpg (scripts/install-deps publish)")
-        sys.exit(77)
+    skips.require(skips.missing("apt-ftparchive", "gpg", "gpg-agent"))
     with publishing("127.0.0.1") as publisher:
         locked = publisher.new_key("locked", "--passphrase", "word")
         publisher.must("gpgconf", "--reload", "gpg-agent")

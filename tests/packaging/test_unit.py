@@ -8,8 +8,10 @@ import shutil
 import subprocess
 import sys
 import tempfile
+from pathlib import Path
 
-from commands import skip
+sys.path.append(str(Path(__file__).resolve().parents[1] / "cluster"))
+import skips
 
 
 def judge(path: str) -> None:
@@ -33,8 +35,7 @@ def main():
     assert settings["Type"] == "notify" and "kill -HUP" in settings["ExecReload"] and settings["User"] == "credimus"
     assert re.fullmatch(r"/\S+/credimus start /var/lib/credimus/%i \$CREDIMUS_OPTIONS", settings["ExecStart"]), settings
     assert "@" not in settings["ExecStart"], settings["ExecStart"]
-    if shutil.which("systemd-analyze") is None:
-        skip("no systemd-analyze to judge the unit with (Debian: systemd)")
+    skips.require(skips.missing("systemd-analyze"))
     for path in sys.argv[1:]:
         judge(path)
 

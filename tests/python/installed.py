@@ -11,10 +11,12 @@ import subprocess
 import sys
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "cluster"))
+import skips
+
 SOURCE = Path(__file__).resolve().parents[2]
 BUILD = Path(os.environ.get("CREDIMUS", SOURCE / "build" / "credimus")).resolve().parent
 FOLDER = BUILD / "tests" / "python" / "venv"
-SKIPPED = 77
 
 
 def last_change() -> float:
@@ -37,7 +39,7 @@ def install(packages: tuple[str, ...]) -> Path | None:
     if not stamp.exists():
         subprocess.run([sys.executable, "-m", "venv", FOLDER], check=True)
         if subprocess.run([*pip, "--retries", "1", "packaging"], check=False).returncode != 0:
-            print("skipped the Python module: pip cannot reach an index")
+            skips.skip_part("the Python module", "pip cannot reach an index")
             return None
     if not stamp.exists() or stamp.stat().st_mtime < last_change():
         subprocess.run([*pip, "--config-settings", "setup-args=-Dbuildtype=plain", SOURCE], check=True)
@@ -50,5 +52,5 @@ def install(packages: tuple[str, ...]) -> Path | None:
 if __name__ == "__main__":
     wanted, test = (sys.argv[2:3], sys.argv[3:]) if sys.argv[1] == "--with" else ([], sys.argv[1:])
     if (found := python_with_module(*wanted)) is None:
-        sys.exit(SKIPPED)
+        sys.exit(skips.SKIPPED)
     os.execve(found, [found, "-B", *test], {**os.environ, "PYTHONPATH": str(SOURCE / "tests" / "cluster")})

@@ -11,6 +11,7 @@ from pathlib import Path
 from unittest import TestCase
 
 import credimus
+import skips
 from cluster import Cluster, Member, free_base_port
 from following import Follower, Server, certificate, height, source
 from roster import in_epoch
@@ -218,7 +219,7 @@ def the_module(w: World) -> None:
 
 
 def the_page(w: World) -> None:
-    if shutil.which("node"):
+    if skips.can_try("the page's verifier", skips.missing("node")):
         script = ROOT / "tests/browser/histories.mjs"
         w.convicts_founder(subprocess.run(["node", script, w.path("")], stdout=subprocess.PIPE, check=True).stdout)
 

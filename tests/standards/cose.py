@@ -4,9 +4,7 @@ import json
 import pathlib
 import shutil
 import subprocess
-import sys
 
-SKIPPED = 77  # what Meson takes for a skipped test
 HERE = pathlib.Path(__file__).parent
 
 
@@ -18,7 +16,7 @@ def install(build):
     """The folder with node_modules. Unavailable without node, npm or a registry."""
     for program in ("node", "npm"):
         if shutil.which(program) is None:
-            raise Unavailable(f"{program} is not installed")
+            raise Unavailable(f"{program} is missing")
     folder = pathlib.Path(build) / "tests" / "standards" / "node"
     folder.mkdir(parents=True, exist_ok=True)
     with folder.with_suffix(".lock").open("w") as turn:
@@ -61,8 +59,3 @@ def header_cases(name, header, key, chain):
 def receipt_cases(name, receipt, key, root):
     return [case(name, receipt, key, payload=root), case(f"{name}, another root", receipt, key, payload=bytes(32), valid=False),
             case(f"{name}, with a chain", receipt, key, bytes(32), root, valid=False)]
-
-
-def skip(reason):
-    print(f"skipped: {reason}")
-    sys.exit(SKIPPED)

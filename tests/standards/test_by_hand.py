@@ -12,9 +12,9 @@ import sys
 import tempfile
 
 sys.dont_write_bytecode = True
-SKIPPED = 77
 SOURCE = pathlib.Path(sys.argv[1])
-sys.path.insert(0, str(SOURCE / "tests" / "docs"))
+sys.path[:0] = [str(SOURCE / "tests" / "docs"), str(SOURCE / "tests" / "cluster")]
+import skips
 import pages  # pylint: disable=wrong-import-position
 
 PAGE = SOURCE / "examples" / "certificates" / "README.md"
@@ -29,8 +29,7 @@ def tools_only(folder):
     for tool in [*TOOLS, "openssl"]:
         path = shutil.which(tool)
         if path is None:
-            print(f"skipped: {tool} is not installed")
-            sys.exit(SKIPPED)
+            skips.skip(f"{tool} is not installed")
         (folder / tool).symlink_to(path)
     return str(folder)
 

@@ -8,7 +8,8 @@ import sys
 
 sys.dont_write_bytecode = True
 SOURCE = pathlib.Path(sys.argv[2])
-sys.path[:0] = [str(SOURCE / "tests" / "oracle")]
+sys.path[:0] = [str(SOURCE / "tests" / "oracle"), str(SOURCE / "tests" / "cluster")]
+import skips
 import cbor  # pylint: disable=wrong-import-position
 import cose  # pylint: disable=wrong-import-position
 
@@ -28,7 +29,7 @@ def main():
     try:
         cose.verify(cose.install(sys.argv[1]), cases)
     except cose.Unavailable as why:
-        cose.skip(why)
+        skips.skip(str(why))
 
 
 main()

@@ -13,7 +13,8 @@ import tempfile
 sys.dont_write_bytecode = True
 SOURCE = pathlib.Path(sys.argv[2])
 sys.path.insert(0, str(SOURCE / "tests" / "cluster"))
-from cluster import SKIPPED, Cluster
+import skips
+from cluster import Cluster
 
 PACKAGES = ["stix2>=3", "stix2-validator>=3.2", "misp-stix", "pymisp", "medallion>=3"]
 SHARING = str(SOURCE / "tests" / "standards" / "sharing.py")
@@ -52,8 +53,7 @@ def install(build: pathlib.Path) -> str:
             )
             done.write_text(str(PACKAGES))
     except (OSError, subprocess.SubprocessError) as why:
-        print(f"skipped: pip can't install {' '.join(PACKAGES)} here: {why}")
-        sys.exit(SKIPPED)
+        skips.skip(f"pip can't install {' '.join(PACKAGES)} here: {why}")
     return str(python)
 
 

@@ -4,6 +4,7 @@
 
 #include <sodium.h>
 
+#include "../skips.h"
 #include "crypto/ed25519_tables.h"
 #include "crypto/limbs.h"
 #include "seeded.h"
@@ -213,7 +214,7 @@ static void neutral_r_under_a_good_key_then_refused(void **state) {
 
 static void one_bad_signature_in_a_batch_then_exactly_those_before_it_are_confirmed(void **state) {
     (void)state;
-    if (!limbs_are_supported()) skip();
+    if (!limbs_are_supported()) SKIP_BECAUSE("this processor lacks BMI2 or ADX");
     enum { COUNT = 35 };
     struct prng prng = seeded_prng();
     uint8_t seed[ED25519_SEED_BYTES], secret[SECRET_BYTES], keys[COUNT][KEY_BYTES],

@@ -3,6 +3,7 @@
 
 #include <openssl/bn.h>
 
+#include "../skips.h"
 #include "seeded.h"
 #include "vectors.h"
 
@@ -29,7 +30,7 @@ static void assert_residue(struct residue a, const BIGNUM *number) {
 
 static void limbs_at_their_bounds_then_the_results_of_big_numbers(void **state) {
     (void)state;
-    if (!limbs_are_supported()) skip();
+    if (!limbs_are_supported()) SKIP_BECAUSE("this processor lacks BMI2 or ADX");
     struct prng prng = seeded_prng();
     BN_CTX *context = BN_CTX_new();
     BN_CTX_start(context);

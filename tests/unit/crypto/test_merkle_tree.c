@@ -3,6 +3,7 @@
 
 #include <unistd.h>
 
+#include "../skips.h"
 #include "base/prng.h"
 #include "base/region.h"
 #include "oracle.h"
@@ -116,7 +117,7 @@ static void huge_capacity_then_only_used_pages_are_touched(void **state) {
     uint64_t capacity = UINT64_C(1) << 32; /* 256 GiB of address space */
     size_t bytes = merkle_tree_bytes(capacity);
     void *memory = region_take(bytes);
-    if (memory == NULL) skip();
+    if (memory == NULL) SKIP_BECAUSE("256 GiB of address space are refused");
     struct merkle_tree tree;
     struct hash leaves[100];
     struct prng prng = prng_seeded(5);

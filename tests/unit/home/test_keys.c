@@ -13,6 +13,7 @@
 #include <sys/syscall.h>
 #include <sys/wait.h>
 
+#include "../skips.h"
 #include "folder.h"
 #include "home/keys.h"
 
@@ -268,7 +269,7 @@ static void missing_file_is_not_found_in_a_services_sandbox(void **state) {
     if (child == 0) _exit((int)file_open(folder_file(&folder, "none"), false, &file, &detail));
     assert_int_equal(waitpid(child, &ending, 0), child);
     folder_delete(&folder);
-    if (WEXITSTATUS(ending) == STATUS_UNAVAILABLE) skip();
+    if (WEXITSTATUS(ending) == STATUS_UNAVAILABLE) SKIP_BECAUSE("this system has no seccomp");
     assert_int_equal(WEXITSTATUS(ending), STATUS_NOT_FOUND);
 }
 

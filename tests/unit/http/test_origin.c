@@ -12,6 +12,8 @@
 
 #include <cmocka.h>
 
+#include "../skips.h"
+
 static void users_then_people_root_and_the_own_one(void **state) {
     static const struct {
         uid_t user;
@@ -59,7 +61,7 @@ static bool is_person_as(uid_t user) {
 static void connections_then_as_their_users(void **state) {
     (void)state;
     assert_true(is_person_as(geteuid()));
-    if (geteuid() != 0) skip(); /* nobody else may become somebody else */
+    if (geteuid() != 0) SKIP_BECAUSE("this takes root");
     assert_true(is_person_as(1000));
     assert_false(is_person_as(33));
 }

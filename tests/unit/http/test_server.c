@@ -7,6 +7,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include "../skips.h"
 #include "writing.h"
 
 /* --- questions --- */
@@ -508,10 +509,7 @@ static void as_many_waiting_as_may_then_busy_and_reads_go_on(void **state) {
     static int fds[HTTP_WAITING_MAX];
     char id[40];
     char body[512];
-    if (!allow_many_files()) {
-        print_message("too few file descriptors are allowed here for %d connections\n", HTTP_WAITING_MAX);
-        skip();
-    }
+    if (!allow_many_files()) SKIP_BECAUSE("too few file descriptors are allowed");
     writing_ask("pool", id);
     world_hold_commits(world, true);
     for (int i = 0; i < HTTP_WAITING_MAX; i++) {

@@ -19,6 +19,7 @@
 
 #include <cmocka.h>
 
+#include "../skips.h"
 #include "files.h"
 #include "ledger/backup.h"
 #include "ledger/database.h"
@@ -201,7 +202,7 @@ static void direct_and_buffered_bodies_of_any_length_lie_side_by_side(void **sta
 static void bodies_are_buffered_where_direct_writes_are_refused(void **state) {
     shelf.refuses_direct_writes = true;
     direct_and_buffered_bodies_of_any_length_lie_side_by_side(state);
-    if (shelf.direct_writes == 0) skip(); /* this file system has refused the flag already */
+    if (shelf.direct_writes == 0) SKIP_BECAUSE("this file system refuses direct writes");
 }
 
 static void large_pending_bodies_are_aligned_for_direct_writes(void **state) {

@@ -13,6 +13,7 @@
 #include <sodium.h>
 #include <uv.h>
 
+#include "../skips.h"
 #include "base/limits.h"
 #include "base/rules.h"
 #include "nodes.h"
@@ -816,7 +817,8 @@ static void frames_queued_before_close_then_sent(void **state) {
 static void host_given_by_name_then_dialled(void **state) {
     (void)state;
     uv_getaddrinfo_t request;
-    if (uv_getaddrinfo(&loop, &request, NULL, "localhost", NULL, NULL) != 0) skip();
+    if (uv_getaddrinfo(&loop, &request, NULL, "localhost", NULL, NULL) != 0)
+        SKIP_BECAUSE("localhost does not resolve");
     uv_freeaddrinfo(request.addrinfo);
     node_open(&nodes[0], 0);
     node_open(&nodes[1], 0);
