@@ -32,14 +32,16 @@ NINJA        = ninja $(if $(JOBS),-j$(JOBS)) -C
 ENSURE       = @test "$(DEPS)" = no || scripts/install-deps
 BROWSING     = $(filter browser,$(WITH))
 STRICT       = --buildtype=release --werror
+# Programs of others that tests use if `make servers` has unpacked them.
+SERVERS      = $(BUILD)-servers
 # Follows a test that may say that the machine lacks something; release-check looks for this line.
 SKIPPED      = { test $$? = 77 && echo "$@: skipped"; }
 SANITIZED    = --buildtype=debugoptimized -Doptimization=1 -Db_lundef=false
 ASAN         = $(SANITIZED) -Db_sanitize=address,undefined -Dc_args=-fno-sanitize-recover=undefined
-UNIT_ONLY    = --no-suite vectors --no-suite scenario --no-suite cluster --no-suite packaging
-IN_PROCESS   = --no-suite cluster
+UNIT_ONLY    = --no-suite vectors --no-suite scenario --no-suite cluster --no-suite packaging --no-suite scripts
+IN_PROCESS   = --no-suite cluster --no-suite packaging --no-suite docs --no-suite browser --no-suite scripts
 # These load the library into a program that has no sanitizer.
-FOREIGN      = --no-suite library --no-suite python --no-suite standards --no-suite browser --no-suite cometbft
+FOREIGN      = library python standards browser
 # Those that git knows or would add, less what is deleted but not committed yet.
 C_FILES      = git ls-files -co --exclude-standard '*.c' '*.h' | xargs -r ls 2>/dev/null
 
@@ -64,12 +66,13 @@ $(WITH_TESTS)
 endef
 RUN_TIER = scripts/run-tests $(BUILD) $(if $(BROWSING),,--no-suite browser) --tier
 
+export PATH := $(abspath $(SERVERS))/bin:$(PATH)
 export MESON_TESTTHREADS ?= $(JOBS)
 ifeq ($(MESON_TESTTHREADS),)
 unexport MESON_TESTTHREADS
 endif
 
-.PHONY: all check check-all check-rest release-check upgrades analyzer asan-cluster detectors jails interop blocklists networks public-lists starter-set browser cometbft conformance cluster-long follow-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim planted-bugs canaries lab arm64 format deb apt-repository container-test deploy-test install clean help
+.PHONY: all check check-all check-rest release-check servers third-party upgrades analyzer asan-cluster detectors jails interop blocklists networks public-lists starter-set browser cometbft conformance cluster-long follow-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim planted-bugs canaries lab arm64 format deb apt-repository container-test deploy-test install clean help
 .DEFAULT_GOAL := all
 
 all: ## build the binary (build/credimus), installing missing packages first
@@ -90,7 +93,21 @@ check-rest: ## only those tests of check-all that check leaves out
 	@$(RUN_TIER) rest
 
 release-check: ## run every long check that has not passed on these files, and print a table (hours; needs root; ONLY="asan fuzz")
-	@scripts/release-check $(BUILD)-release-check $(ONLY)
+	@BUILD=$(BUILD) scripts/release-check $(BUILD)-release-check $(ONLY)
+
+servers: ## unpack promtool, proxies, resolvers and a broker for the tests, and install all else without which one skips; starts nothing
+	$(ENSURE) servers $(SERVERS)
+	@test "$(DEPS)" = no || test -x $(SERVERS)/bin/stix2_validator || { python3 -m venv $(SERVERS)/python && \
+	    $(SERVERS)/python/bin/pip install --quiet -c tests/conformance/requirements.txt stix2-validator && \
+	    mkdir -p $(SERVERS)/bin && ln -sf ../python/bin/stix2_validator $(SERVERS)/bin; }
+
+third-party: servers ## run the tests that need those servers, and the suites that the sanitizers leave out
+	$(WITH_TESTS)
+	@$(NINJA) $(BUILD)
+	@scripts/install-npm $(BUILD)/browser
+	@scripts/run-tests $(BUILD) 'cluster behind_proxy' 'cluster api' 'cluster pipe' 'cluster exchange schemas' \
+	    'cluster resolvers' 'cluster rule_lists'
+	@scripts/run-tests $(BUILD) $(addprefix --suite ,$(FOREIGN) packaging docs scripts)
 
 upgrades: all ## build every release, and upgrade a running group of each one member at a time (a quarter of an hour)
 	$(ENSURE) $(if $(COMETBFT),check,cometbft)
@@ -117,7 +134,7 @@ jails: all ## set a host up beside every stock jail of Debian 12's and 13's fail
 follow-long: all ## put a follower and a mirror through many changes, kills and lost answers (minutes)
 	@CREDIMUS=$(BUILD)/credimus CREDIMUS_LONG=yes python3 -B tests/cluster/test_follow_chance.py
 
-interop: all ## enforce a list with real fail2ban, CrowdSec's bouncers, BIND, Unbound and rbldnsd (five minutes; downloads the first two)
+interop: all servers ## enforce a list with real fail2ban, CrowdSec's bouncers, BIND, Unbound and rbldnsd (five minutes; downloads them)
 	@scripts/unpack-packages $(BUILD)/interop fail2ban crowdsec-firewall-bouncer crowdsec-custom-bouncer iptables libxtables12
 	@test -x $(BUILD)/interop/python/bin/pip || python3 -m venv $(BUILD)/interop/python
 	@$(BUILD)/interop/python/bin/pip install --quiet pycrowdsec==0.0.5
@@ -158,12 +175,13 @@ cometbft: ## test the CometBFT engine with real nodes (half an hour); builds Com
 
 conformance: all ## test with third-party TAXII clients and servers, COSE and OpenAPI tools, installed with pip (minutes)
 	$(ENSURE) check
+	$(ENSURE) suricata $(SERVERS)
 	@test -x $(BUILD)/conformance/bin/pip || python3 -m venv $(BUILD)/conformance
 	@$(BUILD)/conformance/bin/pip install --quiet -r tests/conformance/requirements.txt
 	@for test in tests/conformance/test_*.py; do \
 	    CREDIMUS=$(BUILD)/credimus PYTHONPATH=tests/cluster $(BUILD)/conformance/bin/python $$test; \
 	    case $$? in 0) ;; 77) skipped="$$skipped $$test";; *) failed="$$failed $$test";; esac; \
-	    done; test -z "$$failed" || { echo "failed:$$failed"; exit 1; }; test -z "$$skipped" || echo "passed, but skipped:$$skipped"
+	    done; test -z "$$failed" || { echo "failed:$$failed"; exit 1; }; test -z "$$skipped" || echo "skipped:$$skipped"
 
 demo: all ## run a demo on this machine: one block list, eight members, two liars, a thousand small lies, a firewall
 	@$(BUILD)/credimus demo
@@ -208,12 +226,12 @@ asan: ## unit, vector and scenario tests under AddressSanitizer and UndefinedBeh
 
 asan-cluster: ## the cluster tests under the same two
 	$(BUILD_ASAN)
-	@scripts/run-sanitized $(BUILD)-asan --suite cluster $(FOREIGN)
+	@scripts/run-sanitized $(BUILD)-asan --suite cluster $(addprefix --no-suite ,$(FOREIGN) cometbft)
 
 tsan: ## the tests that start threads, under ThreadSanitizer
 	$(ENSURE) check
 	$(call configure,$(BUILD)-tsan,$(SANITIZED) -Db_sanitize=thread)
-	@meson test -C $(BUILD)-tsan --print-errorlogs --setup=long --suite transport --suite http
+	@scripts/run-tests $(BUILD)-tsan --rebuild --setup=long --suite transport --suite http
 	@$(NINJA) $(BUILD)-tsan credimus
 	@scripts/run-sanitized $(BUILD)-tsan 'cluster addresses' 'cluster kill' 'cluster follow'
 
@@ -252,14 +270,15 @@ planted-bugs: ## plant known bugs, one at a time; the simulator has to find each
 	@scripts/planted-bugs $(BUILD)-planted-bugs/tests/scenario/simulate $(PLANTED) $(if $(JOBS),--jobs $(JOBS))
 
 lab: all ## run every attack on the belief and check its bounds (minutes; LABELS=FOLDER adds crowd labels)
+	@test -n "$(LABELS)" || echo "skipped: real answers: LABELS is not set"
 	@scripts/lab $(BUILD)/credimus $(BUILD) $(LABELS)
 
 arm64: all ## cross-build for arm64; under qemu-user, run the vectors and replay a ledger to this machine's roots (minutes)
 	$(ENSURE) arm64
 	$(call configure,$(BUILD)-arm64,$(STRICT) --cross-file packaging/arm64.ini)
 	@$(NINJA) $(BUILD)-arm64 credimus
-	@meson test -C $(BUILD)-arm64 --print-errorlogs --setup=long --suite crypto --suite belief --suite calibration
-	@meson test -C $(BUILD)-arm64 --print-errorlogs --setup=long formats 'claims library'
+	@scripts/run-tests $(BUILD)-arm64 --rebuild --setup=long --suite crypto --suite belief --suite calibration
+	@scripts/run-tests $(BUILD)-arm64 --rebuild --setup=long formats 'claims library'
 	@CREDIMUS=$(BUILD)/credimus python3 tests/compat/other_processor.py qemu-aarch64 $(BUILD)-arm64/credimus
 
 format: ## format all C files
@@ -290,7 +309,7 @@ install: all ## install under PREFIX and DESTDIR (make install PREFIX=$HOME/.loc
 clean: ## remove every build folder
 	@rm -rf $(BUILD) $(BUILD)-gcc $(BUILD)-clang $(BUILD)-asan $(BUILD)-tsan $(BUILD)-valgrind $(BUILD)-fuzz \
 	    $(BUILD)-planted-bugs $(BUILD)-deb $(BUILD)-lint $(BUILD)-arm64 $(BUILD)-container $(BUILD)-deploy \
-	    $(BUILD)-release-check $(BUILD)-apt
+	    $(BUILD)-release-check $(BUILD)-apt $(SERVERS)
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
