@@ -12,7 +12,7 @@ foreach room : rooms
   endif
 endforeach
 foreach suite : ['vectors', 'scenario', 'library', 'python', 'docs', 'standards', 'packaging', 'cluster', 'cometbft',
-  'compat', 'browser']
+  'compat', 'browser', 'scripts']
   if fs.exists(suite / 'meson.build')
     subdir(suite)
   endif

@@ -1,0 +1,82 @@
+"""scripts/run-tests under a real Meson: every way to skip is named, and the last line only counts."""
+
+import unittest
+
+from project import ROOT, Project, skips
+
+PYTHON = f"import sys, unittest\nsys.path.append({str(ROOT / 'tests' / 'cluster')!r})\nimport skips\n"
+CASE = "class Case({}):\n    def test_a(self): pass\n    def test_b(self): self.skipTest('no b')\nunittest.main()"
+TESTS = {
+    "whole": "skips.require(skips.missing('sh', 'no-such-program'))",
+    "parts": "skips.skip_part('one', 'two\\nlines')\nfor _ in 1, 2: skips.can_try('data', skips.unset('DATA'))",
+    "mute": "sys.exit(77)",
+    "fine": "assert skips.can_try('shell', skips.missing('sh'))\nprint('credimus feed: 1 row skipped: invalid')",
+    "cases": "import blocklists\n" + CASE.format("blocklists.ListCase"),
+    "mute cases": CASE.format("unittest.TestCase"),
+    "node": "print('ok 1 - first\\nok 2 - the second # SKIP')",
+}
+UNIT = """#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <cmocka.h>
+#include "%s"
+static void told(void **state) { SKIP_BECAUSE("no disk"); fail(); }
+static void mute(void **state) { skip(); }
+int main(void) {
+    const struct CMUnitTest tests[] = {cmocka_unit_test(told), cmocka_unit_test(mute)};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
+"""
+
+
+class RunTests(Project):
+    def configure(self, tests: dict[str, str], more: str = "") -> None:
+        lines = ["project('credimus')", more]
+        for name, code in tests.items():
+            self.write(f"{name}.py", PYTHON + code)
+            suite = name if name in ("main", "slow") else "room"
+            lines.append(f"test('{name}', find_program('python3'), args: files('{name}.py'), suite: '{suite}')")
+        self.write("meson.build", "\n".join(lines))
+        self.call("meson", "setup", "build")
+
+    def ending(self, *options: str, expect: int = 0, **variables: str) -> list[str]:
+        return (
+            self.call("scripts/run-tests", "build", *options, expect=expect, **variables).split("\n\n")[-1].splitlines()
+        )
+
+    def test_every_kind_of_skip_is_named(self) -> None:
+        self.write("unit.c", UNIT % (ROOT / "tests" / "unit" / "skips.h"))
+        unit = "test('unit', executable('unit', 'unit.c', dependencies: dependency('cmocka')))"
+        self.configure(TESTS, f"add_languages('c', native: false)\n{unit}")
+        expected = [
+            "skipped in part: cases: test_b: no b",
+            "skipped: mute: no reason given",
+            "skipped in part: mute cases: cases of unittest: no reason given",
+            "skipped in part: node: the second: no reason given",
+            "skipped in part: parts: one: two lines",
+            "skipped in part: parts: data: DATA is not set",
+            "skipped in part: unit: told: no disk",
+            "skipped in part: unit: mute: no reason given",
+            "skipped: whole: no-such-program is missing",
+            "6 passed, 0 failed, 2 skipped",
+        ]
+        self.assertEqual(self.ending("--rebuild"), expected)
+        self.assertEqual(self.ending("fine"), ["1 passed, 0 failed, 0 skipped"])
+        self.assertEqual(
+            self.ending("whole", expect=1)[1:], ["every test was skipped", "0 passed, 0 failed, 1 skipped"]
+        )
+
+    def test_what_is_repeated_whole_is_no_longer_named(self) -> None:
+        part = "skips.can_try('data', skips.unset('DATA'))"
+        self.configure({"part": part, "main": "skips.require(skips.unset('DATA'))", "slow": part, "bad": "sys.exit(1)"})
+        self.assertEqual(self.ending("--tier", "all", expect=1)[-1], "2 passed, 1 failed, 1 skipped")
+        self.ending("--skipped", DATA="here")
+        skipped, failed, counts = self.ending("--count", expect=1)
+        self.assertEqual(skipped, "skipped in part: slow: data: DATA is not set")
+        self.assertRegex(failed, "^failed: .*bad$")
+        self.assertEqual(counts, "3 passed, 1 failed, 0 skipped")
+
+
+skips.require(skips.missing("meson", "cc"))
+unittest.main()
