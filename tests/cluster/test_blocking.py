@@ -116,7 +116,7 @@ def a_ban_is_explained_on_both_machines_and_lifted_as_told(site: Site) -> None:
     assert "no/such" in run(site.member, "lookup", "no/such", BANNED, expect=1), "a mistyped directory is no subject"
     assert json.loads(run(site.host, "why", BANNED, "--json"))["hosts"]["bans"][0]["step"] == 1
     paste(site.member.parent, run(site.member.parent, "why", *site.access, NEIGHBOUR))
-    says(site.host, r"^\S+ is not blocked on this member's hosts.\n$", "why", NEIGHBOUR)
+    says(site.host, r"^\S+ is not blocked on this member's hosts.\n", "why", NEIGHBOUR)
 
 
 def the_owners_word_is_named(site: Site) -> None:

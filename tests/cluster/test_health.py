@@ -27,7 +27,8 @@ def causes(member: Member) -> dict[str, str]:
 def await_cause(member: Member, cause: str, words: str) -> None:
     Cluster.wait_until(lambda: words in causes(member).get(cause, ""), f"{cause}: {words}", 30)
     assert f'credimus_cause{{cause="{cause}"}} 1' in member.get("/metrics").decode()
-    assert words in member.cluster.run("status", member.directory)
+    said = member.cluster.run("status", member.directory)
+    assert words in said or words.replace(" at 127.0.0.1", "") in said, "a host is named, and its address is in its row"
 
 
 def await_health(member: Member) -> None:

@@ -232,7 +232,7 @@ void causes_print(FILE *out, const struct causes_witness *witnesses, size_t coun
 
 /* The group stands still or takes no ban, or will soon. */
 #define CAUSES_CRITICAL                                                                                              \
-    "diverged outdated disk_full disk_low nobody_remembers no_engine engine_stuck clock_in_doubt key_copied memory_lost no_quorum lane_forked uncertifiable state_full file_unusable"
+    "diverged outdated disk_full disk_low nobody_remembers no_engine engine_stuck clock_in_doubt key_copied ledger_conflicts convicted memory_lost no_quorum lane_forked uncertifiable state_full file_unusable"
 /* They pass by themselves, or are the members' choice. */
 #define CAUSES_HARMLESS "votes_later lane_closed behind newcomer_awaited key_awaited objections few_witnesses"
 
