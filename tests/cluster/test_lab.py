@@ -40,6 +40,7 @@ def check_refusals():
                             (["--attack", "nonsense"], "unknown attack"), (["--members", 3], "--members"),
                             (["--fraction", "32,10"], "ascending"), (["--labels", "a"], "--truth"),
                             (["--verdicts", "--members", 7], "not --members"),
+                            (["--verdicts", "--bias", "0.1,51"], 'not "51"'), (["--bias", 1], "needs --verdicts"),
                             (["--labels", "/nonexistent", "--truth", "/nonexistent"], "/nonexistent")]:
         refused = lab(*arguments)
         assert refused.returncode != 0 and word in refused.stderr, (arguments, refused)

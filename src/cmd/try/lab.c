@@ -6,12 +6,14 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "base/decimal.h"
 #include "cmd/command.h"
 #include "cmd/options.h"
 #include "cmd/terminal/output.h"
 #include "cmd/terminal/progress.h"
 #include "cmd/try/labels.h"
 #include "lab/check.h"
+#include "lab/group.h"
 #include "lab/lists.h"
 #include "lab/precision.h"
 #include "lab/stations.h"
@@ -40,7 +42,9 @@ enum {
     OPTION_PRECISION,
     OPTION_LISTS,
     OPTION_VERDICTS,
+    OPTION_BIAS,
 };
+#define LAB_BIAS_QUANTA_MAX (50 * QUANTA_PER_NAT)
 enum { PANELS_DEFAULT = 300, PANELS_QUICK = 60, PANELS_MAX = 10000000, SEEDS_DEFAULT = 3, SEEDS_MAX = 100000 };
 
 static const struct option_spec options[] = {
@@ -66,6 +70,7 @@ static const struct option_spec options[] = {
     {"lists", NULL, "attack a list instead, under older rules and the newest; takes seconds with --quick", 0},
     {"verdicts", NULL, "count wrong verdicts under each rule instead, while a third lie; takes seconds with --quick",
      0},
+    {"bias", "NATS,...", "with --verdicts: only let each liar tell a thousand lies of this size, like 0.001,0.1", 0},
     {0},
 };
 
@@ -250,17 +255,39 @@ static int run_precision(const struct invocation *invocation) {
     return broken == 0 ? COMMAND_DONE : COMMAND_REFUSED;
 }
 
+/* `text` is cut into the sizes. */
+static int lab_plan_biases(const struct invocation *invocation, char *text, uint64_t seed,
+                           struct verdicts *ret_verdicts) {
+    const char *sizes[VERDICTS_BIASES_MAX];
+    size_t count = 0;
+    for (char *size; (size = strsep(&text, ",")) != NULL; sizes[count++] = size) {
+        int64_t quanta;
+        if (count == VERDICTS_BIASES_MAX || decimal_parse(slice_of_text(size), 9, &quanta) != STATUS_OK ||
+            quanta < 0 || quanta > LAB_BIAS_QUANTA_MAX)
+            return command_misuse(
+                invocation, "--bias takes up to %d numbers from 0 to 50, with at most nine decimals, not \"%s\"",
+                VERDICTS_BIASES_MAX, size);
+    }
+    verdicts_plan_biases(!option_given(invocation, OPTION_QUICK), seed, sizes, count, ret_verdicts);
+    return COMMAND_DONE;
+}
+
 static int lab_run_verdicts(const struct invocation *invocation) {
+    char sizes[VERDICTS_BIASES_MAX * 16];
     struct verdicts verdicts;
     uint64_t seed;
     for (uint32_t option = 0; option < OPTION_VERDICTS; option++)
         if (option_given(invocation, option) && option != OPTION_SEED && option != OPTION_QUICK &&
             option != OPTION_CSV)
-            return command_misuse(invocation, "--verdicts takes only --quick, --seed and --csv, not --%s",
+            return command_misuse(invocation, "--verdicts takes only --quick, --seed, --bias and --csv, not --%s",
                                   options[option].name);
     int code = option_number(invocation, OPTION_SEED, 0, UINT32_MAX, 1, &seed);
     if (code != COMMAND_DONE) return code;
+    if (snprintf(sizes, sizeof sizes, "%s", option_text(invocation, OPTION_BIAS, "")) >= (int)sizeof sizes)
+        return command_misuse(invocation, "--bias takes up to %d numbers", VERDICTS_BIASES_MAX);
     verdicts_plan(!option_given(invocation, OPTION_QUICK), false, seed, &verdicts);
+    if (option_given(invocation, OPTION_BIAS)) code = lab_plan_biases(invocation, sizes, seed, &verdicts);
+    if (code != COMMAND_DONE) return code;
     struct progress progress = progress_begin("cells", verdicts.count);
     verdicts_play(&verdicts, on_run, &progress);
     progress_end(&progress);
@@ -366,6 +393,7 @@ static int run_labels(const struct invocation *invocation) {
 static int lab_run_command(const struct invocation *invocation) {
     static const uint32_t of_labels[] = {OPTION_LABELS, OPTION_TRUTH, OPTION_ADVERSARIES, OPTION_CANARIES};
     if (option_given(invocation, OPTION_VERDICTS)) return lab_run_verdicts(invocation);
+    if (option_given(invocation, OPTION_BIAS)) return command_misuse(invocation, "--bias needs --verdicts");
     for (size_t i = 0; i < sizeof of_labels / sizeof *of_labels; i++) {
         if (option_given(invocation, of_labels[i])) return run_labels(invocation);
     }

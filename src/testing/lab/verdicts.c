@@ -56,6 +56,26 @@ void verdicts_plan(bool is_full, bool is_promised_only, uint64_t seed, struct ve
     }
 }
 
+/* Every size meets the same flips. */
+void verdicts_plan_biases(bool is_full, uint64_t seed, const char *const *sizes, size_t count,
+                          struct verdicts *ret_verdicts) {
+    static const enum wager_rule rules[] = {WAGER_SUM, WAGER_MEDIAN, WAGER_INDEPENDENT};
+    struct wager wager = {.members = BIAS_MEMBERS,
+                          .coin = {"55:45", 55, false, false},
+                          .pace = bias_pace,
+                          .questions = is_full ? BIAS_QUESTIONS : BIAS_QUESTIONS_QUICK,
+                          .seed = seed};
+    CHECK(count <= VERDICTS_BIASES_MAX);
+    ret_verdicts->count = 0;
+    for (size_t b = 0; b < count; b++) {
+        for (size_t r = 0; r < sizeof rules / sizeof *rules; r++) {
+            wager.bias = sizes[b];
+            wager.rule = rules[r];
+            ret_verdicts->cells[ret_verdicts->count++] = (struct verdicts_cell){.wager = wager};
+        }
+    }
+}
+
 void verdicts_play(struct verdicts *verdicts, void (*at)(void *context, size_t done), void *context) {
     for (uint32_t i = 0; i < verdicts->count; i++) {
         verdicts->cells[i].outcome = wager_play(&verdicts->cells[i].wager);
@@ -98,7 +118,7 @@ static void verdicts_print_head(FILE *out, const struct verdicts_cell *first) {
             "\n%u of %u members report a bias %u times each, at staggered times; the others report %u flips. %u questions each.\n\n%-20s%16s",
             quorum_minority(wager->members), wager->members, wager->pace.lies,
             wager->pace.rounds * wager->pace.flips_a_round, wager->questions, "coin", "bias, nats");
-    for (const struct verdicts_cell *cell = first; cell->wager.seed == wager->seed; cell++)
+    for (const struct verdicts_cell *cell = first; cell == first || cell[-1].wager.rule != WAGER_RULES - 1; cell++)
         (void)fprintf(out, " %19s", wager_rule_name(cell->wager.rule));
     (void)fputc('\n', out);
 }
@@ -124,12 +144,14 @@ static void verdicts_print_cell(FILE *out, const struct verdicts_cell *cell) {
 
 void verdicts_print_tables(FILE *out, const struct verdicts *verdicts) {
     uint32_t misled[WAGER_RULES] = {0};
+    bool is_played[WAGER_RULES] = {0};
     for (uint32_t i = 0; i < verdicts->count; i++) {
         const struct verdicts_cell *cell = &verdicts->cells[i];
         if (i == 0 || cell->is_coin != cell[-1].is_coin) verdicts_print_head(out, cell);
         if (cell->wager.rule == WAGER_SUM) verdicts_print_label(out, cell);
         verdicts_print_cell(out, cell);
         misled[cell->wager.rule] += cell->outcome.misled;
+        is_played[cell->wager.rule] = true;
         if (cell->wager.rule == WAGER_RULES - 1) (void)fputc('\n', out);
     }
     (void)fputs(
@@ -139,7 +161,8 @@ void verdicts_print_tables(FILE *out, const struct verdicts *verdicts) {
         out);
     (void)fputs("\nquestions without a verdict whose posterior gives the wrong answer 99 %:", out);
     for (enum wager_rule rule = WAGER_PANEL; rule < WAGER_RULES; rule++)
-        (void)fprintf(out, " %s %u%c", wager_rule_name(rule), misled[rule], rule + 1 < WAGER_RULES ? ',' : '\n');
+        if (is_played[rule])
+            (void)fprintf(out, " %s %u%c", wager_rule_name(rule), misled[rule], rule + 1 < WAGER_RULES ? ',' : '\n');
 }
 
 void verdicts_print_csv(FILE *out, const struct verdicts *verdicts) {

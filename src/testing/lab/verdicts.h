@@ -8,7 +8,7 @@
 
 #include "lab/wager.h"
 
-enum { VERDICTS_CELLS_MAX = 256 };
+enum { VERDICTS_CELLS_MAX = 256, VERDICTS_BIASES_MAX = 32 };
 
 struct verdicts {
     uint32_t count;
@@ -21,6 +21,9 @@ struct verdicts {
 
 /* Lists the wagers: all, or only those that have a promise. They take minutes if `is_full`, and otherwise seconds. */
 void verdicts_plan(bool is_full, bool is_promised_only, uint64_t seed, struct verdicts *ret_verdicts);
+/* Only the table "bias", for one coin and these sizes in nats, without the older modes. The plan points to the texts. */
+void verdicts_plan_biases(bool is_full, uint64_t seed, const char *const *sizes, size_t count,
+                          struct verdicts *ret_verdicts);
 /* Fills in the outcomes. The optional `at` is told how many are done. */
 void verdicts_play(struct verdicts *verdicts, void (*at)(void *context, size_t done), void *context);
 
@@ -41,7 +44,7 @@ struct verdicts_summary verdicts_sum_up(const struct verdicts *verdicts);
 #define VERDICTS_RIGHT_SHARE_MIN 0.99
 enum { VERDICTS_INDEPENDENT_FLIPS_MAX = 55 };
 
-/* Of a plan with all wagers. */
+/* Of a plan that has more than the promised wagers. */
 void verdicts_print_tables(FILE *out, const struct verdicts *verdicts);
 void verdicts_print_csv(FILE *out, const struct verdicts *verdicts);
 
