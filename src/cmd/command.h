@@ -45,7 +45,6 @@ struct command {
     const struct option_spec *options; /* ends with an unnamed entry; may be NULL */
     uint32_t arguments_min;
     uint32_t arguments_max;
-    bool is_main;  /* on the one screen of `credimus help`, which leaves 64 columns for `help` */
     bool json;     /* it has --json */
     bool remote;   /* uses the API, so the first argument may be a URL or omitted (cmd/options.h) */
     bool confines; /* reads foreign files in a child (cmd/confined/confined.h), and so has --sandbox */

@@ -28,11 +28,29 @@ static bool is_help(const char *word) {
 
 #define MAIN_USAGE "usage: credimus COMMAND [arguments] [options]\n\n"
 
+/* What people type first, in that order. A command's `help` has 63 columns there. */
+static const struct {
+    const char *heading;
+    const struct command *commands[8];
+} main_ways[] = {
+    {"To protect servers with one block list",
+     {&command_setup_member, &command_setup_host, &command_status, &command_why, &command_unban, &command_allow,
+      &command_backup, &command_setup_restore}},
+    {"To ask a question",
+     {&command_demo, &command_testnet_up, &command_ask, &command_tell, &command_show, &command_certificate,
+      &command_verify}},
+};
+
 /* It must fit 24 lines of 80 columns. */
 static void main_print_commands(FILE *out) {
-    (void)fprintf(out, MAIN_USAGE "Share one block list among servers and organisations, with proof.\n\n");
-    for (const struct command *const *at = commands; *at != NULL; at++)
-        if ((*at)->is_main) (void)fprintf(out, "  %-12s  %s\n", (*at)->name, (*at)->help);
+    (void)fprintf(out, "usage: credimus COMMAND [arguments] [options]\n"
+                       "Bayesian consensus from signed evidence, although some members lie.\n");
+    for (size_t way = 0; way < sizeof main_ways / sizeof *main_ways; way++) {
+        const struct command *const *first = main_ways[way].commands;
+        (void)fprintf(out, "\n%s:\n", main_ways[way].heading);
+        for (size_t i = 0; i < sizeof main_ways->commands / sizeof(void *) && first[i] != NULL; i++)
+            (void)fprintf(out, "  %-13s  %s\n", first[i]->name, first[i]->help);
+    }
     (void)fprintf(out, "\n`credimus help all` lists every command; `credimus help COMMAND` explains one.\n");
 }
 

@@ -29,7 +29,8 @@ def the_help_fits_one_screen(cluster: Cluster) -> None:
 
     short, whole = cluster.run("help"), names(cluster.run("help", "all"))
     assert len(short.splitlines()) < 24 and max(map(len, short.splitlines())) <= 80, short
-    assert {"import", "report", "follow", "lookup", "status"} <= set(names(short)) < set(whole), short
+    assert names(short)[:3] == ["setup member", "setup host", "status"], short
+    assert {"allow", "backup", "setup restore", "ask", "tell", "verify"} <= set(names(short)) < set(whole), short
     for name in whole:
         text = cluster.run("help", *name.split())
         assert len(re.findall(r"(?im)^exit status(?::| 0:)", text)) == 1, text

@@ -398,7 +398,7 @@ static int show_run(const struct invocation *invocation) {
 const struct command command_show = {
     .name = "show",
     .arguments = "MEMBER_DIR [QUESTION]",
-    .help = "Show what the group believes, and how many liars it would take to change it",
+    .help = "Show what the group believes, and what liars could do to that",
     .more =
         "QUESTION is an id, the start of an id, a title or a subject. Without it, all questions are listed.\n"
         "--read final waits for a certificate. "

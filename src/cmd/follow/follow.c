@@ -41,7 +41,7 @@ static const struct option_spec options[] = {
      0},
     PINNED_OPTION,
     {"ca", "FILE", "trust these certificate authorities for https:// instead of the system's", 0},
-    {"once", NULL, "catch up, bring the outlets up to date, and exit", 0},
+    {"once", NULL, "catch up, bring the outputs up to date, and exit", 0},
     {"interval", "TIME", "how often to ask a source that can't wait for changes (default: 5s)", 0},
     {"max-age", "TIME", "raise the alarm when the list is older, and begin with none that is (default: 1h)", 0},
     {"expire", "TIME|never", "block nothing when the list is older (default: 7d)", 0},
@@ -375,11 +375,10 @@ const struct command command_follow = {
     .more =
         "Each URL is a member or a mirror; name several, so that no single one can hold the list up.\n"
         "SIGHUP reads the allow list and the tokens again.\n"
-        "With --once, exit status 1 means that no source answered, the list is too old, an outlet failed, or there are two histories.",
+        "With --once, exit status 1 means that no source answered, the list is too old, an output failed, or there are two histories.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = TURNS_SOURCES_MAX,
-    .is_main = true,
     .confines = true,
     .run = follow_run,
 };

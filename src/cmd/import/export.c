@@ -631,7 +631,6 @@ const struct command command_export = {
     .options = options,
     .arguments_min = 1,
     .arguments_max = 4,
-    .is_main = true,
     .json = true,
     .remote = true,
     .confines = true,

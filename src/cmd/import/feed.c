@@ -555,7 +555,6 @@ const struct command command_feed = {
     .options = feed_options,
     .arguments_min = 1,
     .arguments_max = 1,
-    .is_main = true,
     .json = true,
     .remote = true,
     .confines = true,

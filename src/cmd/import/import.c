@@ -557,7 +557,6 @@ const struct command command_import = {
     .options = options,
     .arguments_min = 2,
     .arguments_max = 2,
-    .is_main = true,
     .json = true,
     .remote = true,
     .confines = true,

@@ -152,7 +152,6 @@ const struct command command_lookup = {
     .options = options,
     .arguments_min = 2,
     .arguments_max = COMMAND_ARGUMENTS_MAX,
-    .is_main = true,
     .json = true,
     .remote = true,
     .works_on_host = true,

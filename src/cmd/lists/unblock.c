@@ -356,12 +356,10 @@ const struct command command_unblock = {
         "This member's own hosts let the subject through at once, whatever the group does. An IPv6 address stands for its banned /64.\n"
         "Then it waits for the group, and says whether the entry is held back. If the group still lists it, or does not answer, the exit status is 1.\n"
         "The objection lasts as long as any report in the topic. `credimus objections` shows those of all members.\n"
-        "To end a ban and let the next one count, use `credimus unban`; for an address of your own, `credimus allow`.\n"
-        "On the machine of a member that `credimus setup` has made, MEMBER_DIR may be left out.",
+        "To end a ban and let the next one count, use `credimus unban`; for an address of your own, `credimus allow`.",
     .options = options,
     .arguments_min = 2,
     .arguments_max = 2,
-    .is_main = true,
     .json = true,
     .remote = true,
     .run = unblock_run,

@@ -419,7 +419,7 @@ const struct command command_token_add = {
     .help = "Create a named API token with a role, and print it",
     .more = "The role list sees only block lists and their certificates. read sees everything, reports too. "
             "write also asks, reports and retracts. admin also votes and reveals. "
-            "report can only send sightings, and report,list is for a host that also blocks.\n"
+            "report can only send bans, and report,list is for a host that also blocks.\n"
             "own, or report,own, is list for this member's own hosts: it also shows what the member reports.\n"
             "enrol lets hosts give themselves a token of the role report,own.\n"
             "The token works at once. The member keeps only its hash, so it can't be shown again.",
@@ -436,7 +436,7 @@ const struct command command_token_revoke = {
     .arguments = "MEMBER_DIR NAME",
     .help = "Revoke a named API token at once",
     .more = "Its event streams and waiting requests end too. What it has written stays; `credimus audit` shows that. "
-            "To end a host's sightings too, run `credimus report --take-back`.",
+            "To end a host's bans too, run `credimus report --take-back`.",
     .options = token_revoke_options,
     .arguments_min = 2,
     .arguments_max = 2,

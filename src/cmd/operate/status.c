@@ -582,7 +582,6 @@ const struct command command_status = {
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,
-    .is_main = true,
     .json = true,
     .remote = true,
     .works_on_host = true,

@@ -189,7 +189,7 @@ const struct command command_tls_new = {
         "The loopback names and the address of \"api\" are always included.\n"
         "The first run creates a private authority, tls-ca.crt, and adds \"tls\" to config.json. "
         "Later runs renew the certificate under that authority, so clients need no change, and add to the names that it had.\n"
-        "A running member renews it by itself when a third of its life is left.",
+        "A running member renews it automatically when a third of its life is left.",
     .options = tls_new_options,
     .arguments_min = 1,
     .arguments_max = 1 + AUTHORITY_NAMES_MAX - 4,

@@ -186,7 +186,7 @@ const struct command command_backup = {
     .help = "Back up a member to one file, even while it runs",
     .more =
         "With --all, FILE has all that an owner would miss: key, ledger, genesis, configuration, TLS authority, tokens, "
-        "allow list, sightings, objections, and the feeds with their settings. It is a tar file, and as secret as the key; - is standard output. "
+        "allow list, bans, objections, and the feeds with their settings. It is a tar file, and as secret as the key; - is standard output. "
         "If the member is damaged, FILE has what is left, and the exit status is 1. "
         "--keep is for regular runs: after a failure, `credimus status` warns until the next one has succeeded.\n"
         "Without --all, FILE has only the ledger, for audits and for `credimus restore`.\n"

@@ -62,7 +62,7 @@ static void continue_print(const struct invocation *invocation, const struct con
     char start[DIRECTORY_COMMAND_BYTES];
     directory_start_command(directory, false, start);
     (void)printf(
-        "This member's hosts follow by themselves. Whoever else follows or verifies the list needs the new %s/" GENESIS_FILE
+        "This member's hosts follow automatically. Whoever else follows or verifies the list needs the new %s/" GENESIS_FILE
         ".\nStart the member: %s\n",
         directory, start);
 }

@@ -98,7 +98,7 @@ static int allow_store(const struct invocation *invocation, struct allowlist *li
         command_print_json(json_pack("{s:I}", "entries", (json_int_t)count), 0);
         return COMMAND_DONE;
     }
-    (void)printf("entries on this member's allow list from now on: %zu\n", count);
+    (void)printf("entries that files put on this member's allow list from now on: %zu\n", count);
     if (names > 0)
         (void)fprintf(
             stderr,
@@ -477,7 +477,7 @@ const struct command command_allow = {
         "Each FILE is an allow list, or a directory of them. Together they replace the earlier files, and /dev/null clears those; "
         "the other entries stay.\n"
         "If a file of the list is damaged, its copy is in force, and `--renew all` writes it anew.\n"
-        "Hosts and partners are on the list by themselves. --remove also takes an address that a host has declared, and what hosts have kept after a restore.",
+        "Hosts and partners are added to the list automatically. --remove also takes an address that a host has declared, and what hosts have kept after a restore.",
     .options = allow_options,
     .arguments_min = 1,
     .arguments_max = COMMAND_ARGUMENTS_MAX,

@@ -37,7 +37,7 @@ static const struct option_spec options[] = {
      "with -: take a column, by name, number or JSON path, as subject or time, or ignore it", 0},
     {"only", "COLUMN=VALUE...", "with -: read only the events with this value", 0},
     {"timezone", "ZONE", "with -: zone of times that name none, like +02:00 or Europe/Berlin (default UTC)", 0},
-    {"spool", "DIR", "where sightings wait for the member (default: " COURIER_SPOOL_VARIABLE ", or see below)", 0},
+    {"spool", "DIR", "where bans wait for the member (default: " COURIER_SPOOL_VARIABLE ", or see below)", 0},
     {"flush", NULL, "send what waits in the spool, for whichever member; takes no arguments", 0},
     {"take-back", "TOKEN_NAME", "end all that this token has reported; takes no subjects, and needs the role write",
      0},
@@ -276,17 +276,16 @@ const struct command command_report = {
     .more =
         "A subject is an address, network, domain, URL or hash. With -, standard input is followed: one subject a line, "
         "a detector's log with --from, or, with --column, a table or one JSON event a line. The member makes one witness of all its hosts, "
-        "and each report ends by itself.\n"
+        "and each report ends automatically.\n"
         "With --for auto the member counts an address's bans over all its hosts, and remembers them for 14 days after the last has ended. "
         "`credimus unban` lifts a ban.\n"
-        "While the member is away, sightings wait in a spool: " COURIER_SPOOL_OF_ROOT " for root, and otherwise "
+        "While the member is away, bans wait in a spool: " COURIER_SPOOL_OF_ROOT " for root, and otherwise "
         "~/.local/state/credimus/spool. The next report sends them, and so does --flush.\n"
         "The exit status is 0 if all is reported or spooled, and 1 if a subject or the token is refused. "
         "With --jail, a subject that the owner has allowed or unbanned is no failure.",
     .options = options,
     .arguments_min = 0,
     .arguments_max = COMMAND_ARGUMENTS_MAX,
-    .is_main = true,
     .json = true,
     .remote = true,
     .confines = true,

@@ -34,7 +34,7 @@ const struct command command_vote = {
     .arguments = "MEMBER_DIR SUBJECT [HYPOTHESIS]",
     .help = "Vote on a subject of a jury, such as a commit",
     .more = "A member has one vote on a subject, and can't change it. Sending the same one again is safe.\n"
-            "If ballots are secret, the member opens yours by itself once voting has closed.",
+            "If ballots are secret, the member opens yours automatically once voting has closed.",
     .options = options,
     .arguments_min = 2,
     .arguments_max = 3,

@@ -361,6 +361,5 @@ const struct command command_setup_host = {
         "A further run changes only the settings that it names.",
     .options = host_options,
     .arguments_max = 1,
-    .is_main = true,
     .run = host_run,
 };

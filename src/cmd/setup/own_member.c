@@ -419,6 +419,5 @@ const struct command command_setup_member = {
         "--public-lists works then too; without it or a yes at the terminal, nothing is downloaded.",
     .options = own_member_options,
     .arguments_max = 1,
-    .is_main = true,
     .run = own_member_run,
 };

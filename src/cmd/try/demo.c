@@ -191,6 +191,5 @@ const struct command command_demo = {
             "Everything is cleaned up when the demo ends or is interrupted.\n"
             "Exit status 0 means that every step went as described.",
     .options = options,
-    .is_main = true,
     .run = demo_run_command,
 };

@@ -122,7 +122,6 @@ const struct command command_certificate = {
     .options = options,
     .arguments_min = 1,
     .arguments_max = 2,
-    .is_main = true,
     .json = true,
     .remote = true,
     .takes_word = true,

@@ -480,7 +480,6 @@ const struct command command_verify = {
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,
-    .is_main = true,
     .json = true,
     .confines = true,
     .run = verify_run,
