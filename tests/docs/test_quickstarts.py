@@ -35,7 +35,7 @@ from installed import python_with_module
 COMETBFT = cometbft.program() if "--cometbft" in sys.argv else ""
 LIBRARY = pathlib.Path(sys.argv[sys.argv.index("--library") + 1]).resolve() if "--library" in sys.argv else None
 PYTHON = None if COMETBFT else python_with_module()
-TUTORIALS = [["README.md"], ["docs/use/lists.md", "docs/use/exchange.md"], ["docs/use/juries.md"],
+TUTORIALS = [["README.md", "docs/trust/defences.md"], ["docs/use/lists.md", "docs/use/exchange.md"], ["docs/use/juries.md"],
              ["docs/use/series.md", "examples/alarms/README.md"], ["docs/clients/python.md"]]
 MEMBERS_MAX = 8
 FIRST_PORT, FIRST_API = 7100, 8100  # those of a group that was made without --base-port
@@ -111,10 +111,19 @@ def run_page(blocks, folder):
     assert len(said) == len(blocks) + 1, f"the shell ended with {done.returncode} after {len(said) - 1} blocks:\n{done.stdout}"
     return [as_printed(WAITING.sub("", text), base) for text in said[:-1]]
 
+def blocks_of(page: pathlib.Path) -> list[tuple[str, str]]:
+    """A row of a table of defences has a command, and then words that it prints."""
+    text = page.read_text(encoding="utf-8")
+    if page.name != "defences.md":
+        return pages.BLOCKS.findall(text)
+    rows = re.findall(r"^\|[^|]+\|[^|]+\| `([^`]+)` \|[^|`]*`([^`]+)`", text, re.M)
+    assert len(rows) == text.count("\n| ") - 1, "each row but the heading has both"
+    return [(f"{command}\n", f"...\n...{words}...\n...\n") for command, words in rows]
+
 def check_page(path, *sequels):
     """The sequels go on with the group and the folder of the first page."""
     began = time.monotonic()
-    blocks = [block for page in (path, *sequels) for block in pages.BLOCKS.findall(page.read_text(encoding="utf-8"))]
+    blocks = [block for page in (path, *sequels) for block in blocks_of(page)]
     is_brief = COMETBFT or path.name == "README.md"
     assert blocks and (is_brief or any(is_python(block) for block, _ in blocks)), f"{path.name} has no Python"
     if PYTHON is None and not COMETBFT:
