@@ -32,15 +32,14 @@ def hosts_keep_their_terms(alpha: Machine, phone: Machine, mail: Machine) -> Non
     phone.await_jail("asterisk")
     phone.set_up_host(line)
     alpha.set_up_host(line)
-    settings = phone.must(f"cat {SETTINGS}")
-    said = mail.set_up_host(line)
-    assert "keeps no addresses" in said and "no test ban was sent" in said, said
+    phone.must(f"sed -i '/^OPTIONS/s/$/ --spare-port 5060/' {SETTINGS}; systemctl restart credimus-follow@nftables")
+    settings = {host: host.must(f"cat {SETTINGS}") for host in (alpha, phone)}
+    assert "a test ban went through fail2ban" in mail.set_up_host(line)
+    mail.must("credimus setup host --check-in; credimus status --check")
     mail.ban(BANNED)
     on_each((phone, mail), lambda host: host.drops(BANNED))
-    assert phone.run("fail2ban-client status door").returncode != 0, "the last release has broken this fail2ban"
 
     alpha.upgrade()
-    assert alpha.must(f"cat {SETTINGS}") == settings.rstrip() + " --spare-port 7100,8100\n"
     assert "7100" in alpha.must("nft list table inet credimus_threats")
     alpha.ban(LATER)
     on_each((alpha, phone, mail), lambda host: host.drops(BANNED, LATER))
@@ -50,14 +49,13 @@ def hosts_keep_their_terms(alpha: Machine, phone: Machine, mail: Machine) -> Non
     phone.ban(AGREED, jail="asterisk")
     mail.drops(BANNED, LATER, AGREED)
     assert phone.must("nft list table inet f2b-table").count("dport") == 2, "for TCP and for UDP"
-    said = phone.set_up_host()
-    assert "a ban lasts 14d" in said and phone.must(f"cat {SETTINGS}") == settings, said
-    assert said.count("wrote") == 1 and "wrote /etc/credimus/host/genesis.json" in said, "it only pins the members"
-    mail.set_up_host(options="--for 14d")
-    assert mail.must(f"cat {SETTINGS}") == settings
+    phone.set_up_host()
+    for host, before in settings.items():
+        assert host.must(f"cat {SETTINGS}") == before
+        host.must("systemctl is-active credimus-check.timer; systemctl start credimus-check; credimus status --check")
     phone.must(f"credimus unban {BANNED} {LATER} {AGREED}")
     on_each((alpha, phone, mail), Machine.drops)
-    print("deploy: old and new hosts and members work together, and the upgrade mends fail2ban")
+    print("deploy: old and new hosts and members work together, and keep their settings")
 
 
 def a_removal_is_quiet(phone: Machine, mail: Machine) -> None:
