@@ -19,7 +19,7 @@ import clocks
 import network
 import skips
 from cluster import Cluster
-from owners import HOTEL, LISTED, LISTED_V6, OFFICE, OTHER, SHARED, Host, Member, world
+from owners import HOTEL, HUB, LISTED, LISTED_V6, OFFICE, OTHER, SHARED, Host, Member, world
 
 wait = Cluster.wait_until
 
@@ -70,6 +70,12 @@ def settings() -> None:
         assert "web says: " in alpha.run("status --check", 1)
         web.run("setup host --spare-port none --enforce --ports all --track no")
         assert web.settings.read_text() == edited.replace(" --ports=25", "")
+        # Within quotes, systemd needs no backslash. A comment has no quotes.
+        folded = f"# NOTE='tis mine\n{before}OPTIONS='{first}\n  --observe\n  --ports=25'\nHTTPS_PROXY=\n"
+        web.settings.write_text(folded)
+        assert "would drop only on port 25;" in web.run("setup host")
+        assert "drops listed addresses only on port 22\n" in web.run("setup host --enforce --ports 22")
+        assert web.settings.read_text() == folded.replace(" --observe", "").replace("=25", "=22")
         web.settings.write_text(edited.replace("MEMBERS=", "MEMBER="))
         assert "MEMBERS= in" in web.run("status", 2)
         web.join(alpha)
@@ -101,6 +107,19 @@ def visitors() -> None:
             assert [web.drops(source, port) for port in (22, 23, 443, 5999, 6000, 6010, 6011)] == [1, 0, 0, 0, 1, 1, 0]
         assert re.search(r"has dropped \d packets from it:\n.*\n.* 22 \(", web.run(f"why {LISTED}"))
 
+        # Only the first fragment names the port.
+        for source, family, address in (
+            (LISTED, socket.AF_INET, network.address(0)),
+            (LISTED_V6, socket.AF_INET6, "fd77::1"),
+        ):
+            for port, outcome in ((5000, ConnectionRefusedError), (6000, TimeoutError)):
+                with socket.socket(family, socket.SOCK_DGRAM) as caller, contextlib.suppress(outcome):
+                    caller.settimeout(1)
+                    caller.bind((source, 0))
+                    caller.connect((address, port))
+                    caller.send(bytes(4000))
+                    caller.recv(1)
+
         web.run("setup host --ports all")
         web.follow()
         with socket.socket(type=socket.SOCK_DGRAM) as scanner:
@@ -129,6 +148,13 @@ def records() -> None:
         blog.join(alpha, "--replace")
         shutil.copytree(shop.root / "etc", clone.root / "etc", dirs_exist_ok=True)
         clone.settings.write_text(shop.settings.read_text().replace(str(shop.root), str(clone.root)))
+        clone.write("etc/machine-id", "c" * 32)
+        for machine in (shop, clone):
+            machine.run("setup host --check-in")
+        assert "shares its token" not in alpha.run("status --check", None)
+        shop.run("setup host --check-in")
+        assert "www shares its token with another machine" in alpha.run("status --check", 1)
+        shutil.copy(shop.root / "etc/machine-id", clone.root / "etc")
         assert "takes a line" in clone.run("setup host --name other", 1)
         assert "becomes a host of its own" in clone.join(alpha)
         # Behind the same NAT as the first.
@@ -149,6 +175,14 @@ def records() -> None:
         assert not re.search(
             "partner|liar|places|own list", said.split("the only member")[0].replace("partners 0", "")
         ), said
+
+        # A host that has stopped blocking still lives, and reports.
+        blog.stop()
+        alpha.stop()
+        alpha.come_up()
+        blog.run("setup host --check-in")
+        heir = Host(work, "heir", 2)
+        assert "is alive on another" in heir.run("setup host --name www.blog.example --replace", 1, alpha.line)
 
         alpha.run("source remove www.blog.example")
         assert "www.blog" not in alpha.run("status --json") and "give its line" in blog.run("status --check", 2)
@@ -223,6 +257,10 @@ def notifier() -> None:
             return told.read_text()
 
         assert turns(4) == ""
+        blind = alpha.write("blind", alpha.run("token add blind --role list").splitlines()[0])
+        blind.chmod(0o600)
+        said = alpha.run(f"status https://{HUB}:8100 --check --token {blind} --ca {alpha.directory}/tls-ca.crt", 3)
+        assert said.startswith("UNKNOWN: this token can't see") and "--role read" in said, said
         alpha.stop()
         assert turns(2) == ""
         alpha.come_up()
@@ -248,6 +286,17 @@ def notifier() -> None:
         assert 'no jail "sshd"' in web.run("setup host --skip-jails sshd", 2)
         web.run(f"setup host --skip-jails {shlex.quote(name)}")
         assert turns(3) == "OK: all is well\n"
+
+        # A member that has just started can't know yet that a host is mended.
+        web.stop()
+        web.run("setup host --check-in")
+        notify = f"status --notify {web.root}/notify"
+        assert "web says: " in "".join(alpha.run(notify) for _ in range(3))
+        alpha.stop()
+        alpha.come_up()
+        assert "".join(alpha.run(notify) for _ in range(4)) == ""
+        web.follow()
+        assert "".join(alpha.run(notify) for _ in range(4)) == "OK: all is well\n"
 
 
 {each.__name__: each for each in (settings, visitors, records, addresses, notifier)}[sys.argv[1]]()

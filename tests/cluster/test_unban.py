@@ -167,6 +167,12 @@ def the_action_reports_addresses_and_lifts_by_hand(web: Host) -> None:
     assert "STILL DROPPED" in unban(web, "198.51.100.99", expect=1)
     act(web, "actionunban", "198.51.100.99")
 
+    # With auto, a ban lasts at least as long as in its jail.
+    for number, (bantime, hours) in enumerate({"600": 1, "7200": 2, "-1": 336, "1e9": 1}.items()):
+        address = f"192.0.2.{60 + number}"
+        act(web, "actionban", address, bantime=bantime, **{"for": "auto"})
+        assert round((reported(member)[address]["until_us"] / 1e6 - time.time()) / 3600) == hours, bantime
+
 
 def enrol(member: Member, line: Host, name: str) -> Host:
     host = Host(member, f"unused-{name}")

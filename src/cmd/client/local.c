@@ -38,7 +38,7 @@ static void local_read_members(const char *root, struct local_machine *machine) 
 
 /* systemd splits a value at blanks, and takes quotes away. */
 static void local_take_setting(struct local_host *host, char *line) {
-    static const char between[] = " \t\r\"'";
+    static const char between[] = " \t\r\n\"'";
     char *rest = NULL, *value = strchr(line, '=');
     if (value == NULL) return;
     *value++ = '\0';
@@ -68,13 +68,26 @@ const char *local_host_option(const struct local_host *host, const char *name) {
     return NULL;
 }
 
+size_t local_setting_bytes(const char *line) {
+    const char *name = line + strspn(line, " \t"), *end = name + strcspn(name, "=\n");
+    if (*name == '#' || *name == ';' || *end != '=') return strcspn(line, "\n");
+    const char *value = end + 1 + strspn(end + 1, " \t");
+    const char *closing = *value == '"' || *value == '\'' ? strchr(value + 1, *value) : NULL;
+    if (closing != NULL) end = closing;
+    end += strcspn(end, "\n");
+    while (*end != '\0' && end[-1] == '\\') end += 1 + strcspn(end + 1, "\n");
+    return (size_t)(end - line);
+}
+
 void local_host_parse(struct local_host *host) {
-    char *rest = NULL;
     host->url = host->token = host->genesis = NULL;
     host->options_count = 0;
-    for (char *at = host->settings; (at = strstr(at, "\\\n")) != NULL;) at[0] = at[1] = ' ';
-    for (char *line = strtok_r(host->settings, "\n", &rest); line != NULL; line = strtok_r(NULL, "\n", &rest))
+    for (char *line = host->settings, *next; *line != '\0'; line = next) {
+        next = line + local_setting_bytes(line);
+        if (*next != '\0') *next++ = '\0';
+        for (char *at = line; (at = strstr(at, "\\\n")) != NULL;) *at = ' ';
         local_take_setting(host, line);
+    }
     host->ca = local_host_option(host, "--ca");
 }
 

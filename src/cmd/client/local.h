@@ -22,6 +22,8 @@ struct local_host {
     char settings[LOCAL_SETTINGS_BYTES];
 };
 
+/* The length of a line as systemd reads it: an assignment goes on after a backslash, and within the quotes of its value. */
+size_t local_setting_bytes(const char *line);
 /* Cuts `settings` into the other fields, but for `state`. */
 void local_host_parse(struct local_host *host);
 /* The value of an option, such as "--allow"; NULL if it is not given. */

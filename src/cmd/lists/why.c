@@ -256,9 +256,9 @@ static int why_ask_hosts(struct ban_inquiry *inquiry, json_t **answer) {
     bool is_silent = !inquiry->is_limited && !inquiry->has_hosts && inquiry->host == NULL && !inquiry_has_news(found);
     if (code == COMMAND_DONE && !is_silent) (void)json_object_update_missing(*answer, found);
     if (code == COMMAND_DONE && inquiry->host != NULL) {
-        struct subject asked;
-        subject_of(slice_of_text(reply_text(found, "subject", "")), &asked);
-        (void)json_object_set_new(*answer, "kernel", wall_view_read(&asked));
+        struct subject subject;
+        subject_of(slice_of_text(reply_text(found, "subject", "")), &subject);
+        (void)json_object_set_new(*answer, "kernel", wall_view_read(&subject));
     }
     json_decref(answers);
     return code;

@@ -41,7 +41,8 @@ bool health_has(const json_t *troubles, const char *key) {
 }
 
 enum health_level health_level_of(const json_t *trouble) {
-    return (enum health_level)scan_rank(slice_of_text(reply_text(trouble, "level", "")), "ok warning critical");
+    return (enum health_level)scan_rank(slice_of_text(reply_text(trouble, "level", "")),
+                                        "ok warning critical unknown");
 }
 
 enum health_level health_verdict(const json_t *troubles) {
@@ -77,7 +78,7 @@ static void health_print_verdict(FILE *out, const json_t *troubles) {
 void health_print(FILE *out, const json_t *troubles, bool with_notices) {
     size_t count = 0;
     health_print_verdict(out, troubles);
-    for (int level = HEALTH_CRITICAL; level >= (with_notices ? HEALTH_OK : HEALTH_WARNING); level--)
+    for (int level = HEALTH_UNKNOWN; level >= (with_notices ? HEALTH_OK : HEALTH_WARNING); level--)
         for (size_t i = 0; i < json_array_size(troubles); i++) {
             const json_t *trouble = json_array_get(troubles, i);
             if ((int)health_level_of(trouble) != level || count++ >= HEALTH_SHOWN_MAX) continue;
@@ -119,10 +120,15 @@ static void health_look_at_hosts(const json_t *hosts, const char *own_name, json
         const json_t *host = json_array_get(hosts, i);
         const char *name = reply_text(host, "name", "?"), *trouble = reply_text(host, "trouble", NULL);
         bool is_silent = strcmp(reply_text(host, "state", ""), "silent") == 0;
+        (void)snprintf(key, sizeof key, "host %.100s", name);
+        if (strcmp(reply_text(host, "state", ""), "waiting") == 0)
+            health_add(
+                troubles,
+                (struct health_kind){key, HEALTH_OK, "A HOST IS AWAITED", "In five minutes that is a warning."},
+                "%s has not asked for the list since its set-up, or since the member has started", name);
         if (trouble == NULL || (strcmp(name, own_name) == 0 &&
                                 (health_has(troubles, HOST_HEALTH_FOLLOWER) || strncmp(trouble, "says: ", 6) == 0)))
             continue;
-        (void)snprintf(key, sizeof key, "host %.100s", name);
         (void)snprintf(next, sizeof next, "%sRun credimus status there. If it is retired: credimus source remove %s",
                        is_silent ? "It gets no new bans or unbans. " : "", token_name_valid(name) ? name : "HOST");
         health_add(troubles,
@@ -191,6 +197,8 @@ static json_t *health_ask_as_host(const struct invocation *invocation, json_t *t
 
 /* A token's role is asked first, since a refusal each minute would fill the audit log. */
 int health_gather(const struct invocation *invocation, json_t **ret_troubles) {
+    static const struct health_kind blind = {"token", HEALTH_UNKNOWN, "THIS TOKEN CAN'T SEE WHETHER ALL IS WELL",
+                                             "Get one that can, at the member: credimus token add NAME --role read"};
     struct client *client;
     int code = client_open(invocation, invocation->arguments[0], false, &client);
     if (code != COMMAND_DONE) return code;
@@ -205,6 +213,8 @@ int health_gather(const struct invocation *invocation, json_t **ret_troubles) {
     if (is_host || (invocation->is_local && local_machine()->is_broken_host)) host_health_look(root, true, troubles);
     if (scan_is(slice_of_text(reply_text(token, "role", "read")), "read write admin"))
         health_look_at_member(client, reply_text(own, "name", ""), troubles);
+    else if (!is_host)
+        health_add(troubles, blind, "it has the role %s", reply_text(token, "role", ""));
     host_health_drop_effects(troubles);
     if (invocation->is_local) notifier_look(root, troubles);
     json_decref(own);

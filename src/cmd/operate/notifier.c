@@ -122,24 +122,27 @@ static json_t *notifier_tell(const char *program, const json_t *troubles) {
 
 /* A turn. */
 
-/* The program's own failure is no news for it. */
-static json_t *notifier_news(const json_t *troubles, json_t **ret_keys) {
+/* The program's own failure is no news for it. Nor is a trouble over while a notice has its key, as when a member that has just
+ * started awaits a host that was dead. */
+static json_t *notifier_news(const json_t *troubles, const json_t *told, json_t **ret_keys) {
     json_t *news = json_array();
     *ret_keys = json_object();
     for (size_t i = 0; i < json_array_size(troubles); i++) {
         json_t *trouble = json_array_get(troubles, i);
         const char *key = reply_text(trouble, "key", "");
-        if (health_level_of(trouble) == HEALTH_OK || strcmp(key, NOTIFIER_KEY) == 0) continue;
-        MUST(json_array_append(news, trouble));
-        if (health_level_of(trouble) > reply_whole(*ret_keys, key))
-            MUST(json_object_set_new(*ret_keys, key, json_integer(health_level_of(trouble))));
+        bool is_notice = health_level_of(trouble) == HEALTH_OK;
+        long long level = is_notice ? reply_whole(told, key) : health_level_of(trouble);
+        if (strcmp(key, NOTIFIER_KEY) == 0) continue;
+        if (!is_notice) MUST(json_array_append(news, trouble));
+        if (level > reply_whole(*ret_keys, key)) MUST(json_object_set_new(*ret_keys, key, json_integer(level)));
     }
     return news;
 }
 
 /* Returns the next state. */
 static json_t *notifier_turn(const char *program, json_t *state, const json_t *troubles) {
-    json_t *keys, *news = notifier_news(troubles, &keys), *told = json_object_get(state, "told"), *failure = NULL;
+    json_t *keys, *told = json_object_get(state, "told"), *news = notifier_news(troubles, told, &keys),
+                  *failure = NULL;
     long long earlier = reply_whole(state, "turns");
     long long turns = json_equal(told, keys)                     ? 0
                       : earlier >= 0 && earlier < NOTIFIER_TURNS ? earlier + 1

@@ -61,24 +61,23 @@ static void host_settings_replace(struct host_settings *settings, struct host_sp
     memcpy(span.begin, text, bytes); /* NOLINT(bugprone-not-null-terminated-result) */
 }
 
-/* As systemd reads it: the last assignment counts, and a backslash continues its line. A missing one is added. The span ends before
- * any closing quote. */
+/* As systemd reads it: the last assignment counts. A missing one is added. The span ends before any closing quote. */
 static struct host_span host_settings_value(struct host_settings *settings, const char *variable) {
     char line[64];
-    char *begin = NULL, *all = settings->text + strlen(settings->text);
-    for (char *at = settings->text; at < all; at += strcspn(at, "\n") + 1) {
+    char *begin = NULL, *end = NULL, *all = settings->text + strlen(settings->text);
+    for (char *at = settings->text; at < all; at += local_setting_bytes(at) + 1) {
         char *name = at + strspn(at, " \t");
         if (strncmp(name, variable, strlen(variable)) != 0) continue;
         char *sign = name + strlen(variable) + strspn(name + strlen(variable), " \t");
-        if (*sign == '=') begin = sign + 1;
+        if (*sign != '=') continue;
+        begin = sign + 1;
+        end = at + local_setting_bytes(at);
     }
     if (begin == NULL) {
         (void)snprintf(line, sizeof line, "%s%s=\n", all > settings->text && all[-1] != '\n' ? "\n" : "", variable);
         host_settings_replace(settings, (struct host_span){all, all}, line);
-        begin = settings->is_too_long ? all : all + strlen(line) - 1;
+        begin = end = settings->is_too_long ? all : all + strlen(line) - 1;
     }
-    char *end = begin + strcspn(begin, "\n");
-    while (*end != '\0' && end[-1] == '\\') end += 1 + strcspn(end + 1, "\n");
     while (end > begin && strchr(" \t\r\n\\", end[-1]) != NULL) end--;
     const char *first = begin + strspn(begin, " \t");
     if (end > first + 1 && (*first == '"' || *first == '\'') && end[-1] == *first) end--;

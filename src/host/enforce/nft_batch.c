@@ -239,9 +239,13 @@ static void nft_keep_bits(struct nlmsghdr *message, const void *mask, uint32_t b
     mnl_attr_nest_end(message, element);
 }
 
-static void nft_load_source(struct nlmsghdr *message, bool is_v6) {
+static void nft_match_family(struct nlmsghdr *message, bool is_v6) {
     nft_load_meta(message, NFT_META_NFPROTO);
     nft_compare(message, NFT_CMP_EQ, &(uint8_t){is_v6 ? NFPROTO_IPV6 : NFPROTO_IPV4}, 1);
+}
+
+static void nft_load_source(struct nlmsghdr *message, bool is_v6) {
+    nft_match_family(message, is_v6);
     nft_load_payload(message, NFT_PAYLOAD_NETWORK_HEADER,
                      is_v6 ? offsetof(struct ip6_hdr, ip6_src) : offsetof(struct iphdr, saddr), is_v6 ? 16 : 4);
 }
@@ -393,12 +397,36 @@ static void nft_spare_own_addresses(struct nft_batch *batch) {
     nft_close_rule(batch->open, rule, NF_ACCEPT);
 }
 
+/* ip frag-off & 0x1fff != 0 accept; frag frag-off != 0 accept. These name no port, and are of no use without the first one. */
+static void nft_spare_later_fragments(struct nft_batch *batch, bool is_v6) {
+    struct nlattr *rule = nft_open_rule(batch);
+    struct nlmsghdr *message = batch->open;
+    nft_match_family(message, is_v6);
+    if (is_v6) {
+        struct nft_expression header = {"exthdr",
+                                        {{NFTA_EXTHDR_DREG, NFT_REG_1},
+                                         {NFTA_EXTHDR_OFFSET, offsetof(struct ip6_frag, ip6f_offlg)},
+                                         {NFTA_EXTHDR_LEN, 2}}};
+        struct nlattr *fields, *element = nft_open_expression(message, &header, &fields);
+        mnl_attr_put_u8(message, NFTA_EXTHDR_TYPE, IPPROTO_FRAGMENT);
+        mnl_attr_nest_end(message, fields);
+        mnl_attr_nest_end(message, element);
+    } else {
+        nft_load_payload(message, NFT_PAYLOAD_NETWORK_HEADER, offsetof(struct iphdr, frag_off), 2);
+    }
+    nft_keep_bits(message, &(uint16_t){is_v6 ? IP6F_OFF_MASK : htons(IP_OFFMASK)}, 2);
+    nft_compare(message, NFT_CMP_NEQ, &(uint16_t){0}, 2);
+    nft_close_rule(message, rule, NF_ACCEPT);
+}
+
 /* meta l4proto != tcp meta l4proto != udp accept; th dport != FIRST-LAST ... accept */
 static void nft_spare_unguarded(struct nft_batch *batch, const struct spares *spares) {
     struct nlattr *rule = nft_open_rule(batch);
     nft_match_protocol(batch->open, NFT_CMP_NEQ, IPPROTO_TCP);
     nft_match_protocol(batch->open, NFT_CMP_NEQ, IPPROTO_UDP);
     nft_close_rule(batch->open, rule, NF_ACCEPT);
+    nft_spare_later_fragments(batch, false);
+    nft_spare_later_fragments(batch, true);
     rule = nft_open_rule(batch);
     for (size_t i = 0; i < SPARES_PORTS_MAX && spares->guarded[i].first != 0; i++) {
         struct nft_expression range = {"range", {{NFTA_RANGE_SREG, NFT_REG_1}, {NFTA_RANGE_OP, NFT_RANGE_NEQ}}};

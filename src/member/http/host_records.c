@@ -53,7 +53,10 @@ struct host_record *host_records_hear(struct http *http, const struct api_token 
     return record;
 }
 
+/* A machine may get a new id, but does not go back to the old one. */
 void host_record_note_caller(struct host_record *record, uint64_t machine, uint64_t now_us) {
+    if (machine != 0 && record->callers[1].machine == machine && record->callers[0].machine != 0)
+        record->shared_us = record->callers[0].called_us;
     if (record->callers[0].machine != machine) record->callers[1] = record->callers[0];
     record->callers[0] = (struct host_caller){machine, now_us};
 }
@@ -94,6 +97,8 @@ bool host_records_is_elsewhere(const struct request *request, const struct api_t
         is_other |= host_records_is_other(visit->name.address, caller, addresses, count);
     }
     if (record == NULL) return is_other;
+    /* One whose follower has stopped still says so. */
+    is_alive |= record->trouble[0] != '\0' && now_us - record->checked_us <= HOST_CALLER_US;
     for (const struct host_caller *at = record->callers; at < record->callers + 2; at++)
         is_other |=
             machine != 0 && at->machine != 0 && at->machine != machine && now_us - at->called_us <= HOST_CALLER_US;
@@ -182,6 +187,10 @@ static void host_row_put_state(struct text *text, struct http *http, const struc
         (void)snprintf(
             trouble, sizeof trouble, "has not asked for the list for %" PRIu64 " minutes%s", silent_us / 60000000,
             token_state_at(row->token, http_now(http).wall_us) == TOKEN_EXPIRED ? "; its token has expired" : "");
+    } else if (record != NULL && record->shared_us > 0 &&
+               http_now(http).mono_us - record->shared_us <= HOST_CALLER_US) {
+        (void)snprintf(trouble, sizeof trouble, "%s",
+                       "shares its token with another machine; on the copy, run `credimus setup host` with a line");
     } else if (row->visit != NULL && followers_is_stuck(http, row->visit)) {
         (void)snprintf(trouble, sizeof trouble, "%s",
                        followers_is_ahead(http, row->visit) ? FOLLOWERS_AHEAD : FOLLOWERS_STUCK);

@@ -16,6 +16,7 @@ struct host_record {
         uint64_t machine; /* 0: it doesn't say */
         uint64_t called_us;
     } callers[2];
+    uint64_t shared_us; /* when two machines have last taken turns; 0: never */
     char enrolled_from[INET6_ADDRSTRLEN];
     uint64_t enrolled_us;
     uint64_t checked_us; /* 0: never */
