@@ -287,6 +287,13 @@ def notifier() -> None:
         web.run(f"setup host --skip-jails {shlex.quote(name)}")
         assert turns(3) == "OK: all is well\n"
 
+        settings = web.root / "etc/credimus/lists/nftables.env"
+        good = settings.read_text()
+        settings.write_text(good.replace("MEMBERS=https://", "MEMBERS="))
+        assert "MEMBERS=" in web.run("status --check", 3) and turns(4).count("does not begin with a URL") == 1
+        settings.write_text(good)
+        assert turns(3) == "OK: all is well\n"
+
         # A member that has just started can't know yet that a host is mended.
         web.stop()
         web.run("setup host --check-in")

@@ -139,14 +139,8 @@ static bool local_is_wanted(const struct command *command, int count, char **arg
     return subject.kind != SUBJECT_TEXT && subject.kind != SUBJECT_URL && !options_is_url(arguments[0]);
 }
 
-static const char *local_find(struct invocation *invocation, char ret_error[OPTIONS_ERROR_BYTES]) {
+void local_name_lack(char ret_error[OPTIONS_ERROR_BYTES]) {
     const struct local_machine *machine = local_machine();
-    if (machine->members == 1) return machine->member;
-    if (machine->is_host && invocation->command->works_on_host) {
-        if (invocation->token == NULL) invocation->token = machine->host.token;
-        if (invocation->ca == NULL) invocation->ca = machine->host.ca;
-        return machine->host.url;
-    }
     if (machine->members > 1)
         (void)snprintf(ret_error, OPTIONS_ERROR_BYTES,
                        "this machine has several members; name the directory of one, such as %.160s",
@@ -162,6 +156,17 @@ static const char *local_find(struct invocation *invocation, char ret_error[OPTI
         (void)snprintf(ret_error, OPTIONS_ERROR_BYTES,
                        "MEMBERS= in " LOCAL_HOST_SETTINGS
                        " does not begin with a URL; mend that, or run `credimus setup host` with a line");
+}
+
+static const char *local_find(struct invocation *invocation, char ret_error[OPTIONS_ERROR_BYTES]) {
+    const struct local_machine *machine = local_machine();
+    if (machine->members == 1) return machine->member;
+    if (machine->is_host && invocation->command->works_on_host) {
+        if (invocation->token == NULL) invocation->token = machine->host.token;
+        if (invocation->ca == NULL) invocation->ca = machine->host.ca;
+        return machine->host.url;
+    }
+    local_name_lack(ret_error);
     return NULL;
 }
 

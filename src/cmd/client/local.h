@@ -52,5 +52,7 @@ static inline bool local_finds_for(const struct command *command) {
  * NULL if the arguments may name a member themselves, or there is none; `ret_error` may then say why. */
 const char *local_find_member(struct invocation *invocation, int count, char **arguments,
                               char ret_error[OPTIONS_ERROR_BYTES]);
+/* Why it has found none, if this machine has a reason. Otherwise `ret_error` stays as it is. */
+void local_name_lack(char ret_error[OPTIONS_ERROR_BYTES]);
 
 #endif

@@ -253,6 +253,8 @@ static int why_ask_hosts(struct ban_inquiry *inquiry, json_t **answer) {
         code = command_misuse(inquiry->invocation, FOUND_ONE_SUBJECT);
     else if (*answer == NULL)
         *answer = json_pack("{s:s}", "topic", inquiry->topic);
+    (void)json_object_del(*answer, "this_host"); /* only this machine speaks of itself */
+    (void)json_object_del(*answer, "kernel");
     bool is_silent = !inquiry->is_limited && !inquiry->has_hosts && inquiry->host == NULL && !inquiry_has_news(found);
     if (code == COMMAND_DONE && !is_silent) (void)json_object_update_missing(*answer, found);
     if (code == COMMAND_DONE && inquiry->host != NULL) {

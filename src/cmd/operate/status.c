@@ -9,6 +9,7 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "cmd/client/client.h"
+#include "cmd/client/local.h"
 #include "cmd/client/rules.h"
 #include "cmd/command.h"
 #include "cmd/lists/inquiry.h"
@@ -270,6 +271,7 @@ static int status_show_member(struct ban_inquiry *inquiry, json_t *troubles) {
     int code = client_get(client, status_path, &reply);
     if (code != COMMAND_DONE) return code;
     json_t *lists = json_object();
+    (void)json_object_del(reply.json, "this_host"); /* only this machine speaks of itself */
     status_add_answer(client, "/v1/sources", (const char *[]){"sources", "other_reports", NULL}, reply.json);
     status_add_answer(client, "/v1/followers", (const char *[]){"followers", NULL}, reply.json);
     status_add_answer(client, "/v1/hosts", (const char *[]){"hosts", NULL}, reply.json);
@@ -328,11 +330,19 @@ static int status_show_one(const struct invocation *invocation) {
     return code;
 }
 
-/* A member whose directory can't be read is as dead as one that is stopped, and the timer must tell of it. */
+static int status_refuse_lack(const struct invocation *invocation) {
+    char error[OPTIONS_ERROR_BYTES] =
+        "missing argument: MEMBER_DIR, a member's directory or URL (or set " OPTIONS_MEMBER_VARIABLE ")";
+    local_name_lack(error);
+    return command_misuse(invocation, "%s", error);
+}
+
+/* A member that can't be found or read is as dead as one that is stopped, and the timer must tell of it. */
 static int status_check(const struct invocation *invocation) {
     const char *program = option_text(invocation, OPTION_NOTIFY, NULL);
     json_t *troubles;
-    int code = health_gather(invocation, &troubles);
+    int code =
+        invocation->arguments_count > 0 ? health_gather(invocation, &troubles) : status_refuse_lack(invocation);
     if (code != COMMAND_DONE && program == NULL) {
         if (!invocation->json) (void)printf("UNKNOWN: %s\n", command_last_error());
         return HEALTH_UNKNOWN;
@@ -548,9 +558,11 @@ static int status_trust_clock(const struct invocation *invocation) {
 }
 
 static int status_run(const struct invocation *invocation) {
+    bool checks = option_given(invocation, OPTION_CHECK) || option_given(invocation, OPTION_NOTIFY);
+    if (invocation->arguments_count == 0) return checks ? status_check(invocation) : status_refuse_lack(invocation);
     int code = option_given(invocation, OPTION_TRUST_CLOCK) ? status_trust_clock(invocation) : COMMAND_DONE;
     if (code != COMMAND_DONE) return code;
-    if (option_given(invocation, OPTION_CHECK) || option_given(invocation, OPTION_NOTIFY))
+    if (checks)
         return option_given(invocation, OPTION_CLUSTER)
                    ? command_misuse(invocation, "--cluster has no verdict; check each member by itself")
                    : status_check(invocation);
@@ -580,7 +592,7 @@ const struct command command_status = {
                      "2 usage error; with --check, a critical trouble\n"
                      "3 with --check, it can't be told",
     .options = options,
-    .arguments_min = 1,
+    .arguments_min = 0,
     .arguments_max = 1,
     .json = true,
     .remote = true,
