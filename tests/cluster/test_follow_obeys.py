@@ -126,7 +126,7 @@ def the_members_word_counts_whatever_the_group_does() -> None:
         # The member submits by itself what nobody else has.
         for other in others[1:]:
             other.start()
-        wanted = {"203.0.113.1": True, "2001:db8:0:1::/64": True}
+        wanted = {"203.0.113.1": True, "2001:db8:0:1::/64": True, "2001:db8:0:1::5": True}
         cluster.wait_until(lambda: standing(member) == wanted, "the group has them")
         cluster.wait_until(lambda: "threats" not in Path(member.directory, "unblocks").read_text(), "none is pending")
         undone = json.loads(cluster.run("unblock", member.directory, "2001:db8:0:1::77", "--undo", "--json"))

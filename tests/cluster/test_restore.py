@@ -17,6 +17,7 @@ import sys
 import tarfile
 import tempfile
 import threading
+import time
 from collections.abc import Callable
 from pathlib import Path
 
@@ -146,6 +147,10 @@ def group(work: Path) -> None:
     is_well([alpha, *others], EARLY, LOST)
     for name in ("gamma", "delta"):
         others.append(join(work, name, [alpha, *others]))
+    # An objection that is pending in the backup, and that the group has not, or no longer, when it is restored.
+    now, pending = int(time.time()), "203.0.113.200"
+    line = f"threats\t{now}\t{now + 9999}\titself\t{pending}\n"
+    Path(alpha.directory, "unblocks").write_text("credimus-unblocks/1\n" + line)
     back_up(alpha, file)
     addresses = []
     # Each time it signs something new, which the next restore forgets.
@@ -153,7 +158,8 @@ def group(work: Path) -> None:
         if addresses:
             lose(alpha)
             alpha, said = restored(work, "alpha", file)
-            assert "asks its partners" in said, said
+            assert "asks its partners" in said and f"`unblock` of {pending}" in said, said
+            assert pending not in run("objections", alpha.directory)
         addresses.append(address)
         # The first two have too few witnesses in a group of four, and this one needs alpha's word.
         for member in (alpha, *others[:2]):

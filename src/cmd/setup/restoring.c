@@ -227,10 +227,12 @@ static void restoring_print_losses(const struct restoring_job *job, bool is_succ
     (void)printf(":\n  %s\n", is_successor
                                   ? "bans, unbans, objections and other reports; feeds catch up at their next run"
                                   : "unbans, and the bans that the group does not list");
-    (void)printf("  changes to the allow list, the feeds and the configuration\n"
-                 "  new tokens: a host that was set up since needs `credimus setup host --replace`\n"
-                 "  revocations: revoke such tokens again; `credimus token list %s` shows all\n",
-                 job->member.directory.text);
+    (void)printf(
+        "  changes to the allow list, the feeds and the configuration\n"
+        "  new tokens: a host that was set up since needs `credimus setup host --replace`\n"
+        "  revocations: revoke such tokens again; `credimus token list %s` shows all\n"
+        "For a week, your hosts keep what you have allowed, unblocked or unbanned since; `credimus status` shows it.\n",
+        job->member.directory.text);
     for (size_t i = 0; i < json_array_size(job->manifest.left_out); i++)
         (void)printf(
             "The backup has left out %s.\n",

@@ -20,6 +20,7 @@
 #include "recovery/continue.h"
 #include "recovery/directory_check.h"
 #include "recovery/last_state.h"
+#include "sightings/own_objections.h"
 #include "text/scan.h"
 
 /* The archive's ledger, until it is checked. No archive has a file of this name. */
@@ -215,6 +216,27 @@ static int revival_tell(const struct revival *revival, bool is_alone) {
     return COMMAND_DONE;
 }
 
+/* What was still on its way to the group may have arrived and been taken back since, and the member would say it again. The partners
+ * know all that has arrived, and hosts keep the objections that have not (follow/kept.h). */
+static void revival_drop_pending(const struct revival *revival) {
+    char subject[SUBJECT_BYTES_MAX + 1], *line = NULL;
+    const struct site_path path = revival_path(revival, OWN_OBJECTIONS_FILE);
+    FILE *file = fopen(path.text, "re");
+    size_t capacity = 0;
+    for (ssize_t bytes; file != NULL && (bytes = getline(&line, &capacity, file)) > 0;) {
+        struct own_objection *objection = own_objection_read(slice_of(line, (size_t)bytes - 1));
+        if (objection != NULL)
+            (void)printf(
+                "At the backup, the group did not have your `unblock%s` of %s yet. It is not repeated; see `credimus objections`.\n",
+                objection->wanted.until_s == 0 ? " --undo" : "",
+                screen_cleaned(objection->subject, subject, sizeof subject));
+        free(objection);
+    }
+    free(line);
+    if (file != NULL) (void)fclose(file);
+    (void)unlink(path.text);
+}
+
 static int revival_revive(struct revival *revival) {
     const struct revival_plan *plan = revival->plan;
     uint32_t marks;
@@ -227,6 +249,7 @@ static int revival_revive(struct revival *revival) {
     if (plan->is_dry) return revival_tell(revival, is_alone || plan->goes_alone);
     STEP(revival_look_around(revival, is_alone && !plan->goes_alone));
     if (is_alone || plan->goes_alone) return revival_go_alone(revival);
+    revival_drop_pending(revival);
     return revival_check(revival, file_replace(revival_path(revival, CONTINUE_RESTORED_FILE).text, 0600,
                                                slice_of_text(""), &revival->detail));
 }
