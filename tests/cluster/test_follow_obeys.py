@@ -173,7 +173,7 @@ def a_bad_part_of_the_allow_list_harms_no_other() -> None:
         assert f"{folder}/office" in follower.log() and f"{folder}/new" in follower.log()
         assert "192.0.2.6" in lifted(follower)
         cluster.wait_until(lambda: str(folder) in visit(member, "mail").get("trouble", ""), "the member hears of it")
-        assert "it says: allow: " in cluster.run("status", member.directory)
+        assert "mail says: allow: " in cluster.run("status", member.directory)
 
         follower.stop(signal.SIGKILL)
         folder.rename(follower.directory / "away")
