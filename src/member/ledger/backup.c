@@ -179,11 +179,11 @@ static enum status copy_both(struct backup_job *copying) {
                       "the file itself was written to while it was copied; try again, to a faster disk");
 }
 
-/* Folds the WAL into the copy, leaving a single file. */
+/* Folds the WAL into the copy, leaving a single file. It is synced once, when it is finished. */
 static enum status fold_copy(const struct backup_job *copying, struct ledger_copied *copied) {
     static const char TEXT[] =
         "PRAGMA locking_mode = EXCLUSIVE; PRAGMA trusted_schema = OFF; PRAGMA cell_size_check = ON;"
-        "PRAGMA synchronous = FULL; PRAGMA journal_mode = DELETE;";
+        "PRAGMA synchronous = OFF; PRAGMA journal_mode = DELETE;";
     sqlite3 *database = NULL;
     int code = sqlite3_open_v2(copying->name, &database, SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX, NULL);
     enum status status = database_status(database, code);
@@ -344,7 +344,8 @@ static enum status backup_absorb_into(struct backup_job *copying, sqlite3 *datab
     if (OWNER_CALL(copying->copy->source, realpath(copying->copy->source, source) == NULL))
         return backup_explain_errno(copying, "reading the ledger", errno);
     TRY(segment_attach(database, source));
-    TRY(database_execute(database, "PRAGMA cell_size_check = ON; PRAGMA journal_mode = OFF; BEGIN"));
+    TRY(database_execute(database,
+                         "PRAGMA cell_size_check = ON; PRAGMA synchronous = OFF; PRAGMA journal_mode = OFF; BEGIN"));
     if (version >= SCHEMA_VERSION_SEGMENTS) TRY(backup_absorb_bodies(copying, database));
     if (version >= SCHEMA_VERSION_SHARING) TRY(backup_unshare_contents(copying, database));
     TRY(backup_lower_version(database, version));
@@ -386,7 +387,7 @@ static enum status give_name(const struct backup_job *copying) {
         if (errno == EEXIST) return detail_say(copying->detail, STATUS_CONFLICT, EXISTS);
         return backup_explain_errno(copying, "naming the copy", errno);
     }
-    int error = folder_sync(copy->path);
+    int error = copy->is_temporary ? 0 : folder_sync(copy->path);
     if (error == 0) return STATUS_OK;
     (void)unlink(copy->path);
     return backup_explain_errno(copying, "naming the copy", error);
@@ -402,7 +403,8 @@ static enum status backup_make_copy(struct backup_job *copying, struct ledger_co
     TRY(status);
     TRY(check_copy(copying, copied));
     TRY(backup_report_progress(copying, 0));
-    if (fsync(copying->target) != 0) return backup_explain_errno(copying, "writing the copy", errno);
+    if (!copying->copy->is_temporary && fsync(copying->target) != 0)
+        return backup_explain_errno(copying, "writing the copy", errno);
     copied->bytes = size_of(copying->target);
     return give_name(copying);
 }

@@ -18,6 +18,7 @@ struct ledger_copy {
     const char *path;         /* destination; must not exist */
     const struct hash *chain; /* the expected chain */
     uint32_t member;          /* the expected member; MEMBERS_MAX: any */
+    bool is_temporary;        /* the copy need not be durable */
     void *context;
     /* After every step of at most 1 MiB or one batch; false ends the copying. May be NULL. */
     bool (*copied)(void *context, uint64_t done_bytes, uint64_t total_bytes);

@@ -181,7 +181,8 @@ static enum status backup_all_take_ledger(struct backup_all *all) {
                                    .copy = {.source = all->config.ledger_path,
                                             .path = copy,
                                             .chain = &all->config.chain,
-                                            .member = all->config.member}};
+                                            .member = all->config.member,
+                                            .is_temporary = true}};
     enum status status = checked_copy_run(&copying, &all->copied, all->detail);
     if (status == STATUS_OK) return backup_all_take_copy(all, LEDGER_FILE, copy);
     if (status != STATUS_CORRUPT && status != STATUS_BAD_FORMAT && status != STATUS_WRONG_CHAIN &&
