@@ -59,6 +59,8 @@ static void twin_give_way(struct replica *r) {
 static void twin_meet(struct replica *r, const struct presence *other) {
     enum presence_rank rank = twin_rank(r);
     r->twin.met_us = r->now.mono_us;
+    /* A silent twin outranks nobody. It may be silent for good, and would keep this one so too. */
+    if (other->rank == RANK_GAVE_WAY) return;
     if (other->rank != rank ? other->rank > rank : other->run > r->recover_nonce) twin_give_way(r);
 }
 

@@ -77,6 +77,21 @@ static void twin_is_outranked_then_this_one_goes_on(void **state) {
     cluster_free(cluster);
 }
 
+/* The other may be silent for good, since its ledger would convict it. */
+static void twin_is_silent_too_then_this_one_takes_over(void **state) {
+    (void)state;
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 60 * SECOND_US);
+    for (int i = 0; i < 13; i++) {
+        struct presence answer = answer_to_call(cluster, VICTIM, i == 0 ? RANK_WORKING : RANK_GAVE_WAY);
+        hand_presence(cluster, 0, &answer);
+        cluster_run(cluster, SECOND_US);
+    }
+    assert_int_equal(twin_of_victim(cluster), TWIN_GIVES_WAY);
+    victim_is_heard(cluster, question);
+    cluster_free(cluster);
+}
+
 static void all_partners_claim_a_twin_then_only_the_status_changes(void **state) {
     (void)state;
     struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
@@ -156,6 +171,7 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(twin_outranks_it_then_silent_until_the_twin_is_gone),
         cmocka_unit_test(twin_is_outranked_then_this_one_goes_on),
+        cmocka_unit_test(twin_is_silent_too_then_this_one_takes_over),
         cmocka_unit_test(all_partners_claim_a_twin_then_only_the_status_changes),
         cmocka_unit_test(knocks_without_end_then_few_are_answered),
         cmocka_unit_test(twin_has_renewed_the_lane_then_nothing_is_signed_in_that_life),
