@@ -129,6 +129,9 @@ def bad_streams_fail_by_name(work: Path, alpha: Machine) -> None:
     with open("/dev/full", "wb") as full:
         done = subprocess.run(words, stdout=full, stderr=subprocess.PIPE, text=True, check=False)
     assert done.returncode == 1 and os.strerror(errno.ENOSPC) in done.stderr, done.stderr
+    # As with 2>&1 or nohup.
+    done = subprocess.run(words, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+    assert done.returncode == 2 and b"standard error" in done.stdout and len(done.stdout) < 512, done.returncode
     screen, terminal = pty.openpty()
     for command in (words, [BINARY, "setup", "restore", "-", "--dry-run"]):
         done = subprocess.run(command, stdin=terminal, stdout=terminal, stderr=subprocess.PIPE, text=True, check=False)

@@ -89,6 +89,13 @@ static bool backup_is_piped(const char *path) {
     return strcmp(path, "-") == 0 || (OWNER_CALL(path, stat(path, &about)) == 0 && S_ISFIFO(about.st_mode));
 }
 
+/* As after 2>&1, or under nohup. */
+static bool backup_shares_errors(const struct stat *stream) {
+    struct stat errors;
+    return !S_ISCHR(stream->st_mode) && fstat(STDERR_FILENO, &errors) == 0 && errors.st_dev == stream->st_dev &&
+           errors.st_ino == stream->st_ino;
+}
+
 /* All that the command says goes to standard error from here on. A file of the shell's gets the mode of any other backup. */
 static int backup_open_stream(const struct invocation *invocation, struct backup_plan *plan) {
     struct stat about;
@@ -103,6 +110,9 @@ static int backup_open_stream(const struct invocation *invocation, struct backup
     if (isatty(plan->stream))
         return command_misuse(
             invocation, "standard output is a terminal, and a backup has the member's key; pipe it, or name a file");
+    if (backup_shares_errors(&about))
+        return command_misuse(invocation,
+                              "standard error goes to the same place, and would spoil the backup; send it elsewhere");
     if (S_ISREG(about.st_mode)) (void)OWNER_CALL(invocation->arguments[1], fchmod(plan->stream, 0600));
     return COMMAND_DONE;
 }
