@@ -61,6 +61,7 @@ def damage_displaces_nothing(alpha: Machine, file: Path) -> None:
         "key",
         "token",
         "config.json",
+        "genesis.json",
         "ledger.db",
     )
     for name, is_deleted in [*((name, how) for name in vital for how in (False, True)), ("sightings.db", False)]:
@@ -70,6 +71,7 @@ def damage_displaces_nothing(alpha: Machine, file: Path) -> None:
         said = back_up(alpha, file, *KEEP, expect=1)
         assert re.search(rf"^damaged: .*{name}", said, re.M) and "only a part" in said, said
         assert "member/joining.json" in unpacked(incomplete)
+        assert "member/ledger.db" in unpacked(incomplete) or name == "ledger.db", name
         assert {name: data for name, data in contents(file.parent).items() if name != incomplete.name} == good
         assert name in dry_run(incomplete, expect=1) or name == "token"
         assert ".db" in name or name in run("config", "check", alpha.directory, expect=1)

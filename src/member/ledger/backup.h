@@ -16,7 +16,7 @@
 struct ledger_copy {
     const char *source;       /* a ledger: in use, at rest, or a backup */
     const char *path;         /* destination; must not exist */
-    const struct hash *chain; /* the expected chain */
+    const struct hash *chain; /* the expected chain; NULL: any */
     uint32_t member;          /* the expected member; MEMBERS_MAX: any */
     bool is_temporary;        /* the copy need not be durable */
     void *context;

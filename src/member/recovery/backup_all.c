@@ -173,15 +173,18 @@ static enum status backup_all_take_copy(struct backup_all *all, const char *name
     return backup_all_take(all, ARCHIVE_MEMBER, name, copy, file);
 }
 
+/* Without a configuration that can be read, the ledger is checked against its own genesis. */
 static enum status backup_all_take_ledger(struct backup_all *all) {
-    char copy[BACKUP_ALL_PATH_BYTES];
+    char source[BACKUP_ALL_PATH_BYTES], copy[BACKUP_ALL_PATH_BYTES];
+    const bool has_config = all->config.ledger_path[0] != '\0';
+    MUST(config_path(all->config.directory, LEDGER_FILE, source, sizeof source));
     MUST(config_path(all->stage, LEDGER_FILE, copy, sizeof copy));
-    struct checked_copy copying = {.what = all->config.ledger_path,
+    struct checked_copy copying = {.what = source,
                                    .meter = all->plan->meter,
-                                   .copy = {.source = all->config.ledger_path,
+                                   .copy = {.source = source,
                                             .path = copy,
-                                            .chain = &all->config.chain,
-                                            .member = all->config.member,
+                                            .chain = has_config ? &all->config.chain : NULL,
+                                            .member = has_config ? all->config.member : MEMBERS_MAX,
                                             .is_temporary = true}};
     enum status status = checked_copy_run(&copying, &all->copied, all->detail);
     if (status == STATUS_OK) return backup_all_take_copy(all, LEDGER_FILE, copy);
@@ -293,7 +296,7 @@ static void backup_all_learn_tokens(struct backup_all *all) {
 static enum status backup_all_gather(struct backup_all *all) {
     char path[CONFIG_PATH_BYTES];
     const char *const tls[] = {all->config.tls.certificate, all->config.tls.key};
-    if (all->config.ledger_path[0] != '\0') TRY(backup_all_take_ledger(all));
+    TRY(backup_all_take_ledger(all));
     backup_all_learn_tokens(all);
     TRY(backup_all_take_folder(all, all->config.directory, backup_all_take_own));
     for (size_t i = 0; i < sizeof tls / sizeof *tls; i++)
