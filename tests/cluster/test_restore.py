@@ -319,7 +319,8 @@ def files(work: Path) -> None:
     shutil.copy(file, alpha.directory)
     said = back_up(alpha, work / "lacking.tar", expect=1)
     assert "sources.db (it is damaged)" in said and "alpha.tar (another backup)" in said, said
-    assert "sources.db (it is damaged)" in Machine(work, "alpha").setup("restore", work / "lacking.tar", "--alone")
+    said = Machine(work, "alpha").setup("restore", work / "lacking.tar", "--alone", expect=1)
+    assert "sources.db (it is damaged)" in said and "is restored, but" in said, said
     for path in alpha.directory.glob("ledger.db*"):
         path.unlink()
     assert "setup restore" in run("restore", file, alpha.directory, expect=1)

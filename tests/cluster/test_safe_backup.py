@@ -110,13 +110,18 @@ def series(work: Path) -> None:
     assert "delete backup-made" in back_up(alpha, file, *KEEP, expect=1)
     (alpha.directory / "backup-made").unlink()
     back_up(alpha, file, *KEEP)
-    # The only backup may be an incomplete one.
+    # The only backup may be an incomplete one. Only its manifest knows of a file that is gone.
+    (alpha.directory / "tokens.json").rename(work / "tokens.json")
+    back_up(alpha, work / "no-tokens.tar", expect=1)
+    (work / "tokens.json").rename(alpha.directory / "tokens.json")
     (alpha.directory / "tls.key").write_bytes(b"")
     back_up(alpha, work / "only.tar", expect=1)
     lose(alpha)
     alpha = Machine(work, "alpha")
     assert "tls new" in alpha.setup("restore", work / "only.tar", "--alone", expect=1)
     assert (alpha.directory / "key").exists()
+    said = Machine(work, "alpha").setup("restore", work / "no-tokens.tar", "--alone", expect=1)
+    assert "tokens.json is missing" in said and "is restored, but" in said, said
 
 
 def bad_streams_fail_by_name(work: Path, alpha: Machine) -> None:

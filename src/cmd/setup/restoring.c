@@ -283,7 +283,7 @@ static int restoring_restore(struct site *site, struct restoring_job *job, bool 
     if (!job->is_damaged) return code;
     return site_refuse(
         site, STATUS_CORRUPT,
-        "%s is restored, but has damaged files. `credimus config check %s` names them; mend them, and restart it",
+        "%s is restored, but the files named above are damaged or lost. Mend them, run `credimus config check %s`, and restart it",
         job->member.name, job->member.directory.text);
 }
 

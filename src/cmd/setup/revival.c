@@ -83,7 +83,8 @@ static int revival_check_files(struct revival *revival) {
     STEP(revival_check(revival, backup_tokens_restore(folder, manifest->tokens, &kept_tokens, &revival->detail)));
     revival->faults =
         directory_check(&(struct directory_check){folder, DIRECTORY_FOR_BACKUP, revival_on_found, revival}, NULL);
-    for (size_t i = 0; revival->faults == 0 && i < json_array_size(manifest->damage); i++)
+    revival->faults += (uint32_t)json_array_size(manifest->damage);
+    for (size_t i = 0; i < json_array_size(manifest->damage); i++)
         (void)printf(
             "damaged before the backup: %s\n",
             screen_cleaned(json_string_value(json_array_get(manifest->damage, i)), sentence, sizeof sentence));
@@ -204,7 +205,7 @@ static int revival_tell(const struct revival *revival, bool is_alone) {
     for (size_t i = 0; i < json_array_size(manifest->left_out); i++)
         (void)printf("left out: %s\n", screen_cleaned(json_string_value(json_array_get(manifest->left_out, i)),
                                                       sentence, sizeof sentence));
-    if (revival->faults + json_array_size(manifest->damage) > 0)
+    if (revival->faults > 0)
         return site_refuse(revival->site, STATUS_CORRUPT,
                            "%s is incomplete; mend the member and make a new backup, or use an earlier one",
                            revival->plan->path);
