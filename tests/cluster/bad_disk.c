@@ -1,7 +1,8 @@
 /* Preloaded by test_safe_backup.py. The disk is full when a file is to get the name $FULL_AT, except to move one back. And a file
- * whose path ends in $SPOILS gets a wrong byte when it is synced. */
+ * whose path ends in $SPOILS gets a wrong byte when it is synced. The user credimus exists. */
 #include <errno.h>
 #include <fcntl.h>
+#include <pwd.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -11,7 +12,7 @@
 
 #define BAD_DISK_EXPORT __attribute__((visibility("default")))
 
-enum { BAD_DISK_SPOILT_AT = 3000 };
+enum { BAD_DISK_SPOILT_AT = 3000, BAD_DISK_NOBODY = 65534 };
 
 static bool bad_disk_has_failed;
 
@@ -39,4 +40,8 @@ BAD_DISK_EXPORT int fsync(int fd) {
         pread(fd, &byte, 1, BAD_DISK_SPOILT_AT) == 1 && pwrite(fd, &(char){(char)~byte}, 1, BAD_DISK_SPOILT_AT) != 1)
         abort();
     return (int)syscall(SYS_fsync, fd);
+}
+
+BAD_DISK_EXPORT struct passwd *getpwnam(const char *name) {
+    return strcmp(name, "credimus") == 0 ? getpwuid(BAD_DISK_NOBODY) : NULL;
 }

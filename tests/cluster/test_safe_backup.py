@@ -18,6 +18,8 @@ import tempfile
 import textwrap
 from pathlib import Path
 
+import skips
+from cluster import Cluster
 from test_member_files import PAGE, rotate, stop, type_in
 from test_restore import EARLY, FIRST, LOST, back_up, join, lists, lose, refuses, restored, unpacked
 from test_setup import BINARY, RUNNING, Machine, ban, blocked, run
@@ -172,6 +174,23 @@ def piped_in(data: bytes, *options: object, expect: int = 0) -> str:
     return (done.stdout + done.stderr).decode()
 
 
+def root_deletes_only_as_the_user(temporary: Path, data: bytes) -> None:
+    """The member's user owns the folder of a dry run, and could lead root out of it with a link."""
+    temporary.parent.chmod(0o711)
+    temporary.chmod(0o711)
+    preload = {"LD_PRELOAD": os.path.abspath(sys.argv[2]), "ASAN_OPTIONS": "verify_asan_link_order=0"}
+    words = [BINARY, "setup", "restore", "-", "--dry-run"]
+    subprocess.run(words, input=data, env=os.environ | preload, stdout=subprocess.DEVNULL, check=True)
+    assert not list(temporary.iterdir())
+    with subprocess.Popen(words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=os.environ | preload) as trial:
+        Cluster.wait_until(lambda: list(temporary.glob("*/member")), "the dry run has its folder")
+        (roots := next(temporary.glob("*/member")) / "roots").mkdir(0o755)
+        (roots / "file").touch()
+        trial.communicate(data)
+    assert (roots / "file").exists()
+    shutil.rmtree(roots.parents[1])
+
+
 def streams(work: Path) -> None:
     alpha, mail = founded(work)
     (temporary := work / "tmp").mkdir()
@@ -191,6 +210,8 @@ def streams(work: Path) -> None:
     assert "go on alone" in dry_run(file) and all(path.read_bytes() == data for path, data in logs.items())
     assert "is cut off" in piped_in(packed[:5000], "--dry-run", expect=1)
     assert not list(temporary.iterdir())
+    if skips.can_try("a dry run as the member's user", skips.not_root()):
+        root_deletes_only_as_the_user(temporary, packed)
     for data in (packed, files[4].read_bytes()):
         lose(alpha)
         alpha = Machine(work, "alpha")

@@ -22,6 +22,8 @@
 #include "home/owner.h"
 #include "recovery/gzip_stream.h"
 
+#define RESTORING_DRY_FOLDER "member"
+
 enum { OPTION_GROUP = 1, OPTION_ALONE, OPTION_DRY_RUN };
 
 static const struct option_spec restoring_options[] = {
@@ -253,7 +255,7 @@ static int restoring_load(const struct site *site, struct own_member *member) {
 
 /* As the member's user, where root can become that. */
 static int restoring_try(const struct site *site, struct restoring_job *job) {
-    const struct site_path folder = site_scratch(site, "member");
+    const struct site_path folder = site_scratch(site, RESTORING_DRY_FOLDER);
     const struct passwd *user = geteuid() == 0 ? getpwnam("credimus") : NULL;
     if (mkdir(folder.text, 0700) != 0 ||
         (user != NULL && (chown(folder.text, user->pw_uid, user->pw_gid) != 0 || chmod(site->scratch, 0711) != 0)))
@@ -261,6 +263,9 @@ static int restoring_try(const struct site *site, struct restoring_job *job) {
     job->plan.folder = folder.text;
     int code = revival_run(&job->plan);
     job->plan.folder = NULL;
+    /* What a killed child has left. That user could swap a folder in it for a link while root walks there. */
+    if (owner_act_for(folder.text)) site_empty(folder.text);
+    owner_act_as_root();
     return code;
 }
 
@@ -330,7 +335,7 @@ static int restoring_run_dry(const struct invocation *invocation) {
     struct restoring_job *job = calloc(1, sizeof *job);
     CHECK(job != NULL);
     int code = restoring_step(&site, job);
-    site_empty(site.scratch);
+    (void)rmdir(site_scratch(&site, RESTORING_DRY_FOLDER).text);
     (void)rmdir(site.scratch);
     free(job);
     return code;
