@@ -23,11 +23,13 @@ json_t *allow_view_json(const struct allow_entry *entry) {
         prefix_text(&entry->covers.networks.at[i], text);
         (void)json_array_append_new(networks, json_string(text));
     }
+    /* A declared entry keeps its host's last call there, which is no answer. */
+    uint64_t answered_s = entry->origin == ALLOW_FROM_DECLARED ? 0 : entry->answered_s;
     return json_pack(
         "{s:s?, s:s, s:s?, s:o, s:o, s:o, s:o, s:s?, s:I, s:o}", "entry",
         entry->origin == ALLOW_FROM_FILE ? NULL : entry->text, "origin", allow_origin_name(entry->origin), "holder",
         entry->origin >= ALLOW_FROM_DECLARED ? entry->holder : NULL, "since", allow_view_time(entry->since_s),
-        "until", allow_view_time(entry->until_s), "answered", allow_view_time(entry->answered_s), "tried",
+        "until", allow_view_time(entry->until_s), "answered", allow_view_time(answered_s), "tried",
         allow_view_time(entry->tried_s), "trouble", entry->trouble[0] != '\0' ? entry->trouble : NULL, "count",
         (json_int_t)allowlist_count(&entry->covers), "networks", networks);
 }
