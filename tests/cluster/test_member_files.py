@@ -125,6 +125,11 @@ def survives(copy: Machine, name: str, is_deleted: bool, token: Path) -> None:
     host = ("--url", url, "--token", token, "--ca", token.with_name("member.crt"), "--spool", copy.root / "spool")
     run("report", *host, FIRST)
     lists(copy, EARLY, LOST, FIRST)
+    if name == "ledger.db-wal" and not is_deleted:
+        # It is empty at a start, so the member must have looked since. It has once it misses another file.
+        (other := copy.directory / "joining.json").rename(copy.root / other.name)
+        Cluster.wait_until(lambda: other.name in said_by_status(copy), "a look at the files", 60)
+        (copy.root / other.name).rename(other)
     path.unlink(missing_ok=True) if is_deleted else path.write_bytes(b"")
     if row not in MADE_AT_A_START | NEEDLESS and not (is_deleted and row in MAY_BE_DELETED):
         Cluster.wait_until(lambda: is_back() or is_named(), f"{what}, and is back or named", 60)

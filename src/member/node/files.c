@@ -39,20 +39,21 @@ static void files_on_found(void *trouble, const struct directory_finding *findin
     files_say(trouble, what, finding->remedy);
 }
 
-/* Names the first watched file that has had bytes and is gone or empty. `ret_stamp` changes when a check could find something else. */
+/* Names the first watched file that is gone, or has lost its bytes. `ret_stamp` changes when a check could find something else. */
 static void files_find_loss(struct node *node, char trouble[FILE_WATCH_SENTENCE_BYTES], struct hash *ret_stamp) {
     char what[FILE_WATCH_SENTENCE_BYTES];
     struct sha256 stamp;
     sha256_begin(&stamp);
     for (const struct member_file *row = member_files; row->name != NULL; row++) {
         struct stat about;
-        bool *was_seen = &node->files.seen[row - member_files], is_watched = (row->traits & FILE_WATCHED) != 0;
+        enum file_seen *seen = &node->files.seen[row - member_files];
+        bool is_watched = (row->traits & FILE_WATCHED) != 0;
         if (!is_watched && (row->traits & FILE_SECRET) == 0) continue;
         bool is_there = files_look(node, row->name, &about);
-        bool is_whole = is_there && about.st_size > 0;
+        enum file_seen found = !is_there ? FILE_UNSEEN : about.st_size == 0 ? FILE_SEEN_EMPTY : FILE_SEEN_FILLED;
         if ((row->traits & FILE_WRITTEN) == 0) files_stamp(&stamp, &about);
-        *was_seen |= is_whole && is_watched;
-        if (!*was_seen || is_whole) continue;
+        if (is_watched && found > *seen) *seen = found;
+        if (found >= *seen) continue;
         (void)snprintf(what, sizeof what, "the file %s has %s while it was running", row->name,
                        is_there ? "been emptied" : "vanished from its directory");
         files_say(trouble, what, row->remedy);

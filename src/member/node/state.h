@@ -84,8 +84,12 @@ struct node_clock {
 /* files.c */
 enum { FILE_WATCH_SENTENCE_BYTES = 400 };
 struct file_watch {
-    bool seen[MEMBER_FILES_MAX]; /* by row: the file has been there */
-    bool was_served;             /* at the last look, like the next two */
+    enum file_seen {
+        FILE_UNSEEN,
+        FILE_SEEN_EMPTY,
+        FILE_SEEN_FILLED
+    } seen[MEMBER_FILES_MAX]; /* by row, the most so far */
+    bool was_served;          /* at the last look, like the next two */
     bool is_troubled;
     struct hash stamp;
     char trouble[FILE_WATCH_SENTENCE_BYTES]; /* empty: none */
