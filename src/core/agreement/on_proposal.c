@@ -108,7 +108,7 @@ void agreement_try_propose(struct agreement *a, uint64_t now_us) {
     if (!may_be_empty && (!a->work || a->nothing_to_build)) return;
     struct view *view = agreement_view_open(a, a->view);
     struct hash parent, hash;
-    uint64_t parent_height;
+    uint64_t parent_height = 0;
     if (!may_propose(view) || choose_parent(a, now_us, &parent, &parent_height) != 0) return;
     a->nothing_to_build = !proposal_build_block(a, &parent, parent_height + 1, may_be_empty);
     if (a->nothing_to_build || !keep_built(a, view, &hash)) return;
