@@ -108,8 +108,10 @@ static bool checks_firewall(struct sim_host *host, bool is_due) {
     struct model_terms terms = model_terms_of(sim->hosts->model, host->member, sim_fleet_now_s(sim, host->member),
                                               CHECKS_GRACE_S, sim_fleet_is_behind(body));
     struct model_kept kept = host->kept;
+    const uint64_t *outvoted_us = sim_fleet_of(body)->outvoted_us;
     for (uint32_t i = 0; i < MODEL_NARROW && !sim_fleet_is_behind(body); i++)
-        if (sim_fleet_is_outvoted(body, i)) terms.ended &= ~(1U << i);
+        if (outvoted_us[i] != 0 && sim->now_us >= outvoted_us[i] + CHECKS_GRACE_S * SIM_SECOND_US)
+            terms.ended &= ~(1U << i);
     if (!host->is_broken_into) kept.lifted.may = 0;
     return checks_formula(host, &terms, kept, is_due);
 }

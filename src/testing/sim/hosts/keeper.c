@@ -29,36 +29,44 @@ static void keeper_note_returned(struct sim_host *host, const char *subject) {
     override_set_free(&returned);
 }
 
-/* An intruder's bans have no row, and no probe would show them. */
-static void keeper_return(struct sim_host *host, const char *subject, uint64_t seen_s) {
+/* An intruder's bans have no row, and no probe would show them. They count as returned at once, and the result is false. */
+static bool keeper_return(struct sim_host *host, const char *subject, uint64_t seen_s) {
     uint32_t row = 0;
     while (row < MODEL_ROWS_ALL && strcmp(model_rows[row].line, subject) != 0) row++;
     if (row == MODEL_ROWS_ALL) {
         keeper_note_returned(host, subject);
-        return;
+        return false;
     }
     for (uint32_t i = 0; i < host->spooled; i++)
-        if (host->spool[i].is_return && host->spool[i].lines[0] == row) return;
+        if (host->spool[i].is_return && host->spool[i].lines[0] == row) return true;
     sim_trace(host->sim, "%s returns the lift of %s", host->name, subject);
     sim_reporter_spool(
         host, (struct sim_ban){.lines = {row}, .count = 1, .seen_s = seen_s, .is_unban = true, .is_return = true});
+    return true;
 }
 
-void sim_keeper_hear(struct sim_host *host, const struct model_terms *terms) {
+/* False if some were an intruder's, behind which there may be more. */
+static bool keeper_return_next(struct sim_host *host) {
     struct text lines = {0};
-    if (host->is_old) return;
-    model_keep(host->sim->hosts->model, host->member, &host->kept, &host->terms, terms);
-    host->heard_s = keeper_now_s(host);
-    sim_keeper_set_clock(host);
     struct override_set lifts = kept_put_lifts(&host->own.overrides.kept, &lines);
+    bool are_spooled = true;
     text_put(&lines, "", 1);
     for (char *line = lines.data, *tab; (tab = strchr(line, '\t')) != NULL; line++) {
         const char *subject = line;
         *tab = '\0';
-        keeper_return(host, subject, strtoull(tab + 1, &line, 10));
+        are_spooled &= keeper_return(host, subject, strtoull(tab + 1, &line, 10));
     }
     override_set_free(&lifts);
     text_free(&lines);
+    return are_spooled;
+}
+
+void sim_keeper_hear(struct sim_host *host, const struct model_terms *terms) {
+    if (host->is_old) return;
+    model_keep(host->sim->hosts->model, host->member, &host->kept, &host->terms, terms);
+    host->heard_s = keeper_now_s(host);
+    sim_keeper_set_clock(host);
+    while (!keeper_return_next(host)) sim_keeper_tend(host);
 }
 
 void sim_keeper_on_returned(struct sim_host *host, uint32_t row) {

@@ -28,7 +28,8 @@ static bool members_is_replaying(const struct sim_member *body) {
     return machine_height(body->machine) < members_place(body)->highest_height;
 }
 
-bool sim_fleet_is_outvoted(const struct sim_member *body, uint32_t subject) {
+/* Whether the group, by the member's state, has enough witnesses of the subject without that member. */
+static bool members_is_outvoted(const struct sim_member *body, uint32_t subject) {
     const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text(model_subjects[subject])};
     struct machine_finding finding;
     if (machine_list_find(body->machine, &name, &finding) != STATUS_OK || finding.place != LIST_LISTED) return false;
@@ -184,6 +185,18 @@ static bool members_commit(struct sim_member *body, struct sightings *record) {
     return true;
 }
 
+static void members_note_outvoted(const struct sim_member *body) {
+    uint64_t *since_us = members_place(body)->outvoted_us;
+    for (uint32_t i = 0; i < MODEL_NARROW; i++) {
+        if (!members_is_outvoted(body, i)) {
+            since_us[i] = 0;
+            continue;
+        }
+        if (since_us[i] == 0) since_us[i] = body->sim->now_us;
+        model_outvote(body->sim->hosts->model, body->number, i);
+    }
+}
+
 void sim_fleet_on_timer(struct sim_member *body) {
     struct sim *sim = body->sim;
     struct sim_fleet *place = sim_fleet_of(body);
@@ -192,8 +205,7 @@ void sim_fleet_on_timer(struct sim_member *body) {
     sim_clock_judge(body);
     if (!members_commit(body, place->record)) return;
     model_tick(sim->hosts->model, body->number, sim_fleet_now_s(sim, body->number));
-    for (uint32_t i = 0; i < MODEL_NARROW; i++)
-        if (sim_fleet_is_outvoted(body, i)) model_outvote(sim->hosts->model, body->number, i);
+    members_note_outvoted(body);
     sim_fleet_wake(body, 1000 * num_max_u64(fleet_work(&place->fleet), 1));
     place->terms = model_terms_of(sim->hosts->model, body->number, sim_fleet_now_s(sim, body->number), 0,
                                   sim_fleet_is_behind(body));

@@ -128,7 +128,8 @@ struct sim_fleet {
     struct fleet fleet;
     struct model_terms terms; /* as of its last turn */
     uint64_t up_us, lift_again_us;
-    uint64_t intruder_lifts_s; /* the time that the intruder's lifts have cost */
+    uint64_t outvoted_us[MODEL_NARROW]; /* since when the group has listed each without this member; 0: it does not */
+    uint64_t intruder_lifts_s;          /* the time that the intruder's lifts have cost */
     bool is_up;
     bool has_submitted;
     struct list_changes changes;
@@ -232,8 +233,6 @@ void sim_intruder_check(struct sim_host *host, const struct sim_fleet *place, bo
 /* members.c */
 /* Gives the member an empty directory and record. */
 void sim_fleet_empty(struct sim_member *body);
-/* Whether the group, by the member's state, has enough witnesses of the subject without that member. */
-bool sim_fleet_is_outvoted(const struct sim_member *body, uint32_t subject);
 /* NULL while the member is down, and for a liar's twin. */
 struct sim_fleet *sim_fleet_of(const struct sim_member *body);
 uint64_t sim_fleet_now_s(const struct sim *sim, uint32_t member);
