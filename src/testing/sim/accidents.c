@@ -37,7 +37,10 @@ static bool is_without_memory(const struct sim_member *body) {
  * bears two such members, but the group of four that it becomes does not. */
 static bool accidents_may_forget_again(const struct sim_member *body) {
     struct replica_status status;
-    if (body->sim->config.changes == 0 || sim_newest_epoch(body->sim)->heads != MEMBERS_MIN - 1) return false;
+    /* It may not have seen the newest epoch begin yet. */
+    bool is_among_three = sim_newest_epoch(body->sim)->heads == MEMBERS_MIN - 1 ||
+                          body->sim->epochs[body->link_epoch]->heads == MEMBERS_MIN - 1;
+    if (body->sim->config.changes == 0 || !is_among_three) return false;
     if (body->replica == NULL) return body->remembers != MEMORY_WHOLE;
     replica_status(body->replica, &status);
     return status.lane_closed;
