@@ -150,6 +150,7 @@ void host_health_look(const char *root, bool asks_follower, json_t *troubles) {
     (void)snprintf(path, sizeof path, "%s" LOCAL_HOST_SETTINGS, root);
     (void)snprintf(state, sizeof state, "%s" LOCAL_HOST_STATE, root);
     owner_name(path);
+    owner_name(state);
     owner_enter(path);
     bool is_read = file_read_text(path, settings->text, sizeof settings->text - 1, &bytes, &detail) == STATUS_OK;
     settings->text[is_read ? bytes : 0] = '\0';

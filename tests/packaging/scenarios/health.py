@@ -144,6 +144,7 @@ def run(machines: dict[str, Machine]) -> None:
         machine.write("/etc/credimus/notify", recipe)
         machine.must("chmod +x /etc/credimus/notify")
     web.ban(BANNED)
+    on_each((alpha, web), lambda machine: verdict_is(machine, "OK"))
     with owner.listening():
         the_timer_tells_in_time(owner)
         on_each((alpha, web), lambda machine: machine.must("systemctl stop credimus-check.timer"))
