@@ -147,11 +147,11 @@ static struct source_row sources_row_of_host(const struct http *http, const stru
     if (state == TOKEN_REVOKED || token->role != ROLE_REPORT) return row;
     row.is_for_reports = state == TOKEN_VALID;
     const struct host_record *record = host_records_find(http, &token->hash);
-    uint64_t heard_s = token->created_us / 1000000;
-    if (record != NULL && token->has_own_too)
-        heard_s = sources_now_s(http) - (http_now(http).mono_us - record->heard_us) / 1000000;
     row.is_failing |= host_record_trouble(http, record) != NULL;
-    row.stale_s = num_max_u64(row.success_s, heard_s) + SOURCES_STALE_S_MIN;
+    row.stale_s = num_max_u64(row.success_s, token->created_us / 1000000) + SOURCES_STALE_S_MIN;
+    if (record != NULL && token->has_own_too && row.stale_s <= sources_now_s(http))
+        row.stale_s =
+            sources_now_s(http) - (http_now(http).mono_us - record->heard_us) / 1000000 + SOURCES_STALE_S_MIN;
     return row;
 }
 
