@@ -156,6 +156,9 @@ def an_old_image() -> None:
         stop(member)
         put_back(member, image)
         start(member)
+        # Only a host from `setup` is expected before it has called.
+        web.report("203.0.113.99")
+        host.await_listed("203.0.113.99")
         cluster.run("unban", member.directory, OWNER, "192.0.2.64")
         assert OWNER not in host.listed() and "192.0.2.64/26" not in host.listed() and "192.0.2.65" in host.listed()
 

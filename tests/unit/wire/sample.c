@@ -427,6 +427,18 @@ static void sample_hello(struct prng *prng, struct frame *ret_frame) {
     ret_frame->hello.height = sample_u64(prng);
 }
 
+static void sample_presence(struct prng *prng, struct presence *ret_presence) {
+    *ret_presence = (struct presence){.member = (uint32_t)prng_below(prng, MEMBERS_MAX),
+                                      .step = (enum presence_step)prng_below(prng, PRESENCE_LAST + 1)};
+    if (ret_presence->step == PRESENCE_KNOCK) return;
+    ret_presence->rank = (enum presence_rank)prng_below(prng, RANK_WORKING + 1);
+    ret_presence->run = sample_u64(prng) | 1;
+    ret_presence->stamp_us = sample_u64(prng);
+    ret_presence->heard_run = sample_u64(prng);
+    ret_presence->heard_stamp_us = sample_u64(prng);
+    for (size_t i = 0; i < SIGNATURE_BYTES; i++) ret_presence->signature[i] = (uint8_t)prng_next(prng);
+}
+
 void sample_frame(struct prng *prng, enum frame_type type, uint8_t *contents, struct frame *ret_frame) {
     struct frame *to = ret_frame;
     memset(to, 0, sizeof *to);
@@ -494,17 +506,7 @@ void sample_frame(struct prng *prng, enum frame_type type, uint8_t *contents, st
         to->ready.height = 1 + sample_u64(prng) / 2;
         for (size_t i = 0; i < SIGNATURE_BYTES; i++) to->ready.signature[i] = (uint8_t)prng_next(prng);
         break;
-    case FRAME_PRESENCE:
-        to->presence = (struct presence){.member = (uint32_t)prng_below(prng, MEMBERS_MAX),
-                                         .step = (enum presence_step)prng_below(prng, PRESENCE_LAST + 1)};
-        if (to->presence.step == PRESENCE_KNOCK) break;
-        to->presence.rank = (enum presence_rank)prng_below(prng, RANK_WORKING + 1);
-        to->presence.run = sample_u64(prng) | 1;
-        to->presence.stamp_us = sample_u64(prng);
-        to->presence.heard_run = sample_u64(prng);
-        to->presence.heard_stamp_us = sample_u64(prng);
-        for (size_t i = 0; i < SIGNATURE_BYTES; i++) to->presence.signature[i] = (uint8_t)prng_next(prng);
-        break;
+    case FRAME_PRESENCE: sample_presence(prng, &to->presence); break;
     case FRAME_TYPE_COUNT: break;
     }
 }
