@@ -60,6 +60,19 @@ class Owner:
                 machine.must("systemctl reset-failed credimus-check || true; systemctl start credimus-check")
 
 
+def sets_up_unattended(alpha: Machine, web: Machine) -> str:
+    """The manual's recipe can be repeated, and keeps its line valid."""
+    section = (TOP / "docs/start/deploy.md").read_text().split("### Unattended set-up")[1].split("\n#")[0]
+    on_member, on_host = re.findall(r"(?:^    .*\n)+", section, re.M)
+    lines = set()
+    for _ in range(2):
+        lines.add(alpha.must(f"cd /srv\n{on_member}cat host.line").splitlines()[-1])
+        web.write("/srv/host.line", "\n".join(lines) + "\n")
+        assert "a test ban went through" in web.must(f"cd /srv\n{on_host}")
+    (line,) = lines
+    return line
+
+
 def verdict_is(machine: Machine, words: str) -> None:
     Cluster.wait_until(lambda: machine.run("credimus status --check").stdout.startswith(words), words, 120)
 
@@ -138,7 +151,7 @@ def run(machines: dict[str, Machine]) -> None:
     alpha, web, beta = machines.values()
     owner = Owner(alpha, web)
     on_each(machines.values(), lambda machine: machine.install("fail2ban" * (machine is not beta)))
-    line = alpha.host_line("alpha.example")
+    line = sets_up_unattended(alpha, web)
     for machine, recipe in ((alpha, MAIL), (web, WEBHOOK.replace("https://ntfy.example", f"http://{HUB}:{PORT}"))):
         machine.set_up_host(line)
         machine.write("/etc/credimus/notify", recipe)
