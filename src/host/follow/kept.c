@@ -57,7 +57,12 @@ static void kept_subtract(struct kept_overrides *kept, struct override_set *set,
     kept->has_changed |= override_set_replace(set, left, NULL, NULL);
 }
 
-/* No ban had followed a lift when the member was last heard, so the lift is good for all that were seen until then. */
+static uint64_t kept_end_s(enum override_origin origin, const struct override *held) {
+    if (origin == OVERRIDE_ALLOWED) return UINT64_MAX;
+    return origin == OVERRIDE_OBJECTED ? held->time_s : num_min_u64(held->time_s, UINT32_MAX) + 1 + OVERRIDES_KEPT_S;
+}
+
+/* A lift keeps its time, since the backup may have a later ban that the member had forgotten before. A member's clock may be ahead. */
 bool kept_compare(struct kept_overrides *kept, const struct override_set held[OVERRIDE_ORIGINS],
                   const struct overrides_update *update) {
     static const enum override_origin origins[] = {OVERRIDE_ALLOWED, OVERRIDE_OBJECTED, OVERRIDE_LIFTED,
@@ -77,9 +82,10 @@ bool kept_compare(struct kept_overrides *kept, const struct override_set held[OV
             /* Such an entry had an end, which hosts are not told, and would stop most blocking for a week. */
             bool is_too_wide = origins[i] == OVERRIDE_ALLOWED && at->reach == OVERRIDE_NETWORK &&
                                allowlist_is_too_wide(&at->network);
-            if (!is_too_wide && override_set_same(&next, at) == NULL)
-                override_set_add_copy(&missing, at,
-                                      origins[i] == OVERRIDE_OBJECTED ? num_min_u64(at->time_s, until_s) : until_s);
+            /* An end is dated ahead, so the lift's own time counts. */
+            bool is_lifted = origins[i] == OVERRIDE_ENDED && override_set_same(&held[OVERRIDE_LIFTED], at) != NULL;
+            if (!is_too_wide && !is_lifted && override_set_same(&next, at) == NULL)
+                override_set_add_copy(&missing, at, num_min_u64(kept_end_s(origins[i], at), until_s));
         }
         if (!is_lift) kept_subtract(kept, &missing, &next);
         for (size_t n = 0; n < missing.count && set->count < KEPT_MAX; n++)

@@ -282,18 +282,21 @@ static void a_host_keeps_only_what_was_forgotten(void **state) {
     }
 }
 
-static void no_lift_is_kept_for_an_old_backup(void **state) {
+static void a_lift_is_kept_with_its_time_unless_the_backup_is_old(void **state) {
     static const char *const afters[] = {KEEPING_MARKS(5, 2),
                                          "add memory 0 exact 1 " OVERRIDES_OLD_BACKUP_MARK "\n" KEEPING_MARKS(5, 2)};
     (void)state;
     for (size_t is_old = 0; is_old < 2; is_old++) {
         struct own_copy own;
         own_copy_init(&own, &(struct hash){{0}}, slice_of_text("threats"));
-        (void)keeping_after(&own, KEEPING_ENTRY "add lifted 900 network 4 198.51.100.7\n" KEEPING_MARKS(5, 3));
+        own.overrides.kept.now_s = 1000;
+        (void)keeping_after(&own, KEEPING_ENTRY "add lifted 900 network 4 198.51.100.7\n"
+                                                "add ended 990 network 4 198.51.100.7\n" KEEPING_MARKS(5, 3));
         const struct overrides_update update = {.changes = slice_of_text(afters[is_old])};
         assert_true(kept_compare(&own.overrides.kept, own.overrides.sets, &update));
         assert_int_equal(own.overrides.kept.sets[OVERRIDE_ALLOWED].count, 1);
         assert_int_equal(own.overrides.kept.sets[OVERRIDE_LIFTED].count, !is_old);
+        if (!is_old) assert_int_equal(own.overrides.kept.sets[OVERRIDE_LIFTED].at->time_s, 901 + OVERRIDES_KEPT_S);
         own_copy_free(&own);
     }
 }
@@ -302,7 +305,7 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_firewall_follows_the_formula_without_rebuilding),
         cmocka_unit_test(a_host_keeps_only_what_was_forgotten),
-        cmocka_unit_test(no_lift_is_kept_for_an_old_backup),
+        cmocka_unit_test(a_lift_is_kept_with_its_time_unless_the_backup_is_old),
         cmocka_unit_test(only_what_can_be_written_is_read),
         cmocka_unit_test(lifted_keeps_the_newest_of_one_day),
     };
