@@ -228,7 +228,8 @@ static void own_member_print_backup(const struct site *site, const struct own_me
 }
 
 int own_member_enable(struct site *site, const struct own_member *member) {
-    if (!own_member_has(member, STARTED_FILE)) STEP(site_systemctl(site, WORDS("enable", "--now", SITE_CHECK_TIMER)));
+    if (!site_ask(site, WORDS("systemctl", "is-enabled", member->unit)))
+        STEP(site_systemctl(site, WORDS("enable", "--now", SITE_CHECK_TIMER)));
     STEP(site_systemctl(site, WORDS("enable", "--now", member->unit)));
     STEP(site_systemctl(site, WORDS("enable", "--now", member->timer)));
     if (site->root[0] == '\0') own_member_print_backup(site, member);

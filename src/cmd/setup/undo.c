@@ -2,9 +2,12 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 
+#include "base/check.h"
 #include "cmd/options.h"
 #include "cmd/setup/host.h"
+#include "cmd/setup/host_setup.h"
 #include "cmd/setup/own_member.h"
 #include "cmd/setup/public_lists.h"
 #include "home/directory.h"
@@ -37,6 +40,16 @@ static int undo_check_alone(const struct site *site, struct own_member *member) 
     return code;
 }
 
+/* The member and the host of one machine share the check, so it ends with the last of them. */
+static int undo_check(struct site *site) {
+    struct local_machine *machine = calloc(1, sizeof *machine);
+    CHECK(machine != NULL);
+    local_machine_read(site->root, machine);
+    bool is_needed = machine->members > 0 || machine->is_host || machine->is_broken_host;
+    free(machine);
+    return is_needed ? COMMAND_DONE : site_systemctl(site, WORDS("disable", "--now", SITE_CHECK_TIMER));
+}
+
 static int undo_member(struct site *site, struct own_member *member) {
     struct config_detail detail;
     int hold;
@@ -55,7 +68,7 @@ static int undo_member(struct site *site, struct own_member *member) {
     (void)printf(
         "moved the member, with its key and ledger, to %s; its hosts keep their last list until it expires\n",
         away.text);
-    return COMMAND_DONE;
+    return undo_check(site);
 }
 
 static int undo_invite(struct site *site, struct own_member *member) {
@@ -85,7 +98,11 @@ static int undo_step(struct site *site, void *work) {
                  {"admit", 1, undo_admit},
                  {"public-lists", 1, public_lists_undo}};
     const struct invocation *invocation = site->invocation;
-    if (strcmp(invocation->arguments[0], "host") == 0 && invocation->arguments_count == 1) return host_undo(site);
+    if (strcmp(invocation->arguments[0], "host") == 0 && invocation->arguments_count == 1) {
+        bool is_host = site_has(site_path(site, HOST_FOLDER).text);
+        STEP(host_undo(site));
+        return is_host ? undo_check(site) : COMMAND_DONE;
+    }
     if (strcmp(invocation->arguments[0], "blocking") == 0 && invocation->arguments_count == 1)
         return host_stop_blocking(site);
     for (size_t i = 0; i < sizeof steps / sizeof *steps; i++) {

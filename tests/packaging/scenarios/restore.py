@@ -40,6 +40,7 @@ def timers_file(alpha: Machine) -> bytes:
     before = alpha.run(f"stat -c %i /{BACKUP}").stdout
     folder = "/run/systemd/system/credimus-backup@alpha.timer.d"
     alpha.must("systemctl is-enabled credimus-backup@alpha.timer; systemctl is-active credimus-backup@alpha.timer")
+    alpha.must("systemctl is-active credimus-check.timer")
     alpha.must(f"mkdir -p {folder}; printf '[Timer]\\nOnActiveSec=1\\nAccuracySec=1\\n' >{folder}/soon.conf")
     alpha.must("systemctl daemon-reload; systemctl restart credimus-backup@alpha.timer")
     Cluster.wait_until(lambda: alpha.run(f"stat -c %i /{BACKUP}").stdout != before, "the timer's backup", 60)
