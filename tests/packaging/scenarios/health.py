@@ -3,6 +3,7 @@
 import contextlib
 import http.server
 import re
+import subprocess
 import threading
 import time
 from collections.abc import Callable, Iterator
@@ -14,7 +15,27 @@ from publisher import TOP
 MACHINES = ["alpha", "web", "beta"]
 FOLLOWER, PORT = "credimus-follow@nftables", 8099
 MAIL, WEBHOOK = re.findall(r"^```sh\n(.*?)^```", (TOP / "docs/operate/health.md").read_text(), re.M | re.S)
-MOVED_CLOCK = "LD_PRELOAD={} FAKETIME=+{}d DONT_FAKE_MONOTONIC=1 FAKETIME_DISABLE_SHM=1"
+# libfaketime shares a semaphore, which the services' sandboxes keep from their children.
+LIBRARY = "/usr/lib/moved-clock.so"
+MOVED_CLOCK = f"LD_PRELOAD={LIBRARY} FAKETIME_DAYS={{}}"
+MOVER = """
+#include <stdlib.h>
+#include <sys/syscall.h>
+#include <time.h>
+#include <unistd.h>
+int clock_gettime(clockid_t clock, struct timespec *now) {
+    const char *days = getenv("FAKETIME_DAYS");
+    int code = syscall(SYS_clock_gettime, clock, now);
+    if (code == 0 && days && (clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE))
+        now->tv_sec += atol(days) * 86400;
+    return code;
+}
+time_t time(time_t *copy) {
+    struct timespec now;
+    clock_gettime(CLOCK_REALTIME, &now);
+    return copy ? *copy = now.tv_sec : now.tv_sec;
+}
+"""
 
 
 class Owner:
@@ -125,9 +146,11 @@ def each_fault_is_told_once(owner: Owner, beta: Machine) -> None:
 def a_healthy_week_is_quiet(owner: Owner, beta: Machine) -> None:
     """Nobody attacks, so no host has anything to report."""
     alpha, web = owner.alpha, owner.web
-    library = alpha.must("echo /usr/lib/*/faketime/libfaketimeMT.so.1").strip()
+    for machine in (alpha, web, beta):
+        compiler = ["cc", "-shared", "-fPIC", "-xc", "-", "-o", f"{machine.root}{LIBRARY}"]
+        subprocess.run(compiler, input=MOVER, text=True, check=True)
     for day in range(1, 8):
-        moved = MOVED_CLOCK.format(library, day)
+        moved = MOVED_CLOCK.format(day)
         for machine in (alpha, web, beta):
             for units in ("credimus@", "credimus-"):
                 machine.must(f"mkdir -p /etc/systemd/system/{units}.service.d")

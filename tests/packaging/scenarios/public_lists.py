@@ -75,7 +75,7 @@ def hears_the_resolver(machine: Machine) -> bool:
 def two_commands(alpha: Machine) -> None:
     publish(alpha, "up", point_at_the_hub(alpha, "up"))
     said = alpha.must("credimus setup member alpha.example --public-lists")
-    assert re.search(r"^(\d) of \1 public lists have answered, and the member reports 3 ", said, re.M), said
+    assert re.search(r"^(\d) of \1 public lists have answered, and the member reports 1 ", said, re.M), said
     assert "not allowed yet" not in said, said
     alpha.set_up_host(said.splitlines()[-1])
     alpha.drops(ATTACKER)
@@ -84,7 +84,7 @@ def two_commands(alpha: Machine) -> None:
     print("deploy: after two commands, a listed address is dropped; a listed resolver and a CDN are not")
     counted = re.compile(r"dropped [1-9]\d* attempts? \(packets\), and made 0 new bans")
     Cluster.wait_until(lambda: counted.search(alpha.must("credimus status")), "status counts what was dropped", 90)
-    alpha.must(f"credimus allow --remove {RESOLVER}")
+    alpha.must(f"credimus allow --remove {RESOLVER}; systemctl start credimus-feed@public-alpha")
     Cluster.wait_until(lambda: not hears_the_resolver(alpha), "only the allow list has spared the resolver")
 
 
@@ -104,13 +104,16 @@ def the_owner_changes_the_set(alpha: Machine) -> None:
 
 
 def no_list_answers(beta: Machine) -> None:
-    names = point_at_the_hub(beta, "later")
+    """The server can't be reached. After a refusal, a list would wait for its interval."""
+    names, hosts = point_at_the_hub(beta, "later"), beta.must("cat /etc/hosts")
+    beta.write("/etc/hosts", hosts.replace(f"{HUB} lists.example", "127.0.0.1 lists.example"))
     said = beta.must("credimus setup member beta.example --public-lists")
     assert "no public list could be fetched; the member runs" in said and "the list cins has failed" in said, said
     assert "are not allowed yet" in said, said
     beta.set_up_host(said.splitlines()[-1])
     beta.drops()
     publish(beta, "later", names)
+    beta.write("/etc/hosts", hosts)
     beta.must("credimus allow --renew all; systemctl is-active credimus-feed@public-beta.timer")
     beta.must("systemctl start credimus-feed@public-beta")
     beta.drops(ATTACKER)
