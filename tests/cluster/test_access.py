@@ -39,7 +39,7 @@ def all_routes() -> list[tuple[str, str]]:
 
 
 def needed_for(method: str, path: str) -> str | None:
-    if path in ("/v1/topics/{topic}/own", "/v1/topics/{topic}/bans", "/v1/topics/{topic}/bans/lookup"):
+    if path in ("/v1/topics/{topic}/own", "/v1/topics/{topic}/bans", "/v1/topics/{topic}/bans/lookup", "/v1/check-in"):
         return "own"
     if method == "GET":
         return None if path in OPEN else "list" if path in FOR_LISTS else "read"
@@ -130,6 +130,9 @@ def every_route_admits_exactly_its_callers(cluster: Cluster) -> None:
             cases += [(token, headers, needed and 401) for token in (expired, revoked) for headers in (REMOTE, {})]
             cases += [(None, REMOTE, strangers), ("0" * 64, REMOTE, 401 if route == "/v1/token" else strangers),
                       (None, {}, 401 if needed in ("report", "enrol", "write", "admin") else None)]
+            if route == "/v1/check-in":  # a higher role is no host
+                cases = [(token, headers, wanted or (None if callers.get(token) == "report,own" else 403))
+                         for token, headers, wanted in cases]
             for token, headers, wanted in cases:
                 code, text = call(member, path, token, method, None if method == "GET" else b"?", headers)
                 assert code == wanted if wanted else code not in (401, 403), (method, path, token, headers, code, text)

@@ -16,7 +16,7 @@ pageTest('the first view has each list with its moves and shares, and leads to w
   await fill();
   await load(page, '#/');
   await see(page, '.intro', /What .+ believes8 members pool signed evidence/);
-  await see(page, '#topic-threats', /Listed29Disputed1.*\+30 added in 24 hours.*−1 dropped in 24 hoursbad-0\.example.*1 disputed in 24 hoursbad-0\.example/);
+  await see(page, '#topic-threats', /Listed29Disputed1.*\+30 added in 24 hours.*−1 removed in 24 hoursbad-0\.example.*1 disputed in 24 hoursbad-0\.example/);
   await see(page, '.shares', /m2100%300%m3, 100%1.*m50%00%–1/);
   await see(page, '#asked', 'See all questions');
   await page.locator('.moves-disputed a').click();
