@@ -27,7 +27,7 @@ import pages
 SOURCE = Path(__file__).parents[2]
 PAGE = SOURCE / "docs/operate/backup.md"
 ROWS = dict(re.findall(r'^    \{"([^"]+)", ([^,]+),', (SOURCE / "src/common/home/member_files.c").read_text(), re.M))
-WORKERS = 8
+WORKERS = 6
 
 # Every other file must be back, or be named by `status`, while the member runs. For these, it may take a start.
 MADE_AT_A_START = {"index.db*", "history.db*", "witness", "started", "clock", "reserve", "allowed-seen", "*.db-wal"}
@@ -120,10 +120,16 @@ def survives(copy: Machine, name: str, is_deleted: bool, token: Path) -> None:
     def is_named() -> bool:
         return re.search(rf"(file |/){re.escape(name)}[ ,:]", said_by_status(copy)) is not None
 
+    def report(subject: str) -> None:
+        """On a busy machine, the first try may leave it in the spool."""
+        run("report", *host, subject)
+        flush = [BINARY, "report", "--flush", "--spool", copy.root / "spool"]
+        Cluster.wait_until(lambda: subprocess.run(flush, check=False).returncode == 0, f"{subject} is sent", 60)
+
     copy.start()
     url = "https://" + json.loads((copy.directory / "config.json").read_text())["api"]
     host = ("--url", url, "--token", token, "--ca", token.with_name("member.crt"), "--spool", copy.root / "spool")
-    run("report", *host, FIRST)
+    report(FIRST)
     lists(copy, EARLY, LOST, FIRST)
     if name == "ledger.db-wal" and not is_deleted:
         # It is empty at a start, so the member must have looked since. It has once it misses another file.
@@ -139,7 +145,7 @@ def survives(copy: Machine, name: str, is_deleted: bool, token: Path) -> None:
     if name == "witness" and not is_deleted:
         assert "NOBODY REMEMBERS" in said_by_status(copy), "it can't tell whether its ledger is whole"
         return
-    run("report", *host, SECOND)
+    report(SECOND)
     lists(copy, EARLY, LOST, FIRST, SECOND)
     assert "file_lost" not in str(status(copy)["causes"]), what
     if row in MADE_AT_A_START and not name.endswith("-wal"):
