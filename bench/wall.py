@@ -84,7 +84,7 @@ def measure_check(alpha: Member, web: Host) -> None:
         address = f"12.0.{number // 256}.{number % 256}"
         for path, body in (
             ("topics/threats/sightings", f"13{address[2:]}\n".encode()),
-            ("topics/threats/certificate?since=999999", None),
+            ("topics/threats/certificate?since=1", None),
             ("check-in", json.dumps({"addresses": [address]}).encode()),
         ):
             request = urllib.request.Request(
@@ -93,8 +93,8 @@ def measure_check(alpha: Member, web: Host) -> None:
             for _ in range(100):
                 try:
                     opener.open(request).close()
-                except urllib.error.HTTPError as refusal:
-                    if refusal.code == 429:
+                except OSError as refusal:  # all hosts call from one address, whose rate is limited
+                    if getattr(refusal, "code", 429) == 429:
                         time.sleep(0.1)
                         continue
                 break
