@@ -113,12 +113,12 @@ endforeach
 
 foreach arguments : [['2'], ['4'], ['7'], ['conflict'], ['back', '2'], ['back', '4'], ['back', '5']]
   test('cluster twins ' + ' '.join(arguments), python, args: [files('test_twins.py')] + arguments, env: cluster_environment,
-    suite: 'cluster', depends: credimus)
+    suite: 'cluster', depends: credimus, is_parallel: arguments != ['7'])
 endforeach
 
 foreach part : ['names', 'damage', 'recipes']
   test('cluster member_files ' + part, python, args: [files('test_member_files.py'), part], env: cluster_environment,
-    suite: ['cluster'] + (part == 'names' ? ['main'] : []), depends: credimus)
+    suite: ['cluster'] + (part == 'names' ? ['main'] : []), depends: credimus, is_parallel: part != 'damage')
 endforeach
 
 bad_disk = shared_module('bad_disk', 'bad_disk.c', override_options: ['b_sanitize=none'])

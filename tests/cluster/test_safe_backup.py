@@ -128,7 +128,7 @@ def series(work: Path) -> None:
 
 def bad_streams_fail_by_name(work: Path, alpha: Machine) -> None:
     words = [BINARY, "backup", alpha.directory, "-", "--all"]
-    noted = (alpha.directory / "backup-made").stat()
+    noted = (alpha.directory / "backup-made").stat().st_mtime_ns
     # The second is small enough to fit into the pipe.
     for options in ((), ("--gzip",)):
         with subprocess.Popen([*words, *options], stdout=subprocess.PIPE, stderr=subprocess.PIPE) as backup:
@@ -147,7 +147,7 @@ def bad_streams_fail_by_name(work: Path, alpha: Machine) -> None:
         assert done.returncode == 2 and "is a terminal" in done.stderr, done.stderr
     os.write(terminal, b"only this")
     assert os.read(screen, 4096) == b"only this"
-    assert (alpha.directory / "backup-made").stat() == noted
+    assert (alpha.directory / "backup-made").stat().st_mtime_ns == noted
     assert "takes no --keep" in run(*words[1:], *KEEP, expect=2, cwd=work)
     assert "needs --all" in run(*words[1:-1], expect=2, cwd=work) and not (work / "-").exists()
 
