@@ -131,8 +131,9 @@ def survives(copy: Machine, name: str, is_deleted: bool, token: Path) -> None:
     host = ("--url", url, "--token", token, "--ca", token.with_name("member.crt"), "--spool", copy.root / "spool")
     report(FIRST)
     lists(copy, EARLY, LOST, FIRST)
-    if name == "ledger.db-wal" and not is_deleted:
-        # It is empty at a start, so the member must have looked since. It has once it misses another file.
+    if (name == "ledger.db-wal" or row in MAY_BE_DELETED) and not is_deleted:
+        # These may be empty or absent at a start, so the member must have looked since.
+        # It has once it misses another file.
         (other := copy.directory / "joining.json").rename(copy.root / other.name)
         Cluster.wait_until(lambda: other.name in said_by_status(copy), "a look at the files", 60)
         (copy.root / other.name).rename(other)
