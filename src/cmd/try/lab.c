@@ -285,8 +285,10 @@ static int lab_run_verdicts(const struct invocation *invocation) {
     if (code != COMMAND_DONE) return code;
     if (snprintf(sizes, sizeof sizes, "%s", option_text(invocation, OPTION_BIAS, "")) >= (int)sizeof sizes)
         return command_misuse(invocation, "--bias takes up to %d numbers", VERDICTS_BIASES_MAX);
-    verdicts_plan(!option_given(invocation, OPTION_QUICK), false, seed, &verdicts);
-    if (option_given(invocation, OPTION_BIAS)) code = lab_plan_biases(invocation, sizes, seed, &verdicts);
+    if (option_given(invocation, OPTION_BIAS))
+        code = lab_plan_biases(invocation, sizes, seed, &verdicts);
+    else
+        verdicts_plan(!option_given(invocation, OPTION_QUICK), false, seed, &verdicts);
     if (code != COMMAND_DONE) return code;
     struct progress progress = progress_begin("cells", verdicts.count);
     verdicts_play(&verdicts, on_run, &progress);
