@@ -115,6 +115,9 @@ test('an objection that is made while its member catches up stands', sweep, args
 test('an objection is undone while it moves to a renewed lane', sweep, args: ['--members', '4', '--hosts', '5', '--faults', '20',
   '--seconds', '30', '--every', '4000', '--images', '20', '--seed', '114', '--shrink', '0'], suite: 'scenario')
 
+test('a clock that steps an hour ahead lets an idle member forget subjects', sweep, args: ['--members', '1', '--faults', '30',
+  '--accidents', '2', '--topics', '--seconds', '30', '--seed', '500003', '--shrink', '0'], suite: 'scenario')
+
 test('the one who remembers is in a view that it cannot prove', sweep, args: ['--members', '2', '--hosts', '4', '--faults', '20',
   '--seconds', '30', '--every', '4000', '--accidents', '10', '--seed', '39', '--rules', '7', '--shrink', '0'], suite: 'scenario')
 

@@ -321,15 +321,19 @@ static bool progress_send_guests_home(struct sim *sim) {
     return true;
 }
 
-/* Every few minutes even an idle group makes a block, to show that its lists are fresh. A clock that has stepped forward can
- * bring that into the time in which silence is expected, which then begins after it. */
-static bool progress_pass_pulse(struct sim *sim) {
+/* Every few minutes even an idle group makes a block, to show that its lists are fresh, and after an hour it forgets subjects. A
+ * clock that has stepped forward can bring either into the time in which silence is expected, which then begins after it. */
+static bool progress_pass_due(struct sim *sim) {
     for (uint32_t m = 0; m < sim->config.members; m++) {
         const struct sim_member *body = &sim->members[m];
         if (!sim_counts(sim, m) || body->replica == NULL) continue;
         uint64_t last_us = num_max_u64(machine_time_us(body->machine), sim->genesis.created_us);
-        if (last_us + SUBJECTS_PULSE_US <= sim_time(body).wall_us + IDLE_US + STEP_US)
-            return sim_run_until(sim, sim->now_us + 2 * IDLE_US);
+        uint64_t until_us = sim_time(body).wall_us + IDLE_US + STEP_US;
+        if (last_us + SUBJECTS_PULSE_US <= until_us) return sim_run_until(sim, sim->now_us + 2 * IDLE_US);
+        uint64_t due_us = machine_next_due_us(body->machine);
+        /* Subjects are forgotten over as long a time as they were reported in. */
+        if (due_us <= until_us && due_us >= sim->genesis.created_us + SUBJECT_KEPT_US)
+            return sim_run_until(sim, 2 * sim->now_us);
     }
     return true;
 }
@@ -339,7 +343,7 @@ bool sim_idle(struct sim *sim) {
     if (sim->called_for > sim->newest_epoch && !progress_send_guests_home(sim)) return false;
     if (!is_calm(sim) && !sim_run_until(sim, sim->now_us + CALM_US)) return false;
     /* Counts cover only the current second. First let empty batches pass the last window, and late votes arrive. */
-    if (!sim_run_until(sim, sim->now_us + IDLE_US) || !progress_pass_pulse(sim)) return false;
+    if (!sim_run_until(sim, sim->now_us + IDLE_US) || !progress_pass_due(sim)) return false;
     uint64_t until_us = sim->now_us + IDLE_US;
     while (sim->now_us < until_us && sim_run_until(sim, sim->now_us + STEP_US) && is_silent(sim)) {
     }
