@@ -232,7 +232,7 @@ static const char *options_member_of(const struct invocation *invocation, int co
 }
 
 /* Names the required arguments after the first `count`. */
-static void options_name_missing(const struct command *command, uint32_t count, char ret_error[OPTIONS_ERROR_BYTES]) {
+void options_name_missing(const struct command *command, uint32_t count, char ret_error[OPTIONS_ERROR_BYTES]) {
     const char *at = command->arguments;
     for (uint32_t i = 0; i < count && strchr(at, ' ') != NULL; i++) at = strchr(at, ' ') + 1;
     if (count > 0) {

@@ -34,6 +34,8 @@ const struct option_spec *options_at(const struct command *command, uint32_t num
  * valid. With --help nothing else is checked. */
 enum status options_parse(const struct command *command, int count, char **arguments,
                           struct invocation *ret_invocation, char ret_error[OPTIONS_ERROR_BYTES]) MUST_USE;
+/* The sentence for a command that got only `count` arguments. */
+void options_name_missing(const struct command *command, uint32_t count, char ret_error[OPTIONS_ERROR_BYTES]);
 
 #define OPTIONS_EXIT_STATUSES "0 success, 1 refused or check failed, 2 usage error"
 void options_print_help(FILE *out, const struct command *command);

@@ -20,146 +20,148 @@ enum { TEXT_BYTES = 512, NAMED_MAX = 8 };
 /* In display order. Older releases send no causes, but report some of them as fields of the same name. */
 static const struct {
     const char *cause;
+    /* Critical if the group stands still or takes no ban, or will soon. OK if it passes by itself, or is the members' choice. */
+    enum health_level level;
     const char *title;
     const char *way_out;
     const char *members; /* label for the members it lists; NULL if none */
 } table[] = {
-    {"diverged", "STOPPED: STATE DIVERGED",
+    {"diverged", HEALTH_CRITICAL, "STOPPED: STATE DIVERGED",
      "Leave its directory untouched. Compare the members' versions, then check this host's memory and disk.", NULL},
-    {"outdated", "NEEDS A NEWER RELEASE",
+    {"outdated", HEALTH_CRITICAL, "NEEDS A NEWER RELEASE",
      "Upgrade credimus on this host and restart the member. It will resume from its ledger.", NULL},
-    {"rules_ahead", "WILL NEED A NEWER RELEASE",
+    {"rules_ahead", HEALTH_WARNING, "WILL NEED A NEWER RELEASE",
      "Upgrade credimus on this host before the others adopt these rules. It keeps working until then.", NULL},
-    {"disk_full", "DISK FULL", "Free some space and it will resume. Never delete the ledger or the files next to it.",
-     NULL},
-    {"disk_low", "DISK NEARLY FULL", "Free some space and it will accept evidence again.", NULL},
-    {"file_lost", "A FILE IS LOST OR DAMAGED",
+    {"disk_full", HEALTH_CRITICAL, "DISK FULL",
+     "Free some space and it will resume. Never delete the ledger or the files next to it.", NULL},
+    {"disk_low", HEALTH_CRITICAL, "DISK NEARLY FULL", "Free some space and it will accept evidence again.", NULL},
+    {"file_lost", HEALTH_WARNING, "A FILE IS LOST OR DAMAGED",
      "Put it back before the member restarts; a backup has it as member/NAME. If you removed it on purpose, restart the member. "
      "`credimus config check` names all such files. Check the disk.",
      NULL},
-    {"nobody_remembers", "NOBODY REMEMBERS WHAT WAS SIGNED",
+    {"nobody_remembers", HEALTH_CRITICAL, "NOBODY REMEMBERS WHAT WAS SIGNED",
      "If the group has other members by now, fetch them: credimus member learn DIR --url URL. "
      "Otherwise stop the member, and go on as a successor: credimus group continue DIR [--from BACKUP]. "
      "Partners all do so, from the newest backup that any of them has, and with the same --as-of TIME.",
      NULL},
-    {"mending", "REPAIRING ITS LEDGER", "It resumes once a member that has that height answers. Check the disk.",
-     NULL},
-    {"no_engine", "NO COMETBFT NODE",
+    {"mending", HEALTH_WARNING, "REPAIRING ITS LEDGER",
+     "It resumes once a member that has that height answers. Check the disk.", NULL},
+    {"no_engine", HEALTH_CRITICAL, "NO COMETBFT NODE",
      "Start it (credimus cometbft start). If it exits, its log and the member's say why.", NULL},
-    {"engine_stuck", "COMETBFT NODE GETS NO BLOCKS",
+    {"engine_stuck", HEALTH_CRITICAL, "COMETBFT NODE GETS NO BLOCKS",
      "Check that the node runs and reaches the others' nodes. "
      "If they have pruned the blocks that it needs, rebuild the member and the node with state sync (docs/operate/cometbft.md).",
      NULL},
-    {"clock_in_doubt", "THE CLOCK HAS JUMPED",
+    {"clock_in_doubt", HEALTH_CRITICAL, "THE CLOCK HAS JUMPED",
      "Your hosts' bans go on. If the clock is wrong, set it. "
      "If it is right, wait until NTP or other machines confirm it, or run: credimus status MEMBER_DIR --trust-clock",
      NULL},
-    {"key_copied", "KEY IN USE ELSEWHERE",
+    {"key_copied", HEALTH_CRITICAL, "KEY IN USE ELSEWHERE",
      "Stop for good the machine that you don't want, such as the old one after a restore. The other then works within seconds. "
      "If you have only one, the key has been stolen: replace it (credimus key next).",
      "serving the other"},
-    {"ledger_conflicts", "ITS LEDGER WOULD CONVICT IT",
+    {"ledger_conflicts", HEALTH_CRITICAL, "ITS LEDGER WOULD CONVICT IT",
      "Keep this machine off, and use the other. To use this one instead, stop both, move ledger.db* aside here, and start only this one.",
      NULL},
-    {"convicted", "CAUGHT CHEATING",
+    {"convicted", HEALTH_CRITICAL, "CAUGHT CHEATING",
      "Stop any other machine with its key. A new key alone does not help, so have it admitted anew; its hosts need no change. "
      "Here, run `credimus key next MEMBER_DIR` and reload the member. "
      "The others all run `credimus member propose DIR remove NAME`, and then `credimus member propose DIR add NAME KEY --place PLACE`.",
      NULL},
-    {"memory_lost", "TOO MANY FORGOT AT ONCE",
+    {"memory_lost", HEALTH_CRITICAL, "TOO MANY FORGOT AT ONCE",
      "There is no way to tell what they signed, so this group can't continue. "
      "Move its evidence to a new group with credimus refound (docs/operate/backup.md). Keep every remaining ledger.",
      "others that forgot"},
-    {"recovering", "FORGOT WHAT IT SIGNED",
+    {"recovering", HEALTH_WARNING, "FORGOT WHAT IT SIGNED",
      "Start the missing members. It will resume once enough of them have answered.", "no answer from"},
-    {"no_quorum", "TOO FEW MEMBERS",
+    {"no_quorum", HEALTH_CRITICAL, "TOO FEW MEMBERS",
      "Start the other members, or repair the network between them. Everything acknowledged is safe. "
      "If they are gone for good, stop this one and run: credimus group continue DIR --without NAMES",
      "not heard from"},
-    {"votes_later", "NOT VOTING YET",
+    {"votes_later", HEALTH_OK, "NOT VOTING YET",
      "Just wait. Under rules 1, sending evidence to the other members shortens the wait.", NULL},
-    {"lane_forked", "SIGNED CONFLICTING BATCHES",
+    {"lane_forked", HEALTH_CRITICAL, "SIGNED CONFLICTING BATCHES",
      "Check whether two processes are using its key (credimus proof list), then replace the key (credimus key next).",
      NULL},
-    {"lane_closed", "LANE CLOSED",
+    {"lane_closed", HEALTH_OK, "LANE CLOSED",
      "It reopens in a few seconds. "
      "Under rules 1 it stays closed until the group moves to newer rules: credimus member propose DIR rules 2.",
      NULL},
-    {"clock_behind", "CLOCK BEHIND THE LAST BLOCK",
+    {"clock_behind", HEALTH_WARNING, "CLOCK BEHIND THE LAST BLOCK",
      "If the clock is slow, synchronise it with NTP. If it is right, a wrong time was signed: "
      "wait for that time, or stop the member and run: credimus group continue MEMBER_DIR --as-of now",
      NULL},
-    {"clock_ahead", "CLOCK AHEAD", "Synchronise the clock with NTP. Pending evidence is then resent automatically.",
-     NULL},
-    {"lane_waiting", "EVIDENCE IS NOT ACCEPTED",
+    {"clock_ahead", HEALTH_WARNING, "CLOCK AHEAD",
+     "Synchronise the clock with NTP. Pending evidence is then resent automatically.", NULL},
+    {"lane_waiting", HEALTH_WARNING, "EVIDENCE IS NOT ACCEPTED",
      "Compare its clock with the other members', and synchronise them all with NTP.", NULL},
-    {"not_ordered", "EVIDENCE IS NOT ORDERED",
+    {"not_ordered", HEALTH_WARNING, "EVIDENCE IS NOT ORDERED",
      "Too few members are voting. Run credimus status on the others to see why.", NULL},
-    {"behind", "CATCHING UP", "Just wait.", NULL},
-    {"uncertifiable", "NO MORE CERTIFICATES",
+    {"behind", HEALTH_OK, "CATCHING UP", "Just wait.", NULL},
+    {"uncertifiable", HEALTH_CRITICAL, "NO MORE CERTIFICATES",
      "Vote to remove it, which takes its own vote too. Otherwise the others stop and run: credimus group continue DIR --without NAME. "
      "To come back, it runs `credimus setup undo member --force`, and is invited anew (credimus setup invite NAME).",
      "caught"},
-    {"newcomer_awaited", "WAITING FOR A NEWCOMER",
+    {"newcomer_awaited", HEALTH_OK, "WAITING FOR A NEWCOMER",
      "It joins with the file of `credimus group save`, and starts; it must reach every member. "
      "The group works meanwhile. To call it off: credimus member propose DIR withdraw",
      "not heard from"},
-    {"key_awaited", "WAITING FOR A NEW KEY",
+    {"key_awaited", HEALTH_OK, "WAITING FOR A NEW KEY",
      "That member loads key.next on SIGHUP. The old key works meanwhile. To call it off: credimus member propose DIR withdraw",
      NULL},
-    {"state_full", "STATE FULL", ROOM_REMEDY, NULL},
-    {"state_low", "STATE NEARLY FULL", ROOM_REMEDY, NULL},
-    {"objections", "OBJECTIONS HOLD BACK A LIST",
+    {"state_full", HEALTH_CRITICAL, "STATE FULL", ROOM_REMEDY, NULL},
+    {"state_low", HEALTH_WARNING, "STATE NEARLY FULL", ROOM_REMEDY, NULL},
+    {"objections", HEALTH_OK, "OBJECTIONS HOLD BACK A LIST",
      "`credimus objections` shows which and why. Meanwhile, --disputed puts those entries back into your own list.",
      "objecting"},
-    {"few_witnesses", "A MINORITY COULD FORGE A LIST",
+    {"few_witnesses", HEALTH_OK, "A MINORITY COULD FORGE A LIST",
      "To see what more witnesses cost, and to vote for them: credimus topic propose MEMBER_DIR TOPIC --witnesses auto",
      NULL},
-    {"file_unusable", "A FILE CAN'T BE USED",
+    {"file_unusable", HEALTH_CRITICAL, "A FILE CAN'T BE USED",
      "The member's log says more. Check the file's owner and the disk. "
      "If it is damaged, put it back from a backup, or move it away. The member needs no restart.",
      NULL},
-    {"follower_failing", "A FOLLOWER IS IN TROUBLE",
+    {"follower_failing", HEALTH_WARNING, "A FOLLOWER IS IN TROUBLE",
      "Its log says more; on a host: journalctl -u 'credimus-follow@*'. If it is retired, revoke its token.", NULL},
-    {"host_silent", "A HOST HAS STOPPED FOLLOWING",
+    {"host_silent", HEALTH_WARNING, "A HOST HAS STOPPED FOLLOWING",
      "It gets no new bans or unbans. Run credimus status there. If it is retired: credimus source remove MEMBER_DIR HOST",
      NULL},
-    {"forgotten", "HOSTS KEEP WHAT THIS MEMBER HAS FORGOTTEN",
+    {"forgotten", HEALTH_WARNING, "HOSTS KEEP WHAT THIS MEMBER HAS FORGOTTEN",
      "It was restored from a backup or an image. On that host, credimus status shows all of it. "
      "To keep an entry for good, repeat your `credimus allow --add`, `unblock` or `unban`. "
      "To end one now: credimus allow --remove ENTRY, or credimus unblock --undo ENTRY",
      NULL},
-    {"host_room", "LITTLE ROOM FOR BANS",
+    {"host_room", HEALTH_WARNING, "LITTLE ROOM FOR BANS",
      "Let them end sooner (credimus setup host --for TIME), or raise the group's budget: credimus member propose DIR budget SIZE",
      NULL},
-    {"file_damaged", "A FILE WAS DAMAGED",
+    {"file_damaged", HEALTH_WARNING, "A FILE WAS DAMAGED",
      "Check the disk. Then delete sightings.db.damaged, which ends this notice.", NULL},
-    {"list_stale", "A PUBLIC LIST DOES NOT COUNT",
+    {"list_stale", HEALTH_WARNING, "A PUBLIC LIST DOES NOT COUNT",
      "Fewer attackers are blocked meanwhile. Check the list's address and key, and the feed's timer, or take the list out of its set.",
      NULL},
-    {"backup_failed", "THE BACKUP HAS FAILED",
+    {"backup_failed", HEALTH_WARNING, "THE BACKUP HAS FAILED",
      "See why: journalctl -u 'credimus-backup@*'. Then run it again: systemctl start credimus-backup@NAME. "
      "If you make no such backups any more, delete the member's file backup-begun.",
      NULL},
-    {"backup_outdated", "THE BACKUP IS OUT OF DATE",
+    {"backup_outdated", HEALTH_WARNING, "THE BACKUP IS OUT OF DATE",
      "Make a new one, and copy it to another machine: systemctl start credimus-backup@NAME. "
      "If you make no backups any more, delete the member's file backup-made.",
      NULL},
-    {"history_grows", "HISTORY GROWS FOR EVER",
+    {"history_grows", HEALTH_WARNING, "HISTORY GROWS FOR EVER",
      "Add \"retain\": \"21d\" to its config.json, and reload it. Older blocks are then deleted for good; the lists stay whole. "
      "For an archive, make that \"retain\": 0, and give it a larger disk in time.",
      NULL},
-    {"allow_list", "ALLOW LIST NEEDS A LOOK",
+    {"allow_list", HEALTH_WARNING, "ALLOW LIST NEEDS A LOOK",
      "Blocking goes on. To see every entry and its trouble: credimus allow MEMBER_DIR --list. To take one that a host may not declare: --add",
      NULL},
-    {"allow_ending", "AN ALLOWED ADDRESS RUNS OUT",
+    {"allow_ending", HEALTH_WARNING, "AN ALLOWED ADDRESS RUNS OUT",
      "If it is yours, keep it: credimus allow --add ADDRESS. Otherwise: credimus allow --remove ADDRESS", NULL},
-    {"host_over_bounds", "A HOST GOES BEYOND ITS BOUNDS",
+    {"host_over_bounds", HEALTH_WARNING, "A HOST GOES BEYOND ITS BOUNDS",
      "A network that you have banned there by hand is refused too; report it at the member. "
      "If the host was broken into: credimus source remove MEMBER_DIR HOST. "
      "If it needs more: credimus token add MEMBER_DIR HOST --amend, with --kinds any or --max-area COUNT",
      NULL},
-    {"tls_ending", "TLS CERTIFICATE RUNS OUT",
+    {"tls_ending", HEALTH_WARNING, "TLS CERTIFICATE RUNS OUT",
      "Renew it, and reload the member. If it is from the member's own authority, hosts need no change: credimus tls new MEMBER_DIR",
      NULL},
 };
@@ -231,12 +233,6 @@ void causes_print(FILE *out, const struct causes_witness *witnesses, size_t coun
 
 /* As troubles. */
 
-/* The group stands still or takes no ban, or will soon. */
-#define CAUSES_CRITICAL                                                                                              \
-    "diverged outdated disk_full disk_low nobody_remembers no_engine engine_stuck clock_in_doubt key_copied ledger_conflicts convicted memory_lost no_quorum lane_forked uncertifiable state_full file_unusable"
-/* They pass by themselves, or are the members' choice. */
-#define CAUSES_HARMLESS "votes_later lane_closed behind newcomer_awaited key_awaited objections few_witnesses"
-
 static bool causes_is_of_host(const char *name, const json_t *cause, const json_t *hosts) {
     const struct slice first = scan_before(slice_of_text(reply_text(cause, "detail", "")), " ,");
     for (size_t i = 0; i < json_array_size(hosts) && scan_is(slice_of_text(name), "host_silent follower_failing");
@@ -253,9 +249,6 @@ static void causes_add_trouble(const struct causes_witness *witness, struct heal
     CHECK(out != NULL);
     print_witness(out, witness, find_cause(witness->status, kind.key), named);
     MUST(fclose(out));
-    kind.level = scan_is(slice_of_text(kind.key), CAUSES_CRITICAL)   ? HEALTH_CRITICAL
-                 : scan_is(slice_of_text(kind.key), CAUSES_HARMLESS) ? HEALTH_OK
-                                                                     : HEALTH_WARNING;
     health_add(troubles, kind, "%.*s", (int)bytes - 5, line + 4);
     free(line);
 }
@@ -266,18 +259,17 @@ void causes_add_troubles(const struct causes_witness *witness, const json_t *hos
         const char *name = table[row].cause;
         if (causes_include(witness->status, name) &&
             !causes_is_of_host(name, find_cause(witness->status, name), hosts))
-            causes_add_trouble(
-                witness, (struct health_kind){.key = name, .title = table[row].title, .next = table[row].way_out},
-                table[row].members, troubles);
+            causes_add_trouble(witness,
+                               (struct health_kind){name, table[row].level, table[row].title, table[row].way_out},
+                               table[row].members, troubles);
     }
     for (size_t i = 0; i < json_array_size(causes); i++) {
         const char *name = reply_text(json_array_get(causes, i), "cause", "?");
         if (!causes_is_known(name))
-            causes_add_trouble(
-                witness,
-                (struct health_kind){
-                    .key = name, .title = name, .next = "The member's release knows more of this than this program."},
-                "members", troubles);
+            causes_add_trouble(witness,
+                               (struct health_kind){name, HEALTH_WARNING, name,
+                                                    "The member's release knows more of this than this program."},
+                               "members", troubles);
     }
 }
 

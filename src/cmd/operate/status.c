@@ -331,8 +331,8 @@ static int status_show_one(const struct invocation *invocation) {
 }
 
 static int status_refuse_lack(const struct invocation *invocation) {
-    char error[OPTIONS_ERROR_BYTES] =
-        "missing argument: MEMBER_DIR, a member's directory or URL (or set " OPTIONS_MEMBER_VARIABLE ")";
+    char error[OPTIONS_ERROR_BYTES];
+    options_name_missing(invocation->command, 0, error);
     local_name_lack(error);
     return command_misuse(invocation, "%s", error);
 }
