@@ -392,17 +392,25 @@ static int run_labels(const struct invocation *invocation) {
     return code;
 }
 
+static bool lab_is_sweep(const struct invocation *invocation) {
+    for (uint32_t option = OPTION_CHECK; option <= OPTION_LISTS; option++)
+        if (option_given(invocation, option)) return false;
+    return true;
+}
+
 static int lab_run_command(const struct invocation *invocation) {
     static const uint32_t of_labels[] = {OPTION_LABELS, OPTION_TRUTH, OPTION_ADVERSARIES, OPTION_CANARIES};
     if (option_given(invocation, OPTION_VERDICTS)) return lab_run_verdicts(invocation);
     if (option_given(invocation, OPTION_BIAS)) return command_misuse(invocation, "--bias needs --verdicts");
+    if (lab_is_sweep(invocation)) return run_sweep(invocation);
+    if (option_given(invocation, OPTION_CSV) || option_given(invocation, OPTION_HTML))
+        (void)fputs("credimus: this experiment only prints its table; no file is written\n", stderr);
     for (size_t i = 0; i < sizeof of_labels / sizeof *of_labels; i++) {
         if (option_given(invocation, of_labels[i])) return run_labels(invocation);
     }
     if (option_given(invocation, OPTION_LISTS)) return lab_run_lists(invocation);
     if (option_given(invocation, OPTION_PRECISION)) return run_precision(invocation);
-    if (option_given(invocation, OPTION_STATIONS)) return lab_run_stations(invocation);
-    return option_given(invocation, OPTION_CHECK) ? lab_run_check(invocation) : run_sweep(invocation);
+    return option_given(invocation, OPTION_STATIONS) ? lab_run_stations(invocation) : lab_run_check(invocation);
 }
 
 const struct command command_lab = {
