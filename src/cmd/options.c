@@ -227,7 +227,9 @@ static const char *options_member_of(const struct invocation *invocation, int co
     if (count == 0) return usual;
     /* A URL is a subject or a file if an argument would be missing otherwise. */
     bool is_short = count + 1 == (int)invocation->command->arguments_min && strcmp(arguments[0], usual) != 0;
-    bool is_given = options_is_url(arguments[0]) ? !is_short : options_is_directory(arguments[0]);
+    if (options_is_url(arguments[0])) return is_short ? usual : NULL;
+    bool is_given =
+        options_is_directory(arguments[0]) && !local_is_mere_word(invocation->command, count, arguments[0]);
     return is_given ? NULL : usual;
 }
 

@@ -1,9 +1,11 @@
 """The command line from anywhere: a member by its URL, by the environment, by whatever its directory is called;
 questions by what people remember of them; output that can't be written is an error everywhere."""
 
+import contextlib
 import json
 import os
 import subprocess
+import tempfile
 import termios
 
 from cluster import Cluster, Member
@@ -96,6 +98,9 @@ def by_environment(cluster: Cluster, member: Member, ids: list[str]) -> None:
         assert json.loads(run("show", ids[0], "--json", CREDIMUS_MEMBER=usual))["question"] == ids[0]
         assert len(json.loads(run("show", "--json", CREDIMUS_MEMBER=usual))) == len(ids)
     assert '"member": 2' in run("status", cluster.members[2].directory, "--json", CREDIMUS_MEMBER=member.directory)
+    with tempfile.TemporaryDirectory() as here, contextlib.chdir(here):
+        os.mkdir("browser")  # a folder that happens to have the token's name
+        run("token", "add", "browser", "--role", "read", CREDIMUS_MEMBER=member.directory)
     run(
         "tell",
         ids[0],
