@@ -305,5 +305,12 @@ def notifier() -> None:
         web.follow()
         assert "".join(alpha.run(notify) for _ in range(4)) == "OK: all is well\n"
 
+        second = Path(alpha.directory).with_name("beta")
+        second.mkdir()
+        for file in ("config.json", "genesis.json"):
+            shutil.copy(f"{alpha.directory}/{file}", second)
+        said = "".join(alpha.run(notify) for _ in range(4))
+        assert said.startswith("WARNING: no member is checked\n") and "CREDIMUS_MEMBER" in said, said
+
 
 {each.__name__: each for each in (settings, visitors, records, addresses, notifier)}[sys.argv[1]]()

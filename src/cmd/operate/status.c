@@ -339,6 +339,11 @@ static int status_refuse_lack(const struct invocation *invocation) {
 
 /* A member that can't be found or read is as dead as one that is stopped, and the timer must tell of it. */
 static int status_check(const struct invocation *invocation) {
+    static const struct health_kind dead = {"member", HEALTH_CRITICAL, "THE MEMBER CAN'T BE ASKED",
+                                            "Run credimus status."};
+    static const struct health_kind unnamed = {
+        "unnamed", HEALTH_WARNING, "NO MEMBER IS CHECKED",
+        "Run `systemctl edit credimus-check`, and below [Service] add Environment=CREDIMUS_MEMBER=DIR."};
     const char *program = option_text(invocation, OPTION_NOTIFY, NULL);
     json_t *troubles;
     int code =
@@ -349,10 +354,8 @@ static int status_check(const struct invocation *invocation) {
     }
     if (code != COMMAND_DONE) {
         troubles = json_array();
-        health_add(
-            troubles,
-            (struct health_kind){"member", HEALTH_CRITICAL, "THE MEMBER CAN'T BE ASKED", "Run credimus status."},
-            "%s", command_last_error());
+        health_add(troubles, invocation->arguments_count == 0 && local_machine()->members > 1 ? unnamed : dead, "%s",
+                   command_last_error());
     }
     code = program != NULL ? notifier_run(invocation, program, troubles) : (int)health_verdict(troubles);
     if (program == NULL && invocation->json) command_print_json(health_json(troubles), 0);
