@@ -273,7 +273,8 @@ def secrets(work: Path) -> None:
     file.write_bytes(old[:-3000] + bytes([old[-3000] ^ 1]) + old[-2999:])
     refuses(work, "altered", file, "--alone")
     file.write_bytes(old)
-    alpha, _ = restored(work, "alpha", file, "--alone")
+    alpha, said = restored(work, "alpha", file, "--alone")
+    assert "Unban them again" in said and "or unbanned" not in said, said
     assert (alpha.directory / "token").read_text().strip() == tokens["token"]
     # Without its record, it can't tell whose the ban is.
     stop(alpha)
