@@ -13,6 +13,7 @@ sys.path[:0] = [str(SOURCE / "tests" / "oracle"), str(SOURCE / "tests" / "cluste
 import cbor  # pylint: disable=wrong-import-position
 import cose  # pylint: disable=wrong-import-position
 import readers  # pylint: disable=wrong-import-position
+import skips
 import verifier  # pylint: disable=wrong-import-position
 from cluster import Cluster, Refused  # pylint: disable=wrong-import-position
 
@@ -161,7 +162,7 @@ def main():
     try:
         cose.verify(cose.install(sys.argv[1]), cases)
     except cose.Unavailable as why:
-        print(f"@auth0/cose was left out: {why}")
+        skips.skip_part("@auth0/cose", str(why))
 
 
 main()

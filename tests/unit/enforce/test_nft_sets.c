@@ -231,9 +231,10 @@ int main(void) {
         cmocka_unit_test(a_batch_for_an_earlier_generation_is_refused),
     };
     /* NOLINTNEXTLINE(cert-env33-c) */
-    if (!nft_test_enter() || system(NFT "list ruleset") != 0 || nft_sets_open(&sets) != 0) {
+    if (!nft_test_enter() || system(NFT "list ruleset") != 0) {
         (void)puts("skipped: this takes nft, and a network namespace, so root or user namespaces");
         return 77;
     }
+    if (nft_sets_open(&sets) != 0) return EXIT_FAILURE;
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
