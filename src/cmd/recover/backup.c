@@ -27,7 +27,7 @@ enum { BACKUP_KEEP_MAX = 1000 };
 static const struct option_spec backup_options[] = {
     {"all", NULL, "also the key and all else that `credimus setup restore` needs", 0},
     {"keep", "N", "with --all: replace FILE, and keep the earlier ones as FILE.1 and so on, N files in all", 0},
-    {"gzip", NULL, "with --all: compress FILE, which tar and `credimus setup restore` notice by themselves", 0},
+    {"gzip", NULL, "with --all: compress FILE, which tar and `credimus setup restore` notice automatically", 0},
     {0},
 };
 

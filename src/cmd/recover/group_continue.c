@@ -102,7 +102,7 @@ const struct command command_group_continue = {
         "Its key, tokens and configuration stay, and the old ledger is kept in a folder.\n"
         "Each remaining member runs the same command. Compare fingerprints with --dry-run first: "
         "if they differ, the member at the lower height takes a backup of the other with --from. "
-        "The member's hosts follow by themselves; other followers and verifiers need the new genesis.json.",
+        "The member's hosts follow automatically; other followers and verifiers need the new genesis.json.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,

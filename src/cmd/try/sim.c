@@ -409,7 +409,7 @@ const struct command command_sim = {
         "Members run the real replica code; time, disks and the network are simulated. "
         "At the end all faults are healed, and every member must execute and certify everything. "
         "With --hosts, bans go from hosts through their members and the group into simulated firewalls, while requests are lost and sources lie. "
-        "Each host must end up blocking exactly what the certified list and its member's sightings say. "
+        "Each host must end up blocking exactly what the certified list and its member's bans say. "
         "A failure prints the seed and the faults needed to reproduce it.",
     .options = options,
     .arguments_min = 0,

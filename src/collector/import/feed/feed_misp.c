@@ -1,5 +1,6 @@
 /* A MISP server as a feed. All evidence comes from attributes/restSearch, the one search that pages by attribute and
- * carries tags, distribution, publisher and sightings.
+ * carries tags, distribution, publisher and sightings. One event can be larger than any page, and the answers of the
+ * search for sightings have no tags, so importing those would bypass TLP.
  *
  * A run reads the attributes of the events published since the bookmark. A sighting changes no timestamp that this
  * search can filter by, so sightings/restSearch then says which other attributes to read again.
