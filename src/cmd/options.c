@@ -2,10 +2,12 @@
  * those with machine-readable output have --json; the rest comes from the command's table. */
 #include "cmd/options.h"
 
+#include <errno.h>
 #include <getopt.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "base/check.h"
 #include "base/decimal.h"
@@ -213,6 +215,13 @@ bool options_is_url(const char *text) { return client_is_url(text); }
 
 bool options_is_directory(const char *path) { return directory_exists(path); }
 
+bool options_is_mere_word(const struct command *command, int count, const char *folder) {
+    char path[CONFIG_PATH_BYTES];
+    return count + 1 == (int)command->arguments_min && strchr(folder, '/') == NULL &&
+           snprintf(path, sizeof path, "%s/" CONFIG_FILE, folder) < (int)sizeof path && access(path, F_OK) != 0 &&
+           errno == ENOENT;
+}
+
 static const char *options_usual_member(void) {
     const char *usual = getenv(OPTIONS_MEMBER_VARIABLE);
     return usual != NULL && *usual != '\0' ? usual : NULL;
@@ -229,7 +238,7 @@ static const char *options_member_of(const struct invocation *invocation, int co
     bool is_short = count + 1 == (int)invocation->command->arguments_min && strcmp(arguments[0], usual) != 0;
     if (options_is_url(arguments[0])) return is_short ? usual : NULL;
     bool is_given =
-        options_is_directory(arguments[0]) && !local_is_mere_word(invocation->command, count, arguments[0]);
+        options_is_directory(arguments[0]) && !options_is_mere_word(invocation->command, count, arguments[0]);
     return is_given ? NULL : usual;
 }
 

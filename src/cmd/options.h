@@ -78,5 +78,7 @@ int options_check_topic(const struct invocation *invocation, const char *name);
 int options_check_member(const struct invocation *invocation);
 
 bool options_is_directory(const char *path);
+/* Whether the first of `count` arguments only happens to name a folder: an argument would be missing, and no member lives there. */
+bool options_is_mere_word(const struct command *command, int count, const char *folder);
 
 #endif

@@ -310,7 +310,7 @@ def notifier() -> None:
         for file in ("config.json", "genesis.json"):
             shutil.copy(f"{alpha.directory}/{file}", second)
         said = "".join(alpha.run(notify) for _ in range(4))
-        assert said.startswith("WARNING: no member is checked\n") and "CREDIMUS_MEMBER" in said, said
+        assert said.count("WARNING: no member is checked\n") == 1 and "CREDIMUS_MEMBER" in said, said
 
 
 {each.__name__: each for each in (settings, visitors, records, addresses, notifier)}[sys.argv[1]]()

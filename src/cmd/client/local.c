@@ -126,13 +126,6 @@ const struct local_machine *local_machine(void) {
 
 /* The command line. */
 
-bool local_is_mere_word(const struct command *command, int count, const char *folder) {
-    char path[CONFIG_PATH_BYTES];
-    return count + 1 == (int)command->arguments_min && strchr(folder, '/') == NULL &&
-           config_path(folder, CONFIG_FILE, path, sizeof path) == STATUS_OK && access(path, F_OK) != 0 &&
-           errno == ENOENT;
-}
-
 /* A mistyped directory must stay an error, so only what can't be meant as one is taken for the next argument. */
 static bool local_is_wanted(const struct command *command, int count, char **arguments) {
     struct subject subject;
@@ -140,7 +133,7 @@ static bool local_is_wanted(const struct command *command, int count, char **arg
     if (command->directory == COMMAND_MEMBER_SECOND) return count == 1;
     if (count == 0) return true;
     if (count >= (int)command->arguments_max) return false;
-    if (options_is_directory(arguments[0])) return local_is_mere_word(command, count, arguments[0]);
+    if (options_is_directory(arguments[0])) return options_is_mere_word(command, count, arguments[0]);
     if (count + 1 == (int)command->arguments_min || strcmp(arguments[0], "-") == 0) return true;
     if (command->takes_word ? strchr(arguments[0], '/') == NULL : stat(arguments[0], &about) == 0) return true;
     subject_of(slice_of_text(arguments[0]), &subject);

@@ -47,8 +47,6 @@ const struct local_machine *local_machine(void);
 static inline bool local_finds_for(const struct command *command) {
     return command_directory(command) == COMMAND_MEMBER_FIRST || command->directory == COMMAND_MEMBER_SECOND;
 }
-/* Whether the first of `count` arguments only happens to name a folder: an argument would be missing, and no member lives there. */
-bool local_is_mere_word(const struct command *command, int count, const char *folder);
 /* The directory of this machine's one member, for a command line with these arguments. Where there is none and the command works on
  * a host, it is the URL of this host's member, and the invocation's `token` and `ca` are set to the host's unless they are given.
  * NULL if the arguments may name a member themselves, or there is none; `ret_error` may then say why. */
