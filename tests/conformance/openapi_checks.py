@@ -41,6 +41,11 @@ def is_unusual_value(case: Case, detail: str) -> bool:
         return not re.fullmatch("[ -~]+", case.body[found[1]])
     if found := re.match("(at|since|until): expected an RFC 3339 time from 1970 on", detail):
         return case.query[found[1]] < "1970-01-02"  # in any zone
+    if detail.startswith("support: an object"):
+        support = case.body["support"]
+        names = [support.get(field, "") for field in ("first", "second")]
+        is_over = max(support.get("orphaned", 0), support.get("paired", 0)) > support["entries"]
+        return is_over or any(name is None or not name.isascii() for name in names)
     if detail.startswith("give one subject"):
         return case.body.isspace() or len(case.body.encode()) > 4096
     if detail.startswith("a content is named by"):
