@@ -163,7 +163,7 @@ def a_released_host_is_mended(host: Host, line: str) -> None:
     host.write("jail.d/credimus.conf", RELEASED_FILE)
     assert "jails that report: sshd, asterisk" in host.setup("host", "--mend")
     after = host.commands()
-    assert [command for command in after if OURS not in command[:4]] == before and '--for "14d"' in str(after)
+    assert [command for command in after if OURS not in command[:4]] == before and 'report "14d"' in str(after)
 
     host.write("jail.d/later.local", host.enabling(["later", "postfix"]))
     host.write("filter.d/later.conf", "[Definition]\nfailregex = ^from <HOST>$\n")
