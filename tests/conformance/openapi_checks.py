@@ -41,7 +41,7 @@ def is_unusual_value(case: Case, detail: str) -> bool:
         return not re.fullmatch("[ -~]+", case.body[found[1]])
     if found := re.match("(at|since|until): expected an RFC 3339 time from 1970 on", detail):
         return case.query[found[1]] < "1970-01-02"  # in any zone
-    if detail.startswith("support: an object"):
+    if detail.startswith("support: "):
         support = case.body["support"]
         names = [support.get(field, "") for field in ("first", "second")]
         is_over = max(support.get("orphaned", 0), support.get("paired", 0)) > support["entries"]
