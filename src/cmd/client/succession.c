@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "base/region.h"
 #include "home/trust.h"
 
 enum { STATUS_CODE_NOT_FOUND = 404, STATUS_CODE_OK = 200 };
@@ -71,7 +72,7 @@ int succession_follow_own(struct succession *succession) {
 
 int succession_trust_file(struct succession *succession, bool is_own, char **ret_text) {
     const struct node_config *config = client_config(succession->client);
-    struct writer lines = writer_of(malloc(HANDOVER_FILE_BYTES_MAX), HANDOVER_FILE_BYTES_MAX);
+    struct writer lines = writer_of(region_take(HANDOVER_FILE_BYTES_MAX), HANDOVER_FILE_BYTES_MAX);
     CHECK(lines.data != NULL);
     succession->from = config->api;
     succession->chain = config->chain;
@@ -80,6 +81,6 @@ int succession_trust_file(struct succession *succession, bool is_own, char **ret
     int code = is_own ? succession_follow_own(succession) : succession_follow(succession);
     if (code == COMMAND_DONE) *ret_text = trust_file_spell(&config->genesis, writer_slice(&lines));
     succession->lines = NULL;
-    free(lines.data);
+    region_give(lines.data, HANDOVER_FILE_BYTES_MAX);
     return code;
 }

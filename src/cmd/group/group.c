@@ -8,6 +8,7 @@
 
 #include "base/check.h"
 #include "base/num.h"
+#include "base/region.h"
 #include "cmd/client/succession.h"
 #include "cmd/group/card.h"
 #include "cmd/group/group_about.h"
@@ -340,14 +341,14 @@ static int group_save(struct group_saving *saving) {
 }
 
 static int group_run_save(const struct invocation *invocation) {
-    struct group_saving *saving = calloc(1, sizeof *saving);
+    struct group_saving *saving = region_take(sizeof *saving);
     CHECK(saving != NULL);
     saving->succession.invocation = invocation;
     int code = client_open(invocation, invocation->arguments[0], false, &saving->succession.client);
     if (code == COMMAND_DONE) code = client_meet(saving->succession.client);
     if (code == COMMAND_DONE) code = group_save(saving);
     client_close(saving->succession.client);
-    free(saving);
+    region_give(saving, sizeof *saving);
     return code;
 }
 

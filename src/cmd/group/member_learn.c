@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "base/region.h"
 #include "cmd/client/succession.h"
 #include "cmd/options.h"
 #include "cmd/terminal/output.h"
@@ -88,12 +89,12 @@ static int member_learn_run(const struct invocation *invocation) {
     const char *url = option_text(invocation, OPTION_URL, NULL);
     if (url == NULL)
         return command_misuse(invocation, "missing option: --url URL, the API of a member that is up to date");
-    struct learning *learning = calloc(1, sizeof *learning);
+    struct learning *learning = region_take(sizeof *learning);
     CHECK(learning != NULL);
     learning->invocation = invocation;
     learning->url = url;
     int code = member_learn_roster(learning);
-    free(learning);
+    region_give(learning, sizeof *learning);
     return code;
 }
 

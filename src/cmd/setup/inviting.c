@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "base/region.h"
 #include "cmd/client/client.h"
 #include "cmd/client/succession.h"
 #include "cmd/group/card.h"
@@ -179,7 +180,7 @@ struct inviting_guest {
 static int inviting_fetch_group(const struct site *site, struct inviting_guest *guest) {
     struct succession *succession = &guest->succession;
     struct group_file *group = &guest->group;
-    group->handovers = calloc(1, HANDOVER_FILE_BYTES_MAX);
+    group->handovers = region_take(HANDOVER_FILE_BYTES_MAX);
     CHECK(group->handovers != NULL);
     struct writer lines = writer_of(group->handovers, HANDOVER_FILE_BYTES_MAX - 1);
     STEP(site_meet(site, &guest->invitation, NULL,
@@ -284,7 +285,7 @@ static int inviting_join(struct site *site, void *work) {
     STEP(own_member_name(site, guest->invitation.name, &guest->member));
     int code = own_member_has(&guest->member, CONFIG_FILE) ? inviting_check_earlier(site, guest)
                                                            : inviting_accept(site, guest, address);
-    free(guest->group.handovers);
+    region_give(guest->group.handovers, HANDOVER_FILE_BYTES_MAX);
     json_decref(guest->terms);
     STEP(code);
     STEP(own_member_start(site, &guest->member, address));

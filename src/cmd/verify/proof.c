@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "base/region.h"
 #include "cmd/client/client.h"
 #include "cmd/command.h"
 #include "cmd/options.h"
@@ -270,10 +271,10 @@ static int proof_run_verify(const struct invocation *invocation) {
     if (!option_given(invocation, OPTION_GENESIS))
         return command_misuse(invocation, "missing option: --genesis FILE, the group's genesis.json");
     if (proof_is_of_histories(invocation->arguments[0])) return proof_check_histories(invocation);
-    struct proof_case *file = calloc(1, sizeof *file);
+    struct proof_case *file = region_take(sizeof *file);
     CHECK(file != NULL);
     int code = proof_check_file(invocation, file);
-    free(file);
+    region_give(file, sizeof *file);
     return code;
 }
 

@@ -14,6 +14,7 @@
 
 #include "base/check.h"
 #include "base/num.h"
+#include "base/region.h"
 #include "base/size.h"
 #include "crypto/secret.h"
 #include "home/address.h"
@@ -580,11 +581,11 @@ enum status node_config_learn(struct node_config *config, struct config_detail *
     size_t bytes;
     roster_of(&config->genesis, &config->learned);
     TRY(config_path_in(config, HANDOVERS_FILE, path, ret_detail));
-    char *text = malloc(HANDOVER_FILE_BYTES_MAX);
+    char *text = region_take(HANDOVER_FILE_BYTES_MAX);
     CHECK(text != NULL);
     enum status status = file_read(path, false, text, HANDOVER_FILE_BYTES_MAX, &bytes, ret_detail);
     if (status == STATUS_OK) status = handovers_follow(config, path, slice_of(text, bytes), ret_detail);
-    free(text);
+    region_give(text, HANDOVER_FILE_BYTES_MAX);
     if (status != STATUS_OK) roster_of(&config->genesis, &config->learned);
     return status;
 }

@@ -1,14 +1,17 @@
 /* A member's directory: whole ones load, and each file's faults are refused with the file's name. */
+#include <malloc.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <sys/resource.h>
 
 #include <cmocka.h>
 
 #include "folder.h"
 #include "home/config.h"
 #include "home/keys.h"
+#include "wire/handover_file.h"
 
 static struct node_config config;
 static struct config_detail detail;
@@ -36,6 +39,23 @@ static struct folder member_folder_with(uint32_t vacant) {
 }
 
 static struct folder member_folder(void) { return member_folder_with(0); }
+
+static size_t peak_bytes(void) {
+    struct rusage usage;
+    assert_int_equal(getrusage(RUSAGE_SELF, &usage), 0);
+    return (size_t)usage.ru_maxrss * 1024;
+}
+
+/* A member does this at each change of members, and answers nobody meanwhile. It runs first, while the peak is low. */
+static void loading_is_cheap_where_malloc_fills_its_memory(void **state) {
+    struct folder folder = member_folder();
+    (void)state;
+    (void)mallopt(M_PERTURB, 1);
+    size_t before = peak_bytes();
+    assert_int_equal(node_config_load(folder.path, &config, &detail), STATUS_OK);
+    assert_in_range(peak_bytes() - before, 0, HANDOVER_FILE_BYTES_MAX / 4);
+    folder_delete(&folder);
+}
 
 static void whole_directory_loads(void **state) {
     struct folder folder = member_folder();
@@ -341,6 +361,7 @@ static void addresses_split_into_host_and_port(void **state) {
 
 int main(void) {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(loading_is_cheap_where_malloc_fills_its_memory),
         cmocka_unit_test(whole_directory_loads),
         cmocka_unit_test(files_saved_by_windows_programs_load),
         cmocka_unit_test(client_needs_no_key_and_the_public_no_token),
