@@ -45,7 +45,7 @@ def is_unusual_value(case: Case, detail: str) -> bool:
         support = case.body["support"]
         names = [support.get(field, "") for field in ("first", "second")]
         is_over = max(support.get("orphaned", 0), support.get("paired", 0)) > support["entries"]
-        return is_over or any(name is None or not name.isascii() for name in names)
+        return is_over or any(not name.isascii() for name in names)
     if detail.startswith("give one subject"):
         return case.body.isspace() or len(case.body.encode()) > 4096
     if detail.startswith("a content is named by"):
