@@ -81,6 +81,15 @@ def settings() -> None:
         web.join(alpha)
 
 
+def scan_fills_record(host: Host) -> bool:
+    """The kernel misses some packets of a burst, so one scan may not be enough."""
+    with socket.socket(type=socket.SOCK_DGRAM) as scanner:
+        scanner.bind((LISTED, 0))
+        for port in range(1, 40000):
+            scanner.sendto(b"?", (network.address(host.number), port))
+    return "record is full" in host.run("status")
+
+
 def visitors() -> None:
     """The kernel's record says who has come, and decides nothing."""
     with world(1) as work:
@@ -122,14 +131,10 @@ def visitors() -> None:
 
         web.run("setup host --ports all")
         web.follow()
-        with socket.socket(type=socket.SOCK_DGRAM) as scanner:
-            scanner.bind((LISTED, 0))
-            for port in range(1, 40000):
-                scanner.sendto(b"?", (network.address(0), port))
+        Cluster.wait_until(lambda: scan_fills_record(web), "a scan fills the kernel's record")
         assert web.drops(OFFICE) and web.drops(LISTED, 61000) and not web.drops(OTHER)
-        assert "record is full" in web.run("status") and re.search(
-            r"has dropped \d packets? from it", web.run(f"why {OFFICE}")
-        )
+        said = web.run(f"why {OFFICE}")
+        assert re.search(r"has dropped \d packets? from it", said), said
         web.stop()
         assert web.run("status --check", 2).startswith("CRITICAL: the follower has stopped\n")
         network.call(*network.inside(0, "nft", "flush", "table", "inet", "credimus_threats"))
