@@ -216,7 +216,7 @@ clang: ## build everything with clang, every warning an error (its warnings need
 	$(WITH_CLANG)
 	@$(NINJA) $(BUILD)-clang -k 0
 
-analyzer: clang ## clang-tidy as in lint, and clang's static analyzer (a quarter of an hour)
+analyzer: clang ## clang-tidy as in lint, and clang's static analyzer (an hour on two cores)
 	@scripts/lint-tidy --analyzer $(BUILD)-clang
 	@echo "analyzer: nothing found"
 
