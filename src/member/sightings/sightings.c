@@ -811,13 +811,15 @@ static uint64_t sightings_moved(uint64_t date, int64_t by) {
 
 void sightings_redate(struct sightings *record, uint64_t from_us, uint64_t to_us, int64_t by_us) {
     struct sightings_table *table = &record->table;
+    /* Rounded down for a step back too, so that no ban gets longer. */
+    const int64_t by_s = by_us / 1000000 - (by_us % 1000000 < 0);
     for (size_t i = 0; i < table->buckets_count; i++)
         for (struct sighted *sighted = table->buckets[i]; sighted != NULL; sighted = sighted->next)
             for (struct sighted_by *by = sighted->by; by < sighted->by + sighted->count; by++) {
                 if (by->seen_us < from_us || by->seen_us > to_us) continue;
-                sighted_set_end(sighted, by, sightings_moved(by->until_s, by_us / 1000000));
-                by->since_s = sightings_moved(by->since_s, by_us / 1000000);
-                by->step_end_s = sightings_moved(by->step_end_s, by_us / 1000000);
+                sighted_set_end(sighted, by, sightings_moved(by->until_s, by_s));
+                by->since_s = sightings_moved(by->since_s, by_s);
+                by->step_end_s = sightings_moved(by->step_end_s, by_s);
                 by->seen_us = sightings_moved(by->seen_us, by_us);
                 sightings_store(record, sighted, by);
                 sighted_touch(table, sighted);

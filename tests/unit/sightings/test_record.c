@@ -87,6 +87,21 @@ static void an_end_moves_only_by_more_than_the_slack(void **state) {
     sightings_close(record);
 }
 
+static void a_step_of_the_clock_makes_no_ban_longer(void **state) {
+    const int64_t day_us = RECORD_DAY * (int64_t)RECORD_US;
+    const int64_t steps_us[] = {-day_us - 1, -day_us, -day_us + 1, day_us - 1, day_us, day_us + 1};
+    (void)state;
+    for (size_t i = 0; i < sizeof steps_us / sizeof *steps_us; i++) {
+        struct sightings *record = record_test_open(NULL);
+        const uint64_t before_us = RECORD_START * RECORD_US, now_s = (before_us + (uint64_t)steps_us[i]) / RECORD_US;
+        assert_int_equal(record_test_add(record, "web", RECORD_START, RECORD_FORTNIGHT), RECORD_FORTNIGHT);
+        sightings_redate(record, before_us, before_us, steps_us[i]);
+        record_test_restart(record, now_s);
+        assert_int_equal(record_test_left_s(record, "198.51.100.7", now_s), RECORD_FORTNIGHT);
+        sightings_close(record);
+    }
+}
+
 static void a_sighting_keeps_its_host_jail_and_address(void **state) {
     struct sightings *record = record_test_open(NULL);
     struct sightings_ban ban = record_test_ban("2001:db8:1::/64", RECORD_START - 7, RECORD_START, 0);
@@ -318,6 +333,7 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_ladder_is_climbed_over_all_hosts),
         cmocka_unit_test(an_end_moves_only_by_more_than_the_slack),
+        cmocka_unit_test(a_step_of_the_clock_makes_no_ban_longer),
         cmocka_unit_test(a_sighting_keeps_its_host_jail_and_address),
         cmocka_unit_test(a_ban_that_was_taken_back_shields_none_from_a_late_unban),
         cmocka_unit_test(a_flood_of_lifts_pushes_out_only_its_own),
