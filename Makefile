@@ -269,7 +269,7 @@ planted-bugs: ## plant known bugs, one at a time; the simulator has to find each
 	@$(NINJA) $(BUILD)-planted-bugs tests/scenario/simulate
 	@scripts/planted-bugs $(BUILD)-planted-bugs/tests/scenario/simulate $(PLANTED) $(if $(JOBS),--jobs $(JOBS))
 
-lab: all ## run every attack on the belief and check its bounds (minutes; LABELS=FOLDER adds crowd labels)
+lab: all ## run every attack on the belief and check its bounds (most of an hour; LABELS=FOLDER adds crowd labels)
 	@test -n "$(LABELS)" || echo "skipped: real answers: LABELS is not set"
 	@scripts/lab $(BUILD)/credimus $(BUILD) $(LABELS)
 
