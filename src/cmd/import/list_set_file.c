@@ -366,8 +366,8 @@ static enum status list_set_count_witnesses(struct list_set_draft *draft, struct
 
 enum status list_set_finish(struct list_set_draft *draft, const struct set_list *usual, list_set_check *check,
                             struct list_set *ret_set, struct config_detail *ret_detail) {
-    uint64_t origins[LIST_SET_DESCRIBED_MAX];
-    uint32_t described[LIST_SET_MAX];
+    uint64_t origins[LIST_SET_DESCRIBED_MAX] = {0};
+    uint32_t described[LIST_SET_MAX] = {0};
     *ret_set = (struct list_set){.file = draft->file,
                                  .unreadable = draft->unreadable,
                                  .entries_max = draft->entries_max > 0 ? draft->entries_max : LIST_SET_ENTRIES_MAX};

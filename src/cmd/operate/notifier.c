@@ -103,13 +103,13 @@ static json_t *notifier_tell(const char *program, const json_t *troubles) {
     char said[NOTIFIER_FAILURE_BYTES / 2] = "", failure[NOTIFIER_FAILURE_BYTES];
     int output = memfd_create("said", MFD_CLOEXEC);
     FILE *input = fdopen(memfd_create("verdict", MFD_CLOEXEC), "w+");
-    pid_t child;
+    pid_t child = 0;
     CHECK(output >= 0 && input != NULL);
     health_print(input, troubles, false);
     int error = fflush(input) == 0 && lseek(fileno(input), 0, SEEK_SET) == 0
                     ? notifier_start(program, fileno(input), output, &child)
                     : errno;
-    const char *how = error != 0 ? "can't be run" : notifier_await(child);
+    const char *how = error != 0 || child == 0 ? "can't be run" : notifier_await(child);
     if (pread(output, said, sizeof said - 1, 0) <= 0 && error != 0)
         (void)snprintf(said, sizeof said, "%s", strerror(error));
     (void)fclose(input);

@@ -345,7 +345,7 @@ static int status_check(const struct invocation *invocation) {
         "unnamed", HEALTH_WARNING, "NO MEMBER IS CHECKED",
         "Run `systemctl edit credimus-check`, and below [Service] add Environment=CREDIMUS_MEMBER=DIR."};
     const char *program = option_text(invocation, OPTION_NOTIFY, NULL);
-    json_t *troubles;
+    json_t *troubles = NULL;
     int code =
         invocation->arguments_count > 0 ? health_gather(invocation, &troubles) : status_refuse_lack(invocation);
     if (code != COMMAND_DONE && program == NULL) {

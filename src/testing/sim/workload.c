@@ -183,6 +183,7 @@ static enum status workload_tell_trimmed(struct sim *sim, uint32_t member, const
                         .tell = {.question = belief->question,
                                  .observation = slice_of_text(observation),
                                  .loglik_count = belief->hypotheses_count}};
+    CHECK(belief->hypotheses_count > 0);
     for (uint32_t j = 0; j < belief->hypotheses_count; j++)
         item.tell.loglik[j] = prng_between(&sim->workload, 0, 6 * QUANTA_PER_NAT);
     item.tell.loglik[belief->question.bytes[0] % belief->hypotheses_count] += 4 * QUANTA_PER_NAT;

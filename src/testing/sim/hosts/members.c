@@ -185,8 +185,7 @@ static bool members_commit(struct sim_member *body, struct sightings *record) {
     return true;
 }
 
-static void members_note_outvoted(const struct sim_member *body) {
-    uint64_t *since_us = members_place(body)->outvoted_us;
+static void members_note_outvoted(const struct sim_member *body, uint64_t since_us[MODEL_NARROW]) {
     for (uint32_t i = 0; i < MODEL_NARROW; i++) {
         if (!members_is_outvoted(body, i)) {
             since_us[i] = 0;
@@ -205,7 +204,7 @@ void sim_fleet_on_timer(struct sim_member *body) {
     sim_clock_judge(body);
     if (!members_commit(body, place->record)) return;
     model_tick(sim->hosts->model, body->number, sim_fleet_now_s(sim, body->number));
-    members_note_outvoted(body);
+    members_note_outvoted(body, place->outvoted_us);
     sim_fleet_wake(body, 1000 * num_max_u64(fleet_work(&place->fleet), 1));
     place->terms = model_terms_of(sim->hosts->model, body->number, sim_fleet_now_s(sim, body->number), 0,
                                   sim_fleet_is_behind(body));
