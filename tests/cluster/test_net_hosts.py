@@ -261,6 +261,13 @@ def notifier() -> None:
                 web.run(f"status --notify {web.root}/notify", expect)
             return told.read_text()
 
+        def end_outage() -> None:
+            """The follower notes its trouble a moment late. Until then, an OK may be the one from before."""
+            noted = web.root / "var/lib/credimus-follow/nftables/state/following"
+            wait(lambda: b"trouble own:" in noted.read_bytes(), "the follower has noted the outage")
+            alpha.come_up()
+            web.says("^OK")
+
         assert turns(4) == ""
         blind = alpha.write("blind", alpha.run("token add blind --role list").splitlines()[0])
         blind.chmod(0o600)
@@ -268,13 +275,11 @@ def notifier() -> None:
         assert said.startswith("UNKNOWN: this token can't see") and "--role read" in said, said
         alpha.stop()
         assert turns(2) == ""
-        alpha.come_up()
-        web.says("^OK")
+        end_outage()
         assert turns(1) == ""
         alpha.stop()
         assert turns(2) == "" and turns(4).count("CRITICAL: the member does not answer\n") == 1
-        alpha.come_up()
-        web.says("^OK")
+        end_outage()
         assert turns(2) == "" and turns(2, "echo no route >&2; exit 3", 1) == ""
         assert "notify has failed: no route" in web.run("status --check", 1)
         turns(1, "sleep 100 & sleep 100", 1)
