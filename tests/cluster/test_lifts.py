@@ -192,11 +192,11 @@ def a_restore() -> None:
         backup = save(member, "backup")
 
         # What is withdrawn while the member is stopped is not forgotten, however it is done.
-        cluster.run("allow", member.directory, "--add", OTHER, "--for", "3s")
+        cluster.run("allow", member.directory, "--add", OTHER, "--for", "10s")
         start(member)
         cluster.wait_until(lambda: OTHER in (host.state / "overrides").read_text(), "the host has it")
         stop(member)
-        time.sleep(3)
+        time.sleep(10)
         start(member)
         catch_up(host, web, OTHER)
 
