@@ -4,6 +4,7 @@ usage: test_report_kill.py [ROUNDS [SEED]]      (default: 50)
 """
 
 import itertools
+import os
 import random
 import subprocess
 import sys
@@ -16,11 +17,13 @@ from hosts import Host, reported
 ROUNDS = int(sys.argv[1]) if len(sys.argv) > 1 else 50
 # Any beginning or end of one of these is no such address.
 FRESH = (f"111.{a}.{b}.{c}" for a, b, c in itertools.product(range(100, 200), repeat=3))
+# LeakSanitizer reports a process that is killed while it is being searched for leaks.
+VICTIM = {**os.environ, "ASAN_OPTIONS": os.environ.get("ASAN_OPTIONS", "") + ":detect_leaks=0"}
 
 
-def start(command: list[str], subjects: list[str]) -> subprocess.Popen[str]:
-    quiet = subprocess.DEVNULL
-    process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=quiet, stderr=quiet, text=True)
+def start(command: list[str], subjects: list[str], is_victim: bool) -> subprocess.Popen[str]:
+    quiet, environment = subprocess.DEVNULL, VICTIM if is_victim else None
+    process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=quiet, stderr=quiet, text=True, env=environment)
     assert process.stdin is not None
     process.stdin.write("".join(f"{subject}\n" for subject in subjects))
     process.stdin.close()
@@ -34,14 +37,19 @@ def in_spool(host: Host) -> set[str]:
 
 def play(host: Host, chance: random.Random, made: set[str]) -> set[str]:
     """Returns what is now owed: all of a command that has succeeded, and all that the kills left in the spool."""
-    member, runs = host.member, []
+    member, jobs = host.member, []
     for _ in range(chance.randint(2, 4)):
         subjects = list(itertools.islice(FRESH, chance.choice((1, 5, 300, 2500))))
         made.update(subjects)
         is_piped = len(subjects) > 5
-        runs.append((start(host.command(*(["-"] if is_piped else subjects)), subjects if is_piped else []), subjects))
-    runs.append((start([member.cluster.binary, "report", "--flush", "--spool", host.spool], []), []))
-    victims = [*(process for process, _ in runs if chance.random() < 0.5), member]
+        jobs.append((host.command(*(["-"] if is_piped else subjects)), subjects if is_piped else [], subjects))
+    jobs.append(([member.cluster.binary, "report", "--flush", "--spool", host.spool], [], []))
+    runs, victims = [], [member]
+    for command, piped, subjects in jobs:
+        is_victim = chance.random() < 0.5
+        runs.append((process := start(command, piped, is_victim), subjects))
+        if is_victim:
+            victims.append(process)
     chance.shuffle(victims)
     for victim in victims:
         time.sleep(chance.expovariate(1 / 0.04))
