@@ -67,6 +67,12 @@ def in_epoch(cluster, members, epoch):
     cluster.wait_until(lambda: all(m.status()["epoch"] == epoch and m.status()["is_member"] for m in members), f"all are members in epoch {epoch}")
 
 
+def handed_over(cluster, members, epoch):
+    """A member enters an epoch before a quorum has signed the end of the last one. Until then it has no handover to show."""
+    if epoch > 0:
+        cluster.wait_until(lambda: all(m.get(f"/v1/handovers/{epoch - 1}") for m in members), "the handover is signed")
+
+
 def nothing_waits(member):
     """All that it told is executed, as far as it knows."""
     return all(lane["seq"] == lane["committed_seq"] for lane in member.status()["lanes"] if lane["member"] == member.number)

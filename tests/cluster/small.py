@@ -4,7 +4,7 @@ import os
 import signal
 
 from cluster import Cluster, Member, free_base_port
-from roster import in_epoch
+from roster import handed_over, in_epoch
 
 
 def report(members: list[Member], *subjects: str, ack: str = "committed") -> None:
@@ -40,8 +40,7 @@ def restart(cluster: Cluster, member: Member, stop: int = signal.SIGTERM) -> Non
 def vote(cluster: Cluster, voters: list[Member], *change: str) -> str:
     """Once the last change is signed. Returns what the last voter is told."""
     epoch = max(voter.status()["epoch"] for voter in voters)
-    for voter in voters if epoch > 0 else ():
-        cluster.wait_until(lambda v=voter: v.get(f"/v1/handovers/{epoch - 1}"), "the handover is signed")
+    handed_over(cluster, voters, epoch)
     return [cluster.run("member", "propose", voter.directory, *change) for voter in voters][-1]
 
 
@@ -65,7 +64,7 @@ def admit(cluster: Cluster, group: list[Member], is_hidden: bool = False) -> Mem
     voters = group if len(group) < 4 else group[:-1]
     vote(cluster, voters, "add", new_card(cluster, f"m{number}", is_hidden))
     if len(group) >= 4:
-        cluster.wait_until(lambda: group[0].get(f"/v1/handovers/{epoch}"), "the handover is signed")
+        handed_over(cluster, group[:1], epoch + 1)
     newcomer = join(cluster, group[0], number)
     newcomer.start()
     in_epoch(cluster, [*group, newcomer], epoch + 1)

@@ -9,7 +9,7 @@ import threading
 import time
 
 from cluster import Cluster, Member, Refused, free_base_port
-from roster import rotate
+from roster import handed_over, rotate
 
 
 def verify(cluster, path, *more, expect=0):
@@ -97,6 +97,7 @@ def story(is_rotated):
         cluster.settle()
         if is_rotated:
             rotate(cluster, original, others, 0)
+            handed_over(cluster, others, 1)
             cluster.settle()
         original.process.send_signal(signal.SIGSTOP)
         copy = copy_of(cluster, original)

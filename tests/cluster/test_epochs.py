@@ -8,7 +8,7 @@ import sys
 
 from cluster import Cluster
 from growth import INTERVAL, same_root, until_height
-from roster import in_epoch, log_of, propose
+from roster import handed_over, in_epoch, log_of, propose
 
 EPOCHS = int(sys.argv[1]) if len(sys.argv) > 1 else 12
 
@@ -57,6 +57,7 @@ def main() -> None:
             propose(cluster, cluster.members[:3], epoch, change="threshold", threshold="3/4" if epoch % 2 else "7/10")
             if epoch + 1 in (2, EPOCHS):
                 in_epoch(cluster, cluster.members, epoch + 1)
+                handed_over(cluster, cluster.members, epoch + 1)
                 sizes.append(certifies(cluster, question, epoch + 1))
         (young, young_short), (old, old_short) = sizes
         print(f"after {EPOCHS} epochs: {old} bytes, or {old_short} for a pinned roster")

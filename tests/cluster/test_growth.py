@@ -9,7 +9,7 @@ import signal
 import sys
 
 from cluster import Cluster, Member, free_base_port
-from roster import in_epoch, log_of, propose, settled
+from roster import handed_over, in_epoch, log_of, propose, settled
 
 PANEL = {"title": "Is it raining?", "hypotheses": ["yes", "no"], "mode": "panel", "decide_at": 1000, "window": 600}
 
@@ -25,19 +25,14 @@ def new_card(cluster: Cluster, name: str) -> str:
     return re.findall(r"credimus-member:\S+", said)[0]
 
 
-def handed_over(cluster: Cluster, epoch: int) -> None:
-    for member in cluster.members if epoch > 0 else ():
-        cluster.wait_until(lambda member=member: member.get(f"/v1/handovers/{epoch - 1}"), "the handover is signed")
-
-
 def add(cluster: Cluster) -> Member:
     first, name = cluster.members[0], f"m{len(cluster.members)}"
     card, epoch = new_card(cluster, name), first.status()["epoch"]
-    handed_over(cluster, epoch)
+    handed_over(cluster, cluster.members, epoch)
     for voter in quorum_of(cluster):
         cluster.run("member", "propose", voter.directory, "add", card, "--ack", "local")
     in_epoch(cluster, cluster.members, epoch + 1)
-    handed_over(cluster, epoch + 1)
+    handed_over(cluster, cluster.members, epoch + 1)
     file = os.path.join(cluster.directory, name + ".json")
     cluster.run("group", "save", first.directory, file)
     cluster.run("member", "join", os.path.join(cluster.directory, name), file)

@@ -7,7 +7,7 @@ import os
 import signal
 
 from cluster import Cluster
-from roster import in_epoch, key_of, rotate, settled, wait_for_log
+from roster import handed_over, in_epoch, key_of, rotate, settled, wait_for_log
 
 
 def url(member):
@@ -85,6 +85,7 @@ def main():
         away.kill(signal.SIGTERM)
         for epoch in range(6):
             rotate(cluster, rest[epoch % 3], rest, epoch)
+        handed_over(cluster, rest, 6)
         away.start()
         wait_for_log(away, "if the members have changed their keys, run: credimus member learn")
         assert away.status()["epoch"] == 0
@@ -95,6 +96,7 @@ def main():
         away.process.send_signal(signal.SIGHUP)
         wait_for_log(away, "handovers lead to epoch 6")
         comes_back(cluster, away, 6, question, "back")
+        handed_over(cluster, [away], 6)
         trusts_later_members(cluster, away, question, old)
         away.kill(signal.SIGTERM)
         bad_files(cluster, away)
