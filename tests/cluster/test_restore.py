@@ -78,6 +78,7 @@ def join(work: Path, name: str, members: list[Machine]) -> Machine:
         member.admit(answered)
     for member in (*members, newcomer):
         Cluster.wait_until(lambda member=member: name in member.group()[0], f"{name} is in", 60)
+        member.await_handover()
     return newcomer
 
 
