@@ -11,6 +11,7 @@ import contextlib
 import os
 import re
 import shutil
+import sqlite3
 import subprocess
 import sys
 import tempfile
@@ -67,7 +68,7 @@ class Host:
         for name in ("fail2ban-client", "fail2ban-server"):
             (tools / name).write_text(f'#!/bin/sh\nexec {sys.executable} {version}/usr/bin/{name} "$@"\n')
             (tools / name).chmod(0o755)
-        for name in ("cat", "date", "env", "true"):
+        for name in ("cat", "date", "env", "sleep", "true"):
             (tools / name).symlink_to(shutil.which(name) or name)
         self.environment = {
             "PATH": str(tools),
@@ -217,6 +218,27 @@ def lifts_reach_fail2ban(host: Host, line: str, member: Path) -> None:
         Cluster.wait_until(lambda: not listed(kept) and listed(lifted), "only the owner's unban counts", 60)
 
 
+def a_restored_ban_leaves_the_firewall(host: Host) -> None:
+    """fail2ban lists a ban before its action has run. An unban in between is lost, and the ban is forgotten."""
+    steps, database, state = host.root / "steps", host.root / "bans.db", host.root / "home/state"
+    settings = (host.etc / "fail2ban.local").read_text()
+    host.write("fail2ban.local", settings.replace("dbfile = None", f"dbfile = {database}"))
+    host.write("jail.local", "[DEFAULT]\nbanaction = slow\n" + host.enabling(["sshd"]))
+    host.write(
+        "action.d/slow.conf",
+        f"[Definition]\nactionban = sleep 2; echo ban >>{steps}\nactionunban = echo unban >>{steps}\n",
+    )
+    state.mkdir(parents=True)
+    with host.serving(1), contextlib.closing(sqlite3.connect(database)) as stored:
+        host.client("set", "sshd", "banip", "198.51.100.1")
+        Cluster.wait_until(lambda: stored.execute("SELECT ip FROM bips").fetchall(), "the ban is stored")
+    (state / "lifted").write_text(f"198.51.100.1\t{int(time.time())}\n")
+    with host.serving(1):
+        Cluster.wait_until(lambda: "Restore Ban" in (host.root / "log").read_text(), "the ban is being restored")
+        with host.running(BUILD / "packaging/fail2ban-unban", state.parent, host.etc, host.root):
+            Cluster.wait_until(lambda: steps.read_text().split() == ["ban", "ban", "unban"], "the unban comes last", 30)
+
+
 def main() -> None:
     network.enter()
     with tempfile.TemporaryDirectory() as folder:
@@ -227,6 +249,7 @@ def main() -> None:
             Cluster.wait_until(lambda: alpha.run(BINARY, "lookup", member, "192.0.2.1", expect=None), "the member")
             for version in VERSIONS:
                 lifts_reach_fail2ban(Host(work, version), line, member)
+                a_restored_ban_leaves_the_firewall(Host(work, version))
                 a_released_host_is_mended(Host(work, version), line)
                 a_change_that_would_harm_is_not_made(Host(work, version), line)
                 for layout in (short, copied, with_own_actions):

@@ -20,6 +20,8 @@ enum {
     JAIL_LIFTS_PAUSE_MS = 50,  /* between two rounds, however often the file changes */
     JAIL_LIFTS_RETRY_MS = 500, /* doubles up to the next */
     JAIL_LIFTS_IDLE_MS = 64000,
+    JAIL_LIFTS_RESTORING_S = 300, /* for so long after its start, fail2ban may be restoring bans */
+    JAIL_LIFTS_ACTION_MS = 5000,  /* the time that its action gets to put one into the firewall */
 };
 
 /* Judging. */
@@ -82,6 +84,7 @@ struct jail_lifts_watcher {
     const struct fail2ban_socket *server;
     const char *home;
     int marks;
+    uint64_t started_ms;
     struct stat seen; /* the file, when it was last read */
     struct jail_lifts present, applied;
     char text[JAIL_LIFTS_BYTES_MAX];
@@ -132,14 +135,53 @@ static bool jail_lifts_unban(const struct jail_lifts_watcher *watcher, const cha
     return is_done;
 }
 
-static bool jail_lifts_apply_to(const struct jail_lifts_watcher *watcher, const char *jail) {
+static uint64_t jail_lifts_now_ms(void) {
+    struct timespec now;
+    (void)clock_gettime(CLOCK_MONOTONIC, &now);
+    return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
+}
+
+/* Whether a ban that `jail_lifts_ends` has taken is older than fail2ban's start, and that start is recent. */
+static bool jail_lifts_is_restored(const struct jail_lifts_watcher *watcher, const char *ban, uint64_t now_s) {
+    uint64_t since_s, up_s = (jail_lifts_now_ms() - watcher->started_ms) / 1000;
+    const char *time = strstr(ban, " \t");
+    return up_s < JAIL_LIFTS_RESTORING_S && time != NULL && jail_lifts_ban_time(time + 2, now_s, &since_s) &&
+           since_s + up_s <= now_s;
+}
+
+/* The addresses whose bans are to end, or NULL if fail2ban does not answer. */
+static json_t *jail_lifts_due(const struct jail_lifts_watcher *watcher, const char *jail, bool *ret_has_restored) {
     char id[PREFIX_TEXT_BYTES];
     json_t *bans = fail2ban_ask(watcher->server, (const char *const[]){"get", jail, "banip", "--with-time", NULL});
-    bool is_done = bans != NULL;
-    for (size_t i = 0; i < json_array_size(bans); i++)
-        if (jail_lifts_ends(&watcher->present, json_string_value(json_array_get(bans, i)), (uint64_t)time(NULL), id))
-            is_done &= jail_lifts_unban(watcher, jail, id);
+    json_t *due = bans == NULL ? NULL : json_array();
+    uint64_t now_s = (uint64_t)time(NULL);
+    *ret_has_restored = false;
+    for (size_t i = 0; i < json_array_size(bans); i++) {
+        const char *ban = json_string_value(json_array_get(bans, i));
+        if (!jail_lifts_ends(&watcher->present, ban, now_s, id)) continue;
+        (void)json_array_append_new(due, json_string(id));
+        *ret_has_restored |= jail_lifts_is_restored(watcher, ban, now_s);
+    }
     json_decref(bans);
+    return due;
+}
+
+/* fail2ban lists a ban before its action has run. An unban in between makes it forget the ban, which then stays in the firewall.
+ * A new ban is reported only after that action, but a restored one may be lifted already, so it is ended after a wait. */
+static bool jail_lifts_apply_to(const struct jail_lifts_watcher *watcher, const char *jail) {
+    bool has_restored;
+    json_t *due = jail_lifts_due(watcher, jail, &has_restored);
+    bool is_settled = due != NULL;
+    if (has_restored) {
+        (void)poll(NULL, 0, JAIL_LIFTS_ACTION_MS);
+        json_t *still_due = jail_lifts_due(watcher, jail, &has_restored);
+        is_settled = json_equal(due, still_due);
+        json_decref(still_due);
+    }
+    bool is_done = is_settled;
+    for (size_t i = 0; is_settled && i < json_array_size(due); i++)
+        is_done &= jail_lifts_unban(watcher, jail, json_string_value(json_array_get(due, i)));
+    json_decref(due);
     return is_done;
 }
 
@@ -154,12 +196,6 @@ static bool jail_lifts_apply(struct jail_lifts_watcher *watcher) {
     for (size_t i = 0; i < watcher->present.count; i++) watcher->present.at[i].is_new = false;
     watcher->applied = watcher->present;
     return true;
-}
-
-static uint64_t jail_lifts_now_ms(void) {
-    struct timespec now;
-    (void)clock_gettime(CLOCK_MONOTONIC, &now);
-    return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
 }
 
 /* A starting fail2ban restores its bans in the background, also those that were lifted while it was stopped. So the first minutes
@@ -191,6 +227,7 @@ void jail_lifts_watch(const char *home, const struct fail2ban_socket *server, co
     int events = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
     watcher.server = server;
     watcher.home = home;
+    watcher.started_ms = jail_lifts_now_ms();
     watcher.marks = open(marks, O_PATH | O_DIRECTORY | O_CLOEXEC);
     if (events >= 0 && watcher.marks >= 0) jail_lifts_run(&watcher, events);
 }
