@@ -141,25 +141,30 @@ static uint64_t jail_lifts_now_ms(void) {
     return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
 }
 
-/* Whether a ban that `jail_lifts_ends` has taken is older than fail2ban's start, and that start is recent. */
+/* systemd starts this program together with fail2ban. */
+static uint64_t jail_lifts_up_s(const struct jail_lifts_watcher *watcher) {
+    return (jail_lifts_now_ms() - watcher->started_ms) / 1000;
+}
+
+/* Whether a ban is older than fail2ban's start, and that start is recent. */
 static bool jail_lifts_is_restored(const struct jail_lifts_watcher *watcher, const char *ban, uint64_t now_s) {
-    uint64_t since_s, up_s = (jail_lifts_now_ms() - watcher->started_ms) / 1000;
+    uint64_t since_s, up_s = jail_lifts_up_s(watcher);
     const char *time = strstr(ban, " \t");
     return up_s < JAIL_LIFTS_RESTORING_S && time != NULL && jail_lifts_ban_time(time + 2, now_s, &since_s) &&
            since_s + up_s <= now_s;
 }
 
-/* The addresses whose bans are to end, or NULL if fail2ban does not answer. */
+/* An object whose keys are the addresses whose bans are to end, or NULL if fail2ban does not answer. */
 static json_t *jail_lifts_due(const struct jail_lifts_watcher *watcher, const char *jail, bool *ret_has_restored) {
     char id[PREFIX_TEXT_BYTES];
     json_t *bans = fail2ban_ask(watcher->server, (const char *const[]){"get", jail, "banip", "--with-time", NULL});
-    json_t *due = bans == NULL ? NULL : json_array();
+    json_t *due = bans == NULL ? NULL : json_object();
     uint64_t now_s = (uint64_t)time(NULL);
     *ret_has_restored = false;
     for (size_t i = 0; i < json_array_size(bans); i++) {
         const char *ban = json_string_value(json_array_get(bans, i));
         if (!jail_lifts_ends(&watcher->present, ban, now_s, id)) continue;
-        (void)json_array_append_new(due, json_string(id));
+        (void)json_object_set_new(due, id, json_null());
         *ret_has_restored |= jail_lifts_is_restored(watcher, ban, now_s);
     }
     json_decref(bans);
@@ -170,17 +175,15 @@ static json_t *jail_lifts_due(const struct jail_lifts_watcher *watcher, const ch
  * A new ban is reported only after that action, but a restored one may be lifted already, so it is ended after a wait. */
 static bool jail_lifts_apply_to(const struct jail_lifts_watcher *watcher, const char *jail) {
     bool has_restored;
-    json_t *due = jail_lifts_due(watcher, jail, &has_restored);
-    bool is_settled = due != NULL;
-    if (has_restored) {
-        (void)poll(NULL, 0, JAIL_LIFTS_ACTION_MS);
-        json_t *still_due = jail_lifts_due(watcher, jail, &has_restored);
-        is_settled = json_equal(due, still_due);
-        json_decref(still_due);
+    json_t *earlier = jail_lifts_due(watcher, jail, &has_restored);
+    if (has_restored) (void)poll(NULL, 0, JAIL_LIFTS_ACTION_MS);
+    json_t *due = has_restored ? jail_lifts_due(watcher, jail, &has_restored) : json_incref(earlier);
+    bool is_done = due != NULL;
+    for (void *each = json_object_iter(due); each != NULL; each = json_object_iter_next(due, each)) {
+        const char *id = json_object_iter_key(each);
+        is_done &= json_object_get(earlier, id) != NULL && jail_lifts_unban(watcher, jail, id);
     }
-    bool is_done = is_settled;
-    for (size_t i = 0; is_settled && i < json_array_size(due); i++)
-        is_done &= jail_lifts_unban(watcher, jail, json_string_value(json_array_get(due, i)));
+    json_decref(earlier);
     json_decref(due);
     return is_done;
 }
@@ -210,9 +213,9 @@ static void jail_lifts_run(struct jail_lifts_watcher *watcher, int events) {
                               IN_MOVED_TO | IN_DELETE_SELF | IN_MOVE_SELF | IN_ONLYDIR | IN_DONT_FOLLOW) >= 0;
         bool is_changed = jail_lifts_load(watcher), is_due = jail_lifts_now_ms() >= due_ms;
         if (is_changed || is_due) {
-            bool is_done = jail_lifts_apply(watcher);
+            bool is_early = jail_lifts_up_s(watcher) < JAIL_LIFTS_RESTORING_S, is_done = jail_lifts_apply(watcher);
             if (is_changed && !is_done) retry_ms = JAIL_LIFTS_RETRY_MS;
-            due_ms = is_done && retry_ms >= JAIL_LIFTS_IDLE_MS ? UINT64_MAX : jail_lifts_now_ms() + retry_ms;
+            due_ms = is_done && !is_early ? UINT64_MAX : jail_lifts_now_ms() + retry_ms;
             if (is_due && retry_ms < JAIL_LIFTS_IDLE_MS) retry_ms *= 2;
         }
         (void)poll(NULL, 0, JAIL_LIFTS_PAUSE_MS);
