@@ -61,6 +61,14 @@ static void host_settings_replace(struct host_settings *settings, struct host_sp
     memcpy(span.begin, text, bytes); /* NOLINT(bugprone-not-null-terminated-result) */
 }
 
+/* What must follow a text for a new line to begin. After a backslash, that takes an empty line. */
+static const char *host_settings_break(const char *text) {
+    size_t bytes = strlen(text);
+    bool is_ended = bytes == 0 || text[bytes - 1] == '\n';
+    if (bytes > is_ended && text[bytes - 1 - is_ended] == '\\') return is_ended ? "\n" : "\n\n";
+    return is_ended ? "" : "\n";
+}
+
 /* As systemd reads it: the last assignment counts. A missing one is added. The span ends before any closing quote. */
 static struct host_span host_settings_value(struct host_settings *settings, const char *variable) {
     char line[64];
@@ -74,7 +82,7 @@ static struct host_span host_settings_value(struct host_settings *settings, cons
         end = at + local_setting_bytes(at);
     }
     if (begin == NULL) {
-        (void)snprintf(line, sizeof line, "%s%s=\n", all > settings->text && all[-1] != '\n' ? "\n" : "", variable);
+        (void)snprintf(line, sizeof line, "%s%s=\n", host_settings_break(settings->text), variable);
         host_settings_replace(settings, (struct host_span){all, all}, line);
         begin = end = settings->is_too_long ? all : all + strlen(line) - 1;
     }
