@@ -27,6 +27,11 @@ bool host_settings_judge(struct host_settings *settings, char ret_fault[OPTIONS_
         if (options_parse(&command_follow, 3 + (int)words->options_count, line, &settings->follow, ret_fault) !=
             STATUS_OK)
             return false;
+        if (settings->follow.help) {
+            (void)snprintf(ret_fault, OPTIONS_ERROR_BYTES,
+                           "with --help or -h, the follower would only print its help");
+            return false;
+        }
         if (settings->follow.arguments_count == 1 || options_is_url(settings->follow.arguments[1]))
             return nftables_read_spares(&settings->follow, &settings->spares, ret_fault);
         (void)snprintf(ret_fault, OPTIONS_ERROR_BYTES, "\"%.80s\" belongs to no option",
