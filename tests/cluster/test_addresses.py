@@ -9,7 +9,7 @@ from pathlib import Path
 
 import skips
 from cluster import Cluster, Member, Refused, free_base_port
-from roster import in_epoch, log_of
+from roster import handed_over, in_epoch, log_of
 
 
 def peer(member: Member, other: Member) -> dict:
@@ -44,7 +44,7 @@ def a_newcomer_reaches_a_member_behind_nat(cluster: Cluster) -> None:
     for voter in voters:
         cluster.run("member", "propose", voter.directory, "add", card)
     in_epoch(cluster, cluster.members, 1)
-    cluster.wait_until(lambda: hidden.get("/v1/handovers/0"), "the handover is signed")
+    handed_over(cluster, [hidden], 1)
     file = os.path.join(cluster.directory, "five.json")
     cluster.run("group", "save", hidden.directory, file)
     cluster.run("member", "join", directory, file)

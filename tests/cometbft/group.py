@@ -7,6 +7,7 @@ from pathlib import Path
 
 import cometbft
 from cluster import Cluster, Member
+from roster import handed_over
 
 PROGRAM = cometbft.program()
 
@@ -65,7 +66,7 @@ def admit(cluster: Cluster) -> Member:
     card = cluster.run("member", "new", directory, "--address", address, "--listen", address).strip()
     for member in cluster.members[:3]:
         cluster.run("member", "propose", member.directory, "add", card)
-    cluster.wait_until(lambda: first.get("/v1/handovers/0"), "the handover is signed")
+    handed_over(cluster, [first], 1)
     cluster.run("group", "save", first.directory, file)
     cluster.run("member", "join", directory, file)
     cluster.members.append(Member(cluster, 4))

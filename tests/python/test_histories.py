@@ -14,7 +14,7 @@ import credimus
 import skips
 from cluster import Cluster, Member, free_base_port
 from following import Follower, Server, certificate, height, source
-from roster import in_epoch
+from roster import handed_over, in_epoch
 from small import admit, ready, report, vote
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -229,7 +229,7 @@ def a_longer_row_of_handovers_is_no_better(w: World) -> None:
         vote(w.cluster, [w.forger], "threshold", f"{epoch + 4}/{epoch + 5}")
         in_epoch(w.cluster, [w.forger], epoch + 1)
         if epoch == 1:
-            w.cluster.wait_until(lambda: w.forger.get("/v1/handovers/1"), "the handover is signed")
+            handed_over(w.cluster, [w.forger], 2)
             w.cluster.run("roster", "save", w.forger.directory, "-o", w.path("roster"))
     report([w.forger], "last.example", ack="final")
     assert "does not follow" in w.verify(w.true, w.trust, "--roster", w.path("roster"), expect=2)

@@ -5,7 +5,7 @@ import unittest
 from cluster import Cluster, dice
 from credimus import InvalidCertificate, InvalidReceipt, Member, Signer, verify, verify_receipt
 from installed import SOURCE
-from roster import in_epoch, rotate
+from roster import handed_over, in_epoch, rotate
 from test_members import add
 
 
@@ -58,6 +58,6 @@ with Cluster(4, vacant=1) as cluster:
     first.close_question(still_open, ack="final")
     cluster.settle()
     by_new_key, by_newcomer = first.receipt(question), Member(cluster.members[4].directory).receipt(question)
-    cluster.wait_until(lambda: cluster.members[0].get("/v1/handovers/1"), "the end of epoch 1 is signed")
+    handed_over(cluster, cluster.members[:1], 2)
     handovers = first.handovers()
     assert unittest.main(argv=["receipts"], exit=False).result.wasSuccessful()

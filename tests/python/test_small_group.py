@@ -8,7 +8,7 @@ import threading
 
 from cluster import Cluster, Member
 from following import Follower, source
-from roster import in_epoch, log_of, settled
+from roster import handed_over, in_epoch, log_of, settled
 from small import admit, causes, ready, report, vote
 from verifiers import verified_list
 
@@ -56,8 +56,7 @@ def leave(cluster: Cluster, group: list[Member], leaver: Member, load: Load) -> 
     else:
         vote(cluster, group + [leaver] * (len(group) < 3), "remove", f"m{leaver.number}")
     in_epoch(cluster, group, epoch + 1)
-    for member in group:
-        cluster.wait_until(lambda m=member: m.get(f"/v1/handovers/{epoch}"), "the handover is signed")
+    handed_over(cluster, group, epoch + 1)
     leaver.kill(signal.SIGTERM)
 
 
