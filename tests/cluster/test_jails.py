@@ -218,7 +218,7 @@ def lifts_reach_fail2ban(host: Host, line: str, member: Path) -> None:
         Cluster.wait_until(lambda: not listed(kept) and listed(lifted), "only the owner's unban counts", 60)
 
 
-def a_restored_ban_leaves_the_firewall(host: Host) -> None:
+def a_restored_ban_leaves_the_firewall(host: Host, service_restarts: bool) -> None:
     """fail2ban lists a ban before its action has run. An unban in between is lost, and the ban is forgotten."""
     steps, database, state = host.root / "steps", host.root / "bans.db", host.root / "home/state"
     settings = (host.etc / "fail2ban.local").read_text()
@@ -229,13 +229,26 @@ def a_restored_ban_leaves_the_firewall(host: Host) -> None:
         f"[Definition]\nactionban = sleep 2; echo ban >>{steps}\nactionunban = echo unban >>{steps}\n",
     )
     state.mkdir(parents=True)
-    with host.serving(1), contextlib.closing(sqlite3.connect(database)) as stored:
-        host.client("set", "sshd", "banip", "198.51.100.1")
-        Cluster.wait_until(lambda: stored.execute("SELECT ip FROM bips").fetchall(), "the ban is stored")
-    (state / "lifted").write_text(f"198.51.100.1\t{int(time.time())}\n")
-    with host.serving(1):
-        Cluster.wait_until(lambda: "Restore Ban" in (host.root / "log").read_text(), "the ban is being restored")
-        with host.running(BUILD / "packaging/fail2ban-unban", state.parent, host.etc, host.root):
+    service = host.running(BUILD / "packaging/fail2ban-unban", state.parent, host.etc, host.root)
+
+    def lift() -> None:
+        (state / "new").write_text(f"198.51.100.1\t{int(time.time())}\n")
+        (state / "new").rename(state / "lifted")
+
+    with contextlib.ExitStack() as running:
+        if not service_restarts:
+            running.enter_context(service)
+            time.sleep(3)  # the ban is younger than the service
+        with host.serving(1), contextlib.closing(sqlite3.connect(database)) as stored:
+            host.client("set", "sshd", "banip", "198.51.100.1")
+            Cluster.wait_until(lambda: stored.execute("SELECT ip FROM bips").fetchall(), "the ban is stored")
+        lift()
+        time.sleep(3)  # a service that runs finds fail2ban gone
+        with host.serving(1):
+            Cluster.wait_until(lambda: "Restore Ban" in (host.root / "log").read_text(), "the ban is being restored")
+            if service_restarts:
+                running.enter_context(service)
+            lift()
             Cluster.wait_until(lambda: steps.read_text().split() == ["ban", "ban", "unban"], "the unban comes last", 30)
 
 
@@ -249,7 +262,8 @@ def main() -> None:
             Cluster.wait_until(lambda: alpha.run(BINARY, "lookup", member, "192.0.2.1", expect=None), "the member")
             for version in VERSIONS:
                 lifts_reach_fail2ban(Host(work, version), line, member)
-                a_restored_ban_leaves_the_firewall(Host(work, version))
+                for service_restarts in (True, False):
+                    a_restored_ban_leaves_the_firewall(Host(work, version), service_restarts)
                 a_released_host_is_mended(Host(work, version), line)
                 a_change_that_would_harm_is_not_made(Host(work, version), line)
                 for layout in (short, copied, with_own_actions):

@@ -84,8 +84,8 @@ struct jail_lifts_watcher {
     const struct fail2ban_socket *server;
     const char *home;
     int marks;
-    uint64_t started_ms;
-    struct stat seen; /* the file, when it was last read */
+    uint64_t started_ms; /* fail2ban's latest start is not before this */
+    struct stat seen;    /* the file, when it was last read */
     struct jail_lifts present, applied;
     char text[JAIL_LIFTS_BYTES_MAX];
 };
@@ -141,7 +141,6 @@ static uint64_t jail_lifts_now_ms(void) {
     return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
 }
 
-/* systemd starts this program together with fail2ban. */
 static uint64_t jail_lifts_up_s(const struct jail_lifts_watcher *watcher) {
     return (jail_lifts_now_ms() - watcher->started_ms) / 1000;
 }
@@ -192,6 +191,7 @@ static bool jail_lifts_apply(struct jail_lifts_watcher *watcher) {
     if (watcher->present.count == 0) return true;
     json_t *jails = fail2ban_jails(watcher->server);
     bool is_done = jails != NULL;
+    if (jails == NULL) watcher->started_ms = jail_lifts_now_ms();
     for (size_t i = 0; i < json_array_size(jails); i++)
         is_done &= jail_lifts_apply_to(watcher, json_string_value(json_array_get(jails, i)));
     json_decref(jails);
@@ -202,7 +202,7 @@ static bool jail_lifts_apply(struct jail_lifts_watcher *watcher) {
 }
 
 /* A starting fail2ban restores its bans in the background, also those that were lifted while it was stopped. So the first minutes
- * have further rounds, as have those after a failure. */
+ * have further rounds. They begin when systemd starts this program together with fail2ban, and again whenever fail2ban is away. */
 static void jail_lifts_run(struct jail_lifts_watcher *watcher, int events) {
     char state[CONFIG_PATH_BYTES];
     uint64_t retry_ms = JAIL_LIFTS_RETRY_MS, due_ms = 0;
