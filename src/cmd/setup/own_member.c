@@ -107,7 +107,9 @@ static int own_member_take_address(const struct site *site, const char *text, st
                               "missing: the ADDRESS by which hosts and other members reach this machine");
     STEP(joining_take_address(site->invocation, text, TESTNET_PORT_DEFAULT, ret_address->whole));
     MUST(config_address_split(ret_address->whole, ret_address->host, &ret_address->port));
-    if (ticket_address_valid(ret_address->whole) && authority_add_name(&names, ret_address->host) == STATUS_OK &&
+    /* The host becomes an argument of other commands, where a leading hyphen would make it an option. */
+    if (ret_address->host[0] != '-' && ticket_address_valid(ret_address->whole) &&
+        authority_add_name(&names, ret_address->host) == STATUS_OK &&
         ret_address->port <= UINT16_MAX - TESTNET_API_PORT_OFFSET)
         return COMMAND_DONE;
     return command_misuse(site->invocation, "\"%.80s\" is not an address like alpha.example or 192.0.2.1:7100", text);
