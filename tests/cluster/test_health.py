@@ -8,6 +8,7 @@ import os
 import shutil
 import signal
 import sqlite3
+import subprocess
 import sys
 import tarfile
 from pathlib import Path
@@ -246,6 +247,25 @@ def a_new_member_has_a_bound_and_an_old_one_keeps_its_history() -> None:
         assert "retain" not in config.read_text()
 
 
+def an_address_is_no_option() -> None:
+    with Cluster(1, engine="native") as cluster:
+        root = Path(cluster.directory, "root")
+        root.mkdir()
+        for word in ("-h", "--help", "-x"):
+            assert "is not an address" in cluster.run("setup", "member", "--root", str(root), "--", word, expect=2)
+        assert not (root / "var/lib/credimus/first").exists()
+
+
+def only_a_member_that_answers_has_a_status() -> None:
+    """Scripts wait for a member until `status` prints something."""
+    with Cluster(1, engine="native") as cluster:
+        member = cluster.members[0]
+        member.kill(signal.SIGTERM)
+        done = subprocess.run([cluster.binary, "status", member.directory], capture_output=True, text=True, check=False)
+        assert (done.returncode, done.stdout) == (1, ""), done
+        assert done.stderr.startswith("CRITICAL: the member does not answer\n"), done
+
+
 STORIES = [
     a_damaged_record_is_made_anew_of_what_is_left,
     without_its_record_a_member_says_so_and_its_hosts_obey,
@@ -255,6 +275,8 @@ STORIES = [
     a_damaged_record_of_imports_is_made_anew,
     a_new_member_has_a_bound_and_an_old_one_keeps_its_history,
     followers_that_say_nothing_are_found_out,
+    an_address_is_no_option,
+    only_a_member_that_answers_has_a_status,
 ]
 
 for story in STORIES:

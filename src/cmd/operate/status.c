@@ -320,8 +320,10 @@ static int status_show_one(const struct invocation *invocation) {
     int code = health_gather(invocation, &troubles);
     if (code != COMMAND_DONE) return code;
     if (!invocation->json) {
-        health_print(stdout, troubles, true);
-        (void)putchar('\n');
+        /* Without its member only a host has a status, and scripts take any output for one. */
+        FILE *out = health_has(troubles, "member") && !inquiry_is_of_this_host(invocation) ? stderr : stdout;
+        health_print(out, troubles, true);
+        (void)fputc('\n', out);
     }
     code = inquiry_open(invocation, TOPIC_THREATS, &inquiry);
     if (code == COMMAND_DONE) code = (inquiry.is_limited ? status_show_host : status_show_member)(&inquiry, troubles);
