@@ -313,7 +313,8 @@ def notifier() -> None:
         alpha.come_up()
         assert "".join(alpha.run(notify) for _ in range(4)) == ""
         web.follow()
-        assert "".join(alpha.run(notify) for _ in range(4)) == "OK: all is well\n"
+        wait(lambda: alpha.hosts()["web"]["state"] == "ok", "the member has heard from the follower")
+        assert (said := "".join(alpha.run(notify) for _ in range(4))) == "OK: all is well\n", said
 
         second = Path(alpha.directory).with_name("beta")
         second.mkdir()
