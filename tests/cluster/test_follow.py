@@ -378,7 +378,8 @@ def it_gives_up_its_rights(cluster: Cluster) -> None:
     with Follower(cluster, "rights") as follower:
         follower.start(source(cluster.members[0]), source(cluster.members[1]))
         cluster.wait_until(
-            lambda: follower.metric("source_bytes_total", cluster.members[1].config["api"]) > 0, "both have answered"
+            lambda: all(follower.metric("source_bytes_total", one.config["api"]) for one in cluster.members[:2]),
+            "both have answered",
         )
         itself, *fetchers = map(status, follower.processes())
         assert itself["NoNewPrivs"] == "1" and int(itself["CapPrm"], 16) < 16
