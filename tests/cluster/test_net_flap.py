@@ -44,6 +44,7 @@ def main():
         while time.monotonic() < end:
             story.network.split(range(6), FLAPPING)
             time.sleep(FLAP_S)
+            last_cut_at = time.monotonic()  # changing the rules can take seconds, and links return meanwhile
             story.network.heal()
             time.sleep(FLAP_S)
             rounds += 1
@@ -56,8 +57,8 @@ def main():
         story.figure(f"{rounds} rounds, levels {risen(story, story.members[0])} and {risen(story, flapping)}")
         if LONG:
             story.level_is(story.members, "connected")
-            calm_s = time.monotonic() - story.healed_at
-            assert calm_s > HEAL_WINDOW_S - FLAP_S - 2, f"connected again after {calm_s:.1f} s"
+            calm_s = time.monotonic() - last_cut_at
+            assert calm_s > HEAL_WINDOW_S - 2, f"connected again after {calm_s:.1f} s"
             story.wait("the base threshold is in force", lambda: all(m.status()["threshold"] == "3/4" for m in story.members))
             story.figure(f"connected again {calm_s:.1f} s after the last heal")
         story.finish()
