@@ -4,7 +4,6 @@ usage: test_report_kill.py [ROUNDS [SEED]]      (default: 50)
 """
 
 import itertools
-import os
 import random
 import subprocess
 import sys
@@ -13,12 +12,11 @@ from pathlib import Path
 
 from cluster import Cluster, dice
 from hosts import Host, reported
+from victims import VICTIM
 
 ROUNDS = int(sys.argv[1]) if len(sys.argv) > 1 else 50
 # Any beginning or end of one of these is no such address.
 FRESH = (f"111.{a}.{b}.{c}" for a, b, c in itertools.product(range(100, 200), repeat=3))
-# LeakSanitizer reports a process that is killed while it is being searched for leaks.
-VICTIM = {**os.environ, "ASAN_OPTIONS": os.environ.get("ASAN_OPTIONS", "") + ":detect_leaks=0"}
 
 
 def start(command: list[str], subjects: list[str], is_victim: bool) -> subprocess.Popen[str]:

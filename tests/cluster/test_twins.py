@@ -24,6 +24,7 @@ from pathlib import Path
 from cluster import Cluster, dice
 from test_restore import back_up, join, listed, lose, report
 from test_setup import BINARY, PORTS, RUNNING, Machine, run
+from victims import VICTIM
 
 NAMES = ("alpha", "beta", "gamma", "delta", "echo", "foxtrot", "golf")
 FRESH = (f"198.51.100.{n}" for n in itertools.count(1))
@@ -100,7 +101,7 @@ def bans_arrive(*machines: Machine) -> Iterator[None]:
             address = f"45.{network}.{random.randrange(256)}.{random.randrange(1, 255)}"
             words = [BINARY, "report", machine.directory, "--spool", machine.root / "spool", address]
             with contextlib.suppress(subprocess.TimeoutExpired):
-                subprocess.run(words, capture_output=True, check=False, timeout=2)
+                subprocess.run(words, capture_output=True, check=False, timeout=2, env=VICTIM)
 
     done = threading.Event()
     threads = [threading.Thread(target=ban, args=(machine, i)) for i, machine in enumerate(machines)]
