@@ -38,6 +38,14 @@ void replica_take_roster(struct replica *r, const struct roster *roster) {
     r->lanes.spares_first_release = roster->rules == RULES_FIRST;
 }
 
+/* The handover may still need a signature of the replaced key when a further key takes its slot. */
+static void keep_replaced_secret(struct replica *r) {
+    const uint8_t *replaced = replica_secret_in(r, &r->previous);
+    if (replaced == NULL || replaced == r->signer) return;
+    memcpy(r->old_secret, replaced, SECRET_BYTES);
+    r->has_old_secret = true;
+}
+
 /* Keys are never reused, so once the next key is active, the old one's slot is free. */
 void replica_set_next_secret(struct replica *r, const uint8_t *secret) {
     bool took_next = r->has_next_secret && r->signer == r->next_secret;
@@ -194,6 +202,7 @@ void replica_end_epoch(struct replica *r, const struct queued_block *last, bool 
     MUST(replica_make_places(r, next->members));
     r->previous = r->roster;
     replica_take_roster(r, next);
+    keep_replaced_secret(r);
     replica_watch_roster(r);
     change_lanes(r);
     for (uint32_t m = 0; m < r->members; m++) r->peers[m].waits_for = 0; /* views begin again */

@@ -762,10 +762,8 @@ static void all_restart_before_the_handover_is_signed_then_it_is_signed_again(vo
     cluster_free(cluster);
 }
 
-/* The one whose key the epoch changed signs with the key before: without it they would be too few. */
-static void restart_with_another_key_before_the_handover_is_signed_then_it_is_signed_with_the_one_before(
-    void **state) {
-    (void)state;
+/* All are down in the epoch that gave member 1 its next key, and none has heard a signature of the handover. */
+static struct test_cluster *stopped_after_a_change_of_key(void) {
     bool lost = true;
     uint8_t key[KEY_BYTES];
     struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
@@ -780,11 +778,36 @@ static void restart_with_another_key_before_the_handover_is_signed_then_it_is_si
     cluster_run(cluster, 5000000);
     expect_epoch(cluster, 1);
     for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) cluster_crash(cluster, m);
+    cluster->carries = NULL;
+    cluster->context = NULL;
+    return cluster;
+}
+
+/* The one whose key the epoch changed signs with the key before: without it they would be too few. */
+static void restart_with_another_key_before_the_handover_is_signed_then_it_is_signed_with_the_one_before(
+    void **state) {
+    (void)state;
+    struct test_cluster *cluster = stopped_after_a_change_of_key();
+    struct cluster_node *node = &cluster->nodes[1];
     memcpy(node->old_secret, node->secret, SECRET_BYTES);
     memcpy(node->secret, node->next_secret, SECRET_BYTES);
     node->has_old_secret = true;
-    lost = false;
     for (uint32_t m = 0; m < 3; m++) cluster_start(cluster, m, MEMORY_WHOLE);
+    cluster_run(cluster, 10000000);
+    for (uint32_t m = 0; m < 3; m++) expect_handovers(cluster, m, 1);
+    epoch_test_expect_nobody_guilty(cluster);
+    cluster_free(cluster);
+}
+
+/* It stopped before it had renamed its keys, so it learns only from its ledger that the first one is replaced. */
+static void third_key_before_the_handover_is_signed_again_then_it_is_signed_with_the_first(void **state) {
+    (void)state;
+    uint8_t third[SECRET_BYTES], key[KEY_BYTES];
+    struct test_cluster *cluster = stopped_after_a_change_of_key();
+    cluster->nodes[1].has_next_secret = true;
+    for (uint32_t m = 0; m < 3; m++) cluster_start(cluster, m, MEMORY_WHOLE);
+    cluster_key(44, third, key);
+    replica_set_next_secret(cluster->nodes[1].replica, third);
     cluster_run(cluster, 10000000);
     for (uint32_t m = 0; m < 3; m++) expect_handovers(cluster, m, 1);
     epoch_test_expect_nobody_guilty(cluster);
@@ -851,6 +874,7 @@ int main(void) {
         cmocka_unit_test(change_before_the_handover_is_complete_then_it_is_refused_until_it_is),
         cmocka_unit_test(
             restart_with_another_key_before_the_handover_is_signed_then_it_is_signed_with_the_one_before),
+        cmocka_unit_test(third_key_before_the_handover_is_signed_again_then_it_is_signed_with_the_first),
         cmocka_unit_test(all_restart_before_the_handover_is_signed_then_it_is_signed_again),
         cmocka_unit_test(busy_group_then_nothing_of_either_epoch_is_lost),
         cmocka_unit_test(member_away_at_the_end_then_it_catches_up_over_it),
