@@ -202,7 +202,7 @@ static bool jail_lifts_apply(struct jail_lifts_watcher *watcher) {
 }
 
 /* A starting fail2ban restores its bans in the background, also those that were lifted while it was stopped. So the first minutes
- * have further rounds. They begin when systemd starts this program together with fail2ban, and again whenever fail2ban is away. */
+ * have further rounds. They begin when systemd starts this program together with fail2ban, and again if a round finds it away. */
 static void jail_lifts_run(struct jail_lifts_watcher *watcher, int events) {
     char state[CONFIG_PATH_BYTES];
     uint64_t retry_ms = JAIL_LIFTS_RETRY_MS, due_ms = 0;
