@@ -5,6 +5,7 @@ import signal
 
 from cluster import Cluster, Refused
 from roster import in_epoch, key_of, log_of, old_key_ends, propose, rotate, settled, wait_for_log
+from test_members import PLACE, newcomer
 
 
 def tell(member, question, observation):
@@ -140,6 +141,25 @@ def ended(cluster):
         cluster.run("log", "--check", member.directory)
 
 
+def replay_with_an_old_key() -> None:
+    """A member that replays history passes an epoch in which its place was vacant. Its old key belongs to a later one, and has to stay."""
+    with Cluster(4, vacant=1) as cluster:
+        old = list(cluster.members)
+        question = begun(cluster)
+        propose(cluster, old[:3], 0, change="threshold", threshold="7/10")
+        for i in range(100):
+            tell(old[0], question, f"drop {i}")
+        fifth = newcomer(cluster)
+        cluster.run("key", "new", os.path.join(fifth.directory, "key.old"))
+        propose(cluster, old[:3], 1, change="add", place=PLACE, name="newcomer", key=key_of(cluster, fifth))
+        for member in old:
+            member.configure(peers=member.config["peers"][:PLACE] + [fifth.config["listen"]])
+            member.process.send_signal(signal.SIGHUP)
+        fifth.start()
+        old_key_ends(cluster, fifth)
+        assert "epoch 2 begins" in log_of(fifth).partition("key.old is destroyed")[0], log_of(fifth)
+
+
 def main():
     with Cluster(4) as cluster:
         question = begun(cluster)
@@ -153,6 +173,7 @@ def main():
         closed(cluster, cluster.members[1], 0, question)
         lost(cluster, cluster.members[1], 1, question)
         ended(cluster)
+    replay_with_an_old_key()
     print("keys came into force while a member was away, opened a lane, kept one closed, and were destroyed when nobody needed them")
 
 

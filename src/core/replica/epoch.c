@@ -38,23 +38,29 @@ void replica_take_roster(struct replica *r, const struct roster *roster) {
     r->lanes.spares_first_release = roster->rules == RULES_FIRST;
 }
 
+static void fill_slot(uint8_t slot[SECRET_BYTES], const uint8_t *secret) {
+    if (secret != NULL)
+        memcpy(slot, secret, SECRET_BYTES);
+    else
+        crypto_wipe(slot, SECRET_BYTES);
+}
+
+void replica_set_old_secret(struct replica *r, const uint8_t *secret) {
+    fill_slot(r->old_secret, secret);
+    r->has_old_secret = secret != NULL;
+}
+
 /* The handover may still need a signature of the replaced key when a further key takes its slot. */
 static void keep_replaced_secret(struct replica *r) {
     const uint8_t *replaced = replica_secret_in(r, &r->previous);
-    if (replaced == NULL || replaced == r->signer) return;
-    memcpy(r->old_secret, replaced, SECRET_BYTES);
-    r->has_old_secret = true;
+    if (replaced != NULL && replaced != r->signer) replica_set_old_secret(r, replaced);
 }
 
 /* Keys are never reused, so once the next key is active, the old one's slot is free. */
 void replica_set_next_secret(struct replica *r, const uint8_t *secret) {
     bool took_next = r->has_next_secret && r->signer == r->next_secret;
-    if (secret == NULL) {
-        r->has_next_secret = took_next;
-        return;
-    }
-    memcpy(took_next ? r->secret : r->next_secret, secret, SECRET_BYTES);
-    r->has_next_secret = true;
+    fill_slot(took_next ? r->secret : r->next_secret, secret);
+    r->has_next_secret = took_next || secret != NULL;
 }
 
 static void drop_if(struct replica *r, uint8_t secret[SECRET_BYTES], const uint8_t key[KEY_BYTES]) {

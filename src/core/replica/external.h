@@ -57,7 +57,5 @@ struct slice replica_extend_vote(struct replica *replica);
 /* Counts a peer's extension towards the certificate. */
 enum status replica_take_extension(struct replica *replica, struct replica_time now, uint32_t member,
                                    struct slice extension) MUST_USE;
-/* The previous epoch's members, who stay validators for one more height. */
-const struct roster *replica_previous_roster(const struct replica *replica);
 
 #endif

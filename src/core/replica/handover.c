@@ -197,4 +197,6 @@ const struct roster *replica_certified_roster(const struct replica *r) {
     return replica_roster_of(r, r->certified.epoch);
 }
 
+const struct roster *replica_previous_roster(const struct replica *r) { return &r->previous; }
+
 const struct roster *replica_parting_roster(const struct replica *r) { return is_open(r) ? &r->previous : NULL; }

@@ -245,9 +245,14 @@ enum replica_twin replica_twin(const struct replica *replica, struct member_set 
 /* Sets the secret of this member's proposed next key (copied; NULL: none). The current key signs until an epoch's
  * roster lists the new one. */
 void replica_set_next_secret(struct replica *replica, const uint8_t *secret);
+/* Sets the secret of the key before (copied; NULL: none). It signs only the handover of its last epoch. */
+void replica_set_old_secret(struct replica *replica, const uint8_t *secret);
 
 /* The roster of the current epoch. */
 const struct roster *replica_roster(const struct replica *replica);
+/* That of the epoch before, whose members stay validators of an external engine for one more height. If this member lacks
+ * it, the result is empty or the current one. */
+const struct roster *replica_previous_roster(const struct replica *replica);
 /* The previous epoch's while its handover lacks signatures, else NULL. A member that has left may have the missing one, so
  * its link has to stay that long. */
 const struct roster *replica_parting_roster(const struct replica *replica);

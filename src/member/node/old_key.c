@@ -97,11 +97,19 @@ static bool has_everybody_begun(const struct node *node, const struct roster *ro
     return true;
 }
 
+/* A member that replays history passes epochs of its earlier keys, and epochs without it. One that was just removed is past
+ * them all. */
+static bool has_reached_own_key(const struct node *node) {
+    uint32_t self = node->config->member;
+    const struct roster *roster = replica_roster(node->replica);
+    if (!roster_has(roster, self)) roster = replica_previous_roster(node->replica);
+    return roster_has(roster, self) && memcmp(roster->keys[self], node_own_key(node), KEY_BYTES) == 0;
+}
+
 static bool has_everybody_followed(const struct node *node) {
     const struct roster *roster = replica_roster(node->replica);
     struct slice handover;
-    bool is_member = roster_has(roster, node->config->member);
-    if (is_member && memcmp(roster->keys[node->config->member], node_own_key(node), KEY_BYTES) != 0) return false;
+    if (!has_reached_own_key(node)) return false;
     if (roster->epoch == 0 || !has_everybody_begun(node, roster)) return false;
     return replica_handover(node->replica, roster->epoch - 1, &handover) == STATUS_OK;
 }

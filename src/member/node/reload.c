@@ -106,6 +106,7 @@ static bool take_keys(struct node *node, const struct node_config *fresh) {
     bool has_old = !same_secret(config->has_old_secret, config->old_secret, fresh->has_old_secret, fresh->old_secret);
     bool has_key = memcmp(config->secret, fresh->secret, SECRET_BYTES) != 0;
     if (has_old) {
+        replica_set_old_secret(node->replica, fresh->has_old_secret ? fresh->old_secret : NULL);
         config->has_old_secret = fresh->has_old_secret;
         memcpy(config->old_secret, fresh->old_secret, SECRET_BYTES);
         node->old_key = (struct old_key){0};

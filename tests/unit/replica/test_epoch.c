@@ -6,72 +6,7 @@
 
 #include <cmocka.h>
 
-#include "cluster.h"
-#include "wire/handover.h"
-
-static enum status epoch_test_propose(struct test_cluster *cluster, uint32_t member, struct reconfigure change) {
-    change.epoch = cluster_status(cluster, member).epoch;
-    struct item item = {.kind = ITEM_RECONFIGURE, .reconfigure = change};
-    return cluster_submit(cluster, member, &item, slice_of(NULL, 0));
-}
-
-static struct reconfigure epoch_test_remove_of(uint32_t member) {
-    return (struct reconfigure){.change = CHANGE_REMOVE, .member = member};
-}
-
-static struct reconfigure epoch_test_threshold_of(uint32_t numerator, uint32_t denominator) {
-    return (struct reconfigure){.change = CHANGE_THRESHOLD, .threshold = {numerator, denominator}};
-}
-
-static struct reconfigure epoch_test_key_of(uint32_t member, uint32_t key) {
-    struct reconfigure change = {.change = CHANGE_KEY, .member = member};
-    uint8_t secret[SECRET_BYTES];
-    cluster_key(key, secret, change.key);
-    return change;
-}
-
-static struct reconfigure epoch_test_add_of(uint32_t place, const char *name) {
-    struct reconfigure change = {.change = CHANGE_ADD, .member = place, .name = slice_of_text(name)};
-    uint8_t secret[SECRET_BYTES];
-    cluster_key(place, secret, change.key);
-    return change;
-}
-
-/* Proposed by as many members as it takes; the others are with the next epoch when this returns. */
-static void agree_on(struct test_cluster *cluster, struct reconfigure change, uint32_t proposers) {
-    uint64_t epoch = cluster_status(cluster, 0).epoch;
-    for (uint32_t m = 0; m < proposers; m++) assert_int_equal(epoch_test_propose(cluster, m, change), STATUS_OK);
-    for (int i = 0; i < 1000 && cluster_status(cluster, 0).epoch == epoch; i++) cluster_run(cluster, 10000);
-    assert_int_equal(cluster_status(cluster, 0).epoch, epoch + 1);
-    cluster_settle(cluster, 30000000);
-}
-
-static void expect_epoch(const struct test_cluster *cluster, uint64_t epoch) {
-    for (uint32_t m = 0; m < cluster->places; m++) {
-        const struct cluster_node *node = &cluster->nodes[m];
-        if (node->replica != NULL && !node->is_removed) assert_int_equal(cluster_status(cluster, m).epoch, epoch);
-    }
-}
-
-static void epoch_test_expect_nobody_guilty(const struct test_cluster *cluster) {
-    for (uint32_t m = 0; m < cluster->places; m++) assert_int_equal(cluster->nodes[m].events[EVENT_MISBEHAVIOUR], 0);
-}
-
-/* The chain of rosters from the genesis, by what each member keeps. */
-static void expect_handovers(const struct test_cluster *cluster, uint32_t member, uint64_t epochs) {
-    struct roster roster;
-    struct handover *handover = malloc(sizeof *handover);
-    assert_non_null(handover);
-    roster_of(&cluster->genesis, &roster);
-    for (uint64_t epoch = 0; epoch < epochs; epoch++) {
-        struct slice bytes, none;
-        assert_int_equal(memory_ledger_read_epoch(cluster->nodes[member].ledger, epoch, 0, &bytes, &none), STATUS_OK);
-        assert_int_equal(handover_read(bytes, handover), STATUS_OK);
-        assert_int_equal(handover_verify(handover, &cluster->chain, &roster, &roster), STATUS_OK);
-    }
-    assert_memory_equal(&roster, replica_roster(cluster->nodes[member].replica), sizeof roster);
-    free(handover);
-}
+#include "epochs.h"
 
 static void quorum_proposes_another_threshold_then_the_next_epoch_has_it(void **state) {
     (void)state;
@@ -600,6 +535,22 @@ static void key_replaced_twice_without_a_restart_then_it_goes_on(void **state) {
     cluster_free(cluster);
 }
 
+static void third_key_is_withdrawn_then_it_signs_nothing(void **state) {
+    (void)state;
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    uint8_t secret[SECRET_BYTES], key[KEY_BYTES];
+    (void)cluster_ask(cluster, 0, MODE_POOL, 1000);
+    cluster_key(43, secret, key);
+    replica_set_next_secret(cluster->nodes[1].replica, secret);
+    agree_on(cluster, epoch_test_key_of(1, 43), 3);
+    cluster_key(44, secret, key);
+    replica_set_next_secret(cluster->nodes[1].replica, secret);
+    replica_set_next_secret(cluster->nodes[1].replica, NULL);
+    agree_on(cluster, epoch_test_key_of(1, 44), 3);
+    assert_false(cluster_status(cluster, 1).is_member);
+    cluster_free(cluster);
+}
+
 static void member_removed_then_the_others_go_on_without_it(void **state) {
     (void)state;
     struct test_cluster *cluster = cluster_new_with(THRESHOLD_DEFAULT, 5, 0, NULL);
@@ -691,11 +642,6 @@ static void newcomer_at_a_place_where_somebody_spoke_then_it_has_forgotten_nothi
     cluster_free(cluster);
 }
 
-static bool without_signatures(void *context, uint32_t from, uint32_t to, const struct frame *frame) {
-    (void)from, (void)to;
-    return !*(const bool *)context || frame->type != FRAME_ATTESTATION;
-}
-
 /* Member 4 never hears the last block, and only its signatures arrive, so the others' handover stays open. */
 static bool epoch_test_strands_leaver(void *context, uint32_t from, uint32_t to, const struct frame *frame) {
     (void)context;
@@ -719,98 +665,6 @@ static void removed_member_does_not_know_yet_then_nobody_keeps_greeting_it(void 
     cluster_inject(cluster, 4, 0, &hello);
     cluster_run(cluster, 1000000);
     assert_int_equal(cluster->frames[FRAME_HELLO], greetings);
-    cluster_free(cluster);
-}
-
-static void change_before_the_handover_is_complete_then_it_is_refused_until_it_is(void **state) {
-    (void)state;
-    bool lost = true;
-    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
-    (void)cluster_ask(cluster, 0, MODE_POOL, 1000);
-    cluster->carries = without_signatures;
-    cluster->context = &lost;
-    for (uint32_t m = 0; m < 3; m++)
-        assert_int_equal(epoch_test_propose(cluster, m, epoch_test_threshold_of(7, 10)), STATUS_OK);
-    cluster_run(cluster, 5000000);
-    expect_epoch(cluster, 1);
-    assert_int_equal(epoch_test_propose(cluster, 0, epoch_test_threshold_of(3, 4)), STATUS_HANDING_OVER);
-    lost = false;
-    cluster_run(cluster, 10000000);
-    agree_on(cluster, epoch_test_threshold_of(3, 4), 3);
-    expect_epoch(cluster, 2);
-    cluster_free(cluster);
-}
-
-/* Nobody hears the others' signatures under the end of the epoch, and everybody restarts: each signs it again. */
-static void all_restart_before_the_handover_is_signed_then_it_is_signed_again(void **state) {
-    (void)state;
-    bool lost = true;
-    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
-    (void)cluster_ask(cluster, 0, MODE_POOL, 1000);
-    cluster->carries = without_signatures;
-    cluster->context = &lost;
-    for (uint32_t m = 0; m < 3; m++)
-        assert_int_equal(epoch_test_propose(cluster, m, epoch_test_threshold_of(7, 10)), STATUS_OK);
-    cluster_run(cluster, 5000000);
-    expect_epoch(cluster, 1);
-    for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) cluster_crash(cluster, m);
-    lost = false;
-    for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) cluster_start(cluster, m, MEMORY_WHOLE);
-    cluster_run(cluster, 10000000);
-    for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) expect_handovers(cluster, m, 1);
-    epoch_test_expect_nobody_guilty(cluster);
-    cluster_free(cluster);
-}
-
-/* All are down in the epoch that gave member 1 its next key, and none has heard a signature of the handover. */
-static struct test_cluster *stopped_after_a_change_of_key(void) {
-    bool lost = true;
-    uint8_t key[KEY_BYTES];
-    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
-    struct cluster_node *node = &cluster->nodes[1];
-    (void)cluster_ask(cluster, 0, MODE_POOL, 1000);
-    cluster->carries = without_signatures;
-    cluster->context = &lost;
-    cluster_key(43, node->next_secret, key);
-    replica_set_next_secret(node->replica, node->next_secret);
-    for (uint32_t m = 0; m < 3; m++)
-        assert_int_equal(epoch_test_propose(cluster, m, epoch_test_key_of(1, 43)), STATUS_OK);
-    cluster_run(cluster, 5000000);
-    expect_epoch(cluster, 1);
-    for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) cluster_crash(cluster, m);
-    cluster->carries = NULL;
-    cluster->context = NULL;
-    return cluster;
-}
-
-/* The one whose key the epoch changed signs with the key before: without it they would be too few. */
-static void restart_with_another_key_before_the_handover_is_signed_then_it_is_signed_with_the_one_before(
-    void **state) {
-    (void)state;
-    struct test_cluster *cluster = stopped_after_a_change_of_key();
-    struct cluster_node *node = &cluster->nodes[1];
-    memcpy(node->old_secret, node->secret, SECRET_BYTES);
-    memcpy(node->secret, node->next_secret, SECRET_BYTES);
-    node->has_old_secret = true;
-    for (uint32_t m = 0; m < 3; m++) cluster_start(cluster, m, MEMORY_WHOLE);
-    cluster_run(cluster, 10000000);
-    for (uint32_t m = 0; m < 3; m++) expect_handovers(cluster, m, 1);
-    epoch_test_expect_nobody_guilty(cluster);
-    cluster_free(cluster);
-}
-
-/* It stopped before it had renamed its keys, so it learns only from its ledger that the first one is replaced. */
-static void third_key_before_the_handover_is_signed_again_then_it_is_signed_with_the_first(void **state) {
-    (void)state;
-    uint8_t third[SECRET_BYTES], key[KEY_BYTES];
-    struct test_cluster *cluster = stopped_after_a_change_of_key();
-    cluster->nodes[1].has_next_secret = true;
-    for (uint32_t m = 0; m < 3; m++) cluster_start(cluster, m, MEMORY_WHOLE);
-    cluster_key(44, third, key);
-    replica_set_next_secret(cluster->nodes[1].replica, third);
-    cluster_run(cluster, 10000000);
-    for (uint32_t m = 0; m < 3; m++) expect_handovers(cluster, m, 1);
-    epoch_test_expect_nobody_guilty(cluster);
     cluster_free(cluster);
 }
 
@@ -871,11 +725,6 @@ int main(void) {
         cmocka_unit_test(waited_for_in_one_epoch_then_waited_for_in_the_next),
         cmocka_unit_test(stored_vote_has_a_damaged_epoch_then_it_does_not_pass_for_an_old_one),
         cmocka_unit_test(quorum_proposes_another_threshold_then_the_next_epoch_has_it),
-        cmocka_unit_test(change_before_the_handover_is_complete_then_it_is_refused_until_it_is),
-        cmocka_unit_test(
-            restart_with_another_key_before_the_handover_is_signed_then_it_is_signed_with_the_one_before),
-        cmocka_unit_test(third_key_before_the_handover_is_signed_again_then_it_is_signed_with_the_first),
-        cmocka_unit_test(all_restart_before_the_handover_is_signed_then_it_is_signed_again),
         cmocka_unit_test(busy_group_then_nothing_of_either_epoch_is_lost),
         cmocka_unit_test(member_away_at_the_end_then_it_catches_up_over_it),
         cmocka_unit_test(member_two_epochs_behind_then_nothing_of_it_is_refused),
@@ -894,6 +743,7 @@ int main(void) {
         cmocka_unit_test(key_replaced_twice_then_ledger_lost_then_its_lane_begins_elsewhere),
         cmocka_unit_test(added_again_then_ledger_lost_then_its_lane_begins_elsewhere),
         cmocka_unit_test(key_replaced_twice_without_a_restart_then_it_goes_on),
+        cmocka_unit_test(third_key_is_withdrawn_then_it_signs_nothing),
         cmocka_unit_test(member_removed_then_the_others_go_on_without_it),
         cmocka_unit_test(removed_member_does_not_know_yet_then_nobody_keeps_greeting_it),
         cmocka_unit_test(dead_member_removed_then_the_rest_can_bear_a_loss_again),
