@@ -6,6 +6,7 @@
  * six to ten known fields in any order, none of them twice, one of them an array of two-field objects. */
 #include "wire/genesis.h"
 #include "base/num.h"
+#include "codec/encoding.h"
 #include "codec/rfc3339.h"
 #include "codec/utf8.h"
 #include "credimus/verify.h"
@@ -19,24 +20,51 @@ struct genesis_scan_text {
     uint8_t data[TEXT_BYTES_MAX];
 };
 
-static void genesis_scan_skip_space(struct reader *json) {
-    while (json->bytes > 0 && memchr(" \t\n\r", json->data[0], 4) != NULL) {
-        json->data++;
-        json->bytes--;
+/* The unread text. It is converted to UTF-8 a few bytes at a time, since there is no room for all of it. */
+struct genesis_json {
+    struct encoding encoding;
+    struct reader rest;
+    uint8_t ahead[ENCODING_CHARACTER_BYTES_MAX];
+    size_t ahead_bytes;
+    size_t ahead_taken;
+};
+
+static enum status genesis_scan_peek(struct genesis_json *json, uint8_t *ret_byte) {
+    if (json->ahead_taken == json->ahead_bytes) {
+        struct writer writer = writer_of(json->ahead, sizeof json->ahead);
+        if (json->rest.bytes > 0) TRY(encoding_decode(&json->encoding, &json->rest, &writer));
+        if (writer.bytes == 0) return STATUS_TRUNCATED;
+        json->ahead_bytes = writer.bytes;
+        json->ahead_taken = 0;
     }
+    *ret_byte = json->ahead[json->ahead_taken];
+    return STATUS_OK;
 }
 
-static enum status genesis_scan_char(struct reader *json, char wanted) {
+static enum status genesis_scan_bytes(struct genesis_json *json, uint8_t *ret_bytes, size_t count) {
+    for (size_t i = 0; i < count; i++) {
+        TRY(genesis_scan_peek(json, &ret_bytes[i]));
+        json->ahead_taken++;
+    }
+    return STATUS_OK;
+}
+
+static void genesis_scan_skip_space(struct genesis_json *json) {
+    uint8_t byte;
+    while (genesis_scan_peek(json, &byte) == STATUS_OK && memchr(" \t\n\r", byte, 4) != NULL) json->ahead_taken++;
+}
+
+static enum status genesis_scan_char(struct genesis_json *json, char wanted) {
+    uint8_t byte;
     genesis_scan_skip_space(json);
-    if (json->bytes == 0) return STATUS_TRUNCATED;
-    if (json->data[0] != (uint8_t)wanted) return STATUS_BAD_FORMAT;
-    json->data++;
-    json->bytes--;
+    TRY(genesis_scan_peek(json, &byte));
+    if (byte != (uint8_t)wanted) return STATUS_BAD_FORMAT;
+    json->ahead_taken++;
     return STATUS_OK;
 }
 
 /* After a value: true when another one follows, false at the end of the object or array. */
-static enum status genesis_scan_comma(struct reader *json, char end, bool *ret_more) {
+static enum status genesis_scan_comma(struct genesis_json *json, char end, bool *ret_more) {
     *ret_more = genesis_scan_char(json, ',') == STATUS_OK;
     return *ret_more ? STATUS_OK : genesis_scan_char(json, end);
 }
@@ -58,45 +86,45 @@ static enum status append_code_point(struct genesis_scan_text *text, uint32_t co
     return genesis_scan_append(text, bytes, count);
 }
 
-static enum status genesis_scan_code_unit(struct reader *json, uint32_t *ret_unit) {
-    struct slice digits;
+static enum status genesis_scan_code_unit(struct genesis_json *json, uint32_t *ret_unit) {
+    uint8_t digits[4];
     uint8_t bytes[2];
-    TRY(reader_take(json, 4, &digits));
-    TRY(bytes_from_hex(digits, bytes, 2));
+    TRY(genesis_scan_bytes(json, digits, sizeof digits));
+    TRY(bytes_from_hex(slice_of(digits, sizeof digits), bytes, 2));
     *ret_unit = (uint32_t)bytes[0] << 8 | bytes[1];
     return STATUS_OK;
 }
 
 /* What follows \u: one UTF-16 code unit or a surrogate pair. */
-static enum status genesis_scan_unicode(struct reader *json, struct genesis_scan_text *text) {
+static enum status genesis_scan_unicode(struct genesis_json *json, struct genesis_scan_text *text) {
     uint32_t unit;
     uint32_t low;
-    struct slice escape;
+    uint8_t escape[2];
     TRY(genesis_scan_code_unit(json, &unit));
     if (unit < 0xd800 || unit > 0xdfff) return append_code_point(text, unit);
-    TRY(reader_take(json, 2, &escape));
-    if (unit > 0xdbff || !slice_equal(escape, slice_of_text("\\u"))) return STATUS_BAD_FORMAT;
+    TRY(genesis_scan_bytes(json, escape, sizeof escape));
+    if (unit > 0xdbff || memcmp(escape, "\\u", sizeof escape) != 0) return STATUS_BAD_FORMAT;
     TRY(genesis_scan_code_unit(json, &low));
     if (low < 0xdc00 || low > 0xdfff) return STATUS_BAD_FORMAT;
     return append_code_point(text, 0x10000 + ((unit - 0xd800) << 10) + (low - 0xdc00));
 }
 
-static enum status genesis_scan_escape(struct reader *json, struct genesis_scan_text *text) {
+static enum status genesis_scan_escape(struct genesis_json *json, struct genesis_scan_text *text) {
     static const char names[] = "\"\\/bfnrt";
     static const char meant[] = "\"\\/\b\f\n\r\t";
     uint8_t name;
-    TRY(reader_u8(json, &name));
+    TRY(genesis_scan_bytes(json, &name, 1));
     if (name == 'u') return genesis_scan_unicode(json, text);
     const char *at = memchr(names, name, sizeof names - 1);
     return at != NULL ? genesis_scan_append(text, (const uint8_t *)&meant[at - names], 1) : STATUS_BAD_FORMAT;
 }
 
-static enum status genesis_scan_string(struct reader *json, struct genesis_scan_text *ret_text) {
+static enum status genesis_scan_string(struct genesis_json *json, struct genesis_scan_text *ret_text) {
     uint8_t byte;
     ret_text->bytes = 0;
     TRY(genesis_scan_char(json, '"'));
     for (;;) {
-        TRY(reader_u8(json, &byte));
+        TRY(genesis_scan_bytes(json, &byte, 1));
         if (byte == '"') break;
         if (byte < 0x20) return STATUS_BAD_FORMAT;
         if (byte == '\\') {
@@ -110,25 +138,25 @@ static enum status genesis_scan_string(struct reader *json, struct genesis_scan_
 }
 
 /* An unsigned integer. */
-static enum status genesis_scan_number(struct reader *json, uint64_t *ret_number) {
+static enum status genesis_scan_number(struct genesis_json *json, uint64_t *ret_number) {
     uint64_t number = 0;
     size_t digits = 0;
+    uint8_t byte;
     genesis_scan_skip_space(json);
-    const uint8_t *first = json->data;
-    for (; json->bytes > 0 && json->data[0] >= '0' && json->data[0] <= '9'; digits++) {
+    for (; genesis_scan_peek(json, &byte) == STATUS_OK && byte >= '0' && byte <= '9'; digits++) {
+        if (digits > 0 && number == 0) return STATUS_BAD_FORMAT;
         if (!num_mul_u64(number, 10, &number)) return STATUS_OVERFLOW;
-        if (!num_add_u64(number, (uint64_t)(json->data[0] - '0'), &number)) return STATUS_OVERFLOW;
-        json->data++;
-        json->bytes--;
+        if (!num_add_u64(number, (uint64_t)(byte - '0'), &number)) return STATUS_OVERFLOW;
+        json->ahead_taken++;
     }
-    if (digits == 0 || (digits > 1 && first[0] == '0')) return STATUS_BAD_FORMAT;
+    if (digits == 0) return STATUS_BAD_FORMAT;
     *ret_number = number;
     return STATUS_OK;
 }
 
 /* --- Fields --- */
 
-static enum status genesis_scan_name(struct reader *json, char ret_name[MEMBER_NAME_BYTES_MAX + 1]) {
+static enum status genesis_scan_name(struct genesis_json *json, char ret_name[MEMBER_NAME_BYTES_MAX + 1]) {
     struct genesis_scan_text text;
     TRY(genesis_scan_string(json, &text));
     if (text.bytes > MEMBER_NAME_BYTES_MAX) return STATUS_TOO_LARGE;
@@ -137,51 +165,52 @@ static enum status genesis_scan_name(struct reader *json, char ret_name[MEMBER_N
     return STATUS_OK;
 }
 
-static enum status field_version(struct reader *json, struct genesis *genesis) {
+static enum status field_version(struct genesis_json *json, struct genesis *genesis) {
     uint64_t version;
     (void)genesis;
     TRY(genesis_scan_number(json, &version));
     return version == JSON_VERSION ? STATUS_OK : STATUS_VERSION;
 }
 
-static enum status field_name(struct reader *json, struct genesis *genesis) {
+static enum status field_name(struct genesis_json *json, struct genesis *genesis) {
     return genesis_scan_name(json, genesis->name);
 }
 
-static enum status field_created(struct reader *json, struct genesis *genesis) {
+static enum status field_created(struct genesis_json *json, struct genesis *genesis) {
     struct genesis_scan_text text;
     TRY(genesis_scan_string(json, &text));
     return rfc3339_read_strict(slice_of(text.data, text.bytes), &genesis->created_us);
 }
 
-static enum status field_threshold(struct reader *json, struct genesis *genesis) {
+static enum status field_threshold(struct genesis_json *json, struct genesis *genesis) {
     struct genesis_scan_text text;
     TRY(genesis_scan_string(json, &text));
     return threshold_parse(slice_of(text.data, text.bytes), &genesis->threshold);
 }
 
-static enum status field_state_bytes(struct reader *json, struct genesis *genesis) {
+static enum status field_state_bytes(struct genesis_json *json, struct genesis *genesis) {
     return genesis_scan_number(json, &genesis->state_bytes_max);
 }
 
-static enum status genesis_scan_key(struct reader *json, uint8_t ret_key[KEY_BYTES]) {
+static enum status genesis_scan_key(struct genesis_json *json, uint8_t ret_key[KEY_BYTES]) {
     struct genesis_scan_text text;
     TRY(genesis_scan_string(json, &text));
     return bytes_from_hex(slice_of(text.data, text.bytes), ret_key, KEY_BYTES);
 }
 
 /* A vacant place among the members; genesis_valid decides if it is allowed. */
-static bool genesis_scan_null(struct reader *json) {
-    struct reader rest = *json;
-    struct slice word;
+static bool genesis_scan_null(struct genesis_json *json) {
+    struct genesis_json rest = *json;
+    uint8_t word[4];
     genesis_scan_skip_space(&rest);
-    if (reader_take(&rest, 4, &word) != STATUS_OK || !slice_equal(word, slice_of_text("null"))) return false;
+    if (genesis_scan_bytes(&rest, word, sizeof word) != STATUS_OK || memcmp(word, "null", sizeof word) != 0)
+        return false;
     *json = rest;
     return true;
 }
 
 /* {"name": ..., "key": ...}, either one first. */
-static enum status genesis_scan_member(struct reader *json, struct genesis *genesis) {
+static enum status genesis_scan_member(struct genesis_json *json, struct genesis *genesis) {
     uint32_t number = genesis->members;
     bool has_name = false;
     bool has_key = false;
@@ -212,7 +241,7 @@ static enum status genesis_scan_member(struct reader *json, struct genesis *gene
     return has_name && has_key ? STATUS_OK : STATUS_MISSING;
 }
 
-static enum status field_members(struct reader *json, struct genesis *genesis) {
+static enum status field_members(struct genesis_json *json, struct genesis *genesis) {
     bool more = true;
     TRY(genesis_scan_char(json, '['));
     while (more) {
@@ -223,7 +252,7 @@ static enum status field_members(struct reader *json, struct genesis *genesis) {
 }
 
 /* Added to the member count after parsing. */
-static enum status field_vacant(struct reader *json, struct genesis *genesis) {
+static enum status field_vacant(struct genesis_json *json, struct genesis *genesis) {
     uint64_t vacant;
     TRY(genesis_scan_number(json, &vacant));
     if (vacant > MEMBERS_MAX) return STATUS_TOO_MANY;
@@ -231,7 +260,7 @@ static enum status field_vacant(struct reader *json, struct genesis *genesis) {
     return STATUS_OK;
 }
 
-static enum status field_rules(struct reader *json, struct genesis *genesis) {
+static enum status field_rules(struct genesis_json *json, struct genesis *genesis) {
     uint64_t rules;
     TRY(genesis_scan_number(json, &rules));
     if (rules > UINT32_MAX) return STATUS_BAD_VALUE;
@@ -239,14 +268,14 @@ static enum status field_rules(struct reader *json, struct genesis *genesis) {
     return STATUS_OK;
 }
 
-static enum status genesis_scan_hash(struct reader *json, struct hash *ret_hash) {
+static enum status genesis_scan_hash(struct genesis_json *json, struct hash *ret_hash) {
     struct genesis_scan_text text;
     TRY(genesis_scan_string(json, &text));
     return bytes_from_hex(slice_of(text.data, text.bytes), ret_hash->bytes, HASH_BYTES);
 }
 
 /* One of the five parts of "after", of which `part` is the name. */
-static enum status genesis_scan_part(struct reader *json, struct slice part, struct predecessor *after,
+static enum status genesis_scan_part(struct genesis_json *json, struct slice part, struct predecessor *after,
                                      uint32_t *ret_bit) {
     static const char *const names[] = {"chain", "root", "state", "height", "state_bytes"};
     struct hash *const hashes[] = {&after->chain, &after->root, &after->state};
@@ -259,7 +288,7 @@ static enum status genesis_scan_part(struct reader *json, struct slice part, str
     return STATUS_BAD_FORMAT;
 }
 
-static enum status field_after(struct reader *json, struct genesis *genesis) {
+static enum status field_after(struct genesis_json *json, struct genesis *genesis) {
     uint32_t seen = 0;
     bool more = true;
     TRY(genesis_scan_char(json, '{'));
@@ -277,7 +306,7 @@ static enum status field_after(struct reader *json, struct genesis *genesis) {
     return genesis->after.height > 0 ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
-static enum status field_engine(struct reader *json, struct genesis *genesis) {
+static enum status field_engine(struct genesis_json *json, struct genesis *genesis) {
     struct genesis_scan_text text;
     TRY(genesis_scan_string(json, &text));
     return engine_parse(slice_of(text.data, text.bytes), &genesis->engine);
@@ -285,7 +314,7 @@ static enum status field_engine(struct reader *json, struct genesis *genesis) {
 
 struct genesis_field {
     const char *name;
-    enum status (*take)(struct reader *json, struct genesis *genesis);
+    enum status (*take)(struct genesis_json *json, struct genesis *genesis);
 };
 
 /* An object's fields, of which only the first `needed` must be there. */
@@ -304,7 +333,8 @@ static const struct genesis_field fields[] = {
 static const struct genesis_form genesis_form = {fields, sizeof fields / sizeof fields[0], 6};
 
 /* A field's name and its colon. */
-static enum status genesis_scan_label(struct reader *json, const struct genesis_form *form, uint32_t *ret_index) {
+static enum status genesis_scan_label(struct genesis_json *json, const struct genesis_form *form,
+                                      uint32_t *ret_index) {
     struct genesis_scan_text text;
     TRY(genesis_scan_string(json, &text));
     TRY(genesis_scan_char(json, ':'));
@@ -316,7 +346,7 @@ static enum status genesis_scan_label(struct reader *json, const struct genesis_
     return STATUS_BAD_FORMAT;
 }
 
-static enum status genesis_scan_fields(struct reader *json, const struct genesis_form *form,
+static enum status genesis_scan_fields(struct genesis_json *json, const struct genesis_form *form,
                                        struct genesis *genesis) {
     uint32_t seen = 0, needed = (1u << form->needed) - 1;
     bool more = true;
@@ -332,7 +362,7 @@ static enum status genesis_scan_fields(struct reader *json, const struct genesis
     return (seen & needed) == needed ? STATUS_OK : STATUS_MISSING;
 }
 
-static enum status genesis_scan_object(struct reader *json, struct genesis *ret_genesis) {
+static enum status genesis_scan_object(struct genesis_json *json, struct genesis *ret_genesis) {
     memset(ret_genesis, 0, sizeof *ret_genesis);
     ret_genesis->rules = RULES_FIRST;
     TRY(genesis_scan_fields(json, &genesis_form, ret_genesis));
@@ -342,24 +372,31 @@ static enum status genesis_scan_object(struct reader *json, struct genesis *ret_
 
 /* --- The group file, of which only the genesis is kept --- */
 
-static enum status genesis_skip_string(struct reader *json) {
+/* It may be of any length, so its UTF-8 is checked one character at a time. */
+static enum status genesis_skip_string(struct genesis_json *json) {
+    uint8_t character[ENCODING_CHARACTER_BYTES_MAX];
+    size_t bytes = 0;
     TRY(genesis_scan_char(json, '"'));
-    const uint8_t *first = json->data;
     for (uint8_t byte = 0; byte != '"';) {
         struct genesis_scan_text escaped = {0};
-        TRY(reader_u8(json, &byte));
+        TRY(genesis_scan_bytes(json, &byte, 1));
         if (byte == '\\') TRY(genesis_scan_escape(json, &escaped));
         if (byte < 0x20 || (byte == '\\' && escaped.data[0] == 0)) return STATUS_BAD_FORMAT;
+        if ((byte & 0xc0) != 0x80 || bytes == sizeof character) {
+            if (!utf8_valid(slice_of(character, bytes))) return STATUS_BAD_FORMAT;
+            bytes = 0;
+        }
+        character[bytes++] = byte;
     }
-    return utf8_valid(slice_of(first, (size_t)(json->data - first))) ? STATUS_OK : STATUS_BAD_FORMAT;
+    return STATUS_OK;
 }
 
-static enum status field_handovers(struct reader *json, struct genesis *genesis) {
+static enum status field_handovers(struct genesis_json *json, struct genesis *genesis) {
     (void)genesis;
     return genesis_skip_string(json);
 }
 
-static enum status field_addresses(struct reader *json, struct genesis *genesis) {
+static enum status field_addresses(struct genesis_json *json, struct genesis *genesis) {
     bool more = true;
     (void)genesis;
     TRY(genesis_scan_char(json, '['));
@@ -379,24 +416,24 @@ static const struct genesis_field group_fields[] = {
 static const struct genesis_form group_form = {group_fields, sizeof group_fields / sizeof group_fields[0], 2};
 
 /* The two forms have no field in common, so the first one tells. */
-static bool genesis_is_in_group_file(struct reader json) {
+static bool genesis_is_in_group_file(struct genesis_json json) {
     uint32_t index;
     return genesis_scan_char(&json, '{') == STATUS_OK && genesis_scan_label(&json, &group_form, &index) == STATUS_OK;
 }
 
-static enum status genesis_scan_document(struct reader *json, struct genesis *ret_genesis) {
+static enum status genesis_scan_document(struct genesis_json *json, struct genesis *ret_genesis) {
     TRY(genesis_is_in_group_file(*json) ? genesis_scan_fields(json, &group_form, ret_genesis)
                                         : genesis_scan_object(json, ret_genesis));
     genesis_scan_skip_space(json);
-    return reader_end(json);
+    return json->ahead_taken == json->ahead_bytes ? reader_end(&json->rest) : STATUS_TRAILING_BYTES;
 }
 
 int credimus_genesis_read(const char *json, size_t json_size, uint8_t *genesis, size_t capacity,
                           size_t *genesis_size) {
-    struct reader reader = reader_of(slice_of(json, json_size));
+    struct genesis_json text = {.rest = reader_of(slice_of(json, json_size))};
     struct writer writer = writer_of(genesis, capacity);
     struct genesis read;
-    enum status status = genesis_scan_document(&reader, &read);
+    enum status status = genesis_scan_document(&text, &read);
     if (status != STATUS_OK) return (int)status;
     genesis_put(&writer, &read);
     status = writer_status(&writer);

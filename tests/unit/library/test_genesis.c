@@ -108,6 +108,9 @@ static void a_group_file_gives_its_genesis(void **state) {
     } rows[] = {
         {"{\"credimus_group\": 1, \"genesis\": ", ", \"addresses\": [\"a.example:7100\", null]}\n", true},
         {"{\"handovers\": \"a\\n\\\"\\u00e9\", \"genesis\": ", ", \"credimus_group\": 1}", true},
+        {"{\"credimus_group\": 1, \"genesis\": ", ", \"handovers\": \"\xc3\xa9\xf0\x9f\x98\x80\"}", true},
+        {"{\"credimus_group\": 1, \"genesis\": ", ", \"handovers\": \"\xf0\x9f\x98\x80\x80\"}", false},
+        {"{\"credimus_group\": 1, \"genesis\": ", ", \"handovers\": \"\xf0\x9f\x98\"}", false},
         {"{\"genesis\": ", "}", false},
         {"{\"credimus_group\": 1, \"genesis\": ", ", \"credimus_group\": 1}", false},
         {"{\"credimus_group\": 1, \"genesis\": ", ", \"handovers\": \"\\u0000\"}", false},
@@ -123,6 +126,50 @@ static void a_group_file_gives_its_genesis(void **state) {
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         (void)snprintf(text, sizeof text, "%s%.*s%s", rows[i].before, (int)inside.bytes, genesis, rows[i].after);
         if (both_accept(slice_of_text(text)) != rows[i].accepted) fail_msg("row %zu", i);
+    }
+}
+
+/* UTF-16 of a text in which '#' stands for U+00E9, '%' for U+1F600, and '?' for half of that. */
+static struct slice in_utf16(const char *text, bool is_little, bool is_marked, uint8_t *buffer) {
+    struct writer writer = writer_of(buffer, TEXT_BYTES_MAX);
+    uint16_t units[TEXT_BYTES_MAX / 8];
+    size_t count = 0;
+    if (is_marked) units[count++] = 0xfeff;
+    for (; *text != '\0'; text++) {
+        assert_true(count + 2 <= sizeof units / sizeof units[0]);
+        if (*text == '%') units[count++] = 0xd83d;
+        units[count++] = *text == '#' ? 0xe9 : *text == '%' || *text == '?' ? 0xde00 : (uint16_t)*text;
+    }
+    for (size_t i = 0; i < 2 * count; i++)
+        writer_put_u8(&writer, (uint8_t)(units[i / 2] >> ((i % 2 == 0) == is_little ? 0 : 8)));
+    return writer_slice(&writer);
+}
+
+static void saved_with_a_mark_or_as_utf16_then_judged_alike(void **state) {
+    static const struct {
+        const char *before, *after;
+        bool accepted;
+    } rows[] = {
+        {"", "", true},
+        {"", "x", false},
+        {"", "?", false},
+        {"{\"credimus_group\": 1, \"genesis\": ", ", \"handovers\": \"#%\\ud83d\\ude00\"}\r\n", true},
+        {"{\"credimus_group\": 1, \"genesis\": ", ", \"handovers\": \"?\"}", false},
+    };
+    static char genesis[TEXT_BYTES_MAX], text[2 * TEXT_BYTES_MAX];
+    static uint8_t wide[TEXT_BYTES_MAX];
+    struct slice inside = written_by_successor(genesis);
+    (void)state;
+    (void)snprintf(text, sizeof text, "\xef\xbb\xbf%.*s", (int)inside.bytes, genesis);
+    assert_true(both_accept(slice_of_text(text)));
+    assert_false(both_accept(slice_of(text, 3)));
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        (void)snprintf(text, sizeof text, "%s%.*s%s", rows[i].before, (int)inside.bytes, genesis, rows[i].after);
+        for (unsigned form = 0; form < 4; form++) {
+            struct slice file = in_utf16(text, form % 2 == 0, form < 2, wide);
+            if (both_accept(file) != rows[i].accepted) fail_msg("row %zu, form %u", i, form);
+            assert_false(both_accept(slice_of(file.data, file.bytes - 1)));
+        }
     }
 }
 
@@ -312,6 +359,7 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(what_members_write_then_the_same_canonical_form),
         cmocka_unit_test(a_group_file_gives_its_genesis),
+        cmocka_unit_test(saved_with_a_mark_or_as_utf16_then_judged_alike),
         cmocka_unit_test(files_edited_by_hand_then_judged_alike),
         cmocka_unit_test(bytes_changed_at_random_then_never_more_than_members_accept),
         cmocka_unit_test(too_small_a_buffer_or_none_of_the_text_then_refused),
