@@ -396,22 +396,51 @@ static enum status field_handovers(struct genesis_json *json, struct genesis *ge
     return genesis_skip_string(json);
 }
 
-static enum status field_addresses(struct genesis_json *json, struct genesis *genesis) {
-    bool more = true;
-    (void)genesis;
+static enum status genesis_skip_array(struct genesis_json *json, enum status (*skip)(struct genesis_json *json)) {
     TRY(genesis_scan_char(json, '['));
-    while (more) {
-        if (!genesis_scan_null(json)) TRY(genesis_skip_string(json));
+    for (bool more = genesis_scan_char(json, ']') != STATUS_OK; more;) {
+        TRY(skip(json));
         TRY(genesis_scan_comma(json, ']', &more));
     }
     return STATUS_OK;
 }
 
+static enum status genesis_skip_address(struct genesis_json *json) {
+    return genesis_scan_null(json) ? STATUS_OK : genesis_skip_string(json);
+}
+
+static enum status field_addresses(struct genesis_json *json, struct genesis *genesis) {
+    (void)genesis;
+    return genesis_skip_array(json, genesis_skip_address);
+}
+
+static enum status field_newcomer_place(struct genesis_json *json, struct genesis *genesis) {
+    uint64_t place;
+    (void)genesis;
+    TRY(genesis_scan_number(json, &place));
+    return place < MEMBERS_MAX ? STATUS_OK : STATUS_BAD_VALUE;
+}
+
+static enum status field_newcomer_key(struct genesis_json *json, struct genesis *genesis) {
+    uint8_t key[KEY_BYTES];
+    (void)genesis;
+    return genesis_scan_key(json, key);
+}
+
+static enum status genesis_skip_newcomer(struct genesis_json *json) {
+    static const struct genesis_field parts[] = {{"member", field_newcomer_place}, {"key", field_newcomer_key}};
+    static const struct genesis_form form = {parts, sizeof parts / sizeof parts[0], 2};
+    return genesis_scan_fields(json, &form, NULL);
+}
+
+static enum status field_newcomers(struct genesis_json *json, struct genesis *genesis) {
+    (void)genesis;
+    return genesis_skip_array(json, genesis_skip_newcomer);
+}
+
 static const struct genesis_field group_fields[] = {
-    {"credimus_group", field_version},
-    {"genesis", genesis_scan_object},
-    {"addresses", field_addresses},
-    {"handovers", field_handovers},
+    {"credimus_group", field_version}, {"genesis", genesis_scan_object}, {"addresses", field_addresses},
+    {"handovers", field_handovers},    {"newcomers", field_newcomers},
 };
 static const struct genesis_form group_form = {group_fields, sizeof group_fields / sizeof group_fields[0], 2};
 

@@ -11,6 +11,7 @@
 #include "../wire/sample.h"
 #include "credimus/verify.h"
 #include "home/config.h"
+#include "home/group_file.h"
 
 enum { TEXT_BYTES_MAX = 65536 };
 
@@ -51,15 +52,19 @@ static bool both_accept(struct slice text) {
     return true;
 }
 
-static struct slice written_of(const struct genesis *genesis, char *buffer) {
-    struct config_detail detail;
-    (void)remove(path);
-    assert_int_equal(genesis_write(path, genesis, &detail), STATUS_OK);
+static struct slice text_at_path(char *buffer) {
     FILE *file = fopen(path, "rb");
     assert_non_null(file);
     size_t bytes = fread(buffer, 1, TEXT_BYTES_MAX, file);
     assert_int_equal(fclose(file), 0);
     return slice_of(buffer, bytes);
+}
+
+static struct slice written_of(const struct genesis *genesis, char *buffer) {
+    struct config_detail detail;
+    (void)remove(path);
+    assert_int_equal(genesis_write(path, genesis, &detail), STATUS_OK);
+    return text_at_path(buffer);
 }
 
 static struct slice written_by(uint32_t rules, uint32_t members, char *buffer) {
@@ -101,6 +106,17 @@ static void what_members_write_then_the_same_canonical_form(void **state) {
     assert_true(both_accept(written_by_successor(text)));
 }
 
+static void a_group_file_with_newcomers_gives_its_genesis(void **state) {
+    static struct group_file group = {.newcomers = {{.member = 4}, {.member = 5}}, .newcomers_count = 2};
+    static char text[TEXT_BYTES_MAX];
+    struct config_detail detail;
+    (void)state;
+    sample_genesis(4, &group.genesis);
+    (void)remove(path);
+    assert_int_equal(group_file_write(path, &group, &detail), STATUS_OK);
+    assert_true(both_accept(text_at_path(text)));
+}
+
 static void a_group_file_gives_its_genesis(void **state) {
     static const struct {
         const char *before, *after;
@@ -111,6 +127,9 @@ static void a_group_file_gives_its_genesis(void **state) {
         {"{\"credimus_group\": 1, \"genesis\": ", ", \"handovers\": \"\xc3\xa9\xf0\x9f\x98\x80\"}", true},
         {"{\"credimus_group\": 1, \"genesis\": ", ", \"handovers\": \"\xf0\x9f\x98\x80\x80\"}", false},
         {"{\"credimus_group\": 1, \"genesis\": ", ", \"handovers\": \"\xf0\x9f\x98\"}", false},
+        {"{\"credimus_group\": 1, \"genesis\": ", ", \"addresses\": [ ], \"newcomers\": []}", true},
+        {"{\"credimus_group\": 1, \"genesis\": ", ", \"addresses\": [null,]}", false},
+        {"{\"credimus_group\": 1, \"genesis\": ", ", \"newcomers\": [{\"member\": 1, \"member\": 1}]}", false},
         {"{\"genesis\": ", "}", false},
         {"{\"credimus_group\": 1, \"genesis\": ", ", \"credimus_group\": 1}", false},
         {"{\"credimus_group\": 1, \"genesis\": ", ", \"handovers\": \"\\u0000\"}", false},
@@ -358,6 +377,7 @@ static int genesis_test_remove_folder(void **state) {
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(what_members_write_then_the_same_canonical_form),
+        cmocka_unit_test(a_group_file_with_newcomers_gives_its_genesis),
         cmocka_unit_test(a_group_file_gives_its_genesis),
         cmocka_unit_test(saved_with_a_mark_or_as_utf16_then_judged_alike),
         cmocka_unit_test(files_edited_by_hand_then_judged_alike),
