@@ -4,11 +4,26 @@
 #include "base/check.h"
 #include "replica/state.h"
 
+/* The next batch on hold that has this mark, after `last`, or from the first place if that is NULL. A member that is far
+ * behind has all places taken, and searches them for each of their batches at every block. */
+static const struct held *hold_next_marked(const struct hold *hold, const uint8_t *marks, uint8_t mark,
+                                           const struct held *last) {
+    if (hold->count == 0) return NULL;
+    for (size_t i = last == NULL ? 0 : (size_t)(last - hold->places) + 1; i < HELD_LANE_MAX; i++) {
+        const uint8_t *found = memchr(marks + i, mark, HELD_LANE_MAX - i);
+        if (found == NULL) break;
+        i = (size_t)(found - marks);
+        if (hold->places[i].header != NULL) return &hold->places[i];
+    }
+    return NULL;
+}
+
 /* The batch on hold with this hash, or NULL. */
 const struct held *replica_held(const struct replica *r, const struct tip *tip) {
     const struct hold *hold = &r->holds[tip->member];
-    for (uint32_t i = 0; i < HELD_LANE_MAX && hold->count > 0; i++) {
-        if (hold->places[i].header != NULL && hash_equal(&hold->places[i].hash, &tip->hash)) return &hold->places[i];
+    const struct held *held = NULL;
+    while ((held = hold_next_marked(hold, hold->hash_marks, tip->hash.bytes[0], held)) != NULL) {
+        if (hash_equal(&held->hash, &tip->hash)) return held;
     }
     return NULL;
 }
@@ -16,13 +31,11 @@ const struct held *replica_held(const struct replica *r, const struct tip *tip) 
 /* Whether this batch is on hold. A zero hash matches any batch at that seq. */
 bool replica_holds_back(const struct replica *r, const struct tip *tip) {
     if (r->held_count == 0) return false;
+    if (!hash_is_zero(&tip->hash)) return replica_held(r, tip) != NULL;
     const struct hold *hold = &r->holds[tip->member];
-    bool any = hash_is_zero(&tip->hash);
-    for (uint32_t i = 0, left = hold->count; left > 0; i++) {
-        const struct held *held = &hold->places[i];
-        if (held->header == NULL) continue;
-        left--;
-        if (any ? held->header->seq == tip->seq : hash_equal(&held->hash, &tip->hash)) return true;
+    const struct held *held = NULL;
+    while ((held = hold_next_marked(hold, hold->seq_marks, (uint8_t)tip->seq, held)) != NULL) {
+        if (held->header->seq == tip->seq) return true;
     }
     return false;
 }
@@ -103,6 +116,8 @@ bool replica_hold(struct replica *r, const struct header *header, const struct h
                            .contents = slice_of(copy + header_bytes.bytes + body.bytes, contents.bytes),
                            .memory = copy,
                            .bytes = bytes};
+    hold->hash_marks[place - hold->places] = hash->bytes[0];
+    hold->seq_marks[place - hold->places] = (uint8_t)header->seq;
     hold->bytes += bytes;
     hold->count++;
     r->held_count++;

@@ -87,6 +87,9 @@ struct hold {
     struct pool pool;
     uint32_t count;
     size_t bytes;
+    /* One byte of each place's hash and of its seq. A search reads only the places whose byte fits. */
+    uint8_t hash_marks[HELD_LANE_MAX];
+    uint8_t seq_marks[HELD_LANE_MAX];
     struct held places[HELD_LANE_MAX];
 };
 
