@@ -4,6 +4,7 @@
  * and at least one view above the one before. */
 #include "agreement/state.h"
 #include "base/check.h"
+#include "base/num.h"
 #include "base/planted_bug.h"
 
 struct agreement_block *agreement_find_in(const struct view *view, const struct hash *hash) {
@@ -12,13 +13,25 @@ struct agreement_block *agreement_find_in(const struct view *view, const struct 
     return NULL;
 }
 
-struct agreement_block *agreement_find(const struct agreement *a, const struct hash *hash) {
-    for (uint64_t number = agreement_horizon(a); number > a->final_view; number--) {
+static struct agreement_block *chain_find_down_from(const struct agreement *a, uint64_t top, const struct hash *hash) {
+    for (uint64_t number = top; number > a->final_view; number--) {
         const struct view *view = agreement_view_at(a, number);
         struct agreement_block *block = view != NULL ? agreement_find_in(view, hash) : NULL;
         if (block != NULL) return block;
     }
     return NULL;
+}
+
+struct agreement_block *agreement_find(const struct agreement *a, const struct hash *hash) {
+    return chain_find_down_from(a, agreement_horizon(a), hash);
+}
+
+/* A member that is behind walks a chain for each pending view at every vote, so the search begins where a parent belongs.
+ * It lies higher only in a broken chain. */
+static struct agreement_block *chain_parent_of(const struct agreement *a, const struct agreement_block *child) {
+    uint64_t below = num_min_u64(child->view - 1, agreement_horizon(a));
+    struct agreement_block *parent = chain_find_down_from(a, below, &child->parent);
+    return parent != NULL ? parent : agreement_find(a, &child->parent);
 }
 
 /* A finalization proves a notarization, too. */
@@ -52,7 +65,7 @@ bool agreement_notarized_hash(const struct view *view, struct hash *ret_hash) {
 enum chain agreement_chain(struct agreement *a, struct agreement_block *top, struct hash *ret_missing) {
     struct agreement_block *block = top;
     while (!hash_equal(&block->parent, &a->final_hash)) {
-        struct agreement_block *parent = agreement_find(a, &block->parent);
+        struct agreement_block *parent = chain_parent_of(a, block);
         if (parent == NULL) {
             *ret_missing = block->parent;
             return CHAIN_MISSING;
@@ -104,7 +117,7 @@ bool agreement_unfinalized(const struct agreement *a) { return a->notarized_view
 static void finalize_up_to(struct agreement *a, struct agreement_block *last) {
     struct agreement_block *block = last;
     while (!hash_equal(&block->parent, &a->final_hash)) {
-        block = agreement_find(a, &block->parent);
+        block = chain_parent_of(a, block);
         CHECK(block != NULL);
     }
     for (;;) {
