@@ -1,4 +1,5 @@
 /* Early votes (docs/trust/protocol.md 11): reserved views, and notarizations of blocks that may be lost. */
+#include "agreement/state.h"
 #include "alone.h"
 
 static void available_notarize(struct net *net, uint64_t view, const struct hash *block) {
@@ -68,12 +69,34 @@ static void finalize_vote_reserves_one_view_then_a_restart_abstains_in_that_one(
     net_free(net);
 }
 
+/* A block of view 4 whose parent, the first block, is of `parent_view`. */
+static enum chain available_chain_of(uint64_t parent_view, bool is_parent_held) {
+    struct net *net = alone(0);
+    struct agreement *a = alone_of(net, 0);
+    struct hash parent, child, missing;
+    struct slice first = net_block(net, parent_view, 1, &net->chain, 0, 0, &parent);
+    if (is_parent_held) assert_int_equal(agreement_restore_block(a, first), STATUS_OK);
+    assert_int_equal(agreement_restore_block(a, net_block(net, 4, 2, &parent, 0, 0, &child)), STATUS_OK);
+    enum chain chain = agreement_chain(a, agreement_find(a, &child), &missing);
+    net_free(net);
+    return chain;
+}
+
+static void parent_is_in_any_view_then_it_is_found_and_only_an_earlier_one_links(void **state) {
+    (void)state;
+    for (uint64_t view = 1; view <= 7; view++) {
+        assert_int_equal(available_chain_of(view, true), view < 4 ? CHAIN_HELD : CHAIN_BROKEN);
+        assert_int_equal(available_chain_of(view, false), CHAIN_MISSING);
+    }
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(notarized_block_is_missing_then_finalized_only_with_it_and_its_batch),
         cmocka_unit_test(notarized_block_never_comes_then_its_view_is_nullified),
         cmocka_unit_test(lost_blocks_are_pending_then_the_one_between_them_gets_its_turn),
         cmocka_unit_test(finalize_vote_reserves_one_view_then_a_restart_abstains_in_that_one),
+        cmocka_unit_test(parent_is_in_any_view_then_it_is_found_and_only_an_earlier_one_links),
     };
     return cmocka_run_group_tests_name("agreement available", tests, NULL, NULL);
 }
