@@ -5,7 +5,7 @@ BUILD  ?= build
 PREFIX ?= /usr/local
 # Where `make install` puts libraries, below PREFIX; empty: where the distribution looks for them.
 LIBDIR ?=
-# Compile jobs and tests at a time; empty means one job and two tests for each processor.
+# Compile jobs and tests at a time; empty means one job and two tests (sanitized cluster tests: one) for each processor.
 JOBS   ?=
 # Seeds of each configuration that the simulator runs.
 SEEDS  ?= 100

@@ -13,7 +13,8 @@ struct agreement_block *agreement_find_in(const struct view *view, const struct 
     return NULL;
 }
 
-static struct agreement_block *chain_find_down_from(const struct agreement *a, uint64_t top, const struct hash *hash) {
+static struct agreement_block *chain_find_down_from(const struct agreement *a, uint64_t top,
+                                                    const struct hash *hash) {
     for (uint64_t number = top; number > a->final_view; number--) {
         const struct view *view = agreement_view_at(a, number);
         struct agreement_block *block = view != NULL ? agreement_find_in(view, hash) : NULL;
@@ -26,8 +27,8 @@ struct agreement_block *agreement_find(const struct agreement *a, const struct h
     return chain_find_down_from(a, agreement_horizon(a), hash);
 }
 
-/* A member that is behind walks a chain for each pending view at every vote, so the search begins where a parent belongs.
- * It lies higher only in a broken chain. */
+/* A member that is behind walks a chain for each pending view at every vote, so the search begins below the child.
+ * Only a broken chain has the parent in the child's view or above. */
 static struct agreement_block *chain_parent_of(const struct agreement *a, const struct agreement_block *child) {
     uint64_t below = num_min_u64(child->view - 1, agreement_horizon(a));
     struct agreement_block *parent = chain_find_down_from(a, below, &child->parent);

@@ -5,7 +5,7 @@
 #include "replica/state.h"
 
 /* The next batch on hold that has this mark, after `last`, or from the first place if that is NULL. A member that is far
- * behind has all places taken, and searches them for each of their batches at every block. */
+ * behind has all places taken, and makes hundreds of searches for every block. */
 static const struct held *hold_next_marked(const struct hold *hold, const uint8_t *marks, uint8_t mark,
                                            const struct held *last) {
     if (hold->count == 0) return NULL;

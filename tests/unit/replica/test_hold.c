@@ -9,14 +9,16 @@ enum { LANE = 1, STEPS = 20000 };
 /* Three first bytes of a hash, and three last bytes of a seq, for four times as many batches as fit. */
 static struct tip hold_test_draw(struct prng *prng) {
     const uint64_t number = prng_below(prng, UINT64_C(4) * HELD_LANE_MAX);
-    return (struct tip){LANE, 256 * (1 + number / 6) + number % 3, {{(uint8_t)(number % 3), (uint8_t)number, 1}}};
+    const struct hash hash = {{(uint8_t)(number / 3 % 3), (uint8_t)number, 1}};
+    return (struct tip){LANE, 256 * (1 + number / 6) + number % 3, hash};
 }
 
 static struct held *hold_test_walk(struct replica *r, const struct tip *tip) {
     for (size_t i = 0; i < HELD_LANE_MAX; i++) {
         struct held *held = &r->holds[LANE].places[i];
         if (held->header == NULL) continue;
-        if (hash_is_zero(&tip->hash) ? held->header->seq == tip->seq : hash_equal(&held->hash, &tip->hash)) return held;
+        if (hash_is_zero(&tip->hash) ? held->header->seq == tip->seq : hash_equal(&held->hash, &tip->hash))
+            return held;
     }
     return NULL;
 }
