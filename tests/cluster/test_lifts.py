@@ -196,7 +196,7 @@ def a_restore() -> None:
         start(member)
         cluster.wait_until(lambda: OTHER in (host.state / "overrides").read_text(), "the host has it")
         stop(member)
-        time.sleep(10)
+        time.sleep(11)  # the end of an entry is rounded up to a whole second
         start(member)
         catch_up(host, web, OTHER)
 
