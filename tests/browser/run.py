@@ -101,7 +101,7 @@ def main():
         with world.Cluster(promise_world.MEMBERS) as cluster, world.Cluster(1) as alone:
             code = run("test_promises.mjs", dict(promise_world.build(cluster, alone), chromium=chromium), folder)
         sys.exit(code)
-    with world.Cluster(world.MEMBERS, rules=world.RULES) as cluster:
+    with world.group() as cluster:
         told = world.build(cluster)
         if chromium is None:
             told["certificates"] = certificates(cluster, told)

@@ -26,6 +26,12 @@ SCRIPTS = {
 }
 
 
+def group() -> Cluster:
+    """With its guard on, the liar may notice its copy and fall silent before anybody has a proof."""
+    os.environ["CREDIMUS_TWIN_GUARD"] = "off"
+    return Cluster(MEMBERS, rules=RULES)
+
+
 def tell(member, question, observation, **report):
     """A question that is decided early takes no more; that is as good here."""
     try:
@@ -173,8 +179,7 @@ def build(cluster):
 
 def main():
     """By hand: a world to look at, until the standard input ends."""
-    os.environ["CREDIMUS_TWIN_GUARD"] = "off"  # for the liar and its copy
-    with Cluster(MEMBERS, rules=RULES) as cluster:
+    with group() as cluster:
         told = build(cluster)
         if "--liar" in sys.argv:
             copy_liar(cluster)
