@@ -89,8 +89,13 @@ static bool read_email(struct slice text, struct subject *ret_subject) {
     }
     whole[local] = '@';
     if (!host_domain(slice_of(at + 1, text.bytes - local - 1), whole + local + 1)) return false;
-    subject_set(SUBJECT_EMAIL, slice_of_text(whole), ret_subject);
-    return true;
+    /* A blank may have stood behind "mailto:" or a quote, and a small letter may compose where its capital did not. */
+    size_t bytes;
+    char *plain = plain_text(slice_of_text(whole), &bytes);
+    bool has_local = plain[0] != '@';
+    if (has_local) subject_set(SUBJECT_EMAIL, slice_of(plain, bytes), ret_subject);
+    free(plain);
+    return has_local;
 }
 
 static bool subject_read_hash(struct slice text, struct subject *ret_subject) {

@@ -118,6 +118,11 @@ static void addresses_of_people_and_hashes_of_files_too(void **state) {
     static const struct subject_test_row rows[] = {
         {"Billing@Shop.Example", SUBJECT_EMAIL, "billing@shop.example"},
         {"mailto:billing@shop.example", SUBJECT_EMAIL, "billing@shop.example"},
+        {"mailto:\ufeffbilling@shop.example", SUBJECT_EMAIL, "billing@shop.example"},
+        {"[email-addr:value = '\u00a0billing@shop.example']", SUBJECT_EMAIL, "billing@shop.example"},
+        {"mailto:\u00a0@shop.example", SUBJECT_TEXT, "mailto:\u00a0@shop.example"},
+        /* Only the small letter has a composed form. */
+        {"J\u030c@shop.example", SUBJECT_EMAIL, "\u01f0@shop.example"},
         {"billing[@]shop[.]example", SUBJECT_EMAIL, "billing@shop.example"},
         {"[email-message:from_ref.value = 'billing@shop.example']", SUBJECT_EMAIL, "billing@shop.example"},
         {"D41D8CD98F00B204E9800998ECF8427E", SUBJECT_HASH, "d41d8cd98f00b204e9800998ecf8427e"},
