@@ -106,7 +106,9 @@ static bool put_host(struct writer *writer, struct slice written, bool is_for_br
         return true;
     }
     if (!host_domain(host, name)) return put_local_name(writer, host);
-    writer_put_text(writer, name);
+    /* A domain may shed two final dots, and what is left of "0x7f.0x1.." is an address. */
+    char address[HOST_BYTES_MAX + 1];
+    writer_put_text(writer, is_for_browsers && host_loose_address(slice_of_text(name), address) ? address : name);
     return true;
 }
 
