@@ -1,8 +1,9 @@
 """Numbers go to a member as decimal text, so that nothing on the way can round them."""
 
+from collections.abc import Iterable, Mapping, Set
 from datetime import timedelta
 from decimal import Decimal
-from typing import TypeAlias
+from typing import Any, TypeAlias
 
 Amount: TypeAlias = Decimal | int | float | str
 """A number. A float stands for the decimal that Python prints for it."""
@@ -28,6 +29,25 @@ def rounded(value: float, decimals: int, tolerance: Decimal | int, share: Decima
 def nats(amount: Amount | None) -> str | None:
     """A log-likelihood. A float, such as math.log(3), is rounded to the nine places that the group counts."""
     return exact(amount) if amount is None or isinstance(amount, Decimal | int | str) else f"{amount:.9f}"
+
+
+def as_list(things: object, place: str, count: int | None = None) -> list[Any]:
+    """Text, sets and mappings can be iterated too, but would be misread."""
+    things = things.tolist() if hasattr(things, "tolist") else things
+    if not isinstance(things, Iterable) or isinstance(things, str | bytes | bytearray | Mapping | Set):
+        raise TypeError(f"{place} is of type {type(things).__name__}; expected a list or an array")
+    listed = list(things)
+    if count not in (None, len(listed)):
+        raise ValueError(f"{place} has {len(listed)} entries; expected {count}")
+    return listed
+
+
+def log_likelihoods(row: Iterable[Amount]) -> list[str | None]:
+    """One observation's, in nats. A classifier gives a table of them, even for one input."""
+    cells = as_list(row, "loglik")
+    if any(isinstance(cell, list | tuple) for cell in cells):
+        raise TypeError("loglik is a table; expected one row, with a number for each hypothesis")
+    return [nats(cell) for cell in cells]
 
 
 def seconds(duration: Duration) -> float:

@@ -5,7 +5,7 @@ from dataclasses import KW_ONLY, dataclass
 from datetime import datetime, timezone
 from typing import Literal
 
-from ._amounts import Amount, Duration, exact, nats, seconds
+from ._amounts import Amount, Duration, exact, log_likelihoods, nats, seconds
 
 Reach = Literal["itself", "and-below", "only-below"]
 
@@ -42,7 +42,7 @@ def evidence_fields(evidence: Evidence) -> dict[str, object]:
         "observation": evidence.observation,
         "probability": exact(evidence.probability),
         "llr": nats(evidence.llr),
-        "loglik": None if evidence.loglik is None else [nats(amount) for amount in evidence.loglik],
+        "loglik": None if evidence.loglik is None else log_likelihoods(evidence.loglik),
         "value": exact(evidence.value),
         "unit": evidence.unit,
         # msgspec writes bytes as base64.

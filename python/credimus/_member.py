@@ -524,7 +524,11 @@ def _mode(independent: bool, evidence: str | None, tolerance: Amount | None) -> 
 def _names(hypotheses: Iterable[str] | None) -> list[str] | None:
     if isinstance(hypotheses, str):
         raise TypeError('hypotheses is a list of names, such as ["yes", "no"]')
-    return None if hypotheses is None else list(hypotheses)
+    if hypotheses is None:
+        return None
+    # A classifier's labels come as an array, and are often numbers.
+    labels = hypotheses.tolist() if hasattr(hypotheses, "tolist") else hypotheses
+    return [str(label) if type(label) is int else label for label in labels]
 
 
 def _topic(name: str) -> str:

@@ -138,10 +138,6 @@ class Trust:
         _require(reason, "the histories were not compared")
         return proof.raw[: size.value]
 
-    def _is_foreign(self, file: bytes) -> bool:
-        origin = re.search(rb"\n\ncredimus/([0-9a-f]{16})\n", file)
-        return origin is not None and origin[1].decode() != hashlib.sha256(self._genesis).hexdigest()[:16]
-
     def _keep(self, proof: bytes) -> None:
         if self.fork is None:
             self.fork = proof

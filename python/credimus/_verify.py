@@ -353,8 +353,7 @@ def _judge(
         answer = library.credimus_judge_promise(*buffers, demand, scratch, len(scratch), claim, promise, fault)
     if answer != _library.HOLDS:
         failure, summary = FAILURES[answer]
-        hint = "; it belongs to another group" if answer == _library.INVALID and trust._is_foreign(file) else ""
-        raise failure(summary + (fault.value or b"").decode() + hint)
+        raise failure(summary + (fault.value or b"").decode())
     as_of = _time(claim.as_of_us)
     if max_age is not None and not seconds(datetime.now(timezone.utc) - as_of) <= seconds(max_age):
         raise UnexpectedVerdict(f"the certificate is valid, but dates from {as_of.isoformat()}")

@@ -142,6 +142,19 @@ class Members(unittest.TestCase):
             self.assertEqual(table.log_odds_quanta, belief.log_odds_quanta)
             self.assertEqual(verdict.outcome, None if is_silent else table.outcome)
 
+    def test_a_classifier_gives_its_labels_and_log_likelihoods_as_arrays(self) -> None:
+        for labels in (np.arange(3), [3, 4, 5], np.array(["cat", "dog", "fox"])):
+            question = members[0].ask("labels", labels)
+            self.assertEqual(members[0].read(question).hypotheses, tuple(map(str, labels)))
+        members[0].tell(question, "image", loglik=np.array([-1, -2, -3.5], dtype=np.float32), ack="committed")
+        self.assertEqual([said.loglik for said in members[0].evidence(question)], [(-1, -2, Decimal("-3.5"))])
+
+    def test_log_likelihoods_that_are_not_one_row_are_refused(self) -> None:
+        question = members[0].ask("rows", ["cat", "dog", "fox"])
+        for misread in ("123", {1: 0, 2: 0, 3: 0}, {1, 2, 3}):
+            self.assertRaisesRegex(TypeError, "expected a list", members[0].tell, question, "a", loglik=misread)
+        self.assertRaisesRegex(TypeError, "one row", members[0].tell, question, "a", loglik=np.zeros((1, 3)))
+
     def test_an_older_mode_makes_no_promise_and_keeps_its_terms(self) -> None:
         question = members[0].ask("older", ["yes", "no"], evidence="own", cap=1, ack="final")
         for it in (members[0].read(question), verify(members[0].certificate(question), cluster.genesis)):

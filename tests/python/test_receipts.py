@@ -43,7 +43,8 @@ class AcrossEpochs(unittest.TestCase):
 
     def test_a_certificate_of_another_group_is_called_so(self) -> None:
         other = SOURCE / "examples/verify/genesis.json"
-        self.assertRaisesRegex(InvalidCertificate, "another group", verify, first.certificate(question), other)
+        foreign = "valid: it belongs to another group$"
+        self.assertRaisesRegex(InvalidCertificate, foreign, verify, first.certificate(question), other)
 
 
 with Cluster(4, vacant=1) as cluster:
