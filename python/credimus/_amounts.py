@@ -1,9 +1,9 @@
 """Numbers go to a member as decimal text, so that nothing on the way can round them."""
 
-from collections.abc import Iterable, Mapping, Set
+from collections.abc import Iterable, Mapping
 from datetime import timedelta
 from decimal import Decimal
-from typing import Any, TypeAlias
+from typing import TypeAlias
 
 Amount: TypeAlias = Decimal | int | float | str
 """A number. A float stands for the decimal that Python prints for it."""
@@ -31,21 +31,12 @@ def nats(amount: Amount | None) -> str | None:
     return exact(amount) if amount is None or isinstance(amount, Decimal | int | str) else f"{amount:.9f}"
 
 
-def as_list(things: object, place: str, count: int | None = None) -> list[Any]:
-    """Text, sets and mappings can be iterated too, but would be misread."""
-    things = things.tolist() if hasattr(things, "tolist") else things
-    if not isinstance(things, Iterable) or isinstance(things, str | bytes | bytearray | Mapping | Set):
-        raise TypeError(f"{place} is of type {type(things).__name__}; expected a list or an array")
-    listed = list(things)
-    if count not in (None, len(listed)):
-        raise ValueError(f"{place} has {len(listed)} entries; expected {count}")
-    return listed
-
-
 def log_likelihoods(row: Iterable[Amount]) -> list[str | None]:
-    """One observation's, in nats. A classifier gives a table of them, even for one input."""
-    cells = as_list(row, "loglik")
-    if any(isinstance(cell, list | tuple) for cell in cells):
+    """One observation's, in nats. Text, sets, mappings and data frames can be iterated too, but would be misread."""
+    if isinstance(row, str | set | frozenset | Mapping):
+        raise TypeError(f"loglik is of type {type(row).__name__}; expected a list or an array")
+    cells = list(row)
+    if getattr(row, "ndim", 1) > 1 or any(isinstance(cell, list | tuple) or getattr(cell, "ndim", 0) for cell in cells):
         raise TypeError("loglik is a table; expected one row, with a number for each hypothesis")
     return [nats(cell) for cell in cells]
 

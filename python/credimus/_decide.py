@@ -1,14 +1,15 @@
 """The group's rule without a group. libcredimus applies it; this file turns a table into quanta, or says why not."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping, Set
 from ctypes import c_char_p, c_int64, c_uint32
 from decimal import Context, Decimal
 from numbers import Real
+from typing import Any
 
 from msgspec import Struct
 
 from . import _library
-from ._amounts import Amount, as_list
+from ._amounts import Amount
 from ._library import library
 from ._promise import Promise, Textbook, explain, promise_of, softmax, textbook_of
 
@@ -77,7 +78,7 @@ def decide(
         ValueError: A number or a length makes no sense. The message names its place.
         TypeError: Something is not a list that should be one.
     """
-    rows = [None if row is None else _row(row, f"totals[{i}]") for i, row in enumerate(as_list(totals, "totals"))]
+    rows = [None if row is None else _row(row, f"totals[{i}]") for i, row in enumerate(_listed(totals, "totals"))]
     if not 1 <= len(rows) <= _library.MEMBERS_MAX:
         raise ValueError(f"totals has {len(rows)} rows; expected one for each of 1 to {_library.MEMBERS_MAX} members")
     names = _hypotheses(hypotheses, rows)
@@ -107,10 +108,21 @@ def decide(
     )
 
 
+def _listed(things: object, place: str, count: int | None = None) -> list[Any]:
+    """Text, sets and mappings can be iterated too, but would be misread."""
+    things = things.tolist() if hasattr(things, "tolist") else things
+    if not isinstance(things, Iterable) or isinstance(things, str | bytes | bytearray | Mapping | Set):
+        raise TypeError(f"{place} is of type {type(things).__name__}; expected a list or an array")
+    listed = list(things)
+    if count not in (None, len(listed)):
+        raise ValueError(f"{place} has {len(listed)} entries; expected {count}")
+    return listed
+
+
 def _row(row: object, place: str) -> list[int]:
     if isinstance(row, Real | Decimal):
         raise TypeError(f"{place} is one number; expected one for each hypothesis, such as [ratio, 0]")
-    return [_quanta(cell, f"{place}[{j}]") for j, cell in enumerate(as_list(row, place))]
+    return [_quanta(cell, f"{place}[{j}]") for j, cell in enumerate(_listed(row, place))]
 
 
 def _decimal(amount: object, place: str) -> Decimal:
@@ -137,7 +149,7 @@ def _quanta(amount: object, place: str) -> int:
 
 def _hypotheses(given: Iterable[str] | None, rows: list[list[int] | None]) -> tuple[str, ...]:
     columns = range(next((len(row) for row in rows if row is not None), 0))
-    names = tuple(map(str, columns if given is None else as_list(given, "hypotheses")))
+    names = tuple(map(str, columns if given is None else _listed(given, "hypotheses")))
     for i, row in enumerate(rows):
         if row is not None and len(row) != len(names):
             raise ValueError(f"totals[{i}] has {len(row)} entries; expected {len(names)}, one for each hypothesis")
@@ -149,7 +161,7 @@ def _hypotheses(given: Iterable[str] | None, rows: list[list[int] | None]) -> tu
 
 
 def _weights(weights: object, count: int) -> list[int]:
-    shares = [_decimal(weight, f"weights[{i}]") for i, weight in enumerate(as_list(weights, "weights", count))]
+    shares = [_decimal(weight, f"weights[{i}]") for i, weight in enumerate(_listed(weights, "weights", count))]
     for i, share in enumerate(shares):
         if not 0 <= share <= 1:
             raise ValueError(f"weights[{i}] is {share}; expected 0 to 1")
@@ -159,7 +171,7 @@ def _weights(weights: object, count: int) -> list[int]:
 
 def _log_prior(prior: object, count: int) -> list[int]:
     """As a member does it: each against the largest, to the nearest quantum."""
-    shares = [_decimal(share, f"prior[{j}]") for j, share in enumerate(as_list(prior, "prior", count))]
+    shares = [_decimal(share, f"prior[{j}]") for j, share in enumerate(_listed(prior, "prior", count))]
     for j, share in enumerate(shares):
         if not 0 < share < 1:
             raise ValueError(f"prior[{j}] is {share}; expected a probability above 0 and below 1")

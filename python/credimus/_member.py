@@ -522,13 +522,15 @@ def _mode(independent: bool, evidence: str | None, tolerance: Amount | None) -> 
 
 
 def _names(hypotheses: Iterable[str] | None) -> list[str] | None:
-    if isinstance(hypotheses, str):
+    if isinstance(hypotheses, str | bytes | bytearray):
         raise TypeError('hypotheses is a list of names, such as ["yes", "no"]')
-    if hypotheses is None:
-        return None
-    # A classifier's labels come as an array, and are often numbers.
-    labels = hypotheses.tolist() if hasattr(hypotheses, "tolist") else hypotheses
-    return [str(label) if type(label) is int else label for label in labels]
+    return None if hypotheses is None else [_label(label) for label in hypotheses]
+
+
+def _label(label: str) -> str:
+    """A classifier's labels are often whole numbers, or NumPy's scalars."""
+    plain = label.item() if hasattr(label, "item") else label
+    return str(plain) if type(plain) in (int, str) else label
 
 
 def _topic(name: str) -> str:

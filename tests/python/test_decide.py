@@ -1,5 +1,6 @@
 """`decide` against a plain model in floating point, against bad tables, and against real members."""
 
+import ctypes
 import decimal
 import math
 import unittest
@@ -143,17 +144,21 @@ class Members(unittest.TestCase):
             self.assertEqual(verdict.outcome, None if is_silent else table.outcome)
 
     def test_a_classifier_gives_its_labels_and_log_likelihoods_as_arrays(self) -> None:
-        for labels in (np.arange(3), [3, 4, 5], np.array(["cat", "dog", "fox"])):
+        for labels in (np.arange(3), [3, 4, 5], list(np.arange(6, 9)), np.array(["cat", "dog", "fox"])):
             question = members[0].ask("labels", labels)
             self.assertEqual(members[0].read(question).hypotheses, tuple(map(str, labels)))
         members[0].tell(question, "image", loglik=np.array([-1, -2, -3.5], dtype=np.float32), ack="committed")
         self.assertEqual([said.loglik for said in members[0].evidence(question)], [(-1, -2, Decimal("-3.5"))])
 
-    def test_log_likelihoods_that_are_not_one_row_are_refused(self) -> None:
+    def test_log_likelihoods_are_read_only_as_one_row(self) -> None:
         question = members[0].ask("rows", ["cat", "dog", "fox"])
         for misread in ("123", {1: 0, 2: 0, 3: 0}, {1, 2, 3}):
             self.assertRaisesRegex(TypeError, "expected a list", members[0].tell, question, "a", loglik=misread)
-        self.assertRaisesRegex(TypeError, "one row", members[0].tell, question, "a", loglik=np.zeros((1, 3)))
+        for table in (np.zeros((1, 3)), [np.zeros(3)], [[0, 0, 0]]):
+            self.assertRaisesRegex(TypeError, "one row", members[0].tell, question, "a", loglik=table)
+        for name, row in enumerate(((ctypes.c_double * 3)(1, 0, 0), np.array([True, False, False]))):
+            members[0].tell(question, str(name), loglik=row, ack="committed")
+        self.assertEqual([said.loglik for said in members[0].evidence(question)], [(1, 0, 0)] * 2)
 
     def test_an_older_mode_makes_no_promise_and_keeps_its_terms(self) -> None:
         question = members[0].ask("older", ["yes", "no"], evidence="own", cap=1, ack="final")
