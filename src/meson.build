@@ -2,7 +2,7 @@
 # of no other; scripts/lint-floors checks the floors, and what is linked.
 wings = {
   'common': {'sees': [], 'rooms': ['base', 'crypto', 'codec', 'quorum', 'wire', 'belief', 'text', 'home', 'confine',
-    'subject', 'client', 'publish']},
+    'conformal', 'subject', 'client', 'publish']},
   'verify': {'sees': ['common'], 'rooms': ['verifier', 'library']},
   'core': {'sees': ['common', 'verify'], 'rooms': ['lane', 'agreement', 'calibration', 'standing', 'partition',
     'machine', 'replica']},
@@ -12,7 +12,7 @@ wings = {
     'http', 'abci', 'recovery', 'node']},
   'testing': {'sees': ['common', 'verify', 'core', 'host', 'member'], 'rooms': ['oracle', 'sim', 'lab']},
 }
-library_rooms = ['base', 'crypto', 'codec', 'quorum', 'wire', 'belief', 'verifier', 'library']
+library_rooms = ['base', 'crypto', 'codec', 'quorum', 'wire', 'belief', 'conformal', 'verifier', 'library']
 
 rooms = []
 foreach wing, plan : wings
