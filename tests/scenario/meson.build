@@ -21,6 +21,7 @@ rules = [
   'early_vote_is_lost_then_its_view_is_not_used_again',
   'early_votes_outlive_their_block_then_the_view_is_nullified',
   'idle_silence_after_the_last_final_block',
+  'never_executes_before_its_vote_is_durable',
   'never_nullify_and_finalize',
   'never_twice_in_a_view_across_a_lost_ledger',
   'never_two_notarize_votes_across_a_restart',

@@ -63,10 +63,9 @@ bool replica_may_defer(const struct replica *r, struct replica_time now) {
     return true;
 }
 
-/* A finalization normally holds the votes of others, who answer only what has left here. A member that is alone needs
- * nobody, and could show a certificate for a block that a crash then replaces. In a group of two or three, the others may
- * all forget their votes, so ours must not be lost either. */
+/* A finalization that our own vote completes is none until that vote is durable: after a crash we could vote to nullify the
+ * view, and another block would take the height. A member that is alone completes every one. */
 bool replica_saves_first(const struct replica *r, uint64_t height) {
-    bool is_at_risk = r->heads == 1 || (quorum_is_small(r->heads) && r->hasty_height > r->saved_height);
+    bool is_at_risk = r->heads == 1 || r->hasty_height > r->saved_height;
     return is_at_risk && r->signer != NULL && !r->restoring && height > r->saved_height;
 }
