@@ -1,72 +1,40 @@
-"""scripts/release-check with real git, make, Meson and cc: which skips fail it, and which changes repeat a check."""
+"""scripts/release-check with real git and make: which skips fail it, and which changes repeat a check."""
 
 import re
 import runpy
-import subprocess
-import sys
 import unittest
 
 from project import ROOT, Project, skips
 
-MAKEFILE = """BUILD = build
-.PHONY: model
-all:
-\t@test -d build || meson setup build
-\t@ninja -C build
-sim: all
-\t@build/tests/scenario/sweep
-follow-long: all
-\t@python3 tests/cluster/test_follow.py
-cometbft: all
-\t@scripts/run-tests build
+MAKEFILE = """.PHONY: model
+upgrades sim jails:
+\t@true
+cometbft:
+\t@mkdir build
 servers:
 \t@test -z "$$BROKEN"
 model:
-\t@scripts/model
+\t@test -z "$$ONLY" && eval "$$DO"
 """
 FILES = {
     ".gitignore": "/build*\n/.*/\n",
     "Makefile": MAKEFILE,
-    "meson.build": "project('credimus', 'c')\nsubdir('src')\nsubdir('tests/scenario')\n"
-    "executable('credimus', 'src/main.c', link_with: room)\n"
-    "test('a', find_program('python3'), args: files('tests/cluster/test_a.py'))\n",
-    "src/meson.build": "page = custom_target('page', input: '../web/page.txt', output: 'page.c',\n"
-    "  command: ['cp', '@INPUT@', '@OUTPUT@'])\nroom = static_library('room', 'used.c', 'deep.c', 'unused.c', page)\n",
-    "src/main.c": "extern int page; int unused(void); int main(void) { return page + unused(); }\n",
-    "src/used.c": "int deep(void); int used(void) { return deep(); }\n",
-    "src/deep.c": '#include "deep.h"\nint deep(void) { return DEEP; }\n',
-    "src/deep.h": "#define DEEP 0\n",
-    "src/unused.c": "int unused(void) { return 0; }\n",
-    "web/page.txt": "int page = 0;\n",
-    "tests/scenario/meson.build": "executable('sweep', 'sweep.c', link_with: room)\n",
-    "tests/scenario/sweep.c": "int used(void); int main(void) { return used(); }\n",
-    "tests/cluster/test_follow.py": '"""See pages/cited.md."""\nimport helper\n',
-    "tests/cluster/helper.py": 'from pathlib import Path\n(Path("pages") / "run.md").read_text()\n',
-    "tests/cluster/test_a.py": "print('skipped: renewals: moving the clock takes the native engine')\n",
-    "pages/run.md": "",
-    "pages/cited.md": "",
-    "other/run.md": "",
     "model/agreement.pml": "",
-    "scripts/model": '#!/bin/sh\n# Unlike scripts/other.\n: other\n"$(dirname "$0")/inner"\n',
-    "scripts/inner": '#!/bin/sh\ntest -z "$ONLY" && eval "${DO:-}"\n',
-    "scripts/other": "#!/bin/sh\n",
+    "scripts/install-deps": "#!/bin/sh\n",
+    "scripts/check-clean-root": "#!/bin/sh\n",
 }
-CHECKS = ("sim", "follow-long", "cometbft", "model")
+CHECKS = {"upgrades", "sim", "jails", "model"}
 # A file, and the checks that a change of it repeats.
 AFFECTS = {
-    "src/deep.c": {"sim"},
-    "src/deep.h": {"sim"},
-    "src/unused.c": {"follow-long", "cometbft"},
-    "web/page.txt": {"follow-long", "cometbft"},
-    "src/meson.build": {"sim", "follow-long", "cometbft"},
-    "tests/cluster/helper.py": {"follow-long"},
-    "tests/cluster/test_a.py": {"cometbft"},
-    "pages/run.md": {"follow-long"},
-    "pages/cited.md": set(),
-    "other/run.md": set(),
-    "model/agreement.pml": {"model"},
-    "scripts/inner": {"model"},
-    "scripts/other": set(),
+    "src/cmd/ask/ask.c": {"upgrades"},
+    "src/cmd/setup/undo.c": {"upgrades", "jails"},
+    "src/testing/sim/attacks/new.c": {"upgrades", "sim"},
+    "src/core/README.md": set(),
+    "src/core/lane/lane.c": CHECKS,
+    "src/common/wire/item.c": CHECKS,
+    "src/common/crypto/trie.c": CHECKS,
+    "src/common/belief/trimmed.c": CHECKS,
+    "models/in no row": CHECKS,
 }
 
 
@@ -76,44 +44,50 @@ class ReleaseCheck(Project):
         for name, text in FILES.items():
             self.write(name, text)
         self.call("git", "init", "--quiet")
+        self.commit()
+
+    def commit(self) -> str:
+        self.call("git", "add", ".")
+        self.call("git", "-c", "user.name=A", "-c", "user.email=a@example.org", "commit", "--quiet", "-m", "more")
+        return self.call("git", "rev-parse", "--short=8", "HEAD").strip()
 
     def check(self, *words: str, expect: int = 0, **variables: str) -> str:
         return self.call("scripts/release-check", "build-checks", *words, expect=expect, **variables)
 
     def outdated(self, **variables: str) -> set[str]:
-        table = self.check("--table", "upgrades", expect=1, **variables)
+        table = self.check("--table", "lab", expect=1, **variables)
         return set(re.findall(r"^(\S+) +outdated", table, re.M))
 
-    def test_a_change_repeats_those_that_read_the_file(self) -> None:
-        self.assertNotIn("every file counts", self.check(*CHECKS))
+    def test_a_change_repeats_those_that_name_its_folder(self) -> None:
+        self.check(*CHECKS)
         self.assertNotIn(".log", self.check(*CHECKS))
-        read = {check: self.check("--reads", check).split() for check in CHECKS}
         for name, checks in AFFECTS.items():
-            self.assertEqual({check for check in CHECKS if name in read[check]}, checks, name)
+            self.write(name, "")
+            self.assertEqual(self.outdated(), checks, name)
+            (self.folder / name).unlink()
         self.assertEqual(self.outdated(SEEDS="7"), {"sim"})
-        for old, new, checks in (
-            ("@scripts/model", "@scripts/model all", {"model"}),
-            ("@ninja", "@ninja -v", {"sim", "follow-long", "cometbft"}),
-            ("BUILD = build", "BUILD = other", set(CHECKS)),
-            ("model:\n", "# Words.\nnew:\n\t@true\nmodel: ## words\n", set()),
-        ):
-            self.write("Makefile", MAKEFILE.replace(old, new))
-            self.assertEqual(self.outdated(), checks, new)
-        self.write("model/new.pml", "")
-        (self.folder / "pages/run.md").unlink()
-        self.assertEqual(self.outdated(), {"model", "follow-long"})
-        self.write("src/deep.h", "#define DEEP 1\n")
-        self.assertRegex(self.check("--table", "sim", expect=1), "sim +outdated.*change of src/deep.h")
-        self.assertRegex(self.check("sim", expect=1), "sim +FAILED")
+        (self.folder / "model/agreement.pml").unlink()
+        self.assertEqual(set(re.findall(r"(\w+)\.log", self.check(*CHECKS))), {"upgrades", "model"})
+
+    def test_each_result_keeps_its_commit(self) -> None:
+        self.write("src/cmd/main.c", "one message")
+        first = self.commit()
+        self.check("sim")
+        self.write("src/cmd/main.c", "another")
+        self.check("model")
+        second = self.commit()
+        table = self.check(*CHECKS)
+        for check, commit in (("sim", first), ("model", rf"{first}\+"), ("upgrades", second)):
+            self.assertRegex(table, f"{check} +passed +{commit} ")
 
     def test_a_change_during_the_run_counts(self) -> None:
         self.assertRegex(self.check("model", expect=1, DO="echo x >model/agreement.pml"), "model +outdated")
 
-    def test_without_a_build_to_ask_every_file_counts(self) -> None:
-        self.write("Makefile", "sim:\n\t@true\n")
-        self.assertIn("every file counts", self.check("sim"))
-        self.write("pages/cited.md", "more")
-        self.assertEqual(self.outdated(), {"sim"})
+    def test_a_new_root_has_not_checked_what_is_not_committed(self) -> None:
+        self.write("src/core/new.c", "")
+        self.assertRegex(self.check("debian-12", expect=1), "debian-12 +outdated.*src/core/new.c")
+        self.commit()
+        self.assertIn("debian-12.log", self.check("debian-12"))
 
     def test_only_expected_skips_pass(self) -> None:
         for said, outcome in (
@@ -137,15 +111,13 @@ class ReleaseCheck(Project):
         self.assertRegex(self.check("cometbft", expect=1, BROKEN="yes"), "cometbft +FAILED")
         self.assertFalse((self.folder / "build").exists())
 
-    def test_our_makefile_has_every_target(self) -> None:
-        sys.path.append(str(ROOT / "scripts"))
-        script = runpy.run_path(str(ROOT / "scripts" / "release-check"))
-        rules = script["reads"].RULE.findall((ROOT / "Makefile").read_text(encoding="utf-8"))
-        targets = {name for check in script["CHECKS"] if not check.suite for name in (check.target, *check.needs)}
-        self.assertLessEqual(targets, {name for name, _, recipe in rules if recipe})
+    def test_our_tree_has_every_target_and_folder(self) -> None:
+        targets = re.findall(r"^([\w-]+):", (ROOT / "Makefile").read_text(encoding="utf-8"), re.M)
+        for check in runpy.run_path(str(ROOT / "scripts" / "release-check"))["CHECKS"]:
+            self.assertTrue(check.suite or {check.target, *check.needs} <= set(targets), check.target)
+            for folder in check.folders.split():
+                self.assertTrue(any(ROOT.glob(folder)), folder)
 
 
-skips.require(skips.missing("git", "make", "meson", "ninja", "cc", "nm"))
-if "inputs" not in subprocess.check_output(["ninja", "-t", "list"], text=True).split():
-    skips.skip("this Ninja is older than 1.11, and lists no inputs")
+skips.require(skips.missing("git", "make"))
 unittest.main()
