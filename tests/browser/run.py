@@ -81,7 +81,7 @@ def wait_for_certificate(cluster, member, path):
 
 def run(script, told, folder):
     environment = dict(os.environ, WORLD=json.dumps(told), BROWSER=os.path.abspath(folder))
-    return subprocess.run(["node", os.path.join(HERE, script)], env=environment, check=False, timeout=850).returncode
+    return subprocess.run(["node", os.path.join(HERE, script)], env=environment, check=False).returncode
 
 
 def main():
@@ -89,7 +89,7 @@ def main():
         sys.exit(__doc__)
     need_node()
     if sys.argv[1] in ("claims", "epochs"):
-        sys.exit(subprocess.run(["node", os.path.join(HERE, f"test_{sys.argv[1]}.mjs")], check=False, timeout=300).returncode)
+        sys.exit(subprocess.run(["node", os.path.join(HERE, f"test_{sys.argv[1]}.mjs")], check=False).returncode)
     folder = os.environ.get("BROWSER", os.path.join("build", "browser"))
     chromium = need_browser(folder) if sys.argv[1] != "verify" else None
     if sys.argv[1] == "lists":

@@ -1,5 +1,4 @@
 """A cluster of real members on this machine: what the cluster tests and the benchmarks share. Standard library only."""
-import contextlib
 import http.client
 import json
 import os
@@ -252,12 +251,10 @@ class Cluster:
         raise AssertionError(f"waited {seconds} s in vain: {what}")
 
     def await_links(self, members: list[Member]) -> None:
-        """A member that is still dialling misses the first blocks, and answers as if they had not happened. Some tests
-        keep members apart on purpose, so this gives up quietly."""
+        """A member that is still dialling misses the first blocks, and answers as if they had not happened."""
         def linked(member: Member) -> bool:
             return sum(peer["link"] for peer in member.status()["peers"]) >= len(members) - 1
-        with contextlib.suppress(AssertionError):
-            self.wait_until(lambda: all(map(linked, members)), "the members are linked", seconds=5)
+        self.wait_until(lambda: all(map(linked, members)), "the members are linked")
 
     def settle(self):
         """Waits until all members stand at one height with one root, and it is certified. Returns the root."""

@@ -2,6 +2,7 @@
 
 import json
 import re
+import select
 import signal
 import subprocess
 import sys
@@ -99,24 +100,36 @@ def an_older_host_is_asked_again() -> None:
 
     def unapplied() -> list[dict[str, str]]:
         found: list[dict[str, str]] = member.get(f"/v1/topics/threats/bans?subject={OWNER}")["unapplied"]
-        return found
+        return [each for each in found if each["host"] == "old"]
+
+    def ask_as_a_new_host(query: str = "") -> None:
+        headers = {"Authorization": f"Bearer {member.token}", "Credimus-Held": "0 0 0"}
+        new.request("GET", f"/v1/topics/threats/own?version=2{query}", headers=headers)
+
+    def has_seen_the_retraction() -> bool:
+        """Until then, the ban's end is dated a day ahead."""
+        ask_as_a_new_host()
+        end = re.search(rb"^add ended (\d+)", new.getresponse().read(), re.M)
+        return end is not None and int(end[1]) < time.time() + 3600
 
     with Cluster(1, engine="native") as cluster:
         member, positions = cluster.members[0], ["0", "0"]
-        old = Host(member, "old", role="report,own")
+        old, new = Host(member, "old", role="report,own"), member.connection()
         old.report(OWNER)
         reported(member)
         before = member.status()["height"]
         ask(before)
         member.post("/v1/topics/threats/unbans", OWNER, kind="text/plain")
         reported(member)
-        time.sleep(1.5)  # the member has seen the retraction
+        cluster.wait_until(has_seen_the_retraction, "the member has seen the retraction")
         ask(before)
         after = member.status()["height"]
         member.request("GET", f"/v1/topics/threats/certificate?since={after}", token=old.token)
-        began = time.monotonic()
+        ask_as_a_new_host(f"&height={after}&since={positions[0]}&overrides={positions[1]}&wait=true")
+        cluster.wait_until(lambda: b"http_waiting_requests 1" in member.get("/metrics"), "the new host waits")
         ask(before, "&wait=true")
-        assert time.monotonic() - began < 15 and unapplied() == [{"host": "old", "state": "older"}]
+        assert not select.select([new.sock], [], [], 0)[0], "the older host had to wait as long as the new one"
+        assert unapplied() == [{"host": "old", "state": "older"}]
         ask(after)
         assert unapplied() == []
 
