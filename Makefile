@@ -2,6 +2,8 @@
 # A line "target: ## text" appears in `make help`; a new target needs nothing more.
 
 BUILD  ?= build
+# The folder of `make demo` and `make check`, which is quick to compile; QUICK=build uses what `make` has built instead.
+QUICK  ?= $(BUILD)-quick
 PREFIX ?= /usr/local
 # Where `make install` puts libraries, below PREFIX; empty: where the distribution looks for them.
 LIBDIR ?=
@@ -32,6 +34,8 @@ NINJA        = ninja $(if $(JOBS),-j$(JOBS)) -C
 ENSURE       = @test "$(DEPS)" = no || scripts/install-deps
 BROWSING     = $(filter browser,$(WITH))
 STRICT       = --buildtype=release --werror
+IN_UNITS     = --buildtype=plain -Doptimization=1 -Dunity=on -Dunity_size=1000
+QUICK_OPTIONS = $(if $(filter $(BUILD),$(QUICK)),--buildtype=release,$(IN_UNITS))
 # Programs of others that tests use if `make servers` has unpacked them.
 SERVERS      = $(BUILD)-servers
 # Follows a test that may say that the machine lacks something; release-check looks for this line.
@@ -53,18 +57,19 @@ $(ENSURE) check
 $(call configure,$(BUILD)-asan,$(ASAN))
 @$(NINJA) $(BUILD)-asan
 endef
-# A plain `make` may have configured the folder without tests.
-define WITH_TESTS
-$(call configure,$(BUILD),--buildtype=release -Dtests=true)
-@! grep -q '^tests = false' $(BUILD)/meson-private/cmd_line.txt || meson configure $(BUILD) -Dtests=true
+# $(call with_tests,FOLDER,OPTIONS): `make` or `make demo` may have configured the folder without tests.
+define with_tests
+$(call configure,$1,$2 -Dtests=true)
+@! grep -q '^tests = false' $1/meson-private/cmd_line.txt || meson configure $1 -Dtests=true
 endef
+WITH_TESTS = $(call with_tests,$(BUILD),--buildtype=release)
 define BUILD_TESTS
 $(ENSURE) $(if $(BROWSING),browser,check)
 $(WITH_TESTS)
 @$(NINJA) $(BUILD)
 @$(if $(BROWSING),scripts/install-npm $(BUILD)/browser)
 endef
-RUN_TIER = scripts/run-tests $(BUILD) $(if $(BROWSING),,--no-suite browser) --tier
+TIER = $(if $(BROWSING),,--no-suite browser) --tier
 
 export PATH := $(abspath $(SERVERS))/bin:$(PATH)
 export MESON_TESTTHREADS ?= $(JOBS)
@@ -72,7 +77,7 @@ ifeq ($(MESON_TESTTHREADS),)
 unexport MESON_TESTTHREADS
 endif
 
-.PHONY: all check check-all check-rest release-check servers third-party upgrades analyzer asan-cluster detectors jails interop blocklists networks public-lists starter-set browser cometbft conformance cluster-long follow-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim planted-bugs canaries lab arm64 format deb apt-repository container-test deploy-test install clean help
+.PHONY: all quick check check-all check-rest release-check servers third-party upgrades analyzer asan-cluster detectors jails interop blocklists networks public-lists starter-set browser cometbft conformance cluster-long follow-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim planted-bugs canaries lab arm64 format deb apt-repository container-test deploy-test install clean help
 .DEFAULT_GOAL := all
 
 all: ## build the binary (build/credimus), installing missing packages first
@@ -80,20 +85,25 @@ all: ## build the binary (build/credimus), installing missing packages first
 	$(call configure,$(BUILD),--buildtype=release -Dtests=false)
 	@$(NINJA) $(BUILD)
 
-check: ## build and run the quick tests: units, vectors, scenarios, and the main job with real members (five minutes)
-	$(BUILD_TESTS)
-	@$(RUN_TIER) quick
+quick: ## only build what check runs (build-quick/)
+	$(ENSURE) $(if $(BROWSING),browser,quick)
+	$(call with_tests,$(QUICK),$(QUICK_OPTIONS))
+	@$(NINJA) $(QUICK)
+
+check: quick ## build and run the quick tests: units, vectors, scenarios, and the main job with real members
+	@$(if $(BROWSING),scripts/install-npm $(QUICK)/browser)
+	@scripts/run-tests $(QUICK) $(TIER) quick
 
 check-all: ## build and run all tests, the browser's only with WITH=browser; the last line counts them
 	$(BUILD_TESTS)
-	@$(RUN_TIER) all
+	@scripts/run-tests $(BUILD) $(TIER) all
 
 check-rest: ## only those tests of check-all that check leaves out
 	$(BUILD_TESTS)
-	@$(RUN_TIER) rest
+	@scripts/run-tests $(BUILD) $(TIER) rest
 
-release-check: ## run every long check that has not passed on these files, and print a table (hours; needs root; ONLY="asan fuzz")
-	@BUILD=$(BUILD) scripts/release-check $(BUILD)-release-check $(ONLY)
+release-check: ## run every long check once, later only those that a fix concerns, and print a table (hours; needs root; ONLY="asan fuzz")
+	@scripts/release-check $(BUILD)-release-check $(ONLY)
 
 servers: ## unpack promtool, proxies, resolvers and a broker for the tests, and install all else without which one skips; starts nothing
 	$(ENSURE) servers $(SERVERS)
@@ -183,8 +193,11 @@ conformance: all ## test with third-party TAXII clients and servers, COSE and Op
 	    case $$? in 0) ;; 77) skipped="$$skipped $$test";; *) failed="$$failed $$test";; esac; \
 	    done; test -z "$$failed" || { echo "failed:$$failed"; exit 1; }; test -z "$$skipped" || echo "skipped:$$skipped"
 
-demo: all ## run a demo on this machine: one block list, eight members, two liars, a thousand small lies, a firewall
-	@$(BUILD)/credimus demo
+demo: ## run a demo on this machine: one block list, eight members, two liars, a thousand small lies, a firewall
+	$(ENSURE) build
+	$(call configure,$(QUICK),$(QUICK_OPTIONS) -Dtests=false)
+	@$(NINJA) $(QUICK) credimus
+	@$(QUICK)/credimus demo
 
 bench: all ## run the benchmarks of docs/trust/PERFORMANCE.md
 	@scripts/bench
@@ -307,7 +320,7 @@ install: all ## install under PREFIX and DESTDIR (make install PREFIX=$HOME/.loc
 	@scripts/install $(BUILD) "$(if $(filter file,$(origin PREFIX)),,$(PREFIX))" "$(LIBDIR)"
 
 clean: ## remove every build folder
-	@rm -rf $(BUILD) $(BUILD)-gcc $(BUILD)-clang $(BUILD)-asan $(BUILD)-tsan $(BUILD)-valgrind $(BUILD)-fuzz \
+	@rm -rf $(BUILD) $(BUILD)-quick $(BUILD)-gcc $(BUILD)-clang $(BUILD)-asan $(BUILD)-tsan $(BUILD)-valgrind $(BUILD)-fuzz \
 	    $(BUILD)-planted-bugs $(BUILD)-deb $(BUILD)-lint $(BUILD)-arm64 $(BUILD)-container $(BUILD)-deploy \
 	    $(BUILD)-release-check $(BUILD)-apt $(SERVERS)
 

@@ -16,6 +16,14 @@ if get_option('buildtype') == 'release' and get_option('b_sanitize') == 'none'
   add_project_link_arguments('-Wl,-z,relro,-z,now,-z,noexecstack', language: 'c')
 endif
 
+# The quick build, of `make demo` and `make check`, compiles each target as one unit, unless the target asks for `file_by_file`.
+quick = get_option('unity') == 'on'
+file_by_file = ['unity=off']
+if quick
+  # Two files' `static int count;` would silently become one variable.
+  add_project_arguments('-Wno-shadow', '-Werror=redundant-decls', language: 'c')
+endif
+
 if get_option('fuzz')
   # Everything is instrumented, not only the targets: the fuzzer follows the branches of what it calls.
   add_project_arguments('-fsanitize=fuzzer-no-link', language: 'c')
@@ -56,9 +64,9 @@ psl = dependency('libpsl')
 seccomp = dependency('libseccomp', version: '>=2.5')
 mnl = dependency('libmnl', version: '>=1.0.4')
 cmocka = dependency('cmocka', required: get_option('tests'))
-if cmocka.found() and get_option('optimization') in ['2', '3']
+if cmocka.found() and (quick or get_option('optimization') in ['2', '3'])
   # The tests' own lines take longer to optimise than to run.
-  cmocka = declare_dependency(dependencies: cmocka, compile_args: '-O1')
+  cmocka = declare_dependency(dependencies: cmocka, compile_args: quick ? '-Og' : '-O1')
 endif
 threads = dependency('threads')
 

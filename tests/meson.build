@@ -5,6 +5,11 @@ add_test_setup('long', timeout_multiplier: 400)
 
 # Suites decide the tier (scripts/run-tests): `make check` leaves out 'slow', and 'cluster' unless a test is also in 'main'.
 
+# With the usual linker, linking a unit test takes as long as compiling it.
+if get_option('b_sanitize') == 'none' and not meson.is_cross_build()
+  cmocka = declare_dependency(dependencies: cmocka, link_args: compiler.get_supported_link_arguments('-fuse-ld=mold'))
+endif
+
 # Unit tests mirror src/: tests/unit/<room>/test_<file>.c, one executable a file.
 foreach room : rooms
   if fs.exists('unit' / room / 'meson.build')

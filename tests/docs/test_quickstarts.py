@@ -1,8 +1,9 @@
 """Runs README.md and the tutorials of docs/ as a new user would: their commands, in order, in an empty folder with a copy of examples/, against a real group;
 each must print what stands below it.
 
-usage: test_quickstarts.py SOURCE_FOLDER [--cometbft | --library LIBCREDIMUS] [--write]    (CREDIMUS: the binary)
+usage: test_quickstarts.py SOURCE_FOLDER [--readme | --cometbft | --library LIBCREDIMUS] [--write]    (CREDIMUS: the binary)
 
+--readme runs only the README's shell commands, which takes no pip.
 --cometbft runs docs/operate/cometbft.md instead, or skips where CometBFT is not installed.
 --library runs docs/use/questions.md instead, which compiles a program against that shared library.
 
@@ -34,7 +35,7 @@ from installed import python_with_module
 
 COMETBFT = cometbft.program() if "--cometbft" in sys.argv else ""
 LIBRARY = pathlib.Path(sys.argv[sys.argv.index("--library") + 1]).resolve() if "--library" in sys.argv else None
-PYTHON = None if COMETBFT else python_with_module()
+PYTHON = None if COMETBFT or "--readme" in sys.argv else python_with_module()
 TUTORIALS = [["README.md", "docs/trust/defences.md"], ["docs/use/lists.md", "docs/use/exchange.md"], ["docs/use/juries.md"],
              ["docs/use/series.md", "examples/alarms/README.md"], ["docs/clients/python.md"]]
 MEMBERS_MAX = 8
@@ -148,6 +149,8 @@ def main():
     check_comparison()
     if COMETBFT:
         sys.exit(0 if check_page(SOURCE / "docs" / "operate" / "cometbft.md") else 1)
+    if "--readme" in sys.argv:
+        sys.exit(0 if check_page(SOURCE / "README.md") else 1)
     if LIBRARY:
         sys.exit(0 if check_page(SOURCE / "docs" / "use" / "questions.md") else 1)
     sys.exit(0 if all([check_page(*(SOURCE / name for name in names)) for names in TUTORIALS]) else 1)

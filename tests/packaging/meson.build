@@ -8,6 +8,6 @@ foreach name, arguments : {
   'monitoring': [meson.project_source_root()],
 }
   test('packaging ' + name, find_program('python3'), args: [files('test_' + name + '.py')] + arguments,
-    env: {'CREDIMUS': credimus.full_path()}, suite: ['packaging'] + (name == 'prefix' ? ['slow'] : []), depends: credimus)
+    env: {'CREDIMUS': credimus.full_path()}, suite: ['packaging'] + (name in ['manual', 'completion', 'prefix'] ? ['slow'] : []), depends: credimus)
 endforeach
 test('packaging repository', find_program('python3'), args: files('test_repository.py'), suite: ['packaging', 'slow'], timeout: 300)

@@ -4,10 +4,10 @@ cmd = meson.project_source_root() / 'src' / 'cmd'
 simulator = ['simulate.c', cmd / 'try/sim.c', cmd / 'try/memory_disk.c', cmd / 'options.c', cmd / 'command.c', cmd / 'terminal/screen.c', cmd / 'typo.c']
 wrapped = ['-Wl,--wrap=ed25519_verify', '-Wl,--wrap=ed25519_sign', '-Wl,--wrap=local_find_member']
 simulate = executable('simulate', simulator, 'signature_memo.c', include_directories: source_root, dependencies: [sim_dep, ledger_dep, jansson],
-  link_args: wrapped)
+  override_options: file_by_file, link_args: wrapped)
 # `make sim` sweeps with this one, whose signatures are no more than hashes.
 sweep = executable('sweep', simulator, 'hash_signature.c', include_directories: source_root, dependencies: [sim_dep, ledger_dep, jansson],
-  link_args: wrapped + ['-Wl,--wrap=ed25519_key_check_stored', '-Wl,--wrap=second_signature_put'])
+  override_options: file_by_file, link_args: wrapped + ['-Wl,--wrap=ed25519_key_check_stored', '-Wl,--wrap=second_signature_put'])
 
 scenarios = ['bridge_of_five_then_blocks_as_ever', 'clock_an_hour_ahead', 'clock_an_hour_behind', 'clocks_two_minutes_ahead_then_blocks_as_ever', 'congestion_is_no_partition', 'disk_full', 'equivocating_leader', 'flipped_bit', 'forked_lane',
   'flapping_link_then_the_level_stays', 'happy_path', 'leader_crash', 'liars_shout_severe_then_the_threshold_stays',
@@ -148,7 +148,7 @@ endforeach
 
 # Every planted bug has to be found. Only the files that have one are compiled again, and the linker prefers them to the rooms' own.
 # To a sanitizer the bugs are real.
-if get_option('b_sanitize') == 'none'
+if get_option('b_sanitize') == 'none' and not quick
   # Reading the list of bugs makes Meson search again when it changes.
   fs.read('../../src/common/base/planted_bug.h')
   planted = run_command('grep', '-rlF', '--include=*.c', '--exclude-dir=cmd', 'planted_bug.h"', meson.project_source_root() / 'src',

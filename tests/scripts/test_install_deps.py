@@ -1,5 +1,4 @@
-"""`scripts/install-deps servers` with a stand-in for apt, which hands out a real package: it is unpacked, never
-installed."""
+"""scripts/install-deps with a stand-in for apt, which hands out a real package: it is unpacked, never installed."""
 
 import unittest
 
@@ -45,6 +44,13 @@ class InstallDeps(Project):
     def test_a_program_that_no_package_holds_is_an_error(self) -> None:
         self.pack(*PROGRAMS)
         self.assertIn("hold no rbldnsd", self.call("scripts/install-deps", "servers", "into", expect=1))
+
+    def test_a_clang_that_dpkg_merely_knows_of_gets_its_runtime(self) -> None:
+        self.write("stand-ins/dpkg-query", "#!/bin/sh\ncase $2 in *Status*) echo not-installed ;; *) echo ;; esac\n")
+        self.write("stand-ins/apt-cache", "#!/bin/sh\necho '  Depends: clang-19'; echo '  Candidate: 1'\n")
+        self.write("stand-ins/id", "#!/bin/sh\necho 0\n")
+        self.call("scripts/install-deps", "tools")
+        self.assertIn(" clang libclang-rt-19-dev ", self.read("apt.log"))
 
     def test_without_a_folder_nothing_is_fetched(self) -> None:
         self.assertIn("usage:", self.call("scripts/install-deps", "servers", expect=2))

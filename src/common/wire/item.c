@@ -16,7 +16,7 @@
 enum {
     ASK_FIELDS = 13,
     ASK_MODE_FIRST_POOL = 3,
-    ABOUT_FIELDS = 3, /* in the ask's optional field */
+    ITEM_ABOUT_FIELDS = 3, /* in the ask's optional field */
     TELL_FIELDS = 6,
     MARKS_FIELDS = 3, /* in the tell's last optional field */
     RETRACT_FIELDS = 3,
@@ -207,7 +207,7 @@ static void item_put_ints(struct writer *writer, const int64_t *values, uint32_t
 
 static void item_put_about(struct writer *writer, const struct item_ask *ask) {
     const struct about *about = &ask->about;
-    cbor_put_array(writer, ABOUT_FIELDS);
+    cbor_put_array(writer, ITEM_ABOUT_FIELDS);
     if (about->subject.bytes > 0) {
         cbor_put_array(writer, 2);
         cbor_put_text(writer, about->subject);
@@ -389,7 +389,7 @@ static enum status item_take_mode(struct reader *reader, struct item_ask *ret_as
 
 static enum status item_take_about(struct reader *reader, struct item_ask *ret_ask) {
     struct about *about = &ret_ask->about;
-    TRY(cbor_take_array_exactly(reader, ABOUT_FIELDS));
+    TRY(cbor_take_array_exactly(reader, ITEM_ABOUT_FIELDS));
     if (cbor_next_is_null(reader)) {
         TRY(cbor_take_null(reader));
     } else {

@@ -9,12 +9,12 @@
 enum {
     KNOCK_FIELDS = 1,
     PRESENCE_FIELDS = 8,
-    SIGNED_BYTES = sizeof PRESENCE_PREFIX - 1 + HASH_BYTES + 4 + 2 + 4 * 8
+    PRESENCE_SIGNED_BYTES = sizeof PRESENCE_PREFIX - 1 + HASH_BYTES + 4 + 2 + 4 * 8
 };
 
 static struct slice presence_signed_bytes(const struct presence *presence, const struct hash *chain,
-                                          uint8_t buffer[SIGNED_BYTES]) {
-    struct writer writer = writer_of(buffer, SIGNED_BYTES);
+                                          uint8_t buffer[PRESENCE_SIGNED_BYTES]) {
+    struct writer writer = writer_of(buffer, PRESENCE_SIGNED_BYTES);
     writer_put_text(&writer, PRESENCE_PREFIX);
     writer_put(&writer, chain->bytes, HASH_BYTES);
     writer_put_u32(&writer, presence->member);
@@ -24,17 +24,17 @@ static struct slice presence_signed_bytes(const struct presence *presence, const
     writer_put_u64(&writer, presence->stamp_us);
     writer_put_u64(&writer, presence->heard_run);
     writer_put_u64(&writer, presence->heard_stamp_us);
-    CHECK(!writer.overflowed && writer.bytes == SIGNED_BYTES);
+    CHECK(!writer.overflowed && writer.bytes == PRESENCE_SIGNED_BYTES);
     return writer_slice(&writer);
 }
 
 void presence_sign(struct presence *presence, const struct hash *chain, const uint8_t secret[SECRET_BYTES]) {
-    uint8_t buffer[SIGNED_BYTES];
+    uint8_t buffer[PRESENCE_SIGNED_BYTES];
     ed25519_sign(secret, presence_signed_bytes(presence, chain, buffer), presence->signature);
 }
 
 enum status presence_verify(const struct presence *presence, const struct hash *chain, const uint8_t key[KEY_BYTES]) {
-    uint8_t buffer[SIGNED_BYTES];
+    uint8_t buffer[PRESENCE_SIGNED_BYTES];
     return ed25519_verify(key, presence_signed_bytes(presence, chain, buffer), presence->signature);
 }
 

@@ -15,28 +15,28 @@ enum {
     RENEWAL_FIELDS = 4,
     RECORD_FIELDS = 4,
     RENEWAL_PREFIX_BYTES = sizeof RENEWAL_PREFIX - 1,
-    SIGNED_BYTES = RENEWAL_PREFIX_BYTES + HASH_BYTES + 4 + 8 + 8,
+    RENEWAL_SIGNED_BYTES = RENEWAL_PREFIX_BYTES + HASH_BYTES + 4 + 8 + 8,
 };
 
 static void renewal_signed_bytes(const struct renewal *renewal, const struct hash *chain,
-                                 uint8_t ret_bytes[SIGNED_BYTES]) {
-    struct writer writer = writer_of(ret_bytes, SIGNED_BYTES);
+                                 uint8_t ret_bytes[RENEWAL_SIGNED_BYTES]) {
+    struct writer writer = writer_of(ret_bytes, RENEWAL_SIGNED_BYTES);
     writer_put_text(&writer, RENEWAL_PREFIX);
     writer_put(&writer, chain->bytes, HASH_BYTES);
     writer_put_u32(&writer, renewal->member);
     writer_put_u64(&writer, renewal->begun);
     writer_put_u64(&writer, renewal->nonce);
-    CHECK(!writer.overflowed && writer.bytes == SIGNED_BYTES);
+    CHECK(!writer.overflowed && writer.bytes == RENEWAL_SIGNED_BYTES);
 }
 
 void renewal_sign(struct renewal *renewal, const struct hash *chain, const uint8_t secret[SECRET_BYTES]) {
-    uint8_t bytes[SIGNED_BYTES];
+    uint8_t bytes[RENEWAL_SIGNED_BYTES];
     renewal_signed_bytes(renewal, chain, bytes);
     ed25519_sign(secret, slice_of(bytes, sizeof bytes), renewal->signature);
 }
 
 enum status renewal_verify(const struct renewal *renewal, const struct hash *chain, const struct keyring *keyring) {
-    uint8_t bytes[SIGNED_BYTES];
+    uint8_t bytes[RENEWAL_SIGNED_BYTES];
     if (!keyring_has(keyring, renewal->member)) return STATUS_UNKNOWN_MEMBER;
     renewal_signed_bytes(renewal, chain, bytes);
     return ed25519_verify(keyring->keys[renewal->member], slice_of(bytes, sizeof bytes), renewal->signature);

@@ -8,7 +8,7 @@
 #include "wire/field.h"
 #include "wire/record.h"
 
-enum { EPOCH_FIELDS = 6, MEMBER_FIELDS = 3 };
+enum { EPOCH_FIELDS = 6, ROSTER_MEMBER_FIELDS = 3 };
 
 static struct slice name_at(const struct roster *roster, uint32_t member) {
     return slice_of_text(roster->names[member]);
@@ -145,7 +145,7 @@ void roster_put(struct writer *writer, const struct roster *roster) {
     cbor_put_array(writer, roster_heads(roster));
     for (uint32_t m = 0; m < roster->members; m++) {
         if (!roster_has(roster, m)) continue;
-        cbor_put_array(writer, MEMBER_FIELDS);
+        cbor_put_array(writer, ROSTER_MEMBER_FIELDS);
         cbor_put_uint(writer, m);
         cbor_put_text(writer, name_at(roster, m));
         cbor_put_bytes(writer, slice_of(roster->keys[m], KEY_BYTES));
@@ -157,7 +157,7 @@ static enum status roster_take_member(struct reader *reader, struct roster *ret_
                                       uint32_t *ret_place) {
     uint32_t place;
     struct slice name;
-    TRY(cbor_take_array_exactly(reader, MEMBER_FIELDS));
+    TRY(cbor_take_array_exactly(reader, ROSTER_MEMBER_FIELDS));
     TRY(field_take_u32(reader, ret_roster->members - 1, &place));
     if (place < from) return STATUS_NOT_CANONICAL;
     TRY(field_take_text(reader, &name));

@@ -6,16 +6,16 @@
 #include "base/num.h"
 #include "wire/line.h"
 
-#define FIRST_LINE "credimus/snapshot-file/1"
+#define FILE_FIRST_LINE "credimus/snapshot-file/1"
 
 /* The words, the spaces and newlines, and two numbers of 64 bits. */
-_Static_assert(sizeof FIRST_LINE + sizeof "certificate " + sizeof "snapshot " + 1 + 2 * 20 <=
+_Static_assert(sizeof FILE_FIRST_LINE + sizeof "certificate " + sizeof "snapshot " + 1 + 2 * 20 <=
                    SNAPSHOT_FILE_LINES_BYTES_MAX,
                "the lines fit");
 
 void snapshot_file_put(struct writer *writer, struct slice certificate, uint64_t snapshot_bytes) {
     CHECK(certificate.bytes > 0 && certificate.bytes <= CERTIFICATE_BARE_BYTES_MAX && snapshot_bytes > 0);
-    writer_put_text(writer, FIRST_LINE "\n");
+    writer_put_text(writer, FILE_FIRST_LINE "\n");
     line_put_decimal(writer, "certificate", certificate.bytes);
     line_put_decimal(writer, "snapshot", snapshot_bytes);
     writer_put_u8(writer, '\n');
@@ -25,7 +25,7 @@ void snapshot_file_put(struct writer *writer, struct slice certificate, uint64_t
 static enum status take_lines(struct slice *rest, uint64_t *ret_certificate, uint64_t *ret_snapshot) {
     struct slice line;
     TRY(line_take(rest, &line));
-    if (!slice_equal(line, slice_of_text(FIRST_LINE))) return STATUS_VERSION;
+    if (!slice_equal(line, slice_of_text(FILE_FIRST_LINE))) return STATUS_VERSION;
     TRY(line_take_decimal(rest, "certificate", ret_certificate));
     TRY(line_take_decimal(rest, "snapshot", ret_snapshot));
     TRY(line_take(rest, &line));

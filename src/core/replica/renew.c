@@ -13,7 +13,7 @@
 
 #define SAY_US UINT64_C(500000)
 /* After this long without progress, the rest of the old life is abandoned and resubmitted. */
-#define PATIENCE_US UINT64_C(1000000)
+#define RENEW_PATIENCE_US UINT64_C(1000000)
 /* Renew if our newest batch is this far ahead of our clock; otherwise wait it out. */
 #define AHEAD_US UINT64_C(2000000)
 /* Initial delay and number of attempts for returning a void batch to its owner. */
@@ -99,7 +99,7 @@ static bool is_at_rest(struct replica *r) {
         r->renewing.executed = executed;
     }
     if (lanes_outstanding(&r->lanes, r->self) == 0 && r->holds[r->self].count == 0) return true;
-    return r->now.mono_us >= r->renewing.since_us + PATIENCE_US;
+    return r->now.mono_us >= r->renewing.since_us + RENEW_PATIENCE_US;
 }
 
 /* Reports the clock as the cause. */

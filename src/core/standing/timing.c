@@ -3,13 +3,13 @@
 #include "base/check.h"
 #include "base/limits.h"
 
-#define ALLOWANCE   ((uint32_t)STANDING_ONE / 8)
-#define REPORTS_MIN 3
+#define TIMING_ALLOWANCE   ((uint32_t)STANDING_ONE / 8)
+#define TIMING_REPORTS_MIN 3
 
 size_t timing_bytes(uint32_t members) { return pairs_bytes(members); }
 
 void timing_init(struct timing *timing, void *zeroed_memory, uint32_t members) {
-    pairs_init(&timing->pairs, zeroed_memory, members, ALLOWANCE);
+    pairs_init(&timing->pairs, zeroed_memory, members, TIMING_ALLOWANCE);
 }
 
 static int32_t within_window(int32_t offset) {
@@ -25,7 +25,7 @@ static int32_t rank_of(const int32_t *offset, uint32_t count, int32_t mine) {
 }
 
 void timing_on_panel(struct timing *timing, const struct sealed_panel *sealed) {
-    if (sealed->reports < REPORTS_MIN) return;
+    if (sealed->reports < TIMING_REPORTS_MIN) return;
     CHECK(sealed->reports <= MEMBERS_MAX);
     int32_t offset[MEMBERS_MAX];
     for (uint32_t r = 0; r < sealed->reports; r++) offset[r] = within_window(sealed->report[r].offset);

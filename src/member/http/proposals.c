@@ -36,7 +36,7 @@ enum status proposals_draft(struct request *request, struct draft *draft, struct
     return proposals_check_budget(http_machine(request->http), draft->item.reconfigure.budget, ret_refusal);
 }
 
-enum { NAMED_MAX = 8 };
+enum { PROPOSALS_NAMED_MAX = 8 };
 
 /* Names the members, since other people have to upgrade them. */
 static enum status refuse_unready(const struct replica *replica, uint32_t rules, struct refusal *ret_refusal) {
@@ -45,9 +45,9 @@ static enum status refuse_unready(const struct replica *replica, uint32_t rules,
     uint32_t named = 0;
     struct text names = {0};
     for (uint32_t m = member_set_next(&unready, 0); m < roster->members; m = member_set_next(&unready, m + 1)) {
-        if (named++ < NAMED_MAX) text_format(&names, "%s%s", named > 1 ? ", " : "", roster->names[m]);
+        if (named++ < PROPOSALS_NAMED_MAX) text_format(&names, "%s%s", named > 1 ? ", " : "", roster->names[m]);
     }
-    if (named > NAMED_MAX) text_format(&names, " and %" PRIu32 " more", named - NAMED_MAX);
+    if (named > PROPOSALS_NAMED_MAX) text_format(&names, " and %" PRIu32 " more", named - PROPOSALS_NAMED_MAX);
     enum status status =
         refusal_say(ret_refusal, STATUS_OLDER_RELEASE,
                     "rules: upgrade and start all members first; not yet known to support rules %" PRIu32 ": %.*s",

@@ -7,7 +7,7 @@
 #include "ledger/fold.h"
 
 /* Unlike in a running member, large transactions may spill and temporary data goes to a file. */
-static const char SETTINGS[] = "PRAGMA secure_delete = ON; PRAGMA cache_spill = ON; PRAGMA temp_store = FILE;";
+static const char ERASE_SETTINGS[] = "PRAGMA secure_delete = ON; PRAGMA cache_spill = ON; PRAGMA temp_store = FILE;";
 
 /* Where a content can be stored, and the steps to erase it. */
 enum place { IN_BATCH, WAITING, PLACES };
@@ -183,7 +183,7 @@ enum status ledger_erase(struct ledger *ledger, const struct ledger_erasure *era
     ledger_release(ledger);
     if (!fold_keep_copies_away(ledger)) return STATUS_LOCKED;
     fold_neglect(ledger); /* a fold would release the lock */
-    enum status status = database_execute(ledger->database, SETTINGS);
+    enum status status = database_execute(ledger->database, ERASE_SETTINGS);
     if (status == STATUS_OK) status = erase_rows(&search);
     cache_clear(&ledger->cache);
     if (status == STATUS_OK && search.erased.contents + search.erased.before > 0) status = erase_rewrite(&search);

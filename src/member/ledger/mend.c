@@ -11,7 +11,7 @@
 #include "ledger/fold.h"
 #include "ledger/wal.h"
 
-enum { NAME_BYTES = 4096 };
+enum { MEND_NAME_BYTES = 4096 };
 
 void ledger_raise_doubt(struct ledger *ledger, const char *text) {
     if (ledger->doubt[0] == '\0') (void)snprintf(ledger->doubt, sizeof ledger->doubt, "%s", text);
@@ -77,7 +77,7 @@ static enum status mend_rewrite_frame(int file, struct wal *wal, uint8_t *frame)
 }
 
 void mend_log(struct ledger *ledger, const char *path) {
-    char name[NAME_BYTES], text[LEDGER_ERROR_BYTES];
+    char name[MEND_NAME_BYTES], text[LEDGER_ERROR_BYTES];
     struct wal wal = {0};
     int length = snprintf(name, sizeof name, "%s-wal", path);
     if (length < 0 || (size_t)length >= sizeof name) return;

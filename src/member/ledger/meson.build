@@ -3,4 +3,4 @@ ledger_lib = static_library('ledger', 'backup.c', 'begin.c', 'cache.c', 'check.c
   include_directories: wing_includes,
   dependencies: [base_dep, crypto_dep, codec_dep, wire_dep, disk_dep, home_dep, sqlite, threads])
 ledger_dep = declare_dependency(link_with: ledger_lib, include_directories: wing_includes,
-  dependencies: [base_dep, crypto_dep, codec_dep, wire_dep, disk_dep, home_dep, sqlite, threads])
+  dependencies: [base_dep, crypto_dep, codec_dep, wire_dep, replica_dep, disk_dep, home_dep, sqlite, threads])

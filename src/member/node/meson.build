@@ -2,7 +2,7 @@
 node_turn_lib = static_library('node_turn', 'turn.c', 'twin.c', include_directories: wing_includes,
   dependencies: [base_dep, replica_dep])
 node_turn_dep = declare_dependency(link_with: node_turn_lib, include_directories: wing_includes,
-  dependencies: [base_dep, replica_dep])
+  dependencies: [base_dep, replica_dep, transport_dep])
 # So do commitments: they need a key and a question.
 node_commitment_lib = static_library('node_commitment', 'commitment.c', include_directories: wing_includes,
   dependencies: [base_dep, crypto_dep, wire_dep])
@@ -20,4 +20,4 @@ node_lib = static_library('node', 'address_book.c', 'gossip.c', 'peer_info.c', '
   c_args: version_argument,
   include_directories: wing_includes, dependencies: [home_dep, node_commitment_dep, node_turn_dep, node_witness_dep, ledger_dep, transport_dep, http_dep, recovery_dep, replica_dep, verifier_dep, publish_dep, libuv])
 node_dep = declare_dependency(link_with: node_lib, include_directories: wing_includes,
-  dependencies: [home_dep, node_commitment_dep, node_turn_dep, node_witness_dep, ledger_dep, transport_dep, http_dep, recovery_dep, replica_dep, verifier_dep, publish_dep, libuv])
+  dependencies: [abci_dep, home_dep, node_commitment_dep, node_turn_dep, node_witness_dep, ledger_dep, transport_dep, http_dep, recovery_dep, replica_dep, verifier_dep, publish_dep, libuv])

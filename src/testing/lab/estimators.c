@@ -38,7 +38,7 @@ static double estimator_huber(const int64_t *values, uint32_t count, int64_t cap
 static const struct {
     const char *name;
     double (*location)(const int64_t *sorted, uint32_t count, int64_t cap);
-} rows[ESTIMATORS] = {
+} estimator_rows[ESTIMATORS] = {
     [ESTIMATOR_MEAN] = {"plain sum", estimator_mean},
     [ESTIMATOR_MEDIAN] = {"median", estimator_median},
     [ESTIMATOR_TRIMMED] = {"trimmed mean", estimator_trimmed_mean},
@@ -48,7 +48,7 @@ static const struct {
 
 const char *estimator_name(enum estimator estimator) {
     CHECK((unsigned)estimator < ESTIMATORS);
-    return rows[estimator].name;
+    return estimator_rows[estimator].name;
 }
 
 static int by_value(const void *a, const void *b) {
@@ -60,5 +60,5 @@ static int by_value(const void *a, const void *b) {
 double estimator_location(enum estimator estimator, int64_t *values, uint32_t count, int64_t cap) {
     CHECK((unsigned)estimator < ESTIMATOR_MACHINE && count >= 1 && count <= MEMBERS_MAX);
     qsort(values, count, sizeof *values, by_value);
-    return rows[estimator].location(values, count, cap);
+    return estimator_rows[estimator].location(values, count, cap);
 }

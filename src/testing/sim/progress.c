@@ -7,8 +7,8 @@
 
 /* Views per member allowed for settling, since some are led by liars or lagging members. */
 enum { SETTLE_VIEWS_PER_MEMBER = 12 };
-#define STEP_US UINT64_C(100000)
-#define IDLE_US UINT64_C(20000000)
+#define PROGRESS_STEP_US UINT64_C(100000)
+#define IDLE_US          UINT64_C(20000000)
 /* Levels fall 30 s after healing and must then commit. */
 #define CALM_US UINT64_C(40000000)
 
@@ -267,7 +267,7 @@ bool sim_settle(struct sim *sim, uint64_t limit_us) {
     uint32_t member;
     bool was_live = true;
     while (sim->now_us < until_us) {
-        if (!sim_run_until(sim, sim->now_us + STEP_US)) return false;
+        if (!sim_run_until(sim, sim->now_us + PROGRESS_STEP_US)) return false;
         /* While liars and amnesia together are beyond the bound, the liars set the pace. The limits count from then. */
         bool is_live_now = is_live(sim);
         if (!was_live) view = sim_newest_view(sim);
@@ -328,7 +328,7 @@ static bool progress_pass_due(struct sim *sim) {
         const struct sim_member *body = &sim->members[m];
         if (!sim_counts(sim, m) || body->replica == NULL) continue;
         uint64_t last_us = num_max_u64(machine_time_us(body->machine), sim->genesis.created_us);
-        uint64_t until_us = sim_time(body).wall_us + IDLE_US + STEP_US;
+        uint64_t until_us = sim_time(body).wall_us + IDLE_US + PROGRESS_STEP_US;
         if (last_us + SUBJECTS_PULSE_US <= until_us) return sim_run_until(sim, sim->now_us + 2 * IDLE_US);
         uint64_t due_us = machine_next_due_us(body->machine);
         /* Subjects are forgotten over as long a time as they were reported in. */
@@ -345,7 +345,7 @@ bool sim_idle(struct sim *sim) {
     /* Counts cover only the current second. First let empty batches pass the last window, and late votes arrive. */
     if (!sim_run_until(sim, sim->now_us + IDLE_US) || !progress_pass_due(sim)) return false;
     uint64_t until_us = sim->now_us + IDLE_US;
-    while (sim->now_us < until_us && sim_run_until(sim, sim->now_us + STEP_US) && is_silent(sim)) {
+    while (sim->now_us < until_us && sim_run_until(sim, sim->now_us + PROGRESS_STEP_US) && is_silent(sim)) {
     }
     return sim->report.violation == NULL;
 }

@@ -9,7 +9,7 @@
 #include "base/num.h"
 #include "sim/world.h"
 
-#define TICK_US UINT64_C(20000)
+#define TWINS_TICK_US UINT64_C(20000)
 /* The longest wait of a member before it dials. */
 #define DIAL_US UINT64_C(3000000)
 /* For two machines to settle which goes on, and for the one that is left to work. */
@@ -150,7 +150,7 @@ static void twins_start(struct sim *sim, uint32_t side) {
     struct sim_twins *twins = sim->twins;
     for (uint32_t p = 0; p < sim->config.members; p++)
         twins->doors[p].links[side].dial_us =
-            sim->now_us + prng_below(&twins->dice, prng_chance(&twins->dice, 1, 2) ? DIAL_US : 3 * TICK_US);
+            sim->now_us + prng_below(&twins->dice, prng_chance(&twins->dice, 1, 2) ? DIAL_US : 3 * TWINS_TICK_US);
     sim->now_us++; /* two machines never start in one microsecond */
     sim_body_restart(twins->machines[side]);
 }
@@ -310,7 +310,7 @@ void sim_twins_on_tick(struct sim *sim) {
     struct sim_twins *twins = sim->twins;
     char text[32];
     if (sim->quiet) return;
-    sim_schedule(sim, (struct sim_event){.at_us = sim->now_us + TICK_US, .kind = ON_TWINS});
+    sim_schedule(sim, (struct sim_event){.at_us = sim->now_us + TWINS_TICK_US, .kind = ON_TWINS});
     twins_go_on(sim);
     if (prng_chance(&twins->dice, 1, 10)) twins_lie(sim);
     if (twins->stage < TWINS_APART) return;

@@ -21,5 +21,6 @@ foreach name : ['admission', 'due', 'bitset', 'question_entry', 'membership', 'o
   test(name, executable('test_machine_' + name, 'test_' + name + '.c', dependencies: [machine_dep, cmocka]),
     suite: 'machine')
 endforeach
+# Not for the quick build: --wrap does not reach calls within one unit.
 test('memos', executable('test_machine_memos', 'test_memos.c', dependencies: [machine_world_dep, machine_stage_dep, machine_dep, cmocka],
-  link_args: '-Wl,--wrap=memos_find'), suite: 'machine')
+  link_args: '-Wl,--wrap=memos_find'), suite: ['machine', 'slow'])
