@@ -2,7 +2,7 @@
 # of no other; scripts/lint-floors checks the floors, and what is linked.
 wings = {
   'common': {'sees': [], 'rooms': ['base', 'crypto', 'codec', 'quorum', 'wire', 'belief', 'text', 'home', 'confine',
-    'conformal', 'subject', 'client', 'publish']},
+    'conformal', 'subject', 'client', 'publish', 'health']},
   'verify': {'sees': ['common'], 'rooms': ['verifier', 'library']},
   'core': {'sees': ['common', 'verify'], 'rooms': ['lane', 'agreement', 'calibration', 'standing', 'partition',
     'machine', 'replica']},

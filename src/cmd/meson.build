@@ -6,7 +6,7 @@ cmd_library_sources = files(
   'terminal/output.c', 'terminal/pager.c', 'terminal/progress.c', 'terminal/screen.c',
   # Shared: the client of a member's API.
   'client/client.c', 'client/evidence.c', 'client/find_question.c', 'client/local.c', 'client/rules.c',
-  'client/succession.c',
+  'client/settings_line.c', 'client/succession.c',
   # Shared: the child that reads foreign files, and its parent.
   'confined/broker.c', 'confined/confined.c', 'confined/forwarded.c', 'confined/inside.c', 'confined/relay.c',
   'lists/allow_resolve.c', 'report/allow_view.c',
@@ -27,7 +27,7 @@ cmd_library_sources = files(
   'setup/inviting.c', 'setup/own_addresses.c', 'setup/own_member.c', 'setup/site.c', 'setup/ticket.c', 'setup/undo.c',
   # Run a member and diagnose it.
   'operate/causes.c', 'operate/config.c', 'operate/debug.c', 'operate/reach.c', 'operate/redact.c', 'operate/start.c',
-  'operate/health.c', 'operate/host_health.c', 'operate/notifier.c',
+  'operate/health.c', 'operate/health_look.c', 'operate/health_view.c', 'operate/glance.c', 'operate/notifier.c',
   'operate/status.c', 'operate/traffic_view.c', 'operate/trouble.c',
   # Who may use a member's API.
   'operate/audit.c', 'operate/audit_reader.c', 'operate/named_tokens.c',

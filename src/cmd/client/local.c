@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "cmd/client/settings_line.h"
 #include "cmd/setup/own_member.h"
 #include "home/keys.h"
 #include "subject/subject.h"
@@ -36,58 +37,50 @@ static void local_read_members(const char *root, struct local_machine *machine) 
     (void)closedir(listing);
 }
 
-/* systemd splits a value at blanks, and takes quotes away. */
-static void local_take_setting(struct local_host *host, char *line) {
-    static const char between[] = " \t\r\n\"'";
-    char *rest = NULL, *value = strchr(line, '=');
-    if (value == NULL) return;
-    *value++ = '\0';
-    const char *name = strtok_r(line, between, &rest);
-    char *word = strtok_r(value, between, &rest);
-    if (name == NULL) return;
-    if (strcmp(name, "GENESIS") == 0) host->genesis = word;
-    if (strcmp(name, "MEMBERS") == 0) {
-        char *comma = word != NULL ? strchr(word, ',') : NULL;
-        if (comma != NULL) *comma = '\0';
-        host->url = word;
-        host->token = comma != NULL ? comma + 1 : NULL;
+/* Returns a fault, or NULL. The last assignment counts. */
+static const char *local_take_setting(struct local_host *host, const char *name, char *value) {
+    char *rest = NULL, *word = strtok_r(value, SETTINGS_BETWEEN, &rest);
+    if (strcmp(name, "GENESIS") == 0) {
+        host->genesis = word;
+        return word != NULL && (word != value || *rest != '\0') ? "GENESIS= takes one file" : NULL;
     }
-    if (strcmp(name, "OPTIONS") != 0) return;
-    for (host->options_count = 0; word != NULL && host->options_count < LOCAL_WORDS_MAX;
-         word = strtok_r(NULL, between, &rest))
-        host->options[host->options_count++] = word;
+    struct local_words *words = strcmp(name, "MEMBERS") == 0   ? &host->members
+                                : strcmp(name, "OPTIONS") == 0 ? &host->options
+                                                               : NULL;
+    if (words == NULL) return NULL;
+    for (words->count = 0; word != NULL && words->count < LOCAL_WORDS_MAX;
+         word = strtok_r(NULL, SETTINGS_BETWEEN, &rest))
+        words->at[words->count++] = word;
+    return word != NULL ? "it has too many words" : NULL;
 }
 
 const char *local_host_option(const struct local_host *host, const char *name) {
-    for (uint32_t i = 0; i < host->options_count; i++) {
-        if (strncmp(host->options[i], name, strlen(name)) != 0) continue;
-        const char *rest = host->options[i] + strlen(name);
+    for (uint32_t i = 0; i < host->options.count; i++) {
+        if (strncmp(host->options.at[i], name, strlen(name)) != 0) continue;
+        const char *rest = host->options.at[i] + strlen(name);
         if (*rest == '=') return rest + 1;
-        if (*rest == '\0' && i + 1 < host->options_count) return host->options[i + 1];
+        if (*rest == '\0' && i + 1 < host->options.count) return host->options.at[i + 1];
     }
     return NULL;
 }
 
-size_t local_setting_bytes(const char *line) {
-    const char *name = line + strspn(line, " \t"), *end = name + strcspn(name, "=\n");
-    if (*name == '#' || *name == ';' || *end != '=') return strcspn(line, "\n");
-    const char *value = end + 1 + strspn(end + 1, " \t");
-    const char *closing = *value == '"' || *value == '\'' ? strchr(value + 1, *value) : NULL;
-    if (closing != NULL) end = closing;
-    end += strcspn(end, "\n");
-    while (*end != '\0' && end[-1] == '\\') end += 1 + strcspn(end + 1, "\n");
-    return (size_t)(end - line);
-}
-
-void local_host_parse(struct local_host *host) {
-    host->url = host->token = host->genesis = NULL;
-    host->options_count = 0;
-    for (char *line = host->settings, *next; *line != '\0'; line = next) {
-        next = line + local_setting_bytes(line);
-        if (*next != '\0') *next++ = '\0';
-        for (char *at = line; (at = strstr(at, "\\\n")) != NULL;) *at = ' ';
-        local_take_setting(host, line);
+void local_host_parse(struct local_host *host, const char *text) {
+    (void)snprintf(host->settings, sizeof host->settings, "%s", text);
+    host->genesis = host->fault = NULL;
+    host->members.count = host->options.count = 0;
+    host->fault_line = 1;
+    for (size_t at = 0; host->settings[at] != '\0';) {
+        const struct settings_line line = settings_line_read(host->settings + at);
+        host->settings[at + line.value_end] = '\0';
+        const char *fault = local_take_setting(host, line.name, host->settings + at + line.value);
+        if (host->fault == NULL) host->fault = line.fault != NULL ? line.fault : fault;
+        for (size_t end = at + line.bytes; at < end; at++)
+            host->fault_line += host->fault == NULL && text[at] == '\n';
     }
+    (void)snprintf(host->first, sizeof host->first, "%s", host->members.count > 0 ? host->members.at[0] : "");
+    char *rest = host->members.count > 0 ? host->first : NULL;
+    host->url = strsep(&rest, ",");
+    host->token = rest;
     host->ca = local_host_option(host, "--ca");
 }
 
@@ -99,11 +92,10 @@ static void local_read_host(const char *root, struct local_machine *machine) {
     if (snprintf(host->state, sizeof host->state, "%s" LOCAL_HOST_STATE, root) >= (int)sizeof host->state) return;
     (void)snprintf(path, sizeof path, "%s" LOCAL_HOST_SETTINGS, root);
     if (!local_has(machine, path, R_OK) ||
-        file_read_text(path, host->settings, sizeof host->settings - 1, &bytes, &detail) != STATUS_OK)
+        file_read_text(path, machine->host_text, sizeof machine->host_text - 1, &bytes, &detail) != STATUS_OK)
         return;
-    host->settings[bytes] = '\0';
-    memcpy(machine->host_text, host->settings, bytes + 1);
-    local_host_parse(host);
+    machine->host_text[bytes] = '\0';
+    local_host_parse(host, machine->host_text);
     machine->is_broken_host = host->url == NULL || !options_is_url(host->url);
     machine->is_host =
         !machine->is_broken_host && (host->token == NULL || local_has(machine, host->token, R_OK) || errno != EACCES);
@@ -115,11 +107,15 @@ void local_machine_read(const char *root, struct local_machine *ret_machine) {
     local_read_host(root, ret_machine);
 }
 
+const char *local_root(void) {
+    const char *root = getenv(LOCAL_ROOT_VARIABLE);
+    return root != NULL ? root : "";
+}
+
 const struct local_machine *local_machine(void) {
     static struct local_machine machine;
     static bool is_read;
-    const char *root = getenv(LOCAL_ROOT_VARIABLE);
-    if (!is_read) local_machine_read(root != NULL ? root : "", &machine);
+    if (!is_read) local_machine_read(local_root(), &machine);
     is_read = true;
     return &machine;
 }

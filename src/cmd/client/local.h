@@ -12,20 +12,22 @@
 
 enum { LOCAL_SETTINGS_BYTES = 8192, LOCAL_WORDS_MAX = 64 };
 
-/* The follower of `setup host`. Its texts point into `settings`, and are NULL where that has none. */
+/* The follower of `setup host`. Its texts point into itself, and are NULL where the settings have none. */
 struct local_host {
     const char *url, *token, *ca; /* of its member */
     const char *genesis;
     char state[CONFIG_PATH_BYTES];
-    char *options[LOCAL_WORDS_MAX];
-    uint32_t options_count;
-    char settings[LOCAL_SETTINGS_BYTES];
+    struct local_words {
+        char *at[LOCAL_WORDS_MAX];
+        uint32_t count;
+    } members, options;
+    const char *fault; /* of the first line that is not in the grammar (cmd/client/settings_line.h) */
+    uint32_t fault_line;
+    char settings[LOCAL_SETTINGS_BYTES], first[LOCAL_SETTINGS_BYTES];
 };
 
-/* The length of a line as systemd reads it: an assignment goes on after a backslash, and within the quotes of its value. */
-size_t local_setting_bytes(const char *line);
-/* Cuts `settings` into the other fields, but for `state`. */
-void local_host_parse(struct local_host *host);
+/* Sets all but `state`. */
+void local_host_parse(struct local_host *host, const char *text);
 /* The value of an option, such as "--allow"; NULL if it is not given. */
 const char *local_host_option(const struct local_host *host, const char *name);
 
@@ -41,7 +43,9 @@ struct local_machine {
 
 /* `root` is empty for this machine itself. */
 void local_machine_read(const char *root, struct local_machine *ret_machine);
-/* The same below $CREDIMUS_ROOT, read once. */
+/* $CREDIMUS_ROOT, or empty. */
+const char *local_root(void);
+/* The machine below that, read once. */
 const struct local_machine *local_machine(void);
 
 static inline bool local_finds_for(const struct command *command) {

@@ -1,6 +1,8 @@
 /* credimus follow: reads the options, opens what needs rights, gives those up, and runs a follower (follow/follower.h). */
+#include <fcntl.h>
 #include <libgen.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "base/check.h"
 #include "cmd/follow/allow_watch.h"
@@ -157,7 +159,7 @@ static int follow_take_source(struct follow_case *run, const char *argument, uin
     return follow_refuse(run->invocation, status == STATUS_OK ? STATUS_OK : STATUS_USAGE, &detail);
 }
 
-static int follow_take_options(struct follow_case *run) {
+static int follow_take_options(struct follow_case *run, bool takes_sources) {
     const struct invocation *invocation = run->invocation;
     struct turns_settings *settings = &run->follower.settings;
     const char *topic = option_text(invocation, OPTION_TOPIC, TOPIC_THREATS);
@@ -176,7 +178,7 @@ static int follow_take_options(struct follow_case *run) {
     if (code == COMMAND_DONE) code = follow_take_times(invocation, &run->follower);
     if (code == COMMAND_DONE)
         code = option_number(invocation, OPTION_MAX_DOWNLOAD, 1, FETCHER_BYTES_MAX >> 20, 256, &megabytes);
-    for (uint32_t i = 0; code == COMMAND_DONE && i < invocation->arguments_count; i++)
+    for (uint32_t i = 0; takes_sources && code == COMMAND_DONE && i < invocation->arguments_count; i++)
         code = follow_take_source(run, invocation->arguments[i], megabytes << 20);
     return code;
 }
@@ -193,20 +195,55 @@ static int follow_load_trust(struct follow_case *run) {
     return COMMAND_DONE;
 }
 
+static int follow_check_own(const struct follow_case *run) {
+    const char *url = run->follower.settings.targets[0].url;
+    if (!option_given(run->invocation, OPTION_OWN) || own_feed_is_safe(url)) return COMMAND_DONE;
+    return command_misuse(
+        run->invocation,
+        "--own takes the word of %s, which anybody on the way could change; use https://, or a loopback address without a proxy",
+        url);
+}
+
 static int follow_take_own(struct follow_case *run) {
     struct list_follower *follower = &run->follower;
-    if (!option_given(run->invocation, OPTION_OWN)) return COMMAND_DONE;
-    if (!own_feed_is_safe(follower->settings.targets[0].url))
-        return command_misuse(
-            run->invocation,
-            "--own takes the word of %s, which anybody on the way could change; use https://, or a loopback address without a proxy",
-            follower->settings.targets[0].url);
+    int code = follow_check_own(run);
+    if (code != COMMAND_DONE || !option_given(run->invocation, OPTION_OWN)) return code;
     own_copy_init(&run->own.copy, &run->trusting.trust.chain, follower->settings.topic);
     lineage_init(&run->lineage, follower->copy);
     follower->settings.lineage = &run->lineage;
     follower->own = &run->own;
     follower->outlets.own = &run->own.copy;
     return COMMAND_DONE;
+}
+
+/* A rehearsal. */
+
+static int follow_rehearse(struct follow_case *run, bool reads_files) {
+    const struct invocation *invocation = run->invocation;
+    if (invocation->help)
+        return command_misuse(invocation, "with --help or -h, the follower would only print its help");
+    for (uint32_t i = 0; i < invocation->arguments_count; i++)
+        if (!options_is_url(invocation->arguments[i]))
+            return command_misuse(invocation, "\"%.80s\" belongs to no option", invocation->arguments[i]);
+    int code = follow_take_options(run, reads_files);
+    return code == COMMAND_DONE && reads_files ? follow_check_own(run) : code;
+}
+
+/* The checks print what they refuse, which is no error of the caller's. */
+bool follow_would_start(const struct invocation *invocation, bool reads_files, char ret_fault[OPTIONS_ERROR_BYTES]) {
+    struct follow_case *run = calloc(1, sizeof *run);
+    int errors = dup(STDERR_FILENO), nowhere = open("/dev/null", O_WRONLY | O_CLOEXEC);
+    CHECK(run != NULL);
+    run->invocation = invocation;
+    if (errors >= 0 && nowhere >= 0) (void)dup2(nowhere, STDERR_FILENO);
+    int code = follow_rehearse(run, reads_files);
+    if (errors >= 0) (void)dup2(errors, STDERR_FILENO);
+    if (errors >= 0) (void)close(errors);
+    if (nowhere >= 0) (void)close(nowhere);
+    if (code != COMMAND_DONE) (void)snprintf(ret_fault, OPTIONS_ERROR_BYTES, "%s", command_last_error());
+    for (size_t i = 0; i < TURNS_SOURCES_MAX; i++) free(run->sources[i]);
+    free(run);
+    return code == COMMAND_DONE;
 }
 
 /* What needs rights. */
@@ -358,7 +395,7 @@ static int follow_run(const struct invocation *invocation) {
     CHECK(run != NULL);
     run->invocation = invocation;
     MUST(uv_loop_init(&run->loop));
-    int code = follow_take_options(run);
+    int code = follow_take_options(run, true);
     if (code == COMMAND_DONE) code = follow_load_trust(run);
     if (code == COMMAND_DONE) code = follow_take_own(run);
     if (code == COMMAND_DONE) code = allow_watch_open(&run->allow, invocation, &run->follower);

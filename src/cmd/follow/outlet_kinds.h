@@ -28,5 +28,7 @@ outlet_opener nftables_outlet_open, bouncers_outlet_open, file_outlet_open;
 /* The options of `follow` that make its firewall's rules, into zeroed spares. False, with a sentence, if one is wrong. */
 bool nftables_read_spares(const struct invocation *invocation, struct spares *spares,
                           char ret_error[OPTIONS_ERROR_BYTES]);
+/* Whether `follow` takes its own options and, if it `reads_files`, its sources and their tokens. It opens no outlet, and prints nothing. */
+bool follow_would_start(const struct invocation *invocation, bool reads_files, char ret_fault[OPTIONS_ERROR_BYTES]);
 
 #endif

@@ -44,6 +44,8 @@ bool inquiry_has_news(const json_t *answer);
 void inquiry_print_columns(const struct ban_inquiry *inquiry, const json_t *answer);
 void inquiry_print_account(const struct ban_inquiry *inquiry, const json_t *answer);
 void inquiry_print_survey(const struct ban_inquiry *inquiry, const json_t *survey);
+/* The same in at most 8 lines. */
+void inquiry_print_glance(const struct ban_inquiry *inquiry, const json_t *survey);
 /* Of this_host_describe. */
 void inquiry_print_host(const json_t *host);
 

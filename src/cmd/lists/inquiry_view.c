@@ -1,6 +1,7 @@
 /* What the hosts block, for people (cmd/lists/inquiry.h). Names of hosts and jails are cleaned, and whatever goes into a command
  * that somebody will paste is quoted. */
 #include <inttypes.h>
+#include <stdlib.h>
 
 #include "base/num.h"
 #include "cmd/lists/inquiry.h"
@@ -9,8 +10,9 @@
 #include "cmd/terminal/screen.h"
 #include "publish/overrides.h"
 #include "publish/sighting.h"
+#include "text/shown.h"
 
-enum { INQUIRY_TEXT_BYTES = 1024, INQUIRY_SPAN_BYTES = 32, INQUIRY_NAME_COLUMNS_MAX = 44 };
+enum { INQUIRY_TEXT_BYTES = 1024, INQUIRY_SPAN_BYTES = 32, INQUIRY_NAME_COLUMNS_MAX = 44, INQUIRY_GLANCE_BANS = 3 };
 
 /* Pieces. */
 
@@ -50,16 +52,9 @@ static void inquiry_print_time(const char *before, const json_t *object, const c
 
 /* A blank, and one word of a shell. */
 static void inquiry_print_word(const char *word) {
-    char text[INQUIRY_TEXT_BYTES];
-    const char *at = screen_cleaned(word, text, sizeof text);
-    if (*at != '\0' &&
-        at[strspn(at, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.,:/@+")] == '\0') {
-        (void)printf(" %s", at);
-        return;
-    }
-    (void)fputs(" '", stdout);
-    for (; *at != '\0'; at++) (void)(*at == '\'' ? fputs("'\\''", stdout) : putchar(*at));
-    (void)putchar('\'');
+    char *quoted = shown_word(word);
+    (void)printf(" %s", quoted);
+    free(quoted);
 }
 
 static void inquiry_print_option(const char *name, const char *value) {
@@ -369,12 +364,12 @@ static void inquiry_print_objections(const struct ban_inquiry *inquiry, const js
 }
 
 /* Hosts are not told. */
-static void inquiry_print_benefit(const json_t *benefit) {
+static void inquiry_print_benefit(const json_t *benefit, bool is_whole) {
     long long dropped = reply_whole(benefit, "dropped_packets"), bans = reply_whole(benefit, "new_bans");
     if (benefit == NULL) return;
     (void)printf("  in %lld days they dropped %lld attempt%s (packets), and made %lld new ban%s\n",
                  reply_whole(benefit, "days"), dropped, dropped == 1 ? "" : "s", bans, bans == 1 ? "" : "s");
-    if (bans > 0)
+    if (bans > 0 && is_whole)
         (void)printf("  others knew %lld of those first: the lists %lld, partners %lld\n",
                      reply_whole(benefit, "known_first"), reply_whole(benefit, "by_lists"),
                      reply_whole(benefit, "by_partners"));
@@ -382,9 +377,24 @@ static void inquiry_print_benefit(const json_t *benefit) {
 
 void inquiry_print_survey(const struct ban_inquiry *inquiry, const json_t *survey) {
     inquiry_print_counts("hosts block", survey);
-    inquiry_print_benefit(json_object_get(survey, "benefit"));
+    inquiry_print_benefit(json_object_get(survey, "benefit"), true);
     inquiry_print_bans(inquiry, survey);
     inquiry_print_objections(inquiry, survey);
+}
+
+void inquiry_print_glance(const struct ban_inquiry *inquiry, const json_t *survey) {
+    const json_t *bans = json_object_get(survey, "bans");
+    size_t shown = num_min_size(json_array_size(bans), INQUIRY_GLANCE_BANS);
+    inquiry_print_counts("hosts block", survey);
+    inquiry_print_benefit(json_object_get(survey, "benefit"), false);
+    if (reply_whole(survey, "objected") > 0)
+        (void)printf("  they let %lld through that you have unblocked\n", reply_whole(survey, "objected"));
+    if (shown == 0) return;
+    inquiry_print_row(bans, NULL);
+    for (size_t i = 0; i < shown; i++) inquiry_print_row(bans, json_array_get(bans, i));
+    (void)printf("  the newest %zu of %lld; to lift one: ", shown, reply_whole(survey, "banned"));
+    inquiry_print_command(inquiry, "unban", inquiry->topic, "ADDRESS");
+    (void)putchar('\n');
 }
 
 void inquiry_print_host(const json_t *host) {

@@ -98,6 +98,26 @@ struct this_host *this_host_open(const struct local_host *settings, const char *
     return host;
 }
 
+bool this_host_has_left(const char *directory) {
+    const struct local_host *settings = &local_machine()->host;
+    char path[CONFIG_PATH_BYTES];
+    struct config_detail detail;
+    struct hash chain;
+    if (!local_machine()->is_host || settings->genesis == NULL || options_is_url(directory) ||
+        config_path(directory, GENESIS_FILE, path, sizeof path) != STATUS_OK)
+        return false;
+    struct genesis *both = calloc(2, sizeof *both);
+    CHECK(both != NULL);
+    owner_name(settings->genesis);
+    owner_name(settings->state);
+    bool is_read = genesis_load(path, &both[0], &detail) == STATUS_OK &&
+                   genesis_load(settings->genesis, &both[1], &detail) == STATUS_OK;
+    if (is_read) genesis_chain(&both[0], &chain);
+    bool has_left = is_read && OWNER_CALL(settings->state, stored_has_left(settings->state, &both[1], &chain));
+    free(both);
+    return has_left;
+}
+
 void this_host_close(struct this_host *host) {
     if (host != NULL && host->state != NULL) stored_close(host->state);
     free(host);

@@ -14,6 +14,8 @@ struct this_host;
 
 /* NULL if the follower is for another topic or, unless `chain` is NULL, for another group. `settings` is borrowed. */
 struct this_host *this_host_open(const struct local_host *settings, const char *topic, const struct hash *chain);
+/* Whether this machine's follower has left the member in that directory for a successor, as after a restore elsewhere. */
+bool this_host_has_left(const char *directory);
 /* NULL is ignored. */
 void this_host_close(struct this_host *host);
 /* Why its state can't be read; NULL if it can. */

@@ -6,7 +6,6 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "client/connection.h"
-#include "cmd/operate/host_health.h"
 #include "cmd/operate/traffic_view.h"
 #include "cmd/setup/host_settings.h"
 #include "cmd/terminal/screen.h"
@@ -132,17 +131,25 @@ static void wall_view_print_visitors(const json_t *wall) {
         (void)puts("  the kernel's record is full, so some visitors or ports may be missing");
 }
 
-bool wall_view_print(const json_t *wall, const char *topic) {
-    const json_t *visitors = json_object_get(wall, "visitors");
-    long long entries = reply_whole(wall, "entries"), packets = wall_view_packets(visitors);
+bool wall_view_print_head(const json_t *wall, const char *topic) {
+    long long entries = reply_whole(wall, "entries");
     bool observes = wall_view_is(wall, WALL_OBSERVING);
     if (wall_view_is(wall, WALL_UNKNOWN)) return false;
     if (wall_view_is(wall, WALL_MISSING))
         return puts("this host blocks nothing: the kernel does not have its table") >= 0;
     (void)printf("this host %s %lld entr%s of %s ", observes ? "only observes, and would block" : "blocks", entries,
                  entries == 1 ? "y" : "ies", screen_name(topic));
-    host_health_print_ports(&wall_view_settings()->spares);
-    (void)printf("\n  lately it %s %lld packet%s from %zu listed address%s\n",
+    host_settings_print_ports(&wall_view_settings()->spares);
+    (void)putchar('\n');
+    return true;
+}
+
+bool wall_view_print(const json_t *wall, const char *topic) {
+    const json_t *visitors = json_object_get(wall, "visitors");
+    long long packets = wall_view_packets(visitors);
+    bool observes = wall_view_is(wall, WALL_OBSERVING), is_known = wall_view_print_head(wall, topic);
+    if (visitors == NULL) return is_known;
+    (void)printf("  lately it %s %lld packet%s from %zu listed address%s\n",
                  observes ? "would have dropped" : "has dropped", packets, packets == 1 ? "" : "s",
                  json_array_size(visitors), json_array_size(visitors) == 1 ? "" : "es");
     if (json_array_size(json_object_get(wall, "ports")) > 0) {
@@ -165,7 +172,7 @@ void wall_view_print_visits(const json_t *wall, bool is_blocked) {
     }
     if (is_blocked) {
         (void)fputs(observes ? "This host only observes. It would drop it " : "This host drops it ", stdout);
-        host_health_print_ports(&wall_view_settings()->spares);
+        host_settings_print_ports(&wall_view_settings()->spares);
         (void)puts(".");
     }
     if (packets == 0)

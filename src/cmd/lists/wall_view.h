@@ -12,6 +12,8 @@ json_t *wall_view_read(const struct subject *only);
 
 /* For `status`. False, without a word, if the kernel could not be asked. */
 bool wall_view_print(const json_t *wall, const char *topic);
+/* Only its first line. */
+bool wall_view_print_head(const json_t *wall, const char *topic);
 /* For `why`. */
 void wall_view_print_visits(const json_t *wall, bool is_blocked);
 

@@ -15,9 +15,6 @@ struct causes_witness {
 /* Prints each cause once, most serious first, with who is affected and what to do. Prints nothing if all is well. */
 void causes_print(FILE *out, const struct causes_witness *witnesses, size_t count);
 
-/* The same of one member, as troubles (cmd/operate/health.h). Those about one of the `hosts` of GET /v1/hosts are left to the caller. */
-void causes_add_troubles(const struct causes_witness *witness, const json_t *hosts, json_t *troubles);
-
 /* The largest number of proofs that any witness holds against this member. */
 long long causes_proofs_against(const struct causes_witness *witnesses, size_t count, long long member);
 

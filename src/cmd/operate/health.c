@@ -1,225 +1,201 @@
 #include "cmd/operate/health.h"
 
-#include <ctype.h>
-#include <stdarg.h>
+#include <inttypes.h>
 #include <stdlib.h>
 
 #include "base/check.h"
-#include "cmd/client/client.h"
-#include "cmd/lists/inquiry.h"
-#include "cmd/operate/causes.h"
-#include "cmd/operate/host_health.h"
-#include "cmd/operate/notifier.h"
-#include "cmd/terminal/screen.h"
-#include "home/owner.h"
-#include "text/scan.h"
+#include "client/connection.h"
 
-/* Whoever is locked out does not wait long, and a check must end before its plugin's patience does. */
-enum { HEALTH_TIMEOUT_S = 4, HEALTH_TEXT_BYTES = 1024, HEALTH_SHOWN_MAX = 30 };
+#define HEALTH_LOG     "journalctl -u " HEALTH_FOLLOWER_UNIT
+#define HEALTH_RESTART "systemctl restart " HEALTH_FOLLOWER_UNIT
 
-static const char *const health_level_names[] = {"ok", "warning", "critical", "unknown"};
+enum { HEALTH_TRACKED_PERCENT = 75 };
 
-/* The list. */
+/* The way to the member. */
 
-void health_add(json_t *troubles, struct health_kind kind, const char *format, ...) {
-    char detail[HEALTH_TEXT_BYTES], key[HEALTH_TEXT_BYTES], title[HEALTH_TEXT_BYTES], next[HEALTH_TEXT_BYTES];
-    va_list arguments;
-    va_start(arguments, format);
-    (void)vsnprintf(detail, sizeof detail, format, arguments);
-    va_end(arguments);
-    screen_clean(detail);
-    MUST(json_array_append_new(
-        troubles, json_pack("{s:s, s:s, s:s, s:s, s:s}", "key", screen_cleaned(kind.key, key, sizeof key), "level",
-                            health_level_names[kind.level], "title", screen_cleaned(kind.title, title, sizeof title),
-                            "detail", detail, "next", screen_cleaned(kind.next, next, sizeof next))));
-}
-
-bool health_has(const json_t *troubles, const char *key) {
-    for (size_t i = 0; i < json_array_size(troubles); i++)
-        if (strcmp(reply_text(json_array_get(troubles, i), "key", ""), key) == 0) return true;
-    return false;
-}
-
-enum health_level health_level_of(const json_t *trouble) {
-    return (enum health_level)scan_rank(slice_of_text(reply_text(trouble, "level", "")),
-                                        "ok warning critical unknown");
-}
-
-enum health_level health_verdict(const json_t *troubles) {
-    enum health_level worst = HEALTH_OK;
-    for (size_t i = 0; i < json_array_size(troubles); i++)
-        if (health_level_of(json_array_get(troubles, i)) > worst)
-            worst = health_level_of(json_array_get(troubles, i));
-    return worst;
-}
-
-json_t *health_json(json_t *troubles) {
-    return json_pack("{s:s, s:O}", "verdict", health_level_names[health_verdict(troubles)], "troubles", troubles);
-}
-
-/* Printing. */
-
-static void health_print_verdict(FILE *out, const json_t *troubles) {
-    enum health_level verdict = health_verdict(troubles);
-    const char *title = verdict == HEALTH_OK ? "all is well" : NULL;
-    size_t count = 0;
-    for (size_t i = 0; i < json_array_size(troubles); i++) {
-        const json_t *trouble = json_array_get(troubles, i);
-        if (title == NULL && health_level_of(trouble) == verdict) title = reply_text(trouble, "title", "");
-        count += health_level_of(trouble) > HEALTH_OK;
-    }
-    for (const char *at = health_level_names[verdict]; *at != '\0'; at++) (void)fputc(toupper(*at), out);
-    (void)fputs(": ", out);
-    for (; title != NULL && *title != '\0'; title++) (void)fputc(tolower((unsigned char)*title), out);
-    if (count > 1) (void)fprintf(out, ", and %zu more", count - 1);
-    (void)fputc('\n', out);
-}
-
-void health_print(FILE *out, const json_t *troubles, bool with_notices) {
-    size_t count = 0;
-    health_print_verdict(out, troubles);
-    for (int level = HEALTH_UNKNOWN; level >= (with_notices ? HEALTH_OK : HEALTH_WARNING); level--)
-        for (size_t i = 0; i < json_array_size(troubles); i++) {
-            const json_t *trouble = json_array_get(troubles, i);
-            if ((int)health_level_of(trouble) != level || count++ >= HEALTH_SHOWN_MAX) continue;
-            (void)fprintf(out, "  %s\n    %s\n    -> %s\n", reply_text(trouble, "title", ""),
-                          reply_text(trouble, "detail", ""), reply_text(trouble, "next", ""));
-        }
-    if (count > HEALTH_SHOWN_MAX)
-        (void)fprintf(out, "  and %zu more, which --json shows\n", count - HEALTH_SHOWN_MAX);
-}
-
-/* The member. */
-
-/* NULL if there is no good answer. Then a trouble says why, unless an earlier release merely lacks the route. */
-static json_t *health_ask(struct client *client, const char *path, bool is_hosts, json_t *troubles) {
+static void health_judge_call(const struct health_facts *facts, json_t *troubles) {
     static const struct health_kind away = {
-        "member", HEALTH_CRITICAL, "THE MEMBER DOES NOT ANSWER",
+        HEALTH_MEMBER, HEALTH_CRITICAL, "THE MEMBER DOES NOT ANSWER",
         "Hosts keep their last list for a week, and get no new bans or unbans. On the member's machine, see: systemctl status 'credimus@*'"};
-    struct config_detail detail;
-    struct reply reply = {0};
-    struct health_kind kind = away;
-    if (health_has(troubles, away.key)) return NULL;
-    bool is_answered = client_call(client, path, slice_of(NULL, 0), NULL, &reply, &detail) == STATUS_OK;
-    json_t *answer = is_answered && reply.status == 200 ? json_incref(reply.json) : NULL;
-    if (reply.status == 401 || reply.status == 403) {
-        kind.title = is_hosts ? "THE MEMBER REFUSES THIS HOST" : "THE MEMBER REFUSES THIS TOKEN";
-        kind.next = is_hosts ? "It was retired, or set up after the backup from which the member was restored. "
-                               "Run `credimus setup member` there, and give its line to `credimus setup host` here."
-                             : "Pass one of this member's tokens with --token FILE.";
-    }
-    if (answer == NULL && reply.status != 404)
-        health_add(troubles, kind, "%s", is_answered ? reply_detail(&reply) : detail.text);
-    reply_free(&reply);
-    return answer;
-}
-
-static void health_look_at_hosts(const json_t *hosts, const char *own_name, json_t *troubles) {
-    for (size_t i = 0; i < json_array_size(hosts); i++) {
-        char key[HEALTH_TEXT_BYTES], next[HEALTH_TEXT_BYTES];
-        const json_t *host = json_array_get(hosts, i);
-        const char *name = reply_text(host, "name", "?"), *trouble = reply_text(host, "trouble", NULL);
-        bool is_silent = strcmp(reply_text(host, "state", ""), "silent") == 0;
-        (void)snprintf(key, sizeof key, "host %.100s", name);
-        if (strcmp(reply_text(host, "state", ""), "waiting") == 0)
-            health_add(
-                troubles,
-                (struct health_kind){key, HEALTH_OK, "A HOST IS AWAITED", "In five minutes that is a warning."},
-                "%s has not asked for the list since its set-up, or since the member has started", name);
-        if (trouble == NULL || (strcmp(name, own_name) == 0 &&
-                                (health_has(troubles, HOST_HEALTH_FOLLOWER) || strncmp(trouble, "says: ", 6) == 0)))
-            continue;
-        (void)snprintf(next, sizeof next, "%sRun credimus status there. If it is retired: credimus source remove %s",
-                       is_silent ? "It gets no new bans or unbans. " : "", token_name_valid(name) ? name : "HOST");
-        health_add(troubles,
-                   (struct health_kind){key, HEALTH_WARNING,
-                                        is_silent ? "A HOST HAS STOPPED FOLLOWING" : "A HOST IS IN TROUBLE", next},
-                   "%s %s", name, trouble);
-    }
-}
-
-static void health_look_at_sources(const json_t *sources, json_t *troubles) {
-    static const struct health_kind kind = {
-        "list_stale", HEALTH_WARNING, "A FEED HAS STOPPED",
-        "See why: credimus source list. If it is retired: credimus source remove NAME"};
-    bool is_known = health_has(troubles, kind.key);
-    for (size_t i = 0; i < json_array_size(sources) && !is_known; i++) {
-        const json_t *source = json_array_get(sources, i);
-        if (strcmp(reply_text(source, "kind", ""), "host") != 0 &&
-            strcmp(reply_text(source, "state", ""), "stale") == 0)
-            health_add(troubles, kind, "%s has not run well for days", reply_text(source, "name", "?"));
-    }
-}
-
-static void health_look_at_partners(const json_t *status, json_t *troubles) {
-    const json_t *away = json_object_get(status, "unreachable");
-    if (json_array_size(away) == 0 || health_has(troubles, "no_quorum")) return;
-    health_add(
-        troubles,
-        (struct health_kind){"no_quorum", HEALTH_WARNING, "A PARTNER IS AWAY",
-                             "The group goes on. To see why there is no connection: credimus config check --peers"},
-        "%s%s", reply_text(json_array_get(away, 0), "name", "?"),
-        json_array_size(away) > 1 ? " and others are not heard" : " is not heard");
-}
-
-/* The member's causes name only one host, and only its own record tells what it says. */
-static void health_look_at_member(struct client *client, const char *own_name, json_t *troubles) {
-    json_t *status = health_ask(client, "/v1/status", false, troubles);
-    if (status == NULL) return;
-    json_t *ignored = json_array(), *hosts = health_ask(client, "/v1/hosts", false, ignored);
-    json_t *sources = health_ask(client, "/v1/sources", false, ignored);
-    causes_add_troubles(&(struct causes_witness){reply_text(status, "name", "?"), status},
-                        json_object_get(hosts, "hosts"), troubles);
-    health_look_at_partners(status, troubles);
-    health_look_at_hosts(json_object_get(hosts, "hosts"), own_name, troubles);
-    health_look_at_sources(json_object_get(sources, "sources"), troubles);
-    json_decref(ignored);
-    json_decref(sources);
-    json_decref(hosts);
-    json_decref(status);
-}
-
-/* Gathering. */
-
-/* What the member knows of this host's token; NULL as for health_ask. */
-static json_t *health_ask_as_host(const struct invocation *invocation, json_t *troubles) {
-    const struct local_host *host = &local_machine()->host;
-    struct config_detail detail;
-    struct client *client;
-    owner_name(host->token);
-    owner_name(host->ca);
-    if (client_at_url(invocation, host->url, host->token, host->ca, &client, &detail) != STATUS_OK) return NULL;
-    client_set_timeout(client, HEALTH_TIMEOUT_S);
-    json_t *token = health_ask(client, "/v1/token", true, troubles);
-    client_close(client);
-    return token;
-}
-
-/* A token's role is asked first, since a refusal each minute would fill the audit log. */
-int health_gather(const struct invocation *invocation, json_t **ret_troubles) {
+    static const struct health_kind retired = {
+        HEALTH_MEMBER, HEALTH_CRITICAL, "THE MEMBER REFUSES THIS HOST",
+        "It was retired, or set up after the backup from which the member was restored. "
+        "Run `credimus setup member` there, and give its line to `credimus setup host` here."};
+    static const struct health_kind refused = {HEALTH_MEMBER, HEALTH_CRITICAL, "THE MEMBER REFUSES THIS TOKEN",
+                                               "Pass one of this member's tokens with --token FILE."};
     static const struct health_kind blind = {"token", HEALTH_UNKNOWN, "THIS TOKEN CAN'T SEE WHETHER ALL IS WELL",
                                              "Get one that can, at the member: credimus token add NAME --role read"};
-    struct client *client;
-    int code = client_open(invocation, invocation->arguments[0], false, &client);
-    if (code != COMMAND_DONE) return code;
-    bool is_host = inquiry_is_of_this_host(invocation), is_remote = options_is_url(invocation->arguments[0]);
-    const char *root = getenv(LOCAL_ROOT_VARIABLE);
+    static const struct health_kind replaced = {
+        "replaced", HEALTH_CRITICAL, "THIS MEMBER WAS REPLACED",
+        "Put it aside, and this machine goes on as a host: credimus setup undo member --force"};
+    if (facts->is_replaced)
+        health_add(troubles, replaced, "your hosts follow its successor, which was restored on another machine");
+    else if (facts->call.has_failed)
+        health_add(troubles,
+                   !facts->call.is_refused  ? away
+                   : facts->call.is_of_host ? retired
+                                            : refused,
+                   "%s", facts->call.why.text);
+    if (facts->is_blind) health_add(troubles, blind, "it has the role %s", reply_text(facts->token, "role", ""));
+}
+
+/* Blocking. */
+
+static void health_judge_settings(const struct host_facts *host, json_t *troubles) {
+    static const struct health_kind broken = {
+        "settings", HEALTH_WARNING, "THIS HOST'S SETTINGS ARE BROKEN",
+        "Mend that file. A follower that runs goes on as it was, but the next may not start."};
+    static const struct health_kind missed = {"ports", HEALTH_WARNING, "SSH IS NOT GUARDED",
+                                              "credimus setup host --mend --ports LIST"};
+    char ports[LOCAL_SETTINGS_BYTES];
+    const char *guarded = local_host_option(&host->settings.words, "--ports");
+    unsigned port = host_settings_missed_ssh(&host->settings.spares);
+    if (host->fault[0] != '\0') health_add(troubles, broken, "%s: %s", host->path, host->fault);
+    if (port == 0 || guarded == NULL) return;
+    (void)snprintf(ports, sizeof ports, "%s,%u", guarded, port);
+    health_fill(health_add(troubles, missed, "this host guards port 22, but sshd listens on %u", port), "LIST",
+                ports);
+}
+
+/* Whether the follower says only that it hears nothing new. */
+static bool health_is_unheard(const struct host_facts *host) {
+    return strncmp(host->follower.trouble, "own: http", 9) == 0 || strncmp(host->follower.trouble, "list: ", 6) == 0;
+}
+
+static void health_judge_follower(const struct host_facts *host, json_t *troubles) {
+    static const char revive[] = "See why: " HEALTH_LOG ". Then: " HEALTH_RESTART;
+    static const struct health_kind open = {HEALTH_FOLLOWER, HEALTH_CRITICAL, "THIS HOST BLOCKS NOTHING", revive};
+    static const struct health_kind stopped = {HEALTH_FOLLOWER, HEALTH_CRITICAL, "THE FOLLOWER HAS STOPPED", revive};
+    static const struct health_kind stale = {HEALTH_FOLLOWER, HEALTH_WARNING, "THE SETTINGS ARE NOT IN FORCE",
+                                             HEALTH_RESTART};
+    static const struct health_kind troubled = {HEALTH_FOLLOWER, HEALTH_WARNING, "THE FOLLOWER IS IN TROUBLE",
+                                                "Its log says more: " HEALTH_LOG};
+    if (host->wall == WALL_MISSING)
+        health_add(troubles, open, "%sthe kernel has no table inet credimus_%s, so nothing is blocked",
+                   host->follower_runs ? "" : "its follower does not run, and ", host_settings_wall(&host->settings));
+    else if (!host->follower_runs)
+        health_add(troubles, stopped, "its follower does not run, so no ban begins or ends in the firewall");
+    else if (host->wall != WALL_UNKNOWN && (host->wall == WALL_OBSERVING) != host->settings.spares.observes)
+        health_add(troubles, stale, "the firewall still %s",
+                   host->wall == WALL_OBSERVING ? "only observes" : "drops");
+    if (host->follower.trouble[0] != '\0' && !health_is_unheard(host))
+        health_add(troubles, troubled, "%s", host->follower.trouble);
+}
+
+static void health_judge_tracking(const struct spares *spares, struct host_tracked tracked, json_t *troubles) {
+    if (!spares->replies || spares->is_untracked || tracked.room == 0 ||
+        tracked.count * 100 < tracked.room * HEALTH_TRACKED_PERCENT)
+        return;
+    health_add(
+        troubles,
+        (struct health_kind){
+            "tracking", HEALTH_WARNING, "THE TABLE OF CONNECTIONS IS FILLING UP",
+            "If nothing else here tracks connections, as NAT or a stateful firewall does: credimus setup host --track no. "
+            "Otherwise raise net.netfilter.nf_conntrack_max."},
+        "the kernel tracks %" PRIu64 " connections, and drops new visitors from %" PRIu64 " on", tracked.count,
+        tracked.room);
+}
+
+/* Reporting. */
+
+/* --skip-jails replaces the earlier choice, so the advice repeats that. */
+static void health_judge_unattached(const struct host_facts *host, enum jail_kind kind, json_t *troubles) {
+    static const struct health_kind silent = {
+        "jails", HEALTH_WARNING, "A JAIL DOES NOT REPORT",
+        "Run `credimus setup host --mend`. If that does not help, see `man credimus-setup-host`. "
+        "To leave it out: credimus setup host --mend --skip-jails LIST"};
+    struct text list = {0};
+    if (json_array_size(host->jails[kind]) == 0) return;
+    if (host->skipped != NULL) text_put_text(&list, host->skipped);
+    for (size_t i = 0; i < json_array_size(host->jails[kind]); i++)
+        text_format(&list, "%s%s", list.bytes > 0 ? "," : "",
+                    json_string_value(json_array_get(host->jails[kind], i)));
+    text_put(&list, "", 1);
+    char *line = jails_line(host->jails[kind], kind);
+    health_fill(health_add(troubles, silent, "%s", line), "LIST", list.failed ? "" : list.data);
+    free(line);
+    text_free(&list);
+}
+
+static void health_judge_jails(const struct host_facts *host, json_t *troubles) {
+    static const struct health_kind stopped = {"fail2ban", HEALTH_WARNING, "FAIL2BAN HAS STOPPED",
+                                               "See why: journalctl -u fail2ban. Then: " JAILS_START};
+    static const struct health_kind hung = {"fail2ban", HEALTH_WARNING, "FAIL2BAN DOES NOT ANSWER",
+                                            "If that lasts: systemctl restart fail2ban"};
+    static const struct health_kind absent = {"jails", HEALTH_WARNING, "A JAIL DOES NOT RUN",
+                                              "See why: fail2ban-client -t. Then: systemctl restart fail2ban"};
+    static const struct health_kind silent = {"jails", HEALTH_WARNING, "A JAIL DOES NOT REPORT",
+                                              "credimus setup host --mend"};
+    if (host->fail2ban == FAIL2BAN_STOPPED)
+        health_add(troubles, stopped, "fail2ban is stopped, so nothing is reported");
+    if (host->fail2ban == FAIL2BAN_LISTENING && host->running == NULL)
+        health_add(troubles, hung, "fail2ban does not say which jails run, so it may ban nobody");
+    for (size_t i = 0; host->running != NULL && i < json_array_size(host->jails[JAIL_REPORTS]); i++) {
+        const char *name = json_string_value(json_array_get(host->jails[JAIL_REPORTS], i));
+        if (json_object_get(host->running, name) == NULL)
+            health_add(troubles, absent, "the jail %s is enabled, but fail2ban has not started it", name);
+        if (jails_runs_silently(host->running, name))
+            health_add(troubles, silent, "the jail %s runs without the action that reports", name);
+    }
+    health_judge_unattached(host, JAIL_SILENT, troubles);
+    health_judge_unattached(host, JAIL_TANGLED, troubles);
+}
+
+/* Telling the owner, and the next boot. */
+
+static void health_judge_notifier(const struct notifier_facts *notifier, json_t *troubles) {
+    static const struct {
+        const char *detail, *next;
+    } faults[] = {
+        [NOTIFIER_LOST] = {"is gone", "Put it back. If you want no messages any more: rm RECORD"},
+        [NOTIFIER_NOT_EXECUTABLE] = {"is not executable", "chmod +x PROGRAM"},
+        [NOTIFIER_NO_INTERPRETER] = {"names no interpreter that this machine has",
+                                     "Make #!/bin/sh its first line, without a carriage return."},
+    };
+    struct health_kind kind = {HEALTH_NOTIFIER, HEALTH_WARNING, "YOU COULD NOT BE TOLD",
+                               "It is tried again each minute. To try it by hand: PROGRAM </etc/hostname"};
+    json_t *trouble = NULL;
+    if (notifier->state >= NOTIFIER_LOST) {
+        kind.title = "YOU WOULD NOT BE TOLD";
+        kind.next = faults[notifier->state].next;
+        trouble = health_add(troubles, kind, "the notifier %s %s", notifier->program, faults[notifier->state].detail);
+    } else if (notifier->failure[0] != '\0') {
+        trouble = health_add(troubles, kind, "%s", notifier->failure);
+    }
+    if (trouble == NULL) return;
+    health_fill(trouble, "RECORD", notifier->record);
+    health_fill(trouble, "PROGRAM", notifier->program);
+}
+
+static void health_judge_units(const json_t *disabled, json_t *troubles) {
+    static const struct health_kind kind = {"units", HEALTH_WARNING, "A SERVICE IS NOT ENABLED",
+                                            "systemctl enable --now UNIT"};
+    for (size_t i = 0; i < json_array_size(disabled); i++) {
+        const char *unit = json_string_value(json_array_get(disabled, i));
+        health_fill(health_add(troubles, kind, "%s would not start at the next boot", unit), "UNIT", unit);
+    }
+}
+
+/* That a host hears nothing is no trouble of its own while its member is away or halted. */
+json_t *health_judge(const struct health_facts *facts) {
+    static const struct health_kind unheard = {
+        "unheard", HEALTH_WARNING, "THIS HOST GETS NO NEWS FROM ITS MEMBER",
+        "Run credimus status on the member's machine. This host's log says more: " HEALTH_LOG};
+    const struct host_facts *host = facts->host;
     json_t *troubles = json_array();
-    client_set_listener(client, NULL);
-    client_set_timeout(client, HEALTH_TIMEOUT_S);
-    json_t *token = health_ask(client, "/v1/token", is_host && is_remote, troubles);
-    json_t *own = is_host && !is_remote ? health_ask_as_host(invocation, troubles) : NULL;
-    if (root == NULL) root = "";
-    if (is_host || (invocation->is_local && local_machine()->is_broken_host)) host_health_look(root, true, troubles);
-    if (scan_is(slice_of_text(reply_text(token, "role", "read")), "read write admin"))
-        health_look_at_member(client, reply_text(own, "name", ""), troubles);
-    else if (!is_host)
-        health_add(troubles, blind, "it has the role %s", reply_text(token, "role", ""));
-    host_health_drop_effects(troubles);
-    if (invocation->is_local) notifier_look(root, troubles);
-    json_decref(own);
-    json_decref(token);
-    client_close(client);
-    *ret_troubles = troubles;
-    return COMMAND_DONE;
+    CHECK(troubles != NULL);
+    health_judge_call(facts, troubles);
+    if (host != NULL) {
+        health_judge_settings(host, troubles);
+        health_judge_follower(host, troubles);
+        health_judge_jails(host, troubles);
+        health_judge_tracking(&host->settings.spares, host->tracked, troubles);
+    }
+    member_health_judge(&facts->member, facts->directory, reply_text(facts->host_token, "name", ""), troubles);
+    if (host != NULL && health_is_unheard(host) && !health_has(troubles, HEALTH_MEMBER) &&
+        !health_has(troubles, "no_quorum"))
+        health_add(troubles, unheard, "%s", host->follower.trouble);
+    health_judge_notifier(&facts->notifier, troubles);
+    health_judge_units(facts->disabled, troubles);
+    return troubles;
 }

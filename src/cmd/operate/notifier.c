@@ -12,25 +12,25 @@
 #include "base/check.h"
 #include "client/connection.h"
 #include "cmd/client/local.h"
+#include "cmd/operate/health_view.h"
 #include "home/keys.h"
 #include "home/owner.h"
 
 /* packaging/debian/credimus.postrm removes it. */
 #define NOTIFIER_FOLDER "/var/lib/credimus-check"
-#define NOTIFIER_KEY    "notifier"
 
 /* A reboot or an upgrade is over sooner, and what follows from a fault has shown by then. Turns are counted, since clocks jump. */
 enum { NOTIFIER_TURNS = 3 };
-enum { NOTIFIER_PATIENCE_MS = 30000, NOTIFIER_PAUSE_US = 10000, NOTIFIER_FAILURE_BYTES = 400 };
+enum { NOTIFIER_PATIENCE_MS = 30000, NOTIFIER_PAUSE_US = 10000 };
 
 /* The file. */
 
 static const char *notifier_path(const char *root, const char *name, char ret_path[CONFIG_PATH_BYTES]) {
-    (void)snprintf(ret_path, CONFIG_PATH_BYTES, "%s" NOTIFIER_FOLDER "%s", root != NULL ? root : "", name);
+    (void)snprintf(ret_path, CONFIG_PATH_BYTES, "%s" NOTIFIER_FOLDER "%s", root, name);
     return ret_path;
 }
 
-/* {"told": {KEY: LEVEL}, "turns", "failure"}. Without a good file, all was well. */
+/* {"told": {KEY: LEVEL}, "turns", "failure", "program"}. Without a good file, all was well. */
 static json_t *notifier_load(const char *root) {
     char path[CONFIG_PATH_BYTES];
     json_t *state = json_load_file(notifier_path(root, "/told.json", path), 0, NULL);
@@ -48,19 +48,32 @@ static enum status notifier_save(const char *root, const json_t *state, struct c
     return status;
 }
 
-void notifier_look(const char *root, json_t *troubles) {
-    char path[CONFIG_PATH_BYTES];
-    owner_name(notifier_path(root, "", path));
-    owner_enter(path);
+/* A shell would also run a script without "#!", but the kernel does not. What this user may not read is not judged. */
+static enum notifier_state notifier_examine(const char *program, bool is_expected) {
+    char head[256] = "", interpreter[sizeof head];
+    struct stat about;
+    if (stat(program, &about) != 0)
+        return errno != EACCES && (is_expected || lstat(program, &about) == 0) ? NOTIFIER_LOST : NOTIFIER_NONE;
+    if (!S_ISREG(about.st_mode) || (about.st_mode & 0111) == 0) return NOTIFIER_NOT_EXECUTABLE;
+    FILE *file = fopen(program, "re");
+    if (file == NULL) return NOTIFIER_READY;
+    bool is_binary = fgets(head, sizeof head, file) != NULL && strncmp(head, "\177ELF", 4) == 0;
+    (void)fclose(file);
+    bool is_script =
+        sscanf(head, "#! %255s", interpreter) == 1 && strchr(head, '\r') == NULL && access(interpreter, X_OK) == 0;
+    return is_binary || is_script ? NOTIFIER_READY : NOTIFIER_NO_INTERPRETER;
+}
+
+void notifier_look(const char *root, struct notifier_facts *ret_facts) {
+    owner_name(notifier_path(root, "/told.json", ret_facts->record));
+    owner_enter(ret_facts->record);
     json_t *state = notifier_load(root);
+    const char *seen = reply_text(state, "program", NULL);
+    (void)snprintf(ret_facts->program, sizeof ret_facts->program, "%s%s", seen != NULL ? "" : root,
+                   seen != NULL ? seen : NOTIFIER_PROGRAM);
+    (void)snprintf(ret_facts->failure, sizeof ret_facts->failure, "%s", reply_text(state, "failure", ""));
+    ret_facts->state = notifier_examine(ret_facts->program, seen != NULL);
     owner_leave();
-    if (reply_text(state, "failure", NULL) != NULL)
-        health_add(
-            troubles,
-            (struct health_kind){
-                NOTIFIER_KEY, HEALTH_WARNING, "YOU COULD NOT BE TOLD",
-                "It is tried again each minute. To try it by hand: credimus status --check | /etc/credimus/notify"},
-            "%s", reply_text(state, "failure", ""));
     json_decref(state);
 }
 
@@ -99,7 +112,7 @@ static const char *notifier_await(pid_t child) {
 }
 
 /* Returns why it has failed, or NULL. Names that others have chosen reach it only on its standard input. */
-static json_t *notifier_tell(const char *program, const json_t *troubles) {
+static json_t *notifier_tell(const char *program, json_t *troubles) {
     char said[NOTIFIER_FAILURE_BYTES / 2] = "", failure[NOTIFIER_FAILURE_BYTES];
     int output = memfd_create("said", MFD_CLOEXEC);
     FILE *input = fdopen(memfd_create("verdict", MFD_CLOEXEC), "w+");
@@ -132,7 +145,7 @@ static json_t *notifier_news(const json_t *troubles, const json_t *told, json_t 
         const char *key = reply_text(trouble, "key", "");
         bool is_notice = health_level_of(trouble) == HEALTH_OK;
         long long level = is_notice ? reply_whole(told, key) : health_level_of(trouble);
-        if (strcmp(key, NOTIFIER_KEY) == 0) continue;
+        if (strcmp(key, HEALTH_NOTIFIER) == 0) continue;
         if (!is_notice) MUST(json_array_append(news, trouble));
         if (level > reply_whole(*ret_keys, key)) MUST(json_object_set_new(*ret_keys, key, json_integer(level)));
     }
@@ -147,22 +160,24 @@ static json_t *notifier_turn(const char *program, json_t *state, const json_t *t
     long long turns = json_equal(told, keys)                     ? 0
                       : earlier >= 0 && earlier < NOTIFIER_TURNS ? earlier + 1
                                                                  : NOTIFIER_TURNS;
-    if ((turns == NOTIFIER_TURNS || json_object_get(state, "failure") != NULL) &&
-        (access(program, F_OK) == 0 || errno != ENOENT)) {
+    bool is_there = access(program, F_OK) == 0 || errno != ENOENT;
+    if ((turns == NOTIFIER_TURNS || json_object_get(state, "failure") != NULL) && is_there) {
         health_print(stdout, news, false);
         failure = notifier_tell(program, news);
         told = failure == NULL ? keys : told;
         turns = failure == NULL ? 0 : turns;
     }
     json_t *next = json_pack("{s:O, s:I, s:o*}", "told", told, "turns", (json_int_t)turns, "failure", failure);
+    if (program[0] == '/' && (is_there || strcmp(reply_text(state, "program", ""), program) == 0))
+        (void)json_object_set_new(next, "program", json_string(program));
     json_decref(keys);
     json_decref(news);
     return next;
 }
 
 /* On a full disk no turn can be counted. The owner then hears of it each minute, and not never. */
-int notifier_run(const struct invocation *invocation, const char *program, const json_t *troubles) {
-    const char *root = getenv(LOCAL_ROOT_VARIABLE);
+int notifier_run(const struct invocation *invocation, const char *program, json_t *troubles) {
+    const char *root = local_root();
     struct config_detail detail;
     owner_act_as_root();
     json_t *state = notifier_load(root), *next = notifier_turn(program, state, troubles);

@@ -15,14 +15,16 @@
 #include "cmd/lists/inquiry.h"
 #include "cmd/lists/witness_view.h"
 #include "cmd/operate/causes.h"
-#include "cmd/operate/notifier.h"
+#include "cmd/operate/glance.h"
+#include "cmd/operate/health.h"
+#include "cmd/operate/health_view.h"
 #include "cmd/operate/traffic_view.h"
 #include "cmd/operate/trouble.h"
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
 #include "cmd/try/testnet.h"
 
-enum { OPTION_CLUSTER, OPTION_TRUST_CLOCK, OPTION_CHECK, OPTION_NOTIFY };
+enum { OPTION_CLUSTER, OPTION_TRUST_CLOCK, OPTION_CHECK, OPTION_NOTIFY, OPTION_VERBOSE };
 enum { NAME_BYTES = 128, STATUS_TRAFFIC_ROWS = 12 };
 
 static const struct option_spec options[] = {
@@ -32,6 +34,7 @@ static const struct option_spec options[] = {
     {"check", NULL, "print only whether all is well, and the troubles; exit as a monitoring plugin does", 0},
     {"notify", "PROGRAM", "give that to this program, if it has changed for three runs in a row; a timer does this",
      0},
+    {"verbose", NULL, "at a terminal too, print all that a pipe gets", 0},
     {0},
 };
 
@@ -264,8 +267,36 @@ static void print_one(const struct ban_inquiry *inquiry, json_t *status, const j
     causes_print_misbehaviour(stdout, &witness, 1);
 }
 
-/* Earlier releases and rules have no topics. */
-static int status_show_member(struct ban_inquiry *inquiry, json_t *troubles) {
+/* Replaces the list, which may be NULL. Returns as client_open does. */
+static int status_find_troubles(const struct invocation *invocation, json_t **troubles) {
+    struct health_facts facts;
+    int code = health_look(invocation, &facts);
+    if (code != COMMAND_DONE) return code;
+    json_decref(*troubles);
+    *troubles = health_judge(&facts);
+    health_facts_free(&facts);
+    return COMMAND_DONE;
+}
+
+/* Prints the JSON, or the verdict and perhaps a glance. Returns whether the details are still to come. */
+static bool status_print_head(const struct ban_inquiry *inquiry, json_t *status, json_t *troubles) {
+    const struct invocation *invocation = inquiry->invocation;
+    (void)json_object_set_new(status, "health", health_json(troubles));
+    if (invocation->json) {
+        reply_print(status);
+        return false;
+    }
+    bool is_brief =
+        isatty(STDOUT_FILENO) == 1 && !option_given(invocation, OPTION_VERBOSE) && glance_suffices(inquiry, status);
+    health_print(stdout, troubles,
+                 !is_brief || health_has(troubles, "newcomer_awaited") || health_has(troubles, "key_awaited"));
+    (void)putchar('\n');
+    if (is_brief) glance_print(inquiry, status);
+    return !is_brief;
+}
+
+/* Earlier releases and rules have no topics. A member that was silent a moment ago is judged again. */
+static int status_show_member(struct ban_inquiry *inquiry, json_t **troubles) {
     struct client *client = inquiry->client;
     struct reply reply;
     int code = client_get(client, status_path, &reply);
@@ -275,18 +306,14 @@ static int status_show_member(struct ban_inquiry *inquiry, json_t *troubles) {
     status_add_answer(client, "/v1/sources", (const char *[]){"sources", "other_reports", NULL}, reply.json);
     status_add_answer(client, "/v1/followers", (const char *[]){"followers", NULL}, reply.json);
     status_add_answer(client, "/v1/hosts", (const char *[]){"hosts", NULL}, reply.json);
-    (void)json_object_set_new(reply.json, "health", health_json(troubles));
+    if (health_has(*troubles, HEALTH_MEMBER)) (void)status_find_troubles(inquiry->invocation, troubles);
     status_add_answer(client, "/v1/topics", (const char *[]){"topics", NULL}, lists);
     const json_t *topics = json_object_get(lists, "topics");
     for (size_t i = 0; i < json_array_size(topics); i++)
         if (status_is_list(json_array_get(topics, i)))
             status_add_survey(inquiry, reply_text(json_array_get(topics, i), "topic", ""), reply.json);
     if (inquiry->host != NULL) (void)json_object_set_new(reply.json, "this_host", this_host_describe(inquiry->host));
-    if (inquiry->invocation->json) {
-        reply_print(reply.json);
-    } else {
-        print_one(inquiry, reply.json, topics);
-    }
+    if (status_print_head(inquiry, reply.json, *troubles)) print_one(inquiry, reply.json, topics);
     json_decref(lists);
     reply_free(&reply);
     return COMMAND_DONE;
@@ -298,13 +325,10 @@ static int status_show_host(struct ban_inquiry *inquiry, json_t *troubles) {
     json_t *status = json_pack("{s:o, s:s}", "url", command_json_text(client_base(inquiry->client)), "member_state",
                                states[inquiry->member]);
     CHECK(status != NULL);
-    MUST(json_object_set_new(status, "health", health_json(troubles)));
     status_add_survey(inquiry, inquiry->topic, status);
     if (inquiry->host != NULL) MUST(json_object_set_new(status, "this_host", this_host_describe(inquiry->host)));
     const json_t *survey = json_object_get(json_object_get(status, "blocking"), inquiry->topic);
-    if (inquiry->invocation->json) {
-        reply_print(status);
-    } else {
+    if (status_print_head(inquiry, status, troubles)) {
         if (survey != NULL) inquiry_print_survey(inquiry, survey);
         if (inquiry->host != NULL) inquiry_print_host(json_object_get(status, "this_host"));
         if (inquiry->member == INQUIRY_ANSWERS) (void)printf("the member %s answers\n", client_base(inquiry->client));
@@ -316,17 +340,18 @@ static int status_show_host(struct ban_inquiry *inquiry, json_t *troubles) {
 
 static int status_show_one(const struct invocation *invocation) {
     struct ban_inquiry inquiry;
-    json_t *troubles;
-    int code = health_gather(invocation, &troubles);
+    json_t *troubles = NULL;
+    int code = status_find_troubles(invocation, &troubles);
     if (code != COMMAND_DONE) return code;
-    if (!invocation->json) {
-        /* Without its member only a host has a status, and scripts take any output for one. */
-        FILE *out = health_has(troubles, "member") && !inquiry_is_of_this_host(invocation) ? stderr : stdout;
-        health_print(out, troubles, true);
-        (void)fputc('\n', out);
-    }
+    /* Without its member only a host has a status, and scripts take any output for one. */
+    bool is_told = invocation->json || (health_has(troubles, HEALTH_MEMBER) && !inquiry_is_of_this_host(invocation));
+    if (is_told && !invocation->json) health_print(stderr, troubles, true);
     code = inquiry_open(invocation, TOPIC_THREATS, &inquiry);
-    if (code == COMMAND_DONE) code = (inquiry.is_limited ? status_show_host : status_show_member)(&inquiry, troubles);
+    if (code == COMMAND_DONE) {
+        is_told |= inquiry.is_limited;
+        code = inquiry.is_limited ? status_show_host(&inquiry, troubles) : status_show_member(&inquiry, &troubles);
+    }
+    if (code != COMMAND_DONE && !is_told) health_print(stdout, troubles, true);
     inquiry_close(&inquiry);
     json_decref(troubles);
     return code;
@@ -335,21 +360,23 @@ static int status_show_one(const struct invocation *invocation) {
 static int status_refuse_lack(const struct invocation *invocation) {
     char error[OPTIONS_ERROR_BYTES];
     options_name_missing(invocation->command, 0, error);
+    (void)snprintf(error + strlen(error), sizeof error - strlen(error),
+                   ". Nothing is set up here; begin with `credimus setup member ADDRESS`");
     local_name_lack(error);
     return command_misuse(invocation, "%s", error);
 }
 
 /* A member that can't be found or read is as dead as one that is stopped, and the timer must tell of it. */
 static int status_check(const struct invocation *invocation) {
-    static const struct health_kind dead = {"member", HEALTH_CRITICAL, "THE MEMBER CAN'T BE ASKED",
+    static const struct health_kind dead = {HEALTH_MEMBER, HEALTH_CRITICAL, "THE MEMBER CAN'T BE ASKED",
                                             "Run credimus status."};
     static const struct health_kind unnamed = {
         "unnamed", HEALTH_WARNING, "NO MEMBER IS CHECKED",
         "Run `systemctl edit credimus-check`, and below [Service] add Environment=CREDIMUS_MEMBER=DIR."};
     const char *program = option_text(invocation, OPTION_NOTIFY, NULL);
     json_t *troubles = NULL;
-    int code =
-        invocation->arguments_count > 0 ? health_gather(invocation, &troubles) : status_refuse_lack(invocation);
+    int code = invocation->arguments_count > 0 ? status_find_troubles(invocation, &troubles)
+                                               : status_refuse_lack(invocation);
     if (code != COMMAND_DONE && program == NULL) {
         if (!invocation->json) (void)printf("UNKNOWN: %s\n", command_last_error());
         return HEALTH_UNKNOWN;

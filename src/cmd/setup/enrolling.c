@@ -5,7 +5,7 @@
 
 #include "base/check.h"
 #include "cmd/client/client.h"
-#include "cmd/operate/host_health.h"
+#include "cmd/operate/health.h"
 #include "cmd/setup/host_setup.h"
 #include "crypto/sha256.h"
 #include "home/keys.h"
@@ -238,10 +238,12 @@ int enrolling_run(const struct site *site, struct host_setup *host) {
 int enrolling_check_in(const struct site *site, struct host_setup *host) {
     const struct local_host *words = &host->settings.words;
     struct config_detail detail;
-    json_t *troubles = json_array(), *body = json_object();
+    struct health_facts facts;
     STEP(host_read(site, host, site_path(site, HOST_ALLOWED).text));
     bool has_addresses = host->text[0] != '\0' && own_addresses_renew(site, host->text, &host->own);
-    host_health_look(site->root, false, troubles);
+    health_look_as_host(site->root, &facts);
+    json_t *troubles = health_judge(&facts), *body = json_object();
+    health_facts_free(&facts);
     if (json_array_size(troubles) > 0)
         MUST(json_object_set(body, "trouble", json_object_get(json_array_get(troubles, 0), "detail")));
     if (has_addresses) MUST(json_object_set(body, "addresses", host->own.lasting));

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "cmd/operate/host_health.h"
+#include "cmd/operate/health_look.h"
 #include "cmd/setup/host_setup.h"
 #include "cmd/setup/spared.h"
 #include "text/scan.h"
@@ -60,7 +60,7 @@ static int host_choose_length(struct site *site, struct host_setup *host) {
     host_settings_set_option(settings, "--log-changes", is_first ? NULL : "");
     if (is_first) host_settings_set_option(settings, "--spare", NULL);
     if (is_first || host_settings_option(settings, "--spare") != NULL) return COMMAND_DONE;
-    host_spare_replies(settings, host_health_tracked().count > 0 ? "replies" : "untracked-replies");
+    host_spare_replies(settings, health_look_at_tracking().count > 0 ? "replies" : "untracked-replies");
     spared_add_sessions(site, settings);
     return COMMAND_DONE;
 }
@@ -191,7 +191,7 @@ void host_choices_print(const struct host_setup *host) {
     (void)fputs(spares->observes ? "this host only observes: `credimus status` shows whom it would drop "
                                  : "this host drops listed addresses ",
                 stdout);
-    host_health_print_ports(spares);
+    host_settings_print_ports(spares);
     (void)puts(spares->observes ? "; to begin: credimus setup host --enforce" : "");
     if (strcmp(host->length, "auto") == 0)
         (void)printf(

@@ -3,43 +3,41 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cmd/client/settings_line.h"
 #include "cmd/follow/outlet_kinds.h"
 #include "cmd/lists/list_output.h"
 #include "text/scan.h"
 
-#define HOST_SETTINGS_BETWEEN " \t\r\n\\\"'"
-
 /* Judging. */
 
+/* The command line that the unit makes of them. */
+static bool host_settings_parse(struct host_settings *settings, char ret_fault[OPTIONS_ERROR_BYTES]) {
+    static char genesis[] = "--genesis=given", state[] = "--state=given";
+    char *line[2 + 2 * LOCAL_WORDS_MAX];
+    const struct local_words *members = &settings->words.members, *options = &settings->words.options;
+    memcpy((void *)line, (const void *)members->at, members->count * sizeof *line);
+    line[members->count] = genesis;
+    line[members->count + 1] = state;
+    memcpy((void *)(line + members->count + 2), (const void *)options->at, options->count * sizeof *line);
+    return options_parse(&command_follow, (int)(members->count + 2 + options->count), line, &settings->follow,
+                         ret_fault) == STATUS_OK;
+}
+
 bool host_settings_judge(struct host_settings *settings, char ret_fault[OPTIONS_ERROR_BYTES]) {
-    static char genesis[] = "--genesis=given", state[] = "--state=given", member[] = "https://given";
-    char *line[3 + LOCAL_WORDS_MAX] = {member, genesis, state};
     struct local_host *words = &settings->words;
-    memcpy(words->settings, settings->text, sizeof words->settings);
-    local_host_parse(words);
-    memcpy((void *)(line + 3), (const void *)words->options, words->options_count * sizeof *line);
+    local_host_parse(words, settings->text);
     settings->spares = (struct spares){0};
-    const char *fault = settings->is_too_long                               ? "it is too long"
-                        : words->url == NULL || !options_is_url(words->url) ? "MEMBERS= does not begin with a URL"
-                        : words->genesis == NULL                            ? "GENESIS= names no file"
-                                                                            : NULL;
-    if (fault == NULL) {
-        if (options_parse(&command_follow, 3 + (int)words->options_count, line, &settings->follow, ret_fault) !=
-            STATUS_OK)
-            return false;
-        if (settings->follow.help) {
-            (void)snprintf(ret_fault, OPTIONS_ERROR_BYTES,
-                           "with --help or -h, the follower would only print its help");
-            return false;
-        }
-        if (settings->follow.arguments_count == 1 || options_is_url(settings->follow.arguments[1]))
-            return nftables_read_spares(&settings->follow, &settings->spares, ret_fault);
-        (void)snprintf(ret_fault, OPTIONS_ERROR_BYTES, "\"%.80s\" belongs to no option",
-                       settings->follow.arguments[1]);
-        return false;
-    }
-    (void)snprintf(ret_fault, OPTIONS_ERROR_BYTES, "%s", fault);
-    return false;
+    const char *lack = settings->is_too_long                               ? "it is too long"
+                       : words->url == NULL || !options_is_url(words->url) ? "MEMBERS= does not begin with a URL"
+                       : words->genesis == NULL                            ? "GENESIS= names no file"
+                                                                           : NULL;
+    if (words->fault != NULL)
+        (void)snprintf(ret_fault, OPTIONS_ERROR_BYTES, "line %u: %s", (unsigned)words->fault_line, words->fault);
+    else if (lack != NULL)
+        (void)snprintf(ret_fault, OPTIONS_ERROR_BYTES, "%s", lack);
+    return words->fault == NULL && lack == NULL && host_settings_parse(settings, ret_fault) &&
+           nftables_read_spares(&settings->follow, &settings->spares, ret_fault) &&
+           follow_would_start(&settings->follow, false, ret_fault);
 }
 
 const char *host_settings_wall(const struct host_settings *settings) {
@@ -48,6 +46,29 @@ const char *host_settings_wall(const struct host_settings *settings) {
     if (list_output_value(follow, "nftables-table") != NULL) return NULL;
     if (name != NULL) return name;
     return list_output_value(follow, "nftables") == NULL ? NULL : topic != NULL ? topic : TOPIC_THREATS;
+}
+
+uint16_t host_settings_missed_ssh(const struct spares *spares) {
+    for (size_t i = 0; i < SPARES_PORTS_MAX; i++)
+        if (spares->ssh_ports[i] != 0 && spares_guard(spares, spares->ssh_ports[i])) return 0;
+    for (size_t i = 0; i < SPARES_PORTS_MAX; i++)
+        if (spares->open_ports[i] == spares->ssh_ports[0]) return 0;
+    return spares_guard(spares, 22) ? spares->ssh_ports[0] : 0;
+}
+
+void host_settings_print_ports(const struct spares *spares) {
+    (void)fputs(spares->guarded[0].first == 0 ? "on all ports" : "only on port ", stdout);
+    for (size_t i = 0; i < SPARES_PORTS_MAX && spares->guarded[i].first != 0; i++) {
+        (void)printf("%s%u", i > 0 ? ", " : "", spares->guarded[i].first);
+        if (spares->guarded[i].last != spares->guarded[i].first) (void)printf("-%u", spares->guarded[i].last);
+    }
+    struct spares unspared = *spares;
+    memset(unspared.open_ports, 0, sizeof unspared.open_ports);
+    size_t count = 0;
+    for (size_t i = 0; i < SPARES_PORTS_MAX; i++)
+        if (spares->open_ports[i] != 0 && spares_guard(&unspared, spares->open_ports[i]))
+            (void)printf("%s%u", count++ > 0 ? ", " : " except ", spares->open_ports[i]);
+    if (count > 0) (void)fputs(" (TCP)", stdout);
 }
 
 /* Changing. */
@@ -66,42 +87,26 @@ static void host_settings_replace(struct host_settings *settings, struct host_sp
     memcpy(span.begin, text, bytes); /* NOLINT(bugprone-not-null-terminated-result) */
 }
 
-/* What must follow a text for a new line to begin. After a backslash, that takes an empty line. */
-static const char *host_settings_break(const char *text) {
-    size_t bytes = strlen(text);
-    bool is_ended = bytes == 0 || text[bytes - 1] == '\n';
-    if (bytes > is_ended && text[bytes - 1 - is_ended] == '\\') return is_ended ? "\n" : "\n\n";
-    return is_ended ? "" : "\n";
-}
-
-/* As systemd reads it: the last assignment counts. A missing one is added. The span ends before any closing quote. */
+/* The last assignment counts. A missing one is added. */
 static struct host_span host_settings_value(struct host_settings *settings, const char *variable) {
-    char line[64];
-    char *begin = NULL, *end = NULL, *all = settings->text + strlen(settings->text);
-    for (char *at = settings->text; at < all; at += local_setting_bytes(at) + 1) {
-        char *name = at + strspn(at, " \t");
-        if (strncmp(name, variable, strlen(variable)) != 0) continue;
-        char *sign = name + strlen(variable) + strspn(name + strlen(variable), " \t");
-        if (*sign != '=') continue;
-        begin = sign + 1;
-        end = at + local_setting_bytes(at);
+    char added[64], *at = settings->text;
+    struct host_span value = {0};
+    for (struct settings_line line; *at != '\0'; at += line.bytes) {
+        line = settings_line_read(at);
+        if (strcmp(line.name, variable) == 0) value = (struct host_span){at + line.value, at + line.value_end};
     }
-    if (begin == NULL) {
-        (void)snprintf(line, sizeof line, "%s%s=\n", host_settings_break(settings->text), variable);
-        host_settings_replace(settings, (struct host_span){all, all}, line);
-        begin = end = settings->is_too_long ? all : all + strlen(line) - 1;
-    }
-    while (end > begin && strchr(" \t\r\n\\", end[-1]) != NULL) end--;
-    const char *first = begin + strspn(begin, " \t");
-    if (end > first + 1 && (*first == '"' || *first == '\'') && end[-1] == *first) end--;
-    return (struct host_span){begin, end};
+    if (value.begin != NULL) return value;
+    (void)snprintf(added, sizeof added, "%s%s=\n", at > settings->text && at[-1] != '\n' ? "\n" : "", variable);
+    host_settings_replace(settings, (struct host_span){at, at}, added);
+    if (*at != '\0') at += strlen(added) - 1;
+    return (struct host_span){at, at};
 }
 
 /* Empty at the end of the value. */
 static struct host_span host_settings_word(char *from, struct host_span value) {
-    char *begin = from + strspn(from, HOST_SETTINGS_BETWEEN);
+    char *begin = from + strspn(from, SETTINGS_BETWEEN);
     if (begin >= value.end) return (struct host_span){value.end, value.end};
-    return (struct host_span){begin, begin + strcspn(begin, HOST_SETTINGS_BETWEEN)};
+    return (struct host_span){begin, begin + strcspn(begin, SETTINGS_BETWEEN)};
 }
 
 struct host_option_place {

@@ -20,6 +20,10 @@ struct host_settings {
 bool host_settings_judge(struct host_settings *settings, char ret_fault[OPTIONS_ERROR_BYTES]);
 /* The list whose own table the follower keeps, by the last good judgement; NULL if it keeps none. */
 const char *host_settings_wall(const struct host_settings *settings);
+/* sshd's port, if port 22 is guarded in its place; otherwise 0. */
+uint16_t host_settings_missed_ssh(const struct spares *spares);
+/* "on all ports except 80, 443 (TCP)", or the like. */
+void host_settings_print_ports(const struct spares *spares);
 
 /* An option's value, which is valid until the next call; empty for a flag, and NULL if it is not there. `name` has its dashes. */
 const char *host_settings_option(struct host_settings *settings, const char *name);

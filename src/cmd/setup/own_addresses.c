@@ -245,7 +245,7 @@ static void own_addresses_of_ignored(struct own_addresses *own, struct slice wor
 
 /* False if it does not run, or has not answered for every jail. */
 static bool own_addresses_of_server(struct own_addresses *own, const struct site *site) {
-    const struct fail2ban_socket server = fail2ban_socket_of(site_path(site, FAIL2BAN_FOLDER).text);
+    const struct fail2ban_socket server = fail2ban_socket_in_haste(site_path(site, FAIL2BAN_FOLDER).text);
     json_t *jails = fail2ban_jails(&server), *seen = json_object();
     bool is_whole = json_array_size(jails) > 0;
     for (size_t i = 0; is_whole && i < json_array_size(jails); i++) {

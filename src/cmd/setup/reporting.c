@@ -144,32 +144,11 @@ static int reporting_rehearse(struct reporting_change *change) {
 
 /* The running server. */
 
-/* An object with the array of each running jail's actions, or NULL. */
-static json_t *reporting_running(const struct fail2ban_socket *server) {
-    json_t *names = fail2ban_jails(server), *running = names != NULL ? json_object() : NULL;
-    for (size_t i = 0; i < json_array_size(names); i++) {
-        const char *name = json_string_value(json_array_get(names, i));
-        json_t *actions = fail2ban_ask(server, WORDS("get", name, "actions"));
-        if (actions != NULL) MUST(json_object_set_new_nocheck(running, name, actions));
-    }
-    json_decref(names);
-    return running;
-}
-
-static bool reporting_runs(const json_t *running, const char *jail, const char *action) {
-    const json_t *actions = json_object_get(running, jail);
-    for (size_t i = 0; i < json_array_size(actions); i++)
-        if (strcmp(json_string_value(json_array_get(actions, i)), action) == 0) return true;
-    return false;
-}
-
 /* The first of the jails that does not run with one of our actions, or NULL. */
 static const char *reporting_first_silent(const json_t *running, const json_t *names) {
     for (size_t i = 0; i < json_array_size(names); i++) {
         const char *name = json_string_value(json_array_get(names, i));
-        if (json_object_get(running, name) != NULL && !reporting_runs(running, name, JAILS_ACTION) &&
-            !reporting_runs(running, name, "credimus"))
-            return name;
+        if (jails_runs_silently(running, name)) return name;
     }
     return NULL;
 }
@@ -182,7 +161,7 @@ static const char *reporting_first_harmed(json_t *before, const json_t *now) {
         if (json_object_get(now, name) == NULL) return name;
         for (size_t i = 0; i < json_array_size(actions); i++) {
             const char *action = json_string_value(json_array_get(actions, i));
-            if (!reporting_runs(now, name, action)) return name;
+            if (!jails_runs(now, name, action)) return name;
         }
     }
     return NULL;
@@ -191,7 +170,7 @@ static const char *reporting_first_harmed(json_t *before, const json_t *now) {
 /* fail2ban listens before it has its jails. Returns the jail that has not come back, or NULL. */
 static const char *reporting_await(struct reporting_change *change, json_t *before, const json_t *names) {
     for (uint64_t from_ms = client_now_ms();; (void)usleep(REPORTING_PAUSE_MS * 1000)) {
-        json_t *now = reporting_running(&change->server);
+        json_t *now = fail2ban_ask_jails(&change->server, "actions");
         const char *missing = reporting_first_harmed(before, now);
         if (missing == NULL) missing = reporting_first_silent(now, names);
         if (missing == NULL && json_object_size(now) == 0) missing = json_string_value(json_array_get(names, 0));
@@ -242,10 +221,10 @@ static bool reporting_is_changed(const struct reporting_change *change) {
 }
 
 static void reporting_find_jail(const struct reporting_change *change, struct reporting *reporting) {
-    json_t *running = reporting_running(&change->server), *actions;
+    json_t *running = fail2ban_ask_jails(&change->server, "actions"), *actions;
     const char *name;
     json_object_foreach(running, name, actions) {
-        if (reporting->jail[0] == '\0' && reporting_runs(running, name, JAILS_ACTION))
+        if (reporting->jail[0] == '\0' && jails_runs(running, name, JAILS_ACTION))
             (void)snprintf(reporting->jail, sizeof reporting->jail, "%s", name);
     }
     json_decref(running);
@@ -263,7 +242,7 @@ static int reporting_activate(struct reporting_change *change, const json_t *jai
                               struct reporting *reporting) {
     struct site *site = change->site;
     bool is_active = reporting_should_run(change);
-    json_t *running = reporting_running(&change->server);
+    json_t *running = fail2ban_ask_jails(&change->server, "actions");
     bool is_stale = reporting_is_changed(change) || json_object_size(running) == 0 ||
                     reporting_first_silent(running, names) != NULL;
     for (size_t i = 0; i < json_array_size(names); i++)

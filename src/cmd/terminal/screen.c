@@ -8,33 +8,13 @@
 
 #include "base/bytes.h"
 #include "codec/utf8.h"
+#include "text/shown.h"
 
 enum { BAR_COLUMNS_MAX = 40, EIGHTHS = 8, BLOCK_BYTES_MAX = 3 };
 
 _Static_assert(BAR_COLUMNS_MAX *BLOCK_BYTES_MAX < SCREEN_BAR_BYTES, "a bar fits its text");
 
-/* Some terminals also act on U+0080 to U+009F, which are C2 80 to C2 9F in UTF-8. */
-static bool screen_is_control(const char *at) {
-    unsigned char byte = (unsigned char)at[0];
-    if (byte < 0x20 || byte == 0x7f) return true;
-    return byte == 0xc2 && (unsigned char)at[1] >= 0x80 && (unsigned char)at[1] <= 0x9f;
-}
-
-void screen_clean(char *text) {
-    static const char replacement[] = "\uFFFD";
-    bool valid = utf8_valid(slice_of_text(text));
-    for (char *at = text; *at != '\0'; at++) {
-        if (valid && (unsigned char)*at == 0xe2 && utf8_reorders(slice_of(at, 3))) {
-            memcpy(at, replacement, sizeof replacement - 1);
-            at += sizeof replacement - 2;
-            continue;
-        }
-        bool foreign = !valid && (unsigned char)*at >= 0x80;
-        if (!foreign && !screen_is_control(at)) continue;
-        if ((unsigned char)*at == 0xc2 && !foreign) *at++ = '?';
-        *at = '?';
-    }
-}
+void screen_clean(char *text) { shown_clean(text); }
 
 const char *screen_name(const char *name) {
     enum { NAMES = 4 };

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "client/connection.h"
 #include "fail2ban/fail2ban_config.h"
 #include "text/text.h"
 
@@ -15,16 +16,22 @@
 #define FAIL2BAN_FAREWELL "<F2B_CLOSE_COMMAND>" FAIL2BAN_END
 
 /* The server answers after it has run the actions, to each of which it gives a minute. */
-enum { FAIL2BAN_TIMEOUT_S = 90, FAIL2BAN_PIECE_BYTES = 16384 };
+enum { FAIL2BAN_TIMEOUT_MS = 90000, FAIL2BAN_HASTE_MS = 4000, FAIL2BAN_PIECE_BYTES = 16384 };
 
 struct fail2ban_socket fail2ban_socket_of(const char *folder) {
-    struct fail2ban_socket server;
+    struct fail2ban_socket server = {0};
     json_t *config = fail2ban_config_read(folder, "fail2ban", NULL);
     char *path = fail2ban_config_value(config, "Definition", "socket");
     (void)snprintf(server.path, sizeof server.path, "%s",
                    path != NULL && path[0] != '\0' ? path : "/var/run/fail2ban/fail2ban.sock");
     free(path);
     json_decref(config);
+    return server;
+}
+
+struct fail2ban_socket fail2ban_socket_in_haste(const char *folder) {
+    struct fail2ban_socket server = fail2ban_socket_of(folder);
+    server.deadline_ms = client_now_ms() + FAIL2BAN_HASTE_MS;
     return server;
 }
 
@@ -76,12 +83,17 @@ static bool fail2ban_send(int connection, const char *const *words) {
     return is_sent;
 }
 
-static json_t *fail2ban_receive(int connection) {
+static int64_t fail2ban_left_ms(const struct fail2ban_socket *server) {
+    return server->deadline_ms == 0 ? FAIL2BAN_TIMEOUT_MS : (int64_t)(server->deadline_ms - client_now_ms());
+}
+
+static json_t *fail2ban_receive(const struct fail2ban_socket *server, int connection) {
     char piece[FAIL2BAN_PIECE_BYTES];
     struct text answer = {0};
     const size_t end = strlen(FAIL2BAN_END);
     bool is_whole = false;
-    for (ssize_t bytes; !is_whole && !answer.failed && (bytes = recv(connection, piece, sizeof piece, 0)) > 0;) {
+    for (ssize_t bytes; !is_whole && !answer.failed && fail2ban_left_ms(server) > 0 &&
+                        (bytes = recv(connection, piece, sizeof piece, 0)) > 0;) {
         text_put(&answer, piece, (size_t)bytes);
         is_whole = answer.bytes >= end && memcmp(answer.data + answer.bytes - end, FAIL2BAN_END, end) == 0;
     }
@@ -91,23 +103,25 @@ static json_t *fail2ban_receive(int connection) {
 }
 
 /* A server that was killed leaves its socket behind. */
-bool fail2ban_is_stopped(const struct fail2ban_socket *server) {
+enum fail2ban_state fail2ban_probe(const struct fail2ban_socket *server) {
     struct sockaddr_un address = {.sun_family = AF_UNIX};
-    if (strlen(server->path) >= sizeof address.sun_path) return false;
+    if (strlen(server->path) >= sizeof address.sun_path) return FAIL2BAN_UNKNOWN;
     memcpy(address.sun_path, server->path, strlen(server->path));
     int connection = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-    if (connection < 0) return false;
+    if (connection < 0) return FAIL2BAN_UNKNOWN;
     int error = connect(connection, (const struct sockaddr *)&address, sizeof address) == 0 ? 0 : errno;
     if (error == 0) (void)send(connection, FAIL2BAN_FAREWELL, strlen(FAIL2BAN_FAREWELL), MSG_NOSIGNAL);
     (void)close(connection);
-    return error == ENOENT || error == ECONNREFUSED;
+    if (error == 0 || error == EAGAIN) return FAIL2BAN_LISTENING;
+    return error == ENOENT || error == ECONNREFUSED ? FAIL2BAN_STOPPED : FAIL2BAN_UNKNOWN;
 }
 
 json_t *fail2ban_ask(const struct fail2ban_socket *server, const char *const *words) {
-    const struct timeval timeout = {.tv_sec = FAIL2BAN_TIMEOUT_S};
+    const int64_t left_ms = fail2ban_left_ms(server);
+    const struct timeval timeout = {.tv_sec = left_ms / 1000, .tv_usec = left_ms % 1000 * 1000};
     struct sockaddr_un address = {.sun_family = AF_UNIX};
     json_t *strings = NULL;
-    if (strlen(server->path) >= sizeof address.sun_path) return NULL;
+    if (left_ms <= 0 || strlen(server->path) >= sizeof address.sun_path) return NULL;
     memcpy(address.sun_path, server->path, strlen(server->path));
     int connection = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
     if (connection < 0) return NULL;
@@ -115,7 +129,7 @@ json_t *fail2ban_ask(const struct fail2ban_socket *server, const char *const *wo
     (void)setsockopt(connection, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof timeout);
     if (connect(connection, (const struct sockaddr *)&address, sizeof address) == 0 &&
         fail2ban_send(connection, words)) {
-        strings = fail2ban_receive(connection);
+        strings = fail2ban_receive(server, connection);
         (void)send(connection, FAIL2BAN_FAREWELL, strlen(FAIL2BAN_FAREWELL), MSG_NOSIGNAL);
     }
     (void)close(connection);
@@ -141,4 +155,18 @@ json_t *fail2ban_jails(const struct fail2ban_socket *server) {
     }
     json_decref(status);
     return names;
+}
+
+/* A jail that is stopped meanwhile is left out. */
+json_t *fail2ban_ask_jails(const struct fail2ban_socket *server, const char *what) {
+    json_t *names = fail2ban_jails(server), *all = names != NULL ? json_object() : NULL;
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        const char *name = json_string_value(json_array_get(names, i));
+        json_t *answer = fail2ban_ask(server, (const char *const[]){"get", name, what, NULL});
+        if (answer != NULL) MUST(json_object_set_new_nocheck(all, name, answer));
+    }
+    json_decref(names);
+    if (fail2ban_left_ms(server) > 0) return all;
+    json_decref(all);
+    return NULL;
 }

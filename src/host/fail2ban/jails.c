@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "fail2ban/fail2ban_socket.h"
 #include "home/keys.h"
 #include "text/scan.h"
 
@@ -291,10 +290,16 @@ char *jails_line(const json_t *names, enum jail_kind kind) {
     return line.data;
 }
 
-bool jails_are_stopped(const char *folder, json_t *jails) {
-    json_t *names = jails_of_kind(folder, jails, JAIL_REPORTS);
-    const struct fail2ban_socket server = fail2ban_socket_of(folder);
-    bool should_report = json_array_size(names) > 0;
-    json_decref(names);
-    return should_report && fail2ban_is_stopped(&server);
+/* Those that run. */
+
+bool jails_runs(const json_t *running, const char *jail, const char *action) {
+    const json_t *actions = json_object_get(running, jail);
+    for (size_t i = 0; i < json_array_size(actions); i++)
+        if (strcmp(json_string_value(json_array_get(actions, i)), action) == 0) return true;
+    return false;
+}
+
+bool jails_runs_silently(const json_t *running, const char *jail) {
+    return json_object_get(running, jail) != NULL && !jails_runs(running, jail, JAILS_ACTION) &&
+           !jails_runs(running, jail, "credimus");
 }

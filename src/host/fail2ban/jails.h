@@ -50,7 +50,9 @@ void jails_put_attached(const char *folder, json_t *jails, const char *earlier, 
 json_t *jails_of_kind(const char *folder, json_t *jails, enum jail_kind kind);
 /* A line that names those jails. The caller frees it. */
 char *jails_line(const json_t *names, enum jail_kind kind);
-/* Whether some jail should report, and fail2ban does not run. */
-bool jails_are_stopped(const char *folder, json_t *jails);
+
+/* `running` has each running jail's actions (fail2ban_ask_jails). A jail runs silently if it has none of ours. */
+bool jails_runs(const json_t *running, const char *jail, const char *action);
+bool jails_runs_silently(const json_t *running, const char *jail);
 
 #endif

@@ -13,7 +13,7 @@
 
 enum { LINEAGE_BYTES_MAX = 2 * GENESIS_LINE_BYTES_MAX + (LINEAGE_LEFT_MAX + 4) * 64 };
 
-static bool lineage_has_left(const struct lineage *lineage, const struct hash *chain) {
+bool lineage_has_left(const struct lineage *lineage, const struct hash *chain) {
     for (uint32_t i = 0; i < lineage->left_count; i++)
         if (hash_equal(&lineage->left[i], chain)) return true;
     return false;

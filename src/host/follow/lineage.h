@@ -39,6 +39,7 @@ enum status lineage_read(struct lineage *lineage, struct slice file) MUST_USE;
 /* Store it before the first list of a new chain. It names the genesis of the list before too, so either can be read back. */
 void lineage_put(const struct lineage *lineage, struct text *text);
 
+bool lineage_has_left(const struct lineage *lineage, const struct hash *chain);
 /* Takes the member's successors. If they lead to a new chain, the copy awaits its first list. */
 void lineage_hear(struct lineage *lineage, struct slice answer, uint64_t now_us);
 

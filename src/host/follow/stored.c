@@ -90,12 +90,12 @@ static void stored_take_own(struct stored_state *state, const char *directory, c
     if (state->is_own_expired) own_copy_empty(&state->own);
 }
 
-/* Gives an empty copy the genesis into which the host has followed its member. Returns the newest chain. */
-static struct hash stored_follow(const char *directory, struct verified_copy *copy) {
+/* Gives an empty copy the genesis into which the host has followed its member. */
+static struct lineage stored_follow(const char *directory, struct verified_copy *copy) {
     struct lineage lineage;
     lineage_init(&lineage, copy);
     journal_load_lineage(directory, &lineage);
-    return lineage.chain;
+    return lineage;
 }
 
 static void stored_take(struct stored_state *state, const char *directory, const struct slice *files,
@@ -146,11 +146,21 @@ struct stored_state *stored_open(const char *directory, const struct copy_trust 
     return state;
 }
 
-struct hash stored_chain(const char *directory, const struct genesis *given) {
-    struct verified_copy *copy = copy_new(&(struct copy_trust){.genesis = given});
-    const struct hash chain = stored_follow(directory, copy);
+static struct lineage stored_lineage(const char *directory, const struct genesis *genesis) {
+    struct verified_copy *copy = copy_new(&(struct copy_trust){.genesis = genesis});
+    struct lineage lineage = stored_follow(directory, copy);
     copy_free(copy);
-    return chain;
+    lineage.copy = NULL;
+    return lineage;
+}
+
+struct hash stored_chain(const char *directory, const struct genesis *genesis) {
+    return stored_lineage(directory, genesis).chain;
+}
+
+bool stored_has_left(const char *directory, const struct genesis *genesis, const struct hash *chain) {
+    const struct lineage lineage = stored_lineage(directory, genesis);
+    return lineage_has_left(&lineage, chain);
 }
 
 void stored_close(struct stored_state *state) {

@@ -46,5 +46,7 @@ static inline bool stored_entry(const struct stored_state *state, enum overlay_s
                                 struct list_entry *ret_entry) {
     return overlay_find(&state->own.overlay, side, subject, ret_entry);
 }
+/* Whether it has left that chain for a successor. */
+bool stored_has_left(const char *directory, const struct genesis *genesis, const struct hash *chain);
 
 #endif

@@ -44,7 +44,7 @@
  *     history_grows nothing bounds the ledger, and it is getting large. Likewise
  *     tls_ending    the API's certificate ends soon, or has ended. Likewise
  *
- * Invariant: a cause is an observation, never a guess. The remedies are in cmd/operate/causes.c and
+ * Invariant: a cause is an observation, never a guess. The remedies are in health/remedies.c and
  * packaging/monitoring/credimus.rules.yml. */
 #ifndef HTTP_CAUSES_H
 #define HTTP_CAUSES_H

@@ -11,7 +11,7 @@ endforeach
 page_files = custom_target('page_files', input: page_sources, output: 'page_files.c',
   command: [find_program('../../../scripts/embed'), '@OUTPUT@', '@INPUT@'], depend_files: files('../../../scripts/embed'))
 
-http_needs = [index_dep, sightings_dep, libuv, microhttpd, gnutls]
+http_needs = [index_dep, sightings_dep, health_dep, libuv, microhttpd, gnutls]
 http_lib = static_library('http', page_files,
   'access.c', 'submitting.c', 'answer.c', 'arguments.c', 'cache.c', 'carry.c', 'best.c', 'causes.c', 'certificates.c', 'guard.c', 'head.c',
   'history.c', 'metrics.c', 'origin.c', 'page.c', 'problems.c', 'proofs.c', 'proposals.c',
