@@ -60,7 +60,7 @@ foreach name, arguments : {
   'sources': [],
   'marks': [],
   'rule_lists': [],
-  'jury_series': [],
+  'dockets', 'jury_series': [],
   'true_rounds': [],
   'keys': [],
   'members': [],

@@ -76,6 +76,7 @@ static const char *const rules_changes[RULES_NEWEST + 1] = {
         "in lists, `unblock` yields only to members who insist by hand, a minority frees at most a /24 or an IPv6 /48 at a time, and each member has a budget for its exceptions and for entries that rest on others' covers; the member that holds most runs out of room first; a raised threshold ends after an hour",
     [8] =
         "questions can be asked without --evidence, and then have a bounded error; members who upload reports in batches raise no alarm",
+    [9] = "juries can be calibrated (--one-in), and count what each member answered, missed and contradicted",
 };
 
 void rules_print_move(const json_t *group, json_int_t rules) {

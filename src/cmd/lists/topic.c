@@ -155,6 +155,8 @@ enum {
     OPTION_COVERS,
     OPTION_OBJECTIONS,
     OPTION_TERMS,
+    OPTION_ONE_IN,
+    OPTION_BY_CLASS,
     OPTION_SECRET,
     OPTION_TOLERANCE,
     OPTION_HYPOTHESES,
@@ -171,6 +173,8 @@ static const struct option_spec topic_options[] = {
     {"covers", NULL, "of a list: it does, as in a new list", 0},
     {"objections", "N", "of a list: how many entries one member can hold back (256)", 0},
     {"terms", "FILE", "terms in JSON, as `credimus fit` writes them; other options go over them", 0},
+    {"one-in", "K", "of a calibrated jury: at most 1 case in K gets a wrong verdict", 0},
+    {"by-class", NULL, "of a new calibrated jury: that holds within each true class", 0},
     {"secret", NULL, "of a new jury: ballots stay secret until voting has closed", 0},
     {"tolerance", "NUMBER|PERCENT", "of a series: how far honest readings may be apart, like 0.5 or 2%", 0},
     {"hypotheses", "A,B,...", "of a new list or jury (malicious,benign; pass,fail)", 0},
@@ -256,6 +260,8 @@ static int topic_run_propose(const struct invocation *invocation) {
         (void)fprintf(stderr,
                       "credimus topic propose: the file's track record is left out, since these are other terms\n");
     if (option_given(invocation, OPTION_SECRET)) MUST(json_object_set_new(proposal, "secret", json_true()));
+    evidence_set_text(proposal, "one_in", option_text(invocation, OPTION_ONE_IN, NULL));
+    if (option_given(invocation, OPTION_BY_CLASS)) MUST(json_object_set_new(proposal, "by_class", json_true()));
     topic_add_tolerance(proposal, option_text(invocation, OPTION_TOLERANCE, NULL));
     for (uint32_t option = OPTION_HYPOTHESES; option <= OPTION_PRIOR; option++) {
         json_t *list = evidence_list(option_text(invocation, option, NULL), ',');

@@ -106,8 +106,11 @@ static void shown_add_witnesses(json_t *json, const struct verify_result *result
 }
 
 static void shown_add_claim(json_t *json, const struct verify_result *result) {
-    static const char *const claims[] = {
-        [CLAIM_LEAF] = "belief", [CLAIM_SUBJECT] = "belief", [CLAIM_ABSENCE] = "absence", [CLAIM_LIST] = "list"};
+    static const char *const claims[] = {[CLAIM_LEAF] = "belief",
+                                         [CLAIM_SUBJECT] = "belief",
+                                         [CLAIM_ABSENCE] = "absence",
+                                         [CLAIM_LIST] = "list",
+                                         [CLAIM_TABLE] = "table"};
     char time[RFC3339_BYTES];
     json_t *more = json_pack("{s:s, s:o, s:o, s:s?, s:o, s:s}", "claim", claims[result->claim], "subject",
                              shown_string(result->subject), "topic", shown_string(result->topic_name), "marking",

@@ -7,7 +7,7 @@
  *   (calibration/README.md), which also learns from void observations.
  * - Rules 3: subjects, standing questions and numbers (wire/about.h); COSE algorithm -19.
  * - Rules 4: a batch's leaf omits the header's signature (wire/header.h).
- * - Rules 5 to 8: the features named below.
+ * - Rules 5 to 9: the features named below.
  *
  * Any change to what members compute needs a new or still unreleased number. Older behaviour stays, in functions named
  * after it, until no group uses it. */
@@ -17,7 +17,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-enum { RULES_FIRST = 1, RULES_NEWEST = 8 };
+enum { RULES_FIRST = 1, RULES_NEWEST = 9 };
 
 /* The first rules with each feature. */
 enum {
@@ -63,6 +63,8 @@ enum {
     RULES_BATCH_TIMING = 8, /* reports that are uploaded together are not taken for so many coincidences */
 
     RULES_MEMBER_ANSWERS = 8, /* the state counts each member's answers to challenges and canaries */
+
+    RULES_CALIBRATED = 9, /* a jury's ballots can have odds, and the state counts what each member did in each jury */
 };
 
 /* The release with only the first rules, as the field `compat` and this variable of the environment name it. */

@@ -24,6 +24,7 @@ static struct question_parameters jury_parameters(const struct topic_terms *topi
 enum status jury_check(const struct topic_terms *terms) {
     if (!topic_is_jury(terms) || terms->lifetime_us == 0 || terms->terms.window_us == 0) return STATUS_BAD_VALUE;
     if (terms->terms.deadline_us > 0 || terms->terms.cap > ITEM_LIMIT_QUANTA) return STATUS_BAD_VALUE;
+    if (topic_is_calibrated(terms)) return STATUS_OK;
     struct question_parameters parameters = jury_parameters(terms, terms->terms.cap);
     return question_parameters_check(&parameters);
 }

@@ -58,6 +58,9 @@ void terms_render(struct text *text, const struct terms *terms, uint32_t hypothe
     if (terms->track_record.verdicts > 0)
         text_format(text, ", \"track_record\": {\"verdicts\": %" PRIu32 ", \"right\": %" PRIu32 "}",
                     terms->track_record.verdicts, terms->track_record.right);
+    if (terms->one_in > 0)
+        text_format(text, ", \"one_in\": %" PRIu32 ", \"by_class\": %s", terms->one_in,
+                    terms->is_by_class ? "true" : "false");
     if (terms->is_first_pool) text_put_text(text, ", \"compat\": \"" COMPAT_FIRST "\"");
     text_put_text(text, "}");
 }

@@ -11,7 +11,7 @@
 
 #define CERTIFICATE_NAME "credimus/certificate/"
 
-enum { CERTIFICATE_PLAIN = 1, CERTIFICATE_TOPICS = 2, CERTIFICATE_COVERS = 3 };
+enum { CERTIFICATE_PLAIN = 1, CERTIFICATE_TOPICS = 2, CERTIFICATE_COVERS = 3, CERTIFICATE_CASES = 4 };
 enum { CERTIFICATE_LATER_BYTES_MAX = 48 * 1024 };
 
 _Static_assert(RECORD_BELIEF_BYTES_MAX + RECORD_TOPIC_BYTES_MAX + MEMBERS_MAX * RECORD_MEMBER_BYTES_MAX +
@@ -57,8 +57,9 @@ void certificate_put_lookup(struct writer *writer, const struct list_lookup *loo
 
 static void certificate_put_claim(struct writer *writer, const struct certificate *certificate) {
     const struct claim_tries *tries = &certificate->tries;
-    if (claim_has_belief(certificate->claim)) line_put_base64(writer, "belief", certificate->belief);
-    if (certificate->claim == CLAIM_LEAF) {
+    bool is_leaf = certificate->claim == CLAIM_LEAF || certificate->claim == CLAIM_TABLE;
+    if (is_leaf || certificate->claim == CLAIM_SUBJECT) line_put_base64(writer, "belief", certificate->belief);
+    if (is_leaf) {
         line_put_decimal(writer, "index", certificate->index);
         certificate_put_proof(writer, "proof", certificate->proof, certificate->proof_count);
         if (certificate->questions > 0) line_put_decimal(writer, "questions", certificate->questions);
@@ -76,7 +77,8 @@ static void certificate_put_claim(struct writer *writer, const struct certificat
 void certificate_put(struct writer *writer, const struct certificate *certificate) {
     CHECK(certificate->members >= 1 && certificate->members <= MEMBERS_MAX && certificate->note.bytes > 0);
     writer_put_text(writer, CERTIFICATE_NAME);
-    writer_put_decimal(writer, certificate->has_covers   ? CERTIFICATE_COVERS
+    writer_put_decimal(writer, certificate->has_cases    ? CERTIFICATE_CASES
+                               : certificate->has_covers ? CERTIFICATE_COVERS
                                : certificate->has_topics ? CERTIFICATE_TOPICS
                                                          : CERTIFICATE_PLAIN);
     writer_put_u8(writer, '\n');
@@ -90,6 +92,7 @@ void certificate_put(struct writer *writer, const struct certificate *certificat
     if (certificate->first_epoch > 0) line_put_decimal(writer, "first-epoch", certificate->first_epoch);
     certificate_put_lines(writer, certificate->handovers);
     certificate_put_lines(writer, certificate->later);
+    if (certificate->claim == CLAIM_TABLE) certificate_put_after(writer, &certificate->after);
     certificate_put_lines(writer, certificate->entries);
     writer_put_u8(writer, '\n');
     certificate_put_lines(writer, certificate->note);
@@ -98,6 +101,17 @@ void certificate_put(struct writer *writer, const struct certificate *certificat
 void certificate_put_entry(struct writer *writer, const struct list_entry *entry) {
     writer_put_text(writer, "entry ");
     list_entry_put(writer, entry);
+    writer_put_u8(writer, '\n');
+}
+
+void certificate_put_after(struct writer *writer, const struct docket_position *after) {
+    line_put_decimal(writer, "after", after->number);
+    certificate_put_proof(writer, "after-hash", &after->hash, 1);
+}
+
+void certificate_put_case(struct writer *writer, const struct docket_row *row) {
+    writer_put_text(writer, "case ");
+    docket_row_put(writer, row);
     writer_put_u8(writer, '\n');
 }
 
@@ -200,7 +214,7 @@ static enum status certificate_take_absence(struct slice *rest, bool has_covers,
 }
 
 static enum status certificate_take_claim(struct slice *rest, struct writer *scratch, struct certificate *to) {
-    if (to->has_topics && line_next_is(*rest, "topic")) {
+    if (to->has_topics && !to->has_cases && line_next_is(*rest, "topic")) {
         TRY(certificate_take_topic(rest, scratch, &to->tries));
         to->claim = line_next_is(*rest, "absent") ? CLAIM_ABSENCE : CLAIM_LIST;
         return to->claim == CLAIM_ABSENCE ? certificate_take_absence(rest, to->has_covers, &to->tries) : STATUS_OK;
@@ -242,11 +256,19 @@ static enum status certificate_take_lines(struct slice *rest, const char *word, 
     return STATUS_OK;
 }
 
-static enum status certificate_take_entries(struct slice *rest, struct slice *ret_lines) {
+static enum status certificate_take_entries(struct slice *rest, const char *word, struct slice *ret_lines) {
     struct slice all = *rest, line;
-    while (line_next_is(*rest, "entry")) TRY(line_take(rest, &line));
+    while (line_next_is(*rest, word)) TRY(line_take(rest, &line));
     *ret_lines = slice_of(all.data, all.bytes - rest->bytes);
     return STATUS_OK;
+}
+
+static enum status certificate_take_table(struct slice *rest, struct certificate *to) {
+    if (!to->has_cases || to->claim != CLAIM_LEAF || to->questions > 0) return STATUS_BAD_FORMAT;
+    to->claim = CLAIM_TABLE;
+    TRY(line_take_decimal(rest, "after", &to->after.number));
+    TRY(line_take_hash(rest, "after-hash", &to->after.hash));
+    return certificate_take_entries(rest, "case", &to->entries);
 }
 
 /* The parts that only the size of the file limits. */
@@ -257,7 +279,8 @@ static enum status certificate_take_tail(struct slice *rest, struct certificate 
                                &to->handovers_count));
     if (!to->has_topics) return to->handovers_count <= CERTIFICATE_HANDOVERS_MAX ? STATUS_OK : STATUS_TOO_MANY;
     TRY(certificate_take_lines(rest, "later", CERTIFICATE_LATER_BYTES_MAX, to->spare, &to->later, &later_count));
-    return to->claim == CLAIM_LIST ? certificate_take_entries(rest, &to->entries) : STATUS_OK;
+    if (line_next_is(*rest, "after")) return certificate_take_table(rest, to);
+    return to->claim == CLAIM_LIST ? certificate_take_entries(rest, "entry", &to->entries) : STATUS_OK;
 }
 
 static enum status certificate_take_parts(struct slice *rest, struct certificate *to) {
@@ -281,12 +304,13 @@ static uint64_t certificate_version(struct slice bytes) {
     return line_decimal(slice_of(line.data + name, line.bytes - name), &version) == STATUS_OK ? version : 0;
 }
 
-bool certificate_is_newer(struct slice bytes) { return certificate_version(bytes) > CERTIFICATE_COVERS; }
+bool certificate_is_newer(struct slice bytes) { return certificate_version(bytes) > CERTIFICATE_CASES; }
 
 enum status certificate_read(struct slice bytes, uint8_t *scratch, size_t scratch_bytes,
                              struct certificate *ret_certificate) {
     uint64_t version = certificate_version(bytes);
-    struct certificate certificate = {.has_topics = version == CERTIFICATE_TOPICS || version == CERTIFICATE_COVERS,
+    struct certificate certificate = {.has_topics = version >= CERTIFICATE_TOPICS && version <= CERTIFICATE_CASES,
+                                      .has_cases = version == CERTIFICATE_CASES,
                                       .has_covers = version == CERTIFICATE_COVERS,
                                       .spare = writer_of(scratch, scratch_bytes)};
     struct slice rest = bytes;
@@ -321,4 +345,9 @@ struct slice certificate_own_lookup(const struct certificate *certificate) {
 enum status certificate_next_entry(struct slice *rest, struct slice *ret_text, struct list_entry *ret_entry) {
     TRY(line_take_value(rest, "entry", ret_text));
     return list_entry_read(*ret_text, ret_entry);
+}
+
+enum status certificate_next_case(struct slice *rest, struct slice *ret_text, struct docket_row *ret_row) {
+    TRY(line_take_value(rest, "case", ret_text));
+    return docket_row_read(*ret_text, ret_row);
 }

@@ -40,12 +40,20 @@
  *     found-branch <bit> <hash> ...
  *
  * From rules 6 on, the first `later` of a subject's certificate holds such lines for its own entry, if it has one.
+ *
+ * Version 4 is as version 2, for the cases of calibrated juries. A **table** is the certificate of its last verdict, with these lines in
+ * the place of a list's entries (wire/docket.h):
+ *
+ *     after <n>                                           the cases before its first
+ *     after-hash <hash>
+ *     case <row>                                          zero or more
  */
 #ifndef WIRE_CERTIFICATE_H
 #define WIRE_CERTIFICATE_H
 
 #include "crypto/merkle.h"
 #include "crypto/trie_proof.h"
+#include "wire/docket.h"
 #include "wire/handover.h"
 #include "wire/topic.h"
 
@@ -57,6 +65,7 @@ enum claim_kind {
     CLAIM_SUBJECT, /* a question record in the trie of subjects */
     CLAIM_ABSENCE, /* a topic's list neither blocks a subject nor has a verdict or a dispute on it */
     CLAIM_LIST,    /* these are all the entries of a topic's list */
+    CLAIM_TABLE,   /* these are all of a jury's cases from a position up to a verdict in the log */
 };
 static inline bool claim_has_belief(enum claim_kind kind) { return kind == CLAIM_LEAF || kind == CLAIM_SUBJECT; }
 
@@ -76,8 +85,9 @@ struct list_lookup {
 };
 
 struct certificate {
-    bool has_topics; /* version 2 or 3 */
+    bool has_topics; /* from version 2 on */
     bool has_covers; /* version 3 */
+    bool has_cases;  /* version 4 */
     enum claim_kind claim;
     struct slice belief;
     uint64_t index;
@@ -96,7 +106,8 @@ struct certificate {
     /* Whole lines, as they stand in the file. */
     struct slice handovers;
     struct slice later;
-    struct slice entries;
+    struct docket_position after; /* of a table */
+    struct slice entries;         /* or cases */
     struct slice note;
     /* Set by certificate_read. */
     uint64_t handovers_count;
@@ -111,9 +122,12 @@ struct certificate {
 #define CERTIFICATE_LIST_BYTES_MAX                                                                                   \
     ((size_t)(STATE_BYTES_MAX < SIZE_MAX / 4 ? STATE_BYTES_MAX : SIZE_MAX / 4) + CERTIFICATE_BARE_BYTES_MAX)
 #define CERTIFICATE_ENTRY_BYTES_MAX (LIST_ENTRY_BYTES_MAX + sizeof "entry ")
+#define CERTIFICATE_CASE_BYTES_MAX  (DOCKET_ROW_BYTES_MAX + sizeof "case ")
 
 void certificate_put(struct writer *writer, const struct certificate *certificate);
 void certificate_put_entry(struct writer *writer, const struct list_entry *entry);
+void certificate_put_after(struct writer *writer, const struct docket_position *after);
+void certificate_put_case(struct writer *writer, const struct docket_row *row);
 void certificate_put_lookup(struct writer *writer, const struct list_lookup *lookup);
 /* Makes a list of version 2 one of version 3. */
 void certificate_mark_covers(uint8_t *file);
@@ -130,6 +144,7 @@ enum status certificate_read(struct slice bytes, uint8_t *scratch, size_t scratc
 enum status certificate_next_handover(const struct certificate *certificate, struct slice *rest,
                                       struct slice *ret_handover) MUST_USE;
 enum status certificate_next_entry(struct slice *rest, struct slice *ret_text, struct list_entry *ret_entry) MUST_USE;
+enum status certificate_next_case(struct slice *rest, struct slice *ret_text, struct docket_row *ret_row) MUST_USE;
 enum status certificate_next_lookup(struct slice *rest, struct list_lookup *ret_lookup) MUST_USE;
 /* The lines for a subject's own entry, valid until the next handover. Empty if there are none. */
 struct slice certificate_own_lookup(const struct certificate *certificate);

@@ -133,6 +133,7 @@ static enum status item_marks_valid(const struct item_tell *tell) {
 static enum status tell_valid(const struct item_tell *tell) {
     TRY(item_subject_valid(&tell->subject));
     if (!report_marks_are_plain(&tell->marks)) TRY(item_marks_valid(tell));
+    if (tell->odds > 0 && (tell->subject.topic.bytes == 0 || !tell->is_value)) return STATUS_BAD_VALUE;
     if (!field_text_valid(tell->observation, OBSERVATION_BYTES_MAX)) return STATUS_BAD_FORMAT;
     if (tell->loglik_count == 0) return STATUS_WRONG_HYPOTHESES;
     if (tell->is_value && tell->loglik_count != 1) return STATUS_WRONG_HYPOTHESES;
@@ -291,6 +292,7 @@ static void tell_put(struct writer *writer, const struct item_tell *tell) {
     }
     cbor_put_uint(writer, tell->observed_us);
     item_put_subject(writer, &tell->subject);
+    if (tell->odds > 0) cbor_put_uint(writer, tell->odds);
     if (report_marks_are_plain(&tell->marks)) return;
     cbor_put_array(writer, MARKS_FIELDS);
     cbor_put_uint(writer, tell->marks.reach);
@@ -336,7 +338,7 @@ static void item_put_reconfigure(struct writer *writer, const struct reconfigure
 
 static uint32_t item_optional_fields(const struct item *item) {
     if (item->kind == ITEM_TOPIC) return item_has_list_terms(&item->topic) || item_has_answers(&item->topic);
-    if (item->kind == ITEM_TELL && !report_marks_are_plain(&item->tell.marks)) return 2;
+    if (item->kind == ITEM_TELL && (item->tell.odds > 0 || !report_marks_are_plain(&item->tell.marks))) return 2;
     return item->kind == ITEM_ASK ? ask_optional_fields(&item->ask) : item_subject_of(item) != NULL;
 }
 
@@ -486,7 +488,10 @@ static enum status tell_take(struct reader *reader, uint64_t optional, struct it
     }
     TRY(cbor_take_uint(reader, &ret_tell->observed_us));
     TRY(item_take_subject(reader, optional, &ret_tell->subject));
-    return item_take_marks(reader, optional, &ret_tell->marks);
+    bool has_odds = optional == 2 && !cbor_next_is_array(reader);
+    ret_tell->odds = 0;
+    if (has_odds) TRY(field_take_u32(reader, UINT32_MAX, &ret_tell->odds));
+    return item_take_marks(reader, optional - has_odds, &ret_tell->marks);
 }
 
 static enum status reveal_take(struct reader *reader, struct item *ret_item) {
@@ -753,6 +758,9 @@ enum status items_expect_within(struct slice body, uint32_t count, uint32_t chan
 }
 
 uint32_t item_rules(const struct item *item) {
+    if (item->kind == ITEM_TELL && item->tell.odds > 0) return RULES_CALIBRATED;
+    if (item->kind == ITEM_TOPIC && !item->topic.is_end && topic_is_calibrated(&item->topic.terms))
+        return RULES_CALIBRATED;
     if (item->kind == ITEM_ASK && mode_is_trimmed(item->ask.mode)) return RULES_TRIMMED;
     if (item->kind == ITEM_TELL && !report_marks_are_plain(&item->tell.marks)) return RULES_WITNESSES;
     if (item->kind == ITEM_TOPIC && item_has_list_terms(&item->topic)) return RULES_WITNESSES;

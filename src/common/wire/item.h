@@ -8,6 +8,7 @@
  *     retract  [3, question, observation]
  *              from rules 5 on, both may end with [topic, subject]
  *              from rules 6 on, a tell may have after that [reach, until_us, is_by_hand (0 or 1)], unless all are 0
+ *              or from rules 9 on, a vote its odds
  *     close    [4, question]
  *     answer   [5, height, answer]
  *     level    [6, level]
@@ -118,6 +119,7 @@ struct item_tell {
     struct report_marks marks; /* plain unless it names its subject */
     struct slice observation;  /* UTF-8, 1 .. OBSERVATION_BYTES_MAX, no control characters */
     bool is_value;             /* loglik[0] is a number within +-VALUE_MAX, not a log-likelihood */
+    uint32_t odds;             /* of a vote in a calibrated jury, which names its subject; otherwise 0 */
     bool has_content;
     struct hash content;  /* SHA-256 of the content, when has_content */
     uint64_t observed_us; /* microseconds since the Unix epoch; 0 if not given */

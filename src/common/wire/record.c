@@ -11,6 +11,7 @@
 enum {
     BELIEF_FIELDS = 19, /* plus an optional one (wire/about.h) */
     BELIEF_TERMS_FIELDS = 24,
+    BELIEF_CASE_FIELDS = 2,
     ABOUT_FIELDS = 3,
     STANDING_FIELDS = 4,
     NUMBER_FIELDS = 5,
@@ -93,6 +94,15 @@ static enum status record_promise_valid(const struct record_belief *belief) {
     return promise.rival != belief->top ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
+bool record_case_valid(const struct record_belief *belief) {
+    if (belief->topic.bytes == 0 || belief->about.lifetime_us == 0 || belief->flip_margin > 0 || belief->support > 0)
+        return false;
+    if (belief->heads > MEMBERS_MAX || belief->items > belief->heads || belief->contributors > belief->items)
+        return false;
+    if (belief->is_closed ? belief->items == 0 : belief->heads > 0 || belief->odds > 0) return false;
+    return (belief->status == QUESTION_DECIDED) == (belief->odds >= belief->terms.one_in);
+}
+
 bool record_promise(const struct record_belief *belief, struct promise *ret_promise) {
     struct reader reader = reader_of(belief->later.bytes);
     if (!mode_is_trimmed(belief->mode)) return false;
@@ -121,6 +131,7 @@ static enum status belief_valid(const struct record_belief *belief) {
     if (!record_opening_valid(belief)) return STATUS_BAD_VALUE;
     if (belief->has_terms) TRY(record_terms_valid(belief));
     if (mode_is_trimmed(belief->mode)) TRY(record_promise_valid(belief));
+    if (record_belief_is_case(belief) && !record_case_valid(belief)) return STATUS_BAD_VALUE;
     return threshold_check(belief->threshold);
 }
 
@@ -179,10 +190,15 @@ static void record_put_terms(struct writer *writer, const struct record_belief *
     cbor_put_uint(writer, belief->support);
     field_put_optional_text(writer, belief->topic);
     cbor_put_uint(writer, belief->is_disputed ? 1 : 0);
+    if (record_belief_is_case(belief)) {
+        cbor_put_uint(writer, belief->odds);
+        cbor_put_uint(writer, belief->heads);
+    }
     later_put(writer, &belief->later);
 }
 
 static uint32_t record_belief_fields(const struct record_belief *belief) {
+    if (record_belief_is_case(belief)) return BELIEF_TERMS_FIELDS + BELIEF_CASE_FIELDS + belief->later.count;
     if (belief->has_terms) return BELIEF_TERMS_FIELDS + belief->later.count;
     return BELIEF_FIELDS + !about_is_plain(&belief->about);
 }
@@ -357,6 +373,12 @@ static enum status record_take_terms(struct reader *reader, uint64_t later_count
     TRY(field_take_optional_text(reader, &ret_belief->topic));
     TRY(field_take_u32(reader, 1, &is_disputed));
     ret_belief->is_disputed = is_disputed == 1;
+    if (record_belief_is_case(ret_belief)) {
+        if (later_count < BELIEF_CASE_FIELDS) return STATUS_BAD_VALUE;
+        later_count -= BELIEF_CASE_FIELDS;
+        TRY(field_take_u32(reader, UINT32_MAX, &ret_belief->odds));
+        TRY(field_take_u32(reader, MEMBERS_MAX, &ret_belief->heads));
+    }
     return later_take(reader, later_count, &ret_belief->later);
 }
 

@@ -12,7 +12,8 @@
  *                 [unit or null, decimals, tolerance, value, verdict, and observed_us unless it is 0] or null]]
  *               from rules 5 on always with that, and then: terms (wire/terms.h), support, topic or null,
  *               is_disputed (0 or 1), later fields (wire/later.h); in a trimmed mode, the first of them is wire/promise.h,
- *               and in a pool without a topic, from rules 8 on, the members whose evidence the cap has cut off, unless 0
+ *               and in a pool without a topic, from rules 8 on, the members whose evidence the cap has cut off, unless 0;
+ *               a calibrated jury's case has odds and heads before them, and in the log its entry first (wire/docket.h)
  *     roster    [20, ...]                      last but one of the last block of an epoch (wire/roster.h)
  *     state     [13, height, block hash, time_us, questions root, members root, parameters root]
  *               from rules 5 on also: subjects root, topics root (wire/topic.h), settled_us, later fields
@@ -104,6 +105,9 @@ struct record_belief {
     uint32_t support;   /* the fewest members without whose reports the lead would not suffice */
     struct slice topic; /* empty: none */
     bool is_disputed;   /* as in struct list_entry */
+    /* A calibrated jury's case has these in place of log-odds, margin and support. Like its counts, they are 0 until it is sealed. */
+    uint32_t odds; /* that a majority has reached for the top */
+    uint32_t heads;
     struct later_fields later;
 };
 
@@ -116,6 +120,17 @@ static inline bool record_belief_is_open(const struct record_belief *belief) {
 static inline bool record_belief_is_round(const struct record_belief *belief) {
     return belief->topic.bytes > 0 && belief->mode != MODE_POOL;
 }
+
+/* Whether it is a round of a calibrated jury. */
+static inline bool record_belief_is_case(const struct record_belief *belief) {
+    return belief->has_terms && belief->mode == MODE_PANEL && belief->terms.one_in > 0;
+}
+/* Those that mean something. Like a number, such a case has none, and so no probability. */
+static inline uint32_t record_log_odds_count(const struct record_belief *belief) {
+    return record_belief_is_case(belief) ? 0 : belief->hypotheses_count;
+}
+/* Whether the numbers of such a case agree with its status. */
+bool record_case_valid(const struct record_belief *belief);
 
 /* Where a question stands on its topic's block list. */
 enum list_place { LIST_ABSENT, LIST_LISTED, LIST_DISPUTED };

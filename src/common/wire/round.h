@@ -2,7 +2,7 @@
  * is a tell with a value:
  *
  *     reading     the number, in the subject "NAME at 2026-01-02T03:04:00Z", after the start of its round
- *     vote        the index of a hypothesis, or BALLOT_ABSTAINS
+ *     vote        the index of a hypothesis, or BALLOT_ABSTAINS; in a calibrated jury, an index comes with odds
  *     commitment  BALLOT_ABSTAINS, with the commitment in place of a content's hash
  *     opening     as a vote, with the salt as its observation */
 #ifndef WIRE_ROUND_H

@@ -3,7 +3,7 @@
 #include "wire/field.h"
 
 enum { TERMS_FIELDS = 9, TOPIC_TERMS_FIELDS = 5, JURY_TERMS_FIELDS = 2, SERIES_TERMS_FIELDS = 4 };
-enum { LIST_TERMS_FIELDS = 3 };
+enum { TERMS_ODDS_FIELDS = TERMS_FIELDS + 2, LIST_TERMS_FIELDS = 3 };
 
 _Static_assert(JURY_STRENGTHS_BYTES_MAX + 16 + 11 * JURY_HYPOTHESES_MAX <=
                    (HYPOTHESES_MAX - JURY_HYPOTHESES_MAX) * (HYPOTHESIS_BYTES_MAX + 2 + 9),
@@ -15,12 +15,25 @@ static bool terms_amount_valid(int64_t amount, int64_t least) {
     return amount >= least && amount <= PARAMETER_LIMIT_QUANTA;
 }
 
-static bool terms_suit_trimming(const struct terms *terms) {
+static bool terms_lack_pooling(const struct terms *terms) {
     return terms->cap == 0 && terms->rho_thousandths == 0 && terms->min_margin == 0 && terms->min_support == 0 &&
-           terms->window_us == 0 && terms->track_record.verdicts == 0 && !terms->is_first_pool;
+           terms->track_record.verdicts == 0 && !terms->is_first_pool;
+}
+
+static bool terms_suit_trimming(const struct terms *terms) {
+    return terms_lack_pooling(terms) && terms->window_us == 0;
+}
+
+static bool terms_suit_odds(const struct terms *terms, uint32_t hypotheses_count) {
+    for (uint32_t i = 0; i < hypotheses_count; i++)
+        if (terms->prior[i] != 0) return false;
+    return terms_lack_pooling(terms) && terms->decide_at == 0 && terms->min_contributors == 0 &&
+           terms->deadline_us == 0 && terms->one_in >= ONE_IN_MIN && terms->one_in <= ONE_IN_MAX;
 }
 
 enum status terms_valid(const struct terms *terms, enum question_mode mode, uint32_t hypotheses_count) {
+    if (terms->one_in > 0 || terms->is_by_class)
+        return mode == MODE_PANEL && terms_suit_odds(terms, hypotheses_count) ? STATUS_OK : STATUS_BAD_VALUE;
     for (uint32_t i = 0; i < hypotheses_count; i++)
         if (!terms_amount_valid(terms->prior[i], -PARAMETER_LIMIT_QUANTA)) return STATUS_BAD_VALUE;
     if (mode_is_trimmed(mode) ? !terms_suit_trimming(terms) : !terms_amount_valid(terms->cap, 1))
@@ -40,7 +53,7 @@ static void terms_put_counts(struct writer *writer, struct track_record record) 
 
 void terms_put(struct writer *writer, const struct terms *terms, uint32_t hypotheses_count) {
     bool has_last = terms->track_record.verdicts > 0 || terms->is_first_pool;
-    cbor_put_array(writer, has_last ? TERMS_FIELDS + 1 : TERMS_FIELDS);
+    cbor_put_array(writer, terms->one_in > 0 ? TERMS_ODDS_FIELDS : has_last ? TERMS_FIELDS + 1 : TERMS_FIELDS);
     cbor_put_array(writer, hypotheses_count);
     for (uint32_t i = 0; i < hypotheses_count; i++) cbor_put_int(writer, terms->prior[i]);
     cbor_put_int(writer, terms->cap);
@@ -53,6 +66,9 @@ void terms_put(struct writer *writer, const struct terms *terms, uint32_t hypoth
     cbor_put_uint(writer, terms->deadline_us);
     if (terms->is_first_pool) cbor_put_uint(writer, 1);
     if (!terms->is_first_pool && terms->track_record.verdicts > 0) terms_put_counts(writer, terms->track_record);
+    if (terms->one_in == 0) return;
+    cbor_put_uint(writer, terms->one_in);
+    cbor_put_uint(writer, terms->is_by_class);
 }
 
 static enum status terms_take_counts(struct reader *reader, struct track_record *ret_record) {
@@ -74,12 +90,20 @@ static enum status terms_take_last(struct reader *reader, struct terms *ret_term
     return mark == 1 ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
+static enum status terms_take_odds(struct reader *reader, struct terms *ret_terms) {
+    uint32_t is_by_class;
+    TRY(field_take_u32(reader, ONE_IN_MAX, &ret_terms->one_in));
+    TRY(field_take_u32(reader, 1, &is_by_class));
+    ret_terms->is_by_class = is_by_class == 1;
+    return ret_terms->one_in > 0 ? STATUS_OK : STATUS_NOT_CANONICAL;
+}
+
 enum status terms_take(struct reader *reader, enum question_mode mode, uint32_t hypotheses_count,
                        struct terms *ret_terms) {
     uint64_t fields;
     *ret_terms = (struct terms){.cap = 0};
     TRY(cbor_take_array(reader, &fields));
-    if (fields != TERMS_FIELDS && fields != TERMS_FIELDS + 1) return STATUS_BAD_VALUE;
+    if (fields < TERMS_FIELDS || fields > TERMS_ODDS_FIELDS) return STATUS_BAD_VALUE;
     TRY(cbor_take_array_exactly(reader, hypotheses_count));
     for (uint32_t i = 0; i < hypotheses_count; i++) TRY(cbor_take_int(reader, &ret_terms->prior[i]));
     TRY(cbor_take_int(reader, &ret_terms->cap));
@@ -90,7 +114,8 @@ enum status terms_take(struct reader *reader, enum question_mode mode, uint32_t 
     TRY(field_take_u32(reader, UINT32_MAX, &ret_terms->min_contributors));
     TRY(cbor_take_uint(reader, &ret_terms->window_us));
     TRY(cbor_take_uint(reader, &ret_terms->deadline_us));
-    if (fields > TERMS_FIELDS) TRY(terms_take_last(reader, ret_terms));
+    if (fields > TERMS_FIELDS)
+        TRY((fields == TERMS_ODDS_FIELDS ? terms_take_odds : terms_take_last)(reader, ret_terms));
     return terms_valid(ret_terms, mode, hypotheses_count);
 }
 
@@ -145,7 +170,7 @@ static enum status jury_terms_take(struct reader *reader, struct jury_terms *ret
 }
 
 bool jury_has_answers(const struct topic_terms *terms) {
-    if (!topic_is_jury(terms)) return false;
+    if (!topic_is_jury(terms) || topic_is_calibrated(terms)) return false;
     for (uint32_t j = 0; j < JURY_HYPOTHESES_MAX; j++)
         if (terms->jury.answers[j].verdicts > 0) return true;
     return false;
@@ -167,7 +192,7 @@ void jury_answers_put(struct writer *writer, const struct topic_terms *terms) {
 }
 
 enum status jury_answers_take(struct reader *reader, struct topic_terms *terms) {
-    if (!topic_is_jury(terms)) return STATUS_BAD_VALUE;
+    if (!topic_is_jury(terms) || topic_is_calibrated(terms)) return STATUS_BAD_VALUE;
     TRY(cbor_take_array_exactly(reader, terms->hypotheses_count));
     for (uint32_t j = 0; j < terms->hypotheses_count; j++) TRY(terms_take_counts(reader, &terms->jury.answers[j]));
     return jury_answers_add_up(terms) ? STATUS_OK : STATUS_BAD_VALUE;
@@ -238,7 +263,9 @@ enum status topic_terms_valid(const struct topic_terms *terms) {
     for (uint32_t i = 0; i < count; i++)
         if (!field_text_valid(terms->hypotheses[i], HYPOTHESIS_BYTES_MAX)) return STATUS_BAD_FORMAT;
     if (!(topic_is_list(terms) ? list_terms_valid : list_terms_are_plain)(&terms->list)) return STATUS_BAD_VALUE;
-    if (topic_is_jury(terms)) TRY(jury_terms_valid(&terms->jury, count));
+    if (topic_is_calibrated(terms) && (terms->jury.is_secret || terms->jury.strengths_count > 0))
+        return STATUS_BAD_VALUE;
+    if (topic_is_jury(terms) && !topic_is_calibrated(terms)) TRY(jury_terms_valid(&terms->jury, count));
     if (jury_has_answers(terms) && !jury_answers_add_up(terms)) return STATUS_BAD_VALUE;
     if (topic_is_series(terms)) TRY(series_terms_valid(&terms->series));
     return field_texts_distinct(terms->hypotheses, count) ? terms_valid(&terms->terms, terms->mode, count)

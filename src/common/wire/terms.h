@@ -3,6 +3,7 @@
  *     terms        [[prior ...], cap, rho, decide_at, min_margin, min_support, min_contributors, window_us, deadline_us]
  *                  and last, if there is a track record: [verdicts, right]
  *                  or for a pool with the arithmetic of rules 1: 1
+ *                  or for a calibrated jury, two more: one_in, is_by_class (0 or 1)
  *     topic terms  [[hypothesis ...], mode, lifetime_us, marking, terms]
  *                  and last, for a jury: [is_secret (0 or 1), [[member's name, strength] ...]]
  *                  or for a series: [unit or null, decimals, period_s, relative tolerance]
@@ -55,7 +56,13 @@ struct terms {
     uint64_t deadline_us;
     struct track_record track_record; /* only a jury has one */
     bool is_first_pool;               /* as in an ask; never with a track record, or in a topic */
+    /* Of a calibrated jury (belief/conformal_jury.h); otherwise 0. Its other terms are 0, except for the window. */
+    uint32_t one_in;
+    bool is_by_class; /* its members measure their odds within each true class */
 };
+
+/* Higher odds would take millions of known answers. */
+enum { ONE_IN_MIN = 2, ONE_IN_MAX = 1000000 };
 
 /* As min_contributors of a question: all members with weight, and from its deadline on a quorum. */
 #define TERMS_ALL_MEMBERS MEMBERS_MAX
@@ -72,7 +79,7 @@ void terms_put(struct writer *writer, const struct terms *terms, uint32_t hypoth
 enum status terms_take(struct reader *reader, enum question_mode mode, uint32_t hypotheses_count,
                        struct terms *ret_terms) MUST_USE;
 
-/* A jury's strengths take the room of the hypotheses that it can't have. */
+/* A jury's strengths take the room of the hypotheses that it can't have. A calibrated one has no strengths. */
 enum { JURY_HYPOTHESES_MAX = 16, JURY_STRENGTHS_BYTES_MAX = 6144 };
 
 struct jury_terms {
@@ -137,6 +144,7 @@ struct topic_terms {
 static inline bool topic_is_list(const struct topic_terms *terms) { return terms->mode == MODE_POOL; }
 static inline bool topic_is_jury(const struct topic_terms *terms) { return terms->mode == MODE_PANEL; }
 static inline bool topic_is_series(const struct topic_terms *terms) { return terms->mode == MODE_NUMBER; }
+static inline bool topic_is_calibrated(const struct topic_terms *terms) { return terms->terms.one_in > 0; }
 /* "list", "jury" or "series". */
 const char *topic_kind_name(enum question_mode mode);
 

@@ -95,6 +95,7 @@ static void epoch_remove_member(struct machine *machine, uint32_t member) {
 /* A running challenge predates the new member. */
 static void epoch_add_member(struct machine *machine, uint32_t member, uint64_t height) {
     standing_fill(machine->standing, member, height);
+    juries_admit(machine, member);
     challenge_round_excuse(&machine->challenge, member);
 }
 
@@ -132,6 +133,7 @@ void epoch_refound(struct machine *machine, const struct genesis *heir) {
         bool is_there = genesis_has(heir, m);
         if (was_there && !is_there) epoch_remove_member(machine, m);
         if (!was_there && is_there) standing_fill(machine->standing, m, height);
+        if (!was_there && is_there) juries_admit(machine, m);
         if (was_there && is_there && memcmp(before.keys[m], heir->keys[m], KEY_BYTES) != 0)
             standing_admit(machine->standing, m, height);
         machine->levels[m] = LEVEL_CONNECTED;

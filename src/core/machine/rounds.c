@@ -1,4 +1,5 @@
-/* A report's first word is its value, or ROUND_HIDDEN. In a jury, a hidden vote's commitment follows. */
+/* A report's first word is its value, or ROUND_HIDDEN. In a jury, a hidden vote's commitment follows; in a calibrated one,
+ * the words of machine/juries.h. */
 #include "machine/rounds.h"
 
 #include "base/check.h"
@@ -14,6 +15,7 @@ enum { ROUND_HIDDEN = BALLOT_ABSTAINS - 1, ROUND_COMMITMENT_WORDS = HASH_BYTES /
 
 /* The time is a word too. A row's charge covers its log-odds by its words, so a jury has one for each. */
 uint32_t rounds_words(const struct topic_terms *terms) {
+    if (topic_is_calibrated(terms)) return 1 + BALLOT_WORDS;
     return topic_is_jury(terms) ? terms->hypotheses_count + ROUND_COMMITMENT_WORDS : 2;
 }
 
@@ -33,6 +35,8 @@ static enum status rounds_check_form(const struct topic_terms *terms, struct sli
                                      const struct item_tell *tell) {
     struct slice name;
     uint64_t start_us;
+    if ((tell->odds > 0) != (topic_is_calibrated(terms) && tell->loglik[0] >= 0))
+        return topic_is_series(terms) ? STATUS_WANTS_NUMBER : STATUS_WANTS_VOTE;
     if (topic_is_series(terms))
         return tell->is_value ? round_subject_read(&terms->series, subject, &name, &start_us) : STATUS_WANTS_NUMBER;
     int64_t last =
@@ -59,6 +63,8 @@ enum status rounds_check(const struct record_topic *topic, const struct row *row
     TRY(rounds_check_form(&topic->terms, subject, &item->tell));
     bool is_opening = topic->terms.jury.is_secret && !item->tell.has_content;
     if (row == NULL) return is_opening ? STATUS_TOO_EARLY : STATUS_OK;
+    if (!topic->terms.jury.is_secret && row->reports > 0)
+        return row_first_report(row, member, &report) ? STATUS_DUPLICATE_OBSERVATION : STATUS_OK;
     row_belief(row, topic, &belief, &extra);
     if (belief.is_closed) return STATUS_QUESTION_CLOSED;
     bool has_spoken = row_first_report(row, member, &report);
@@ -79,6 +85,7 @@ void rounds_fill_report(const struct topic_terms *terms, const struct item_tell 
                         struct machine_report *report) {
     bool is_hidden = terms->jury.is_secret && tell->has_content;
     report->ratios[0] = is_hidden ? ROUND_HIDDEN : tell->loglik[0];
+    report->ratios[BALLOT_ODDS] = tell->odds;
     for (uint32_t i = 0; is_hidden && i < ROUND_COMMITMENT_WORDS; i++)
         report->ratios[1 + i] = rounds_commitment_word(&tell->content, i);
 }
@@ -98,6 +105,7 @@ enum status rounds_check_loaded(const struct topic_terms *terms, const struct ro
     }
     if (belief->is_closed != (row->reports == 0) || extra->closed_height > belief->height) return STATUS_BAD_VALUE;
     if (extra->closed_height > 0 && (belief->is_closed || !terms->jury.is_secret)) return STATUS_BAD_VALUE;
+    if (topic_is_calibrated(terms) && !record_case_valid(belief)) return STATUS_BAD_VALUE;
     if (topic_is_jury(terms)) return STATUS_OK;
     return belief->tolerance > 0 && rounds_is_value(belief->value) ? STATUS_OK : STATUS_BAD_VALUE;
 }
@@ -124,6 +132,7 @@ void rounds_read(const struct machine *machine, const struct row *row, const str
         struct machine_report report;
         row_report(row, i, &report);
         (void)member_set_add(&ret_round->heard, report.member);
+        if (topic_is_calibrated(terms)) ret_round->odds[report.member] = (uint32_t)report.ratios[BALLOT_ODDS];
         if (topic_is_jury(terms) && report.ratios[0] == ROUND_HIDDEN)
             (void)member_set_add(&ret_round->hidden, report.member);
         else
@@ -138,6 +147,7 @@ bool rounds_evaluate(const struct machine *machine, const struct row *row, const
     struct machine_round round;
     struct question_result result;
     const int64_t *strengths = machine->topics.slots[row->topic].strengths;
+    if (topic_is_calibrated(terms)) return false;
     rounds_read(machine, row, extra, &round);
     if (topic_is_series(terms))
         belief->tolerance = series_evaluate(terms, &context, &round.heard, round.values, &result);
@@ -188,8 +198,7 @@ bool machine_stray_next(const struct machine *machine, struct machine_stray *pla
 
 /* Time. */
 
-/* When the members with weight that have reported became `wanted` many; UINT64_MAX if they are fewer. */
-static uint64_t rounds_enough_us(const struct machine *machine, const struct row *row, uint32_t wanted) {
+uint64_t rounds_enough_us(const struct machine *machine, const struct row *row, uint32_t wanted) {
     uint64_t times_us[MEMBERS_MAX];
     uint32_t count = 0;
     for (uint32_t i = 0; i < row->reports; i++) {

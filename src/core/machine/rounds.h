@@ -37,9 +37,12 @@ enum status rounds_check_loaded(const struct topic_terms *terms, const struct ro
 
 void rounds_read(const struct machine *machine, const struct row *row, const struct row_extra *extra,
                  struct machine_round *ret_round);
-/* Brings the numbers of an open round's belief up to date. Returns whether they would make a verdict. */
+/* Brings the numbers of an open round's belief up to date. Returns whether they would make a verdict. A calibrated
+ * jury has none before juries_judge. */
 bool rounds_evaluate(const struct machine *machine, const struct row *row, const struct row_extra *extra,
                      struct record_belief *belief);
+/* When the members with weight that have reported became `wanted` many; UINT64_MAX if they are fewer. */
+uint64_t rounds_enough_us(const struct machine *machine, const struct row *row, uint32_t wanted);
 /* Moves an open round on, as far as its reports and the time allow. True if it is to be sealed. */
 bool rounds_advance(const struct machine *machine, const struct row *row, const struct record_belief *belief,
                     struct row_extra *extra);

@@ -341,6 +341,10 @@ static void row_pack_round(struct writer *writer, const struct record_belief *be
     cbor_put_uint(writer, extra->until_us);
     cbor_put_uint(writer, belief->items);
     cbor_put_uint(writer, belief->is_closed);
+    if (record_belief_is_case(belief)) {
+        cbor_put_uint(writer, belief->odds);
+        cbor_put_uint(writer, belief->heads);
+    }
     if (belief->mode != MODE_NUMBER) return;
     cbor_put_int(writer, belief->tolerance);
     cbor_put_int(writer, belief->value);
@@ -355,6 +359,10 @@ static enum status row_unpack_round(struct reader *reader, struct record_belief 
     belief->is_closed = is_closed == 1;
     if (belief->is_disputed || (belief->status == QUESTION_DECIDED && !belief->is_closed)) return STATUS_BAD_VALUE;
     if (belief->is_closed && belief->status == QUESTION_OPEN) belief->status = QUESTION_UNDECIDED;
+    if (record_belief_is_case(belief)) {
+        TRY(field_take_u32(reader, UINT32_MAX, &belief->odds));
+        TRY(field_take_u32(reader, MEMBERS_MAX, &belief->heads));
+    }
     if (belief->mode != MODE_NUMBER) return STATUS_OK;
     TRY(cbor_take_int(reader, &belief->tolerance));
     TRY(cbor_take_int(reader, &belief->value));
@@ -450,7 +458,7 @@ static struct slice row_pack(const struct record_belief *belief, const struct ro
     const int64_t ends[] = {belief->live.low, belief->live.high, belief->safe.low, belief->safe.high};
     for (size_t i = 0; i < sizeof numbers / sizeof *numbers; i++) cbor_put_uint(&writer, numbers[i]);
     for (size_t i = 0; i < sizeof ends / sizeof *ends; i++) cbor_put_int(&writer, ends[i]);
-    for (uint32_t j = 0; j < belief->hypotheses_count; j++) cbor_put_int(&writer, belief->log_odds[j]);
+    for (uint32_t j = 0; j < record_log_odds_count(belief); j++) cbor_put_int(&writer, belief->log_odds[j]);
     field_put_threshold(&writer, belief->threshold);
     if (belief->mode != MODE_POOL) row_pack_round(&writer, belief, extra);
     if (extra->is_placed) row_pack_placement(&writer, belief, extra);
@@ -473,7 +481,7 @@ static enum status row_unpack(struct slice bytes, struct record_belief *belief, 
     TRY(field_take_u32(&reader, ROW_DISPUTED, &state));
     TRY(field_take_u32(&reader, belief->hypotheses_count - (belief->hypotheses_count > 0), &belief->top));
     for (size_t i = 0; i < sizeof ends / sizeof *ends; i++) TRY(cbor_take_int(&reader, ends[i]));
-    for (uint32_t j = 0; j < belief->hypotheses_count; j++) {
+    for (uint32_t j = 0; j < record_log_odds_count(belief); j++) {
         TRY(cbor_take_int(&reader, &belief->log_odds[j]));
         if (j == belief->top ? belief->log_odds[j] != 0 : belief->log_odds[j] > 0) return STATUS_BAD_VALUE;
     }
@@ -518,7 +526,7 @@ void row_belief(const struct row *row, const struct record_topic *topic, struct 
     }
     row_point_texts(row, ret_belief);
     ret_belief->about.lifetime_us = terms->lifetime_us;
-    ret_belief->items = row->reports;
+    ret_belief->items = topic_is_calibrated(terms) ? 0 : row->reports;
     ret_belief->terms = terms->terms;
     ret_belief->topic = topic->name;
     for (uint32_t j = 0; j < terms->hypotheses_count; j++) ret_belief->hypotheses[j] = terms->hypotheses[j];
@@ -593,7 +601,10 @@ static enum status row_check_reports(const struct row *row, bool has_ratios, con
 
 enum status row_load(struct row_home home, struct row **row, const struct topic_terms *terms,
                      const struct roster *roster, uint64_t now_us, uint64_t room_bytes, struct reader *reader) {
-    struct record_belief belief = {.hypotheses_count = terms->hypotheses_count, .mode = terms->mode};
+    struct record_belief belief = {.hypotheses_count = terms->hypotheses_count,
+                                   .mode = terms->mode,
+                                   .has_terms = true,
+                                   .terms.one_in = terms->terms.one_in};
     struct row_extra extra = {.is_placed = false};
     struct slice reports, packed;
     uint32_t count;

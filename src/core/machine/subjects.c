@@ -252,6 +252,8 @@ static struct row *subjects_tell(const struct machine *machine, struct row_home 
         for (uint32_t j = 0; j + 1 < row->words; j++) report.ratios[j] = tell->loglik[j] - last;
     } else {
         rounds_fill_report(terms, tell, &report);
+        if (topic_is_calibrated(terms))
+            report.ratios[BALLOT_NUMBER] = (int64_t)juries_juror(machine, row->topic, member)->cast;
     }
     return row_tell(home, row, &report);
 }
@@ -287,7 +289,9 @@ enum status subjects_execute(struct machine *machine, const struct question_id *
     home.route = &route;
     home.covers = NULL;
     machine->subjects.items++;
-    subjects_enlist(&machine->subjects, subjects_apply(machine, home, row, id, member, hashed));
+    row = subjects_apply(machine, home, row, id, member, hashed);
+    subjects_enlist(&machine->subjects, row);
+    if (topic_is_calibrated(&subjects_topic(machine, row)->terms)) juries_juror(machine, row->topic, member)->cast++;
     return STATUS_OK;
 }
 

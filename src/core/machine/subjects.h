@@ -7,6 +7,7 @@
 
 #include "belief/listing.h"
 #include "machine/covers.h"
+#include "machine/juries.h"
 #include "machine/rounds.h"
 #include "machine/topics.h"
 

@@ -225,7 +225,7 @@ static void subjects_store(struct machine *machine, struct row *row, struct reco
         extra->number = machine->registry.next_number++;
         topic->subjects++;
     }
-    if (belief->verdict_height == machine->setting.height)
+    if (belief->verdict_height == machine->setting.height && !record_belief_is_case(belief))
         extra->verdict_leaf = ports != NULL ? machine_append_verdict(machine, belief, ports) : 0;
     row = row_set_belief(subjects_home(machine), row, belief, extra);
     if (listed.before != NULL) listed.before->subject = row_subject(row); /* it may have moved */
@@ -275,7 +275,9 @@ static void subjects_settle_listed(struct machine *machine, struct topic_slot *t
 }
 
 static struct row *subjects_seal_round(struct machine *machine, struct row *row, bool is_decided,
-                                       struct record_belief *belief, struct row_extra *extra) {
+                                       struct record_belief *belief, struct row_extra *extra,
+                                       const struct machine_ports *ports) {
+    if (record_belief_is_case(belief)) is_decided = juries_judge(machine, row, belief);
     rounds_judge_readings(machine, row, extra, belief, is_decided);
     belief->is_closed = true;
     belief->status = is_decided ? QUESTION_DECIDED : QUESTION_UNDECIDED;
@@ -284,6 +286,9 @@ static struct row *subjects_seal_round(struct machine *machine, struct row *row,
     extra->kept_until_us =
         subjects_after(machine->setting.now_us, belief->about.is_number ? ROUND_KEPT_US : belief->about.lifetime_us);
     subjects_requeue(machine, &machine->subjects.empty, row, 0, extra->kept_until_us);
+    row_point_texts(row, belief);
+    (void)subjects_date(&machine->setting, row, true, belief, extra);
+    extra->verdict_leaf = juries_enter(machine, row, belief, ports);
     return row_expire(subjects_home(machine), row, 0, 0, &subjects_everybody);
 }
 
@@ -297,7 +302,7 @@ static void subjects_settle_round(struct machine *machine, const struct topic_sl
     row = subjects_expire(machine, topic, row, closed_height == 0);
     bool is_decided = rounds_evaluate(machine, row, &extra, &belief);
     bool is_sealed = ports != NULL && row->reports > 0 && rounds_advance(machine, row, &belief, &extra);
-    if (is_sealed) row = subjects_seal_round(machine, row, is_decided, &belief, &extra);
+    if (is_sealed) row = subjects_seal_round(machine, row, is_decided, &belief, &extra, ports);
     if (row->reports == 0) extra.closed_height = 0;
     subjects_requeue(machine, &machine->subjects.opening, row, closed_height, extra.closed_height);
     row_point_texts(row, &belief);
@@ -339,6 +344,8 @@ static void subjects_settle_row(struct machine *machine, struct row *row, struct
     topic->unrevised -= is_unrevised;
     if (topic_is_list(&topic->shown.record.terms))
         subjects_settle_listed(machine, topic, row, kin, ports);
+    else if (topic_is_calibrated(&topic->shown.record.terms) && juries_collect(machine, row))
+        row->flags = 0;
     else if (subjects_is_sealed(&topic->shown.record, row))
         subjects_settle_sealed(machine, is_unrevised ? &topic->former : &topic->shown.record, row, ports);
     else

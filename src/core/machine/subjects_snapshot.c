@@ -19,6 +19,7 @@ void subjects_save(const struct machine *machine, struct outlet *outlet) {
     outlet_put_u64(outlet, machine->registry.next_number);
     outlet_put_u64s(outlet, machine->registry.numbers, machine->registry.count);
     topic_table_save(&machine->topics, outlet);
+    juries_save(machine, outlet);
     for (uint32_t kind = 0; kind < 2 && machine->setting.rules >= RULES_ONE_VERDICT; kind++)
         tombstones_save(&machine->tombstones[kind], outlet);
     sweep_save(&machine->sweep, machine_places(machine), outlet);
@@ -62,7 +63,9 @@ enum status subjects_load_row(struct machine *machine, struct reader *reader) {
     if (machine_find_question(machine, &id, &index) == STATUS_OK) return STATUS_DUPLICATE;
     const struct topic_terms *terms = &machine->topics.slots[topic].shown.record.terms;
     if (topic_is_series(terms)) TRY(round_subject_read(&terms->series, subject, &name, &start_us));
-    struct row *row = row_create(subjects_home(machine), &id, topic, subjects_words(terms), subject);
+    struct row_home home = subjects_home(machine);
+    if (topic_is_calibrated(terms)) home.covers = NULL;
+    struct row *row = row_create(home, &id, topic, subjects_words(terms), subject);
     if (setting->charged > charged_max) return STATUS_STATE_FULL;
     TRY(row_load(subjects_home(machine), &row, terms, machine_roster(machine), setting->now_us,
                  charged_max - setting->charged, reader));
@@ -86,6 +89,7 @@ enum status subjects_load(struct machine *machine, struct reader *reader, struct
     if (machine->setting.rules < RULES_TOPICS) return machine->topics.used == 0 ? STATUS_OK : STATUS_CONFLICT;
     TRY(subjects_load_numbers(&machine->registry, reader));
     TRY(topic_table_load(&machine->topics, &machine->setting, machine_roster(machine), reader));
+    TRY(juries_load(machine, reader));
     for (uint32_t kind = 0; kind < 2 && machine->setting.rules >= RULES_ONE_VERDICT; kind++)
         TRY(tombstones_load(&machine->tombstones[kind], reader));
     TRY(sweep_load(&machine->sweep, machine_places(machine), machine->setting.now_us, reader));

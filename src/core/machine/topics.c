@@ -99,6 +99,9 @@ static bool topic_measures_alike(const struct series_terms *a, const struct seri
 /* Reports stay, so they must keep their meaning and their audience. */
 static enum status topic_check_change(const struct topic_terms *before, const struct topic_terms *after) {
     if (before->mode != after->mode || before->jury.is_secret != after->jury.is_secret) return STATUS_CONFLICT;
+    if (topic_is_calibrated(before) != topic_is_calibrated(after) ||
+        before->terms.is_by_class != after->terms.is_by_class)
+        return STATUS_CONFLICT;
     if (!topic_measures_alike(&before->series, &after->series)) return STATUS_CONFLICT;
     if (before->hypotheses_count != after->hypotheses_count) return STATUS_WRONG_HYPOTHESES;
     for (uint32_t j = 0; j < before->hypotheses_count; j++)
@@ -164,10 +167,29 @@ static bool topic_holds_already(const struct topic_table *table, const struct ha
     return slice_equal(hashed->bytes, slice_of(table->slots[slot].item, table->slots[slot].item_bytes));
 }
 
-static void topic_carry_out(struct topic_table *table, const struct hashed_item *hashed, uint64_t height) {
+/* Older rules save no dockets and records, so they must leave them at zeros. */
+static void topic_begin(struct topic_table *table, const struct setting *setting, struct slice bytes) {
+    uint32_t slot = (uint32_t)__builtin_ctzll(~table->used);
+    topic_adopt(table, slot, bytes, setting->height);
+    if (setting->rules < RULES_CALIBRATED) return;
+    table->slots[slot].docket = (struct docket){.decided = 0};
+    for (uint32_t m = 0; m < table->members; m++)
+        table->voters[m].jurors[slot] = (struct juror){.since_height = setting->height};
+}
+
+/* Dissent was counted by the odds that held, and says nothing about others. */
+static void topic_forget_dissent(struct topic_table *table, uint32_t slot) {
+    for (uint32_t m = 0; m < table->members; m++) {
+        struct juror *juror = &table->voters[m].jurors[slot];
+        memset(juror->dissent, 0, sizeof juror->dissent);
+    }
+}
+
+static void topic_carry_out(struct topic_table *table, const struct setting *setting,
+                            const struct hashed_item *hashed) {
     uint32_t slot;
     if (topic_table_find(table, hashed->item->topic.name, &slot) != STATUS_OK) {
-        topic_adopt(table, (uint32_t)__builtin_ctzll(~table->used), hashed->bytes, height);
+        topic_begin(table, setting, hashed->bytes);
         return;
     }
     struct topic_slot *topic = &table->slots[slot];
@@ -177,7 +199,8 @@ static void topic_carry_out(struct topic_table *table, const struct hashed_item 
     topic->unrevised = topic->shown.subjects;
     topic_keep_item(slice_of(topic->item, topic->item_bytes), topic->former_item, &topic->former_bytes,
                     &topic->former);
-    topic_adopt(table, slot, hashed->bytes, height);
+    topic_adopt(table, slot, hashed->bytes, setting->height);
+    if (topic->former.terms.terms.one_in != topic->shown.record.terms.terms.one_in) topic_forget_dissent(table, slot);
 }
 
 enum status topic_table_propose(struct topic_table *table, const struct setting *setting, uint32_t member,
@@ -193,7 +216,7 @@ enum status topic_table_propose(struct topic_table *table, const struct setting 
         topic_voter_add(&table->voters[member], &name, hashed->bytes, setting->now_us);
     if (topic_count_votes(table, made) < setting->context.quorum) return STATUS_OK;
     for (uint32_t m = 0; m < table->members; m++) topic_voter_withdraw(&table->voters[m], &name);
-    topic_carry_out(table, hashed, setting->height);
+    topic_carry_out(table, setting, hashed);
     return STATUS_OK;
 }
 
@@ -379,14 +402,17 @@ static enum status topic_load_former(struct topic_slot *topic, struct reader *re
     return topic_check_change(&topic->former.terms, &topic->shown.record.terms);
 }
 
-static enum status topic_load(struct topic_table *table, uint32_t slot, uint64_t height, struct reader *reader) {
+static enum status topic_load(struct topic_table *table, uint32_t slot, const struct setting *setting,
+                              struct reader *reader) {
+    uint64_t height;
     struct item item;
     struct slice bytes;
     uint32_t other;
-    TRY(reader_u64_to(reader, height, &height));
+    TRY(reader_u64_to(reader, setting->height, &height));
     TRY(topic_load_item(reader, &item, &bytes));
     if (item.topic.is_end || (slot == 0) != slice_equal(item.topic.name, slice_of_text(TOPIC_THREATS)))
         return STATUS_BAD_VALUE;
+    if (topic_is_calibrated(&item.topic.terms) && setting->rules < RULES_CALIBRATED) return STATUS_BAD_VALUE;
     if (slot == 0 && !topic_is_list(&item.topic.terms)) return STATUS_BAD_VALUE;
     if (topic_table_search(table, item.topic.name, &other) == STATUS_OK) return STATUS_DUPLICATE;
     topic_adopt(table, slot, bytes, height);
@@ -418,7 +444,7 @@ enum status topic_table_load(struct topic_table *table, const struct setting *se
     if (used % 2 == 0) return STATUS_BAD_VALUE;
     table->used = 0;
     for (uint32_t slot = 0; slot < TOPICS_MAX; slot++)
-        if (used >> slot & 1) TRY(topic_load(table, slot, setting->height, reader));
+        if (used >> slot & 1) TRY(topic_load(table, slot, setting, reader));
     for (uint32_t m = 0; m < table->members; m++)
         TRY(topic_voter_load(&table->voters[m], roster_has(roster, m) ? TOPIC_PROPOSALS_MAX : 0, setting->now_us,
                              reader));

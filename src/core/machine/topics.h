@@ -9,6 +9,7 @@
 #include "belief/budgets.h"
 #include "belief/witnesses.h"
 #include "crypto/trie.h"
+#include "machine/jury_reads.h"
 #include "machine/question_entry.h"
 #include "machine/topic_reads.h"
 
@@ -31,6 +32,7 @@ struct topic_slot {
     uint32_t former_bytes;
     uint8_t former_item[TOPIC_ITEM_BYTES_MAX];
     int64_t strengths[MEMBERS_MAX]; /* of a jury, by place; see topic_table_place_strengths */
+    struct docket docket;           /* of a jury (machine/juries.h) */
     /* Of a list under RULES_WITNESSES. */
     struct list_rule rule;
     uint32_t rule_heads;        /* for which it was derived; 0: the terms have changed since */
@@ -63,6 +65,7 @@ struct topic_proposal {
 struct topic_voter {
     uint32_t count;
     struct topic_proposal proposals[TOPIC_PROPOSALS_MAX]; /* oldest first; the unused ones hold the spare buffers */
+    struct juror jurors[TOPICS_MAX];                      /* its record in each slot that holds a jury */
 };
 
 struct topic_table {
@@ -93,7 +96,7 @@ void topic_table_adopt_threats(struct topic_table *table, uint32_t rules, uint64
 enum status topic_table_find(const struct topic_table *table, struct slice name, uint32_t *ret_slot) MUST_USE;
 
 /* STATUS_OLDER_RULES; STATUS_BAD_VALUE for terms that its kind can't have; STATUS_TOO_MANY topics;
- * STATUS_WRONG_HYPOTHESES; STATUS_CONFLICT for another kind, secrecy, measure or period; STATUS_NOT_ALLOWED to weaken a marking or to end TOPIC_THREATS; STATUS_BUSY until
+ * STATUS_WRONG_HYPOTHESES; STATUS_CONFLICT for another kind, secrecy, calibration, measure or period; STATUS_NOT_ALLOWED to weaken a marking or to end TOPIC_THREATS; STATUS_BUSY until
  * the topic's last change, or its end, has reached all its subjects. */
 enum status topic_table_check(const struct topic_table *table, const struct item_topic *proposal) MUST_USE;
 /* With the same refusals. It replaces the member's proposal about that name; proposing what holds already only

@@ -235,6 +235,12 @@ static enum status add_rest(struct replica *replica, const struct certificate_lo
     return writer_status(pieces);
 }
 
+static bool certificate_is_of_case(struct slice record) {
+    struct record_belief belief;
+    enum record_kind kind;
+    return record_belief_read(record, &kind, &belief) == STATUS_OK && record_belief_is_case(&belief);
+}
+
 enum status replica_certificate(struct replica *replica, const struct certificate_log *log,
                                 const struct certificate_capture *capture, uint64_t leaf, struct writer *pieces,
                                 struct writer *ret_file) {
@@ -247,6 +253,7 @@ enum status replica_certificate(struct replica *replica, const struct certificat
     if (roster == NULL) return STATUS_NOT_FINAL;
     TRY(add_belief(log, pieces, capture, leaf, &checkpoint, &certificate));
     TRY(add_rest(replica, log, &checkpoint, signatures, count, pieces, &certificate));
+    certificate.has_cases = certificate_is_of_case(certificate.belief);
     certificate_put(ret_file, &certificate);
     return writer_status(ret_file);
 }

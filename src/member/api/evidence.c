@@ -93,6 +93,13 @@ static enum status evidence_form_take_vote(struct json *json, void *form) {
     return STATUS_OK;
 }
 
+static enum status evidence_form_take_odds(struct json *json, void *form) {
+    int64_t odds;
+    if (number_take(json, 0, 1, UINT32_MAX, &odds) != STATUS_OK) return STATUS_BAD_VALUE;
+    ((struct draft *)form)->item.tell.odds = (uint32_t)odds;
+    return STATUS_OK;
+}
+
 static enum status evidence_form_take_unit(struct json *json, void *form) {
     TRY(json_take_string(json, &((struct draft *)form)->unit));
     return ((struct draft *)form)->unit.bytes <= UNIT_BYTES_MAX ? STATUS_OK : STATUS_TOO_LARGE;
@@ -164,6 +171,7 @@ static enum status evidence_form_take_subject(struct json *json, void *form) {
     struct slice *text = &evidence_form_subject(draft)->text;
     TRY(json_take_string(json, text));
     if (text->bytes > 8 * SUBJECT_BYTES_MAX) return STATUS_TOO_LARGE;
+    draft->written_subject = *text;
     if (draft->spell != NULL) *text = slice_of(draft->subject, draft->spell(*text, draft->subject));
     return text->bytes > 0 ? STATUS_OK : STATUS_BAD_VALUE;
 }
@@ -196,6 +204,7 @@ enum {
     TELL_UNTIL,
     TELL_BY_HAND,
     TELL_ROUND,
+    TELL_ODDS,
     TELL_FIELDS
 };
 
@@ -222,6 +231,7 @@ static const struct json_field tell_fields[TELL_FIELDS] = {
     [TELL_UNTIL] = {"until", evidence_form_take_until, false,
                     "expected an RFC 3339 time, or microseconds since 1970"},
     [TELL_BY_HAND] = {"by_hand", evidence_form_take_by_hand, false, "expected true or false"},
+    [TELL_ODDS] = {"odds", evidence_form_take_odds, false, "expected a whole number from 1 to 4294967295"},
     [TELL_ROUND] = {"round", evidence_form_take_round, false, "expected true or false"},
 };
 
@@ -281,6 +291,8 @@ static enum status evidence_form_check_tell(struct draft *draft, uint32_t presen
         return refusal_say(ret_refusal, STATUS_BAD_VALUE, "unit: only allowed together with value");
     if (count_of(present, 1u << CONTENT | 1u << CONTENT_BASE64) > 1)
         return refusal_say(ret_refusal, STATUS_DUPLICATE, "give either content or content_base64, not both");
+    if (draft->item.tell.odds > 0 && !draft->has_vote)
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE, "odds: only allowed together with vote");
     TRY(evidence_form_check_marks(draft, ret_refusal));
     return evidence_check_item(&draft->item, ret_refusal);
 }
@@ -306,6 +318,7 @@ enum status form_take_tell(struct json *json, struct draft *draft, struct refusa
     tell->marks = (struct report_marks){.until_us = 0};
     tell->observed_us = draft->for_us = 0;
     tell->is_value = false;
+    tell->odds = 0;
     tell->observation = slice_of_text("none");
     TRY(evidence_form_take_fields(json, draft, &present, ret_refusal));
     TRY(evidence_form_check_target(draft, present >> QUESTION & 1, ret_refusal));

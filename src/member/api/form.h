@@ -8,7 +8,7 @@
  *     close    {question}
  *
  * A tell or retract may have {topic, subject} in place of its question, whose id is then left at zeros. Such a tell may
- * have a vote, and may lack its observation, until api/round.h or form_settle_listed has judged it. In a list it may have
+ * have a vote and its odds, and may lack its observation, until api/round.h or form_settle_listed has judged it. In a list it may have
  * {reach, for | until, by_hand}.
  * Amounts are in nats, durations in seconds. Invariant: a draft that comes back with STATUS_OK satisfies item_valid;
  * the replica does the checks that need the state, such as whether the question exists. */
@@ -33,6 +33,7 @@ struct draft {
     /* Normalises a question's subject. Set by the caller; NULL leaves subjects unchanged. */
     size_t (*spell)(struct slice text, char ret_subject[SUBJECT_BYTES_MAX]);
     char subject[SUBJECT_BYTES_MAX];
+    struct slice written_subject; /* of a tell or retract in JSON, before that */
     /* The value as written. Its decimals and unit depend on the question (form_settle_value). */
     struct slice value;
     struct slice unit; /* empty: not said */

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "api/finding.h"
+#include "api/jury.h"
 #include "api/purpose.h"
 #include "api/round.h"
 #include "api/shortfall.h"
@@ -38,13 +39,13 @@ static void render_put_hypotheses(struct text *text, const struct record_belief 
 
 void render_probabilities(struct text *text, const char *name, const struct record_belief *belief) {
     text_format(text, ", \"%s\": ", name);
-    promise_render_posterior(text, belief->log_odds, belief->hypotheses_count);
+    promise_render_posterior(text, belief->log_odds, record_log_odds_count(belief));
 }
 
 static void render_put_numbers(struct text *text, const struct record_belief *belief) {
     render_probabilities(text, "posterior", belief);
     text_put_text(text, ", \"log_odds_quanta\": [");
-    for (uint32_t i = 0; i < belief->hypotheses_count; i++) {
+    for (uint32_t i = 0; i < record_log_odds_count(belief); i++) {
         text_format(text, "%s%" PRId64, i > 0 ? ", " : "", belief->log_odds[i]);
     }
     text_put_text(text, "]");
@@ -191,6 +192,7 @@ void render_belief(struct text *text, const struct notes *notes, const struct re
     render_put_terms(text, notes, belief);
     render_put_capped(text, notes, belief);
     promise_render(text, belief, notes != NULL ? machine_roster(notes->machine) : NULL);
+    jury_put_case(text, belief);
     purpose_put(text, belief);
     if (notes != NULL) {
         render_asker_and_shortfall(text, notes->machine, belief);

@@ -43,6 +43,17 @@ static enum status round_form_refuse_vote(const struct topic_terms *terms, struc
     return STATUS_WANTS_VOTE;
 }
 
+static enum status round_form_check_odds(const struct item_tell *tell, const struct topic_terms *terms,
+                                         struct refusal *ret_refusal) {
+    if ((tell->odds > 0) == (topic_is_calibrated(terms) && tell->loglik[0] != BALLOT_ABSTAINS)) return STATUS_OK;
+    if (tell->odds > 0)
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE,
+                           "odds: only a calibrated jury takes them, and not with an abstention");
+    return refusal_say(
+        ret_refusal, STATUS_MISSING,
+        "odds: this jury is calibrated, so a vote needs the odds that your known answers back; `import` and `vote` measure them with --known");
+}
+
 /* An encoded vote has its number already. */
 static enum status round_form_vote(struct draft *draft, const struct topic_terms *terms,
                                    struct refusal *ret_refusal) {
@@ -56,6 +67,7 @@ static enum status round_form_vote(struct draft *draft, const struct topic_terms
     }
     if (!tell->is_value || tell->loglik[0] < BALLOT_ABSTAINS || tell->loglik[0] >= terms->hypotheses_count)
         return round_form_refuse_vote(terms, ret_refusal);
+    TRY(round_form_check_odds(tell, terms, ret_refusal));
     if (terms->jury.is_secret && tell->has_content)
         return refusal_say(ret_refusal, STATUS_BAD_VALUE,
                            "content: the ballots of this jury are secret, and the others would see it at once");

@@ -149,6 +149,15 @@ static enum status topic_take_secret(struct json *json, void *form) {
     return json_take_bool(json, &topic_form_topic(form)->jury.is_secret);
 }
 
+static enum status topic_take_one_in(struct json *json, void *form) {
+    TRY(topic_take_count(json, 0, ONE_IN_MAX, &topic_form_terms(form)->one_in));
+    return topic_form_terms(form)->one_in >= ONE_IN_MIN ? STATUS_OK : STATUS_BAD_VALUE;
+}
+
+static enum status topic_take_by_class(struct json *json, void *form) {
+    return json_take_bool(json, &topic_form_terms(form)->is_by_class);
+}
+
 static enum status topic_take_strengths(struct json *json, void *form) {
     uint32_t *count = &topic_form_topic(form)->jury.strengths_count;
     if (json_peek(json) != '{') return STATUS_BAD_TYPE;
@@ -313,6 +322,9 @@ enum {
     X("window", topic_take_window, TOPIC_OF_JURY | TOPIC_OF_SERIES, TOPIC_AT(terms.window_us),                       \
       "expected seconds above 0, with at most 6 decimals")                                                           \
     X("secret", topic_take_secret, TOPIC_OF_JURY, TOPIC_AT(jury.is_secret), "expected true or false")                \
+    X("one_in", topic_take_one_in, TOPIC_OF_JURY, TOPIC_AT(terms.one_in),                                            \
+      "expected a whole number from 2 to 1000000")                                                                   \
+    X("by_class", topic_take_by_class, TOPIC_OF_JURY, TOPIC_AT(terms.is_by_class), "expected true or false")         \
     X("unit", topic_take_unit, TOPIC_OF_SERIES, TOPIC_AT(series.measure.unit), "expected text of up to 32 bytes")    \
     X("decimals", topic_take_decimals, TOPIC_OF_SERIES, TOPIC_AT(series.measure.decimals),                           \
       "expected a whole number from 0 to 15")                                                                        \
@@ -450,14 +462,42 @@ static enum status topic_overlay(const struct topic_form *form, uint32_t present
     return present & TOPIC_HAS_TOLERANCE ? topic_set_tolerance(form->tolerance, terms, ret_refusal) : STATUS_OK;
 }
 
+/* A calibrated jury goes by its ballots' odds alone, so it sheds a plain one's defaults. */
+static enum status topic_set_odds(uint32_t present, uint32_t rules, struct topic_terms *topic,
+                                  struct refusal *ret_refusal) {
+    struct terms *terms = &topic->terms;
+    if (!topic_is_calibrated(topic))
+        return terms->is_by_class ? refusal_say(ret_refusal, STATUS_MISSING,
+                                                "by_class: only a calibrated jury has this term; give one_in too")
+                                  : STATUS_OK;
+    if (rules < RULES_CALIBRATED)
+        return refusal_say(ret_refusal, STATUS_OLDER_RULES,
+                           "one_in: a calibrated jury needs rules %d, to which the members can vote to move",
+                           RULES_CALIBRATED);
+    for (uint32_t i = 0; i < TOPIC_FIELDS_COUNT; i++)
+        if (present >> i & 1 && (topic_places[i].kinds & TOPIC_DECIDES || 1u << i == TOPIC_HAS_TRACK_RECORD))
+            return refusal_say(ret_refusal, STATUS_BAD_VALUE,
+                               "%s: a calibrated jury has no such term, since its ballots' odds decide",
+                               topic_fields[i].name);
+    if (topic->jury.is_secret)
+        return refusal_say(
+            ret_refusal, STATUS_BAD_VALUE,
+            "secret: a calibrated jury has no secret ballots; its bound holds even if liars see all others first");
+    *terms =
+        (struct terms){.window_us = terms->window_us, .one_in = terms->one_in, .is_by_class = terms->is_by_class};
+    topic->jury = (struct jury_terms){.is_secret = false};
+    return STATUS_OK;
+}
+
 static enum status topic_check_terms(const struct topic_form *form, uint32_t present, const struct topic_terms *terms,
                                      struct refusal *ret_refusal) {
     if ((present & TOPIC_HAS_PRIORS) == TOPIC_HAS_PRIORS)
         return refusal_say(ret_refusal, STATUS_DUPLICATE, "give either prior or prior_quanta, not both");
     if ((present & TOPIC_HAS_PRIORS) != 0 && form->prior_count != terms->hypotheses_count)
         return refusal_say(ret_refusal, STATUS_WRONG_HYPOTHESES, "prior: expected one number for each hypothesis");
-    if (topic_is_jury(terms) && terms->hypotheses_count > JURY_HYPOTHESES_MAX)
-        return refusal_say(ret_refusal, STATUS_TOO_MANY, "hypotheses: a jury has at most %d", JURY_HYPOTHESES_MAX);
+    if (topic_is_jury(terms) && !topic_is_calibrated(terms) && terms->hypotheses_count > JURY_HYPOTHESES_MAX)
+        return refusal_say(ret_refusal, STATUS_TOO_MANY, "hypotheses: a jury has at most %d, unless it is calibrated",
+                           JURY_HYPOTHESES_MAX);
     if (topic_is_jury(terms) && terms->terms.cap > ITEM_LIMIT_QUANTA)
         return refusal_say(ret_refusal, STATUS_BAD_VALUE, "cap: a vote is worth at most 50 nats");
     enum status status = topic_terms_valid(terms);
@@ -507,6 +547,7 @@ static enum status topic_set_terms(struct topic_form *form, uint32_t present, co
                            "a new series needs a tolerance: how far honest readings may be apart");
     topic->is_end = false;
     TRY(topic_overlay(form, present, terms, ret_refusal));
+    TRY(topic_set_odds(present, roster->rules, terms, ret_refusal));
     TRY(topic_check_list_terms(present, &terms->list, roster, ret_refusal));
     if (present & TOPIC_HAS_STRENGTHS) TRY(topic_set_strengths(form, roster, scratch, &terms->jury, ret_refusal));
     if (present & TOPIC_HAS_TRACK_RECORD || terms->terms.track_record.verdicts == 0)
@@ -567,7 +608,7 @@ enum status topic_explain(struct slice name, enum status status, struct refusal 
     case STATUS_CONFLICT:
         return refusal_say(
             ret_refusal, status,
-            "a topic keeps its kind, secrecy, unit, decimals and period, since its reports stay: propose a new topic");
+            "a topic keeps its kind, secrecy, unit, decimals and period, since its reports stay, and a jury stays plain, calibrated or by class: propose a new topic");
     case STATUS_NOT_ALLOWED:
         return refusal_say(ret_refusal, status,
                            "a topic's marking can't be weakened, and \"" TOPIC_THREATS "\" can't be ended");

@@ -49,6 +49,7 @@ static bool topic_lacks_members(const struct topic_terms *terms, uint32_t heads,
 
 bool topic_warning(const struct machine *machine, const struct topic_terms *terms, struct refusal *ret_warning) {
     uint32_t heads = machine_heads(machine);
+    if (topic_is_calibrated(terms)) return false;
     if (terms->list.witnesses != WITNESSES_BY_TERMS) return topic_lacks_members(terms, heads, ret_warning);
     if (!topic_is_jury(terms))
         return terms_warning(&terms->terms, terms->hypotheses_count, terms->mode, heads, ret_warning) ||

@@ -53,6 +53,7 @@ static void put_nats(struct text *text, int64_t quanta) {
 static void put_said(struct text *text, const struct record_belief *belief, const struct item_tell *tell) {
     if (tell->is_value && record_belief_is_round(belief) && !belief->about.is_number) {
         round_put_vote(text, belief, tell->loglik[0]);
+        if (tell->odds > 0) text_format(text, ", \"odds\": %" PRIu32, tell->odds);
         return;
     }
     if (tell->is_value) {

@@ -121,6 +121,7 @@ static struct text reads_render_belief(struct request *request, const struct rec
     struct text text = {0};
     render_belief(&text, &notes, belief, finality);
     if (!text.failed) text.bytes--; /* reopens the object */
+    if (record_belief_is_case(belief)) dockets_put_ballots(&text, request->http, belief);
     http_put_stale(request->http, &text);
     text_put_text(&text, "}\n");
     return text;

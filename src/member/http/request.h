@@ -23,6 +23,7 @@
 #include "http/taxii.h"
 #include "http/witnesses.h"
 #include "index/search.h"
+#include "wire/docket.h"
 
 /* Acknowledgement levels; each implies the earlier ones (docs/trust/protocol.md 2). */
 enum ack { ACK_NONE, ACK_LOCAL, ACK_AVAILABLE, ACK_COMMITTED, ACK_FINAL };
@@ -103,6 +104,21 @@ struct verdicts_run {
     uint64_t count;
     uint64_t leaves;     /* read so far */
     enum status failure; /* of reading the next one */
+};
+
+/* A range of a jury's docket, between its portions. */
+struct docket_run {
+    const char *position; /* as it was asked for; NULL: none */
+    bool has_since;
+    uint64_t since_us;
+    bool is_table;
+    uint64_t awaited_leaf;
+    bool has_range;
+    uint64_t lacked, after, certified, sealed, decided; /* counts of cases */
+    struct docket_position at, until;                   /* `lines` has those between, newest first */
+    uint64_t leaf, last_leaf;                           /* of the cases at these two */
+    struct text lines;
+    enum status failure;
 };
 
 /* Whose token a request has. */
@@ -199,6 +215,7 @@ struct request {
     struct history_page evidence;
     struct lookup_run lookup;
     struct verdicts_run verdicts;
+    struct docket_run docket;
     struct witnesses_run witnesses;
     struct entries_run entries;
     struct bans_run bans;

@@ -93,6 +93,16 @@ void topics_handle_moves(struct request *request);
 /* verdicts.c */
 extern const struct argument_kind verdicts_after, verdicts_topic, verdicts_wait;
 void verdicts_handle(struct request *request);
+/* The leaves below this are certified. */
+uint64_t verdicts_end(const struct http *http);
+
+/* dockets.c */
+extern const struct argument_kind dockets_after, dockets_since, dockets_limit;
+void dockets_handle_table(struct request *request);
+void dockets_handle_cases(struct request *request);
+void dockets_handle_juries(struct request *request);
+/* , "ballots": [...] of a calibrated jury's case, unless the log no longer has them. */
+void dockets_put_ballots(struct text *text, struct http *http, const struct record_belief *belief);
 
 /* rounds.c */
 extern const struct argument_kind rounds_at, rounds_since, rounds_order, rounds_after;

@@ -105,8 +105,14 @@ const struct route routes[] = {
                       {"order", &rounds_order, "oldest"}, {"limit", &argument_limit, "1000"}}},
     {"GET", "/v1/topics/{topic}/current", ROLE_READ, .handle = rounds_handle_current, .keys = {key_topic},
         .arguments = {{"after", &rounds_after, NULL}, {"limit", &argument_limit, "1000"}}},
+    {"GET", "/v1/topics/{topic}/cases", ROLE_READ, .handle = dockets_handle_cases, .keys = {key_topic}, .is_volatile = true,
+        .arguments = {{"after", &dockets_after, NULL}, {"since", &dockets_since, NULL}, {"limit", &argument_limit, "100"}}},
+    {"GET", "/v1/juries", ROLE_READ, .handle = dockets_handle_juries},
 
     /* What can be verified offline. */
+    {"GET", "/v1/topics/{topic}/table", ROLE_READ, .handle = dockets_handle_table, .keys = {key_topic}, .is_volatile = true,
+        .arguments = {{"after", &dockets_after, NULL}, {"since", &dockets_since, NULL}, {"limit", &dockets_limit, "1000000"},
+                      ROUTE_FIRST_EPOCH}},
     {"GET", "/v1/certificates", ROLE_READ, .handle = certificates_handle_list, .arguments = {ROUTE_PAGED("100")}},
     {"GET", "/v1/certificates/{question}", ROLE_READ, .handle = certificates_handle_question, .keys = {key_question},
         .arguments = {ROUTE_FIRST_EPOCH}},

@@ -167,6 +167,7 @@ static void server_on_completed(void *context, struct MHD_Connection *connection
     free(request->entries.page);
     bans_free(&request->bans);
     text_free(&request->verdicts.text);
+    text_free(&request->docket.lines);
     search_free(request->search);
     share_leave(&request->share);
     ready_release(request->ready);

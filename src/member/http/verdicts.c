@@ -5,6 +5,7 @@
  * every member of the group, and through whatever befalls one of them. */
 #include <inttypes.h>
 
+#include "api/jury.h"
 #include "api/purpose.h"
 #include "api/render.h"
 #include "base/check.h"
@@ -42,8 +43,7 @@ const struct argument_kind verdicts_wait = {verdicts_take_wait, "true or false"}
 
 /* Reading. */
 
-/* The leaves below this are certified. */
-static uint64_t verdicts_end(const struct http *http) {
+uint64_t verdicts_end(const struct http *http) {
     struct checkpoint checkpoint;
     struct checkpoint_signature signatures[MEMBERS_MAX];
     uint32_t signers;
@@ -72,6 +72,7 @@ static void verdicts_put_one(struct verdicts_run *run, struct filter *filter, co
     purpose_put_string_or_null(text, belief->about.subject);
     verdicts_put_standing(text, filter, belief);
     render_outcome(text, belief);
+    jury_put_case(text, belief);
     text_format(text, ", \"support\": %" PRIu32 ", \"contributors\": %" PRIu32, belief->support,
                 belief->contributors);
     render_word(text, "time",

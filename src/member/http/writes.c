@@ -359,10 +359,18 @@ static enum status settle_named_subject(const struct request *request, uint64_t 
     struct item *item = &draft->item;
     bool is_tell = item->kind == ITEM_TELL;
     struct item_subject *subject = is_tell ? &item->tell.subject : &item->retract.subject;
-    if (draft->encoded.bytes > 0)
-        subject->text = slice_of(draft->subject, writes_spell(subject->text, draft->subject));
-    if (item_valid(item) != STATUS_OK) return refusal_of(ret_refusal, STATUS_BAD_VALUE, "subject");
     enum status status = machine_find_topic(machine, subject->topic, ret_topic);
+    bool is_exact = status == STATUS_OK && topic_is_calibrated(terms), is_encoded = draft->encoded.bytes > 0;
+    if (is_exact && !is_encoded) subject->text = draft->written_subject;
+    if (!is_exact && is_encoded)
+        subject->text = slice_of(draft->subject, writes_spell(subject->text, draft->subject));
+    if (item_valid(item) != STATUS_OK)
+        return is_exact
+                   ? refusal_say(
+                         ret_refusal, STATUS_BAD_VALUE,
+                         "subject: a calibrated jury takes it as it is, so it must have at most %d bytes and no control character",
+                         SUBJECT_BYTES_MAX)
+                   : refusal_of(ret_refusal, STATUS_BAD_VALUE, "subject");
     if (status != STATUS_OK) return topic_explain(subject->topic, status, ret_refusal);
     TRY(marks_settle(draft, terms, wall_us, ret_refusal));
     TRY(topic_is_list(terms) ? form_settle_listed(draft, ret_refusal)
@@ -385,7 +393,7 @@ static enum status submit_unless_sealed(struct request *request, struct replica_
 }
 
 /* A sensor goes on measuring, and a file has old rows: a further reading in a round is a duplicate, and a late one is
- * skipped. So is a late vote in a request that may be partial. */
+ * skipped. So is a late vote in a request that may be partial, and in a calibrated jury a further one. */
 static enum status submit_in_round(struct request *request, struct replica_time now, const struct topic_terms *terms,
                                    struct draft *draft, struct refusal *ret_refusal) {
     struct submission *s = &request->submission;
@@ -402,7 +410,8 @@ static enum status submit_in_round(struct request *request, struct replica_time 
     const struct hashed_item hashed = writes_hash(request->http, draft, &writer);
     enum dedup_answer before = dedup_find(&request->http->index->dedup, &hashed, &place);
     bool is_second = before != DEDUP_UNKNOWN || status == STATUS_DUPLICATE_OBSERVATION;
-    if (before == DEDUP_SAME || (is_second && topic_is_series(terms))) {
+    bool skips_second = topic_is_series(terms) || (topic_is_calibrated(terms) && request->may_be_partial);
+    if (before == DEDUP_SAME || (is_second && skips_second)) {
         s->duplicates++;
         if (before == DEDUP_UNKNOWN) return STATUS_OK;
         carry_repeated(request, place.seq);

@@ -206,7 +206,7 @@ static enum status step_belief(struct inquiry *inquiry) {
     if (inquiry->policy->is_snapshot) return check_state_alone(certificate);
     result->claim = certificate->claim;
     if (result->claim == CLAIM_SUBJECT) return verify_check_subject(inquiry);
-    if (result->claim != CLAIM_LEAF) return STATUS_OK;
+    if (result->claim != CLAIM_LEAF && result->claim != CLAIM_TABLE) return STATUS_OK;
     result->is_calibration = record_calibration_read(certificate->belief, &result->calibration) == STATUS_OK;
     if (result->is_calibration) return check_calibration(inquiry);
     TRY(record_belief_read(certificate->belief, &kind, &result->belief));
@@ -256,6 +256,7 @@ static enum status step_topic(struct inquiry *inquiry) {
  * free entries, and so version 3. */
 static enum status step_covers(struct inquiry *inquiry) {
     const struct verify_result *result = &inquiry->result;
+    if (inquiry->certificate.has_cases != record_belief_is_case(&result->belief)) return STATUS_CONFLICT;
     if (claim_has_belief(result->claim)) return STATUS_OK;
     if (inquiry->certificate.has_covers == record_topic_has_covers(&result->topic)) return STATUS_OK;
     bool is_left_over = inquiry->certificate.has_covers && result->claim == CLAIM_LIST && result->topic.witnesses > 0;
@@ -306,6 +307,13 @@ static enum status step_absence(struct inquiry *inquiry) {
     return proven.rest.bytes == 0 && nearest_is_absence(&nearest) ? STATUS_OK : STATUS_BAD_PROOF;
 }
 
+static enum status step_table(struct inquiry *inquiry) {
+    struct verify_result *result = &inquiry->result;
+    if (result->claim != CLAIM_TABLE) return STATUS_OK;
+    result->subject = slice_of(NULL, 0);
+    return verify_table(&inquiry->certificate, &result->belief, &result->table);
+}
+
 static enum status step_list_run(struct slice *rest, struct trie_builder *builder, struct verify_result *result) {
     struct slice texts[TRIE_RUN_MAX] = {0}, subjects[TRIE_RUN_MAX] = {0};
     struct hash keys[TRIE_RUN_MAX];
@@ -354,7 +362,8 @@ static enum status step_claim(struct inquiry *inquiry) {
     static const enum verify_wanted answers[] = {[CLAIM_LEAF] = WANTED_BELIEF,
                                                  [CLAIM_SUBJECT] = WANTED_BELIEF,
                                                  [CLAIM_ABSENCE] = WANTED_ABSENCE,
-                                                 [CLAIM_LIST] = WANTED_LIST};
+                                                 [CLAIM_LIST] = WANTED_LIST,
+                                                 [CLAIM_TABLE] = WANTED_TABLE};
     enum verify_wanted wanted = inquiry->policy->wanted;
     return wanted == WANTED_ANY || wanted == answers[inquiry->result.claim] ? STATUS_OK : STATUS_BAD_TYPE;
 }
@@ -402,6 +411,7 @@ static enum status step_probability(struct inquiry *inquiry) {
     if (least == 0) return STATUS_OK;
     if (least < 0 || least > PROBABILITY_ONE) return STATUS_BAD_VALUE;
     if (!verify_has_belief(&inquiry->result) || inquiry->result.belief.about.is_number) return STATUS_WRONG_OUTCOME;
+    if (record_belief_is_case(&inquiry->result.belief)) return STATUS_WRONG_OUTCOME;
     return probability_reaches(&inquiry->result.belief, least) ? STATUS_OK : STATUS_WRONG_OUTCOME;
 }
 
@@ -415,6 +425,20 @@ static enum status step_accuracy(struct inquiry *inquiry) {
     uint32_t least = inquiry->policy->min_accuracy;
     bool is_enough = least == 0 || accuracy_bound(verify_track_record(&inquiry->result.belief)) >= least;
     return is_enough ? STATUS_OK : STATUS_WRONG_OUTCOME;
+}
+
+static enum status step_one_in(struct inquiry *inquiry) {
+    const struct verify_result *result = &inquiry->result;
+    uint32_t one_in = result->belief.status == QUESTION_DECIDED ? result->belief.terms.one_in : 0;
+    if (result->claim == CLAIM_TABLE) one_in = result->table.one_in;
+    return one_in >= inquiry->policy->one_in ? STATUS_OK : STATUS_WRONG_OUTCOME;
+}
+
+static enum status step_after(struct inquiry *inquiry) {
+    const struct verify_result *result = &inquiry->result;
+    if (inquiry->policy->after.data == NULL) return STATUS_OK;
+    bool follows = result->claim == CLAIM_TABLE && docket_position_is(&result->table.after, inquiry->policy->after);
+    return follows ? STATUS_OK : STATUS_WRONG_OUTCOME;
 }
 
 static enum status step_age(struct inquiry *inquiry) {
@@ -442,6 +466,7 @@ static enum status (*const steps[VERIFY_DONE])(struct inquiry *inquiry) = {
     [VERIFY_COVERS] = step_covers,
     [VERIFY_ENTRY] = step_entry,
     [VERIFY_ABSENCE] = step_absence,
+    [VERIFY_TABLE] = step_table,
     [VERIFY_LIST] = step_list,
     [VERIFY_MORE_HEADS] = step_more_heads,
     [VERIFY_MORE_WEIGHT] = step_more_weight,
@@ -454,6 +479,8 @@ static enum status (*const steps[VERIFY_DONE])(struct inquiry *inquiry) = {
     [VERIFY_PROBABILITY] = step_probability,
     [VERIFY_SUPPORT] = step_support,
     [VERIFY_ACCURACY] = step_accuracy,
+    [VERIFY_ONE_IN] = step_one_in,
+    [VERIFY_AFTER] = step_after,
     [VERIFY_AGE] = step_age,
 };
 /* clang-format on */

@@ -8,6 +8,7 @@
 
 #include "quorum/tally.h"
 #include "verifier/entries.h"
+#include "verifier/table.h"
 #include "wire/calibrated.h"
 #include "wire/certificate.h"
 
@@ -43,6 +44,7 @@
     X(ENTRY, "the subject's entry is in the topic's list", "its entry is not in the list the members signed")        \
     X(ABSENCE, "the topic's list has no verdict on the subject, and does not block it",                              \
       "it does not prove that the subject has no verdict")                                                           \
+    X(TABLE, "the rows are exactly those of the jury's docket", "its rows are not the table the members signed")     \
     X(LIST, "the entries are exactly those of the topic's list", "its entries are not the list the members signed")  \
     /* What holds up to here is true whatever the reader asks for; the rest is what the policy insists on. */        \
     X(MORE_HEADS, "as many members signed as the reader insists on", "fewer members signed than you asked for")      \
@@ -60,6 +62,9 @@
       "it does not show a verdict with the support you asked for")                                                   \
     X(ACCURACY, "the verdict's terms have a track record as good as was asked for",                                  \
       "it does not show a verdict with the measured accuracy you asked for")                                         \
+    X(ONE_IN, "wrong verdicts are bounded by the odds that were asked for",                                          \
+      "it does not show the bound on wrong verdicts that you asked for")                                             \
+    X(AFTER, "the table begins where it was asked to", "it does not begin at the position you asked for")            \
     X(AGE, "it is as recent as was asked for", "it is older than you allow")
 
 enum verify_step {
@@ -81,8 +86,8 @@ const char *verify_step_text(enum verify_step step);
 /* What is wrong with a certificate that fails this step, in the same form. */
 const char *verify_step_fault(enum verify_step step);
 
-/* A list or an absence passes only for a reader who is ready for one. */
-enum verify_wanted { WANTED_BELIEF, WANTED_ABSENCE, WANTED_LIST, WANTED_ANY };
+/* A list, a table or an absence passes only for a reader who is ready for one. */
+enum verify_wanted { WANTED_BELIEF, WANTED_ABSENCE, WANTED_LIST, WANTED_ANY, WANTED_TABLE };
 
 /* The reader's requirements beyond the chain's rules. All zeros: any belief or calibration. */
 struct verify_policy {
@@ -107,16 +112,18 @@ struct verify_policy {
     uint32_t min_support;   /* above 0, only a decided question passes */
     uint32_t min_accuracy;  /* the least bound of its track record (verifier/accuracy.h); likewise */
     uint64_t not_before_us; /* the least as_of_us */
+    uint32_t one_in;        /* above 0, only a verdict or a table with this bound or a better one passes */
+    struct slice after;     /* the position at which a table must begin, unless its data is NULL */
 };
 
 struct verify_result {
     enum claim_kind claim;
     bool is_calibration;                   /* of a family; then there is no belief */
     struct record_calibration calibration; /* its texts, and the belief's, point into the scratch */
-    struct record_belief belief;           /* all zeros for a snapshot, an absence or a list */
-    bool is_verdict;                       /* a logged verdict; otherwise the question's state at that height */
-    struct roster roster;                  /* of the checkpoint's epoch, derived through the handovers */
-    bool is_founder_alone;                 /* the roster that was trusted has one key, which can sign any history */
+    struct record_belief belief; /* all zeros for a snapshot, an absence or a list; of a table, its last verdict */
+    bool is_verdict;             /* a logged verdict; otherwise the question's state at that height */
+    struct roster roster;        /* of the checkpoint's epoch, derived through the handovers */
+    bool is_founder_alone;       /* the roster that was trusted has one key, which can sign any history */
     struct checkpoint checkpoint;
     uint32_t signers;
     struct member_set who;
@@ -137,6 +144,7 @@ struct verify_result {
     struct entries_tally tally;
     /* A subject's own entry, or the one that frees an absent subject. All zeros if the certificate has none. */
     struct list_entry entry;
+    struct verified_table table;
 };
 
 /* Whether `belief` is set. Not for a snapshot's result. */
@@ -170,7 +178,7 @@ static inline struct track_record verify_track_record(const struct record_belief
  * - those of certificate_read (FORM) and checkpoint_note_read (NOTE); STATUS_WRONG_EPOCH (also PINNED);
  * - STATUS_BELOW_THRESHOLD (BASE, HEADS, LEVELS, MORE_HEADS), STATUS_BELOW_WEIGHT;
  * - STATUS_BAD_PROOF if a record is not under its root, STATUS_CONFLICT if two parts disagree;
- * - STATUS_BAD_TYPE for the wrong kind of claim (BELIEF, CLAIM), STATUS_WRONG_OUTCOME (SAME_TOPIC to ACCURACY);
+ * - STATUS_BAD_TYPE for the wrong kind of claim (BELIEF, CLAIM), STATUS_WRONG_OUTCOME (SAME_TOPIC to AFTER);
  * - STATUS_VERSION (VERSION), STATUS_MISSING (REACH), STATUS_STALE (CURRENT, AGE);
  * - STATUS_BAD_VALUE for an invalid threshold in the policy (MORE_HEADS). */
 enum status verify_certificate(struct slice file, const struct genesis *genesis, const struct verify_policy *policy,

@@ -1,0 +1,28 @@
+/* What a jury has done so far, for those who want its tables or doubt a partner. It is counted from RULES_CALIBRATED on. */
+#ifndef MACHINE_JURY_READS_H
+#define MACHINE_JURY_READS_H
+
+#include "machine/machine.h"
+#include "standing/juror.h"
+#include "wire/docket.h"
+
+/* A plain jury has only the counts. */
+struct docket {
+    struct docket_position sealed;
+    uint64_t decided;
+    /* Of the cases that docket_skip leads through from the newest, oldest first: one for each bit in its number. */
+    uint64_t leaves[64];
+};
+
+static inline uint32_t docket_leaves_count(uint64_t number) { return (uint32_t)__builtin_popcountll(number); }
+/* Of the newest case, or of one that docket_skip leads to from it; 0 for the number 0. */
+static inline uint64_t docket_leaf(const struct docket *docket, uint64_t number) {
+    return number > 0 ? docket->leaves[docket_leaves_count(number) - 1] : 0;
+}
+
+/* The topic must exist (checked). Both are valid until the next execution. */
+const struct docket *machine_docket(const struct machine *machine, struct slice topic);
+const struct juror *machine_juror(const struct machine *machine, struct slice topic, uint32_t member);
+struct juror_terms machine_juror_terms(const struct machine *machine, const struct terms *terms);
+
+#endif

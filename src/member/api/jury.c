@@ -1,0 +1,115 @@
+#include "api/jury.h"
+
+#include <inttypes.h>
+
+#include "api/render.h"
+#include "api/round.h"
+#include "base/rules.h"
+#include "codec/rfc3339.h"
+
+static void jury_put_odds(struct text *text, const struct terms *terms) {
+    if (terms->one_in > 0)
+        text_format(text, "\"one_in\": %" PRIu32, terms->one_in);
+    else
+        text_put_text(text, "\"one_in\": null");
+    text_format(text, ", \"by_class\": %s", terms->is_by_class ? "true" : "false");
+}
+
+void jury_put_case(struct text *text, const struct record_belief *belief) {
+    if (!record_belief_is_case(belief)) return;
+    text_put_text(text, ", \"jury\": {");
+    jury_put_odds(text, &belief->terms);
+    text_format(text, ", \"odds\": %" PRIu32 ", \"members\": %" PRIu32 "}", belief->odds, belief->heads);
+}
+
+/* Ballots. */
+
+/* Without the topic, only the present epoch is sure to have had today's members. */
+static bool jury_is_same_holder(const struct machine *machine, const struct record_belief *belief, uint32_t member) {
+    struct machine_topic topic;
+    if (!belief->is_closed || belief->verdict_height > machine_roster(machine)->height) return true;
+    return machine_find_topic(machine, belief->topic, &topic) == STATUS_OK &&
+           machine_juror(machine, belief->topic, member)->since_height <= belief->verdict_height;
+}
+
+void jury_put_ballots(struct text *text, const struct machine *machine, const struct record_belief *belief,
+                      const struct docket_entry *entry) {
+    static const struct roster nobody;
+    text_put_text(text, ", \"ballots\": [");
+    for (uint32_t i = 0; i < entry->ballots_count; i++) {
+        const struct docket_ballot *ballot = &entry->ballots[i];
+        if (i > 0) text_put_text(text, ", ");
+        render_open_member(text,
+                           jury_is_same_holder(machine, belief, ballot->member) ? machine_roster(machine) : &nobody,
+                           ballot->member);
+        round_put_vote(text, belief, ballot->vote);
+        text_format(text, ", \"odds\": %" PRIu32 "}", ballot->odds);
+    }
+    text_put_text(text, "]");
+}
+
+void jury_put_open_ballots(struct text *text, const struct machine *machine, const struct record_belief *belief) {
+    struct docket_entry entry = {.ballots_count = 0};
+    struct machine_round round;
+    uint64_t index;
+    if (machine_find_question(machine, &belief->question, &index) == STATUS_OK &&
+        machine_round(machine, index, &round))
+        for (uint32_t m = member_set_next(&round.heard, 0); m < MEMBERS_MAX; m = member_set_next(&round.heard, m + 1))
+            entry.ballots[entry.ballots_count++] = (struct docket_ballot){m, (int32_t)round.values[m], round.odds[m]};
+    jury_put_ballots(text, machine, belief, &entry);
+}
+
+/* Records. */
+
+/* The detail follows the member's name. */
+static void jury_put_warning(struct text *text, const struct juror *juror, struct juror_terms terms) {
+    struct juror_dissent dissent;
+    char time[RFC3339_BYTES];
+    if (juror_is_silent(juror))
+        text_format(text, ", \"warning\": \"silent\", \"detail\": \"cast no ballot in time on the cases of %s\"",
+                    rfc3339_put(juror->missed_us, RFC3339_SECONDS, time));
+    else if (terms.one_in > 0 && juror_dissents(juror, terms, &dissent))
+        text_format(text,
+                    ", \"warning\": \"contradicts\", \"detail\": \"contradicted the verdict with odds of %" PRIu64
+                    " or more in %" PRIu64 " of %" PRIu64 " recent ballots, where such odds allow about %" PRIu64
+                    "\"",
+                    dissent.odds, dissent.count, dissent.ballots, dissent.allowed);
+    else
+        text_put_text(text, ", \"warning\": null, \"detail\": null");
+}
+
+static void jury_put_one(struct text *text, const struct machine *machine, const struct record_topic *topic) {
+    const struct roster *roster = machine_roster(machine);
+    const struct docket *docket = machine_docket(machine, topic->name);
+    const char *before = "";
+    text_put_text(text, "{\"topic\": ");
+    text_put_string(text, topic->name);
+    text_put_text(text, ", ");
+    jury_put_odds(text, &topic->terms.terms);
+    text_format(text, ", \"sealed\": %" PRIu64 ", \"decided\": %" PRIu64 ", \"members\": [", docket->sealed.number,
+                docket->decided);
+    for (uint32_t m = 0; m < roster->members; m++) {
+        if (!roster_has(roster, m)) continue;
+        const struct juror *juror = machine_juror(machine, topic->name, m);
+        text_put_text(text, before);
+        render_open_member(text, roster, m);
+        text_format(text, ", \"answered\": %" PRIu64 ", \"missed\": %" PRIu64 ", \"contradicted\": %" PRIu64,
+                    juror->answered, juror->missed, juror->contradicted);
+        jury_put_warning(text, juror, machine_juror_terms(machine, &topic->terms.terms));
+        text_put_text(text, "}");
+        before = ", ";
+    }
+    text_put_text(text, "]}");
+}
+
+void jury_put_all(struct text *text, const struct machine *machine) {
+    const char *before = "";
+    text_put_text(text, "[");
+    for (struct machine_topic topic = {0}; machine_topic_next(machine, topic.record.name, &topic);) {
+        if (machine_roster(machine)->rules < RULES_CALIBRATED || !topic_is_jury(&topic.record.terms)) continue;
+        text_put_text(text, before);
+        jury_put_one(text, machine, &topic.record);
+        before = ", ";
+    }
+    text_put_text(text, "]");
+}

@@ -1,0 +1,18 @@
+/* Calibrated juries as JSON: a case has odds and ballots where a question has probabilities, and each member has a record. */
+#ifndef API_JURY_H
+#define API_JURY_H
+
+#include "machine/jury_reads.h"
+#include "text/text.h"
+
+/* , "jury": {...} for a calibrated jury's case; otherwise nothing. */
+void jury_put_case(struct text *text, const struct record_belief *belief);
+/* , "ballots": [...]. A place that has changed hands since is not given its new holder's name. */
+void jury_put_ballots(struct text *text, const struct machine *machine, const struct record_belief *belief,
+                      const struct docket_entry *entry);
+/* The same for an open case. */
+void jury_put_open_ballots(struct text *text, const struct machine *machine, const struct record_belief *belief);
+/* An array of all juries, each with its members' records and warnings. Empty before RULES_CALIBRATED. */
+void jury_put_all(struct text *text, const struct machine *machine);
+
+#endif
