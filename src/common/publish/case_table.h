@@ -1,0 +1,26 @@
+/* A calibrated jury's verdicts go to programs and to spreadsheets, from a certificate or straight from files. This writes the
+ * one table that all of them get, in CSV.
+ *
+ * Any member can invent a subject, and a spreadsheet runs a cell that begins like a formula. Such a cell gets an apostrophe in
+ * front. So does one that begins with an apostrophe: a program that drops one leading apostrophe has the exact text. */
+#ifndef PUBLISH_CASE_TABLE_H
+#define PUBLISH_CASE_TABLE_H
+
+#include <stdio.h>
+
+#include "base/bytes.h"
+
+struct case_row {
+    struct slice subject;
+    struct slice outcome; /* empty: undecided */
+    uint32_t one_in;      /* the odds that were reached; 0 without a majority */
+    uint32_t ballots;
+};
+
+/* Errors are left in the stream, which no other thread may be using. */
+void case_table_put_header(FILE *out);
+void case_table_put(FILE *out, const struct case_row *row);
+/* One cell of text, for other tables about the same cases. */
+void case_table_put_cell(FILE *out, struct slice text);
+
+#endif
