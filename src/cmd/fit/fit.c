@@ -47,6 +47,7 @@ static const struct option_spec options[] = {
      0},
     {"seed", "N", "of the shuffle that divides the answers (default 1)", 0},
     GUIDE_OPTION_SPECS,
+    GUIDE_SCORES_SPEC,
     {0},
 };
 
@@ -95,21 +96,15 @@ static int fit_take_plan(const struct invocation *invocation, struct trial_plan 
     return code;
 }
 
-static int fit_load(struct fit_job *job, const char *place, enum ballots_file file) {
-    struct engine_run run;
-    engine_begin(job->invocation, &run);
-    int code = guide_options_read(job->invocation, OPTION_GUIDE, &run.importer.guide);
-    return code == COMMAND_DONE ? engine_exit(&run, ballots_load(&run.importer, place, file, &job->ballots)) : code;
-}
-
 static int fit_read(struct fit_job *job) {
     const struct invocation *invocation = job->invocation;
-    int code = COMMAND_DONE;
+    struct engine_run run;
+    engine_begin(invocation, &run);
+    int code = guide_options_read(invocation, OPTION_GUIDE, &run.importer.guide);
+    if (code != COMMAND_DONE) return code;
     job->ballots.hypotheses = evidence_list(option_text(invocation, OPTION_HYPOTHESES, NULL), ',');
-    for (uint32_t i = 0; i < invocation->arguments_count && code == COMMAND_DONE; i++)
-        code = fit_load(job, invocation->arguments[i], BALLOTS_VOTES);
-    if (code != COMMAND_DONE || !option_given(invocation, OPTION_ANSWERS)) return code;
-    return fit_load(job, option_text(invocation, OPTION_ANSWERS, ""), BALLOTS_ANSWERS);
+    return engine_exit(&run, ballots_load(&run.importer, invocation->arguments, invocation->arguments_count, NULL,
+                                          option_text(invocation, OPTION_ANSWERS, NULL), &job->ballots));
 }
 
 static int fit_take_names(struct fit_job *job) {

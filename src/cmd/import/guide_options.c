@@ -14,6 +14,18 @@ static int guide_options_refuse(const struct invocation *invocation, uint32_t op
                           (int)(strlen(spec->value) - strlen("...")), spec->value, text, roles);
 }
 
+static int guide_options_read_scale(const struct invocation *invocation, enum score_scale *ret_scale) {
+    const struct option_spec *specs = invocation->command->options;
+    const char *name;
+    uint32_t option = 0;
+    while (specs[option].name != NULL && strcmp(specs[option].name, "scores") != 0) option++;
+    if (specs[option].name == NULL || !option_given(invocation, option)) return COMMAND_DONE;
+    int code = option_word(invocation, option, score_scale_names, score_scale_names[0], &name);
+    for (unsigned i = 0; code == COMMAND_DONE && score_scale_names[i] != NULL; i++)
+        if (strcmp(name, score_scale_names[i]) == 0) *ret_scale = SCALE_PROBABILITIES + i;
+    return code;
+}
+
 int guide_options_read(const struct invocation *invocation, uint32_t first, struct guide *ret_guide) {
     static bool (*const adders[])(struct guide * guide, const char *text) = {
         [GUIDE_COLUMN] = guide_add_column, [GUIDE_MAP] = guide_add_map, [GUIDE_ONLY] = guide_add_choice};
@@ -36,5 +48,5 @@ int guide_options_read(const struct invocation *invocation, uint32_t first, stru
         ret_guide->times.order = order[0] == 'd'   ? MOMENT_DAY_FIRST
                                  : order[0] == 'm' ? MOMENT_MONTH_FIRST
                                                    : MOMENT_YEAR_FIRST;
-    return code;
+    return code == COMMAND_DONE ? guide_options_read_scale(invocation, &ret_guide->scale) : code;
 }

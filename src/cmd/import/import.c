@@ -25,7 +25,8 @@
 #include "text/scan.h"
 
 enum {
-    OPTION_FORMAT = CONVERT_OPTIONS,
+    OPTION_SCORES = CONVERT_OPTIONS,
+    OPTION_FORMAT,
     OPTION_QUESTION,
     OPTION_SUBJECT,
     OPTION_SKIP_UNKNOWN,
@@ -45,6 +46,7 @@ enum { CERTAIN_SCALE = 9, CERTAIN_ONE = 1000000000 };
 
 static const struct option_spec options[] = {
     CONVERT_OPTION_SPECS,
+    GUIDE_SCORES_SPEC,
     {"format", "jsonl|csv|stix|misp", "format of the file (default: detected)", 0},
     {"question", "ID", "question for all reports, or for evidence that names none", 0},
     {"subject", "NAME", "with a jury or series as --topic: the subject, for a file that names none", 0},
@@ -179,8 +181,10 @@ static void import_print_notes(struct import *import) {
     account_print(&import->tally.account, importer, NULL);
     tally_print_notes(&import->tally, importer);
     if (import->certain_votes > 0 && import->topic == NULL)
-        importer_note(importer, "%u all-or-nothing votes were weighed as right with probability %s (--certain)",
-                      import->certain_votes, option_text(import->invocation, OPTION_CERTAIN, UPLOAD_CERTAIN_DEFAULT));
+        importer_note(
+            importer,
+            "%u all-or-nothing votes were weighed as right with probability %s (--certain), or like the surest number in their column",
+            import->certain_votes, option_text(import->invocation, OPTION_CERTAIN, UPLOAD_CERTAIN_DEFAULT));
 }
 
 static int import_prepare_reading(struct import *import, const char *question, struct upload_reading *ret_reading) {
@@ -228,6 +232,7 @@ static int read_lines(struct import *import, const char *format, struct upload_r
                                                       "; nothing was submitted"));
     tally_add_evidence(&import->tally, &reading);
     import->certain_votes = reading.votes;
+    if (import->is_dry) account_print_samples(&reading, &import->run.importer);
     if (reading.notes.rows > 0) return COMMAND_DONE;
     return command_refuse(import->invocation, status_name(STATUS_NOT_FOUND), "%s holds no evidence",
                           import->input.name);

@@ -26,6 +26,7 @@ static const struct option_spec options[] = {
      0},
     {"terms", "FILE", "votes and readings: decide by these, as `credimus fit` writes them", 0},
     {"hypotheses", "A,B,...", "votes: what they are on (default: as in the first file)", 0},
+    GUIDE_SCORES_SPEC,
     {"tolerance", "NUMBER|PERCENT", "readings: how far honest ones may be apart, like 0.5 or 2%", 0},
     {"period", "TIME", "readings: the length of a round (default 1m)", 0},
     {"unit", "UNIT", "readings: skip those in any other", 0},
@@ -187,7 +188,7 @@ static const struct combine_kind *combine_find_kind(const struct engine_run *run
         for (uint32_t option = kind->from; option < kind->to; option++)
             if (name != NULL ? strcmp(name, kind->name) == 0 : option_given(run->invocation, option)) return kind;
     if (guide_assigns(guide, COLUMN_THING) || guide_assigns(guide, COLUMN_REPORT)) return &combine_kinds[0];
-    json_t *topic = upload_guess_topic(slice_of(first->text, first->bytes), guide, false);
+    json_t *topic = upload_guess_topic(slice_of(first->text, first->bytes), guide);
     size_t found = topic == NULL ? 0 : json_object_get(topic, "hypotheses") != NULL ? 1 : 2;
     json_decref(topic);
     return &combine_kinds[found];

@@ -49,19 +49,6 @@ static int combined_read_terms(struct combined_rounds *rounds) {
     return COMMAND_DONE;
 }
 
-typedef enum status combined_adder(struct importer *importer, struct input *input, void *all);
-
-static int combined_add_files(struct engine_run *run, struct input *first, combined_adder *add, void *all) {
-    enum status status = add(&run->importer, first, all);
-    for (uint32_t i = 1; i < run->invocation->arguments_count && status == STATUS_OK; i++) {
-        struct input input;
-        status = input_load(&run->importer, run->invocation->arguments[i], &input);
-        if (status == STATUS_OK) status = add(&run->importer, &input, all);
-        input_free(&input);
-    }
-    return engine_exit(run, status);
-}
-
 static int combined_begin(struct combined_rounds *rounds, size_t members, const char *noun) {
     if (members < 2 || members > MEMBERS_MAX)
         return command_refuse(rounds->run->invocation, status_name(members < 2 ? STATUS_MISSING : STATUS_TOO_MANY),
@@ -110,16 +97,6 @@ static int combined_end(struct combined_rounds *rounds, const char *noun, const 
 }
 
 /* Votes. */
-
-struct combined_votes {
-    struct ballots ballots;
-    bool is_one_file;
-};
-
-static enum status combined_add_votes(struct importer *importer, struct input *input, void *all) {
-    struct combined_votes *votes = all;
-    return ballots_add(importer, input, BALLOTS_VOTES, votes->is_one_file ? NULL : input->name, &votes->ballots);
-}
 
 static int combined_by_subject(const void *a, const void *b) {
     const struct ballot *left = a, *right = b;
@@ -199,21 +176,30 @@ static json_t *combined_hypotheses_of(const struct topic_terms *terms) {
 
 static int combined_run_votes(struct combined_rounds *rounds, struct input *first) {
     struct engine_run *run = rounds->run;
-    struct combined_votes votes = {{.subject = option_text(run->invocation, COMBINE_SUBJECT, NULL)},
-                                   run->invocation->arguments_count == 1};
-    if (rounds->has_own_terms) votes.ballots.hypotheses = combined_hypotheses_of(&rounds->terms);
+    struct ballots ballots = {.subject = option_text(run->invocation, COMBINE_SUBJECT, NULL),
+                              .names_files = run->invocation->arguments_count > 1};
+    if (rounds->has_own_terms) ballots.hypotheses = combined_hypotheses_of(&rounds->terms);
     int code = combined_read_terms(rounds);
-    if (code == COMMAND_DONE) code = combined_read_hypotheses(run->invocation, &votes.ballots.hypotheses);
-    if (code == COMMAND_DONE) code = combined_add_files(run, first, combined_add_votes, &votes);
-    if (code == COMMAND_DONE) code = combined_write_votes(rounds, &votes.ballots);
-    ballots_free(&votes.ballots);
+    if (code == COMMAND_DONE) code = combined_read_hypotheses(run->invocation, &ballots.hypotheses);
+    if (code == COMMAND_DONE)
+        code = engine_exit(run, ballots_load(&run->importer, run->invocation->arguments,
+                                             run->invocation->arguments_count, first, NULL, &ballots));
+    if (code == COMMAND_DONE) code = combined_write_votes(rounds, &ballots);
+    ballots_free(&ballots);
     return code;
 }
 
 /* Readings. */
 
-static enum status combined_add_readings(struct importer *importer, struct input *input, void *all) {
-    return readings_add(importer, input, all);
+static int combined_add_readings(struct engine_run *run, struct input *first, struct readings *readings) {
+    enum status status = readings_add(&run->importer, first, readings);
+    for (uint32_t i = 1; i < run->invocation->arguments_count && status == STATUS_OK; i++) {
+        struct input input;
+        status = input_load(&run->importer, run->invocation->arguments[i], &input);
+        if (status == STATUS_OK) status = readings_add(&run->importer, &input, readings);
+        input_free(&input);
+    }
+    return engine_exit(run, status);
 }
 
 static void combined_put_value(const struct combined_rounds *rounds, bool is_missing, int128 value) {
@@ -322,7 +308,7 @@ static int combined_run_readings(struct combined_rounds *rounds, struct input *f
     if (code == COMMAND_DONE && !rounds->has_own_terms) code = combined_read_series(invocation, &rounds->terms);
     if (rounds->terms.terms.decide_at == 1) readings.share = (double)series->relative / SERIES_RELATIVE_ONE;
     if (code != COMMAND_DONE) return code;
-    code = combined_add_files(rounds->run, first, combined_add_readings, &readings);
+    code = combined_add_readings(rounds->run, first, &readings);
     size_t count = readings.count;
     readings_settle(&readings);
     if (!rounds->has_own_terms && !option_given(invocation, COMBINE_TOLERANCE))

@@ -153,6 +153,7 @@ static enum status pipe_find_form(struct pipe_follower *follower) {
     char *copy = malloc(lines.bytes);
     CHECK(copy != NULL);
     trial.memory = NULL;
+    trial.predict = NULL;
     enum status status = upload_from_csv(memcpy(copy, lines.data, lines.bytes), lines.bytes, &trial, &upload, &blame);
     upload_free(&upload);
     free(copy);

@@ -1,11 +1,13 @@
-reader_deps = [subject_dep, zlib, libzip]
+reader_deps = [subject_dep, zlib, libzip, compiler.find_library('m', required: false)]
 reader_lib = static_library('reader',
   'echo.c', 'exchange.c', 'report.c', 'sniff.c', 'tokens.c', 'unpack.c',
   'evidence/evidence_file.c', 'evidence/evidence_roles.c', 'evidence/evidence_row.c', 'evidence/evidence_survey.c',
   'evidence/influx.c', 'evidence/judged.c', 'evidence/logger.c', 'evidence/senml.c', 'evidence/upload.c',
+  'evidence/classes.c', 'evidence/heading.c', 'evidence/layout.c', 'evidence/layout_labels.c', 'evidence/layout_scores.c',
+  'evidence/row_belief.c', 'evidence/row_jury.c', 'evidence/row_names.c', 'evidence/row_reading.c', 'evidence/row_vote.c',
   'evidence/vote.c',
   'field/advice.c', 'field/amount.c', 'field/guide.c', 'field/logarithm.c', 'field/marking.c', 'field/meaning.c',
-  'field/moment.c', 'field/names.c', 'field/remarks.c', 'field/typed.c', 'field/unit.c', 'field/value.c',
+  'field/moment.c', 'field/names.c', 'field/remarks.c', 'field/score.c', 'field/typed.c', 'field/unit.c', 'field/value.c',
   'intel/envelope.c', 'intel/manifest.c', 'intel/misp.c', 'intel/misp_value.c', 'intel/stix.c',
   'intel/stix_marking.c',
   'list/filters.c', 'list/intake.c', 'list/intake_access.c', 'list/intake_adblock.c', 'list/intake_dns.c', 'list/intake_firewall.c',

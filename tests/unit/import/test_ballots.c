@@ -20,12 +20,15 @@ static void ballots_test_note(void *context, char *sentence) {
 static const struct importer_ports ports = {.note = ballots_test_note};
 static struct importer importer = {.ports = &ports};
 
-static enum status ballots_test_add(const char *text, enum ballots_file file) {
-    char copy[4096];
-    struct input input = {.name = "file", .text = copy, .bytes = strlen(text)};
+/* A form feed begins the next file. */
+static enum status ballots_test_add(const char *text, bool has_answers) {
+    char copy[4096], *rest = copy;
+    struct input inputs[] = {{.name = "file"}, {.name = "next"}};
+    size_t count = 0;
     (void)snprintf(copy, sizeof copy, "%s", text);
+    for (; rest != NULL; count++) inputs[count].bytes = strlen(inputs[count].text = strsep(&rest, "\f"));
     notes[0] = '\0';
-    return ballots_add(&importer, &input, file, NULL, &ballots);
+    return ballots_read(&importer, inputs, count, has_answers, &ballots);
 }
 
 static const char *ballots_test_name(const json_t *names, uint32_t place) {
@@ -51,7 +54,7 @@ static void ballots_test_expect(const char *expected) {
 }
 
 static void ballots_test_read(const char *text, const char *expected) {
-    if (ballots_test_add(text, BALLOTS_VOTES) != STATUS_OK) {
+    if (ballots_test_add(text, false) != STATUS_OK) {
         ballots_free(&ballots);
         fail_msg("%s: %s", text, importer.error.text);
     }
@@ -59,7 +62,7 @@ static void ballots_test_read(const char *text, const char *expected) {
 }
 
 static void ballots_test_refuse(const char *text, const char *says) {
-    assert_int_not_equal(ballots_test_add(text, BALLOTS_VOTES), STATUS_OK);
+    assert_int_not_equal(ballots_test_add(text, false), STATUS_OK);
     if (strstr(importer.error.text, says) == NULL) fail_msg("%s: %s", text, importer.error.text);
     ballots_free(&ballots);
     importer.guide = (struct guide){0};
@@ -70,12 +73,13 @@ static void a_table_may_have_a_column_for_each_judge(void **state) {
     ballots_test_read("commit,ann,bob,cost\nc1,pass,Rejected,0.3\nc2,,FAIL,0.2\n",
                       "ann:c1=pass bob:c1=fail ann:c2=- bob:c2=fail ");
     assert_non_null(strstr(notes, "ignored columns: cost"));
-    assert_non_null(strstr(notes, "4 votes: 1 for pass, 2 against, 1 abstaining"));
+    assert_non_null(strstr(notes, "4 votes: 1 for pass, 2 for fail, 1 abstaining"));
     ballots_test_read(
         "ann,bob\nleft,right\nleft,left\nright,right\n",
         "ann:row 1=left bob:row 1=right ann:row 2=left bob:row 2=left ann:row 3=right bob:row 3=right ");
     ballots_test_read("id,label,ann,bob\n7,1,1,0\n", "ann:7=yes bob:7=no 7!yes ");
-    ballots_test_read("{\"item\":\"a\",\"ann\":\"pass\",\"bob\":false}", "ann:a=pass bob:a=fail ");
+    ballots_test_read("{\"item\":\"a\",\"ann\":\"pass\",\"bob\":\"fail\"}", "ann:a=pass bob:a=fail ");
+    ballots_test_refuse("{\"item\":\"a\",\"ann\":\"pass\",\"bob\":false}", "may be a judge, a flag or the truth");
     ballots_test_refuse(
         "id,ann,bob\n1,pass,pass\n2,pass,fail\n3,fail,fail\n4,pass,pass\n5,fail,passable\n6,fail,fail\n",
         "file:6: bob: \"passable\"");
@@ -91,14 +95,26 @@ static void zero_between_one_and_minus_one_is_a_tie(void **state) {
 }
 
 static void known_answers_may_come_in_a_file_of_their_own(void **state) {
-    static const char *const answers[] = {"task,label\n1,2\n2,1\n", "task,truth\n1,2\n2,1\n"};
+#define VOTES "task,worker,label\n1,7,2\n1,8,1\n2,7,1\n\f"
+    static const char *const answers[] = {VOTES "task,label\n1,2\n2,1\n", VOTES "task,truth\n1,2\n2,1\n"};
     (void)state;
     for (size_t i = 0; i < 2; i++) {
-        assert_int_equal(ballots_test_add("task,worker,label\n1,7,2\n1,8,1\n2,7,1\n", BALLOTS_VOTES), STATUS_OK);
-        assert_int_equal(ballots_test_add(answers[i], BALLOTS_ANSWERS), STATUS_OK);
+        assert_int_equal(ballots_test_add(answers[i], true), STATUS_OK);
         ballots_test_expect("7:1=2 8:1=1 7:2=1 1!2 2!1 ");
     }
     ballots_test_refuse("item,judge,vote,truth\na,x,pass,pass\na,y,pass,fail\n", "two different known answers");
+}
+
+static void files_share_their_classes_ids_and_options(void **state) {
+    (void)state;
+    ballots_test_read("ImageId,Label\n7,cat\n8,dog\n\fLabel,ImageId\neel,8\ncat,7\n",
+                      "file:7=cat file:8=dog next:8=eel next:7=cat ");
+    ballots_test_refuse("id,vote\na,pass\n\fvote\npass\n", "can't be matched");
+    assert_true(guide_add_column(&importer.guide, "vote=said"));
+    assert_int_equal(ballots_test_add("task,said\n1,cat\n\ftask,truth\n1,dog\n", true), STATUS_OK);
+    ballots_test_expect("said:1=cat 1!dog ");
+    assert_true(guide_add_column(&importer.guide, "vote=sad"));
+    ballots_test_refuse("id,vote\na,pass\n\fid,vote\na,pass\n", "no column \"sad\"");
 }
 
 static void a_judge_votes_once(void **state) {
@@ -106,8 +122,7 @@ static void a_judge_votes_once(void **state) {
     ballots_test_read("item,vote\na,pass\na,approved\n", "file:a=pass ");
     assert_non_null(strstr(notes, "1 merged"));
     ballots_test_refuse("item,vote\na,pass\na,fail\n", "second, different vote");
-    assert_int_equal(ballots_test_add("item,judge,vote\na,x,pass\n", BALLOTS_VOTES), STATUS_OK);
-    ballots_test_refuse("item,judge,vote\na,x,pass\n", "an earlier file");
+    ballots_test_refuse("item,judge,vote\na,x,pass\n\fitem,judge,vote\na,x,pass\n", "an earlier file");
 }
 
 #define FOO(number, provider, rest) "{\"testIdx\":" #number ",\"provider\":{\"id\":\"" provider "\"}," rest "}"
@@ -170,6 +185,7 @@ int main(void) {
         cmocka_unit_test(a_table_may_have_a_column_for_each_judge),
         cmocka_unit_test(zero_between_one_and_minus_one_is_a_tie),
         cmocka_unit_test(known_answers_may_come_in_a_file_of_their_own),
+        cmocka_unit_test(files_share_their_classes_ids_and_options),
         cmocka_unit_test(a_judge_votes_once),
         cmocka_unit_test(promptfoo_tells_failed_tests_from_broken_calls),
         cmocka_unit_test(each_scorer_of_inspect_is_a_judge),

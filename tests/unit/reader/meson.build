@@ -1,4 +1,4 @@
-foreach name : ['amount', 'csv', 'detections', 'filters', 'intake', 'logarithm', 'marking', 'meaning', 'misp', 'moment', 'report', 'sniff', 'stix', 'table', 'tokens', 'upload']
+foreach name : ['amount', 'csv', 'detections', 'filters', 'intake', 'logarithm', 'marking', 'meaning', 'misp', 'moment', 'predictions', 'report', 'sniff', 'stix', 'table', 'tokens', 'upload']
   test('reader ' + name,
     executable('test_reader_' + name, 'test_' + name + '.c',
       c_args: ['-DVECTORS="@0@"'.format(meson.project_source_root() / 'tests' / 'vectors'),

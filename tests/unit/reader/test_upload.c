@@ -166,7 +166,7 @@ static void votes_count_for_their_side_in_any_spelling_and_order(void **state) {
     upload_test_votes("[\"no\", \"yes\"]", "vote\ntrue\n0\nY\n", "0.1 0.9 0.1");
     upload_test_votes("[\"not guilty\", \"guilty\"]", "{\"Verdict\":\"NOT_GUILTY\"}", "0.9");
     upload_test_votes("[\"benign\", \"malicious\"]", "vote\nclean\nmalware\n", "0.9 0.1");
-    upload_test_votes(FAIL_PASS, "{\"vote\":true}", "!--map vote:true=fail");
+    upload_test_votes(FAIL_PASS, "{\"vote\":true}", "!--map vote:1=pass");
     upload_test_votes(FAIL_PASS, "vote\n1\n", "!either");
     upload_test_votes("[\"adrift\", \"moored\"]", "vote\nyes\n", "!either");
     upload_test_votes(PASS_FAIL, "vote\nnot pass\n", "!neither");
@@ -174,9 +174,15 @@ static void votes_count_for_their_side_in_any_spelling_and_order(void **state) {
 
 static void a_number_beside_a_vote_says_how_sure_it_is(void **state) {
     (void)state;
-    upload_test_votes(PASS_FAIL, "vote,probability\nfail,0.95\npass,0.95\nfail,0.05\nfail,1\n,0.3\nfail,\n",
-                      "0.05 0.95 0.05 0.1 0.3 0.1");
-    upload_test_votes(FAIL_PASS, "vote,probability\nfail,0.95\npass,0.95\nfail,0.05\n", "0.95 0.05 0.95");
+    upload_test_votes(PASS_FAIL, "vote,probability\nfail,0.95\npass,0.95\nfail,1\nfail,\n", "0.05 0.95 0.05 0.1");
+    upload_test_votes(PASS_FAIL, "vote,probability\npass,0.95\nfail,0.05\n,0.3\n", "0.95 0.05 0.3");
+    upload_test_votes(FAIL_PASS, "vote,probability\npass,0.95\nfail,0.05\n", "0.05 0.95");
+    upload_test_votes(PASS_FAIL, "vote,probability\nfail,0.95\nfail,0.05\n", "!as in the rows above");
+    upload_test_votes(PASS_FAIL, "question,label,probability\nq,fail,0.97\n", "0.03");
+    upload_test_votes(PASS_FAIL, "probability\n1.0\n0.999\n0\n", "0.999 0.999 0.001");
+    upload_test_votes(PASS_FAIL, "id,fail\na,0.98\n", "0.02");
+    upload_test_votes("[\"a\", \"b\", \"c\"]", "id,c,a,b\nx,0.5,0.25,0.25\n", "");
+    assert_non_null(strstr(sent, "[\"-0.693147181\",\"-0.693147181\",\"0\"]"));
     upload_test_votes(PASS_FAIL, "vote,confidence\nfail,80\npass,70 %\nfail,0.6\n", "0.2 0.7 0.4");
     upload_test_votes(PASS_FAIL, "vote,probability\npass,0.2\n", "!contradicts");
     upload_test_votes(FAIL_PASS, "vote,probability\npass,0.2\n", "!contradicts");

@@ -6,7 +6,6 @@
 #include <stdio.h>
 
 #include "base/check.h"
-#include "reader/evidence/evidence_row.h"
 
 static const char *const account_fates[ROW_FATES] = {"for",      "against", "neither", "withdrawn",
                                                      "withheld", "merged",  "skipped"};
@@ -56,15 +55,16 @@ void account_of_reports(const struct reports *reports, const struct model *model
 }
 
 void account_of_evidence(const struct upload_reading *reading, struct import_account *ret_account) {
-    const char *first = json_string_value(json_array_get(evidence_terms_of(reading, NULL).hypotheses, 0));
     *ret_account = (struct import_account){.noun = reading->readings > 0    ? "readings"
                                                    : reading->topic != NULL ? "votes"
                                                                             : "rows",
-                                           .hypothesis = first != NULL ? first : "the first hypothesis",
+                                           .hypothesis = "the first hypothesis",
+                                           .hypotheses = reading->hypotheses,
                                            .rows = reading->notes.rows,
                                            .notes = reading->notes,
                                            .fates = {reading->sides[UPLOAD_FOR], reading->sides[UPLOAD_AGAINST],
                                                      reading->sides[UPLOAD_NEITHER], [ROW_MERGED] = reading->merged}};
+    memcpy(ret_account->classes, reading->classes, sizeof reading->classes);
     account_add_omitted(ret_account, &reading->omitted, reading->kept_back);
 }
 
@@ -78,12 +78,17 @@ void account_merge_entries(struct import_account *account, uint64_t distinct) {
 
 static void account_print_fates(const struct import_account *account, const struct importer *importer,
                                 const char *before) {
-    char text[512] = "";
+    char text[HYPOTHESES_MAX * 128] = "";
     const char *neither = strcmp(account->noun, "readings") == 0 ? "taken"
                           : strcmp(account->noun, "votes") == 0  ? "abstaining"
                                                                  : "for no side";
     size_t used = 0;
-    for (unsigned i = 0; i < ROW_FATES && used < sizeof text; i++) {
+    for (size_t h = 0; h < json_array_size(account->hypotheses) && h < HYPOTHESES_MAX; h++)
+        if (account->classes[h] > 0)
+            used +=
+                (size_t)snprintf(text + used, sizeof text - used, "%s %" PRIu32 " for %.100s", used > 0 ? "," : ":",
+                                 account->classes[h], json_string_value(json_array_get(account->hypotheses, h)));
+    for (unsigned i = used > 0 ? ROW_NEITHER : ROW_FOR; i < ROW_FATES && used < sizeof text; i++) {
         if (account->fates[i] == 0) continue;
         bool is_named = i == ROW_FOR || (i == ROW_AGAINST && account->fates[ROW_FOR] == 0);
         used += (size_t)snprintf(text + used, sizeof text - used, "%s %" PRIu64 " %s%s%.100s", used > 0 ? "," : ":",
@@ -139,6 +144,11 @@ void account_print(const struct import_account *account, const struct importer *
     account_print_fates(account, importer, before);
 }
 
+void account_print_samples(const struct upload_reading *reading, const struct importer *importer) {
+    for (size_t i = 0; i < UPLOAD_SAMPLES && reading->samples[i][0] != '\0' && !importer->is_json; i++)
+        importer_note(importer, "%s", reading->samples[i]);
+}
+
 json_t *account_json(const struct import_account *account) {
     const struct table_notes *notes = &account->notes;
     json_t *json = json_pack("{s:I,s:s,s:s,s:s}", "rows", (json_int_t)account->rows, "columns", notes->columns,
@@ -153,5 +163,10 @@ json_t *account_json(const struct import_account *account) {
     if (notes->form != NULL) MUST(json_object_set_new(json, "format", json_string(notes->form)));
     for (unsigned i = 0; i < ROW_FATES; i++)
         MUST(json_object_set_new(json, account_fates[i], json_integer((json_int_t)account->fates[i])));
+    if (account->hypotheses != NULL) MUST(json_object_set_new(json, "classes", json_object()));
+    for (size_t h = 0; h < json_array_size(account->hypotheses) && h < HYPOTHESES_MAX; h++)
+        (void)json_object_set_new(json_object_get(json, "classes"),
+                                  json_string_value(json_array_get(account->hypotheses, h)),
+                                  json_integer(account->classes[h]));
     return json;
 }

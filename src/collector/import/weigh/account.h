@@ -12,8 +12,10 @@ enum row_fate { ROW_FOR, ROW_AGAINST, ROW_NEITHER, ROW_WITHDRAWN, ROW_WITHHELD, 
 
 /* All zeros: nothing was read. */
 struct import_account {
-    const char *noun;       /* of a row */
-    const char *hypothesis; /* that "for" and "against" are about; borrowed */
+    const char *noun;         /* of a row */
+    const char *hypothesis;   /* that "for" and "against" are about; borrowed */
+    const json_t *hypotheses; /* of votes, which are counted for each instead; borrowed */
+    uint32_t classes[HYPOTHESES_MAX];
     uint64_t rows;
     uint64_t fates[ROW_FATES];
     struct table_notes notes;
@@ -29,6 +31,8 @@ void account_merge_entries(struct import_account *account, uint64_t distinct);
 void account_print(const struct import_account *account, const struct importer *importer, const char *file);
 /* Those of them that say how it is read, each after `before`. */
 void account_print_columns(const struct import_account *account, const struct importer *importer, const char *before);
+/* For a dry run: how the first votes were understood. */
+void account_print_samples(const struct upload_reading *reading, const struct importer *importer);
 /* A new reference; the account must have a noun. */
 json_t *account_json(const struct import_account *account);
 

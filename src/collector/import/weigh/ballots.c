@@ -4,87 +4,152 @@
 #include <stdio.h>
 
 #include "import/weigh/offline.h"
-#include "import/weigh/places.h"
 #include "text/array.h"
+#include "text/dictionary.h"
 
 struct ballots_work {
     struct ballots *ballots;
-    enum ballots_file file;
-    const char *name;
-    const char *prefix;
+    const char *name; /* of the file */
+    bool is_answers;
+    size_t earlier_judges;              /* of the files before it */
+    struct dictionary judges, subjects; /* each with its place, from 1 */
+    struct dictionary votes;            /* the first `remembered`: only a judge of several files needs them */
+    size_t remembered;
+    const char *named, *numbered; /* a file that names its subjects, and one that doesn't */
 };
 
-static enum status ballots_add_vote(const struct ballots_work *work, const struct plain_row *row, uint32_t subject,
+static uint32_t ballots_place(struct dictionary *places, json_t *names, struct slice name) {
+    struct dictionary_entry *entry;
+    dictionary_enter(places, &name, 1, &entry);
+    if (entry->value == 0) {
+        json_t *text = json_stringn((const char *)name.data, name.bytes);
+        MUST(json_array_append_new(names, text != NULL ? text : json_string("?")));
+        entry->value = (uint32_t)json_array_size(names);
+    }
+    return entry->value - 1;
+}
+
+/* Whether two votes so far are of one judge on one subject. */
+static bool ballots_repeat(struct ballots_work *work) {
+    for (; work->remembered < work->ballots->count; work->remembered++) {
+        struct dictionary_entry *entry;
+        struct ballot ballot = work->ballots->list[work->remembered];
+        uint32_t pair[] = {ballot.judge, ballot.subject};
+        struct slice key = slice_of(pair, sizeof pair);
+        dictionary_enter(&work->votes, &key, 1, &entry);
+    }
+    return work->votes.count < work->remembered;
+}
+
+static enum status ballots_add_vote(struct ballots_work *work, const struct prediction *row, uint32_t subject,
                                     struct blame *ret_blame) {
     struct ballots *ballots = work->ballots;
-    char key[32];
-    json_t *name = row->source[0] == '\0' ? json_string(work->name)
-                   : work->prefix != NULL ? json_sprintf("%s: %s", work->prefix, row->source)
-                                          : json_string(row->source);
-    struct ballot ballot = {places_find(ballots->places, "judges", ballots->judges, name), subject, row->vote};
+    char both[2 * PATH_MAX];
+    struct slice name = row->judge.bytes > 0 ? row->judge : slice_of_text(work->name);
+    if (row->judge.bytes > 0 && ballots->names_files) {
+        (void)snprintf(both, sizeof both, "%s: %.*s", work->name, (int)name.bytes, (const char *)name.data);
+        name = slice_of_text(both);
+    }
+    struct ballot ballot = {ballots_place(&work->judges, ballots->judges, name), subject, row->vote};
     if (ballot.judge >= BALLOTS_JUDGES_MAX || ballots->count == BALLOTS_MAX)
         return blame_line(ret_blame, row->line, STATUS_TOO_MANY, "more than %d judges or %d votes",
                           BALLOTS_JUDGES_MAX, BALLOTS_MAX);
-    (void)snprintf(key, sizeof key, "%u/%u", ballot.judge, ballot.subject);
-    if (json_object_get(ballots->places, key) != NULL)
-        return blame_line(ret_blame, row->line, STATUS_CONFLICT,
-                          "an earlier file has a vote of \"%.60s\" on \"%.60s\" too",
-                          json_string_value(json_array_get(ballots->judges, ballot.judge)), row->subject);
-    MUST(json_object_set(ballots->places, key, json_null()));
     ballots->list = array_extended(ballots->list, ballots->count, sizeof ballot);
     ballots->list[ballots->count++] = ballot;
-    return STATUS_OK;
+    if (ballot.judge >= work->earlier_judges || !ballots_repeat(work)) return STATUS_OK;
+    return blame_line(ret_blame, row->line, STATUS_CONFLICT,
+                      "an earlier file has a vote of \"%.60s\" on \"%.60s\" too",
+                      json_string_value(json_array_get(ballots->judges, ballot.judge)),
+                      json_string_value(json_array_get(ballots->subjects, subject)));
 }
 
-static enum status ballots_take(void *context, const struct plain_row *row, struct blame *ret_blame) {
-    const struct ballots_work *work = context;
+static enum status ballots_take(void *context, const struct prediction *row, struct upload *upload,
+                                struct blame *ret_blame) {
+    struct ballots_work *work = context;
     struct ballots *ballots = work->ballots;
-    uint32_t truth = work->file == BALLOTS_ANSWERS && row->truth == PLAIN_NO_VOTE ? row->vote : row->truth;
-    if (row->is_pending && truth == PLAIN_NO_VOTE) return STATUS_OK;
+    (void)upload;
+    *(row->is_numbered ? &work->numbered : &work->named) = work->name;
+    if (work->numbered != NULL && work->named != NULL)
+        return blame_line(
+            ret_blame, row->line, STATUS_MISSING,
+            "%.200s names its subjects and %.200s does not, so their rows can't be matched; name the column with --column subject=NAME",
+            work->named, work->numbered);
+    if (row->is_pending && row->truth == PLAIN_NO_VOTE) return STATUS_OK;
     size_t known = json_array_size(ballots->subjects);
-    uint32_t subject = places_find(ballots->places, "subjects", ballots->subjects, json_string(row->subject));
+    uint32_t subject = ballots_place(&work->subjects, ballots->subjects, row->subject);
     if (subject == known) {
         ballots->truths = array_extended(ballots->truths, known, sizeof *ballots->truths);
         ballots->truths[subject] = PLAIN_NO_VOTE;
     }
-    if (truth != PLAIN_NO_VOTE && ballots->truths[subject] != PLAIN_NO_VOTE && ballots->truths[subject] != truth)
-        return blame_line(ret_blame, row->line, STATUS_CONFLICT, "\"%.60s\" has two different known answers",
-                          row->subject);
-    if (truth != PLAIN_NO_VOTE) ballots->truths[subject] = truth;
-    return work->file == BALLOTS_ANSWERS || row->is_pending ? STATUS_OK
-                                                            : ballots_add_vote(work, row, subject, ret_blame);
+    if (row->truth != PLAIN_NO_VOTE && ballots->truths[subject] != PLAIN_NO_VOTE &&
+        ballots->truths[subject] != row->truth)
+        return blame_line(
+            ret_blame, row->line, STATUS_CONFLICT,
+            "\"%.60s\" has two different known answers; if that column holds predictions, name it with --column vote=NAME",
+            json_string_value(json_array_get(ballots->subjects, subject)));
+    if (row->truth != PLAIN_NO_VOTE) ballots->truths[subject] = row->truth;
+    return work->is_answers || row->is_pending ? STATUS_OK : ballots_add_vote(work, row, subject, ret_blame);
 }
 
-enum status ballots_add(struct importer *importer, struct input *input, enum ballots_file file, const char *prefix,
-                        struct ballots *ballots) {
-    struct ballots_work work = {ballots, file, input->name, prefix};
-    if (ballots->places == NULL) {
-        ballots->places = json_object();
-        ballots->judges = json_array();
-        ballots->subjects = json_array();
+static json_t *ballots_find_classes(const struct guide *guide, const struct input *inputs, size_t count) {
+    struct slice *texts = calloc(count, sizeof *texts);
+    CHECK(texts != NULL);
+    for (size_t i = 0; i < count; i++) texts[i] = slice_of(inputs[i].text, inputs[i].bytes);
+    json_t *classes = upload_find_classes(texts, count, guide);
+    free(texts);
+    return classes;
+}
+
+enum status ballots_read(struct importer *importer, struct input *inputs, size_t count, bool has_answers,
+                         struct ballots *ballots) {
+    struct ballots_work work = {.ballots = ballots};
+    enum status status = STATUS_OK;
+    uint64_t rules_met = 0;
+    CHECK(count > 0);
+    ballots->judges = json_array();
+    ballots->subjects = json_array();
+    if (ballots->hypotheses == NULL) ballots->hypotheses = ballots_find_classes(&importer->guide, inputs, count);
+    json_t *topic = json_pack("{s:O}", "hypotheses", ballots->hypotheses);
+    for (size_t i = 0; i < count && status == STATUS_OK; i++) {
+        work.name = inputs[i].name;
+        work.is_answers = has_answers && i + 1 == count;
+        work.earlier_judges = work.judges.count;
+        struct upload_reading reading = {.topic = topic,
+                                         .subject = ballots->subject,
+                                         .predict = ballots_take,
+                                         .context = &work,
+                                         .wants_answers = work.is_answers,
+                                         .shares_guide = count > 1,
+                                         .is_alone = count == 1};
+        status = input_plain_rows(importer, &inputs[i], &reading);
+        rules_met |= reading.rules_met;
     }
-    json_t *topic = ballots->hypotheses != NULL
-                        ? json_pack("{s:O}", "hypotheses", ballots->hypotheses)
-                        : upload_guess_topic(slice_of(input->text, input->bytes), &importer->guide, true);
-    /* The reading will say why it finds no votes. */
-    if (topic == NULL) topic = json_pack("{s:[ss]}", "hypotheses", "pass", "fail");
-    if (ballots->hypotheses == NULL) ballots->hypotheses = json_incref(json_object_get(topic, "hypotheses"));
-    struct upload_reading reading = {.topic = topic,
-                                     .subject = ballots->subject,
-                                     .take = ballots_take,
-                                     .context = &work,
-                                     .wants_answers = file == BALLOTS_ANSWERS};
-    enum status status = input_plain_rows(importer, input, &reading);
+    for (uint32_t r = 0; r < importer->guide.columns.count && count > 1 && status == STATUS_OK; r++) {
+        struct slice name = importer->guide.columns.list[r].right;
+        if ((rules_met >> r & 1) == 0)
+            status = importer_fail(importer, STATUS_MISSING, "there is no column \"%.*s\" in any of the files",
+                                   (int)name.bytes, (const char *)name.data);
+    }
     json_decref(topic);
+    dictionary_free(&work.judges);
+    dictionary_free(&work.subjects);
+    dictionary_free(&work.votes);
     return status;
 }
 
-enum status ballots_load(struct importer *importer, const char *place, enum ballots_file file,
-                         struct ballots *ballots) {
-    struct input input;
-    TRY(input_load(importer, place, &input));
-    enum status status = ballots_add(importer, &input, file, NULL, ballots);
-    free(input.text);
+/* All are loaded first, since the last may have a class that the others lack. */
+enum status ballots_load(struct importer *importer, const char *const *places, size_t count,
+                         const struct input *first, const char *answers, struct ballots *ballots) {
+    size_t all = count + (answers != NULL);
+    struct input *inputs = calloc(count + 1, sizeof *inputs);
+    enum status status = STATUS_OK;
+    CHECK(inputs != NULL);
+    if (first != NULL) inputs[0] = *first;
+    for (size_t i = first != NULL; i < all && status == STATUS_OK; i++)
+        status = input_load(importer, i < count ? places[i] : answers, &inputs[i]);
+    if (status == STATUS_OK) status = ballots_read(importer, inputs, all, answers != NULL, ballots);
+    for (size_t i = first != NULL; i < all; i++) input_free(&inputs[i]);
+    free(inputs);
     return status;
 }
 
@@ -92,7 +157,6 @@ void ballots_free(struct ballots *ballots) {
     json_decref(ballots->hypotheses);
     json_decref(ballots->judges);
     json_decref(ballots->subjects);
-    json_decref(ballots->places);
     free(ballots->truths);
     free(ballots->list);
     *ballots = (struct ballots){0};

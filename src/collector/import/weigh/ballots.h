@@ -1,10 +1,6 @@
 /* The votes of several judges on many subjects, and the known answers, from any files that hold votes
  * (credimus-tables(5)): a row for each vote, a column for each judge, promptfoo, inspect_ai or Label Studio.
  *
- *     struct ballots ballots = {0};
- *     ballots_load(importer, "labels.csv", BALLOTS_VOTES, &ballots);     task,worker,label
- *     ballots_load(importer, "truth.csv", BALLOTS_ANSWERS, &ballots);    task,label
- *
  * Invariant: a judge has at most one vote on a subject, and a subject at most one known answer. */
 #ifndef IMPORT_BALLOTS_H
 #define IMPORT_BALLOTS_H
@@ -14,7 +10,7 @@
 #include "reader/evidence/upload.h"
 
 /* More judges than a group has members may be compared. */
-enum { BALLOTS_JUDGES_MAX = 4096, BALLOTS_MAX = 1 << 22 };
+enum { BALLOTS_JUDGES_MAX = 4096, BALLOTS_MAX = 1 << 24 };
 
 struct ballot {
     uint32_t judge;
@@ -24,27 +20,24 @@ struct ballot {
 
 /* All zeros is empty. Names are in arrays of texts, in the order in which they first came. */
 struct ballots {
-    json_t *hypotheses;  /* may be set before the first file, which gives them otherwise */
+    json_t *hypotheses;  /* may be set; the files give them otherwise */
     const char *subject; /* may be set: for files that name none */
+    bool names_files;    /* may be set: a file's name goes before its judges' */
     json_t *judges;
     json_t *subjects;
     uint32_t *truths; /* by subject: a hypothesis, or PLAIN_NO_VOTE */
     struct ballot *list;
     size_t count;
-    /* Private. */
-    json_t *places; /* of judges, subjects and votes */
 };
 
-/* In a file of answers, every vote is taken for its subject's known answer. A file of votes may have a column "truth". */
-enum ballots_file { BALLOTS_VOTES, BALLOTS_ANSWERS };
-
-/* Adds a file, URL or "-", under the importer's guide, and says in notes how it was read. The file's name stands for a judge
+/* Reads loaded files, which are modified, under the importer's guide, and says in notes how each was read. With `has_answers`,
+ * every vote of the last is its subject's known answer; the others may have a column "truth". A file's name stands for a judge
  * that it doesn't name, and "row N" for such a subject. Always call ballots_free. */
-enum status ballots_load(struct importer *importer, const char *place, enum ballots_file file,
+enum status ballots_read(struct importer *importer, struct input *inputs, size_t count, bool has_answers,
                          struct ballots *ballots);
-/* The same for a text that is loaded, which is modified. `prefix`, unless it is NULL, goes before its judges' names. */
-enum status ballots_add(struct importer *importer, struct input *input, enum ballots_file file, const char *prefix,
-                        struct ballots *ballots);
+/* The same for files, URLs or "-". `first`, unless it is NULL, is the first of them, loaded already. `answers` may be NULL. */
+enum status ballots_load(struct importer *importer, const char *const *places, size_t count,
+                         const struct input *first, const char *answers, struct ballots *ballots);
 void ballots_free(struct ballots *ballots);
 
 #endif

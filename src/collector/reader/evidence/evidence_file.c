@@ -1,15 +1,22 @@
-/* Files of evidence (reader/evidence/upload.h). Each is read twice: its first rows for a survey, and then all of it. */
+/* Files of evidence (reader/evidence/upload.h). Each is read twice: for a survey, from which the meaning of its columns
+ * is settled, and then row by row. */
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "base/check.h"
 #include "base/num.h"
-#include "reader/evidence/evidence_survey.h"
+#include "codec/utf8.h"
+#include "reader/evidence/classes.h"
+#include "reader/evidence/layout.h"
 #include "reader/evidence/logs.h"
 #include "reader/evidence/upload.h"
+#include "reader/evidence/vote.h"
 #include "reader/field/advice.h"
+#include "reader/field/score.h"
 #include "reader/sniff.h"
+#include "text/plain.h"
 #include "text/scan.h"
+#include "text/words.h"
 
 enum { EVIDENCE_SURVEY_BYTES = 1 << 20, EVIDENCE_AGREED_MAX = 100000 };
 
@@ -19,22 +26,43 @@ struct evidence_file {
     struct evidence_terms terms;
     struct survey survey;
     struct guide timing;
-    json_t *agreed;
+    bool is_thorough; /* the survey goes beyond the first rows */
+    struct row_memory memory;
+    uint32_t settled; /* the number of columns that have their meaning; 0: none has */
+    uint32_t filled;  /* those that had values then */
     struct evidence_row row;
-    struct named_row record; /* of a table */
+    struct named_row record; /* of a table, or all fields of a jury's JSON */
     bool is_table;
     struct blame lack; /* about the first row that has no amount */
     uint32_t count;    /* of the fields seen so far */
     struct column columns[CSV_FIELDS_MAX];
 };
 
+/* By its address, the value of a field that an object leaves out. */
+static const char evidence_absent[] = "";
+
 /* Rows. */
 
 static enum status evidence_refuse_lack(const struct evidence_file *file, struct blame *ret_blame) {
     const struct evidence_row *row = &file->row;
     struct names names = {""};
-    for (uint32_t i = 0; i < row->record->count; i++)
-        if (row->roles[i] == COLUMN_REMARK) (void)names_add(&names, row->record->columns[i].name);
+    struct slice numbered[CSV_FIELDS_MAX];
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < row->record->count; i++) {
+        if (row->roles[i] != COLUMN_REMARK) continue;
+        (void)names_add(&names, row->record->columns[i].name);
+        if (row->surveyed[i]->fractions > 0) numbered[count++] = row->record->names[i];
+    }
+    if (count > 1 && row->layout.count > 0) {
+        struct names classes = {""};
+        for (uint32_t h = 0; h < row->layout.count; h++) (void)names_add(&classes, row->layout.names[h]);
+        (void)blame_line(
+            ret_blame, row->record->line, STATUS_BAD_VALUE,
+            "no column is called vote, or named after one of the hypotheses (%.100s); unknown: %.150s; name a judge's with --column vote=NAME, or a class's with --map NAME=HYPOTHESIS",
+            classes.text, names.text);
+        if (count == row->layout.count) vote_advise_order(row->terms.hypotheses, numbered, ret_blame);
+        return STATUS_BAD_VALUE;
+    }
     bool is_evidence = row->has[COLUMN_OBSERVATION] || row->has[COLUMN_QUESTION] || row->record->form != NULL ||
                        file->reading->topic != NULL;
     bool is_reading = file->terms.kind == EVIDENCE_READINGS || row->record->form != NULL;
@@ -48,47 +76,129 @@ static enum status evidence_refuse_lack(const struct evidence_file *file, struct
 /* Notes each column when it is first seen. */
 static void evidence_note_columns(struct evidence_file *file) {
     const struct named_row *record = file->row.record;
-    file->reading->notes.form = record->form;
+    const struct layout *layout = &file->row.layout;
+    struct table_notes *notes = &file->reading->notes;
+    struct names scores = {""};
+    notes->form = record->form;
     for (uint32_t i = 0; i < record->count; i++) {
         struct column column = record->columns[i];
         uint32_t at = 0;
         while (at < file->count && !survey_is_same(file->columns[at], column)) at++;
         if (at < file->count || at == CSV_FIELDS_MAX) continue;
         enum column_role role = file->row.roles[i];
-        table_notes_add(&file->reading->notes, column,
-                        role == COLUMN_TRUTH && file->reading->take == NULL ? COLUMN_IGNORE : role);
+        if (layout->shape != LAYOUT_LABELS && (role == COLUMN_LOGLIK || role == COLUMN_TYPE))
+            (void)names_add(&scores, column.name);
+        else
+            table_notes_add(notes, column, role);
         file->columns[file->count++] = survey_keep_column(column);
     }
+    size_t used = strlen(notes->columns);
+    if (scores.text[0] != '\0' && used + strlen(scores.text) + sizeof ", probabilities ()" <= sizeof notes->columns)
+        (void)snprintf(notes->columns + used, sizeof notes->columns - used, "%s%s (%s)", used > 0 ? ", " : "",
+                       score_scale_names[layout->scale > SCALE_UNKNOWN ? layout->scale - 1 : 0], scores.text);
 }
 
-static enum status evidence_find_roles(struct evidence_file *file, const struct named_row *record,
-                                       struct blame *ret_blame) {
-    file->row.record = record;
-    TRY(row_find_roles(&file->row, file->reading->guide, file->terms.kind, file->reading->topic != NULL, ret_blame));
-    if (file->upload == NULL) return STATUS_OK;
-    for (uint32_t i = 0; i < record->count && file->reading->wants_answers && !row_has_amount(&file->row); i++)
-        if (file->row.roles[i] == COLUMN_TRUTH) file->row.has[file->row.roles[i] = COLUMN_VOTE] = true;
-    survey_spread(&file->survey, file->terms, &file->row);
-    /* What comes through a pipe is from now, whatever other times it mentions. */
-    if (file->reading->topic != NULL && file->reading->memory == NULL && !file->reading->is_fresh)
-        survey_find_time(&file->survey, &file->row);
-    evidence_note_columns(file);
+/* Whether it has any column that only hypotheses or a unit give a meaning. */
+static bool evidence_needs_terms(const struct evidence_row *row) {
+    return row->has[COLUMN_VOTE] || row->has[COLUMN_VALUE] || row->has[COLUMN_CONFIDENCE] ||
+           (row->has[COLUMN_REMARK] && !row->has[COLUMN_LLR] && !row->has[COLUMN_LOGLIK]) ||
+           row->layout.shape != LAYOUT_LABELS;
+}
+
+/* A row may name a question of its own, which has other terms. */
+static struct evidence_terms evidence_terms_of_row(const struct evidence_file *file) {
+    const struct evidence_row *row = &file->row;
+    struct evidence_terms terms = file->terms;
+    for (uint32_t i = 0; row->has[COLUMN_QUESTION] && i < row->record->count; i++) {
+        size_t bytes;
+        if (row->roles[i] != COLUMN_QUESTION || !evidence_needs_terms(row)) continue;
+        char *question =
+            plain_text(guide_map(file->reading->guide, row->record->columns[i], row->record->values[i]), &bytes);
+        if (bytes > 0 && utf8_valid(slice_of(question, bytes))) terms = evidence_terms_of(file->reading, question);
+        free(question);
+    }
+    return terms;
+}
+
+static enum status evidence_settle(struct evidence_file *file, struct blame *ret_blame) {
+    struct upload_reading *reading = file->reading;
+    struct evidence_row *row = &file->row;
+    file->settled = 0;
+    for (uint32_t i = 0; i < row->record->count; i++)
+        row->surveyed[i] = survey_column_of(&file->survey, row->record->columns[i], i);
+    TRY(row_find_roles(row, reading->guide, file->terms.kind, reading->topic != NULL, ret_blame));
+    if (file->upload != NULL) {
+        row->terms = evidence_terms_of_row(file);
+        if (file->terms.kind == EVIDENCE_READINGS) survey_find_quantities(row);
+        /* What comes through a pipe is from now, whatever other times it mentions. */
+        if (reading->topic != NULL && reading->memory == NULL && !reading->is_fresh) survey_find_time(row);
+        TRY(layout_settle(row, reading, ret_blame));
+        if (row->has[COLUMN_QUESTION]) reading->hypotheses = NULL;
+    }
+    file->settled = row->record->count;
     return STATUS_OK;
+}
+
+/* Only other fields, or another question, call for it again. A format gives each row its roles itself. */
+static bool evidence_is_settled(struct evidence_file *file) {
+    const struct named_row *record = file->row.record;
+    if (file->settled != record->count || record->count == 0 || (!file->is_table && record->form != NULL))
+        return false;
+    for (uint32_t i = 0; i < record->count && record != &file->record; i++)
+        if (!survey_is_same(file->row.surveyed[i]->column, record->columns[i])) return false;
+    if (file->upload == NULL || !file->row.has[COLUMN_QUESTION]) return true;
+    const json_t *before = file->row.terms.hypotheses;
+    file->row.terms = evidence_terms_of_row(file);
+    return before == file->row.terms.hypotheses || json_equal(before, file->row.terms.hypotheses);
+}
+
+/* A jury's JSON is one table, so that a field means the same whichever others an object leaves out. */
+static const struct named_row *evidence_as_table(struct evidence_file *file, const struct named_row *object) {
+    struct named_row *record = &file->record;
+    if (file->is_table || file->upload == NULL || object->form != NULL || file->reading->topic == NULL ||
+        file->terms.kind != EVIDENCE_VOTES || file->survey.count == CSV_FIELDS_MAX)
+        return object;
+    record->line = object->line;
+    record->count = file->survey.count;
+    for (uint32_t i = 0; i < record->count; i++) {
+        record->columns[i] = file->survey.columns[i].column;
+        record->names[i] = file->survey.columns[i].name;
+        record->values[i] = slice_of_text(evidence_absent);
+    }
+    for (uint32_t i = 0; i < object->count; i++) {
+        const struct survey_column *column = survey_column_of(&file->survey, object->columns[i], i);
+        if (column->name.data == NULL) return object;
+        record->values[column - file->survey.columns] = object->values[i];
+    }
+    return record;
+}
+
+static bool evidence_has_amount(const struct evidence_file *file) {
+    const struct evidence_row *row = &file->row;
+    if (file->is_table || row->record != &file->record) return row_has_amount(row);
+    for (uint32_t i = 0; i < row->record->count; i++)
+        if (row->roles[i] >= COLUMN_LLR && row->roles[i] <= COLUMN_VOTE &&
+            row->record->values[i].data != (const uint8_t *)evidence_absent)
+            return true;
+    return false;
 }
 
 /* A row that lacks an amount is refused last, since a fault in the syntax says more. STATUS_TOO_MANY ends a survey. */
 static enum status evidence_take_row(void *context, const struct named_row *record, struct blame *ret_blame) {
     struct evidence_file *file = context;
     struct upload_reading *reading = file->reading;
-    if (!file->is_table) TRY(evidence_find_roles(file, record, ret_blame));
+    const struct named_row *before = file->row.record;
+    file->row.record = evidence_as_table(file, record);
+    bool is_new = file->row.record != before || !evidence_is_settled(file);
+    if (is_new) TRY(evidence_settle(file, ret_blame));
+    if (file->upload != NULL && (is_new || file->count == 0)) evidence_note_columns(file);
     if (file->upload == NULL) {
         survey_add(&file->survey, &file->row, reading->guide);
-        return file->survey.rows % SURVEY_ROWS > 0 ? STATUS_OK : STATUS_TOO_MANY;
+        return file->is_thorough || file->survey.rows % SURVEY_ROWS > 0 ? STATUS_OK : STATUS_TOO_MANY;
     }
     size_t count = file->upload->count;
     file->row.number++;
-    bool is_bare = !row_has_amount(&file->row),
-         is_among_others = file->reading->topic != NULL || record->form != NULL;
+    bool is_bare = !evidence_has_amount(file), is_among_others = file->reading->topic != NULL || record->form != NULL;
     /* Devices send other messages too. */
     if (is_bare && is_among_others) {
         reading->notes.rows++;
@@ -111,6 +221,7 @@ static enum status evidence_take_row(void *context, const struct named_row *reco
 static struct slice evidence_anchor(const struct guide *guide) {
     for (uint32_t i = 0; guide != NULL && i < guide->columns.count; i++) {
         enum column_role role = guide->columns.list[i].role;
+        if (column_is_many(guide->columns.list[i].right)) continue;
         if (role == COLUMN_VOTE || role == COLUMN_LLR || role == COLUMN_PROBABILITY || role == COLUMN_VALUE)
             return guide->columns.list[i].right;
     }
@@ -131,12 +242,21 @@ static enum status evidence_read_json(struct evidence_file *file, struct slice t
 
 static uint32_t evidence_judge_header(void *context, const struct csv_record *record) {
     const struct upload_reading *reading = context;
-    uint32_t found = 0;
+    uint32_t found = 0, filled = 0;
+    bool is_jury = reading->topic != NULL && evidence_terms_of(reading, NULL).kind != EVIDENCE_READINGS;
     for (uint32_t i = 0; i < record->count; i++) {
         struct slice name = sheet_name(record->fields[i]);
-        found += row_knows(reading->guide, name) || row_knows(NULL, logger_bare_name(name));
+        double number;
+        /* A row of scores may hold a word such as "test", and a title may be "Model". */
+        if (is_jury && score_read(name, true, &number) && number > 0 && number < 1 &&
+            evidence_terms_of(reading, NULL).kind == EVIDENCE_VOTES)
+            return 0;
+        found += row_knows(reading->guide, name) || row_knows(NULL, logger_bare_name(name)) ||
+                 (is_jury && record->count > 1 &&
+                  words_are(name, "image id|row id|file name|prediction|predicted|y pred|y true"));
+        filled += name.bytes > 0;
     }
-    return found;
+    return found > 0 && is_jury ? 2 * found + (filled > 1) : found;
 }
 
 bool upload_has_header(char *text, size_t bytes) {
@@ -157,7 +277,13 @@ static enum status evidence_open_table(struct evidence_file *file, char *text, s
         return blame_line(
             ret_blame, 1, status,
             "this is a file of an unknown kind: there is no header row with llr, loglik, probability, vote or value; name a column, as in --column vote=2");
-    return is_guided ? STATUS_OK : sheet_take_header(ret_sheet, ret_blame);
+    if (is_guided) return STATUS_OK;
+    TRY(sheet_take_header(ret_sheet, ret_blame));
+    /* A spreadsheet fills a title's row with empty cells. */
+    for (; ret_sheet->width <= 1 && ret_sheet->header.count > 1 && ret_sheet->csv.at < ret_sheet->csv.end;
+         ret_sheet->titles++)
+        TRY(sheet_take_header(ret_sheet, ret_blame));
+    return STATUS_OK;
 }
 
 /* The user's zone goes before the header's. */
@@ -197,8 +323,11 @@ static enum status evidence_take_rows(struct evidence_file *file, struct sheet *
     file->row.has_decimal_comma = sheet_has_decimal_comma(sheet);
     sheet->is_ragged = true;
     TRY(guide_check(file->reading->guide, record->columns, record->count, ret_blame));
-    TRY(evidence_find_roles(file, record, ret_blame));
-    if (file->upload != NULL && !row_has_amount(&file->row)) return evidence_refuse_lack(file, ret_blame);
+    file->row.record = record;
+    if (!evidence_is_settled(file)) TRY(evidence_settle(file, ret_blame));
+    if (file->upload != NULL && !row_has_amount(&file->row) &&
+        !(file->row.has[COLUMN_QUESTION] && file->survey.rows > 0 && file->row.has[COLUMN_REMARK]))
+        return evidence_refuse_lack(file, ret_blame);
     if (file->upload != NULL) TRY(evidence_take_zone(file, ret_blame));
     file->reading->first_line = sheet->csv.line;
     for (struct sheet_row row;;) {
@@ -213,6 +342,7 @@ static enum status evidence_take_rows(struct evidence_file *file, struct sheet *
 /* A marking in a title or in any comment is the whole file's. */
 static void evidence_find_marking(struct upload_reading *reading, struct slice text, const char *rows) {
     struct marking_reader reader = {reading->guide, &reading->omitted.restrictions};
+    if (text.bytes == 0 || (rows == (const char *)text.data && memchr(text.data, '#', text.bytes) == NULL)) return;
     while (text.bytes > 0) {
         bool is_above = (const char *)text.data < rows;
         struct slice line = scan_line(&text);
@@ -250,14 +380,18 @@ static struct evidence_file *evidence_file_open(struct upload_reading *reading) 
     file->terms = evidence_terms_of(reading, reading->question);
     file->timing.times = guide_times(reading->guide);
     file->row.timing = &file->timing;
-    file->agreed = json_object();
+    file->row.terms = file->terms;
+    file->row.memory = &file->memory;
+    file->memory.agreed = json_object();
+    reading->hypotheses = file->terms.hypotheses;
     return file;
 }
 
 static void evidence_file_close(struct evidence_file *file) {
     for (uint32_t i = 0; i < file->count; i++) free((void *)(uintptr_t)file->columns[i].name.data);
     survey_free(&file->survey);
-    json_decref(file->agreed);
+    json_decref(file->memory.agreed);
+    dictionary_free(&file->memory.votes);
     free(file);
 }
 
@@ -267,10 +401,13 @@ static void evidence_survey(struct evidence_file *file, struct slice text, bool 
     struct blame unused;
     file->reading = &scratch;
     file->upload = NULL;
+    struct evidence_row row = file->row;
+    uint32_t settled = file->settled, filled = 0;
+    file->settled = 0;
     if (is_json) {
         (void)evidence_read_json(file, text, &unused);
     } else if (text.bytes > 0) {
-        size_t bytes = num_min_size(text.bytes, EVIDENCE_SURVEY_BYTES);
+        size_t bytes = file->is_thorough ? text.bytes : num_min_size(text.bytes, EVIDENCE_SURVEY_BYTES);
         while (bytes < text.bytes && bytes > 1 && text.data[bytes - 1] != '\n') bytes--;
         char *copy = malloc(bytes);
         CHECK(copy != NULL);
@@ -280,6 +417,68 @@ static void evidence_survey(struct evidence_file *file, struct slice text, bool 
     file->reading = reading;
     reading->surveyed = file->survey.rows;
     survey_settle_order(&file->survey, &file->timing.times);
+    /* A pipe's votes keep their layout, until a column has its first value. */
+    for (uint32_t i = 0; i < file->survey.count; i++) filled += file->survey.columns[i].filled > 0;
+    bool is_kept = file->terms.kind == EVIDENCE_VOTES && filled == file->filled && row.record == &file->record &&
+                   reading->sides[UPLOAD_FOR] + reading->sides[UPLOAD_AGAINST] > 0;
+    file->row = row;
+    file->row.record = &file->record;
+    file->settled = is_kept ? settled : 0;
+    file->filled = filled;
+}
+
+/* Labels may be sorted, so their first rows don't speak for the rest. */
+static void evidence_survey_rest(struct evidence_file *file, struct slice text, bool is_json) {
+    if (file->survey.rows < SURVEY_ROWS && (is_json || text.bytes <= EVIDENCE_SURVEY_BYTES)) return;
+    survey_free(&file->survey);
+    file->is_thorough = true;
+    evidence_survey(file, text, is_json);
+}
+
+/* The first rows are enough for readings, for a question's own fields, and for a jury's table with scores for each class. */
+static bool evidence_needs_rest(const struct evidence_file *file) {
+    const struct survey *survey = &file->survey;
+    size_t scored = 0;
+    if (file->reading->memory != NULL || file->terms.kind == EVIDENCE_READINGS) return false;
+    if (file->reading->topic == NULL)
+        return !survey_has_role(survey, COLUMN_LLR) && !survey_has_role(survey, COLUMN_LOGLIK) &&
+               !survey_has_role(survey, COLUMN_VALUE);
+    for (const struct survey_column *column = survey->columns; column < survey->columns + survey->count; column++) {
+        if (column->filled == 0 && column->role == COLUMN_REMARK) return true;
+        scored += column->fractions > 0 && vote_find_class(file->terms.hypotheses, file->reading->guide,
+                                                           heading_of_class(column->name).word) != PLAIN_NO_VOTE;
+    }
+    return !file->is_table || scored < json_array_size(file->terms.hypotheses);
+}
+
+/* Keeps the rules that name one of the survey's columns, and returns a bit for each of them. */
+static uint64_t evidence_keep_rules(const struct survey *survey, bool is_left, struct guide_rules *rules) {
+    uint64_t met = 0;
+    uint32_t kept = 0;
+    for (uint32_t r = 0; r < rules->count; r++) {
+        struct slice name = is_left ? rules->list[r].left : rules->list[r].right;
+        bool is_met = survey->count == 0 ||
+                      (survey->columns[0].column.number == 0 && (survey->form != NULL || scan_has(name, "*")));
+        for (uint32_t i = 0; i < survey->count; i++) is_met |= column_is(survey->columns[i].column, name);
+        if (is_met) rules->list[kept++] = rules->list[r];
+        met |= (uint64_t)is_met << r;
+    }
+    rules->count = kept;
+    return met;
+}
+
+/* Of a guide for several files, the part that is about this one. Known answers are the same whichever judges are chosen. */
+static void evidence_narrow_guide(struct upload_reading *reading, struct slice text, bool is_json,
+                                  struct guide *ret_guide) {
+    if (!reading->shares_guide || !guide_has_columns(reading->guide)) return;
+    struct upload_reading unguided = {.topic = reading->topic};
+    struct evidence_file *file = evidence_file_open(&unguided);
+    evidence_survey(file, text, is_json);
+    *ret_guide = *reading->guide;
+    reading->rules_met = evidence_keep_rules(&file->survey, false, &ret_guide->columns);
+    if (reading->wants_answers) (void)evidence_keep_rules(&file->survey, true, &ret_guide->choices);
+    reading->guide = ret_guide;
+    evidence_file_close(file);
 }
 
 /* A file of which nothing fits is a mistake. What a pipe brings at one time may well be about something else. */
@@ -302,16 +501,20 @@ static enum status evidence_read(char *table, struct slice text, struct upload_r
                                  struct upload *ret_upload, struct blame *ret_blame) {
     struct evidence_file *file = reading->memory != NULL ? reading->memory : evidence_file_open(reading);
     *ret_upload = (struct upload){0};
+    const struct guide *shared = reading->guide;
+    struct guide own;
+    evidence_narrow_guide(reading, text, table == NULL, &own);
     evidence_survey(file, text, table == NULL);
+    if (evidence_needs_rest(file)) evidence_survey_rest(file, text, table == NULL);
     file->upload = ret_upload;
     file->lack.text[0] = '\0';
     /* A pipe may bring votes for ever. The member still refuses a second one. */
-    if (json_object_size(file->agreed) > EVIDENCE_AGREED_MAX) MUST(json_object_clear(file->agreed));
-    reading->agreed = file->agreed;
+    if (json_object_size(file->memory.agreed) > EVIDENCE_AGREED_MAX) MUST(json_object_clear(file->memory.agreed));
+    if (file->memory.votes.count > EVIDENCE_AGREED_MAX) dictionary_free(&file->memory.votes);
     enum status status = table != NULL ? evidence_read_text(file, table, text.bytes, ret_blame)
                                        : evidence_read_json(file, text, ret_blame);
     if (status == STATUS_OK) status = evidence_conclude(file, ret_blame);
-    reading->agreed = NULL;
+    reading->guide = shared;
     if (reading->memory == NULL) evidence_file_close(file);
     return status;
 }
@@ -343,32 +546,51 @@ enum status upload_from_csv(char *text, size_t bytes, struct upload_reading *rea
 
 /* Guessing. */
 
-static json_t *evidence_guess_as(struct slice text, const struct guide *guide, enum row_kind kind, bool is_sure) {
-    struct upload_reading reading = {.guide = guide, .topic = json_null()};
+/* Returns whether the file has readings. Votes go to `classes` instead. */
+static bool evidence_guess_as(struct slice text, const struct guide *guide, enum row_kind kind, bool is_sure,
+                              struct classes *classes) {
+    struct upload_reading reading = {
+        .guide = guide, .topic = json_null(), .shares_guide = is_sure, .wants_answers = true};
+    struct guide own;
+    bool is_json = sniff_format(text) != SNIFFED_TABLE;
+    evidence_narrow_guide(&reading, text, is_json, &own);
     struct evidence_file *file = evidence_file_open(&reading);
     const struct survey *survey = &file->survey;
-    json_t *topic = NULL;
-    file->terms.kind = kind;
-    evidence_survey(file, text, sniff_format(text) != SNIFFED_TABLE);
-    if (is_sure || !survey_has_indicators(survey)) {
-        bool has_readings = survey_has_times(survey) &&
-                            (survey_has_numbers(survey, COLUMN_VALUE) || survey_has_numbers(survey, COLUMN_REMARK));
-        json_t *hypotheses = kind == EVIDENCE_VOTES ? survey_hypotheses(survey) : NULL;
-        if (hypotheses != NULL) topic = json_pack("{s:o}", "hypotheses", hypotheses);
-        if (kind != EVIDENCE_VOTES && has_readings && !survey_has_role(survey, COLUMN_VOTE) &&
-            (kind == EVIDENCE_READINGS || survey->form != NULL || survey_has_numbers(survey, COLUMN_VALUE)))
-            topic = json_pack("{s:{}}", "number");
+    file->row.terms.kind = file->terms.kind = kind;
+    evidence_survey(file, text, is_json);
+    bool is_evidence = is_sure || !survey_has_indicators(survey);
+    if (is_evidence && kind == EVIDENCE_VOTES && !classes_add_headings(classes, survey, reading.guide, is_sure)) {
+        if (is_sure) evidence_survey_rest(file, text, is_json);
+        classes_add_labels(classes, survey, is_sure);
     }
+    bool has_values = survey_has_numbers(survey, COLUMN_VALUE);
+    bool has_readings = is_evidence && survey_has_times(survey) && !survey_has_role(survey, COLUMN_VOTE) &&
+                        (has_values || (survey_has_numbers(survey, COLUMN_REMARK) &&
+                                        (kind == EVIDENCE_READINGS || survey->form != NULL)));
     evidence_file_close(file);
-    return topic;
+    return has_readings;
+}
+
+static json_t *evidence_guess_classes(const struct slice *texts, size_t count, const struct guide *guide,
+                                      bool is_sure) {
+    struct classes classes = {.headed = json_array(), .labelled = json_array(), .numbered = json_array()};
+    for (size_t i = 0; i < count; i++)
+        if (texts[i].bytes > 0) (void)evidence_guess_as(texts[i], guide, EVIDENCE_VOTES, is_sure, &classes);
+    return classes_settle(&classes);
+}
+
+json_t *upload_find_classes(const struct slice *texts, size_t count, const struct guide *guide) {
+    json_t *classes = evidence_guess_classes(texts, count, guide, true);
+    return classes != NULL ? classes : json_pack("[ss]", "pass", "fail");
 }
 
 /* A value or a logger's format says more than a few columns of 0 and 1, and those say more than any other numbers. */
-json_t *upload_guess_topic(struct slice text, const struct guide *guide, bool wants_votes) {
+json_t *upload_guess_topic(struct slice text, const struct guide *guide) {
     enum sniffed format = sniff_format(text);
     if (text.bytes == 0 || (format != SNIFFED_EVIDENCE && format != SNIFFED_JSON && format != SNIFFED_TABLE))
         return NULL;
-    json_t *topic = wants_votes ? NULL : evidence_guess_as(text, guide, EVIDENCE_UNKNOWN, false);
-    if (topic == NULL) topic = evidence_guess_as(text, guide, EVIDENCE_VOTES, wants_votes);
-    return topic != NULL || wants_votes ? topic : evidence_guess_as(text, guide, EVIDENCE_READINGS, false);
+    if (evidence_guess_as(text, guide, EVIDENCE_UNKNOWN, false, NULL)) return json_pack("{s:{}}", "number");
+    json_t *hypotheses = evidence_guess_classes(&text, 1, guide, false);
+    if (hypotheses != NULL) return json_pack("{s:o}", "hypotheses", hypotheses);
+    return evidence_guess_as(text, guide, EVIDENCE_READINGS, false, NULL) ? json_pack("{s:{}}", "number") : NULL;
 }

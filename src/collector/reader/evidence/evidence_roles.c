@@ -32,10 +32,9 @@ enum row_condition {
     WHEN_BELIEF,   /* unless readings are wanted */
     WHEN_UNNAMED,  /* the same, and no observation says what is judged */
     WHEN_JURY,
-    /* The next four only in a row that has no amount so far. */
+    /* The next three only in a row that has no amount so far. */
     WHEN_LACKING,
     WHEN_LACKING_BELIEF,
-    WHEN_LACKING_VOTE,
     WHEN_LACKING_READING,
     WHEN_VOTE,
     WHEN_READING,
@@ -70,18 +69,17 @@ static const struct {
     {"truth|ground truth|gold|gold label|true label|known answer|correct answer", COLUMN_TRUTH, WHEN_BELIEF},
     {"subject|commit|item|item id|task|task id|sample id|test|test id|case|case id|observation|id|question id|question",
      COLUMN_SUBJECT, WHEN_UNNAMED},
-    {"label|choice", COLUMN_VOTE, WHEN_LACKING_VOTE},
 };
 enum { ROW_NAMES = sizeof row_names / sizeof row_names[0] };
 
 bool row_knows(const struct guide *guide, struct slice name) {
     enum column_role role;
+    if (words_are(name, "label|choice")) return true;
     for (size_t i = 0; i < ROW_NAMES; i++)
         if (words_are(name, row_names[i].names)) return true;
     return !scan_only(name, SCAN_DIGITS) && guide_role(guide, (struct column){name, 0}, &role);
 }
 
-/* Without a judge's column, "label" beside columns of votes is as likely the known answer, so it is left to its values. */
 static bool row_wants(const struct evidence_row *row, size_t entry, enum row_kind kind, bool is_topic) {
     bool is_lacking = !row_has_amount(row), is_reading = kind == EVIDENCE_READINGS || row->has[COLUMN_VALUE];
     if (row->has[row_names[entry].role]) return false;
@@ -92,8 +90,6 @@ static bool row_wants(const struct evidence_row *row, size_t entry, enum row_kin
     case WHEN_JURY: return is_lacking && is_topic && kind == EVIDENCE_VOTES;
     case WHEN_LACKING: return is_lacking;
     case WHEN_LACKING_BELIEF: return is_lacking && !is_reading;
-    case WHEN_LACKING_VOTE:
-        return is_lacking && kind == EVIDENCE_VOTES && (row->has[COLUMN_SOURCE] || row->record->count <= 2);
     case WHEN_LACKING_READING: return is_lacking && is_reading && row->record->form == NULL;
     case WHEN_VOTE: return row->has[COLUMN_VOTE];
     case WHEN_READING: return is_reading;
@@ -127,6 +123,7 @@ static enum status row_find_named(struct evidence_row *row, size_t entry, const 
 void row_spread(struct evidence_row *row, uint32_t column, enum column_role role) {
     row->has[row->roles[column] = role] = true;
     row->is_spread[column] = true;
+    row->name_bytes[column] = row->record->names[column].bytes;
     row->spreads++;
 }
 
@@ -147,7 +144,7 @@ static bool row_take_given(struct evidence_row *row, const struct guide *guide, 
 enum status row_find_roles(struct evidence_row *row, const struct guide *guide, enum row_kind kind, bool is_topic,
                            struct blame *ret_blame) {
     const struct named_row *record = row->record;
-    bool is_given[CSV_FIELDS_MAX];
+    bool *is_given = row->is_given;
     memset(row->has, 0, sizeof row->has);
     row->spreads = 0;
     for (uint32_t i = 0; i < record->count; i++) is_given[i] = row_take_given(row, guide, i);

@@ -4,6 +4,7 @@
 
 #include "reader/evidence/upload.h"
 #include "reader/table/records.h"
+#include "text/dictionary.h"
 
 enum row_kind { EVIDENCE_UNKNOWN, EVIDENCE_VOTES, EVIDENCE_READINGS };
 
@@ -20,14 +21,48 @@ struct evidence_terms {
 /* Those of the reading's topic, or else of `question`, which may be NULL. */
 struct evidence_terms evidence_terms_of(const struct upload_reading *reading, const char *question);
 
+enum { LAYOUT_NONE = CSV_FIELDS_MAX }; /* in place of a column */
+
+/* Where the numbers for the classes are. Their columns have the role COLUMN_LOGLIK, and a list's labels COLUMN_TYPE. */
+enum layout_shape { LAYOUT_LABELS, LAYOUT_COLUMNS, LAYOUT_ONE_OF_TWO, LAYOUT_LIST };
+
+/* What the columns of votes mean, beyond their roles (reader/evidence/layout.h). */
+struct layout {
+    uint32_t count;                     /* of the hypotheses; 0 if they are unknown */
+    struct slice names[HYPOTHESES_MAX]; /* each with a NUL after it */
+    enum layout_shape shape;
+    enum score_scale scale; /* SCALE_UNKNOWN: probabilities, unless a row shows otherwise and is refused */
+    bool is_shifted;        /* logarithms may be above 0 */
+    bool is_marked;         /* the classes' headings are like "p_cat" */
+    bool is_outspoken;      /* a column is called the vote */
+    bool has_meanings;      /* a column may keep a row from counting */
+    uint32_t nameless;      /* a column that votes only because no other does */
+    uint32_t places[COLUMN_ROLES_COUNT]; /* the only column of each role */
+    uint32_t classes[CSV_FIELDS_MAX];    /* the hypothesis that a column's numbers are for, or PLAIN_NO_VOTE */
+    uint32_t leaders[CSV_FIELDS_MAX];    /* for a class's column, the first of the same judge */
+};
+
+/* What a row must agree on with those before it. */
+struct row_memory {
+    json_t *agreed;
+    struct dictionary votes;
+    unsigned ruled_out; /* senses of the number beside a label */
+};
+
 struct evidence_row {
+    struct evidence_terms terms;
+    struct row_memory *memory;
+    const struct survey_column *surveyed[CSV_FIELDS_MAX];
+    struct layout layout;
     const struct named_row *record;
     uint64_t number;            /* among the file's, from 1 */
     const struct guide *timing; /* how times are written */
     enum column_role roles[CSV_FIELDS_MAX];
+    bool is_given[CSV_FIELDS_MAX]; /* by the user or the format */
     bool has[COLUMN_ROLES_COUNT];
     /* Columns of votes or values that are named after their judge or quantity. Each makes a row of its own. */
     bool is_spread[CSV_FIELDS_MAX];
+    size_t name_bytes[CSV_FIELDS_MAX]; /* so much of such a column's name is that */
     uint32_t spreads;
     bool has_decimal_comma;
 };

@@ -1,30 +1,36 @@
 /* Surveys (reader/evidence/evidence_survey.h). */
 #include "reader/evidence/evidence_survey.h"
 
+#include <math.h>
 #include <stdlib.h>
-#include <strings.h>
 
 #include "base/check.h"
 #include "base/decimal.h"
 #include "codec/utf8.h"
 #include "reader/evidence/vote.h"
 #include "reader/field/amount.h"
+#include "reader/field/score.h"
 #include "reader/field/typed.h"
 #include "reader/field/unit.h"
 #include "text/scan.h"
 #include "text/words.h"
 
-enum { SURVEY_WORDS_MAX = 24, GUESSED_CELLS = 64 };
+enum { SURVEY_WORDS_MAX = 4 * HYPOTHESES_MAX, GUESSED_CELLS = 64 };
 
 /* Looking. */
 
-/* NULL if it is new. Most rows have their columns in the same place. */
-static struct survey_column *survey_find(struct survey *survey, struct column column, uint32_t place) {
-    for (uint32_t i = 0; i < survey->count; i++) {
-        struct survey_column *found = &survey->columns[(place + i) % survey->count];
-        if (survey_is_same(found->column, column)) return found;
-    }
-    return NULL;
+/* The count if it is new. Most rows have their columns in the same place. */
+static uint32_t survey_find(const struct survey *survey, struct column column, uint32_t place) {
+    for (uint32_t i = 0; i < survey->count; i++)
+        if (survey_is_same(survey->columns[(place + i) % survey->count].column, column))
+            return (place + i) % survey->count;
+    return survey->count;
+}
+
+const struct survey_column *survey_column_of(const struct survey *survey, struct column column, uint32_t place) {
+    static const struct survey_column empty;
+    uint32_t at = survey_find(survey, column, place);
+    return at < survey->count ? &survey->columns[at] : &empty;
 }
 
 struct column survey_keep_column(struct column column) {
@@ -34,11 +40,17 @@ struct column survey_keep_column(struct column column) {
     return (struct column){slice_of(copy, column.name.bytes), column.number};
 }
 
-static struct survey_column *survey_open(struct survey *survey, struct column column, enum column_role role) {
-    if (survey->count == CSV_FIELDS_MAX) return NULL;
-    survey->columns[survey->count] =
-        (struct survey_column){.column = survey_keep_column(column), .role = role, .words = json_object()};
-    return &survey->columns[survey->count++];
+static struct survey_column *survey_enter(struct survey *survey, const struct evidence_row *row, uint32_t i) {
+    const struct named_row *record = row->record;
+    uint32_t at = survey_find(survey, record->columns[i], i);
+    if (at == CSV_FIELDS_MAX) return NULL;
+    if (at == survey->count)
+        survey->columns[survey->count++] =
+            (struct survey_column){.column = survey_keep_column(record->columns[i]),
+                                   .name = survey_keep_column((struct column){record->names[i], 0}).name,
+                                   .role = row->roles[i],
+                                   .kind = heading_kind_of(record->names[i])};
+    return &survey->columns[at];
 }
 
 static bool survey_is_number(struct slice value) {
@@ -49,21 +61,61 @@ static bool survey_is_number(struct slice value) {
                                        decimal_parse(slice_of_text(number), 0, &unused) != STATUS_NOT_A_NUMBER);
 }
 
-static void survey_add_cell(struct survey_column *column, struct slice value) {
+static bool survey_add_score(struct survey_column *column, struct slice text) {
+    double score;
+    if (!score_read(text, true, &score)) return false;
+    column->fractions += isinf(score) || score != floor(score);
+    column->negatives += score < 0;
+    column->positives += score > 0;
+    column->large += score > 1;
+    column->sum += isinf(score) ? 0 : score;
+    if (score > 0 && (column->above_zero <= 0 || score < column->above_zero)) column->above_zero = score;
+    if (score < 1 && score > column->below_one) column->below_one = score;
+    if (score < 100 && score > column->below_hundred) column->below_hundred = score;
+    return true;
+}
+
+static void survey_add_word(struct survey_column *column, struct slice word) {
+    struct dictionary_entry *entry;
+    if (word.bytes == 0 || word.bytes > SUBJECT_BYTES_MAX) return;
+    if (dictionary_find(&column->words, word) == NULL &&
+        (column->words.count == SURVEY_WORDS_MAX || !utf8_valid(word) || memchr(word.data, '\0', word.bytes) != NULL))
+        return;
+    dictionary_enter(&column->words, &word, 1, &entry);
+    entry->value++;
+    column->counted++;
+}
+
+static bool survey_add_list(struct survey_column *column, struct slice value) {
+    struct slice parts[HYPOTHESES_MAX];
+    if (column->kind == HEADING_OTHER && !words_occur(column->name, "label*|class*")) return false;
+    uint32_t count = value.data[0] == '[' || memchr(value.data, ';', value.bytes) != NULL
+                         ? score_split(value, HYPOTHESES_MAX, parts)
+                         : 0;
+    if (count < 2 || count > HYPOTHESES_MAX || column->role == COLUMN_VOTE) return false;
+    for (uint32_t i = 0; i < count; i++) {
+        (void)survey_add_score(column, parts[i]);
+        survey_add_word(column, parts[i]);
+    }
+    column->lists++;
+    return true;
+}
+
+/* `value` is what the guide makes of that which is `written`. */
+static void survey_add_cell(struct survey_column *column, struct slice written, struct slice value) {
     uint64_t us;
-    char word[WORDS_BYTES_MAX + 1];
     struct subject subject;
-    if (meaning_abstains(value)) return;
-    column->numbers += survey_is_number(value);
+    if (value.data != written.data && meaning_abstains(value)) return;
+    bool is_score = survey_add_score(column, written);
+    if (!is_score && meaning_abstains(value)) return;
+    column->scores += is_score;
+    column->numbers +=
+        (is_score && value.data == written.data) ||
+        ((value.data[0] < 'A' || value.data[0] > 'z' || (value.data[0] | 0x20) == 'i') && survey_is_number(value));
     column->times +=
         column->filled < GUESSED_CELLS && scan_has(value, ":") && moment_from_text(value, &us) == STATUS_OK;
     column->indicators += column->filled++ < GUESSED_CELLS && typed_guess(value, &subject);
-    if (value.bytes > WORDS_BYTES_MAX || !utf8_valid(value) || memchr(value.data, '\0', value.bytes) != NULL) return;
-    memcpy(word, value.data, value.bytes);
-    word[value.bytes] = '\0';
-    json_int_t count = json_integer_value(json_object_get(column->words, word));
-    if (count > 0 || json_object_size(column->words) < SURVEY_WORDS_MAX)
-        MUST(json_object_set_new(column->words, word, json_integer(count + 1)));
+    if (is_score || !survey_add_list(column, value)) survey_add_word(column, value);
 }
 
 /* Under a wrong order, midnight is a leap of a month or a year. */
@@ -83,24 +135,24 @@ void survey_add(struct survey *survey, const struct evidence_row *row, const str
     char joined[2 * WORDS_BYTES_MAX];
     struct slice time = slice_of_text("");
     survey->rows++;
-    survey->is_judged = false;
     survey->form = record->form;
     for (uint32_t i = 0; i < record->count; i++) {
-        struct survey_column *column = survey_find(survey, record->columns[i], i);
-        struct slice value = guide_map(guide, record->columns[i], scan_trim(record->values[i]));
-        if (column == NULL) column = survey_open(survey, record->columns[i], row->roles[i]);
+        struct survey_column *column = survey_enter(survey, row, i);
+        struct slice written = scan_trim(record->values[i]), value = vote_map(guide, record->columns[i], written);
         if (row->roles[i] == COLUMN_TIME)
             time = cell_join(COLUMN_TIME, time, value, joined, sizeof joined);
         else if (column != NULL)
-            survey_add_cell(column, value);
+            survey_add_cell(column, written, value);
     }
-    survey_add_time(survey, time);
+    if (time.bytes > 0 && (row->terms.kind != EVIDENCE_VOTES || survey->rows <= SURVEY_ROWS))
+        survey_add_time(survey, time);
 }
 
 void survey_free(struct survey *survey) {
     for (uint32_t i = 0; i < survey->count; i++) {
         free((void *)(uintptr_t)survey->columns[i].column.name.data);
-        json_decref(survey->columns[i].words);
+        free((void *)(uintptr_t)survey->columns[i].name.data);
+        dictionary_free(&survey->columns[i].words);
     }
     memset(survey, 0, sizeof *survey);
 }
@@ -132,69 +184,47 @@ static bool survey_is_free(const struct survey_column *column) {
                "record|recno|no|nr|row|seq|sequence|unnamed 0|year|month|day|hour|minute|latitude|longitude|lat|lon|filter|metrics");
 }
 
-/* How many of its cells are votes; `ret_is_worded` unless all of them are 0 or 1. */
-static uint32_t survey_count_votes(const struct survey_column *column, const json_t *hypotheses,
-                                   bool *ret_is_worded) {
-    uint32_t votes = 0, hypothesis;
-    const char *word;
-    json_t *count;
-    struct blame unused;
-    *ret_is_worded = false;
-    json_object_foreach(column->words, word, count) {
-        struct cell cell = {.column = column->column, .value = slice_of_text(word)};
-        if (vote_find(hypotheses, &cell, &hypothesis, &unused) != STATUS_OK && !vote_abstains(hypotheses, cell.value))
+/* Small numbers are in all sorts of columns, so more of them must be votes. The other values are then refused by name. */
+static bool survey_is_full(const struct survey_column *column, uint64_t votes) {
+    return votes > 0 && 4 * votes >= (column->scores > 0 ? 3 : 2) * (uint64_t)column->filled;
+}
+
+enum survey_spelling survey_spelling_of(const struct survey_column *column, const json_t *hypotheses) {
+    enum survey_spelling plainest = SPELLED_OTHERWISE;
+    uint32_t votes = 0, affirmed = json_array_size(hypotheses) == 2 ? 0 : PLAIN_NO_VOTE;
+    if (2 * column->lists > column->filled || !survey_is_full(column, column->counted) ||
+        (column->kind == HEADING_OTHER && !survey_is_free(column)))
+        return plainest;
+    for (const struct dictionary_entry *entry = NULL; (entry = dictionary_next(&column->words, entry)) != NULL;) {
+        struct slice word = vote_whole(dictionary_text(entry));
+        if (vote_find(hypotheses, word, affirmed) == PLAIN_NO_VOTE && !vote_abstains(hypotheses, word) &&
+            !(scan_is(word, "-1") && vote_find(hypotheses, slice_of_text("1"), affirmed) != PLAIN_NO_VOTE))
             continue;
-        votes += (uint32_t)json_integer_value(count);
-        *ret_is_worded |= !scan_is(cell.value, "0 1");
+        bool is_truth = meaning_truth(word) >= 0 &&
+                        (vote_find_name(hypotheses, word) == PLAIN_NO_VOTE || words_are(word, "true|false"));
+        enum survey_spelling spelling = column->scores == column->filled || scan_only(word, SCAN_DIGITS "-")
+                                            ? SPELLED_IN_DIGITS
+                                        : is_truth ? SPELLED_AS_TRUTHS
+                                                   : SPELLED_IN_WORDS;
+        if (spelling > plainest) plainest = spelling;
+        votes += entry->value;
     }
-    return votes;
+    return survey_is_full(column, votes) ? plainest : SPELLED_OTHERWISE;
 }
 
-/* A few other words in a judge's column are then refused by name. One column of 0 and 1 could be anything. */
-static uint32_t survey_find_judges(const struct survey *survey, const json_t *hypotheses,
-                                   bool ret_are[CSV_FIELDS_MAX]) {
-    uint32_t judges = 0;
-    bool has_words = false;
-    for (uint32_t i = 0; i < survey->count; i++) {
-        const struct survey_column *column = &survey->columns[i];
-        bool is_worded = false;
-        ret_are[i] =
-            survey_is_free(column) && 4 * survey_count_votes(column, hypotheses, &is_worded) >= 3 * column->filled;
-        judges += ret_are[i];
-        has_words |= ret_are[i] && is_worded;
-    }
-    if (judges > 1 || has_words) return judges;
-    memset(ret_are, 0, CSV_FIELDS_MAX * sizeof *ret_are);
-    return 0;
+bool survey_shares_words(const struct survey_column *column, const json_t *words) {
+    uint32_t shared = 0;
+    for (const struct dictionary_entry *entry = NULL; (entry = dictionary_next(&column->words, entry)) != NULL;)
+        shared += vote_find_name(words, dictionary_text(entry)) != PLAIN_NO_VOTE ? entry->value : 0;
+    return survey_is_full(column, shared);
 }
 
-static void survey_judge(struct survey *survey, struct evidence_terms terms) {
-    bool are_judges[CSV_FIELDS_MAX] = {0};
-    if (terms.kind == EVIDENCE_VOTES) (void)survey_find_judges(survey, terms.hypotheses, are_judges);
-    for (uint32_t i = 0; i < survey->count; i++) {
-        struct survey_column *column = &survey->columns[i];
-        bool is_quantity =
-            terms.kind == EVIDENCE_READINGS && survey_is_free(column) && 2 * column->numbers > column->filled;
-        column->is_spread = are_judges[i] || is_quantity;
-    }
-}
-
-void survey_spread(struct survey *survey, struct evidence_terms terms, struct evidence_row *row) {
+void survey_find_quantities(struct evidence_row *row) {
     if (row_has_amount(row)) return;
-    if (!survey->is_judged) survey_judge(survey, terms);
-    survey->is_judged = true;
     for (uint32_t i = 0; i < row->record->count; i++) {
-        const struct survey_column *column = survey_find(survey, row->record->columns[i], i);
-        if (row->roles[i] == COLUMN_REMARK && column != NULL && column->is_spread)
-            row_spread(row, i, terms.kind == EVIDENCE_VOTES ? COLUMN_VOTE : COLUMN_VALUE);
-    }
-    for (uint32_t i = 0; i < row->record->count && row->spreads > 1 && !row->has[COLUMN_TRUTH]; i++) {
-        if (row->roles[i] != COLUMN_VOTE ||
-            !words_are(row->record->names[i], "label|expected|answer|target|reference"))
-            continue;
-        row->has[row->roles[i] = COLUMN_TRUTH] = true;
-        row->is_spread[i] = false;
-        row->spreads--;
+        const struct survey_column *column = row->surveyed[i];
+        if (row->roles[i] == COLUMN_REMARK && survey_is_free(column) && 2 * column->numbers > column->filled)
+            row_spread(row, i, COLUMN_VALUE);
     }
 }
 
@@ -203,68 +233,24 @@ static bool survey_is_time(const struct survey_column *column) {
            (column->times == column->filled || column->times == GUESSED_CELLS);
 }
 
-void survey_find_time(struct survey *survey, struct evidence_row *row) {
+void survey_find_time(struct evidence_row *row) {
     for (uint32_t i = 0; i < row->record->count && row->has[COLUMN_VALUE] && !row->has[COLUMN_TIME]; i++) {
-        const struct survey_column *column = survey_find(survey, row->record->columns[i], i);
-        if (row->roles[i] == COLUMN_REMARK && column != NULL && survey_is_time(column))
+        if (row->roles[i] == COLUMN_REMARK && survey_is_time(row->surveyed[i]))
             row->has[row->roles[i] = COLUMN_TIME] = true;
     }
-}
-
-/* Adds the column's words that are new in any spelling; a fraction is a probability. */
-static void survey_gather(const struct survey_column *column, json_t *words) {
-    const char *word;
-    json_t *count;
-    json_object_foreach(column->words, word, count) {
-        bool is_new = !scan_only(slice_of_text(word), SCAN_DIGITS ".") || !scan_has(slice_of_text(word), ".");
-        for (size_t i = 0; i < json_array_size(words); i++)
-            is_new &= strcasecmp(word, json_string_value(json_array_get(words, i))) != 0;
-        if (is_new) MUST(json_array_append_new(words, json_string(word)));
-    }
-}
-
-/* Of the vocabularies of the free columns, the smallest of those that most of them share. */
-static json_t *survey_shared_hypotheses(const struct survey *survey) {
-    bool are_judges[CSV_FIELDS_MAX];
-    json_t *best = NULL;
-    uint32_t most = 0;
-    for (uint32_t i = 0; i < survey->count; i++) {
-        const struct survey_column *column = &survey->columns[i];
-        if (!survey_is_free(column) || json_object_size(column->words) > SURVEY_WORDS_MAX / 4) continue;
-        json_t *words = json_array();
-        survey_gather(column, words);
-        json_t *hypotheses = vote_hypotheses_of(words);
-        uint32_t judges = hypotheses != NULL ? survey_find_judges(survey, hypotheses, are_judges) : 0;
-        bool is_own = judges == 1 && !vote_can_fail(hypotheses) && !survey_has_role(survey, COLUMN_SOURCE);
-        if (!is_own && (judges > most || (judges == most && json_array_size(hypotheses) < json_array_size(best)))) {
-            json_decref(best);
-            best = json_incref(hypotheses);
-            most = judges;
-        }
-        json_decref(hypotheses);
-        json_decref(words);
-    }
-    return best;
-}
-
-json_t *survey_hypotheses(const struct survey *survey) {
-    json_t *words = json_array();
-    bool is_open = false;
-    for (uint32_t i = 0; i < survey->count; i++) {
-        const struct survey_column *column = &survey->columns[i];
-        if (column->role == COLUMN_TRUTH || column->role == COLUMN_VOTE) survey_gather(column, words);
-        is_open |= column->role == COLUMN_PROBABILITY || column->role == COLUMN_LLR ||
-                   (column->role == COLUMN_VOTE && json_array_size(words) == 0);
-    }
-    if (is_open && json_array_size(words) == 0) MUST(json_array_append_new(words, json_string("pass")));
-    json_t *hypotheses = vote_hypotheses_of(words);
-    json_decref(words);
-    return hypotheses != NULL || survey_has_role(survey, COLUMN_VOTE) ? hypotheses : survey_shared_hypotheses(survey);
 }
 
 bool survey_has_role(const struct survey *survey, enum column_role role) {
     for (uint32_t i = 0; i < survey->count; i++)
         if (survey->columns[i].role == role) return true;
+    return false;
+}
+
+bool survey_has_ids(const struct survey *survey) {
+    for (const struct survey_column *column = survey->columns; column < survey->columns + survey->count; column++)
+        if ((column->role == COLUMN_SUBJECT && !words_are(column->name, "subject")) || column->kind >= HEADING_ID ||
+            column->kind == HEADING_PREDICTION || words_are(column->name, "label|labels"))
+            return true;
     return false;
 }
 
@@ -292,7 +278,7 @@ bool survey_has_indicators(const struct survey *survey) {
     for (uint32_t i = 0; i < survey->count && survey->form == NULL; i++) {
         const struct survey_column *column = &survey->columns[i];
         if (words_are(column->column.name, "vote|judge|annotator|commit|entity id")) return false;
-        has_indicators |= column->role != COLUMN_SOURCE && column->indicators > 0;
+        has_indicators |= column->role != COLUMN_SOURCE && column->scores < column->filled && column->indicators > 0;
     }
     return has_indicators;
 }

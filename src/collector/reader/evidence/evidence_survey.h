@@ -1,21 +1,29 @@
-/* What the columns of a file of evidence hold in its first rows, for all that their names don't tell. Private to this room. */
+/* What the columns of a file of evidence hold, for all that their names don't tell. Private to this room. */
 #ifndef READER_EVIDENCE_SURVEY_H
 #define READER_EVIDENCE_SURVEY_H
 
 #include "reader/evidence/evidence_row.h"
+#include "reader/evidence/heading.h"
 
 enum { SURVEY_ROWS = 2000, SURVEY_ORDERS = MOMENT_YEAR_FIRST + 1 };
 
 /* Numbers count cells that are no abstentions. */
 struct survey_column {
     struct column column; /* its name is a copy */
+    struct slice name;    /* a copy too: without a unit or a path */
     enum column_role role;
+    enum heading_kind kind;
     uint32_t filled;
     uint32_t numbers;
     uint32_t indicators;
     uint32_t times; /* among its first cells */
-    json_t *words;  /* the first few distinct values, and how often each came */
-    bool is_spread;
+    uint32_t lists;
+    struct dictionary words; /* the first distinct values, and how often each came */
+    uint32_t counted;        /* all those together */
+    uint32_t scores;         /* cells that are numbers as they are written */
+    /* Of those, and of the numbers in lists. A large one is above 1. */
+    uint32_t fractions, negatives, positives, large;
+    double sum, above_zero, below_one, below_hundred; /* the nearest to each; 0 if there is none */
 };
 
 /* All zeros is empty. */
@@ -23,7 +31,6 @@ struct survey {
     uint32_t rows;
     uint32_t count;
     struct survey_column columns[CSV_FIELDS_MAX];
-    bool is_judged; /* since the last row, whether columns are spread */
     const char *form;
     /* Under each order of day, month and year. */
     struct {
@@ -43,16 +50,33 @@ struct column survey_keep_column(struct column column);
 void survey_add(struct survey *survey, const struct evidence_row *row, const struct guide *guide);
 void survey_free(struct survey *survey);
 
-/* In a row without an amount, finds the columns that hold votes or readings. */
-void survey_spread(struct survey *survey, struct evidence_terms terms, struct evidence_row *row);
+/* An empty one if the survey has not met it. `place` is where it probably is. */
+const struct survey_column *survey_column_of(const struct survey *survey, struct column column, uint32_t place);
+
+static inline bool survey_is_numeric(const struct survey_column *column) {
+    return column->scores > 0 && 2 * column->scores >= column->filled;
+}
+/* Whether it looks like probabilities. */
+static inline bool survey_has_shares(const struct survey_column *column) {
+    return column->fractions > 0 && 2 * (column->large + column->negatives) < column->scores;
+}
+
+/* How a column's votes are written, the plainest last. Otherwise, it is not full of votes. */
+enum survey_spelling { SPELLED_OTHERWISE, SPELLED_AS_TRUTHS, SPELLED_IN_DIGITS, SPELLED_IN_WORDS };
+enum survey_spelling survey_spelling_of(const struct survey_column *column, const json_t *hypotheses);
+/* Whether it is full of these very words. */
+bool survey_shares_words(const struct survey_column *column, const json_t *words);
+
+/* In a row without an amount, finds the columns that hold readings. */
+void survey_find_quantities(struct evidence_row *row);
 /* Sets the order of dates, if the times allow only one. */
 void survey_settle_order(const struct survey *survey, struct moment_style *style);
-/* NULL if no column has votes. */
-json_t *survey_hypotheses(const struct survey *survey);
 /* If a row of readings has no column that is called a time, takes the first that is full of them. */
-void survey_find_time(struct survey *survey, struct evidence_row *row);
+void survey_find_time(struct evidence_row *row);
 
 bool survey_has_role(const struct survey *survey, enum column_role role);
+/* Whether it has an id or a label. A "subject" does not count, since a table of reports has one too. */
+bool survey_has_ids(const struct survey *survey);
 bool survey_has_times(const struct survey *survey);
 bool survey_has_numbers(const struct survey *survey, enum column_role role);
 /* Whether it is a table of threats. */

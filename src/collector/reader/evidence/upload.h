@@ -9,6 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "reader/evidence/prediction.h"
 #include "reader/report.h"
 
 struct upload_line {
@@ -27,19 +28,16 @@ struct upload {
 
 enum upload_side { UPLOAD_FOR, UPLOAD_AGAINST, UPLOAD_NEITHER, UPLOAD_SIDES };
 
-#define PLAIN_NO_VOTE UINT32_MAX
+enum { UPLOAD_SAMPLES = 5, UPLOAD_SAMPLE_BYTES = 512 };
 
-/* A vote or a reading, in whatever form it came. Its texts last as long as the call that it is passed to. */
+/* A reading, in whatever form it came. Its texts last as long as the call that it is passed to. */
 struct plain_row {
     uint64_t line;
-    const char *source;  /* the judge or sensor; empty if the file names none */
-    const char *subject; /* what is judged or measured */
-    bool is_pending;     /* the judge has not voted yet, which is no abstention */
-    uint32_t vote;       /* a hypothesis, or PLAIN_NO_VOTE */
-    uint32_t truth;      /* the known answer, likewise */
-    const char *value;   /* a plain decimal; NULL for a vote */
+    const char *source;  /* the sensor; empty if the file names none */
+    const char *subject; /* what is measured */
+    const char *value;   /* a plain decimal */
     const char *unit;    /* may be NULL */
-    uint64_t at_us;      /* of a reading */
+    uint64_t at_us;
 };
 
 /* Even a judge who has no doubts is seldom right more often than this. */
@@ -51,9 +49,17 @@ struct upload_reading {
     /* Instead of questions: a jury or series as the API has it, or just its "hypotheses" or "number". */
     const json_t *topic;
     const char *subject; /* for a file that names none; may be NULL */
-    /* With a topic, gets the rows of all judges or sensors, and the upload stays empty. May be NULL. */
+    /* With a series, gets the rows of all sensors, and the upload stays empty. May be NULL. */
     enum status (*take)(void *context, const struct plain_row *row, struct blame *ret_blame);
-    bool wants_answers;      /* a column of known answers will do for votes */
+    /* With a jury, gets the rows of all judges, and the upload has only what this adds to it. A repeated row comes once, and
+     * a different one on the same subject is refused. May be NULL. */
+    enum status (*predict)(void *context, const struct prediction *row, struct upload *upload,
+                           struct blame *ret_blame);
+    bool is_one_judge;  /* `predict` is a member's: as without it, a second judge or a missing subject is refused */
+    bool wants_scores;  /* for a calibrated jury: subjects are exact, and no label's score is passed over */
+    bool wants_answers; /* a file of known answers: each row's is in `truth`, whatever its column is called */
+    bool shares_guide;  /* with files of other columns, so a rule for a column that is not here is passed over */
+    bool is_alone;      /* no other file is joined to it, so rows need no names */
     bool has_sensor_columns; /* several columns of readings are so many sensors, and not quantities */
     bool is_fresh;           /* a reading without a time is from now */
     bool lacks_header;       /* each line stands alone */
@@ -69,16 +75,19 @@ struct upload_reading {
     struct table_notes notes;
     struct omissions omitted;
     uint32_t kept_back[MARKINGS];
-    uint32_t sides[UPLOAD_SIDES]; /* of the first hypothesis */
-    uint32_t votes;               /* without a doubt */
-    uint32_t readings;            /* those of the sides that are numbers */
-    uint32_t merged;              /* repeated votes */
+    uint32_t sides[UPLOAD_SIDES];                      /* of the first hypothesis */
+    uint32_t classes[HYPOTHESES_MAX];                  /* votes for each of `hypotheses` */
+    const json_t *hypotheses;                          /* borrowed; NULL unless all rows are about the same */
+    char samples[UPLOAD_SAMPLES][UPLOAD_SAMPLE_BYTES]; /* how the first votes were understood */
+    uint64_t rules_met; /* with `shares_guide`, a bit for each of the guide's columns that is here */
+    uint32_t votes;     /* without a doubt */
+    uint32_t readings;  /* those of the sides that are numbers */
+    uint32_t merged;    /* repeated votes */
     uint32_t rounded;
     uint64_t first_line; /* of a table's rows */
     uint32_t surveyed;   /* rows that were looked at, even if the file is refused */
     /* Private. */
     struct evidence_file *memory; /* of earlier texts */
-    json_t *agreed;               /* what rows must agree on */
     enum marking marking;         /* of the whole file */
 };
 
@@ -98,8 +107,11 @@ void upload_remember(struct upload_reading *reading);
 void upload_forget(struct upload_reading *reading);
 
 /* What a file holds, as far as it shows: an object with "hypotheses", or one with "number". NULL if
- * it has neither votes nor readings, or lists indicators. With `wants_votes`, only votes are looked for. */
-json_t *upload_guess_topic(struct slice text, const struct guide *guide, bool wants_votes);
+ * it has neither votes nor readings, or lists indicators. */
+json_t *upload_guess_topic(struct slice text, const struct guide *guide);
+/* The classes that these files of votes or answers name between them, as an array. The order of files, rows and columns makes
+ * no difference. Without any it is pass and fail, and reading the files will say what they lack. */
+json_t *upload_find_classes(const struct slice *texts, size_t count, const struct guide *guide);
 /* Appends one object as a line that stands for the file's line `line`. */
 void upload_add(struct upload *upload, const json_t *object, uint64_t line);
 /* The same for a line that is written already, with its newline. */

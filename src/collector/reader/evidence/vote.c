@@ -1,12 +1,15 @@
 /* Votes (reader/evidence/vote.h). */
 #include "reader/evidence/vote.h"
 
+#include <math.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "base/check.h"
 #include "base/limits.h"
 #include "reader/field/logarithm.h"
 #include "reader/field/meaning.h"
+#include "reader/field/score.h"
 #include "text/fields.h"
 #include "text/scan.h"
 #include "text/words.h"
@@ -29,7 +32,7 @@ static enum vote_side vote_side_of(struct slice word) {
     return words_say_benign(word) ? SIDE_HARMLESS : SIDE_NONE;
 }
 
-static struct slice vote_hypothesis(const json_t *hypotheses, uint32_t h) {
+struct slice vote_hypothesis(const json_t *hypotheses, uint32_t h) {
     const char *name = json_string_value(json_array_get(hypotheses, h));
     return slice_of_text(name != NULL ? name : "");
 }
@@ -41,50 +44,104 @@ static struct slice vote_bare(struct slice word) {
     return word;
 }
 
-/* The exact name goes before one in another spelling. `count` if there is none. */
-static uint32_t vote_find_name(const json_t *hypotheses, struct slice word) {
+struct slice vote_whole(struct slice word) {
+    size_t bytes = word.bytes;
+    while (bytes > 0 && word.data[bytes - 1] == '0') bytes--;
+    if (bytes < 2 || (word.data[bytes - 1] != '.' && word.data[bytes - 1] != ',')) return word;
+    return scan_only(slice_of(word.data, bytes - 1), SCAN_DIGITS "-") ? slice_of(word.data, bytes - 1) : word;
+}
+
+struct slice vote_map(const struct guide *guide, struct column column, struct slice word) {
+    if (guide == NULL || guide->maps.count == 0) return word;
+    struct slice meant = guide_map(guide, column, word);
+    if (meant.data == word.data) meant = guide_map(guide, column, vote_whole(word));
+    return meant.data == word.data ? word : meant;
+}
+
+/* "LABEL_2", "class 2" and "2.0" are all the class 2. */
+static void vote_spell(struct slice word, char ret_word[WORDS_BYTES_MAX + 1]) {
+    struct slice rest = word = vote_bare(word);
+    if (scan_begins(rest, "cClL") && (scan_prefix(&rest, "class") || scan_prefix(&rest, "label"))) {
+        (void)(scan_prefix(&rest, "_") || scan_prefix(&rest, " "));
+        if (scan_only(rest, SCAN_DIGITS)) word = rest;
+    }
+    words_spell(vote_whole(word), ret_word);
+}
+
+/* The exact name goes before one in another spelling. */
+uint32_t vote_find_name(const json_t *hypotheses, struct slice word) {
     char spelled[WORDS_BYTES_MAX + 1], other[WORDS_BYTES_MAX + 1];
-    uint32_t count = (uint32_t)json_array_size(hypotheses), found = count;
-    words_spell(vote_bare(word), spelled);
-    for (uint32_t h = count; h-- > 0;) {
+    uint32_t found = PLAIN_NO_VOTE;
+    vote_spell(word, spelled);
+    for (uint32_t h = (uint32_t)json_array_size(hypotheses); h-- > 0;) {
         if (slice_equal(vote_hypothesis(hypotheses, h), word)) return h;
-        words_spell(vote_bare(vote_hypothesis(hypotheses, h)), other);
+        vote_spell(vote_hypothesis(hypotheses, h), other);
         if (spelled[0] != '\0' && strcmp(spelled, other) == 0) found = h;
     }
     return found;
 }
 
-/* The only hypothesis on that side, or `count`. */
+/* The only hypothesis on that side. */
 static uint32_t vote_find_side(const json_t *hypotheses, enum vote_side side) {
-    uint32_t count = (uint32_t)json_array_size(hypotheses), found = count, matches = 0;
-    for (uint32_t h = 0; h < count && side != SIDE_NONE; h++) {
+    uint32_t found = 0, matches = 0;
+    for (uint32_t h = 0; h < json_array_size(hypotheses) && side != SIDE_NONE; h++) {
         if (vote_side_of(vote_hypothesis(hypotheses, h)) != side) continue;
         found = h;
         matches++;
     }
-    return matches == 1 ? found : count;
+    return matches == 1 ? found : PLAIN_NO_VOTE;
 }
 
-static uint32_t vote_find_word(const json_t *hypotheses, struct slice word) {
+/* A judge may be called "f" or "n". R puts an X before a number, and points in place of blanks. */
+uint32_t vote_find_class(const json_t *hypotheses, const struct guide *guide, struct slice word) {
+    char spelled[WORDS_BYTES_MAX + 1];
+    word = vote_map(guide, (struct column){0}, word);
     uint32_t h = vote_find_name(hypotheses, word);
-    return h < json_array_size(hypotheses) ? h : vote_find_side(hypotheses, vote_side_of(vote_bare(word)));
+    if (h != PLAIN_NO_VOTE || word.bytes < 2) return h;
+    bool has_x = word.data[0] == 'X' && word.data[1] <= '9';
+    (void)(scan_prefix(&word, "is_") || scan_prefix(&word, "is-") || scan_prefix(&word, "class_") ||
+           (has_x && scan_prefix(&word, "X")) ||
+           (words_find(word, "is").data == word.data && scan_prefix(&word, "is")));
+    words_spell(word, spelled);
+    for (char *at = spelled; (at = strchr(at, '.')) != NULL;) *at = '-';
+    h = vote_find_name(hypotheses, slice_of_text(spelled));
+    return h != PLAIN_NO_VOTE ? h : vote_find_side(hypotheses, vote_side_of(word));
 }
 
-/* What "true" is for: the hypothesis that the column is named after, "yes", or the first. But with "fail,pass", true may
- * be either, and "yes" answers only a question that is plainly put. 2 if there is none. */
-static uint32_t vote_find_affirmed(const json_t *hypotheses, const struct cell *cell) {
-    struct slice name = cell->column.name;
+/* 1 for a name that affirms, -1 for one that denies, else 0. */
+static int vote_leaning(const json_t *hypotheses, uint32_t h) {
+    struct slice name = vote_hypothesis(hypotheses, h);
+    enum vote_side side = vote_side_of(name);
+    if (side != SIDE_NONE) return side % 2 == 0 ? 1 : -1;
+    if (words_occur(name, "not|non|no") || words_are(name, "0|-1|negative|neg|ham|legit|normal|healthy|absent"))
+        return -1;
+    return words_are(name, "1|positive|pos|spam|fraud*|toxic|anomaly|attack|malignant|present") ||
+           words_name_threat(name);
+}
+
+bool vote_is_affirmative(const json_t *hypotheses, uint32_t hypothesis) {
+    return vote_leaning(hypotheses, hypothesis) > vote_leaning(hypotheses, 1 - hypothesis);
+}
+
+bool vote_is_even(const json_t *hypotheses) {
+    return json_array_size(hypotheses) <= 2 && !vote_is_affirmative(hypotheses, 1);
+}
+
+uint32_t vote_affirmed(const json_t *hypotheses, const struct guide *guide, struct column column, bool is_strict) {
+    static const char *const words[] = {"1", "0", "true", "false"};
+    struct slice name = column.name;
+    if (json_array_size(hypotheses) != 2) return PLAIN_NO_VOTE;
+    for (uint32_t i = 0; i < sizeof words / sizeof *words; i++) {
+        struct slice word = slice_of_text(words[i]), meant = guide_map(guide, column, word);
+        uint32_t h = meant.data != word.data ? vote_find(hypotheses, meant, PLAIN_NO_VOTE) : PLAIN_NO_VOTE;
+        if (h != PLAIN_NO_VOTE) return h ^ (i % 2);
+    }
     while (scan_has(name, ".")) (void)scan_until(&name, ".");
-    (void)(scan_prefix(&name, "is_") || scan_prefix(&name, "is-"));
-    uint32_t h = vote_find_word(hypotheses, name);
-    if (h == 2) h = vote_find_side(hypotheses, SIDE_YES);
-    if (h < 2) return h;
-    enum vote_side first = vote_side_of(vote_hypothesis(hypotheses, 0));
-    if (first == SIDE_FAIL || first == SIDE_NO || vote_side_of(vote_hypothesis(hypotheses, 1)) == SIDE_PASS) return 2;
-    if (first == SIDE_HARMLESS && vote_side_of(vote_hypothesis(hypotheses, 1)) == SIDE_THREAT) return 2;
-    return first == SIDE_PASS || first == SIDE_THREAT || words_are(vote_bare(cell->value), "0|1|0.0|1.0|true|false")
-               ? 0
-               : 2;
+    uint32_t h = vote_find_name(hypotheses, slice_of_text("1"));
+    if (h != PLAIN_NO_VOTE) return vote_leaning(hypotheses, 1 - h) < 0 ? h : PLAIN_NO_VOTE;
+    h = vote_find_class(hypotheses, NULL, name);
+    if (h == PLAIN_NO_VOTE) h = vote_find_side(hypotheses, SIDE_YES);
+    return h == PLAIN_NO_VOTE && !is_strict && vote_is_affirmative(hypotheses, 0) ? 0 : h;
 }
 
 /* Beside the hypotheses 1 and 2, or 1 and -1, a 0 is not "false". */
@@ -96,8 +153,14 @@ static bool vote_is_numbered(const json_t *hypotheses) {
     return false;
 }
 
-static enum status vote_refuse(const json_t *hypotheses, const struct cell *cell, bool is_truth,
-                               struct blame *ret_blame) {
+enum status vote_refuse(const json_t *hypotheses, const struct cell *cell, struct blame *ret_blame) {
+    if (json_array_size(hypotheses) == 0)
+        return advice_refuse(ret_blame, cell, STATUS_MISSING,
+                             "is a word, but the question's hypotheses could not be fetched");
+    if (scan_is(vote_whole(cell->value), "-1"))
+        return advice_refuse(
+            ret_blame, cell, STATUS_BAD_VALUE,
+            "may be an abstention or a class; if it abstains, add --map=-1=skip; if it is a class, it must be among the --hypotheses, as in 1,-1");
     char words[BLAME_TEXT_BYTES / 4];
     struct writer writer = writer_of(words, sizeof words - 1);
     for (uint32_t h = 0; h < json_array_size(hypotheses); h++) {
@@ -106,36 +169,40 @@ static enum status vote_refuse(const json_t *hypotheses, const struct cell *cell
     }
     writer_put_text(&writer, "skip");
     words[writer_status(&writer) == STATUS_OK ? writer.bytes : 0] = '\0';
-    (void)advice_refuse(ret_blame, cell, STATUS_BAD_VALUE,
-                        is_truth ? "could be for either of this question's hypotheses"
-                                 : "is neither a probability nor one of the hypotheses");
+    (void)advice_refuse(ret_blame, cell, STATUS_BAD_VALUE, "is neither a probability nor one of the hypotheses");
     return advice_remedy(ret_blame, cell, STATUS_BAD_VALUE, words[0] != '\0' ? words : "HYPOTHESIS");
 }
 
-enum status vote_find(const json_t *hypotheses, const struct cell *cell, uint32_t *ret_hypothesis,
-                      struct blame *ret_blame) {
-    uint32_t count = (uint32_t)json_array_size(hypotheses);
-    int truth = meaning_truth(vote_bare(cell->value));
-    if (count == 0 && words_are(cell->value, "0|1|0.0|1.0|true|false")) {
-        *ret_hypothesis = truth == 1 ? 0 : 1;
-        return STATUS_OK;
+void vote_advise_order(const json_t *hypotheses, const struct slice *names, struct blame *blame) {
+    advice_add(blame, "; if this is their order, add");
+    for (uint32_t h = 0; h < json_array_size(hypotheses); h++) {
+        char place[16];
+        (void)snprintf(place, sizeof place, "%u", h);
+        advice_add(blame, " ");
+        advice_map(blame, (struct column){0}, names != NULL ? names[h] : slice_of_text(place),
+                   (const char *)vote_hypothesis(hypotheses, h).data);
     }
-    if (count == 0)
-        return advice_refuse(ret_blame, cell, STATUS_MISSING,
-                             "is a word, but the question's hypotheses could not be fetched");
-    uint32_t h = vote_find_word(hypotheses, cell->value);
-    if (h == count && count == 2 && truth >= 0 && !vote_is_numbered(hypotheses)) {
-        h = vote_find_affirmed(hypotheses, cell);
-        if (h < 2 && truth == 0) h = 1 - h;
+}
+
+uint32_t vote_find(const json_t *hypotheses, struct slice word, uint32_t affirmed) {
+    double number;
+    uint32_t h = vote_find_name(hypotheses, word);
+    if (h == PLAIN_NO_VOTE) h = vote_find_side(hypotheses, vote_side_of(vote_bare(word)));
+    if (h != PLAIN_NO_VOTE) return h;
+    int truth = meaning_truth(vote_bare(word));
+    /* NumPy writes 2 as 2.000e+00. */
+    if (truth < 0 && score_read(word, true, &number) && fabs(number) < INT16_MAX && number == (int)number) {
+        char whole[16];
+        (void)snprintf(whole, sizeof whole, "%d", (int)number);
+        h = vote_find_name(hypotheses, slice_of_text(whole));
+        truth = meaning_truth(slice_of_text(whole));
     }
-    if (h == count) return vote_refuse(hypotheses, cell, truth >= 0, ret_blame);
-    *ret_hypothesis = h;
-    return STATUS_OK;
+    if (h != PLAIN_NO_VOTE || truth < 0 || affirmed == PLAIN_NO_VOTE || vote_is_numbered(hypotheses)) return h;
+    return truth == 1 ? affirmed : 1 - affirmed;
 }
 
 bool vote_is_objection(const json_t *hypotheses, uint32_t hypothesis) {
-    enum vote_side side = vote_side_of(vote_hypothesis(hypotheses, hypothesis));
-    return side == SIDE_FAIL || side == SIDE_NO || (hypothesis == 1 && side != SIDE_PASS && side != SIDE_YES);
+    return vote_is_affirmative(hypotheses, 1 - hypothesis) || (hypothesis == 1 && vote_is_even(hypotheses));
 }
 
 bool vote_can_fail(const json_t *hypotheses) {
@@ -144,7 +211,7 @@ bool vote_can_fail(const json_t *hypotheses) {
 
 bool vote_abstains(const json_t *hypotheses, struct slice word) {
     bool is_signed = vote_find_name(hypotheses, slice_of_text("-1")) < json_array_size(hypotheses);
-    return meaning_abstains(word) || (is_signed && scan_is(word, "0"));
+    return meaning_abstains(word) || (is_signed && scan_is(vote_whole(word), "0"));
 }
 
 static int vote_compare_words(const void *a, const void *b) {
@@ -154,21 +221,23 @@ static int vote_compare_words(const void *a, const void *b) {
 
 json_t *vote_hypotheses_of(const json_t *words) {
     static const char *const pairs[][2] = {{"pass", "fail"}, {"yes", "no"}, {"malicious", "benign"}};
-    const char *sorted[HYPOTHESES_MAX];
-    size_t count = 0;
     unsigned used = 0;
-    bool is_plain = true, is_signed = false;
-    for (uint32_t i = 0; i < json_array_size(words); i++) is_signed |= scan_is(vote_hypothesis(words, i), "-1");
-    for (uint32_t i = 0; i < json_array_size(words) && count < HYPOTHESES_MAX; i++) {
+    bool is_plain = json_array_size(words) > 0;
+    for (uint32_t i = 0; i < json_array_size(words); i++) {
         struct slice word = vote_hypothesis(words, i);
         enum vote_side side = vote_side_of(vote_bare(word));
-        if (is_signed && scan_is(word, "0")) continue;
-        sorted[count++] = (const char *)word.data;
         used |= side != SIDE_NONE ? 1u << (side / 2) : 0;
         is_plain &= side != SIDE_NONE || meaning_truth(word) >= 0;
     }
     const char *const *pair = pairs[used & 1 ? 0 : used & 4 ? 2 : 1];
-    if (count > 0 && is_plain) return json_pack("[ss]", pair[0], pair[1]);
+    return is_plain ? json_pack("[ss]", pair[0], pair[1]) : vote_sorted(words);
+}
+
+json_t *vote_sorted(const json_t *words) {
+    const char *sorted[HYPOTHESES_MAX + 1];
+    size_t count = json_array_size(words);
+    CHECK(count <= HYPOTHESES_MAX + 1);
+    for (size_t i = 0; i < count; i++) sorted[i] = json_string_value(json_array_get(words, i));
     if (count < 2) return NULL;
     json_t *hypotheses = json_array();
     qsort(sorted, count, sizeof sorted[0], vote_compare_words);

@@ -63,7 +63,8 @@ void advice_map(struct blame *blame, struct column column, struct slice value, c
     if (!advice_can_quote(value)) value = slice_of_text("*");
     if (!advice_can_quote(slice_of_text(meant))) meant = "WORD";
     (void)snprintf(word, sizeof word, "%s:%.*s=%s", name, (int)value.bytes, (const char *)value.data, meant);
-    advice_option(blame, "map", word);
+    bool is_for_all = column.name.bytes == 0 && column.number == 0;
+    advice_option(blame, "map", word + (is_for_all ? strlen(name) + 1 : 0));
 }
 
 void advice_only(struct blame *blame, struct column column, struct slice value) {

@@ -7,7 +7,7 @@
 /* Appends to the blame's text, as far as there is room. */
 void advice_add(struct blame *blame, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* Appends "--column ROLE=NAME", "--map NAME:VALUE=WORD" or "--only NAME=VALUE". A name that is not plain ASCII gives way to
- * the number, and such a value to "*". */
+ * the number, and such a value to "*". A map for a column of all zeros is for every column. */
 void advice_column(struct blame *blame, enum column_role role, struct column column);
 void advice_map(struct blame *blame, struct column column, struct slice value, const char *word);
 void advice_only(struct blame *blame, struct column column, struct slice value);

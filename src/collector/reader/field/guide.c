@@ -16,6 +16,8 @@ const char *column_role_name(enum column_role role) {
     return names[role];
 }
 
+const char *const score_scale_names[] = {"probabilities", "percentages", "logarithms", "logits", NULL};
+
 /* Rules. */
 
 static bool guide_add(struct guide_rules *rules, const char *text, const char *sign, enum column_role role) {
@@ -57,6 +59,8 @@ bool column_is(struct column column, struct slice given) {
         return scan_is(given, number);
     }
     if (guide_same(name, given)) return true;
+    if (column_is_many(given) && given.bytes <= name.bytes)
+        return guide_same(slice_of(name.data, given.bytes - 1), slice_of(given.data, given.bytes - 1));
     (void)(scan_prefix(&given, ".[].") || scan_prefix(&given, "[].") || scan_prefix(&given, "."));
     for (;;) {
         if (scan_prefix(&given, "[]")) continue;

@@ -63,12 +63,18 @@ struct guide_rules {
     struct guide_pair list[GUIDE_RULES_MAX];
 };
 
+/* What a model's numbers are. Logits differ from logarithms only where one column stands for two classes. */
+enum score_scale { SCALE_UNKNOWN, SCALE_PROBABILITIES, SCALE_PERCENTAGES, SCALE_LOGARITHMS, SCALE_LOGITS };
+/* From SCALE_PROBABILITIES on, and then NULL. */
+extern const char *const score_scale_names[];
+
 /* Texts are borrowed. */
 struct guide {
     struct guide_rules columns; /* ROLE=NAME|NUMBER|PATH */
     struct guide_rules maps;    /* [COLUMN:]VALUE=WORD */
     struct guide_rules choices; /* COLUMN=VALUE */
     struct moment_style times;
+    enum score_scale scale;
 };
 
 /* Each adds a rule as it is typed; false if it is malformed or one too many. */
@@ -84,6 +90,10 @@ struct column {
 
 /* Whether `given` is the column's number or name. Case, and "[]" in a path, make no difference. */
 bool column_is(struct column column, struct slice given);
+/* Whether it stands for all columns that begin so, as "svm:*" does. In a path, ".*" is a key instead. */
+static inline bool column_is_many(struct slice given) {
+    return given.bytes > 1 && given.data[given.bytes - 1] == '*' && given.data[given.bytes - 2] != '.';
+}
 /* Whether the user has given it a role. */
 bool guide_role(const struct guide *guide, struct column column, enum column_role *ret_role);
 /* Whether the user has given any column this role. */

@@ -12,7 +12,7 @@ static const char *const unit_spellings[] = {
     "K Kelvin degK",
     "% %RH percent pct",
     "° \260 deg degree degrees",
-    "m meter meters metre metres",
+    "m M meter meters metre metres",
     "cm centimeters centimetres",
     "mm millimeters millimetres",
     "km kilometers kilometres",
@@ -52,7 +52,7 @@ static const char *const unit_spellings[] = {
     "ms",
 };
 
-/* Case matters in short ones: "mV" and "MV". -1 if it is unknown. */
+/* Case matters in one letter, and in the m of "mV" and "MV", but "FT" and "MM" are plain. -1 if it is unknown. */
 static int unit_find(struct slice unit) {
     uint8_t spelled[UNIT_SPELLED_BYTES];
     size_t bytes = 0;
@@ -62,7 +62,7 @@ static int unit_find(struct slice unit) {
     struct slice wanted = slice_of(spelled, bytes);
     for (size_t i = 0; i < sizeof unit_spellings / sizeof unit_spellings[0]; i++) {
         if (!scan_is(wanted, unit_spellings[i])) continue;
-        if (bytes > 2) return (int)i;
+        if (bytes > 2 || (bytes == 2 && !scan_is(wanted, "mV mA ms mb"))) return (int)i;
         for (struct slice rest = slice_of_text(unit_spellings[i]); rest.bytes > 0;)
             if (slice_equal(scan_word(&rest), wanted)) return (int)i;
     }

@@ -32,8 +32,18 @@ static enum status csv_take_quoted(char **at, char *end, char separator, uint64_
     }
 }
 
+/* Whether one of eight bytes is the separator, or as low as a quote or a line's end (Hacker's Delight, 6-1). */
+static bool csv_may_break(const char *bytes, char separator) {
+    const uint64_t ones = UINT64_MAX / UINT8_MAX;
+    uint64_t word;
+    memcpy(&word, bytes, sizeof word);
+    uint64_t others = word ^ ones * (uint8_t)separator;
+    return ((((word - ones * ('"' + 1)) & ~word) | ((others - ones) & ~others)) & ones * 0x80) != 0;
+}
+
 static enum status take_bare(const struct csv *csv, char **at, struct slice *ret_field) {
     char *from = *at;
+    while (csv->end - *at >= 8 && !csv_may_break(*at, csv->separator)) *at += 8;
     while (!at_break(*at, csv->end, csv->separator)) {
         if (**at == '"' && !csv->is_lenient) return STATUS_BAD_FORMAT;
         (*at)++;
@@ -61,10 +71,11 @@ enum status csv_next(struct csv *csv, struct csv_record *ret_record) {
     while (take_line_end(csv)) continue;
     if (csv->at >= csv->end) return STATUS_NOT_FOUND;
     char *at = csv->at;
-    struct csv_record record = {.line = csv->line};
+    struct slice fields[CSV_FIELDS_MAX];
+    uint32_t count = 0;
     for (;;) {
-        if (record.count == CSV_FIELDS_MAX) return STATUS_TOO_MANY;
-        struct slice *field = &record.fields[record.count++];
+        if (count == CSV_FIELDS_MAX) return STATUS_TOO_MANY;
+        struct slice *field = &fields[count++];
         char *quote = at;
         while (csv->is_padded && quote < csv->end && *quote == ' ') quote++;
         bool quoted = quote < csv->end && *quote == '"';
@@ -73,9 +84,11 @@ enum status csv_next(struct csv *csv, struct csv_record *ret_record) {
         if (at == csv->end || *at != csv->separator) break;
         at++;
     }
+    ret_record->line = csv->line;
+    ret_record->count = count;
+    memcpy(ret_record->fields, fields, count * sizeof *fields);
     csv->at = at;
     csv->line += lines;
     (void)take_line_end(csv);
-    *ret_record = record;
     return STATUS_OK;
 }

@@ -26,7 +26,7 @@ struct csv {
 struct csv_record {
     uint64_t line; /* where it begins */
     uint32_t count;
-    struct slice fields[CSV_FIELDS_MAX];
+    struct slice fields[CSV_FIELDS_MAX]; /* the first `count` are set */
 };
 
 /* A byte order mark at the start is skipped. `text` must outlive the records. */

@@ -14,6 +14,7 @@ enum { HEADER_LINES_MAX = 100, HEADER_BYTES_MAX = 65536, SHOWN_BYTES = 40 };
 static const char sheet_separators[] = {',', ';', '\t', '|'};
 
 struct slice sheet_trim(struct slice text) {
+    if (text.bytes > 0 && (int8_t)text.data[0] > ' ' && (int8_t)text.data[text.bytes - 1] > ' ') return text;
     for (;;) {
         size_t bytes = text.bytes;
         if (bytes > 0 && (text.data[0] == ' ' || text.data[0] == '\t')) text = slice_of(text.data + 1, bytes - 1);
@@ -246,15 +247,9 @@ bool sheet_open_plain(char *text, size_t bytes, struct sheet *ret_sheet) {
 /* Rows. */
 
 static bool is_total_word(struct slice text) {
-    static const char *const words[] = {"total",    "totals",  "grand-total", "sum",        "summe",       "gesamt",
-                                        "subtotal", "average", "mean",        "mittelwert", "durchschnitt"};
-    char spelled[WORDS_BYTES_MAX + 1];
     text = sheet_trim(text);
     if (text.bytes > 0 && text.data[text.bytes - 1] == ':') text.bytes--;
-    words_spell(text, spelled);
-    for (size_t i = 0; i < sizeof words / sizeof words[0]; i++)
-        if (strcmp(spelled, words[i]) == 0) return true;
-    return false;
+    return words_are(text, "total|totals|grand total|sum|summe|gesamt|subtotal|average|mean|mittelwert|durchschnitt");
 }
 
 /* The first non-empty field, if any. */
@@ -303,7 +298,7 @@ enum status sheet_next(struct sheet *sheet, struct sheet_row *ret_row, struct bl
     }
     if (!sheet->is_ragged) TRY(sheet_check_width(sheet, ret_blame));
     *ret_row = (struct sheet_row){.line = record->line};
-    for (uint32_t i = 0; i < sheet->width; i++)
+    for (uint32_t i = 0; i < sheet->width && i < record->count; i++)
         if (sheet->place[i] >= 0) ret_row->fields[sheet->place[i]] = sheet_trim(record->fields[i]);
     return STATUS_OK;
 }

@@ -1,0 +1,218 @@
+#include "reader/evidence/classes.h"
+
+#include <math.h>
+#include <stdlib.h>
+
+#include "base/check.h"
+#include "reader/evidence/vote.h"
+#include "text/scan.h"
+
+/* A column with more different words is taken for labels only if they repeat. */
+enum { CLASSES_FEW = 6 };
+
+/* Of several spellings the first in the alphabet stays, whichever came first. One too many is kept, to be refused. */
+static void classes_add_word(json_t *words, struct slice word) {
+    json_t *text = json_stringn((const char *)word.data, vote_whole(word).bytes);
+    uint32_t at = vote_find_name(words, word);
+    if (text == NULL) return;
+    if (at == PLAIN_NO_VOTE && json_array_size(words) <= HYPOTHESES_MAX) MUST(json_array_append(words, text));
+    if (at != PLAIN_NO_VOTE && strcmp(json_string_value(text), (const char *)vote_hypothesis(words, at).data) < 0)
+        MUST(json_array_set(words, at, text));
+    json_decref(text);
+}
+
+static void classes_move(json_t *words, json_t *more) {
+    for (uint32_t i = 0; i < json_array_size(more); i++) classes_add_word(words, vote_hypothesis(more, i));
+    json_decref(more);
+}
+
+/* Headings. */
+
+enum classes_sign {
+    CLASSES_MARKED,
+    CLASSES_SHARES,
+    CLASSES_LOGARITHMS,
+    CLASSES_PERCENTAGES,
+    CLASSES_NUMBERS,
+    CLASSES_SIGNS
+};
+
+static bool classes_show(const struct survey_column *column, struct heading heading, enum classes_sign sign) {
+    if (heading.word.bytes == 0 || !survey_is_numeric(column) ||
+        (column->role != COLUMN_REMARK && column->role != COLUMN_VOTE))
+        return false;
+    if (sign == CLASSES_MARKED) return heading.is_marked && (column->kind != HEADING_MODEL || column->fractions > 0);
+    if (sign == CLASSES_NUMBERS && heading.is_marked) return true;
+    if (column->kind != HEADING_OTHER && !scan_is(column->name, "true real")) return false;
+    return sign == CLASSES_SHARES ? column->large + column->negatives == 0
+                                  : sign != CLASSES_LOGARITHMS || column->positives == 0;
+}
+
+/* The classes of the columns that show the sign, if together they look like a model's scores; else NULL. */
+static json_t *classes_by_sign(const struct survey *survey, const struct guide *guide, enum classes_sign sign,
+                               bool is_sure) {
+    json_t *words = json_array();
+    double sum = 0;
+    uint32_t fractions = 0, columns = 0, negatives = 0;
+    bool is_told = guide != NULL && guide->scale != SCALE_UNKNOWN;
+    for (uint32_t i = 0; i < survey->count; i++) {
+        const struct survey_column *column = &survey->columns[i];
+        struct heading heading = heading_of_class(column->name);
+        if (!classes_show(column, heading, sign) ||
+            (column->role != COLUMN_VOTE && survey_has_role(survey, COLUMN_VOTE)))
+            continue;
+        classes_add_word(words, guide_map(guide, (struct column){0}, heading.word));
+        sum += column->sum / column->scores;
+        fractions += column->fractions;
+        negatives += column->negatives + (heading.scale != SCALE_UNKNOWN);
+        columns++;
+    }
+    size_t count = json_array_size(words);
+    double total = columns > 0 ? sum * (double)count / columns : 0;
+    bool is_whole = fabs(total - 1) < 0.1, is_percent = fabs(total - 100) < 2;
+    const bool fits[CLASSES_SIGNS] = {[CLASSES_MARKED] = is_whole || is_percent || negatives > 0 || is_told,
+                                      [CLASSES_SHARES] = is_whole && fractions > 0,
+                                      [CLASSES_LOGARITHMS] = fractions > 0,
+                                      [CLASSES_PERCENTAGES] = is_percent,
+                                      [CLASSES_NUMBERS] =
+                                          is_told || (fractions > 0 && (is_sure || survey_has_ids(survey)))};
+    if (count >= 2 && fits[sign] && (is_sure || is_told || sign == CLASSES_MARKED || !survey_has_times(survey)))
+        return words;
+    json_decref(words);
+    return NULL;
+}
+
+/* Labels. */
+
+/* A fraction is a probability. */
+static void classes_gather(const struct survey_column *column, json_t *words) {
+    for (const struct dictionary_entry *entry = NULL; (entry = dictionary_next(&column->words, entry)) != NULL;) {
+        struct slice word = vote_whole(dictionary_text(entry));
+        if (!scan_only(word, SCAN_DIGITS ".,eE-% ") || scan_only(word, SCAN_DIGITS "-") || scan_only(word, "eE-"))
+            classes_add_word(words, word);
+    }
+}
+
+static bool classes_may_be_in(const struct survey_column *column) {
+    return column->role == COLUMN_REMARK && column->filled > 0 &&
+           (column->kind <= HEADING_TRUTH || (column->kind <= HEADING_FLAG && column->scores == 0));
+}
+
+static bool classes_fill(const struct survey_column *column, const json_t *hypotheses) {
+    return hypotheses != NULL && classes_may_be_in(column) &&
+           survey_spelling_of(column, hypotheses) != SPELLED_OTHERWISE;
+}
+
+/* Of the vocabularies of unnamed columns, the smallest of those that most of them share; NULL if there is none. */
+static const struct survey_column *classes_find_shared(const struct survey *survey, bool is_sure) {
+    const struct survey_column *best = NULL;
+    uint32_t most = 0;
+    bool may_be_readings = !is_sure && survey_has_times(survey) && !survey_has_ids(survey);
+    for (const struct survey_column *column = survey->columns; column < survey->columns + survey->count; column++) {
+        if (!classes_may_be_in(column) || column->fractions > 0 || column->words.count > HYPOTHESES_MAX ||
+            (column->words.count > CLASSES_FEW && 2 * column->words.count > column->filled) ||
+            (may_be_readings && (column->large > 0 || column->words.count > CLASSES_FEW)))
+            continue;
+        json_t *words = json_array();
+        classes_gather(column, words);
+        json_t *hypotheses = vote_hypotheses_of(words);
+        uint32_t judges = 0;
+        for (uint32_t i = 0; i < survey->count; i++) judges += classes_fill(&survey->columns[i], hypotheses);
+        bool is_enough =
+            judges > 1 || (survey->count == 2 && (is_sure || survey_has_ids(survey))) || vote_can_fail(hypotheses) ||
+            (survey_has_role(survey, COLUMN_SOURCE) && (is_sure || column->large > 0 || column->scores == 0));
+        if (is_enough &&
+            (judges > most || (judges == most && best != NULL && column->words.count < best->words.count))) {
+            best = column;
+            most = judges;
+        }
+        json_decref(hypotheses);
+        json_decref(words);
+    }
+    return best;
+}
+
+/* Begins with the columns whose names say most. */
+static void classes_gather_named(struct classes *classes, const struct survey *survey, bool is_sure, json_t *words) {
+    const struct survey_column *end = survey->columns + survey->count;
+    for (const struct survey_column *column = survey->columns; column < end; column++) {
+        bool is_truth = column->role == COLUMN_TRUTH;
+        if (is_truth || column->role == COLUMN_VOTE) classes_gather(column, words);
+        classes->is_open |=
+            column->role == COLUMN_PROBABILITY || column->role == COLUMN_LLR || column->role == COLUMN_VOTE;
+        classes->is_signed |= (is_truth || column->kind == HEADING_TRUTH) && column->negatives > 0;
+    }
+    if (survey_has_role(survey, COLUMN_VOTE)) return;
+    const struct survey_column *shared = json_array_size(words) < 2 ? classes_find_shared(survey, is_sure) : NULL;
+    /* Judges' words go before a "category" or an "answer", which may be what they judge. */
+    bool is_judged = shared != NULL && shared->kind == HEADING_OTHER && shared->scores == 0;
+    bool has_named = false;
+    for (enum heading_kind kind = HEADING_PREDICTION; kind <= HEADING_TRUTH && !is_judged && !has_named; kind++) {
+        for (const struct survey_column *column = survey->columns; column < end; column++) {
+            if (!classes_may_be_in(column) || column->kind != kind || !(is_sure || survey_has_ids(survey)) ||
+                (kind >= HEADING_LABEL && survey_has_role(survey, COLUMN_TRUTH) &&
+                 !scan_is(column->name, "label choice")))
+                continue;
+            classes_gather(column, words);
+            if (survey_has_shares(column) && column->lists == 0) classes_add_word(words, slice_of_text("1"));
+            has_named = true;
+        }
+    }
+    if (shared != NULL && !has_named) classes_gather(shared, words);
+}
+
+/* A judge may use a class that the others don't. But beside a usual pair, such as pass and fail, a third word is a mistake. */
+void classes_add_labels(struct classes *classes, const struct survey *survey, bool is_sure) {
+    json_t *words = json_array();
+    classes_gather_named(classes, survey, is_sure, words);
+    json_t *first = json_copy(words), *pair = vote_hypotheses_of(words);
+    for (uint32_t i = 0; i < survey->count && !survey_has_role(survey, COLUMN_VOTE) && !vote_can_fail(pair); i++)
+        if (survey->columns[i].kind != HEADING_FLAG && survey->columns[i].words.count <= HYPOTHESES_MAX &&
+            survey_shares_words(&survey->columns[i], first) && classes_may_be_in(&survey->columns[i]))
+            classes_gather(&survey->columns[i], words);
+    json_decref(first);
+    json_decref(pair);
+    classes_move(classes->labelled, words);
+}
+
+/* Numbers beside labels of quite other classes are something else, such as each judge's confidence, or a place. */
+static bool classes_agree(const json_t *headed, const struct survey *survey, bool is_sure) {
+    struct classes own = {.labelled = json_array()};
+    bool has_words = false, has_same = false;
+    classes_add_labels(&own, survey, is_sure);
+    for (uint32_t i = 0; i < json_array_size(own.labelled); i++) {
+        has_words |= !scan_only(vote_hypothesis(own.labelled, i), SCAN_DIGITS);
+        has_same |= vote_find(headed, vote_hypothesis(own.labelled, i), PLAIN_NO_VOTE) != PLAIN_NO_VOTE;
+    }
+    json_decref(own.labelled);
+    return has_same || !has_words;
+}
+
+bool classes_add_headings(struct classes *classes, const struct survey *survey, const struct guide *guide,
+                          bool is_sure) {
+    for (enum classes_sign sign = 0; sign < CLASSES_SIGNS && survey->form == NULL; sign++) {
+        json_t *words = classes_by_sign(survey, guide, sign, is_sure);
+        if (words == NULL) continue;
+        bool are_scores = (sign != CLASSES_NUMBERS || (guide != NULL && guide->scale != SCALE_UNKNOWN)) &&
+                          classes_agree(words, survey, is_sure);
+        classes_move(are_scores ? classes->headed : classes->numbered, words);
+        return are_scores;
+    }
+    return false;
+}
+
+/* Snorkel abstains with -1, and others with the 0 between 1 and -1. Unless the truth tells, reading refuses the -1. */
+json_t *classes_settle(struct classes *classes) {
+    json_t *words = classes->labelled;
+    uint32_t minus = vote_find_name(words, slice_of_text("-1")), zero = vote_find_name(words, slice_of_text("0"));
+    if (minus != PLAIN_NO_VOTE && zero != PLAIN_NO_VOTE)
+        MUST(json_array_remove(words, classes->is_signed ? zero : minus));
+    if (classes->is_open && json_array_size(words) == 0) classes_add_word(words, slice_of_text("pass"));
+    json_t *hypotheses =
+        json_array_size(classes->headed) > 0 ? vote_sorted(classes->headed) : vote_hypotheses_of(words);
+    if (hypotheses == NULL) hypotheses = vote_sorted(classes->numbered);
+    json_decref(classes->numbered);
+    json_decref(classes->headed);
+    json_decref(words);
+    return hypotheses;
+}

@@ -1,0 +1,167 @@
+#include "reader/evidence/layout.h"
+
+#include "reader/evidence/evidence_survey.h"
+#include "reader/evidence/vote.h"
+#include "text/scan.h"
+#include "text/words.h"
+
+enum status layout_refuse(const struct evidence_row *row, uint32_t column, const char *why, enum column_role role,
+                          struct blame *ret_blame) {
+    struct cell cell = {.column = row->record->columns[column]};
+    struct names name = {""};
+    (void)names_add(&name, cell.column.name);
+    (void)blame_line(ret_blame, row->record->line, STATUS_CONFLICT, "the column \"%s\" %s ", name.text, why);
+    advice_column(ret_blame, role, cell.column);
+    return role == COLUMN_IGNORE ? STATUS_CONFLICT : advice_remedy(ret_blame, &cell, STATUS_CONFLICT, NULL);
+}
+
+/* The subject. */
+
+enum subject_claim { SUBJECT_NONE, SUBJECT_INDEX, SUBJECT_DISTINCT, SUBJECT_REPEATED_ID, SUBJECT_NAME, SUBJECT_ID };
+
+/* An index is only the row's number, so anything that tells the rows apart goes before it. */
+static enum subject_claim layout_claim_of(const struct evidence_row *row, uint32_t i) {
+    const struct survey_column *column = row->surveyed[i];
+    bool is_distinct = column->counted == column->words.count;
+    if (!layout_is_free(row, i) || column->filled == 0 ||
+        (!is_distinct && column->words.count == 1 && !row->has[COLUMN_SOURCE]))
+        return SUBJECT_NONE;
+    if (row->has[COLUMN_SOURCE])
+        return column->kind == HEADING_ID ? SUBJECT_ID : column->kind == HEADING_NAME ? SUBJECT_NAME : SUBJECT_NONE;
+    switch (column->kind) {
+    case HEADING_ID: return is_distinct ? SUBJECT_ID : SUBJECT_REPEATED_ID;
+    case HEADING_NAME: return is_distinct ? SUBJECT_NAME : SUBJECT_DISTINCT;
+    case HEADING_INDEX: return column->scores < column->filled ? SUBJECT_NAME : SUBJECT_INDEX;
+    case HEADING_OTHER:
+        return column->fractions == 0 && 10 * column->words.count > 9 * (size_t)column->counted &&
+                       !words_occur(column->name,
+                                    "reason*|comment*|note*|remark*|explanation|rationale|ms|seconds|latency|tokens")
+                   ? SUBJECT_DISTINCT
+                   : SUBJECT_NONE;
+    default: return SUBJECT_NONE;
+    }
+}
+
+static enum status layout_find_subject(struct evidence_row *row, const struct upload_reading *reading,
+                                       struct blame *ret_blame) {
+    enum subject_claim best = SUBJECT_NONE;
+    uint32_t found = 0, rivals = 0;
+    if (row->has[COLUMN_SUBJECT] || row->has[COLUMN_OBSERVATION] || reading->subject != NULL ||
+        (reading->topic == NULL && row->has[COLUMN_TIME]))
+        return STATUS_OK;
+    for (uint32_t i = 0; i < row->record->count; i++) {
+        enum subject_claim claim = layout_claim_of(row, i);
+        rivals = claim > best ? 0 : rivals + (claim == best);
+        if (claim <= best) continue;
+        best = claim;
+        found = i;
+    }
+    bool is_sure = rivals == 0 && best != SUBJECT_DISTINCT;
+    if (best == SUBJECT_NONE || (!is_sure && (reading->is_alone || reading->topic == NULL))) return STATUS_OK;
+    if (!is_sure && (rivals > 0 || found > 0))
+        return layout_refuse(row, found, "may name the subjects; if it does, add", COLUMN_SUBJECT, ret_blame);
+    layout_assign(row, found, COLUMN_SUBJECT);
+    return STATUS_OK;
+}
+
+/* The whole. */
+
+/* Most numbers decide, so that the refusal of an odd one names its own line. A lone column of 98 or -2 could be anything. */
+static enum score_scale layout_scale_of(const struct evidence_row *row) {
+    uint64_t negatives = 0, positives = 0, large = 0, rows = 0;
+    double sum = 0;
+    bool has_scores = row->layout.shape != LAYOUT_LABELS;
+    for (uint32_t i = 0; i < row->record->count; i++) {
+        const struct survey_column *column = row->surveyed[i];
+        enum column_role role = row->roles[i];
+        if (has_scores ? role != COLUMN_LOGLIK : role != COLUMN_PROBABILITY && role != COLUMN_CONFIDENCE) continue;
+        enum score_scale named = heading_of_class(column->name).scale;
+        if (named != SCALE_UNKNOWN) return named;
+        if (scan_has(column->column.name, "%")) return SCALE_PERCENTAGES;
+        negatives += column->negatives;
+        positives += column->positives;
+        large += column->large;
+        sum += column->sum;
+        rows += !has_scores || row->layout.leaders[i] == i ? column->filled : 0;
+    }
+    if (!has_scores)
+        return row->has[COLUMN_VOTE] && large > 0 && sum > 10 * (double)rows ? SCALE_PERCENTAGES : SCALE_UNKNOWN;
+    if (row->layout.shape == LAYOUT_ONE_OF_TWO) return SCALE_UNKNOWN;
+    if (negatives > positives) return SCALE_LOGARITHMS;
+    return 2 * large > rows && sum > 50 * (double)rows ? SCALE_PERCENTAGES : SCALE_UNKNOWN;
+}
+
+/* Probabilities show a class that was left out by their sum. Logarithms and a lone column don't. */
+static enum status layout_check_rest(const struct evidence_row *row, const struct guide *guide,
+                                     struct blame *ret_blame) {
+    const struct layout *layout = &row->layout;
+    if (layout->shape == LAYOUT_LABELS || layout->shape == LAYOUT_LIST || guide_assigns(guide, COLUMN_VOTE))
+        return STATUS_OK;
+    for (uint32_t i = 0; i < row->record->count; i++) {
+        const struct survey_column *column = row->surveyed[i];
+        struct heading heading = heading_of_class(column->name);
+        if (!layout_is_free(row, i) || !survey_is_numeric(column) || column->kind >= HEADING_FLAG ||
+            heading.word.bytes == 0)
+            continue;
+        bool is_alike = layout->scale >= SCALE_LOGARITHMS
+                            ? column->negatives > 0 || (layout->is_shifted && column->fractions > 0)
+                            : layout->shape == LAYOUT_ONE_OF_TWO && survey_has_shares(column);
+        if (heading.is_marked == layout->is_marked && (heading.is_marked || is_alike))
+            return layout_refuse(
+                row, i, "seems to be for a class that is none of the hypotheses; if it is something else, add",
+                COLUMN_IGNORE, ret_blame);
+    }
+    return STATUS_OK;
+}
+
+/* What saves each row a search. */
+static void layout_index(struct evidence_row *row, const struct guide *guide) {
+    struct layout *layout = &row->layout;
+    memset(row->has, 0, sizeof row->has);
+    for (unsigned role = 0; role < COLUMN_ROLES_COUNT; role++) layout->places[role] = LAYOUT_NONE;
+    for (uint32_t i = 0; i < row->record->count; i++) {
+        enum column_role role = row->roles[i];
+        layout->places[role] = row->has[role] ? LAYOUT_NONE : i;
+        row->has[role] = true;
+        layout->has_meanings |=
+            role == COLUMN_REMARK || role == COLUMN_CONTENT || (role >= COLUMN_MARKING && role <= COLUMN_ERROR);
+        if (role == COLUMN_VOTE || role == COLUMN_TRUTH || role == COLUMN_PROBABILITY || role == COLUMN_CONFIDENCE)
+            layout->classes[i] =
+                vote_affirmed(row->terms.hypotheses, guide, row->record->columns[i], i == layout->nameless);
+    }
+    /* By the API, a lone "probability" is the first hypothesis's, and by custom that of 1. */
+    uint32_t lone = layout->places[COLUMN_PROBABILITY];
+    if (lone != LAYOUT_NONE && !row->has[COLUMN_VOTE] && layout->classes[lone] == 1 &&
+        words_are(row->record->names[lone], "probability") &&
+        scan_is(guide_map(guide, row->record->columns[lone], slice_of_text("1")), "1"))
+        layout->classes[lone] = PLAIN_NO_VOTE;
+}
+
+static enum status layout_find_all(struct evidence_row *row, const struct upload_reading *reading,
+                                   struct blame *ret_blame) {
+    /* A column that is called the vote has the last word, whatever scores the judge had. */
+    row->layout.is_outspoken = row->has[COLUMN_VOTE] && !guide_assigns(reading->guide, COLUMN_VOTE);
+    for (uint32_t i = 0; i < row->record->count && !row->has[COLUMN_SOURCE] && reading->topic != NULL; i++)
+        if (layout_is_free(row, i) && row->surveyed[i]->kind == HEADING_JUDGE) layout_assign(row, i, COLUMN_SOURCE);
+    if (!row->has[COLUMN_LLR] && !row->has[COLUMN_LOGLIK] && (reading->wants_scores || !row->layout.is_outspoken))
+        TRY(layout_find_scores(row, reading->guide, ret_blame));
+    TRY(layout_find_labels(row, reading, ret_blame));
+    return row_has_belief(row) ? layout_find_subject(row, reading, ret_blame) : STATUS_OK;
+}
+
+enum status layout_settle(struct evidence_row *row, const struct upload_reading *reading, struct blame *ret_blame) {
+    struct layout *layout = &row->layout;
+    enum score_scale given = reading->guide != NULL ? reading->guide->scale : SCALE_UNKNOWN;
+    *layout = (struct layout){.count = (uint32_t)json_array_size(row->terms.hypotheses), .nameless = LAYOUT_NONE};
+    if (layout->count > HYPOTHESES_MAX)
+        return blame_line(ret_blame, 0, STATUS_TOO_MANY, "there are more than %d classes", HYPOTHESES_MAX);
+    for (uint32_t h = 0; h < layout->count; h++) layout->names[h] = vote_hypothesis(row->terms.hypotheses, h);
+    bool has_value = row->has[COLUMN_VALUE];
+    if (row->terms.kind == EVIDENCE_VOTES && !has_value && row->record->form == NULL)
+        TRY(layout_find_all(row, reading, ret_blame));
+    layout_index(row, reading->guide);
+    row->has[COLUMN_VALUE] = has_value;
+    layout->scale = given != SCALE_UNKNOWN ? given : layout_scale_of(row);
+    layout->is_shifted = given >= SCALE_LOGARITHMS || layout->scale == SCALE_LOGITS;
+    return layout_check_rest(row, reading->guide, ret_blame);
+}

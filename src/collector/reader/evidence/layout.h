@@ -1,0 +1,36 @@
+/* A number in a table of predictions may be for this class or that, and a column of classes may be a judge or the truth. Left to
+ * each row, 0.99 and 1.0 would count for different sides. The **layout** settles what every column means, once for a file, from
+ * its headings and a survey of its values. Rows are then only read and checked. Private to this room.
+ *
+ * Invariant: where a file can be meant in two ways, it is refused with an option that settles it. */
+#ifndef READER_LAYOUT_H
+#define READER_LAYOUT_H
+
+#include "reader/evidence/evidence_row.h"
+
+/* Completes the roles that names have given (row_find_roles), and fills `row->layout`. STATUS_CONFLICT, STATUS_MISSING. */
+enum status layout_settle(struct evidence_row *row, const struct upload_reading *reading,
+                          struct blame *ret_blame) MUST_USE;
+
+/* Its steps, in this order. layout_scores.c: a number for each class, in columns or in a list. */
+enum status layout_find_scores(struct evidence_row *row, const struct guide *guide, struct blame *ret_blame) MUST_USE;
+/* layout_labels.c: the judges' labels, the known answer, and the number that stands beside a label or in its place. */
+enum status layout_find_labels(struct evidence_row *row, const struct upload_reading *reading,
+                               struct blame *ret_blame) MUST_USE;
+
+/* Whether neither its name, the user nor an earlier step has given the column a role. */
+static inline bool layout_is_free(const struct evidence_row *row, uint32_t column) {
+    return row->roles[column] == COLUMN_REMARK && !row->is_given[column];
+}
+
+static inline void layout_assign(struct evidence_row *row, uint32_t column, enum column_role role) {
+    row->has[row->roles[column] = role] = true;
+    row->spreads -= row->is_spread[column];
+    row->is_spread[column] = false;
+}
+
+/* Says `why` of a column, and offers to give it a role, or to do without it. Returns STATUS_CONFLICT. */
+enum status layout_refuse(const struct evidence_row *row, uint32_t column, const char *why, enum column_role role,
+                          struct blame *ret_blame);
+
+#endif

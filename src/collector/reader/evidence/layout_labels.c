@@ -1,0 +1,262 @@
+/* A column full of hypotheses may be a judge's, the known answer, or a flag that happens to be 0 or 1. This gives each of them
+ * its role or refuses the file, so that none is ignored and none votes by mistake (reader/evidence/layout.h). */
+#include "reader/evidence/evidence_survey.h"
+#include "reader/evidence/layout.h"
+#include "reader/evidence/vote.h"
+#include "text/scan.h"
+#include "text/words.h"
+
+#define LABELS_OF(kind)  (1u << (kind))
+#define LABELS_PREDICTED (LABELS_OF(HEADING_PREDICTION) | LABELS_OF(HEADING_MODEL))
+#define LABELS_DOUBTFUL  (LABELS_OF(HEADING_LABEL) | LABELS_OF(HEADING_TARGET))
+#define LABELS_VOTING    (LABELS_PREDICTED | LABELS_DOUBTFUL | LABELS_OF(HEADING_OTHER))
+
+struct labels {
+    struct evidence_row *row;
+    const struct upload_reading *reading;
+    struct blame *blame;
+    enum heading_kind kinds[CSV_FIELDS_MAX];
+    enum survey_spelling spellings[CSV_FIELDS_MAX];
+};
+
+struct labels_found {
+    uint32_t count, first;
+};
+
+static bool labels_are_in(const struct labels *labels, uint32_t i, unsigned kinds) {
+    return layout_is_free(labels->row, i) && labels->spellings[i] != SPELLED_OTHERWISE &&
+           (kinds & LABELS_OF(labels->kinds[i])) != 0;
+}
+
+/* Among the columns of labels that are still free. */
+static struct labels_found labels_find(const struct labels *labels, unsigned kinds) {
+    struct labels_found found = {0};
+    for (uint32_t i = labels->row->record->count; i-- > 0;)
+        if (labels_are_in(labels, i, kinds)) found = (struct labels_found){found.count + 1, i};
+    return found;
+}
+
+/* Among the free columns whose values pass a test. */
+static struct labels_found labels_find_others(const struct labels *labels, unsigned kinds,
+                                              bool (*test)(const struct survey_column *)) {
+    struct labels_found found = {0};
+    for (uint32_t i = labels->row->record->count; i-- > 0;)
+        if (layout_is_free(labels->row, i) && (kinds & LABELS_OF(labels->kinds[i])) != 0 &&
+            (test == NULL || test(labels->row->surveyed[i])))
+            found = (struct labels_found){found.count + 1, i};
+    return found;
+}
+
+static bool labels_could_be_scores(const struct survey_column *column) {
+    return column->filled == 0 || survey_is_numeric(column);
+}
+
+static bool labels_have_scores(const struct evidence_row *row) {
+    return row->has[COLUMN_LOGLIK] || row->has[COLUMN_LLR];
+}
+
+static void labels_look(struct labels *labels) {
+    const struct evidence_row *row = labels->row;
+    for (uint32_t i = 0; i < row->record->count; i++) {
+        const struct survey_column *column = row->surveyed[i];
+        enum heading_kind kind = column->kind;
+        enum survey_spelling spelling =
+            layout_is_free(row, i) ? survey_spelling_of(column, row->terms.hypotheses) : SPELLED_OTHERWISE;
+        if (spelling == SPELLED_IN_WORDS && (kind == HEADING_SCORE || kind == HEADING_FLAG)) kind = HEADING_OTHER;
+        /* A column "spam" of 0 and 1 is like one called "label". */
+        if (kind == HEADING_OTHER && spelling != SPELLED_IN_WORDS && column->name.bytes > 1 &&
+            !scan_only(column->name, SCAN_DIGITS) &&
+            vote_find_class(row->terms.hypotheses, NULL, column->name) != PLAIN_NO_VOTE)
+            kind = HEADING_LABEL;
+        labels->kinds[i] = kind;
+        labels->spellings[i] = spelling;
+    }
+}
+
+/* Takes the one column that its name makes the vote, even if the values are no hypotheses: the rows will say so. */
+static void labels_take_named(struct labels *labels) {
+    struct evidence_row *row = labels->row;
+    struct labels_found named = labels_find(labels, LABELS_OF(HEADING_PREDICTION));
+    if (named.count == 0 && !labels_have_scores(row) && labels_find(labels, LABELS_PREDICTED).count == 0) {
+        bool has_others = labels_find(labels, LABELS_OF(HEADING_OTHER)).count > 0;
+        named = labels_find_others(labels, has_others ? LABELS_OF(HEADING_PREDICTION) : LABELS_PREDICTED,
+                                   has_others ? survey_is_numeric : NULL);
+        if (named.count == 0 && (row->has[COLUMN_SOURCE] || !has_others))
+            named = labels_find(labels, LABELS_OF(HEADING_LABEL));
+        if (named.count == 0 && labels_find(labels, LABELS_VOTING).count == 0 &&
+            (labels->reading->topic != NULL || !row_has_belief(row)))
+            named = labels_find_others(labels, LABELS_OF(HEADING_LABEL), NULL);
+    }
+    if (named.count == 1) layout_assign(row, named.first, COLUMN_VOTE);
+}
+
+/* Beside a vote or scores, an unnamed column of 0 and 1 is a flag, unless the hypotheses are spelled so themselves. */
+static void labels_drop_flags(struct labels *labels) {
+    const struct evidence_row *row = labels->row;
+    bool are_worded = !scan_only(row->layout.names[0], SCAN_DIGITS "-") && meaning_truth(row->layout.names[0]) < 0;
+    bool has_one_vote = row->layout.is_outspoken || (row->has[COLUMN_SOURCE] && row->has[COLUMN_VOTE]);
+    for (uint32_t i = 0; i < row->record->count && row_has_belief(row); i++)
+        if (labels->kinds[i] == HEADING_OTHER && labels->spellings[i] != SPELLED_IN_WORDS &&
+            (are_worded || has_one_vote))
+            labels->spellings[i] = SPELLED_OTHERWISE;
+}
+
+/* Judges of one table are headed and spelled alike. */
+static enum status labels_check_alike(const struct labels *labels) {
+    const struct evidence_row *row = labels->row;
+    enum survey_spelling plainest = SPELLED_OTHERWISE;
+    bool has_models = labels_find(labels, LABELS_PREDICTED).count > 0;
+    for (uint32_t i = 0; i < row->record->count; i++)
+        if (labels_are_in(labels, i, LABELS_VOTING) && labels->spellings[i] > plainest)
+            plainest = labels->spellings[i];
+    for (uint32_t i = 0; i < row->record->count; i++)
+        if (labels_are_in(labels, i, LABELS_OF(HEADING_OTHER)) && (has_models || labels->spellings[i] != plainest))
+            return layout_refuse(
+                row, i,
+                "may be a judge, a flag or the truth; name every judge with --column vote=NAME, or leave it out with",
+                COLUMN_IGNORE, labels->blame);
+    return STATUS_OK;
+}
+
+static void labels_take_truth(struct labels *labels) {
+    struct evidence_row *row = labels->row;
+    bool has_votes = row->has[COLUMN_VOTE] || labels_have_scores(row) ||
+                     labels_find(labels, LABELS_VOTING & ~LABELS_DOUBTFUL).count > 0;
+    bool has_number = row->has[COLUMN_PROBABILITY] ||
+                      labels_find_others(labels, LABELS_OF(HEADING_SCORE), survey_has_shares).count > 0;
+    struct labels_found found = labels_find(labels, has_votes    ? LABELS_DOUBTFUL
+                                                    : has_number ? LABELS_OF(HEADING_TARGET)
+                                                                 : 0);
+    if (found.count != 1 || row->has[COLUMN_TRUTH]) return;
+    /* Beside a "vote", a label of 0 or 1 may be about anything. */
+    bool is_aside = row->layout.is_outspoken && labels->spellings[found.first] != SPELLED_IN_WORDS;
+    layout_assign(row, found.first, is_aside ? COLUMN_IGNORE : COLUMN_TRUTH);
+}
+
+/* Whatever labels are left are judges', if nothing else votes. */
+static enum status labels_take_judges(struct labels *labels) {
+    struct evidence_row *row = labels->row;
+    struct labels_found left = labels_find(labels, LABELS_VOTING),
+                        odd = labels_find(labels, LABELS_DOUBTFUL | LABELS_OF(HEADING_PREDICTION));
+    if (left.count == 0) return STATUS_OK;
+    if (!row->has[COLUMN_SUBJECT] && row->record->count <= 2 && left.count == 1 &&
+        dictionary_find(&row->surveyed[left.first]->words, row->record->names[left.first]) != NULL)
+        return blame_line(labels->blame, row->record->line, STATUS_MISSING,
+                          "this is a vote, and no header; give the columns by number, as in --column vote=%u%s",
+                          left.first + 1,
+                          row->record->count == 1 ? ""
+                          : left.first == 0       ? " --column subject=2"
+                                                  : " --column subject=1");
+    bool repeats_scores = left.count == 1 && row->spreads <= 1 && labels->kinds[left.first] != HEADING_OTHER;
+    if (row->has[COLUMN_VOTE] || (labels_have_scores(row) && !repeats_scores))
+        return row->has[COLUMN_TRUTH]
+                   ? layout_refuse(
+                         row, left.first,
+                         "is full of hypotheses too; name every judge with --column vote=NAME, or leave it out with",
+                         COLUMN_IGNORE, labels->blame)
+                   : layout_refuse(
+                         row, left.first,
+                         "is full of hypotheses too; name every judge with --column vote=NAME, or if these are the known answers, add",
+                         COLUMN_TRUTH, labels->blame);
+    if (left.count > 1 && (odd.count > 0 || row->has[COLUMN_PROBABILITY]))
+        return layout_refuse(row, odd.count > 0 ? odd.first : left.first,
+                             "is one of several that may hold the votes; if it does, add", COLUMN_VOTE,
+                             labels->blame);
+    bool is_alone = left.count == 1 &&
+                    (row_has_belief(row) || odd.count > 0 || labels->spellings[left.first] == SPELLED_IN_DIGITS);
+    for (uint32_t i = 0; i < row->record->count && !is_alone; i++)
+        if (labels_are_in(labels, i, LABELS_VOTING)) row_spread(row, i, COLUMN_VOTE);
+    if (is_alone) layout_assign(row, left.first, COLUMN_VOTE);
+    if (is_alone && labels->kinds[left.first] == HEADING_OTHER) row->layout.nameless = left.first;
+    return STATUS_OK;
+}
+
+/* The number beside the one label, and whether that label is perhaps the truth beside models' numbers. */
+static enum status labels_take_confidence(struct labels *labels, uint32_t vote) {
+    struct evidence_row *row = labels->row;
+    bool is_doubtful = !row->is_given[vote] && !row->layout.is_outspoken && !row->has[COLUMN_TRUTH] &&
+                       (LABELS_OF(labels->kinds[vote]) & LABELS_PREDICTED) == 0 &&
+                       row->surveyed[vote]->fractions == 0;
+    bool is_worded = labels->spellings[vote] == SPELLED_IN_WORDS;
+    bool is_wanted = labels->reading->wants_scores || (is_doubtful && !is_worded && !row->has[COLUMN_SOURCE]);
+    if (row->has[COLUMN_PROBABILITY] || row->has[COLUMN_CONFIDENCE] ||
+        (!is_wanted && (row->layout.is_outspoken || row->is_given[vote])))
+        return STATUS_OK;
+    struct labels_found scores = labels_find_others(labels, LABELS_OF(HEADING_SCORE), labels_could_be_scores);
+    if (scores.count == 1) {
+        const struct survey_column *column = row->surveyed[scores.first];
+        if (is_wanted || 2 * (column->large + column->negatives) <= column->scores ||
+            words_occur(column->name, "conf*|prob*|logprob"))
+            layout_assign(row, scores.first, COLUMN_CONFIDENCE);
+        return STATUS_OK;
+    }
+    if (scores.count > 1 && labels->reading->wants_scores)
+        return layout_refuse(row, scores.first,
+                             "is one of several that may say how sure the label is; if it does, add",
+                             COLUMN_CONFIDENCE, labels->blame);
+    bool has_numbers =
+        labels_find_others(labels,
+                           LABELS_OF(HEADING_SCORE) | LABELS_PREDICTED | (is_worded ? 0 : LABELS_OF(HEADING_OTHER)),
+                           survey_has_shares)
+            .count > 0;
+    has_numbers |= labels->kinds[vote] != HEADING_OTHER &&
+                   labels_find_others(labels, LABELS_OF(HEADING_OTHER), survey_has_shares).count > 1;
+    bool is_one_of_many = vote == row->layout.nameless &&
+                          labels_find_others(labels, LABELS_OF(HEADING_OTHER), survey_is_numeric).count > 0;
+    if (!is_doubtful || row->has[COLUMN_SOURCE] || !(has_numbers || is_one_of_many)) return STATUS_OK;
+    return layout_refuse(row, vote,
+                         "may be the truth beside a model's numbers; name the column with the votes, as in",
+                         COLUMN_VOTE, labels->blame);
+}
+
+/* A file without labels may have one number, or one flag, for one of two classes. */
+static void labels_take_last(struct labels *labels) {
+    struct evidence_row *row = labels->row;
+    unsigned kinds = LABELS_VOTING | LABELS_OF(HEADING_SCORE) | LABELS_OF(HEADING_FLAG);
+    struct labels_found found = labels_find_others(labels, kinds, survey_has_shares);
+    if (found.count == 0 && !row->has[COLUMN_TRUTH]) found = labels_find(labels, kinds);
+    if (found.count != 1 || row->layout.count != 2 || words_occur(row->record->names[found.first], "conf*|certainty"))
+        return;
+    layout_assign(row, found.first, COLUMN_VOTE);
+    if (row->surveyed[found.first]->scores > 0) row->layout.nameless = found.first;
+}
+
+/* Returns the only column of votes, or LAYOUT_NONE. A heading such as "prediction" names no judge. */
+static uint32_t labels_name_judges(struct labels *labels) {
+    struct evidence_row *row = labels->row;
+    struct labels_found votes = {0};
+    for (uint32_t i = 0; i < row->record->count; i++)
+        if (row->roles[i] == COLUMN_VOTE) votes = (struct labels_found){votes.count + 1, i};
+    for (uint32_t i = 0; i < row->record->count; i++) {
+        if (row->roles[i] != COLUMN_VOTE) continue;
+        if (votes.count > 1 && !row->is_spread[i]) row_spread(row, i, COLUMN_VOTE);
+        if (votes.count == 1 &&
+            (labels->kinds[i] == HEADING_PREDICTION || (labels_have_scores(row) && row->surveyed[i]->fractions == 0)))
+            layout_assign(row, i, COLUMN_VOTE);
+    }
+    return votes.count == 1 ? votes.first : LAYOUT_NONE;
+}
+
+enum status layout_find_labels(struct evidence_row *row, const struct upload_reading *reading,
+                               struct blame *ret_blame) {
+    struct labels labels = {.row = row, .reading = reading, .blame = ret_blame};
+    bool is_told = guide_assigns(reading->guide, COLUMN_VOTE);
+    labels_look(&labels);
+    struct labels_found truths = labels_find(&labels, LABELS_OF(HEADING_TRUTH));
+    if (truths.count == 1 && !row->has[COLUMN_TRUTH]) layout_assign(row, truths.first, COLUMN_TRUTH);
+    for (uint32_t i = 0; i < row->record->count && reading->wants_answers && !row_has_belief(row); i++) {
+        if (row->roles[i] != COLUMN_TRUTH) continue;
+        layout_assign(row, i, COLUMN_VOTE);
+        return STATUS_OK;
+    }
+    if (!is_told && !row->has[COLUMN_VOTE] && row->spreads <= 1) labels_take_named(&labels);
+    labels_drop_flags(&labels);
+    if (!row_has_belief(row)) TRY(labels_check_alike(&labels));
+    if (!is_told || reading->wants_scores) labels_take_truth(&labels);
+    if (!is_told) TRY(labels_take_judges(&labels));
+    if (!is_told && !row_has_belief(row)) labels_take_last(&labels);
+    uint32_t vote = labels_name_judges(&labels);
+    return vote == LAYOUT_NONE || labels_have_scores(row) || reading->wants_answers
+               ? STATUS_OK
+               : labels_take_confidence(&labels, vote);
+}

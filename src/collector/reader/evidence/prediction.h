@@ -1,0 +1,32 @@
+/* Models, judges and their tools write the same few facts in dozens of shapes. A **prediction** is what one judge says about one
+ * subject, whatever the shape was (credimus-tables(5), "Predictions"). Every file for a jury is read into these: see `predict`
+ * in reader/evidence/upload.h. */
+#ifndef READER_PREDICTION_H
+#define READER_PREDICTION_H
+
+#include "base/bytes.h"
+
+#define PLAIN_NO_VOTE UINT32_MAX
+
+enum prediction_form {
+    PREDICTION_LABEL,         /* only `vote`; so is every row without an answer */
+    PREDICTION_CONFIDENCE,    /* `vote` and `confidence` */
+    PREDICTION_PROBABILITIES, /* `scores` are 0 .. 1, and add up to about 1 */
+    PREDICTION_LOGARITHMS,    /* `scores` are nats, up to a constant; all but one may be -INFINITY */
+};
+
+/* Classes are places among the topic's hypotheses. Texts and scores last as long as the call that they are passed to. */
+struct prediction {
+    uint64_t line;
+    struct slice subject; /* UTF-8, not empty, and without blanks around it */
+    struct slice judge;   /* empty if the file names none */
+    bool is_numbered;     /* the file names no subjects, so this one is "row N" */
+    bool is_pending;      /* the judge has not voted yet, which is no abstention */
+    uint32_t vote;        /* the label or the likeliest class; PLAIN_NO_VOTE for an abstention or a tie */
+    uint32_t truth;       /* the known answer, or PLAIN_NO_VOTE */
+    enum prediction_form form;
+    double confidence;    /* 0 .. 1 */
+    const double *scores; /* one for each class: the nearest double to what is written, without a floor */
+};
+
+#endif

@@ -1,0 +1,125 @@
+/* A jury's tables have up to millions of rows, so a row becomes a prediction without any JSON, and as a rule without allocating. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/check.h"
+#include "codec/utf8.h"
+#include "crypto/short_hash.h"
+#include "reader/evidence/row_work.h"
+#include "text/plain.h"
+#include "text/scan.h"
+
+enum { JURY_NAME_BYTES_MAX = 16384 };
+
+/* The subject, a NUL and the judge, which together are what a vote is remembered by. */
+struct jury_names {
+    size_t bytes;
+    uint8_t text[2 * JURY_NAME_BYTES_MAX + 1];
+};
+
+static enum status jury_add_name(const struct row_work *work, struct cell cell, struct jury_names *names,
+                                 struct slice *ret_name) {
+    char *plain = NULL;
+    bool is_ascii = true;
+    struct slice name = cell.value;
+    for (size_t i = 0; i < name.bytes; i++) is_ascii &= name.data[i] >= ' ' && name.data[i] <= '~';
+    if (!is_ascii) TRY(row_check_text(work, &cell));
+    if (!is_ascii && !work->reading->wants_scores)
+        name.data = (const uint8_t *)(plain = plain_text(cell.value, &name.bytes));
+    bool fits = name.bytes <= JURY_NAME_BYTES_MAX;
+    if (fits && name.bytes > 0) memcpy(names->text + names->bytes, name.data, name.bytes);
+    free(plain);
+    if (!fits) return advice_refuse(work->blame, &cell, STATUS_TOO_LARGE, "is too long for a name");
+    *ret_name = slice_of(names->text + names->bytes, name.bytes);
+    names->bytes += name.bytes;
+    return STATUS_OK;
+}
+
+/* Where judges are compared and nothing names the subjects, a row's place will do. */
+static enum status jury_take_names(struct row_work *work, struct jury_names *names, struct prediction *prediction) {
+    const struct evidence_row *row = work->row;
+    char place[32];
+    if (work->reading->subject != NULL) TRY(row_check_subject(work));
+    struct cell cell = row_name(work, COLUMN_SUBJECT);
+    if (work->reading->subject != NULL) cell.value = scan_trim(slice_of_text(work->reading->subject));
+    prediction->is_numbered = cell.value.bytes == 0 && row_is_compared(work->reading) && !row->has[COLUMN_SUBJECT] &&
+                              !row->has[COLUMN_SOURCE];
+    if (prediction->is_numbered)
+        cell.value = slice_of(place, (size_t)snprintf(place, sizeof place, "row %" PRIu64, row->number));
+    names->bytes = 0;
+    TRY(jury_add_name(work, cell, names, &prediction->subject));
+    if (names->bytes == 0) return row_refuse_nameless(work);
+    names->text[names->bytes++] = '\0';
+    prediction->judge = slice_of_text("");
+    if (!row->has[COLUMN_SOURCE] && (work->spread == LAYOUT_NONE || row->name_bytes[work->spread] == 0) &&
+        row->spreads <= 1)
+        return STATUS_OK;
+    TRY(jury_add_name(work, row_name(work, COLUMN_SOURCE), names, &prediction->judge));
+    return row->has[COLUMN_SOURCE] || row->spreads > 1 ? row_check_source(work, (const char *)names->text)
+                                                       : STATUS_OK;
+}
+
+/* The vote itself, below a hash of its numbers. Never 0. */
+static uint32_t jury_digest(const struct prediction *prediction, uint32_t classes) {
+    bool has_scores = prediction->form >= PREDICTION_PROBABILITIES;
+    uint64_t hash = 0, bits;
+    for (uint32_t h = 0; h < (has_scores ? classes : 1); h++) {
+        double score = (has_scores ? prediction->scores[h] : prediction->confidence) + 0.0;
+        memcpy(&bits, &score, sizeof bits);
+        hash = short_hash_fold(hash ^ bits, h);
+    }
+    return (uint32_t)(hash >> 39) << 7 | (prediction->vote == PLAIN_NO_VOTE ? 1 : prediction->vote + 2);
+}
+
+/* STATUS_DUPLICATE: it repeats the judge's row. */
+static enum status jury_check_repeat(struct row_work *work, const struct jury_names *names,
+                                     const struct prediction *prediction) {
+    struct dictionary_entry *entry;
+    struct slice key = slice_of(names->text, names->bytes);
+    uint32_t digest = jury_digest(prediction, work->row->layout.count) ^ (prediction->truth & 0x7f) << 7;
+    dictionary_enter(&work->row->memory->votes, &key, 1, &entry);
+    if (entry->value == digest) return STATUS_DUPLICATE;
+    if (entry->value == 0) {
+        entry->value = digest;
+        return STATUS_OK;
+    }
+    struct cell cell = row_cell(work, COLUMN_SUBJECT);
+    cell.value = prediction->subject;
+    return advice_refuse(
+        work->blame, &cell, STATUS_CONFLICT,
+        "has a second, different vote of one judge; name what tells them apart, with --column source=NAME or more than one --column subject=NAME");
+}
+
+/* A plain jury takes only the side, however sure the judge is. */
+static void jury_add_line(const struct row_work *work, const struct prediction *prediction, struct upload *upload) {
+    json_t *line = json_pack("{s:O?,s:s%,s:O?}", "topic", json_object_get(work->reading->topic, "topic"), "subject",
+                             (const char *)prediction->subject.data, prediction->subject.bytes, "vote",
+                             json_array_get(work->row->terms.hypotheses, prediction->vote));
+    upload_add(upload, line, prediction->line);
+    json_decref(line);
+}
+
+enum status row_put_prediction(struct row_work *work, struct upload *upload) {
+    const struct upload_reading *reading = work->reading;
+    struct jury_names names;
+    struct row_vote vote;
+    struct prediction *prediction = row_vote_begin(work, &vote);
+    if (work->row->has[COLUMN_VALUE])
+        return blame_line(work->blame, prediction->line, STATUS_BAD_VALUE,
+                          "this is a reading, but a jury takes votes");
+    TRY(row_take_meaning(work));
+    if (work->meaning.omission == OMISSION_NONE && row_goes_on(work)) TRY(row_read_vote(work, &vote));
+    if (!row_goes_on(work)) return STATUS_OK;
+    work->favoured = prediction->vote;
+    prediction->is_pending = work->meaning.omission != OMISSION_NONE && !work->abstains;
+    TRY(jury_take_names(work, &names, prediction));
+    if (reading->predict != NULL && work->row->has[COLUMN_TRUTH])
+        TRY(row_read_label(work, work->row->layout.places[COLUMN_TRUTH], &prediction->truth));
+    if (reading->wants_answers && prediction->truth == PLAIN_NO_VOTE) prediction->truth = prediction->vote;
+    if (!prediction->is_pending) TRY(jury_check_repeat(work, &names, prediction));
+    if (!prediction->is_pending) row_note_sample(work, prediction);
+    if (reading->predict != NULL) return reading->predict(reading->context, prediction, upload, work->blame);
+    jury_add_line(work, prediction, upload);
+    return STATUS_OK;
+}

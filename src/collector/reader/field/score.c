@@ -1,0 +1,109 @@
+#include "reader/field/score.h"
+
+#include <math.h>
+#include <stdlib.h>
+
+#include "base/num.h"
+#include "reader/field/amount.h"
+#include "text/scan.h"
+
+/* Five to this power still fits into 64 bits. */
+enum { SCORE_PLACES_MAX = 27 };
+
+/* The nearest double to digits / 10^places. The quotient has over 60 bits, and its lowest stands for the remainder, so that the
+ * conversion is the only rounding. */
+static double score_divide(uint64_t digits, unsigned places) {
+    static const uint64_t ones[] = {1, 5, 25, 125, 625, 3125, 15625, 78125};
+    static const uint64_t eights[] = {1, 390625, UINT64_C(152587890625), UINT64_C(59604644775390625)};
+    if (digits == 0) return 0;
+    uint64_t divisor = ones[places % 8] * eights[places / 8];
+    int shift = 62 + __builtin_clzll(digits) - __builtin_clzll(divisor);
+    uint128 dividend = (uint128)digits << shift;
+    uint64_t quotient = (uint64_t)(dividend / divisor);
+    uint64_t bits = (uint64_t)(1023 - shift - (int)places) << 52;
+    double scale;
+    memcpy(&scale, &bits, sizeof scale);
+    return (double)(int64_t)(quotient | ((uint128)quotient * divisor != dividend)) * scale;
+}
+
+/* Appends them to `value`, as far as it holds them: `ret_is_cut` is set otherwise. Returns how many there were. */
+static inline size_t score_take_digits(struct slice text, size_t *at, uint64_t *value, bool *ret_is_cut) {
+    size_t from = *at, to = from;
+    uint64_t sum = *value;
+    for (; to < text.bytes && text.data[to] >= '0' && text.data[to] <= '9'; to++) {
+        if (sum < INT64_MAX / 10)
+            sum = 10 * sum + (uint64_t)(text.data[to] - '0');
+        else
+            *ret_is_cut = true;
+    }
+    *value = sum;
+    *at = to;
+    return to - from;
+}
+
+static inline bool score_take_sign(struct slice text, size_t *at) {
+    if (*at == text.bytes || (text.data[*at] != '-' && text.data[*at] != '+')) return false;
+    return text.data[(*at)++] == '-';
+}
+
+/* Of at most AMOUNT_BYTES_MAX. */
+static bool score_read_plain(struct slice text, double *ret_score) {
+    size_t at = 0, decimals = 0;
+    uint64_t digits = 0, exponent = 0;
+    bool is_cut = false, is_small = true, is_negative = score_take_sign(text, &at);
+    size_t wholes = score_take_digits(text, &at, &digits, &is_cut);
+    if (at < text.bytes && text.data[at] == '.') {
+        at++;
+        decimals = score_take_digits(text, &at, &digits, &is_cut);
+    }
+    if (at < text.bytes && (text.data[at] | 0x20) == 'e') {
+        at++;
+        is_small = score_take_sign(text, &at);
+        if (score_take_digits(text, &at, &exponent, &is_cut) == 0) return false;
+    }
+    if (at < text.bytes || wholes + decimals == 0) return false;
+    if (!is_cut && is_small && exponent <= SCORE_PLACES_MAX && decimals + exponent <= SCORE_PLACES_MAX) {
+        double size = score_divide(digits, (unsigned)(decimals + exponent));
+        *ret_score = is_negative ? -size : size;
+        return true;
+    }
+    char copy[AMOUNT_BYTES_MAX + 1];
+    copy[text.bytes] = '\0';
+    double score = strtod(memcpy(copy, text.data, text.bytes), NULL);
+    if (score < HUGE_VAL) *ret_score = score;
+    return score < HUGE_VAL;
+}
+
+bool score_read(struct slice text, bool has_decimal_comma, double *ret_score) {
+    char number[AMOUNT_BYTES_MAX + 1];
+    if (text.bytes == 0 || text.bytes > AMOUNT_BYTES_MAX || (text.data[0] > '9' && text.data[0] < 0x80)) return false;
+    if (score_read_plain(text, ret_score)) return true;
+    if (scan_is(text, "-inf -infinity")) {
+        *ret_score = -HUGE_VAL;
+        return true;
+    }
+    bool is_percent = scan_suffix(&text, "%");
+    if (memchr(text.data, '\0', text.bytes) != NULL || amount_read(text, has_decimal_comma, number) != STATUS_OK ||
+        !score_read_plain(slice_of_text(number), ret_score))
+        return false;
+    if (is_percent) *ret_score /= 100;
+    return true;
+}
+
+uint32_t score_split(struct slice list, uint32_t most, struct slice *ret_parts) {
+    struct slice inner = list;
+    const char *ends = ";|";
+    uint32_t count = 0;
+    if (scan_prefix(&inner, "[") && scan_suffix(&inner, "]")) {
+        list = inner;
+        ends = scan_has(list, ";") ? ";" : scan_has(list, ",") ? "," : " \n";
+    }
+    for (bool has_more = true; has_more; count++) {
+        list = scan_trim(list);
+        bool ends_open = list.bytes > 0 && scan_begins(slice_of(list.data + list.bytes - 1, 1), ends);
+        struct slice part = scan_unquote(scan_until(&list, ends));
+        if (count < most) ret_parts[count] = part;
+        has_more = list.bytes > 0 || ends_open;
+    }
+    return count;
+}
