@@ -120,6 +120,7 @@ int credimus_verify(const uint8_t *certificate, size_t certificate_size, const u
 #define CREDIMUS_BELIEF  0 /* the group's belief about a question, or about a subject of a topic */
 #define CREDIMUS_ABSENCE 1 /* a topic has no verdict and no dispute on a subject, and no entry covers it */
 #define CREDIMUS_LIST    2 /* these are all of a topic's verdicts and disputes */
+#define CREDIMUS_TABLE   3 /* these are all of a calibrated jury's cases in a range; only for credimus_trust_judge */
 
 /* A further result, of credimus_judge_claim only: the certificate may be valid, but it takes a newer release or a
  * later roster to tell. */
@@ -128,13 +129,13 @@ int credimus_verify(const uint8_t *certificate, size_t certificate_size, const u
 /* What a certificate has to prove. A zeroed demand accepts any belief. */
 struct credimus_demand {
     struct credimus_policy policy; /* of these, an absence or a list can meet only the threshold */
-    const char *topic;             /* NULL: any or none for a belief, and otherwise "threats" */
+    const char *topic;             /* NULL: any or none for a belief or a table, and otherwise "threats" */
     /* NULL: any, which an absence does not allow. It is compared byte by byte, so spell it as the group does (see
      * `credimus lookup`): any other spelling is absent from every list. */
     const char *subject;
     const uint8_t *question; /* its id of 16 bytes, or NULL */
     uint64_t not_before_us;  /* the least as_of_us */
-    uint32_t kind;           /* CREDIMUS_BELIEF, CREDIMUS_ABSENCE or CREDIMUS_LIST */
+    uint32_t kind;           /* CREDIMUS_BELIEF and so on */
     uint32_t min_support;    /* above 0, only a decided question passes */
     /* The least `accuracy` of the claim, as a decimal from 0 to 1 with at most 6 places; or NULL. */
     const char *min_accuracy;
@@ -165,7 +166,7 @@ struct credimus_list {
 };
 
 struct credimus_claim {
-    /* An absence or a list has only the hypotheses, the absent subject, and the verdict's fields from `signers` on. */
+    /* An absence, a list or a table has only the hypotheses, the absent subject, and the verdict's fields from `signers` on. */
     struct credimus_belief belief;
     struct credimus_terms terms;
     struct credimus_list list; /* empty unless it is a list */
@@ -356,6 +357,80 @@ int credimus_history_follow(const uint8_t *history, size_t history_size, const u
 int credimus_history_fork(const uint8_t *ours, size_t ours_size, const uint8_t *theirs, size_t theirs_size,
                           const uint8_t *genesis, size_t genesis_size, const uint8_t *roster, size_t roster_size,
                           void *scratch, size_t scratch_size, uint8_t *proof, size_t capacity, size_t *proof_size);
+
+/* The functions above check all keys of the group in each call, which costs more than the certificate. A trust has them checked
+ * once. It lives in credimus_trust_size() bytes of yours, aligned as by malloc, which may be copied but not stored. */
+struct credimus_trust;
+size_t credimus_trust_size(void);
+
+/* `roster` is a roster file, or NULL for the founders. Returns 0, or an error code, after which the trust must not be used. */
+int credimus_trust_open(const uint8_t *genesis, size_t genesis_size, const uint8_t *roster, size_t roster_size,
+                        struct credimus_trust *trust);
+
+/* Like credimus_history_follow. The trust then refuses earlier epochs. No other thread may use it meanwhile. */
+int credimus_trust_follow(struct credimus_trust *trust, const uint8_t *history, size_t history_size, void *scratch,
+                          size_t scratch_size, struct credimus_roster *newest);
+
+/* A further result, of credimus_trust_judge only. credimus_history_fork writes the proof. */
+#define CREDIMUS_TWO_HISTORIES 5
+
+/* A zeroed inquiry accepts any belief. */
+struct credimus_inquiry {
+    struct credimus_demand demand;
+    const uint8_t *history; /* the one that you know, from which the certificate must not fork; or NULL */
+    size_t history_size;
+    const char *after; /* the position at which a table must begin, such as the last one's `until`; or NULL */
+    uint32_t one_in;   /* above 0, only a calibrated jury's verdict or table with at least these odds passes */
+};
+
+/* A calibrated jury gives a wrong verdict in at most 1 case of `one_in`. Its cases have no probability, margin or support, so
+ * those are 0 in the claim. For a table, `one_in` and `members` are the least of any case. */
+struct credimus_jury {
+    uint32_t one_in; /* 0: the claim is not a calibrated jury's */
+    uint32_t is_by_class;
+    uint32_t members; /* 0 until the case is sealed */
+    uint32_t odds;    /* that a majority has reached; 0 for a table */
+};
+
+#define CREDIMUS_POSITION_SIZE 32
+
+/* A table: all the cases that were sealed after one position, up to another. */
+struct credimus_docket {
+    struct credimus_list rows;
+    uint64_t cases;
+    uint64_t decided;
+    char after[CREDIMUS_POSITION_SIZE];
+    char until[CREDIMUS_POSITION_SIZE];
+};
+
+struct credimus_case {
+    uint64_t time_s;  /* when it was sealed: seconds since the Unix epoch */
+    int32_t outcome;  /* the index of a hypothesis; -1: undecided */
+    uint32_t odds;    /* that a majority has reached */
+    uint32_t ballots; /* with the abstentions */
+    uint32_t members; /* at that time */
+    uint32_t one_in;  /* likewise */
+    char subject[CREDIMUS_SUBJECT_SIZE];
+};
+
+/* Returns 1 with a table's next case, or 0 after the last. */
+int credimus_docket_next(struct credimus_list *rows, struct credimus_case *row);
+
+/* All that a certificate proves. */
+struct credimus_findings {
+    struct credimus_claim claim;
+    struct credimus_listing listing;
+    struct credimus_range range;
+    struct credimus_promise promise;
+    struct credimus_jury jury;
+    struct credimus_docket docket;
+    uint64_t epoch; /* of its signers */
+};
+
+/* Like credimus_judge_claim and its kin in one. With a history, `scratch` has CREDIMUS_SCRATCH_SIZE bytes. */
+int credimus_trust_judge(const struct credimus_trust *trust, const uint8_t *certificate, size_t certificate_size,
+                         const struct credimus_inquiry *inquiry, void *scratch, size_t scratch_size,
+                         struct credimus_findings *findings, const char **fault);
 
 /* Returns a sentence on what a group of one, two or three `members` withstands, to be shown with its verdicts; NULL for a
  * larger group. The string is static. */

@@ -1,20 +1,11 @@
 #include "conformal/guess.h"
 
-#include <math.h>
+#include "conformal/rounding.h"
 
 static const struct conformal_guess GUESS_UNREADABLE = {.answer = -1};
 
-/* Six decimals make 0.3 - 0.1 and 0.2 one gap. This rounds the exact value, as printf and Python do. */
-static double guess_round(double gap) {
-    if (gap >= 0x1p33) return gap; /* such numbers lie more than a millionth apart */
-    const double scaled = gap * 1e6;
-    double whole = rint(scaled);
-    if (fabs(scaled - whole) == 0.5) {
-        const double lost = fma(gap, 1e6, -scaled);
-        if (lost != 0) whole = scaled + copysign(0.5, lost);
-    }
-    return whole / 1e6;
-}
+/* Six decimals make 0.3 - 0.1 and 0.2 one gap. From 2^33 on, doubles lie more than a millionth apart anyway. */
+static double guess_round(double gap) { return gap < 0x1p33 ? rounding_product(gap, 1e6) / 1e6 : gap; }
 
 struct conformal_guess conformal_guess_scores(const double *scores, uint32_t classes, enum conformal_scale scale) {
     const double impossible = scale == CONFORMAL_LOGARITHMS ? -INFINITY : 0;
@@ -25,7 +16,7 @@ struct conformal_guess conformal_guess_scores(const double *scores, uint32_t cla
         second = lesser > second ? lesser : second;
         best = scores[j] > best ? scores[j] : best;
     }
-    if (best == impossible) return GUESS_UNREADABLE;
+    if (best == impossible || (best == INFINITY && scale == CONFORMAL_PROBABILITIES)) return GUESS_UNREADABLE;
     int32_t answer = 0;
     for (int32_t j = (int32_t)classes; j-- > 0;) answer = scores[j] >= best ? j : answer;
     if (best == second) return (struct conformal_guess){0, answer};

@@ -14,7 +14,7 @@ struct conformal_guess {
 enum conformal_scale { CONFORMAL_PROBABILITIES, CONFORMAL_LOGARITHMS };
 
 /* The first of the likeliest classes, of at least two, and its natural logarithm less the next one's. Only ratios of
- * probabilities and differences of logarithms matter. A row can't be read if it has NaN or a negative probability, or if it
+ * probabilities and differences of logarithms matter. A row can't be read if it has NaN, or a negative or infinite probability, or if it
  * calls every class impossible. */
 struct conformal_guess conformal_guess_scores(const double *scores, uint32_t classes, enum conformal_scale scale);
 

@@ -3,16 +3,12 @@
 
 #include "belief/question.h"
 #include "belief/trimmed.h"
+#include "library/arguments.h"
 #include "library/promised.h"
 
 _Static_assert(CREDIMUS_TOTAL_MAX == TOTAL_LIMIT_QUANTA && CREDIMUS_TERM_MAX == PARAMETER_LIMIT_QUANTA &&
                    CREDIMUS_WEIGHT_ONE == TRIMMED_WEIGHT_ONE,
                "the limits are the rule's");
-
-static enum status decide_refuse(enum status status, const char *sentence, const char **ret_fault) {
-    if (ret_fault != NULL) *ret_fault = sentence;
-    return status;
-}
 
 static bool decide_are_within(const int64_t *amounts, size_t count, int64_t limit) {
     for (size_t i = 0; i < count; i++)
@@ -20,23 +16,28 @@ static bool decide_are_within(const int64_t *amounts, size_t count, int64_t limi
     return true;
 }
 
-static enum status decide_check(const struct credimus_table *table, const char **ret_fault) {
+enum status decide_check_terms(const struct credimus_table *table, const char **ret_fault) {
     if (table->members < 1 || table->members > MEMBERS_MAX)
-        return decide_refuse(STATUS_BAD_VALUE, "members: expected 1 to 256", ret_fault);
+        return library_refuse(STATUS_BAD_VALUE, "members: expected 1 to 256", ret_fault);
     if (table->hypotheses < HYPOTHESES_MIN || table->hypotheses > HYPOTHESES_MAX)
-        return decide_refuse(STATUS_BAD_VALUE, "hypotheses: expected 2 to 64", ret_fault);
-    if (table->totals == NULL) return decide_refuse(STATUS_BAD_VALUE, "totals: it is NULL", ret_fault);
-    if (!decide_are_within(table->totals, (size_t)table->members * table->hypotheses, TOTAL_LIMIT_QUANTA))
-        return decide_refuse(STATUS_OVER_TOTAL_LIMIT, "totals: one is beyond the limit of 2^57 quanta", ret_fault);
+        return library_refuse(STATUS_BAD_VALUE, "hypotheses: expected 2 to 64", ret_fault);
     if (table->prior != NULL && !decide_are_within(table->prior, table->hypotheses, PARAMETER_LIMIT_QUANTA))
-        return decide_refuse(STATUS_BAD_VALUE, "prior: expected logarithms from -50000 to 50000 nats", ret_fault);
+        return library_refuse(STATUS_BAD_VALUE, "prior: expected logarithms from -50000 to 50000 nats", ret_fault);
     if (table->decide_at < 0 || table->decide_at > PARAMETER_LIMIT_QUANTA)
-        return decide_refuse(STATUS_BAD_VALUE, "decide_at: expected nats above 0, up to 50000", ret_fault);
+        return library_refuse(STATUS_BAD_VALUE, "decide_at: expected nats above 0, up to 50000", ret_fault);
     if (table->is_independent > 1)
-        return decide_refuse(STATUS_BAD_VALUE, "is_independent: expected 0 or 1", ret_fault);
+        return library_refuse(STATUS_BAD_VALUE, "is_independent: expected 0 or 1", ret_fault);
     for (uint32_t m = 0; table->weights != NULL && m < table->members; m++)
         if (table->weights[m] > TRIMMED_WEIGHT_ONE)
-            return decide_refuse(STATUS_BAD_VALUE, "weights: one is above CREDIMUS_WEIGHT_ONE", ret_fault);
+            return library_refuse(STATUS_BAD_VALUE, "weights: one is above CREDIMUS_WEIGHT_ONE", ret_fault);
+    return STATUS_OK;
+}
+
+static enum status decide_check(const struct credimus_table *table, const char **ret_fault) {
+    TRY(decide_check_terms(table, ret_fault));
+    if (table->totals == NULL) return library_refuse(STATUS_BAD_VALUE, "totals: it is NULL", ret_fault);
+    if (!decide_are_within(table->totals, (size_t)table->members * table->hypotheses, TOTAL_LIMIT_QUANTA))
+        return library_refuse(STATUS_OVER_TOTAL_LIMIT, "totals: one is beyond the limit of 2^57 quanta", ret_fault);
     return STATUS_OK;
 }
 
@@ -87,8 +88,8 @@ static void decide_apply(const struct credimus_table *from, struct credimus_deci
 
 int credimus_decide(const struct credimus_table *table, struct credimus_decision *decision, const char **fault) {
     if (table == NULL || decision == NULL)
-        return (int)decide_refuse(STATUS_BAD_VALUE, table == NULL ? "table: it is NULL" : "decision: it is NULL",
-                                  fault);
+        return (int)library_refuse(STATUS_BAD_VALUE, table == NULL ? "table: it is NULL" : "decision: it is NULL",
+                                   fault);
     enum status status = decide_check(table, fault);
     if (status == STATUS_OK) decide_apply(table, decision);
     return (int)status;

@@ -1,6 +1,6 @@
 # libcredimus: the public headers as a shared and as a static library. Inside the house its sources are a room like any other,
 # so that tests can link them; what is installed shows no name but credimus_*, and brings a check_failed of its own.
-library_sources = files('decide.c', 'evidence.c', 'genesis.c', 'history.c', 'promised.c', 'receipt.c', 'verify.c', 'version.c')
+library_sources = files('cases.c', 'decide.c', 'evidence.c', 'genesis.c', 'promised.c', 'receipt.c', 'trusted.c', 'verify.c', 'version.c')
 library_lib = static_library('library', library_sources, c_args: version_argument,
   include_directories: wing_includes,
   dependencies: [verifier_dep, belief_dep])
@@ -9,9 +9,9 @@ library_dep = declare_dependency(link_with: library_lib, include_directories: wi
 
 library_map = meson.current_source_dir() / 'credimus.map'
 libcredimus_recipe = {
-  'objects': library_lib.extract_all_objects(recursive: false),
+  'objects': [library_lib.extract_all_objects(recursive: false), arrays_lib.extract_all_objects(recursive: false)],
   'sources': files('check.c'),
-  'dependencies': [verifier_dep, belief_dep],
+  'dependencies': [verifier_dep, conformal_dep],
   'link_args': ['-Wl,--version-script=' + library_map, '-Wl,--exclude-libs,ALL'],
   'link_depends': library_map,
 }
@@ -23,19 +23,19 @@ libcredimus = shared_library('credimus', kwargs: libcredimus_recipe, version: me
 
 # One object with everything that the public functions reach and nothing else, its inner names made local: an archive can't
 # hide them in another way.
-libcredimus_whole = static_library('credimus_whole', library_sources, 'check.c', c_args: version_argument,
+libcredimus_whole = static_library('credimus_whole', library_sources, arrays_sources, 'check.c', c_args: version_argument,
   include_directories: wing_includes,
   dependencies: [verifier_dep, belief_dep])
 libcredimus_static = custom_target('libcredimus.a',
-  input: [libcredimus_whole, verifier_lib, belief_lib, wire_lib, quorum_lib, codec_lib, crypto_lib, base_lib],
+  input: [libcredimus_whole, verifier_lib, conformal_lib, belief_lib, wire_lib, quorum_lib, codec_lib, crypto_lib, base_lib],
   output: 'libcredimus.a',
   command: [find_program('../../../scripts/archive-library'), '@OUTPUT@', '@INPUT@'],
   env: {'CC': ' '.join(compiler.cmd_array())},
   install: true, install_dir: get_option('libdir'), install_tag: 'devel')
 
 install_headers('../../../include/credimus/decide.h', '../../../include/credimus/evidence.h',
-  '../../../include/credimus/verify.h', subdir: 'credimus')
+  '../../../include/credimus/arrays.h', '../../../include/credimus/verify.h', subdir: 'credimus')
 import('pkgconfig').generate(libcredimus,
   name: 'credimus', filebase: 'credimus',
   description: 'Check verdicts of a Credimus group offline; build and sign evidence',
-  requires_private: ['libsodium', 'libcrypto'])
+  libraries_private: '-lm', requires_private: ['libsodium', 'libcrypto'])

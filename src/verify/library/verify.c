@@ -3,7 +3,9 @@
 
 #include "base/check.h"
 #include "base/decimal.h"
+#include "library/cases.h"
 #include "library/promised.h"
+#include "library/trusted.h"
 #include "verifier/accuracy.h"
 #include "verifier/probability.h"
 #include "verifier/support.h"
@@ -53,8 +55,6 @@ static void library_fill_verdict(struct credimus_verdict *verdict, const struct 
     const struct record_belief *belief = &result->belief;
     uint8_t value[ABOUT_VALUE_BYTES_MAX];
     *verdict = (struct credimus_verdict){
-        .status = belief->status,
-        .is_verdict = result->is_verdict ? 1 : 0,
         .flip_margin = belief->flip_margin,
         .signers = result->signers,
         .needed = result->needed,
@@ -62,6 +62,9 @@ static void library_fill_verdict(struct credimus_verdict *verdict, const struct 
         .height = result->checkpoint.height,
         .time_us = result->state.time_us,
     };
+    if (result->claim == CLAIM_TABLE) return; /* its last case must not pass for the whole */
+    verdict->status = belief->status;
+    verdict->is_verdict = result->is_verdict ? 1 : 0;
     memcpy(verdict->question, belief->question.bytes, QUESTION_ID_BYTES);
     library_copy_text(verdict->title, sizeof verdict->title, belief->title);
     library_copy_text(verdict->outcome, sizeof verdict->outcome, record_outcome(belief, value));
@@ -114,7 +117,7 @@ static void library_fill_claim(struct credimus_claim *claim, const struct judgin
     };
     verify_fill_belief(&claim->belief, judging);
     library_copy_text(claim->topic, sizeof claim->topic, result->topic_name);
-    if (verify_has_belief(result)) {
+    if (verify_has_belief(result) || result->claim == CLAIM_TABLE) {
         library_fill_terms(&claim->terms, &result->belief.terms, result->belief.about.lifetime_us);
         return;
     }
@@ -192,16 +195,7 @@ static struct credimus_demand library_demand_of(const struct credimus_policy *po
     return demand;
 }
 
-/* `roster` is an optional roster file. */
-static enum status library_verify(struct judging *judging, struct slice certificate, struct slice genesis,
-                                  struct slice roster, struct credimus_demand demand, void *scratch,
-                                  size_t scratch_size) {
-    enum verify_step failed;
-    judging->answer = CREDIMUS_MISUSE;
-    judging->is_unchecked = false;
-    judging->step = "the genesis has its form";
-    judging->fault = "the genesis is damaged";
-    TRY(genesis_read(genesis, &judging->genesis));
+static enum status library_take_requirements(struct judging *judging, struct credimus_demand demand) {
     judging->step = "the policy asks for what can be";
     judging->fault = "a probability must be from 0 to 1, and a threshold above 2/3 and at most 1";
     TRY(library_take_policy(&demand.policy, &judging->policy));
@@ -209,13 +203,12 @@ static enum status library_verify(struct judging *judging, struct slice certific
     if (demand.min_accuracy != NULL)
         TRY(accuracy_parse(slice_of_text(demand.min_accuracy), &judging->policy.min_accuracy));
     judging->fault = "ask for a belief, a list, or the absence of a subject that you name";
-    TRY(library_take_demand(&demand, &judging->policy));
-    if (roster.data != NULL) {
-        judging->step = "the roster is one of this group";
-        judging->fault = "the roster is damaged or belongs to another group";
-        TRY(roster_file_read(roster, &judging->genesis, &judging->pinned));
-        judging->policy.pinned = &judging->pinned;
-    }
+    return library_take_demand(&demand, &judging->policy);
+}
+
+static enum status library_examine(struct judging *judging, struct slice certificate, void *scratch,
+                                   size_t scratch_size) {
+    enum verify_step failed;
     enum status status = verify_certificate(certificate, &judging->genesis, &judging->policy, scratch, scratch_size,
                                             &judging->result, &failed);
     judging->step = verify_step_text(failed);
@@ -230,6 +223,25 @@ static enum status library_verify(struct judging *judging, struct slice certific
     judging->step = "the certificate is about a question, not about a family";
     judging->fault = "it is about a family, not about a question";
     return STATUS_BAD_TYPE;
+}
+
+/* `roster` is an optional roster file. */
+static enum status library_verify(struct judging *judging, struct slice certificate, struct slice genesis,
+                                  struct slice roster, struct credimus_demand demand, void *scratch,
+                                  size_t scratch_size) {
+    judging->answer = CREDIMUS_MISUSE;
+    judging->is_unchecked = false;
+    judging->step = "the genesis has its form";
+    judging->fault = "the genesis is damaged";
+    TRY(genesis_read(genesis, &judging->genesis));
+    TRY(library_take_requirements(judging, demand));
+    if (roster.data != NULL) {
+        judging->step = "the roster is one of this group";
+        judging->fault = "the roster is damaged or belongs to another group";
+        TRY(roster_file_read(roster, &judging->genesis, &judging->pinned));
+        judging->policy.pinned = &judging->pinned;
+    }
+    return library_examine(judging, certificate, scratch, scratch_size);
 }
 
 int credimus_judge(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis, size_t genesis_size,
@@ -310,6 +322,12 @@ static void library_fill_end(char to[CREDIMUS_NUMBER_SIZE], const struct record_
         about_put_value(&writer, &belief->about, end);
 }
 
+static void library_fill_range(struct credimus_range *range, const struct record_belief *belief) {
+    *range = (struct credimus_range){.members = belief->about.is_number ? belief->live.members : 0};
+    library_fill_end(range->low, belief, belief->live.low);
+    library_fill_end(range->high, belief, belief->live.high);
+}
+
 int credimus_judge_range(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis,
                          size_t genesis_size, const uint8_t *roster, size_t roster_size,
                          const struct credimus_demand *demand, void *scratch, size_t scratch_size,
@@ -318,12 +336,16 @@ int credimus_judge_range(const uint8_t *certificate, size_t certificate_size, co
     int answer =
         library_judge_claim(&judging, slice_of(certificate, certificate_size), slice_of(genesis, genesis_size),
                             slice_of(roster, roster_size), demand, scratch, scratch_size, claim, fault);
-    if (answer != CREDIMUS_HOLDS) return answer;
-    const struct record_belief *belief = &judging.result.belief;
-    *range = (struct credimus_range){.members = belief->about.is_number ? belief->live.members : 0};
-    library_fill_end(range->low, belief, belief->live.low);
-    library_fill_end(range->high, belief, belief->live.high);
+    if (answer == CREDIMUS_HOLDS) library_fill_range(range, &judging.result.belief);
     return answer;
+}
+
+static void library_fill_promise(struct credimus_promise *promise, const struct verify_result *result) {
+    struct promise recorded;
+    if (verify_has_belief(result) && record_promise(&result->belief, &recorded))
+        promised_fill(&result->belief, &recorded, &result->roster, promise);
+    else
+        *promise = (struct credimus_promise){.assumption = ""};
 }
 
 int credimus_judge_promise(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis,
@@ -331,15 +353,10 @@ int credimus_judge_promise(const uint8_t *certificate, size_t certificate_size, 
                            const struct credimus_demand *demand, void *scratch, size_t scratch_size,
                            struct credimus_claim *claim, struct credimus_promise *promise, const char **fault) {
     struct judging judging;
-    struct promise recorded;
     int answer =
         library_judge_claim(&judging, slice_of(certificate, certificate_size), slice_of(genesis, genesis_size),
                             slice_of(roster, roster_size), demand, scratch, scratch_size, claim, fault);
-    if (answer != CREDIMUS_HOLDS) return answer;
-    if (verify_has_belief(&judging.result) && record_promise(&judging.result.belief, &recorded))
-        promised_fill(&judging.result.belief, &recorded, &judging.result.roster, promise);
-    else
-        *promise = (struct credimus_promise){.assumption = ""};
+    if (answer == CREDIMUS_HOLDS) library_fill_promise(promise, &judging.result);
     return answer;
 }
 
@@ -350,6 +367,47 @@ int credimus_judge_claim(const uint8_t *certificate, size_t certificate_size, co
     struct credimus_listing listing;
     return credimus_judge_listing(certificate, certificate_size, genesis, genesis_size, roster, roster_size, demand,
                                   scratch, scratch_size, claim, &listing, fault);
+}
+
+static enum status library_inquire(struct judging *judging, const struct credimus_trust *trust, struct slice file,
+                                   const struct credimus_inquiry *inquiry, void *scratch, size_t scratch_size) {
+    const struct history_fork *fork = NULL;
+    judging->fault = "the history begins after the roster, or the scratch is too small to compare it";
+    if (inquiry->history != NULL)
+        TRY(trusted_find_fork(trust, slice_of(inquiry->history, inquiry->history_size), file, scratch, scratch_size,
+                              &fork));
+    if (fork != NULL) {
+        judging->answer = CREDIMUS_TWO_HISTORIES;
+        judging->fault = "keys of this group have signed two histories, and this is not the one you trust";
+        return STATUS_CONFLICT;
+    }
+    /* The other calls have nowhere to put a table, so they don't know this kind. */
+    struct credimus_demand demand = inquiry->demand;
+    if (demand.kind == CREDIMUS_TABLE) demand.kind = CREDIMUS_BELIEF;
+    TRY(library_take_requirements(judging, demand));
+    if (inquiry->demand.kind == CREDIMUS_TABLE) judging->policy.wanted = WANTED_TABLE;
+    if (inquiry->after != NULL) judging->policy.after = slice_of_text(inquiry->after);
+    judging->policy.one_in = inquiry->one_in;
+    judging->policy.pinned = &trust->newest;
+    return library_examine(judging, file, scratch, scratch_size);
+}
+
+int credimus_trust_judge(const struct credimus_trust *trust, const uint8_t *certificate, size_t certificate_size,
+                         const struct credimus_inquiry *inquiry, void *scratch, size_t scratch_size,
+                         struct credimus_findings *findings, const char **fault) {
+    const struct slice file = slice_of(certificate, certificate_size);
+    struct judging judging = {.genesis = trust->genesis, .answer = CREDIMUS_MISUSE};
+    if (library_inquire(&judging, trust, file, inquiry, scratch, scratch_size) != STATUS_OK) {
+        if (fault != NULL) *fault = library_fault(&judging, file, scratch, scratch_size);
+        return judging.is_unchecked ? CREDIMUS_NOT_CHECKED : judging.answer;
+    }
+    library_fill_claim(&findings->claim, &judging);
+    library_fill_listing(&findings->listing, &judging.result);
+    library_fill_range(&findings->range, &judging.result.belief);
+    library_fill_promise(&findings->promise, &judging.result);
+    library_fill_cases(findings, &judging.result);
+    findings->epoch = judging.result.roster.epoch;
+    return CREDIMUS_HOLDS;
 }
 
 static bool library_take_entry(struct credimus_list *place, struct list_entry *ret_entry) {
