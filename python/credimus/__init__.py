@@ -1,7 +1,8 @@
 """Ask a Credimus group, tell it evidence, follow its verdicts and verify its certificates.
 
 `Member` talks to one running member. `verify` checks a certificate offline, with libcredimus. `decide`
-applies the group's rule to a table of your own, without a group.
+applies the group's rule to a table of your own, without a group. For real models, a `Calibration` makes ballots,
+and `combine` or a group decides on them.
 """
 
 from ._amounts import Amount, Duration
@@ -23,7 +24,11 @@ from ._answers import (
 )
 from ._bans import Ban, Blocking, Listing, Spared
 from ._blocklist import Below, Blocklist, BlocklistEntry, Finding, State, verify_blocklist
+from ._calibration import Ballot, Ballots, Calibration
+from ._casting import Cast
+from ._combine import Case, Cases, Combined, combine
 from ._decide import Decision, decide
+from ._decide_many import Decisions, Lead, decide_many
 from ._errors import (
     BadAnswer,
     Error,
@@ -41,9 +46,10 @@ from ._evidence import Evidence
 from ._follow import Follower, Update, follow
 from ._library import version as _version
 from ._member import Member
-from ._promise import Promise, Textbook, Total
+from ._promise import Jury, Promise, Textbook, Total
 from ._rounds import Round
 from ._sightings import Refusal, Reported
+from ._table import CertifiedTable, verify_table
 from ._topics import Change, Cover, Found, LeftOut, ListStanding, Move, Moved, Moves, Overlap, Proposal, Source, Topic
 from ._trust import Trust
 from ._verify import (
@@ -62,12 +68,14 @@ from ._verify import (
 __version__ = _version
 
 __all__ = [
-    "Ack", "Amount", "Attachment", "BadAnswer", "Ban", "Belief", "Below", "Blocking", "Blocklist", "BlocklistEntry",
-    "CertifiedEntry", "CertifiedList", "CertifiedTerms", "CertifiedTopic", "Change", "Cover", "Decision", "Duration",
-    "Error", "Event", "Events", "Evidence", "Finding", "Follower", "Found", "InvalidCertificate", "InvalidReceipt",
-    "LeftOut", "ListStanding", "Listing", "Member", "Move", "Moved", "Moves", "NotChecked", "Note", "Number", "Overlap",
-    "Pending", "Promise", "Proposal", "Range", "Ranges", "Reading", "Refusal", "Refused", "Reported", "Round", "Said",
-    "Signer", "Source", "Spared", "Standing", "State", "Status", "Terms", "Textbook", "Topic", "Total", "TrackRecord",
-    "Trust", "TwoHistories", "UnexpectedVerdict", "Unreachable", "Update", "Verdict", "Written", "decide", "follow",
-    "verify", "verify_absence", "verify_blocklist", "verify_list", "verify_receipt",
+    "Ack", "Amount", "Attachment", "BadAnswer", "Ballot", "Ballots", "Ban", "Belief", "Below", "Blocking", "Blocklist",
+    "BlocklistEntry", "Calibration", "Case", "Cases", "Cast", "CertifiedEntry", "CertifiedList", "CertifiedTable",
+    "CertifiedTerms", "CertifiedTopic", "Change", "Combined", "Cover", "Decision", "Decisions", "Duration", "Error",
+    "Event", "Events", "Evidence", "Finding", "Follower", "Found", "InvalidCertificate", "InvalidReceipt", "Jury",
+    "Lead", "LeftOut", "ListStanding", "Listing", "Member", "Move", "Moved", "Moves", "NotChecked", "Note", "Number",
+    "Overlap", "Pending", "Promise", "Proposal", "Range", "Ranges", "Reading", "Refusal", "Refused", "Reported",
+    "Round", "Said", "Signer", "Source", "Spared", "Standing", "State", "Status", "Terms", "Textbook", "Topic", "Total",
+    "TrackRecord", "Trust", "TwoHistories", "UnexpectedVerdict", "Unreachable", "Update", "Verdict", "Written",
+    "combine", "decide", "decide_many", "follow", "verify", "verify_absence", "verify_blocklist", "verify_list",
+    "verify_receipt", "verify_table",
 ]  # fmt: skip

@@ -1,6 +1,5 @@
 """Numbers go to a member as decimal text, so that nothing on the way can round them."""
 
-from collections.abc import Iterable, Mapping
 from datetime import timedelta
 from decimal import Decimal
 from typing import TypeAlias
@@ -28,17 +27,8 @@ def rounded(value: float, decimals: int, tolerance: Decimal | int, share: Decima
 
 def nats(amount: Amount | None) -> str | None:
     """A log-likelihood. A float, such as math.log(3), is rounded to the nine places that the group counts."""
-    return exact(amount) if amount is None or isinstance(amount, Decimal | int | str) else f"{amount:.9f}"
-
-
-def log_likelihoods(row: Iterable[Amount]) -> list[str | None]:
-    """One observation's, in nats. Text, sets, mappings and data frames can be iterated too, but would be misread."""
-    if isinstance(row, str | set | frozenset | Mapping):
-        raise TypeError(f"loglik is of type {type(row).__name__}; expected a list or an array")
-    cells = list(row)
-    if getattr(row, "ndim", 1) > 1 or any(isinstance(cell, list | tuple) or getattr(cell, "ndim", 0) for cell in cells):
-        raise TypeError("loglik is a table; expected one row, with a number for each hypothesis")
-    return [nats(cell) for cell in cells]
+    is_exact = isinstance(amount, Decimal | int | str) and not isinstance(amount, bool)
+    return exact(amount) if amount is None or is_exact else f"{amount:.9f}"
 
 
 def seconds(duration: Duration) -> float:

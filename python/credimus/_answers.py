@@ -5,7 +5,7 @@ from typing import Any, Generic, Literal, TypeAlias, TypeVar
 
 from msgspec import Struct
 
-from ._promise import Promise, Textbook, explain
+from ._promise import Jury, Promise, Textbook, explain, explain_case, why_open
 
 Ack: TypeAlias = Literal["local", "available", "committed", "final"]
 """How safe a write is: stored by this member, held by enough others, ordered by the group, certified."""
@@ -88,6 +88,8 @@ class Terms(Struct, frozen=True):
     window: float
     deadline: float
     track_record: TrackRecord | None = None
+    one_in: int | None = None
+    by_class: bool = False
 
 
 class Belief(Struct, frozen=True):
@@ -100,6 +102,7 @@ class Belief(Struct, frozen=True):
         intervals: How far liars could move the leading hypothesis's lead, in 1e-9 nat.
         support: The outcome holds even if the reports of any `support - 1` members are thrown out. From rules 5 on.
         disputed: The subject would be on its topic's list without the members who object.
+        jury: The odds of a calibrated jury's case, which has no probabilities, margin or support. Otherwise None.
         promise: How rarely a verdict is wrong, with the members' totals. Like `textbook`, None unless the mode is
             "median" or "independent".
     """
@@ -131,6 +134,7 @@ class Belief(Struct, frozen=True):
     disputed: bool = False
     promise: Promise | None = None
     textbook: Textbook | None = None
+    jury: Jury | None = None
 
     @property
     def probabilities(self) -> dict[str, float]:
@@ -138,8 +142,11 @@ class Belief(Struct, frozen=True):
         return dict(zip(self.hypotheses, self.posterior, strict=False))
 
     def explain(self) -> str:
-        """The outcome, its promise and textbook Bayes, in lines for people."""
-        return explain(self.outcome, self.hypotheses, self.promise, self.textbook)
+        """The outcome, its promise and textbook Bayes, and why there is no verdict, in lines for people."""
+        if self.jury is not None:
+            return explain_case(self.outcome, self.jury.odds, self.jury.one_in, self.status == "open")
+        why = why_open(self.probabilities, self.promise, self.terms.decide_at if self.terms else None)
+        return explain(self.outcome, self.hypotheses, self.promise, self.textbook, why)
 
 
 class Attachment(Struct, frozen=True):
@@ -182,7 +189,7 @@ class Written(Struct, frozen=True):
         refused: How many had no effect once the group ordered them, say because the question had just closed.
             Known from ack "committed" on; `refusals` has the reasons.
         warning: Why the evidence counts for nothing although it was taken.
-        late: How many readings were skipped because their rounds were sealed.
+        late: How many readings or ballots were skipped because their rounds were sealed.
     """
 
     accepted: int

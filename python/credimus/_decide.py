@@ -1,20 +1,23 @@
 """The group's rule without a group. libcredimus applies it; this file turns a table into quanta, or says why not."""
 
-from collections.abc import Iterable, Mapping, Set
-from ctypes import c_char_p, c_int64, c_uint32
+import warnings
+from collections.abc import Iterable, Mapping
+from ctypes import c_int64, c_uint32
 from decimal import Context, Decimal
 from numbers import Real
-from typing import Any
 
 from msgspec import Struct
 
 from . import _library
 from ._amounts import Amount
+from ._arrays import call
+from ._labels import Labelled, Names, hypotheses_of, labelled, listed
 from ._library import library
-from ._promise import Promise, Textbook, explain, promise_of, softmax, textbook_of
+from ._promise import Promise, Textbook, explain, promise_of, short_promise, softmax, textbook_of
 
 # The caller's own context may have any precision.
 PRECISE = Context(prec=40)
+DECIDE_AT_QUANTA = 4_595_119_850  # ln 99
 
 
 class Decision(Struct, frozen=True):
@@ -34,6 +37,7 @@ class Decision(Struct, frozen=True):
     log_odds_quanta: tuple[int, ...]
     promise: Promise
     textbook: Textbook
+    decide_at_quanta: int = DECIDE_AT_QUANTA
 
     @property
     def probabilities(self) -> dict[str, float]:
@@ -46,13 +50,14 @@ class Decision(Struct, frozen=True):
         return tuple(sorted(total.member for total in self.promise.totals if not total.kept))
 
     def explain(self) -> str:
-        """The outcome, its promise and textbook Bayes, in lines for people."""
-        return explain(self.outcome, self.hypotheses, self.promise, self.textbook)
+        """The outcome, its promise and textbook Bayes, and why there is no verdict, in lines for people."""
+        why = short_promise(self.promise, self.decide_at_quanta)
+        return explain(self.outcome, self.hypotheses, self.promise, self.textbook, why)
 
 
 def decide(
     totals: Iterable[Iterable[Amount] | None],
-    hypotheses: Iterable[str] | None = None,
+    hypotheses: Iterable[object] | None = None,
     *,
     independent: bool = False,
     prior: Iterable[Amount] | None = None,
@@ -62,12 +67,13 @@ def decide(
     """Combine log-likelihoods from sources of which fewer than a third may lie, exactly as a group does.
 
     A float in nats is rounded to nine places. A `Decimal`, `int` or `str` counts exactly, and is refused if it is
-    finer. Unlike a group, this does not wait for a quorum's reports.
+    finer. Unlike a group, this does not wait for a quorum's reports. A mapping, a Series or a frame is read by its
+    labels.
 
     Args:
-        totals: Lists or a NumPy array, with a row for each of 1 to 256 members; None for a silent one. A row has the
-            member's summed log-likelihood of each of 2 to 64 hypotheses, in nats. For a ratio, write [ratio, 0].
-        hypotheses: The names of the columns. Default: "0", "1" and so on.
+        totals: Lists, an array or a frame, with a row for each of 1 to 256 members; None for a silent one. A row has
+            the member's summed log-likelihood of each of 2 to 64 hypotheses, in nats. For a ratio, write [ratio, 0].
+        hypotheses: The names of the columns. Default: their labels, or else "0", "1" and so on.
         independent: No two members share evidence, so it adds up.
         prior: The probability of each hypothesis before any evidence. It can delay a verdict, and never hastens one.
         weights: From 0 to 1 for each member, in steps of 1/65536. A weight shrinks a member's word for a verdict,
@@ -78,24 +84,19 @@ def decide(
         ValueError: A number or a length makes no sense. The message names its place.
         TypeError: Something is not a list that should be one.
     """
-    rows = [None if row is None else _row(row, f"totals[{i}]") for i, row in enumerate(_listed(totals, "totals"))]
-    if not 1 <= len(rows) <= _library.MEMBERS_MAX:
-        raise ValueError(f"totals has {len(rows)} rows; expected one for each of 1 to {_library.MEMBERS_MAX} members")
-    names = _hypotheses(hypotheses, rows)
-    shares = [_library.WEIGHT_ONE] * len(rows) if weights is None else _weights(weights, len(rows))
-    cells = [cell for row in rows for cell in row or [0] * len(names)]
-    table = _library.Table(
-        totals=(c_int64 * len(cells))(*cells),
-        prior=None if prior is None else (c_int64 * len(names))(*_log_prior(prior, len(names))),
-        weights=(c_uint32 * len(rows))(*(share if row else 0 for row, share in zip(rows, shares, strict=True))),
-        decide_at=0 if decide_at is None else _quanta(decide_at, "decide_at") or -1,  # to C, 0 is the default
-        members=len(rows),
-        hypotheses=len(names),
-        is_independent=bool(independent),
-    )
-    found, fault = _library.Decision(), c_char_p()
-    if library.credimus_decide(table, found, fault):
-        raise ValueError((fault.value or b"").decode())
+    given = None if hypotheses is None else listed(hypotheses, "hypotheses")
+    rows, members, columns = layout_of(totals, given, "totals")
+    names = tuple(map(str, given or columns.texts))
+    table, found = terms_of(members, columns, independent, prior, weights, decide_at), _library.Decision()
+    cells = [
+        _quanta(cell, f"totals[{i}][{j}]")
+        for i, row in enumerate(rows.entries)
+        for j, cell in enumerate(row or [0] * len(names))
+    ]
+    shares = table.weights[: table.members] if table.weights else [_library.WEIGHT_ONE] * table.members
+    table.totals = (c_int64 * len(cells))(*cells)
+    table.weights = (c_uint32 * len(shares))(*(shares[i] if row else 0 for i, row in enumerate(rows.entries)))
+    call(library.credimus_decide, table, found)
     log_odds = tuple(found.log_odds[: len(names)])
     return Decision(
         outcome=names[found.promise.leader] if found.is_decided else None,
@@ -105,24 +106,50 @@ def decide(
         log_odds_quanta=log_odds,
         promise=promise_of(found.promise, names, "row"),
         textbook=textbook_of(found.promise, len(names)),
+        decide_at_quanta=table.decide_at,
     )
 
 
-def _listed(things: object, place: str, count: int | None = None) -> list[Any]:
-    """Text, sets and mappings can be iterated too, but would be misread."""
-    things = things.tolist() if hasattr(things, "tolist") else things
-    if not isinstance(things, Iterable) or isinstance(things, str | bytes | bytearray | Mapping | Set):
-        raise TypeError(f"{place} is of type {type(things).__name__}; expected a list or an array")
-    listed = list(things)
-    if count not in (None, len(listed)):
-        raise ValueError(f"{place} has {len(listed)} entries; expected {count}")
-    return listed
+def layout_of(totals: object, hypotheses: object, place: str) -> tuple[Labelled, Names, Names]:
+    """A table with each row in the order of the hypotheses; its members; and the hypotheses."""
+    if isinstance(totals, Mapping) and hypotheses is None:
+        raise TypeError(f"{place} is a mapping, whose keys could be members or hypotheses; name the hypotheses")
+    table = labelled(totals, place)
+    rows = [None if row is None else _row(row, f"{place}[{i}]") for i, row in enumerate(table.entries)]
+    if not 1 <= len(rows) <= _library.MEMBERS_MAX:
+        raise ValueError(f"{place} has {len(rows)} rows; expected one for each of 1 to {_library.MEMBERS_MAX} members")
+    labels = next((row.labels for row in rows if row and row.labels and not row.are_numbered), None)
+    width = next((len(row.entries) for row in rows if row), 0)
+    names = hypotheses_of((labels or range(width)) if hypotheses is None else hypotheses)
+    members = Names(table.labels or range(len(rows)), "members")
+    if table.labels and not (table.are_numbered or labels) and set(members.texts) == set(names.texts):
+        raise ValueError(f"{place} has a row for each hypothesis; expected one for each member, so transpose it")
+    ordered = [row and names.arrange(row, f"{place}[{i}]") for i, row in enumerate(rows)]
+    return table._replace(entries=ordered), members, names
 
 
-def _row(row: object, place: str) -> list[int]:
+def terms_of(
+    members: Names, names: Names, independent: bool, prior: object, weights: object, decide_at: object
+) -> _library.Table:
+    """All of a table but its totals."""
+    quanta = DECIDE_AT_QUANTA if decide_at is None else _quanta(decide_at, "decide_at")
+    if 900_000_000 <= quanta < 10**9 and quanta % 1000 == 0:
+        warnings.warn(f"decide_at={decide_at} is in nats, under 3 to 1; for 99 to 1, give math.log(99)", stacklevel=3)
+    rows, columns = len(members.texts), len(names.texts)
+    return _library.Table(
+        prior=None if prior is None else (c_int64 * columns)(*_log_prior(names.arrange(prior, "prior"))),
+        weights=None if weights is None else (c_uint32 * rows)(*_weights(members.arrange(weights, "weights"))),
+        decide_at=quanta or -1,  # to C, 0 is the default
+        members=rows,
+        hypotheses=columns,
+        is_independent=bool(independent),
+    )
+
+
+def _row(row: object, place: str) -> Labelled:
     if isinstance(row, Real | Decimal):
         raise TypeError(f"{place} is one number; expected one for each hypothesis, such as [ratio, 0]")
-    return [_quanta(cell, f"{place}[{j}]") for j, cell in enumerate(_listed(row, place))]
+    return labelled(row, place)
 
 
 def _decimal(amount: object, place: str) -> Decimal:
@@ -147,21 +174,8 @@ def _quanta(amount: object, place: str) -> int:
     return quanta.value
 
 
-def _hypotheses(given: Iterable[str] | None, rows: list[list[int] | None]) -> tuple[str, ...]:
-    columns = range(next((len(row) for row in rows if row is not None), 0))
-    names = tuple(map(str, columns if given is None else _listed(given, "hypotheses")))
-    for i, row in enumerate(rows):
-        if row is not None and len(row) != len(names):
-            raise ValueError(f"totals[{i}] has {len(row)} entries; expected {len(names)}, one for each hypothesis")
-    if not 2 <= len(names) <= _library.HYPOTHESES_MAX:
-        raise ValueError(f"expected 2 to {_library.HYPOTHESES_MAX} hypotheses, not {len(names)}")
-    if len(set(names)) < len(names):
-        raise ValueError("hypotheses: two of them are the same")
-    return names
-
-
-def _weights(weights: object, count: int) -> list[int]:
-    shares = [_decimal(weight, f"weights[{i}]") for i, weight in enumerate(_listed(weights, "weights", count))]
+def _weights(weights: list[object]) -> list[int]:
+    shares = [_decimal(weight, f"weights[{i}]") for i, weight in enumerate(weights)]
     for i, share in enumerate(shares):
         if not 0 <= share <= 1:
             raise ValueError(f"weights[{i}] is {share}; expected 0 to 1")
@@ -169,9 +183,9 @@ def _weights(weights: object, count: int) -> list[int]:
     return [max(int(PRECISE.multiply(share, _library.WEIGHT_ONE)), int(share > 0)) for share in shares]
 
 
-def _log_prior(prior: object, count: int) -> list[int]:
+def _log_prior(prior: list[object]) -> list[int]:
     """As a member does it: each against the largest, to the nearest quantum."""
-    shares = [_decimal(share, f"prior[{j}]") for j, share in enumerate(_listed(prior, "prior", count))]
+    shares = [_decimal(share, f"prior[{j}]") for j, share in enumerate(prior)]
     for j, share in enumerate(shares):
         if not 0 < share < 1:
             raise ValueError(f"prior[{j}] is {share}; expected a probability above 0 and below 1")

@@ -1,11 +1,12 @@
 """A piece of evidence, and its form in the JSON API."""
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from dataclasses import KW_ONLY, dataclass
 from datetime import datetime, timezone
 from typing import Literal
 
-from ._amounts import Amount, Duration, exact, log_likelihoods, nats, seconds
+from ._amounts import Amount, Duration, exact, nats, seconds
+from ._labels import for_each_hypothesis
 
 Reach = Literal["itself", "and-below", "only-below"]
 
@@ -35,14 +36,16 @@ def target_fields(question: str, topic: str | None) -> dict[str, object]:
     return {"question": question} if topic is None else {"topic": topic, "subject": question}
 
 
-def evidence_fields(evidence: Evidence) -> dict[str, object]:
+def evidence_fields(evidence: Evidence, hypotheses: Callable[[str, bool], Iterable[str]]) -> dict[str, object]:
     """The object for POST /v1/evidence, with None for what is left out."""
+    about, row = (evidence.topic or evidence.question, evidence.topic is not None), evidence.loglik
+    loglik = None if row is None else list(map(nats, for_each_hypothesis(row, "loglik", lambda: hypotheses(*about))))
     return {
         **target_fields(evidence.question, evidence.topic),
         "observation": evidence.observation,
         "probability": exact(evidence.probability),
         "llr": nats(evidence.llr),
-        "loglik": None if evidence.loglik is None else log_likelihoods(evidence.loglik),
+        "loglik": loglik,
         "value": exact(evidence.value),
         "unit": evidence.unit,
         # msgspec writes bytes as base64.
@@ -54,8 +57,8 @@ def evidence_fields(evidence: Evidence) -> dict[str, object]:
     }
 
 
-def in_utc(time: datetime) -> str:
+def in_utc(time: datetime, place: str = "observed_at") -> str:
     """As the API takes a time."""
     if time.utcoffset() is None:
-        raise ValueError("observed_at needs a time zone, as in datetime.now(timezone.utc)")
+        raise ValueError(f"{place} needs a time zone, as in datetime.now(timezone.utc)")
     return f"{time.astimezone(timezone.utc):%Y-%m-%dT%H:%M:%S.%fZ}"

@@ -1,4 +1,4 @@
-"""credimus/verify.h and decide.h for ctypes. The library beside this file was built with it, from the same sources."""
+"""include/credimus for ctypes. The library beside this file was built with it, from the same sources."""
 
 from ctypes import (
     CDLL,
@@ -7,6 +7,7 @@ from ctypes import (
     c_char,
     c_char_p,
     c_int,
+    c_int32,
     c_int64,
     c_size_t,
     c_uint8,
@@ -16,8 +17,9 @@ from ctypes import (
 )
 from importlib.resources import files
 
-HOLDS, INVALID, MISUSE, UNEXPECTED, NOT_CHECKED = range(5)
-BELIEF, ABSENCE, LIST = range(3)
+HOLDS, INVALID, MISUSE, UNEXPECTED, NOT_CHECKED, TWO_HISTORIES = range(6)
+NO_ANSWER, UNREADABLE = -1, -2
+BELIEF, ABSENCE, LIST, TABLE = range(4)
 GENESIS_SIZE = 26880
 FORK_SIZE = 163840
 SCRATCH_SIZE = 1 << 20
@@ -25,6 +27,7 @@ MEMBERS_MAX = 256
 HYPOTHESES_MAX = 64
 TOTAL_MAX = 1 << 57
 WEIGHT_ONE = 65536
+ONE_IN_MAX = 1_000_000
 
 
 class Policy(Structure):
@@ -197,26 +200,94 @@ class Roster(Structure):
     _fields_ = [("epoch", c_uint64), ("members", c_uint32), ("size", c_uint32), ("file", c_char * 40960)]
 
 
+class Inquiry(Structure):
+    """struct credimus_inquiry"""
+
+    _fields_ = [
+        ("demand", Demand), ("history", c_char_p), ("history_size", c_size_t), ("after", c_char_p),
+        ("one_in", c_uint32),
+    ]  # fmt: skip
+
+
+class Jury(Structure):
+    """struct credimus_jury"""
+
+    _fields_ = [(name, c_uint32) for name in ("one_in", "is_by_class", "members", "odds")]
+
+
+class Docket(Structure):
+    """struct credimus_docket"""
+
+    _fields_ = [
+        ("rows", List),
+        *((name, c_uint64) for name in ("cases", "decided")),
+        *((name, c_char * 32) for name in ("after", "until")),
+    ]
+
+
+class Case(Structure):
+    """struct credimus_case"""
+
+    _fields_ = [
+        ("time_s", c_uint64),
+        ("outcome", c_int32),
+        *((name, c_uint32) for name in ("odds", "ballots", "members", "one_in")),
+        ("subject", c_char * 401),
+    ]
+
+
+class Findings(Structure):
+    """struct credimus_findings"""
+
+    _fields_ = [
+        ("claim", Claim), ("listing", Listing), ("range", Range), ("promise", Promise), ("jury", Jury),
+        ("docket", Docket), ("epoch", c_uint64),
+    ]  # fmt: skip
+
+
+class Guesses(Structure):
+    """struct credimus_guesses"""
+
+    _fields_ = [("answers", c_void_p), ("gaps", c_void_p), ("cases", c_size_t)]
+
+
+class Ballots(Structure):
+    """struct credimus_ballots"""
+
+    _fields_ = [("answers", c_void_p), ("odds", c_void_p)]
+
+
+class Decisions(Structure):
+    """struct credimus_decisions"""
+
+    _fields_ = [(name, c_void_p) for name in ("answers", "leaders", "leads", "unreadable")]
+
+
+FAULT = POINTER(c_char_p)
 BUFFER = (c_char_p, c_size_t)
 
 library = CDLL(str(files("credimus") / "libcredimus.so"))
-library.credimus_judge_listing.argtypes = (
-    *BUFFER * 3, POINTER(Demand), *BUFFER, POINTER(Claim), POINTER(Listing), POINTER(c_char_p),
-)  # fmt: skip
-library.credimus_judge_range.argtypes = (
-    *BUFFER * 3, POINTER(Demand), *BUFFER, POINTER(Claim), POINTER(Range), POINTER(c_char_p),
-)  # fmt: skip
-library.credimus_judge_promise.argtypes = (
-    *BUFFER * 3, POINTER(Demand), *BUFFER, POINTER(Claim), POINTER(Promise), POINTER(c_char_p),
-)  # fmt: skip
-library.credimus_decide.argtypes = (POINTER(Table), POINTER(Decision), POINTER(c_char_p))
+library.credimus_trust_size.restype = c_size_t
+library.credimus_trust_open.argtypes = (*BUFFER * 2, c_void_p)
+library.credimus_trust_follow.argtypes = (c_void_p, *BUFFER * 2, POINTER(Roster))
+library.credimus_trust_judge.argtypes = (c_void_p, *BUFFER, POINTER(Inquiry), *BUFFER, POINTER(Findings), FAULT)
+library.credimus_docket_next.argtypes = (POINTER(List), POINTER(Case))
+library.credimus_decide.argtypes = (POINTER(Table), POINTER(Decision), FAULT)
+library.credimus_decide_many.argtypes = (POINTER(Table), c_void_p, c_size_t, POINTER(Decisions), FAULT)
+library.credimus_guess.argtypes = (c_void_p, c_size_t, c_uint32, c_int, c_void_p, c_void_p, FAULT)
+library.credimus_calibration_size.argtypes = (c_size_t,)
+library.credimus_calibration_size.restype = c_size_t
+library.credimus_calibrate.argtypes = (POINTER(Guesses), c_void_p, c_uint32, c_int, c_void_p, c_size_t, FAULT)
+library.credimus_cast.argtypes = (c_void_p, POINTER(Guesses), POINTER(Ballots), FAULT)
+library.credimus_combine.argtypes = (POINTER(Ballots), c_uint32, c_size_t, c_uint32, POINTER(Ballots), FAULT)
+library.credimus_odds_needed.argtypes = (c_uint32, c_uint32)
+library.credimus_odds_needed.restype = c_uint64
 library.credimus_nats.argtypes = (c_char_p, POINTER(c_int64))
 library.credimus_listing_next.argtypes = (POINTER(Listing), POINTER(List), POINTER(ListingEntry))
 library.credimus_listing_find.argtypes = (POINTER(Listing), c_char_p, POINTER(ListingEntry))
 library.credimus_list_next.argtypes = (POINTER(List), POINTER(Entry))
 library.credimus_receipt_signer.argtypes = (*BUFFER * 3, POINTER(Handover), c_size_t, POINTER(Signer))
 library.credimus_genesis_read.argtypes = (*BUFFER * 2, POINTER(c_size_t))
-library.credimus_history_follow.argtypes = (*BUFFER * 4, POINTER(Roster))
 library.credimus_history_fork.argtypes = (*BUFFER * 6, POINTER(c_size_t))
 library.credimus_small_group.argtypes = (c_uint32,)
 library.credimus_small_group.restype = c_char_p

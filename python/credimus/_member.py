@@ -2,19 +2,24 @@
 
 import hashlib
 import math
+import operator
 import re
 import time
 from collections.abc import Callable, Iterable, Iterator
 from datetime import datetime
+from functools import cache
 from typing import Any, Literal, TypeVar
 
 from ._amounts import Amount, Duration, exact, nats, places, rounded, seconds
 from ._answers import Ack, Asked, Belief, Page, Said, Status, Written
 from ._bans import Ban, BanPage, Blocking, BlockingLookup
+from ._calibration import Ballots
+from ._casting import Cast, cast_table
 from ._connection import LIST_BYTES_MAX, Connection, Fields, FilePath, decode, given, locate
 from ._errors import BadAnswer, Refused
 from ._events import Events
 from ._evidence import Evidence, Reach, evidence_fields, in_utc, target_fields
+from ._labels import for_each_hypothesis, is_a, text_of
 from ._rounds import Round, Rounds
 from ._sightings import Receipt, Refusal, Reported, Sighting, portions
 from ._topics import Change, Changes, Found, Lookup, Moves, Overlap, Proposal, Topic, Topics
@@ -62,7 +67,7 @@ class Member:
     def ask(
         self,
         title: str,
-        hypotheses: Iterable[str] | None = None,
+        hypotheses: Iterable[object] | None = None,
         *,
         independent: bool = False,
         evidence: Literal["same", "own"] | None = None,
@@ -82,7 +87,7 @@ class Member:
         window: Duration | None = None,
         deadline: Duration | None = None,
         family: str | None = None,
-        canary: str | None = None,
+        canary: object = None,
         ack: Ack = "committed",
     ) -> str:
         """Ask the group a question and return its id. If this member asks it again, it gets the same id.
@@ -118,14 +123,14 @@ class Member:
         durations = {"lifetime": lifetime, "window": window, "deadline": deadline}
         fields = {
             "title": title,
-            "hypotheses": _names(hypotheses),
+            "hypotheses": (names := _names(hypotheses)),
             "mode": _mode(independent, evidence, tolerance),
             "tolerance": exact(tolerance),
             "unit": unit,
             "decimals": places(tolerance) if decimals is None and tolerance is not None else decimals,
             "subject": subject,
             "standing": standing or None,
-            "prior": None if prior is None else [exact(amount) for amount in prior],
+            "prior": _prior(prior, lambda: names or ()),
             "cap": nats(cap) if tolerance is None else exact(cap),
             "rho": exact(rho),
             "decide_at": nats(decide_at),
@@ -133,7 +138,7 @@ class Member:
             "min_support": min_support,
             "wait_for_all": wait_for_all or None,
             "family": family,
-            "canary": canary,
+            "canary": _label(canary),
         } | {name: exact(seconds(duration)) for name, duration in durations.items() if duration is not None}
         return decode(self._connection.fetch("/v1/questions", {"ack": ack}, given(fields)), Asked).question
 
@@ -162,7 +167,7 @@ class Member:
             observation: A name for what was observed; telling it twice counts once.
             probability: Of the first of two hypotheses, strictly between 0 and 1.
             llr: The log-likelihood ratio of the first hypothesis to the second, in nats.
-            loglik: One log-likelihood for each hypothesis.
+            loglik: One log-likelihood for each hypothesis. A mapping or a Series is read by its labels.
             value: The reading, if the answer is a number.
             unit: The reading's unit; refused if the question has another.
             content: What backs the evidence up.
@@ -177,11 +182,12 @@ class Member:
             question, observation, probability=probability, llr=llr, loglik=loglik, value=value, unit=unit,
             content=content, observed_at=observed_at, topic=topic, reach=reach, lasts=lasts, round=round,
         )  # fmt: skip
-        return self._write_one("/v1/evidence", evidence_fields(item), ack)
+        return self._write_one("/v1/evidence", evidence_fields(item, self._hypotheses), ack)
 
     def tell_many(self, evidence: Iterable[Evidence], *, ack: Ack = "local") -> Written:
         """Tell up to 16 MiB of observations in one request. The member takes all of them or none."""
-        items = [given(evidence_fields(item)) for item in evidence]
+        hypotheses = cache(self._hypotheses)
+        items = [given(evidence_fields(item, hypotheses)) for item in evidence]
         if not items:
             return Written(accepted=0, duplicates=0, ack=ack)
         return decode(self._connection.fetch("/v1/evidence", {"ack": ack}, items), Written)
@@ -270,7 +276,7 @@ class Member:
     def propose_topic(
         self,
         topic: str,
-        hypotheses: Iterable[str] | None = None,
+        hypotheses: Iterable[object] | None = None,
         *,
         prior: Iterable[Amount] | None = None,
         cap: Amount | None = None,
@@ -289,11 +295,12 @@ class Member:
 
         What is not given stays as it is or, for a new topic, as its kind begins. The result has a `warning` if
         nothing could be decided under these terms. Other `terms` go as the API names them, such as kind="jury" and
-        secret=True, or kind="series", unit="m", tolerance="0.5" and period=60.
+        secret=True; kind="jury", one_in=20 and by_class=True for a calibrated one; or kind="series",
+        unit="m", tolerance="0.5" and period=60.
         """
         fields = {
-            "hypotheses": _names(hypotheses),
-            "prior": None if prior is None else [exact(amount) for amount in prior],
+            "hypotheses": (names := _names(hypotheses)),
+            "prior": _prior(prior, lambda: names or self._hypotheses(topic, True)),
             "cap": nats(cap),
             "rho": exact(rho),
             "decide_at": nats(decide_at),
@@ -409,10 +416,42 @@ class Member:
         """What was added to a list lately, dropped from it or disputed."""
         return decode(self._connection.fetch(f"{_topic(topic)}/moves", {}), Moves)
 
-    def cast_vote(self, topic: str, subject: str, hypothesis: str | None, *, ack: Ack = "committed") -> Written:
-        """Vote on a subject of a jury, for good. None abstains."""
-        vote = {"topic": topic, "subject": subject, "vote": hypothesis}
-        return self._write("/v1/evidence", vote, ack)
+    def cast_vote(
+        self, topic: str, subject: str, hypothesis: object, odds: int | None = None, *, ack: Ack = "committed"
+    ) -> Written:
+        """Vote on a subject of a jury, for good. None abstains. A calibrated jury takes both parts of a `Ballot`."""
+        vote = {"topic": topic, "subject": subject, "vote": _label(hypothesis)}
+        return self._write("/v1/evidence", vote | given({"odds": operator.index(odds) if odds else None}), ack)
+
+    def cast_votes(self, topic: str, subjects: Iterable[object], ballots: Ballots, *, ack: Ack = "committed") -> Cast:
+        """Cast a table of ballots in a calibrated jury, for good. Late and repeated ones are only counted.
+
+        Nothing is sent if lengths or hypotheses don't match, or the known answers are too few: that is a ValueError.
+        After any other error some may have been cast, and it is safe to call again.
+
+        Args:
+            topic: The jury.
+            subjects: The exact name of each case, as text or a whole number.
+            ballots: From `Calibration.ballots`. Scores and known answers never leave this machine.
+            ack: How safe the ballots must be before this returns.
+        """
+        jury = decode(self._connection.fetch(_topic(topic), {}), Topic)
+        return cast_table(self._connection, jury, subjects, ballots, ack)
+
+    def table_certificate(
+        self, topic: str, after: str | int | datetime = 0, *, limit: int | None = None, first_epoch: int | None = None
+    ) -> bytes:
+        """The certificate of a calibrated jury's sealed cases, for `verify_table`.
+
+        Args:
+            topic: The jury.
+            after: The last table's `until`, 0 for the start, or a time with its zone.
+            limit: The most cases; a million by default.
+            first_epoch: As for `certificate`.
+        """
+        start: Fields = {"since": in_utc(after, "after")} if isinstance(after, datetime) else {"after": after}
+        query = {**start, "limit": limit, "first_epoch": first_epoch}
+        return self._connection.fetch(f"{_topic(topic)}/table", query, most=LIST_BYTES_MAX)
 
     def measure(
         self,
@@ -477,6 +516,11 @@ class Member:
         query = {"types": ",".join(types) or None, "question": question and _id(question)}
         return Events(self._connection, query, after, seconds(timeout))
 
+    def _hypotheses(self, name: str, is_topic: bool) -> tuple[str, ...]:
+        if is_topic:
+            return decode(self._connection.fetch(_topic(name), {}), Topic).hypotheses
+        return self.read(name, finality="local").hypotheses
+
     def _fetch_patiently(self, path: str, query: Fields, body: bytes) -> bytes:
         for _ in range(RATE_TRIES):
             try:
@@ -521,16 +565,20 @@ def _mode(independent: bool, evidence: str | None, tolerance: Amount | None) -> 
     raise ValueError('evidence is "same" or "own", and does not go with the tolerance of a number')
 
 
-def _names(hypotheses: Iterable[str] | None) -> list[str] | None:
+def _names(hypotheses: Iterable[object] | None) -> list[str] | None:
     if isinstance(hypotheses, str | bytes | bytearray):
         raise TypeError('hypotheses is a list of names, such as ["yes", "no"]')
-    return None if hypotheses is None else [_label(label) for label in hypotheses]
+    return None if hypotheses is None else [_label(label) or "" for label in hypotheses]
 
 
-def _label(label: str) -> str:
-    """A classifier's labels are often whole numbers, or NumPy's scalars."""
-    plain = label.item() if hasattr(label, "item") else label
-    return str(plain) if type(plain) in (int, str) else label
+def _label(label: object) -> str | None:
+    return None if label is None else text_of(label)
+
+
+def _prior(prior: Any, hypotheses: Callable[[], Iterable[str]]) -> list[str | None] | None:
+    # NumPy prints a float32 of 0.1 as that, and a list would make it 0.10000000149.
+    shares = list(prior) if is_a(prior, "numpy", "ndarray") else prior
+    return None if prior is None else list(map(exact, for_each_hypothesis(shares, "prior", hypotheses)))
 
 
 def _topic(name: str) -> str:

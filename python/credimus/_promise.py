@@ -1,7 +1,7 @@
 """A verdict is worth little without its chance of being wrong. A member, a certificate and a table give it alike."""
 
 import math
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from decimal import Decimal
 
 from msgspec import Struct
@@ -66,6 +66,20 @@ class Textbook(Struct, frozen=True):
     log_odds_quanta: tuple[int, ...]
 
 
+class Jury(Struct, frozen=True):
+    """How a case of a calibrated jury stands. At most one case in `one_in` gets a wrong verdict.
+
+    Attributes:
+        by_class: That holds within each true class.
+        odds: Those that a majority has reached. Like `members`, 0 until the case is sealed.
+    """
+
+    one_in: int
+    by_class: bool
+    odds: int
+    members: int
+
+
 def softmax(log_odds: Sequence[int]) -> tuple[float, ...]:
     """The probabilities for log-odds in quanta."""
     odds = [math.exp((quanta - max(log_odds)) / QUANTA_PER_NAT) for quanta in log_odds]
@@ -97,7 +111,51 @@ def textbook_of(found: _library.Promise, hypotheses_count: int) -> Textbook:
     return Textbook(softmax(log_odds), log_odds)
 
 
-def explain(outcome: str | None, hypotheses: Sequence[str], promise: Promise | None, textbook: Textbook | None) -> str:
+def short_lead(leader: str, lead_quanta: int, decide_at_quanta: int) -> str | None:
+    """Why this lead decides nothing; None if it would."""
+    if lead_quanta >= decide_at_quanta:
+        return None
+    lead, wanted = lead_quanta // 10**7 / 100, -decide_at_quanta // 10**7 / -100  # never rounded to look alike
+    found = f"{leader} leads by {lead:.2f} nats" if lead_quanta > 0 else "no hypothesis leads all others"
+    return f"The evidence is too weak or too divided: {found}, and a verdict takes a lead of {wanted:.2f} nats."
+
+
+def short_promise(promise: Promise, decide_at_quanta: int) -> str:
+    """Why a question with this promise has no verdict."""
+    if not promise.totals:
+        return "No member has reported."
+    why = short_lead(promise.leader, promise.lead_quanta, decide_at_quanta)
+    silence = f" Only {len(promise.totals)} of {promise.members} members have reported." if promise.silent else ""
+    return (why or f"{promise.leader} leads by enough, but a verdict also takes more members' reports.") + silence
+
+
+def why_open(shares: Mapping[str, float], promise: Promise | None, decide_at: Decimal | None) -> str:
+    """The same for any belief. An older mode's lead is the log-odds of its likeliest hypothesis to the next."""
+    if not shares or decide_at is None:
+        return "Too few members have reported, or they don't agree closely enough."
+    if promise is not None:
+        return short_promise(promise, int(decide_at * QUANTA_PER_NAT))
+    *_, (second, _), (best, leader) = sorted((share, name) for name, share in shares.items())
+    lead = round((math.log(best) - math.log(second)) * QUANTA_PER_NAT) if second else 1 << 62
+    why = short_lead(leader, lead, int(decide_at * QUANTA_PER_NAT))
+    return why or f"{leader} leads by enough, but the terms also ask for more members, margin or support."
+
+
+def explain_case(outcome: str | None, odds: int, one_in: int, is_open: bool = False) -> str:
+    """For a calibrated jury."""
+    if is_open:
+        return "no verdict\nThe case still takes ballots, and is judged when it is sealed."
+    if outcome is not None:
+        bound = f"At most 1 case in {one_in} gets a wrong verdict, if new cases are like the known ones."
+        return f"decided: {outcome}\nIt reached 1 in {odds}. {bound}"
+    if odds == 0:
+        return "no verdict\nToo few members voted, or no majority backs one answer with any odds."
+    return f"no verdict\nThe majority is not sure enough: it reached 1 in {odds}, and needs 1 in {one_in}."
+
+
+def explain(
+    outcome: str | None, hypotheses: Sequence[str], promise: Promise | None, textbook: Textbook | None, why_not: str
+) -> str:
     """In the words of `credimus verify`."""
     lines = ["no verdict" if outcome is None else f"decided: {outcome}"]
     lines.append("This question makes no promise of how rarely it is wrong." if promise is None else str(promise))
@@ -105,4 +163,4 @@ def explain(outcome: str | None, hypotheses: Sequence[str], promise: Promise | N
         likeliest, share = max(zip(hypotheses, textbook.posterior, strict=True), key=lambda pair: pair[1])
         percent = "above 99.99" if 100 * share > 99.99 else f"{100 * share:.2f}"
         lines.append(f"Textbook Bayes, taking every member at its word, would give: {likeliest}, {percent} %.")
-    return "\n".join(lines)
+    return "\n".join([*lines, why_not] if outcome is None else lines)

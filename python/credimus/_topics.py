@@ -198,6 +198,18 @@ class Topics(Struct):
     proposals: list[Proposal]
 
 
+class Jurors(Struct):
+    """A jury, in which all of the group's members sit."""
+
+    members: list[object]
+
+
+class Juries(Struct):
+    """The answer of GET /v1/juries."""
+
+    juries: list[Jurors]
+
+
 class Lookup(Struct):
     """The answer to a look-up."""
 

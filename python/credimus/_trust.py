@@ -8,8 +8,9 @@ import os
 import re
 import tempfile
 import threading
-from ctypes import c_size_t, create_string_buffer
+from ctypes import Array, c_char, c_size_t, create_string_buffer
 from pathlib import Path
+from typing import NamedTuple
 
 from . import _library
 from ._connection import FilePath
@@ -44,8 +45,40 @@ def _canonical_genesis(file: bytes) -> bytes:
     return genesis.raw[: size.value]
 
 
+class _Scratch(threading.local):
+    """Clearing a megabyte for each certificate would cost as much as a signature."""
+
+    def __init__(self) -> None:
+        self.buffer = create_string_buffer(_library.SCRATCH_SIZE), _library.SCRATCH_SIZE
+
+
+_scratch = _Scratch()
+
+
+class _Keys(NamedTuple):
+    """The members of one epoch, with their keys checked. It never changes, so threads can share it."""
+
+    checked: Array[c_char]
+    epoch: int
+    members: int
+    file: bytes
+
+
+def _follow(checked: Array[c_char], history: bytes, what: str) -> _Keys:
+    moved, newest = type(checked).from_buffer_copy(checked), _library.Roster()
+    _require(library.credimus_trust_follow(moved, history, len(history), *_scratch.buffer, newest), what)
+    return _Keys(moved, newest.epoch, newest.members, newest.file)
+
+
+def _open(genesis: bytes, roster: bytes | None) -> _Keys:
+    checked = create_string_buffer(library.credimus_trust_size())
+    what = "the roster is damaged or belongs to another group"
+    _require(library.credimus_trust_open(*_buffers(genesis, roster), checked), what)
+    return _follow(checked, b"", what)
+
+
 class Trust:
-    """Pass it as `genesis`. It remembers the newest members that it has verified, and refuses earlier ones.
+    """Pass it as `genesis`. It checks the keys once, remembers the newest members, and refuses earlier ones.
 
     Args:
         genesis: The group's trust file, or its genesis.json, from somebody you trust.
@@ -68,9 +101,7 @@ class Trust:
         self._chain = base64.b64encode(hashlib.sha256(self._genesis).digest())
         self._path, self._lock = None if remember is None else Path(remember), threading.RLock()
         self._roster = None if roster is None else _contents(roster)
-        self._first = self._newest = self._follow(
-            b"", self._roster, "the roster is damaged or belongs to another group"
-        )
+        self._first = self._newest = _open(self._genesis, self._roster)
         self._handovers = self._note = b""
         self._is_group_file = "addresses" in fields
         self._take_handovers(fields.get("handovers", "").encode())
@@ -80,17 +111,12 @@ class Trust:
     @property
     def epoch(self) -> int:
         """That of the newest members."""
-        return int(self._newest.epoch)
-
-    def _follow(self, history: bytes, roster: bytes | None, what: str) -> _library.Roster:
-        newest, scratch = _library.Roster(), create_string_buffer(_library.SCRATCH_SIZE)
-        files = _buffers(history, self._genesis, roster)
-        _require(library.credimus_history_follow(*files, scratch, len(scratch), newest), what)
-        return newest
+        return self._newest.epoch
 
     def _take_handovers(self, lines: bytes) -> None:
         what = "the roster does not follow from the genesis"
-        proven = self._follow(b"".join(lines.splitlines(keepends=True)[: self.epoch]), None, what)
+        founders = self._first if self._roster is None else _open(self._genesis, None)
+        proven = _follow(founders.checked, b"".join(lines.splitlines(keepends=True)[: self.epoch]), what)
         if not re.fullmatch(HANDOVERS, lines) or (proven.epoch == self.epoch and proven.file != self._first.file):
             raise ValueError(what)
         self._advance(lines, what)
@@ -105,8 +131,9 @@ class Trust:
         elif found[1] == self._chain:
             self._advance(file, what)
 
-    def _advance(self, file: bytes, what: str) -> bool:
-        newest = self._follow(file, self._newest.file or None, what)
+    def _advance(self, file: bytes, what: str, epoch: int | None = None) -> bool:
+        """`epoch` is the one that the file is proven to lead to, if that is known."""
+        newest = self._newest if epoch == self.epoch else _follow(self._newest.checked, file, what)
         text, _, note = file.partition(b"\n\n")
         note = note if _number(b"epoch", note) == newest.epoch else b""
         if (newest.epoch, _number(b"height", note)) <= (self.epoch, _number(b"height", self._note)):
@@ -130,11 +157,11 @@ class Trust:
             os.fsync(file)
             os.replace(file.name, f"{self._path}{ending}")
 
-    def _proof(self, file: bytes) -> bytes:
-        ours, scratch, size = self._file(), create_string_buffer(_library.SCRATCH_SIZE), c_size_t()
+    def _proof(self, file: bytes, ours: bytes | None = None) -> bytes:
+        ours, size = ours or self._file(), c_size_t()
         proof = create_string_buffer(len(ours) + _library.FORK_SIZE)
         files = _buffers(ours, file, self._genesis, self._roster)
-        reason = library.credimus_history_fork(*files, scratch, len(scratch), proof, len(proof), size)
+        reason = library.credimus_history_fork(*files, *_scratch.buffer, proof, len(proof), size)
         _require(reason, "the histories were not compared")
         return proof.raw[: size.value]
 
@@ -148,11 +175,12 @@ class Trust:
             self._keep(proof)
             raise TwoHistories(proof)
 
-    def _learn(self, file: bytes) -> None:
-        """Of a valid certificate. Another thread may have learned a rival since it was compared."""
+    def _learn(self, file: bytes, compared: bytes | None = None, epoch: int | None = None) -> None:
+        """Of a valid certificate. Another thread may have learned a rival of the history that it was `compared` to."""
         with self._lock:
-            self._compare(file)
-            if self._advance(file, "the handovers do not follow"):
+            if compared != self._file():
+                self._compare(file)
+            if self._advance(file, "the handovers do not follow", epoch):
                 self._write("", self._file())
 
     def _twin(self) -> "Trust":

@@ -1,7 +1,7 @@
 """Offline verification. libcredimus does the judging; this file converts what goes in and what comes out."""
 
 from collections.abc import Iterable
-from ctypes import c_char_p, create_string_buffer
+from ctypes import c_char_p
 from datetime import datetime, timedelta, timezone
 from decimal import Decimal
 from fractions import Fraction
@@ -14,11 +14,11 @@ from . import _library
 from ._amounts import Amount, Duration, seconds
 from ._answers import Status, TrackRecord
 from ._connection import LIST_BYTES_MAX, FilePath
-from ._errors import InvalidCertificate, InvalidReceipt, NotChecked, UnexpectedVerdict
+from ._errors import InvalidCertificate, InvalidReceipt, NotChecked, TwoHistories, UnexpectedVerdict
 from ._files import _contents
 from ._library import library
-from ._promise import Promise, Textbook, explain, promise_of, softmax, textbook_of
-from ._trust import Trust, _buffers, _canonical_genesis, _trust_of
+from ._promise import Jury, Promise, Textbook, explain, explain_case, promise_of, softmax, textbook_of, why_open
+from ._trust import Trust, _canonical_genesis, _scratch, _trust_of
 
 EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 FAILURES = {
@@ -87,6 +87,7 @@ class Verdict(Checked, frozen=True):
         witnesses: How many members report a subject of a list. None elsewhere, and before rules 6.
         low: With `high`, the range of a number, also of an undecided one; None where it is unbounded. In a series it
             holds the value of the honest members alone.
+        jury: The odds of a calibrated jury's case, which has no probabilities, margin or support. Otherwise None.
         promise: How rarely a verdict is wrong, with the members' totals. Like `textbook`, None for a number, a subject
             of a topic, or a question that was asked with `evidence`.
     """
@@ -119,6 +120,7 @@ class Verdict(Checked, frozen=True):
     high: Decimal | None = None
     promise: Promise | None = None
     textbook: Textbook | None = None
+    jury: Jury | None = None
 
     @property
     def small_group(self) -> str | None:
@@ -126,8 +128,11 @@ class Verdict(Checked, frozen=True):
         return _small_group(self.members)
 
     def explain(self) -> str:
-        """The outcome, its promise and textbook Bayes, in lines for people."""
-        return explain(self.outcome, tuple(self.probabilities), self.promise, self.textbook)
+        """The outcome, its promise and textbook Bayes, and why there is no verdict, in lines for people."""
+        if self.jury is not None:
+            return explain_case(self.outcome, self.jury.odds, self.jury.one_in, self.status == "open")
+        why = why_open(self.probabilities, self.promise, self.terms.decide_at if self.terms else None)
+        return explain(self.outcome, tuple(self.probabilities), self.promise, self.textbook, why)
 
 
 class CertifiedTopic(Checked, frozen=True):
@@ -193,6 +198,7 @@ def verify(
     min_margin: int = 0,
     min_support: int = 0,
     min_accuracy: Amount | None = None,
+    one_in: int = 0,
     threshold: Fraction | str | None = None,
     max_age: Duration | None = None,
     roster: bytes | FilePath | None = None,
@@ -211,13 +217,14 @@ def verify(
         min_margin: The least flip margin.
         min_support: The least support. Above 0, it must also be decided.
         min_accuracy: The least `accuracy`, with at most six decimals. Above 0, it takes a verdict and a track record.
+        one_in: The least odds of a calibrated jury. Above 0, it takes a verdict of one.
         threshold: The share of members that must have signed, such as "9/10"; above 2/3.
         max_age: How old the certificate may be, by this machine's clock.
         roster: A file from `credimus roster save`, to trust its members instead of the founders.
 
     Raises:
         InvalidCertificate: It is damaged, forged or from another group.
-        UnexpectedVerdict: It is valid, but misses a requirement, or is about a family, an absence or a list.
+        UnexpectedVerdict: It is valid, but misses a requirement, or is about a family, an absence, a list or a table.
         NotChecked: Its format is newer than this release, or it takes a later `roster`.
         ValueError: The genesis, the roster or a requirement makes no sense.
     """
@@ -225,7 +232,7 @@ def verify(
     demand = _demand(_library.BELIEF, policy, topic, subject, min_support)
     if min_accuracy is not None:
         demand.min_accuracy = str(min_accuracy).replace("\0", "?").encode()  # ctypes would cut it there
-    verdict = _verdict(*_judge(_certificate(certificate), genesis, roster, demand, max_age))
+    verdict = _verdict(*_judge(_certificate(certificate), genesis, roster, demand, max_age, one_in))
     if title not in (None, verdict.title) or (question is not None and question.lower() != verdict.question):
         raise UnexpectedVerdict(f"the certificate is valid, but about {verdict.title!r} ({verdict.question})")
     return verdict
@@ -246,8 +253,8 @@ def verify_absence(
     Spell the subject as the group does (see `credimus lookup`): any other spelling is absent from every list.
     """
     demand = _demand(_library.ABSENCE, _policy(None, None, 0, threshold), topic, subject)
-    claim, _, _, _, founder_alone = _judge(_certificate(certificate), genesis, roster, demand, max_age)
-    return _topic(claim, founder_alone)
+    found, founder_alone = _judge(_certificate(certificate), genesis, roster, demand, max_age)
+    return _topic(found.claim, founder_alone)
 
 
 def verify_list(
@@ -278,8 +285,8 @@ def judge_list(
 ) -> tuple[bytes, CertifiedTopic, _library.Listing]:
     """The listing points into the file, so keep that."""
     file, demand = _certificate(certificate), _demand(_library.LIST, _policy(None, None, 0, threshold), topic)
-    claim, listing, _, _, founder_alone = _judge(file, genesis, roster, demand, max_age)
-    return file, _topic(claim, founder_alone), listing
+    found, founder_alone = _judge(file, genesis, roster, demand, max_age)
+    return file, _topic(found.claim, founder_alone), found.listing
 
 
 def verify_receipt(
@@ -338,19 +345,21 @@ def _judge(
     roster: bytes | FilePath | None,
     demand: _library.Demand,
     max_age: Duration | None,
-) -> tuple[_library.Claim, _library.Listing, _library.Range, _library.Promise, bool]:
+    one_in: int = 0,
+    after: str | int | None = None,
+) -> tuple[_library.Findings, bool]:
+    if not 0 <= one_in < 1 << 32:
+        raise ValueError("one_in is out of range")
+    position = None if after is None else str(after).replace("\0", "?").encode()  # ctypes would cut it there
     trust = _trust_of(genesis, roster)
-    trust._compare(file)
     # A group file pins nothing, since it has always verified the certificates of earlier epochs.
     trusted = trust._first if trust._is_group_file and trust is not genesis else trust._newest
-    buffers = _buffers(file, trust._genesis, trusted.file or None)
-    claim, fault, scratch = _library.Claim(), c_char_p(), create_string_buffer(min(len(file), _library.SCRATCH_SIZE))
-    listing, ends, promise = _library.Listing(), _library.Range(), _library.Promise()
-    answer = library.credimus_judge_listing(*buffers, demand, scratch, len(scratch), claim, listing, fault)
-    if answer == _library.HOLDS and claim.belief.tolerance:
-        answer = library.credimus_judge_range(*buffers, demand, scratch, len(scratch), claim, ends, fault)
-    elif answer == _library.HOLDS and claim.has_terms and not claim.terms.cap:  # only a promise goes without a cap
-        answer = library.credimus_judge_promise(*buffers, demand, scratch, len(scratch), claim, promise, fault)
+    history, found, fault = trust._file(), _library.Findings(), c_char_p()
+    inquiry, claim = _library.Inquiry(demand, history, len(history), position, one_in), found.claim
+    answer = library.credimus_trust_judge(trusted.checked, file, len(file), inquiry, *_scratch.buffer, found, fault)
+    if answer == _library.TWO_HISTORIES:
+        trust._keep(proof := trust._proof(file, history))
+        raise TwoHistories(proof)
     if answer != _library.HOLDS:
         failure, summary = FAILURES[answer]
         raise failure(summary + (fault.value or b"").decode())
@@ -359,8 +368,8 @@ def _judge(
         raise UnexpectedVerdict(f"the certificate is valid, but dates from {as_of.isoformat()}")
     founder_alone = trusted.members == 1 and 1 in (trust._newest.members, claim.belief.verdict.members)
     if trust is genesis:
-        trust._learn(file)
-    return claim, listing, ends, promise, founder_alone
+        trust._learn(file, history, found.epoch)
+    return found, founder_alone
 
 
 def _time(microseconds: int) -> datetime:
@@ -406,13 +415,8 @@ def _topic(claim: _library.Claim, founder_alone: bool) -> CertifiedTopic:
     )
 
 
-def _verdict(
-    claim: _library.Claim,
-    listing: _library.Listing,
-    ends: _library.Range,
-    promise: _library.Promise,
-    founder_alone: bool,
-) -> Verdict:
+def _verdict(found: _library.Findings, founder_alone: bool) -> Verdict:
+    claim, listing, ends, promise, jury = found.claim, found.listing, found.range, found.promise, found.jury
     belief, verdict = claim.belief, claim.belief.verdict
     status = get_args(Status)[verdict.status]
     outcome = verdict.outcome.decode() if status == "decided" else None
@@ -424,7 +428,7 @@ def _verdict(
         subject=belief.subject.decode() or None,
         status=status,
         outcome=outcome,
-        probabilities=dict(zip(_hypotheses(belief), probabilities, strict=True)),
+        probabilities={} if jury.one_in else dict(zip(_hypotheses(belief), probabilities, strict=True)),
         value=Decimal(outcome) if outcome and belief.tolerance else None,
         unit=belief.unit.decode() or None,
         tolerance=Decimal(belief.tolerance.decode()) if belief.tolerance else None,
@@ -447,4 +451,5 @@ def _verdict(
         high=Decimal(ends.high.decode()) if ends.high else None,
         promise=promise_of(promise, _hypotheses(belief), "place") if promise.members else None,
         textbook=textbook_of(promise, belief.hypotheses_count) if promise.members else None,
+        jury=Jury(jury.one_in, bool(jury.is_by_class), jury.odds, jury.members) if jury.one_in else None,
     )

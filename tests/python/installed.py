@@ -1,6 +1,6 @@
 """Runs a test in a virtual environment into which pip has installed this checkout.
 
-usage: installed.py [--with PACKAGE] TEST.py [SEED]
+usage: installed.py [--with PACKAGE,...] TEST.py [SEED]
 
 CREDIMUS is the binary. The environment is kept in its build folder.
 """
@@ -50,7 +50,7 @@ def install(packages: tuple[str, ...]) -> Path | None:
 
 
 if __name__ == "__main__":
-    wanted, test = (sys.argv[2:3], sys.argv[3:]) if sys.argv[1] == "--with" else ([], sys.argv[1:])
+    wanted, test = (sys.argv[2].split(","), sys.argv[3:]) if sys.argv[1] == "--with" else ([], sys.argv[1:])
     if (found := python_with_module(*wanted)) is None:
         sys.exit(skips.SKIPPED)
     os.execve(found, [found, "-B", *test], {**os.environ, "PYTHONPATH": str(SOURCE / "tests" / "cluster")})

@@ -6,7 +6,8 @@ foreach name : ['verify', 'member', 'topics', 'follow', 'receipts', 'bad_answers
 endforeach
 test('python claims', find_program('python3'), args: files('installed.py', 'test_claims.py'), env: claims_environment,
   suite: ['python', 'cluster'], depends: [claims, libcredimus])
-foreach name, package : {'decide': 'numpy', 'classifiers': 'scikit-learn'}
-  test('python ' + name, find_program('python3'), args: [files('installed.py'), '--with', package, files('test_' + name + '.py')],
+foreach name, packages : {'decide': 'pandas', 'arrays': 'pandas,polars', 'sklearn': 'pandas,scikit-learn',
+    'juries': 'pandas', 'classifiers': 'matplotlib,scikit-learn'}
+  test('python ' + name, find_program('python3'), args: [files('installed.py'), '--with', packages, files('test_' + name + '.py')],
     env: {'CREDIMUS': credimus.full_path()}, suite: ['python', 'cluster'], depends: [credimus, libcredimus])
 endforeach

@@ -1,22 +1,24 @@
-"""examples/classifiers on real members: the liars own the plain sum, and not the verdicts."""
+"""examples/classifiers: the liars own soft voting, and not the verdicts."""
 
-import os
 import re
 import subprocess
 import sys
+import tempfile
+from pathlib import Path
 
-from cluster import free_base_port
 from installed import SOURCE
 
-said = subprocess.run(
-    [sys.executable, SOURCE / "examples/classifiers/digits.py"],
-    env={**os.environ, "BASE_PORT": str(free_base_port(10))},
-    stdout=subprocess.PIPE, text=True, timeout=600, check=True,
-).stdout  # fmt: skip
+ROW = re.compile(r"^(\d) liars, +(?:1 in (\d+)|soft voting): +(\d+) % decided, +([\d.]+) % wrong$", re.M)
+EXAMPLE = SOURCE / "examples" / "classifiers"
+
+with tempfile.TemporaryDirectory() as folder:
+    said = subprocess.check_output([sys.executable, EXAMPLE / "digits.py"], cwd=folder, text=True)
+    assert Path(folder, "digits.png").read_bytes().startswith(b"\x89PNG")
 print(said)
-rows = re.findall(r"^ +(\d) +(\d) +(\w+) +\d+$", said, re.M)
-assert [digit for digit, _, _ in rows] == list("0123456789")
-assert all(plain != digit for digit, plain, _ in rows), "the lie is too weak to show anything"
-assert all(verdict == digit for digit, _, verdict in rows), "a verdict is wrong or missing"
-assert 40 <= int(re.search(r"name (\d+)%", said)[1]) <= 70, "the classifiers are to be weak"
-assert "decided: 9\nWrong at most 1 time in 99, even if 3 of 10 members lie.\n" in said
+rows, shown = ROW.findall(said), ROW.findall((EXAMPLE / "README.md").read_text())
+assert len(rows) == 10
+for row, page in zip(rows, shown, strict=True):
+    # Another release of scikit-learn fits slightly other models.
+    assert row[:2] == page[:2] and abs(int(row[2]) - int(page[2])) <= 15, (row, page)
+    assert not row[1] or float(row[3]) <= 100 / int(row[1]), f"over the bound: {row}"
+assert float(rows[-1][3]) > 15, "the lie is too weak to show anything"

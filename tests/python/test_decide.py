@@ -7,6 +7,7 @@ import unittest
 from decimal import Decimal
 
 import numpy as np
+import pandas as pd
 
 from cluster import Cluster, dice
 from credimus import Member, Refused, decide, verify
@@ -116,7 +117,7 @@ class Tables(unittest.TestCase):
             (good, {"decide_at": 50001}, "decide_at"),
         ]:
             self.assertRaisesRegex(ValueError, words, decide, totals, **terms)
-        for totals in ([1.5, 2.5], np.array([1.5, 2.5]), ["12", "34"], [{0: 5, 1: 7}], [{1, 2}], None):
+        for totals in ([1.5, 2.5], np.array([1.5, 2.5]), ["12", "34"], {"a": [5, 7]}, [{1, 2}], None):
             self.assertRaisesRegex(TypeError, "totals", decide, totals)
 
 
@@ -144,7 +145,8 @@ class Members(unittest.TestCase):
             self.assertEqual(verdict.outcome, None if is_silent else table.outcome)
 
     def test_a_classifier_gives_its_labels_and_log_likelihoods_as_arrays(self) -> None:
-        for labels in (np.arange(3), [3, 4, 5], list(np.arange(6, 9)), np.array(["cat", "dog", "fox"])):
+        others = np.array([False, True]), np.array([0.0, 1.5]), np.array(["a", "b"], dtype=object)
+        for labels in (*others, np.arange(3), [3, 4, 5], list(np.arange(6, 9)), np.array(["cat", "dog", "fox"])):
             question = members[0].ask("labels", labels)
             self.assertEqual(members[0].read(question).hypotheses, tuple(map(str, labels)))
         members[0].tell(question, "image", loglik=np.array([-1, -2, -3.5], dtype=np.float32), ack="committed")
@@ -152,13 +154,25 @@ class Members(unittest.TestCase):
 
     def test_log_likelihoods_are_read_only_as_one_row(self) -> None:
         question = members[0].ask("rows", ["cat", "dog", "fox"])
-        for misread in ("123", {1: 0, 2: 0, 3: 0}, {1, 2, 3}):
+        for misread in ("123", b"123", {1, 2, 3}):
             self.assertRaisesRegex(TypeError, "expected a list", members[0].tell, question, "a", loglik=misread)
         for table in (np.zeros((1, 3)), [np.zeros(3)], [[0, 0, 0]]):
             self.assertRaisesRegex(TypeError, "one row", members[0].tell, question, "a", loglik=table)
         for name, row in enumerate(((ctypes.c_double * 3)(1, 0, 0), np.array([True, False, False]))):
             members[0].tell(question, str(name), loglik=row, ack="committed")
         self.assertEqual([said.loglik for said in members[0].evidence(question)], [(1, 0, 0)] * 2)
+
+    def test_labelled_rows_and_priors_are_read_by_their_labels(self) -> None:
+        question = members[0].ask("by label", ["spam", "ham"], prior=pd.Series({"ham": 0.75, "spam": 0.25}))
+        self.assertAlmostEqual(members[0].read(question).terms.prior[0], 0.25)
+        row = {"ham": -9.0, "spam": 0.0}
+        for name, spelled in enumerate((row, pd.Series(row), pd.DataFrame([row]), pd.Series([0.0, -9.0]))):
+            members[0].tell(question, str(name), loglik=spelled, ack="committed")
+        self.assertEqual([said.loglik for said in members[0].evidence(question)], [(0, -9)] * 4)
+        self.assertRaisesRegex(ValueError, "'eggs'", members[0].tell, question, "a", loglik={"eggs": 0, "ham": 1})
+        bad, good = members[0].topics()["threats"].hypotheses
+        members[0].tell("evil.example", "a", topic="threats", loglik={good: 0, bad: 1}, ack="committed")
+        self.assertGreater(members[0].lookup("evil.example")[0].probability, 0.5)
 
     def test_an_older_mode_makes_no_promise_and_keeps_its_terms(self) -> None:
         question = members[0].ask("older", ["yes", "no"], evidence="own", cap=1, ack="final")

@@ -10,6 +10,7 @@ import tempfile
 import unittest
 from datetime import datetime, timedelta, timezone
 from pathlib import Path
+from unittest.mock import Mock, patch
 
 import credimus
 from cluster import dice
@@ -26,6 +27,13 @@ class Verify(unittest.TestCase):
         self.assertEqual((got.title, got.status, got.outcome), ("Is the lamp of Cape Mist lit?", "decided", "lit"))
         self.assertEqual((got.signers, got.members, got.flip_margin, got.value, got.is_open), (3, 4, 2, None, False))
         self.assertTrue(0.95 < got.probabilities["lit"] < 0.96)
+
+    def test_with_a_trust_a_certificate_takes_one_call(self) -> None:
+        trust, spy = credimus.Trust(GENESIS), Mock(wraps=_library.library)
+        with patch("credimus._verify.library", spy), patch("credimus._trust.library", spy):
+            self.assertEqual([verify(GOOD, trust).outcome for _ in range(2)], ["lit"] * 2)
+            self.assertRaises(InvalidCertificate, verify, GOOD[:-20] + GOOD[-20:].swapcase(), trust)
+        self.assertEqual([name for name, _, _ in spy.method_calls], ["credimus_trust_judge"] * 3)
 
     def test_files_are_read_by_path_and_as_windows_saves_them(self) -> None:
         example = SOURCE / "examples" / "verify"
@@ -63,12 +71,13 @@ class Verify(unittest.TestCase):
         for _ in range(300):
             file = bytearray(GOOD)
             file[chance.randrange(len(file))] ^= 1 << chance.randrange(8)
-            is_newer = re.match(rb"credimus/certificate/[4-9]\n", file)
+            is_newer = re.match(rb"credimus/certificate/[5-9]\n", file)
             self.assertRaises(credimus.NotChecked if is_newer else InvalidCertificate, verify, file, GENESIS)
 
     def test_the_structures_are_laid_out_as_in_the_header(self) -> None:
         claims = [f"CREDIMUS_GENESIS_SIZE == {_library.GENESIS_SIZE}"]
         constants = ("SCRATCH_SIZE", "NOT_CHECKED", "LIST", "MEMBERS_MAX", "HYPOTHESES_MAX", "TOTAL_MAX", "WEIGHT_ONE")
+        constants += ("TABLE", "TWO_HISTORIES", "NO_ANSWER", "UNREADABLE")
         claims += [f"CREDIMUS_{name} == {getattr(_library, name)}" for name in constants]
         for kind in (one for one in vars(_library).values() if hasattr(one, "_fields_")):
             claims.append(f"sizeof({kind.__doc__}) == {ctypes.sizeof(kind)}")
@@ -76,7 +85,7 @@ class Verify(unittest.TestCase):
         with tempfile.NamedTemporaryFile("w", suffix=".c") as file:
             print(*(f'_Static_assert({claim}, "");' for claim in claims), sep="\n", file=file, flush=True)
             subprocess.run(
-                ["cc", "-fsyntax-only", "-include", SOURCE / "include/credimus/decide.h", file.name], check=True
+                ["cc", "-fsyntax-only", "-include", SOURCE / "include/credimus/arrays.h", file.name], check=True
             )
 
     def test_the_module_has_the_version_of_the_program(self) -> None:

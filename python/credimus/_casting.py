@@ -1,0 +1,88 @@
+"""A ballot is for good, and a table takes many requests. So all of it is checked before the first is sent."""
+
+import re
+import time
+from collections.abc import Iterator
+from itertools import islice
+
+import msgspec
+
+from ._answers import Ack, Written
+from ._calibration import Ballots
+from ._combine import answers_among, check_ballots, subjects_of
+from ._connection import Connection, Fields, decode
+from ._errors import BadAnswer, Refused
+from ._labels import check_same_cases, index_of
+from ._library import UNREADABLE
+from ._topics import Juries, Topic
+
+PORTION = 5000  # Even the longest subjects then fit into one request.
+SUBJECT_BYTES_MAX = 400
+CONTROL = re.compile(r"[\x00-\x1f\x7f-\x9f]")
+PASSING = ("BUSY", "TOO_OFTEN", "HANDING_OVER")
+
+
+class Cast(Written, frozen=True):
+    """What became of a table of ballots. Nothing was sent on the `unreadable` subjects, so they can be mended."""
+
+    unreadable: tuple[str, ...] = ()
+
+
+def cast_table(connection: Connection, jury: Topic, subjects: object, ballots: Ballots, ack: Ack) -> Cast:
+    """For `Member.cast_votes`."""
+    if jury.terms.one_in is None:
+        raise ValueError(f'{jury.topic} is not a calibrated jury; propose one with kind="jury" and one_in=')
+    if not (juries := decode(connection.fetch("/v1/juries", {}), Juries).juries):
+        raise BadAnswer(f"{jury.topic} is not among the member's juries")
+    check_ballots(ballots, "ballots", len(juries[0].members), jury.terms.one_in)
+    if ballots.calibration and ballots.calibration.by_class != jury.terms.by_class:
+        raise ValueError(f"{jury.topic} takes ballots from a Calibration with by_class={jury.terms.by_class}")
+    answers_among(jury.hypotheses, ballots, "ballots")
+    names = subjects_of(subjects)
+    check_same_cases(("ballots", len(ballots), ballots._index), ("subjects", len(names), index_of(subjects)))
+    _check_subjects(names, ballots)
+    items, parts = _items(jury.topic, names, ballots), []
+    while portion := list(islice(items, PORTION)):
+        parts.append(_send(connection, portion, ack))
+    return Cast(
+        accepted=sum(part.accepted for part in parts),
+        duplicates=sum(part.duplicates for part in parts),
+        ack=ack,
+        refused=sum(part.refused for part in parts),
+        refusals=tuple(refusal for part in parts for refusal in part.refusals),
+        warning=next((part.warning for part in parts if part.warning), None),
+        late=sum(part.late for part in parts),
+        unreadable=tuple(names[case] for case in ballots.unreadable),
+    )
+
+
+def _check_subjects(names: list[str], ballots: Ballots) -> None:
+    first: dict[str, int] = {}
+    for case, name in enumerate(names):
+        if not 0 < len(name.encode()) <= SUBJECT_BYTES_MAX or CONTROL.search(name):
+            wanted = f"1 to {SUBJECT_BYTES_MAX} bytes without control characters"
+            raise ValueError(f"subjects[{case}] is {name!r:.80}; expected {wanted}")
+        if first.setdefault(name, case) != case and ballots[first[name]] != ballots[case]:
+            raise ValueError(f"subjects[{first[name]}] and subjects[{case}] are both {name!r}, with different ballots")
+
+
+def _items(topic: str, names: list[str], ballots: Ballots) -> Iterator[Fields]:
+    for name, answer, odds in zip(names, ballots.answers, ballots.odds, strict=True):
+        if answer >= 0:
+            yield {"topic": topic, "subject": name, "vote": ballots.hypotheses[answer], "odds": odds}
+        elif answer != UNREADABLE:
+            yield {"topic": topic, "subject": name, "vote": None}
+
+
+def _send(connection: Connection, portion: list[Fields], ack: Ack) -> Written:
+    """Waits for a busy member. Cases that were sealed on the way don't stop the rest."""
+    end = time.monotonic() + connection.timeout
+    while True:
+        try:
+            return decode(connection.fetch("/v1/evidence", {"ack": ack, "atomic": "false"}, portion), Written)
+        except Refused as refusal:
+            if refusal.error == "QUESTION_CLOSED" and "refused" in refusal.problem:
+                return decode(msgspec.json.encode(refusal.problem), Written)
+            if refusal.error not in PASSING or time.monotonic() > end:
+                raise
+        time.sleep(0.2)

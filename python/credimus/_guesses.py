@@ -1,0 +1,107 @@
+"""A model's output can be scores in two scales and any order, or labels. Its known cases settle how it is read."""
+
+from array import array
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from typing import Any, NamedTuple
+
+from . import _library
+from ._arrays import address, call, doubles, number, numeric, pieces, renumbered, zeros
+from ._labels import Labelled, Names, check_same_cases, columns_of, index_of, is_a, labelled, listed, some
+from ._library import NO_ANSWER, UNREADABLE, library
+
+SAMPLE_ROWS = 32
+SCALES = {False: "probabilities", True: "logarithms"}
+
+
+class Guesses(NamedTuple):
+    """An answer for each case, and its gap unless the labels are bare."""
+
+    answers: "array[int]"
+    gaps: "array[float] | None"
+
+    def for_library(self) -> _library.Guesses:
+        """It borrows the columns."""
+        gaps = None if self.gaps is None else address(self.gaps)
+        return _library.Guesses(address(self.answers), gaps, len(self.answers))
+
+
+def _is_row(case: object) -> bool:
+    return hasattr(case, "__len__") and not isinstance(case, str | bytes)
+
+
+class Output:
+    """What a model said about some cases. `header` has the places and labels of the columns; labels alone have none."""
+
+    def __init__(self, scores: Any) -> None:
+        self.cases, self.header = numeric(scores), columns_of(scores)
+        if isinstance(scores, Mapping):
+            columns = {label: listed(column, f"scores[{label!r}]") for label, column in scores.items()}
+            check_same_cases(*((f"scores[{it!r}]", len(columns[it]), index_of(scores[it])) for it in columns))
+            self.cases = [Labelled(list(row), list(columns)) for row in zip(*columns.values(), strict=True)]
+        elif self.cases is None or len(self.cases.shape) < 2:
+            self.cases = labelled(scores, "scores").entries
+        elif len(self.cases.shape) > 2:
+            raise ValueError(f"scores has the shape {scores.shape}; expected one model's, with a row for each case")
+        if not isinstance(self.cases, list):
+            self.header = self.header or Labelled(list(range(scores.shape[1])))
+        elif (first := next(filter(_is_row, self.cases), None)) is not None:
+            row = labelled(first, "scores[0]")
+            self.header = row._replace(entries=list(range(len(row.entries))))
+        self.extent = "scores", len(self.cases), index_of(scores)
+
+    def look_logarithmic(self, columns: Names) -> bool | None:
+        """What most rows of a sample say; None if they leave doubt."""
+        step = max(1, len(self.cases) // SAMPLE_ROWS)
+        sample = (self.cases.iloc if is_a(self.cases, "pandas", "DataFrame") else self.cases)[::step]
+        looks: Counter[bool | None] = Counter()
+        for i, case in enumerate(labelled(sample, "scores").entries):
+            row = doubles(case, columns, f"scores[{i * step}]")
+            if any(row) and all(cell == cell for cell in row):
+                looks[True if min(row) < 0 else False if abs(sum(row) - 1) <= 0.02 else None] += 1
+        return next((look for look, count in looks.items() if 2 * count > looks.total()), None)
+
+    def by_scores(self, hypotheses: Names, columns: Names, logarithms: bool) -> Guesses:
+        """A hypothesis without a column is one that the model holds impossible."""
+        width, places = len(columns.texts), hypotheses.places(columns.texts, "scores")
+        if not isinstance(self.cases, list):
+            order = columns.arrange(self.header, "a row of scores")
+            places = [place for _, place in sorted(zip(order, places, strict=True))]
+        answers, gaps = zeros("b", len(self.cases)), zeros("d", len(self.cases))
+        for at, count, piece in pieces(self.cases, width, lambda i: doubles(self.cases[i], columns, f"scores[{i}]")):
+            written = address(answers, at), address(gaps, at)
+            call(library.credimus_guess, address(piece), count, width, logarithms, *written)
+        return Guesses(renumbered(answers, places), gaps)
+
+    def by_labels(self, hypotheses: Names, confidence: object) -> Guesses:
+        """None abstains, and NaN can't be read."""
+        try:
+            answers = answers_of(self.cases, hypotheses, "scores")
+        except ValueError as why:
+            raise ValueError(f"{why}; give a label for each case, or a column for each hypothesis") from None
+        if confidence is None:
+            return Guesses(answers, None)
+        gaps = array("d", map(number, listed(confidence, "confidence")))
+        check_same_cases(self.extent, ("confidence", len(gaps), index_of(confidence)))
+        for case, gap in enumerate(gaps):
+            if answers[case] >= 0 and not gap >= 0:
+                answers[case] = UNREADABLE
+        return Guesses(answers, gaps)
+
+
+def is_missing(label: object) -> bool:
+    """None, or a frame's spelling of it."""
+    return label is None or type(label).__name__ == "NAType" or label != label
+
+
+def answers_of(labels: Sequence[object], hypotheses: Names, place: str) -> "array[int]":
+    """The place of each label among the hypotheses."""
+    if labels and _is_row(labels[0]):
+        raise ValueError(f"{place} is a table; expected a label for each case")
+    places: dict[object, Any] = {
+        label: NO_ANSWER if label is None else UNREADABLE if is_missing(label) else hypotheses.find(label)
+        for label in dict.fromkeys(labels)
+    }
+    if strangers := [label for label, found in places.items() if found is None]:
+        raise ValueError(f"{place} has {some(strangers)}, but the hypotheses are {some(hypotheses.texts)}")
+    return array("b", map(places.__getitem__, labels))

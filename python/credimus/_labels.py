@@ -1,0 +1,163 @@
+"""Nearly anything can be iterated, but a Series then loses its labels, and a frame yields its columns.
+
+So all that users pass is taken apart here, by one list of what is accepted. What has labels is read by them.
+"""
+
+import ctypes
+import sys
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, ValuesView
+from contextlib import suppress
+from enum import Enum
+from typing import Any, NamedTuple
+
+from ._library import HYPOTHESES_MAX
+
+
+class Labelled(NamedTuple):
+    """Entries in order. `are_numbered`: the labels are those that pandas or polars give when nobody names any."""
+
+    entries: list[Any]
+    labels: list[Any] | None = None
+    are_numbered: bool = False
+
+
+def is_a(thing: object, module: str, name: str) -> bool:
+    """Without importing the module: whoever has one of its objects has done that."""
+    return isinstance(thing, getattr(sys.modules.get(module), name, ()))
+
+
+def columns_of(thing: Any) -> Labelled | None:
+    """The places of a frame's columns, with their labels. None for anything else."""
+    if not (is_a(thing, "pandas", "DataFrame") or is_a(thing, "polars", "DataFrame")):
+        return None
+    labels, places = list(thing.columns), list(range(len(thing.columns)))
+    return Labelled(places) if labels == [f"column_{j}" for j in places] else _indexed(places, labels)
+
+
+def _indexed(entries: list[Any], index: Iterable[object]) -> Labelled:
+    labels = list(index)
+    return Labelled(entries, labels, all(type(label) is int and label == i for i, label in enumerate(labels)))
+
+
+def labelled(thing: Any, place: str) -> Labelled:
+    """The entries of a row, or the rows of a table."""
+    if isinstance(thing, Labelled):
+        return thing
+    if isinstance(thing, Mapping):
+        return Labelled(list(thing.values()), list(thing))
+    if is_a(thing, "pandas", "Series"):
+        return _indexed(thing.tolist(), thing.index)
+    if columns := columns_of(thing):
+        is_polars = is_a(thing, "polars", "DataFrame")
+        rows = [columns._replace(entries=list(row)) for row in (thing.rows() if is_polars else thing.itertuples(False))]
+        return Labelled(rows) if is_polars else _indexed(rows, thing.index)
+    if is_a(thing, "polars", "Series"):
+        return Labelled(thing.to_list())
+    plain = thing.tolist() if hasattr(thing, "tolist") else thing
+    if isinstance(plain, Sequence | Iterator | ValuesView | ctypes.Array):
+        if not isinstance(plain, str | bytes | bytearray):
+            return Labelled(list(plain))
+    raise TypeError(f"{place} is of type {type(plain).__name__}; expected a list, an array, a mapping or a Series")
+
+
+def listed(thing: object, place: str) -> list[Any]:
+    """The entries of something that only has an order."""
+    if isinstance(thing, Mapping) or columns_of(thing):
+        raise TypeError(f"{place} is of type {type(thing).__name__}; expected a list, an array or a Series")
+    return labelled(thing, place).entries
+
+
+def text_of(label: Any) -> str:
+    """A classifier's classes can be numbers, booleans, bytes or NumPy's scalars. A group knows only text."""
+    plain = label.value if isinstance(label, Enum) else label.item() if hasattr(label, "item") else label
+    return plain.decode() if isinstance(plain, bytes) else str(plain)
+
+
+def some(labels: Iterable[object]) -> str:
+    """For a message."""
+    texts = [repr(text_of(label)) for label in labels]
+    return ", ".join(texts[:10]) + (f" and {len(texts) - 10} more" if len(texts) > 10 else "")
+
+
+class Names:
+    """Finds labels among hypotheses or members: by their text, or else a number by its value, so that 2.0 is 2."""
+
+    def __init__(self, labels: Iterable[object], kind: str = "hypotheses") -> None:
+        self.texts, self.kind = tuple(map(text_of, labels)), kind
+        self._places: dict[object, int | None] = {text: i for i, text in enumerate(self.texts)}
+        for i, text in enumerate(self.texts):
+            with suppress(ValueError):
+                number = float({"False": "0", "True": "1"}.get(text, text))
+                self._places[number] = None if number in self._places else i
+
+    def find(self, label: object) -> int | None:
+        """Its place."""
+        return self._places.get(text_of(label), self._places.get(label))
+
+    def places(self, labels: Sequence[object], place: str) -> list[int]:
+        """Those of different labels."""
+        found = [i for label in labels if (i := self.find(label)) is not None]
+        if len(found) < len(labels):
+            strangers = some(label for label in labels if self.find(label) is None)
+            raise ValueError(f"{place} has {strangers}, but the {self.kind} are {some(self.texts)}")
+        if len(set(found)) < len(found):
+            raise ValueError(f"{place} has {some({self.texts[i] for i in found if found.count(i) > 1})} twice")
+        return found
+
+    def apply_to(self, row: Labelled) -> bool:
+        """Whether the row is read by its labels. Mere numbering counts only where these names are those numbers."""
+        return row.labels is not None and not (row.are_numbered and None in map(self.find, row.labels))
+
+    def arrange(self, thing: object, place: str) -> list[Any]:
+        """One entry for each name, in their order."""
+        row, count = labelled(thing, place), len(self.texts)
+        if not self.apply_to(row):
+            if len(row.entries) != count:
+                raise ValueError(f"{place} has {len(row.entries)} entries; expected {count}, for {some(self.texts)}")
+            return row.entries
+        found = dict(zip(self.places(row.labels or (), place), row.entries, strict=True))
+        if len(found) < count:
+            raise ValueError(f"{place} lacks {some(text for i, text in enumerate(self.texts) if i not in found)}")
+        return [found[i] for i in range(count)]
+
+
+def hypotheses_of(labels: object) -> Names:
+    """As a group would take them."""
+    names = Names(listed(labels, "hypotheses"))
+    if not 2 <= len(names.texts) <= HYPOTHESES_MAX:
+        raise ValueError(f"expected 2 to {HYPOTHESES_MAX} hypotheses, not {len(names.texts)}")
+    if len(set(names.texts)) < len(names.texts):
+        raise ValueError("hypotheses: two of them are the same")
+    return names
+
+
+def for_each_hypothesis(thing: object, place: str, hypotheses: Callable[[], Iterable[str]]) -> list[Any]:
+    """One row, as a member takes it. Only labels make it necessary to ask for the hypotheses."""
+    row = labelled(thing, place)
+    if columns_of(thing) and len(row.entries) == 1:
+        row = row.entries[0]
+    if any(isinstance(cell, list | tuple | Mapping) or getattr(cell, "ndim", 0) for cell in row.entries):
+        raise TypeError(f"{place} is a table; expected one row, with a number for each hypothesis")
+    return row.entries if row.labels is None else Names(hypotheses()).arrange(row, place)
+
+
+def index_of(thing: Any) -> Any:
+    """How pandas labels its cases, or None."""
+    return thing.index if is_a(thing, "pandas", "Series") or is_a(thing, "pandas", "DataFrame") else None
+
+
+def check_same_cases(*parts: tuple[str, int, Any]) -> None:
+    """Cases are paired by position. Each part is a name, a length and an index, none of which may speak against it."""
+    for place, count, _ in parts:
+        if count != parts[0][1]:
+            raise ValueError(f"{parts[0][0]} has {parts[0][1]} cases, but {place} has {count}")
+    indexed = [(place, index) for place, _, index in parts if index is not None]
+    indexed.sort(key=lambda part: _is_numbering(part[1]))
+    for place, index in indexed[1:]:
+        first_place, first = indexed[0]
+        if not index.equals(first) and (not _is_numbering(index) or index.isin(first).all()):
+            raise ValueError(f"{first_place} and {place} have different indexes; align them, or use to_numpy()")
+
+
+def _is_numbering(index: Any) -> bool:
+    return bool(index.equals(sys.modules["pandas"].RangeIndex(len(index))))

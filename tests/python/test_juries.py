@@ -1,0 +1,119 @@
+"""A calibrated jury of seven real members, from arrays to the verified table."""
+
+import unittest
+from datetime import datetime, timedelta, timezone
+from unittest.mock import patch
+
+import numpy as np
+import pandas as pd
+
+import predictions
+from cluster import Cluster, dice
+from credimus import (
+    Ballots,
+    Calibration,
+    InvalidCertificate,
+    Jury,
+    Member,
+    Refused,
+    Trust,
+    UnexpectedVerdict,
+    combine,
+    verify,
+    verify_table,
+)
+
+chance = np.random.default_rng(dice().getrandbits(64))
+KNOWN = 1000
+RECORD = Calibration([[1, 0]] * 99, [False] * 99, [False, True])
+
+
+def adopt(topic: str, hypotheses: object, **terms: object) -> None:
+    for member in members[:6]:
+        member.propose_topic(topic, hypotheses, kind="jury", one_in=20, window=3600, **terms)
+    cluster.settle()
+
+
+class Juries(unittest.TestCase):
+    @patch("credimus._casting.PORTION", 256)
+    def test_arrays_members_and_the_command_give_one_table(self) -> None:
+        for number, table in enumerate(predictions.tables(chance, "satellite.csv")):
+            adopt(topic := f"models-{number}", table.classes[::-1])
+            subjects = pd.Index([f"q{i:05}" for i in range(len(table.truth))], name="id")
+            truth = pd.Series(np.array(table.classes)[table.truth], subjects, name="truth")[:KNOWN]
+            frames = [pd.DataFrame(scores, subjects, table.classes) for scores in table.scores]
+            ballots = [Calibration(frame[:KNOWN], truth).ballots(frame[KNOWN:]) for frame in frames]
+            for member, its in zip(members, ballots, strict=True):
+                self.assertEqual(member.cast_votes(topic, subjects[KNOWN:], its, ack="final").accepted, len(its))
+            cluster.settle()
+            certified = verify_table(first.table_certificate(topic), cluster.genesis, topic=topic, one_in=20, after=0)
+            rows = pd.DataFrame(combine(ballots, 20, subjects=subjects[KNOWN:]))
+            pd.testing.assert_frame_equal(pd.DataFrame(certified).sort_values("subject", ignore_index=True), rows)
+            self.assertTrue(0.2 < np.mean(rows.status == "decided") < 0.9)
+
+    def test_cases_and_tables_meet_requirements_or_are_refused(self) -> None:
+        adopt("mail", np.array([False, True]))
+        subjects, ballots = [107, "0107", "é=A"], RECORD.ballots([[0, 1], [0.5, 0.5], [1, 0]])
+        sent = first.cast_votes("mail", subjects, RECORD.ballots([[0, 1], [0.5, 0.5], [np.nan, 0]]), ack="final")
+        self.assertEqual((sent.accepted, sent.unreadable), (2, ("é=A",)))
+        self.assertIn("still takes ballots", first.read_subject("mail", "107").explain())
+        first.cast_vote("mail", "é=A", *ballots[2])
+        for member in members[1:]:
+            member.cast_votes("mail", subjects, ballots, ack="final")
+        cluster.settle()
+        again = first.cast_votes("mail", [*subjects, "new"], RECORD.ballots([[1, 0]] * 4))
+        self.assertEqual((again.accepted, again.duplicates + again.late), (1, 3))
+
+        trust, belief = Trust(cluster.genesis), first.read_subject("mail", "107")
+        single, whole = first.certificate(belief.question), first.table_certificate("mail")
+        verdict = verify(single, trust, topic="mail", subject="107", expect="True", one_in=20)
+        self.assertEqual((verdict.jury, verdict.probabilities), (Jury(20, False, 40, 7), {}))
+        self.assertEqual((verdict.jury, verdict.explain()), (belief.jury, belief.explain()))
+        head = verify_table(first.table_certificate("mail", limit=2), trust)
+        tail = verify_table(rest := first.table_certificate("mail", head.until), trust, after=head.until)
+        self.assertEqual(
+            [row[::2] for row in (*head, *tail)], [("107", "True", 7), ("0107", None, 7), ("é=A", "False", 7)]
+        )
+        self.assertEqual(len(verify_table(first.table_certificate("mail", tail.until), trust, after=tail.until)), 0)
+        yesterday = datetime.now(timezone.utc) - timedelta(days=1)
+        self.assertEqual(len(verify_table(first.table_certificate("mail", yesterday), trust)), 3)
+
+        undecided = first.certificate(first.read_subject("mail", "0107").question)
+        for check, file, wanted in [
+            (verify, single, {"one_in": 21}), (verify, single, {"min_probability": 0.1}), (verify, whole, {}),
+            (verify, undecided, {"one_in": 20}), (verify_table, single, {}), (verify_table, rest, {"after": 0}),
+            (verify_table, whole, {"one_in": 21}), (verify_table, whole, {"topic": "other"}),
+            (verify_table, whole, {"after": "0\0"}), (verify_table, whole, {"max_age": -60}),
+        ]:  # fmt: skip
+            self.assertRaises(UnexpectedVerdict, check, file, trust, **wanted)
+        self.assertRaises(ValueError, verify_table, whole, trust, one_in=1 << 32)
+        (row,) = (line for line in whole.splitlines(keepends=True) if line.startswith(b"case 107"))
+        for forged in (b"", row * 2, row.replace(b"\t1\t", b"\t0\t")):
+            self.assertRaises(InvalidCertificate, verify_table, whole.replace(row, forged), trust)
+
+    @patch("credimus._casting.PORTION", 1)
+    def test_nothing_is_sent_of_a_table_that_does_not_fit(self) -> None:
+        adopt("rare", [False, True], by_class=True)
+        scores = [[1, 0], [0, 1]]
+        few, good = (
+            Calibration(scores * n, [0, 1] * n, [False, True], by_class=True).ballots(scores) for n in (48, 49)
+        )
+        for words, topic, subjects, ballots in [
+            ("not a calibrated jury", "threats", ["a", "b"], good),
+            ("by_class=True", "rare", ["a", "b"], RECORD.ballots(scores)),
+            ("48 known answers in each.*at least 49", "rare", ["a", "b"], few),
+            ("'no', 'yes', but the jury", "rare", ["a"], Ballots.claimed(["no"], ["no", "yes"])),
+            ("2 cases, but subjects has 1", "rare", ["a"], good),
+            ("both 'a'", "rare", ["a", "a"], good),
+            *((r"subjects\[1\]", "rare", ["a", bad], good) for bad in ("", "b\n", "é" * 201, 7.0, None)),
+        ]:
+            self.assertRaisesRegex(ValueError, words, first.cast_votes, topic, subjects, ballots)
+        self.assertRaisesRegex(TypeError, "Calibration", first.cast_votes, "rare", ["a", "b"], scores)
+        self.assertRaisesRegex(Refused, "odds", first.cast_vote, "rare", "a", True)
+        self.assertEqual(first.cast_votes("rare", ["a", "b"], good).accepted, 2)
+
+
+with Cluster(7) as cluster:
+    members = [Member(member.directory) for member in cluster.members]
+    first = members[0]
+    assert unittest.main(argv=["juries"], exit=False).result.wasSuccessful()
