@@ -26,8 +26,9 @@ class Total(Struct, frozen=True):
 
 
 class Promise(Struct, frozen=True):
-    """A verdict is wrong at most 1 time in `one_in`, even if `liars` of the `members` lie, under the `assumption`.
+    """At most 1 question in `one_in` gets a wrong verdict, even if `liars` of the `members` lie.
 
+    That rests on the `assumption`.
     Attributes:
         text: That promise as a sentence.
         lead_quanta: The cautious log-odds of the `leader`, in 1e-9 nat; it may be below 0.

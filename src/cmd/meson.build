@@ -38,7 +38,7 @@ cmd_library_sources = files(
   'ask/ask.c', 'ask/close.c', 'ask/family.c', 'ask/members.c', 'ask/number_view.c', 'ask/promise_view.c', 'ask/questions.c',
   'ask/retract.c', 'ask/reveal.c', 'ask/show.c', 'ask/tell.c', 'ask/terms_view.c', 'ask/undecided.c',
   # Vote on topics, and look subjects up.
-  'rounds/gate.c', 'rounds/round_view.c', 'rounds/series.c', 'rounds/vote.c',
+  'rounds/ballots.c', 'rounds/case_view.c', 'rounds/gate.c', 'rounds/round_view.c', 'rounds/series.c', 'rounds/vote.c',
   'lists/inquiry.c', 'lists/inquiry_view.c', 'lists/this_host.c', 'lists/unapplied.c', 'lists/wall_view.c',
   'lists/found.c', 'lists/objections.c', 'lists/unblock.c', 'lists/influence_view.c', 'lists/witness_view.c',
   'lists/lookup.c', 'lists/topic.c', 'lists/watch.c', 'lists/watch_entries.c', 'lists/why.c', 'lists/why_view.c',
@@ -49,7 +49,7 @@ cmd_library_sources = files(
   'import/guide_options.c', 'import/list_set_file.c', 'import/run_note.c', 'import/source.c',
   # Fetch certificates and proofs, and verify them offline.
   'verify/certificate.c', 'verify/doubts.c', 'verify/pinned.c', 'verify/trusting.c', 'verify/proof.c', 'verify/roster.c', 'verify/signers.c',
-  'verify/shown.c', 'verify/verify.c',
+  'verify/shown.c', 'verify/table_view.c', 'verify/verify.c',
   # Write block lists, and compare their sources.
   'lists/combine.c', 'lists/combine_rounds.c', 'lists/combine_terms.c', 'lists/list_output.c', 'lists/overlap.c', 'lists/overlap_view.c', 'lists/topic_list.c',
   # Follow a list.

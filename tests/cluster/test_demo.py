@@ -113,7 +113,7 @@ def check_short_story():
                "203.0.113.9 listed reported by m2 m5 m6", "ads.example not listed",
                "bank.example not listed reported by m0 m1", "198.51.100.77 listed reported by m2 m3 m4 m5 m6 m7; objections from m0 m1",
                "198.51.100.77 203.0.113.9 login-harbor.example", "REFUSED shortened.cert",
-               f"m0 {'#' * 30}| left out", "m2 |###### counts", "sure of tails", "certifies heads", "1 time in 99, even if 2 of 8", "6. Three", "credimus demo --all")
+               f"m0 {'#' * 30}| left out", "m2 |###### counts", "sure of tails", "certifies heads", "1 question in 99 gets a wrong verdict, even if 2 of 8", "6. Three", "credimus demo --all")
     plain = " ".join(said.split())
     has_host = works("unshare", "-rn", "sh", "-c", "PATH=$PATH:/usr/sbin; ip link add type veth && nft add table inet t")
     if not has_host:

@@ -88,6 +88,31 @@ def check_asking_again(cluster: Cluster) -> None:
         restart(cluster, asker, "index.db")
 
 
+def seal_a_case(cluster: Cluster, subject: str) -> None:
+    for member in cluster.members:
+        member.post("/v1/evidence?ack=final", {"topic": "t", "subject": subject, "vote": "a", "odds": 90})
+    cluster.settle()
+
+
+def adopt_a_jury(cluster: Cluster, one_in: int) -> None:
+    """New terms put its sealed cases out of the state."""
+    for member in cluster.members[:3]:
+        member.post("/v1/topics/t/proposals?ack=final", {"kind": "jury", "hypotheses": ["a", "b"], "one_in": one_in})
+    cluster.settle()
+
+
+def check_pruned_tables(cluster: Cluster) -> None:
+    archive, member = cluster.members[:2]
+    table = ("--topic", "t", "-o", f"{cluster.directory}/table.cert", "--after")
+    seal_a_case(cluster, "new")
+    cluster.wait_until(lambda: member.get("/v1/topics/t/cases")["kept_after"] == 1, "the old case is dropped")
+    for after in "0", "1d":
+        assert "after position 1;" in cluster.run("certificate", member.directory, *table, after, expect=1)
+        assert "2 cases" in cluster.run("certificate", archive.directory, *table, after)
+    cluster.run("certificate", member.directory, *table, "1")
+    assert "1 case, 1 decided" in cluster.run("verify", table[3], "--genesis", cluster.genesis, "--after", "1")
+
+
 def check_retention(cluster: Cluster, threat: str) -> None:
     archive, member = cluster.members[:2]
     member.configure(retain="1s")
@@ -95,6 +120,9 @@ def check_retention(cluster: Cluster, threat: str) -> None:
     roster.propose(cluster, cluster.members[:3], 0, change="budget", budget=64 << 20)
     long = archive.ask(title="long", hypotheses=["yes", "no"], mode="pool", cap=1000, decide_at=10000)
     assert archive.status()["room"]["budget"] == 64 << 20
+    adopt_a_jury(cluster, 20)
+    seal_a_case(cluster, "old")
+    adopt_a_jury(cluster, 30)
     while member.status()["kept_from"] == 1:
         until_height(cluster, cluster.members[:3], long, (archive.status()["height"] // INTERVAL + 1) * INTERVAL)
         cluster.settle()
@@ -120,3 +148,4 @@ with small as group:
         check_kept(group, reader, belief_before, family_before)
     check_asking_again(group)
     check_retention(group, verdict)
+    check_pruned_tables(group)

@@ -1,5 +1,7 @@
 """Two of eight are switched off. While the threshold is raised, the others shorten its time, and a follower goes on."""
 
+import re
+
 from cluster import Cluster
 from following import Follower, source, tell
 from roster import in_epoch
@@ -16,6 +18,11 @@ with Cluster(8) as cluster:
     cluster.wait_until(lambda: first.status().get("outage_in_ms", 0) > 3000e3, "the threshold is raised for an hour")
     assert "it falls back in about" in cluster.run("status", first.directory)
     tell(others, ["late.example"], ack="committed")
+    line = cluster.run("status", first.directory).splitlines()[0]
+    assert re.match(r"WARNING: certificates pause until \S+T\S+Z, or until m6 and m7 are back", line), line
+    question = first.ask(title="Late?", hypotheses=["yes", "no"], mode="median")
+    said = cluster.run("certificate", first.directory, question, "-o", f"{cluster.directory}/late.cert", expect=1)
+    assert "Certificates pause until 2" in said and "m6 and m7" in said, said
 
     vote(cluster, others[1:], "raise-for", "2s")
     cluster.wait_until(lambda: "raise-for 2s" in str(first.status()["awaiting_vote"]), "its vote is awaited")

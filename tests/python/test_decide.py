@@ -66,7 +66,7 @@ class Tables(unittest.TestCase):
             got.explain().splitlines(),
             [
                 "decided: yes",
-                "Wrong at most 1 time in 99, even if 1 of 4 members lies.",
+                "At most 1 question in 99 gets a wrong verdict, even if 1 of 4 members lies.",
                 "This assumes that honest members report true likelihoods of independent evidence.",
                 "Textbook Bayes, taking every member at its word, would give: no, above 99.99 %.",
             ],

@@ -247,7 +247,7 @@ const struct command command_ask = {
     .arguments = "MEMBER_DIR",
     .help = "Ask the group a question and print its id",
     .more =
-        "If honest members report true likelihoods, the verdict is wrong at most 1 time in 99, whatever liars below a third say.\n"
+        "If honest members report true likelihoods, at most 1 question in 99 gets a wrong verdict, whatever liars below a third say.\n"
         "The id depends only on the question's content, so asking twice changes nothing.\n"
         "With --evidence same, members who judge one thing (a picture, say) report it under the same --observation, and it counts once. "
         "With --evidence own their evidence adds up; if their sources overlap, add --rho 0.2.\n"

@@ -8,6 +8,7 @@
 #include "cmd/client/rules.h"
 #include "cmd/command.h"
 #include "cmd/lists/influence_view.h"
+#include "cmd/rounds/case_view.h"
 #include "cmd/rounds/round_view.h"
 #include "cmd/terminal/screen.h"
 
@@ -154,6 +155,7 @@ static void members_print_table(const json_t *answer) {
         (void)printf(
             "Lists ignore fractions of weight: there a member counts in full, unless there is a proof against it.\n");
     rules_print(answer, members);
+    case_view_print_jurors(json_object_get(answer, "juries"));
     members_print_conduct(answer, members);
     influence_view_print(members);
 }
@@ -165,6 +167,9 @@ static int members_run(const struct invocation *invocation) {
     if (code != COMMAND_DONE) return code;
     code = client_get(client, "/v1/members", &reply);
     if (code == COMMAND_DONE) {
+        json_t *more = client_peek(client, "/v1/juries"), *juries = json_object_get(more, "juries");
+        if (json_array_size(juries) > 0) (void)json_object_set(reply.json, "juries", juries);
+        json_decref(more);
         if (invocation->json) {
             reply_print(reply.json);
         } else {
@@ -182,7 +187,8 @@ const struct command command_members = {
     .help = "Show each member's weight, reputation, suspicion and proofs of misbehaviour",
     .more = "Weight is reputation times one minus suspicion, and 0 after a proof. Reputation comes from honesty\n"
             "challenges and revealed canaries; suspicion from detectors that every member computes from the log.\n"
-            "A second table has each member's answers to challenges, and its signed vector clock.\n"
+            "A table for each jury counts the cases that each member answered, missed and contradicted.\n"
+            "The next table has each member's answers to challenges, and its signed vector clock.\n"
             "A further table for each list shows what each member holds back, cuts out, covers and takes up.",
     .arguments_min = 1,
     .arguments_max = 1,

@@ -9,6 +9,7 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "cmd/ask/number_view.h"
+#include "cmd/rounds/case_view.h"
 #include "cmd/terminal/pager.h"
 #include "cmd/terminal/screen.h"
 
@@ -19,13 +20,14 @@ struct layout {
     size_t id;
     size_t title;
     size_t standing;
+    bool has_subjects; /* in a last column; on a terminal they stand before the titles */
 };
 enum { ID_COLUMNS = 32, ID_COLUMNS_SHORT = 10, TITLE_COLUMNS = 48, TITLE_COLUMNS_MIN = 16, STANDING_COLUMNS = 28 };
 /* The gaps between columns, plus the numbers and the finality. */
 enum { REST_COLUMNS = 2 + 2 + 9 + 2 + 10 + 2 + 11 };
 
 static struct layout layout_of(size_t width) {
-    struct layout layout = {ID_COLUMNS, TITLE_COLUMNS, STANDING_COLUMNS};
+    struct layout layout = {ID_COLUMNS, TITLE_COLUMNS, STANDING_COLUMNS, width == 0};
     if (width == 0 || width >= ID_COLUMNS + TITLE_COLUMNS + STANDING_COLUMNS + REST_COLUMNS) {
         if (width > 0) layout.title = width - ID_COLUMNS - STANDING_COLUMNS - REST_COLUMNS;
         return layout;
@@ -42,6 +44,8 @@ static const char *questions_leading(const json_t *belief) {
     double top = 0;
     const char *name = NULL;
     json_t *posterior = json_object_get(belief, "posterior");
+    const json_t *promise = json_object_get(belief, "promise");
+    if (json_is_object(promise) && reply_whole(promise, "lead_quanta") <= 0) return NULL;
     for (size_t i = 0; i < json_array_size(posterior); i++) {
         double share = json_number_value(json_array_get(posterior, i));
         if (share >= top)
@@ -75,14 +79,32 @@ struct questions_listing {
 
 static void print_heading(const struct layout *layout) {
     (void)printf("%-*s  %-*s  %-*s%9s  %10s  %s\n", (int)layout->id, "QUESTION", (int)layout->title, "TITLE",
-                 (int)layout->standing, "STANDING", "TOP", "MARGIN", "FINALITY");
+                 (int)layout->standing, "STANDING", "TOP", "MARGIN",
+                 layout->has_subjects ? "FINALITY     SUBJECT" : "FINALITY");
+}
+
+static void questions_print_firmness(const json_t *belief, uint32_t members) {
+    char odds[32] = "";
+    double top = 0;
+    const json_t *posterior = json_object_get(belief, "posterior");
+    if (case_view_is(belief)) {
+        long long reached = reply_whole(json_object_get(belief, "jury"), "odds");
+        if (reached > 0) (void)snprintf(odds, sizeof odds, "odds %lld", reached);
+        (void)printf(" %-20s", odds);
+        return;
+    }
+    for (size_t i = 0; i < json_array_size(posterior); i++)
+        top = fmax(top, json_number_value(json_array_get(posterior, i)));
+    if (number_view_is(belief))
+        (void)printf("%9s", "");
+    else
+        screen_print_percent(stdout, top);
+    (void)printf("  %3lld of %-3u", reply_whole(belief, "flip_margin"), members);
 }
 
 static void questions_print_row(struct questions_listing *listing, const json_t *belief) {
-    char text[TEXT_BYTES];
-    double top = 0;
+    char text[TEXT_BYTES], subject[TEXT_BYTES], both[2 * TEXT_BYTES + 2];
     const struct layout *layout = &listing->layout;
-    json_t *posterior = json_object_get(belief, "posterior");
     const char *id = reply_text(belief, "question", "?");
     const char *title = screen_cleaned(reply_text(belief, "title", "?"), text, sizeof text);
     if (listing->filter->ids) {
@@ -90,19 +112,18 @@ static void questions_print_row(struct questions_listing *listing, const json_t 
         return;
     }
     if (listing->rows++ == 0) print_heading(layout);
-    for (size_t i = 0; i < json_array_size(posterior); i++)
-        top = fmax(top, json_number_value(json_array_get(posterior, i)));
+    (void)screen_cleaned(reply_text(belief, "subject", ""), subject, sizeof subject);
+    (void)snprintf(both, sizeof both, "%s: %s", subject, title);
     (void)printf("%-*.*s  ", (int)layout->id, (int)layout->id, id);
-    screen_print_fitted(stdout, title, layout->title);
+    screen_print_fitted(stdout, layout->has_subjects || strstr(title, subject) != NULL ? title : both, layout->title);
     (void)printf("  ");
     questions_standing(belief, text, sizeof text);
     screen_print_cell(stdout, text, layout->standing);
-    if (number_view_is(belief))
-        (void)printf("%9s", "");
+    questions_print_firmness(belief, listing->members);
+    if (layout->has_subjects && subject[0] != '\0')
+        (void)printf("  %-11s  %s\n", reply_text(belief, "finality", "?"), subject);
     else
-        screen_print_percent(stdout, top);
-    (void)printf("  %3lld of %-3u  %s\n", reply_whole(belief, "flip_margin"), listing->members,
-                 reply_text(belief, "finality", "?"));
+        (void)printf("  %s\n", reply_text(belief, "finality", "?"));
 }
 
 /* The query but for the cursor. */

@@ -14,6 +14,7 @@
 #include "cmd/command.h"
 #include "cmd/lists/witness_view.h"
 #include "cmd/options.h"
+#include "cmd/rounds/case_view.h"
 #include "cmd/rounds/round_view.h"
 #include "cmd/terminal/screen.h"
 #include "verifier/accuracy.h"
@@ -210,6 +211,10 @@ static void show_print_answer(const json_t *belief, uint32_t members) {
         (void)undecided_print(stdout, belief);
         return;
     }
+    if (case_view_is(belief)) {
+        case_view_print(belief);
+        return;
+    }
     show_print_hypotheses(belief);
     (void)putchar('\n');
     if (promise_view_is(belief)) {
@@ -253,7 +258,8 @@ static void show_print_subject(const json_t *belief) {
 
 static void show_print_belief(const json_t *belief, uint32_t members, bool wants_odds) {
     const json_t *finding = json_object_get(belief, "list");
-    bool has_odds = wants_odds || finding == NULL, lacks_promise = has_odds && !promise_view_is(belief);
+    bool has_odds = wants_odds || finding == NULL,
+         lacks_promise = has_odds && !promise_view_is(belief) && !case_view_is(belief);
     char title[1024];
     char standing[1024];
     questions_standing(belief, standing, sizeof standing);
@@ -267,7 +273,7 @@ static void show_print_belief(const json_t *belief, uint32_t members, bool wants
     (round_view_is(belief) ? round_view_print : number_view_print_life)(belief);
     number_view_print_reading(belief);
     if (lacks_promise) show_print_support(belief);
-    show_print_evidence(belief, members);
+    if (!case_view_is(belief)) show_print_evidence(belief, members);
     show_print_notes(belief);
     show_print_family(belief);
     show_print_opening(belief);

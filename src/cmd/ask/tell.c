@@ -118,6 +118,11 @@ static int tell_check_options(const struct invocation *invocation, uint64_t *ret
                option_given(invocation, OPTION_PROBABILITY) + option_given(invocation, OPTION_VALUE);
     if (ways != 1)
         return command_misuse(invocation, "give exactly one of --llr, --loglik, --probability and --value");
+    if (strchr(option_text(invocation, OPTION_PROBABILITY, ""), ',') != NULL)
+        return command_refuse(
+            invocation, status_name(STATUS_NOT_A_NUMBER),
+            "--probability takes one number, like 0.9; with more hypotheses, give the logarithm of each likelihood to --loglik. "
+            "A model's scores are no likelihoods: for those, see --one-in in `man credimus-topic`");
     if (!option_given(invocation, OPTION_OBSERVATION) && !option_given(invocation, OPTION_VALUE))
         return command_misuse(invocation, "missing option: --observation, a name for what you observed");
     if (option_given(invocation, OPTION_UNIT) && !option_given(invocation, OPTION_VALUE))

@@ -12,6 +12,10 @@ bool undecided_print(FILE *out, const json_t *belief) {
         (void)fprintf(out, "%s%s", i == 0 ? "  Not enough evidence yet: " : "; ",
                       screen_cleaned(detail, text, sizeof text));
     }
+    const json_t *missing = json_object_get(json_array_get(lacks, 0), "missing");
+    for (size_t i = 0; i < json_array_size(missing); i++)
+        (void)fprintf(out, "%s%s", i == 0 ? ".\n  Reports are missing from " : ", ",
+                      screen_name(reply_text(json_array_get(missing, i), "name", "?")));
     (void)fputs(".\n", out);
     return true;
 }

@@ -8,6 +8,8 @@
 
 #include "cmd/client/find_question.h"
 #include "cmd/options.h"
+#include "health/member_health.h"
+#include "health/remedies.h"
 #include "wire/item.h"
 
 enum status client_open_quietly(const struct invocation *invocation, const char *directory,
@@ -109,6 +111,45 @@ int client_refuse(const struct invocation *invocation, const struct reply *reply
     return client_refuse_with(invocation, reply_error(reply), reply_detail(reply));
 }
 
+json_t *client_peek(struct client *client, const char *path) {
+    struct config_detail detail;
+    struct reply reply;
+    if (client_call(client, path, slice_of(NULL, 0), NULL, &reply, &detail) != STATUS_OK) return NULL;
+    json_t *json = reply.status == 200 ? json_incref(reply.json) : NULL;
+    reply_free(&reply);
+    return json;
+}
+
+int client_explain_refusal(struct client *client, const struct reply *reply) {
+    const struct invocation *invocation = client_owner(client);
+    const char *error = reply_error(reply), *detail = reply_detail(reply);
+    char until[MEMBER_HEALTH_PAUSE_BYTES], line[REMEDIES_LINE_BYTES];
+    bool is_unknown = strcmp(error, status_name(STATUS_UNKNOWN_QUESTION)) == 0;
+    if (!is_unknown && strcmp(error, status_name(STATUS_NOT_FINAL)) != 0) return client_refuse(invocation, reply);
+    json_t *status = client_peek(client, "/v1/status");
+    const json_t *halt = remedies_find_cause(status, "no_quorum");
+    int code;
+    if (halt != NULL)
+        code = command_refuse(
+            invocation, error, "%s. %s. Start them, and try again", detail,
+            remedies_describe(is_unknown ? "A new question waits for a quorum" : "Certificates wait for a quorum",
+                              halt, "not heard from", line));
+    else if (!is_unknown && member_health_is_paused(status, until))
+        code = command_refuse(invocation, error, "%s. Certificates pause %s; try again then", detail, until);
+    else
+        code = client_refuse(invocation, reply);
+    json_decref(status);
+    return code;
+}
+
+void client_warn_of_pause(struct client *client) {
+    char until[MEMBER_HEALTH_PAUSE_BYTES];
+    json_t *status = client_peek(client, "/v1/status");
+    if (member_health_is_paused(status, until))
+        (void)fprintf(stderr, "credimus: warning: certificates pause %s\n", until);
+    json_decref(status);
+}
+
 static bool has_warned;
 
 void client_hush_staleness(void) { has_warned = is_hushed = true; }
@@ -134,7 +175,7 @@ int client_demand(struct client *client, const char *path, struct slice body, co
         *ret_reply = reply;
         return COMMAND_DONE;
     }
-    int code = client_refuse(client_owner(client), &reply);
+    int code = client_explain_refusal(client, &reply);
     reply_free(&reply);
     return code;
 }

@@ -33,8 +33,14 @@ int client_demand(struct client *client, const char *path, struct slice body, co
                   struct reply *ret_reply);
 /* client_demand without a body. */
 int client_get(struct client *client, const char *path, struct reply *ret_reply);
+/* A new reference to an answer that the command can do without, or NULL. It prints nothing. */
+json_t *client_peek(struct client *client, const char *path);
 /* Prints a member's refusal, with a command to try next if there is one. Returns COMMAND_REFUSED. */
 int client_refuse(const struct invocation *invocation, const struct reply *reply);
+/* As client_refuse, with the cause if absent members may be behind it. */
+int client_explain_refusal(struct client *client, const struct reply *reply);
+/* For an answer that lacks the newest verdicts: says on standard error if certificates pause. */
+void client_warn_of_pause(struct client *client);
 int client_refuse_with(const struct invocation *invocation, const char *error, const char *detail);
 /* Prints a member's answer on one line. */
 void reply_print(const json_t *json);

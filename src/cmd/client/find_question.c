@@ -4,18 +4,20 @@
 #include <string.h>
 #include <strings.h>
 
+#include "cmd/rounds/case_view.h"
 #include "cmd/terminal/screen.h"
 #include "subject/subject.h"
 #include "wire/terms.h"
 
-/* How well a text matches a question; only the best matches count. */
-enum question_match { FIT_NONE, FIT_PART, FIT_TITLE, FIT_ID, FITS }; /* the title, or the subject */
+/* How well a text matches a question; only the best matches count. A whole title ties with an id and with a subject. */
+enum question_match { FIT_NONE, FIT_PART, FIT_ID, FIT_SUBJECT, FIT_TITLE, FITS };
 
 enum { NAMED_MAX = 5, LINE_BYTES = 160, LIMIT = 1000 };
 
 struct question_search {
     const char *text;
     struct subject subject;
+    bool may_guess; /* the command only shows what it finds */
     uint64_t counts[FITS];
     char found[FITS][QUESTION_TEXT_BYTES];   /* the first of each */
     char named[FITS][NAMED_MAX][LINE_BYTES]; /* the first few */
@@ -39,27 +41,47 @@ static enum question_match question_fit_whole(const struct subject *wanted, cons
     const char *subject = reply_text(belief, "subject", NULL), *title = reply_text(belief, "title", "");
     struct subject about;
     subject_of(slice_of_text(subject != NULL ? subject : title), &about);
-    if (strcmp(about.text, wanted->text) == 0) return FIT_TITLE;
+    if (strcmp(about.text, wanted->text) == 0) return FIT_SUBJECT;
     return about.kind == SUBJECT_TEXT && question_title_names(title, wanted) ? FIT_PART : FIT_NONE;
 }
 
-static enum question_match fit_of(const struct question_search *search, const char *id, const json_t *belief) {
-    if (strncasecmp(id, search->text, strlen(search->text)) == 0) return FIT_ID;
+/* The member has found the text somewhere in the id, the title or the subject. */
+static enum question_match question_fit_words(const struct question_search *search, const json_t *belief) {
+    const char *subject = reply_text(belief, "subject", ""), *title = reply_text(belief, "title", "");
+    if (case_view_is(belief)) return strcmp(subject, search->text) == 0 ? FIT_SUBJECT : FIT_NONE;
     if (search->subject.kind != SUBJECT_TEXT) return question_fit_whole(&search->subject, belief);
-    bool is_title = strcasecmp(reply_text(belief, "title", ""), search->text) == 0;
-    return is_title || strcasecmp(reply_text(belief, "subject", ""), search->subject.text) == 0 ? FIT_TITLE
-                                                                                                : FIT_PART;
+    if (subject[0] != '\0' && (strcasecmp(subject, search->subject.text) == 0 || strcmp(subject, search->text) == 0))
+        return FIT_SUBJECT;
+    if (strcasecmp(title, search->text) == 0) return FIT_TITLE;
+    if (search->may_guess || subject[0] == '\0') return FIT_PART;
+    return strcasestr(title, search->text) != NULL && strcasestr(subject, search->subject.text) == NULL ? FIT_PART
+                                                                                                        : FIT_NONE;
 }
 
-static void question_search_consider(struct question_search *search, const json_t *belief) {
-    char title[LINE_BYTES];
-    const char *id = reply_text(belief, "question", "");
-    enum question_match fit = fit_of(search, id, belief);
+static void question_search_count(struct question_search *search, enum question_match fit, const json_t *belief) {
+    const char *id = reply_text(belief, "question", ""), *title = reply_text(belief, "title", "?");
+    const char *subject = reply_text(belief, "subject", title);
     uint64_t count = search->counts[fit]++;
     if (count == 0) (void)snprintf(search->found[fit], QUESTION_TEXT_BYTES, "%s", id);
     if (count >= NAMED_MAX) return;
-    (void)screen_cleaned(reply_text(belief, "title", "?"), title, sizeof title - 16);
-    (void)snprintf(search->named[fit][count], LINE_BYTES, "%.12s  %.140s", id, title);
+    char *line = search->named[fit][count];
+    if (strcmp(subject, title) != 0)
+        (void)snprintf(line, LINE_BYTES, "%.12s  %.70s (about %.64s)", id, title, subject);
+    else if (reply_text(belief, "topic", NULL) != NULL)
+        (void)snprintf(line, LINE_BYTES, "%.12s  %.100s (in %.32s)", id, title, reply_text(belief, "topic", ""));
+    else
+        (void)snprintf(line, LINE_BYTES, "%.12s  %.140s", id, title);
+    screen_clean(line);
+}
+
+static void question_search_consider(struct question_search *search, const json_t *belief) {
+    enum question_match fit = question_fit_words(search, belief);
+    if (fit < FIT_ID && strncasecmp(reply_text(belief, "question", ""), search->text, strlen(search->text)) == 0)
+        fit = FIT_ID;
+    question_search_count(search, fit, belief);
+    if (fit != FIT_TITLE) return;
+    question_search_count(search, FIT_ID, belief);
+    question_search_count(search, FIT_SUBJECT, belief);
 }
 
 static void question_search_consider_all(struct question_search *search, const struct reply *reply) {
@@ -74,12 +96,12 @@ static bool question_search_look_up(struct client *client, struct question_searc
     struct reply reply;
     bool may_be_id = strlen(search->text) < QUESTION_TEXT_BYTES && search->subject.kind == SUBJECT_HASH;
     if (search->subject.kind == SUBJECT_TEXT || may_be_id ||
-        client_call(client, "/v1/lookup?limit=1000", subject_text(&search->subject), "text/plain", &reply, &detail) !=
+        client_call(client, "/v1/lookup?limit=1000", slice_of_text(search->text), "text/plain", &reply, &detail) !=
             STATUS_OK)
         return false;
     if (json_is_null(json_object_get(reply.json, "next"))) question_search_consider_all(search, &reply);
     reply_free(&reply);
-    if (search->counts[FIT_TITLE] > 0) return true;
+    if (search->counts[FIT_SUBJECT] > 0) return true;
     memset(search->counts, 0, sizeof search->counts);
     return false;
 }
@@ -120,12 +142,14 @@ int find_question(const struct invocation *invocation, const char *text, char re
         return command_misuse(invocation, "give the question's id, the start of its id, its title or its subject");
     int code = client_open(invocation, invocation->arguments[0], false, &client);
     if (code != COMMAND_DONE) return code;
-    search = (struct question_search){.text = text};
+    search = (struct question_search){
+        .text = text, .may_guess = invocation->command == &command_show || invocation->command == &command_why};
     subject_of(slice_of_text(text), &search.subject);
     if (!question_search_look_up(client, &search)) code = question_search_collect(client, &search);
     client_close(client);
     if (code != COMMAND_DONE) return code;
-    for (enum question_match fit = FITS - 1; fit > FIT_NONE; fit--) {
+    bool has_subject = search.counts[FIT_SUBJECT] > search.counts[FIT_TITLE];
+    for (enum question_match fit = has_subject ? FIT_SUBJECT : FIT_ID; fit > FIT_NONE; fit--) {
         if (search.counts[fit] == 0) continue;
         if (search.counts[fit] > 1) return refuse_several(invocation, &search, fit);
         memcpy(ret_question, search.found[fit], QUESTION_TEXT_BYTES);

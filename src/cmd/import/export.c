@@ -19,6 +19,8 @@
 #include "cmd/lists/list_output.h"
 #include "cmd/lists/topic_list.h"
 #include "cmd/options.h"
+#include "cmd/rounds/ballots.h"
+#include "cmd/rounds/case_view.h"
 #include "cmd/terminal/output.h"
 #include "cmd/terminal/progress.h"
 #include "cmd/terminal/screen.h"
@@ -43,13 +45,14 @@ enum {
     OPTION_TOPIC,
     OPTION_MIN_SUPPORT,
     OPTION_BEST,
-    OPTION_RANK
+    OPTION_RANK,
+    OPTION_AFTER
 };
 
 enum { PAGE = 500, TRIES = 3, PATH_BYTES = 4096, HEX_BYTES = 65 };
 
 static const struct option_spec options[] = {
-    {"format", "stix|csv|json|" LIST_OUTPUT_FORMATS, "default json; all from list on are block lists", 0},
+    {"format", "stix|csv|json|ballots|" LIST_OUTPUT_FORMATS, "default json; all from list on are block lists", 0},
     {"output", "FILE", "file to write or overwrite (default: standard output)", 'o'},
     {"certificates", "DIR", "save each certificate as DIR/ID.cert, creating DIR if needed", 0},
     {"url", "PREFIX", "stix: link certificates as PREFIX/ID.cert (a member's URL goes in place of MEMBER_DIR)", 0},
@@ -62,6 +65,7 @@ static const struct option_spec options[] = {
     {"min-support", "N", "export only what has at least this support", 0},
     {"best", "N", "block lists: only the N entries that matter most to this member", 0},
     {"rank", "BY", "with --best: foresight, which a copier can't spoil, or overlap (default: overlap)", 0},
+    {"after", "AGE|POSITION", "ballots: only those of the cases since then, like 7d", 0},
     LIST_OUTPUT_OPTIONS,
     {0},
 };
@@ -283,7 +287,8 @@ static void put_row(FILE *out, const json_t *belief, size_t h) {
         else
             output_put_cell(out, text);
     }
-    const char *name = json_string_value(json_array_get(json_object_get(belief, "hypotheses"), h));
+    const char *name =
+        case_view_is(belief) ? NULL : json_string_value(json_array_get(json_object_get(belief, "hypotheses"), h));
     const json_t *odds = json_array_get(json_object_get(belief, "log_odds_quanta"), h);
     (void)fprintf(out, ",%lld,", reply_whole(belief, "height"));
     output_put_cell(out, name != NULL ? name : "");
@@ -292,20 +297,23 @@ static void put_row(FILE *out, const json_t *belief, size_t h) {
                       (long long)json_integer_value(odds));
     else
         (void)fputs(",,", out);
-    (void)fprintf(out, ",%lld,%lld,%lld,%s\r\n", reply_whole(belief, "flip_margin"),
-                  reply_whole(belief, "contributors"), reply_whole(belief, "items"),
+    (void)fputc(',', out);
+    if (!case_view_is(belief)) (void)fprintf(out, "%lld", reply_whole(belief, "flip_margin"));
+    (void)fprintf(out, ",%lld,%lld,%s,", reply_whole(belief, "contributors"), reply_whole(belief, "items"),
                   reply_text(belief, "certificate_sha256", ""));
+    output_put_cell(out, reply_text(belief, "subject", ""));
+    (void)fputs("\r\n", out);
 }
 
 static void export_begin_csv(struct export *export) {
     (void)fputs("question,title,mode,status,outcome,finality,height,hypothesis,posterior,log_odds_quanta,flip_margin,"
-                "contributors,items,certificate_sha256\r\n",
+                "contributors,items,certificate_sha256,subject\r\n",
                 export->out);
 }
 
-/* A row for each hypothesis, or one for a number. */
+/* A row for each hypothesis, or one for a number or a case. */
 static bool export_put_csv(struct export *export, const json_t *belief) {
-    for (size_t h = 0; h == 0 || h < json_array_size(json_object_get(belief, "hypotheses")); h++)
+    for (size_t h = 0; h == 0 || h < json_array_size(json_object_get(belief, "posterior")); h++)
         put_row(export->out, belief, h);
     return true;
 }
@@ -321,6 +329,7 @@ static struct indicator_verdict export_verdict(struct export *export, const json
         .subject = slice_of_text(reply_text(belief, "subject", "")),
         .is_decided = strcmp(reply_text(belief, "status", ""), "decided") == 0,
         .flip_margin = (uint32_t)reply_whole(belief, "flip_margin"),
+        .one_in = (uint32_t)reply_whole(json_object_get(belief, "jury"), "one_in"),
         .contributors = (uint32_t)reply_whole(belief, "contributors"),
         .height = (uint64_t)reply_whole(belief, "height"),
         .certificate_sha256 = reply_text(belief, "certificate_sha256", NULL),
@@ -332,6 +341,8 @@ static struct indicator_verdict export_verdict(struct export *export, const json
     for (uint32_t h = 0; h < HYPOTHESES_MAX && json_is_string(json_array_get(names, h)); h++) {
         verdict.hypotheses[verdict.hypotheses_count++] = slice_of_text(json_string_value(json_array_get(names, h)));
         verdict.posterior[h] = json_number_value(json_array_get(json_object_get(belief, "posterior"), h));
+        if (verdict.one_in > 0)
+            verdict.posterior[h] = json_equal(json_array_get(names, h), json_object_get(belief, "outcome"));
     }
     return verdict;
 }
@@ -560,6 +571,16 @@ static int export_list(const struct invocation *invocation) {
                              is_by_foresight);
 }
 
+static int export_ballots(const struct invocation *invocation) {
+    if (invocation->arguments_count > 1)
+        return command_misuse(invocation, "ballots are those of a whole jury, so give --topic and no question");
+    for (uint32_t i = OPTION_CERTIFICATES; options[i].name != NULL; i++)
+        if (option_given(invocation, i) && i != OPTION_TOPIC && i != OPTION_AFTER)
+            return command_misuse(invocation, "--%s does not apply to ballots", options[i].name);
+    return ballots_export(invocation, option_text(invocation, OPTION_TOPIC, NULL), OPTION_AFTER,
+                          option_text(invocation, OPTION_OUTPUT, NULL));
+}
+
 /* A mistyped topic would otherwise give an empty export. */
 static int export_read_filters(struct export *export) {
     const struct invocation *invocation = export->invocation;
@@ -580,7 +601,7 @@ static int export_read_filters(struct export *export) {
 }
 
 static int export_run(const struct invocation *invocation) {
-    static const char *const formats[] = {"stix", "csv", "json", BLOCKLIST_FORMAT_NAMES, NULL};
+    static const char *const formats[] = {"stix", "csv", "json", "ballots", BLOCKLIST_FORMAT_NAMES, NULL};
     static const struct export_format writers[] = {
         {export_begin_stix, export_put_stix, export_end_array,
          "no question qualifies as an indicator, so nothing was written", true},
@@ -591,6 +612,8 @@ static int export_run(const struct invocation *invocation) {
     size_t index = 0;
     int code = option_word(invocation, OPTION_FORMAT, formats, "json", &format);
     if (code != COMMAND_DONE) return code;
+    if (strcmp(format, "ballots") == 0) return export_ballots(invocation);
+    if (option_given(invocation, OPTION_AFTER)) return command_misuse(invocation, "--after needs --format ballots");
     if (blocklist_choose_format(&(struct blocklist_choice){0}, format)) return export_list(invocation);
     const char *pattern = option_text(invocation, OPTION_PATTERN, NULL);
     if (pattern != NULL && !pattern_is_valid(slice_of_text(pattern)))

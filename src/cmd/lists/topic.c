@@ -8,6 +8,7 @@
 #include "cmd/client/evidence.h"
 #include "cmd/lists/witness_view.h"
 #include "cmd/options.h"
+#include "cmd/rounds/case_view.h"
 #include "cmd/rounds/round_view.h"
 #include "cmd/terminal/screen.h"
 #include "home/owner.h"
@@ -37,7 +38,7 @@ static void topic_print_terms(const json_t *topic) {
     if (!is_list) round_view_print_topic(topic);
     witness_view_print_terms(topic);
     terms_view_print(topic);
-    if (strcmp(kind, "jury") == 0)
+    if (strcmp(kind, "jury") == 0 && !case_view_is(topic))
         (void)printf("  %s\n", accuracy_sentence(terms_view_track_record(topic), sentence));
     if (screen_cleaned(reply_text(topic, "warning", ""), warning, sizeof warning)[0] != '\0')
         (void)printf("  Warning: %s.\n", warning);

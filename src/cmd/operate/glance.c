@@ -14,7 +14,8 @@ bool glance_suffices(const struct ban_inquiry *inquiry, const json_t *status) {
         return false;
     return inquiry->is_limited ||
            (reply_whole(status, "heads") == 1 && reply_whole(status, "questions") == 0 &&
-            json_object_size(blocking) == usual && (usual > 0 || inquiry->invocation->is_local));
+            json_array_size(json_object_get(status, "juries")) == 0 && json_object_size(blocking) == usual &&
+            (usual > 0 || inquiry->invocation->is_local));
 }
 
 /* "hosts: mail, web (waiting) and 2 more". Hosts are among the sources too, and are left out there. */

@@ -21,6 +21,7 @@
 #include "cmd/operate/traffic_view.h"
 #include "cmd/operate/trouble.h"
 #include "cmd/options.h"
+#include "cmd/rounds/case_view.h"
 #include "cmd/terminal/screen.h"
 #include "cmd/try/testnet.h"
 
@@ -117,6 +118,31 @@ static void status_print_lists(const struct ban_inquiry *inquiry, const json_t *
         count++;
     }
     if (count > 0) (void)putchar('\n');
+}
+
+/* Juries, series and questions. */
+static void status_print_uses(const json_t *status, const json_t *topics) {
+    const json_t *juries = json_object_get(status, "juries");
+    size_t count = json_array_size(juries);
+    for (size_t i = 0; i < json_array_size(juries); i++) case_view_print_jury(json_array_get(juries, i));
+    for (size_t i = 0; i < json_array_size(topics); i++) {
+        const json_t *topic = json_array_get(topics, i);
+        bool is_jury = strcmp(reply_text(topic, "kind", ""), "jury") == 0;
+        if (status_is_list(topic) || (is_jury && json_array_size(juries) > 0)) continue;
+        (void)printf("%s %s: %lld open or recent rounds\n", is_jury ? "jury" : "series",
+                     screen_name(reply_text(topic, "topic", "?")), reply_whole(topic, "subjects"));
+        count++;
+    }
+    if (reply_whole(status, "questions") > 0)
+        (void)printf("questions: %lld open or recent\n", reply_whole(status, "questions"));
+    if (count > 0 || reply_whole(status, "questions") > 0) (void)putchar('\n');
+}
+
+static bool status_uses_lists(const json_t *status, const json_t *topics) {
+    for (size_t i = 0; i < json_array_size(topics); i++)
+        if (status_is_list(json_array_get(topics, i)) && reply_whole(json_array_get(topics, i), "subjects") > 0)
+            return true;
+    return json_object_size(json_object_get(status, "blocking")) > 0;
 }
 
 /* A group that only keeps lists has nothing to say here. */
@@ -228,12 +254,10 @@ static void status_print_awaited(const json_t *status) {
 
 /* Adds these fields of another answer. Earlier releases have no such route. */
 static void status_add_answer(struct client *client, const char *path, const char *const fields[], json_t *status) {
-    struct config_detail detail;
-    struct reply reply;
-    if (client_call(client, path, slice_of(NULL, 0), NULL, &reply, &detail) != STATUS_OK) return;
-    for (; *fields != NULL && reply.status == 200; fields++)
-        (void)json_object_set(status, *fields, json_object_get(reply.json, *fields));
-    reply_free(&reply);
+    json_t *answer = client_peek(client, path);
+    for (; *fields != NULL && answer != NULL; fields++)
+        (void)json_object_set(status, *fields, json_object_get(answer, *fields));
+    json_decref(answer);
 }
 
 static void status_add_survey(struct ban_inquiry *inquiry, const char *topic, json_t *status) {
@@ -248,7 +272,10 @@ static void status_add_survey(struct ban_inquiry *inquiry, const char *topic, js
 
 static void print_one(const struct ban_inquiry *inquiry, json_t *status, const json_t *topics) {
     const struct causes_witness witness = {reply_text(status, "name", "?"), status};
-    status_print_lists(inquiry, status, topics);
+    bool lists_lead = status_uses_lists(status, topics);
+    if (lists_lead) status_print_lists(inquiry, status, topics);
+    status_print_uses(status, topics);
+    if (!lists_lead) status_print_lists(inquiry, status, topics);
     if (inquiry->host != NULL) {
         inquiry_print_host(json_object_get(status, "this_host"));
         (void)putchar('\n');

@@ -60,7 +60,10 @@ static void print_tell(FILE *out, const struct item_tell *tell) {
     id_text(&tell->question, hex);
     (void)fprintf(out, "tell %s ", hex);
     describe_print_text(out, tell->observation);
-    if (tell->is_value)
+    if (tell->odds > 0)
+        (void)fprintf(out, "  votes for hypothesis %llu, with odds of %u", (unsigned long long)tell->loglik[0] + 1,
+                      tell->odds);
+    else if (tell->is_value)
         (void)fprintf(out, "  value %lld, in units of its last decimal place", (long long)tell->loglik[0]);
     for (uint32_t i = 0; i < tell->loglik_count && !tell->is_value; i++) {
         describe_quanta(tell->loglik[i], number);
@@ -196,9 +199,10 @@ static json_t *tell_json(const struct item_tell *tell) {
         bytes_to_hex(tell->content.bytes, HASH_BYTES, hash);
         content = json_string(hash);
     }
-    return json_pack("{s:s, s:s, s:o, s:o, s:o, s:I}", "kind", "tell", "question", hex, "observation",
+    return json_pack("{s:s, s:s, s:o, s:o, s:o, s:I, s:o*}", "kind", "tell", "question", hex, "observation",
                      text_json(tell->observation), tell->is_value ? "value_units" : "quanta", quanta, "content",
-                     content, "observed_us", (json_int_t)tell->observed_us);
+                     content, "observed_us", (json_int_t)tell->observed_us, "odds",
+                     tell->odds > 0 ? json_integer(tell->odds) : NULL);
 }
 
 static json_t *about_json(const char *kind, const struct question_id *question) {

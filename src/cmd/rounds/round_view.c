@@ -1,12 +1,16 @@
 #include "cmd/rounds/round_view.h"
 
 #include "base/num.h"
+#include "belief/promise_words.h"
 #include "cmd/ask/number_view.h"
 #include "cmd/client/client.h"
 #include "cmd/options.h"
+#include "cmd/rounds/case_view.h"
 #include "cmd/terminal/screen.h"
 #include "codec/rfc3339.h"
 #include "subject/subject.h"
+#include "wire/docket.h"
+#include "wire/field.h"
 
 int round_path(const struct invocation *invocation, const char *topic, const char *resource, const char *subject,
                char ret_path[ROUND_PATH_BYTES]) {
@@ -16,7 +20,8 @@ int round_path(const struct invocation *invocation, const char *topic, const cha
     if (code != COMMAND_DONE) return code;
     subject_of(slice_of_text(subject), &spelled);
     if (spelled.bytes == 0) return command_misuse(invocation, "the subject is blank");
-    path_escape(spelled.text,
+    /* Only the member knows whether this topic respells its subjects. */
+    path_escape(field_text_valid(slice_of_text(subject), SUBJECT_BYTES_MAX) ? subject : spelled.text,
                 ret_path + snprintf(ret_path, ROUND_PATH_BYTES, "/v1/topics/%s/%s?subject=", topic, resource));
     return COMMAND_DONE;
 }
@@ -30,6 +35,26 @@ int round_path_add_time(const struct invocation *invocation, uint32_t option, ch
     if (code != COMMAND_DONE || !option_given(invocation, option)) return code;
     (void)snprintf(path + at, ROUND_PATH_BYTES - at, "&%s=%s", name, rfc3339_put(time_us, RFC3339_MICROS, time));
     return COMMAND_DONE;
+}
+
+int round_path_of_cases(const struct invocation *invocation, const char *topic, const char *resource, uint32_t option,
+                        char ret_path[ROUND_PATH_BYTES]) {
+    const char *after = option_text(invocation, option, "0");
+    char time[RFC3339_BYTES];
+    uint64_t number, time_us = 0;
+    if (topic == NULL) return command_misuse(invocation, "missing option: --topic NAME");
+    bool is_position = docket_position_number(slice_of_text(after), &number) == STATUS_OK;
+    /* A mistyped position must not pass for so many seconds. */
+    bool is_age = strpbrk(after, "smhdw") != NULL && options_duration(after, &time_us) == STATUS_OK;
+    if (!is_position && !is_age && rfc3339_read(slice_of_text(after), &time_us) != STATUS_OK)
+        return command_misuse(
+            invocation,
+            "--after takes an age like 1d, a time, a position like 20000-1f28c201, or 0 for all; not \"%s\"", after);
+    int code = options_check_topic(invocation, topic);
+    if (code == COMMAND_DONE && is_age) code = option_time(invocation, option, &time_us);
+    (void)snprintf(ret_path, ROUND_PATH_BYTES, "/v1/topics/%s/%s?%s=%s", topic, resource,
+                   is_position ? "after" : "since", is_position ? after : rfc3339_put(time_us, RFC3339_MICROS, time));
+    return code;
 }
 
 bool round_view_is(const json_t *belief) {
@@ -63,8 +88,10 @@ static const char *round_view_said(const json_t *heard) {
 
 void round_view_print(const json_t *belief) {
     char text[HYPOTHESIS_BYTES_MAX + 1];
-    const json_t *round = json_object_get(belief, "round"), *heard = json_object_get(round, "heard");
+    const json_t *round = json_object_get(belief, "round"),
+                 *heard = case_view_is(belief) ? NULL : json_object_get(round, "heard");
     long long silent = reply_whole(belief, "items") - reply_whole(belief, "contributors");
+    if (!number_view_is(belief) && !case_view_is(belief)) (void)puts("  " PROMISE_OF_PLAIN_JURY);
     if (!json_is_object(round)) {
         if (strcmp(reply_text(belief, "status", ""), "open") == 0) return;
         (void)printf("  The round is sealed, so this is final");
@@ -118,6 +145,10 @@ void round_view_print_topic(const json_t *topic) {
                      json_is_true(json_object_get(topic, "secret")) ? "secret until voting closes" : "open");
         round_view_print_strengths(topic);
         round_view_print_answers(topic);
+        if (case_view_is(topic))
+            case_view_print_promise(json_object_get(topic, "terms"));
+        else
+            (void)puts("  " PROMISE_OF_PLAIN_JURY);
         return;
     }
     (void)printf("  A round lasts ");

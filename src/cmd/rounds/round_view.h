@@ -14,6 +14,9 @@ int round_path(const struct invocation *invocation, const char *topic, const cha
                char ret_path[ROUND_PATH_BYTES]);
 /* Appends "&NAME=TIME" if the option is given: an RFC 3339 time, or a length of time before now. As above. */
 int round_path_add_time(const struct invocation *invocation, uint32_t option, char path[ROUND_PATH_BYTES]);
+/* "/v1/topics/TOPIC/RESOURCE?after=POSITION" or "?since=TIME", as the option says; without it, from the start. As above. */
+int round_path_of_cases(const struct invocation *invocation, const char *topic, const char *resource, uint32_t option,
+                        char ret_path[ROUND_PATH_BYTES]);
 
 /* Whether a belief, as the API has it, is a round. */
 bool round_view_is(const json_t *belief);

@@ -2,6 +2,7 @@
  * verify offline. */
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "base/check.h"
 #include "cmd/client/client.h"
@@ -9,9 +10,14 @@
 #include "cmd/options.h"
 #include "cmd/rounds/round_view.h"
 #include "cmd/terminal/output.h"
+#include "cmd/verify/shown.h"
+#include "cmd/verify/table_view.h"
 #include "subject/subject.h"
 
-enum { OPTION_OUTPUT, OPTION_FAMILY, OPTION_TOPIC, OPTION_FIRST_EPOCH, OPTION_AT };
+enum { OPTION_OUTPUT, OPTION_FAMILY, OPTION_TOPIC, OPTION_FIRST_EPOCH, OPTION_AT, OPTION_AFTER, OPTION_LIMIT };
+
+/* What a member puts into one table. */
+enum { CERTIFICATE_ROWS_MAX = 1000000 };
 
 static const struct option_spec options[] = {
     {"output", "FILE", "the file to write; an existing one is replaced", 'o'},
@@ -19,6 +25,8 @@ static const struct option_spec options[] = {
     {"topic", "NAME", "certify this topic's complete list or, with a SUBJECT, its verdict or that it has none", 0},
     {"first-epoch", "N", "leave out earlier handovers, for a verifier with the roster of epoch N or later", 0},
     {"at", "TIME", "in a series: the round that has this time, or was this long ago (default: the latest)", 0},
+    {"after", "AGE|POSITION", "in a calibrated jury: one table of all cases since then, like 1d; 0 is the start", 0},
+    {"limit", "N", "with --after: only the first N cases (default and most: 1000000)", 0},
     {0},
 };
 
@@ -28,29 +36,39 @@ struct certificate_target {
     struct subject subject; /* empty: none */
     char question[QUESTION_TEXT_BYTES];
     char path[ROUND_PATH_BYTES];
+    /* What has come, read but not verified. */
+    struct certificate parts;
+    struct record_belief belief; /* all zeros: none */
+    struct verified_table table;
+    uint8_t scratch[CERTIFICATE_BYTES_MAX];
 };
 
 static int certificate_aim_at_topic(const struct invocation *invocation, struct certificate_target *target) {
-    bool has_subject = invocation->arguments_count > 1;
     target->kind = "topic";
     target->name = option_text(invocation, OPTION_TOPIC, "");
     int code = options_check_topic(invocation, target->name);
-    if (code == COMMAND_DONE && !has_subject) code = options_check_member(invocation);
     if (code != COMMAND_DONE) return code;
-    int at = snprintf(target->path, sizeof target->path, "/v1/topics/%s/certificate%s", target->name,
-                      has_subject ? "?subject=" : "");
-    if (!has_subject) return COMMAND_DONE;
+    if (invocation->arguments_count == 1) {
+        (void)snprintf(target->path, sizeof target->path, "/v1/topics/%s/certificate", target->name);
+        if (option_given(invocation, OPTION_AFTER))
+            code = round_path_of_cases(invocation, target->name, "table", OPTION_AFTER, target->path);
+        return code == COMMAND_DONE ? options_check_member(invocation) : code;
+    }
     subject_of(slice_of_text(invocation->arguments[1]), &target->subject);
     if (target->subject.bytes == 0)
         return command_misuse(invocation, "the subject is blank; leave it out for the whole list");
-    path_escape(target->subject.text, target->path + at);
-    return round_path_add_time(invocation, OPTION_AT, target->path);
+    code = round_path(invocation, target->name, "certificate", invocation->arguments[1], target->path);
+    return code == COMMAND_DONE ? round_path_add_time(invocation, OPTION_AT, target->path) : code;
 }
 
 static int certificate_aim(const struct invocation *invocation, struct certificate_target *target) {
     char escaped[FAMILY_PATH_BYTES];
     const char *family = option_text(invocation, OPTION_FAMILY, NULL);
     bool has_topic = option_given(invocation, OPTION_TOPIC);
+    if (option_given(invocation, OPTION_AFTER) && (!has_topic || invocation->arguments_count > 1))
+        return command_misuse(invocation, "--after needs --topic NAME, and takes no SUBJECT");
+    if (option_given(invocation, OPTION_LIMIT) && !option_given(invocation, OPTION_AFTER))
+        return command_misuse(invocation, "--limit needs --after AGE|POSITION");
     if ((family != NULL) == (has_topic || invocation->arguments_count > 1))
         return command_misuse(invocation, "give either a question or --family NAME or --topic NAME");
     if (option_given(invocation, OPTION_AT) && !(has_topic && invocation->arguments_count > 1))
@@ -66,59 +84,133 @@ static int certificate_aim(const struct invocation *invocation, struct certifica
     return COMMAND_DONE;
 }
 
-static int certificate_shorten(const struct invocation *invocation, struct certificate_target *target) {
-    uint64_t epoch = 0;
+static void certificate_add_number(struct certificate_target *target, const char *name, uint64_t number) {
     size_t at = strlen(target->path);
+    char mark = strchr(target->path, '?') != NULL ? '&' : '?';
+    if (number > 0) (void)snprintf(target->path + at, sizeof target->path - at, "%c%s=%" PRIu64, mark, name, number);
+}
+
+static int certificate_shorten(const struct invocation *invocation, struct certificate_target *target) {
+    uint64_t epoch = 0, limit = 0;
     int code = option_number(invocation, OPTION_FIRST_EPOCH, 0, INT64_MAX, 0, &epoch);
-    if (code != COMMAND_DONE || epoch == 0) return code;
-    (void)snprintf(target->path + at, sizeof target->path - at, "%cfirst_epoch=%" PRIu64,
-                   target->subject.bytes > 0 ? '&' : '?', epoch);
+    if (code == COMMAND_DONE) code = option_number(invocation, OPTION_LIMIT, 1, CERTIFICATE_ROWS_MAX, 0, &limit);
+    certificate_add_number(target, "first_epoch", epoch);
+    certificate_add_number(target, "limit", limit);
+    return code;
+}
+
+/* A format that is newer than this release is saved unread, except where a range has to be told. */
+static int certificate_look(const struct invocation *invocation, struct certificate_target *target,
+                            struct slice file) {
+    enum record_kind kind;
+    bool has_belief = certificate_read(file, target->scratch, sizeof target->scratch, &target->parts) == STATUS_OK &&
+                      record_belief_read(target->parts.belief, &kind, &target->belief) == STATUS_OK;
+    if (!has_belief) memset(&target->belief, 0, sizeof target->belief);
+    if (option_given(invocation, OPTION_AFTER) &&
+        verify_table(&target->parts, &target->belief, &target->table) != STATUS_OK)
+        return command_refuse(invocation, status_name(STATUS_BAD_FORMAT),
+                              "the member's answer is not a whole table, so nothing was written");
+    if (target->subject.bytes == 0 || !record_belief_is_case(&target->belief)) return COMMAND_DONE;
+    if (!slice_equal(target->belief.about.subject, slice_of_text(invocation->arguments[1])))
+        return command_refuse(invocation, status_name(STATUS_UNKNOWN_QUESTION),
+                              "this jury has no case with exactly that subject");
+    (void)snprintf(target->subject.text, sizeof target->subject.text, "%s", invocation->arguments[1]);
     return COMMAND_DONE;
 }
 
+/* The cases that are sealed beyond the table, whether or not they are certified yet. */
+static int certificate_count_rest(struct client *client, const struct certificate_target *target,
+                                  uint64_t *ret_count) {
+    struct reply reply;
+    int code = client_get(client, "/v1/juries", &reply);
+    if (code != COMMAND_DONE) return code;
+    const json_t *juries = json_object_get(reply.json, "juries");
+    for (size_t i = 0; i < json_array_size(juries); i++) {
+        uint64_t sealed = (uint64_t)reply_whole(json_array_get(juries, i), "sealed");
+        if (strcmp(reply_text(json_array_get(juries, i), "topic", ""), target->name) == 0 &&
+            sealed > target->table.until.number)
+            *ret_count = sealed - target->table.until.number;
+    }
+    reply_free(&reply);
+    return COMMAND_DONE;
+}
+
+static void certificate_print_range(const struct verified_table *table, uint64_t rest) {
+    char position[DOCKET_POSITION_BYTES];
+    (void)printf(" --one-in %u --format csv\n", table->one_in);
+    table_view_print_range(stdout, table);
+    if (rest > 0)
+        (void)printf("\n%" PRIu64 " more %s", rest, rest == 1 ? "remains" : "remain");
+    else
+        (void)printf("\nthat is all so far");
+    (void)printf("; go on with --after %s", docket_position_text(&table->until, position));
+}
+
 static void certificate_report(const struct invocation *invocation, const struct certificate_target *target,
-                               const char *directory, const struct reply *reply) {
+                               const char *directory, const struct reply *reply, uint64_t rest) {
+    char text[SUBJECT_BYTES_MAX + 1];
     const char *output = option_text(invocation, OPTION_OUTPUT, "");
     bool has_topic = option_given(invocation, OPTION_TOPIC);
+    struct slice about = has_topic ? slice_of(NULL, 0) : target->belief.about.subject;
     bool is_absent = target->subject.bytes > 0 && strstr(reply->text, "\nabsent ") != NULL;
     if (!invocation->json) {
-        (void)printf("%s: %zu bytes%s; check it with: credimus verify %s --genesis %s%s" GENESIS_FILE "%s%s%s\n",
-                     output, reply->bytes, is_absent ? ", proof that there is no verdict" : "", output, directory,
+        (void)printf("%s: %zu bytes%s", output, reply->bytes, is_absent ? ", proof that there is no verdict" : "");
+        if (about.bytes > 0) (void)printf(", about %s", shown_text(about, text, sizeof text));
+        (void)printf("; check it with: credimus verify %s --genesis %s%s" GENESIS_FILE "%s%s%s", output, directory,
                      directory[0] != '\0' ? "/" : "", has_topic ? " --topic " : "", has_topic ? target->name : "",
                      strstr(reply->text, "\nfirst-epoch ") != NULL ? " --roster FILE" : "");
+        if (option_given(invocation, OPTION_AFTER)) certificate_print_range(&target->table, rest);
+        (void)putchar('\n');
         return;
     }
     json_t *json = json_pack("{s:s, s:I}", target->kind, target->name, "bytes", (json_int_t)reply->bytes);
     if (target->subject.bytes > 0)
         MUST(json_object_update_new(json,
                                     json_pack("{s:s, s:b}", "subject", target->subject.text, "absent", is_absent)));
+    if (about.bytes > 0) MUST(json_object_set_new(json, "subject", shown_string(about)));
+    if (option_given(invocation, OPTION_AFTER)) {
+        MUST(json_object_update_new(json, table_view_range(&target->table)));
+        MUST(json_object_set_new(json, "more", json_boolean(rest > 0)));
+    }
     command_print_json(json, 0);
 }
 
-static int certificate_run(const struct invocation *invocation) {
-    struct certificate_target target = {.kind = "", .name = ""};
-    struct client *client;
+static int certificate_save(const struct invocation *invocation, struct client *client,
+                            struct certificate_target *target) {
     struct reply reply;
-    const char *output = option_text(invocation, OPTION_OUTPUT, NULL);
-    if (output == NULL) return command_misuse(invocation, "missing option: -o FILE");
-    int code = certificate_aim(invocation, &target);
-    if (code == COMMAND_DONE) code = certificate_shorten(invocation, &target);
-    if (code == COMMAND_DONE) code = client_open(invocation, invocation->arguments[0], false, &client);
+    uint64_t rest = 0;
+    int code = client_get(client, target->path, &reply);
     if (code != COMMAND_DONE) return code;
-    code = client_get(client, target.path, &reply);
-    if (code == COMMAND_DONE) {
-        code = output_write(invocation, output, slice_of(reply.text, reply.bytes));
-        if (code == COMMAND_DONE) certificate_report(invocation, &target, client_config(client)->directory, &reply);
-        reply_free(&reply);
-    }
+    const struct slice file = slice_of(reply.text, reply.bytes);
+    code = certificate_look(invocation, target, file);
+    if (code == COMMAND_DONE && option_given(invocation, OPTION_AFTER))
+        code = certificate_count_rest(client, target, &rest);
+    if (code == COMMAND_DONE) code = output_write(invocation, option_text(invocation, OPTION_OUTPUT, ""), file);
+    if (code == COMMAND_DONE) certificate_report(invocation, target, client_config(client)->directory, &reply, rest);
+    if (code == COMMAND_DONE && rest > 0 && !invocation->json) client_warn_of_pause(client);
+    reply_free(&reply);
+    return code;
+}
+
+static int certificate_run(const struct invocation *invocation) {
+    struct client *client = NULL;
+    if (!option_given(invocation, OPTION_OUTPUT)) return command_misuse(invocation, "missing option: -o FILE");
+    struct certificate_target *target = calloc(1, sizeof *target);
+    CHECK(target != NULL);
+    target->kind = target->name = "";
+    int code = certificate_aim(invocation, target);
+    if (code == COMMAND_DONE) code = certificate_shorten(invocation, target);
+    if (code == COMMAND_DONE) code = client_open(invocation, invocation->arguments[0], false, &client);
+    if (code == COMMAND_DONE) code = certificate_save(invocation, client, target);
     client_close(client);
+    free(target);
     return code;
 }
 
 const struct command command_certificate = {
     .name = "certificate",
     .arguments = "MEMBER_DIR [QUESTION|SUBJECT]",
-    .help = "Save the certificate of a list, question or family to a file",
+    .help = "Save the certificate of a list, table, question or family to a file",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 2,

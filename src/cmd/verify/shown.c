@@ -5,9 +5,11 @@
 #include <stdio.h>
 
 #include "base/check.h"
+#include "belief/promise_words.h"
 #include "cmd/ask/promise_view.h"
 #include "cmd/ask/terms_view.h"
 #include "cmd/command.h"
+#include "cmd/rounds/case_view.h"
 #include "cmd/terminal/screen.h"
 #include "cmd/verify/doubts.h"
 #include "cmd/verify/signers.h"
@@ -34,7 +36,7 @@ double shown_probability(const struct record_belief *belief) {
     return 1 / sum;
 }
 
-static json_t *shown_string(struct slice text) {
+json_t *shown_string(struct slice text) {
     return text.bytes > 0 ? json_stringn((const char *)text.data, text.bytes) : json_null();
 }
 
@@ -55,7 +57,7 @@ static json_t *shown_parsed(struct text *text) {
     return json;
 }
 
-static json_t *shown_strings(const struct slice *texts, uint32_t count) {
+json_t *shown_strings(const struct slice *texts, uint32_t count) {
     json_t *strings = json_array();
     for (uint32_t i = 0; i < count; i++) MUST(json_array_append_new(strings, shown_string(texts[i])));
     return strings;
@@ -142,12 +144,16 @@ static void shown_print_list_terms(const struct verify_result *result) {
 
 static void shown_print_claim(const struct verify_result *result) {
     char time[RFC3339_BYTES];
+    char subject[SUBJECT_BYTES_MAX + 1];
+    if (verify_has_belief(result) && result->subject.bytes > 0 && !slice_equal(result->subject, result->belief.title))
+        (void)printf("  about %s\n", shown_text(result->subject, subject, sizeof subject));
     if (result->topic_name.bytes > 0)
         (void)printf("  topic %.*s%s%s\n", (int)result->topic_name.bytes, (const char *)result->topic_name.data,
                      result->has_topic ? ", " : "",
                      result->has_topic ? blocklist_marking(result->topic.terms.marking) : "");
     (result->topic.witnesses > 0 ? shown_print_list_terms : shown_print_terms)(result);
-    if (result->as_of_us < result->state.time_us && result->as_of_us != result->belief.observed_us)
+    if (result->as_of_us < result->state.time_us && result->as_of_us != result->belief.observed_us &&
+        !record_belief_is_case(&result->belief))
         (void)printf("  known to hold only up to %s\n", rfc3339_put(result->as_of_us, RFC3339_MICROS, time));
 }
 
@@ -273,6 +279,7 @@ static void shown_print_round(const struct record_belief *belief) {
     if (!belief->is_closed) (void)printf("  the round is still open, and has no verdict yet\n");
     if (!belief->about.is_number) {
         (void)printf("  %u votes counted, of %" PRIu64 " ballots cast\n", belief->contributors, belief->items);
+        (void)puts("  " PROMISE_OF_PLAIN_JURY);
     } else if (belief->live.low != INT64_MIN) {
         (void)printf("  without any %u of the %u readings, it is between ", belief->live.members,
                      belief->contributors);
@@ -286,6 +293,11 @@ static void shown_print_round(const struct record_belief *belief) {
 static void print_leading(const struct record_belief *belief) {
     char text[HYPOTHESIS_BYTES_MAX + 1];
     double probability = shown_probability(belief);
+    struct promise promise;
+    if (belief->status != QUESTION_DECIDED && record_promise(belief, &promise) && promise.lead <= 0) {
+        (void)printf("  %s: no answer leads\n", render_status_name(belief->status));
+        return;
+    }
     (void)printf("  %s: %s, probability %s%.6f\n", render_status_name(belief->status),
                  shown_text(belief->hypotheses[belief->top], text, sizeof text),
                  probability > SHOWN_MAX ? "above " : "", fmin(probability, SHOWN_MAX));
@@ -338,6 +350,54 @@ static void shown_print_trimmed(const struct verify_result *result) {
     print_leading(&result->belief);
     promise_view_print(belief);
     json_decref(belief);
+    shown_print_claim(result);
+    signers_print(result);
+}
+
+/* Only a verdict from the log has them. In an earlier epoch than the signers', a place may have been somebody else's. */
+static json_t *shown_ballots(const struct verify_result *result) {
+    const struct record_belief *belief = &result->belief;
+    struct docket_entry entry;
+    if (docket_entry_of(belief, &entry) != STATUS_OK) return json_null();
+    json_t *ballots = json_array();
+    for (const struct docket_ballot *ballot = entry.ballots; ballot < entry.ballots + entry.ballots_count; ballot++) {
+        bool is_known = belief->verdict_height > result->roster.height && roster_has(&result->roster, ballot->member);
+        json_t *vote = ballot->vote >= 0 ? shown_string(belief->hypotheses[ballot->vote]) : json_null();
+        MUST(json_array_append_new(ballots, json_pack("{s:i, s:s?, s:o, s:I}", "member", (int)ballot->member, "name",
+                                                      is_known ? result->roster.names[ballot->member] : NULL, "vote",
+                                                      vote, "odds", (json_int_t)ballot->odds)));
+    }
+    return ballots;
+}
+
+static json_t *shown_case(const struct verify_result *result) {
+    const struct record_belief *belief = &result->belief;
+    char question[2 * QUESTION_ID_BYTES + 1];
+    bytes_to_hex(belief->question.bytes, QUESTION_ID_BYTES, question);
+    json_t *jury =
+        json_pack("{s:i, s:b, s:I, s:i}", "one_in", (int)belief->terms.one_in, "by_class", belief->terms.is_by_class,
+                  "odds", (json_int_t)belief->odds, "members", (int)belief->heads);
+    json_t *outcome =
+        belief->status == QUESTION_DECIDED ? shown_string(belief->hypotheses[belief->top]) : json_null();
+    json_t *json = json_pack("{s:b, s:s, s:o, s:s, s:o, s:o, s:o, s:i, s:o}", "ok", 1, "question", question, "title",
+                             shown_string(belief->title), "status", render_status_name(belief->status), "outcome",
+                             outcome, "hypotheses", shown_strings(belief->hypotheses, belief->hypotheses_count),
+                             "jury", jury, "items", (int)belief->items, "ballots", shown_ballots(result));
+    shown_add_claim(json, result);
+    signers_add(json, result);
+    return json;
+}
+
+static void shown_print_case(const struct verify_result *result) {
+    const struct record_belief *belief = &result->belief;
+    char text[TITLE_BYTES_MAX + 1];
+    json_t *json = shown_case(result);
+    (void)printf("OK  %s\n  %s", shown_text(belief->title, text, sizeof text), render_status_name(belief->status));
+    if (belief->status == QUESTION_DECIDED)
+        (void)printf(": %s", shown_text(belief->hypotheses[belief->top], text, sizeof text));
+    (void)putchar('\n');
+    case_view_print(json);
+    json_decref(json);
     shown_print_claim(result);
     signers_print(result);
 }
@@ -424,6 +484,8 @@ static void shown_topic_report(const struct verify_result *result) {
 void shown_print(const struct verify_result *result, bool is_json) {
     if (result->is_calibration)
         (is_json ? print_calibration_json : print_calibration_report)(result);
+    else if (record_belief_is_case(&result->belief))
+        is_json ? command_print_json(shown_case(result), 0) : shown_print_case(result);
     else if (verify_has_belief(result) && mode_is_trimmed(result->belief.mode) && !is_json)
         shown_print_trimmed(result);
     else if (verify_has_belief(result))

@@ -2,6 +2,8 @@
 #ifndef CMD_SHOWN_H
 #define CMD_SHOWN_H
 
+#include <jansson.h>
+
 #include "verifier/verify.h"
 
 /* The limit that avoids rounding a probability up to certainty. */
@@ -9,8 +11,12 @@
 
 /* Copies a text of the certificate, for a terminal. */
 const char *shown_text(struct slice text, char *buffer, size_t bytes);
+/* The same as JSON. An empty text is null. */
+json_t *shown_string(struct slice text);
+json_t *shown_strings(const struct slice *texts, uint32_t count);
 /* The leading hypothesis's probability, for display; comparisons use verifier/probability.h. */
 double shown_probability(const struct record_belief *belief);
+/* Anything but a table. */
 void shown_print(const struct verify_result *result, bool is_json);
 
 #endif

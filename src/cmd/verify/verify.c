@@ -16,6 +16,7 @@
 #include "cmd/options.h"
 #include "cmd/terminal/output.h"
 #include "cmd/verify/shown.h"
+#include "cmd/verify/table_view.h"
 #include "cmd/verify/trusting.h"
 #include "home/clock_guard.h"
 #include "home/config.h"
@@ -31,6 +32,7 @@
 enum {
     OPTION_GENESIS,
     OPTION_EXPECT,
+    OPTION_ONE_IN,
     OPTION_THRESHOLD,
     OPTION_MIN_MARGIN,
     OPTION_MIN_PROBABILITY,
@@ -44,6 +46,7 @@ enum {
     OPTION_TOPIC,
     OPTION_SUBJECT,
     OPTION_ABSENT,
+    OPTION_AFTER,
     OPTION_FORMAT,
     OPTION_OUTPUT,
 };
@@ -55,6 +58,7 @@ enum { VERIFY_UNEXPECTED = 3 };
 static const struct option_spec options[] = {
     TRUSTING_OPTION,
     {"expect", "HYPOTHESIS", "require a decision for this hypothesis or number", 0},
+    {"one-in", "K", "require that at most 1 question or case in K gets a wrong verdict", 0},
     {"threshold", "FRACTION", "require signatures from at least this share of the members, like 9/10", 0},
     {"min-margin", "M", "require that at least this many members would have had to lie to change it", 0},
     {"min-probability", "P", "require at least this claimed probability, like 0.9; see --min-accuracy", 0},
@@ -72,8 +76,9 @@ static const struct option_spec options[] = {
     {"subject", "SUBJECT", "require a belief about this subject", 0},
     {"absent", "SUBJECT",
      "require proof that the topic has no verdict on this subject, and no cover (default: " TOPIC_THREATS ")", 0},
-    {"format", LIST_OUTPUT_FORMATS, "require the topic's complete list (default: " TOPIC_THREATS "), and print it",
-     0},
+    {"after", "POSITION", "require a table that goes on from this position, without a gap", 0},
+    {"format", LIST_OUTPUT_FORMATS "|csv",
+     "require the topic's complete list (default: " TOPIC_THREATS ") or, for csv, a table; and print it", 0},
     {"output", "FILE", "with --format: replace this file instead, and only if all is well", 'o'},
     LIST_OUTPUT_OPTIONS,
     {0},
@@ -87,6 +92,7 @@ struct verify_case {
     struct question_id question;
     struct list_output output;
     struct verify_result result;
+    struct certificate parts;
     uint8_t scratch[CERTIFICATE_BYTES_MAX];
     uint8_t *bytes; /* owned */
 };
@@ -116,8 +122,9 @@ static void verify_put_claim(const struct verify_result *result, char *ret_text,
     char text[TITLE_BYTES_MAX + 1], id[2 * QUESTION_ID_BYTES + 1], topic[TOPIC_NAME_BYTES_MAX + 1] = "";
     if (result->topic_name.bytes > 0) (void)shown_text(result->topic_name, topic, sizeof topic);
     bytes_to_hex(result->belief.question.bytes, QUESTION_ID_BYTES, id);
-    if (result->claim == CLAIM_LIST)
-        (void)snprintf(ret_text, bytes, "it is the list of the topic %s", topic);
+    if (result->claim == CLAIM_LIST || result->claim == CLAIM_TABLE)
+        (void)snprintf(ret_text, bytes, "it is %s of the topic %s",
+                       result->claim == CLAIM_LIST ? "the list" : "a table", topic);
     else if (result->claim == CLAIM_ABSENCE)
         (void)snprintf(ret_text, bytes, "it proves that the topic %s has no verdict on %s", topic,
                        shown_text(result->subject, text, sizeof text));
@@ -125,6 +132,37 @@ static void verify_put_claim(const struct verify_result *result, char *ret_text,
         (void)snprintf(ret_text, bytes, "it is about the %s question %s, in %s%s: %s",
                        render_status_name(result->belief.status), id, topic[0] != '\0' ? "the topic " : "no topic",
                        topic, shown_text(result->belief.title, text, sizeof text));
+    size_t at = strlen(ret_text);
+    if (verify_has_belief(result) && result->subject.bytes > 0 && !slice_equal(result->subject, result->belief.title))
+        (void)snprintf(ret_text + at, bytes - at, " (about %s)", shown_text(result->subject, text, sizeof text));
+}
+
+static void verify_put_bound(const struct verify_result *result, const char *asked, char *ret_text, size_t bytes) {
+    const struct record_belief *belief = &result->belief;
+    if (result->claim == CLAIM_TABLE)
+        (void)snprintf(ret_text, bytes, "its weakest bound is 1 case in %u and you asked for 1 in %s",
+                       result->table.one_in, asked);
+    else if (verify_has_belief(result) && belief->status != QUESTION_DECIDED)
+        (void)snprintf(ret_text, bytes, "it is %s, and --one-in requires a verdict",
+                       render_status_name(belief->status));
+    else if (record_belief_is_case(belief))
+        (void)snprintf(ret_text, bytes, "its jury's bound is 1 case in %u and you asked for 1 in %s",
+                       belief->terms.one_in, asked);
+    else if (result->topic_name.bytes > 0)
+        (void)snprintf(ret_text, bytes, "its topic has no bound on wrong verdicts; a jury with --one-in has one");
+    else
+        (void)snprintf(ret_text, bytes, "%s", verify_step_fault(VERIFY_ONE_IN));
+}
+
+static void verify_put_gap(const struct docket_position *after, const char *asked, char *ret_text, size_t bytes) {
+    char position[DOCKET_POSITION_BYTES];
+    uint64_t number;
+    MUST(docket_position_number(slice_of_text(asked), &number));
+    const char *fault = after->number > number   ? "there is a gap"
+                        : after->number < number ? "it repeats cases"
+                                                 : "that position is of another jury";
+    (void)snprintf(ret_text, bytes, "%s: it begins after %s and you asked for %s", fault,
+                   docket_position_text(after, position), asked);
 }
 
 static void verify_put_accuracy(const struct record_belief *belief, const char *asked, char *ret_text, size_t bytes) {
@@ -157,6 +195,13 @@ static void verify_put_shortfall(const struct invocation *invocation, const stru
         (void)snprintf(ret_text, bytes, "it is about a family, not a question");
     else if (step >= VERIFY_CLAIM && step <= VERIFY_SAME_QUESTION)
         verify_put_claim(result, ret_text, bytes);
+    else if (step == VERIFY_ONE_IN)
+        verify_put_bound(result, option_text(invocation, OPTION_ONE_IN, ""), ret_text, bytes);
+    else if (step == VERIFY_AFTER)
+        verify_put_gap(&result->table.after, option_text(invocation, OPTION_AFTER, ""), ret_text, bytes);
+    else if (step >= VERIFY_MARGIN && step <= VERIFY_ACCURACY && record_belief_is_case(belief))
+        (void)snprintf(ret_text, bytes,
+                       "a calibrated jury has no probability, margin, support or track record; use --one-in");
     else if (step == VERIFY_SUPPORT && belief->has_terms && belief->status == QUESTION_DECIDED)
         (void)snprintf(ret_text, bytes, "its support is %u and you asked for %s", belief->support,
                        option_text(invocation, OPTION_MIN_SUPPORT, ""));
@@ -184,7 +229,7 @@ static void verify_put_shortfall(const struct invocation *invocation, const stru
 static int verify_refuse(const struct invocation *invocation, struct verify_case *file, struct slice certificate,
                          enum verify_step step, enum status status) {
     const struct verify_policy lenient = {.pinned = file->policy.pinned, .wanted = WANTED_ANY};
-    char shortfall[TITLE_BYTES_MAX + 256];
+    char shortfall[TITLE_BYTES_MAX + SUBJECT_BYTES_MAX + 256];
     enum verify_step last;
     if (!verify_step_is_policy(step)) return verify_refuse_invalid(invocation, file, certificate, step, status);
     MUST(verify_certificate(certificate, &file->trusting.genesis, &lenient, file->scratch, sizeof file->scratch,
@@ -251,10 +296,14 @@ static int verify_write_list(struct verify_case *file) {
 }
 
 /* A belief may have its subject as the asker spelled it. An absence counts only for the canonical spelling, because
- * every other one is absent even from a list that has the subject. */
+ * every other one is absent even from a list that has the subject. In a calibrated jury, another spelling is another case. */
 static enum status verify_judge(const struct invocation *invocation, struct verify_case *file,
                                 struct slice certificate, enum verify_step *ret_step) {
     struct verify_policy policy = file->policy;
+    if (option_given(invocation, OPTION_SUBJECT) &&
+        certificate_read(certificate, file->scratch, sizeof file->scratch, &file->parts) == STATUS_OK &&
+        file->parts.has_cases)
+        policy.subject = slice_of_text(option_text(invocation, OPTION_SUBJECT, ""));
     enum status status = verify_certificate(certificate, &file->trusting.genesis, &policy, file->scratch,
                                             sizeof file->scratch, &file->result, ret_step);
     if (*ret_step != VERIFY_SAME_SUBJECT || policy.wanted != WANTED_BELIEF) return status;
@@ -340,7 +389,9 @@ static int verify_check_file(const struct invocation *invocation, struct verify_
     if (code == COMMAND_DONE) code = verify_remember(invocation, file, &history);
     if (code != COMMAND_DONE) return code;
     if (file->policy.wanted == WANTED_LIST) return verify_write_list(file);
-    shown_print(&file->result, invocation->json);
+    if (option_given(invocation, OPTION_FORMAT))
+        return table_view_write(invocation, &file->result, option_text(invocation, OPTION_OUTPUT, NULL));
+    (file->result.claim == CLAIM_TABLE ? table_view_print : shown_print)(&file->result, invocation->json);
     return COMMAND_DONE;
 }
 
@@ -371,17 +422,38 @@ static int verify_take_age(const struct invocation *invocation, uint64_t *ret_no
     return COMMAND_DONE;
 }
 
-/* Whatever asks something of a belief, even a margin of 0, is met by no list and no absence. */
+static int verify_take_after(const struct invocation *invocation, struct slice *ret_after) {
+    const char *after = option_text(invocation, OPTION_AFTER, NULL);
+    uint64_t number;
+    if (after == NULL) return COMMAND_DONE;
+    *ret_after = slice_of_text(after);
+    if (docket_position_number(*ret_after, &number) == STATUS_OK) return COMMAND_DONE;
+    return command_misuse(invocation, "--after takes 0, or the position at which the last table ended, not \"%s\"",
+                          after);
+}
+
+static bool verify_wants_csv(const struct invocation *invocation) {
+    return strcmp(option_text(invocation, OPTION_FORMAT, ""), "csv") == 0;
+}
+
+/* Whatever asks something of a belief, even a margin of 0, is met by no list, table or absence. */
 static int verify_take_wanted(const struct invocation *invocation, enum verify_wanted *ret_wanted) {
-    static const struct {
+    const enum verify_wanted printed = verify_wants_csv(invocation) ? WANTED_TABLE : WANTED_LIST;
+    const struct {
         uint32_t option;
         enum verify_wanted wanted;
     } implied[] = {
-        {OPTION_FORMAT, WANTED_LIST},        {OPTION_ABSENT, WANTED_ABSENCE},
-        {OPTION_EXPECT, WANTED_BELIEF},      {OPTION_TITLE, WANTED_BELIEF},
-        {OPTION_MIN_MARGIN, WANTED_BELIEF},  {OPTION_MIN_PROBABILITY, WANTED_BELIEF},
-        {OPTION_MIN_SUPPORT, WANTED_BELIEF}, {OPTION_QUESTION, WANTED_BELIEF},
-        {OPTION_SUBJECT, WANTED_BELIEF},     {OPTION_MIN_ACCURACY, WANTED_BELIEF},
+        {OPTION_FORMAT, printed},
+        {OPTION_ABSENT, WANTED_ABSENCE},
+        {OPTION_EXPECT, WANTED_BELIEF},
+        {OPTION_TITLE, WANTED_BELIEF},
+        {OPTION_MIN_MARGIN, WANTED_BELIEF},
+        {OPTION_MIN_PROBABILITY, WANTED_BELIEF},
+        {OPTION_MIN_SUPPORT, WANTED_BELIEF},
+        {OPTION_QUESTION, WANTED_BELIEF},
+        {OPTION_SUBJECT, WANTED_BELIEF},
+        {OPTION_MIN_ACCURACY, WANTED_BELIEF},
+        {OPTION_AFTER, WANTED_TABLE},
     };
     const char *before = NULL;
     *ret_wanted = WANTED_ANY;
@@ -420,15 +492,17 @@ static int verify_take_pins(const struct invocation *invocation, struct verify_c
 static int verify_take_output(const struct invocation *invocation, struct list_output *ret_output) {
     bool has_path = option_given(invocation, OPTION_OUTPUT);
     if (!option_given(invocation, OPTION_FORMAT))
-        return has_path ? command_misuse(invocation, "--output needs --format " LIST_OUTPUT_FORMATS)
+        return has_path ? command_misuse(invocation, "--output needs --format " LIST_OUTPUT_FORMATS "|csv")
                         : list_output_refuse_options(invocation);
     if (invocation->json && !has_path)
-        return command_misuse(invocation, "with --json, the list needs a file: -o FILE");
+        return command_misuse(invocation, "with --json, the %s needs a file: -o FILE",
+                              verify_wants_csv(invocation) ? "table" : "list");
+    if (verify_wants_csv(invocation)) return list_output_refuse_options(invocation);
     return list_output_open(invocation, allow_fetch, ret_output) == COMMAND_DONE ? COMMAND_DONE : COMMAND_USAGE;
 }
 
 static int verify_take_policy(const struct invocation *invocation, struct verify_policy *policy) {
-    uint64_t margin = 0, support = 0;
+    uint64_t margin = 0, support = 0, one_in = 0;
     policy->has_expect = option_given(invocation, OPTION_EXPECT);
     policy->expect = slice_of_text(option_text(invocation, OPTION_EXPECT, ""));
     policy->has_threshold = option_given(invocation, OPTION_THRESHOLD);
@@ -439,6 +513,9 @@ static int verify_take_policy(const struct invocation *invocation, struct verify
     if (code == COMMAND_DONE) code = verify_take_accuracy(invocation, &policy->min_accuracy);
     if (code == COMMAND_DONE) code = verify_take_age(invocation, &policy->not_before_us);
     if (code == COMMAND_DONE) code = verify_take_wanted(invocation, &policy->wanted);
+    if (code == COMMAND_DONE) code = verify_take_after(invocation, &policy->after);
+    if (code == COMMAND_DONE) code = option_number(invocation, OPTION_ONE_IN, ONE_IN_MIN, UINT32_MAX, 0, &one_in);
+    policy->one_in = (uint32_t)one_in;
     policy->min_margin = (uint32_t)margin;
     policy->min_support = policy->wanted == WANTED_LIST ? 0 : (uint32_t)support;
     return code;

@@ -4,9 +4,9 @@
 #include "belief/trimmed.h"
 
 static void promise_put_liars(struct writer *writer, uint32_t members) {
-    uint32_t liars = quorum_minority(members);
+    uint32_t liars = members > 0 ? quorum_minority(members) : 0;
     if (liars == 0) {
-        writer_put_text(writer, ", if no member lies.");
+        writer_put_text(writer, members > 0 ? ", if no member lies." : ", if fewer than a third lie.");
         return;
     }
     writer_put_text(writer, ", even if ");
@@ -16,21 +16,31 @@ static void promise_put_liars(struct writer *writer, uint32_t members) {
     writer_put_text(writer, liars == 1 ? " members lies." : " members lie.");
 }
 
-const char *promise_sentence(const struct record_belief *belief, uint32_t members,
-                             char buffer[PROMISE_SENTENCE_BYTES]) {
+static const char *promise_spell(const char *start, uint32_t one_in, uint32_t members,
+                                 char buffer[PROMISE_SENTENCE_BYTES]) {
     struct writer writer = writer_of(buffer, PROMISE_SENTENCE_BYTES);
-    uint32_t one_in = trimmed_one_in(belief->terms.decide_at);
     if (one_in == 1) {
         writer_put_text(&writer, "Its decide-at is so low that a verdict may be wrong more often than right.");
     } else {
-        writer_put_text(&writer, belief->status == QUESTION_DECIDED ? "Wrong" : "A verdict would be wrong");
-        writer_put_text(&writer, " at most 1 time in ");
+        writer_put_text(&writer, start);
         writer_put_decimal(&writer, one_in);
+        writer_put_text(&writer, " gets a wrong verdict");
         promise_put_liars(&writer, members);
     }
     writer_put_u8(&writer, 0);
     CHECK(writer_status(&writer) == STATUS_OK);
     return buffer;
+}
+
+const char *promise_sentence(const struct record_belief *belief, uint32_t members,
+                             char buffer[PROMISE_SENTENCE_BYTES]) {
+    return promise_spell("At most 1 question in ", trimmed_one_in(belief->terms.decide_at), members, buffer);
+}
+
+const char *promise_of_cases(uint32_t one_in, bool is_by_class, uint32_t members,
+                             char buffer[PROMISE_SENTENCE_BYTES]) {
+    return promise_spell(is_by_class ? "In each true class, at most 1 case in " : "At most 1 case in ", one_in,
+                         members, buffer);
 }
 
 const char *promise_assumption(enum question_mode mode) {

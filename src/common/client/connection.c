@@ -107,7 +107,8 @@ static bool client_is_list_path(const char *path) {
     const char *resource = strrchr(path, '/');
     return resource != NULL && strncmp(path, "/v1/topics/", 11) == 0 && resource > path + 11 &&
            strstr(path, "subject=") == NULL &&
-           (strncmp(resource, "/certificate", 12) == 0 || strncmp(resource, "/list", 5) == 0);
+           (strncmp(resource, "/certificate", 12) == 0 || strncmp(resource, "/list", 5) == 0 ||
+            strncmp(resource, "/table", 6) == 0);
 }
 
 uint64_t client_now_ms(void) {
@@ -137,6 +138,7 @@ static const char *client_awaited_by(const char *path) {
         {"ack=committed", "a quorum of the members to commit this"},
         {"ack=available", "enough other members to store this"},
         {"/certificate", "the member to make the certificate"},
+        {"/table?", "the member to make the certificate"},
         {"/overlap", "the member to read every subject"},
         {"/witnesses", "the member to read every subject"},
         {"/objections", "the member to read every subject"},
@@ -597,7 +599,7 @@ static void reply_parse(struct reply *reply) {
 /* The routes that answer with a file (docs/clients/api.md). */
 static bool client_wants_file(const char *path) {
     static const char *const parts[] = {"/certificate", "/list",      "/contents/", "/handovers/",
-                                        "/snapshot",    "/receipts/", "/metrics"};
+                                        "/snapshot",    "/receipts/", "/metrics",   "/table?"};
     const char *topics = "/v1/topics/";
     if (strncmp(path, topics, strlen(topics)) == 0) path = strchrnul(path + strlen(topics), '/');
     for (size_t i = 0; i < sizeof parts / sizeof *parts; i++)

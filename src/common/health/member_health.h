@@ -14,6 +14,10 @@ struct member_answers {
  * The host `own_name` has been judged at first hand, and its word is not repeated. */
 void member_health_judge(const struct member_answers *answers, const char *directory, const char *own_name,
                          json_t *troubles);
+/* Whether a raised threshold takes more members than this one hears. Then the text follows "certificates pause", and says
+ * until when and for whom. */
+enum { MEMBER_HEALTH_PAUSE_BYTES = 400 };
+bool member_health_is_paused(const json_t *status, char ret_text[MEMBER_HEALTH_PAUSE_BYTES]);
 void member_answers_free(struct member_answers *answers);
 
 #endif

@@ -84,8 +84,9 @@ json_t *health_json(json_t *troubles) {
         count += health_level_of(trouble) > HEALTH_OK;
     }
     if (count > 1) (void)snprintf(more, sizeof more, ", and %zu more", count - 1);
-    (void)snprintf(summary, sizeof summary, "%s: %.200s%s", level, title, more);
-    for (size_t i = 0; summary[i] != '\0'; i++)
+    (void)snprintf(summary, sizeof summary, "%s: %.440s%s", level, title, more);
+    /* From a title's first small letter on, capitals belong to names and times. */
+    for (size_t i = 0; summary[i] != '\0' && (i < strlen(level) || !islower((unsigned char)summary[i])); i++)
         summary[i] = (char)(i < strlen(level) ? toupper : tolower)((unsigned char)summary[i]);
     return json_pack("{s:s, s:o, s:O}", "verdict", level, "summary", health_text(summary), "troubles", troubles);
 }

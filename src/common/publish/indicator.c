@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "base/check.h"
+#include "belief/promise_words.h"
 #include "codec/rfc3339.h"
 #include "crypto/sha256.h"
 #include "subject/subject.h"
@@ -123,6 +124,11 @@ static json_t *indicator_types(struct slice hypothesis) {
 }
 
 static json_t *indicator_description(const struct indicator_verdict *verdict, uint32_t h) {
+    char promise[PROMISE_SENTENCE_BYTES];
+    if (verdict->one_in > 0)
+        return json_sprintf("%.*s, decided by a jury. %s Height %" PRIu64 " of chain %s.",
+                            (int)verdict->hypotheses[h].bytes, (const char *)verdict->hypotheses[h].data,
+                            promise_of_cases(verdict->one_in, false, 0, promise), verdict->height, verdict->chain);
     return json_sprintf(
         "%.*s, with probability %.6f, %s. %u of the members would have to lie to change the decision; "
         "%u contributed. Height %" PRIu64 " of chain %s.",
@@ -160,7 +166,8 @@ json_t *indicator_of(const struct indicator_verdict *verdict, const struct indic
     indicator_set(object, "valid_from", indicator_time(version->created_us));
     if (version->valid_until_us != 0) indicator_set(object, "valid_until", indicator_time(version->valid_until_us));
     if (version->is_revoked) indicator_set(object, "revoked", json_true());
-    indicator_set(object, "confidence", json_integer((json_int_t)(verdict->posterior[claim.hypothesis] * 100)));
+    if (verdict->one_in == 0)
+        indicator_set(object, "confidence", json_integer((json_int_t)(verdict->posterior[claim.hypothesis] * 100)));
     indicator_set(object, "external_references", indicator_references(verdict));
     struct slice title = verdict->title;
     enum marking own = marking_take_from_title(&title);

@@ -24,6 +24,7 @@ struct indicator_verdict {
     struct slice hypotheses[HYPOTHESES_MAX];
     double posterior[HYPOTHESES_MAX];
     bool is_decided;
+    uint32_t one_in; /* of a calibrated jury, whose posterior is only a 1 that marks the verdict */
     uint32_t flip_margin;
     uint32_t contributors;
     uint64_t height;

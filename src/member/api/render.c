@@ -149,7 +149,7 @@ static void render_asker_and_shortfall(struct text *text, const struct machine *
         render_name(text, render_roster(machine), question.asker);
     else
         text_put_text(text, "null");
-    shortfall_put(text, &question, machine_heads(machine), belief);
+    shortfall_put(text, &question, machine, belief);
 }
 
 /* Before rules 8 the record does not say it, but the machine knows while the question is open. */

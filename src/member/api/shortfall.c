@@ -4,6 +4,8 @@
 #include <inttypes.h>
 #include <math.h>
 
+#include "api/render.h"
+
 /* Odds beyond e^700 don't fit a double. */
 enum { SHORTFALL_NATS_MAX = 700 };
 
@@ -13,11 +15,22 @@ static void shortfall_open(struct text *text, const char *what, double has, doub
     text_format(text, "{\"what\": \"%s\", \"has\": %.9g, \"needs\": %.9g, \"detail\": \"", what, has, needs);
 }
 
+static void shortfall_put_missing(struct text *text, const struct question *question, const struct machine *machine) {
+    const struct roster *roster = machine_roster(machine);
+    struct member_set missing;
+    member_set_clear(&missing);
+    for (uint32_t m = 0; m < roster->members; m++)
+        if (roster_has(roster, m) && question_asks(question_parameters(question), m) &&
+            question_told_by(question, m) == NULL)
+            (void)member_set_add(&missing, m);
+    render_set(text, "missing", roster, &missing);
+}
+
 /* In a panel nobody counts before an observation is sealed, however many have reported. */
-static void shortfall_put_reports(struct text *text, const struct machine_question *question, uint32_t heads,
-                                  uint32_t has) {
+static void shortfall_put_reports(struct text *text, const struct machine_question *question,
+                                  const struct machine *machine, uint32_t has) {
     const struct question_parameters *parameters = question_parameters(question->evidence);
-    uint32_t needs = question->contributors_wanted;
+    uint32_t needs = question->contributors_wanted, heads = machine_heads(machine);
     if (question_is_trimmed(parameters)) heads = member_set_count(&parameters->asked);
     shortfall_open(text, "reports", has, needs);
     if (question_is_pool(parameters))
@@ -27,7 +40,9 @@ static void shortfall_put_reports(struct text *text, const struct machine_questi
         text_format(text,
                     "all members have to report on the same observation, or %" PRIu32 " by the end of its window",
                     needs);
-    text_put_text(text, "\"}");
+    text_put_text(text, "\"");
+    if (has > 0) shortfall_put_missing(text, question->evidence, machine);
+    text_put_text(text, "}");
 }
 
 static double shortfall_odds(int64_t quanta) {
@@ -77,12 +92,12 @@ static void shortfall_put_trimmed(struct text *text, int64_t lead, int64_t decid
 }
 
 /* Without the lead, margin and support are 0 by definition, so they are not named as well. */
-static void shortfall_put_all(struct text *text, const struct machine_question *question, uint32_t heads,
-                              const struct record_belief *belief) {
+static void shortfall_put_all(struct text *text, const struct machine_question *question,
+                              const struct machine *machine, const struct record_belief *belief) {
     const struct question_parameters *parameters = question_parameters(question->evidence);
     int64_t lead = shortfall_lead(belief), lead_of_reports = shortfall_lead_of_reports(belief, parameters->prior);
     if (belief->contributors < question->contributors_wanted)
-        shortfall_put_reports(text, question, heads, belief->contributors);
+        shortfall_put_reports(text, question, machine, belief->contributors);
     if (belief->contributors == 0) return;
     struct promise promise;
     if (record_promise(belief, &promise)) {
@@ -99,10 +114,10 @@ static void shortfall_put_all(struct text *text, const struct machine_question *
     }
 }
 
-void shortfall_put(struct text *text, const struct machine_question *question, uint32_t heads,
+void shortfall_put(struct text *text, const struct machine_question *question, const struct machine *machine,
                    const struct record_belief *belief) {
     text_put_text(text, ", \"lacks\": [");
     if (belief->status == QUESTION_OPEN && question->evidence != NULL)
-        shortfall_put_all(text, question, heads, belief);
+        shortfall_put_all(text, question, machine, belief);
     text_put_text(text, "]");
 }

@@ -5,8 +5,9 @@
 #include "machine/machine.h"
 #include "text/text.h"
 
-/* , "lacks": [{"what", "has", "needs", "detail"} ...]; empty unless the question is open. */
-void shortfall_put(struct text *text, const struct machine_question *question, uint32_t heads,
+/* , "lacks": [{"what", "has", "needs", "detail"} ...]; empty unless the question is open. Where reports are lacking,
+ * "missing" has the members who owe one. */
+void shortfall_put(struct text *text, const struct machine_question *question, const struct machine *machine,
                    const struct record_belief *belief);
 
 #endif

@@ -21,6 +21,8 @@
 #define CLOCK_BEHIND_US UINT64_C(5000000)
 /* A node that has just started needs a few seconds to find its peers. */
 #define ENGINE_QUIET_LONG_US UINT64_C(20000000)
+/* Members that start together on one busy machine. */
+#define STARTING_LONG_US UINT64_C(120000000)
 /* Short-lived certificates are renewed by programs, and get only the last part of their life. */
 #define TLS_ENDING_US (UINT64_C(30) * 86400 * 1000000)
 enum { TLS_ENDING_PARTS = 10 };
@@ -125,10 +127,16 @@ static bool is_copied(const struct situation *s, struct cause *ret_cause) {
            causes_describe(ret_cause, "someone else is using its key: the others hold signatures that it never made");
 }
 
+/* At every start a member asks what it has signed, and to the others a slow one looks as if it had forgotten. */
+static bool causes_group_is_starting(const struct situation *s) {
+    if (s->status.recovering || s->block_time_us >= s->started_us) return false;
+    return s->height == 0 || s->level_us < STARTING_LONG_US;
+}
+
 /* A member that forgot can't remind others. Even if the quorum is everybody, one may forget, because all the others
  * can remind it. Without a reachable quorum there is no telling: the missing members may remember. */
 static bool is_memory_lost(const struct situation *s, struct cause *ret_cause) {
-    if (roster_is_small(s->roster)) return false;
+    if (roster_is_small(s->roster) || causes_group_is_starting(s)) return false;
     uint32_t count = member_set_count(&s->forgetful) + s->status.recovering;
     uint32_t most = spare_of(s) > 0 ? spare_of(s) : 1;
     if (count <= most || !has_quorum(s)) return false;

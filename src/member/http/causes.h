@@ -67,6 +67,8 @@ struct situation {
     uint32_t carried;         /* of the unheard, how many get through by way of others */
     struct member_set unheard;
     struct member_set forgetful;     /* others that ask what they have signed */
+    uint64_t started_us;             /* by the wall clock */
+    uint64_t level_us;               /* for how long its level of partition has been the same */
     struct member_set unreminded;    /* peers that have not yet told this member what it signed */
     uint32_t rules_ahead;            /* of the next epoch, while that is decided and not begun; else 0 */
     uint32_t rules_proposed;         /* the newest that a member proposes now; 0: none */

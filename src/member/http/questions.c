@@ -69,6 +69,7 @@ struct questions_found {
     struct request *request;
     struct text text;
     struct cursor at;
+    struct slice line; /* as it was sent, which is how a calibrated jury has its subjects */
     uint64_t count;
     uint64_t searches;
 };
@@ -93,7 +94,9 @@ static void questions_put_in_topics(struct questions_found *found, struct slice 
     for (; machine_topic_next(machine, topic.record.name, &topic); found->searches++) {
         struct question_id id;
         uint64_t at;
-        MUST(machine_subject_id(machine, &(struct item_subject){topic.record.name, subject}, &id));
+        struct slice text = topic_is_calibrated(&topic.record.terms) ? found->line : subject;
+        if (text.bytes > SUBJECT_BYTES_MAX) continue;
+        MUST(machine_subject_id(machine, &(struct item_subject){topic.record.name, text}, &id));
         if (topic_is_jury(&topic.record.terms) ||
             (machine_find_question(machine, &id, &at) == STATUS_OK && machine_is_subject(at)))
             questions_put_found(found, &id);
@@ -123,6 +126,7 @@ static bool questions_put_lines(struct questions_found *found) {
         struct slice line = scan_line(&rest);
         struct subject subject;
         if (!lookup_line_valid(line)) return false;
+        found->line = line;
         subject_of(line, &subject);
         if (subject.bytes > 0 && !questions_put_about(found, subject_text(&subject))) break;
         found->at = (struct cursor){.major = request->body_bytes - rest.bytes};

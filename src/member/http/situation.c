@@ -115,6 +115,8 @@ void http_look(struct http *http, struct situation *ret_situation) {
     s.engine_quiet_us = backend->engine_quiet_us != NULL ? backend->engine_quiet_us(backend->context) : 0;
     s.lost_file = backend->lost_file != NULL ? backend->lost_file(backend->context) : NULL;
     s.unheard = reach.unreachable;
+    s.started_us = s.now.wall_us - num_min_u64(s.now.wall_us, s.now.mono_us - http->metrics.started_us);
+    s.level_us = s.now.mono_us - num_min_u64(s.now.mono_us, reach.since_us);
     s.carried = reach.carried;
     if (s.now.mono_us >= http->metrics.started_us + STALE_US) member_set_union(&s.unheard, &reach.unmet);
     s.clock = backend->clock;

@@ -2,6 +2,7 @@
 #include <inttypes.h>
 
 #include "api/awaited.h"
+#include "api/jury.h"
 #include "api/proposal.h"
 #include "api/render.h"
 #include "api/room.h"
@@ -183,6 +184,8 @@ static void status_put(struct text *text, const struct index *index, const struc
     text_format(text, ", \"wall_us\": %" PRIu64, situation->now.wall_us);
     room_put(text, machine, roster);
     witnesses_put_lists(text, machine);
+    text_put_text(text, ", \"juries\": ");
+    jury_put_all(text, machine);
     awaited_put(text, machine, status.self);
     causes_put(text, situation, true);
     status_put_counters(text, &status.counters);

@@ -70,6 +70,8 @@ int64_t catalog_hash(struct slice text) {
 static int64_t catalog_sureness(const struct record_belief *belief) {
     double rest = -INFINITY;
     if (belief->about.is_number) return 0;
+    if (record_belief_is_case(belief))
+        return (int64_t)(log1p((double)HYPOTHESES_MAX * belief->odds) * (double)QUANTA_PER_NAT);
     for (uint32_t h = 0; h < belief->hypotheses_count; h++) {
         double nats = (double)belief->log_odds[h] / (double)QUANTA_PER_NAT;
         if (h != belief->top) rest = fmax(rest, nats) + log1p(exp(-fabs(rest - nats)));

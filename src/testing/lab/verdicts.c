@@ -156,7 +156,7 @@ void verdicts_print_tables(FILE *out, const struct verdicts *verdicts) {
     }
     (void)fputs(
         "\nCells: wrong verdicts in %, right ones in %, and the median of a member's flips until the right one.\n"
-        "* clearly more often wrong than 1 time in 99, where nothing is promised; ! the same against a promise.\n"
+        "* clearly more often wrong than 1 question in 99, where nothing is promised; ! the same against a promise.\n"
         "A bias that is finer than 1e-9 is refused, and the liars then report 0.\n",
         out);
     (void)fputs("\nquestions without a verdict whose posterior gives the wrong answer 99 %:", out);

@@ -185,6 +185,21 @@ static void somebody_else_has_the_key_then_told_beside_what_comes_of_it(void **s
     causes_test_expect(s, "ledger_conflicts");
 }
 
+static void a_group_that_is_starting_has_lost_nothing(void **state) {
+    (void)state;
+    struct situation s = well();
+    s.forgetful = causes_test_set_of(2);
+    s.started_us = s.block_time_us + 1;
+    s.height = s.height_of_others = 5;
+    causes_test_expect(s, "");
+    s.level_us = 600 * SECOND_US;
+    causes_test_expect(s, "memory_lost");
+    s.height = s.height_of_others = 0;
+    causes_test_expect(s, "");
+    s.status.recovering = true;
+    causes_test_expect(s, "memory_lost");
+}
+
 /* As the replica does (replica/recover.c): who forgot reminds nobody, and q answers are needed, or all others'. */
 static void more_forgot_than_may_then_memory_is_lost(void **state) {
     (void)state;
@@ -326,6 +341,7 @@ int main(void) {
         cmocka_unit_test(fewer_heard_than_a_quorum_then_named),
         cmocka_unit_test(forgotten_then_what_is_waited_for),
         cmocka_unit_test(somebody_else_has_the_key_then_told_beside_what_comes_of_it),
+        cmocka_unit_test(a_group_that_is_starting_has_lost_nothing),
         cmocka_unit_test(more_forgot_than_may_then_memory_is_lost),
         cmocka_unit_test(evidence_held_up_then_by_what),
         cmocka_unit_test(newest_batch_dated_ahead_then_the_clock),

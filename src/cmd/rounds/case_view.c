@@ -1,0 +1,81 @@
+#include "cmd/rounds/case_view.h"
+
+#include <stdio.h>
+
+#include "base/num.h"
+#include "belief/promise_words.h"
+#include "cmd/client/client.h"
+#include "cmd/terminal/screen.h"
+
+enum { CASE_VIEW_NAME_COLUMNS = 20, CASE_VIEW_TEXT_BYTES = 512 };
+
+void case_view_print_promise(const json_t *jury) {
+    char sentence[PROMISE_SENTENCE_BYTES];
+    uint32_t members = (uint32_t)num_min_u64((uint64_t)reply_whole(jury, "members"), MEMBERS_MAX);
+    (void)printf("  %s\n  " PROMISE_CASES_ASSUMPTION "\n",
+                 promise_of_cases((uint32_t)reply_whole(jury, "one_in"),
+                                  json_is_true(json_object_get(jury, "by_class")), members, sentence));
+}
+
+const char *case_view_voter(const json_t *ballot, char buffer[CASE_VIEW_PLACE_BYTES]) {
+    const char *name = reply_text(ballot, "name", "");
+    if (name[0] != '\0') return name;
+    (void)snprintf(buffer, CASE_VIEW_PLACE_BYTES, "place %lld", reply_whole(ballot, "member"));
+    return buffer;
+}
+
+static void case_view_print_ballot(const json_t *ballot) {
+    char text[CASE_VIEW_TEXT_BYTES];
+    const char *vote = reply_text(ballot, "vote", NULL);
+    (void)fputs("    ", stdout);
+    screen_print_cell(stdout, screen_name(case_view_voter(ballot, text)), CASE_VIEW_NAME_COLUMNS);
+    if (vote == NULL)
+        (void)puts("  abstains");
+    else
+        (void)printf("  %s, with odds of %lld\n", screen_cleaned(vote, text, sizeof text),
+                     reply_whole(ballot, "odds"));
+}
+
+void case_view_print(const json_t *belief) {
+    const json_t *jury = json_object_get(belief, "jury"), *ballots = json_object_get(belief, "ballots");
+    if (strcmp(reply_text(belief, "status", ""), "open") == 0)
+        (void)puts("  The case is still open, and has no verdict yet.");
+    else if (reply_whole(jury, "odds") == 0)
+        (void)printf("  No answer has a majority with any odds, in %lld ballots.\n", reply_whole(belief, "items"));
+    else
+        (void)printf("  Its %lld ballots reach odds of %lld, and a verdict takes %lld.\n",
+                     reply_whole(belief, "items"), reply_whole(jury, "odds"), reply_whole(jury, "one_in"));
+    for (size_t i = 0; i < json_array_size(ballots); i++) case_view_print_ballot(json_array_get(ballots, i));
+    case_view_print_promise(jury);
+}
+
+void case_view_print_jury(const json_t *jury) {
+    (void)printf("jury %s: %lld of %lld cases decided, ", screen_name(reply_text(jury, "topic", "?")),
+                 reply_whole(jury, "decided"), reply_whole(jury, "sealed"));
+    if (reply_whole(jury, "one_in") > 0)
+        (void)printf("at 1 in %lld%s\n", reply_whole(jury, "one_in"),
+                     json_is_true(json_object_get(jury, "by_class")) ? " by class" : "");
+    else
+        (void)puts("with no bound on wrong verdicts");
+}
+
+static void case_view_print_juror(const json_t *juror) {
+    char text[CASE_VIEW_TEXT_BYTES];
+    const char *detail = reply_text(juror, "detail", NULL);
+    screen_print_cell(stdout, screen_name(reply_text(juror, "name", "?")), CASE_VIEW_NAME_COLUMNS);
+    (void)printf("  %10lld  %10lld  %12lld", reply_whole(juror, "answered"), reply_whole(juror, "missed"),
+                 reply_whole(juror, "contradicted"));
+    if (detail != NULL) (void)printf("  WARNING: %s", screen_cleaned(detail, text, sizeof text));
+    (void)putchar('\n');
+}
+
+void case_view_print_jurors(const json_t *juries) {
+    for (size_t i = 0; i < json_array_size(juries); i++) {
+        const json_t *jury = json_array_get(juries, i), *jurors = json_object_get(jury, "members");
+        (void)putchar('\n');
+        case_view_print_jury(jury);
+        (void)printf("%-*s  %10s  %10s  %12s\n", CASE_VIEW_NAME_COLUMNS, "JUROR", "ANSWERED", "MISSED",
+                     "CONTRADICTED");
+        for (size_t m = 0; m < json_array_size(jurors); m++) case_view_print_juror(json_array_get(jurors, m));
+    }
+}

@@ -1,0 +1,27 @@
+/* A calibrated jury's case has odds and ballots, and neither a probability, a margin nor a support. These views take the place of
+ * those that would print such numbers. All read the API's JSON. */
+#ifndef CMD_CASE_VIEW_H
+#define CMD_CASE_VIEW_H
+
+#include "cmd/command.h"
+
+/* Of a belief or a topic. */
+static inline bool case_view_is(const json_t *owner) {
+    return json_is_string(json_object_get(owner, "topic")) &&
+           json_is_integer(json_object_get(json_object_get(owner, "terms"), "one_in"));
+}
+
+/* From the fields "one_in", "by_class" and, if it is there, "members". */
+void case_view_print_promise(const json_t *jury);
+/* The odds that it reached, its ballots and the promise. */
+void case_view_print(const json_t *belief);
+/* A member that has left is known by its place alone. The text is not cleaned. */
+enum { CASE_VIEW_PLACE_BYTES = 32 };
+const char *case_view_voter(const json_t *ballot, char buffer[CASE_VIEW_PLACE_BYTES]);
+
+/* One line about an element of /v1/juries. */
+void case_view_print_jury(const json_t *jury);
+/* For each jury, what every member has answered, missed and contradicted. */
+void case_view_print_jurors(const json_t *juries);
+
+#endif
