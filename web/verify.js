@@ -3,7 +3,6 @@
 //
 // Invariant: nothing is reported that is not bound to the signed checkpoint, nothing accepted that the formats do not
 // have, and each epoch's members are believed because a quorum of those before signed for them.
-import { nearestEntry } from './covers.js';
 import { concat, listRoot, sha256, trieClimb, trieLeaf } from './trie.js';
 
 const CERTIFICATE_BYTES_MAX = 1 << 20;
@@ -26,6 +25,8 @@ const APART_FROM = 2n; // the level "major"
 const RULES_NEWEST = 9;
 const VALUE_MAX = 2n ** 53n - 1n;
 const TERM_MAX = 50000n * 10n ** 9n;
+const ONE_IN_MAX = 1000000n;
+const MILLION = 1000000n;
 const MODES = ['panel', 'pool', 'number', null, 'median', 'independent'];
 export const TOO_LARGE = 'a browser can check up to 256 MiB; use credimus verify';
 
@@ -216,15 +217,24 @@ const TERMS_WITH_TRACK = ending({
   prior: listOf(number(-TERM_MAX, TERM_MAX), 0, 64), cap: upTo(TERM_MAX), rho: upTo(1000n), decideAt: number(1n, TERM_MAX), minMargin: upTo(256n),
   minSupport: upTo(256n), minContributors: upTo(256n), windowUs: uint, deadlineUs: uint },
 { trackRecord: tuple({ verdicts: number(1n, 1000000n), right: upTo(1000000n) }) });
+const zero = only(0n);
+const TERMS_OF_ODDS = tuple({
+  prior: listOf(zero, 2, 64), cap: zero, rho: zero, decideAt: zero, minMargin: zero, minSupport: zero, minContributors: zero, windowUs: uint,
+  deadlineUs: zero, oneIn: number(2n, ONE_IN_MAX), byClass: upTo(1n) });
+const hasOdds = (terms) => terms?.length === 11;
 const TERMS = (value, name) => (value?.length === 10 && value[9] === 1n
-  ? { ...TERMS_WITH_TRACK(value.slice(0, 9), name), compat: '0.1' } : TERMS_WITH_TRACK(value, name));
+  ? { ...TERMS_WITH_TRACK(value.slice(0, 9), name), compat: '0.1' } : (hasOdds(value) ? TERMS_OF_ODDS : TERMS_WITH_TRACK)(value, name));
 const topicName = (value, name) => {
   insist(typeof value === 'string' && /^[a-z][a-z0-9-]{0,31}$/.test(value), `${name} is not a valid topic name`);
   return value;
 };
-const BELIEF_WITH_TERMS = growing({
-  ...BELIEF_PLAIN, about: ABOUT, terms: TERMS, support: upTo(256n), topic: orNull(topicName), disputed: upTo(1n) });
-const BELIEF = (value, name) => value.length > 20 ? BELIEF_WITH_TERMS(value, name)
+const BELIEF_WITH_TERMS = { ...BELIEF_PLAIN, about: ABOUT, terms: TERMS, support: upTo(256n), topic: orNull(topicName), disputed: upTo(1n) };
+const CASE = { ...BELIEF_WITH_TERMS, mode: zero, flipMargin: zero, support: zero, topic: topicName, odds: uint32, heads: upTo(256n) };
+const DOCKET = tuple({
+  number: number(1n, UINT_MAX), decided: uint, before: hash, previousLeaf: uint, skipLeaf: uint,
+  ballots: listOf(tuple({ member: upTo(255n), vote: number(-1n, 63n), odds: uint32 }), 0, MEMBERS_MAX) });
+const ROW_NUMBERS = tuple({ odds: uint32, ballots: number(1n, 256n), heads: upTo(256n), oneIn: number(2n, ONE_IN_MAX), seconds: upTo(UINT_MAX / MILLION) });
+const BELIEF = (value, name) => value.length > 20 ? growing(hasOdds(value[20]) ? CASE : BELIEF_WITH_TERMS)(value, name)
   : tuple(value.length === 20 ? { ...BELIEF_PLAIN, about: ABOUT } : BELIEF_PLAIN)(value, name); // what says nothing is not written
 const PROMISE = tuple({
   members: number(1n, 256n), lead: int, rival: upTo(63n), textbook: listOf(int, 2, 64),
@@ -249,7 +259,8 @@ function readTopic(bytes) {
   const { shared, ...topic } = TOPIC(value, 'the topic');
   const list = Array.isArray(value[6]) && value[6].length === 3 && value[6][0] === 'list' ? LIST_FIELD(value[6], 'the terms of the list') : null;
   insist(!list || shared.mode === 1n, 'only a list has witnesses');
-  insist(shared.terms.cap > 0n, 'the terms have no cap');
+  if (shared.terms.oneIn) insist(shared.jury?.secret === 0n && shared.jury.strengths.length === 0, 'the terms do not suit a calibrated jury');
+  else insist(shared.terms.cap > 0n, 'the terms have no cap');
   return { ...topic, ...shared, marking: MARKINGS[shared.marking], wanted: Number(list?.wanted ?? 0), hasCovers: list?.terms.covers === 1n };
 }
 
@@ -343,12 +354,20 @@ function readLater(belief, field) {
   return { modeName, capped: isCount ? Number(field) : 0, promise: null, textbook: null };
 }
 
+/** A calibrated jury's case has odds, as the API gives them, and no probability. Only a table reads its docket field. */
+function readCase({ standing, status, contributors, items, heads, odds, terms }, docket) {
+  insist(standing && contributors <= items && items <= heads && (standing.closed ? items > 0n : heads + odds === 0n), 'the counts of the case do not fit');
+  insist((status === 1n) === (odds >= terms.oneIn), 'the status of the case is not what its odds give');
+  return { modeName: 'panel', capped: 0, promise: null, textbook: null, logOdds: [], docket,
+    jury: { one_in: Number(terms.oneIn), by_class: terms.byClass === 1n, odds: Number(odds), members: Number(heads) } };
+}
+
 function readBelief(bytes) {
   const value = cborDecode(bytes);
   insist(Array.isArray(value) && [12n, 14n, 18n].includes(value[0]), 'the belief record has the wrong type');
   if (value[0] === 18n) return CALIBRATION(value, 'the calibration');
   const belief = checkBelief(BELIEF(value, 'the belief'));
-  return { ...belief, ...readLater(belief, value[24]) };
+  return { ...belief, jury: null, ...(belief.terms?.oneIn ? readCase(belief, value[26]) : readLater(belief, value[24])) };
 }
 
 // Trees (RFC 9162, section 2.1).
@@ -683,7 +702,7 @@ function readVersion(bytes) {
   const match = /^credimus\/certificate\/([1-9][0-9]*)\n/.exec(String.fromCharCode(...bytes.subarray(0, 64)));
   insist(match, 'the file is not a certificate');
   const version = decimalOf(match[1], 'the version');
-  if (version > 3n) throw new NotChecked('its format is newer than this page');
+  if (version > 4n) throw new NotChecked('its format is newer than this page');
   return version;
 }
 
@@ -716,6 +735,12 @@ function readClaim(lines, hasTopics, hasCovers) {
     questions: lines.optional('questions') };
 }
 
+/** @type {(lines: Lines, file: any) => object} */
+function readTableLines(lines, { hasCases, claim, questions }) {
+  insist(hasCases && claim === 'leaf' && questions === 0n, 'only a case in the log can end a table');
+  return { claim: 'table', after: lines.decimal('after'), afterHash: hash(lines.record('after-hash'), 'after-hash'), rows: lines.values('case', Infinity) };
+}
+
 function readFile(bytes) {
   const version = readVersion(bytes);
   const [hasTopics, hasCovers] = [version >= 2n, version === 3n];
@@ -723,7 +748,7 @@ function readFile(bytes) {
   if (bytes.length > LIST_BYTES_MAX) throw new NotChecked(TOO_LARGE);
   const lines = new Lines(textOf(bytes, 'the file'));
   lines.take();
-  const file = { hasTopics, hasCovers, ...readClaim(lines, hasTopics, hasCovers) };
+  const file = { hasTopics, hasCovers, hasCases: version === 4n, ...readClaim(lines, hasTopics, hasCovers) };
   file.state = lines.record('state');
   file.stateIndex = lines.decimal('state-index');
   file.stateProof = lines.all('state-proof', PROOF_HASHES_MAX, hash);
@@ -734,6 +759,7 @@ function readFile(bytes) {
   file.handovers = lines.all('handover', hasTopics ? Infinity : HANDOVERS_MAX, (record) => record);
   file.later = hasTopics ? lines.all('later', Infinity, (record) => record) : [];
   insist(file.later.every((record) => record.length <= LATER_LINE_BYTES_MAX), 'a later line is too long');
+  if (lines.nextIs('after')) Object.assign(file, readTableLines(lines, file));
   if (file.claim === 'list') file.entries = lines.values('entry', Infinity);
   insist(lines.take() === '', 'there is no empty line before the note');
   file.note = lines.rest;
@@ -1061,6 +1087,7 @@ async function stepEntry(found) {
 
 async function stepAbsence(found) {
   const { file, topic } = found;
+  const { nearestEntry } = await import('./covers.js'); // Only the view of received files meets an absence, and it has this already.
   const lookups = [...file.lookups];
   const { place, entry, hasOwn } = await nearestEntry(file.absent, file.hasCovers, (subject) => provenEntry(subject, lookups.shift(), topic));
   insist(place === 'free' && !hasOwn && lookups.length === 0, 'it does not prove that the subject has no verdict');
@@ -1076,21 +1103,62 @@ async function stepList(found) {
   return `the ${topic.count} entries are the signed list, with nothing added or left out`;
 }
 
+function stepVersion({ file, belief }) {
+  insist(file.hasCases === Boolean(belief?.jury), 'version 4 is for exactly the cases of calibrated juries');
+  return null;
+}
+
+/** @type {(line: string, hypotheses: string[]) => {subject: string, outcome: string | null, odds: number, ballots: number, members: number, oneIn: number, ms: number}} */
+function readRow(line, hypotheses) {
+  const [subject, top, ...numbers] = line.split('\t');
+  const { odds, ballots, heads, oneIn, seconds } = ROW_NUMBERS(numbers.map((text) => decimalOf(text, 'a number in a row')), 'a row');
+  const outcome = top === '-' ? null : hypotheses[Number(decimalOf(top, 'the outcome of a row'))];
+  insist(isShown(subject, 400) && outcome !== undefined && ballots <= heads && (outcome !== null) === (odds >= oneIn), 'a row is malformed');
+  return { subject, outcome, odds: Number(odds), ballots: Number(ballots), members: Number(heads), oneIn: Number(oneIn), ms: 1000 * Number(seconds) };
+}
+
+/** The number of a logged case, and the running hash with its row. */
+async function docketEnd({ docket, hypotheses, subject, status, top, odds, items, heads, terms, standing }) {
+  const { number: count, decided, before, ballots } = DOCKET(docket, 'the docket');
+  insist(decided <= count && ballots.every(({ member, vote }, i) => vote < hypotheses.length && (i === 0 || member > ballots[i - 1].member)),
+    'the docket does not fit its case');
+  const row = [subject, status === 1n ? top : '-', odds, items, heads, terms.oneIn, standing.sinceUs / MILLION].join('\t');
+  return [count, await sha256(before, encoder.encode(row))];
+}
+
+const positionOf = (count, running) => (count > 0n ? `${count}-${toHex(running.subarray(0, 4))}` : '0');
+
+/** The odds and the members can change within a table, so it has the least of each. */
+async function stepTable(found) {
+  const { file, belief } = found;
+  const [count, signed] = await docketEnd(belief);
+  insist(file.after + BigInt(file.rows.length) === count, 'it does not have one row for each case of its range');
+  const rows = file.rows.map((line) => readRow(line, belief.hypotheses));
+  let running = file.afterHash;
+  for (const line of file.rows) running = await sha256(running, encoder.encode(line));
+  insist(equal(running, signed), 'its rows are not the cases the members signed');
+  const least = (field, last) => rows.reduce((so, row) => Math.min(so, row[field]), last);
+  found.table = { after: positionOf(file.after, file.afterHash), until: positionOf(count, signed), rows,
+    oneIn: least('oneIn', belief.jury.one_in), members: least('members', belief.jury.members) };
+  return `the ${rows.length} rows are the jury’s cases up to that one, with nothing added or left out`;
+}
+
 /** A step that names claims is only for those, and one that says null had nothing to check.
  *  @type {[string, (found: any) => string | Promise<string | null>, string[]?][]} */
 const STEPS = [
   ['form', stepForm], ['group', stepChain], ['epochs', stepEpochs], ['signatures', stepSignatures],
   ['threshold', stepThreshold], ['heads', stepHeads], ['state', stepState], ['members', stepMembers],
   ['partition', stepLevels], ['parameters', stepParameters], ['weight', stepWeight],
-  ['belief', stepBelief, ['leaf']], ['belief', stepSubject, ['subject']], ['topic', stepTopic, ['subject', 'absence', 'list']],
+  ['belief', stepBelief, ['leaf', 'table']], ['belief', stepSubject, ['subject']], ['topic', stepTopic, ['subject', 'absence', 'list']],
   ['entry', stepEntry, ['subject']], ['absence', stepAbsence, ['absence']], ['list', stepList, ['list']],
+  ['version', stepVersion], ['table', stepTable, ['table']],
 ];
 
 /** The time up to which the claim is known to hold. An ended subject can come back under the same id. */
-function asOfUs({ file, state, belief }) {
+function asOfUs({ state, belief }) {
   const earlier = (one, other) => (other < one ? other : one);
   const measured = (timeUs) => earlier(timeUs, belief?.number?.observedUs);
-  if (file.claim !== 'leaf' || belief.kind !== 12n) return measured(earlier(state.timeUs, state.settledUs));
+  if (belief?.kind !== 12n) return measured(earlier(state.timeUs, state.settledUs));
   return measured(belief.topic && belief.standing ? belief.standing.sinceUs : state.timeUs);
 }
 
@@ -1114,12 +1182,12 @@ export function smallGroup(members) {
 }
 
 function resultOf(found) {
-  const { file, checkpoint, state, roster, signers, needed, members, belief = null, topic = null, entries = null, entry = null } = found;
+  const { file, checkpoint, state, roster, signers, needed, members, belief = null, topic = null, entries = null, entry = null, table = null } = found;
   return {
-    checkpoint, state, roster, needed, belief, members, topic, entries, entry,
+    checkpoint, state, roster, needed, belief, members, topic, entries, entry, table,
     assurance: assuranceOf(found),
-    claim: belief ? 'belief' : file.claim,
-    subject: file.absent ?? belief?.subject ?? null,
+    claim: belief && !table ? 'belief' : file.claim,
+    subject: table ? null : file.absent ?? belief?.subject ?? null,
     asOfUs: asOfUs(found),
     signers: [...signers].sort((a, b) => a - b).map((member) => roster.places[member].name),
     isVerdict: belief?.kind === 12n,
@@ -1129,7 +1197,6 @@ function resultOf(found) {
 
 const namesOf = ({ belief, topic, subject }) => ({ topic: topic?.name ?? belief.topic, subject, question: belief && toHex(belief.question) });
 const supportOf = ({ belief }) => (belief?.status === 1n ? Number(belief.support) : 0);
-const MILLION = 1000000n;
 
 /** Whether so many right verdicts, or more, come up at most one time in twenty at an accuracy of `p` millionths. It rounds as
  *  src/verify/verifier/accuracy.c does. @type {(verdicts: bigint, right: bigint, p: bigint) => boolean} */
@@ -1171,9 +1238,9 @@ export function posteriorOf(logOdds) {
 
 const verdictAccuracy = ({ belief }) => (belief?.status === 1n && belief.terms?.trackRecord ? accuracyOf(belief.terms.trackRecord) : 0);
 // What holds where a demand is silent. No subject is empty, so an absence needs one named.
-const PINS = { belief: {}, list: { topic: 'threats' }, absence: { topic: 'threats', subject: '' } };
+const PINS = { belief: {}, table: {}, list: { topic: 'threats' }, absence: { topic: 'threats', subject: '' } };
 
-/** Why a valid certificate is not the one that was asked for; null if it is. A list or an absence passes only if it is named.
+/** Why a valid certificate is not the one that was asked for; null if it is. A list, a table or an absence passes only if it is named.
  *  @param {any} result
  *  @param {{claim?: string, topic?: string, subject?: string, question?: string, minSupport?: number, minAccuracy?: number, notBeforeUs?: number}} demand */
 export function shortfallOf(result, { claim = 'belief', minSupport = 0, minAccuracy = 0, notBeforeUs = 0, ...pins }) {

@@ -15,7 +15,8 @@ from pathlib import Path
 from typing import Any
 
 import cbor
-from topics import DAY_US, TIME_US, Group, belief, id_of, lines
+import dockets
+from topics import DAY_US, TIME_US, Group, array, belief, id_of, lines
 
 BAD, GOOD, DISPUTED, UNKNOWN = "192.0.2.1", "good.example", "disputed.example", "192.0.2.99"
 THREATS = [
@@ -154,13 +155,7 @@ PROMISED = {
 
 
 def promised(**changes: object) -> str:
-    """A field that is `...` is left out."""
-
-    def array(fields: dict[str, Any]) -> list[Any]:
-        values = (changes.get(name, value) for name, value in fields.items())
-        return [array(value) if isinstance(value, dict) else value for value in values if value is not ...]
-
-    return replace(GROUP, logged=array(PROMISED), epoch=1, rules=8).of_logged()
+    return replace(GROUP, logged=array(PROMISED, changes), epoch=1, rules=8).of_logged()
 
 
 def promises() -> Iterator[Case]:
@@ -365,7 +360,8 @@ def every_claim() -> Iterator[Case]:
             ("of another group", INVALID, make(replace(GROUP, name="others")), {}),
             ("with too few signatures", INVALID, without("\u2014", file), {}),
             ("with its topic's path cut", INVALID, without("topic-branch", file), {}),
-            ("in a newer format", NOT_CHECKED, file.replace("certificate/2", "certificate/4"), {}),
+            ("in a newer format", NOT_CHECKED, file.replace("certificate/2", "certificate/5"), {}),
+            ("relabelled as version 4", INVALID, file.replace("certificate/2", "certificate/4"), {}),
             ("relabelled as version 3", INVALID, file.replace("certificate/2", "certificate/3"), {}),
             ("with later fields", HOLDS, make(grown), {}),
             ("with later lines", HOLDS, head + lines("later", b"one", b"two") + end, {}),
@@ -396,4 +392,5 @@ def epochs() -> Iterator[Case]:
 if __name__ == "__main__":
     cases = [*lists(), *subjects(), *logged(), *track_records(), *absences(), *every_claim(), *epochs()]
     cases += [*covered_lists(), *covered_absences(), *witnessed_subjects(), *promises(), *capped_pools()]
-    Path(sys.argv[1]).write_text(json.dumps({"genesis": GROUP.genesis, "cases": cases}), encoding="utf-8")
+    claims = {"genesis": GROUP.genesis, "cases": cases, "dockets": dockets.vectors()}
+    Path(sys.argv[1]).write_text(json.dumps(claims), encoding="utf-8")

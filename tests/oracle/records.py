@@ -69,7 +69,10 @@ MEASURE = [(text(32), None), range(16)]
 PRIOR = many(range(-AMOUNT[-1], AMOUNT[-1] + 1))
 TERMS_9 = [PRIOR, AMOUNT, range(1001), AMOUNT, COUNT, COUNT, COUNT, UINT, UINT]
 TERMS = (TERMS_9, [*TERMS_9, (1, lambda it: fits(it, [range(1, 10**6 + 1), UINT]) and it[1] <= it[0])])
+ONE_IN, ODDS = range(2, 10**6 + 1), range(2**32)
+CALIBRATED = [many(0), 0, 0, 0, 0, 0, 0, UINT, 0, ONE_IN, FLAG]
 TOPIC_TERMS = (
+    [HYPOTHESES, 0, UINT, range(4), CALIBRATED, [0, []]],
     [HYPOTHESES, 1, UINT, range(4), TERMS],
     [HYPOTHESES, 0, UINT, range(4), TERMS, [FLAG, many([NAME, range(50 * 10**9 + 1)])]],
     [[], 2, UINT, range(4), TERMS, [*MEASURE, range(1, 366 * 86400 + 1), range(10**6 + 1)]],
@@ -87,11 +90,13 @@ TRIMMED = [
     *BELIEF_19[:4], (4, 5), *BELIEF_19[5:18], None, [(SUBJECT, None), None, None],
     [PRIOR, 0, 0, AMOUNT, 0, 0, COUNT, 0, UINT], COUNT, None, 0,
 ]  # fmt: skip
+CASE = [*BELIEF_19[:4], 0, *BELIEF_19[5:10], 0, *BELIEF_19[11:], ABOUT, CALIBRATED, 0, TOPIC_NAME, FLAG, ODDS, COUNT]
 BELIEF = (
     BELIEF_19,
     [*BELIEF_19, ABOUT],
     with_later([*BELIEF_19, ABOUT, TERMS, COUNT, (TOPIC_NAME, None), FLAG]),
     lambda it: with_later(TRIMMED)(it) and fits(it[24:25], [PROMISE]) and keeps_its_promise(it),
+    lambda it: with_later(CASE)(it) and has_its_odds(it),
 )
 STATE_7 = [13, UINT, HASH, UINT, HASH, HASH, HASH]
 SKILLS = many([UINT, range(-64 * 4096, 4097), COUNT, FLAG])
@@ -121,6 +126,19 @@ def keeps_its_promise(belief: list[Any]) -> bool:
         rival < count and rival != belief[6],
         len(textbook) == count and max(textbook, default=None) == 0,
         belief[5] != 1 or lead >= decide_at,
+    ])  # fmt: skip
+
+
+def is_case(belief: list[Any]) -> bool:
+    return fits(belief[20:21], [CALIBRATED])
+
+
+def has_its_odds(case: list[Any]) -> bool:
+    (contributors, items), standing, (odds, members) = case[8:10], case[19][1], case[24:26]
+    return all([
+        standing and (items > 0 if standing[1] else odds == members == 0),
+        contributors <= items <= members,
+        (case[5] == 1) == (odds >= case[20][9]),
     ])  # fmt: skip
 
 

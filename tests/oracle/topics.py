@@ -32,6 +32,12 @@ def lines(word: str, *blobs: bytes) -> str:
     return "".join(f"{word} {b64encode(blob).decode()}\n" for blob in blobs)
 
 
+def array(fields: dict[str, Any], changes: dict[str, Any]) -> list[Any]:
+    """A record from its named fields. One that is `...` is left out."""
+    values = (changes.get(name, value) for name, value in fields.items())
+    return [array(value, changes) if isinstance(value, dict) else value for value in values if value is not ...]
+
+
 def search(word: str, leaves: Leaves, key: bytes) -> tuple[str, Leaves]:
     """The lines of the path, and the leaf at its end."""
     path = ""

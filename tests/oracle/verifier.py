@@ -186,6 +186,7 @@ class Signed:
     state: list[Any]
     later: list[bytes]
     entries: list[str]
+    table: tuple[int, bytes, list[str]] | None  # where it begins, and its rows
 
 
 def last_roster(lines: Lines, version: int, trusted: Roster) -> Roster:
@@ -228,6 +229,8 @@ def signed_state(lines: Lines, version: int, trusted: Roster) -> Signed:
     parameters_data, members_data = unbase64(lines.take("parameters")), [*map(unbase64, lines.all("member"))]
     roster = last_roster(lines, version, trusted)
     later, entries = ([*map(unbase64, lines.all("later"))], lines.all("entry")) if version > 1 else ([], [])
+    has_table = version == 4 and lines.has("after")
+    table = (number(lines.take("after")), digest(lines.take("after-hash")), lines.all("case")) if has_table else None
     demand(all(0 < len(data) <= 48 * 1024 for data in later) and lines.line() == "", "the lines before the note")
     signers, size, root, height, share = note(lines.rest(), roster)
 
@@ -242,7 +245,7 @@ def signed_state(lines: Lines, version: int, trusted: Roster) -> Signed:
     demand(leaf(parameters_data) == state[6] and (parameters[4] or [0])[0] <= height, "step 6")
     demand(records.threshold(parameters[1:3]) and Fraction(*parameters[1:3]) == share, "step 6")
     check_signers(roster, members, signers, share)
-    return Signed(roster, signers, size, root, state, later, entries)
+    return Signed(roster, signers, size, root, state, later, entries, table)
 
 
 # Topics and entries
@@ -307,7 +310,7 @@ def entry_in(topic: Topic, subject: str, text: str, path: Path) -> Entry:
 
 @dataclass(frozen=True)
 class Claim:
-    kind: str  # question, calibration, subject, absence or list
+    kind: str  # question, calibration, subject, absence, list or table
     signed: Signed
     belief: list[Any] = field(default_factory=list)
     topic: Topic | None = None
@@ -406,13 +409,39 @@ def an_absence(topic_lines: tuple[str, Path], lines: Lines, version: int, roster
     return Claim("absence", signed, topic=topic, subject=subject, entries=entries)
 
 
+def check_row(text: str, classes: int) -> None:
+    demand(text.count("\t") == 6, "a row's columns")
+    subject, top, *rest = text.split("\t")
+    odds, items, members, one_in, seconds = map(number, rest)
+    demand(records.SUBJECT(subject) and odds in records.ODDS and one_in in records.ONE_IN, "a row")
+    demand(1 <= items <= members <= 256 and seconds * 10**6 in records.UINT, "a row")
+    demand(number(top) < classes if odds >= one_in else top == "-", "a row's verdict")
+
+
+def a_table(claim: Claim, after: int, running: bytes, rows: list[str]) -> Claim:
+    case, uint = claim.belief, records.UINT
+    ballot = [range(256), range(-1, len(case[3])), records.ODDS]
+    shape = [records.POSITIVE, uint, records.HASH, uint, uint, records.many(ballot)]
+    demand(case[0] == 12 and records.fits(case[26:27], [shape]), "a docket field")
+    (count, decided, before, _, _, ballots), (subject, standing, _) = case[26], case[19]
+    demand(decided <= count and [it[0] for it in ballots] == sorted({it[0] for it in ballots}), "a docket field")
+    last = subject, case[6] if case[5] == 1 else "-", case[24], case[9], case[25], case[20][9], standing[3] // 10**6
+    for row in rows:
+        check_row(row, len(case[3]))
+        running = sha256(running, row.encode())
+    demand((after + len(rows), running) == (count, sha256(before, "\t".join(map(str, last)).encode())), "all rows")
+    return replace(claim, kind="table")
+
+
 def certificate(lines: Lines, roster: Roster) -> Claim:
     """Checks all but the entries of a list."""
-    version = lines.version("certificate", 3)
-    if version < 3 and lines.has("belief"):
+    version = lines.version("certificate", 4)
+    if version != 3 and lines.has("belief"):
         data = unbase64(lines.take("belief"))
-        return (a_question if version == 1 or lines.has("index") else a_subject)(data, lines, version, roster)
-    demand(version > 1, "the version of a topic")
+        claim = (a_question if version == 1 or lines.has("index") else a_subject)(data, lines, version, roster)
+        demand((version == 4) == records.is_case(claim.belief), "the version of a case")
+        return a_table(claim, *claim.signed.table) if claim.signed.table else claim
+    demand(version in (2, 3), "the version of a topic")
     topic_lines = lines.with_path("topic")
     if lines.has("absent"):
         return an_absence(topic_lines, lines, version, roster)

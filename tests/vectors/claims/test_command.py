@@ -23,6 +23,7 @@ import topics
 CLAIMS = json.loads(Path(os.environ["CLAIMS"]).read_bytes())
 FILES = {case["about"]: case["file"] for case in CLAIMS["cases"]}
 LIST, SUBJECT, ABSENCE = (FILES[f"{name} that is fresh"] for name in ("a list", "a subject", "an absence"))
+TABLE = next(case["file"] for case in CLAIMS["dockets"] if case["table"])
 ANSWERS = {"holds": (0, ""), "invalid": (1, "REFUSED"), "not checked": (2, "NOT CHECKED"), "unexpected": (3, "NOT AS")}
 
 
@@ -66,8 +67,14 @@ class Command(unittest.TestCase):
                     subjects = [subject for subject, top, _, disputed in case["entries"] if top == 0 and not disputed]
                     self.assertEqual(listed(done.stdout), sorted(filter(str.isascii, subjects)))
 
-    def test_no_gate_for_a_verdict_passes_a_list_or_an_absence(self) -> None:
-        for file in (LIST, ABSENCE):
+    def test_each_case_and_table_gets_its_answer(self) -> None:
+        for case in CLAIMS["dockets"]:
+            with self.subTest(case["about"]):
+                done, (code, _) = self.verify(case["file"]), ANSWERS[case["answer"]]
+                self.assertEqual((done.returncode, done.stdout == ""), (code, code != 0), done.stderr)
+
+    def test_no_gate_for_a_verdict_passes_a_list_a_table_or_an_absence(self) -> None:
+        for file in (LIST, ABSENCE, TABLE):
             self.assertEqual(self.verify(file).returncode, 0)
             for gate in [
                 ("--expect", "malicious"), ("--title", ""), ("--min-margin", "0"), ("--min-probability", "0"),
