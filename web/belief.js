@@ -12,6 +12,9 @@ export const amount = ({ number }, value) => theirs(number.unit ? `${value} ${nu
 export const hasLeader = ({ contributors, log_odds_quanta: logOdds, top, outcome }) =>
   top >= 0 && (outcome !== null || (contributors > 0 && logOdds.lastIndexOf(logOdds[top]) === top));
 
+/** Of the leader over the runner-up, in nats. @param {Question} question */
+export const leadOf = ({ log_odds_quanta: logOdds, top }) => (logOdds[top] - Math.max(...logOdds.filter((_, i) => i !== top))) / 1e9;
+
 /** @param {Question} question */
 const isOfList = ({ topic, mode }) => topic !== null && mode === 'pool';
 
@@ -45,7 +48,7 @@ export function answerOf(question) {
   if (outcome !== null) return html('strong', {}, number ? amount(question, outcome) : verdictOf(question));
   if (number?.value) return [soft('About '), amount(question, number.value)];
   if (hasLeader(question)) return [soft(isOpen ? 'Leaning ' : 'Leaned '), theirs(hypotheses[top])];
-  if (contributors > 0 && !question.promise) return soft('Evenly split');
+  if (contributors > 0 && !question.promise && !question.jury) return soft('Evenly split');
   if (isOpen && question.standing?.since_us > 0) return soft('No current answer');
   return soft(isOpen ? 'No answer yet' : 'No answer');
 }
@@ -90,6 +93,10 @@ export function whatIsMissing({ lacks, status }) {
   return lacks.length > 0 && html('div', { class: 'notice open', id: 'lacks' }, html('strong', {}, 'Still needed for a verdict'),
     html('ul', {}, lacks.map(({ detail }) => html('li', {}, sentence(detail)))));
 }
+
+/** @param {Question} question */
+export const roundWait = ({ round }) => round && html('p', { class: 'notice' }, `Waiting for ${round.step === 'opening' ? 'the opened ballots of ' : ''}`,
+  theirList(round.awaited.map(({ name }) => name)), round.until_us ? `, until ${timeOf(round.until_us / 1000)}.` : '.');
 
 /** What a closed family makes of the question. @param {Question} question */
 export function calibratedLabel({ calibrated }) {

@@ -1,11 +1,35 @@
-// Checks the certificate of a whole list, and says what is in it. Few views do that, so the others need not wait for it.
-import { folded, html, table, theirs } from './dom.js';
-import { figure, plural, timeOf } from './format.js';
-import { fetchAndCheck, signedCheck } from './trust.js';
+// Checks the certificate of a whole list or table on request, and says what is in a list. Few views do that, so the others need not wait for it.
+import { checkCard } from './certificate.js';
+import { button, card, folded, hint, html, table, theirs } from './dom.js';
+import { figure, plural, sentence, timeOf } from './format.js';
+import { want } from './group.js';
+import { fetchAndCheck, signedCheck, trust } from './trust.js';
 
 /** @import { Check } from './trust.js' */
 
 const ENTRIES_SHOWN = 25;
+
+/** A result is shown only under the trust settings that it was checked with.
+ *  @type {(name: string, what: string, offer: string, start: () => Promise<Check>, shown: (check: Check) => import('./dom.js').Child) => () => HTMLElement} */
+export function requestedCard(name, what, offer, start, shown) {
+  /** @type {{check: Check, generation: number}} */
+  let last = null;
+  async function run() {
+    /** @type {typeof last} */
+    const own = { check: { state: 'wait', says: 'Checking the certificate…' }, generation: trust.generation };
+    last = own;
+    want('redraw');
+    own.check = trust.genesis ? await start().catch((error) => ({ state: 'wait', says: sentence(error.message) }))
+      : { state: 'none', says: sentence(trust.problem ?? 'the genesis has not loaded') };
+    want('redraw');
+  }
+  return () => {
+    const check = last?.generation === trust.generation ? last.check : null;
+    const element = check ? checkCard(check, `${name}.cert`) : card('certificate', 'Certificate', hint(offer));
+    element.append(html('div', { class: 'stack' }, check && shown(check), html('p', {}, button(`Verify the ${what}`, run, { id: `verify-${what}` }))));
+    return element;
+  };
+}
 
 /** @type {(result: any) => Check} */
 export function listCheck(result) {

@@ -7,6 +7,14 @@ import { html, svg } from './dom.js';
  *  @property {string[]} times of the horizontal one, likewise
  *  @property {number[]} [levels] dashed lines, from 0 at the bottom to 1 */
 
+export const SPANS = { hours: { ms: 3600000, count: 24 }, days: { ms: 86400000, count: 14 } };
+
+/** A card whose chart goes by hours or by days.
+ *  @type {(id: string, title: string, unit: string, choose: (unit: string) => void, ...children: import('./dom.js').Children) => HTMLElement} */
+export const spanCard = (id, title, unit, choose, ...children) => html('section', { id, class: 'card' },
+  html('div', { class: 'spread' }, html('h2', {}, title), html('div', { class: 'filters' }, Object.entries(SPANS).map(([one, { count }]) =>
+    html('button', { 'aria-pressed': `${one === unit}`, onclick: () => choose(one) }, `${count} ${one}`)))), children);
+
 /** @type {(y: string, kind: string) => SVGElement} */
 const across = (y, kind) => svg('line', { class: kind, x2: '100%', y1: y, y2: y });
 

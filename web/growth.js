@@ -1,12 +1,10 @@
 // A list's size over time. The member keeps only what was added and dropped, so the size is worked out backwards from today's.
-import { chart } from './chart.js';
-import { hint, html, svg } from './dom.js';
+import { chart, spanCard, SPANS } from './chart.js';
+import { hint, svg } from './dom.js';
 import { figure } from './format.js';
 import { want } from './group.js';
 
 /** @typedef {ReturnType<typeof import('./model.js').readMoves>} Moves */
-
-const SPANS = { hours: { ms: 3600000, label: '24 hours' }, days: { ms: 86400000, label: '14 days' } };
 
 /** The smallest round and even number that is no less. @param {number} count */
 const roundUp = (count) => [1, 2, 4, 6, 8, 10].map((step) => step * 10 ** Math.floor(Math.log10(count))).find((one) => one >= count);
@@ -39,13 +37,10 @@ export function growthCard() {
   let chosen = '';
   return (moves, listed) => {
     const unit = chosen || (sizesOf(moves, 'days', listed).slice(1).some(Boolean) ? 'days' : 'hours');
-    const choose = (one) => () => {
+    const choose = (one) => {
       chosen = one;
       want('redraw');
     };
-    return html('section', { id: 'growth', class: 'card' },
-      html('div', { class: 'spread' }, html('h2', {}, 'Size of the list'), html('div', { class: 'filters' },
-        Object.entries(SPANS).map(([one, { label }]) => html('button', { 'aria-pressed': `${one === unit}`, onclick: choose(one) }, label)))),
-      sizeChart(moves, unit, listed), listed === 0 && hint('Nothing is listed now.'));
+    return spanCard('growth', 'Size of the list', unit, choose, sizeChart(moves, unit, listed), listed === 0 && hint('Nothing is listed now.'));
   };
 }

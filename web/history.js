@@ -28,6 +28,15 @@ function probabilityPlot(question, points) {
   return { ticks: ['100%', '75%', '50%', '25%', '0%'], lines, marks, meaning: terms && `The lead that decides: ${odds(terms.decide_at)}` };
 }
 
+/** A promise counts questions, and gives no single answer a probability. @type {(question: Question, points: Point[]) => Plot} */
+function leadPlot({ hypotheses, top, terms: { decide_at: wanted } }, points) {
+  const leads = points.map(({ posterior }) => Math.max(0, Math.log(posterior[top] / Math.max(...posterior.filter((_, i) => i !== top))) || 0));
+  return {
+    ticks: [odds(2 * wanted), odds(wanted), 'none'], marks: [0.5], meaning: `The lead that decides: ${odds(wanted)}`,
+    lines: [{ name: ['Lead of ', theirs(hypotheses[top])], levels: leads.map((lead) => Math.min(1, lead / (2 * wanted))), labels: leads.map((lead) => (lead ? odds(lead) : 'none')) }],
+  };
+}
+
 /** @type {(question: Question, points: Point[]) => Plot} */
 function numberPlot(question, points) {
   const { tolerance, unit } = question.number;
@@ -71,7 +80,7 @@ function historyChart({ ticks, lines, marks }, points) {
 /** Shows nothing until some evidence has counted. @type {(question: Question, points: Point[]) => HTMLElement | null} */
 export function historyCard(question, points) {
   if (!points.some(({ value, contributors }) => (question.number ? value !== null : contributors > 0))) return null;
-  const plot = (question.number ? numberPlot : probabilityPlot)(question, points);
+  const plot = (question.number ? numberPlot : question.promise ? leadPlot : probabilityPlot)(question, points);
   const rows = points.map((point, i) => [pointTime(point), plot.lines[0].labels[i], `${point.contributors}`, `${point.flip_margin}`, point.status]);
   const heads = ['When', question.number ? 'Value' : 'Current leader', 'Contributors', 'Liars to flip', 'Status'];
   if (question.promise) for (const row of [heads, ...rows]) row.splice(3, 1);

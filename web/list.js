@@ -1,9 +1,10 @@
 // The list of questions. The member searches, filters and sorts, so the page holds one screenful however many there are.
-import { amount, answerOf, calibratedLabel, hasLeader, leaderTone, statusChip, witnessCount } from './belief.js';
+import { amount, answerOf, calibratedLabel, hasLeader, leaderTone, leadOf, statusChip, witnessCount } from './belief.js';
+import { exact, reached } from './case.js';
 import { badge } from './certificate.js';
 import { bar, button, hint, html, render, theirs } from './dom.js';
 import { choice, select } from './form.js';
-import { figure, plural, probability, sentence } from './format.js';
+import { figure, odds, plural, probability, sentence } from './format.js';
 import { group, logVerdict, memory, want } from './group.js';
 import { readQuestions, readTopics } from './model.js';
 import { readJson } from './net.js';
@@ -23,7 +24,7 @@ const ORDERS = {
   unsurest: 'Least certain', margin: 'Largest margin', title: 'Title, A to Z',
 };
 const COLUMNS = {
-  Question: null, Answer: null, 'How sure': 'The probability of the answer, the tolerance of a number, or the members behind an entry',
+  Question: null, Answer: null, 'How sure': 'The odds or probability of the answer, the tolerance of a number, or the members behind an entry',
   'Liars to flip': 'How many members would have to lie to change the answer', Status: null,
 };
 
@@ -53,7 +54,9 @@ const lastPageOf = ({ matched }) => Math.max(1, Math.ceil(matched / PAGE_ROWS));
 
 /** @param {Question} question */
 function certaintyOf(question) {
-  const { number, posterior, top, list } = question;
+  const { number, posterior, top, list, jury, promise } = question;
+  if (jury) return !question.isOpen && reached(jury.odds);
+  if (promise) return hasLeader(question) && odds(leadOf(question));
   if (list) return [bar(Math.min(1, list.witnesses / list.witnesses_wanted), leaderTone(question)), plural(list.witnesses, 'member')];
   if (number?.value) return html('span', { class: 'soft' }, '± ', amount(question, number.tolerance));
   return hasLeader(question) && [bar(posterior[top], leaderTone(question)), probability(posterior[top])];
@@ -65,7 +68,7 @@ function listRow(question) {
   const notes = [subject && !title.includes(subject) && theirs(subject), lacks[0] && (list ? `Reported by members: ${witnessCount(list)}.` : sentence(lacks[0].detail)),
     promise && status === 'decided' && promiseSentence(question), calibratedLabel(question), inVain > 0 && `${plural(inVain, 'report')} did not count.`].filter(Boolean);
   return html('li', { class: 'row' },
-    html('div', { class: 'title' }, html('a', { id: `link-${id}`, href: `#/questions/${id}` }, theirs(title)),
+    html('div', { class: 'title' }, html('a', { id: `link-${id}`, href: `#/${question.jury ? 'cases' : 'questions'}/${id}` }, (question.jury ? exact : theirs)(title)),
       hint(notes.map((note, i) => [i > 0 && ' · ', note]))),
     html('span', { class: 'answer' }, answerOf(question)),
     html('span', { class: 'meter' }, certaintyOf(question)),

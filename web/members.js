@@ -2,6 +2,7 @@
 import { bar, button, card, download, facts, hint, html, render, table, theirList, theirs } from './dom.js';
 import { batchNumber, figure, plural } from './format.js';
 import { group, isUnreachable, nameOf } from './group.js';
+import { jurorsCard, jurorWarnings, loadJuries } from './jurors.js';
 import { readProofs } from './model.js';
 import { readAll } from './net.js';
 
@@ -99,18 +100,19 @@ export function membersView() {
   const element = html('div', { class: 'stack' });
   /** @type {Proof[]} */
   let proofs = [];
+  let juries = new Map();
   return {
     element,
     title: () => 'Members',
     async load() {
-      ({ proofs } = readProofs(await readAll('/v1/proofs', 'proofs')));
+      [{ proofs }, juries] = await Promise.all([readAll('/v1/proofs', 'proofs').then(readProofs), loadJuries()]);
     },
     draw: () => render(element,
       html('div', { class: 'intro' }, html('h1', {}, 'Members'), html('p', { class: 'soft' }, membersSummary())),
       html('div', { class: 'card figures' }, membersFigures()),
       html('div', { class: 'card', id: 'members' }, table(['Member', 'Connection', 'Weight', 'Reputation', 'Suspicion', 'Room taken', 'Batches'], group.members.map(memberRow)),
         hint('Weight is how much a member’s evidence counts. It follows reputation, falls with suspicion, and drops to zero on proof of cheating.')),
-      influenceCards(),
+      [...juries.values()].map((jury) => jurorsCard(jury, jurorWarnings(jury))), influenceCards(),
       card('proofs', 'Proven misbehaviour', proofs.map(proofLine), proofs.length > 0
         ? hint('Anyone can check a proof with ', html('code', {}, 'credimus proof verify'), '.') : noProofsHint())),
   };

@@ -45,6 +45,8 @@ const perMember = (checks) => listOf(object({ member: count, name: text, ...chec
 
 const questionId = like(/^[0-9a-f]{32}$/);
 const status = oneOf('open', 'decided', 'undecided');
+/** @type {Check<string>} */
+const time = (value, field) => (Date.parse(like(/^[\d-]{10}T[\d:]{8}Z$/)(value, field)) >= 0 ? value : fail(field));
 const posterior = listOf(share, HYPOTHESES_MAX);
 const logs = listOf(number, HYPOTHESES_MAX);
 const interval = object({ members: count, low: maybe(number), high: maybe(number) });
@@ -60,7 +62,7 @@ const trackRecord = (value, field) => {
 };
 const terms = object({
   prior: posterior, prior_quanta: logs, cap: number, rho: share, decide_at: number, min_margin: count, min_support: count, min_contributors: count,
-  window: number, deadline: number, track_record: maybe(trackRecord), compat: maybe(text),
+  window: number, deadline: number, track_record: maybe(trackRecord), compat: maybe(text), one_in: maybe(count), by_class: isTrue,
 });
 
 const place = oneOf('listed', 'disputed', 'unlisted');
@@ -70,8 +72,9 @@ const finding = object({
   covers: listOf(object({ subject: text, question: questionId }), COVERS_MAX),
 });
 
+const ballots = perMember({ vote: maybe(text), odds: count });
 const belief = object({
-  list: maybe(finding),
+  list: maybe(finding), jury: maybe(object({ one_in: count, by_class: isTrue, odds: count, members: count })), ballots: maybe(ballots),
   question: questionId, title: text, subject: maybe(text), asker: maybe(text), mode: oneOf('pool', 'panel', 'number', 'median', 'independent'),
   promise: maybe(object({ members: count, lead_quanta: number, leader: text, rival: text, totals: perMember({ total_quanta: number }) })),
   textbook: maybe(object({ log_odds_quanta: logs })), capped: maybe(count),
@@ -98,8 +101,10 @@ const isPromiseWhole = ({ mode, promise, textbook, hypotheses, terms: its }) => 
 export function readQuestion(value) {
   const question = belief(value);
   const { hypotheses: { length }, log_odds_quanta: logOdds, standing } = question;
-  if ((question.number ? length > 0 : length < 2) || question.posterior.length !== length || logOdds.length !== length) fail('posterior');
+  const shares = question.jury ? 0 : length;
+  if ((question.number ? length > 0 : length < 2) || question.posterior.length !== shares || logOdds.length !== shares) fail('posterior');
   if (question.number?.value && !question.number.ranges) fail('ranges');
+  if (question.jury && !(standing && question.terms && question.subject && question.topic)) fail('jury');
   if (!isPromiseWhole(question)) fail('promise');
   return { ...question, top: logOdds.indexOf(Math.max(...logOdds)), isOpen: standing ? !standing.closed : question.status === 'open' };
 }
@@ -130,7 +135,19 @@ const straying = listOf(object({ name: maybe(text), topic: topicName, subject: t
 export const readRounds = object({
   unit: maybe(text), straying,
   rounds: listOf(object({
-    question: questionId, subject: text, time: like(/^[\d-]{10}T[\d:]{8}Z$/), status, value: decimal, low: maybe(decimal), high: maybe(decimal), tolerance: decimal,
+    question: questionId, subject: text, time, status, value: decimal, low: maybe(decimal), high: maybe(decimal), tolerance: decimal,
+  }), PAGE_MAX),
+});
+
+export const readCases = object({
+  sealed: count, kept_after: count, more: isTrue,
+  cases: listOf(object({ number: count, question: questionId, subject: text, outcome: maybe(text), odds: count, time, decided_so_far: count, ballots }), PAGE_MAX),
+});
+
+export const readJuries = object({
+  juries: listOf(object({
+    topic: topicName, sealed: count, decided: count,
+    members: perMember({ answered: count, missed: count, contradicted: count, warning: maybe(oneOf('silent', 'contradicts')), detail: maybe(text) }),
   }), PAGE_MAX),
 });
 
@@ -277,6 +294,9 @@ export function readBatches(value) {
 /** @typedef {ReturnType<typeof readStatus>} Status */
 /** @typedef {ReturnType<typeof readMembers>['members'][0]} Member */
 /** @typedef {ReturnType<typeof readProofs>['proofs'][0]} Proof */
+/** @typedef {ReturnType<typeof ballots>[0]} Ballot */
+/** @typedef {ReturnType<typeof readCases>['cases'][0]} Case */
+/** @typedef {ReturnType<typeof readJuries>['juries'][0]} Jury */
 /** @typedef {ReturnType<typeof batch>} Batch */
 /** @typedef {ReturnType<typeof finding>} Finding */
 /** @typedef {ReturnType<typeof terms>} Terms */

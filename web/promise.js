@@ -1,28 +1,25 @@
 // An answer is worth little without its chance of being wrong. This says what a question promises, and draws the totals that the
-// promise rests on. Invariant: all of it is worked out from fields that the certificate has, and none is the member's wording.
+// promise rests on. Invariant: all but the members' favourites is worked out from fields that the certificate has, and none is the
+// member's wording.
 import { folded, hint, html, svg, theirs } from './dom.js';
-import { figure, plural, probability } from './format.js';
+import { plural, probability } from './format.js';
+import { boundSentence, liarsAmong } from './terms.js';
 import { posteriorOf } from './verify.js';
 
-/** @typedef {Pick<import('./model.js').Question, 'mode' | 'status' | 'hypotheses' | 'promise' | 'textbook'> & {terms: {decide_at: number}}} Promising */
+/** @typedef {Pick<import('./model.js').Question, 'mode' | 'hypotheses' | 'promise' | 'textbook'> & {terms: {decide_at: number}}} Promising */
 /** @typedef {{member?: number, name?: string, total_quanta: number, isKept: boolean}} Ranked a silent member has no place */
 
 const NAMED_MAX = 25;
 const signed = new Intl.NumberFormat('en', { signDisplay: 'exceptZero', minimumFractionDigits: 1, maximumFractionDigits: 1 });
 
-/** @param {number} members */
-const liarsAmong = (members) => Math.floor((members - 1) / 3);
-
 /** @param {any} belief of the verifier @returns {Promising} */
 export const promisingOf = (belief) =>
-  ({ ...belief, mode: belief.modeName, status: belief.status === 1n ? 'decided' : 'open', terms: { decide_at: Number(belief.terms.decideAt) / 1e9 } });
+  ({ ...belief, mode: belief.modeName, terms: { decide_at: Number(belief.terms.decideAt) / 1e9 } });
 
 /** decide_at is a rounded logarithm, so it gets one quantum more. @param {Promising} question */
-export function promiseSentence({ status, terms, promise: { members } }) {
-  const [oneIn, liars] = [Math.min(1e9, Math.floor(Math.exp(terms.decide_at + 1e-9))), liarsAmong(members)];
-  if (oneIn < 2) return 'Its decide-at is so low that a verdict may be wrong more often than right.';
-  return `${status === 'decided' ? 'Wrong' : 'A verdict would be wrong'} at most 1 time in ${figure(oneIn)}, ${
-    liars > 0 ? `even if ${liars} of ${members} members ${liars === 1 ? 'lies' : 'lie'}` : 'if no member lies'}.`;
+export function promiseSentence({ terms, promise: { members } }) {
+  const oneIn = Math.min(1e9, Math.floor(Math.exp(terms.decide_at + 1e-9)));
+  return oneIn < 2 ? 'Its decide-at is so low that a verdict may be wrong more often than right.' : boundSentence('question', oneIn, members);
 }
 
 /** @param {Promising} question */
@@ -62,21 +59,31 @@ function keptSentence({ mode, promise: { members } }) {
 }
 
 /** The scale follows the totals that liars can't have put there. A large group names only the ends and the edges of what is kept.
- *  @type {(question: Promising, nameOf: (total: any) => string) => import('./dom.js').Child} */
-export function totalsChart(question, nameOf) {
+ *  A total compares only two answers, so a member that favours a third gets that in place of a bar.
+ *  @type {(question: Promising, nameOf: (total: any) => string, logliks?: Map<number, number[]>) => import('./dom.js').Child} */
+export function totalsChart(question, nameOf, logliks) {
   const { members, leader, rival, totals, lead_quanta: lead } = question.promise;
   if (totals.length === 0) return null;
   const ranked = rankedTotals(question).reverse();
   const [sizes, liars] = [ranked.map((one) => one.total_quanta), liarsAmong(members)];
   const reach = 2 * Math.max(question.terms.decide_at * 1e9, sizes[liars], -sizes.at(-1 - liars));
   const [low, high] = [Math.max(-reach, Math.min(0, sizes.at(-1))), Math.min(reach, Math.max(reach / 2, sizes[0]))];
+  /** @param {Ranked} one */
+  const drawn = ({ member, total_quanta: total }) => {
+    const logs = logliks?.get(member) ?? [];
+    const best = question.hypotheses.filter((_, i) => logs[i] === Math.max(...logs));
+    return best.length === 0 || best.includes(leader) || best.includes(rival) ? totalBar(total, low, high)
+      : html('span', { class: 'warn' }, 'favours ', html('q', {}, theirs(best[0])));
+  };
   const rows = (isNamed) => html('ol', { class: 'totals', 'aria-label': 'Totals' }, ranked.map((one, i) =>
     html('li', { class: `${one.isKept ? 'kept' : 'out'}${isNamed(one, i) ? '' : ' thin'}` },
-      html('span', {}, 'member' in one ? theirs(nameOf(one)) : html('i', {}, 'silent')), totalBar(one.total_quanta, low, high),
+      html('span', {}, 'member' in one ? theirs(nameOf(one)) : html('i', {}, 'silent')), drawn(one),
       html('span', { class: 'share' }, signed.format(one.total_quanta / 1e9)), html('small', {}, one.isKept ? ' kept' : ' left out'))));
   const isEdge = ({ isKept }, i) => i === 0 || i === members - 1 || (isKept && !(ranked[i - 1].isKept && ranked[i + 1].isKept));
   return [
     hint('Each member’s evidence for ', html('q', {}, theirs(leader)), ' against ', html('q', {}, theirs(rival)), ', in nats. Arrows run off the scale.'),
+    question.hypotheses.length > 2 && html('p', { class: 'notice' }, 'This compares only two answers. A total above 0 does not show that the member favours ',
+      html('q', {}, theirs(leader)), '.'),
     members > NAMED_MAX ? [rows(isEdge), folded(`Show all ${plural(members, 'member')}`, rows(() => true))] : rows(() => true),
     hint(keptSentence(question), ` Less the rule’s deductions, that is a lead of ${signed.format(lead / 1e9)}; a verdict takes ${
       signed.format(question.terms.decide_at)}.`, ranked.some(({ isKept }) => !isKept) && ' Being left out is no accusation.')];

@@ -1,8 +1,8 @@
 // One question's page.
-import { answerOf, backToList, basisOf, calibratedLabel, hasLeader, statusChip, uncounted, whatIsMissing, witnessesOf } from './belief.js';
+import { answerOf, backToList, basisOf, calibratedLabel, hasLeader, leadOf, roundWait, statusChip, uncounted, whatIsMissing, witnessesOf } from './belief.js';
 import { certificateCard, forgeryWarning } from './certificate.js';
-import { card, facts, folded, hint, html, render, theirList, theirs } from './dom.js';
-import { figure, probability, timeOf } from './format.js';
+import { card, facts, folded, hint, html, render, theirs } from './dom.js';
+import { figure, odds } from './format.js';
 import { logVerdict, nameOf } from './group.js';
 import { historyCard } from './history.js';
 import { readHistory, readQuestion } from './model.js';
@@ -11,7 +11,7 @@ import { cappedNote, doubtsOf, promiseNotes, promiseSentence, totalsChart } from
 import { Reports } from './reports.js';
 import { flipMargin, numberScale, posteriorBars } from './scales.js';
 import { tellCard } from './tell.js';
-import { accuracyNote, supportOf, termsFacts, termsOrigin, topicLink } from './terms.js';
+import { accuracyNote, NO_BOUND, supportOf, termsFacts, termsOrigin, topicLink } from './terms.js';
 
 /** @import { Point, Question } from './model.js' */
 
@@ -25,7 +25,7 @@ const questionHead = (question) => [
   html('h1', {}, theirs(question.title)),
   html('p', { class: 'actions soft' }, statusChip(question),
     question.subject && question.subject !== question.title && html('span', {}, 'About ', theirs(question.subject)),
-    question.topic && html('span', {}, 'In ', topicLink(question.topic)),
+    question.topic && html('span', {}, 'In ', topicLink(question)),
     question.asker && html('span', {}, 'Asked by ', theirs(question.asker))),
   forgeryWarning(question),
 ];
@@ -33,24 +33,21 @@ const questionHead = (question) => [
 const questionNotFound = () => html('div', { class: 'empty' }, html('h1', {}, 'Question not found'),
   hint('The link may belong to another group, or to a subject that nobody reports on any more. A question that was just asked appears here once the group accepts it.'));
 
-/** @param {Question} question */
-const roundWait = ({ round }) => round && html('p', { class: 'notice' }, `Waiting for ${round.step === 'opening' ? 'the opened ballots of ' : ''}`,
-  theirList(round.awaited.map(({ name }) => name)), round.until_us ? `, until ${timeOf(round.until_us / 1000)}.` : '.');
-
 /** @type {(question: Question, reports: Reports) => import('./dom.js').Child} */
-const oddsOf = (question, reports) => (question.promise ? [posteriorBars(question), promiseNotes(question), whatIsMissing(question)] : [
+const oddsOf = (question, reports) => (question.promise ? [promiseNotes(question), whatIsMissing(question)] : [
   question.number ? numberScale(question, reports.readings(question)) : posteriorBars(question),
+  question.topic && question.mode === 'panel' && html('p', { class: 'notice' }, NO_BOUND),
   cappedNote(question), accuracyNote(question), !(question.list && question.disputed) && supportOf(question), flipMargin(question), html('p', { class: 'notice' }, calibratedLabel(question)),
   roundWait(question), whatIsMissing(question)]);
 
-/** The member says "place 3" if that may have changed hands; no name has a blank. @param {Question} question */
-const totalsCard = (question) => question.promise?.totals.length > 0
-  && card('totals', 'The members’ totals', totalsChart(question, (total) => (total.name.includes(' ') ? `place ${total.member}` : nameOf(total))));
+/** The member says "place 3" if that may have changed hands; no name has a blank. @param {Question} question @param {Reports} reports */
+const totalsCard = (question, reports) => question.promise?.totals.length > 0
+  && card('totals', 'The members’ totals', totalsChart(question, (total) => (total.name.includes(' ') ? `place ${total.member}` : nameOf(total)), reports.logliks(question)));
 
 /** @type {(question: Question, reports: Reports) => HTMLElement} */
 const answerCard = (question, reports) => card('belief', 'The group’s answer',
   html('p', { class: 'headline' }, html('span', {}, answerOf(question)),
-    !question.list && hasLeader(question) && html('small', {}, `${probability(question.posterior[question.top])} likely${question.promise ? ', allowing for liars' : ''}`)),
+    !question.list && hasLeader(question) && html('small', {}, `by ${odds(leadOf(question))}${question.promise ? ', allowing for liars' : ''}`)),
   question.list ? [witnessesOf(question.list), folded('Odds', oddsOf(question, reports))] : oddsOf(question, reports),
   uncounted(question), basisOf(question));
 
@@ -91,16 +88,18 @@ export function questionView(id) {
     title: () => shown?.question.title ?? 'Not found',
     async load() {
       shown = await loadQuestion(id.toLowerCase());
-      if (!shown) return;
+      if (shown?.question.jury && head.isConnected) location.replace(`#/cases/${shown.question.question}`);
+      if (!shown || shown.question.jury) return;
       logVerdict(shown.question);
       reports.load(shown.question);
     },
     draw() {
+      if (shown?.question.jury) return;
       columns.hidden = !shown;
       render(head, backToList(), shown ? questionHead(shown.question) : questionNotFound());
       if (!shown) return;
       const { question, points } = shown;
-      render(answer, answerCard(question, reports), totalsCard(question));
+      render(answer, answerCard(question, reports), totalsCard(question, reports));
       render(certificate, certificateCard(question, (result) => [doubtsOf(result), question.promise && hint('Signed with it: ', promiseSentence(question))]));
       render(record, historyCard(question, points), reports.card(question));
       render(details, question.terms && card('terms', 'Terms', termsFacts(question.terms, question), termsOrigin(question)), detailsCard(question));

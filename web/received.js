@@ -1,7 +1,9 @@
 // Checks a certificate that somebody has received, and says what it proves. The file never leaves the browser.
+import { boundNote, exact, oddsNote } from './case.js';
 import { checkCard } from './certificate.js';
 import { certifiedEntries, liarsClause, listCheck } from './certified.js';
 import { canBeCovered } from './covers.js';
+import { certifiedCases } from './docket.js';
 import { button, card, facts, hint, html, render, theirs } from './dom.js';
 import { ageOf, figure, plural, sentence, timeOf } from './format.js';
 import { memory, want } from './group.js';
@@ -37,12 +39,13 @@ const backingOf = (belief, assurance) => (assurance
 function claimOf({ claim, belief, subject, topic, isCalibration, checkpoint, entry, assurance }) {
   const about = topic && { Topic: topic.name, Marking: `TLP:${topic.marking.toUpperCase()}` };
   if (claim === 'list') return { Proves: 'A complete list', ...about };
+  if (claim === 'table') return { Proves: 'A table of a jury’s cases', Topic: belief.topic };
   if (claim === 'absence') return { ...absenceOf(subject, topic, entry), ...about };
   if (isCalibration) return { Proves: 'The calibration of a family', Family: theirs(belief.family) };
   if (!belief) return { Proves: `The group’s state at height ${figure(Number(checkpoint.height))}` };
   const outcome = outcomeOf(belief);
   return {
-    Proves: outcome === null ? 'That there is no verdict' : 'A verdict', Question: theirs(belief.title),
+    Proves: outcome === null ? 'That there is no verdict' : 'A verdict', ...(belief.jury ? { Case: exact(belief.subject) } : { Question: theirs(belief.title) }),
     Subject: belief.subject && belief.subject !== belief.title && theirs(belief.subject),
     Answer: outcome === null ? belief.disputed === 1n && 'Disputed' : html('strong', {}, theirs(`${outcome} ${belief.number?.unit ?? ''}`.trim())),
     ...backingOf(belief, assurance), Topic: belief.topic, ...about,
@@ -64,13 +67,22 @@ function swingOf({ status, topic, number, contributors, live, hypotheses, top })
     : [' could put the lead of ', html('q', {}, theirs(hypotheses[top])), ` anywhere between ${low} and ${high} nats.`]);
 }
 
+/** What the verdicts in it are worth. @param {any} result @returns {Child} */
+function worthOf(result) {
+  const { belief } = result;
+  if (result.table) return certifiedCases(result);
+  if (belief.jury) return belief.standing.closed ? [oddsNote(belief.jury), boundNote(belief.jury, belief.jury.members)] : hint('The case is still open.');
+  if (belief.topic && belief.modeName === 'panel') return boundNote({}, 0);
+  return belief.promise ? certifiedPromise(result) : [swingOf(belief), cappedNote(belief)];
+}
+
 /** A valid certificate may be about something else than its sender says, or long outdated. @param {Finding} finding */
 function claimCard({ result, list }) {
   const asOfUs = Number(result.asOfUs);
   return card('claim', 'What it says', facts({ ...claimOf(result), 'As of': `${timeOf(asOfUs / 1000)}, ${ageOf(asOfUs)}` }),
-    list && certifiedEntries(list), doubtsOf(result),
-    result.belief && (result.belief.promise ? certifiedPromise(result) : [swingOf(result.belief), cappedNote(result.belief)]),
-    1000 * Date.now() - asOfUs > DAY_US && html('p', { class: 'notice warn' }, 'This is more than a day old. The group may have changed its mind since.'),
+    list && certifiedEntries(list), doubtsOf(result), result.belief && worthOf(result),
+    1000 * Date.now() - asOfUs > DAY_US && html('p', { class: 'notice warn' }, 'This is more than a day old. ',
+      result.table ? 'The jury may have sealed more cases since.' : 'The group may have changed its mind since.'),
     hint('Make sure that this is what you were told it is about.'));
 }
 

@@ -167,6 +167,16 @@ export class Reports {
     return [...byObservation(this.all).values()].filter(({ length }) => length >= contributors).sort((a, b) => endOf(b) - endOf(a))[0] ?? [];
   }
 
+  /** What each member's reports add up to. The state forgets that when a question ends, and a part of them would mislead.
+   *  @param {Question} question @returns {Map<number, number[]>} */
+  logliks({ items }) {
+    const isWhole = !this.#loaded?.next && this.all.length >= items;
+    const sums = new Map();
+    for (const { member, loglik } of this.#loaded?.counted ?? (isWhole ? lastWords(this.all).values() : []))
+      if (loglik) sums.set(member, loglik.map((log, i) => log + (sums.get(member)?.[i] ?? 0)));
+    return sums;
+  }
+
   #showMore() {
     this.#rows *= 4;
     if (this.#loaded.next) this.#pages = Math.min(PAGES_MAX, 2 * this.#pages);

@@ -35,8 +35,7 @@ export function posteriorBars(question) {
   const { hypotheses, posterior, intervals } = question;
   const top = hasLeader(question) ? question.top : -1;
   /** @type {('live' | 'safe')[]} */
-  let kinds = intervals.safe.members === intervals.live.members ? ['live'] : ['live', 'safe'];
-  if (question.promise) kinds = []; // Its probabilities allow for liars already.
+  const kinds = intervals.safe.members === intervals.live.members ? ['live'] : ['live', 'safe'];
   const marks = kinds.map((kind) => whisker(sharesOf(intervals[kind]), 21, kind));
   return [
     html('div', { class: 'bars' }, hypotheses.map((_, i) => [hypothesisOf(question, i),

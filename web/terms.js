@@ -1,15 +1,30 @@
 // The terms of a question or topic, and a verdict's support, in words.
-import { facts, hint, html, theirs } from './dom.js';
+import { facts, hint, html, theirList, theirs } from './dom.js';
 import { durationOf, figure, odds, plural, probability } from './format.js';
 import { group } from './group.js';
 import { accuracyOf } from './verify.js';
 
 /** @import { Question, Terms } from './model.js' */
 
+export const NO_BOUND = 'This is a plain jury, so it has no bound on wrong verdicts.';
 const WHO_REPORTS = { 0: 'A quorum', 256: 'All members, or a quorum by the deadline' };
+
+/** @param {number} members */
+export const liarsAmong = (members) => Math.floor((members - 1) / 3);
+
+/** It counts all that was asked, not the verdicts. @type {(what: 'question' | 'case', oneIn: number, members: number) => string} */
+export function boundSentence(what, oneIn, members) {
+  const liars = liarsAmong(members);
+  return `At most 1 ${what} in ${figure(oneIn)} gets a wrong verdict, ${
+    liars > 0 ? `even if ${liars} of ${members} members ${liars === 1 ? 'lies' : 'lie'}` : 'if no member lies'}.`;
+}
 
 /** @type {(terms: Terms, about: {hypotheses: string[], mode: string, lifetime?: number, number?: {unit: string}}) => HTMLElement} */
 export function termsFacts(terms, { hypotheses, mode, lifetime, number }) {
+  if (terms.one_in) {
+    return facts({ Classes: theirList(hypotheses), 'Odds that decide': `1 in ${figure(terms.one_in)}${terms.by_class ? ', by class' : ''}`,
+      Window: durationOf(terms.window), 'A case waits for': lifetime > 0 && durationOf(lifetime) });
+  }
   const size = (value) => (number ? theirs(`${value} ${number.unit ?? ''}`.trim()) : odds(value));
   return facts({
     'Before any evidence': !number && hypotheses.map((name, i) => [i > 0 && ', ', theirs(name), ` ${probability(terms.prior[i] ?? 0)}`]),
@@ -46,8 +61,8 @@ export function accuracyNote({ terms, status, number, contributors, support }) {
       && html('strong', {}, ` That record is of honest judges, and ${support} of the ${group.members.length} could have made this verdict by lying.`));
 }
 
-/** @param {string} topic */
-export const topicLink = (topic) => html('a', { href: `#/topics/${topic}` }, topic);
+/** @param {{topic: string, mode: string}} of a topic, or one of its questions */
+export const topicLink = ({ topic, mode }) => html('a', { href: `#/${mode === 'panel' ? 'juries' : 'topics'}/${topic}` }, topic);
 
 /** @param {Question} question */
-export const termsOrigin = ({ topic }) => hint(topic ? ['The group adopted these for ', topicLink(topic), '.'] : 'Whoever asked chose these.');
+export const termsOrigin = (question) => hint(question.topic ? ['The group adopted these for ', topicLink(question), '.'] : 'Whoever asked chose these.');

@@ -1,11 +1,9 @@
 // One topic's page. The certificate takes seconds for a long list, and is read only on request.
 import { loadTopics, markingChip, proposalCard, topicTerms } from './adopted.js';
-import { checkCard } from './certificate.js';
-import { certifiedEntries, checkList } from './certified.js';
-import { button, card, download, folded, hint, html, render } from './dom.js';
+import { certifiedEntries, checkList, requestedCard } from './certified.js';
+import { card, download, folded, hint, html, render } from './dom.js';
 import { choice, field, form, input, select } from './form.js';
-import { sentence } from './format.js';
-import { group, want } from './group.js';
+import { group } from './group.js';
 import { growthCard } from './growth.js';
 import { Hosts } from './hosts.js';
 import { Lately, listFigures, whyForm } from './lately.js';
@@ -14,11 +12,9 @@ import { Objections } from './objections.js';
 import { Pulse } from './pulse.js';
 import { seriesCards } from './series.js';
 import { tellCard } from './tell.js';
-import { trust } from './trust.js';
 
 /** @import { Child } from './dom.js' */
 /** @import { Topic } from './model.js' */
-/** @import { Check } from './trust.js' */
 
 const FORMATS = {
   list: 'Plain list', hosts: 'Hosts file', nft: 'nftables sets', ipset: 'ipset sets', rpz: 'Response policy zone', dnsmasq: 'dnsmasq rules',
@@ -35,26 +31,9 @@ const downloadCard = (name) => card('download', 'Block list', form('Download the
 folded('More options', field('Type', select('type', TYPES)), field('Required support', input('min_support', { type: 'number', min: 0, max: 256 })),
   choice({ type: 'checkbox', name: 'disputed', value: 'true' }, 'Include disputed entries'))));
 
-/** A result is shown only under the trust settings that it was checked with. @param {string} name */
-function listCertificate(name) {
-  /** @type {{check: Check, generation: number}} */
-  let last = null;
-  async function run() {
-    /** @type {typeof last} */
-    const own = { check: { state: 'wait', says: 'Checking the certificate…' }, generation: trust.generation };
-    last = own;
-    want('redraw');
-    own.check = trust.genesis ? await checkList(name).catch((error) => ({ state: 'wait', says: sentence(error.message) }))
-      : { state: 'none', says: sentence(trust.problem ?? 'the genesis has not loaded') };
-    want('redraw');
-  }
-  return () => {
-    const check = last?.generation === trust.generation ? last.check : null;
-    const element = check ? checkCard(check, `${name}.cert`) : card('certificate', 'Certificate', hint('It proves that nothing was added to the list or left out.'));
-    element.append(html('div', { class: 'stack' }, check?.list && certifiedEntries(check.list), html('p', {}, button('Verify the list', run, { id: 'verify-list' }))));
-    return element;
-  };
-}
+/** @param {string} name */
+const listCertificate = (name) =>
+  requestedCard(name, 'list', 'It proves that nothing was added to the list or left out.', () => checkList(name), ({ list }) => list && certifiedEntries(list));
 
 /** @type {(topic: Topic, hosts: Hosts) => Child} */
 const topicHead = (topic, hosts) => html('div', { class: 'spread' },
@@ -78,6 +57,7 @@ export function topicView(name) {
     async load() {
       const fresh = await loadTopics();
       const topic = fresh.topics.find(isOwn);
+      if (topic?.kind === 'jury' && head.isConnected) location.replace(`#/juries/${name}`);
       if (topic?.period) await series.load(topic.period);
       if (topic?.kind === 'list') objections.load(topic);
       if (topic?.kind === 'list') pulse.load();
@@ -93,7 +73,7 @@ export function topicView(name) {
       if (!topic) return;
       const cards = [card('terms', 'Terms', topicTerms(topic)), shown.proposals.filter(isOwn).map(proposalCard)];
       if (columns.hidden) {
-        render(rounds, topic.period ? series.element : hint('Its subjects are among the ', html('a', { href: '#/questions' }, 'questions'), '.'), cards);
+        render(rounds, series.element, cards);
         return;
       }
       render(life, growthOf(lately.recent, topic.listed), card('moves', 'Lately', lately.moves()),

@@ -171,6 +171,7 @@ function hasSameTerms({ terms: shown }, { terms, number }) {
     prior_quanta: terms.prior, cap: scaled(terms.cap, decimals), rho: scaled(terms.rho, 3), decide_at: scaled(terms.decideAt, decimals),
     min_margin: terms.minMargin, min_support: terms.minSupport, min_contributors: terms.minContributors,
     window: scaled(terms.windowUs, 6), deadline: scaled(terms.deadlineUs, 6), compat: terms.compat ?? null,
+    one_in: terms.oneIn ?? null, by_class: terms.byClass === 1n,
   }).every(([name, value]) => `${shown[name]}` === `${value}`);
 }
 
@@ -195,6 +196,7 @@ function contradictions(shown, certified) {
     hypotheses: [shown.hypotheses.join('\n'), certified.hypotheses.join('\n')],
     status: [shown.status, status],
     mode: [shown.mode, certified.modeName],
+    odds: [shown.jury, certified.jury].map((one) => JSON.stringify(one)),
     promise: [shown, certified].map(promiseText),
     cap: [shown.capped >= certified.capped, true], // Before rules 8, only the member knows.
     outcome: [shown.outcome, outcomeOf(certified)],

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Starts a group and runs one of the browser tests against it; claims and epochs need no group.
 
-usage: tests/browser/run.py claims|epochs|verify|page|lists|promises
+usage: tests/browser/run.py claims|epochs|verify|page|lists|promises|juries
 
 environment: CREDIMUS (the binary), BROWSER (a folder in which the packages of tests/browser/package.json are installed,
 `make browser` does that; the screenshots go there as well). Skipped, exit code 77, where something is missing; says what.
@@ -12,6 +12,7 @@ import shutil
 import subprocess
 import sys
 
+import jury_world
 import list_world
 import promise_world
 import world
@@ -85,7 +86,7 @@ def run(script, told, folder):
 
 
 def main():
-    if sys.argv[1:] not in (["claims"], ["epochs"], ["verify"], ["page"], ["lists"], ["promises"]):
+    if sys.argv[1:] not in (["claims"], ["epochs"], ["verify"], ["page"], ["lists"], ["promises"], ["juries"]):
         sys.exit(__doc__)
     need_node()
     if sys.argv[1] in ("claims", "epochs"):
@@ -100,6 +101,10 @@ def main():
     if sys.argv[1] == "promises":
         with world.Cluster(promise_world.MEMBERS) as cluster, world.Cluster(1) as alone:
             code = run("test_promises.mjs", dict(promise_world.build(cluster, alone), chromium=chromium), folder)
+        sys.exit(code)
+    if sys.argv[1] == "juries":
+        with world.Cluster(4) as cluster:
+            code = run("test_juries.mjs", dict(jury_world.build(cluster), chromium=chromium), folder)
         sys.exit(code)
     with world.group() as cluster:
         told = world.build(cluster)

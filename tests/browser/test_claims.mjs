@@ -21,6 +21,16 @@ async function judge({ file, roster, demand: { min_support: minSupport, min_accu
 for (const one of claims.cases)
   test(`${one.about}: ${one.answer}`, async () => assert.deepEqual(await judge(one), [one.answer, one.entries]));
 
+for (const { about, answer, file, table } of claims.dockets)
+  test(`${about}: ${answer}`, async () => {
+    const { ok, isChecked, result } = await verifyCertificate(new TextEncoder().encode(file), genesis);
+    assert.deepEqual([ok, isChecked], [answer === 'holds', answer !== 'not checked']);
+    if (ok) assert.equal(shortfallOf(result, {}), table && 'for something else');
+    if (!table) return;
+    const { after, until, oneIn, members, rows } = result.table;
+    assert.deepEqual({ after, until, one_in: oneIn, members, rows: rows.map((row) => Object.values(row).slice(0, 4)) }, table);
+  });
+
 const resultOf = async (file) => (await verifyCertificate(new TextEncoder().encode(file), genesis)).result;
 
 for (const { about, file, listing, probes } of claims.cases.filter((one) => one.listing))
@@ -43,5 +53,6 @@ for (const { about, file, promise } of claims.cases.filter((one) => one.promise)
   test(`${about}: its sentence, and the totals that are kept`, async () => {
     const question = promisingOf((await resultOf(file)).belief);
     const kept = rankedTotals(question).filter((one) => one.isKept && 'member' in one).map(({ member }) => member);
-    assert.deepEqual({ text: promiseSentence(question).replace(/,(?=\d)/g, ''), kept }, promise);
+    assert.deepEqual({ text: promiseSentence(question).replace(/,(?=\d)/g, ''), kept },
+      { ...promise, text: promise.text.replace(/^.*rong at most 1 time in (\d+)/, 'At most 1 question in $1 gets a wrong verdict') });
   });

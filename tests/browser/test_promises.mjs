@@ -1,10 +1,10 @@
 // Questions with a promise, and what the older modes admit, against the real groups of promise_world.py.
 import assert from 'node:assert/strict';
 import {
-  DESKTOP, api, count, edit, faultsOfViews, fetchPatiently, go, linkTo, load, pageTest, press, see, seeCount, seeTexts, signIn, world,
+  DESKTOP, api, count, edit, faultsOfViews, fetchPatiently, go, linkTo, load, pageTest, press, see, seeCount, seeTexts, shot, signIn, world,
 } from './page/harness.mjs';
 
-const PROMISE = 'Wrong at most 1 time in 99, even if 2 of 7 members lie.';
+const PROMISE = 'At most 1 question in 99 gets a wrong verdict, even if 2 of 7 members lie.';
 const pathOf = (name) => `questions/${world.asked[name]}`;
 
 async function receive(page, name) {
@@ -28,26 +28,27 @@ pageTest('a verdict says what it promises, beside textbook Bayes, and draws the 
   await load(page, linkTo('median'));
   await see(page, '.check.unpinned');
   const { promise } = await api(pathOf('median'));
-  await seeTexts(page, '#promise', [`${promise.text} ${promise.assumption}`]);
+  await seeTexts(page, '#promise', [`${PROMISE} ${promise.assumption}`]);
   await see(page, '#certificate', PROMISE);
   await see(page, '#textbook', 'Textbook Bayes, taking every member at its word, would give: <b>tails</b>, >99.9%.');
   await seeTexts(page, '.totals li', ['m5+11.0 left out', 'm4+10.0 left out', 'm3+9.0 left out', 'm2+8.0 kept', 'm1+7.0 left out', 'silent0.0 left out', 'm0-2,000.0 left out']);
   await see(page, '#totals', /4 of 7, is kept.*a lead of \+7\.1; a verdict takes \+4\.6\. Being left out is no accusation/);
   await see(page, '#reports table');
-  assert.doesNotMatch(await page.locator('#view').textContent(), /margin|support|would have to lie|to flip|lied|members’ word|\bcap\b|too few/i);
+  assert.doesNotMatch(await page.locator('#view').textContent(), /margin|support|would have to lie|to flip|lied|members’ word|\bcap\b|too few|% likely|probability/i);
   assert.equal(await count(page, 'main b, .whisker, #doubts'), 0);
   await go(page, linkTo('independent'));
   await see(page, '#promise', `${PROMISE} This assumes that honest members report true likelihoods of independent evidence.`);
   await seeTexts(page, '.kept bdi', ['m3', 'm2', 'm1']);
   await go(page, '#/questions?text=coin');
   await see(page, '#questions li', PROMISE);
+  await seeTexts(page, '#questions .meter', ['1,200 to 1']);
   await seeTexts(page, '#questions .liars', ['']);
 });
 
 pageTest('an open question promises no verdict yet, and keeps silent members among its totals', async (page) => {
   await load(page, linkTo('open'));
   await see(page, '.headline', /^No answer yet$/);
-  await see(page, '#promise', 'A verdict would be wrong at most 1 time in 99');
+  await see(page, '#promise', PROMISE);
   await see(page, '#doubts', 'There is no verdict, since the question is open.');
   await seeTexts(page, '.kept i', ['silent', 'silent']);
   await see(page, '#reports table');
@@ -56,6 +57,23 @@ pageTest('an open question promises no verdict yet, and keeps silent members amo
   await see(page, 'h1', 'Will it rain?');
   await see(page, '.check.unpinned');
   assert.equal(await count(page, '#totals, #textbook'), 0);
+});
+
+pageTest('a liar for a third answer is not drawn as a supporter, before or after the verdict', async (page) => {
+  await load(page);
+  for (const [name, status] of [['leaning', 'Open'], ['third', 'Decided']]) {
+    await go(page, linkTo(name));
+    await see(page, '.head .chip', status);
+    await seeTexts(page, '.totals li:not(:has(svg))', ['m0favours fraud+2.0 left out']);
+  }
+  await shot(page, 'promise-third');
+  await receive(page, 'third');
+  await see(page, '#claim', 'A total above 0 does not show that the member favours legit.');
+});
+
+pageTest('a group that only asks questions sees them first', async (page) => {
+  await load(page, '#/');
+  await seeTexts(page, '#view h2', ['Newest questions', 'threats']);
 });
 
 pageTest('a promise that was not signed fails the check, and a broken one is refused', async (page) => {
@@ -67,7 +85,7 @@ pageTest('a promise that was not signed fails the check, and a broken one is ref
     await edit(page, pathOf('median'), change);
     await load(page, linkTo('median'));
     await see(page, '#certificate', `differs from what the group signed: ${what}.`);
-    assert.doesNotMatch(await page.locator('#certificate').textContent(), /Wrong at most/);
+    assert.doesNotMatch(await page.locator('#certificate').textContent(), /At most 1/);
   }
   await edit(page, pathOf('median'), ({ promise }) => (promise.members = 2 ** 40));
   await load(page, linkTo('median'));
@@ -97,7 +115,7 @@ pageTest('a received certificate has the promise, or the warnings of the command
   await seeTexts(page, '.kept bdi', ['m2']);
   assert.doesNotMatch(await page.locator('#claim').textContent(), /Support|could have made/);
   await receive(page, 'open');
-  await see(page, '#claim', /There is no verdict.*A verdict would be wrong/);
+  await see(page, '#claim', /There is no verdict.*At most 1 question/);
   await receive(page, 'capped');
   await see(page, '#claim', /2 of 7 members could have made this answer, since its support is [12]\..*cut off the evidence of 3 members/);
 });
@@ -175,11 +193,11 @@ pageTest('a member that is alone reports, retracts and decides from the page', a
   await signIn(page, world.alone.token);
   await see(page, '#tell', 'A short name for what you saw');
   await report('at dawn', 'cold', '4');
-  await see(page, '.headline', 'Leaning cold80.0% likely');
+  await see(page, '.headline', 'Leaning coldby 4 to 1');
   page.once('dialog', (dialog) => dialog.accept());
   await press(page, 'Retract');
   await see(page, '.headline', 'No answer yet');
   await report('at noon', 'warm', '1000');
-  await see(page, '#certificate', 'Wrong at most 1 time in 99, if no member lies.');
+  await see(page, '#certificate', 'At most 1 question in 99 gets a wrong verdict, if no member lies.');
   await seeTexts(page, '.totals li', ['m0+6.9 kept']);
 });

@@ -47,7 +47,7 @@ pageTest('question asked and evidence added then the group has both', async (pag
   await page.getByLabel('dry', { exact: true }).check();
   await press(page, 'Add evidence');
   await see(page, '#tell', 'Your report was added');
-  await see(page, '.headline', 'Leaning dry80.0% likely');
+  await see(page, '.headline', 'Leaning dryby 4 to 1');
   await page.locator('#field-observation').fill('inspection');
   await page.getByText('More options').click();
   await page.getByLabel('Enter exact numbers').check();

@@ -1,0 +1,39 @@
+// A calibrated jury seals more cases than anybody reads. This shows a few at a time: as the member lists them, or as a table's
+// certificate proves them.
+import { boundNote, contradicts, exact, reached } from './case.js';
+import { folded, hint, html, table, theirs } from './dom.js';
+import { figure, plural, timeOf } from './format.js';
+import { readCases } from './model.js';
+import { readJson } from './net.js';
+
+/** @import { Case } from './model.js' */
+
+const ROWS_SHOWN = 25;
+
+/** @type {(topic: string, query: string) => Promise<ReturnType<typeof readCases>>} */
+export const loadCases = async (topic, query) => readCases(await readJson(`/v1/topics/${topic}/cases?${query}`));
+
+/** @param {string | null} outcome */
+const verdictOf = (outcome) => (outcome === null ? html('span', { class: 'chip' }, 'Undecided') : html('strong', {}, theirs(outcome)));
+
+/** @param {Case} one */
+function caseRow({ question, subject, outcome, odds, ballots, time }) {
+  const against = ballots.filter((ballot) => contradicts(ballot, outcome)).length;
+  return [html('a', { id: `link-${question}`, href: `#/cases/${question}` }, exact(subject)), verdictOf(outcome), reached(odds),
+    `${ballots.length}${against > 0 ? ` (${against} against)` : ''}`, html('span', { class: 'when' }, timeOf(Date.parse(time)))];
+}
+
+/** @param {Case[]} cases oldest first */
+export const casesTable = (cases) => (cases.length === 0 ? hint('No case is sealed here yet. Members vote with ', html('code', {}, 'credimus import --known'), '.')
+  : table(['Case', 'Verdict', 'Odds reached', 'Ballots', 'Sealed'], cases.map(caseRow).reverse()));
+
+/** Only what the certificate itself says stands beside the tick. @param {any} result of the verifier */
+export function certifiedCases({ belief, table: { after, until, rows, oneIn, members } }) {
+  const [decided, last] = [rows.filter(({ outcome }) => outcome !== null).length, rows.slice(-ROWS_SHOWN)];
+  return [
+    html('p', { id: 'range' }, `It has ${plural(rows.length, 'case')}, ${figure(decided)} of them decided: all after position ${after}, up to ${until}.`),
+    boundNote({ ...belief.jury, one_in: oneIn }, members),
+    last.length > 0 && folded(`The last ${plural(last.length, 'row')}`,
+      table(['Case', 'Verdict', 'Odds reached'], last.map((row) => [exact(row.subject), verdictOf(row.outcome), reached(row.odds)]))),
+  ];
+}

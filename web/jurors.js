@@ -1,0 +1,38 @@
+// A partner's model can break while the verdicts go on. This shows what each member did in a jury, and names those that the
+// member warns of.
+import { bar, card, facts, hint, html, table, theirs } from './dom.js';
+import { figure, percent } from './format.js';
+import { nameOf } from './group.js';
+import { readJuries } from './model.js';
+import { readJson } from './net.js';
+
+/** @import { Jury } from './model.js' */
+
+const WARNINGS = {
+  silent: ['Silent', 'Ask its operator whether its import still runs.'],
+  contradicts: ['Contradicts', 'Ask its operator to check its model, its columns and its known answers.'],
+};
+
+/** By topic. There are none before rules 9. */
+export const loadJuries = async () => new Map(readJuries(await readJson('/v1/juries')).juries.map((jury) => [jury.topic, jury]));
+
+/** @param {Jury} jury */
+export const juryFigures = ({ sealed, decided }) =>
+  facts({ Cases: figure(sealed), Decided: sealed > 0 && percent(decided, sealed), Undecided: figure(sealed - decided) });
+
+/** @param {Jury} jury */
+export const jurorWarnings = ({ members }) => members.filter(({ warning }) => warning).map((one) =>
+  html('p', { class: 'notice warn' }, html('strong', {}, theirs(nameOf(one))), ` ${one.detail}. ${WARNINGS[one.warning][1]}`));
+
+/** @param {Jury['members'][0]} juror */
+function jurorRow(juror) {
+  const { answered, missed, contradicted, warning } = juror;
+  const meter = (count, tone) => html('span', { class: 'meter' }, bar(Math.min(1, count / Math.max(1, answered + missed)), tone), figure(count));
+  return [[theirs(nameOf(juror)), warning && [' ', html('span', { class: 'chip warn' }, WARNINGS[warning][0])]],
+    meter(answered, 'decided'), meter(missed, 'warn'), meter(contradicted, 'bad')];
+}
+
+/** @type {(jury: Jury, ...above: import('./dom.js').Children) => HTMLElement} */
+export const jurorsCard = (jury, ...above) => card(`jurors-${jury.topic}`, `Members in ${jury.topic}`, above,
+  table(['Member', 'Answered', 'Missed', 'Contradicted'], jury.members.map(jurorRow)),
+  hint('Honest members contradict some verdicts too. These counts change nobody’s weight.'));

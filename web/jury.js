@@ -1,0 +1,81 @@
+// One jury's page: whether it decides, what it decided, and who takes part. Only a calibrated one has a docket to show.
+import { loadTopics, markingChip, proposalCard, topicTerms } from './adopted.js';
+import { boundNote } from './case.js';
+import { requestedCard } from './certified.js';
+import { DecidedShare } from './decided.js';
+import { casesTable, certifiedCases, loadCases } from './docket.js';
+import { button, card, hint, html, render } from './dom.js';
+import { field, form, input } from './form.js';
+import { figure } from './format.js';
+import { group, want } from './group.js';
+import { jurorsCard, jurorWarnings, juryFigures, loadJuries } from './jurors.js';
+import { readQuestion } from './model.js';
+import { readJson } from './net.js';
+import { fetchAndCheck, signedCheck } from './trust.js';
+
+/** @typedef {Awaited<ReturnType<typeof loadCases>>} Page */
+
+const CASES_SHOWN = 15;
+const CASES_VERIFIED = 20000; // A browser hashes one row after another, and takes a second or two for these.
+
+/** A form's values are trimmed, so this reads the field itself. @param {string} name */
+function caseForm(name) {
+  const subject = input('subject', { required: true, maxlength: 400 });
+  const element = form('Find', async () => {
+    location.hash = `#/cases/${readQuestion(await readJson(`/v1/topics/${name}/question?subject=${encodeURIComponent(subject.value)}`)).question}`;
+    return null;
+  }, field('A case’s exact subject', subject));
+  element.classList.add('inline');
+  return html('div', { class: 'card' }, element);
+}
+
+/** @param {string} name */
+const tableCard = (name) => requestedCard(name, 'table', `It proves the newest ${figure(CASES_VERIFIED)} cases, and that none of them was left out.`,
+  () => fetchAndCheck(`/v1/topics/${name}/table?limit=${CASES_VERIFIED}`, { claim: 'table', topic: name }, (result) => ({ ...signedCheck(result, 'this table'), result })),
+  ({ result }) => result && certifiedCases(result));
+
+/** `turn` takes the number before a page, or null for the newest. @type {(page: Page, turn: (after: number | null) => void) => HTMLElement} */
+function casesCard({ cases, sealed, more, kept_after: kept }, turn) {
+  const [after, last] = [cases[0]?.number - 1, cases.at(-1)?.number];
+  return card('cases', 'Recent cases', casesTable(cases), cases.length > 0 && html('div', { class: 'spread' },
+    hint(`${figure(after + 1)}–${figure(last)} of ${figure(sealed)}`),
+    html('p', { class: 'actions' }, button('Newer', () => turn(last + CASES_SHOWN < sealed ? last : null), { disabled: !more }),
+      button('Older', () => turn(Math.max(kept, after - CASES_SHOWN)), { disabled: after <= kept }))));
+}
+
+/** @param {string} name @returns {import('./app.js').View} */
+export function juryView(name) {
+  /** @type {{topic?: import('./model.js').Topic, proposals: import('./model.js').Proposal[], jury?: import('./model.js').Jury, page: Page | null}} */
+  let shown;
+  let after = null;
+  const turn = (to) => {
+    after = to;
+    want('refresh');
+  };
+  const [share, certificateOf, search] = [new DecidedShare(name), tableCard(name), caseForm(name)];
+  const [head, life, side] = ['head', '', ''].map((kind) => html('div', { class: `stack ${kind}` }));
+  const columns = html('div', { class: 'columns' }, html('div', { class: 'stack' }, life), html('div', { class: 'stack' }, search, side));
+  return {
+    element: html('div', { class: 'stack' }, head, columns),
+    title: () => name,
+    async load() {
+      const [{ topics, proposals }, juries] = await Promise.all([loadTopics(), loadJuries()]);
+      const topic = topics.find((one) => one.topic === name && one.kind === 'jury');
+      const page = topic?.terms.one_in ? await loadCases(name, `limit=${CASES_SHOWN}`) : null;
+      if (page?.cases.length > 0) await share.load(page.cases.at(-1));
+      const isTurned = after !== null && after >= page?.kept_after && after < page.sealed;
+      shown = { topic, proposals, jury: juries.get(name), page: isTurned ? await loadCases(name, `after=${after}&limit=${CASES_SHOWN}`) : page };
+    },
+    draw() {
+      const { topic, proposals, jury, page } = shown;
+      columns.hidden = !topic;
+      if (!topic) return render(head, html('div', { class: 'empty' }, html('h1', {}, 'Jury not found'), html('a', { href: '#/' }, 'See all topics')));
+      const hasCases = page?.cases.length > 0;
+      render(head, html('div', { class: 'spread figures' }, html('div', { class: 'actions' }, html('h1', {}, name), markingChip(topic)), jury && juryFigures(jury)),
+        boundNote(topic.terms, group.members.length), jury && jurorWarnings(jury));
+      render(life, hasCases && share.card(), page ? casesCard(page, turn) : hint('Its cases are among the ', html('a', { href: '#/questions' }, 'questions'), '.'),
+        jury && jurorsCard(jury));
+      return render(side, hasCases && certificateOf(), card('terms', 'Terms', topicTerms(topic)), proposals.filter((one) => one.topic === name).map(proposalCard));
+    },
+  };
+}
