@@ -27,6 +27,8 @@ SUITES        ?= bookworm trixie
 ARCHITECTURES ?= amd64 arm64
 # WITH=browser adds the browser's tests to `make check` and `make check-all`.
 WITH   ?=
+# `make lint TIDY=no` leaves out clang-tidy, its slowest part.
+TIDY   ?= yes
 # `make DEPS=no ...` leaves the machine's packages alone; what is missing is then Meson's to say.
 DEPS   ?= yes
 
@@ -215,7 +217,7 @@ lint: ## run all static checks: both compilers' warnings, formatting, clang-tidy
 	$(WITH_CLANG)
 	@scripts/lint-floors $(BUILD)-gcc
 	@scripts/lint-verifier $(BUILD)-gcc
-	@scripts/lint-tidy $(BUILD)-clang
+	@test "$(TIDY)" = no || scripts/lint-tidy $(BUILD)-clang
 	@scripts/lint-openapi $(BUILD)-clang
 	@echo "lint: nothing to complain about"
 

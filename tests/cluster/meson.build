@@ -2,7 +2,7 @@
 python = find_program('python3')
 cluster_environment = environment({'CREDIMUS': credimus.full_path()})
 # `make check` runs these, the main job; all others that start members wait for `make check-all`.
-main_job = ['backup', 'days', 'first_steps', 'follow', 'kill', 'report', 'setup', 'net firewall']
+main_job = ['backup', 'first_steps', 'follow', 'kill', 'report', 'setup', 'net firewall']
 foreach name, arguments : {
   'abci': [],
   'access': [],

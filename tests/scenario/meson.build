@@ -63,7 +63,7 @@ foreach members : ['2', '4', '7']
     '--shrink', '0'], suite: 'scenario')
 endforeach
 test('ledgers are lost, damaged and old, one after the other and together', simulate, args: ['--members', '8', '--accidents', '15', '--every', '2000',
-  '--seeds', '4', '--shrink', '0'], suite: 'scenario')
+  '--seeds', '4', '--shrink', '0'], suite: ['scenario', 'slow'])
 foreach name, seed : {
   'a key is replaced while its member has no ledger': '4057',
   'a damaged vote of the epoch before': '6878',

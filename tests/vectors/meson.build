@@ -7,7 +7,8 @@ test('formats', executable('test_vectors_formats', 'formats/test_formats.c', dep
 
 # The same for the belief of pools: tests/unit/belief holds src/belief against the file.
 test('pool reckoned apart', find_program('python3'),
-  args: [meson.project_source_root() / 'tests' / 'oracle' / 'pool.py', meson.current_source_dir() / 'pool' / 'vectors.json'], suite: 'vectors')
+  args: [meson.project_source_root() / 'tests' / 'oracle' / 'pool.py', meson.current_source_dir() / 'pool' / 'vectors.json'],
+  suite: ['vectors', 'slow'])
 
 # Certificates of topics on which all verifiers must agree; tests/python and tests/browser read them too.
 claims = custom_target('claims', input: '../oracle/claims.py', output: 'claims.json', build_by_default: true,
@@ -17,6 +18,6 @@ claims_environment = {'CLAIMS': claims.full_path(), 'CREDIMUS': credimus.full_pa
 test('claims library', executable('test_vectors_claims', 'claims/test_library.c', dependencies: [library_dep, jansson, cmocka]),
   args: claims, suite: 'vectors')
 test('claims command', find_program('python3'), args: files('claims/test_command.py'), env: claims_environment,
-  depends: [claims, credimus], suite: 'vectors')
+  depends: [claims, credimus], suite: ['vectors', 'slow'])
 test('claims by the manual', find_program('python3'), args: files('claims/test_page.py'), env: claims_environment,
-  depends: [claims, credimus], suite: 'vectors')
+  depends: [claims, credimus], suite: ['vectors', 'slow'])

@@ -10,7 +10,7 @@ machine_stage_dep = declare_dependency(
   link_whole: static_library('machine_stage', machine_stage, dependencies: [machine_dep, cmocka]))
 foreach name : ['budgets', 'covers', 'epochs', 'levels', 'members', 'monotone', 'promise', 'readings', 'room', 'rounds', 'standing', 'topics', 'extents']
   test(name, executable('test_machine_' + name, 'test_' + name + '.c', dependencies: [machine_world_dep, machine_stage_dep, machine_dep, cmocka]),
-    suite: 'machine')
+    suite: ['machine'] + (name in ['budgets', 'covers', 'room'] ? ['slow'] : []))
 endforeach
 machine_workload = files('workload.c')
 foreach name : ['refound', 'snapshot']
