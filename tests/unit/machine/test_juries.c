@@ -1,0 +1,286 @@
+/* Calibrated juries in the state machine: verdicts, dockets, the members' records, room and snapshots. With the argument "year",
+ * the year has 1,000 cases a day in a twentieth of the default budget, and the liars get 100,000 cases. */
+#include <stdio.h>
+
+#include "../crypto/seeded.h"
+#include "machine/state.h"
+#include "stage.h"
+#include "wire/round.h"
+
+#define JURORS_WINDOW_US UINT64_C(600000000)
+#define JURORS_DAY_US    UINT64_C(86400000000)
+
+/* Seven members at 1 in 20 need four ballots with odds of 50. */
+enum { JURORS = 7, JURORS_ONE_IN = 20, JURORS_NEEDED = 50 };
+
+static bool jurors_are_at_scale;
+
+static struct item jurors_proposal(uint32_t one_in) {
+    struct item item = {.kind = ITEM_TOPIC, .topic.name = slice_of_text("t")};
+    topic_terms_default(MODE_PANEL, &item.topic.terms);
+    item.topic.terms.terms = (struct terms){.window_us = JURORS_WINDOW_US, .one_in = one_in};
+    return item;
+}
+
+static void jurors_agree(struct stage *stage, struct item item) {
+    for (uint32_t m = 0; m < 6; m++) assert_int_equal(stage_say(stage, m, item, NULL), STATUS_OK);
+}
+
+static struct stage jurors_stage(uint64_t budget) {
+    struct stage stage = stage_new(JURORS);
+    struct genesis genesis;
+    world_genesis(JURORS, budget, &genesis);
+    genesis.rules = RULES_CALIBRATED;
+    world_free(stage.world);
+    stage.world = world_new_with_interval(&genesis, stage.book, SNAPSHOT_INTERVAL);
+    jurors_agree(&stage, jurors_proposal(JURORS_ONE_IN));
+    return stage;
+}
+
+/* Valid until the next. */
+static struct item jurors_ballot(const struct stage *stage, uint32_t number, int64_t vote, uint32_t odds) {
+    static char subject[16];
+    (void)snprintf(subject, sizeof subject, "tx%08u", number);
+    struct item item = {.kind = ITEM_TELL,
+                        .tell = {.subject = {slice_of_text("t"), slice_of_text(subject)},
+                                 .observation = slice_of_text(ROUND_VOTE),
+                                 .is_value = true,
+                                 .odds = odds,
+                                 .loglik_count = 1,
+                                 .loglik = {vote}}};
+    assert_int_equal(machine_subject_id(machine_of(stage), &item.tell.subject, &item.tell.question), STATUS_OK);
+    return item;
+}
+
+static void jurors_add(struct stage *stage, uint32_t number, int64_t vote, uint32_t odds) {
+    const struct item item = jurors_ballot(stage, number, vote, odds);
+    book_item(stage->book, &item);
+}
+
+/* With the answer to a challenge, as a running member would. Returns how many items were refused. */
+static size_t jurors_send(struct stage *stage, uint32_t member) {
+    struct item answer = {.kind = ITEM_ANSWER};
+    if (machine_challenge(machine_of(stage), member, &answer.answer.height, &answer.answer.digest) == STATUS_OK)
+        book_item(stage->book, &answer);
+    stage->world->refusals_count = 0;
+    book_seal(stage->book, member, stage->now_us += 1000, 0, NULL);
+    world_block(stage->world, stage->book->count - 1, stage->book->count, NULL);
+    return stage->world->refusals_count;
+}
+
+static size_t jurors_cast(struct stage *stage, uint32_t member, uint32_t first, uint32_t end, int64_t vote) {
+    for (uint32_t i = first; i < end; i++) jurors_add(stage, i, vote, i % 3 == 2 ? JURORS_NEEDED - 1 : JURORS_NEEDED);
+    return jurors_send(stage, member);
+}
+
+static const struct docket *jurors_docket(const struct stage *stage) {
+    return machine_docket(machine_of(stage), slice_of_text("t"));
+}
+
+static const struct juror *jurors_record(const struct stage *stage, uint32_t member) {
+    return machine_juror(machine_of(stage), slice_of_text("t"), member);
+}
+
+/* A bit for each member. */
+static unsigned jurors_named(const struct stage *stage) {
+    struct juror_dissent dissent;
+    unsigned named = 0;
+    for (uint32_t m = 0; m < JURORS; m++)
+        if (juror_is_silent(jurors_record(stage, m)) ||
+            juror_dissents(jurors_record(stage, m), (struct juror_terms){JURORS_ONE_IN, JURORS_NEEDED}, &dissent))
+            named |= 1u << m;
+    return named;
+}
+
+/* Follows the links in the log from the newest case. */
+static struct record_belief jurors_verdict(const struct stage *stage, uint64_t number,
+                                           struct docket_entry *ret_entry) {
+    uint64_t at = jurors_docket(stage)->sealed.number, leaf = docket_leaf(jurors_docket(stage), at);
+    for (;;) {
+        const struct leaf *kept = &stage->world->leaves[leaf];
+        struct record_belief belief;
+        enum record_kind kind;
+        assert_int_equal(record_belief_read(slice_of(kept->bytes, kept->bytes_count), &kind, &belief), STATUS_OK);
+        assert_int_equal(docket_entry_of(&belief, ret_entry), STATUS_OK);
+        assert_int_equal(ret_entry->before.number + 1, at);
+        if (at == number) return belief;
+        leaf = docket_skip(at) >= number ? ret_entry->skip_leaf : ret_entry->previous_leaf;
+        at = docket_skip(at) >= number ? docket_skip(at) : at - 1;
+    }
+}
+
+static void a_verdict_takes_a_majority_at_the_needed_odds_through_any_snapshot(void **state) {
+    struct stage stage = jurors_stage(STATE_BYTES_MIN);
+    struct prng prng = seeded_prng();
+    struct docket_entry entry;
+    (void)state;
+    for (uint32_t number = 1; number <= 30; number++) {
+        uint32_t backers[2] = {0}, count = 6 + (uint32_t)prng_below(&prng, 2);
+        for (uint32_t i = 0; i < count; i++) {
+            int64_t vote = prng_below(&prng, 2) == 0 ? number % 2 : (int64_t)prng_below(&prng, 3) - 1;
+            uint32_t odds = vote < 0 ? 0 : JURORS_NEEDED - 1 + (uint32_t)prng_below(&prng, 5);
+            if (odds >= JURORS_NEEDED) backers[vote]++;
+            assert_int_equal(jurors_docket(&stage)->sealed.number, number - 1);
+            jurors_add(&stage, number, vote, odds);
+            assert_int_equal(jurors_send(&stage, (number + i) % JURORS), 0);
+            if (prng_below(&prng, 8) == 0) stage_check_snapshot(&stage, 1);
+        }
+        stage_check_snapshot(&stage, JURORS_WINDOW_US);
+        const struct record_belief verdict = jurors_verdict(&stage, number, &entry);
+        for (uint32_t j = 0; j < 2; j++)
+            assert_int_equal(verdict.status == QUESTION_DECIDED && verdict.top == j, backers[j] >= 4);
+        assert_true(verdict.items == count && entry.ballots_count == count && verdict.heads == JURORS);
+    }
+    stage_end(&stage);
+}
+
+static void only_a_calibrated_jury_takes_odds_and_only_under_its_rules(void **state) {
+    struct stage stage = jurors_stage(STATE_BYTES_MIN), older = stage_under(RULES_CALIBRATED - 1, JURORS);
+    struct item plain = jurors_proposal(0);
+    (void)state;
+    topic_terms_default(MODE_PANEL, &plain.topic.terms);
+    assert_int_equal(stage_say(&stage, 0, jurors_ballot(&stage, 1, 0, 0), NULL), STATUS_WANTS_VOTE);
+    assert_int_equal(stage_say(&stage, 0, jurors_ballot(&stage, 1, BALLOT_ABSTAINS, 9), NULL), STATUS_WANTS_VOTE);
+    assert_int_equal(stage_say(&stage, 0, plain, NULL), STATUS_CONFLICT);
+    assert_int_equal(stage_say(&older, 0, jurors_proposal(JURORS_ONE_IN), NULL), STATUS_OLDER_RULES);
+    jurors_agree(&older, plain);
+    assert_int_equal(stage_say(&older, 0, jurors_ballot(&older, 1, 0, 9), NULL), STATUS_WANTS_VOTE);
+    stage_end(&stage);
+    stage_end(&older);
+}
+
+static void open_cases_follow_new_terms_and_members_and_expire(void **state) {
+    struct stage stage = jurors_stage(STATE_BYTES_MIN);
+    struct docket_entry entry;
+    (void)state;
+    for (uint32_t m = 2; m < JURORS; m++) assert_int_equal(jurors_cast(&stage, m, 0, 2, 1), 0);
+    jurors_agree(&stage, jurors_proposal(31));
+    stage_check_snapshot(&stage, 1);
+    jurors_agree(&stage,
+                 (struct item){.kind = ITEM_RECONFIGURE, .reconfigure = {.change = CHANGE_REMOVE, .member = 6}});
+    for (uint32_t m = 0; m < 2; m++) assert_int_equal(jurors_cast(&stage, m, 0, 1, 1), 0);
+    const struct record_belief verdict = jurors_verdict(&stage, 1, &entry);
+    assert_true(verdict.status == QUESTION_UNDECIDED && verdict.odds == 30 && verdict.heads == 6 &&
+                verdict.items == 6);
+    stage_check_snapshot(&stage, 31 * JURORS_DAY_US);
+    assert_true(machine_subjects_count(machine_of(&stage)) == 0 && jurors_docket(&stage)->sealed.number == 1);
+    stage_end(&stage);
+}
+
+static void a_damaged_snapshot_of_cases_is_refused_or_harmless(void **state) {
+    struct stage stage = jurors_stage(STATE_BYTES_MIN);
+    struct prng prng = seeded_prng();
+    (void)state;
+    for (uint32_t m = 0; m < JURORS; m++) assert_int_equal(jurors_cast(&stage, m, 0, m < 6 ? 2 : 1, 1), 0);
+    stage.now_us += JURORS_WINDOW_US;
+    assert_true(stage_damage_snapshot(&stage, &prng, 800) > 0);
+    stage_end(&stage);
+}
+
+static void a_member_that_breaks_is_named_within_200_cases_and_a_silent_one_after_a_window(void **state) {
+    struct stage stage = jurors_stage(STATE_BYTES_DEFAULT);
+    (void)state;
+    for (uint32_t m = 0; m < JURORS; m++) (void)jurors_cast(&stage, m, 0, 3000, 0);
+    assert_int_equal(jurors_named(&stage), 0);
+    for (uint32_t m = 0; m < 6; m++) (void)jurors_cast(&stage, m, 3000, 3200, m == 2);
+    assert_int_equal(jurors_named(&stage), 0);
+    stage_check_snapshot(&stage, JURORS_WINDOW_US);
+    assert_int_equal(jurors_named(&stage), 1 << 2 | 1 << 6);
+    assert_true(jurors_record(&stage, 6)->answered == 3000 && jurors_record(&stage, 6)->missed == 200);
+    assert_int_equal(jurors_record(&stage, 2)->contradicted, 134);
+    for (uint32_t m = 0; m < JURORS; m++) (void)jurors_cast(&stage, m, 3200, 4200, 0);
+    assert_int_equal(jurors_named(&stage), 0);
+    stage_end(&stage);
+}
+
+/* The truth is 0, and the five honest members err as often as their odds allow. Member 0 is the victim, and lacks a few rows. The
+ * others err in pairs, so that the liars can make each of those a verdict. Returns a bit for each member that errs. */
+static unsigned jurors_draw_mistakes(struct prng *prng) {
+    static const unsigned mistakes[] = {1, 2 | 4, 8 | 16};
+    uint64_t draw = prng_below(prng, JURORS_NEEDED);
+    return draw < 3 ? mistakes[draw] : 0;
+}
+
+static void liars_who_seal_only_the_worst_cases_get_no_honest_member_named(void **state) {
+    enum { DAILY = 2000, LACKED = 10, HONEST = 31 };
+    struct stage stage = jurors_stage(STATE_BYTES_DEFAULT);
+    struct prng prng = seeded_prng();
+    unsigned mistakes[DAILY];
+    (void)state;
+    for (uint32_t first = 0; first < (jurors_are_at_scale ? 100000 : 3 * DAILY); first += DAILY) {
+        for (uint32_t i = 0; i < DAILY; i++) mistakes[i] = jurors_draw_mistakes(&prng);
+        for (uint32_t m = 0; m < JURORS; m++) {
+            for (uint32_t i = m == 0 ? LACKED : 0; i < DAILY; i++) {
+                if (m < 5) jurors_add(&stage, first + i, mistakes[i] >> m & 1, JURORS_NEEDED);
+                if (m >= 5 && (mistakes[i] > 0 || i < LACKED))
+                    jurors_add(&stage, first + i, mistakes[i] > 1, UINT32_MAX);
+            }
+            assert_int_equal(jurors_send(&stage, m), 0);
+            assert_int_equal(jurors_named(&stage) & HONEST, 0);
+        }
+        stage_wait(&stage, JURORS_WINDOW_US);
+        assert_int_equal(jurors_named(&stage) & HONEST, 0);
+    }
+    assert_true(jurors_record(&stage, 0)->contradicted == jurors_record(&stage, 0)->answered);
+    assert_true(jurors_record(&stage, 0)->answered > 0 && jurors_record(&stage, 0)->missed > 0);
+    stage_end(&stage);
+}
+
+/* A budget and a day are scaled down alike. */
+static uint32_t jurors_scale(void) { return jurors_are_at_scale ? 20 : 1000; }
+
+static void a_flood_of_invented_cases_keeps_no_honest_case_from_its_verdict(void **state) {
+    struct stage stage = jurors_stage(STATE_BYTES_DEFAULT / jurors_scale());
+    uint32_t daily = 20000 / jurors_scale(), invented = 50000000;
+    (void)state;
+    for (uint32_t day = 0; day < 20; day++) {
+        for (uint32_t m = 0; m < 6; m++) {
+            do invented += daily;
+            while (jurors_cast(&stage, 6, invented, invented + daily, 1) == 0);
+            assert_int_equal(jurors_cast(&stage, m, day * daily, (day + 1) * daily, 0), 0);
+        }
+        stage_wait(&stage, JURORS_DAY_US);
+        assert_int_equal(jurors_docket(&stage)->sealed.number, (day + 1) * daily);
+    }
+    stage_end(&stage);
+}
+
+static void a_year_of_cases_leaves_the_state_level_and_its_first_day_provable(void **state) {
+    struct stage stage = jurors_stage(STATE_BYTES_DEFAULT / jurors_scale());
+    uint32_t daily = 20000 / jurors_scale();
+    struct docket_position reached = {0};
+    struct docket_entry entry;
+    uint64_t level = 0;
+    (void)state;
+    for (uint32_t day = 0; day < 365; day++) {
+        for (uint32_t m = 0; m < JURORS; m++)
+            assert_int_equal(jurors_cast(&stage, m, day * daily, (day + 1) * daily, 0), 0);
+        const struct machine_room room = machine_room(machine_of(&stage), 0);
+        if (day == 31) level = room.used;
+        assert_true(room.used < room.budget / 4 && (day < 31 || room.used == level));
+        stage_wait(&stage, JURORS_DAY_US);
+    }
+    assert_int_equal(jurors_docket(&stage)->sealed.number - jurors_docket(&stage)->decided, 365 * daily / 3);
+    for (uint32_t number = 1; number <= daily + 1; number++) {
+        const struct record_belief verdict = jurors_verdict(&stage, number, &entry);
+        assert_memory_equal(&entry.before, &reached, sizeof reached);
+        reached = docket_position_after(&entry, &verdict);
+    }
+    world_check_included(stage.world, entry.previous_leaf);
+    stage_end(&stage);
+}
+
+int main(int count, char **arguments) {
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_verdict_takes_a_majority_at_the_needed_odds_through_any_snapshot),
+        cmocka_unit_test(only_a_calibrated_jury_takes_odds_and_only_under_its_rules),
+        cmocka_unit_test(open_cases_follow_new_terms_and_members_and_expire),
+        cmocka_unit_test(a_damaged_snapshot_of_cases_is_refused_or_harmless),
+        cmocka_unit_test(a_member_that_breaks_is_named_within_200_cases_and_a_silent_one_after_a_window),
+        cmocka_unit_test(liars_who_seal_only_the_worst_cases_get_no_honest_member_named),
+        cmocka_unit_test(a_flood_of_invented_cases_keeps_no_honest_case_from_its_verdict),
+        cmocka_unit_test(a_year_of_cases_leaves_the_state_level_and_its_first_day_provable),
+    };
+    jurors_are_at_scale = count > 1 && strcmp(arguments[1], "year") == 0;
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
