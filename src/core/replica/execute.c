@@ -67,7 +67,8 @@ void replica_finalized(void *context, const struct agreement_block *block, struc
     enum status status = block_read(block->bytes, &r->chain, r->block, &hash);
     CHECK(status == STATUS_OK);
     status = replica_queue_block(r, &hash, r->block, block->bytes, finalization);
-    if (r->must_commit) r->hasty_height = block->height;
+    /* An external engine has saved its own votes before it decides. */
+    if (r->must_commit && machine_genesis(r->machine)->engine == ENGINE_NATIVE) r->hasty_height = block->height;
     r->lanes_moved = true;
     r->retry = true;
     if (status == STATUS_OK) return;

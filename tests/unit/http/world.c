@@ -266,8 +266,8 @@ static void http_world_deliver(struct http_world *world) {
 
 static void end_of_turn(struct http_world *world) {
     if (atomic_load(&world->is_held)) return;
-    replica_flush(world->members[0].replica, http_world_now());
     for (int i = 0; i < ROUNDS_MAX; i++) {
+        for (uint32_t m = 0; m < world->count; m++) replica_flush(world->members[m].replica, http_world_now());
         commit_all(world);
         if (world->first == NULL) break;
         http_world_deliver(world);
