@@ -52,10 +52,11 @@ cmd_library_sources = files(
   'verify/shown.c', 'verify/table_view.c', 'verify/verify.c',
   # Write block lists, and compare their sources.
   'lists/combine.c', 'lists/combine_rounds.c', 'lists/combine_terms.c', 'lists/list_output.c', 'lists/overlap.c', 'lists/overlap_view.c', 'lists/topic_list.c',
+  'lists/combine_cases.c',
   # Follow a list.
   'follow/address_outlets.c', 'follow/allow_watch.c', 'follow/file_outlet.c', 'follow/follow.c', 'follow/hook.c',
   # Measure a jury's judges.
-  'fit/fit.c', 'fit/fit_json.c', 'fit/fit_view.c', 'fit/fit_warnings.c',
+  'fit/fit.c', 'fit/fit_json.c', 'fit/fit_odds.c', 'fit/fit_odds_view.c', 'fit/fit_view.c', 'fit/fit_warnings.c',
   # Read, back up, restore and refound a ledger.
   'recover/backup.c', 'recover/copying.c', 'recover/describe.c', 'recover/erase.c', 'recover/group_continue.c', 'recover/log.c',
   'recover/refounding.c', 'recover/restore.c', 'recover/resubmit.c', 'recover/snapshot_case.c',

@@ -47,6 +47,7 @@ foreach name, arguments : {
   'first_steps': [],
   'overview': [],
   'fit': [],
+  'models': [],
   'growth': [],
   'health': [],
   'meaning': [],
@@ -169,5 +170,7 @@ foreach part : ['settings', 'visitors', 'records', 'addresses', 'notifier']
     suite: ['cluster', 'net'], depends: credimus)
 endforeach
 
+test('cluster real models', python, args: [files('test_models.py'), 'real'], env: cluster_environment, suite: 'cluster',
+  depends: credimus)
 test('cluster fit llmbar', python, args: [files('test_fit.py'), 'llmbar'], env: cluster_environment, suite: 'cluster',
   depends: credimus)

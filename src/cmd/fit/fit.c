@@ -6,11 +6,13 @@
 #include "base/decimal.h"
 #include "cmd/client/evidence.h"
 #include "cmd/confined/confined.h"
+#include "cmd/fit/fit_odds.h"
 #include "cmd/fit/fitting.h"
 #include "cmd/import/engine.h"
 #include "cmd/import/guide_options.h"
 #include "cmd/terminal/screen.h"
 #include "fit/judges.h"
+#include "import/jury/exported.h"
 #include "import/weigh/ballots.h"
 #include "quorum/quorum.h"
 #include "text/scan.h"
@@ -18,6 +20,8 @@
 
 enum {
     OPTION_ANSWERS,
+    OPTION_ONE_IN,
+    OPTION_BY_CLASS,
     OPTION_OUTPUT,
     OPTION_HYPOTHESES,
     OPTION_MEMBER,
@@ -33,6 +37,8 @@ enum { FIT_SCALE = 9 };
 
 static const struct option_spec options[] = {
     {"answers", "FILE", "the known answers, unless the votes come with a column \"truth\"", 0},
+    {"one-in", "K", "try a calibrated jury, in which at most 1 case in K gets a wrong verdict", 0},
+    {"by-class", NULL, "for a calibrated jury: the bound holds within each true class", 0},
     {"output", "FILE", "write the terms, for `credimus topic propose --terms`", 'o'},
     {"hypotheses", "A,B,...", "the jury's answers (default: as the first file has them)", 0},
     {"member", "JUDGE=MEMBER...", "the member that casts this judge's votes (default: the one of the same name)", 0},
@@ -96,15 +102,11 @@ static int fit_take_plan(const struct invocation *invocation, struct trial_plan 
     return code;
 }
 
-static int fit_read(struct fit_job *job) {
+static int fit_read(struct fit_job *job, struct engine_run *run, const struct input *first) {
     const struct invocation *invocation = job->invocation;
-    struct engine_run run;
-    engine_begin(invocation, &run);
-    int code = guide_options_read(invocation, OPTION_GUIDE, &run.importer.guide);
-    if (code != COMMAND_DONE) return code;
     job->ballots.hypotheses = evidence_list(option_text(invocation, OPTION_HYPOTHESES, NULL), ',');
-    return engine_exit(&run, ballots_load(&run.importer, invocation->arguments, invocation->arguments_count, NULL,
-                                          option_text(invocation, OPTION_ANSWERS, NULL), &job->ballots));
+    return engine_exit(run, ballots_load(&run->importer, invocation->arguments, invocation->arguments_count, first,
+                                         option_text(invocation, OPTION_ANSWERS, NULL), &job->ballots));
 }
 
 static int fit_take_names(struct fit_job *job) {
@@ -303,12 +305,14 @@ static int fit_report(struct fit_job *job) {
     return COMMAND_DONE;
 }
 
-static int fit_work(const struct invocation *invocation) {
+static int fit_plain(struct engine_run *run, const struct input *first, const struct trial_plan *plan) {
+    if (option_given(run->invocation, OPTION_BY_CLASS))
+        return command_misuse(run->invocation, "--by-class is for a calibrated jury; add its odds, like --one-in 20");
     struct fit_job *job = calloc(1, sizeof *job);
     CHECK(job != NULL);
-    job->invocation = invocation;
-    int code = fit_take_plan(invocation, &job->fitting.plan);
-    if (code == COMMAND_DONE) code = fit_read(job);
+    job->invocation = run->invocation;
+    job->fitting.plan = *plan;
+    int code = fit_read(job, run, first);
     if (code == COMMAND_DONE) code = fit_take_names(job);
     if (code == COMMAND_DONE) code = fit_take_members(job);
     if (code == COMMAND_DONE) fit_gather_cases(job);
@@ -318,6 +322,39 @@ static int fit_work(const struct invocation *invocation) {
     free(job->votes);
     free(job->cases);
     free(job);
+    return code;
+}
+
+/* The first option that only a plain jury has, or NULL. */
+static const char *fit_plain_option(const struct invocation *invocation) {
+    for (uint32_t option = OPTION_OUTPUT; option < OPTION_GUIDE; option++)
+        if (option != OPTION_HYPOTHESES && option_given(invocation, option)) return options[option].name;
+    return NULL;
+}
+
+static int fit_work(const struct invocation *invocation) {
+    const char *plain = fit_plain_option(invocation);
+    struct trial_plan plan = {0};
+    struct engine_run run;
+    struct input first;
+    uint64_t one_in = 0;
+    engine_begin(invocation, &run);
+    if (plain != NULL && option_given(invocation, OPTION_ONE_IN))
+        return command_misuse(
+            invocation, "--%s is not for a calibrated jury, whose only terms are --one-in and --by-class", plain);
+    int code = fit_take_plan(invocation, &plan);
+    if (code == COMMAND_DONE) code = option_number(invocation, OPTION_ONE_IN, ONE_IN_MIN, ONE_IN_MAX, 0, &one_in);
+    if (code == COMMAND_DONE) code = guide_options_read(invocation, OPTION_GUIDE, &run.importer.guide);
+    if (code == COMMAND_DONE) code = engine_exit(&run, input_load(&run.importer, invocation->arguments[0], &first));
+    if (code != COMMAND_DONE) return code;
+    const struct fit_odds_wish wish = {.answers = option_text(invocation, OPTION_ANSWERS, NULL),
+                                       .hypotheses = option_text(invocation, OPTION_HYPOTHESES, NULL),
+                                       .one_in = (uint32_t)one_in,
+                                       .is_by_class = option_given(invocation, OPTION_BY_CLASS),
+                                       .is_ballots =
+                                           plain == NULL && exported_is_ballots(slice_of(first.text, first.bytes))};
+    code = wish.is_ballots || one_in > 0 ? fit_odds_run(&run, &first, &wish) : fit_plain(&run, &first, &plan);
+    input_free(&first);
     return code;
 }
 
@@ -333,7 +370,9 @@ const struct command command_fit = {
     .more =
         "Each FILE has votes: a table with a column for each judge or a row for each vote, or results of promptfoo, inspect_ai or Label Studio. "
         "The report shows each judge's strength, who errs with whom, and how the verdicts fare on answers that the fit has not seen. "
-        "That track record goes into the terms, and from there into certificates.",
+        "That track record goes into the terms, and from there into certificates.\n"
+        "With --one-in, the files hold models' scores, and the report shows what several odds would decide in a calibrated jury. "
+        "Given such a jury's exported ballots, it checks each member's odds and the group's bound.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = MEMBERS_MAX,

@@ -16,9 +16,10 @@
 #include "cmd/terminal/screen.h"
 #include "home/keys.h"
 #include "http/http.h"
+#include "import/jury/own_model.h"
 #include "import/pipe.h"
 #include "import/secrets.h"
-#include "import/submit/deliver.h"
+#include "import/submit/votes.h"
 #include "reader/evidence/upload.h"
 #include "reader/exchange.h"
 #include "reader/sniff.h"
@@ -29,6 +30,7 @@ enum {
     OPTION_FORMAT,
     OPTION_QUESTION,
     OPTION_SUBJECT,
+    OPTION_KNOWN,
     OPTION_SKIP_UNKNOWN,
     OPTION_CERTAIN,
     OPTION_ROUND,
@@ -50,11 +52,14 @@ static const struct option_spec options[] = {
     {"format", "jsonl|csv|stix|misp", "format of the file (default: detected)", 0},
     {"question", "ID", "question for all reports, or for evidence that names none", 0},
     {"subject", "NAME", "with a jury or series as --topic: the subject, for a file that names none", 0},
+    {"known", "FILE",
+     "with a calibrated jury as --topic: the same model's scores on other cases, with a column \"truth\"", 0},
     {"skip-unknown", NULL, "skip subjects without a question instead of refusing the file", 0},
     {"certain", "P", "how often a 0/1 or pass/fail vote is right (default 0.9)", 0},
     {"round", NULL, "round llr and loglik to 9 decimal places, instead of refusing more", 0},
     {"no-atomic", NULL, "send evidence in pieces, and keep the lines before a refused one", 0},
-    {"ack", "local|available|committed|final", "acknowledgement to wait for (default local)", 0},
+    {"ack", "local|available|committed|final", "acknowledgement to wait for (default local; with --known, committed)",
+     0},
     {0},
 };
 
@@ -65,10 +70,11 @@ struct import {
     const char *ack;
     bool atomic;
     bool is_dry;
-    bool is_followed;   /* a pipe that is still open */
-    json_t *topic;      /* a jury or series; NULL for anything else */
-    bool is_plain_list; /* given without options, so it implies --ask */
-    bool is_converted;  /* reports, which a model weighs */
+    bool is_followed;        /* a pipe that is still open */
+    json_t *topic;           /* a jury or series; NULL for anything else */
+    struct own_model *model; /* for a calibrated jury */
+    bool is_plain_list;      /* given without options, so it implies --ask */
+    bool is_converted;       /* reports, which a model weighs */
     struct upload upload;
     struct engine_run run;
     json_t *beliefs; /* by question; null for one that could not be fetched */
@@ -138,13 +144,32 @@ static int refuse_size(const struct import *import, size_t bytes) {
                           import->input.name, bytes, HTTP_BODY_BYTES_MAX);
 }
 
+static bool import_is_jury(const struct import *import) {
+    return strcmp(reply_text(import->topic, "kind", ""), "jury") == 0;
+}
+
 static void import_begin_delivery(struct import *import) {
     import->delivery = deliver_begin(&import->run.importer, import->ack);
     import->delivery.is_series = strcmp(reply_text(import->topic, "kind", ""), "series") == 0;
+    import->delivery.is_jury = import_is_jury(import);
+}
+
+/* A plain jury refuses a changed vote, and with it the file, so all pieces are checked before any is sent. */
+static int import_send_votes(struct import *import) {
+    enum status status = STATUS_OK;
+    import_begin_delivery(import);
+    struct delivery trial = import->delivery;
+    if (import->model == NULL && import->atomic && !import->is_dry)
+        status = votes_send(&trial, import->input.name, &import->upload, true);
+    if (status == STATUS_OK)
+        status = votes_send(&import->delivery, import->input.name, &import->upload, import->is_dry);
+    return engine_exit(&import->run, status);
 }
 
 static int send_all(struct import *import) {
     const struct upload *upload = &import->upload;
+    if (import->model != NULL || (import_is_jury(import) && upload->count > VOTES_LINES))
+        return import_send_votes(import);
     if (import->atomic && upload->bytes > HTTP_BODY_BYTES_MAX) return refuse_size(import, upload->bytes);
     import_begin_delivery(import);
     deliver_show(&import->delivery, "importing", upload->bytes);
@@ -177,8 +202,9 @@ static const json_t *import_find_belief(void *context, const char *question) {
 static void import_print_notes(struct import *import) {
     struct importer *importer = &import->run.importer;
     import->tally.counts[TALLY_ITEMS] += import->upload.count;
+    if (!importer->is_json) account_print(&import->tally.account, importer, NULL);
+    if (import->model != NULL) import->delivery.calibration = own_model_report(import->model);
     if (importer->is_json) return;
-    account_print(&import->tally.account, importer, NULL);
     tally_print_notes(&import->tally, importer);
     if (import->certain_votes > 0 && import->topic == NULL)
         importer_note(
@@ -212,15 +238,16 @@ static int import_prepare_reading(struct import *import, const char *question, s
                           "the topic has a weaker marking than --tlp; nothing was submitted");
 }
 
-static int read_lines(struct import *import, const char *format, struct upload_reading reading) {
+static int read_lines(struct import *import, const char *format, struct upload_reading *reading) {
     char *text = import->input.text;
     size_t bytes = import->input.bytes;
     struct blame blame = {.line = 1};
     /* Far too much is refused unread; the limit is on the lines that are sent. */
-    if (import->atomic && !import->is_dry && bytes / 2 > HTTP_BODY_BYTES_MAX) return refuse_size(import, bytes);
+    if (import->atomic && !import->is_dry && !import_is_jury(import) && bytes / 2 > HTTP_BODY_BYTES_MAX)
+        return refuse_size(import, bytes);
     bool is_csv = strcmp(format, "csv") == 0;
-    enum status status = is_csv ? upload_from_csv(text, bytes, &reading, &import->upload, &blame)
-                                : upload_from_json(text, bytes, &reading, &import->upload, &blame);
+    enum status status = is_csv ? upload_from_csv(text, bytes, reading, &import->upload, &blame)
+                                : upload_from_json(text, bytes, reading, &import->upload, &blame);
     if (status != STATUS_OK && import->topic == NULL && strstr(blame.text, "unknown kind") != NULL)
         return command_refuse(
             import->invocation, status_name(status),
@@ -230,10 +257,10 @@ static int read_lines(struct import *import, const char *format, struct upload_r
     if (status != STATUS_OK)
         return engine_exit(&import->run, input_refuse(&import->run.importer, import->input.name, status, &blame,
                                                       "; nothing was submitted"));
-    tally_add_evidence(&import->tally, &reading);
-    import->certain_votes = reading.votes;
-    if (import->is_dry) account_print_samples(&reading, &import->run.importer);
-    if (reading.notes.rows > 0) return COMMAND_DONE;
+    tally_add_evidence(&import->tally, reading);
+    import->certain_votes = reading->votes;
+    if (import->is_dry) account_print_samples(reading, &import->run.importer);
+    if (reading->notes.rows > 0) return COMMAND_DONE;
     return command_refuse(import->invocation, status_name(STATUS_NOT_FOUND), "%s holds no evidence",
                           import->input.name);
 }
@@ -266,7 +293,8 @@ static int import_print_dry(struct import *import) {
     import_print_notes(import);
     if (import->invocation->json) {
         tally_print_json(&import->tally, &import->run.importer,
-                         json_pack("{s:b, s:i, s:i}", "dry_run", true, "questions", 0, "skipped", 0));
+                         json_pack("{s:b, s:i, s:i, s:O*}", "dry_run", true, "questions", 0, "skipped", 0,
+                                   "calibration", import->delivery.calibration));
         return COMMAND_DONE;
     }
     if (import->upload.bytes > 0) (void)fwrite(import->upload.text, 1, import->upload.bytes, stdout);
@@ -292,20 +320,15 @@ static int import_connect(struct import *import) {
 /* The kind of the topic decides what the file is taken for. What else is wrong with it, the import of reports says. */
 static int import_find_topic(struct import *import) {
     const char *name = option_text(import->invocation, CONVERT_TOPIC, NULL);
-    struct reply reply;
+    const char *known = option_text(import->invocation, OPTION_KNOWN, NULL);
     int code = name != NULL ? engine_connect(&import->run) : COMMAND_DONE;
-    if (name == NULL || code != COMMAND_DONE ||
-        importer_get(&import->run.importer, "/v1/topics", &reply) != STATUS_OK)
-        return code;
-    const json_t *topics = json_object_get(reply.json, "topics");
-    for (size_t i = 0; i < json_array_size(topics); i++) {
-        json_t *topic = json_array_get(topics, i);
-        if (strcmp(reply_text(topic, "topic", ""), name) == 0 &&
-            strcmp(reply_text(topic, "kind", "list"), "list") != 0)
-            import->topic = json_incref(topic);
-    }
-    reply_free(&reply);
-    return COMMAND_DONE;
+    if (code != COMMAND_DONE) return code;
+    enum status status = name != NULL ? importer_find_rounds(&import->run.importer, name, &import->topic) : STATUS_OK;
+    if (known == NULL) return COMMAND_DONE;
+    if (strcmp(known, import->invocation->arguments[1]) == 0)
+        return command_misuse(import->invocation, "--known takes a file of other cases than those that are imported");
+    return engine_exit(&import->run,
+                       status == STATUS_OK ? own_model_check_topic(&import->run.importer, import->topic) : status);
 }
 
 static bool import_wants_reports(const struct import *import) {
@@ -451,8 +474,8 @@ static int import_convert(struct import *import, const char *question) {
     return engine_exit(&import->run, status);
 }
 
-static int import_send_file(struct import *import, const char *format, const struct upload_reading *reading) {
-    int code = read_lines(import, format, *reading);
+static int import_send_file(struct import *import, const char *format, struct upload_reading *reading) {
+    int code = read_lines(import, format, reading);
     if (code == COMMAND_DONE && import->is_dry) code = judge_lines(import);
     return code == COMMAND_DONE && import->run.importer.client != NULL ? send_all(import) : code;
 }
@@ -466,10 +489,19 @@ static int import_follow(struct import *import, struct upload_reading *reading) 
     return engine_exit(&import->run, status);
 }
 
+static int import_calibrate(struct import *import, struct upload_reading *reading) {
+    const char *known = option_text(import->invocation, OPTION_KNOWN, NULL);
+    if (!own_model_is_wanted(import->topic)) return COMMAND_DONE;
+    enum status status = own_model_open(&import->run.importer, import->topic, known, &import->model);
+    if (status == STATUS_OK) own_model_attach(import->model, reading);
+    return engine_exit(&import->run, status);
+}
+
 static int tell_lines(struct import *import, const char *format, const char *question) {
     struct upload_reading reading;
     int code = import_connect(import);
     if (code == COMMAND_DONE) code = import_prepare_reading(import, question, &reading);
+    if (code == COMMAND_DONE) code = import_calibrate(import, &reading);
     if (code == COMMAND_DONE)
         code = import->is_followed ? import_follow(import, &reading) : import_send_file(import, format, &reading);
     if (code != COMMAND_DONE) return code;
@@ -496,6 +528,8 @@ static int run_with(struct import *import, const char *format, const char *quest
     client_close(import->run.importer.client);
     upload_free(&import->upload);
     input_free(&import->input);
+    own_model_close(import->model);
+    json_decref(import->delivery.calibration);
     json_decref(import->topic);
     return code;
 }
@@ -510,7 +544,9 @@ static int import_work(const struct invocation *invocation) {
     import.atomic = !option_given(invocation, OPTION_NO_ATOMIC);
     import.is_dry = option_given(invocation, CONVERT_DRY_RUN);
     int code = option_word(invocation, OPTION_FORMAT, formats, formats[0], &format);
-    if (code == COMMAND_DONE) code = option_word(invocation, OPTION_ACK, evidence_acks, "local", &import.ack);
+    if (code == COMMAND_DONE)
+        code = option_word(invocation, OPTION_ACK, evidence_acks,
+                           option_given(invocation, OPTION_KNOWN) ? "committed" : "local", &import.ack);
     if (code == COMMAND_DONE && asked != NULL) code = question_parse(invocation, asked, question);
     if (code == COMMAND_DONE) code = run_with(&import, format, asked != NULL ? question : NULL);
     json_decref(import.beliefs);
@@ -537,6 +573,7 @@ static int import_run(const struct invocation *invocation) {
     broker_begin(invocation, &broker);
     confined_add(&broker.job, invocation->arguments[1]);
     confined_add(&broker.job, option_text(invocation, CONVERT_MODEL, NULL));
+    confined_add(&broker.job, option_text(invocation, OPTION_KNOWN, NULL));
     int code = broker_run(&broker, import_work);
     if (!confined_is_child()) import_note_run(&broker, code);
     broker_end(&broker);
@@ -554,6 +591,7 @@ const struct command command_import = {
         "question, content and observed_at are optional.\n"
         "A jury or series as --topic takes votes or readings: also from promptfoo, inspect_ai, Label Studio, loggers' tables, line protocol and SenML. "
         "A pipe of evidence that stays open is followed line by line.\n"
+        "A calibrated jury takes a model's scores, with --known. Only an answer and its odds leave this machine.\n"
         "Reports are STIX 2, MISP or, with --model or --ask, CSV with subject, source, report and time. "
         "A model weighs each report, which then goes to its subject in the topic.\n"
         "Columns are found by their names and values, and the reading is shown; --column, --map and --only correct it.\n"

@@ -5,6 +5,7 @@
 #include "belief/hearing.h"
 #include "cmd/import/engine.h"
 #include "cmd/import/guide_options.h"
+#include "cmd/lists/combine_cases.h"
 #include "cmd/lists/combine_rounds.h"
 #include "cmd/lists/list_output.h"
 #include "cmd/lists/overlap_view.h"
@@ -27,6 +28,9 @@ static const struct option_spec options[] = {
     {"terms", "FILE", "votes and readings: decide by these, as `credimus fit` writes them", 0},
     {"hypotheses", "A,B,...", "votes: what they are on (default: as in the first file)", 0},
     GUIDE_SCORES_SPEC,
+    {"one-in", "K", "votes: hold a calibrated jury, in which at most 1 case in K gets a wrong verdict", 0},
+    {"by-class", NULL, "with --one-in: the bound holds within each true class", 0},
+    {"answers", "FILE", "with --one-in: the known answers, instead of a column \"truth\"", 0},
     {"tolerance", "NUMBER|PERCENT", "readings: how far honest ones may be apart, like 0.5 or 2%", 0},
     {"period", "TIME", "readings: the length of a round (default 1m)", 0},
     {"unit", "UNIT", "readings: skip those in any other", 0},
@@ -169,13 +173,27 @@ static int combine_lists(struct engine_run *run, struct input *first) {
 
 /* The kinds. */
 
+static int combine_jury(struct engine_run *run, struct input *first) {
+    const struct invocation *invocation = run->invocation;
+    if (!option_given(invocation, COMBINE_ONE_IN))
+        return option_given(invocation, COMBINE_BY_CLASS) || option_given(invocation, COMBINE_ANSWERS)
+                   ? command_misuse(
+                         invocation,
+                         "--answers and --by-class are for a calibrated jury; add its odds, like --one-in 20")
+                   : combine_votes(run, first);
+    for (uint32_t option = COMBINE_MIN_SUPPORT; option < COMBINE_HYPOTHESES; option++)
+        if (option != COMBINE_KIND && option_given(invocation, option))
+            return command_misuse(invocation, "--%s is not for a calibrated jury (--one-in)", options[option].name);
+    return combine_cases(run, first);
+}
+
 static const struct combine_kind {
     const char *name, *files;
     uint32_t from, to; /* its own options */
     int (*run)(struct engine_run *run, struct input *first);
 } combine_kinds[] = {
     {"list", "lists", COMBINE_FORMAT, OPTION_GUIDE, combine_lists},
-    {"jury", "votes", COMBINE_HYPOTHESES, COMBINE_TOLERANCE, combine_votes},
+    {"jury", "votes", COMBINE_HYPOTHESES, COMBINE_TOLERANCE, combine_jury},
     {"series", "readings", COMBINE_TOLERANCE, COMBINE_FORMAT, combine_readings},
 };
 enum { COMBINE_KINDS = sizeof combine_kinds / sizeof combine_kinds[0] };
@@ -239,8 +257,9 @@ static int combine_run(const struct invocation *invocation) {
     const char *output = option_text(invocation, COMBINE_OUTPUT, NULL);
     /* A zone's serial counts on from the file that is replaced. */
     bool is_zone = strcmp(option_text(invocation, COMBINE_FORMAT, ""), "rpz") == 0;
-    const char *const more[] = {is_zone ? output : option_text(invocation, COMBINE_TERMS, NULL),
-                                option_text(invocation, COMBINE_LIKE, NULL)};
+    const char *const more[] = {
+        is_zone ? output : option_text(invocation, COMBINE_TERMS, NULL),
+        option_text(invocation, COMBINE_LIKE, option_text(invocation, COMBINE_ANSWERS, NULL))};
     return confined_run_offline(invocation, more, list_output_value(invocation, "allow"), output, combine_work);
 }
 
@@ -253,7 +272,8 @@ const struct command command_combine = {
         "The result is what a group would list if each member imported one of them. "
         "Standard error shows what was left out and how far the sources overlap. "
         "If one of them can't be read, nothing is written.\n"
-        "Files of votes or readings give, as CSV, what a jury or a series would decide under its default terms or --terms, with a member for each judge or sensor.",
+        "Files of votes or readings give, as CSV, what a jury or a series would decide under its default terms or --terms, with a member for each judge or sensor.\n"
+        "With --one-in, the files hold models' scores. Cases with known answers calibrate each model, and the others are decided.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = MEMBERS_MAX,

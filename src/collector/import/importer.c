@@ -76,3 +76,17 @@ enum status importer_demand_text(struct importer *importer, const char *path, st
 enum status importer_get(struct importer *importer, const char *path, struct reply *ret_reply) {
     return importer_demand(importer, path, slice_of(NULL, 0), NULL, ret_reply);
 }
+
+enum status importer_find_rounds(struct importer *importer, const char *name, json_t **ret_topic) {
+    struct reply reply = {0};
+    TRY(importer_get(importer, "/v1/topics", &reply));
+    const json_t *topics = json_object_get(reply.json, "topics");
+    for (size_t i = 0; i < json_array_size(topics); i++) {
+        json_t *topic = json_array_get(topics, i);
+        if (strcmp(reply_text(topic, "topic", ""), name) == 0 &&
+            strcmp(reply_text(topic, "kind", "list"), "list") != 0)
+            *ret_topic = json_incref(topic);
+    }
+    reply_free(&reply);
+    return STATUS_OK;
+}

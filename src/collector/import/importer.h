@@ -58,5 +58,7 @@ enum status importer_get(struct importer *importer, const char *path, struct rep
 /* As importer_demand, without parsing the reply. */
 enum status importer_demand_text(struct importer *importer, const char *path, struct slice body,
                                  const char *content_type, struct reply *ret_reply) MUST_USE;
+/* The jury or series of that name, as a new reference; untouched if there is none. */
+enum status importer_find_rounds(struct importer *importer, const char *name, json_t **ret_topic) MUST_USE;
 
 #endif

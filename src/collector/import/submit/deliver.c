@@ -40,11 +40,26 @@ struct delivery deliver_begin(struct importer *importer, const char *ack) {
     return (struct delivery){.importer = importer, .ack = ack, .enough = true};
 }
 
+void deliver_credit(struct reply *reply, long long earlier) {
+    const long long duplicates = reply_whole(reply->json, "duplicates"),
+                    own = earlier < duplicates ? earlier : duplicates;
+    if (own <= 0) return;
+    MUST(json_object_set_new(reply->json, "duplicates", json_integer(duplicates - own)));
+    MUST(json_object_set_new(reply->json, "accepted", json_integer(reply_whole(reply->json, "accepted") + own)));
+}
+
+/* Of an item that was accepted, and refused when executed. */
+static bool deliver_is_overtaken(const struct delivery *delivery, const json_t *refusal) {
+    return deliver_is_late(refusal) || (delivery->is_jury && strcmp(reply_text(refusal, "error", ""),
+                                                                    status_name(STATUS_DUPLICATE_OBSERVATION)) == 0);
+}
+
 enum status deliver_post(struct delivery *delivery, const char *path, struct slice lines, struct reply *ret_reply) {
     char whole[128];
     struct config_detail detail;
     (void)snprintf(whole, sizeof whole, "/v1/%s", path);
     uint64_t since_ms = client_now_ms();
+    long long accepted = 0;
     for (unsigned pauses = 0;; pauses++) {
         client_set_progress(delivery->importer->client, on_progress, delivery);
         enum status status =
@@ -54,7 +69,14 @@ enum status deliver_post(struct delivery *delivery, const char *path, struct sli
             deliver_hide(delivery);
             return importer_fail(delivery->importer, status, "%s", detail.text);
         }
-        bool is_full = ret_reply->status == 503 && strcmp(reply_error(ret_reply), status_name(STATUS_BUSY)) == 0;
+        if (reply_whole(ret_reply->json, "accepted") > 0) pauses = 0;
+        deliver_credit(ret_reply, accepted);
+        if (reply_whole(ret_reply->json, "accepted") > accepted) accepted = reply_whole(ret_reply->json, "accepted");
+        if (delivery->is_jury && reply_whole(ret_reply->json, "refused") > 0 &&
+            deliver_is_overtaken(delivery, ret_reply->json))
+            ret_reply->status = 200;
+        bool is_full = (ret_reply->status == 503 || ret_reply->status == 429) &&
+                       strcmp(reply_error(ret_reply), status_name(STATUS_BUSY)) == 0;
         if (!is_full || pauses == PAUSES_MAX) return STATUS_OK;
         reply_free(ret_reply);
         client_waits_for(delivery->importer->client, "room in the member's queue", since_ms);
@@ -108,7 +130,8 @@ void deliver_count(struct delivery *delivery, const struct reply *reply, size_t 
     /* Only the first few are named. If all of those are late, the rest are taken to be. */
     const json_t *refusals = json_object_get(reply->json, "refusals");
     size_t late = 0;
-    for (size_t i = 0; i < json_array_size(refusals); i++) late += deliver_is_late(json_array_get(refusals, i));
+    for (size_t i = 0; i < json_array_size(refusals); i++)
+        late += deliver_is_overtaken(delivery, json_array_get(refusals, i));
     delivery->late += late > 0 && late == json_array_size(refusals) ? (uint64_t)refused : late;
     delivery->skipped += (uint64_t)reply_whole(reply->json, "late");
     delivery->duplicates += (uint64_t)reply_whole(reply->json, "duplicates");
@@ -157,19 +180,32 @@ static void deliver_print(const struct delivery *delivery) {
                                           : "already submitted, unchanged");
     if (delivery->refused > 0)
         importer_note(delivery->importer, "%" PRIu64 " of them had no effect: %s", delivery->refused, delivery->why);
-    if (!delivery->enough)
-        importer_note(delivery->importer, "stored, but not all %s yet (see: credimus status)", delivery->ack);
+}
+
+static void deliver_print_cases(const struct delivery *delivery) {
+    const uint64_t cases = delivery->accepted + delivery->duplicates + delivery->skipped;
+    const uint64_t late = delivery->skipped + delivery->late, lost = delivery->refused - delivery->late;
+    (void)printf("%" PRIu64 " case%s: %" PRIu64 " accepted", cases, tally_plural(cases),
+                 delivery->accepted > delivery->refused ? delivery->accepted - delivery->refused : 0);
+    if (delivery->duplicates > 0) (void)printf(", %" PRIu64 " voted on before", delivery->duplicates);
+    if (late > 0) (void)printf(", %" PRIu64 " too late", late);
+    if (lost > 0) (void)printf(", %" PRIu64 " refused", lost);
+    (void)putchar('\n');
+    if (lost > 0) importer_note(delivery->importer, "%s", delivery->why);
 }
 
 enum status deliver_report(const struct delivery *delivery, const struct tally *tally) {
     if (delivery->importer->is_json)
         tally_print_json(tally, delivery->importer,
-                         json_pack("{s:I, s:I, s:I, s:I, s:s, s:b}", "accepted", (json_int_t)delivery->accepted,
+                         json_pack("{s:I, s:I, s:I, s:I, s:s, s:b, s:O*}", "accepted", (json_int_t)delivery->accepted,
                                    "refused", (json_int_t)delivery->refused, "duplicates",
                                    (json_int_t)delivery->duplicates, "retracted", (json_int_t)delivery->retracted,
-                                   "ack", delivery->ack, "reached", delivery->enough));
+                                   "ack", delivery->ack, "reached", delivery->enough, "calibration",
+                                   delivery->calibration));
     else
-        deliver_print(delivery);
+        (delivery->calibration != NULL ? deliver_print_cases : deliver_print)(delivery);
+    if (!delivery->enough && !delivery->importer->is_json)
+        importer_note(delivery->importer, "stored, but not all %s yet (see: credimus status)", delivery->ack);
     return delivery->enough && delivery->refused == delivery->late
                ? STATUS_OK
                : importer_fail(delivery->importer, STATUS_NOT_FINAL, "%s", "");

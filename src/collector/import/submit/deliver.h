@@ -13,6 +13,7 @@ struct delivery {
     /* Each request waits until it is committed, whatever `ack` is, for as long as the group keeps up. */
     bool is_paced;
     bool is_series;   /* where only a member's first reading in a round counts */
+    bool is_jury;     /* where a request is taken even if all its votes turn out to be late */
     const char *task; /* whose progress is shown */
     size_t done, total;
     uint64_t retracted;
@@ -22,6 +23,7 @@ struct delivery {
     uint64_t refused;    /* accepted, but had no effect when executed */
     uint64_t late;       /* those of them that a verdict or a seal overtook */
     char why[256];       /* of the first of those */
+    json_t *calibration; /* borrowed, for the report to a calibrated jury's member: from own_model_report */
     bool has_warned;
     bool enough; /* all items reached `ack` */
 };
@@ -39,6 +41,8 @@ enum status deliver_post(struct delivery *delivery, const char *path, struct sli
 static inline bool deliver_is_taken(const struct reply *reply) {
     return reply->status >= 200 && reply->status <= 299;
 }
+/* For the reply to lines that were sent again: so many of its duplicates were accepted by earlier tries. */
+void deliver_credit(struct reply *reply, long long earlier);
 /* Adds up what was accepted; `bytes` is for the progress bar. */
 void deliver_count(struct delivery *delivery, const struct reply *reply, size_t bytes);
 /* Posts lines with the delivery's `ack` and counts them if they are taken; returns as deliver_post does. */

@@ -124,12 +124,7 @@ enum status ballots_read(struct importer *importer, struct input *inputs, size_t
         status = input_plain_rows(importer, &inputs[i], &reading);
         rules_met |= reading.rules_met;
     }
-    for (uint32_t r = 0; r < importer->guide.columns.count && count > 1 && status == STATUS_OK; r++) {
-        struct slice name = importer->guide.columns.list[r].right;
-        if ((rules_met >> r & 1) == 0)
-            status = importer_fail(importer, STATUS_MISSING, "there is no column \"%.*s\" in any of the files",
-                                   (int)name.bytes, (const char *)name.data);
-    }
+    if (status == STATUS_OK && count > 1) status = input_check_rules(importer, rules_met);
     json_decref(topic);
     dictionary_free(&work.judges);
     dictionary_free(&work.subjects);

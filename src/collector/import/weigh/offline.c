@@ -55,3 +55,13 @@ enum status input_plain_rows(struct importer *importer, struct input *input, str
     if (!importer->is_json) tally_print_notes(&tally, importer);
     return STATUS_OK;
 }
+
+enum status input_check_rules(struct importer *importer, uint64_t rules_met) {
+    for (uint32_t r = 0; r < importer->guide.columns.count; r++) {
+        struct slice name = importer->guide.columns.list[r].right;
+        if ((rules_met >> r & 1) == 0)
+            return importer_fail(importer, STATUS_MISSING, "there is no column \"%.*s\" in any of the files",
+                                 (int)name.bytes, (const char *)name.data);
+    }
+    return STATUS_OK;
+}

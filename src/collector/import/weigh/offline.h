@@ -13,5 +13,7 @@ enum status input_merge(struct importer *importer, struct input *input, struct m
 /* Hands the votes or readings of a loaded file to `reading->predict` or `take`, and says on standard error what it left out. The caller
  * sets only the topic, the subject and the receiver. */
 enum status input_plain_rows(struct importer *importer, struct input *input, struct upload_reading *reading);
+/* After files that share a guide: refuses a column that none of them had. */
+enum status input_check_rules(struct importer *importer, uint64_t rules_met);
 
 #endif

@@ -1,0 +1,119 @@
+/* The report on a calibrated jury (cmd/fit/fit_odds.h), for people. */
+#include "cmd/client/client.h"
+#include "cmd/fit/fit_odds.h"
+#include "cmd/terminal/screen.h"
+
+enum { ODDS_NAME_COLUMNS = 18 };
+
+static void odds_view_name(const json_t *row, const char *field) {
+    (void)printf("  ");
+    screen_print_fitted(stdout, screen_name(reply_text(row, field, "")), ODDS_NAME_COLUMNS);
+    (void)printf("%8lld", reply_whole(row, "cases"));
+}
+
+static void odds_view_share(const json_t *row, const char *field) {
+    const double cases = (double)reply_whole(row, "cases");
+    if (cases > 0)
+        (void)printf("%8.1f %%", 100 * (double)reply_whole(row, field) / cases);
+    else
+        (void)printf("%10s", "-");
+}
+
+/* Predictions. */
+
+static void odds_view_score_head(const json_t *report, const char *first, const char *second) {
+    const long long liars = reply_whole(report, "liars");
+    if (liars > 0)
+        (void)printf("%*s      ALL ARE HONEST     THE WORST %lld LIE%s\n", ODDS_NAME_COLUMNS + 10, "", liars,
+                     liars == 1 ? "S" : "");
+    (void)printf("  %-10s%*s   DECIDED     WRONG%s\n", first, ODDS_NAME_COLUMNS - 2, second,
+                 liars > 0 ? "     RIGHT     WRONG" : "");
+}
+
+static void odds_view_score(const json_t *report, const json_t *row, const char *ending) {
+    static const char *const fields[] = {"decided", "wrong", "right_with_liars", "wrong_with_liars"};
+    for (size_t i = 0; i < (reply_whole(report, "liars") > 0 ? 4u : 2u); i++) odds_view_share(row, fields[i]);
+    (void)puts(ending);
+}
+
+static void odds_view_choices(const json_t *report, const json_t *judges, const json_t *rows) {
+    const long long one_in = reply_whole(report, "one_in");
+    const bool is_by_class = json_is_true(json_object_get(report, "by_class"));
+    const json_t *classes = NULL;
+    bool is_exhaustive = true;
+    (void)printf("\nHow often each is sure enough to count, at 1 in %lld\n  %-*s   CASES     RIGHT      SURE\n",
+                 one_in, ODDS_NAME_COLUMNS, "MODEL");
+    for (size_t j = 0; j < json_array_size(judges); j++) {
+        odds_view_name(json_array_get(judges, j), "judge");
+        odds_view_share(json_array_get(judges, j), "right");
+        odds_view_share(json_array_get(judges, j), "sure");
+        (void)putchar('\n');
+    }
+    (void)printf("\nWhat the odds would decide, of all cases; each is judged without its own answer\n");
+    odds_view_score_head(report, "--one-in", is_by_class ? "NEEDED A CLASS" : "ANSWERS NEEDED");
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        const json_t *row = json_array_get(rows, i);
+        const bool is_own = reply_whole(row, "one_in") == one_in;
+        (void)printf("  %-*lld%8lld", ODDS_NAME_COLUMNS, reply_whole(row, "one_in"),
+                     reply_whole(row, "known_needed"));
+        odds_view_score(report, row, is_own ? "  these odds" : "");
+        if (is_own) classes = json_object_get(row, "classes");
+        is_exhaustive &= json_is_true(json_object_get(row, "exhaustive"));
+    }
+    (void)printf("\nWithin each true class, at 1 in %lld%s\n", one_in,
+                 is_by_class ? "" : "; only --by-class bounds these");
+    odds_view_score_head(report, "CLASS", "CASES");
+    for (size_t h = 0; h < json_array_size(classes); h++) {
+        odds_view_name(json_array_get(classes, h), "class");
+        odds_view_score(report, json_array_get(classes, h), "");
+    }
+    if (!is_exhaustive)
+        (void)printf("\nThere are too many sets of liars to try all, so others may do a little more harm.\n");
+}
+
+/* Ballots. */
+
+/* Ends a row. Returns whether its claim is broken. */
+static bool odds_view_check(const json_t *row) {
+    const json_t *check = json_object_get(row, "check");
+    const bool is_broken = strcmp(reply_text(check, "finding", ""), "broken") == 0;
+    (void)printf("%9lld%9lld%9lld  %s", reply_whole(check, "odds"), reply_whole(check, "wrong"),
+                 reply_whole(check, "allowed"), is_broken ? "BROKEN" : reply_text(check, "finding", ""));
+    if (json_is_string(json_object_get(check, "class")))
+        (void)printf(", in \"%s\"", screen_name(reply_text(check, "class", "")));
+    (void)putchar('\n');
+    return is_broken;
+}
+
+static void odds_view_checks(const json_t *judges, const json_t *rows) {
+    bool has_bad_member = false, is_broken = false;
+    (void)printf("\nEach member's odds, where they fare worst\n  %-*s   CASES     RIGHT     ODDS    WRONG  ALLOWED\n",
+                 ODDS_NAME_COLUMNS, "MEMBER");
+    for (size_t j = 0; j < json_array_size(judges); j++) {
+        odds_view_name(json_array_get(judges, j), "judge");
+        odds_view_share(json_array_get(judges, j), "right");
+        has_bad_member |= odds_view_check(json_array_get(judges, j));
+    }
+    (void)printf("\nThe group's bound\n  %*s   CASES   DECIDED     1 IN    WRONG  ALLOWED\n", ODDS_NAME_COLUMNS, "");
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        odds_view_name(json_array_get(rows, i), "");
+        odds_view_share(json_array_get(rows, i), "decided");
+        is_broken |= odds_view_check(json_array_get(rows, i));
+    }
+    if (has_bad_member)
+        (void)printf(
+            "\nBroken odds mean drift, a faulty model or a liar. Ask that member to check its columns and renew its known answers.\n");
+    if (is_broken)
+        (void)printf(
+            "\nThe bound did not hold, unless these answers were picked for being hard. Don't rely on it until the members' odds are kept.\n");
+}
+
+void fit_odds_print(const json_t *report) {
+    const json_t *judges = json_object_get(report, "judges"), *rows = json_object_get(report, "odds");
+    (void)printf("A jury of %zu, and %lld cases with known answers.\n", json_array_size(judges),
+                 reply_whole(json_array_get(rows, 0), "cases"));
+    if (strcmp(reply_text(report, "input", ""), "ballots") == 0)
+        odds_view_checks(judges, rows);
+    else
+        odds_view_choices(report, judges, rows);
+}

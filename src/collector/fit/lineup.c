@@ -1,0 +1,124 @@
+#include "fit/lineup.h"
+
+#include <string.h>
+
+#include "text/array.h"
+
+_Static_assert(HYPOTHESES_MAX <= INT8_MAX, "a class fits a byte");
+
+enum { LINEUP_CAPACITY_MIN = 1024 };
+
+static void *lineup_resized(void *column, size_t count, size_t each) {
+    column = reallocarray(column, count + 1, each);
+    CHECK(column != NULL);
+    return column;
+}
+
+static void lineup_resize_judge(const struct lineup *lineup, struct lineup_judge *judge) {
+    judge->answers = lineup_resized(judge->answers, lineup->capacity, sizeof *judge->answers);
+    judge->gaps = lineup_resized(judge->gaps, lineup->capacity, sizeof *judge->gaps);
+    judge->odds = lineup_resized(judge->odds, lineup->capacity, sizeof *judge->odds);
+}
+
+void lineup_add_case(struct lineup *lineup) {
+    if (lineup->count == lineup->capacity) {
+        lineup->capacity = 2 * lineup->capacity + LINEUP_CAPACITY_MIN;
+        lineup->truths = lineup_resized(lineup->truths, lineup->capacity, sizeof *lineup->truths);
+        for (uint32_t j = 0; j < lineup->judges_count; j++) lineup_resize_judge(lineup, &lineup->judges[j]);
+    }
+    for (uint32_t j = 0; j < lineup->judges_count; j++) lineup->judges[j].answers[lineup->count] = LINEUP_MISSING;
+    lineup->truths[lineup->count++] = LINEUP_MISSING;
+}
+
+void lineup_add_judge(struct lineup *lineup) {
+    CHECK(lineup->judges_count < MEMBERS_MAX);
+    struct lineup_judge *judge = &lineup->judges[lineup->judges_count++];
+    lineup_resize_judge(lineup, judge);
+    memset(judge->answers, (uint8_t)LINEUP_MISSING, lineup->count);
+}
+
+void lineup_free(struct lineup *lineup) {
+    for (uint32_t j = 0; j < lineup->judges_count; j++) {
+        free(lineup->judges[j].answers);
+        free(lineup->judges[j].gaps);
+        free(lineup->judges[j].odds);
+    }
+    free(lineup->truths);
+    *lineup = (struct lineup){0};
+}
+
+void lineup_calibrate(const struct lineup *lineup, const struct lineup_judge *judge, bool is_by_class,
+                      struct conformal_calibration *ret_calibration) {
+    size_t known = 0;
+    for (size_t at = 0; at < lineup->count; at++) known += lineup_is_known(lineup, judge, at);
+    conformal_begin(lineup_resized(NULL, known, sizeof(struct conformal_step)), lineup->classes, ret_calibration);
+    for (size_t at = 0; at < lineup->count; at++)
+        if (lineup_is_known(lineup, judge, at))
+            conformal_add(ret_calibration, lineup_guess(judge, at), (uint32_t)lineup->truths[at]);
+    conformal_finish(ret_calibration, is_by_class);
+}
+
+/* Leaving one out. */
+
+struct lineup_rank {
+    double gap;
+    size_t at;
+};
+
+static int lineup_surest_first(const void *a, const void *b) {
+    const struct lineup_rank *left = a, *right = b;
+    return (left->gap < right->gap) - (left->gap > right->gap);
+}
+
+/* `surer_of` counts the mistakes with at least the case's gap. In its own class, the case is among those counted already. */
+static uint32_t lineup_odds_by_class(const struct conformal_calibration *calibration, const uint32_t *surer_of,
+                                     int32_t answer, int32_t truth) {
+    uint32_t least = UINT32_MAX;
+    for (int32_t other = 0; other < (int32_t)calibration->classes; other++) {
+        if (other == answer) continue;
+        const uint32_t odds =
+            (calibration->known_of[other] + (other != truth)) / (surer_of[other] + (other != truth));
+        if (odds < least) least = odds;
+    }
+    return least;
+}
+
+/* One walk along the mistakes gives what a calibration without each case would. */
+static void lineup_cast_known(const struct lineup *lineup, const struct conformal_calibration *calibration,
+                              bool is_by_class, struct lineup_judge *judge) {
+    struct lineup_rank *ranks = lineup_resized(NULL, calibration->known, sizeof *ranks);
+    uint32_t count = 0, surer = 0, surer_of[HYPOTHESES_MAX] = {0};
+    for (size_t at = 0; at < lineup->count; at++)
+        if (lineup->truths[at] >= 0 && judge->answers[at] >= 0)
+            ranks[count++] = (struct lineup_rank){judge->gaps[at], at};
+    array_sort(ranks, count, sizeof *ranks, lineup_surest_first);
+    for (uint32_t i = 0; i < count; i++) {
+        const size_t at = ranks[i].at;
+        while (calibration->steps[surer].gap >= ranks[i].gap) surer_of[calibration->steps[surer++].truth]++;
+        const uint32_t with_itself = surer + (judge->answers[at] == lineup->truths[at]);
+        CHECK(with_itself > 0);
+        judge->odds[at] = is_by_class
+                              ? lineup_odds_by_class(calibration, surer_of, judge->answers[at], lineup->truths[at])
+                              : calibration->known / with_itself;
+    }
+    free(ranks);
+}
+
+void lineup_cast(const struct lineup *lineup, const struct conformal_calibration *calibration, bool is_by_class,
+                 struct lineup_judge *judge) {
+    for (size_t at = 0; at < lineup->count; at++)
+        if (lineup->truths[at] < 0) judge->odds[at] = conformal_cast(calibration, lineup_guess(judge, at)).odds;
+    lineup_cast_known(lineup, calibration, is_by_class, judge);
+}
+
+struct conformal_ballot lineup_leader(const struct lineup *lineup, size_t at, uint32_t *ret_ballots) {
+    struct conformal_ballot ballots[MEMBERS_MAX];
+    uint32_t count = 0, cast = 0;
+    for (const struct lineup_judge *judge = lineup->judges; judge < lineup->judges + lineup->judges_count; judge++) {
+        cast += judge->answers[at] != LINEUP_MISSING;
+        if (judge->answers[at] >= 0)
+            ballots[count++] = (struct conformal_ballot){judge->answers[at], judge->odds[at]};
+    }
+    *ret_ballots = cast;
+    return count > 0 ? conformal_leader(ballots, count, lineup->judges_count) : CONFORMAL_NO_BALLOT;
+}

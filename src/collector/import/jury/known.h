@@ -1,0 +1,37 @@
+/* A calibrated jury's bound rests on each model's known answers, and some ways of getting them wrong can be seen. `import`, `vote`,
+ * `combine` and `fit` all say so in these words. */
+#ifndef IMPORT_KNOWN_H
+#define IMPORT_KNOWN_H
+
+#include "fit/drift.h"
+#include "import/importer.h"
+
+struct known_terms {
+    const json_t *hypotheses;
+    uint32_t members, one_in;
+    bool is_by_class;
+};
+
+/* Each adds sentences to the array `warnings`. `name` is the model's, or its file's. */
+
+/* True if they are so few that voting is pointless. */
+bool known_warn_of_count(const struct known_terms *terms, const struct conformal_calibration *calibration,
+                         const char *name, json_t *warnings);
+/* Of a class that is rare or short of answers, and of a model without mistakes. */
+void known_warn_of_record(const struct known_terms *terms, const struct conformal_calibration *calibration,
+                          const char *name, json_t *warnings);
+void known_warn_of_drift(const struct known_terms *terms, const struct drift *drift, const char *name,
+                         json_t *warnings);
+/* For a lineup that decides none of its known cases, or of its new ones: what would help. */
+void known_warn_of_no_verdict(const struct known_terms *terms, const struct lineup *lineup, bool is_known,
+                              json_t *warnings);
+
+/* Sets a judge's odds, and warns of its count or else of its record. False if it has too few known answers. */
+bool known_cast(const struct known_terms *terms, const struct lineup *lineup, struct lineup_judge *judge,
+                const char *name, json_t *warnings);
+
+/* Fails with the last of the warnings. */
+enum status known_refuse(struct importer *importer, const json_t *warnings);
+void known_print_warnings(const struct importer *importer, const json_t *warnings, size_t from);
+
+#endif

@@ -1,0 +1,302 @@
+#include "import/jury/own_model.h"
+
+#include <inttypes.h>
+#include <math.h>
+#include <stdlib.h>
+
+#include "base/check.h"
+#include "import/jury/known.h"
+#include "import/jury/predictions.h"
+#include "import/weigh/offline.h"
+#include "reader/evidence/vote.h"
+#include "reader/field/score.h"
+#include "text/scan.h"
+#include "text/text.h"
+#include "wire/terms.h"
+
+/* A pipe may never end, so it is checked for drift after so many cases at a time. */
+enum { OWN_MODEL_STRETCH = 1000 };
+
+struct own_model {
+    struct importer *importer;
+    const struct upload_reading *reading;
+    const char *topic;
+    struct known_terms terms;
+    uint64_t needed; /* the odds with which a ballot counts */
+    struct lineup known;
+    bool has_form[PREDICTION_LOGARITHMS + 1]; /* among the known answers */
+    enum prediction_form form;                /* the fullest of those */
+    struct conformal_calibration calibration;
+    struct drift drift;
+    bool is_adrift; /* and the user was told */
+    uint64_t cases, sure;
+    json_t *warnings;
+    struct text line;
+};
+
+static const json_t *own_model_term(const json_t *topic, const char *name) {
+    return json_object_get(json_object_get(topic, "terms"), name);
+}
+
+bool own_model_is_wanted(const json_t *topic) { return json_is_integer(own_model_term(topic, "one_in")); }
+
+enum status own_model_check_topic(struct importer *importer, const json_t *topic) {
+    if (own_model_is_wanted(topic)) return STATUS_OK;
+    return importer_fail(
+        importer, STATUS_USAGE,
+        "--known needs a calibrated jury as --topic: one that was adopted with --one-in (see: credimus topic list)");
+}
+
+/* Known answers. */
+
+static enum status own_model_take_terms(struct own_model *model, const json_t *topic) {
+    struct reply reply;
+    TRY(importer_get(model->importer, "/v1/status", &reply));
+    const long long members = reply_whole(reply.json, "heads"),
+                    one_in = json_integer_value(own_model_term(topic, "one_in"));
+    const json_t *hypotheses = json_object_get(topic, "hypotheses");
+    const size_t classes = json_array_size(hypotheses);
+    reply_free(&reply);
+    bool is_sound = members >= 1 && members <= MEMBERS_MAX && one_in >= ONE_IN_MIN && one_in <= ONE_IN_MAX &&
+                    classes >= HYPOTHESES_MIN && classes <= HYPOTHESES_MAX;
+    for (size_t h = 0; h < classes; h++) is_sound &= json_is_string(json_array_get(hypotheses, h));
+    if (!is_sound)
+        return importer_fail(model->importer, STATUS_BAD_FORMAT, "the member describes a jury that can't exist");
+    model->topic = reply_text(topic, "topic", "");
+    model->terms = (struct known_terms){hypotheses, (uint32_t)members, (uint32_t)one_in,
+                                        json_is_true(own_model_term(topic, "by_class"))};
+    model->needed = conformal_odds_needed(model->terms.members, model->terms.one_in);
+    model->known.classes = (uint32_t)classes;
+    lineup_add_judge(&model->known);
+    return STATUS_OK;
+}
+
+static enum status own_model_take_known(void *context, const struct prediction *row, struct upload *upload,
+                                        struct blame *ret_blame) {
+    struct own_model *model = context;
+    struct lineup *known = &model->known;
+    (void)upload, (void)ret_blame;
+    if (row->is_pending || row->truth == PLAIN_NO_VOTE) return STATUS_OK;
+    lineup_add_case(known);
+    known->truths[known->count - 1] = (int8_t)row->truth;
+    lineup_set(known->judges, known->count - 1, predictions_guess(row, known->classes));
+    model->has_form[row->form] |= row->vote != PLAIN_NO_VOTE;
+    if (row->form > model->form) model->form = row->form;
+    return STATUS_OK;
+}
+
+static enum status own_model_measure(struct own_model *model, const json_t *topic, const char *known) {
+    struct importer *importer = model->importer;
+    struct input input;
+    /* They stay here, so no marking keeps a row back. */
+    struct upload_reading reading = {.topic = topic,
+                                     .predict = own_model_take_known,
+                                     .context = model,
+                                     .wants_scores = true,
+                                     .is_one_judge = true,
+                                     .widest = MARKING_RED};
+    TRY(own_model_take_terms(model, topic));
+    TRY(input_load(importer, known, &input));
+    enum status status = input_plain_rows(importer, &input, &reading);
+    input_free(&input);
+    TRY(status);
+    if (model->known.count == 0)
+        return importer_fail(
+            importer, STATUS_MISSING,
+            "%s has no known answers: each row needs the model's scores, and the right class in a column \"truth\" (or --column truth=NAME)",
+            input.name);
+    lineup_calibrate(&model->known, model->known.judges, model->terms.is_by_class, &model->calibration);
+    if (known_warn_of_count(&model->terms, &model->calibration, input.name, model->warnings))
+        return known_refuse(importer, model->warnings);
+    known_warn_of_record(&model->terms, &model->calibration, "this model", model->warnings);
+    known_print_warnings(importer, model->warnings, 0);
+    drift_begin(&model->known, model->known.judges, &model->drift);
+    return STATUS_OK;
+}
+
+enum status own_model_open(struct importer *importer, const json_t *topic, const char *known,
+                           struct own_model **ret_model) {
+    TRY(own_model_check_topic(importer, topic));
+    if (known == NULL)
+        return importer_fail(
+            importer, STATUS_MISSING,
+            "this jury is calibrated, so add --known FILE: the same model's scores on cases that it was not trained on, with a column \"truth\". "
+            "That file stays on this machine; nothing was submitted");
+    struct own_model *model = calloc(1, sizeof *model);
+    CHECK(model != NULL);
+    model->importer = importer;
+    model->warnings = json_array();
+    enum status status = own_model_measure(model, topic, known);
+    if (status == STATUS_OK)
+        *ret_model = model;
+    else
+        own_model_close(model);
+    return status;
+}
+
+void own_model_close(struct own_model *model) {
+    if (model == NULL) return;
+    lineup_free(&model->known);
+    free(model->calibration.steps);
+    json_decref(model->warnings);
+    text_free(&model->line);
+    free(model);
+}
+
+/* Rounded, but never to none or all. */
+static unsigned own_model_percent(uint64_t part, uint64_t whole) {
+    if (part == 0 || part == whole) return part == 0 ? 0 : 100;
+    return (unsigned)fmax(1, fmin(99, round(100.0 * (double)part / (double)whole)));
+}
+
+static bool own_model_knows_form(const struct own_model *model, enum prediction_form form) {
+    return model->has_form[form] || predictions_form_name(form) == predictions_form_name(model->form);
+}
+
+/* New cases. */
+
+static void own_model_check_drift(struct own_model *model) {
+    const size_t before = json_array_size(model->warnings);
+    const bool was_adrift = model->is_adrift;
+    model->is_adrift = drift_find(&model->drift, model->known.classes, model->terms.is_by_class).kind != DRIFT_NONE;
+    if (!was_adrift) known_warn_of_drift(&model->terms, &model->drift, "this model", model->warnings);
+    known_print_warnings(model->importer, model->warnings, before);
+    model->drift.fresh = (struct drift_sample){.all = {0}};
+}
+
+static struct slice own_model_line(struct own_model *model, struct slice subject, struct conformal_ballot ballot) {
+    struct text *line = &model->line;
+    line->bytes = 0;
+    text_put_text(line, "{\"topic\":");
+    text_put_string(line, slice_of_text(model->topic));
+    text_put_text(line, ",\"subject\":");
+    text_put_string(line, subject);
+    text_put_text(line, ballot.answer >= 0 ? ",\"vote\":" : ",\"vote\":null");
+    if (ballot.answer >= 0) {
+        text_put_string(line, vote_hypothesis(model->terms.hypotheses, (uint32_t)ballot.answer));
+        text_put_text(line, ",\"odds\":");
+        text_put_whole(line, ballot.odds);
+    }
+    text_put_text(line, "}\n");
+    CHECK(!line->failed);
+    return slice_of(line->data, line->bytes);
+}
+
+/* Of the columns that the user names, new cases may lack only the truth. */
+static enum status own_model_check_columns(const struct own_model *model, uint64_t line, struct blame *ret_blame) {
+    const struct guide_rules *rules = &model->importer->guide.columns;
+    for (uint32_t r = 0; r < rules->count && model->reading->shares_guide; r++)
+        if (rules->list[r].role != COLUMN_TRUTH && (model->reading->rules_met >> r & 1) == 0)
+            return blame_line(ret_blame, line, STATUS_MISSING, "there is no column \"%.*s\"",
+                              (int)rules->list[r].right.bytes, (const char *)rules->list[r].right.data);
+    return STATUS_OK;
+}
+
+static enum status own_model_take_case(void *context, const struct prediction *row, struct upload *upload,
+                                       struct blame *ret_blame) {
+    struct own_model *model = context;
+    if (row->is_pending) return STATUS_OK;
+    TRY(own_model_check_columns(model, row->line, ret_blame));
+    TRY(predictions_check_subject(row->subject, row->line, ret_blame));
+    if (row->vote != PLAIN_NO_VOTE && !own_model_knows_form(model, row->form))
+        return blame_line(ret_blame, row->line, STATUS_CONFLICT,
+                          "this is %s, but each known case has %s; give both files the same columns",
+                          predictions_form_name(row->form), predictions_form_name(model->form));
+    const struct conformal_guess guess = predictions_guess(row, model->known.classes);
+    const struct conformal_ballot ballot = conformal_cast(&model->calibration, guess);
+    upload_add_line(upload, own_model_line(model, row->subject, ballot), row->line);
+    drift_add(&model->drift, guess);
+    model->sure += ballot.odds >= model->needed;
+    if (++model->cases % OWN_MODEL_STRETCH == 0 && model->reading->memory != NULL) own_model_check_drift(model);
+    return STATUS_OK;
+}
+
+void own_model_attach(struct own_model *model, struct upload_reading *reading) {
+    model->reading = reading;
+    reading->predict = own_model_take_case;
+    reading->belief = NULL;
+    reading->context = model;
+    reading->wants_scores = reading->is_one_judge = true;
+    reading->shares_guide = guide_assigns(reading->guide, COLUMN_TRUTH);
+}
+
+json_t *own_model_report(struct own_model *model) {
+    const struct conformal_calibration *record = &model->calibration;
+    if (!model->importer->is_json)
+        importer_note(model->importer,
+                      "%u known answers, %u %% right; this model is sure enough in %u %% of today's cases",
+                      record->known, own_model_percent(record->right, record->known),
+                      own_model_percent(model->sure, model->cases));
+    own_model_check_drift(model);
+    return json_pack("{s:I, s:I, s:I, s:I, s:I, s:O}", "known", (json_int_t)record->known, "right",
+                     (json_int_t)record->right, "cases", (json_int_t)model->cases, "sure", (json_int_t)model->sure,
+                     "odds_needed", (json_int_t)model->needed, "warnings", model->warnings);
+}
+
+/* One case. Too few numbers are typed to tell their scale, so it is that of the known answers. */
+
+static bool own_model_add_up(const double *scores, uint32_t count, double whole) {
+    double sum = 0;
+    for (uint32_t h = 0; h < count; h++) sum += scores[h] >= 0 ? scores[h] : (double)INFINITY;
+    return fabs(sum / whole - 1) <= 0.02;
+}
+
+static bool own_model_read_typed(const struct own_model *model, struct slice rest, double *scores,
+                                 struct prediction *row) {
+    const uint32_t classes = model->known.classes;
+    bool is_given[HYPOTHESES_MAX] = {false};
+    uint32_t count = 0;
+    row->vote = vote_find_name(model->terms.hypotheses, rest);
+    if (row->vote != PLAIN_NO_VOTE) return own_model_knows_form(model, PREDICTION_LABEL);
+    for (; rest.bytes > 0; count++) {
+        const struct slice pair = scan_until(&rest, ",");
+        size_t cut = pair.bytes;
+        while (cut > 0 && pair.data[cut - 1] != '=') cut--;
+        if (cut == 0) return false;
+        row->vote = vote_find_name(model->terms.hypotheses, scan_trim(slice_of(pair.data, cut - 1)));
+        if (row->vote == PLAIN_NO_VOTE || is_given[row->vote] ||
+            !score_read(scan_trim(slice_of(pair.data + cut, pair.bytes - cut)), false, &row->confidence))
+            return false;
+        is_given[row->vote] = true;
+        scores[row->vote] = row->confidence;
+    }
+    row->form = model->form;
+    if (row->form == PREDICTION_CONFIDENCE) return count == 1 && row->confidence >= 0 && row->confidence <= 1;
+    if (row->form == PREDICTION_LOGARITHMS) return count == classes && !own_model_add_up(scores, classes, 1);
+    if (count == 1 && classes == 2) scores[1 - row->vote] = 1 - row->confidence;
+    return row->form == PREDICTION_PROBABILITIES &&
+           (own_model_add_up(scores, classes, 1) || own_model_add_up(scores, classes, 100));
+}
+
+enum status own_model_vote(struct own_model *model, const char *typed, json_t **ret_ballot) {
+    static const char *const forms[] = {
+        [PREDICTION_LABEL] = "bare labels, so give just a CLASS",
+        [PREDICTION_CONFIDENCE] = "labels with a confidence, so give CLASS=NUMBER, from 0 to 1",
+        [PREDICTION_PROBABILITIES] = "probabilities, so give CLASS=NUMBER,CLASS=NUMBER,... that add up to 1",
+        [PREDICTION_LOGARITHMS] =
+            "logarithms or logits, so give CLASS=NUMBER,CLASS=NUMBER,... for all classes, and not as probabilities"};
+    double scores[HYPOTHESES_MAX] = {0};
+    struct prediction row = {.scores = scores};
+    const struct conformal_calibration *record = &model->calibration;
+    if (!own_model_read_typed(model, slice_of_text(typed), scores, &row)) {
+        struct names classes = {""};
+        for (uint32_t h = 0; h < record->classes; h++)
+            (void)names_add(&classes, vote_hypothesis(model->terms.hypotheses, h));
+        return importer_fail(model->importer, STATUS_USAGE, "the known cases have %s; the classes are %s",
+                             forms[model->form], classes.text);
+    }
+    const struct conformal_ballot ballot = conformal_cast(record, predictions_guess(&row, record->classes));
+    if (ballot.answer < 0) {
+        importer_note(model->importer, "no class leads, so this ballot abstains");
+        *ret_ballot = json_pack("{s:n}", "vote");
+        return STATUS_OK;
+    }
+    json_t *answer = json_array_get(model->terms.hypotheses, (size_t)ballot.answer);
+    importer_note(
+        model->importer,
+        "%u known answers, %u %% right; they back \"%s\" with odds of %u, which is %ssure enough: it takes %" PRIu64,
+        record->known, own_model_percent(record->right, record->known), json_string_value(answer), ballot.odds,
+        ballot.odds >= model->needed ? "" : "not ", model->needed);
+    *ret_ballot = json_pack("{s:O, s:I}", "vote", answer, "odds", (json_int_t)ballot.odds);
+    return STATUS_OK;
+}

@@ -1,0 +1,248 @@
+#include "import/jury/predictions.h"
+
+#include <stdlib.h>
+
+#include "base/check.h"
+#include "import/weigh/offline.h"
+#include "reader/evidence/vote.h"
+#include "wire/field.h"
+#include "wire/item.h"
+
+enum {
+    PREDICTIONS_CELLS_MAX = 1 << 28, /* cases times judges: 3.5 GB */
+    /* Files are searched for classes until they are this large together. By then the rest will hardly have others. */
+    PREDICTIONS_SURVEY_BYTES = 4 << 20,
+};
+
+struct conformal_guess predictions_guess(const struct prediction *row, uint32_t classes) {
+    if (row->form == PREDICTION_PROBABILITIES)
+        return conformal_guess_scores(row->scores, classes, CONFORMAL_PROBABILITIES);
+    if (row->form == PREDICTION_LOGARITHMS) return conformal_guess_scores(row->scores, classes, CONFORMAL_LOGARITHMS);
+    if (row->vote == PLAIN_NO_VOTE) return (struct conformal_guess){.answer = -1};
+    return row->form == PREDICTION_LABEL ? conformal_guess_label((int32_t)row->vote)
+                                         : conformal_guess_confident((int32_t)row->vote, row->confidence);
+}
+
+const char *predictions_form_name(enum prediction_form form) {
+    static const char *const names[] = {"a bare label", "a label with a confidence", "a score for each class"};
+    return names[form < PREDICTION_PROBABILITIES ? form : PREDICTION_PROBABILITIES];
+}
+
+enum status predictions_check_subject(struct slice subject, uint64_t line, struct blame *ret_blame) {
+    if (field_text_valid(subject, SUBJECT_BYTES_MAX)) return STATUS_OK;
+    return blame_line(
+        ret_blame, line, STATUS_BAD_VALUE,
+        "a subject has 1 to %d bytes and no control character; name a column of ids with --column subject=NAME",
+        SUBJECT_BYTES_MAX);
+}
+
+/* Most often it is the next case, or in a wide table the same again, and then needs no hashing. */
+enum status predictions_place_case(struct predictions *predictions, struct slice subject, uint64_t line,
+                                   size_t *ret_at, struct blame *ret_blame) {
+    struct lineup *lineup = &predictions->lineup;
+    const struct dictionary_entry *near = dictionary_next(&predictions->subjects, predictions->last);
+    if (near != NULL && slice_equal(dictionary_text(near), subject)) {
+        predictions->last = near;
+    } else if (predictions->last == NULL || !slice_equal(dictionary_text(predictions->last), subject)) {
+        struct dictionary_entry *entry;
+        TRY(predictions_check_subject(subject, line, ret_blame));
+        dictionary_enter(&predictions->subjects, &subject, 1, &entry);
+        if (entry->value == 0) {
+            lineup_add_case(lineup);
+            entry->value = (uint32_t)lineup->count;
+        }
+        predictions->last = entry;
+    }
+    *ret_at = predictions->last->value - 1;
+    if (lineup->count * lineup->judges_count <= PREDICTIONS_CELLS_MAX) return STATUS_OK;
+    return blame_line(ret_blame, line, STATUS_TOO_MANY, "more than %d ballots; split the cases",
+                      PREDICTIONS_CELLS_MAX);
+}
+
+enum status predictions_add_judge(struct predictions *predictions, struct slice name, uint64_t line,
+                                  struct blame *ret_blame) {
+    if (predictions->lineup.judges_count == MEMBERS_MAX)
+        return blame_line(ret_blame, line, STATUS_TOO_MANY, "a jury has at most %d members", MEMBERS_MAX);
+    json_t *text = json_stringn((const char *)name.data, name.bytes);
+    predictions->names[predictions->lineup.judges_count] = text != NULL ? text : json_string("?");
+    lineup_add_judge(&predictions->lineup);
+    return STATUS_OK;
+}
+
+/* Rows. */
+
+struct predictions_work {
+    struct predictions *predictions;
+    const struct input *input; /* that is being read */
+    bool is_answers, has_answers, is_alone;
+    uint32_t judge; /* of the last row */
+    struct predictions_seat {
+        struct slice name;         /* as its rows have it */
+        const struct input *input; /* the last that has it */
+        const char *form;          /* of its first answer; NULL until then */
+        const struct input *form_input;
+    } seats[MEMBERS_MAX];
+    const char *named, *numbered; /* a file that names its subjects, and one that doesn't */
+    uint64_t rules_met;
+};
+
+/* A named judge of an earlier file goes on in this one, unless it has had this case: then the two merely share a name. */
+static enum status predictions_find_judge(struct predictions_work *work, const struct prediction *row, size_t at,
+                                          struct blame *ret_blame) {
+    struct predictions *predictions = work->predictions;
+    const uint32_t count = predictions->lineup.judges_count;
+    uint32_t found = count;
+    for (uint32_t tried = 0, j = work->judge; tried < count; tried++, j = j + 1 < count ? j + 1 : 0) {
+        if (!slice_equal(work->seats[j].name, row->judge)) continue;
+        work->judge = j;
+        if (work->seats[j].input == work->input) return STATUS_OK;
+        if (row->judge.bytes > 0 && predictions->lineup.judges[j].answers[at] == LINEUP_MISSING) found = j;
+    }
+    if (found == count) {
+        TRY(predictions_add_judge(predictions, row->judge.bytes > 0 ? row->judge : slice_of_text(work->input->name),
+                                  row->line, ret_blame));
+        if (row->judge.bytes > 0)
+            work->seats[found].name = slice_of_text(json_string_value(predictions->names[found]));
+    }
+    work->seats[found].input = work->input;
+    work->judge = found;
+    return STATUS_OK;
+}
+
+static enum status predictions_take_guess(struct predictions_work *work, const struct prediction *row, size_t at,
+                                          struct blame *ret_blame) {
+    struct lineup *lineup = &work->predictions->lineup;
+    TRY(predictions_find_judge(work, row, at, ret_blame));
+    struct predictions_seat *seat = &work->seats[work->judge];
+    if (lineup->judges[work->judge].answers[at] != LINEUP_MISSING)
+        return blame_line(ret_blame, row->line, STATUS_CONFLICT,
+                          "an earlier file has this case too, from a judge of the same name");
+    if (row->vote != PLAIN_NO_VOTE && seat->form_input != work->input) {
+        if (seat->form != NULL && seat->form != predictions_form_name(row->form))
+            return blame_line(ret_blame, row->line, STATUS_CONFLICT,
+                              "this is %s, but in an earlier file this judge gives %s",
+                              predictions_form_name(row->form), seat->form);
+        seat->form = predictions_form_name(row->form);
+        seat->form_input = work->input;
+    }
+    lineup_set(&lineup->judges[work->judge], at, predictions_guess(row, lineup->classes));
+    return STATUS_OK;
+}
+
+static enum status predictions_take(void *context, const struct prediction *row, struct upload *upload,
+                                    struct blame *ret_blame) {
+    struct predictions_work *work = context;
+    size_t at = 0;
+    (void)upload;
+    *(row->is_numbered ? &work->numbered : &work->named) = work->input->name;
+    if (work->numbered != NULL && work->named != NULL)
+        return blame_line(
+            ret_blame, row->line, STATUS_MISSING,
+            "%.200s has no subjects to match with those of %.200s; name the column with --column subject=NAME",
+            work->numbered, work->named);
+    TRY(predictions_place_case(work->predictions, row->subject, row->line, &at, ret_blame));
+    int8_t *truth = &work->predictions->lineup.truths[at];
+    if (row->truth != PLAIN_NO_VOTE && work->is_answers == work->has_answers) {
+        if (*truth >= 0 && *truth != (int8_t)row->truth)
+            return blame_line(ret_blame, row->line, STATUS_CONFLICT, "\"%.*s\" has two different known answers",
+                              (int)row->subject.bytes, (const char *)row->subject.data);
+        *truth = (int8_t)row->truth;
+    }
+    return work->is_answers || row->is_pending ? STATUS_OK : predictions_take_guess(work, row, at, ret_blame);
+}
+
+/* Files. */
+
+static enum status predictions_read(struct importer *importer, struct input *input, struct predictions_work *work) {
+    const json_t *hypotheses = work->predictions->hypotheses;
+    const size_t classes = json_array_size(hypotheses);
+    if (classes < HYPOTHESES_MIN || classes > HYPOTHESES_MAX)
+        return importer_fail(importer, STATUS_BAD_VALUE,
+                             "a calibrated jury has %d to %d classes, not %zu (--hypotheses)", HYPOTHESES_MIN,
+                             HYPOTHESES_MAX, classes);
+    for (uint32_t h = 0; h < classes; h++)
+        for (uint32_t other = 0; other < classes; other++)
+            if (vote_hypothesis(hypotheses, h).bytes == 0 ||
+                (other != h && slice_equal(vote_hypothesis(hypotheses, h), vote_hypothesis(hypotheses, other))))
+                return importer_fail(importer, STATUS_USAGE, "--hypotheses takes different names, like legit,fraud");
+    json_t *topic = json_pack("{s:O}", "hypotheses", hypotheses);
+    struct upload_reading reading = {.topic = topic,
+                                     .predict = predictions_take,
+                                     .context = work,
+                                     .wants_scores = true,
+                                     .wants_answers = work->is_answers,
+                                     .shares_guide = !work->is_alone,
+                                     .is_alone = work->is_alone};
+    work->predictions->lineup.classes = (uint32_t)classes;
+    work->input = input;
+    enum status status = input_plain_rows(importer, input, &reading);
+    work->rules_met |= work->is_alone ? UINT64_MAX : reading.rules_met;
+    json_decref(topic);
+    input_free(input);
+    if (status != STATUS_OK || work->is_answers || work->seats[work->judge].input == input) return status;
+    return importer_fail(importer, STATUS_MISSING,
+                         "%s holds no predictions; a file of known answers goes after --answers", input->name);
+}
+
+enum status predictions_read_answers(struct importer *importer, struct input *input,
+                                     struct predictions *predictions) {
+    struct predictions_work work = {.predictions = predictions,
+                                    .is_answers = true,
+                                    .has_answers = true,
+                                    .is_alone = true,
+                                    .named = "the ballots"};
+    return predictions_read(importer, input, &work);
+}
+
+/* `inputs` has the first file, and the answers after the last. */
+static enum status predictions_read_all(struct importer *importer, const char *const *places, size_t count,
+                                        struct input *inputs, struct predictions_work *work) {
+    struct slice texts[MEMBERS_MAX + 1];
+    size_t loaded = 1;
+    for (size_t bytes = inputs[0].bytes; loaded < count && bytes < PREDICTIONS_SURVEY_BYTES;
+         bytes += inputs[loaded++].bytes)
+        TRY(input_load(importer, places[loaded], &inputs[loaded]));
+    for (size_t i = 0; i <= count; i++) texts[i] = slice_of(inputs[i].text, inputs[i].bytes);
+    if (work->predictions->hypotheses == NULL)
+        work->predictions->hypotheses = upload_find_classes(texts, count + 1, &importer->guide);
+    for (size_t i = 0; i < count + work->has_answers; i++) {
+        work->is_answers = i == count;
+        if (i >= loaded && i < count) TRY(input_load(importer, places[i], &inputs[i]));
+        TRY(predictions_read(importer, &inputs[i], work));
+    }
+    return input_check_rules(importer, work->rules_met);
+}
+
+enum status predictions_load(struct importer *importer, const char *const *places, size_t count, struct input *first,
+                             const char *answers, struct predictions *predictions) {
+    struct predictions_work work = {
+        .predictions = predictions, .has_answers = answers != NULL, .is_alone = count == 1 && answers == NULL};
+    struct input *inputs = calloc(count + 1, sizeof *inputs);
+    CHECK(inputs != NULL && count >= 1 && count <= MEMBERS_MAX);
+    inputs[0] = *first;
+    first->text = NULL;
+    enum status status = answers != NULL ? input_load(importer, answers, &inputs[count]) : STATUS_OK;
+    if (status == STATUS_OK) status = predictions_read_all(importer, places, count, inputs, &work);
+    for (size_t i = 0; i <= count; i++) input_free(&inputs[i]);
+    free(inputs);
+    return status == STATUS_OK ? predictions_check_known(importer, predictions, answers) : status;
+}
+
+enum status predictions_check_known(struct importer *importer, const struct predictions *predictions,
+                                    const char *answers) {
+    const struct lineup *lineup = &predictions->lineup;
+    for (uint32_t j = 0; j < lineup->judges_count; j++)
+        for (size_t at = 0; at < lineup->count; at++)
+            if (lineup_is_known(lineup, &lineup->judges[j], at)) return STATUS_OK;
+    return importer_fail(
+        importer, STATUS_MISSING, "no case has a known answer; %s",
+        answers == NULL ? "give some in a column \"truth\", or with --answers FILE"
+                        : "the other files must have the cases of --answers too, with exactly the same subjects");
+}
+
+void predictions_free(struct predictions *predictions) {
+    for (uint32_t j = 0; j < predictions->lineup.judges_count; j++) json_decref(predictions->names[j]);
+    json_decref(predictions->hypotheses);
+    dictionary_free(&predictions->subjects);
+    lineup_free(&predictions->lineup);
+}

@@ -1,0 +1,316 @@
+"""Models' scores in a calibrated jury, by `combine`, `fit`, `import` and `vote`, against tests/oracle/calibrated.py.
+
+usage: test_models.py [real]      (CREDIMUS_PREDICTIONS: tables with the columns subject, truth and MEMBER:CLASS)
+"""
+
+import csv
+import itertools
+import json
+import math
+import os
+import random
+import subprocess
+import sys
+import tempfile
+from collections.abc import Iterable, Sequence
+from pathlib import Path
+from typing import Any, NamedTuple
+
+import skips
+from cluster import Cluster
+
+sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "oracle"))
+from calibrated import Ballot, calibrate, decide
+
+PROGRAM = os.environ["CREDIMUS"] = os.path.abspath(os.environ.get("CREDIMUS", "build/credimus"))
+SEED = int(os.environ.get("SEED", "1"))
+CLASSES = ["legit", "fraud", "mule"]
+chance = random.Random(SEED)
+
+
+class Models(NamedTuple):
+    classes: list[str]
+    rows: list[list[list[float]]]  # by member and case
+    truths: list[int]
+
+    def file(self, name: str, member: int, cases: Iterable[int], with_truth: bool = False) -> str:
+        """Probabilities, with rows and columns in an order of their own."""
+        order, lines = chance.sample(range(len(self.classes)), len(self.classes)), []
+        for case in cases:
+            weights = [math.exp(self.rows[member][case][h]) for h in order]
+            truth = [self.classes[self.truths[case]]] * with_truth
+            lines.append([f"q{case}", *(weight / sum(weights) for weight in weights), *truth])
+        chance.shuffle(lines)
+        return write(name, ["id", *(self.classes[h] for h in order), *["truth"] * with_truth], lines)
+
+    def files(self, with_truth: bool = False) -> list[str]:
+        return [self.file(f"m{i}.csv", i, range(len(self.truths)), with_truth) for i in range(len(self.rows))]
+
+    def answers(self, cases: Iterable[int]) -> str:
+        return write("truth.csv", ["id", "truth"], ([f"q{case}", self.classes[self.truths[case]]] for case in cases))
+
+    def ballots(self, known: Sequence[int], new: Iterable[int], by_class: bool = False) -> dict[int, list[Ballot]]:
+        casts = [calibrate([rows[k] for k in known], [self.truths[k] for k in known], by_class) for rows in self.rows]
+        return {case: [cast(rows[case]) for cast, rows in zip(casts, self.rows, strict=True)] for case in new}
+
+    def table(self, ballots: dict[int, list[Ballot]], one_in: int) -> list[str]:
+        lines = ["subject,status,outcome,one_in,ballots"]
+        for case, cast in ballots.items():
+            said, odds = decide(cast, one_in)
+            outcome = "undecided," if said is None else f"decided,{self.classes[said]}"
+            lines.append(f"q{case},{outcome},{odds},{len(cast)}")
+        return sorted(lines)
+
+
+def invent(members: int, cases: int, skill: float = 3, shares: Sequence[int] = (1, 1, 1)) -> Models:
+    """They err together, and are coarse enough to tie."""
+    truths = chance.choices(range(len(shares)), shares, k=cases)
+    shared = [[chance.gauss(skill * (h == truth), 1) for h in range(len(shares))] for truth in truths]
+    rows = [[[round(chance.gauss(x, 0.7), 1) for x in row] for row in shared] for _ in range(members)]
+    return Models(CLASSES if len(shares) == len(CLASSES) else [f"kind{h}x" for h in range(len(shares))], rows, truths)
+
+
+def write(name: str, header: list[str], rows: Iterable[Sequence[object]]) -> str:
+    with open(name, "w", newline="", encoding="utf-8") as file:
+        csv.writer(file).writerows([header, *rows])
+    return name
+
+
+def run(*arguments: object, expect: int = 0, says: str = "") -> str:
+    """Returns standard output. There must be no warning unless something is to be said."""
+    done = subprocess.run([PROGRAM, *map(str, arguments)], capture_output=True, text=True, check=False)
+    warnings = [line for line in done.stderr.splitlines() if "warning" in line and "sandbox" not in line]
+    assert done.returncode == expect and (says in done.stderr if says else not warnings), (arguments, done.stderr)
+    return done.stdout
+
+
+def terms(one_in: int, by_class: bool = False) -> list[str]:
+    return ["--one-in", str(one_in), *["--by-class"] * by_class]
+
+
+# Without a group.
+
+
+def combine_equals_the_model(models: Models, files: list[str], known: int, odds: list[int]) -> None:
+    answers = models.answers(range(known))
+    for by_class in False, True:
+        ballots = models.ballots(range(known), range(known, len(models.truths)), by_class)
+        for one_in in odds:
+            table = run("combine", *files, "--answers", answers, *terms(one_in, by_class), says="cases decided")
+            assert sorted(table.splitlines()) == models.table(ballots, one_in), (files, one_in, by_class)
+
+
+def real_tables_equal_the_model(files: list[Path]) -> None:
+    assert files, "CREDIMUS_PREDICTIONS has no table"
+    for file in files:
+        header, *lines = csv.reader(file.read_text().splitlines())
+        classes = list(dict.fromkeys(column.partition(":")[2] for column in header[2:]))
+        starts = range(2, len(header), len(classes))
+        rows = [[[float(cell) for cell in line[at : at + len(classes)]] for line in lines] for at in starts]
+        models = Models(classes, rows, [classes.index(line[1]) for line in lines])
+        combine_equals_the_model(models, [str(file)], 1000, [20, 100])
+        combine_equals_the_model(models, models.files(), 1000, [20, 100])
+
+
+def score(cases: list[tuple[list[Ballot], int]], members: int, one_in: int) -> dict[str, int]:
+    """What `fit` should count, by trying every set of liars with every wrong answer."""
+    honest = [(decide(cast, one_in)[0], truth) for cast, truth in cases]
+    rights, wrongs = [], []
+    for liars in itertools.combinations(range(members), (members - 1) // 3):
+        rest = [([ballot for i, ballot in enumerate(cast) if i not in liars], truth) for cast, truth in cases]
+        lies: list[list[Ballot]] = [[(h, 10**9)] * len(liars) for h in range(len(CLASSES))]
+        reached = [({decide(cast + lie, one_in)[0] for lie in lies}, truth) for cast, truth in rest]
+        rights.append(sum(verdicts == {truth} for verdicts, truth in reached))
+        wrongs.append(sum(bool(verdicts - {None, truth}) for verdicts, truth in reached))
+    return {
+        "cases": len(cases),
+        "decided": sum(said is not None for said, _ in honest),
+        "wrong": sum(said not in (None, truth) for said, truth in honest),
+        "right_with_liars": min(rights),
+        "wrong_with_liars": max(wrongs),
+    }
+
+
+def each_known_case_is_left_out(members: int, by_class: bool) -> None:
+    models, cases, one_in = invent(members, 90, skill=1.5), range(90), 3
+    ballots = {case: models.ballots([k for k in cases if k != case], [case], by_class)[case] for case in cases}
+    arguments = [*models.files(with_truth=True), *terms(one_in, by_class)]
+    assert sorted(run("combine", *arguments).splitlines()) == models.table(ballots, one_in)
+    row = json.loads(run("fit", *arguments, "--json"))["odds"][0]
+    for part in row, *row["classes"]:
+        chosen = [(ballots[k], h) for k, h in enumerate(models.truths) if part.get("class") in (None, CLASSES[h])]
+        assert score(chosen, members, one_in).items() <= part.items(), (members, by_class, part)
+        assert part["wrong_with_liars"] * one_in <= part["cases"] or not (by_class or part is row)
+
+
+def many_liars_are_picked_one_by_one() -> None:
+    row = json.loads(run("fit", *invent(25, 100, 2).files(with_truth=True), *terms(5), "--json"))["odds"][0]
+    assert not row["exhaustive"] and row["wrong"] < row["wrong_with_liars"] <= 100 // 5, row
+    assert 0 < row["right_with_liars"] < row["decided"] - row["wrong"], row
+
+
+def remedies_are_named() -> None:
+    models = invent(4, 300)
+    files = models.files()
+    run("combine", *files, *terms(20), expect=1, says="--answers FILE")
+    run("combine", *files, "--answers", models.answers(range(29)), *terms(20), says="cases decided")
+    few = [*files, "--answers", models.answers(range(28))]
+    run("combine", *few, *terms(20), expect=1, says="takes at least 29")
+    run("fit", *few, *terms(20), says="--one-in 10 would decide")
+    run("combine", *few, *terms(10, by_class=True), says="at least 14 of each")
+    run("combine", *few, expect=2, says="--one-in 20")
+    run("combine", *few, *terms(5), "--min-support", 2, expect=2, says="--min-support is not for")
+    run("combine", *few, *terms(5), "--hypotheses", "legit,legit", expect=2, says="different names")
+    run("fit", *few, *terms(5), "-o", "terms.json", expect=2, says="--output is not for")
+    for row, words in (["Q1", "legit"], "exactly the same subjects"), (["q1", "cat"], "cat"):
+        run("combine", *files, "--answers", write("t.csv", ["id", "truth"], [row]), *terms(5), expect=1, says=words)
+
+
+def subjects_stay_text() -> None:
+    plain, guarded = ["107", "0107", "A.png", "a.png", "-5", 'a,"b"', "a;=1"], ["=1+1", "+1", "-1+1", "@a", "'a"]
+    rows = [[f"k{i}", CLASSES[i % 2], CLASSES[i % 2 if i else 1]] for i in range(9)]
+    write("one.csv", ["id", "vote", "truth"], rows + [[subject, "fraud", ""] for subject in plain + guarded])
+    run("combine", "one.csv", *terms(2), "-o", "out.csv")
+    table = Path("out.csv").read_text()
+    assert [row["subject"] for row in csv.DictReader(table.splitlines())] == plain + [f"'{s}" for s in guarded], table
+    assert '"a;=1"' in table
+
+
+def exported_ballots_are_checked() -> None:
+    models = invent(4, 1500)
+    ballots = models.ballots(range(500), range(500, 1500))
+    write("truth.csv", ["id", "truth"], ([f"={case}", CLASSES[models.truths[case]]] for case in ballots))
+    arguments = ["fit", "ballots.csv", "--answers", "truth.csv", *terms(20)]
+    for rotated in 0, 1, 3:
+        rows = [
+            [f"'={case}", f"m{i}", *((CLASSES[ballot[0] - (i < rotated)], ballot[1]) if ballot else ("", 0))]
+            for case, cast in ballots.items()
+            for i, ballot in enumerate(cast)
+        ]
+        write("ballots.csv", ["subject", "member", "vote", "odds"], rows)
+        report = json.loads(run(*arguments, "--json", expect=rotated > 0))
+        broken = [part["check"]["finding"] == "broken" for part in report["judges"] + report["odds"]]
+        assert broken == [*(i < rotated for i in range(4)), rotated > 1], report
+        if not rotated:
+            wanted = score([(cast, models.truths[case]) for case, cast in ballots.items()], 4, 20)
+            assert wanted.items() <= report["odds"][0].items()
+    for row, words in (["x", "m0", "legit", "1.5"], "needs odds"), (["'=500", "m0", "legit", "999"], "different ballot"):
+        write("ballots.csv", ["subject", "member", "vote", "odds"], [*rows, row])
+        run(*arguments, expect=1, says=words)
+
+
+# In a group.
+
+
+def adopt(group: Cluster, topic: str, **more: object) -> None:
+    for member in group.members[:3]:
+        member.post(f"/v1/topics/{topic}/proposals", {"kind": "jury", "hypotheses": CLASSES, **more})
+    group.settle()
+
+
+def sealed(group: Cluster, topic: str) -> list[dict[str, Any]]:
+    return list(group.members[0].get(f"/v1/topics/{topic}/cases?after=0&limit=1000")["cases"])
+
+
+def members_cast_the_models_ballots(group: Cluster) -> None:
+    """By a file, by a pipe that stays open, and the last case by `vote`."""
+    models, known, new = invent(4, 501), range(300), range(300, 500)
+    adopt(group, "each", one_in=10, by_class=True)
+    for i, member in enumerate(group.members):
+        options = ["--topic", "each", "--known", models.file("known.csv", i, known, with_truth=True)]
+        today = models.file("today.csv", i, new)
+        scores = zip(CLASSES, weights := [math.exp(x) for x in models.rows[i][500]], strict=True)
+        run("vote", member.directory, "q500", ",".join(f"{h}={p / sum(weights)}" for h, p in scores), *options)
+        if member is not group.members[-1]:
+            assert run("import", member.directory, today, *options) == "200 cases: 200 accepted\n"
+    command = [PROGRAM, "import", member.directory, "-", *options]
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as pipe:
+        print(Path(today).read_text(), file=pipe.stdin, flush=True)
+        group.wait_until(lambda: len(sealed(group, "each")) == 201, "the open pipe's cases are sealed")
+        assert (pipe.communicate()[0], pipe.returncode) == ("200 cases: 200 accepted\n", 0)
+    ballots = models.ballots(known, [*new, 500], by_class=True)
+    for case in sealed(group, "each"):
+        cast = [one["vote"] and (CLASSES.index(one["vote"]), one["odds"]) for one in case["ballots"]]
+        assert cast == ballots[int(case["subject"][1:])], case
+    calibration = json.loads(run("import", member.directory, today, *options, "--json"))["calibration"]
+    assert calibration["sure"] == sum((ballots[case][-1] or (0, 0))[1] >= 15 for case in new), calibration
+
+
+def late_and_repeated_rows_fail_nothing(group: Cluster) -> None:
+    models = invent(4, 330)
+    adopt(group, "brief", one_in=20, window=0.1)
+    options = ["--topic", "brief", "--known", models.file("known.csv", 0, range(300), with_truth=True)]
+    for i, member in enumerate(group.members):
+        group.wait_until(lambda i=i: i < 3 or len(sealed(group, "brief")) == 10, "the window ends")
+        run("import", member.directory, models.file("today.csv", i, range(310, 315) if i == 3 else range(300, 310)), *options)
+    before, today = sealed(group, "brief"), models.file("today.csv", 0, range(300, 330))
+    said = run("import", member.directory, today, *options, says="too late")
+    assert said == "30 cases: 15 accepted, 5 voted on before, 10 too late\n" and sealed(group, "brief") == before, said
+
+
+def doubts_are_named(group: Cluster) -> None:
+    member, usual = group.members[0].directory, invent(1, 600)
+    today = ["import", member, usual.file("today.csv", 0, range(300, 600)), "--dry-run", "--topic"]
+    for known, expect, words in [
+        (invent(1, 28), 1, "takes at least 29"),
+        (usual._replace(classes=["cat", "dog", "fox"]), 1, "legit"),
+        (usual._replace(truths=[truth - 1 for truth in usual.truths]), 0, "no better than chance"),
+        (invent(1, 300, shares=(20, 20, 1)), 0, '"mule" is rare'),
+        (invent(1, 300, shares=(8, 1, 1)), 0, "unlike the known ones: this model says legit"),
+        (invent(1, 300, skill=12), 0, "not a single mistake"),
+        (invent(1, 300, skill=5), 0, "is less sure"),
+        (invent(1, 300, skill=1), 0, "is surer"),
+        (invent(1, 300), 0, ""),
+    ]:
+        run(*today, "brief", "--known", *known.files(with_truth=True), expect=expect, says=words)
+    run(*today, "brief", expect=1, says="add --known FILE")
+    run(*today, "threats", "--known", "m0.csv", expect=2, says="needs a calibrated jury")
+    run(*today, "brief", "--known", usual.file("bare.csv", 0, range(99)), expect=1, says='column "truth"')
+    Path("named.csv").write_text(Path("m0.csv").read_text().replace("truth", "audited"))
+    run(*today, "brief", "--known", "named.csv", "--column", "truth=audited")
+    write("today.csv", ["id", "vote"], [["x", "fraud"]])
+    run(*today, "brief", "--known", "m0.csv", expect=1, says="the same columns")
+    run("vote", member, "x", "fraud", "--topic", "brief", expect=1, says="--known")
+    for typed in "fraud", "fraud=0.9", "fraud=0.5,fraud=0.5", "cat=1", "fraud=nan", "fraud=2,legit=-1":
+        run("vote", member, "x", typed, "--topic", "brief", "--known", "m0.csv", expect=2, says="add up to 1")
+
+
+def a_long_file_goes_in_pieces(group: Cluster) -> None:
+    """Even a plain jury's, which is still refused as a whole. This one is too much for one request."""
+    adopt(group, "plain")
+    member, count = group.members[0].directory, 8200
+    run("vote", member, "last", "legit", "--topic", "plain")
+    rows = [[f"long{i}", "fraud", "-" * 4100] for i in range(count)]
+    command = ["import", member, "long.csv", "--topic", "plain", "--column", "ignore=padding", "--json"]
+    write("long.csv", ["id", "vote", "padding"], [*rows, ["last", "fraud", ""]])
+    assert f"long.csv:{count + 2}: this member has voted" in group.run(*command, expect=1)
+    write("long.csv", ["id", "vote", "padding"], rows)
+    assert json.loads(run(*command))["accepted"] == count
+
+
+def main() -> None:
+    for members, shares in (1, [1] * 2), (4, [1] * 64), (6, [1] * 3), (7, [1] * 3):
+        models = invent(members, 700, 4 if len(shares) > 3 else 3, shares)
+        combine_equals_the_model(models, models.files(), 600, [2, 20])
+    for members, by_class in itertools.product((3, 4, 7), (False, True)):
+        each_known_case_is_left_out(members, by_class)
+    many_liars_are_picked_one_by_one()
+    remedies_are_named()
+    subjects_stay_text()
+    exported_ballots_are_checked()
+    with Cluster(4) as group:
+        members_cast_the_models_ballots(group)
+        late_and_repeated_rows_fail_nothing(group)
+        doubts_are_named(group)
+        a_long_file_goes_in_pieces(group)
+
+
+print(f"SEED={SEED}")
+real = Path(os.environ.get("CREDIMUS_PREDICTIONS", "")).resolve()
+with tempfile.TemporaryDirectory() as folder:
+    os.chdir(folder)
+    if sys.argv[1:] == ["real"]:
+        skips.require(skips.unset("CREDIMUS_PREDICTIONS"))
+        real_tables_equal_the_model(sorted(real.glob("*.csv")))
+    else:
+        main()
