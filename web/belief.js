@@ -12,8 +12,8 @@ export const amount = ({ number }, value) => theirs(number.unit ? `${value} ${nu
 export const hasLeader = ({ contributors, log_odds_quanta: logOdds, top, outcome }) =>
   top >= 0 && (outcome !== null || (contributors > 0 && logOdds.lastIndexOf(logOdds[top]) === top));
 
-/** Of the leader over the runner-up, in nats. @param {Question} question */
-export const leadOf = ({ log_odds_quanta: logOdds, top }) => (logOdds[top] - Math.max(...logOdds.filter((_, i) => i !== top))) / 1e9;
+/** In nats: over the runner-up or, beside a promise, over all other answers together. @param {Question} question */
+export const leadOf = ({ log_odds_quanta: logOdds, top, promise }) => (promise?.lead_quanta ?? logOdds[top] - Math.max(...logOdds.filter((_, i) => i !== top))) / 1e9;
 
 /** @param {Question} question */
 const isOfList = ({ topic, mode }) => topic !== null && mode === 'pool';

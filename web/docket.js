@@ -31,7 +31,8 @@ export const casesTable = (cases) => (cases.length === 0 ? hint('No case is seal
 export function certifiedCases({ belief, table: { after, until, rows, oneIn, members } }) {
   const [decided, last] = [rows.filter(({ outcome }) => outcome !== null).length, rows.slice(-ROWS_SHOWN)];
   return [
-    html('p', { id: 'range' }, `It has ${plural(rows.length, 'case')}, ${figure(decided)} of them decided: all after position ${after}, up to ${until}.`),
+    html('p', { id: 'range' }, `It has ${plural(rows.length, 'case')}, ${figure(decided)} of them decided: all after position ${after}, up to ${until}.`,
+      ` That one was sealed at ${timeOf(Number(belief.standing.sinceUs) / 1000)}.`),
     boundNote({ ...belief.jury, one_in: oneIn }, members),
     last.length > 0 && folded(`The last ${plural(last.length, 'row')}`,
       table(['Case', 'Verdict', 'Odds reached'], last.map((row) => [exact(row.subject), verdictOf(row.outcome), reached(row.odds)]))),

@@ -30,7 +30,7 @@ function probabilityPlot(question, points) {
 
 /** A promise counts questions, and gives no single answer a probability. @type {(question: Question, points: Point[]) => Plot} */
 function leadPlot({ hypotheses, top, terms: { decide_at: wanted } }, points) {
-  const leads = points.map(({ posterior }) => Math.max(0, Math.log(posterior[top] / Math.max(...posterior.filter((_, i) => i !== top))) || 0));
+  const leads = points.map(({ posterior }) => Math.max(0, Math.log(posterior[top] / (1 - posterior[top])) || 0));
   return {
     ticks: [odds(2 * wanted), odds(wanted), 'none'], marks: [0.5], meaning: `The lead that decides: ${odds(wanted)}`,
     lines: [{ name: ['Lead of ', theirs(hypotheses[top])], levels: leads.map((lead) => Math.min(1, lead / (2 * wanted))), labels: leads.map((lead) => (lead ? odds(lead) : 'none')) }],

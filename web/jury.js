@@ -16,7 +16,7 @@ import { fetchAndCheck, signedCheck } from './trust.js';
 /** @typedef {Awaited<ReturnType<typeof loadCases>>} Page */
 
 const CASES_SHOWN = 15;
-const CASES_VERIFIED = 20000; // A browser hashes one row after another, and takes a second or two for these.
+const CASES_VERIFIED = 20000; // A browser hashes one row after another.
 
 /** A form's values are trimmed, so this reads the field itself. @param {string} name */
 function caseForm(name) {
@@ -30,7 +30,7 @@ function caseForm(name) {
 }
 
 /** @param {string} name */
-const tableCard = (name) => requestedCard(name, 'table', `It proves the newest ${figure(CASES_VERIFIED)} cases, and that none of them was left out.`,
+const tableCard = (name) => requestedCard(name, 'table', `It proves up to ${figure(CASES_VERIFIED)} recent cases, and that none between them was left out.`,
   () => fetchAndCheck(`/v1/topics/${name}/table?limit=${CASES_VERIFIED}`, { claim: 'table', topic: name }, (result) => ({ ...signedCheck(result, 'this table'), result })),
   ({ result }) => result && certifiedCases(result));
 

@@ -56,7 +56,7 @@ const lastPageOf = ({ matched }) => Math.max(1, Math.ceil(matched / PAGE_ROWS));
 function certaintyOf(question) {
   const { number, posterior, top, list, jury, promise } = question;
   if (jury) return !question.isOpen && reached(jury.odds);
-  if (promise) return hasLeader(question) && odds(leadOf(question));
+  if (promise) return hasLeader(question) && leadOf(question) > 0 && odds(leadOf(question));
   if (list) return [bar(Math.min(1, list.witnesses / list.witnesses_wanted), leaderTone(question)), plural(list.witnesses, 'member')];
   if (number?.value) return html('span', { class: 'soft' }, '± ', amount(question, number.tolerance));
   return hasLeader(question) && [bar(posterior[top], leaderTone(question)), probability(posterior[top])];

@@ -47,7 +47,7 @@ const totalsCard = (question, reports) => question.promise?.totals.length > 0
 /** @type {(question: Question, reports: Reports) => HTMLElement} */
 const answerCard = (question, reports) => card('belief', 'The group’s answer',
   html('p', { class: 'headline' }, html('span', {}, answerOf(question)),
-    !question.list && hasLeader(question) && html('small', {}, `by ${odds(leadOf(question))}${question.promise ? ', allowing for liars' : ''}`)),
+    !question.list && hasLeader(question) && leadOf(question) > 0 && html('small', {}, `by ${odds(leadOf(question))}${question.promise ? ', allowing for liars' : ''}`)),
   question.list ? [witnessesOf(question.list), folded('Odds', oddsOf(question, reports))] : oddsOf(question, reports),
   uncounted(question), basisOf(question));
 

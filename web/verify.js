@@ -229,7 +229,7 @@ const topicName = (value, name) => {
   return value;
 };
 const BELIEF_WITH_TERMS = { ...BELIEF_PLAIN, about: ABOUT, terms: TERMS, support: upTo(256n), topic: orNull(topicName), disputed: upTo(1n) };
-const CASE = { ...BELIEF_WITH_TERMS, mode: zero, flipMargin: zero, support: zero, topic: topicName, odds: uint32, heads: upTo(256n) };
+const CASE = { ...BELIEF_WITH_TERMS, mode: zero, logOdds: listOf(zero, 2, 64), flipMargin: zero, support: zero, topic: topicName, odds: uint32, heads: upTo(256n) };
 const DOCKET = tuple({
   number: number(1n, UINT_MAX), decided: uint, before: hash, previousLeaf: uint, skipLeaf: uint,
   ballots: listOf(tuple({ member: upTo(255n), vote: number(-1n, 63n), odds: uint32 }), 0, MEMBERS_MAX) });

@@ -1,4 +1,4 @@
-"""A group that uses only juries. In `fraud`, m0 has rotated its classes; in `quiet`, m3 is silent; `review` is plain."""
+"""A group with only juries. In `fraud`, m0 has rotated its classes; in `quiet`, m3 is silent; `review` is plain."""
 
 from typing import Any
 
@@ -35,7 +35,7 @@ def build(cluster: Cluster) -> dict[str, Any]:
     cluster.settle()
     for place, member in enumerate(cluster.members):
         member.post("/v1/evidence?ack=final", ballots_of(place))
-    cluster.wait_until(lambda: [it["sealed"] for it in shown.get("/v1/juries")["juries"]] == [200, 1, 1], "all is sealed")
+    cluster.wait_until(lambda: [it["sealed"] for it in shown.get("/v1/juries")["juries"]] == [200, 1, 1], "sealing")
     named = {
         "decided": ("fraud", "%20a.png"), "undecided": ("fraud", "payment-0"), "open": ("fraud", "waiting"),
         "missed": ("quiet", "c1"), "plain": ("review", "c1"),

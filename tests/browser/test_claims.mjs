@@ -53,6 +53,5 @@ for (const { about, file, promise } of claims.cases.filter((one) => one.promise)
   test(`${about}: its sentence, and the totals that are kept`, async () => {
     const question = promisingOf((await resultOf(file)).belief);
     const kept = rankedTotals(question).filter((one) => one.isKept && 'member' in one).map(({ member }) => member);
-    assert.deepEqual({ text: promiseSentence(question).replace(/,(?=\d)/g, ''), kept },
-      { ...promise, text: promise.text.replace(/^.*rong at most 1 time in (\d+)/, 'At most 1 question in $1 gets a wrong verdict') });
+    assert.deepEqual({ text: promiseSentence(question).replace(/,(?=\d)/g, ''), kept }, promise);
   });

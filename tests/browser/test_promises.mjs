@@ -28,7 +28,7 @@ pageTest('a verdict says what it promises, beside textbook Bayes, and draws the 
   await load(page, linkTo('median'));
   await see(page, '.check.unpinned');
   const { promise } = await api(pathOf('median'));
-  await seeTexts(page, '#promise', [`${PROMISE} ${promise.assumption}`]);
+  await seeTexts(page, '#promise', [`${promise.text} ${promise.assumption}`]);
   await see(page, '#certificate', PROMISE);
   await see(page, '#textbook', 'Textbook Bayes, taking every member at its word, would give: <b>tails</b>, >99.9%.');
   await seeTexts(page, '.totals li', ['m5+11.0 left out', 'm4+10.0 left out', 'm3+9.0 left out', 'm2+8.0 kept', 'm1+7.0 left out', 'silent0.0 left out', 'm0-2,000.0 left out']);
@@ -66,6 +66,8 @@ pageTest('a liar for a third answer is not drawn as a supporter, before or after
     await see(page, '.head .chip', status);
     await seeTexts(page, '.totals li:not(:has(svg))', ['m0favours fraud+2.0 left out']);
   }
+  await see(page, '.headline', 'by 1,600 to 1'); // e^9, times 2/5 for the liars and 1/2 for the second rival
+  await seeTexts(page, '#history tbody tr:first-child td:first-of-type', ['1,600 to 1']);
   await shot(page, 'promise-third');
   await receive(page, 'third');
   await see(page, '#claim', 'A total above 0 does not show that the member favours legit.');

@@ -133,7 +133,7 @@ def tampered_tables() -> Iterator[Vector]:
     yield vector("an empty table that begins earlier", table(ROWS, 5).replace("after 5", "after 4"))
     yield vector("a range that wraps round", table(ROWS, number=4).replace("after 0", f"after {2**64 - 1}"))
     yield vector("a row after the signatures", file + case_lines(ROWS[:1]))
-    yield vector("rows on a case in the state", with_rows(in_state(docket=CASE["docket"], before=hashes(ROWS)[4]), ROWS))
+    yield vector("rows on a record 14", with_rows(in_state(docket=CASE["docket"], before=hashes(ROWS)[4]), ROWS))
 
 
 def malformed_tables() -> Iterator[Vector]:

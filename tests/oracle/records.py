@@ -137,7 +137,7 @@ def has_its_odds(case: list[Any]) -> bool:
     (contributors, items), standing, (odds, members) = case[8:10], case[19][1], case[24:26]
     return all([
         standing and (items > 0 if standing[1] else odds == members == 0),
-        contributors <= items <= members,
+        contributors <= items <= members and not any(case[7]),
         (case[5] == 1) == (odds >= case[20][9]),
     ])  # fmt: skip
 

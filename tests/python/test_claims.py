@@ -17,6 +17,7 @@ from credimus import (
     verify_absence,
     verify_blocklist,
     verify_list,
+    verify_table,
 )
 
 CLAIMS = json.loads(Path(os.environ["CLAIMS"]).read_bytes())
@@ -43,6 +44,19 @@ class Claims(unittest.TestCase):
                 entries = getattr(judge(case, **case["demand"]), "entries", ())
                 got = [[one.subject, one.outcome == "benign", one.support, one.disputed] for one in entries]
                 self.assertEqual(got, case["entries"])
+
+    def test_each_case_and_table_gets_its_answer(self) -> None:
+        for case in CLAIMS["dockets"]:
+            file = case["file"].encode()
+            with self.subTest(case["about"]):
+                if case["answer"] in FAILURES:
+                    for function in verify, verify_table:
+                        self.assertRaises(FAILURES[case["answer"]], function, file, GENESIS)
+                elif case["table"]:
+                    got = verify_table(file, GENESIS, after=case["table"]["after"], one_in=case["table"]["one_in"])
+                    self.assertEqual([[it.subject, *it[2:]] for it in got], case["table"]["rows"])
+                else:
+                    self.assertEqual(verify(file, GENESIS).subject, "a.png")
 
     def test_a_verdict_has_an_accuracy_only_if_it_was_measured(self) -> None:
         measured = verify(FILES["124 right of 140"], GENESIS)
