@@ -145,6 +145,9 @@ static void plain_tables_name_units_in_headers_or_values(void **state) {
     readings_test_read("time,air,damp\n2026-03-01 12:00,4.2,80\n", "!(of: air, damp)");
     readings_test_read("time,value\n2026-03-01 12:00,4.2\n", "!--subject");
     readings_test_read("time,subject,value\n2026-03-01 12:00,a,warm\n", "!is not a number");
+    unit = "m";
+    subject = "pier";
+    readings_test_read("time,waves (FT),swell (CM)\n2026-03-01 12:00,4,3\n", "!the readings are in FT, CM");
     unit = "%";
     readings_test_read("time,subject,value\n2026-03-01 12:00,a,80 %\n2026-03-01 12:00,b,3 m\n", "a=80@03-01T12:00 ");
     assert_true(guide_add_map(&guide, "-999=-999"));

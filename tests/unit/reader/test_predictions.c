@@ -98,6 +98,7 @@ static void a_number_belongs_to_the_class_of_its_column(void **state) {
     static const struct predictions_case cases[] = {
         {"legit,fraud", "id,fraud,legit\na,0.98,0.02\nb,0.5,0.5\nc,,", NULL, "a=fraud(0.02,0.98) b=-(0.5,0.5) c=- "},
         {"legit,fraud", "id,fraud\na,0.99\nb,1.0\nc,0", NULL, "a=fraud(0.01,0.99) b=fraud(0,1) c=legit(1,0) "},
+        {"", "id,p_fraud\na,0.1", NULL, "a=not fraud(0.1,0.9) "},
         {"legit,fraud", "id,isFraud\na,1\nb,0", NULL, "a=fraud b=legit "},
         {"0,1", "id,vote\na,0.99\nb,1.0", NULL, "a=1(0.01,0.99) b=1(0,1) "},
         {"0,1", "id,target\na,0.2", NULL, "a=0(0.8,0.2) "},
@@ -160,6 +161,8 @@ static void two_meanings_are_refused_with_options_that_work(void **state) {
     static const struct predictions_case cases[] = {
         {"ham,spam", "id,probability\n1,0.9\n2,1", "--map probability:1=spam", "1=spam(0.1,0.9) 2=spam(0,1) "},
         {"0,1", "id,probability\na,0.9", "--map probability:1=1", "a=1(0.1,0.9) "},
+        {"0,1", ",0\na,0.9", "--map 2:1=1", "a=1(0.1,0.9) "},
+        {"yes,no", "id,p_0\na,0.9", "either hypothesis", NULL},
         {"pass,fail", "id,risk\na,0.9", "--map risk:1=pass", "a=pass(0.9,0.1) "},
         {"cat,dog", "id,a,b\n1,1,0", "--map 1=dog", "a:1=dog b:1=cat "},
         {"cat,dog", ",0,1\n0,0.9,0.1\n1,0,1", "--map 0=cat --map 1=dog", "0=cat(0.9,0.1) 1=dog(0,1) "},

@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "reader/evidence/vote.h"
+#include "reader/field/score.h"
 #include "text/scan.h"
 
 /* A column with more different words is taken for labels only if they repeat. */
@@ -43,6 +44,7 @@ static bool classes_show(const struct survey_column *column, struct heading head
         return false;
     if (sign == CLASSES_MARKED) return heading.is_marked && (column->kind != HEADING_MODEL || column->fractions > 0);
     if (sign == CLASSES_NUMBERS && heading.is_marked) return true;
+    if (sign == CLASSES_NUMBERS && column->kind == HEADING_FLAG) return column->fractions > 0;
     if (column->kind != HEADING_OTHER && !scan_is(column->name, "true real")) return false;
     return sign == CLASSES_SHARES ? column->large + column->negatives == 0
                                   : sign != CLASSES_LOGARITHMS || column->positives == 0;
@@ -76,7 +78,8 @@ static json_t *classes_by_sign(const struct survey *survey, const struct guide *
                                       [CLASSES_PERCENTAGES] = is_percent,
                                       [CLASSES_NUMBERS] =
                                           is_told || (fractions > 0 && (is_sure || survey_has_ids(survey)))};
-    if (count >= 2 && fits[sign] && (is_sure || is_told || sign == CLASSES_MARKED || !survey_has_times(survey)))
+    if ((count >= 2 || (sign == CLASSES_NUMBERS && count == 1 && total >= 0 && total <= 1)) && fits[sign] &&
+        (is_sure || is_told || sign == CLASSES_MARKED || !survey_has_times(survey)))
         return words;
     json_decref(words);
     return NULL;
@@ -88,13 +91,14 @@ static json_t *classes_by_sign(const struct survey *survey, const struct guide *
 static void classes_gather(const struct survey_column *column, json_t *words) {
     for (const struct dictionary_entry *entry = NULL; (entry = dictionary_next(&column->words, entry)) != NULL;) {
         struct slice word = vote_whole(dictionary_text(entry));
-        if (!scan_only(word, SCAN_DIGITS ".,eE-% ") || scan_only(word, SCAN_DIGITS "-") || scan_only(word, "eE-"))
-            classes_add_word(words, word);
+        double number;
+        if (!score_read(word, true, &number) || scan_only(word, SCAN_DIGITS "-")) classes_add_word(words, word);
     }
 }
 
 static bool classes_may_be_in(const struct survey_column *column) {
     return column->role == COLUMN_REMARK && column->filled > 0 &&
+           (column->kind != HEADING_MODEL || column->fractions == 0) &&
            (column->kind <= HEADING_TRUTH || (column->kind <= HEADING_FLAG && column->scores == 0));
 }
 
@@ -153,12 +157,15 @@ static void classes_gather_named(struct classes *classes, const struct survey *s
                 (kind >= HEADING_LABEL && survey_has_role(survey, COLUMN_TRUTH) &&
                  !scan_is(column->name, "label choice")))
                 continue;
-            classes_gather(column, words);
-            if (survey_has_shares(column) && column->lists == 0) classes_add_word(words, slice_of_text("1"));
-            has_named = true;
+            if (!survey_has_shares(column)) classes_gather(column, words);
+            classes->has_shares |= survey_has_shares(column);
+            has_named |= !survey_has_shares(column);
         }
     }
     if (shared != NULL && !has_named) classes_gather(shared, words);
+    for (const struct survey_column *column = survey->columns; column < end && (is_sure || survey_has_ids(survey));
+         column++)
+        classes->has_shares |= column->kind == HEADING_SCORE && survey_has_shares(column);
 }
 
 /* A judge may use a class that the others don't. But beside a usual pair, such as pass and fail, a third word is a mistake. */
@@ -193,12 +200,20 @@ bool classes_add_headings(struct classes *classes, const struct survey *survey, 
     for (enum classes_sign sign = 0; sign < CLASSES_SIGNS && survey->form == NULL; sign++) {
         json_t *words = classes_by_sign(survey, guide, sign, is_sure);
         if (words == NULL) continue;
-        bool are_scores = (sign != CLASSES_NUMBERS || (guide != NULL && guide->scale != SCALE_UNKNOWN)) &&
+        bool are_scores = json_array_size(words) > 1 &&
+                          (sign != CLASSES_NUMBERS || (guide != NULL && guide->scale != SCALE_UNKNOWN)) &&
                           classes_agree(words, survey, is_sure);
         classes_move(are_scores ? classes->headed : classes->numbered, words);
         return are_scores;
     }
     return false;
+}
+
+/* One column of probabilities names only one of its two classes. */
+static json_t *classes_pair_of(const json_t *words) {
+    struct slice word = vote_hypothesis(words, 0);
+    json_t *pair = scan_is(word, "0 1") ? json_pack("[ss]", "0", "1") : vote_hypotheses_of(words);
+    return pair != NULL ? pair : json_pack("[ss+]", word.data, "not ", word.data);
 }
 
 /* Snorkel abstains with -1, and others with the 0 between 1 and -1. Unless the truth tells, reading refuses the -1. */
@@ -210,7 +225,10 @@ json_t *classes_settle(struct classes *classes) {
     if (classes->is_open && json_array_size(words) == 0) classes_add_word(words, slice_of_text("pass"));
     json_t *hypotheses =
         json_array_size(classes->headed) > 0 ? vote_sorted(classes->headed) : vote_hypotheses_of(words);
-    if (hypotheses == NULL) hypotheses = vote_sorted(classes->numbered);
+    if (hypotheses == NULL)
+        hypotheses = json_array_size(classes->numbered) == 1 ? classes_pair_of(classes->numbered)
+                                                             : vote_sorted(classes->numbered);
+    if (hypotheses == NULL && classes->has_shares) hypotheses = json_pack("[ss]", "yes", "no");
     json_decref(classes->numbered);
     json_decref(classes->headed);
     json_decref(words);

@@ -11,6 +11,7 @@ struct classes {
     json_t *labelled;
     json_t *numbered; /* by columns of numbers that are no valid scores: the last resort, so that a row can say why */
     bool is_open;     /* there are numbers for a first hypothesis that has no name */
+    bool has_shares;  /* the same for a 1 */
     bool is_signed;   /* -1 is a known answer, and so no abstention */
 };
 

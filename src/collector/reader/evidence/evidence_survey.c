@@ -247,10 +247,14 @@ bool survey_has_role(const struct survey *survey, enum column_role role) {
 }
 
 bool survey_has_ids(const struct survey *survey) {
-    for (const struct survey_column *column = survey->columns; column < survey->columns + survey->count; column++)
-        if ((column->role == COLUMN_SUBJECT && !words_are(column->name, "subject")) || column->kind >= HEADING_ID ||
-            column->kind == HEADING_PREDICTION || words_are(column->name, "label|labels"))
+    for (const struct survey_column *column = survey->columns; column < survey->columns + survey->count; column++) {
+        bool is_id =
+            column->kind >= HEADING_ID || (column->role == COLUMN_SUBJECT && !words_are(column->name, "subject"));
+        bool is_class = survey_has_shares(column) && heading_of_class(column->name).word.bytes > 0 &&
+                        survey_has_role(survey, COLUMN_SUBJECT);
+        if (is_id || is_class || column->kind == HEADING_PREDICTION || words_are(column->name, "label|labels"))
             return true;
+    }
     return false;
 }
 

@@ -75,7 +75,7 @@ void survey_settle_order(const struct survey *survey, struct moment_style *style
 void survey_find_time(struct evidence_row *row);
 
 bool survey_has_role(const struct survey *survey, enum column_role role);
-/* Whether it has an id or a label. A "subject" does not count, since a table of reports has one too. */
+/* Whether it has an id, a label or a class's column. A "subject" is not enough, since a table of reports has one too. */
 bool survey_has_ids(const struct survey *survey);
 bool survey_has_times(const struct survey *survey);
 bool survey_has_numbers(const struct survey *survey, enum column_role role);

@@ -114,9 +114,24 @@ static enum status layout_check_rest(const struct evidence_row *row, const struc
     return STATUS_OK;
 }
 
+/* What 1 means in a column that is named after no class. A lone "probability" is the first hypothesis's by the API, but that of 1
+ * by custom. "p_legit" is for some class, and pandas heads any Series with "0". */
+static uint32_t layout_affirmed(const struct evidence_row *row, const struct guide *guide, uint32_t i,
+                                bool has_votes) {
+    struct slice name = row->record->names[i];
+    struct heading heading = heading_of_class(name);
+    uint32_t told = vote_mapped(row->terms.hypotheses, guide, row->record->columns[i]);
+    uint32_t usual = vote_affirmed(row->terms.hypotheses, row->record->columns[i].name, i == row->layout.nameless);
+    bool names_other = i == row->layout.nameless && row->surveyed[i]->fractions > 0 &&
+                       ((heading.is_marked && heading.word.bytes > 0) || scan_is(name, "0"));
+    bool is_doubtful = names_other || (!has_votes && usual == 1 && words_are(name, "probability"));
+    return told != PLAIN_NO_VOTE || is_doubtful ? told : usual;
+}
+
 /* What saves each row a search. */
 static void layout_index(struct evidence_row *row, const struct guide *guide) {
     struct layout *layout = &row->layout;
+    bool has_votes = row->has[COLUMN_VOTE];
     memset(row->has, 0, sizeof row->has);
     for (unsigned role = 0; role < COLUMN_ROLES_COUNT; role++) layout->places[role] = LAYOUT_NONE;
     for (uint32_t i = 0; i < row->record->count; i++) {
@@ -126,15 +141,8 @@ static void layout_index(struct evidence_row *row, const struct guide *guide) {
         layout->has_meanings |=
             role == COLUMN_REMARK || role == COLUMN_CONTENT || (role >= COLUMN_MARKING && role <= COLUMN_ERROR);
         if (role == COLUMN_VOTE || role == COLUMN_TRUTH || role == COLUMN_PROBABILITY || role == COLUMN_CONFIDENCE)
-            layout->classes[i] =
-                vote_affirmed(row->terms.hypotheses, guide, row->record->columns[i], i == layout->nameless);
+            layout->classes[i] = layout_affirmed(row, guide, i, has_votes);
     }
-    /* By the API, a lone "probability" is the first hypothesis's, and by custom that of 1. */
-    uint32_t lone = layout->places[COLUMN_PROBABILITY];
-    if (lone != LAYOUT_NONE && !row->has[COLUMN_VOTE] && layout->classes[lone] == 1 &&
-        words_are(row->record->names[lone], "probability") &&
-        scan_is(guide_map(guide, row->record->columns[lone], slice_of_text("1")), "1"))
-        layout->classes[lone] = PLAIN_NO_VOTE;
 }
 
 static enum status layout_find_all(struct evidence_row *row, const struct upload_reading *reading,

@@ -36,13 +36,19 @@ static struct heading scores_name(struct evidence_row *row, const struct guide *
 static bool scores_are_labels(const struct evidence_row *row, const struct heading *headings, uint32_t leader) {
     uint32_t count = 0, rows = row->surveyed[leader]->scores;
     double sum = 0;
+    bool are_scores = false;
     for (uint32_t i = leader; i < row->record->count; i++) {
         if (row->layout.leaders[i] != leader) continue;
-        if (row->surveyed[i]->fractions > 0 || row->surveyed[i]->kind == HEADING_SCORE || headings[i].judge.bytes > 0)
-            return false;
+        are_scores |=
+            row->surveyed[i]->fractions > 0 || row->surveyed[i]->kind == HEADING_SCORE || headings[i].judge.bytes > 0;
         sum += row->surveyed[i]->sum;
         count++;
     }
+    /* pandas heads any Series with "0". */
+    if (count == 1 && scan_is(row->record->names[leader], "0") &&
+        headings[leader].word.data == row->record->names[leader].data)
+        return true;
+    if (are_scores) return false;
     if (count == 1) return row->surveyed[leader]->large == 0 || row->layout.count > 2;
     if (!scan_only(headings[leader].word, SCAN_DIGITS)) return false;
     for (uint32_t i = 0; i < row->record->count; i++)

@@ -127,15 +127,19 @@ bool vote_is_even(const json_t *hypotheses) {
     return json_array_size(hypotheses) <= 2 && !vote_is_affirmative(hypotheses, 1);
 }
 
-uint32_t vote_affirmed(const json_t *hypotheses, const struct guide *guide, struct column column, bool is_strict) {
+uint32_t vote_mapped(const json_t *hypotheses, const struct guide *guide, struct column column) {
     static const char *const words[] = {"1", "0", "true", "false"};
-    struct slice name = column.name;
     if (json_array_size(hypotheses) != 2) return PLAIN_NO_VOTE;
     for (uint32_t i = 0; i < sizeof words / sizeof *words; i++) {
         struct slice word = slice_of_text(words[i]), meant = guide_map(guide, column, word);
         uint32_t h = meant.data != word.data ? vote_find(hypotheses, meant, PLAIN_NO_VOTE) : PLAIN_NO_VOTE;
         if (h != PLAIN_NO_VOTE) return h ^ (i % 2);
     }
+    return PLAIN_NO_VOTE;
+}
+
+uint32_t vote_affirmed(const json_t *hypotheses, struct slice name, bool is_strict) {
+    if (json_array_size(hypotheses) != 2) return PLAIN_NO_VOTE;
     while (scan_has(name, ".")) (void)scan_until(&name, ".");
     uint32_t h = vote_find_name(hypotheses, slice_of_text("1"));
     if (h != PLAIN_NO_VOTE) return vote_leaning(hypotheses, 1 - h) < 0 ? h : PLAIN_NO_VOTE;

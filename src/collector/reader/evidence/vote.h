@@ -26,9 +26,10 @@ uint32_t vote_find_name(const json_t *hypotheses, struct slice word);
 uint32_t vote_find(const json_t *hypotheses, struct slice word, uint32_t affirmed);
 /* The one that a word in a heading names. */
 uint32_t vote_find_class(const json_t *hypotheses, const struct guide *guide, struct slice word);
-/* The one of two that 1, true and a fraction in this column are for: by the guide, the column's name, or its own name "1" or
- * "yes". Unless `is_strict`, also the first, if it is the affirmative one. */
-uint32_t vote_affirmed(const json_t *hypotheses, const struct guide *guide, struct column column, bool is_strict);
+/* The one of two that 1, true and a fraction in this column are for, if the guide says so. */
+uint32_t vote_mapped(const json_t *hypotheses, const struct guide *guide, struct column column);
+/* The same by the column's name, or by its own name "1" or "yes". Unless `is_strict`, also the first, if it is affirmative. */
+uint32_t vote_affirmed(const json_t *hypotheses, struct slice name, bool is_strict);
 /* Whether it is the one of two that people test for, as "pass" and "spam" are. */
 bool vote_is_affirmative(const json_t *hypotheses, uint32_t hypothesis);
 /* Whether there are at most two, and nothing in their names puts the second first. */
