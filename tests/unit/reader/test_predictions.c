@@ -151,6 +151,12 @@ static void only_judges_vote_and_ids_name_the_rows(void **state) {
         {"", "id,label,prediction,correct\na,cat,dog,False\nb,dog,dog,True", NULL, "a=dog!cat b=dog!dog "},
         {"", "_unit_id,_golden,_trust,_worker_id,pet\n7,false,1,3,cat\n7,true,1,4,dog", NULL, "3:7=cat 4:7=dog "},
         {"", "id,a,b,logprob_a,logprob_b\nx,pass,fail,-0.1,-0.2", NULL, "a:x=pass b:x=fail "},
+        {"", "id,category,a_score,b_score\nx,sums,1,0\ny,code,1,1", NULL,
+         "a_score:x=yes b_score:x=no a_score:y=yes b_score:y=yes "},
+        {"", "frame,prediction\n0.jpg,lame\n0.jpg,lame\n1.jpg,lame", NULL, "0.jpg=lame 1.jpg=lame "},
+        {"", "id,vote,expected\na,pass,fail\nb,pass,either", NULL, "a=pass!fail b=pass "},
+        {"", "{\"id\":1,\"vote\":\"pass\"}{\"id\":2,\"verdict\":\"fail\"}", NULL, "1=pass 2=fail "},
+        {"", "id,model,site,prediction\nx,m,east,cat\nz,m,west,dog", NULL, "m:x=cat m:z=dog "},
         {"pass,fail", "id,vote,score,cached\na,pass,0.1,true", NULL, "a=pass "},
         {0}};
     (void)state;
@@ -163,6 +169,10 @@ static void two_meanings_are_refused_with_options_that_work(void **state) {
         {"0,1", "id,probability\na,0.9", "--map probability:1=1", "a=1(0.1,0.9) "},
         {"0,1", ",0\na,0.9", "--map 2:1=1", "a=1(0.1,0.9) "},
         {"yes,no", "id,p_0\na,0.9", "either hypothesis", NULL},
+        {"", "id,actual,a_prob,b_prob\nx,1,0.9,0.8", "--column vote=a_prob --column vote=b_prob",
+         "a_prob:x=pass(0.9,0.1)!pass b_prob:x=pass(0.8,0.2)!pass "},
+        {"", "file,idx,pred\nx,0,cat\nx,1,dog\nz,0,dog", "--column subject=file --column subject=idx",
+         "x/0=cat x/1=dog z/0=dog "},
         {"pass,fail", "id,risk\na,0.9", "--map risk:1=pass", "a=pass(0.9,0.1) "},
         {"cat,dog", "id,a,b\n1,1,0", "--map 1=dog", "a:1=dog b:1=cat "},
         {"cat,dog", ",0,1\n0,0.9,0.1\n1,0,1", "--map 0=cat --map 1=dog", "0=cat(0.9,0.1) 1=dog(0,1) "},

@@ -10,6 +10,8 @@
 
 /* A column with more different words is taken for labels only if they repeat. */
 enum { CLASSES_FEW = 6 };
+/* In fewer rows, judges who vote 0 or 1 may have a single 1 in each by chance. */
+enum { CLASSES_ONE_HOT_ROWS = 8 };
 
 /* Of several spellings the first in the alphabet stays, whichever came first. One too many is kept, to be refused. */
 static void classes_add_word(json_t *words, struct slice word) {
@@ -50,11 +52,19 @@ static bool classes_show(const struct survey_column *column, struct heading head
                                   : sign != CLASSES_LOGARITHMS || column->positives == 0;
 }
 
+/* In most of the first rows, or in all. */
+static bool classes_add_up(const double sums[SURVEY_FIRSTS], uint32_t rows, double total, bool wants_all) {
+    uint32_t fitting = 0, count = rows < SURVEY_FIRSTS ? rows : SURVEY_FIRSTS;
+    for (uint32_t r = 0; r < count; r++) fitting += fabs(sums[r] / total - 1) < 0.03;
+    return wants_all ? fitting == count : 2 * fitting > count;
+}
+
 /* The classes of the columns that show the sign, if together they look like a model's scores; else NULL. */
 static json_t *classes_by_sign(const struct survey *survey, const struct guide *guide, enum classes_sign sign,
                                bool is_sure) {
     json_t *words = json_array();
-    double sum = 0;
+    double sums[SURVEY_FIRSTS] = {0};
+    bool are_shares = true;
     uint32_t fractions = 0, columns = 0, negatives = 0;
     bool is_told = guide != NULL && guide->scale != SCALE_UNKNOWN;
     for (uint32_t i = 0; i < survey->count; i++) {
@@ -64,21 +74,23 @@ static json_t *classes_by_sign(const struct survey *survey, const struct guide *
             (column->role != COLUMN_VOTE && survey_has_role(survey, COLUMN_VOTE)))
             continue;
         classes_add_word(words, guide_map(guide, (struct column){0}, heading.word));
-        sum += column->sum / column->scores;
+        for (uint32_t r = 0; r < SURVEY_FIRSTS; r++) sums[r] += column->firsts[r];
+        are_shares &= survey_has_shares(column);
         fractions += column->fractions;
         negatives += column->negatives + (heading.scale != SCALE_UNKNOWN);
         columns++;
     }
     size_t count = json_array_size(words);
-    double total = columns > 0 ? sum * (double)count / columns : 0;
-    bool is_whole = fabs(total - 1) < 0.1, is_percent = fabs(total - 100) < 2;
-    const bool fits[CLASSES_SIGNS] = {[CLASSES_MARKED] = is_whole || is_percent || negatives > 0 || is_told,
-                                      [CLASSES_SHARES] = is_whole && fractions > 0,
-                                      [CLASSES_LOGARITHMS] = fractions > 0,
-                                      [CLASSES_PERCENTAGES] = is_percent,
-                                      [CLASSES_NUMBERS] =
-                                          is_told || (fractions > 0 && (is_sure || survey_has_ids(survey)))};
-    if ((count >= 2 || (sign == CLASSES_NUMBERS && count == 1 && total >= 0 && total <= 1)) && fits[sign] &&
+    double judges = count > 0 ? (double)columns / (double)count : 1;
+    bool is_whole = classes_add_up(sums, survey->rows, judges, fractions == 0),
+         is_percent = classes_add_up(sums, survey->rows, 100 * judges, false);
+    const bool fits[CLASSES_SIGNS] = {
+        [CLASSES_MARKED] = is_whole || is_percent || negatives > 0 || is_told,
+        [CLASSES_SHARES] = is_whole && (fractions > 0 || survey->rows >= CLASSES_ONE_HOT_ROWS),
+        [CLASSES_LOGARITHMS] = fractions > 0,
+        [CLASSES_PERCENTAGES] = is_percent,
+        [CLASSES_NUMBERS] = is_told || (fractions > 0 && (is_sure || survey_has_ids(survey)))};
+    if ((count >= 2 || (sign == CLASSES_NUMBERS && count == 1 && are_shares)) && fits[sign] &&
         (is_sure || is_told || sign == CLASSES_MARKED || !survey_has_times(survey)))
         return words;
     json_decref(words);
@@ -99,7 +111,8 @@ static void classes_gather(const struct survey_column *column, json_t *words) {
 static bool classes_may_be_in(const struct survey_column *column) {
     return column->role == COLUMN_REMARK && column->filled > 0 &&
            (column->kind != HEADING_MODEL || column->fractions == 0) &&
-           (column->kind <= HEADING_TRUTH || (column->kind <= HEADING_FLAG && column->scores == 0));
+           (column->kind <= HEADING_TRUTH || (column->kind <= HEADING_FLAG && column->scores == 0) ||
+            (column->kind == HEADING_SCORE && column->fractions + column->large == 0));
 }
 
 static bool classes_fill(const struct survey_column *column, const json_t *hypotheses) {
@@ -121,9 +134,13 @@ static const struct survey_column *classes_find_shared(const struct survey *surv
         classes_gather(column, words);
         json_t *hypotheses = vote_hypotheses_of(words);
         uint32_t judges = 0;
-        for (uint32_t i = 0; i < survey->count; i++) judges += classes_fill(&survey->columns[i], hypotheses);
+        for (uint32_t i = 0; i < survey->count; i++)
+            judges += classes_fill(&survey->columns[i], hypotheses) &&
+                      (survey->columns[i].scores > 0) == (column->scores > 0);
         bool is_enough =
-            judges > 1 || (survey->count == 2 && (is_sure || survey_has_ids(survey))) || vote_can_fail(hypotheses) ||
+            judges > 1 ||
+            (survey->count == 1 && (is_sure || (column->scores == column->filled && column->large == 0))) ||
+            (survey->count == 2 && (is_sure || survey_has_ids(survey))) || vote_can_fail(hypotheses) ||
             (survey_has_role(survey, COLUMN_SOURCE) && (is_sure || column->large > 0 || column->scores == 0));
         if (is_enough &&
             (judges > most || (judges == most && best != NULL && column->words.count < best->words.count))) {
@@ -136,20 +153,33 @@ static const struct survey_column *classes_find_shared(const struct survey *surv
     return best;
 }
 
+/* Judges' words go before a "class" or an "answer", which may be what they judge. Only grades go before a prediction. */
+static bool classes_judge_others(const struct survey *survey, const struct survey_column *shared) {
+    json_t *words = json_array();
+    classes_gather(shared, words);
+    json_t *hypotheses = vote_hypotheses_of(words);
+    bool are_grades = vote_can_fail(hypotheses), has_votes = survey->count <= 2;
+    json_decref(hypotheses);
+    json_decref(words);
+    for (const struct survey_column *column = survey->columns; column < survey->columns + survey->count; column++)
+        has_votes |= column->kind == HEADING_PREDICTION || column->kind == HEADING_MODEL ||
+                     scan_is(column->name, "label choice");
+    return shared->kind == HEADING_OTHER && shared->scores == 0 && (are_grades || !has_votes);
+}
+
 /* Begins with the columns whose names say most. */
 static void classes_gather_named(struct classes *classes, const struct survey *survey, bool is_sure, json_t *words) {
     const struct survey_column *end = survey->columns + survey->count;
     for (const struct survey_column *column = survey->columns; column < end; column++) {
         bool is_truth = column->role == COLUMN_TRUTH;
         if (is_truth || column->role == COLUMN_VOTE) classes_gather(column, words);
-        classes->is_open |=
-            column->role == COLUMN_PROBABILITY || column->role == COLUMN_LLR || column->role == COLUMN_VOTE;
+        classes->is_open |= column->role == COLUMN_PROBABILITY || column->role == COLUMN_LLR ||
+                            column->role == COLUMN_LOGLIK || column->role == COLUMN_VOTE;
         classes->is_signed |= (is_truth || column->kind == HEADING_TRUTH) && column->negatives > 0;
     }
     if (survey_has_role(survey, COLUMN_VOTE)) return;
     const struct survey_column *shared = json_array_size(words) < 2 ? classes_find_shared(survey, is_sure) : NULL;
-    /* Judges' words go before a "category" or an "answer", which may be what they judge. */
-    bool is_judged = shared != NULL && shared->kind == HEADING_OTHER && shared->scores == 0;
+    bool is_judged = shared != NULL && classes_judge_others(survey, shared);
     bool has_named = false;
     for (enum heading_kind kind = HEADING_PREDICTION; kind <= HEADING_TRUTH && !is_judged && !has_named; kind++) {
         for (const struct survey_column *column = survey->columns; column < end; column++) {
@@ -159,6 +189,7 @@ static void classes_gather_named(struct classes *classes, const struct survey *s
                 continue;
             if (!survey_has_shares(column)) classes_gather(column, words);
             classes->has_shares |= survey_has_shares(column);
+            classes->is_open |= survey_has_shares(column) && kind == HEADING_LABEL;
             has_named |= !survey_has_shares(column);
         }
     }
@@ -209,7 +240,7 @@ bool classes_add_headings(struct classes *classes, const struct survey *survey, 
     return false;
 }
 
-/* One column of probabilities names only one of its two classes. */
+/* Files may name only one class: by a column of probabilities, or since all labels agree. */
 static json_t *classes_pair_of(const json_t *words) {
     struct slice word = vote_hypothesis(words, 0);
     json_t *pair = scan_is(word, "0 1") ? json_pack("[ss]", "0", "1") : vote_hypotheses_of(words);
@@ -228,6 +259,7 @@ json_t *classes_settle(struct classes *classes) {
     if (hypotheses == NULL)
         hypotheses = json_array_size(classes->numbered) == 1 ? classes_pair_of(classes->numbered)
                                                              : vote_sorted(classes->numbered);
+    if (hypotheses == NULL && json_array_size(words) == 1) hypotheses = classes_pair_of(words);
     if (hypotheses == NULL && classes->has_shares) hypotheses = json_pack("[ss]", "yes", "no");
     json_decref(classes->numbered);
     json_decref(classes->headed);

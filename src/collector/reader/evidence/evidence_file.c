@@ -46,23 +46,9 @@ static const char evidence_absent[] = "";
 static enum status evidence_refuse_lack(const struct evidence_file *file, struct blame *ret_blame) {
     const struct evidence_row *row = &file->row;
     struct names names = {""};
-    struct slice numbered[CSV_FIELDS_MAX];
-    uint32_t count = 0;
-    for (uint32_t i = 0; i < row->record->count; i++) {
-        if (row->roles[i] != COLUMN_REMARK) continue;
-        (void)names_add(&names, row->record->columns[i].name);
-        if (row->surveyed[i]->fractions > 0) numbered[count++] = row->record->names[i];
-    }
-    if (count > 1 && row->layout.count > 0) {
-        struct names classes = {""};
-        for (uint32_t h = 0; h < row->layout.count; h++) (void)names_add(&classes, row->layout.names[h]);
-        (void)blame_line(
-            ret_blame, row->record->line, STATUS_BAD_VALUE,
-            "no column is called vote, or named after one of the hypotheses (%.100s); unknown: %.150s; name a judge's with --column vote=NAME, or a class's with --map NAME=HYPOTHESIS",
-            classes.text, names.text);
-        if (count == row->layout.count) vote_advise_order(row->terms.hypotheses, numbered, ret_blame);
-        return STATUS_BAD_VALUE;
-    }
+    for (uint32_t i = 0; i < row->record->count; i++)
+        if (row->roles[i] == COLUMN_REMARK) (void)names_add(&names, row->record->columns[i].name);
+    TRY(layout_check_unnamed(row, ret_blame));
     bool is_evidence = row->has[COLUMN_OBSERVATION] || row->has[COLUMN_QUESTION] || row->record->form != NULL ||
                        file->reading->topic != NULL;
     bool is_reading = file->terms.kind == EVIDENCE_READINGS || row->record->form != NULL;
@@ -158,6 +144,15 @@ static const struct named_row *evidence_as_table(struct evidence_file *file, con
     if (file->is_table || file->upload == NULL || object->form != NULL || file->reading->topic == NULL ||
         file->terms.kind != EVIDENCE_VOTES || file->survey.count == CSV_FIELDS_MAX)
         return object;
+    /* Unless objects have other names for the same thing, as "vote" and "verdict". */
+    bool has[COLUMN_ROLES_COUNT] = {0};
+    for (uint32_t i = 0; i < file->survey.count; i++) {
+        enum column_role role = file->survey.columns[i].role;
+        if (has[role] && (role == COLUMN_VOTE || role == COLUMN_SUBJECT || role == COLUMN_SOURCE) &&
+            !guide_assigns(file->reading->guide, role))
+            return object;
+        has[role] = true;
+    }
     record->line = object->line;
     record->count = file->survey.count;
     for (uint32_t i = 0; i < record->count; i++) {
@@ -558,7 +553,7 @@ static bool evidence_guess_as(struct slice text, const struct guide *guide, enum
     const struct survey *survey = &file->survey;
     file->row.terms.kind = file->terms.kind = kind;
     evidence_survey(file, text, is_json);
-    bool is_evidence = is_sure || !survey_has_indicators(survey);
+    bool is_evidence = is_sure || !survey_has_indicators(survey, guide);
     if (is_evidence && kind == EVIDENCE_VOTES && !classes_add_headings(classes, survey, reading.guide, is_sure)) {
         if (is_sure) evidence_survey_rest(file, text, is_json);
         classes_add_labels(classes, survey, is_sure);

@@ -134,11 +134,14 @@ void survey_add(struct survey *survey, const struct evidence_row *row, const str
     const struct named_row *record = row->record;
     char joined[2 * WORDS_BYTES_MAX];
     struct slice time = slice_of_text("");
+
     survey->rows++;
     survey->form = record->form;
     for (uint32_t i = 0; i < record->count; i++) {
         struct survey_column *column = survey_enter(survey, row, i);
         struct slice written = scan_trim(record->values[i]), value = vote_map(guide, record->columns[i], written);
+        if (column != NULL && survey->rows <= SURVEY_FIRSTS)
+            (void)score_read(written, true, &column->firsts[survey->rows - 1]);
         if (row->roles[i] == COLUMN_TIME)
             time = cell_join(COLUMN_TIME, time, value, joined, sizeof joined);
         else if (column != NULL)
@@ -276,12 +279,13 @@ bool survey_has_numbers(const struct survey *survey, enum column_role role) {
     return false;
 }
 
-/* A commit looks like a file's hash, so the word "vote" decides. */
-bool survey_has_indicators(const struct survey *survey) {
+/* A commit or an id looks like a file's hash, so the word "vote" decides. */
+bool survey_has_indicators(const struct survey *survey, const struct guide *guide) {
     bool has_indicators = false;
     for (uint32_t i = 0; i < survey->count && survey->form == NULL; i++) {
         const struct survey_column *column = &survey->columns[i];
         if (words_are(column->column.name, "vote|judge|annotator|commit|entity id")) return false;
+        if (words_are(column->name, "id") && !guide_assigns(guide, COLUMN_SUBJECT)) continue;
         has_indicators |= column->role != COLUMN_SOURCE && column->scores < column->filled && column->indicators > 0;
     }
     return has_indicators;

@@ -5,7 +5,7 @@
 #include "reader/evidence/evidence_row.h"
 #include "reader/evidence/heading.h"
 
-enum { SURVEY_ROWS = 2000, SURVEY_ORDERS = MOMENT_YEAR_FIRST + 1 };
+enum { SURVEY_ROWS = 2000, SURVEY_FIRSTS = 32, SURVEY_ORDERS = MOMENT_YEAR_FIRST + 1 };
 
 /* Numbers count cells that are no abstentions. */
 struct survey_column {
@@ -23,6 +23,7 @@ struct survey_column {
     uint32_t scores;         /* cells that are numbers as they are written */
     /* Of those, and of the numbers in lists. A large one is above 1. */
     uint32_t fractions, negatives, positives, large;
+    double firsts[SURVEY_FIRSTS];                     /* by row */
     double sum, above_zero, below_one, below_hundred; /* the nearest to each; 0 if there is none */
 };
 
@@ -80,6 +81,6 @@ bool survey_has_ids(const struct survey *survey);
 bool survey_has_times(const struct survey *survey);
 bool survey_has_numbers(const struct survey *survey, enum column_role role);
 /* Whether it is a table of threats. */
-bool survey_has_indicators(const struct survey *survey);
+bool survey_has_indicators(const struct survey *survey, const struct guide *guide);
 
 #endif

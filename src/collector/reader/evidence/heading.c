@@ -43,7 +43,7 @@ enum heading_kind heading_kind_of(struct slice name) {
          "|y pred|y predicted|y hat|pred label|pred class|predicted label|predicted class|prediction label",
          NULL},
         {HEADING_MODEL, NULL, HEADING_PREDICTIONS},
-        {HEADING_LABEL, "label|labels|class|classes|category|choice|answer|label id|class id", NULL},
+        {HEADING_LABEL, "label|labels|class|classes|choice|answer|label id|class id", NULL},
         {HEADING_TARGET, "target|targets|expected|reference|y", NULL},
         {HEADING_ID, "image id|row id|passenger id|user id|doc id", "id|ids|uid|uuid|guid|qid"},
         {HEADING_NAME, "key|name|file|file name|fname|file path|path|image|image name|image path|img|url|sample",

@@ -33,7 +33,7 @@ static enum subject_claim layout_claim_of(const struct evidence_row *row, uint32
     case HEADING_NAME: return is_distinct ? SUBJECT_NAME : SUBJECT_DISTINCT;
     case HEADING_INDEX: return column->scores < column->filled ? SUBJECT_NAME : SUBJECT_INDEX;
     case HEADING_OTHER:
-        return column->fractions == 0 && 10 * column->words.count > 9 * (size_t)column->counted &&
+        return column->fractions == 0 && 10 * column->words.count > (i == 0 ? 5 : 9) * (size_t)column->counted &&
                        !words_occur(column->name,
                                     "reason*|comment*|note*|remark*|explanation|rationale|ms|seconds|latency|tokens")
                    ? SUBJECT_DISTINCT

@@ -12,6 +12,9 @@
 enum status layout_settle(struct evidence_row *row, const struct upload_reading *reading,
                           struct blame *ret_blame) MUST_USE;
 
+/* For a layout without votes: STATUS_BAD_VALUE if several columns of numbers need only be named, with the options for that. */
+enum status layout_check_unnamed(const struct evidence_row *row, struct blame *ret_blame) MUST_USE;
+
 /* Its steps, in this order. layout_scores.c: a number for each class, in columns or in a list. */
 enum status layout_find_scores(struct evidence_row *row, const struct guide *guide, struct blame *ret_blame) MUST_USE;
 /* layout_labels.c: the judges' labels, the known answer, and the number that stands beside a label or in its place. */

@@ -71,16 +71,23 @@ static void labels_look(struct labels *labels) {
         labels->kinds[i] = kind;
         labels->spellings[i] = spelling;
     }
+    /* Several scores that are all 0 or 1 are graders' votes, if there are no others. */
+    if (row_has_belief(row) || labels_find(labels, LABELS_VOTING).count > 0 ||
+        labels_find(labels, LABELS_OF(HEADING_SCORE)).count < 2)
+        return;
+    for (uint32_t i = 0; i < row->record->count; i++)
+        if (labels_are_in(labels, i, LABELS_OF(HEADING_SCORE))) labels->kinds[i] = HEADING_OTHER;
 }
 
-/* Takes the one column that its name makes the vote, even if the values are no hypotheses: the rows will say so. */
+/* Takes the one column that its name makes the vote, even if the values are no hypotheses: the rows will say so. But beside
+ * a column of pass and fail, a prediction in words is what was graded. */
 static void labels_take_named(struct labels *labels) {
     struct evidence_row *row = labels->row;
     struct labels_found named = labels_find(labels, LABELS_OF(HEADING_PREDICTION));
     if (named.count == 0 && !labels_have_scores(row) && labels_find(labels, LABELS_PREDICTED).count == 0) {
         bool has_others = labels_find(labels, LABELS_OF(HEADING_OTHER)).count > 0;
         named = labels_find_others(labels, has_others ? LABELS_OF(HEADING_PREDICTION) : LABELS_PREDICTED,
-                                   has_others ? survey_is_numeric : NULL);
+                                   has_others && vote_can_fail(row->terms.hypotheses) ? survey_is_numeric : NULL);
         if (named.count == 0 && (row->has[COLUMN_SOURCE] || !has_others))
             named = labels_find(labels, LABELS_OF(HEADING_LABEL));
         if (named.count == 0 && labels_find(labels, LABELS_VOTING).count == 0 &&

@@ -136,3 +136,31 @@ enum status layout_find_scores(struct evidence_row *row, const struct guide *gui
     for (uint32_t i = 0; i < row->record->count; i++) row->has[row->roles[i]] = true;
     return STATUS_OK;
 }
+
+enum status layout_check_unnamed(const struct evidence_row *row, struct blame *ret_blame) {
+    struct slice names[CSV_FIELDS_MAX];
+    struct names classes = {""};
+    uint32_t count = 0;
+    double sum = 0;
+    for (uint32_t i = 0; i < row->record->count; i++) {
+        if (!layout_is_free(row, i) || row->surveyed[i]->fractions == 0) continue;
+        names[count++] = row->record->names[i];
+        sum += row->surveyed[i]->sum / row->surveyed[i]->filled;
+    }
+    if (count < 2 || row->layout.count == 0) return STATUS_OK;
+    for (uint32_t h = 0; h < row->layout.count; h++) (void)names_add(&classes, row->layout.names[h]);
+    (void)blame_line(
+        ret_blame, row->record->line, STATUS_BAD_VALUE,
+        "no column is called vote, or named after one of the hypotheses (%.100s); --map NAME=HYPOTHESIS renames one",
+        classes.text);
+    if (count == row->layout.count && (count > 2 || fabs(sum - 1) < 0.01 || sum < 0 || sum > count)) {
+        vote_advise_order(row->terms.hypotheses, names, ret_blame);
+    } else if (row->layout.count == 2) {
+        advice_add(ret_blame, "; or if each is a judge's probability, add");
+        for (uint32_t i = 0; i < count; i++) {
+            advice_add(ret_blame, " ");
+            advice_column(ret_blame, COLUMN_VOTE, (struct column){names[i], 0});
+        }
+    }
+    return STATUS_BAD_VALUE;
+}

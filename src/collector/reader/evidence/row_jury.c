@@ -6,6 +6,7 @@
 #include "base/check.h"
 #include "codec/utf8.h"
 #include "crypto/short_hash.h"
+#include "reader/evidence/evidence_survey.h"
 #include "reader/evidence/row_work.h"
 #include "text/plain.h"
 #include "text/scan.h"
@@ -86,9 +87,31 @@ static enum status jury_check_repeat(struct row_work *work, const struct jury_na
     }
     struct cell cell = row_cell(work, COLUMN_SUBJECT);
     cell.value = prediction->subject;
-    return advice_refuse(
+    (void)advice_refuse(
         work->blame, &cell, STATUS_CONFLICT,
         "has a second, different vote of one judge; name what tells them apart, with --column source=NAME or more than one --column subject=NAME");
+    for (uint32_t i = 0; i < work->row->record->count && work->row->has[COLUMN_SUBJECT]; i++) {
+        if (work->row->roles[i] != COLUMN_REMARK || work->row->surveyed[i]->kind < HEADING_ID) continue;
+        advice_add(work->blame, ", as in ");
+        advice_column(work->blame, COLUMN_SUBJECT, cell.column);
+        advice_add(work->blame, " ");
+        advice_column(work->blame, COLUMN_SUBJECT, work->row->record->columns[i]);
+        break;
+    }
+    return STATUS_CONFLICT;
+}
+
+/* Beside a "vote", a column such as "expected" need not have an answer in every row. */
+static enum status jury_take_truth(const struct row_work *work, struct prediction *prediction) {
+    const struct evidence_row *row = work->row;
+    uint32_t column = row->layout.places[COLUMN_TRUTH];
+    if (work->reading->predict != NULL && column != LAYOUT_NONE) {
+        enum status status = row_read_label(work, column, &prediction->truth);
+        if (!row->layout.is_outspoken || work->reading->wants_scores || row->surveyed[column]->role == COLUMN_TRUTH)
+            TRY(status);
+    }
+    if (work->reading->wants_answers && prediction->truth == PLAIN_NO_VOTE) prediction->truth = prediction->vote;
+    return STATUS_OK;
 }
 
 /* A plain jury takes only the side, however sure the judge is. */
@@ -114,9 +137,7 @@ enum status row_put_prediction(struct row_work *work, struct upload *upload) {
     work->favoured = prediction->vote;
     prediction->is_pending = work->meaning.omission != OMISSION_NONE && !work->abstains;
     TRY(jury_take_names(work, &names, prediction));
-    if (reading->predict != NULL && work->row->has[COLUMN_TRUTH])
-        TRY(row_read_label(work, work->row->layout.places[COLUMN_TRUTH], &prediction->truth));
-    if (reading->wants_answers && prediction->truth == PLAIN_NO_VOTE) prediction->truth = prediction->vote;
+    TRY(jury_take_truth(work, prediction));
     if (!prediction->is_pending) TRY(jury_check_repeat(work, &names, prediction));
     if (!prediction->is_pending) row_note_sample(work, prediction);
     if (reading->predict != NULL) return reading->predict(reading->context, prediction, upload, work->blame);

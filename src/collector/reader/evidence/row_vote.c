@@ -188,7 +188,7 @@ static enum status row_check_scores(const struct row_work *work, bool is_loglik,
     if (!are_logarithms && fabs(sum - 1) > (layout->count < 16 ? 0.011 + 0.005 * layout->count : 0.09))
         return blame_line(
             work->blame, line, STATUS_BAD_VALUE,
-            "the probabilities add up to %.4g, not 1; perhaps a class is not among the hypotheses, or if these are logits, add --scores logits",
+            "the probabilities add up to %.4g, not 1; perhaps a class is not among the hypotheses; for logits, add --scores logits; for a judge in each column, --column vote=NAME",
             sum);
     for (uint32_t h = 0; h < layout->count && !are_logarithms && most > 1; h++) vote->scores[h] /= most;
     row_pick(vote, layout->count, are_logarithms ? PREDICTION_LOGARITHMS : PREDICTION_PROBABILITIES);
