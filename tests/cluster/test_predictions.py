@@ -28,12 +28,28 @@ def check(cluster: Cluster, table: Path) -> None:
     models, classes = (list(dict.fromkeys(name.split(":")[part] for name in header[2:])) for part in (0, 1))
     first = cluster.members[0]
     for member in cluster.members[:6]:
-        cluster.run("topic", "propose", member.directory, "soil", "--kind", "jury", "--window", "1h", "--hypotheses", ",".join(reversed(classes)))
+        cluster.run(
+            "topic",
+            "propose",
+            member.directory,
+            "soil",
+            "--kind",
+            "jury",
+            "--window",
+            "1h",
+            "--hypotheses",
+            ",".join(reversed(classes)),
+        )
     cluster.wait_until(lambda: all("soil" in str(m.get("/v1/topics")) for m in cluster.members), "the jury")
 
     load = ("import", first.directory, str(table), "--topic", "soil")
     assert f"--column 'vote={models[1]}:*'" in cluster.run(*load, expect=1)
-    dry = subprocess.run([cluster.binary, *load, "--column", f"vote={models[0]}:*", "--dry-run"], capture_output=True, text=True, check=True).stderr
+    dry = subprocess.run(
+        [cluster.binary, *load, "--column", f"vote={models[0]}:*", "--dry-run"],
+        capture_output=True,
+        text=True,
+        check=True,
+    ).stderr
     _, likeliest = max(zip(map(float, first_row[2:]), classes, strict=False))
     assert f'"q0" is read as {likeliest} (' in dry, dry
     assert all(f" for {name}" in dry for name in classes), dry
@@ -50,7 +66,18 @@ def check(cluster: Cluster, table: Path) -> None:
     decided = [subject for subject in wanted if wanted[subject]]
     path = Path(cluster.directory, "case.cert")
     cluster.run("certificate", first.directory, decided[0], "--topic", "soil", "-o", path)
-    cluster.run("verify", path, "--genesis", cluster.genesis, "--topic", "soil", "--subject", decided[0], "--expect", wanted[decided[0]])
+    cluster.run(
+        "verify",
+        path,
+        "--genesis",
+        cluster.genesis,
+        "--topic",
+        "soil",
+        "--subject",
+        decided[0],
+        "--expect",
+        wanted[decided[0]],
+    )
     print(f"{len(decided)} of {len(wanted)} cases are decided, as by combine")
 
 

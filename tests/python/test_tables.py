@@ -59,7 +59,10 @@ def draw_spelling(classes: list[str], *, is_json: bool, names_all: bool) -> Call
             lambda s: {label: spell(likeliest(s)), sure: max(s.values())},
         ]
         spellings += [lambda s: {head(one): s[one]}] * 2 * (len(classes) == 2 and head(one) != "0")
-        spellings += [lambda s: {"labels": order, "scores": [s[name] for name in order]}, lambda s: {"probs": s}] * is_json
+        spellings += [
+            lambda s: {"labels": order, "scores": [s[name] for name in order]},
+            lambda s: {"probs": s},
+        ] * is_json
     return chance.choice(spellings)
 
 
@@ -86,7 +89,9 @@ def write(path: Path, model: dict[str, Scores], classes: list[str], *, names_all
 
 
 def combine(files: list[str], *options: str) -> dict[str, dict[str, str]]:
-    done = subprocess.run([os.environ["CREDIMUS"], "combine", *files, *options], capture_output=True, text=True, check=False)
+    done = subprocess.run(
+        [os.environ["CREDIMUS"], "combine", *files, *options], capture_output=True, text=True, check=False
+    )
     assert done.returncode == 0, (options, done.stderr, [Path(file).read_bytes()[:200] for file in files])
     return {row["subject"]: row for row in csv.DictReader(done.stdout.splitlines())}
 
@@ -104,7 +109,10 @@ def try_spellings(folder: Path, classes: list[str]) -> None:
     for is_told in (True, False) * 5:
         files = [write(folder / f"m{i}", m, classes, names_all=i == 0 and not is_told) for i, m in enumerate(models)]
         options = ("--hypotheses", ",".join(shuffled(classes))) if is_told else ()
-        assert combine(shuffled(files), *options) == wanted, (options, [Path(file).read_bytes()[:200] for file in files])
+        assert combine(shuffled(files), *options) == wanted, (
+            options,
+            [Path(file).read_bytes()[:200] for file in files],
+        )
 
 
 print("seed", SEED, flush=True)
