@@ -17,6 +17,7 @@ fuzz_targets = {
   'fuzz_claim': {'sources': ['../tests/unit/wire/sample.c'], 'dependencies': [verifier_dep]},
   'fuzz_cover': {'sources': ['../tests/unit/wire/cover_oracle.c'], 'dependencies': [wire_dep, subject_dep]},
   'fuzz_delta': {'sources': [], 'dependencies': [wire_dep]},
+  'fuzz_docket': {'sources': [], 'dependencies': [verifier_dep]},
   'fuzz_ed25519': {'sources': [], 'dependencies': [crypto_dep]},
   'fuzz_envelope': {'sources': [], 'dependencies': [reader_dep]},
   'fuzz_fail2ban': {'sources': [], 'dependencies': [fail2ban_dep]},

@@ -199,6 +199,21 @@ static void wire_seeds_write_genesis(const char *folder) {
     wire_seeds_write_seed(folder, "genesis", "successor", 0, &seed);
 }
 
+static void wire_seeds_write_ballot(const char *folder) {
+    uint8_t buffer[256];
+    const struct item item = {.kind = ITEM_TELL,
+                              .tell = {.subject = {slice_of_text("t"), slice_of_text("A.png")},
+                                       .observation = slice_of_text("vote"),
+                                       .is_value = true,
+                                       .odds = 133,
+                                       .loglik_count = 1,
+                                       .loglik = {2}}};
+    struct writer seed = writer_of(buffer, sizeof buffer);
+    cbor_put_array(&seed, 1);
+    item_put(&seed, &item);
+    wire_seeds_write_seed(folder, "item", "ballot", 0, &seed);
+}
+
 int main(int argc, char **argv) {
     if (argc != 2) {
         (void)fprintf(stderr, "usage: wire_seeds FOLDER\n");
@@ -208,6 +223,7 @@ int main(int argc, char **argv) {
     write_headers(argv[1], &prng);
     write_items(argv[1], &prng);
     wire_seeds_write_trimmed(argv[1]);
+    wire_seeds_write_ballot(argv[1]);
     write_votes_and_blocks(argv[1], &prng);
     write_frames(argv[1], &prng);
     write_certificates(argv[1]);

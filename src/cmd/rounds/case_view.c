@@ -41,10 +41,10 @@ void case_view_print(const json_t *belief) {
     if (strcmp(reply_text(belief, "status", ""), "open") == 0)
         (void)puts("  The case is still open, and has no verdict yet.");
     else if (reply_whole(jury, "odds") == 0)
-        (void)printf("  No answer has a majority with any odds, in %lld ballots.\n", reply_whole(belief, "items"));
+        (void)puts("  No majority backs one answer with any odds.");
     else
-        (void)printf("  Its %lld ballots reach odds of %lld, and a verdict takes %lld.\n",
-                     reply_whole(belief, "items"), reply_whole(jury, "odds"), reply_whole(jury, "one_in"));
+        (void)printf("  Its ballots reach odds of %lld, and a verdict takes %lld.\n", reply_whole(jury, "odds"),
+                     reply_whole(jury, "one_in"));
     for (size_t i = 0; i < json_array_size(ballots); i++) case_view_print_ballot(json_array_get(ballots, i));
     case_view_print_promise(jury);
 }

@@ -190,11 +190,10 @@ static void a_group_that_is_starting_has_lost_nothing(void **state) {
     struct situation s = well();
     s.forgetful = causes_test_set_of(2);
     s.started_us = s.block_time_us + 1;
-    s.height = s.height_of_others = 5;
     causes_test_expect(s, "");
     s.level_us = 600 * SECOND_US;
     causes_test_expect(s, "memory_lost");
-    s.height = s.height_of_others = 0;
+    s.height = s.height_of_others = s.status.finalized_height = 0;
     causes_test_expect(s, "");
     s.status.recovering = true;
     causes_test_expect(s, "memory_lost");

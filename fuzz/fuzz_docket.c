@@ -1,0 +1,64 @@
+/* Fuzz target: a docket's row, position or entry that is accepted is written again byte for byte, and a table that holds has
+ * one row for each case of its range, of which the last is its verdict. No signature guards them here. */
+#include "fuzz_wire.h"
+#include "verifier/table.h"
+
+static void fuzz_docket_row(struct slice line) {
+    struct docket_row row;
+    if (docket_row_read(line, &row) != STATUS_OK) return;
+    struct writer writer = writer_for(line.bytes);
+    docket_row_put(&writer, &row);
+    require_same(&writer, line);
+    require(line.bytes <= DOCKET_ROW_BYTES_MAX);
+}
+
+static void fuzz_docket_position(struct slice text) {
+    char again[DOCKET_POSITION_BYTES];
+    struct docket_position position = {0};
+    if (docket_position_number(text, &position.number) != STATUS_OK) return;
+    size_t digits = strcspn(docket_position_text(&position, again), "-");
+    require(digits <= text.bytes && docket_position_is(&position, slice_of(text.data, digits)));
+}
+
+static bool fuzz_docket_verdict(struct slice leaf, struct record_belief *ret_verdict) {
+    uint8_t again[DOCKET_ENTRY_BYTES_MAX];
+    struct writer writer = writer_of(again, sizeof again);
+    struct docket_entry entry;
+    enum record_kind kind;
+    if (record_belief_read(leaf, &kind, ret_verdict) != STATUS_OK ||
+        docket_entry_of(ret_verdict, &entry) != STATUS_OK)
+        return false;
+    docket_entry_put(&writer, &entry);
+    require(writer_status(&writer) == STATUS_OK && writer.bytes <= ret_verdict->later.bytes.bytes);
+    require(memcmp(again, ret_verdict->later.bytes.data, writer.bytes) == 0);
+    const struct docket_position after = docket_position_after(&entry, ret_verdict);
+    require(after.number > entry.before.number);
+    return true;
+}
+
+static void fuzz_docket_table(struct slice file) {
+    static uint8_t scratch[CERTIFICATE_BYTES_MAX];
+    static struct certificate certificate;
+    struct record_belief last;
+    struct verified_table table;
+    if (certificate_read(file, scratch, sizeof scratch, &certificate) != STATUS_OK ||
+        !fuzz_docket_verdict(certificate.belief, &last) || verify_table(&certificate, &last, &table) != STATUS_OK)
+        return;
+    uint64_t number = table.after.number;
+    for (struct slice rest = table.rows, text; rest.bytes > 0; number++) {
+        struct docket_row row;
+        require(certificate_next_case(&rest, &text, &row) == STATUS_OK && row.one_in >= table.one_in);
+        require(rest.bytes > 0 || (slice_equal(row.subject, last.about.subject) && row.odds == last.odds));
+    }
+    require(number == table.until.number);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
+    const struct slice input = slice_of(data, bytes);
+    struct record_belief verdict;
+    fuzz_docket_row(input);
+    fuzz_docket_position(input);
+    (void)fuzz_docket_verdict(input, &verdict);
+    fuzz_docket_table(input);
+    return 0;
+}
