@@ -214,6 +214,27 @@ static void bad_predictions_are_refused_by_line(void **state) {
     predictions_check(cases);
 }
 
+static void a_pipe_keeps_the_meaning_of_its_first_row(void **state) {
+    static const char *const rows[] = {"a,1,0", "b,-2,-1", "c,-2,-1", "d,0.2,0.8"};
+    char got[128] = "", text[64];
+    struct predictions_run run = {json_pack("[ss]", "cat", "dog"), fmemopen(got, sizeof got, "w")};
+    json_t *topic = json_pack("{s:o}", "hypotheses", run.classes);
+    struct upload_reading reading = {.topic = topic, .predict = predictions_print, .context = &run};
+    struct upload upload;
+    struct blame blame;
+    (void)state;
+    upload_remember(&reading);
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        (void)snprintf(text, sizeof text, "id,cat,dog\n%s", rows[i]);
+        if (upload_from_csv(text, strlen(text), &reading, &upload, &blame) != STATUS_OK)
+            (void)fputs("refused ", run.out);
+    }
+    upload_forget(&reading);
+    json_decref(topic);
+    assert_int_equal(fclose(run.out), 0);
+    assert_string_equal(got, "a=cat(1,0) refused refused d=dog(0.2,0.8) ");
+}
+
 static void scores_are_the_doubles_of_strtod(void **state) {
     unsigned short seed[3] = {1, 2, 3};
     char text[64];
@@ -235,6 +256,7 @@ int main(void) {
         cmocka_unit_test(only_judges_vote_and_ids_name_the_rows),
         cmocka_unit_test(two_meanings_are_refused_with_options_that_work),
         cmocka_unit_test(bad_predictions_are_refused_by_line),
+        cmocka_unit_test(a_pipe_keeps_the_meaning_of_its_first_row),
         cmocka_unit_test(scores_are_the_doubles_of_strtod),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -62,7 +62,7 @@ static enum status evidence_refuse_lack(const struct evidence_file *file, struct
 /* Notes each column when it is first seen. */
 static void evidence_note_columns(struct evidence_file *file) {
     const struct named_row *record = file->row.record;
-    const struct layout *layout = &file->row.layout;
+    const struct vote_layout *layout = &file->row.layout;
     struct table_notes *notes = &file->reading->notes;
     struct names scores = {""};
     notes->form = record->form;
@@ -126,7 +126,7 @@ static enum status evidence_settle(struct evidence_file *file, struct blame *ret
 }
 
 /* Only other fields, or another question, call for it again. A format gives each row its roles itself. */
-static bool evidence_is_settled(struct evidence_file *file) {
+static bool evidence_keeps_layout(struct evidence_file *file) {
     const struct named_row *record = file->row.record;
     if (file->settled != record->count || record->count == 0 || (!file->is_table && record->form != NULL))
         return false;
@@ -184,7 +184,7 @@ static enum status evidence_take_row(void *context, const struct named_row *reco
     struct upload_reading *reading = file->reading;
     const struct named_row *before = file->row.record;
     file->row.record = evidence_as_table(file, record);
-    bool is_new = file->row.record != before || !evidence_is_settled(file);
+    bool is_new = file->row.record != before || !evidence_keeps_layout(file);
     if (is_new) TRY(evidence_settle(file, ret_blame));
     if (file->upload != NULL && (is_new || file->count == 0)) evidence_note_columns(file);
     if (file->upload == NULL) {
@@ -319,7 +319,7 @@ static enum status evidence_take_rows(struct evidence_file *file, struct sheet *
     sheet->is_ragged = true;
     TRY(guide_check(file->reading->guide, record->columns, record->count, ret_blame));
     file->row.record = record;
-    if (!evidence_is_settled(file)) TRY(evidence_settle(file, ret_blame));
+    if (!evidence_keeps_layout(file)) TRY(evidence_settle(file, ret_blame));
     if (file->upload != NULL && !row_has_amount(&file->row) &&
         !(file->row.has[COLUMN_QUESTION] && file->survey.rows > 0 && file->row.has[COLUMN_REMARK]))
         return evidence_refuse_lack(file, ret_blame);

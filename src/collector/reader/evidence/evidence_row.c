@@ -175,7 +175,7 @@ static enum status row_put_tell(struct row_work *work, struct upload *upload) {
 }
 
 void row_note_sample(const struct row_work *work, const struct prediction *prediction) {
-    const struct layout *layout = &work->row->layout;
+    const struct vote_layout *layout = &work->row->layout;
     if (work->reading->samples[UPLOAD_SAMPLES - 1][0] != '\0' || layout->count == 0) return;
     uint32_t at = 0;
     struct names subject = {""}, numbers = {""};

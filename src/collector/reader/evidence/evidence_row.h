@@ -27,7 +27,7 @@ enum { LAYOUT_NONE = CSV_FIELDS_MAX }; /* in place of a column */
 enum layout_shape { LAYOUT_LABELS, LAYOUT_COLUMNS, LAYOUT_ONE_OF_TWO, LAYOUT_LIST };
 
 /* What the columns of votes mean, beyond their roles (reader/evidence/layout.h). */
-struct layout {
+struct vote_layout {
     uint32_t count;                     /* of the hypotheses; 0 if they are unknown */
     struct slice names[HYPOTHESES_MAX]; /* each with a NUL after it */
     enum layout_shape shape;
@@ -53,7 +53,7 @@ struct evidence_row {
     struct evidence_terms terms;
     struct row_memory *memory;
     const struct survey_column *surveyed[CSV_FIELDS_MAX];
-    struct layout layout;
+    struct vote_layout layout;
     const struct named_row *record;
     uint64_t number;            /* among the file's, from 1 */
     const struct guide *timing; /* how times are written */

@@ -23,7 +23,7 @@ enum subject_claim { SUBJECT_NONE, SUBJECT_INDEX, SUBJECT_DISTINCT, SUBJECT_REPE
 static enum subject_claim layout_claim_of(const struct evidence_row *row, uint32_t i) {
     const struct survey_column *column = row->surveyed[i];
     bool is_distinct = column->counted == column->words.count;
-    if (!layout_is_free(row, i) || column->filled == 0 ||
+    if (!layout_is_open(row, i) || column->filled == 0 ||
         (!is_distinct && column->words.count == 1 && !row->has[COLUMN_SOURCE]))
         return SUBJECT_NONE;
     if (row->has[COLUMN_SOURCE])
@@ -94,13 +94,13 @@ static enum score_scale layout_scale_of(const struct evidence_row *row) {
 /* Probabilities show a class that was left out by their sum. Logarithms and a lone column don't. */
 static enum status layout_check_rest(const struct evidence_row *row, const struct guide *guide,
                                      struct blame *ret_blame) {
-    const struct layout *layout = &row->layout;
+    const struct vote_layout *layout = &row->layout;
     if (layout->shape == LAYOUT_LABELS || layout->shape == LAYOUT_LIST || guide_assigns(guide, COLUMN_VOTE))
         return STATUS_OK;
     for (uint32_t i = 0; i < row->record->count; i++) {
         const struct survey_column *column = row->surveyed[i];
         struct heading heading = heading_of_class(column->name);
-        if (!layout_is_free(row, i) || !survey_is_numeric(column) || column->kind >= HEADING_FLAG ||
+        if (!layout_is_open(row, i) || !survey_is_numeric(column) || column->kind >= HEADING_FLAG ||
             heading.word.bytes == 0)
             continue;
         bool is_alike = layout->scale >= SCALE_LOGARITHMS
@@ -130,7 +130,7 @@ static uint32_t layout_affirmed(const struct evidence_row *row, const struct gui
 
 /* What saves each row a search. */
 static void layout_index(struct evidence_row *row, const struct guide *guide) {
-    struct layout *layout = &row->layout;
+    struct vote_layout *layout = &row->layout;
     bool has_votes = row->has[COLUMN_VOTE];
     memset(row->has, 0, sizeof row->has);
     for (unsigned role = 0; role < COLUMN_ROLES_COUNT; role++) layout->places[role] = LAYOUT_NONE;
@@ -150,7 +150,7 @@ static enum status layout_find_all(struct evidence_row *row, const struct upload
     /* A column that is called the vote has the last word, whatever scores the judge had. */
     row->layout.is_outspoken = row->has[COLUMN_VOTE] && !guide_assigns(reading->guide, COLUMN_VOTE);
     for (uint32_t i = 0; i < row->record->count && !row->has[COLUMN_SOURCE] && reading->topic != NULL; i++)
-        if (layout_is_free(row, i) && row->surveyed[i]->kind == HEADING_JUDGE) layout_assign(row, i, COLUMN_SOURCE);
+        if (layout_is_open(row, i) && row->surveyed[i]->kind == HEADING_JUDGE) layout_assign(row, i, COLUMN_SOURCE);
     if (!row->has[COLUMN_LLR] && !row->has[COLUMN_LOGLIK] && (reading->wants_scores || !row->layout.is_outspoken))
         TRY(layout_find_scores(row, reading->guide, ret_blame));
     TRY(layout_find_labels(row, reading, ret_blame));
@@ -158,9 +158,10 @@ static enum status layout_find_all(struct evidence_row *row, const struct upload
 }
 
 enum status layout_settle(struct evidence_row *row, const struct upload_reading *reading, struct blame *ret_blame) {
-    struct layout *layout = &row->layout;
+    struct vote_layout *layout = &row->layout;
     enum score_scale given = reading->guide != NULL ? reading->guide->scale : SCALE_UNKNOWN;
-    *layout = (struct layout){.count = (uint32_t)json_array_size(row->terms.hypotheses), .nameless = LAYOUT_NONE};
+    *layout =
+        (struct vote_layout){.count = (uint32_t)json_array_size(row->terms.hypotheses), .nameless = LAYOUT_NONE};
     if (layout->count > HYPOTHESES_MAX)
         return blame_line(ret_blame, 0, STATUS_TOO_MANY, "there are more than %d classes", HYPOTHESES_MAX);
     for (uint32_t h = 0; h < layout->count; h++) layout->names[h] = vote_hypothesis(row->terms.hypotheses, h);

@@ -22,7 +22,7 @@ enum status layout_find_labels(struct evidence_row *row, const struct upload_rea
                                struct blame *ret_blame) MUST_USE;
 
 /* Whether neither its name, the user nor an earlier step has given the column a role. */
-static inline bool layout_is_free(const struct evidence_row *row, uint32_t column) {
+static inline bool layout_is_open(const struct evidence_row *row, uint32_t column) {
     return row->roles[column] == COLUMN_REMARK && !row->is_given[column];
 }
 

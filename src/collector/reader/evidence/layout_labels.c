@@ -11,7 +11,7 @@
 #define LABELS_DOUBTFUL  (LABELS_OF(HEADING_LABEL) | LABELS_OF(HEADING_TARGET))
 #define LABELS_VOTING    (LABELS_PREDICTED | LABELS_DOUBTFUL | LABELS_OF(HEADING_OTHER))
 
-struct labels {
+struct labels_work {
     struct evidence_row *row;
     const struct upload_reading *reading;
     struct blame *blame;
@@ -23,13 +23,13 @@ struct labels_found {
     uint32_t count, first;
 };
 
-static bool labels_are_in(const struct labels *labels, uint32_t i, unsigned kinds) {
-    return layout_is_free(labels->row, i) && labels->spellings[i] != SPELLED_OTHERWISE &&
+static bool labels_are_in(const struct labels_work *labels, uint32_t i, unsigned kinds) {
+    return layout_is_open(labels->row, i) && labels->spellings[i] != SPELLED_OTHERWISE &&
            (kinds & LABELS_OF(labels->kinds[i])) != 0;
 }
 
 /* Among the columns of labels that are still free. */
-static struct labels_found labels_find(const struct labels *labels, unsigned kinds) {
+static struct labels_found labels_find(const struct labels_work *labels, unsigned kinds) {
     struct labels_found found = {0};
     for (uint32_t i = labels->row->record->count; i-- > 0;)
         if (labels_are_in(labels, i, kinds)) found = (struct labels_found){found.count + 1, i};
@@ -37,11 +37,11 @@ static struct labels_found labels_find(const struct labels *labels, unsigned kin
 }
 
 /* Among the free columns whose values pass a test. */
-static struct labels_found labels_find_others(const struct labels *labels, unsigned kinds,
+static struct labels_found labels_find_others(const struct labels_work *labels, unsigned kinds,
                                               bool (*test)(const struct survey_column *)) {
     struct labels_found found = {0};
     for (uint32_t i = labels->row->record->count; i-- > 0;)
-        if (layout_is_free(labels->row, i) && (kinds & LABELS_OF(labels->kinds[i])) != 0 &&
+        if (layout_is_open(labels->row, i) && (kinds & LABELS_OF(labels->kinds[i])) != 0 &&
             (test == NULL || test(labels->row->surveyed[i])))
             found = (struct labels_found){found.count + 1, i};
     return found;
@@ -55,13 +55,13 @@ static bool labels_have_scores(const struct evidence_row *row) {
     return row->has[COLUMN_LOGLIK] || row->has[COLUMN_LLR];
 }
 
-static void labels_look(struct labels *labels) {
+static void labels_look(struct labels_work *labels) {
     const struct evidence_row *row = labels->row;
     for (uint32_t i = 0; i < row->record->count; i++) {
         const struct survey_column *column = row->surveyed[i];
         enum heading_kind kind = column->kind;
         enum survey_spelling spelling =
-            layout_is_free(row, i) ? survey_spelling_of(column, row->terms.hypotheses) : SPELLED_OTHERWISE;
+            layout_is_open(row, i) ? survey_spelling_of(column, row->terms.hypotheses) : SPELLED_OTHERWISE;
         if (spelling == SPELLED_IN_WORDS && (kind == HEADING_SCORE || kind == HEADING_FLAG)) kind = HEADING_OTHER;
         /* A column "spam" of 0 and 1 is like one called "label". */
         if (kind == HEADING_OTHER && spelling != SPELLED_IN_WORDS && column->name.bytes > 1 &&
@@ -81,7 +81,7 @@ static void labels_look(struct labels *labels) {
 
 /* Takes the one column that its name makes the vote, even if the values are no hypotheses: the rows will say so. But beside
  * a column of pass and fail, a prediction in words is what was graded. */
-static void labels_take_named(struct labels *labels) {
+static void labels_take_named(struct labels_work *labels) {
     struct evidence_row *row = labels->row;
     struct labels_found named = labels_find(labels, LABELS_OF(HEADING_PREDICTION));
     if (named.count == 0 && !labels_have_scores(row) && labels_find(labels, LABELS_PREDICTED).count == 0) {
@@ -98,7 +98,7 @@ static void labels_take_named(struct labels *labels) {
 }
 
 /* Beside a vote or scores, an unnamed column of 0 and 1 is a flag, unless the hypotheses are spelled so themselves. */
-static void labels_drop_flags(struct labels *labels) {
+static void labels_drop_flags(struct labels_work *labels) {
     const struct evidence_row *row = labels->row;
     bool are_worded = !scan_only(row->layout.names[0], SCAN_DIGITS "-") && meaning_truth(row->layout.names[0]) < 0;
     bool has_one_vote = row->layout.is_outspoken || (row->has[COLUMN_SOURCE] && row->has[COLUMN_VOTE]);
@@ -109,7 +109,7 @@ static void labels_drop_flags(struct labels *labels) {
 }
 
 /* Judges of one table are headed and spelled alike. */
-static enum status labels_check_alike(const struct labels *labels) {
+static enum status labels_check_alike(const struct labels_work *labels) {
     const struct evidence_row *row = labels->row;
     enum survey_spelling plainest = SPELLED_OTHERWISE;
     bool has_models = labels_find(labels, LABELS_PREDICTED).count > 0;
@@ -125,7 +125,7 @@ static enum status labels_check_alike(const struct labels *labels) {
     return STATUS_OK;
 }
 
-static void labels_take_truth(struct labels *labels) {
+static void labels_take_truth(struct labels_work *labels) {
     struct evidence_row *row = labels->row;
     bool has_votes = row->has[COLUMN_VOTE] || labels_have_scores(row) ||
                      labels_find(labels, LABELS_VOTING & ~LABELS_DOUBTFUL).count > 0;
@@ -141,7 +141,7 @@ static void labels_take_truth(struct labels *labels) {
 }
 
 /* Whatever labels are left are judges', if nothing else votes. */
-static enum status labels_take_judges(struct labels *labels) {
+static enum status labels_take_judges(struct labels_work *labels) {
     struct evidence_row *row = labels->row;
     struct labels_found left = labels_find(labels, LABELS_VOTING),
                         odd = labels_find(labels, LABELS_DOUBTFUL | LABELS_OF(HEADING_PREDICTION));
@@ -179,7 +179,7 @@ static enum status labels_take_judges(struct labels *labels) {
 }
 
 /* The number beside the one label, and whether that label is perhaps the truth beside models' numbers. */
-static enum status labels_take_confidence(struct labels *labels, uint32_t vote) {
+static enum status labels_take_confidence(struct labels_work *labels, uint32_t vote) {
     struct evidence_row *row = labels->row;
     bool is_doubtful = !row->is_given[vote] && !row->layout.is_outspoken && !row->has[COLUMN_TRUTH] &&
                        (LABELS_OF(labels->kinds[vote]) & LABELS_PREDICTED) == 0 &&
@@ -217,7 +217,7 @@ static enum status labels_take_confidence(struct labels *labels, uint32_t vote) 
 }
 
 /* A file without labels may have one number, or one flag, for one of two classes. */
-static void labels_take_last(struct labels *labels) {
+static void labels_take_last(struct labels_work *labels) {
     struct evidence_row *row = labels->row;
     unsigned kinds = LABELS_VOTING | LABELS_OF(HEADING_SCORE) | LABELS_OF(HEADING_FLAG);
     struct labels_found found = labels_find_others(labels, kinds, survey_has_shares);
@@ -229,7 +229,7 @@ static void labels_take_last(struct labels *labels) {
 }
 
 /* Returns the only column of votes, or LAYOUT_NONE. A heading such as "prediction" names no judge. */
-static uint32_t labels_name_judges(struct labels *labels) {
+static uint32_t labels_name_judges(struct labels_work *labels) {
     struct evidence_row *row = labels->row;
     struct labels_found votes = {0};
     for (uint32_t i = 0; i < row->record->count; i++)
@@ -246,7 +246,7 @@ static uint32_t labels_name_judges(struct labels *labels) {
 
 enum status layout_find_labels(struct evidence_row *row, const struct upload_reading *reading,
                                struct blame *ret_blame) {
-    struct labels labels = {.row = row, .reading = reading, .blame = ret_blame};
+    struct labels_work labels = {.row = row, .reading = reading, .blame = ret_blame};
     bool is_told = guide_assigns(reading->guide, COLUMN_VOTE);
     labels_look(&labels);
     struct labels_found truths = labels_find(&labels, LABELS_OF(HEADING_TRUTH));

@@ -60,7 +60,7 @@ static bool scores_are_labels(const struct evidence_row *row, const struct headi
 /* Takes the columns of the judge whose first is `leader`. */
 static enum status scores_take_judge(struct evidence_row *row, struct heading heading, uint32_t leader,
                                      struct blame *ret_blame) {
-    struct layout *layout = &row->layout;
+    struct vote_layout *layout = &row->layout;
     bool has[HYPOTHESES_MAX + 1] = {0};
     uint32_t count = 0, missing = 0;
     for (uint32_t i = leader; i < row->record->count; i++) {
@@ -96,7 +96,7 @@ static enum status scores_find_list(struct evidence_row *row, struct blame *ret_
         const struct survey_column *column = row->surveyed[i];
         bool is_named = column->kind == HEADING_SCORE || column->kind == HEADING_PREDICTION;
         if (2 * column->lists <= column->filled || column->negatives + column->positives == 0 ||
-            !(row->roles[i] == COLUMN_PROBABILITY || (layout_is_free(row, i) && is_named)))
+            !(row->roles[i] == COLUMN_PROBABILITY || (layout_is_open(row, i) && is_named)))
             continue;
         if (row->layout.shape == LAYOUT_LIST)
             return layout_refuse(row, i, "is a second list of scores; leave one out, as with", COLUMN_IGNORE,
@@ -106,14 +106,14 @@ static enum status scores_find_list(struct evidence_row *row, struct blame *ret_
         layout_assign(row, i, COLUMN_LOGLIK);
     }
     for (uint32_t i = 0; i < row->record->count && row->layout.shape == LAYOUT_LIST && !row->has[COLUMN_TYPE]; i++)
-        if (layout_is_free(row, i) && row->surveyed[i]->lists > 0 &&
+        if (layout_is_open(row, i) && row->surveyed[i]->lists > 0 &&
             words_occur(row->record->names[i], "label*|class*"))
             layout_assign(row, i, COLUMN_TYPE);
     return STATUS_OK;
 }
 
 enum status layout_find_scores(struct evidence_row *row, const struct guide *guide, struct blame *ret_blame) {
-    struct layout *layout = &row->layout;
+    struct vote_layout *layout = &row->layout;
     struct heading headings[CSV_FIELDS_MAX] = {0};
     for (uint32_t i = 0; i < row->record->count; i++) {
         uint32_t leader = 0;
@@ -143,7 +143,7 @@ enum status layout_check_unnamed(const struct evidence_row *row, struct blame *r
     uint32_t count = 0;
     double sum = 0;
     for (uint32_t i = 0; i < row->record->count; i++) {
-        if (!layout_is_free(row, i) || row->surveyed[i]->fractions == 0) continue;
+        if (!layout_is_open(row, i) || row->surveyed[i]->fractions == 0) continue;
         names[count++] = row->record->names[i];
         sum += row->surveyed[i]->sum / row->surveyed[i]->filled;
     }

@@ -73,7 +73,7 @@ static bool row_is_unclear_zero(const struct guide *guide, const struct cell *ce
 
 /* A name of a hypothesis is a vote, even "unknown". So is "failed" if failing is one of them. */
 enum status row_read_label(const struct row_work *work, uint32_t column, uint32_t *ret_class) {
-    const struct layout *layout = &work->row->layout;
+    const struct vote_layout *layout = &work->row->layout;
     const json_t *hypotheses = work->row->terms.hypotheses;
     const struct guide *guide = work->reading->guide;
     struct cell cell = row_cell_at(work, column);
@@ -171,7 +171,7 @@ static enum status row_read_one_of_two(const struct row_work *work, uint32_t col
 
 /* The sum allows for probabilities that were rounded to two decimals. */
 static enum status row_check_scores(const struct row_work *work, bool is_loglik, struct row_vote *vote) {
-    const struct layout *layout = &work->row->layout;
+    const struct vote_layout *layout = &work->row->layout;
     uint64_t line = work->row->record->line;
     double sum = 0, least = 0, most = -HUGE_VAL;
     for (uint32_t h = 0; h < layout->count; h++) {
@@ -214,7 +214,7 @@ static enum status row_read_columns(const struct row_work *work, struct row_vote
 
 /* A loglik is in the order of the hypotheses. */
 static enum status row_read_list(const struct row_work *work, uint32_t column, struct row_vote *vote) {
-    const struct layout *layout = &work->row->layout;
+    const struct vote_layout *layout = &work->row->layout;
     struct slice scores[HYPOTHESES_MAX], labels[HYPOTHESES_MAX];
     bool has[HYPOTHESES_MAX] = {0}, is_loglik = layout->shape != LAYOUT_LIST;
     uint32_t named = is_loglik ? LAYOUT_NONE : layout->places[COLUMN_TYPE];
@@ -246,7 +246,7 @@ static enum status row_read_list(const struct row_work *work, uint32_t column, s
 
 /* Leaves the form as it is if the row has none. A question's llr and loglik are the member's to judge. */
 static enum status row_read_scores(const struct row_work *work, struct row_vote *vote) {
-    const struct layout *layout = &work->row->layout;
+    const struct vote_layout *layout = &work->row->layout;
     bool is_spread = work->spread != LAYOUT_NONE && work->row->roles[work->spread] == COLUMN_LOGLIK;
     uint32_t column = is_spread ? work->spread : layout->places[COLUMN_LOGLIK], llr = layout->places[COLUMN_LLR];
     vote->column = column;
@@ -344,7 +344,7 @@ uint32_t row_label_column(const struct row_work *work) {
 }
 
 static enum status row_read_labelled(struct row_work *work, uint32_t column, struct row_vote *vote) {
-    const struct layout *layout = &work->row->layout;
+    const struct vote_layout *layout = &work->row->layout;
     struct prediction *prediction = &vote->prediction;
     uint32_t label, number = layout->places[COLUMN_PROBABILITY];
     TRY(row_read_label(work, column, &label));
