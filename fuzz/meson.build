@@ -27,6 +27,7 @@ fuzz_targets = {
   'fuzz_own': {'sources': [], 'dependencies': [follow_dep]},
   'fuzz_frame': {'sources': [], 'dependencies': [wire_dep]},
   'fuzz_enforce': {'sources': [], 'dependencies': [enforce_dep, jansson]},
+  'fuzz_exported': {'sources': [], 'dependencies': [import_dep]},
   'fuzz_founding': {'sources': [], 'dependencies': [cmd_dep]},
   'fuzz_handover': {'sources': [], 'dependencies': [wire_dep]},
   'fuzz_guided': {'sources': [], 'dependencies': [import_dep]},
