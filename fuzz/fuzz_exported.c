@@ -30,7 +30,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     enum status status = exported_read(memcpy(copy, data, bytes), bytes, &predictions, &blame);
     require(status == STATUS_OK || blame.text[0] != '\0');
     lineup->classes = (uint32_t)json_array_size(predictions.hypotheses);
-    if (status == STATUS_OK && lineup->classes > 0 && lineup->judges_count <= FUZZ_JUDGES_MAX) fuzz_exported_count(lineup);
+    if (status == STATUS_OK && lineup->classes > 0 && lineup->judges_count <= FUZZ_JUDGES_MAX)
+        fuzz_exported_count(lineup);
     predictions_free(&predictions);
     free(copy);
     return 0;

@@ -194,7 +194,10 @@ def exported_ballots_are_checked() -> None:
         if not rotated:
             wanted = score([(cast, models.truths[case]) for case, cast in ballots.items()], 4, 20)
             assert wanted.items() <= report["odds"][0].items()
-    for row, words in (["x", "m0", "legit", "1.5"], "needs odds"), (["'=500", "m0", "legit", "999"], "different ballot"):
+    for row, words in (
+        (["x", "m0", "legit", "1.5"], "needs odds"),
+        (["'=500", "m0", "legit", "999"], "different ballot"),
+    ):
         write("ballots.csv", ["subject", "member", "vote", "odds"], [*rows, row])
         run(*arguments, expect=1, says=words)
 
@@ -242,7 +245,12 @@ def late_and_repeated_rows_fail_nothing(group: Cluster) -> None:
     options = ["--topic", "brief", "--known", models.file("known.csv", 0, range(300), with_truth=True)]
     for i, member in enumerate(group.members):
         group.wait_until(lambda i=i: i < 3 or len(sealed(group, "brief")) == 10, "the window ends")
-        run("import", member.directory, models.file("today.csv", i, range(310, 315) if i == 3 else range(300, 310)), *options)
+        run(
+            "import",
+            member.directory,
+            models.file("today.csv", i, range(310, 315) if i == 3 else range(300, 310)),
+            *options,
+        )
     before, today = sealed(group, "brief"), models.file("today.csv", 0, range(300, 330))
     said = run("import", member.directory, today, *options, says="too late")
     assert said == "30 cases: 15 accepted, 5 voted on before, 10 too late\n" and sealed(group, "brief") == before, said

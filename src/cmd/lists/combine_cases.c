@@ -28,16 +28,16 @@ static enum status combine_cases_cast(struct importer *importer, struct combined
     for (uint32_t j = 0; j < lineup->judges_count; j++) {
         struct lineup_judge *judge = &lineup->judges[j];
         const char *name = json_string_value(cases->predictions.names[j]);
-        struct drift drift;
+        struct shift shift;
         if (!known_cast(&cases->terms, lineup, judge, name, cases->warnings))
             return known_refuse(importer, cases->warnings);
-        drift_begin(lineup, judge, &drift);
+        shift_begin(lineup, judge, &shift);
         for (size_t at = 0; at < lineup->count; at++) {
             if (lineup->truths[at] >= 0 || judge->answers[at] == LINEUP_MISSING) continue;
-            drift_add(&drift, lineup_guess(judge, at));
+            shift_add(&shift, lineup_guess(judge, at));
             cases->is_all_known = false;
         }
-        known_warn_of_drift(&cases->terms, &drift, name, cases->warnings);
+        known_warn_of_shift(&cases->terms, &shift, name, cases->warnings);
         free(judge->gaps);
         judge->gaps = NULL;
     }

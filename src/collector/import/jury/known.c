@@ -92,16 +92,16 @@ void known_warn_of_record(const struct known_terms *terms, const struct conforma
             name);
 }
 
-void known_warn_of_drift(const struct known_terms *terms, const struct drift *drift, const char *name,
+void known_warn_of_shift(const struct known_terms *terms, const struct shift *shift, const char *name,
                          json_t *warnings) {
-    const struct drift_finding finding =
-        drift_find(drift, (uint32_t)json_array_size(terms->hypotheses), terms->is_by_class);
-    if (finding.kind == DRIFT_NONE) return;
+    const struct shift_finding finding =
+        shift_find(shift, (uint32_t)json_array_size(terms->hypotheses), terms->is_by_class);
+    if (finding.kind == SHIFT_NONE) return;
     const char *answer = finding.answer >= 0 ? known_class(terms, (uint32_t)finding.answer) : "its answers";
-    json_t *how = finding.kind == DRIFT_ANSWERS
+    json_t *how = finding.kind == SHIFT_ANSWERS
                       ? json_sprintf("says %s in %.0f %% of them, against %.0f %%", answer, 100 * finding.fresh,
                                      100 * finding.known)
-                      : json_sprintf("is %s of %s", finding.kind == DRIFT_SURER ? "surer" : "less sure", answer);
+                      : json_sprintf("is %s of %s", finding.kind == SHIFT_SURER ? "surer" : "less sure", answer);
     known_warn(
         warnings,
         "the new cases look unlike the known ones: %s %s. The bound holds only for like cases, so bring recent known answers, scored by the same model",

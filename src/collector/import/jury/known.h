@@ -3,7 +3,7 @@
 #ifndef IMPORT_KNOWN_H
 #define IMPORT_KNOWN_H
 
-#include "fit/drift.h"
+#include "fit/shift.h"
 #include "import/importer.h"
 
 struct known_terms {
@@ -20,7 +20,7 @@ bool known_warn_of_count(const struct known_terms *terms, const struct conformal
 /* Of a class that is rare or short of answers, and of a model without mistakes. */
 void known_warn_of_record(const struct known_terms *terms, const struct conformal_calibration *calibration,
                           const char *name, json_t *warnings);
-void known_warn_of_drift(const struct known_terms *terms, const struct drift *drift, const char *name,
+void known_warn_of_shift(const struct known_terms *terms, const struct shift *shift, const char *name,
                          json_t *warnings);
 /* For a lineup that decides none of its known cases, or of its new ones: what would help. */
 void known_warn_of_no_verdict(const struct known_terms *terms, const struct lineup *lineup, bool is_known,

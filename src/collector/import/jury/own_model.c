@@ -14,7 +14,7 @@
 #include "text/text.h"
 #include "wire/terms.h"
 
-/* A pipe may never end, so it is checked for drift after so many cases at a time. */
+/* A pipe may never end, so it is checked for a shift after so many cases at a time. */
 enum { OWN_MODEL_STRETCH = 1000 };
 
 struct own_model {
@@ -27,8 +27,8 @@ struct own_model {
     bool has_form[PREDICTION_LOGARITHMS + 1]; /* among the known answers */
     enum prediction_form form;                /* the fullest of those */
     struct conformal_calibration calibration;
-    struct drift drift;
-    bool is_adrift; /* and the user was told */
+    struct shift shift;
+    bool is_shifted; /* and the user was told */
     uint64_t cases, sure;
     json_t *warnings;
     struct text line;
@@ -110,7 +110,7 @@ static enum status own_model_measure(struct own_model *model, const json_t *topi
         return known_refuse(importer, model->warnings);
     known_warn_of_record(&model->terms, &model->calibration, "this model", model->warnings);
     known_print_warnings(importer, model->warnings, 0);
-    drift_begin(&model->known, model->known.judges, &model->drift);
+    shift_begin(&model->known, model->known.judges, &model->shift);
     return STATUS_OK;
 }
 
@@ -155,13 +155,13 @@ static bool own_model_knows_form(const struct own_model *model, enum prediction_
 
 /* New cases. */
 
-static void own_model_check_drift(struct own_model *model) {
+static void own_model_check_shift(struct own_model *model) {
     const size_t before = json_array_size(model->warnings);
-    const bool was_adrift = model->is_adrift;
-    model->is_adrift = drift_find(&model->drift, model->known.classes, model->terms.is_by_class).kind != DRIFT_NONE;
-    if (!was_adrift) known_warn_of_drift(&model->terms, &model->drift, "this model", model->warnings);
+    const bool was_shifted = model->is_shifted;
+    model->is_shifted = shift_find(&model->shift, model->known.classes, model->terms.is_by_class).kind != SHIFT_NONE;
+    if (!was_shifted) known_warn_of_shift(&model->terms, &model->shift, "this model", model->warnings);
     known_print_warnings(model->importer, model->warnings, before);
-    model->drift.fresh = (struct drift_sample){.all = {0}};
+    model->shift.fresh = (struct shift_sample){.all = {0}};
 }
 
 static struct slice own_model_line(struct own_model *model, struct slice subject, struct conformal_ballot ballot) {
@@ -205,9 +205,9 @@ static enum status own_model_take_case(void *context, const struct prediction *r
     const struct conformal_guess guess = predictions_guess(row, model->known.classes);
     const struct conformal_ballot ballot = conformal_cast(&model->calibration, guess);
     upload_add_line(upload, own_model_line(model, row->subject, ballot), row->line);
-    drift_add(&model->drift, guess);
+    shift_add(&model->shift, guess);
     model->sure += ballot.odds >= model->needed;
-    if (++model->cases % OWN_MODEL_STRETCH == 0 && model->reading->memory != NULL) own_model_check_drift(model);
+    if (++model->cases % OWN_MODEL_STRETCH == 0 && model->reading->memory != NULL) own_model_check_shift(model);
     return STATUS_OK;
 }
 
@@ -227,7 +227,7 @@ json_t *own_model_report(struct own_model *model) {
                       "%u known answers, %u %% right; this model is sure enough in %u %% of today's cases",
                       record->known, own_model_percent(record->right, record->known),
                       own_model_percent(model->sure, model->cases));
-    own_model_check_drift(model);
+    own_model_check_shift(model);
     return json_pack("{s:I, s:I, s:I, s:I, s:I, s:O}", "known", (json_int_t)record->known, "right",
                      (json_int_t)record->right, "cases", (json_int_t)model->cases, "sure", (json_int_t)model->sure,
                      "odds_needed", (json_int_t)model->needed, "warnings", model->warnings);
