@@ -43,7 +43,6 @@ struct restoring_job {
     FILE *input;
     FILE *spool; /* what a pipe has given */
     bool is_damaged;
-    bool brings_bans_back; /* as 0.4.0 has promised for its backups */
     uint32_t settings_count;
     struct archive_entry settings[ARCHIVE_FILES_MAX]; /* each waits in the scratch folder */
 };
@@ -83,7 +82,6 @@ static enum status restoring_read(const struct site *site, struct restoring_job 
         if (status != STATUS_OK) break;
         job->settings[job->settings_count++] = entry;
     }
-    job->brings_bans_back = archive.version == 1;
     job->manifest = archive.manifest;
     archive.manifest = (struct archive_manifest){0};
     archive_free(&archive);
@@ -231,15 +229,12 @@ static void restoring_print_losses(const struct restoring_job *job, bool is_succ
     (void)printf(":\n  %s\n", is_successor
                                   ? "bans, unbans, objections and other reports; feeds catch up at their next run"
                                   : "unbans, and the bans that the group does not list");
-    (void)printf("  changes to the allow list, the feeds and the configuration\n"
-                 "  new tokens: a host that was set up since needs `credimus setup host --replace`\n"
-                 "  revocations: revoke such tokens again; `credimus token list %s` shows all\n"
-                 "For a week, your hosts keep what you have %s since; `credimus status` shows it.\n",
-                 job->member.directory.text,
-                 job->brings_bans_back ? "allowed or unblocked" : "allowed, unblocked or unbanned");
-    if (job->brings_bans_back)
-        (void)printf(
-            "This backup is from release 0.4, so bans that you have lifted since are back. Unban them again.\n");
+    (void)printf(
+        "  changes to the allow list, the feeds and the configuration\n"
+        "  new tokens: a host that was set up since needs `credimus setup host --replace`\n"
+        "  revocations: revoke such tokens again; `credimus token list %s` shows all\n"
+        "For a week, your hosts keep what you have allowed, unblocked or unbanned since; `credimus status` shows it.\n",
+        job->member.directory.text);
     for (size_t i = 0; i < json_array_size(job->manifest.left_out); i++)
         (void)printf(
             "The backup has left out %s.\n",

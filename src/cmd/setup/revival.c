@@ -20,7 +20,6 @@
 #include "recovery/continue.h"
 #include "recovery/directory_check.h"
 #include "recovery/last_state.h"
-#include "sightings/own_memory.h"
 #include "sightings/own_objections.h"
 #include "text/scan.h"
 
@@ -245,8 +244,6 @@ static int revival_revive(struct revival *revival) {
     STEP(revival_check(revival, revival_extract(revival)));
     STEP(revival_check(revival, directory_mark_restored(plan->folder, &marks, &revival->detail)));
     STEP(revival_check_files(revival));
-    if (revival->archive.version == 1)
-        STEP(revival_check(revival, own_memory_begin_old(plan->folder, &revival->detail)));
     STEP(revival_take_ledger(revival));
     if (plan->group != NULL) STEP(revival_take_group(revival));
     bool is_alone = roster_heads(&revival->roster) == 1 && roster_has(&revival->roster, revival->config.member);

@@ -28,8 +28,6 @@ enum override_origin {
     OVERRIDE_ORIGINS,
 };
 enum { OVERRIDE_FIRST_ORIGINS = OVERRIDE_ENDED };
-/* In the memory of a member that has come back from a backup of 0.4.0. That release has promised all its bans back, so hosts keep no lift. */
-#define OVERRIDES_OLD_BACKUP_MARK "run-0000000000000000-old-backup"
 /* How long a host keeps what its member has forgotten: enough for an owner who looks in once a week. */
 enum { OVERRIDES_KEPT_S = 7 * 86400 };
 /* The reach of an address or a network, beside those of enum allowlist_reach. */

@@ -29,10 +29,6 @@ static unsigned kept_find_forgotten(const struct override_set *held, const struc
                        : !kept_has_mark(&marks, held->at + held->count - 1) ? ~0U
                        : !kept_has_mark(&marks, held->at)                   ? 1U << OVERRIDE_OBJECTED
                                                                             : 0;
-    char text[] = OVERRIDES_OLD_BACKUP_MARK;
-    const struct override old_backup = {.text = text, .reach = ALLOW_EXACT, .kinds = 1};
-    if (kept_has_mark(&marks, &old_backup) && !kept_has_mark(held, &old_backup))
-        origins &= ~(1U << OVERRIDE_LIFTED | 1U << OVERRIDE_ENDED);
     override_set_free(&marks);
     return origins;
 }

@@ -91,15 +91,6 @@ static void memory_add_mark(struct override_set *set, char *text, uint64_t numbe
     override_set_add_copy(set, &(struct override){.text = text, .reach = ALLOW_EXACT, .kinds = 1}, number);
 }
 
-enum status own_memory_begin_old(const char *directory, struct config_detail *ret_detail) {
-    char text[] = OVERRIDES_OLD_BACKUP_MARK;
-    struct own_memory memory = {0};
-    memory_add_mark(&memory.sets[OVERRIDE_MEMORY], text, 0);
-    enum status status = overrides_file_save(directory, OWN_MEMORY_FILE, memory.sets, ret_detail);
-    own_memory_free(&memory);
-    return status;
-}
-
 /* Objections are in the group's state, so the first mark says how far that reaches. The runs follow in their order. */
 void own_memory_count(struct fleet *fleet, uint64_t random) {
     char text[2 * HASH_BYTES + 16] = "chain-";

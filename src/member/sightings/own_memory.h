@@ -33,8 +33,6 @@ void own_memory_count(struct fleet *fleet, uint64_t random);
 void own_memory_undo(struct fleet *fleet, const struct subject *subject);
 void own_memory_free(struct own_memory *memory);
 
-/* For a restore from a backup of 0.4.0. As file_replace. */
-enum status own_memory_begin_old(const char *directory, struct config_detail *ret_detail) MUST_USE;
 /* For the command, which holds allow_book_lock: the owner has removed whatever that list covers. As file_replace. */
 enum status own_memory_remove(const char *directory, const struct allowlist *covers, uint64_t now_s,
                               struct config_detail *ret_detail) MUST_USE;
