@@ -191,8 +191,8 @@ def check_harmed_files(story: Story, member: Member) -> None:
     restart(story, member, signal.SIGTERM, lambda: None, None)
     restart(story, member, signal.SIGKILL, lambda: None, None)
     restart(story, member, signal.SIGKILL, file.unlink, "is missing")
-    restart(story, member, signal.SIGTERM, cut, "is damaged")
-    restart(story, member, signal.SIGTERM, flip_every_page, "is damaged")
+    restart(story, member, signal.SIGTERM, cut, "is incomplete, as after a power cut")
+    restart(story, member, signal.SIGTERM, flip_every_page, "is incomplete, as after a power cut")
     story.ids.append(member.ask(title="retried", hypotheses=["yes", "no"], mode="pool"))
     report = {"question": story.ids[-1], "observation": "old", "llr": 1}
     member.post("/v1/evidence?ack=committed", report)

@@ -1,10 +1,11 @@
 /* Secrets on disk (home/keys.h): a secret that others could have read is refused, because whoever has a member's key
- * is that member. Files are created in one go and synced, so that a crash leaves a whole file or none that counts. */
+ * is that member. Files get their name only once they are synced, so that a power cut leaves a whole file or none. */
 #include "home/keys.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <libgen.h>
+#include <limits.h>
 #include <sodium.h>
 #include <stdio.h>
 #include <string.h>
@@ -54,30 +55,44 @@ static enum status file_fill(int file, unsigned mode, struct slice bytes, bool i
     return !is_synced || fsync(file) == 0 ? STATUS_OK : STATUS_IO;
 }
 
-static enum status file_write_new(const char *path, unsigned mode, struct slice bytes, bool is_synced,
-                                  struct config_detail *ret_detail) {
-    int file = OWNER_CALL(path, open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, mode));
-    if (file < 0) {
-        bool exists = errno == EEXIST;
-        config_detail_set(ret_detail,
-                          exists ? "%s already exists and was not overwritten" : "%s cannot be created: %s", path,
-                          strerror(errno));
-        return exists ? STATUS_CONFLICT : STATUS_IO;
-    }
-    owner_enter(path);
-    enum status status = file_fill(file, mode, bytes, is_synced);
-    if (status == STATUS_OK && is_synced) status = file_sync_name(path);
-    owner_leave();
+/* Errors name `path`, which is what the draft will be called. */
+static enum status file_write_draft(const char *draft, const char *path, unsigned mode, struct slice bytes,
+                                    bool is_synced, struct config_detail *ret_detail) {
+    (void)OWNER_CALL(path, unlink(draft));
+    int file = OWNER_CALL(path, open(draft, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, mode));
+    if (file < 0) return config_refuse(ret_detail, STATUS_IO, "%s cannot be created: %s", path, strerror(errno));
+    enum status status = (enum status)OWNER_CALL(path, file_fill(file, mode, bytes, is_synced));
     int error = errno;
     if (close(file) != 0 && status == STATUS_OK) status = STATUS_IO;
     if (status == STATUS_OK) return STATUS_OK;
-    (void)OWNER_CALL(path, unlink(path));
-    config_detail_set(ret_detail, "%s cannot be written: %s", path, strerror(error));
-    return status;
+    (void)OWNER_CALL(path, unlink(draft));
+    return config_refuse(ret_detail, status, "%s cannot be written: %s", path, strerror(error));
 }
 
+/* Returns 0 or an errno, and leaves no draft. NFS can't rename without replacing, and FAT has no links. */
+static int file_name_draft(const char *draft, const char *path) {
+    int error =
+        renameat2(AT_FDCWD, draft, AT_FDCWD, path, RENAME_NOREPLACE) == 0 || link(draft, path) == 0 ? 0 : errno;
+    (void)unlink(draft);
+    if (error != 0 || file_sync_name(path) == STATUS_OK) return error;
+    (void)unlink(path);
+    return EIO;
+}
+
+/* Two that create one file have a draft each, and one of them wins. */
 enum status file_create(const char *path, unsigned mode, struct slice bytes, struct config_detail *ret_detail) {
-    return file_write_new(path, mode, bytes, true, ret_detail);
+    char draft[PATH_MAX + 32];
+    struct stat about;
+    int error = EEXIST;
+    (void)snprintf(draft, sizeof draft, "%s.%d.part", path, (int)getpid());
+    if (OWNER_CALL(path, lstat(path, &about)) != 0) {
+        TRY(file_write_draft(draft, path, mode, bytes, true, ret_detail));
+        error = OWNER_CALL(path, file_name_draft(draft, path));
+    }
+    if (error == EEXIST)
+        return config_refuse(ret_detail, STATUS_CONFLICT, "%s already exists and was not overwritten", path);
+    return error == 0 ? STATUS_OK
+                      : config_refuse(ret_detail, STATUS_IO, "%s cannot be created: %s", path, strerror(error));
 }
 
 static enum status file_swap(const char *path, unsigned mode, struct slice bytes, bool is_synced,
@@ -85,8 +100,7 @@ static enum status file_swap(const char *path, unsigned mode, struct slice bytes
     char draft[2 * CONFIG_PATH_BYTES];
     CHECK(strlen(path) + sizeof ".part" <= sizeof draft);
     (void)snprintf(draft, sizeof draft, "%s.part", path);
-    (void)OWNER_CALL(path, unlink(draft));
-    TRY(file_write_new(draft, mode, bytes, is_synced, ret_detail));
+    TRY(file_write_draft(draft, path, mode, bytes, is_synced, ret_detail));
     if (OWNER_CALL(path, rename(draft, path)) == 0 && (!is_synced || file_sync_name(path) == STATUS_OK))
         return STATUS_OK;
     config_detail_set(ret_detail, "%s cannot be replaced: %s", path, strerror(errno));

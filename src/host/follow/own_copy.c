@@ -41,7 +41,9 @@ static const char *own_copy_refusal(const struct own_copy *copy, const struct ow
                                                                                : NULL;
 }
 
-static void own_copy_apply(struct own_copy *copy, const struct own_update *update, size_t bytes) {
+/* Returns whether it has taken an entry away. */
+static bool own_copy_apply(struct own_copy *copy, const struct own_update *update, size_t bytes) {
+    bool frees = false;
     if (update->since == 0) {
         overlay_begin(&copy->overlay, OVERLAY_OWN, &(struct blocklist_choice){.has_covers = update->has_covers});
         copy->whole_bytes = bytes;
@@ -53,10 +55,12 @@ static void own_copy_apply(struct own_copy *copy, const struct own_update *updat
         struct delta_change change;
         MUST(delta_next_change(&rest, &change));
         overlay_set(&copy->overlay, OVERLAY_OWN, change.subject, change.text.bytes > 0 ? &change.entry : NULL);
+        frees |= change.text.bytes == 0;
     }
     copy->position = update->position;
     copy->marking = update->marking;
     copy->version = update->version;
+    return frees;
 }
 
 const char *own_copy_take(struct own_copy *copy, struct slice answer, struct own_asked asked,
@@ -74,7 +78,8 @@ const char *own_copy_take(struct own_copy *copy, struct slice answer, struct own
         why = override_copy_refusal(&copy->overrides, copy->topic, &overrides, asked.overrides);
     if (why != NULL) return why;
     *ret_taken = (struct own_taken){.list = {list, update.since == 0, update.position != asked.list}};
-    own_copy_apply(copy, &update, list.bytes);
+    ret_taken->frees = own_copy_apply(copy, &update, list.bytes) ||
+                       (overrides.origins & ~(1U << OVERRIDE_SEEN | 1U << OVERRIDE_MEMORY)) != 0;
     if (after.bytes == 0) return NULL;
     ret_taken->overrides = (struct own_piece){after, overrides.since == 0, overrides.position != asked.overrides};
     override_copy_apply(&copy->overrides, &overrides, after.bytes);
@@ -89,7 +94,7 @@ bool own_copy_replay(struct own_copy *copy, struct slice updates) {
         if (own_update_take(&updates, &update) != STATUS_OK ||
             own_copy_refusal(copy, &update, copy->position) != NULL)
             return false;
-        own_copy_apply(copy, &update, bytes - updates.bytes);
+        (void)own_copy_apply(copy, &update, bytes - updates.bytes);
     }
     return true;
 }

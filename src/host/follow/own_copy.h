@@ -34,6 +34,7 @@ struct own_taken {
         bool is_whole;       /* it replaces the file */
         bool is_news;        /* otherwise it need not be stored */
     } list, overrides;
+    bool frees; /* it may let somebody in again */
 };
 
 /* End with own_copy_free, which also takes a zeroed one. */

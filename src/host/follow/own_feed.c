@@ -90,7 +90,9 @@ static uint64_t own_feed_replay(struct own_feed *feed, struct own_file *file, co
                                             : override_copy_replay(&feed->copy.overrides, feed->copy.topic, updates));
     free(data);
     if (file->is_behind)
-        node_log(LOG_WARNING, "%s is damaged, or of another list, and is used only up to there", file->path);
+        node_log(LOG_WARNING,
+                 "%s breaks off, as after a power cut, or is of another list; the member supplies the rest",
+                 file->path);
     return (uint64_t)about.st_mtime * 1000000;
 }
 
@@ -268,6 +270,8 @@ static void own_feed_on_answer(void *context, const struct source_answer *answer
     own_file_store(&feed->list_file, &taken.list, now_ms);
     own_feed_name_gaps(feed);
     feed->listener->on_news(feed->context);
+    /* The next request confirms this answer, and `unban` ends on that. A mere ban waits for no disk. */
+    if (taken.frees) own_feed_sync(feed);
     bool is_soon = taken.list.is_news || taken.overrides.is_news;
     own_feed_go_on(feed, feed->asked_ms + (is_soon ? OWN_FEED_PAUSE_MS : OWN_FEED_RETRY_MS));
 }

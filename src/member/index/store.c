@@ -110,13 +110,16 @@ int64_t store_changes(const struct index_store *store) { return sidecar_changes(
 
 void store_fail(struct index_store *store) { (void)sidecar_check(&store->file, SQLITE_CORRUPT); }
 
+/* It is never synced while it is open, so this is no sign of a bad disk. */
+#define STORE_BROKEN "is incomplete, as after a power cut"
+
 const char *store_failure(const struct index_store *store) {
     switch (store->file.error) {
     case SQLITE_OK: return NULL;
     case SQLITE_FULL: return "doesn't fit on the disk";
     case SQLITE_CANTOPEN:
     case SQLITE_READONLY: return "can't be written";
-    default: return "is damaged";
+    default: return STORE_BROKEN;
     }
 }
 
@@ -209,7 +212,7 @@ static const char *store_judge(struct index_store *store, const struct store_pos
     enum status status = sidecar_begin(&store->file) ? store_get_position(store, stored) : STATUS_IO;
     if (status == STATUS_VERSION || store->file.error == SQLITE_ERROR) return "is of another version";
     if (store_failure(store) != NULL) return store_failure(store);
-    if (status != STATUS_OK) return "is damaged";
+    if (status != STATUS_OK) return STORE_BROKEN;
     if (!hash_equal(&stored->chain, &own->chain) || stored->member != own->member) return "is of another member";
     if (stored->height == STORE_NO_HEIGHT) return "is unfinished";
     bool is_same_boot = stored->booted_us + STORE_BOOT_SLACK_US - own->booted_us <= 2 * STORE_BOOT_SLACK_US;

@@ -98,13 +98,13 @@ static void a_flipped_bit_or_a_cut_is_noticed(void **state) {
     assert_int_equal(stat(path, &about), 0);
     for (off_t back = 1; back < PAGE_BYTES; back += 199) {
         store_test_flip(about.st_size - back);
-        assert_string_equal(store_test_read(MEMBER, BOOTED_US), "is damaged");
+        assert_string_equal(store_test_read(MEMBER, BOOTED_US), "is incomplete, as after a power cut");
         store_test_flip(about.st_size - back);
     }
     assert_string_equal(store_test_read(MEMBER, BOOTED_US), "");
     for (off_t bytes = about.st_size - 1; bytes >= 0; bytes -= PAGE_BYTES - 1) {
         assert_int_equal(truncate(path, bytes), 0);
-        assert_string_equal(store_test_read(MEMBER, BOOTED_US), "is damaged");
+        assert_string_equal(store_test_read(MEMBER, BOOTED_US), "is incomplete, as after a power cut");
     }
 }
 
