@@ -113,6 +113,14 @@ static enum status telling_submit(struct telling_round *round, const struct item
     return STATUS_OK;
 }
 
+/* A report that has ended by the clock, but not by block time, stands again if the clock steps back. Only the record would know that
+ * it is to be retracted then. */
+static bool telling_may_revive(const struct telling_round *round, const struct sighted *sighted,
+                               const struct question_id *id) {
+    struct machine_report report;
+    return sighted_until_s(sighted) == 0 && telling_find_report(round, id, &report);
+}
+
 static void telling_compare(struct telling_round *round, struct sighted *sighted) {
     struct sightings *record = round->fleet->record;
     const struct item_subject name = sighted_name(sighted);
@@ -121,9 +129,10 @@ static void telling_compare(struct telling_round *round, struct sighted *sighted
     struct item item;
     bool is_list = machine_find_topic(round->machine, name.topic, &topic) == STATUS_OK &&
                    topic_is_list(&topic.record.terms) && machine_subject_id(round->machine, &name, &id) == STATUS_OK;
-    if (!is_list || !telling_correct(round, sighted, &topic.record.terms, &id, &item))
+    bool differs = is_list && telling_correct(round, sighted, &topic.record.terms, &id, &item);
+    if (!differs && !(is_list && telling_may_revive(round, sighted, &id)))
         sightings_settle(record, sighted);
-    else if (!sighted_was_corrected(sighted) && telling_submit(round, &item) == STATUS_OK)
+    else if (differs && !sighted_was_corrected(sighted) && telling_submit(round, &item) == STATUS_OK)
         sightings_await(record, sighted);
     else
         sightings_put_off(sighted);
