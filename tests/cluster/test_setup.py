@@ -107,12 +107,6 @@ class Machine:
         except urllib.error.HTTPError as refusal:
             return refusal.code
 
-    def await_handover(self) -> None:
-        """Until the last change is signed, it invites by the old roster and takes no vote."""
-        epoch = json.loads(run("status", self.directory, "--json"))["epoch"]
-        token, path = (self.directory / "token").read_text().strip(), f"/v1/handovers/{epoch - 1}"
-        Cluster.wait_until(lambda: self.call(token, path) == 200, "the handover is signed")
-
 
 def token_in(line: str) -> str:
     return base64.b64decode(line.split(":")[1])[33:65].hex()
@@ -352,8 +346,6 @@ def the_group_grows(work: Path, alpha: Machine) -> None:
             voter.admit(answered)
         members.append(newcomer)
         Cluster.wait_until(lambda: all(len(member.group()[0]) == len(members) for member in members), f"{name} is in")
-        for member in members:
-            member.await_handover()
         assert "is a member now" in alpha.admit(answered)
         if name == "beta":
             alpha.refuses("its invitation was used twice", "admit", text=twin)

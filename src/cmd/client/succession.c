@@ -4,12 +4,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/check.h"
 #include "base/region.h"
 #include "home/trust.h"
 
 enum { STATUS_CODE_NOT_FOUND = 404, STATUS_CODE_OK = 200 };
+enum { SUCCESSION_PATIENCE_MS = 10000, SUCCESSION_PAUSE_US = 100000 };
 
 static int succession_take_handover(struct succession *succession, struct slice bytes) {
     struct roster *roster = &succession->roster;
@@ -25,16 +27,41 @@ static int succession_take_handover(struct succession *succession, struct slice 
                           succession->from, status_text(status));
 }
 
+/* An epoch's handover is signed a moment after its end. Every release says so in these words, and with the same status as for an
+ * epoch that goes on. */
+static bool succession_is_pending(const struct reply *reply) {
+    return reply->status == STATUS_CODE_NOT_FOUND && strstr(reply_detail(reply), " ended, and too few") != NULL;
+}
+
+static enum status succession_ask(struct client *client, uint64_t epoch, struct reply *ret_reply,
+                                  struct config_detail *ret_detail) {
+    char path[64];
+    (void)snprintf(path, sizeof path, "/v1/handovers/%" PRIu64, epoch);
+    for (uint64_t from_ms = client_now_ms();; (void)usleep(SUCCESSION_PAUSE_US)) {
+        TRY(client_call(client, path, slice_of(NULL, 0), NULL, ret_reply, ret_detail));
+        if (!succession_is_pending(ret_reply) || client_now_ms() - from_ms > SUCCESSION_PATIENCE_MS) return STATUS_OK;
+        reply_free(ret_reply);
+    }
+}
+
+void succession_await(struct client *client, uint64_t epoch) {
+    struct config_detail detail;
+    struct reply reply;
+    if (epoch > 0 && succession_ask(client, epoch - 1, &reply, &detail) == STATUS_OK) reply_free(&reply);
+}
+
 /* Fetches the next handover; sets `ret_is_last` if there is none. */
 static int succession_fetch_next(struct succession *succession, bool *ret_is_last) {
     struct config_detail detail;
     struct reply reply;
-    char path[64];
-    (void)snprintf(path, sizeof path, "/v1/handovers/%" PRIu64, succession->roster.epoch);
-    enum status status = client_call(succession->client, path, slice_of(NULL, 0), NULL, &reply, &detail);
+    enum status status = succession_ask(succession->client, succession->roster.epoch, &reply, &detail);
     if (status != STATUS_OK) return command_refuse(succession->invocation, status_name(status), "%s", detail.text);
     int code = COMMAND_DONE;
     *ret_is_last = reply.status == STATUS_CODE_NOT_FOUND;
+    if (succession_is_pending(&reply))
+        (void)fputs(
+            "warning: too few members have signed the last change of members so far, so this goes by the earlier ones\n",
+            stderr);
     if (reply.status == STATUS_CODE_OK)
         code = succession_take_handover(succession, slice_of(reply.text, reply.bytes));
     else if (!*ret_is_last)

@@ -22,6 +22,8 @@ struct succession {
 int succession_follow(struct succession *succession);
 /* The same without that check, for a genesis that came from this very member. A token for lists will do. */
 int succession_follow_own(struct succession *succession);
+/* Waits some seconds for the handover into that epoch, before which a member takes no proposal. */
+void succession_await(struct client *client, uint64_t epoch);
 /* The text of the trust file (home/trust.h) for the genesis that the client has, for the caller to free. It sets the rest of
  * `succession` from `invocation` and `client`. */
 int succession_trust_file(struct succession *succession, bool is_own, char **ret_text);

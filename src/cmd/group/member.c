@@ -8,6 +8,7 @@
 #include "cmd/client/client.h"
 #include "cmd/client/evidence.h"
 #include "cmd/client/rules.h"
+#include "cmd/client/succession.h"
 #include "cmd/command.h"
 #include "cmd/group/moving.h"
 #include "cmd/options.h"
@@ -314,6 +315,7 @@ static int member_propose(const struct invocation *invocation, struct client *cl
     if (code != COMMAND_DONE) return code;
     long long epoch = reply_whole(reply.json, "epoch");
     reply_free(&reply);
+    succession_await(client, (uint64_t)epoch);
     MUST(json_object_set_new(request, "epoch", json_integer(epoch)));
     (void)snprintf(path, sizeof path, "%s?ack=%s", proposals_path, ack);
     struct reply before = {0};

@@ -3,10 +3,12 @@
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "base/check.h"
 #include "base/planted_bug.h"
 #include "crypto/short_hash.h"
+#include "home/keys.h"
 #include "home/log.h"
 #include "index/sidecar.h"
 #include "machine/row.h"
@@ -143,6 +145,9 @@ struct sightings {
     uint64_t lift_changes;
     uint64_t tried_s;
     const char *trouble; /* static; NULL: none */
+    /* The file is made at the first ban, so only a mark beside it tells a lost one from none. */
+    char mark[CONFIG_RESOLVED_BYTES];
+    bool is_marked;
 };
 
 /* Subjects. */
@@ -534,6 +539,9 @@ struct sightings *sightings_open(const char *directory, const struct hash *key) 
     struct sightings *record = calloc(1, sizeof *record);
     CHECK(record != NULL);
     sidecar_init(&record->file, &sightings_layout, directory);
+    if (directory != NULL)
+        (void)snprintf(record->mark, sizeof record->mark, "%s/" SIGHTINGS_FILE ".begun", directory);
+    record->is_marked = directory != NULL && access(record->mark, F_OK) == 0;
     if (key != NULL)
         record->key = *key;
     else
@@ -554,6 +562,7 @@ bool sightings_load(struct sightings *record, uint64_t now_s) {
     record->lift_changes++;
     sightings_resize(&record->table, SIGHTINGS_BUCKETS_FIRST);
     const char *wrong = sidecar_exists(&record->file) ? sightings_read(record, now_s) : NULL;
+    if (record->is_marked && !sidecar_exists(&record->file)) sightings_renew(record, "has vanished");
     return wrong == NULL ? sightings_commit(record) : sightings_fail(record, wrong);
 }
 
@@ -567,6 +576,9 @@ bool sightings_commit(struct sightings *record) {
     if (record->trouble != NULL) node_log(LOG_INFO, SIGHTINGS_FILE " can be used again");
     record->trouble = NULL;
     record->table.is_dirty = false;
+    if (!record->is_marked && record->mark[0] != '\0' && record->file.db != NULL)
+        record->is_marked = file_replace_unsynced(record->mark, 0600, slice_of_text("hosts have reported\n"),
+                                                  &(struct config_detail){0}) == STATUS_OK;
     return true;
 }
 
