@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cmd/lists/this_host.h"
 #include "cmd/options.h"
 #include "home/owner.h"
 
@@ -28,11 +29,30 @@ static void acting_name_files(const struct invocation *invocation, const char *d
     owner_name(options_ca(invocation));
 }
 
+/* No host follows a member that was replaced. What a host can do goes to the successor, and `status` explains. */
+static int acting_run(const struct invocation *invocation, const char *directory) {
+    const struct command *command = invocation->command;
+    bool is_for_hosts = (command->remote || command == &command_allow) && command != &command_status;
+    if (!invocation->is_local || directory == NULL || !is_for_hosts || !this_host_has_left(directory))
+        return command->run(invocation);
+    const struct local_host *host = &local_machine()->host;
+    if (!command->works_on_host)
+        return command_refuse(invocation, status_name(STATUS_WRONG_CHAIN),
+                              "this machine's member was replaced; run this on the machine of its successor, %.160s",
+                              host->url);
+    struct invocation as_host = *invocation;
+    as_host.arguments[0] = host->url;
+    as_host.token = host->token;
+    as_host.ca = host->ca;
+    owner_act_as_root();
+    return command->run(&as_host);
+}
+
 int command_run(const struct invocation *invocation) {
     const char *directory = acting_directory(invocation);
     acting_name_files(invocation, directory);
     int code = directory == NULL || options_is_url(directory) || owner_act_for(directory)
-                   ? invocation->command->run(invocation)
+                   ? acting_run(invocation, directory)
                    : command_refuse(invocation, status_name(STATUS_NOT_ALLOWED),
                                     "%s belongs to another user, and root may not change its user here; "
                                     "run the command as the directory's owner",

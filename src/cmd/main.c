@@ -11,6 +11,7 @@
 #include "cmd/terminal/screen.h"
 #include "cmd/typo.h"
 #include "enforce/firewall_child.h"
+#include "health/troubles.h"
 #include "home/config.h"
 
 /* How many arguments make up the command's name: 1 or 2, or 0 if they don't match. */
@@ -77,11 +78,19 @@ static bool main_print_family(FILE *out, const char *word) {
     return found;
 }
 
+/* To a monitoring system, the status of a usage error would mean a critical trouble. */
+static int main_fail_check(const struct invocation *invocation, int count, char **arguments) {
+    while (count > 0 && strcmp(arguments[count - 1], "--check") != 0) count--;
+    if (count > 0 && !invocation->json) (void)printf("UNKNOWN: %s\n", command_last_error());
+    return count > 0 ? HEALTH_UNKNOWN : COMMAND_USAGE;
+}
+
 static int main_run_command(const struct command *command, int words, int count, char **arguments) {
     struct invocation invocation;
     char error[OPTIONS_ERROR_BYTES];
     if (options_parse(command, count - words, arguments + words, &invocation, error) != STATUS_OK) {
-        return command_misuse(&invocation, "%s", error);
+        int code = command_misuse(&invocation, "%s", error);
+        return command == &command_status ? main_fail_check(&invocation, count, arguments) : code;
     }
     if (invocation.help) {
         options_print_help(stdout, command);

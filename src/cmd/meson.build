@@ -39,7 +39,7 @@ cmd_library_sources = files(
   'ask/retract.c', 'ask/reveal.c', 'ask/show.c', 'ask/tell.c', 'ask/terms_view.c', 'ask/undecided.c',
   # Vote on topics, and look subjects up.
   'rounds/ballots.c', 'rounds/case_view.c', 'rounds/gate.c', 'rounds/round_view.c', 'rounds/series.c', 'rounds/vote.c',
-  'lists/inquiry.c', 'lists/inquiry_view.c', 'lists/this_host.c', 'lists/unapplied.c', 'lists/wall_view.c',
+  'lists/inquiry.c', 'lists/inquiry_view.c', 'lists/jail_bans.c', 'lists/this_host.c', 'lists/unapplied.c', 'lists/wall_view.c',
   'lists/found.c', 'lists/objections.c', 'lists/unblock.c', 'lists/influence_view.c', 'lists/witness_view.c',
   'lists/lookup.c', 'lists/topic.c', 'lists/watch.c', 'lists/watch_entries.c', 'lists/why.c', 'lists/why_view.c',
   # Report from hosts.

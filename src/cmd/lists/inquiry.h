@@ -36,6 +36,9 @@ json_t *inquiry_survey(struct ban_inquiry *inquiry, const char *topic);
 
 /* inquiry_view.c prints these for people. */
 
+#define INQUIRY_PROXY                                                                                                \
+    "A firewall does not stop visitors who come through a proxy or CDN; only a block there or in the web server does (man credimus-why)."
+
 /* One sentence, if the answer lacks the member's part. */
 void inquiry_print_gap(FILE *out, const struct ban_inquiry *inquiry);
 /* Whether a list blocks it, or the owner's word or a ban concerns it. */

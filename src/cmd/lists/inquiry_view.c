@@ -5,6 +5,7 @@
 
 #include "base/num.h"
 #include "cmd/lists/inquiry.h"
+#include "cmd/lists/jail_bans.h"
 #include "cmd/lists/unapplied.h"
 #include "cmd/lists/wall_view.h"
 #include "cmd/terminal/screen.h"
@@ -275,6 +276,10 @@ static void inquiry_print_remedies(const struct ban_inquiry *inquiry, const json
 
 void inquiry_print_account(const struct ban_inquiry *inquiry, const json_t *answer) {
     const json_t *hosts = json_object_get(answer, "hosts"), *here = inquiry_own_part(answer);
+    const json_t *jailed = json_object_get(answer, "fail2ban");
+    bool is_blocked = inquiry_is_blocked(hosts) || inquiry_is_blocked(here),
+         is_only_jailed = !is_blocked && json_array_size(jailed) > 0;
+    if (is_only_jailed) jail_bans_print(jailed);
     if (hosts != NULL) {
         inquiry_print_field("", answer, "subject", "");
         if (inquiry->has_hosts)
@@ -302,6 +307,8 @@ void inquiry_print_account(const struct ban_inquiry *inquiry, const json_t *answ
         (void)puts("This host's own copy can't be read; see `credimus status`.");
     wall_view_print_visits(json_object_get(answer, "kernel"),
                            inquiry_is_blocked(json_object_get(answer, "this_host")));
+    if (is_blocked && json_object_get(answer, "kernel") != NULL) (void)puts(INQUIRY_PROXY);
+    if (!is_only_jailed) jail_bans_print(jailed);
     inquiry_print_remedies(inquiry, answer);
 }
 

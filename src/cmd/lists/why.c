@@ -10,6 +10,7 @@
 #include "cmd/client/evidence.h"
 #include "cmd/lists/found.h"
 #include "cmd/lists/inquiry.h"
+#include "cmd/lists/jail_bans.h"
 #include "cmd/lists/unapplied.h"
 #include "cmd/lists/wall_view.h"
 #include "cmd/options.h"
@@ -255,12 +256,14 @@ static int why_ask_hosts(struct ban_inquiry *inquiry, json_t **answer) {
         *answer = json_pack("{s:s}", "topic", inquiry->topic);
     (void)json_object_del(*answer, "this_host"); /* only this machine speaks of itself */
     (void)json_object_del(*answer, "kernel");
+    (void)json_object_del(*answer, "fail2ban");
     bool is_silent = !inquiry->is_limited && !inquiry->has_hosts && inquiry->host == NULL && !inquiry_has_news(found);
     if (code == COMMAND_DONE && !is_silent) (void)json_object_update_missing(*answer, found);
     if (code == COMMAND_DONE && inquiry->host != NULL) {
         struct subject subject;
         subject_of(slice_of_text(reply_text(found, "subject", "")), &subject);
         (void)json_object_set_new(*answer, "kernel", wall_view_read(&subject));
+        (void)json_object_set_new(*answer, "fail2ban", jail_bans_find(subject.text));
     }
     json_decref(answers);
     return code;

@@ -402,12 +402,15 @@ static int status_check(const struct invocation *invocation) {
         "Run `systemctl edit credimus-check`, and below [Service] add Environment=CREDIMUS_MEMBER=DIR."};
     const char *program = option_text(invocation, OPTION_NOTIFY, NULL);
     json_t *troubles = NULL;
-    int code = invocation->arguments_count > 0 ? status_find_troubles(invocation, &troubles)
-                                               : status_refuse_lack(invocation);
+    int code = option_given(invocation, OPTION_CLUSTER)
+                   ? command_misuse(invocation, "--cluster has no verdict; check each member by itself")
+               : invocation->arguments_count > 0 ? status_find_troubles(invocation, &troubles)
+                                                 : status_refuse_lack(invocation);
     if (code != COMMAND_DONE && program == NULL) {
         if (!invocation->json) (void)printf("UNKNOWN: %s\n", command_last_error());
         return HEALTH_UNKNOWN;
     }
+    if (option_given(invocation, OPTION_CLUSTER)) return code;
     if (code != COMMAND_DONE) {
         troubles = json_array();
         health_add(troubles, invocation->arguments_count == 0 && local_machine()->members > 1 ? unnamed : dead, "%s",
@@ -621,10 +624,7 @@ static int status_run(const struct invocation *invocation) {
     if (invocation->arguments_count == 0) return checks ? status_check(invocation) : status_refuse_lack(invocation);
     int code = option_given(invocation, OPTION_TRUST_CLOCK) ? status_trust_clock(invocation) : COMMAND_DONE;
     if (code != COMMAND_DONE) return code;
-    if (checks)
-        return option_given(invocation, OPTION_CLUSTER)
-                   ? command_misuse(invocation, "--cluster has no verdict; check each member by itself")
-                   : status_check(invocation);
+    if (checks) return status_check(invocation);
     if (!option_given(invocation, OPTION_CLUSTER)) return status_show_one(invocation);
     if (options_is_url(invocation->arguments[0]))
         return command_misuse(

@@ -88,10 +88,12 @@ static uint64_t report_refused(const struct courier_tally *tally) {
     return refused;
 }
 
-/* A jail can't know what the owner has allowed or lifted, and fail2ban logs and repeats an action that fails. */
+/* A jail can't know what the owner has allowed or lifted, and rightly bans on a private network. fail2ban logs and repeats an action that fails. */
 static bool report_has_failed(const struct invocation *invocation, const struct courier_tally *tally) {
     uint64_t excused =
-        option_given(invocation, OPTION_JAIL) ? tally->fates[SIGHTING_ALLOWED] + tally->fates[SIGHTING_LIFTED] : 0;
+        option_given(invocation, OPTION_JAIL)
+            ? tally->fates[SIGHTING_ALLOWED] + tally->fates[SIGHTING_LIFTED] + tally->fates[SIGHTING_RESERVED]
+            : 0;
     return report_refused(tally) > excused || tally->lost > 0 || tally->is_denied;
 }
 
@@ -282,7 +284,7 @@ const struct command command_report = {
         "While the member is away, bans wait in a spool: " COURIER_SPOOL_OF_ROOT " for root, and otherwise "
         "~/.local/state/credimus/spool. The next report sends them, and so does --flush.\n"
         "The exit status is 0 if all is reported or spooled, and 1 if a subject or the token is refused. "
-        "With --jail, a subject that the owner has allowed or unbanned is no failure.",
+        "With --jail, a private address, or one that the owner has allowed or unbanned, is no failure.",
     .options = options,
     .arguments_min = 0,
     .arguments_max = COMMAND_ARGUMENTS_MAX,

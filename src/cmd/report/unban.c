@@ -6,6 +6,8 @@
 #include "base/check.h"
 #include "cmd/client/client.h"
 #include "cmd/client/local.h"
+#include "cmd/lists/inquiry.h"
+#include "cmd/lists/jail_bans.h"
 #include "cmd/lists/unapplied.h"
 #include "cmd/report/courier.h"
 #include "cmd/terminal/screen.h"
@@ -61,7 +63,8 @@ static void unban_print_rest(const struct invocation *invocation, const char *su
                      unban_directory(invocation), subject);
 }
 
-static void unban_print_line(const struct invocation *invocation, const json_t *line, bool is_total) {
+static void unban_print_line(const struct invocation *invocation, const json_t *line, bool is_total,
+                             const json_t *jailed) {
     char subject[SUBJECT_BYTES_MAX + 1], wide[SUBJECT_BYTES_MAX + 1];
     const char *lifted = json_string_value(json_array_get(json_object_get(line, "lifted"), 0));
     const json_t *still = json_object_get(line, "still");
@@ -69,6 +72,8 @@ static void unban_print_line(const struct invocation *invocation, const json_t *
     if (lifted != NULL)
         (void)printf("lifted %s ban of %s\n", is_total ? "the" : "this host's",
                      screen_cleaned(lifted, wide, sizeof wide));
+    else if (json_array_size(json_object_get(jailed, subject)) > 0)
+        (void)printf("%s was banned by fail2ban on this host, and by no host's report\n", subject);
     else if (strchr(subject, '/') != NULL && strstr(subject, "://") == NULL)
         (void)printf("%s was not banned as a whole%s; addresses in it are lifted one by one\n", subject,
                      is_total ? "" : " by this host");
@@ -99,7 +104,33 @@ static bool unban_await_hosts(const struct courier *courier, json_t *answer) {
     return json_array_size(hosts) > 0;
 }
 
-static int unban_print(struct courier *courier, struct slice lines, json_t *answer) {
+/* fail2ban's own bans of each subject, before a lift can reach it. NULL except on a host, and for its action, which it waits for. */
+static json_t *unban_find_jailed(const struct invocation *invocation) {
+    struct subject subject;
+    if (option_given(invocation, OPTION_BANTIME) || !inquiry_is_of_this_host(invocation)) return NULL;
+    json_t *jailed = json_object(), *bans = NULL;
+    for (uint32_t i = 1; i < invocation->arguments_count && !json_is_null(bans); i++) {
+        subject_of(slice_of_text(invocation->arguments[i]), &subject);
+        bans = jail_bans_find(subject.text);
+        MUST(json_object_set_new_nocheck(jailed, subject.text, bans));
+    }
+    return jailed;
+}
+
+/* The service credimus-unban ends them too, but only later, and if it runs. Returns whether one is left. */
+static bool unban_lift_jailed(const struct invocation *invocation, const json_t *jailed, json_t *line) {
+    const char *subject = reply_text(line, "subject", "");
+    const json_t *bans = json_object_get(jailed, subject);
+    if (bans == NULL) return false;
+    json_t *left = jail_bans_lift(bans, subject);
+    if (!invocation->json && json_is_array(left) && json_array_size(left) < json_array_size(bans))
+        (void)printf("lifted fail2ban's own ban of %s on this host\n", screen_name(subject));
+    if (!invocation->json) jail_bans_print(left);
+    MUST(json_object_set_new(line, "fail2ban", left));
+    return json_array_size(json_is_null(left) ? bans : left) > 0;
+}
+
+static int unban_print(struct courier *courier, struct slice lines, json_t *answer, const json_t *jailed) {
     const struct invocation *invocation = courier->invocation;
     const json_t *unbans = json_object_get(answer, "unbans");
     bool is_total = json_is_true(json_object_get(answer, "all_hosts")), is_dropped = false, has_lifted = false;
@@ -108,9 +139,11 @@ static int unban_print(struct courier *courier, struct slice lines, json_t *answ
         const json_t *line = json_array_get(unbans, i);
         is_dropped |= json_is_object(json_object_get(line, "still"));
         has_lifted |= json_array_size(json_object_get(line, "lifted")) > 0;
-        if (!invocation->json) unban_print_line(invocation, line, is_total);
+        if (!invocation->json) unban_print_line(invocation, line, is_total, jailed);
     }
     if (is_total && !option_given(invocation, OPTION_BANTIME)) is_dropped |= unban_await_hosts(courier, answer);
+    for (size_t i = 0; i < json_array_size(unbans); i++)
+        is_dropped |= unban_lift_jailed(invocation, jailed, json_array_get(unbans, i));
     if (invocation->json)
         reply_print(answer);
     else if (!is_total)
@@ -118,6 +151,7 @@ static int unban_print(struct courier *courier, struct slice lines, json_t *answ
     else if (has_lifted && !is_dropped)
         (void)printf("The next ban counts again. To prevent that%s: credimus allow %s--add ADDRESS\n",
                      options_is_url(invocation->arguments[0]) ? ", on the member" : "", unban_directory(invocation));
+    if (jailed != NULL && !invocation->json) (void)puts(INQUIRY_PROXY " Lift such a block there.");
     /* fail2ban has asked only for the end of a ban. */
     bool is_unmet = is_dropped && !option_given(invocation, OPTION_BANTIME);
     return is_unmet || reply_whole(answer, "refused") > 0 ? COMMAND_REFUSED : COMMAND_DONE;
@@ -147,13 +181,14 @@ static int unban_send(struct courier *courier, struct slice lines) {
     struct reply reply = {0};
     char path[96];
     int code;
+    json_t *jailed = unban_find_jailed(invocation);
     (void)snprintf(path, sizeof path, "/v1/topics/%s/unbans", courier->address.topic);
     if (client_call(courier->client, path, lines, "text/plain", &reply, &detail) != STATUS_OK)
         code = unban_keep(courier, lines, detail.text);
     else if (reply.status >= 500 || reply.status == 429)
         code = unban_keep(courier, lines, reply_detail(&reply));
     else if (reply.status == 200 && json_is_array(json_object_get(reply.json, "unbans")))
-        code = unban_print(courier, lines, reply.json);
+        code = unban_print(courier, lines, reply.json, jailed);
     else if (reply.status == 404 && strcmp(reply_error(&reply), status_name(STATUS_NOT_FOUND)) == 0)
         code = command_refuse(
             invocation, status_name(STATUS_VERSION),
@@ -161,6 +196,7 @@ static int unban_send(struct courier *courier, struct slice lines) {
     else
         code = client_refuse(invocation, &reply);
     reply_free(&reply);
+    json_decref(jailed);
     return code;
 }
 

@@ -22,8 +22,12 @@ struct fail2ban_socket fail2ban_socket_of(const char *folder) {
     struct fail2ban_socket server = {0};
     json_t *config = fail2ban_config_read(folder, "fail2ban", NULL);
     char *path = fail2ban_config_value(config, "Definition", "socket");
-    (void)snprintf(server.path, sizeof server.path, "%s",
-                   path != NULL && path[0] != '\0' ? path : "/var/run/fail2ban/fail2ban.sock");
+    /* Below another root, the usual place would be that of another fail2ban. */
+    if (path != NULL && path[0] != '\0')
+        (void)snprintf(server.path, sizeof server.path, "%s", path);
+    else
+        (void)snprintf(server.path, sizeof server.path, "%s/var/run/fail2ban/fail2ban.sock",
+                       strcmp(folder, FAIL2BAN_FOLDER) == 0 ? "" : folder);
     free(path);
     json_decref(config);
     return server;

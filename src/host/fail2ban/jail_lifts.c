@@ -26,7 +26,7 @@ enum {
 
 /* Judging. */
 
-static bool jail_lifts_prefix(struct slice text, struct prefix *ret_prefix) {
+bool jail_lifts_prefix(struct slice text, struct prefix *ret_prefix) {
     struct subject subject;
     if (text.bytes >= PREFIX_TEXT_BYTES || !scan_only(text, "0123456789abcdef.:/")) return false;
     subject_of(text, &subject);

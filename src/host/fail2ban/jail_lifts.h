@@ -23,6 +23,8 @@ struct jail_lifts {
     struct jail_lift at[JAIL_LIFTS_MAX];
 };
 
+/* False unless the text is just an address or a network. */
+bool jail_lifts_prefix(struct slice text, struct prefix *ret_prefix);
 /* Leaves out every line that is not an address or a network of at most a /8, a tab, and a time that has come. */
 void jail_lifts_parse(struct slice text, uint64_t now_s, struct jail_lifts *ret_lifted);
 /* Whether it ends a ban, which is a line of `fail2ban-client get JAIL banip --with-time`. If so, `ret_id` is what is banned. */
