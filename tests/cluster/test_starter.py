@@ -126,7 +126,7 @@ class Machine:
 def nothing_is_fetched_unasked(alpha: Machine) -> None:
     assert all({"url", "publisher", "terms", "interval"} <= set(SET[name]) for name in SET.sections())
     assert not any(key.startswith("auth") for name in ENABLED for key in SET[name])
-    said = alpha.at_a_terminal("\n", alpha.address, "--member", "alpha")
+    said = alpha.at_a_terminal("\n", alpha.address, "--member", "alpha", "--verbose")
     assert "[y/N]" in said and all(SET[name]["terms"] in said for name in ENABLED) and "greensnow" not in said, said
     assert "[y/N]" not in alpha.at_a_terminal(""), "it asks only once"
     assert not alpha.settings.exists() and not alpha.allowed()

@@ -170,7 +170,7 @@ static int enrolling_by_line(const struct site *site, struct host_setup *host, s
     STEP(site_check(site, token_load(site_path(site, HOST_TOKEN).text, host->token, &detail), &detail));
     STEP(enrolling_register(site, host, client, &outcome));
     if (outcome == ENROLLING_TAKEN) return enrolling_refuse_name(site, host, outcome);
-    if (outcome == ENROLLING_DONE) (void)printf("this host has its token already, and keeps it\n");
+    if (outcome == ENROLLING_DONE) site_note(site, "this host has its token already, and keeps it\n");
     if (outcome == ENROLLING_DONE) return COMMAND_DONE;
     (void)printf("another machine lives by the token %s, so this copy of it becomes a host of its own\n", host->name);
     return enrolling_anew(site, host, client, true);
@@ -225,7 +225,7 @@ int enrolling_run(const struct site *site, struct host_setup *host) {
     STEP(site_meet(site, &host->ticket, token.text,
                    "the member takes this host's token no more; for a new line, " ENROLLING_NEW_LINE, &host->client));
     if (uses_line) return COMMAND_DONE;
-    (void)printf("this host has its token already, and keeps it\n");
+    site_note(site, "this host has its token already, and keeps it\n");
     if (enrolling_tell(site, host, host->client,
                        json_pack("{s:O, s:O}", "addresses", host->own.lasting, "sessions", host->own.sessions),
                        &detail) != STATUS_OK)

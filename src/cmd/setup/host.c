@@ -235,6 +235,10 @@ static int host_move_spools(const struct site *site, const struct host_setup *ho
 
 static void host_print_way_back(const struct site *site) {
     site_print_notifying(site);
+    if (site->is_brief) {
+        (void)puts("Locked out? Note this, and run it on any of your machines: credimus unban ADDRESS");
+        return;
+    }
     (void)fputs("Locked out? Keep this where you can read it without this host:\n"
                 "  on any of your machines:  credimus unban ADDRESS\n"
                 "  if that does not help:    credimus why ADDRESS\n"

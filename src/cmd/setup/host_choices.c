@@ -150,6 +150,20 @@ static bool host_serves_in(const char *table, unsigned port) {
     return serves;
 }
 
+/* A port that is forwarded, as to a container, has no listener here. `rules` are as nft prints them. */
+static bool host_forwards(struct slice rules, unsigned port) {
+    char wanted[8];
+    (void)snprintf(wanted, sizeof wanted, "%u", port & 0xffff);
+    while (rules.bytes > 0) {
+        struct slice rule = scan_line(&rules);
+        if (!scan_has(rule, "dnat") && !scan_has(rule, "redirect")) continue;
+        while (rule.bytes > 0 && !scan_is(scan_word(&rule), "dport")) continue;
+        while (rule.bytes > 0)
+            if (scan_is(scan_until(&rule, " ,"), wanted)) return true;
+    }
+    return false;
+}
+
 static void host_ask_about(struct host_settings *settings, const char *ports) {
     char answer[16];
     do {
@@ -162,15 +176,19 @@ static void host_ask_about(struct host_settings *settings, const char *ports) {
     if (strchr("wW", answer[0]) != NULL) host_settings_set_option(settings, "--observe", "");
 }
 
-void host_choices_advise(const struct site *site, struct host_setup *host) {
+void host_choices_advise(struct site *site, struct host_setup *host) {
     static const uint16_t services[] = {25, 80, 110, 143, 443, 465, 587, 993, 995};
     char ports[sizeof services / sizeof *services * 4 + 1] = "";
     bool has_chosen = host->is_set_up;
+    struct text rules = {0};
+    (void)site_capture(site, WORDS("nft", "--terse", "--stateless", "list", "ruleset"), &rules);
     for (size_t i = 0; i < sizeof services / sizeof *services; i++)
         if (spares_guard(&host->settings.spares, services[i]) &&
-            (host_serves_in("/proc/net/tcp", services[i]) || host_serves_in("/proc/net/tcp6", services[i])))
+            (host_serves_in("/proc/net/tcp", services[i]) || host_serves_in("/proc/net/tcp6", services[i]) ||
+             host_forwards(slice_of(rules.data, rules.bytes), services[i])))
             (void)snprintf(ports + strlen(ports), sizeof ports - strlen(ports), "%s%u", *ports != '\0' ? "," : "",
                            services[i]);
+    text_free(&rules);
     if (*ports == '\0' || host->settings.spares.observes) return;
     (void)printf(
         "This machine serves web or mail on port %s. A listed address can't reach that either, and customers share addresses with\n"
@@ -178,12 +196,14 @@ void host_choices_advise(const struct site *site, struct host_setup *host) {
         ports);
     for (uint32_t option = HOST_OPTION_OBSERVE; option <= HOST_OPTION_SPARE_PORT; option++)
         has_chosen |= option_given(site->invocation, option);
+    /* The option replaces the earlier list, so the advice repeats that. */
+    const char *spared = host_settings_option(&host->settings, "--spare-port");
     if (!has_chosen && isatty(STDIN_FILENO) == 1)
         host_ask_about(&host->settings, ports);
     else
         (void)printf(
-            "To keep it open, run this with --spare-port %s. To see first who comes, run it with --observe.\n",
-            ports);
+            "To keep it open, run this with --spare-port %s%s%s. To see first who comes, run it with --observe.\n",
+            spared != NULL ? spared : "", spared != NULL ? "," : "", ports);
 }
 
 void host_choices_print(const struct host_setup *host) {
@@ -193,6 +213,11 @@ void host_choices_print(const struct host_setup *host) {
                 stdout);
     host_settings_print_ports(spares);
     (void)puts(spares->observes ? "; to begin: credimus setup host --enforce" : "");
+    const char *guarded = local_host_option(&host->settings.words, "--ports");
+    unsigned missed = host_settings_missed_ssh(spares);
+    if (missed != 0 && guarded != NULL)
+        (void)printf("but sshd listens on %u; to guard that: credimus setup host --ports %s,%u\n", missed, guarded,
+                     missed);
     if (strcmp(host->length, "auto") == 0)
         (void)printf(
             "a ban lasts an hour on all your hosts, the next one a day, and then 14 days, but never less than in its jail\n");

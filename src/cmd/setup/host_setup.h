@@ -22,7 +22,7 @@
 enum { HOST_TEXT_BYTES = 1 << 16, HOST_LENGTH_BYTES = 24 };
 /* From HOST_OPTION_FOR on, they name a setting. */
 enum {
-    HOST_OPTION_NAME = 1,
+    HOST_OPTION_NAME = SITE_OPTIONS,
     HOST_OPTION_REPLACE,
     HOST_OPTION_MEND,
     HOST_OPTION_CHECK_IN,
@@ -60,7 +60,7 @@ int host_read(const struct site *site, struct host_setup *host, const char *path
 /* host_choices.c. The first makes the settings from the earlier ones and the options, and writes nothing. */
 int host_choices_take(struct site *site, struct host_setup *host);
 /* Says what blocking means for this machine's web and mail servers. A new host's owner is asked, at a terminal. */
-void host_choices_advise(const struct site *site, struct host_setup *host);
+void host_choices_advise(struct site *site, struct host_setup *host);
 /* What the firewall will do. */
 void host_choices_print(const struct host_setup *host);
 

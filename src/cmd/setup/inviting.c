@@ -95,7 +95,7 @@ static json_t *inviting_ask_terms(struct client *client) {
 
 /* setup invite */
 
-enum { OPTION_MEMBER = 1, OPTION_FINGERPRINT };
+enum { OPTION_MEMBER = SITE_OPTIONS, OPTION_FINGERPRINT };
 
 static const struct option_spec inviting_options[] = {SITE_OPTION, OWN_MEMBER_OPTION, {0}};
 
@@ -157,7 +157,7 @@ static int inviting_run_invite(const struct invocation *invocation) {
 
 /* setup join */
 
-enum { OPTION_ADDRESS = 1, OPTION_NAT = 3 };
+enum { OPTION_ADDRESS = SITE_OPTIONS, OPTION_NAT = SITE_OPTIONS + 2 };
 
 static const struct option_spec inviting_join_options[] = {
     SITE_OPTION,
@@ -298,7 +298,7 @@ static int inviting_run_join(const struct invocation *invocation) {
 
 /* setup admit */
 
-enum { OPTION_FORCE = 3, INVITING_KNOCK_SECONDS = 3 };
+enum { OPTION_FORCE = SITE_OPTIONS + 2, INVITING_KNOCK_SECONDS = 3 };
 
 static const struct option_spec inviting_admit_options[] = {
     SITE_OPTION,

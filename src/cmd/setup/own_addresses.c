@@ -15,6 +15,7 @@
 #include "text/scan.h"
 
 #define OWN_HOST    "this host"
+#define OWN_SUBNET  "its own subnet"
 #define OWN_CLIENT  "the SSH session that set this up"
 #define OWN_IGNORED "fail2ban's ignoreip"
 
@@ -72,7 +73,7 @@ static void own_addresses_add(struct own_addresses *own, const struct prefix *pr
     int length = snprintf(line, sizeof line, "\n%s ", text);
     if (whose == NULL || memmem(own->list.data, own->list.bytes, line, (size_t)length) != NULL) return;
     text_format(&own->list, "%s # %s\n", text, whose);
-    if (!own->is_quiet && kind != own->sessions && strstr(own->earlier, line) == NULL)
+    if (!own->is_quiet && !own->is_brief && kind != own->sessions && strstr(own->earlier, line) == NULL)
         (void)printf("never blocked: %s, %s\n", text, whose);
 }
 
@@ -95,7 +96,7 @@ static void own_addresses_of_link(struct own_addresses *own, const struct ifaddr
     const struct prefix subnet = own_addresses_widen(address);
     if (prefix_is_address(&subnet) || link->ifa_netmask == NULL) return;
     memcpy(&mask, link->ifa_netmask, sizeof mask);
-    if (mask.sin6_addr.s6_addr[OWN_SUBNET_BITS / 8] == 0) own_addresses_add(own, &subnet, "its own subnet", NULL);
+    if (mask.sin6_addr.s6_addr[OWN_SUBNET_BITS / 8] == 0) own_addresses_add(own, &subnet, OWN_SUBNET, NULL);
 }
 
 /* Whether the machine has a public address of IPv6. */
@@ -276,7 +277,22 @@ static void own_addresses_of_jails(struct own_addresses *own, const struct site 
 
 /* The list. */
 
-/* Earlier entries stay, since the operator may come back from there. Only those of ignoreip follow their source. */
+/* Whether a line has an address or subnet that was this host's, and is now somebody else's. */
+static bool own_addresses_is_given_up(struct slice line) {
+    struct ifaddrs *all;
+    struct prefix earlier, present;
+    bool is_held = false;
+    if (!(scan_suffix(&line, "# " OWN_HOST) || scan_suffix(&line, "# " OWN_SUBNET)) ||
+        !own_addresses_parse(line, &earlier) || getifaddrs(&all) != 0)
+        return false;
+    for (const struct ifaddrs *at = all; at != NULL; at = at->ifa_next)
+        is_held |= own_addresses_of_socket(at->ifa_addr, &present) && prefix_contains(&earlier, &present);
+    freeifaddrs(all);
+    return !is_held;
+}
+
+/* Earlier entries stay, since the operator may come back from there. Those of ignoreip follow their source. So do the host's own, but
+ * not at a check-in, which may come while a link is down. */
 static void own_addresses_keep(struct own_addresses *own, const char *earlier, bool is_quiet) {
     struct prefix prefix;
     *own = (struct own_addresses){.lasting = json_array(),
@@ -286,7 +302,7 @@ static void own_addresses_keep(struct own_addresses *own, const char *earlier, b
                                   .is_quiet = is_quiet};
     for (struct slice rest = slice_of_text(earlier); rest.bytes > 0;) {
         const struct slice line = scan_line(&rest);
-        if (scan_has(line, "# " OWN_IGNORED)) continue;
+        if (scan_has(line, "# " OWN_IGNORED) || (!is_quiet && own_addresses_is_given_up(line))) continue;
         if (scan_has(line, "# " OWN_CLIENT) && own_addresses_parse(line, &prefix))
             own_addresses_add(own, &prefix, NULL, own->all);
         if (line.bytes > 0) text_put(&own->list, line.data, line.bytes);
@@ -302,6 +318,7 @@ static void own_addresses_end(struct text *list) {
 /* systemd-resolved keeps the real resolvers in a file of its own. */
 void own_addresses_find(const struct site *site, const char *earlier, const char *api, struct own_addresses *own) {
     own_addresses_keep(own, earlier, false);
+    own->is_brief = site->is_brief;
     bool has_v6 = own_addresses_of_interfaces(own);
     own_addresses_of_member(own, api);
     own_addresses_of_session(own, site, has_v6);

@@ -22,6 +22,7 @@ struct own_addresses {
     json_t *sessions; /* the SSH client */
     json_t *all;      /* both, and earlier clients that the list has */
     const char *earlier;
+    bool is_brief; /* as the site */
     bool is_quiet;
 };
 

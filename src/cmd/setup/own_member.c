@@ -175,7 +175,7 @@ static int own_member_certify(struct site *site, struct own_member *member, cons
             member->name, member->directory.text);
     STEP(own_member_take_address(site, address, &own));
     STEP(site_call(site, &command_tls_new, WORDS(member->directory.text, own.host, "--days", "3650")));
-    (void)printf("made a TLS authority, and a certificate for %s\n", own.host);
+    site_note(site, "made a TLS authority, and a certificate for %s\n", own.host);
     return own_member_load(site, member);
 }
 
@@ -225,8 +225,8 @@ static void own_member_print_backup(const struct site *site, const struct own_me
     const struct site_path file = site_path(site, "/var/backups/credimus/%s.tar", member->name);
     (void)printf("it is backed up daily to %s; copy that to another machine\n", file.text);
     if (!site_has(file.text))
-        (void)printf("the first backup comes within half an hour, or with: systemctl start credimus-backup@%s\n",
-                     member->name);
+        site_note(site, "the first backup comes within half an hour, or with: systemctl start credimus-backup@%s\n",
+                  member->name);
 }
 
 int own_member_enable(struct site *site, const struct own_member *member) {
@@ -302,7 +302,7 @@ int own_member_issue(struct site *site, const struct own_member *member, const c
         site, &command_token_add,
         WORDS(member->directory.text, token, terms[0], terms[1], terms[2], terms[3], "--expires", lifetime)));
     MUST(bytes_from_hex(slice_of(site->said, CONFIG_TOKEN_CHARACTERS), ticket->key, KEY_BYTES));
-    (void)printf("added the token %s, which lasts %s\n", token, lifetime);
+    site_note(site, "added the token %s, which lasts %s\n", token, lifetime);
     return COMMAND_DONE;
 }
 
@@ -315,14 +315,14 @@ int own_member_offer(struct site *site, const struct own_member *member, const c
     ticket_put(&ticket, text);
     (void)printf(
         "\nOn each of your hosts, this one too, run `credimus setup host` and paste this line. Keep it secret.\n"
-        "They must reach %s. For a new line, run `credimus setup member`.\n\n%s\n",
-        ticket.api, text);
+        "They must reach %s. For a new line, run `credimus setup member`.\n%s%s\n",
+        ticket.api, site->is_brief ? "" : "\n", text);
     return COMMAND_DONE;
 }
 
 /* setup member */
 
-enum { OPTION_MEMBER = 1, OPTION_NAT, OPTION_EXPIRES, OPTION_PUBLIC_LISTS, OPTION_KEEP_LINE };
+enum { OPTION_MEMBER = SITE_OPTIONS, OPTION_NAT, OPTION_EXPIRES, OPTION_PUBLIC_LISTS, OPTION_KEEP_LINE };
 
 static const struct option_spec own_member_options[] = {
     SITE_OPTION,
@@ -350,27 +350,34 @@ static int own_member_found(struct site *site, const struct own_member *member) 
     (void)snprintf(card, sizeof card, "%.*s", (int)strcspn(site->said, "\n"), site->said);
     STEP(site_call(site, &command_group_new, WORDS(file.text, card, "--name", member->name)));
     STEP(site_call(site, &command_member_join, WORDS(member->directory.text, file.text)));
-    (void)printf("founded a group of one; `credimus setup invite` lets others in\n");
+    site_note(site, "founded a group of one; `credimus setup invite` lets others in\n");
     return COMMAND_DONE;
 }
 
-/* Whether `setup member` has run for it before, so that its owner is asked only once. */
-static bool own_member_has_offered(const struct own_member *member) {
+/* Valid or not. */
+static bool own_member_has_token(const struct own_member *member, const char *name) {
     struct config_detail detail;
     struct token_table table;
-    bool has_offered = false;
+    bool has_it = false;
     if (token_file_load(own_member_file(member, TOKENS_FILE).text, &table, &detail) != STATUS_OK) return false;
-    for (uint32_t i = 0; i < table.count; i++) has_offered |= strcmp(table.at[i].name, OWN_HOSTS_TOKEN) == 0;
+    for (uint32_t i = 0; i < table.count; i++) has_it |= strcmp(table.at[i].name, name) == 0;
     free(table.at);
-    return has_offered;
+    return has_it;
 }
 
+/* No browser may trust the member's authority, which could vouch for any site. Through a tunnel, SSH vouches for the member. */
 static int own_member_print_page(const struct site *site, const struct own_member *member) {
     struct own_address api = {0};
+    char token[TOKEN_NAME_BYTES_MAX + 1] = "browser";
+    const char *bound = member->config.api;
     STEP(own_member_locate(site, member, &api));
-    (void)printf("its page is at https://%s/; a browser warns of the certificate until you import %s\n"
-                 "to sign in there, paste what this prints: credimus token add browser --role write\n",
-                 api.whole, own_member_file(member, TLS_AUTHORITY_FILE).text);
+    for (unsigned number = 2; own_member_has_token(member, token); number++)
+        (void)snprintf(token, sizeof token, "browser-%u", number);
+    if (strncmp(bound, "0.0.0.0:", 8) == 0 || strncmp(bound, "[::]:", 5) == 0) bound = "127.0.0.1:";
+    site_note(site, "its page is at https://%s/; a browser can't check its certificate there\n", api.whole);
+    (void)printf("for its page, run `ssh -L %u:%.*s:%u %s`, open https://localhost:%u/ and pass the warning\n"
+                 "to sign in there, paste what this prints: credimus token add %s --role write\n",
+                 api.port, (int)(strrchr(bound, ':') - bound), bound, api.port, api.host, api.port, token);
     site_print_notifying(site);
     return COMMAND_DONE;
 }
@@ -387,7 +394,9 @@ static int own_member_set_up(struct site *site, void *work) {
     /* A slip is refused before the owner has read through the question. */
     if (!own_member_has(member, KEY_FILE)) STEP(own_member_take_address(site, address, &(struct own_address){0}));
     bool is_given = option_given(invocation, OPTION_PUBLIC_LISTS);
-    bool is_agreed = !is_given && !own_member_has_offered(member) && public_lists_are_wanted(site, member);
+    /* Only the first run asks. */
+    bool is_agreed =
+        !is_given && !own_member_has_token(member, OWN_HOSTS_TOKEN) && public_lists_are_wanted(site, member);
     if (is_given || is_agreed) STEP(public_lists_check(site, member, is_given));
     STEP(own_member_create(site, member, address, option_given(invocation, OPTION_NAT)));
     if (own_member_has(member, CONFIG_FILE))

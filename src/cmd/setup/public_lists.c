@@ -52,7 +52,8 @@ static struct site_path public_lists_allow_file(const struct site *site) {
 /* The set. */
 
 /* Hands the set, as the owner has amended it, to `use` unless that is NULL. */
-static int public_lists_read(const struct site *site, void (*use)(const struct list_set *set)) {
+static int public_lists_read(const struct site *site,
+                             void (*use)(const struct site *site, const struct list_set *set)) {
     const struct site_path changes = site_path(site, PUBLIC_FOLDER PUBLIC_SET),
                            packaged = site_packaged(site, PUBLIC_SET);
     struct list_set_draft draft = {0};
@@ -65,13 +66,19 @@ static int public_lists_read(const struct site *site, void (*use)(const struct l
         status = set.unreadable != NULL ? STATUS_IO : STATUS_BAD_FORMAT;
         config_detail_set(&detail, "%s", set.unreadable != NULL ? set.unreadable : set.slip);
     }
-    if (status == STATUS_OK && use != NULL) use(&set);
+    if (status == STATUS_OK && use != NULL) use(site, &set);
     list_set_draft_free(&draft);
     return site_check(site, status, &detail);
 }
 
-static void public_lists_print(const struct list_set *set) {
+static void public_lists_print(const struct site *site, const struct list_set *set) {
     char terms[512];
+    if (site->is_brief) {
+        for (size_t i = 0; i < set->count; i++)
+            (void)printf("%s%s", i > 0 ? ", " : "public lists: ", set->lists[i].name);
+        (void)printf("; their terms of use are in %s\n", site_packaged(site, PUBLIC_SET).text);
+        return;
+    }
     (void)printf("public lists, of which an entry takes %" PRIu32 ", and their terms of use:\n", set->witnesses);
     for (const struct set_list *list = set->lists; list < set->lists + set->count; list++)
         (void)printf("  %-16s %s\n", list->name,
@@ -165,7 +172,7 @@ static void public_lists_print_run(const json_t *source, const struct public_fee
 static void public_lists_run_once(struct site *site, const struct own_member *member,
                                   const struct public_feed *feed) {
     struct reply reply;
-    (void)puts("downloading the lists");
+    (void)fputs(site->is_brief ? "downloading the lists: " : "downloading the lists\n", stdout);
     (void)site_ask(site, WORDS("timeout", PUBLIC_WAIT_S, "systemctl", "start", feed->service));
     if (own_member_ask(site, member, "/v1/sources", &reply) != COMMAND_DONE) return;
     public_lists_print_run(public_lists_find_source(reply.json), feed);
@@ -214,7 +221,7 @@ int public_lists_turn_on(struct site *site, const struct own_member *member) {
     STEP(public_lists_write_settings(site, member, &feed));
     STEP(site_systemctl(site, WORDS("enable", "--now", feed.timer)));
     if (site->root[0] == '\0') public_lists_run_once(site, member, &feed);
-    (void)printf("to add or drop a list, edit %s; to take it all back: " PUBLIC_UNDO "\n", changes.text);
+    site_note(site, "to add or drop a list, edit %s; to take it all back: " PUBLIC_UNDO "\n", changes.text);
     return COMMAND_DONE;
 }
 

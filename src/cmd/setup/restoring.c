@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "cmd/operate/notifier.h"
 #include "cmd/options.h"
 #include "cmd/setup/own_member.h"
 #include "cmd/setup/revival.h"
@@ -24,7 +25,7 @@
 
 #define RESTORING_DRY_FOLDER "member"
 
-enum { OPTION_GROUP = 1, OPTION_ALONE, OPTION_DRY_RUN };
+enum { OPTION_GROUP = SITE_OPTIONS, OPTION_ALONE, OPTION_DRY_RUN };
 
 static const struct option_spec restoring_options[] = {
     SITE_OPTION,
@@ -285,6 +286,9 @@ static int restoring_restore(struct site *site, struct restoring_job *job, bool 
     bool is_successor = !hash_equal(&job->member.config.chain, &job->manifest.chain);
     restoring_print_way(job, is_successor);
     restoring_print_losses(job, is_successor);
+    if (!site->is_container && !site_has(site_path(site, NOTIFIER_PROGRAM).text))
+        (void)puts("No backup has " NOTIFIER_PROGRAM
+                   ". Until you put it back, no message comes when something breaks.");
     if (!job->is_damaged) return code;
     return site_refuse(
         site, STATUS_CORRUPT,

@@ -17,6 +17,7 @@
 #include "cmd/acting.h"
 #include "cmd/client/client.h"
 #include "cmd/group/fingerprint.h"
+#include "cmd/operate/notifier.h"
 #include "cmd/options.h"
 #include "cmd/setup/own_member.h"
 #include "crypto/secret.h"
@@ -33,6 +34,13 @@ int site_refuse(const struct site *site, enum status status, const char *format,
     (void)vsnprintf(detail.text, sizeof detail.text, format, arguments);
     va_end(arguments);
     return site_check(site, status, &detail);
+}
+
+void site_note(const struct site *site, const char *format, ...) {
+    va_list arguments;
+    va_start(arguments, format);
+    if (!site->is_brief) (void)vprintf(format, arguments);
+    va_end(arguments);
 }
 
 int site_check(const struct site *site, enum status status, const struct config_detail *detail) {
@@ -59,7 +67,7 @@ static bool site_is_container(const struct invocation *invocation) {
 }
 
 static int site_take_root(struct site *site) {
-    const char *given = option_text(site->invocation, 0, NULL);
+    const char *given = option_text(site->invocation, SITE_OPTION_ROOT, NULL);
     site->is_container = given == NULL && site_is_container(site->invocation);
     if (site->is_container) given = "/";
     if (given == NULL && geteuid() != 0)
@@ -88,7 +96,8 @@ void site_empty(const char *folder) { (void)nftw(folder, site_clear_entry, 4, FT
 
 /* Services must be able to read what is written, whatever the operator's umask. */
 int site_run(const struct invocation *invocation, int (*step)(struct site *site, void *work), size_t work_bytes) {
-    struct site site = {.invocation = invocation};
+    struct site site = {.invocation = invocation,
+                        .is_brief = isatty(STDOUT_FILENO) == 1 && !option_given(invocation, SITE_OPTION_VERBOSE)};
     STEP(site_take_root(&site));
     (void)umask(022);
     (void)setvbuf(stdout, NULL, _IOLBF, 0);
@@ -100,6 +109,8 @@ int site_run(const struct invocation *invocation, int (*step)(struct site *site,
     void *work = calloc(1, work_bytes);
     CHECK(work != NULL);
     int code = step(&site, work);
+    if (site.left.bytes > 0) (void)printf("left to you:%.*s\n", (int)site.left.bytes - 1, site.left.data);
+    text_free(&site.left);
     site_empty(site.scratch);
     (void)rmdir(site.scratch);
     crypto_wipe(site.said, sizeof site.said);
@@ -192,7 +203,7 @@ int site_write_bytes(const struct site *site, const char *path, struct slice con
     if (!site_holds(path, content)) {
         STEP(site_make_above(site, path));
         STEP(site_check(site, file_replace(path, group != NULL ? 0600 : 0644, content, &detail), &detail));
-        (void)printf("wrote %s\n", path);
+        site_note(site, "wrote %s\n", path);
     }
     if (!is_shared || (lchown(path, 0, readers->gr_gid) == 0 && chmod(path, 0640) == 0)) return COMMAND_DONE;
     return site_refuse_path(site, path);
@@ -298,16 +309,19 @@ int site_systemctl(struct site *site, const char *const *words) {
             "systemctl failed for %s; `journalctl -e` says why. Then run this again, or `credimus setup undo`",
             line[count - 1]);
     }
-    (void)fputs(site->root[0] == '\0' ? "ran" : "left to you:", stdout);
-    for (size_t i = 0; i < count; i++) (void)printf(" %s", line[i]);
-    (void)putchar('\n');
+    site_note(site, "%s", site->root[0] == '\0' ? "ran" : "left to you:");
+    for (size_t i = 0; i < count; i++) {
+        site_note(site, " %s%s", line[i], i + 1 < count ? "" : "\n");
+        if (site->is_brief && site->root[0] != '\0')
+            text_format(&site->left, " %s%s", line[i], i + 1 < count ? "" : ";");
+    }
     return COMMAND_DONE;
 }
 
 /* People. */
 
 void site_print_notifying(const struct site *site) {
-    if (!site->is_container && !site_has(site_path(site, "/etc/credimus/notify").text))
+    if (!site->is_container && !site_has(site_path(site, NOTIFIER_PROGRAM).text))
         (void)printf("to get mail or a message when something breaks, see %s\n",
                      site_installed("share/doc/credimus/docs/operate/health.md").text);
 }
@@ -417,8 +431,10 @@ static int site_check_sender(const struct site *site, const struct ticket *ticke
     struct reply reply;
     enum status status = client_call(client, "/v1/token", slice_of(NULL, 0), NULL, &reply, &detail);
     if (status != STATUS_OK)
-        return site_refuse(site, status, "%s. The member that printed the line must run, and be reachable at %s",
-                           detail.text, ticket->api);
+        return site_refuse(
+            site, status,
+            "%s. The member that printed the line must run, and be reachable at %s; a firewall there, such as ufw, must let that port in",
+            detail.text, ticket->api);
     bool is_refused = reply.status == 401;
     reply_free(&reply);
     if (is_refused) return site_refuse(site, STATUS_UNAUTHORIZED, "%s", remedy);

@@ -10,10 +10,12 @@
 #include "cmd/setup/ticket.h"
 #include "text/text.h"
 
-/* The first option of every step. */
+/* The first options of every step. */
 /* clang-format off */
-#define SITE_OPTION {"root", "DIR", "keep all files below DIR, and leave services to you; needs no root", 0}
+#define SITE_OPTION {"root", "DIR", "keep all files below DIR, and leave services to you; needs no root", 0}, \
+                    {"verbose", NULL, "at a terminal too, name every file, service and address", 0}
 /* clang-format on */
+enum { SITE_OPTION_ROOT, SITE_OPTION_VERBOSE, SITE_OPTIONS };
 
 /* The words of a command. */
 #define WORDS(...) ((const char *const[]){__VA_ARGS__, NULL})
@@ -30,6 +32,8 @@ struct site {
     const struct invocation *invocation;
     char root[CONFIG_PATH_BYTES / 2]; /* empty: this machine, with its services */
     bool is_container;                /* the root is "/", and something else starts the member */
+    bool is_brief;                    /* a person reads this, and gets only what calls for a decision */
+    struct text left;                 /* then, the commands that are left to that person */
     char said[SITE_SAID_BYTES];       /* the start of what the last command printed */
     char scratch[CONFIG_PATH_BYTES];  /* a private folder until the step ends */
 };
@@ -42,6 +46,8 @@ struct site_path {
 int site_run(const struct invocation *invocation, int (*step)(struct site *site, void *work), size_t work_bytes);
 int site_refuse(const struct site *site, enum status status, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
+/* Prints a detail, unless the site is brief. */
+void site_note(const struct site *site, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* COMMAND_DONE for STATUS_OK. */
 int site_check(const struct site *site, enum status status, const struct config_detail *detail);
 

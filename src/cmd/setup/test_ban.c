@@ -194,9 +194,12 @@ static int test_ban_travel(const struct test_ban *test, const char *jail) {
     if (answer != 0) return test_ban_explain(test, answer);
     const uint64_t dropped_ms = client_now_ms();
     STEP(test_ban_return(test));
-    (void)printf("a test ban went through %smember, follower and kernel in %" PRIu64 " ms, and was lifted in %" PRIu64
-                 " ms\n",
-                 test->uses_fail2ban ? "fail2ban, " : "", dropped_ms - sent_ms, client_now_ms() - dropped_ms);
+    if (test->site->is_brief)
+        (void)printf("a test ban reached the firewall in %" PRIu64 " ms, and was lifted\n", dropped_ms - sent_ms);
+    site_note(test->site,
+              "a test ban went through %smember, follower and kernel in %" PRIu64 " ms, and was lifted in %" PRIu64
+              " ms\n",
+              test->uses_fail2ban ? "fail2ban, " : "", dropped_ms - sent_ms, client_now_ms() - dropped_ms);
     return COMMAND_DONE;
 }
 

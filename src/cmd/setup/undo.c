@@ -12,7 +12,7 @@
 #include "cmd/setup/public_lists.h"
 #include "home/directory.h"
 
-enum { OPTION_MEMBER = 1, OPTION_FORCE };
+enum { OPTION_MEMBER = SITE_OPTIONS, OPTION_FORCE };
 
 static const struct option_spec undo_options[] = {
     SITE_OPTION,

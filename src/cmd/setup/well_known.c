@@ -129,8 +129,8 @@ int well_known_allow(const struct site *site, const struct own_member *member, c
     owner_act_as_root();
     for (size_t i = 0; i < wanted.count; i++) urls += wanted.at[i].origin == ALLOW_FROM_URL;
     if (status == STATUS_OK && path != NULL)
-        (void)printf("never blocked on your hosts: %zu well-known address%s, and the ranges at %zu URL%s\n",
-                     wanted.count - urls, wanted.count - urls == 1 ? "" : "es", urls, urls == 1 ? "" : "s");
+        site_note(site, "never blocked on your hosts: %zu well-known address%s, and the ranges at %zu URL%s\n",
+                  wanted.count - urls, wanted.count - urls == 1 ? "" : "es", urls, urls == 1 ? "" : "s");
     if (status == STATUS_OK && path == NULL) (void)puts("took the well-known services off the allow list");
     allow_book_free(&wanted);
     return site_check(site, status, &detail);
