@@ -1,13 +1,15 @@
 // What surrounds every view: navigation, the state of the connection, and warnings about the group.
-import { button, byId, download, hint, html, render, theirList, theirs } from './dom.js';
+import { button, byId, download, hint, html, render, theirs } from './dom.js';
 import { plural, sentence, timeOf } from './format.js';
 import { group, nameOf } from './group.js';
 import { openSignIn, session, signOut } from './session.js';
 import { openPinning } from './pinning.js';
 import { trust } from './trust.js';
 
-/** @import { Children } from './dom.js' */
+/** @import { Child, Children } from './dom.js' */
 /** @typedef {{isLive: boolean, failure: (Error & {code?: number}) | null, answeredMs: number}} Connection */
+
+const TROUBLES_SHOWN = 5;
 
 /** @type {(tone: string, ...children: Children) => HTMLElement} */
 const notice = (tone, ...children) => html('p', { class: `notice ${tone}` }, children);
@@ -26,9 +28,19 @@ function failureNotice({ failure, answeredMs }, isLoaded) {
     hint('This member requires an access token. Ask whoever runs it for one.'), button('Enter a token', openSignIn, { class: 'primary' }));
 }
 
+/** As `credimus status` begins. @param {Child} link */
+function healthNotice(link) {
+  const { verdict, summary, troubles } = group.health;
+  const tone = { ok: 'good', warning: 'warn', critical: 'bad' }[verdict];
+  if (troubles.length === 0) return html('p', { id: 'health', class: `lamp ${tone}` }, summary);
+  const worstFirst = ['critical', 'warning', 'ok'].flatMap((level) => troubles.filter((trouble) => trouble.level === level));
+  return html('div', { id: 'health', class: `notice ${tone}` }, html('strong', {}, summary), group.status.unreachable.length > 0 && link,
+    html('ul', {}, worstFirst.slice(0, TROUBLES_SHOWN).map(({ detail, next }) => html('li', {}, theirs(detail), '. ', next))));
+}
+
 /** @param {string} tab */
 function groupNotices(tab) {
-  const { threshold, base_threshold: base, causes, chain, awaiting_vote: awaited } = group.status;
+  const { threshold, base_threshold: base, chain, awaiting_vote: awaited } = group.status;
   const link = () => tab !== '#/members' && [' ', html('a', { href: '#/members' }, 'See members')];
   return [
     trust.isPinned && trust.genesis.chain !== chain && notice('bad',
@@ -38,9 +50,7 @@ function groupNotices(tab) {
       button('Download the proof', () => download('history.fork', trust.fork), { class: 'link' })),
     threshold !== base && notice('warn', html('strong', {}, 'The network is partitioned. '),
       `New verdicts stay provisional until ${threshold} of the members have signed, instead of the usual ${base}.`, link()),
-    causes.length > 0 && notice('warn', html('strong', {}, 'This member reports a problem. '),
-      causes.map(({ detail, cause, members }, i) => [i > 0 && ' ', sentence(detail),
-        cause === 'objections' && members && [' Objecting: ', theirList(members.map(nameOf)), '.']]), link()),
+    healthNotice(link()),
     awaited.length > 0 && !byId('awaited') && notice('open', html('strong', {}, plural(awaited.length, 'proposal waits', 'proposals wait')),
       ' for this member’s vote. ', html('a', { href: '#/' }, 'See what is proposed')),
   ];

@@ -1,6 +1,6 @@
 // What every view knows about the group, and the log of what changed while the page was open.
 import { readAll, readJson } from './net.js';
-import { readMembers, readStatus } from './model.js';
+import { readHealth, readMembers, readStatus } from './model.js';
 import { knowsRoster, loadTrust, trust } from './trust.js';
 
 /** @import { Member, Question, Status } from './model.js' */
@@ -8,8 +8,8 @@ import { knowsRoster, loadTrust, trust } from './trust.js';
 const CHANGES_MAX = 50;
 const VERDICTS_MAX = 1000;
 
-/** @type {{status: Status, members: Member[], quorum: number, changes: {ms: number, about: string, says: string}[]}} */
-export const group = { status: null, members: [], quorum: 0, changes: [] };
+/** @type {{status: Status, health: ReturnType<typeof readHealth>, members: Member[], quorum: number, changes: {ms: number, about: string, says: string}[]}} */
+export const group = { status: null, health: null, members: [], quorum: 0, changes: [] };
 
 /** What outlives a view: how the list was left, and a certificate file to check. @type {{list: string, received: File | null}} */
 export const memory = { list: '#/questions', received: null };
@@ -59,8 +59,9 @@ export function logVerdict(now) {
 }
 
 export async function loadGroup() {
-  const [status, { members, quorum }] = await Promise.all([
-    readJson('/v1/status').then(readStatus), readAll('/v1/members', 'members').then(readMembers), trust.genesis ?? loadTrust()]);
+  const [status, health, { members, quorum }] = await Promise.all([
+    readJson('/v1/status').then(readStatus), readJson('/v1/health').then(readHealth),
+    readAll('/v1/members', 'members').then(readMembers), trust.genesis ?? loadTrust()]);
   if (group.status) logGroupChanges(status, members);
-  Object.assign(group, { status, members, quorum });
+  Object.assign(group, { status, health, members, quorum });
 }

@@ -247,7 +247,11 @@ export const readStatus = object({
   lanes: perMember({ seq: count, committed_seq: count, forked: isTrue, sealed: isTrue }), unreachable: perMember({}),
   room: object({ used: count, common: count, members: perMember({ held: count }) }),
   awaiting_vote: listOf(object({ what: text, proposers: perMember({}), needed: count, command: text }), MEMBERS_MAX + PROPOSALS_MAX),
-  threshold: text, base_threshold: text, apart: count, provisional: count, causes: listOf(object({ detail: text, cause: maybe(text), members: maybe(perMember({})) }), NOTES_MAX),
+  threshold: text, base_threshold: text, apart: count, provisional: count,
+});
+
+export const readHealth = object({
+  verdict: oneOf('ok', 'warning', 'critical'), summary: text, troubles: listOf(object({ level: text, detail: text, next: text })),
 });
 
 const influence = object({

@@ -234,3 +234,7 @@ enum sighting_fate sighting_judge(const struct sighting_terms *terms, struct sli
     uint64_t age_s = terms->now_us / 1000000 - ret_sighting->seen_us / 1000000;
     return age_s < terms->for_s ? SIGHTING_TAKEN : SIGHTING_OLD;
 }
+
+bool sighting_is_test(struct slice subject) {
+    return scan_prefix(&subject, "2001:db8:f") && scan_before(subject, ":").bytes == 3;
+}

@@ -47,6 +47,8 @@ enum sighting_fate {
 /* For JSON, and for people. */
 const char *sighting_fate_name(enum sighting_fate fate);
 const char *sighting_fate_words(enum sighting_fate fate);
+/* Whether a subject is in 2001:db8:f000::/36, from which `setup host` draws its test bans. No figure counts those. */
+bool sighting_is_test(struct slice subject);
 
 struct sighting_terms {
     uint64_t now_us;

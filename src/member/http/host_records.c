@@ -232,18 +232,22 @@ static void host_row_put(struct text *text, struct http *http, const struct host
     text_put_text(text, "]}");
 }
 
+void host_records_put(struct text *text, struct http *http) {
+    struct host_row *rows = calloc(TOKENS_MAX, sizeof *rows);
+    CHECK(rows != NULL);
+    size_t count = host_rows_gather(http, rows);
+    text_put_text(text, "{\"hosts\": [");
+    for (size_t i = 0; i < count; i++) {
+        if (i > 0) text_put_text(text, ",\n");
+        host_row_put(text, http, &rows[i]);
+    }
+    free(rows);
+    text_put_text(text, "]}\n");
+}
+
 void host_records_handle(struct request *request) {
     struct text text = {0};
     if (!hosts_have_record(request)) return;
-    struct host_row *rows = calloc(TOKENS_MAX, sizeof *rows);
-    CHECK(rows != NULL);
-    size_t count = host_rows_gather(request->http, rows);
-    text_put_text(&text, "{\"hosts\": [");
-    for (size_t i = 0; i < count; i++) {
-        if (i > 0) text_put_text(&text, ",\n");
-        host_row_put(&text, request->http, &rows[i]);
-    }
-    free(rows);
-    text_put_text(&text, "]}\n");
+    host_records_put(&text, request->http);
     answer_json(request, MHD_HTTP_OK, &text);
 }

@@ -45,7 +45,8 @@ bool host_records_may_return(const struct http *http, const struct api_token *to
 bool host_records_is_elsewhere(const struct request *request, const struct api_token *token, uint64_t machine,
                                const char *const *addresses, size_t count);
 
-/* GET /v1/hosts */
+/* GET /v1/hosts, and its answer. */
+void host_records_put(struct text *text, struct http *http);
 void host_records_handle(struct request *request);
 
 #endif

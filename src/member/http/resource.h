@@ -138,6 +138,7 @@ void certificates_note(struct http *http);
 void history_handle_evidence(struct request *request);
 void history_handle_lanes(struct request *request);
 void status_handle(struct request *request);
+void status_handle_health(struct request *request);
 void status_handle_reload(struct request *request);
 void problems_handle(struct request *request);
 void page_handle(struct request *request);

@@ -108,6 +108,7 @@ struct source_row {
     uint64_t reports;
     uint64_t success_s;
     uint64_t stale_s; /* from when; 0: never */
+    bool checks_in;   /* a host that does so works, also before its first ban */
     bool is_failing;  /* a host that says so, or has lately been refused for lack of room */
 };
 
@@ -147,6 +148,7 @@ static struct source_row sources_row_of_host(const struct http *http, const stru
     if (state == TOKEN_REVOKED || token->role != ROLE_REPORT) return row;
     row.is_for_reports = state == TOKEN_VALID;
     const struct host_record *record = host_records_find(http, &token->hash);
+    row.checks_in = record != NULL && record->checked_us > 0;
     row.is_failing |= host_record_trouble(http, record) != NULL;
     row.stale_s = num_max_u64(row.success_s, token->created_us / 1000000) + SOURCES_STALE_S_MIN;
     if (record != NULL && token->has_own_too && row.stale_s <= sources_now_s(http))
@@ -189,7 +191,7 @@ static const char *const sources_state_names[SOURCE_STATES] = {"ok", "waiting", 
 static enum source_health sources_state_of(const struct source_row *row, uint64_t now_s) {
     if (row->stale_s > 0 && now_s >= row->stale_s) return SOURCE_STALE;
     if (row->is_failing || (row->page != NULL && row->page->is_failing)) return SOURCE_FAILING;
-    return row->success_s > 0 ? SOURCE_OK : SOURCE_WAITING;
+    return row->success_s > 0 || row->checks_in ? SOURCE_OK : SOURCE_WAITING;
 }
 
 /* The list. */
@@ -263,22 +265,26 @@ static void sources_put_row(struct text *text, const struct source_row *row, uin
     text_put_text(text, "}");
 }
 
+void sources_put(struct text *text, struct http *http) {
+    const struct sightings *record = http->hosts.fleet.record;
+    struct source_rows rows = sources_rows(http);
+    text_put_text(text, "{\"sources\": [");
+    for (size_t i = 0; i < rows.count; i++) {
+        if (i > 0) text_put_text(text, ",\n");
+        sources_put_row(text, &rows.at[i], sources_now_s(http));
+    }
+    free(rows.at);
+    text_format(text, "], \"other_reports\": %" PRIu64 ", \"pending\": %zu}\n", http->sources.others,
+                sightings_due_count(record) + sightings_awaited_count(record));
+}
+
 void sources_handle_list(struct request *request) {
     struct http *http = request->http;
-    const struct sightings *record = http->hosts.fleet.record;
     struct text text = {0};
     if (!hosts_have_record(request)) return;
     sources_count_if_old(http);
     if (!http->sources.is_counted && !portions_run(request, sources_portion)) return;
-    struct source_rows rows = sources_rows(http);
-    text_put_text(&text, "{\"sources\": [");
-    for (size_t i = 0; i < rows.count; i++) {
-        if (i > 0) text_put_text(&text, ",\n");
-        sources_put_row(&text, &rows.at[i], sources_now_s(http));
-    }
-    free(rows.at);
-    text_format(&text, "], \"other_reports\": %" PRIu64 ", \"pending\": %zu}\n", http->sources.others,
-                sightings_due_count(record) + sightings_awaited_count(record));
+    sources_put(&text, http);
     answer_json(request, MHD_HTTP_OK, &text);
 }
 

@@ -30,6 +30,8 @@ struct sources {
 
 /* GET /v1/sources */
 void sources_handle_list(struct request *request);
+/* Its answer, with the reports as they were last counted. */
+void sources_put(struct text *text, struct http *http);
 /* POST /v1/topics/{topic}/sources */
 void sources_handle_run(struct request *request);
 void sources_put_metrics(struct text *text, struct http *http);

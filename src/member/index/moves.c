@@ -5,6 +5,7 @@
 
 #include "base/num.h"
 #include "machine/topic_reads.h"
+#include "publish/sighting.h"
 #include "text/array.h"
 #include "text/scan.h"
 #include "text/text.h"
@@ -44,7 +45,7 @@ static enum list_place moves_place(const struct list_entry *entry) {
 
 void moves_note(struct moves *moves, const struct machine_change *change) {
     enum list_place was = moves_place(change->before), is = moves_place(change->after);
-    if (is == was) return;
+    if (is == was || sighting_is_test(change->belief->about.subject)) return;
     if (was == LIST_LISTED) moves_add(moves, change->belief, MOVE_DROPPED);
     if (is != LIST_ABSENT) moves_add(moves, change->belief, is == LIST_LISTED ? MOVE_ADDED : MOVE_DISPUTED);
 }

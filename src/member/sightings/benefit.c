@@ -114,17 +114,12 @@ static void benefit_read_reports(const struct machine *machine, uint32_t self, c
     }
 }
 
-/* `setup host` draws its test bans from 2001:db8:f000::/36. */
-static bool benefit_is_test(const struct prefix *address) {
-    return address->is_v6 && memcmp(address->bytes, "\x20\x01\x0d\xb8", 4) == 0 && address->bytes[4] >= 0xf0;
-}
-
 /* Lists have an IPv6 attacker's very address, and partners its /64, which lies above that. */
 void benefit_add_ban(struct benefit *benefit, const struct machine *machine, uint32_t self,
                      const struct sightings_ban *ban) {
     char address[PREFIX_TEXT_BYTES] = "";
     bool knew[BENEFIT_KINDS] = {[BENEFIT_BANS] = true};
-    if (benefit_is_test(&ban->address)) return;
+    if (sighting_is_test(ban->subject.text)) return;
     if (ban->address.bits > 0) prefix_text(&ban->address, address);
     benefit_read_reports(machine, self, ban, ban->address.bits > 0 ? slice_of_text(address) : ban->subject.text,
                          knew);

@@ -163,7 +163,8 @@ static void hosts_take_lines(struct fleet *fleet, struct sighting_host *host, co
     struct slice rest = report->lines, line;
     for (uint64_t number = 0; sighting_next_line(&rest, &number, &line);)
         fleet_count_line(fleet, host, receipt, number, hosts_take_line(fleet, host, report, terms, room, line));
-    if (receipt->refused == 0 || receipt->fates[SIGHTING_TAKEN] > 0)
+    bool is_test = receipt->fates[SIGHTING_TAKEN] == 1 && sighting_is_test(report->lines);
+    if (!is_test && (receipt->refused == 0 || receipt->fates[SIGHTING_TAKEN] > 0))
         sightings_note_success(fleet->record, host, terms->now_us / 1000000);
 }
 
