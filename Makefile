@@ -79,7 +79,7 @@ ifeq ($(MESON_TESTTHREADS),)
 unexport MESON_TESTTHREADS
 endif
 
-.PHONY: all quick check check-all check-rest release-check servers third-party upgrades analyzer asan-cluster detectors jails interop blocklists networks public-lists starter-set browser cometbft conformance cluster-long follow-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim planted-bugs canaries lab arm64 format deb apt-repository container-test deploy-test install clean help
+.PHONY: all quick check check-all check-rest release-check servers third-party upgrades analyzer asan-cluster detectors jails power interop blocklists networks public-lists starter-set browser cometbft conformance cluster-long follow-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim planted-bugs canaries lab arm64 format deb apt-repository container-test deploy-test install clean help
 .DEFAULT_GOAL := all
 
 all: ## build the binary (build/credimus), installing missing packages first
@@ -142,6 +142,11 @@ detectors: all ## run the recipes for reporting with real fail2ban, CrowdSec, Co
 jails: all ## set a host up beside every stock jail of Debian 12's and 13's fail2ban, which it downloads (minutes; needs root)
 	@scripts/unpack-fail2ban $(BUILD)/fail2ban bookworm trixie
 	@CREDIMUS=$(BUILD)/credimus python3 -B tests/cluster/test_jails.py $(BUILD) $(BUILD)/fail2ban/* || $(SKIPPED)
+
+power: ## cut the power of a member and a host on real file systems (minutes; needs root and loop devices)
+	$(WITH_TESTS)
+	@$(NINJA) $(BUILD) credimus tests/cluster/libpower_switch.so
+	@CREDIMUS=$(BUILD)/credimus python3 -B tests/cluster/test_power.py $(BUILD)/tests/cluster/libpower_switch.so || $(SKIPPED)
 
 follow-long: all ## put a follower and a mirror through many changes, kills and lost answers (minutes)
 	@CREDIMUS=$(BUILD)/credimus CREDIMUS_LONG=yes python3 -B tests/cluster/test_follow_chance.py

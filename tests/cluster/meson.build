@@ -166,6 +166,13 @@ foreach name : ['allow', 'split', 'quarter', 'flap', 'process', 'clock', 'upgrad
     suite: ['cluster', 'net'] + ('net ' + name in main_job ? ['main'] : []), depends: [credimus, credimus_next])
 endforeach
 
+foreach part : ['typed', 'health', 'moved']
+  test('cluster advice ' + part, python, args: [files('test_advice.py'), part], env: cluster_environment,
+    suite: ['cluster', 'net'], depends: credimus)
+endforeach
+# For `make power`.
+shared_module('power_switch', 'power_switch.c', override_options: ['b_sanitize=none'])
+
 foreach part : ['settings', 'visitors', 'records', 'addresses', 'notifier']
   test('cluster net hosts ' + part, python, args: [files('test_net_hosts.py'), part], env: cluster_environment,
     suite: ['cluster', 'net'], depends: credimus)

@@ -216,6 +216,12 @@ def lifts_reach_fail2ban(host: Host, line: str, member: Path) -> None:
         host.client("unban", kept)
         listed = lambda what: "\tlisted\t" in host.run(BINARY, "lookup", member, what, expect=None)  # noqa: E731
         Cluster.wait_until(lambda: not listed(kept) and listed(lifted), "only the owner's unban counts", 60)
+        advice = re.findall("To end that: fail2ban-client (.*)", host.run(BINARY, "why", newer))
+        host.client(*advice[0].split())
+        assert "lifted fail2ban's own ban" in host.run(BINARY, "unban", linked, expect=None) and not banned()
+        assert "JAIL" not in host.run(BINARY, "status", "--check", expect=None)
+        host.client("set", "dovecot", "delaction", OURS)
+        assert "dovecot runs without the action" in host.run(BINARY, "status", "--check", expect=None)
 
 
 def a_restored_ban_leaves_the_firewall(host: Host, service_restarts: bool) -> None:

@@ -268,7 +268,7 @@ def an_unban_needs_no_group() -> None:
 
 
 def an_unban_does_not_wait_for_a_late_end() -> None:
-    """The member forgets a sighting at its end, unless it is on the ladder."""
+    """A report outlasts its sighting by its grace."""
     with clocks.FastForward() as cluster:
         member = cluster.members[0]
         web = Host(member, "web", role="report,own")
@@ -286,6 +286,24 @@ def an_unban_does_not_wait_for_a_late_end() -> None:
             assert member.status()["height"] > height and address.encode() not in certificate(member)
 
 
+def a_step_of_the_clock_revives_no_ban() -> None:
+    """Its report outlasts the step, since the group stands still."""
+    with clocks.Calendar(2) as cluster:
+        member, partner = cluster.members
+        web = Host(member, "web", role="report,own")
+        web.post("192.0.2.1", "?for=600")
+        assert "192.0.2.1" in reported(member)
+        partner.kill()
+        clocks.set_clock(cluster.clock, 1200)
+        Cluster.wait_until(lambda: member.get("/v1/hosts")["hosts"][0]["bans"] == 0, "the ban has ended")
+        await_own(member, "192.0.2.1", False)
+        clocks.set_clock(cluster.clock, 0)
+        member.post("/v1/hosts/web/retract", "")
+        web.post("192.0.2.2")
+        await_own(member, "192.0.2.2", True)
+        assert own(member) == {"192.0.2.2"}
+
+
 def main() -> None:
     with Cluster(1, engine="native") as cluster:
         member = cluster.members[0]
@@ -299,6 +317,8 @@ def main() -> None:
     an_unban_needs_no_group()
     if skips.can_try("a late end", clocks.no_library()):
         an_unban_does_not_wait_for_a_late_end()
+    if skips.can_try("a step of the clock", clocks.Calendar.obstacle()):
+        a_step_of_the_clock_revives_no_ban()
 
 
 if __name__ == "__main__":

@@ -98,6 +98,30 @@ def verdict_is(machine: Machine, words: str) -> None:
     Cluster.wait_until(lambda: machine.run("credimus status --check").stdout.startswith(words), words, 120)
 
 
+def advice_mends(alpha: Machine, web: Machine) -> None:
+    """Each is typed as `status` prints it."""
+    backup = "systemctl start credimus-backup@alpha"
+    for machine, fault, advice in (
+        (web, "fail2ban-client stop door", "Then: (.*)"),
+        (web, "fail2ban-client set door delaction credimus-setup", "-> (.*)"),
+        (web, "systemctl stop fail2ban", "Then: (.*)"),
+        (web, f"systemctl stop {FOLLOWER}", "Then: (.*)"),
+        (web, f"systemctl disable {FOLLOWER}", "-> (.*)"),
+        (alpha, "systemctl disable credimus@alpha", "-> (.*)"),
+        (alpha, f"credimus token add x --role read; {backup}; credimus token revoke x", r"(systemctl \S+ \S+)\."),
+        (alpha, "systemctl disable credimus-check.timer", "-> (.*)"),
+    ):
+        machine.must(fault)
+        Cluster.wait_until(lambda m=machine: m.run("credimus status --check").returncode, fault, 120)
+        machine.must(re.findall(advice, machine.run("credimus status --check").stdout)[0])
+        verdict_is(machine, "OK")
+    alpha.must("systemctl stop credimus-check.timer")
+    for machine, line in ((alpha, "status"), (alpha, "setup member"), (web, "status"), (web, "setup host --for auto")):
+        said = machine.must(f"script -qec 'credimus {line}' /dev/null")
+        print(said)
+        assert said.count("\n") <= 15
+
+
 def the_timer_tells_in_time(owner: Owner) -> None:
     for verb, mail, post in (
         ("stop", "WARNING: a host is in trouble", "CRITICAL: the follower has stopped"),
@@ -184,5 +208,6 @@ def run(machines: dict[str, Machine]) -> None:
     with owner.listening():
         the_timer_tells_in_time(owner)
         on_each((alpha, web), lambda machine: machine.must("systemctl stop credimus-check.timer"))
+        advice_mends(alpha, web)
         each_fault_is_told_once(owner, beta)
         a_healthy_week_is_quiet(owner, beta)
