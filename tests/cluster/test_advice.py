@@ -23,6 +23,7 @@ import network
 from cluster import Cluster
 from owners import BINARY, HOTEL, HUB, LISTED, OFFICE, OTHER, RUNNING, Host, Machine, Member, world
 
+GIVEN_UP, TAKEN = "203.0.113.9", "203.0.113.10"
 WELL = "^OK: all is well\n$"
 JARGON = "follower|genesis|disputed|objects|partner|own list|group|rules|chain|epoch|view|height|certified|threshold"
 # Below a root, set-up needs --root, and a backup's unit is the command that it would run.
@@ -239,7 +240,9 @@ def moved() -> None:
     """A member is restored elsewhere, and its old machine, a host, comes back. Later that gives up its address."""
     with world(1) as work:
         alpha, old, new = Member(work), Host(work, "old", 0), Machine(work, "alpha")
-        network.call(*network.inside(0, "ip", "address", "add", "203.0.113.9/32", "dev", "eth0"))
+        ip = network.inside(0, "ip", "-batch", "-")
+        network.call(*ip, text=f"address add {GIVEN_UP} dev eth0\nroute add {HUB} dev eth0 src {GIVEN_UP}\n")
+        network.call("ip", "route", "add", "203.0.113.0/24", "dev", "hub")
         old.join(alpha)
         old.run(f"report {LISTED} --spool {old.root}/spool")
         alpha.says("1 listed", "status")
@@ -256,11 +259,16 @@ def moved() -> None:
         obey(old, old.run("status --check", 2), "goes on as a host: (.*)")
         old.says(WELL)
 
-        network.call(*network.inside(0, "ip", "address", "del", "203.0.113.9/32", "dev", "eth0"))
+        old.stop()
+        network.call(*ip, text=f"address add {TAKEN} dev eth0\nroute change {HUB} dev eth0 src {TAKEN}\n")
+        network.call(*ip, text=f"address del {GIVEN_UP}/32 dev eth0\n")
         old.run("setup host")
-        new.run("allow --remove 203.0.113.9", None)
-        new.run("report 203.0.113.9")
-        old.says("This host drops it", "why 203.0.113.9")
+        old.follow()
+        new.says(f"^{TAKEN} .*seen at", "allow --list")
+        assert new.run(f"allow --remove {GIVEN_UP}") == f"removed {GIVEN_UP}\n"
+        assert "calls from there" in new.run(f"allow --remove {TAKEN}")
+        new.run(f"report {GIVEN_UP}")
+        old.says("This host drops it", f"why {GIVEN_UP}")
 
 
 {each.__name__: each for each in (typed, health, moved)}[sys.argv[1]]()

@@ -342,11 +342,14 @@ static int allow_remove(const struct invocation *invocation) {
         code = allow_remove_from(invocation, allow_book_of(typed.origin), typed.text, &removed, &covers);
     if (code == COMMAND_DONE)
         code = allow_remove_from(invocation, ALLOW_BOOK_DECLARED, typed.text, &removed, &covers);
+    if (code == COMMAND_DONE) allow_tell_what_is_left(invocation, typed.text, left, sizeof left);
+    bool was_allowed = code == COMMAND_DONE && left[0] != '\0';
     if (code == COMMAND_DONE) code = allow_remove_from_hosts(invocation, &typed, removed, &covers, &was_kept);
     allowlist_free(&covers);
     removed += was_kept;
     if (code != COMMAND_DONE) return code;
     allow_tell_what_is_left(invocation, typed.text, left, sizeof left);
+    removed += was_allowed && left[0] == '\0';
     (void)screen_cleaned(typed.text, shown, sizeof shown);
     if (removed == 0)
         return command_refuse(invocation, status_name(STATUS_NOT_FOUND), "%s is no entry that can be removed; %s",

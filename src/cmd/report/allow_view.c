@@ -107,6 +107,7 @@ json_t *allow_view_read(const struct invocation *invocation, struct own_allowlis
                 troubles,
                 json_sprintf("%s; %s", own->trouble, is_read ? "its copy is in force" : "there is no good copy"));
     }
+    own_allowlist_heed_removals(all, invocation->arguments[0]);
     all->vouches = allow_view_vouch;
     all->context = &tokens;
     (void)own_allowlist_look(all, NULL, command_wall_us() / 1000000);

@@ -8,7 +8,9 @@
 #include "crypto/sha256.h"
 #include "home/keys.h"
 #include "publish/allowlist_packed.h"
+#include "publish/overrides_file.h"
 #include "publish/sighting.h"
+#include "sightings/own_memory.h"
 
 /* Reading and writing can fail for a reason that passes, such as a lack of descriptors or of room. */
 enum { OWN_ALLOWLIST_RETRY_S = 10 };
@@ -54,6 +56,38 @@ static void own_allowlist_save_seen(struct own_allowlist *watch, const char *dir
     if (!is_saved)
         (void)snprintf(own->trouble, sizeof own->trouble, "the file %s can't be written",
                        allow_book_name(ALLOW_BOOK_SEEN));
+}
+
+static bool own_allowlist_has_moved(const struct allow_book *seen, const struct allow_entry *entry) {
+    for (const struct allow_entry *other = seen->at; other < seen->at + seen->count; other++)
+        if (other != entry && hash_equal(&other->key, &entry->key) && other->until_s > other->answered_s &&
+            other->answered_s >= entry->answered_s)
+            return true;
+    return false;
+}
+
+void own_allowlist_heed_removals(struct own_allowlist *watch, const char *directory) {
+    char path[CONFIG_RESOLVED_BYTES];
+    struct own_allow_book *own = &watch->books[ALLOW_BOOK_SEEN];
+    struct override_set sets[OVERRIDE_ORIGINS] = {0};
+    struct subject subject;
+    struct stat about;
+    if (config_path(directory, OWN_REMOVED_FILE, path, sizeof path) != STATUS_OK || stat(path, &about) != 0 ||
+        file_is_unchanged(&about, &watch->removals))
+        return;
+    watch->removals = about;
+    overrides_file_load(directory, OWN_REMOVED_FILE, sets);
+    for (size_t i = 0; i < own->book.count; i++) {
+        struct allow_entry *entry = &own->book.at[i];
+        subject_of(slice_of_text(entry->text), &subject);
+        const struct override *removal = override_set_find(&sets[OVERRIDE_REMOVED], &subject);
+        if (entry->origin != ALLOW_FROM_HOST || removal == NULL || removal->time_s < entry->answered_s ||
+            !own_allowlist_has_moved(&own->book, entry))
+            continue;
+        entry->until_s = entry->answered_s;
+        own->is_touched = true;
+    }
+    for (size_t i = 0; i < OVERRIDE_ORIGINS; i++) override_set_free(&sets[i]);
 }
 
 /* The union. */
@@ -125,6 +159,7 @@ const struct allowlist *own_allowlist_look(struct own_allowlist *watch, const ch
     for (unsigned kind = 0; kind < ALLOW_BOOKS; kind++) {
         struct own_allow_book *own = &watch->books[kind];
         if (directory != NULL) own_allowlist_read(watch, directory, (enum allow_book_kind)kind, now_s);
+        if (directory != NULL && kind == ALLOW_BOOK_SEEN) own_allowlist_heed_removals(watch, directory);
         if (is_new_second || own->is_touched) own_allowlist_judge(watch, own, now_s);
         has_news |= own_allowlist_has_news(own);
     }

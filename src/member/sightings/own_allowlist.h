@@ -12,6 +12,7 @@
 
 /* Starts zeroed. */
 struct own_allowlist {
+    struct stat removals;  /* the file of `allow --remove`, when it was last read */
     struct allowlist list; /* settled */
     struct hash digest;    /* the SHA-256 of its packed form */
     uint64_t changes;      /* grows whenever the digest changes */
@@ -41,6 +42,9 @@ struct own_allowlist {
 /* The list as it is now, at the cost of a stat for each book if nothing has changed. Without a directory it has only the
  * entries that were put into its books in memory. */
 const struct allowlist *own_allowlist_look(struct own_allowlist *watch, const char *directory, uint64_t now_s);
+/* `allow --remove` can't write the book of seen addresses. Its record ends one from which a host has moved away. A look with a
+ * directory does this itself. */
+void own_allowlist_heed_removals(struct own_allowlist *watch, const char *directory);
 void own_allowlist_free(struct own_allowlist *watch);
 
 /* The next three tell of the last look. */
