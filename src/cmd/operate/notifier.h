@@ -1,5 +1,5 @@
 /* A verdict that nobody reads is worth nothing, and one that comes each minute is soon not read. So a timer runs the owner's program
- * once for each change that lasts, and again until that has succeeded. What was told is kept in one file (credimus-storage(5)). */
+ * once for each change that lasts, and again until that has succeeded. What was told is kept in one file (credimus-status(1)). */
 #ifndef CMD_NOTIFIER_H
 #define CMD_NOTIFIER_H
 
