@@ -70,7 +70,7 @@ void local_host_parse(struct local_host *host, const char *text) {
     host->members.count = host->options.count = 0;
     host->fault_line = 1;
     for (size_t at = 0; host->settings[at] != '\0';) {
-        const struct settings_line line = settings_line_read(host->settings + at);
+        const struct settings_row line = settings_line_read(host->settings + at);
         host->settings[at + line.value_end] = '\0';
         const char *fault = local_take_setting(host, line.name, host->settings + at + line.value);
         if (host->fault == NULL) host->fault = line.fault != NULL ? line.fault : fault;

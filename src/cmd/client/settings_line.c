@@ -27,7 +27,7 @@ static size_t settings_line_piece(const char *at, char quote) {
 }
 
 /* Returns how far it has read. */
-static const char *settings_line_take_value(const char *text, const char *at, struct settings_line *line) {
+static const char *settings_line_take_value(const char *text, const char *at, struct settings_row *line) {
     char quote = settings_line_is(*at, "\"'") ? *at++ : '\0';
     line->value = line->value_end = (size_t)(at - text);
     for (size_t bytes; (bytes = settings_line_piece(at, quote)) > 0; at += bytes)
@@ -45,8 +45,8 @@ static const char *settings_line_take_value(const char *text, const char *at, st
     return at;
 }
 
-struct settings_line settings_line_read(const char *text) {
-    struct settings_line line = {0};
+struct settings_row settings_line_read(const char *text) {
+    struct settings_row line = {0};
     const char *at = text + strspn(text, SCAN_BLANKS);
     size_t name = strspn(at, SETTINGS_NAME), sign = name + strspn(at + name, SCAN_BLANKS),
            bytes = strcspn(at, "\r\n");

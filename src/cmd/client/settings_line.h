@@ -9,13 +9,13 @@
 #define SETTINGS_BETWEEN " \t\r\n\\\"'"
 
 /* Places count from the line's beginning. A faulty value is kept up to its fault, so that a locked-out owner still reaches the member. */
-struct settings_line {
+struct settings_row {
     char name[32];           /* empty for a comment or an empty line */
     size_t value, value_end; /* without the quotes around it */
     size_t bytes;            /* with the lines that continue it, and their end */
     const char *fault;       /* NULL: none */
 };
 
-struct settings_line settings_line_read(const char *text);
+struct settings_row settings_line_read(const char *text);
 
 #endif

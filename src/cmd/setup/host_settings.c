@@ -91,7 +91,7 @@ static void host_settings_replace(struct host_settings *settings, struct host_sp
 static struct host_span host_settings_value(struct host_settings *settings, const char *variable) {
     char added[64], *at = settings->text;
     struct host_span value = {0};
-    for (struct settings_line line; *at != '\0'; at += line.bytes) {
+    for (struct settings_row line; *at != '\0'; at += line.bytes) {
         line = settings_line_read(at);
         if (strcmp(line.name, variable) == 0) value = (struct host_span){at + line.value, at + line.value_end};
     }
