@@ -291,13 +291,13 @@ def a_step_of_the_clock_revives_no_ban() -> None:
     with clocks.Calendar(2) as cluster:
         member, partner = cluster.members
         web = Host(member, "web", role="report,own")
-        web.post("192.0.2.1", "?for=600")
+        web.post("192.0.2.1", "?for=200")
         assert "192.0.2.1" in reported(member)
         partner.kill()
-        cluster.move_to(1200)
+        clocks.set_clock(cluster.clock, 280)  # too little to be doubted
         Cluster.wait_until(lambda: member.get("/v1/hosts")["hosts"][0]["bans"] == 0, "the ban has ended")
         await_own(member, "192.0.2.1", False)
-        cluster.move_to(0)
+        clocks.set_clock(cluster.clock, 0)
         member.post("/v1/hosts/web/retract", "")
         web.post("192.0.2.2")
         await_own(member, "192.0.2.2", True)
