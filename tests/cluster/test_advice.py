@@ -248,8 +248,6 @@ def moved() -> None:
         alpha.says("1 listed", "status")
         alpha.run(f"backup {work}/all.tar --all")
         alpha.stop()
-        (alpha.directory / "sightings.db").unlink()
-        assert "sightings.db is missing" in alpha.run(f"backup {work}/part.tar --all", 1)
         assert "No backup has /etc/credimus/notify" in new.run(f"setup restore {work}/all.tar")
         alpha.directory.parent.rename(old.root / "var/lib/credimus")
         new.start("start")

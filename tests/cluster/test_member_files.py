@@ -34,7 +34,7 @@ MADE_AT_A_START = {"index.db*", "history.db*", "witness", "started", "clock", "r
 # The member does without these, and their loss is harmless or their owner's wish.
 NEEDLESS = {
     *("audit-*.log", "audit-*.log.1", "addresses", "imports.db", "allowed*.copy", "*.lock"),
-    *("backup-made", "served"),
+    *("backup-made", "served", "bans-begun"),
 }
 MAY_BE_DELETED = {"token-write", "token-read", "key.next", "key.old", "founding-log"}
 # A small member that is well and alone has none of these. test_mending.py removes the files of large batches.

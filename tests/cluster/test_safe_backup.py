@@ -66,7 +66,7 @@ def damage_displaces_nothing(alpha: Machine, file: Path) -> None:
         "genesis.json",
         "ledger.db",
     )
-    for name, is_deleted in [*((name, how) for name in vital for how in (False, True)), ("sightings.db", False)]:
+    for name, is_deleted in [(name, how) for name in (*vital, "sightings.db") for how in (False, True)]:
         path = alpha.directory / name
         shutil.copy2(path, saved := alpha.root / "saved")
         path.unlink() if is_deleted else path.write_bytes(b"")
@@ -274,7 +274,7 @@ def secrets(work: Path) -> None:
     refuses(work, "altered", file, "--alone")
     file.write_bytes(old)
     alpha, said = restored(work, "alpha", file, "--alone")
-    assert "Unban them again" in said and "or unbanned" not in said, said
+    assert "keep what you have allowed, unblocked or unbanned" in said, said
     assert (alpha.directory / "token").read_text().strip() == tokens["token"]
     # Without its record, it can't tell whose the ban is.
     stop(alpha)

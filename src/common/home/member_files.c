@@ -50,7 +50,7 @@ const struct member_file member_files[] = {
 
     {"ledger.db", KEPT_DATABASE | FILE_OF_CHAIN, FORM_PART, REMEDY_LEDGER, NULL},
     {"ledger.db-wal", DERIVED | FILE_WATCHED, FORM_PART, REMEDY_LEDGER, NULL},
-    {"sightings.db", KEPT_DATABASE, FORM_ANY, "restart the member; its bans stay, but lose their hosts", "sightings.db.begun"},
+    {"sightings.db", KEPT_DATABASE, FORM_ANY, "restart the member; its bans stay, but lose their hosts", "bans-begun"},
     {"sources.db", KEPT_DATABASE, FORM_ANY, "restart the member; each source returns with its next run", NULL},
     {"taxii.db", KEPT_DATABASE, FORM_ANY, "see docs/clients/taxii.md", NULL},
     {"imports.db", FILE_DATABASE | FILE_WRITTEN | FILE_MAY_BE_EMPTY, FORM_ANY, "run each import again", NULL},
@@ -77,7 +77,7 @@ const struct member_file member_files[] = {
     {"*.db-journal", FILE_LOCAL | FILE_WRITTEN, FORM_PART, NULL, NULL},
     {"*.lock", FILE_LOCAL | FILE_WRITTEN, FORM_ANY, NULL, NULL},
     {"tls.served", LEFTOVER, FORM_ANY, NULL, NULL},
-    {"sightings.db.begun", LEFTOVER, FORM_ANY, NULL, NULL},
+    {"bans-begun", LEFTOVER, FORM_ANY, NULL, NULL},
     {"reserve", LEFTOVER, FORM_ANY, NULL, NULL},
     {"backup-begun", LEFTOVER, FORM_ANY, NULL, NULL},
     {"backup-made", LEFTOVER, FORM_ANY, NULL, NULL},

@@ -540,7 +540,7 @@ struct sightings *sightings_open(const char *directory, const struct hash *key) 
     CHECK(record != NULL);
     sidecar_init(&record->file, &sightings_layout, directory);
     if (directory != NULL)
-        (void)snprintf(record->mark, sizeof record->mark, "%s/" SIGHTINGS_FILE ".begun", directory);
+        (void)snprintf(record->mark, sizeof record->mark, "%s/bans-begun", directory);
     record->is_marked = directory != NULL && access(record->mark, F_OK) == 0;
     if (key != NULL)
         record->key = *key;
