@@ -99,6 +99,8 @@ bool record_case_valid(const struct record_belief *belief) {
         return false;
     if (belief->heads > MEMBERS_MAX || belief->items > belief->heads || belief->contributors > belief->items)
         return false;
+    for (uint32_t i = 0; i < belief->hypotheses_count; i++)
+        if (belief->log_odds[i] != 0) return false;
     if (belief->is_closed ? belief->items == 0 : belief->heads > 0 || belief->odds > 0) return false;
     return (belief->status == QUESTION_DECIDED) == (belief->odds >= belief->terms.one_in);
 }

@@ -13,7 +13,7 @@ static void covers_plant_group(struct machine *machine, const struct trie_pendin
     size_t count = 0;
     for (size_t i = 0; i < touched_count; i++) {
         struct row *row = (struct row *)touched[i].leaf;
-        if (topic_is_calibrated(&subjects_topic(machine, row)->terms)) continue; /* its subjects are mere text */
+        if (row->is_case) continue; /* its subject is mere text */
         if (row->belief_bytes > 0 || row->node != NULL || cover_key_of(row_subject(row), &keys[count]) == COVER_NONE)
             continue;
         walks[count] =

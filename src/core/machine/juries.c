@@ -2,7 +2,10 @@
 
 #include "base/check.h"
 #include "belief/conformal_jury.h"
+#include "codec/cbor.h"
 #include "machine/state.h"
+
+enum { JURIES_VOTE_BITS = 8 };
 
 struct juror *juries_juror(const struct machine *machine, uint32_t topic, uint32_t member) {
     CHECK(topic < TOPICS_MAX && member < machine->topics.members);
@@ -23,6 +26,23 @@ void juries_admit(struct machine *machine, uint32_t member) {
 }
 
 /* Open cases. */
+
+void juries_fill_report(const struct juror *juror, const struct item_tell *tell, struct machine_report *report) {
+    uint64_t number = cbor_big_endian(juror->cast);
+    memcpy(report->tag, &number, sizeof number);
+    report->ratios[0] = (int64_t)tell->odds << JURIES_VOTE_BITS | (tell->loglik[0] + 1);
+}
+
+struct docket_ballot juries_ballot(const struct machine_report *report) {
+    uint64_t word = (uint64_t)report->ratios[0];
+    return (struct docket_ballot){report->member, (uint8_t)word - 1, (uint32_t)(word >> JURIES_VOTE_BITS)};
+}
+
+static uint64_t juries_ballot_number(const struct machine_report *report) {
+    uint64_t number;
+    memcpy(&number, report->tag, sizeof number);
+    return cbor_big_endian(number);
+}
 
 bool juries_collect(struct machine *machine, const struct row *row) {
     const struct topic_slot *topic = &machine->topics.slots[row->topic];
@@ -58,8 +78,8 @@ bool juries_judge(const struct machine *machine, const struct row *row, struct r
     for (uint32_t i = 0; i < row->reports; i++) {
         struct machine_report report;
         row_report(row, i, &report);
-        ballots[count] =
-            (struct conformal_ballot){(int32_t)report.ratios[BALLOT_VOTE], (uint32_t)report.ratios[BALLOT_ODDS]};
+        const struct docket_ballot ballot = juries_ballot(&report);
+        ballots[count] = (struct conformal_ballot){ballot.vote, ballot.odds};
         count += ballots[count].answer >= 0 && machine_weight(machine, report.member) > 0;
     }
     const struct conformal_ballot leader =
@@ -78,15 +98,16 @@ static void juries_count_answers(struct machine *machine, const struct row *row,
     for (entry->ballots_count = 0; entry->ballots_count < row->reports; entry->ballots_count++) {
         struct machine_report report;
         row_report(row, entry->ballots_count, &report);
-        const struct docket_ballot ballot = {report.member, (int32_t)report.ratios[BALLOT_VOTE],
-                                             (uint32_t)report.ratios[BALLOT_ODDS]};
+        const struct docket_ballot ballot = row->is_case
+                                                ? juries_ballot(&report)
+                                                : (struct docket_ballot){report.member, (int32_t)report.ratios[0], 0};
         struct juror *juror = juries_juror(machine, row->topic, report.member);
         bool contradicts =
             verdict->status == QUESTION_DECIDED && ballot.vote >= 0 && (uint32_t)ballot.vote != verdict->top;
         juror->answered++;
         juror->contradicted += contradicts;
         if (record_belief_is_case(verdict))
-            juror_on_ballot(juror, terms, (uint64_t)report.ratios[BALLOT_NUMBER], contradicts ? ballot.odds : 0);
+            juror_on_ballot(juror, terms, juries_ballot_number(&report), contradicts ? ballot.odds : 0);
         entry->ballots[entry->ballots_count] = ballot;
     }
 }

@@ -7,8 +7,10 @@
 #include "machine/jury_reads.h"
 #include "machine/row.h"
 
-/* The words of a report in a calibrated jury, after its time. */
-enum { BALLOT_VOTE, BALLOT_ODDS, BALLOT_NUMBER, BALLOT_WORDS };
+/* Each ballot rewrites its row's page, so it is kept small: its word has the odds above the vote plus one, and its tag is its
+ * number among its member's ballots. */
+void juries_fill_report(const struct juror *juror, const struct item_tell *tell, struct machine_report *report);
+struct docket_ballot juries_ballot(const struct machine_report *report);
 
 struct juror *juries_juror(const struct machine *machine, uint32_t topic, uint32_t member);
 /* Begins the records of a place's new holder. */

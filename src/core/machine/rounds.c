@@ -1,5 +1,5 @@
-/* A report's first word is its value, or ROUND_HIDDEN. In a jury, a hidden vote's commitment follows; in a calibrated one,
- * the words of machine/juries.h. */
+/* A report's first word is its value, or ROUND_HIDDEN. In a jury, a hidden vote's commitment follows. For a calibrated
+ * one, see machine/juries.h. */
 #include "machine/rounds.h"
 
 #include "base/check.h"
@@ -15,8 +15,7 @@ enum { ROUND_HIDDEN = BALLOT_ABSTAINS - 1, ROUND_COMMITMENT_WORDS = HASH_BYTES /
 
 /* The time is a word too. A row's charge covers its log-odds by its words, so a jury has one for each. */
 uint32_t rounds_words(const struct topic_terms *terms) {
-    if (topic_is_calibrated(terms)) return 1 + BALLOT_WORDS;
-    return topic_is_jury(terms) ? terms->hypotheses_count + ROUND_COMMITMENT_WORDS : 2;
+    return topic_is_jury(terms) && !topic_is_calibrated(terms) ? terms->hypotheses_count + ROUND_COMMITMENT_WORDS : 2;
 }
 
 struct tombstones *rounds_tombstones(const struct machine *machine, const struct topic_terms *terms) {
@@ -85,7 +84,6 @@ void rounds_fill_report(const struct topic_terms *terms, const struct item_tell 
                         struct machine_report *report) {
     bool is_hidden = terms->jury.is_secret && tell->has_content;
     report->ratios[0] = is_hidden ? ROUND_HIDDEN : tell->loglik[0];
-    report->ratios[BALLOT_ODDS] = tell->odds;
     for (uint32_t i = 0; is_hidden && i < ROUND_COMMITMENT_WORDS; i++)
         report->ratios[1 + i] = rounds_commitment_word(&tell->content, i);
 }
@@ -99,8 +97,9 @@ enum status rounds_check_loaded(const struct topic_terms *terms, const struct ro
     for (uint32_t i = 0; i < row->reports; i++) {
         struct machine_report report;
         row_report(row, i, &report);
-        int64_t value = report.ratios[0];
-        if (memcmp(report.tag, no_tag, sizeof no_tag) != 0 || !rounds_is_value(value)) return STATUS_BAD_VALUE;
+        int64_t value = row->is_case ? juries_ballot(&report).vote : report.ratios[0];
+        if ((!row->is_case && memcmp(report.tag, no_tag, sizeof no_tag) != 0) || !rounds_is_value(value))
+            return STATUS_BAD_VALUE;
         if (topic_is_jury(terms) && (value < least || value >= terms->hypotheses_count)) return STATUS_BAD_VALUE;
     }
     if (belief->is_closed != (row->reports == 0) || extra->closed_height > belief->height) return STATUS_BAD_VALUE;
@@ -132,11 +131,11 @@ void rounds_read(const struct machine *machine, const struct row *row, const str
         struct machine_report report;
         row_report(row, i, &report);
         (void)member_set_add(&ret_round->heard, report.member);
-        if (topic_is_calibrated(terms)) ret_round->odds[report.member] = (uint32_t)report.ratios[BALLOT_ODDS];
+        if (row->is_case) ret_round->odds[report.member] = juries_ballot(&report).odds;
         if (topic_is_jury(terms) && report.ratios[0] == ROUND_HIDDEN)
             (void)member_set_add(&ret_round->hidden, report.member);
         else
-            ret_round->values[report.member] = report.ratios[0];
+            ret_round->values[report.member] = row->is_case ? juries_ballot(&report).vote : report.ratios[0];
     }
 }
 

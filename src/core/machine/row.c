@@ -8,7 +8,7 @@
 #include "wire/round.h"
 
 enum { ROW_KEY_BYTES = 1 + OBSERVATION_TAG_BYTES };
-enum { ROW_BELIEF_BYTES_USUAL = 56, ROW_BELIEF_BYTES_MAX = 9 * (HYPOTHESES_MAX + 48) };
+enum { ROW_BALLOTS_USUAL = 7, ROW_BELIEF_BYTES_USUAL = 56, ROW_BELIEF_BYTES_MAX = 9 * (HYPOTHESES_MAX + 48) };
 /* The word of marks has the end in its lower bits. In a snapshot, the highest bit of the count of reports says is_marked. */
 enum { ROW_BY_HAND_BIT = 60, ROW_REACH_BIT = 61 };
 #define ROW_MARKED_FLAG (UINT32_C(1) << 31)
@@ -37,10 +37,12 @@ static size_t row_bytes(const struct row *row) {
 }
 
 /* What it takes from the pool at that size. There is always room for a report and a short belief, so that a new row
- * need not move twice. */
+ * need not move twice. A case that gets a second ballot gets room for those of a usual jury. */
 static size_t row_room(const struct row *row, size_t bytes) {
     size_t least = offsetof(struct row, data) + row->subject_bytes + row_report_bytes(row->words + 1u);
-    return num_max_u64(bytes, least + ROW_BELIEF_BYTES_USUAL);
+    least += ROW_BELIEF_BYTES_USUAL;
+    if (row->is_case && bytes > least) least += (ROW_BALLOTS_USUAL - 1) * row_report_bytes(row->words);
+    return num_max_u64(bytes, least);
 }
 
 static struct row *row_copy(struct row_home home, const struct row *row, size_t copied_bytes, size_t bytes) {
@@ -251,7 +253,9 @@ static uint64_t row_strength(const struct row *row, uint32_t report) {
     return (uint64_t)most - (uint64_t)least;
 }
 
-static uint32_t row_reports_max(const struct row *row) { return SUBJECT_VALUES_MAX / (row->words - 1u); }
+static uint32_t row_reports_max(const struct row *row) {
+    return row->is_case ? 1 : SUBJECT_VALUES_MAX / (row->words - 1u);
+}
 
 /* Among equally weak reports, the oldest goes. */
 static struct row *row_make_room(struct row_home home, struct row *row, uint32_t member) {
@@ -526,7 +530,7 @@ void row_belief(const struct row *row, const struct record_topic *topic, struct 
     }
     row_point_texts(row, ret_belief);
     ret_belief->about.lifetime_us = terms->lifetime_us;
-    ret_belief->items = topic_is_calibrated(terms) ? 0 : row->reports;
+    ret_belief->items = row->is_case ? 0 : row->reports;
     ret_belief->terms = terms->terms;
     ret_belief->topic = topic->name;
     for (uint32_t j = 0; j < terms->hypotheses_count; j++) ret_belief->hypotheses[j] = terms->hypotheses[j];

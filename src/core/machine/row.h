@@ -36,9 +36,10 @@ struct row {
     uint8_t words;         /* of each report: in a list, its time and k - 1 ratios; otherwise see machine/rounds.h */
     uint8_t topic;         /* its slot */
     uint8_t flags;
-    bool is_marked; /* each report has one more word, for its marks; once one has needed it, they keep it */
-    uint8_t inside; /* a copy of what the rows inside it need of its extra */
-    uint8_t data[]; /* subject, reports, belief */
+    bool is_case : 1;   /* of a calibrated jury; its creator sets this */
+    bool is_marked : 1; /* each report has one more word, for its marks; once one has needed it, they keep it */
+    uint8_t inside;     /* a copy of what the rows inside it need of its extra */
+    uint8_t data[];     /* subject, reports, belief */
 };
 
 /* Rows move as they grow and shrink. Functions that take a home return the new address, and keep the trie, the total

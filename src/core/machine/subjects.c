@@ -250,10 +250,10 @@ static struct row *subjects_tell(const struct machine *machine, struct row_home 
         report.marks = tell->marks;
         memcpy(report.tag, hashed->observation.bytes, OBSERVATION_TAG_BYTES);
         for (uint32_t j = 0; j + 1 < row->words; j++) report.ratios[j] = tell->loglik[j] - last;
+    } else if (row->is_case) {
+        juries_fill_report(juries_juror(machine, row->topic, member), tell, &report);
     } else {
         rounds_fill_report(terms, tell, &report);
-        if (topic_is_calibrated(terms))
-            report.ratios[BALLOT_NUMBER] = (int64_t)juries_juror(machine, row->topic, member)->cast;
     }
     return row_tell(home, row, &report);
 }
@@ -265,6 +265,7 @@ struct row *subjects_apply(const struct machine *machine, struct row_home home, 
         struct subjects_target target;
         MUST(subjects_target_of(machine, NULL, item, &target));
         row = row_create(home, id, target.topic, subjects_words(&target.record->terms), target.subject);
+        row->is_case = topic_is_calibrated(&target.record->terms);
     }
     if (item->kind == ITEM_TELL) return subjects_tell(machine, home, row, member, hashed);
     bool is_tight = machine->setting.charged > accounts_tight(machine->setting.budget);
@@ -291,7 +292,7 @@ enum status subjects_execute(struct machine *machine, const struct question_id *
     machine->subjects.items++;
     row = subjects_apply(machine, home, row, id, member, hashed);
     subjects_enlist(&machine->subjects, row);
-    if (topic_is_calibrated(&subjects_topic(machine, row)->terms)) juries_juror(machine, row->topic, member)->cast++;
+    if (row->is_case) juries_juror(machine, row->topic, member)->cast++;
     return STATUS_OK;
 }
 

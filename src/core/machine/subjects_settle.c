@@ -344,7 +344,7 @@ static void subjects_settle_row(struct machine *machine, struct row *row, struct
     topic->unrevised -= is_unrevised;
     if (topic_is_list(&topic->shown.record.terms))
         subjects_settle_listed(machine, topic, row, kin, ports);
-    else if (topic_is_calibrated(&topic->shown.record.terms) && juries_collect(machine, row))
+    else if (row->is_case && juries_collect(machine, row))
         row->flags = 0;
     else if (subjects_is_sealed(&topic->shown.record, row))
         subjects_settle_sealed(machine, is_unrevised ? &topic->former : &topic->shown.record, row, ports);

@@ -66,6 +66,7 @@ enum status subjects_load_row(struct machine *machine, struct reader *reader) {
     struct row_home home = subjects_home(machine);
     if (topic_is_calibrated(terms)) home.covers = NULL;
     struct row *row = row_create(home, &id, topic, subjects_words(terms), subject);
+    row->is_case = topic_is_calibrated(terms);
     if (setting->charged > charged_max) return STATUS_STATE_FULL;
     TRY(row_load(subjects_home(machine), &row, terms, machine_roster(machine), setting->now_us,
                  charged_max - setting->charged, reader));

@@ -67,7 +67,7 @@ struct machine_question subjects_question_at(const struct machine *machine, uint
     const struct row *row = subjects_row_at(index);
     const struct record_topic *topic = subjects_topic(machine, row);
     struct row_extra extra = row_glance(row);
-    if (topic_is_list(&topic->terms)) return subjects_question_of(row, NULL, &extra);
+    if (topic_is_list(&topic->terms) || row->reports > 0) return subjects_question_of(row, NULL, &extra);
     struct record_belief belief;
     row_belief(row, topic, &belief, &extra);
     return subjects_question_of(row, &belief, &extra);

@@ -216,7 +216,7 @@ void dockets_handle_table(struct request *request) {
                              : STATUS_NOT_FINAL;
     if (status == STATUS_OK)
         dockets_answer_table(request, file);
-    else if (status != STATUS_NOT_FINAL || !waiting_add(request, HTTP_READ_WAIT_MS))
+    else if (status != STATUS_NOT_FINAL || run->last_leaf == 0 || !waiting_add(request, HTTP_READ_WAIT_MS))
         certificates_answer_failed(request, status);
 }
 

@@ -128,18 +128,19 @@ static void follow_keep_ended(struct index *index, const struct machine_question
                               const struct record_belief *belief) {
     ended_put(&index->catalog, &(struct index_question){(int64_t)question->number, question->verdict_leaf,
                                                         question->asker == index->self, question->ended_us, *belief});
-    index->follower.knows_ended = false;
+    index->follower.knows_ended = index->follower.has_ended = true;
 }
 
 /* A round with the id of one that was sealed before. It gets no row, and is not kept. */
 static bool follow_is_hidden(struct index *index, const struct machine_change *change) {
     struct index_question sealed;
-    return ended_get_first(&index->store, change->belief, change->question.verdict_leaf, index->record, &sealed);
+    return record_belief_is_round(change->belief) && follow_has_ended(index) &&
+           ended_get_first(&index->store, change->belief, change->question.verdict_leaf, index->record, &sealed);
 }
 
-/* Most reports on a list's subject leave its verdict alone. New rules may move a question into a topic. */
+/* Most reports on a list's subject, or a case, leave its verdict alone. New rules may move a question into a topic. */
 static bool follow_spares_row(const struct index *index, int64_t number, const struct record_belief *belief) {
-    return follow_is_of_list(belief) && belief->verdict_height < belief->height &&
+    return (follow_is_of_list(belief) || record_belief_is_case(belief)) && belief->verdict_height < belief->height &&
            index->follower.rules == machine_roster(index_machine(index))->rules &&
            !catalog_minds_fickle(&index->catalog, number);
 }
@@ -167,13 +168,18 @@ static void follow_note_row(struct index *index, const struct machine_change *ch
     }
 }
 
-/* A round is kept as soon as it is sealed, so that a series has all of its own in one place. */
+/* A round is kept as soon as it is sealed, so that a series has all of its own in one place. A calibrated jury has its docket for
+ * that, so its cases are written only once, as they leave the state. */
+static bool follow_keeps_at_once(const struct record_belief *belief) {
+    return record_belief_is_round(belief) && !record_belief_is_case(belief);
+}
+
 void follow_note(struct index *index, const struct machine_change *change, uint64_t height) {
     const struct machine_question *question = &change->question;
     const struct record_belief *belief = change->belief;
     if (!follow_hears(index, height)) return;
     bool is_hidden = follow_is_hidden(index, change), is_gone = question->is_forgotten || is_hidden;
-    if (!is_gone && index->follower.has_room)
+    if (!is_gone && index->follower.has_room && !record_belief_is_case(belief))
         timeline_add(&index->timeline, question->number, belief, machine_time_us(index_machine(index)));
     mentions_changed(index, &belief->question, (int64_t)question->number);
     follow_note_row(index, change, is_gone);
@@ -181,7 +187,7 @@ void follow_note(struct index *index, const struct machine_change *change, uint6
     follow_note_prefix(index, belief);
     if (question->is_forgotten) follow_note_family(index, belief->family);
     if (is_hidden) return;
-    if ((question->is_forgotten || record_belief_is_round(belief)) && ended_is_final(belief) &&
+    if ((question->is_forgotten || follow_keeps_at_once(belief)) && ended_is_final(belief) &&
         question->verdict_leaf > 0)
         follow_keep_ended(index, question, belief);
     else if (question->is_forgotten && belief->verdict_height > 0)
@@ -302,7 +308,7 @@ static void follow_load(struct index *index) {
         if (follow_defers(index, &belief)) continue;
         if (index->store.position.lists == STORE_LISTS_LOADING && !follow_is_of_list(&belief)) continue;
         struct machine_question question = machine_glance(machine, at);
-        if (record_belief_is_round(&belief) && belief.is_closed) follow_keep_ended(index, &question, &belief);
+        if (follow_keeps_at_once(&belief) && belief.is_closed) follow_keep_ended(index, &question, &belief);
         priority_push(&follower->draining, &(struct follow_change){(int64_t)question.number, belief.question});
     }
 }
@@ -349,6 +355,7 @@ static bool follow_read_leaf(struct index *index, uint64_t leaf) {
         (!record_belief_is_round(&known.belief) || (known.belief.is_closed && known.verdict_leaf <= leaf)))
         return true;
     ended_put(&index->catalog, &ended);
+    index->follower.knows_ended = false;
     follow_write(index, &(struct follow_change){ended.number, ended.belief.question});
     return true;
 }

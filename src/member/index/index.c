@@ -132,10 +132,9 @@ bool index_next_prefix(const struct index *index, bool is_ipv6, unsigned *bits) 
 
 static bool index_is_lower_leaf(const void *a, const void *b) { return *(const uint64_t *)a < *(const uint64_t *)b; }
 
-static void index_note_verdict(struct index *index, const struct record_belief *belief) {
-    uint64_t leaf;
-    if (!ended_is_final(belief) || index_find_verdict(index, &belief->question, &leaf) != STATUS_OK) return;
-    if (leaf < index->uncovered_from) return;
+static void index_note_verdict(struct index *index, const struct machine_change *change) {
+    uint64_t leaf = change->question.verdict_leaf;
+    if (!ended_is_final(change->belief) || leaf == 0 || leaf < index->uncovered_from) return;
     priority_push(&index->provisional, &leaf);
     index->uncovered_from = leaf + 1;
 }
@@ -225,7 +224,7 @@ uint64_t index_used_bytes(struct index *index) {
 void index_on_event(struct index *index, const struct replica_event *event) {
     if (event->kind == EVENT_BELIEF) {
         follow_note(index, event->change, event->height);
-        index_note_verdict(index, event->change->belief);
+        index_note_verdict(index, event->change);
         if (follow_hears(index, event->height)) moves_note(&index->moves, event->change);
     }
     if (event->kind == EVENT_EXECUTED) follow_executed(index, event->height);

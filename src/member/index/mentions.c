@@ -6,10 +6,13 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "index/index.h"
+#include "machine/topic_reads.h"
 
 /* Items in one portion of old batches, and what opening a batch counts for. */
 enum { MENTIONS_PORTION = 4096, MENTIONS_BATCH_WORK = 32 };
 enum { MENTIONS_SKIPPED_MAX = 4 };
+/* Questions that are looked up side by side. */
+enum { MENTIONS_GROUP = 32 };
 
 const struct question_id *mentions_question_of(const struct item *item) {
     if (item->kind == ITEM_TELL) return &item->tell.question;
@@ -79,11 +82,20 @@ void mentions_free(struct mentions *mentions) {
     mentions->count = mentions->capacity = mentions->next = 0;
 }
 
+static void mentions_foresee(const struct machine *machine, const struct mentions *mentions, size_t from) {
+    struct question_id ids[MENTIONS_GROUP];
+    size_t count = 0;
+    for (size_t i = from; i < num_min_size(from + MENTIONS_GROUP, mentions->count); i++)
+        if (mentions->block[i].batch.seq != 0) ids[count++] = mentions->block[i].id;
+    if (count > 0) machine_foresee_subjects(machine, ids, count);
+}
+
 void mentions_end_block(struct index *index) {
     const struct machine *machine = index_machine(index);
     for (size_t i = 0; i < index->mentions.count; i++) {
         const struct mention *mention = &index->mentions.block[i];
         uint64_t at;
+        if (i % MENTIONS_GROUP == 0) mentions_foresee(machine, &index->mentions, i);
         if (mention->batch.seq != 0 && machine_find_question(machine, &mention->id, &at) == STATUS_OK)
             mentions_put(&index->store, (int64_t)machine_glance(machine, at).number, mention->batch);
     }
