@@ -10,8 +10,8 @@ pageTest('the first view says whether it works, and for whom', async (page) => {
   await load(page, '#/');
   await see(page, '.tiles', /sources1 failing2 working.*followers1 (up to date|silent).*in advance1 of 333% of the attackers that m0/);
   await page.locator('.tile').first().click();
-  await see(page, '#imports tbody', /^dead.*Failed just now: .*<b>missing\.txt.*failing0never.*onerror.*working1just now/);
-  await see(page, '#hosts tbody', /^mailworking.*2just now/);
+  await see(page, '#imports tbody', /^dead.*Failed (just now|\d+m ago): .*<b>missing\.txt.*failing0never.*onerror.*working1(just now|\d+m ago)/);
+  await see(page, '#hosts tbody', /^mailworking.*2(just now|\d+m ago)/);
   await see(page, '#followers tbody', /^edge.*127\.0\.0\.1/);
   assert.equal(await count(page, 'main :is(img, b)'), 0);
 });

@@ -160,7 +160,8 @@ def promised(**changes: object) -> str:
 
 def promises() -> Iterator[Case]:
     """The sentences and the places that are kept are worked out by hand."""
-    usual, far = "At most 1 question in 99 gets a wrong verdict, even if 1 of 4 members lies.", [-INT_MAX, INT_MAX, INT_MAX - 1, 0]
+    start = "At most 1 question in 99 gets a wrong verdict"
+    usual, far = f"{start}, even if 1 of 4 members lies.", [-INT_MAX, INT_MAX, INT_MAX - 1, 0]
     three = ["yes", "no", "edge"]
     widest = {"hypotheses": [f"{j}" for j in range(64)], "prior": [0] * 64, "odds": [0] + [-9 * NAT] * 63}
     widest |= {"textbook": [0] + [-(2**63)] * 63, "members": 256, "totals": [INT_MAX - i for i in range(256)]}
@@ -177,8 +178,8 @@ def promises() -> Iterator[Case]:
         ("with equal totals", usual, [1], {"totals": [NAT] * 4}),
         ("with a silent member and a vacant place", usual, [3], {"mode": 5, "totals": [None, 9, None, 0, -1]}),
         ("with extreme values", usual, [3, 2], {"mode": 5, "lead": INT_MAX, "totals": far}),
-        ("at its widest", "At most 1 question in 99 gets a wrong verdict, even if 85 of 256 members lie.", [128], widest),
-        ("of one member", "At most 1 question in 99 gets a wrong verdict, if no member lies.", [0], {"members": 1, "totals": [6 * NAT]}),
+        ("at its widest", f"{start}, even if 85 of 256 members lie.", [128], widest),
+        ("of one member", f"{start}, if no member lies.", [0], {"members": 1, "totals": [6 * NAT]}),
         ("just short of 99 to 1", usual.replace("99", "98"), [2], {"decide_at": DECIDE_AT - 1}),
         ("of the highest decide-at", usual.replace("99", "1000000000"), [2],
          {"decide_at": 50_000 * NAT, "lead": INT_MAX}),
