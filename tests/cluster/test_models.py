@@ -1,6 +1,6 @@
 """Models' scores in a calibrated jury, by `combine`, `fit`, `import` and `vote`, against tests/oracle/calibrated.py.
 
-usage: test_models.py [real]      (CREDIMUS_PREDICTIONS: tables with the columns subject, truth and MEMBER:CLASS)
+usage: test_models.py [real]      (PREDICTIONS: tables with the columns subject, truth and MEMBER:CLASS)
 """
 
 import csv
@@ -101,7 +101,7 @@ def combine_equals_the_model(models: Models, files: list[str], known: int, odds:
 
 
 def real_tables_equal_the_model(files: list[Path]) -> None:
-    assert files, "CREDIMUS_PREDICTIONS has no table"
+    assert files, "PREDICTIONS has no table"
     for file in files:
         header, *lines = csv.reader(file.read_text().splitlines())
         classes = list(dict.fromkeys(column.partition(":")[2] for column in header[2:]))
@@ -314,11 +314,11 @@ def main() -> None:
 
 
 print(f"SEED={SEED}")
-real = Path(os.environ.get("CREDIMUS_PREDICTIONS", "")).resolve()
+real = Path(os.environ.get("PREDICTIONS", "")).resolve()
 with tempfile.TemporaryDirectory() as folder:
     os.chdir(folder)
     if sys.argv[1:] == ["real"]:
-        skips.require(skips.unset("CREDIMUS_PREDICTIONS"))
+        skips.require(skips.unset("PREDICTIONS"))
         real_tables_equal_the_model(sorted(real.glob("*.csv")))
     else:
         main()

@@ -1,5 +1,6 @@
 #include "reader/field/score.h"
 
+#include <endian.h>
 #include <math.h>
 #include <stdlib.h>
 
@@ -10,26 +11,58 @@
 /* Five to this power still fits into 64 bits. */
 enum { SCORE_PLACES_MAX = 27 };
 
-/* The nearest double to digits / 10^places. The quotient has over 60 bits, and its lowest stands for the remainder, so that the
- * conversion is the only rounding. */
+/* Powers of five, each with the first 64 bits of its inverse. */
+#define SCORE_POWER(power)                                                                                           \
+    { power, (uint64_t)((((uint128)1 << (127 - __builtin_clzll(power))) - 1) / (power)) }
+#define SCORE_POWERS(first)                                                                                          \
+    SCORE_POWER(UINT64_C(1) * first), SCORE_POWER(UINT64_C(5) * first), SCORE_POWER(UINT64_C(25) * first),           \
+        SCORE_POWER(UINT64_C(125) * first)
+static const struct {
+    uint64_t power, inverse;
+} score_fives[SCORE_PLACES_MAX + 1] = {SCORE_POWERS(1),
+                                       SCORE_POWERS(625),
+                                       SCORE_POWERS(390625),
+                                       SCORE_POWERS(244140625),
+                                       SCORE_POWERS(152587890625),
+                                       SCORE_POWERS(95367431640625),
+                                       SCORE_POWERS(59604644775390625)};
+
+/* The nearest double to digits / 10^places. The quotient has 62 or 63 bits, so its rounding turns at multiples of 256. By the
+ * inverse it is less than 2 short, and only near such a multiple does it take a division, whose remainder goes into the lowest bit. */
 static double score_divide(uint64_t digits, unsigned places) {
-    static const uint64_t ones[] = {1, 5, 25, 125, 625, 3125, 15625, 78125};
-    static const uint64_t eights[] = {1, 390625, UINT64_C(152587890625), UINT64_C(59604644775390625)};
     if (digits == 0) return 0;
-    uint64_t divisor = ones[places % 8] * eights[places / 8];
+    uint64_t divisor = score_fives[places].power;
     int shift = 62 + __builtin_clzll(digits) - __builtin_clzll(divisor);
-    uint128 dividend = (uint128)digits << shift;
-    uint64_t quotient = (uint64_t)(dividend / divisor);
+    uint64_t quotient = (uint64_t)((uint128)(digits << __builtin_clzll(digits)) * score_fives[places].inverse >> 65);
+    if ((quotient + 2) % 256 <= 2) {
+        uint128 dividend = (uint128)digits << shift;
+        quotient = (uint64_t)(dividend / divisor);
+        quotient |= (uint128)quotient * divisor != dividend;
+    }
     uint64_t bits = (uint64_t)(1023 - shift - (int)places) << 52;
     double scale;
     memcpy(&scale, &bits, sizeof scale);
-    return (double)(int64_t)(quotient | ((uint128)quotient * divisor != dividend)) * scale;
+    return (double)(int64_t)quotient * scale;
+}
+
+/* If all eight bytes are digits, appends them at once: in pairs, then in fours. */
+static inline bool score_take_eight(const uint8_t *bytes, uint64_t *sum) {
+    const uint64_t ones = UINT64_MAX / UINT8_MAX;
+    uint64_t word;
+    memcpy(&word, bytes, sizeof word);
+    word = le64toh(word) ^ ones * '0';
+    if (((word | (word + ones * 6)) & ones * 0xf0) != 0 || *sum >= INT64_MAX / 100000000) return false;
+    word = (word * 10 + (word >> 8)) & UINT64_C(0x00ff00ff00ff00ff);
+    word = (word * 100 + (word >> 16)) & UINT64_C(0x0000ffff0000ffff);
+    *sum = *sum * 100000000 + (uint32_t)(word * 10000 + (word >> 32));
+    return true;
 }
 
 /* Appends them to `value`, as far as it holds them: `ret_is_cut` is set otherwise. Returns how many there were. */
 static inline size_t score_take_digits(struct slice text, size_t *at, uint64_t *value, bool *ret_is_cut) {
     size_t from = *at, to = from;
     uint64_t sum = *value;
+    while (text.bytes - to >= 8 && score_take_eight(text.data + to, &sum)) to += 8;
     for (; to < text.bytes && text.data[to] >= '0' && text.data[to] <= '9'; to++) {
         if (sum < INT64_MAX / 10)
             sum = 10 * sum + (uint64_t)(text.data[to] - '0');

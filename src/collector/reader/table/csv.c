@@ -1,6 +1,8 @@
 /* CSV (reader/table/csv.h). */
 #include "reader/table/csv.h"
 
+#include <endian.h>
+
 struct csv csv_of(char *text, size_t bytes) {
     struct csv csv = {text, text + bytes, 1, ',', false, false};
     if (bytes >= 3 && memcmp(text, "\xef\xbb\xbf", 3) == 0) csv.at += 3;
@@ -32,18 +34,21 @@ static enum status csv_take_quoted(char **at, char *end, char separator, uint64_
     }
 }
 
-/* Whether one of eight bytes is the separator, or as low as a quote or a line's end (Hacker's Delight, 6-1). */
-static bool csv_may_break(const char *bytes, char separator) {
+/* How many of eight bytes come before one that is the separator, or as low as a quote or a line's end (Hacker's Delight, 6-1). */
+static unsigned csv_plain_bytes(const char *bytes, char separator) {
     const uint64_t ones = UINT64_MAX / UINT8_MAX;
     uint64_t word;
     memcpy(&word, bytes, sizeof word);
+    word = le64toh(word);
     uint64_t others = word ^ ones * (uint8_t)separator;
-    return ((((word - ones * ('"' + 1)) & ~word) | ((others - ones) & ~others)) & ones * 0x80) != 0;
+    uint64_t marks = (((word - ones * ('"' + 1)) & ~word) | ((others - ones) & ~others)) & ones * 0x80;
+    return marks != 0 ? (unsigned)__builtin_ctzll(marks) / 8 : 8;
 }
 
 static enum status take_bare(const struct csv *csv, char **at, struct slice *ret_field) {
     char *from = *at;
-    while (csv->end - *at >= 8 && !csv_may_break(*at, csv->separator)) *at += 8;
+    for (unsigned plain = 8; plain == 8 && csv->end - *at >= 8; *at += plain)
+        plain = csv_plain_bytes(*at, csv->separator);
     while (!at_break(*at, csv->end, csv->separator)) {
         if (**at == '"' && !csv->is_lenient) return STATUS_BAD_FORMAT;
         (*at)++;
