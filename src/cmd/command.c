@@ -23,6 +23,20 @@ void command_print_json(json_t *json, size_t flags) {
     json_decref(json);
 }
 
+void command_print_long_json(json_t *json, const char *field, json_t *(*next)(void *context), void *context) {
+    const char *before = "";
+    (void)putchar('{');
+    (void)json_dumpf(json, stdout, JSON_EMBED);
+    (void)printf(", \"%s\": [", field);
+    for (json_t *element; (element = next(context)) != NULL; before = ", ") {
+        (void)fputs(before, stdout);
+        (void)json_dumpf(element, stdout, 0);
+        json_decref(element);
+    }
+    (void)puts("]}");
+    json_decref(json);
+}
+
 void command_print_numbered_json(const char *field, uint64_t number, json_t *json) {
     CHECK(json != NULL);
     (void)printf("{\"%s\": %" PRIu64 ", ", field, number);

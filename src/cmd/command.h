@@ -183,6 +183,8 @@ void command_print_json(json_t *json, size_t flags);
 void command_print_kept_json(const json_t *json, size_t flags);
 /* The same for an object that is not empty, with a first field that may be too large for a json_int_t. */
 void command_print_numbered_json(const char *field, uint64_t number, json_t *json);
+/* With a last field that is too long an array for memory. `next` gives up each element, and then NULL. */
+void command_print_long_json(json_t *json, const char *field, json_t *(*next)(void *context), void *context);
 /* A JSON string of any bytes, such as a path. If they are not UTF-8, they are cleaned as for the screen. */
 json_t *command_json_text(const char *text);
 /* Prints an error and returns COMMAND_REFUSED. `error` is the stable name (status_name); the message says what

@@ -11,7 +11,7 @@ def run(command: str, *arguments: str, expect: int = 0) -> str:
 
 
 def ask(subject: str, title: str = "Which class?") -> str:
-    return json.loads(run("ask", "--title", title, "--hypotheses", "clean,tainted", "--about", subject, "--json"))["question"]
+    return run("ask", "--title", title, "--hypotheses", "clean,tainted", "--about", subject).strip()
 
 
 def certified(name: str) -> str:

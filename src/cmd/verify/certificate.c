@@ -210,7 +210,7 @@ static int certificate_run(const struct invocation *invocation) {
 const struct command command_certificate = {
     .name = "certificate",
     .arguments = "MEMBER_DIR [QUESTION|SUBJECT]",
-    .help = "Save the certificate of a list, table, question or family to a file",
+    .help = "Save the certificate of a list, table, question or family",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 2,

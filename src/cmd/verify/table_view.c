@@ -64,32 +64,26 @@ static struct case_row table_view_take_row(const struct verify_result *result, s
                              row.odds, row.ballots};
 }
 
-/* Row by row, since a million objects would take a gigabyte. */
-static void table_view_print_json(const struct verify_result *result) {
-    json_t *json = table_view_summary(result);
-    MUST(json_object_set_new(json, "cases", json_array()));
-    char *frame = json_dumps(json, JSON_ENSURE_ASCII);
-    CHECK(frame != NULL);
-    const char *end = strrchr(frame, ']');
-    (void)fwrite(frame, 1, (size_t)(end - frame), stdout);
-    for (struct slice rest = result->table.rows; rest.bytes > 0;) {
-        const struct case_row row = table_view_take_row(result, &rest);
-        json_t *one = json_pack("{s:o, s:s, s:o, s:I, s:i}", "subject", shown_string(row.subject), "status",
-                                row.outcome.bytes > 0 ? "decided" : "undecided", "outcome", shown_string(row.outcome),
-                                "one_in", (json_int_t)row.one_in, "ballots", (int)row.ballots);
-        CHECK(one != NULL);
-        (void)json_dumpf(one, stdout, JSON_ENSURE_ASCII);
-        json_decref(one);
-        if (rest.bytes > 0) (void)fputs(", ", stdout);
-    }
-    (void)puts(end);
-    free(frame);
-    json_decref(json);
+struct table_view_rows {
+    const struct verify_result *result;
+    struct slice rest;
+};
+
+static json_t *table_view_next_object(void *context) {
+    struct table_view_rows *rows = context;
+    if (rows->rest.bytes == 0) return NULL;
+    const struct case_row row = table_view_take_row(rows->result, &rows->rest);
+    json_t *one = json_pack("{s:o, s:s, s:o, s:I, s:i}", "subject", shown_string(row.subject), "status",
+                            row.outcome.bytes > 0 ? "decided" : "undecided", "outcome", shown_string(row.outcome),
+                            "one_in", (json_int_t)row.one_in, "ballots", (int)row.ballots);
+    CHECK(one != NULL);
+    return one;
 }
 
 void table_view_print(const struct verify_result *result, bool is_json) {
     if (is_json) {
-        table_view_print_json(result);
+        struct table_view_rows rows = {result, result->table.rows};
+        command_print_long_json(table_view_summary(result), "cases", table_view_next_object, &rows);
         return;
     }
     table_view_print_summary(stdout, result);
