@@ -5,10 +5,10 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/un.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "base/check.h"
-#include "client/connection.h"
 #include "fail2ban/fail2ban_config.h"
 #include "text/text.h"
 
@@ -17,6 +17,12 @@
 
 /* The server answers after it has run the actions, to each of which it gives a minute. */
 enum { FAIL2BAN_TIMEOUT_MS = 90000, FAIL2BAN_HASTE_MS = 4000, FAIL2BAN_PIECE_BYTES = 16384 };
+
+uint64_t fail2ban_now_ms(void) {
+    struct timespec now;
+    (void)clock_gettime(CLOCK_MONOTONIC, &now);
+    return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
+}
 
 struct fail2ban_socket fail2ban_socket_of(const char *folder) {
     struct fail2ban_socket server = {0};
@@ -35,7 +41,7 @@ struct fail2ban_socket fail2ban_socket_of(const char *folder) {
 
 struct fail2ban_socket fail2ban_socket_in_haste(const char *folder) {
     struct fail2ban_socket server = fail2ban_socket_of(folder);
-    server.deadline_ms = client_now_ms() + FAIL2BAN_HASTE_MS;
+    server.deadline_ms = fail2ban_now_ms() + FAIL2BAN_HASTE_MS;
     return server;
 }
 
@@ -88,7 +94,7 @@ static bool fail2ban_send(int connection, const char *const *words) {
 }
 
 static int64_t fail2ban_left_ms(const struct fail2ban_socket *server) {
-    return server->deadline_ms == 0 ? FAIL2BAN_TIMEOUT_MS : (int64_t)(server->deadline_ms - client_now_ms());
+    return server->deadline_ms == 0 ? FAIL2BAN_TIMEOUT_MS : (int64_t)(server->deadline_ms - fail2ban_now_ms());
 }
 
 static json_t *fail2ban_receive(const struct fail2ban_socket *server, int connection) {

@@ -11,8 +11,11 @@
 
 struct fail2ban_socket {
     char path[CONFIG_PATH_BYTES];
-    uint64_t deadline_ms; /* by client_now_ms, for all requests together; 0: each may take as long as an action */
+    uint64_t deadline_ms; /* by fail2ban_now_ms, for all requests together; 0: each may take as long as an action */
 };
+
+/* Monotonic. */
+uint64_t fail2ban_now_ms(void);
 
 /* As the configuration in `folder` names it. */
 struct fail2ban_socket fail2ban_socket_of(const char *folder);

@@ -135,14 +135,8 @@ static bool jail_lifts_unban(const struct jail_lifts_watcher *watcher, const cha
     return is_done;
 }
 
-static uint64_t jail_lifts_now_ms(void) {
-    struct timespec now;
-    (void)clock_gettime(CLOCK_MONOTONIC, &now);
-    return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
-}
-
 static uint64_t jail_lifts_up_s(const struct jail_lifts_watcher *watcher) {
-    return (jail_lifts_now_ms() - watcher->started_ms) / 1000;
+    return (fail2ban_now_ms() - watcher->started_ms) / 1000;
 }
 
 /* Whether a ban is older than fail2ban's start, and that start is recent. */
@@ -191,7 +185,7 @@ static bool jail_lifts_apply(struct jail_lifts_watcher *watcher) {
     if (watcher->present.count == 0) return true;
     json_t *jails = fail2ban_jails(watcher->server);
     bool is_done = jails != NULL;
-    if (jails == NULL) watcher->started_ms = jail_lifts_now_ms();
+    if (jails == NULL) watcher->started_ms = fail2ban_now_ms();
     for (size_t i = 0; i < json_array_size(jails); i++)
         is_done &= jail_lifts_apply_to(watcher, json_string_value(json_array_get(jails, i)));
     json_decref(jails);
@@ -211,11 +205,11 @@ static void jail_lifts_run(struct jail_lifts_watcher *watcher, int events) {
         bool is_watched =
             inotify_add_watch(events, state,
                               IN_MOVED_TO | IN_DELETE_SELF | IN_MOVE_SELF | IN_ONLYDIR | IN_DONT_FOLLOW) >= 0;
-        bool is_changed = jail_lifts_load(watcher), is_due = jail_lifts_now_ms() >= due_ms;
+        bool is_changed = jail_lifts_load(watcher), is_due = fail2ban_now_ms() >= due_ms;
         if (is_changed || is_due) {
             bool is_early = jail_lifts_up_s(watcher) < JAIL_LIFTS_RESTORING_S, is_done = jail_lifts_apply(watcher);
             if (is_changed && !is_done) retry_ms = JAIL_LIFTS_RETRY_MS;
-            due_ms = is_done && !is_early ? UINT64_MAX : jail_lifts_now_ms() + retry_ms;
+            due_ms = is_done && !is_early ? UINT64_MAX : fail2ban_now_ms() + retry_ms;
             if (is_due && retry_ms < JAIL_LIFTS_IDLE_MS) retry_ms *= 2;
         }
         (void)poll(NULL, 0, JAIL_LIFTS_PAUSE_MS);
@@ -230,7 +224,7 @@ void jail_lifts_watch(const char *home, const struct fail2ban_socket *server, co
     int events = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
     watcher.server = server;
     watcher.home = home;
-    watcher.started_ms = jail_lifts_now_ms();
+    watcher.started_ms = fail2ban_now_ms();
     watcher.marks = open(marks, O_PATH | O_DIRECTORY | O_CLOEXEC);
     if (events >= 0 && watcher.marks >= 0) jail_lifts_run(&watcher, events);
 }
