@@ -107,6 +107,12 @@ class Machine:
         except urllib.error.HTTPError as refusal:
             return refusal.code
 
+    def await_handover(self) -> None:
+        """Until the last change is signed, its files have the old roster."""
+        epoch = json.loads(run("status", self.directory, "--json"))["epoch"]
+        token, path = (self.directory / "token").read_text().strip(), f"/v1/handovers/{epoch - 1}"
+        Cluster.wait_until(lambda: self.call(token, path) == 200, "the handover is signed")
+
 
 def token_in(line: str) -> str:
     return base64.b64decode(line.split(":")[1])[33:65].hex()
