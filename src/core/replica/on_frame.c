@@ -94,10 +94,15 @@ static enum status frame_on_fetch_batch(struct replica *r, uint32_t from, const 
     return replica_serve(r, from, &frame->fetch_batch);
 }
 
+enum { UNASKED_BLOCKS_MAX = 8 };
+
 static enum status frame_on_fetch_block(struct replica *r, uint32_t from, const struct frame *frame) {
     enum status status = agreement_on_fetch_block(r->agreement, from, &frame->fetch_block);
     if (status != STATUS_NOT_FOUND) return status;
-    /* The block may already be final here, so send a range. */
+    /* The block may already be final here, so send a range. A peer that lacks many asks one member at a time for them. It asks
+     * everybody for a block, and often, so long answers would drown it on a slow link. */
+    uint64_t height = machine_height(r->machine);
+    if (height - num_min_u64(height, r->known[from].height) > UNASKED_BLOCKS_MAX) return STATUS_NOT_FOUND;
     return replica_send_range(r, from, r->known[from].height + 1);
 }
 
