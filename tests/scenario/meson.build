@@ -114,10 +114,10 @@ test('an objection that is made while its member catches up stands', sweep, args
   suite: 'scenario')
 
 test('an objection is undone while it moves to a renewed lane', sweep, args: ['--members', '4', '--hosts', '5', '--faults', '20',
-  '--seconds', '30', '--every', '4000', '--images', '20', '--seed', '114', '--shrink', '0'], suite: 'scenario')
+  '--seconds', '30', '--every', '4000', '--images', '20', '--seed', '114', '--rules', '8', '--shrink', '0'], suite: 'scenario')
 
 test('a clock that steps an hour ahead lets an idle member forget subjects', sweep, args: ['--members', '1', '--faults', '30',
-  '--accidents', '2', '--topics', '--seconds', '30', '--seed', '500003', '--shrink', '0'], suite: 'scenario')
+  '--accidents', '2', '--topics', '--seconds', '30', '--seed', '500003', '--rules', '8', '--shrink', '0'], suite: 'scenario')
 
 test('the one who remembers is in a view that it cannot prove', sweep, args: ['--members', '2', '--hosts', '4', '--faults', '20',
   '--seconds', '30', '--every', '4000', '--accidents', '10', '--seed', '39', '--rules', '7', '--shrink', '0'], suite: 'scenario')
@@ -131,7 +131,7 @@ foreach name, arguments : {
 endforeach
 
 test('a founder loses the block that admits its partner', sweep, args: ['--members', '1', '--vacant', '4', '--changes', '120',
-  '--seconds', '30', '--faults', '10', '--accidents', '10', '--seed', '500046', '--shrink', '0'], suite: 'scenario')
+  '--seconds', '30', '--faults', '10', '--accidents', '10', '--seed', '500046', '--rules', '8', '--shrink', '0'], suite: 'scenario')
 
 test('a clock steps towards the block that shows the lists to be fresh', sweep, args: ['--members', '2', '--faults', '60',
   '--accidents', '40', '--seconds', '30', '--every', '4000', '--seed', '61235159', '--rules', '7', '--shrink', '0'], suite: 'scenario')
@@ -139,6 +139,20 @@ test('a clock steps towards the block that shows the lists to be fresh', sweep, 
 test('a ban is taken back while its report moves to a renewed lane', sweep, args: ['--members', '7', '--hosts', '8', '--faults', '20',
   '--seconds', '30', '--every', '4000', '--accidents', '10', '--changes', '20', '--vacant', '1', '--seed', '1016', '--rules', '7', '--shrink', '0'],
   suite: 'scenario')
+
+test('a recovering member does not drown on a slow link', sweep, args: ['--members', '4', '--accidents', '2', '--network', 'wan',
+  '--bandwidth', '8', '--seconds', '90', '--every', '4000', '--seed', '9116002', '--rules', '8', '--shrink', '0'], suite: 'scenario')
+
+foreach name, seed : {
+  'an accident waits while a newcomer has a damaged ledger': '9113030',
+  'an admission is made and withdrawn after all had settled': '9113470',
+}
+  test(name, sweep, args: ['--members', '3', '--vacant', '1', '--changes', '60', '--faults', '60', '--accidents', '40', '--seconds', '30',
+    '--every', '4000', '--seed', seed, '--rules', '8', '--shrink', '0'], suite: 'scenario')
+endforeach
+
+test('a clock steps back after its last batch ended in a crash', sweep, args: ['--members', '1', '--hosts', '3', '--faults', '60',
+  '--seconds', '30', '--every', '8000', '--seed', '9102300', '--rules', '8', '--shrink', '0'], suite: 'scenario')
 
 # The sweep's stand-in signatures must not hide this attack.
 foreach version : ['3', '4']

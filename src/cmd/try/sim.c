@@ -128,7 +128,7 @@ static void sim_print_json(const struct sim_report *report, uint64_t seed, const
                   {"nullified", report->nullified},   {"faults", report->faults},
                   {"crashes", report->crashes},       {"lies", report->lies},
                   {"proofs", report->proofs},         {"settled_views", report->settled_views},
-                  {"verdicts", report->verdicts}};
+                  {"verdicts", report->verdicts},     {"cases", report->cases}};
     json_t *json = json_pack("{s:b, s:o}", "ok", report->violation == NULL, "violation",
                              command_json_text(report->violation != NULL ? report->violation : ""));
     for (size_t i = 0; i < sizeof counts / sizeof *counts; i++)
@@ -158,6 +158,7 @@ static void sim_print_text(const struct sim_report *report, uint64_t seed, const
                " additions to firewalls\n",
                report->bans, report->deltas, report->refused, report->blocks);
     if (report->verdicts > 0) printf("  verdicts that a plain model confirmed: %" PRIu64 "\n", report->verdicts);
+    if (report->cases > 0) printf("  cases of a jury that a plain model confirmed: %" PRIu64 "\n", report->cases);
     if (report->successors > 0) printf("  successors: %" PRIu64 "\n", report->successors);
     printf("  root of the last height: %s\n", root);
 }

@@ -41,6 +41,9 @@
     X(STUCK_IN_RECOVERY, stuck_in_recovery)                                                                          \
     X(TRIMMED_BY_TODAYS_HEADS, trimmed_by_todays_heads)                                                              \
     X(TRIMMED_WITHOUT_WEIGHTS, trimmed_without_weights)                                                              \
+    X(EXECUTED_BEFORE_OWN_VOTE, executed_before_own_vote)                                                            \
+    X(ODDS_IGNORE_LIARS, odds_ignore_liars)                                                                          \
+    X(DOCKET_SKIPS_UNDECIDED, docket_skips_undecided)                                                                \
     X(PROLONGING_NOT_STORED, prolonging_not_stored)                                                                  \
     X(LOADED_SIGHTINGS_NOT_COMPARED, loaded_sightings_not_compared)                                                  \
     X(TAKING_BACK_NOT_RETRACTED, taking_back_not_retracted)                                                          \

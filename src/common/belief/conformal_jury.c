@@ -1,6 +1,7 @@
 #include "belief/conformal_jury.h"
 
 #include "base/check.h"
+#include "base/planted_bug.h"
 #include "quorum/quorum.h"
 
 static uint32_t conformal_majority(uint32_t members) { return members / 2 + 1; }
@@ -40,6 +41,7 @@ struct conformal_ballot conformal_leader(const struct conformal_ballot *ballots,
     }
     if (answer < 0 || backers < majority) return CONFORMAL_NO_BALLOT;
     const uint64_t reached = conformal_select(odds, backers, backers - majority);
+    if (PLANTED_BUG(ODDS_IGNORE_LIARS)) return (struct conformal_ballot){answer, (uint32_t)reached};
     return (struct conformal_ballot){answer, (uint32_t)(reached * (majority - liars) / (members - liars))};
 }
 

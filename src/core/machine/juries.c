@@ -1,6 +1,7 @@
 #include "machine/juries.h"
 
 #include "base/check.h"
+#include "base/planted_bug.h"
 #include "belief/conformal_jury.h"
 #include "codec/cbor.h"
 #include "machine/state.h"
@@ -140,6 +141,7 @@ static uint64_t juries_log(struct machine *machine, struct docket *docket, struc
     verdict->later = (struct later_fields){1, writer_slice(&writer)};
     uint64_t leaf = machine_append_verdict(machine, verdict, ports);
     verdict->later = (struct later_fields){0};
+    if (PLANTED_BUG(DOCKET_SKIPS_UNDECIDED) && verdict->status != QUESTION_DECIDED) return leaf;
     docket->sealed = docket_position_after(entry, verdict);
     docket->leaves[docket_leaves_count(docket->sealed.number) - 1] = leaf;
     return leaf;

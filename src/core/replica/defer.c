@@ -5,6 +5,7 @@
  * commit due at once.
  *
  * Invariant: nothing that leaves before its commit can be contradicted after a crash, or claims that something is durable. */
+#include "base/planted_bug.h"
 #include "replica/state.h"
 
 /* Acknowledgements and clients wait for the commit, so it is put off by this fraction of delta at most. */
@@ -67,5 +68,6 @@ bool replica_may_defer(const struct replica *r, struct replica_time now) {
  * view, and another block would take the height. A member that is alone completes every one. */
 bool replica_saves_first(const struct replica *r, uint64_t height) {
     bool is_at_risk = r->heads == 1 || r->hasty_height > r->saved_height;
+    if (PLANTED_BUG(EXECUTED_BEFORE_OWN_VOTE) && !quorum_is_small(r->heads)) return false;
     return is_at_risk && r->signer != NULL && !r->restoring && height > r->saved_height;
 }

@@ -50,7 +50,8 @@ static bool accidents_may_forget_again(const struct sim_member *body) {
 static bool will_be_without_memory(const struct sim_member *body) {
     const struct sim *sim = body->sim;
     if (sim_counts(sim, body->body)) return is_without_memory(body) || accidents_may_forget_again(body);
-    return !body->is_gone && body->came_for > sim->newest_epoch && sim->lost[body->number];
+    bool is_struck = sim->lost[body->number] || body->restart != START_KEPT || body->flip != 0;
+    return !body->is_gone && body->came_for > sim->newest_epoch && is_struck;
 }
 
 static bool is_one_too_many(const struct sim_member *body) {
@@ -119,6 +120,7 @@ static uint64_t accidents_place_of(const struct vote *vote) { return vote->epoch
 void sim_accidents_voted(struct sim_member *body, const struct vote *vote) {
     uint64_t *newest = &body->votes[vote->kind - 1];
     *newest = num_max_u64(*newest, accidents_place_of(vote));
+    if (vote->kind == VOTE_FINALIZE && body->unsaved_finalize == 0) body->unsaved_finalize = accidents_place_of(vote);
 }
 
 void sim_accidents_heard(struct sim_member *body, const struct vote *vote) {

@@ -147,6 +147,21 @@ void sim_audit_sent(struct sim_member *body, struct slice bytes) {
                       (unsigned long long)vote.view);
 }
 
+/* A crash now would undo the finalization. A second block at its height also takes a liar and several lost frames, which chance
+ * hardly ever brings together, so the opening itself is the violation. */
+void sim_audit_executed(struct sim_member *body, struct slice finalization) {
+    struct vote_certificate certificate;
+    struct reader reader = reader_of(finalization);
+    uint32_t others = 0;
+    if (body->unsaved_finalize == 0 || vote_certificate_take(&reader, &certificate) != STATUS_OK) return;
+    if ((certificate.epoch << 32 | certificate.view) < body->unsaved_finalize) return;
+    for (uint32_t i = 0; i < certificate.count; i++) others += certificate.votes[i].member != body->number;
+    const struct sim_epoch *epoch = sim_epoch(body->sim, certificate.epoch);
+    if (!quorum_met(others, epoch->heads, epoch->base))
+        sim_violation(body->sim, "a block is executed before the vote that makes it final is durable",
+                      "member %u in view %llu", body->number, (unsigned long long)certificate.view);
+}
+
 void sim_audit_said(struct sim_member *body, struct sim_member *receiver, struct slice bytes) {
     struct sim *sim = body->sim;
     struct frame frame;
@@ -272,6 +287,7 @@ void sim_audit_proof(struct sim_member *body, uint32_t guilty) {
 
 /* What it heard before the crash may not have been persisted. */
 void sim_audit_crash(struct sim_member *body) {
+    body->unsaved_finalize = 0;
     for (uint32_t m = 0; m < body->sim->config.members; m++) audit_forget(&body->heard_since[m]);
     memset(body->proven, 0, body->sim->config.members * sizeof *body->proven);
 }

@@ -170,6 +170,34 @@ static void look_at_topic(struct sim_member *body, uint64_t height) {
         sim_violation(body->sim, "a certificate file says something else", "member %u, about a list", body->number);
 }
 
+/* The rows are the model's, and the proof is the member's. */
+static void look_at_table(struct sim_member *body, const struct checkpoint *certified) {
+    struct sim *sim = body->sim;
+    const uint64_t leaf = sim_jury_last_leaf(sim);
+    if (leaf == 0 || leaf >= certified->size || (certified->height + body->number) % SAMPLE_EVERY != 0) return;
+    if (machine_height(body->machine) != certified->height || !sim_handed_over(body->replica)) return;
+    struct certificate_room *room = certificates_room_of(sim);
+    const struct certificate_log log = {body->disk, sim->disk->read_leaf, sim->disk->read_node, 0};
+    const struct verify_policy policy = {.wanted = WANTED_TABLE, .topic = slice_of_text(SIM_JURY)};
+    struct writer pieces = writer_of(room->pieces, sizeof room->pieces), whole = pieces;
+    struct writer file = writer_of(room->file, sizeof room->file);
+    struct verify_result result;
+    enum verify_step step;
+    enum status status = replica_certificate(body->replica, &log, NULL, leaf, &pieces, &file);
+    if (status == STATUS_OK) {
+        size_t at = certificate_entries_offset(writer_slice(&file));
+        writer_put(&whole, file.data, at);
+        sim_jury_put_table(sim, &whole);
+        writer_put(&whole, file.data + at, file.bytes - at);
+        status = verify_certificate(writer_slice(&whole), &sim->genesis, &policy, room->scratch, sizeof room->scratch,
+                                    &result, &step);
+    }
+    sim->report.certificates++;
+    if (status != STATUS_OK)
+        sim_violation(sim, "a table's certificate can't be made or verified", "member %u: %s", body->number,
+                      status_text(status));
+}
+
 /* Samples a varying open question when the newest state is certified. */
 static void look_at_sample(struct sim_member *body, const struct checkpoint *certified) {
     struct machine *machine = replica_machine(body->replica);
@@ -194,6 +222,7 @@ void sim_check_certificates(struct sim_member *body, uint64_t height) {
     if (replica_certified(body->replica, &certified, signatures, &count) != STATUS_OK) return;
     look_at_verdicts(body, &certified);
     look_at_sample(body, &certified);
+    look_at_table(body, &certified);
     if (body->sim->config.has_topics) look_at_topic(body, certified.height);
 }
 

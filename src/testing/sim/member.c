@@ -72,6 +72,8 @@ static void body_prune(struct sim_member *body, uint64_t height) {
 
 void sim_after_input(struct sim_member *body) {
     struct sim *sim = body->sim;
+    /* A step that ends in a crash may have dated a batch too. */
+    if (sim_honest(body)) sim->latest_clock_us = num_max_u64(sim->latest_clock_us, sim_true_us(body));
     if (!body->doomed && replica_may_defer(body->replica, sim_time(body))) {
         if (body->outgoing_count > 0) sim_on_deferral(sim);
         sim_release(body);
@@ -110,6 +112,7 @@ void sim_after_input(struct sim_member *body) {
                       (unsigned long long)status.lost_view, body->number);
     body->remembers = memory;
     memcpy(body->durable_votes, body->votes, sizeof body->votes);
+    body->unsaved_finalize = 0;
     body->is_sure = !status.is_asking;
     if (body->is_sure || memory == MEMORY_LOST) body->is_unwitting = false;
     body_prune(body, status.checkpoint.height);

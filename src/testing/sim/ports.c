@@ -49,6 +49,8 @@ static void port_height(void *context, uint64_t height, const struct hash *block
     struct sim_member *body = context;
     body->storage.persist_height(body->disk, height, block_hash, block, finalization, time_us, checkpoint);
     body->in_height = false;
+    sim_jury_check_height(body);
+    if (sim_honest(body)) sim_audit_executed(body, finalization);
     if (sim_honest(body)) sim_check_height(body, height, block_hash, block, checkpoint);
     after_write(body);
 }
@@ -205,6 +207,11 @@ static void port_event(void *context, const struct replica_event *event) {
                       status_text(event->status));
 }
 
+static void port_items(void *context, uint32_t member, uint64_t seq, const struct item *items, uint32_t count) {
+    sim_trimmed_executed(context, member, seq, items, count);
+    for (uint32_t i = 0; i < count; i++) sim_jury_executed(context, member, &items[i]);
+}
+
 struct replica_ports sim_ports_of(struct sim_member *body) {
     const struct replica_storage storage = {.context = body,
                                             .persist_batch = port_batch,
@@ -233,9 +240,6 @@ struct replica_ports sim_ports_of(struct sim_member *body) {
                                             .read_snapshot = port_read_snapshot,
                                             .read_chunk = port_read_chunk,
                                             .read_node = port_read_node};
-    return (struct replica_ports){.storage = storage,
-                                  .context = body,
-                                  .send = sim_port_send,
-                                  .event = port_event,
-                                  .executed = sim_trimmed_executed};
+    return (struct replica_ports){
+        .storage = storage, .context = body, .send = sim_port_send, .event = port_event, .executed = port_items};
 }

@@ -316,6 +316,11 @@ static bool is_silent(struct sim *sim) {
 /* A newcomer whose admission was withdrawn would go on asking, but the daemon has no link with it. It may not have come yet. */
 static bool progress_send_guests_home(struct sim *sim) {
     if (!sim_run_until(sim, sim->now_us + IDLE_US)) return false;
+    for (uint32_t m = 0; m < sim->config.members; m++) {
+        struct machine_admission admission;
+        const struct sim_member *body = &sim->members[m];
+        if (sim_counts(sim, m) && body->replica != NULL && machine_admission(body->machine, &admission)) return true;
+    }
     for (uint32_t m = 0; m < sim->config.members; m++)
         if (sim->members[m].came_for > sim->newest_epoch) sim_crash(sim, m);
     return true;
@@ -340,8 +345,12 @@ static bool progress_pass_due(struct sim *sim) {
 
 bool sim_idle(struct sim *sim) {
     if (sim->liars > 0 || sim_is_stranded(sim)) return true;
+    const uint64_t called_for = sim->called_for;
     if (sim->called_for > sim->newest_epoch && !progress_send_guests_home(sim)) return false;
     if (!is_calm(sim) && !sim_run_until(sim, sim->now_us + CALM_US)) return false;
+    /* Items that waited for a lane's renewal can admit a guest after all had settled. */
+    if (sim->called_for > called_for && sim->called_for > sim->newest_epoch && !progress_send_guests_home(sim))
+        return false;
     /* Counts cover only the current second. First let empty batches pass the last window, and late votes arrive. */
     if (!sim_run_until(sim, sim->now_us + IDLE_US) || !progress_pass_due(sim)) return false;
     uint64_t until_us = sim->now_us + IDLE_US;

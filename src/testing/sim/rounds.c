@@ -85,6 +85,7 @@ static void sim_rounds_check_one(struct sim_member *body, uint64_t index) {
         slice_equal(belief.topic, slice_of_text("secret")))
         sim_violation(sim, "a secret ballot counts before voting has closed", "at member %u", body->number);
     if (!record_belief_is_round(&belief) || belief.status != QUESTION_DECIDED) return;
+    if (record_belief_is_case(&belief)) return; /* honest members disagree there (sim/juries.c) */
     sim->report.rounds++;
     CHECK(belief.height > 0 && belief.height <= sim->finals_count);
     if (sim->liars > sim->finals[belief.height - 1].heads / 4) return;
@@ -100,6 +101,7 @@ void sim_check_round_leaf(struct sim_member *body, uint64_t index, struct slice 
     enum record_kind kind;
     if (!sim->config.has_topics || sim->genesis.rules < RULES_ONE_VERDICT || sim->liar[body->number]) return;
     if (record_belief_read(bytes, &kind, &belief) != STATUS_OK || !record_belief_is_round(&belief)) return;
+    sim_jury_check_verdict(body, index, &belief);
     if (sim->config.changes == 0 && belief.items <= quorum_minority(sim->config.members - sim->config.vacant))
         sim_violation(sim, "a minority has sealed a round", "%.*s, at member %u", (int)belief.title.bytes,
                       belief.title.data, body->number);

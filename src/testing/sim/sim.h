@@ -126,6 +126,7 @@ struct sim_report {
     uint64_t held;          /* likewise, entries that a liar held back */
     uint64_t rounds;        /* likewise, decided rounds of juries and series */
     uint64_t verdicts;      /* of trimmed questions, which the model confirmed */
+    uint64_t cases;         /* likewise, sealed by a calibrated jury */
     uint64_t bans;          /* lines that hosts sent, and had answered */
     uint64_t deltas;        /* that brought a host's copy further */
     uint64_t refused;       /* lists and deltas that hosts refused */

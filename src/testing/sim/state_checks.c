@@ -1,7 +1,6 @@
 /* Invariants of an honest member's executed state: block time, its lanes, and the contents beside the batches. */
 #include "sim/world.h"
 
-#include "base/num.h"
 #include "base/rules.h"
 
 /* A member without weight does not move the time, and older rules let a liar hold it back. */
@@ -21,7 +20,6 @@ static void state_check_time(struct sim_member *body, uint32_t member, const str
 void sim_check_state(struct sim_member *body) {
     struct sim *sim = body->sim;
     const struct machine *machine = replica_machine(body->replica);
-    sim->latest_clock_us = num_max_u64(sim->latest_clock_us, sim_true_us(body));
     /* The state enters an epoch only with its first block. */
     if (body->checked_height == machine_height(machine) || machine_next_roster(machine) != NULL) return;
     body->checked_height = machine_height(machine);

@@ -177,6 +177,7 @@ void sim_topics_act(struct sim *sim, uint32_t member) {
     if (sim->config.is_crowded && sim->crowd < TOPICS_CROWD && sim_honest(body) && body->replica != NULL)
         topics_crowd(sim, body);
     if (!prng_chance(&sim->workload, 2, sim->config.members)) return;
+    if (sim_has_cases(sim)) sim_jury_act(sim);
     if (prng_chance(&sim->workload, 1, 2)) sim_rounds_act(sim);
     if (prng_chance(&sim->workload, 1, 4)) topics_vote(sim);
     for (uint32_t left = sim_has_covers(sim) ? 3 : 1; left > 0; left--) topics_report_together(sim);

@@ -223,6 +223,7 @@ void sim_close(struct sim *sim) {
     sim_certificates_close(sim);
     sim_lists_close(sim);
     sim_trimmed_forget(sim, 0);
+    sim_jury_close(sim);
     void *pieces[] = {sim->members, sim->liar, sim->lost,    sim->clock_us, sim->drift,  sim->drift_us, sim->side,
                       sim->faults,  sim->said, sim->blocked, sim->queues,   sim->events, sim->finals,   sim->sealed};
     for (size_t i = 0; i < sizeof pieces / sizeof *pieces; i++) free(pieces[i]);

@@ -13,6 +13,9 @@
 /* How long an observation is shared. */
 #define SIM_SHARED_SIGHT_US UINT64_C(5000000)
 enum { SIM_SUBJECTS = 8, SIM_TOPICS = 3, SIM_ROUND_TOPICS = 3, SIM_ROUND_BYTES = 48 };
+/* The calibrated jury, and the least lifetime that it ever has. */
+#define SIM_JURY           "cases"
+#define SIM_BALLOT_LIFE_US UINT64_C(3000000)
 /* Before rules 6, the terms of a list always take one member more. */
 enum { SIM_LIARS_TOLERATED = 2 };
 
@@ -151,6 +154,7 @@ struct sim_member {
     struct said *heard_since;           /* by liar: what it heard in this life */
     uint64_t votes[VOTE_KINDS];         /* positions of its newest votes (accidents.c) */
     uint64_t durable_votes[VOTE_KINDS]; /* the same, at the last commit */
+    uint64_t unsaved_finalize;          /* position of its first such vote since then; 0: none */
     uint64_t *heard_votes;              /* [member * VOTE_KINDS + kind - 1]: the same, as received from peers */
 
     struct sim_secret secret; /* of its latest question */
@@ -274,6 +278,7 @@ struct sim {
     uint32_t crowd;                          /* subjects of it that were submitted */
     struct modelled_question *modelled;      /* trimmed_model.c: a list of the open ones */
     uint64_t modelled_height;                /* the newest that the model has seen */
+    struct jury_model *jury;                 /* allocated on first use */
 
     struct sim_report report;
 };
@@ -422,6 +427,7 @@ void sim_audit_sent(struct sim_member *body, struct slice frame);
 void sim_audit_said(struct sim_member *body, struct sim_member *receiver, struct slice frame);
 void sim_audit_heard(struct sim_member *body, uint32_t from, struct slice frame);
 void sim_audit_kept(struct sim_member *body, const struct header *header, const struct hash *hash);
+void sim_audit_executed(struct sim_member *body, struct slice finalization);
 void sim_audit_proof(struct sim_member *body, uint32_t guilty);
 void sim_audit_crash(struct sim_member *body);
 void sim_audit_close(struct sim *sim);
@@ -482,6 +488,23 @@ void sim_rounds_act(struct sim *sim);
 void sim_check_rounds(struct sim_member *body);
 /* For each leaf that a member logs. */
 void sim_check_round_leaf(struct sim_member *body, uint64_t index, struct slice bytes);
+
+/* juries.c */
+/* Whether the group has a calibrated jury, or is going to. */
+bool sim_has_cases(const struct sim *sim);
+/* Without its vote and odds, on the case that is so many before the present one. The body must be running. */
+struct item_tell sim_ballot(const struct sim_member *body, uint64_t back, char ret_text[SIM_ROUND_BYTES]);
+void sim_jury_proposal(const struct sim *sim, uint32_t one_in, struct item_topic *ret_topic);
+void sim_jury_act(struct sim *sim);
+
+/* jury_model.c: the first three for each item, round's verdict and height, before that height is among the finals. */
+void sim_jury_executed(struct sim_member *body, uint32_t member, const struct item *item);
+void sim_jury_check_verdict(struct sim_member *body, uint64_t leaf, const struct record_belief *verdict);
+void sim_jury_check_height(struct sim_member *body);
+/* The leaf of the model's newest case, or 0; and the lines of a table that ends with it. */
+uint64_t sim_jury_last_leaf(const struct sim *sim);
+void sim_jury_put_table(const struct sim *sim, struct writer *writer);
+void sim_jury_close(struct sim *sim);
 
 /* trimmed_model.c */
 /* The replica's port `executed`. */

@@ -69,6 +69,12 @@ struct slice improvise_bytes(struct improviser *x, struct slice usual);
 /* improviser_items.c: a body that is valid under these rules. */
 struct slice improvise_items(struct improviser *x, uint32_t rules, uint32_t *ret_count);
 
+/* improviser_ballots.c */
+/* Now and then turns the item to the calibrated jury, or gives odds to a report that must have none. */
+void improvise_for_jury(struct improviser *x, struct item *item);
+/* A body of ballots. */
+struct slice improvise_flood(struct improviser *x, uint32_t *ret_count);
+
 /* improviser_lane.c */
 /* Its next batch, or a renewal if the lane is stuck. False: it waits. */
 bool improvise_writing(struct improviser *x, struct frame *ret_frame);

@@ -330,6 +330,8 @@ struct slice improvise_items(struct improviser *x, uint32_t rules, uint32_t *ret
     bool has_budgets = x->sim->config.has_topics && machine_roster(improvise_machine(x))->rules >= RULES_BUDGETS;
     if (has_budgets && rules >= RULES_BUDGETS && improvise_below(x, SPREE_EVERY) == 1)
         return improvise_spree(x, ret_count);
+    if (sim_has_cases(x->sim) && rules >= RULES_CALIBRATED && improvise_below(x, SPREE_EVERY) == 1)
+        return improvise_flood(x, ret_count);
     struct item items[ITEMS_MAX];
     uint32_t count = 0;
     for (uint64_t left = improvise_below(x, ITEMS_MAX + 1); left > 0; left--) {
@@ -337,6 +339,7 @@ struct slice improvise_items(struct improviser *x, uint32_t rules, uint32_t *ret
         item->kind = (enum item_kind)(ITEM_ASK + improvise_below(x, ITEM_TOPIC));
         if ((x->mood.items >> item->kind & 1) == 0) item->kind = ITEM_TELL;
         improvise_item(x, item);
+        if (sim_has_cases(x->sim)) improvise_for_jury(x, item);
         count += item_valid(item) == STATUS_OK && item_rules(item) <= rules;
     }
     /* A small group can't change without it. */
