@@ -47,6 +47,7 @@ function claimOf({ claim, belief, subject, topic, isCalibration, checkpoint, ent
   return {
     Proves: outcome === null ? 'That there is no verdict' : 'A verdict', ...(belief.jury ? { Case: exact(belief.subject) } : { Question: theirs(belief.title) }),
     Subject: belief.subject && belief.subject !== belief.title && theirs(belief.subject),
+    'Worded by': belief.subject && !belief.topic && !belief.isOwnerless && 'Its first asker. Others may have asked in other words.',
     Answer: outcome === null ? belief.disputed === 1n && 'Disputed' : html('strong', {}, theirs(`${outcome} ${belief.number?.unit ?? ''}`.trim())),
     ...backingOf(belief, assurance), Topic: belief.topic, ...about,
   };

@@ -367,7 +367,8 @@ function readBelief(bytes) {
   insist(Array.isArray(value) && [12n, 14n, 18n].includes(value[0]), 'the belief record has the wrong type');
   if (value[0] === 18n) return CALIBRATION(value, 'the calibration');
   const belief = checkBelief(BELIEF(value, 'the belief'));
-  return { ...belief, jury: null, ...(belief.terms?.oneIn ? readCase(belief, value[26]) : readLater(belief, value[24])) };
+  return { ...belief, jury: null, isOwnerless: belief.mode > 2n && value[25] === 1n,
+    ...(belief.terms?.oneIn ? readCase(belief, value[26]) : readLater(belief, value[24])) };
 }
 
 // Trees (RFC 9162, section 2.1).

@@ -381,7 +381,11 @@ struct credimus_inquiry {
     const uint8_t *history; /* the one that you know, from which the certificate must not fork; or NULL */
     size_t history_size;
     const char *after; /* the position at which a table must begin, such as the last one's `until`; or NULL */
-    uint32_t one_in;   /* above 0, only a calibrated jury's verdict or table with at least these odds passes */
+    /* Above 0, only a verdict or a table with at least these odds passes, against all the liars that the signing group
+     * tolerates. A question that is shared by its subject must have no owner. */
+    uint32_t one_in;
+    uint32_t
+        allows_independent; /* not 0: those odds may rest on the claim that the members' evidence is independent */
 };
 
 /* A calibrated jury gives a wrong verdict in at most 1 case of `one_in`. Its cases have no probability, margin or support, so

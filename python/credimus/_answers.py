@@ -189,7 +189,7 @@ class Written(Struct, frozen=True):
         refused: How many had no effect once the group ordered them, say because the question had just closed.
             Known from ack "committed" on; `refusals` has the reasons.
         warning: Why the evidence counts for nothing although it was taken.
-        late: How many readings or ballots were skipped because their rounds were sealed.
+        late: How many were skipped because their rounds were sealed or their questions had ended.
     """
 
     accepted: int

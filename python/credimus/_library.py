@@ -205,7 +205,7 @@ class Inquiry(Structure):
 
     _fields_ = [
         ("demand", Demand), ("history", c_char_p), ("history_size", c_size_t), ("after", c_char_p),
-        ("one_in", c_uint32),
+        ("one_in", c_uint32), ("allows_independent", c_uint32),
     ]  # fmt: skip
 
 

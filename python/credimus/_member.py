@@ -69,6 +69,7 @@ class Member:
         title: str,
         hypotheses: Iterable[object] | None = None,
         *,
+        one_in: int | None = None,
         independent: bool = False,
         evidence: Literal["same", "own"] | None = None,
         tolerance: Amount | None = None,
@@ -99,6 +100,8 @@ class Member:
         Args:
             title: What is asked.
             hypotheses: 2 to 64 answers, exactly one of which is true.
+            one_in: At most 1 question in so many gets a wrong verdict, and no member owns this one: it is shared only
+                under the same title, and ends only with its verdict or its deadline (default: a day).
             independent: No two members share evidence, so it adds up and decides sooner.
             evidence: An older mode, in which members look at the "same" thing, or each has its "own" evidence.
             tolerance: How much more or less still counts as the same number.
@@ -125,6 +128,7 @@ class Member:
             "title": title,
             "hypotheses": (names := _names(hypotheses)),
             "mode": _mode(independent, evidence, tolerance),
+            "one_in": one_in,
             "tolerance": exact(tolerance),
             "unit": unit,
             "decimals": places(tolerance) if decimals is None and tolerance is not None else decimals,
@@ -184,13 +188,18 @@ class Member:
         )  # fmt: skip
         return self._write_one("/v1/evidence", evidence_fields(item, self._hypotheses), ack)
 
-    def tell_many(self, evidence: Iterable[Evidence], *, ack: Ack = "local") -> Written:
-        """Tell up to 16 MiB of observations in one request. The member takes all of them or none."""
+    def tell_many(self, evidence: Iterable[Evidence], *, atomic: bool = True, ack: Ack = "local") -> Written:
+        """Tell up to 16 MiB of observations in one request. The member takes all of them or none.
+
+        Unless it is `atomic`, those that come too late are skipped and counted in `late`. Any other refusal then
+        keeps the observations before it.
+        """
         hypotheses = cache(self._hypotheses)
         items = [given(evidence_fields(item, hypotheses)) for item in evidence]
         if not items:
             return Written(accepted=0, duplicates=0, ack=ack)
-        return decode(self._connection.fetch("/v1/evidence", {"ack": ack}, items), Written)
+        query = {"ack": ack, "atomic": None if atomic else "false"}
+        return decode(self._connection.fetch("/v1/evidence", query, items), Written)
 
     def retract(self, question: str, observation: str, *, topic: str | None = None, ack: Ack = "local") -> Written:
         """Take back an observation that this member told. With `topic`, `question` is a subject."""

@@ -199,6 +199,7 @@ def verify(
     min_support: int = 0,
     min_accuracy: Amount | None = None,
     one_in: int = 0,
+    allow_independent: bool = False,
     threshold: Fraction | str | None = None,
     max_age: Duration | None = None,
     roster: bytes | FilePath | None = None,
@@ -217,7 +218,9 @@ def verify(
         min_margin: The least flip margin.
         min_support: The least support. Above 0, it must also be decided.
         min_accuracy: The least `accuracy`, with at most six decimals. Above 0, it takes a verdict and a track record.
-        one_in: The least odds of a calibrated jury. Above 0, it takes a verdict of one.
+        one_in: Above 0, it takes a verdict that is wrong for at most 1 question or case in so many, against all the
+            liars that the signing group tolerates. A question that is shared by its subject must have no owner.
+        allow_independent: That bound may rest on the asker's claim that the members' evidence is independent.
         threshold: The share of members that must have signed, such as "9/10"; above 2/3.
         max_age: How old the certificate may be, by this machine's clock.
         roster: A file from `credimus roster save`, to trust its members instead of the founders.
@@ -232,7 +235,8 @@ def verify(
     demand = _demand(_library.BELIEF, policy, topic, subject, min_support)
     if min_accuracy is not None:
         demand.min_accuracy = str(min_accuracy).replace("\0", "?").encode()  # ctypes would cut it there
-    verdict = _verdict(*_judge(_certificate(certificate), genesis, roster, demand, max_age, one_in))
+    file = _certificate(certificate)
+    verdict = _verdict(*_judge(file, genesis, roster, demand, max_age, one_in, allow_independent=allow_independent))
     if title not in (None, verdict.title) or (question is not None and question.lower() != verdict.question):
         raise UnexpectedVerdict(f"the certificate is valid, but about {verdict.title!r} ({verdict.question})")
     return verdict
@@ -347,6 +351,7 @@ def _judge(
     max_age: Duration | None,
     one_in: int = 0,
     after: str | int | None = None,
+    allow_independent: bool = False,
 ) -> tuple[_library.Findings, bool]:
     if not 0 <= one_in < 1 << 32:
         raise ValueError("one_in is out of range")
@@ -355,7 +360,7 @@ def _judge(
     # A group file pins nothing, since it has always verified the certificates of earlier epochs.
     trusted = trust._first if trust._is_group_file and trust is not genesis else trust._newest
     history, found, fault = trust._file(), _library.Findings(), c_char_p()
-    inquiry, claim = _library.Inquiry(demand, history, len(history), position, one_in), found.claim
+    inquiry, claim = _library.Inquiry(demand, history, len(history), position, one_in, bool(allow_independent)), found.claim
     answer = library.credimus_trust_judge(trusted.checked, file, len(file), inquiry, *_scratch.buffer, found, fault)
     if answer == _library.TWO_HISTORIES:
         trust._keep(proof := trust._proof(file, history))

@@ -20,6 +20,7 @@ foreach name, arguments : {
   'logs': [],
   'predictions': [],
   'promise': [],
+  'ownerless': [],
   'long_reads': [],
   'backup': [],
   'behind_proxy': [],

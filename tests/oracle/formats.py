@@ -123,12 +123,16 @@ def median_with(at, value):
     return cbor.encode([*ASK_MEDIAN[:at], value, *ASK_MEDIAN[at + 1:]])
 
 
+ASK_OWNERLESS = [*ASK_MEDIAN, [["coin 7", 0], 0, None], 0, 0, 1]
 ITEMS += [
     ("ask", "by the median of the totals", cbor.encode(ASK_MEDIAN)),
     ("ask", "of independent evidence", median_with(3, 5)),
     ("ask", "by the median, and waits for all", cbor.encode([*ASK_MEDIAN, [None, 0, None], 0, 1])),
+    ("ask", "without an owner", cbor.encode(ASK_OWNERLESS)),
 ]
 BAD_ITEMS += [
+    ("a later round without an owner", cbor.encode([*ASK_MEDIAN, [["coin 7", 1], 0, None], 0, 0, 1])),
+    ("an owner that is spelt out", cbor.encode([*ASK_MEDIAN, [None, 0, None], 0, 1, 0])),
     *[(f"a median with {name}", median_with(at, 1)) for name, at in (("a cap", 5), ("rho", 6), ("a margin", 8), ("a window", 9))],
     ("a median that decides at 0", median_with(7, 0)),
     ("a median in a family", median_with(12, "coins")),
@@ -302,6 +306,8 @@ def successor():
 
 
 def id_of(ask):
+    if ask == cbor.encode(ASK_OWNERLESS):
+        return sha256(b"credimus/question/2", *map(cbor.encode, ASK_OWNERLESS[1:]))[:16]
     return shared_id(ASK_SUBJECT) if ask == cbor.encode(ASK_SUBJECT) else question_id(ask, 0)
 
 

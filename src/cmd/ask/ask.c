@@ -1,5 +1,7 @@
 /* credimus ask: asks the group a question. The id depends only on the question's content. */
+#include <math.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/check.h"
@@ -13,6 +15,7 @@
 enum {
     OPTION_TITLE,
     OPTION_HYPOTHESES,
+    OPTION_ONE_IN,
     OPTION_PRIOR,
     OPTION_INDEPENDENT,
     OPTION_EVIDENCE,
@@ -39,12 +42,14 @@ enum {
 static const struct option_spec options[] = {
     {"title", "TEXT", "the question", 0},
     {"hypotheses", "A,B,...", "2 to 64 answers, exactly one of which is true", 0},
+    {"one-in", "K", "at most 1 question in K gets a wrong verdict, and no member owns this one", 0},
     {"prior", "P,...", "their probabilities before any evidence (default: equal)", 0},
     {"independent", NULL, "the members' evidence is independent, so add it up; this decides sooner", 0},
     {"evidence", "same|own",
      "use an older mode, whose error has no bound: members judge the same thing, or each bring their own evidence",
      0},
-    {"mode", "panel|pool", "another way to say --evidence: panel is same, pool is own", 0},
+    {"mode", "MODE", "as `show` names it: median (default), independent, panel (same evidence), pool (own) or number",
+     0},
     {"cap", "NATS",
      "with --evidence: the most that one member's evidence can count (default 2; with own evidence, half of --decide-at)",
      0},
@@ -59,7 +64,8 @@ static const struct option_spec options[] = {
     {"wait-for-all", NULL,
      "decide only when every member has reported, or with a quorum at the deadline, which then defaults to 1h", 0},
     {"window", "TIME", "with the same evidence: how long an observation stays open (default 1h)", 0},
-    {"deadline", "TIME", "close the question after this long, decided or not, like 2h (default: never)", 0},
+    {"deadline", "TIME",
+     "close the question after this long, decided or not, like 2h (default: never; with --one-in, 1d)", 0},
     {"canary", "HYPOTHESIS", "test the members: the answer you know to be true, kept secret until `credimus reveal`",
      0},
     {"family", "NAME",
@@ -101,6 +107,7 @@ static json_t *question_of(const struct invocation *invocation) {
         const char *name;
     } texts[] = {
         {OPTION_TITLE, "title"},
+        {OPTION_ONE_IN, "one_in"},
         {OPTION_CAP, "cap"},
         {OPTION_RHO, "rho"},
         {OPTION_DECIDE_AT, "decide_at"},
@@ -152,6 +159,26 @@ static void ask_print_caveat(const char *mode) {
                       flaw);
 }
 
+/* Below 1, it is probably meant as a probability. */
+static void ask_print_odds(const struct invocation *invocation) {
+    double nats = strtod(option_text(invocation, OPTION_DECIDE_AT, "1"), NULL);
+    if (nats >= 1) return;
+    (void)fprintf(
+        stderr,
+        "credimus ask: warning: --decide-at is in nats, so %g means odds of only %.2f to 1; for 99 to 1, use --one-in 99\n",
+        nats, exp(nats));
+}
+
+static void ask_print_existing(const json_t *answer) {
+    char text[512];
+    const char *outcome = reply_text(answer, "outcome", NULL);
+    (void)fprintf(stderr, "credimus ask: this question has already been asked; nothing changed\n");
+    if (outcome != NULL)
+        (void)fprintf(stderr, "credimus ask: decided: %s\n", screen_cleaned(outcome, text, sizeof text));
+    else if (reply_text(answer, "status", NULL) != NULL)
+        (void)fprintf(stderr, "credimus ask: it has ended undecided; another title makes a new question\n");
+}
+
 /* Prints only the id on standard output, for scripts; everything else goes to standard error. */
 static int print_asked(const struct invocation *invocation, const struct reply *reply, const char *ack) {
     const char *reached = reply_text(reply->json, "ack", "local");
@@ -160,9 +187,7 @@ static int print_asked(const struct invocation *invocation, const struct reply *
         reply_print(reply->json);
     } else {
         (void)printf("%s\n", reply_text(reply->json, "question", "?"));
-        if (json_is_true(json_object_get(reply->json, "exists"))) {
-            (void)fprintf(stderr, "credimus ask: this question has already been asked; nothing changed\n");
-        }
+        if (json_is_true(json_object_get(reply->json, "exists"))) ask_print_existing(reply->json);
         ask_print_warning(reply->json);
         if (!enough)
             (void)fprintf(stderr,
@@ -184,6 +209,7 @@ static int ask_post(const struct invocation *invocation, const char *ack) {
     if (code == COMMAND_DONE) {
         code = print_asked(invocation, &reply, ack);
         ask_print_caveat(ask_mode_of(invocation));
+        ask_print_odds(invocation);
         reply_free(&reply);
     }
     client_close(client);
@@ -193,24 +219,26 @@ static int ask_post(const struct invocation *invocation, const char *ack) {
 /* Members who report a number always observe the same thing. */
 static int check_number(const struct invocation *invocation) {
     static const uint32_t strange[] = {OPTION_HYPOTHESES, OPTION_PRIOR,     OPTION_EVIDENCE,
-                                       OPTION_MODE,       OPTION_RHO,       OPTION_CANARY,
+                                       OPTION_ONE_IN,     OPTION_RHO,       OPTION_CANARY,
                                        OPTION_FAMILY,     OPTION_DECIDE_AT, OPTION_INDEPENDENT};
     for (size_t i = 0; i < sizeof strange / sizeof strange[0]; i++)
         if (option_given(invocation, strange[i]))
             return command_misuse(invocation, "--%s can't be used with --tolerance, which asks for a number",
                                   options[strange[i]].name);
-    return COMMAND_DONE;
+    if (strcmp(option_text(invocation, OPTION_MODE, "number"), "number") == 0) return COMMAND_DONE;
+    return command_misuse(invocation, "--mode can't be used with --tolerance, which asks for a number");
 }
 
 static int ask_check_evidence(const struct invocation *invocation) {
     static const char *const kinds[] = {"same", "own", NULL};
-    static const char *const modes[] = {"panel", "pool", NULL};
-    const char *word;
+    static const char *const modes[] = {"median", "independent", "panel", "pool", "number", NULL};
+    const char *word = option_text(invocation, OPTION_MODE, "independent");
     if (option_given(invocation, OPTION_TOLERANCE)) return check_number(invocation);
+    if (strcmp(word, "number") == 0) return command_misuse(invocation, "--mode number needs --tolerance AMOUNT");
     if (option_given(invocation, OPTION_EVIDENCE) && option_given(invocation, OPTION_MODE))
         return command_misuse(invocation, "use either --evidence or --mode, not both");
     if (option_given(invocation, OPTION_INDEPENDENT) &&
-        (option_given(invocation, OPTION_EVIDENCE) || option_given(invocation, OPTION_MODE)))
+        (option_given(invocation, OPTION_EVIDENCE) || strcmp(word, "independent") != 0))
         return command_misuse(invocation, "use either --independent or an older mode (--evidence, --mode), not both");
     if (option_given(invocation, OPTION_MODE)) return option_word(invocation, OPTION_MODE, modes, NULL, &word);
     return option_word(invocation, OPTION_EVIDENCE, kinds, kinds[0], &word);
@@ -248,7 +276,8 @@ const struct command command_ask = {
     .help = "Ask the group a question and print its id",
     .more =
         "If honest members report true likelihoods, at most 1 question in 99 gets a wrong verdict, whatever liars below a third say.\n"
-        "The id depends only on the question's content, so asking twice changes nothing.\n"
+        "The id depends only on the question's content, so asking twice changes nothing. "
+        "But with --about and without --one-in, the first asker words the question and can close it, and asking after its end starts a new round.\n"
         "With --evidence same, members who judge one thing (a picture, say) report it under the same --observation, and it counts once. "
         "With --evidence own their evidence adds up; if their sources overlap, add --rho 0.2.\n"
         "With --tolerance, members report a --value, and liars can't move the group's number far.\n"

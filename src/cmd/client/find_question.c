@@ -21,6 +21,11 @@ struct question_search {
     uint64_t counts[FITS];
     char found[FITS][QUESTION_TEXT_BYTES];   /* the first of each */
     char named[FITS][NAMED_MAX][LINE_BYTES]; /* the first few */
+    /* Of those with the very subject. */
+    char title[TITLE_BYTES_MAX + 1];
+    char decided[QUESTION_TEXT_BYTES];
+    uint64_t decided_count;
+    uint64_t open_count;
 };
 
 /* Whether the title has the subject as a word of its own, as in "Is 192.0.2.1 hostile?". */
@@ -74,11 +79,32 @@ static void question_search_count(struct question_search *search, enum question_
     screen_clean(line);
 }
 
+/* Counts those that look like rounds of the first one. */
+static void question_search_note_round(struct question_search *search, const json_t *belief) {
+    const char *title = reply_text(belief, "title", ""), *status = reply_text(belief, "status", "");
+    if (search->title[0] == '\0') (void)snprintf(search->title, sizeof search->title, "%s", title);
+    if (strcmp(title, search->title) != 0 || reply_text(belief, "topic", NULL) != NULL) return;
+    search->open_count += strcmp(status, "open") == 0 && reply_whole(belief, "contributors") == 0;
+    if (strcmp(status, "decided") != 0) return;
+    search->decided_count++;
+    (void)snprintf(search->decided, sizeof search->decided, "%s", reply_text(belief, "question", ""));
+}
+
+/* Merely asking again must not hide the one verdict that there is to certify. */
+static void question_search_prefer_verdict(struct question_search *search) {
+    if (search->decided_count != 1 || search->open_count != 1 || search->counts[FIT_SUBJECT] != 2) return;
+    (void)fputs("note: this is the verdict so far; the question was asked again, and has no reports there yet\n",
+                stderr);
+    memcpy(search->found[FIT_SUBJECT], search->decided, QUESTION_TEXT_BYTES);
+    search->counts[FIT_SUBJECT] = 1;
+}
+
 static void question_search_consider(struct question_search *search, const json_t *belief) {
     enum question_match fit = question_fit_words(search, belief);
     if (fit < FIT_ID && strncasecmp(reply_text(belief, "question", ""), search->text, strlen(search->text)) == 0)
         fit = FIT_ID;
     question_search_count(search, fit, belief);
+    if (fit == FIT_SUBJECT) question_search_note_round(search, belief);
     if (fit != FIT_TITLE) return;
     question_search_count(search, FIT_ID, belief);
     question_search_count(search, FIT_SUBJECT, belief);
@@ -148,6 +174,7 @@ int find_question(const struct invocation *invocation, const char *text, char re
     if (!question_search_look_up(client, &search)) code = question_search_collect(client, &search);
     client_close(client);
     if (code != COMMAND_DONE) return code;
+    if (invocation->command == &command_certificate) question_search_prefer_verdict(&search);
     bool has_subject = search.counts[FIT_SUBJECT] > search.counts[FIT_TITLE];
     for (enum question_match fit = has_subject ? FIT_SUBJECT : FIT_ID; fit > FIT_NONE; fit--) {
         if (search.counts[fit] == 0) continue;

@@ -114,7 +114,9 @@ static int send_lines(struct import *import, size_t *ret_from, size_t to) {
     struct reply reply;
     size_t begin = upload_begin(&import->upload, from);
     size_t bytes = import->upload.lines[to - 1].end - begin;
-    (void)snprintf(path, sizeof path, "evidence?ack=%s&atomic=%s%s", import->ack, import->atomic ? "true" : "false",
+    /* A dry run leaves late reports out of what it prints, and only a refusal says which they are. */
+    bool is_atomic = import->atomic || (import->is_dry && import->topic == NULL);
+    (void)snprintf(path, sizeof path, "evidence?ack=%s&atomic=%s%s", import->ack, is_atomic ? "true" : "false",
                    import->is_dry ? "&dry_run=true" : "");
     int code = engine_exit(
         &import->run, deliver_post(&import->delivery, path, slice_of(import->upload.text + begin, bytes), &reply));
@@ -202,6 +204,7 @@ static const json_t *import_find_belief(void *context, const char *question) {
 static void import_print_notes(struct import *import) {
     struct importer *importer = &import->run.importer;
     import->tally.counts[TALLY_ITEMS] += import->upload.count;
+    if (import->topic == NULL && !import->is_followed) import->tally.counts[TALLY_ITEMS] -= import->delivery.skipped;
     if (!importer->is_json) account_print(&import->tally.account, importer, NULL);
     if (import->model != NULL) import->delivery.calibration = own_model_report(import->model);
     if (importer->is_json) return;

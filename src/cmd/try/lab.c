@@ -13,6 +13,7 @@
 #include "cmd/terminal/progress.h"
 #include "cmd/try/labels.h"
 #include "lab/check.h"
+#include "lab/first_asker.h"
 #include "lab/group.h"
 #include "lab/lists.h"
 #include "lab/precision.h"
@@ -52,7 +53,7 @@ static const struct option_spec options[] = {
     {"fraction", "N,...", "percent of members that lie (default 0,10,25,32,40,49)", 0},
     {"members", "N,...", "4 to 256 (default 16)", 0},
     {"hypotheses", "K,...", "2 to 64 (default 2)", 0},
-    {"mode", "MODE", "panel, pool or both (default both)", 0},
+    {"mode", "MODE", "panel, pool or both (default both); median or independent: let a liar ask first instead", 0},
     {"evidence", "KIND", "gaussian or labels (default gaussian)", 0},
     {"panels", "N", "observations per run (default 300)", 0},
     {"seeds", "N", "runs of each kind (default 3; with --labels 10)", 0},
@@ -141,7 +142,7 @@ static int list_attacks(void) {
 /* Drawn evidence. */
 
 static int read_words(const struct invocation *invocation, struct sweep_plan *plan) {
-    static const char *const modes[] = {"panel", "pool", "both", NULL};
+    static const char *const modes[] = {"panel", "pool", "both", "median", "independent", NULL};
     static const char *const kinds[] = {"gaussian", "labels", NULL};
     const char *mode, *kind;
     int code = option_word(invocation, OPTION_MODE, modes, "both", &mode);
@@ -197,9 +198,34 @@ static int lab_write_file(const struct invocation *invocation, uint32_t option, 
     return code;
 }
 
+/* The sweep measures single observations, which the trimmed modes don't have. */
+static int lab_run_first_asker(const struct invocation *invocation, enum question_mode mode) {
+    struct first_asker_plan plan = {.mode = mode, .is_full = !option_given(invocation, OPTION_QUICK)};
+    struct sweep_numbers members;
+    uint32_t broken = 0;
+    for (uint32_t option = 0; option < OPTION_CHECK; option++)
+        if (option_given(invocation, option) && option != OPTION_MODE && option != OPTION_MEMBERS &&
+            option != OPTION_SEED && option != OPTION_QUICK)
+            return command_misuse(invocation,
+                                  "--mode %s takes only --members, --seed and --quick, not --%s; see also --verdicts",
+                                  question_mode_name(mode), options[option].name);
+    int code = list_of(invocation, OPTION_MEMBERS, "4", MEMBERS_MIN, MEMBERS_MAX, &members);
+    if (code == COMMAND_DONE) code = option_number(invocation, OPTION_SEED, 0, UINT32_MAX, 1, &plan.seed);
+    if (code != COMMAND_DONE) return code;
+    for (uint32_t i = 0; i < members.count; i++) {
+        if (i > 0) (void)putchar('\n');
+        plan.members = members.values[i];
+        broken += first_asker_print_table(stdout, plan);
+    }
+    return broken == 0 ? COMMAND_DONE : COMMAND_REFUSED;
+}
+
 static int run_sweep(const struct invocation *invocation) {
     struct sweep_plan plan = {0};
     if (strcmp(option_text(invocation, OPTION_ATTACK, ""), "list") == 0) return list_attacks();
+    for (enum question_mode mode = MODE_MEDIAN; mode <= MODE_INDEPENDENT; mode++)
+        if (strcmp(option_text(invocation, OPTION_MODE, ""), question_mode_name(mode)) == 0)
+            return lab_run_first_asker(invocation, mode);
     int code = read_plan(invocation, &plan);
     if (code != COMMAND_DONE) return code;
     struct progress progress = progress_begin("runs", sweep_runs(&plan));

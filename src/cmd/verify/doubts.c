@@ -26,6 +26,10 @@ void doubts_print(const struct verify_result *result) {
     const struct record_belief *belief = &result->belief;
     if (result->is_calibration || !verify_has_belief(result) || belief->topic.bytes > 0) return;
     const uint32_t members = roster_heads(&result->roster), liars = quorum_minority(members);
+    if (record_is_first_askers(belief))
+        (void)fputs(
+            "note: the title is the first asker's word; others may have asked about this subject in other words\n",
+            stderr);
     if (belief->status != QUESTION_DECIDED) {
         doubts_print_open(belief);
     } else if (belief->has_terms && !mode_is_trimmed(belief->mode) && liars > 0 && belief->support <= liars) {

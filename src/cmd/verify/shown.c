@@ -130,6 +130,8 @@ static void shown_print_terms(const struct verify_result *result) {
         MUST(json_object_set_new(
             owner, "number",
             json_pack("{s:o}", "tolerance", shown_amount(&result->belief, result->belief.tolerance))));
+    if (record_is_ownerless(&result->belief))
+        MUST(json_object_set_new(owner, "promise", json_pack("{s:b}", "ownerless", true)));
     terms_view_print(owner);
     json_decref(owner);
 }

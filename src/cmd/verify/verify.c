@@ -11,6 +11,7 @@
 #include "base/check.h"
 #include "base/decimal.h"
 #include "base/num.h"
+#include "belief/trimmed.h"
 #include "cmd/command.h"
 #include "cmd/lists/list_output.h"
 #include "cmd/options.h"
@@ -23,6 +24,7 @@
 #include "home/keys.h"
 #include "subject/subject.h"
 #include "verifier/accuracy.h"
+#include "verifier/bound.h"
 #include "verifier/probability.h"
 #include "verifier/verify.h"
 #include "wire/delta.h"
@@ -33,6 +35,7 @@ enum {
     OPTION_GENESIS,
     OPTION_EXPECT,
     OPTION_ONE_IN,
+    OPTION_ALLOW_INDEPENDENT,
     OPTION_THRESHOLD,
     OPTION_MIN_MARGIN,
     OPTION_MIN_PROBABILITY,
@@ -59,6 +62,8 @@ static const struct option_spec options[] = {
     TRUSTING_OPTION,
     {"expect", "HYPOTHESIS", "require a decision for this hypothesis or number", 0},
     {"one-in", "K", "require that at most 1 question or case in K gets a wrong verdict", 0},
+    {"allow-independent", NULL, "with --one-in: accept the asker's claim that the members' evidence is independent",
+     0},
     {"threshold", "FRACTION", "require signatures from at least this share of the members, like 9/10", 0},
     {"min-margin", "M", "require that at least this many members would have had to lie to change it", 0},
     {"min-probability", "P", "require at least this claimed probability, like 0.9; see --min-accuracy", 0},
@@ -137,21 +142,45 @@ static void verify_put_claim(const struct verify_result *result, char *ret_text,
         (void)snprintf(ret_text + at, bytes - at, " (about %s)", shown_text(result->subject, text, sizeof text));
 }
 
-static void verify_put_bound(const struct verify_result *result, const char *asked, char *ret_text, size_t bytes) {
-    const struct record_belief *belief = &result->belief;
+static void verify_put_odds(const struct verify_result *result, uint32_t asked, char *ret_text, size_t bytes) {
+    const struct terms *terms = &result->belief.terms;
     if (result->claim == CLAIM_TABLE)
-        (void)snprintf(ret_text, bytes, "its weakest bound is 1 case in %u and you asked for 1 in %s",
+        (void)snprintf(ret_text, bytes, "its weakest bound is 1 case in %u and you asked for 1 in %u",
                        result->table.one_in, asked);
-    else if (verify_has_belief(result) && belief->status != QUESTION_DECIDED)
+    else if (record_belief_is_case(&result->belief))
+        (void)snprintf(ret_text, bytes, "its jury's bound is 1 case in %u and you asked for 1 in %u", terms->one_in,
+                       asked);
+    else
+        (void)snprintf(ret_text, bytes, "its bound is 1 question in %u and you asked for 1 in %u",
+                       trimmed_one_in(terms->decide_at), asked);
+}
+
+static void verify_put_bound(const struct verify_result *result, const struct verify_policy *policy, char *ret_text,
+                             size_t bytes) {
+    const enum bound_flaw flaw = bound_judge(result, policy->one_in, policy->allows_independent);
+    if (flaw == BOUND_NO_VERDICT)
         (void)snprintf(ret_text, bytes, "it is %s, and --one-in requires a verdict",
-                       render_status_name(belief->status));
-    else if (record_belief_is_case(belief))
-        (void)snprintf(ret_text, bytes, "its jury's bound is 1 case in %u and you asked for 1 in %s",
-                       belief->terms.one_in, asked);
+                       render_status_name(result->belief.status));
+    else if (flaw == BOUND_WEAKER)
+        verify_put_odds(result, policy->one_in, ret_text, bytes);
+    else if (flaw == BOUND_FEWER_LIARS)
+        (void)snprintf(
+            ret_text, bytes,
+            "its bound is for a group of %u, which allows for fewer liars than the group of %u that signed it",
+            bound_members(result), roster_heads(&result->roster));
+    else if (flaw == BOUND_OWNED)
+        (void)snprintf(
+            ret_text, bytes,
+            "its first asker chose its title and could close it; `ask --one-in` shares a question without an owner");
+    else if (flaw == BOUND_INDEPENDENT)
+        (void)snprintf(
+            ret_text, bytes,
+            "its bound holds only if the members' evidence is independent; --allow-independent accepts that");
     else if (result->topic_name.bytes > 0)
         (void)snprintf(ret_text, bytes, "its topic has no bound on wrong verdicts; a jury with --one-in has one");
     else
-        (void)snprintf(ret_text, bytes, "%s", verify_step_fault(VERIFY_ONE_IN));
+        (void)snprintf(ret_text, bytes, "a %s has no bound on wrong verdicts",
+                       question_mode_name(result->belief.mode));
 }
 
 static void verify_put_gap(const struct docket_position *after, const char *asked, char *ret_text, size_t bytes) {
@@ -180,8 +209,9 @@ static void verify_put_accuracy(const struct record_belief *belief, const char *
 }
 
 /* What a valid certificate says, next to what was asked of it. */
-static void verify_put_shortfall(const struct invocation *invocation, const struct verify_result *result,
+static void verify_put_shortfall(const struct invocation *invocation, const struct verify_case *file,
                                  enum verify_step step, char *ret_text, size_t bytes) {
+    const struct verify_result *result = &file->result;
     const struct record_belief *belief = &result->belief;
     char outcome[HYPOTHESIS_BYTES_MAX + 1], time[RFC3339_BYTES];
     uint8_t value[ABOUT_VALUE_BYTES_MAX];
@@ -196,7 +226,7 @@ static void verify_put_shortfall(const struct invocation *invocation, const stru
     else if (step >= VERIFY_CLAIM && step <= VERIFY_SAME_QUESTION)
         verify_put_claim(result, ret_text, bytes);
     else if (step == VERIFY_ONE_IN)
-        verify_put_bound(result, option_text(invocation, OPTION_ONE_IN, ""), ret_text, bytes);
+        verify_put_bound(result, &file->policy, ret_text, bytes);
     else if (step == VERIFY_AFTER)
         verify_put_gap(&result->table.after, option_text(invocation, OPTION_AFTER, ""), ret_text, bytes);
     else if (step >= VERIFY_MARGIN && step <= VERIFY_ACCURACY && record_belief_is_case(belief))
@@ -234,7 +264,7 @@ static int verify_refuse(const struct invocation *invocation, struct verify_case
     if (!verify_step_is_policy(step)) return verify_refuse_invalid(invocation, file, certificate, step, status);
     MUST(verify_certificate(certificate, &file->trusting.genesis, &lenient, file->scratch, sizeof file->scratch,
                             &file->result, &last));
-    verify_put_shortfall(invocation, &file->result, step, shortfall, sizeof shortfall);
+    verify_put_shortfall(invocation, file, step, shortfall, sizeof shortfall);
     (void)command_refuse(invocation, status_name(status), "NOT AS ASKED %s: valid, but %s", invocation->arguments[0],
                          shortfall);
     return VERIFY_UNEXPECTED;
@@ -516,6 +546,9 @@ static int verify_take_policy(const struct invocation *invocation, struct verify
     if (code == COMMAND_DONE) code = verify_take_after(invocation, &policy->after);
     if (code == COMMAND_DONE) code = option_number(invocation, OPTION_ONE_IN, ONE_IN_MIN, UINT32_MAX, 0, &one_in);
     policy->one_in = (uint32_t)one_in;
+    policy->allows_independent = option_given(invocation, OPTION_ALLOW_INDEPENDENT);
+    if (code == COMMAND_DONE && policy->allows_independent && one_in == 0)
+        code = command_misuse(invocation, "--allow-independent needs --one-in K");
     policy->min_margin = (uint32_t)margin;
     policy->min_support = policy->wanted == WANTED_LIST ? 0 : (uint32_t)support;
     return code;

@@ -252,6 +252,7 @@ static size_t pipe_send_some(struct pipe_follower *follower) {
         count = 0;
     } else {
         follower->delivery->accepted += (uint64_t)reply_whole(reply.json, "accepted");
+        follower->delivery->skipped += (uint64_t)reply_whole(reply.json, "late");
         follower->tally->counts[TALLY_LATE] += deliver_is_late(reply.json);
         if (!deliver_is_late(reply.json)) pipe_skip(follower, waiting->lines[bad].line, "", reply_detail(&reply));
         count = bad + 1;

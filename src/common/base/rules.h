@@ -65,6 +65,8 @@ enum {
     RULES_MEMBER_ANSWERS = 8, /* the state counts each member's answers to challenges and canaries */
 
     RULES_CALIBRATED = 9, /* a jury's ballots can have odds, and the state counts what each member did in each jury */
+    RULES_OWNERLESS = 9,  /* a question can have no owner */
+    RULES_OWN_ROOM = 9,   /* a report needs room for what it adds, however much others have put into its question */
 };
 
 /* The release with only the first rules, as the field `compat` and this variable of the environment name it. */

@@ -462,6 +462,10 @@ static enum status widen_reports(struct question *question, struct holder holder
     return STATUS_OK;
 }
 
+uint64_t panel_reserve(const struct question *question) {
+    return question_reserve_within(room_taken(question), panel_observations_max(question));
+}
+
 /* The open observation that `member` may report on: TABLE_NONE when it is to be opened first. */
 static enum status find_for_tell(const struct question *question, const struct question_context *context,
                                  uint32_t member, const struct hash *observation_id, uint32_t *ret_number) {

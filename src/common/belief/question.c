@@ -5,6 +5,7 @@
 #include "base/check.h"
 #include "belief/panel.h"
 #include "belief/state.h"
+#include "quorum/quorum.h"
 
 struct question_parameters question_parameters_default(uint32_t hypotheses, uint32_t mode) {
     if (mode == QUESTION_MEDIAN || mode == QUESTION_INDEPENDENT)
@@ -40,6 +41,7 @@ enum status question_parameters_check(const struct question_parameters *paramete
     if (p->min_margin > MEMBERS_MAX || p->rho_thousandths > 1000) return STATUS_BAD_VALUE;
     if (p->min_support > MEMBERS_MAX || p->min_contributors > MEMBERS_MAX) return STATUS_BAD_VALUE;
     if (p->waits_for_all && (!p->tracks_support || p->lifetime_us > 0)) return STATUS_BAD_VALUE;
+    if (p->is_ownerless && !question_is_trimmed(p)) return STATUS_BAD_VALUE;
     if (question_is_panel(p) && p->window_us == 0) return STATUS_BAD_VALUE;
     bool is_brief = p->window_us <= QUESTION_DURATION_MAX_US && p->deadline_us <= QUESTION_DURATION_MAX_US &&
                     p->lifetime_us <= QUESTION_DURATION_MAX_US;
@@ -67,7 +69,8 @@ enum status question_create(struct pool *pool, const struct question_parameters 
     question->charge = pool_rounded(sizeof *question);
     question->parameters = *parameters;
     question->now_us = question_bounded_time(created_us);
-    question->deadline_us = parameters->deadline_us == 0 ? UINT64_MAX : question->now_us + parameters->deadline_us;
+    bool is_timed = parameters->deadline_us > 0 && !parameters->is_ownerless;
+    question->deadline_us = is_timed ? question->now_us + parameters->deadline_us : UINT64_MAX;
     bool is_panel = question_is_panel(parameters);
     table_init(&question->table, is_panel ? panel_entry_bytes() : pooling_entry_bytes(parameters));
     question->counting = QUEUE_EMPTY;
@@ -160,6 +163,15 @@ void question_conclude(struct question *question, struct pool *pool, const struc
     (void)panel_settle(question, question_holder(question, pool), context, UINT64_MAX);
 }
 
+/* Liars who ask early can't let the time pass: it takes an honest member's report to start it. */
+static void question_start_deadline(struct question *question) {
+    uint32_t reporters = 0;
+    if (question->parameters.deadline_us == 0 || question->deadline_us != UINT64_MAX) return;
+    for (uint32_t m = 0; m < question->pooling.members; m++) reporters += question->pooling.live[m] > 0;
+    if (reporters > quorum_minority(question->parameters.heads))
+        question->deadline_us = question->now_us + question->parameters.deadline_us;
+}
+
 enum status question_tell(struct question *question, struct pool *pool, const struct question_context *context,
                           const struct question_evidence *evidence, uint64_t now_us) {
     int64_t y[HYPOTHESES_MAX];
@@ -168,9 +180,10 @@ enum status question_tell(struct question *question, struct pool *pool, const st
     if (!question_asks(&question->parameters, evidence->member)) return STATUS_NOT_ALLOWED;
     TRY(question_normalise_report(question, evidence->loglik, y));
     struct holder holder = question_holder(question, pool);
-    bool is_panel = question_is_panel(&question->parameters);
-    return is_panel ? panel_tell(question, holder, context, evidence, y)
-                    : pooling_tell(question, holder, context, evidence, y);
+    if (question_is_panel(&question->parameters)) return panel_tell(question, holder, context, evidence, y);
+    TRY(pooling_tell(question, holder, context, evidence, y));
+    if (question->parameters.is_ownerless) question_start_deadline(question);
+    return STATUS_OK;
 }
 
 enum status question_retract(struct question *question, struct pool *pool, const struct question_context *context,
@@ -253,3 +266,13 @@ struct question_counts question_counts(const struct question *question) {
 }
 
 size_t question_charge(const struct question *question) { return question->charge; }
+
+size_t question_doubling_bytes(const struct question *question) { return table_doubling_bytes(&question->table); }
+
+uint64_t question_reserve(const struct question *question, const struct hash *observation) {
+    const struct table *table = &question->table;
+    uint64_t reserve = table->free == 0 ? question_reserve_within(table->count, TABLE_ENTRIES_MAX) : 0;
+    if (!question_is_panel(&question->parameters)) return reserve;
+    if (reserve == 0) reserve = panel_reserve(question);
+    return reserve > 0 && table_find(table, observation, 0) == TABLE_NONE ? reserve : 0;
+}

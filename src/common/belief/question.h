@@ -76,6 +76,8 @@ struct question_parameters {
     bool tracks_support;
     /* Until the deadline, a verdict needs a report from every member with weight. Only with tracks_support. */
     bool waits_for_all;
+    /* Only in a trimmed question. Its deadline is counted from when more members have reports in it than may lie. */
+    bool is_ownerless;
     /* Only in a trimmed question: n at the time of asking, and those of these members who have not left. */
     uint32_t heads;
     struct member_set asked;
@@ -228,7 +230,7 @@ void question_conclude(struct question *question, struct pool *pool, const struc
 uint64_t question_next_due_us(const struct question *question);
 /* When the window of an open observation ends; 0 for any other. */
 uint64_t question_window_end_us(const struct question *question, const struct hash *observation);
-/* Creation plus the relative deadline; UINT64_MAX: none. */
+/* The block time of the deadline; UINT64_MAX if there is none, or if it does not run yet. */
 uint64_t question_deadline_us(const struct question *question);
 
 const struct question_parameters *question_parameters(const struct question *question);
@@ -255,6 +257,11 @@ struct question_counts question_counts(const struct question *question);
 
 /* Bytes allocated for this question (pool_rounded). Depends only on the evidence and its order. */
 size_t question_charge(const struct question *question);
+/* What the next report adds to that by doubling tables; mostly 0. */
+size_t question_doubling_bytes(const struct question *question);
+/* Whatever the budget, a question holds only some millions of reports or observations. The last sixteenth of them is a reserve.
+ * Returns its size if a new report on this observation would draw on it, and otherwise 0. */
+uint64_t question_reserve(const struct question *question, const struct hash *observation);
 /* That of a question without evidence. */
 #define QUESTION_EMPTY_CHARGE_MAX (1024 + 8 * HYPOTHESES_MAX)
 

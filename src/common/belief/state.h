@@ -77,7 +77,13 @@ static inline struct holder question_holder(struct question *question, struct po
     return (struct holder){pool, &question->charge};
 }
 
+/* As question_reserve, for one limit. */
+static inline uint64_t question_reserve_within(uint64_t taken, uint64_t most) {
+    return taken >= most - most / 16 ? most / 16 : 0;
+}
+
 /* panel.c */
+uint64_t panel_reserve(const struct question *question);
 size_t panel_entry_bytes(void);
 enum status panel_create(struct question *question, struct holder holder) MUST_USE;
 enum status panel_tell(struct question *question, struct holder holder, const struct question_context *context,

@@ -8,6 +8,7 @@
 #include "crypto/short_hash.h"
 
 enum { CHUNK_ENTRIES = 16, SLOTS_FIRST = 16, CHUNKS_FIRST = 4, PIECE_BYTES_MAX = 1 << 26 };
+_Static_assert(TABLE_ENTRIES_MAX == PIECE_BYTES_MAX / sizeof(uint64_t) / 4 * 3, "the slots limit the entries");
 
 void *holder_take(struct holder holder, size_t bytes) {
     if (bytes == 0 || bytes > PIECE_BYTES_MAX) return NULL;
@@ -207,9 +208,20 @@ static enum status reserve_chunk(struct table *table, struct holder holder) {
     return table->chunks[chunk] == NULL ? STATUS_STATE_FULL : STATUS_OK;
 }
 
+static bool table_lacks_slots(const struct table *table) {
+    return (uint64_t)(table->count + 1) * 4 > (uint64_t)table->slot_count * 3;
+}
+
+size_t table_doubling_bytes(const struct table *table) {
+    if (table->free != 0) return 0;
+    bool lacks_chunks = table->count == table->chunk_capacity * CHUNK_ENTRIES;
+    return (table_lacks_slots(table) ? table->slot_count * sizeof *table->slots : 0) +
+           (lacks_chunks ? table->chunk_capacity * sizeof *table->chunks : 0);
+}
+
 enum status table_reserve(struct table *table, struct holder holder) {
     if (table->free != 0) return STATUS_OK;
-    if ((uint64_t)(table->count + 1) * 4 > (uint64_t)table->slot_count * 3) TRY(grow_slots(table, holder));
+    if (table_lacks_slots(table)) TRY(grow_slots(table, holder));
     return reserve_chunk(table, holder);
 }
 

@@ -33,6 +33,8 @@ struct table_entry {
 };
 
 #define TABLE_NONE UINT32_MAX
+/* Three quarters of the slots that one piece of a pool holds. */
+enum { TABLE_ENTRIES_MAX = 3 << 21 };
 
 struct table {
     size_t entry_bytes; /* whole size of an entry, a multiple of 8 */
@@ -61,6 +63,8 @@ void table_clone(const struct table *table, struct holder holder, struct table *
 uint32_t table_find(const struct table *table, const struct hash *observation, uint32_t member);
 /* Makes sure that the next table_add has room. STATUS_STATE_FULL. */
 enum status table_reserve(struct table *table, struct holder holder) MUST_USE;
+/* What that adds to the charge, besides a chunk and the first slots. */
+size_t table_doubling_bytes(const struct table *table);
 /* Reserves all entries of an empty table at once, with the same result as reserving them one by one. */
 enum status table_expect(struct table *table, struct holder holder, uint32_t count) MUST_USE;
 /* Adds free entries, up to `count` in total, to an empty table that has reserved that many. */

@@ -3,64 +3,28 @@
 #include "base/check.h"
 #include "base/heap.h"
 #include "base/num.h"
+#include "base/upper_bound.h"
 #include "quorum/quorum.h"
 
 _Static_assert(2 * TOTAL_LIMIT_QUANTA <= TRIMMED_LEAD_MAX, "a difference of two totals fits");
 
-/* Prices. A binomial coefficient can have 170 bits, so products are kept as upper bounds in floating form. */
-
-enum { BOUND_BITS = 61, BOUND_LOG_BITS = 56, BOUND_LN2_BITS = 30 };
-#define BOUND_ONE (UINT64_C(1) << BOUND_BITS)
-/* ln 2 in quanta, times 2^30, rounded up. */
-#define BOUND_LN2 UINT64_C(744261117954893018)
-
-/* mantissa / BOUND_ONE * 2^exponent, with the mantissa from BOUND_ONE to below twice that. */
-struct upper_bound {
-    uint64_t mantissa;
-    uint32_t exponent;
-};
-
-/* The mantissa is at least BOUND_ONE. */
-static struct upper_bound trimmed_normalise(uint128 mantissa, uint32_t exponent) {
-    for (; mantissa >= 2 * BOUND_ONE; exponent++) mantissa = (mantissa + 1) / 2;
-    return (struct upper_bound){(uint64_t)mantissa, exponent};
-}
-
-/* Times above / below, which is at least 1. */
-static struct upper_bound trimmed_times(struct upper_bound x, uint32_t above, uint32_t below) {
-    return trimmed_normalise(((uint128)x.mantissa * above + below - 1) / below, x.exponent);
-}
-
-/* In quanta, rounded up. Each squaring gives one more bit of the binary logarithm, and what is left is below the last bit. */
-static int64_t trimmed_logarithm(struct upper_bound x) {
-    uint128 log2 = x.exponent;
-    for (int bit = 0; bit < BOUND_LOG_BITS; bit++) {
-        x = trimmed_normalise(((uint128)x.mantissa * x.mantissa + BOUND_ONE - 1) >> BOUND_BITS, 0);
-        log2 = 2 * log2 + x.exponent;
-    }
-    const uint128 unit = (uint128)1 << (BOUND_LOG_BITS + BOUND_LN2_BITS);
-    return (int64_t)(((log2 + (x.mantissa > BOUND_ONE)) * BOUND_LN2 + unit - 1) / unit);
-}
+/* Prices. */
 
 int64_t trimmed_price(uint32_t heads, bool is_independent) {
     uint32_t liars = quorum_minority(heads), honest = heads - liars;
     struct upper_bound choices = {BOUND_ONE, 0};
-    if (!is_independent) return trimmed_logarithm(trimmed_times(choices, honest, heads / 2 + 1 - liars));
-    for (uint32_t i = 1; i <= liars; i++) choices = trimmed_times(choices, honest - liars + i, i);
-    return trimmed_logarithm(choices);
+    if (!is_independent) return upper_bound_logarithm(upper_bound_times(choices, honest, heads / 2 + 1 - liars));
+    for (uint32_t i = 1; i <= liars; i++) choices = upper_bound_times(choices, honest - liars + i, i);
+    return upper_bound_logarithm(choices);
 }
 
-static int64_t trimmed_logarithm_of(uint32_t whole) {
-    return whole == 1 ? 0 : trimmed_logarithm(trimmed_times((struct upper_bound){BOUND_ONE, 0}, whole, 1));
-}
-
-int64_t trimmed_price_of_rivals(uint32_t hypotheses) { return trimmed_logarithm_of(hypotheses - 1); }
+int64_t trimmed_price_of_rivals(uint32_t hypotheses) { return upper_bound_logarithm_of(hypotheses - 1); }
 
 uint32_t trimmed_one_in(int64_t decide_at) {
     uint32_t reached = 1, missed = 1000000001;
     while (missed - reached > 1) {
         uint32_t middle = reached + (missed - reached) / 2;
-        if (trimmed_logarithm_of(middle) - 1 <= decide_at)
+        if (upper_bound_reaches_odds(decide_at, middle))
             reached = middle;
         else
             missed = middle;

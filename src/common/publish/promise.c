@@ -67,6 +67,7 @@ void promise_render(struct text *text, const struct record_belief *belief, const
     text_put_text(text, ", \"rival\": ");
     text_put_string(text, belief->hypotheses[promise.rival]);
     promise_render_totals(text, belief, &promise, roster);
+    if (record_is_ownerless(belief)) text_put_text(text, ", \"ownerless\": true");
     text_put_text(text, "}");
     promise_render_textbook(text, &promise, belief->hypotheses_count);
 }

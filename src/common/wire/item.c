@@ -42,7 +42,7 @@ static const uint8_t fields_by_kind[] = {
     [ITEM_TOPIC] = TOPIC_FIELDS,
 };
 static const uint8_t optional_by_kind[sizeof fields_by_kind] = {
-    [ITEM_ASK] = 3, [ITEM_TELL] = 2, [ITEM_RETRACT] = 1, [ITEM_TOPIC] = 1};
+    [ITEM_ASK] = 4, [ITEM_TELL] = 2, [ITEM_RETRACT] = 1, [ITEM_TOPIC] = 1};
 
 const char *question_mode_name(enum question_mode mode) {
     static const char *const names[] = {[MODE_PANEL] = "panel",
@@ -94,6 +94,7 @@ static enum status ask_valid(const struct item_ask *ask) {
     if (ask->family.bytes > 0 && !field_text_valid(ask->family, FAMILY_BYTES_MAX)) return STATUS_BAD_FORMAT;
     if (!mode_is_known(ask->mode)) return STATUS_BAD_VALUE;
     if (ask->is_first_pool && !item_ask_may_be_first_pool(ask)) return STATUS_BAD_VALUE;
+    if (ask->is_ownerless && (!mode_is_trimmed(ask->mode) || ask->round > 0)) return STATUS_BAD_VALUE;
     TRY(item_purpose_valid(ask));
     TRY(hypotheses_valid(ask));
     if (!item_in_range(ask->decide_at, 1, PARAMETER_LIMIT_QUANTA)) return STATUS_BAD_VALUE;
@@ -226,6 +227,7 @@ static void item_put_about(struct writer *writer, const struct item_ask *ask) {
 }
 
 static uint32_t ask_optional_fields(const struct item_ask *ask) {
+    if (ask->is_ownerless) return 4;
     if (ask->waits_for_all) return 3;
     return ask->min_support > 0 ? 2 : !about_is_plain(&ask->about);
 }
@@ -250,7 +252,8 @@ static void ask_put_fixed(struct writer *writer, const struct item_ask *ask, str
 static void ask_put_optional(struct writer *writer, const struct item_ask *ask) {
     if (ask_optional_fields(ask) > 0) item_put_about(writer, ask);
     if (ask_optional_fields(ask) > 1) cbor_put_uint(writer, ask->min_support);
-    if (ask->waits_for_all) cbor_put_uint(writer, 1);
+    if (ask_optional_fields(ask) > 2) cbor_put_uint(writer, ask->waits_for_all);
+    if (ask->is_ownerless) cbor_put_uint(writer, 1);
 }
 
 static void item_put_subject(struct writer *writer, const struct item_subject *subject) {
@@ -428,10 +431,12 @@ static enum status ask_take(struct reader *reader, uint64_t optional, struct ite
     ret_ask->about = (struct about){.lifetime_us = 0};
     ret_ask->round = ret_ask->min_support = 0;
     if (optional > 0) TRY(item_take_about(reader, ret_ask));
-    uint32_t waits = 0;
+    uint32_t waits = 0, is_ownerless = 0;
     if (optional > 1) TRY(field_take_u32(reader, UINT32_MAX, &ret_ask->min_support));
     if (optional > 2) TRY(field_take_u32(reader, 1, &waits));
+    if (optional > 3) TRY(field_take_u32(reader, 1, &is_ownerless));
     ret_ask->waits_for_all = waits == 1;
+    ret_ask->is_ownerless = is_ownerless == 1;
     return STATUS_OK;
 }
 
@@ -619,13 +624,16 @@ static bool has_about(struct slice ask_bytes) {
     return cbor_take_array(&reader, &fields) == STATUS_OK && fields > ASK_FIELDS;
 }
 
-/* The asker, title and commitment don't affect a shared question's id. */
+/* The asker does not affect a shared question's id, nor do an owner's title and commitment. */
 void item_shared_id_begin(const struct item_ask *ask, struct sha256 *ret_begun) {
     static const char prefix[] = "credimus/question/2";
     uint8_t bytes[ITEM_BYTES_MAX + sizeof prefix];
     struct writer writer = writer_of(bytes, sizeof bytes);
     writer_put(&writer, prefix, sizeof prefix - 1);
-    ask_put_fixed(&writer, ask, slice_of(NULL, 0), &(struct hash){{0}});
+    if (ask->is_ownerless)
+        ask_put_fixed(&writer, ask, ask->title, &ask->commitment);
+    else
+        ask_put_fixed(&writer, ask, slice_of(NULL, 0), &(struct hash){{0}});
     CHECK(writer_status(&writer) == STATUS_OK);
     sha256_begin(ret_begun);
     sha256_add(ret_begun, bytes, writer.bytes);
@@ -761,6 +769,7 @@ uint32_t item_rules(const struct item *item) {
     if (item->kind == ITEM_TELL && item->tell.odds > 0) return RULES_CALIBRATED;
     if (item->kind == ITEM_TOPIC && !item->topic.is_end && topic_is_calibrated(&item->topic.terms))
         return RULES_CALIBRATED;
+    if (item->kind == ITEM_ASK && item->ask.is_ownerless) return RULES_OWNERLESS;
     if (item->kind == ITEM_ASK && mode_is_trimmed(item->ask.mode)) return RULES_TRIMMED;
     if (item->kind == ITEM_TELL && !report_marks_are_plain(&item->tell.marks)) return RULES_WITNESSES;
     if (item->kind == ITEM_TOPIC && item_has_list_terms(&item->topic)) return RULES_WITNESSES;

@@ -4,6 +4,7 @@
  *              plus, from rules 3 on, an optional field:
  *               [[subject, round] or null, lifetime_us, [unit or null, decimals] or null]
  *              and after that, from rules 5 on, min_support unless it is 0 and last, and 1 if it waits for all
+ *              or from rules 9 on, min_support, waits for all (0 or 1), and 1: it has no owner
  *     tell     [2, question, observation, [log-likelihood ...] or value, content hash or null, observed_us]
  *     retract  [3, question, observation]
  *              from rules 5 on, both may end with [topic, subject]
@@ -20,7 +21,7 @@
  * Log-likelihoods, priors, cap and decide_at are int64 counts of quanta (1e-9 nat). A reconfigure sets only those of
  * its last three fields that its change needs (docs/trust/protocol.md 8).
  *
- * Every ask commits to being either an ordinary question or a canary with a known true hypothesis. Nobody else can
+ * An owner commits to its question being either an ordinary question or a canary with a known true hypothesis. Nobody else can
  * tell which until the reveal (docs/trust/belief.md, "Canaries"). */
 #ifndef WIRE_ITEM_H
 #define WIRE_ITEM_H
@@ -60,7 +61,8 @@ enum { QUESTION_ID_BYTES = 16 };
  * gives the same id. Including the asker stops others from hijacking a question by copying its ask.
  *
  * A question with a subject is shared: SHA-256("credimus/question/2" || the encoded ask with an empty title and a
- * zero commitment). The prior and parameters are included, or the first asker would set them for everyone. */
+ * zero commitment). The prior and parameters are included, or the first asker would set them for everyone.
+ * Without an owner, the title and the commitment are included too. */
 struct question_id {
     uint8_t bytes[QUESTION_ID_BYTES];
 };
@@ -84,9 +86,10 @@ struct item_ask {
     uint32_t min_margin;      /* members; 0: over a third, or in a pool over a sixth */
     uint32_t min_support;     /* members; 0: the margin decides */
     bool waits_for_all;       /* members, before a verdict; from the deadline on, a quorum is enough */
+    bool is_ownerless;        /* see machine/ownerless.h; only in a trimmed mode, and in round 0 */
     uint64_t window_us;       /* panel: how long an observation stays open, >= 1 */
     uint64_t deadline_us;     /* after the block time of the ask; 0: none */
-    struct hash commitment;   /* see commitment_of */
+    struct hash commitment;   /* see commitment_of; without an owner, it names the members who are asked */
     struct slice family;      /* UTF-8, 1 .. FAMILY_BYTES_MAX, no control characters; empty: of no family */
     struct about about;
     uint32_t round; /* counts earlier, ended questions like this on the subject */

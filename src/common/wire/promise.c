@@ -5,7 +5,7 @@
 
 enum { PROMISE_FIELDS = 5 };
 
-_Static_assert(PROMISE_BYTES_MAX <= LATER_BYTES_MAX, "a promise fits the room for later fields");
+_Static_assert(PROMISE_BYTES_MAX + 1 <= LATER_BYTES_MAX, "a promise and its mark fit the room for later fields");
 
 void promise_put(struct writer *writer, const struct promise *promise, uint32_t hypotheses_count) {
     cbor_put_array(writer, PROMISE_FIELDS);

@@ -3,7 +3,8 @@
  *
  *     promise  [members, lead, rival, [textbook log-odds ...], [total or null ...]]
  *
- * The chance itself is e^-decide_at, from the record's terms. */
+ * The chance itself is e^-decide_at, from the record's terms. If the question has no owner, a second later field is
+ * PROMISE_OWNERLESS. */
 #ifndef WIRE_PROMISE_H
 #define WIRE_PROMISE_H
 
@@ -13,6 +14,8 @@
 
 /* In place of a total: the place was vacant at the time of asking, or its member has left, is silent or has no weight. */
 #define PROMISE_SILENT INT64_MIN
+
+enum { PROMISE_OWNERLESS = 1 };
 
 /* Amounts are in quanta. */
 struct promise {

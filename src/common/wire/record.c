@@ -112,6 +112,19 @@ bool record_promise(const struct record_belief *belief, struct promise *ret_prom
     return true;
 }
 
+bool record_is_ownerless(const struct record_belief *belief) {
+    struct reader reader = reader_of(belief->later.bytes);
+    struct promise promise;
+    uint64_t mark;
+    if (!mode_is_trimmed(belief->mode) || belief->later.count < 2) return false;
+    MUST(promise_take(&reader, belief->hypotheses_count, &promise));
+    return cbor_take_uint(&reader, &mark) == STATUS_OK && mark == PROMISE_OWNERLESS;
+}
+
+bool record_is_first_askers(const struct record_belief *belief) {
+    return belief->about.subject.bytes > 0 && belief->topic.bytes == 0 && !record_is_ownerless(belief);
+}
+
 uint32_t record_capped(const struct record_belief *belief) {
     struct reader reader = reader_of(belief->later.bytes);
     uint32_t count;

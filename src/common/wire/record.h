@@ -146,6 +146,10 @@ struct slice record_outcome(const struct record_belief *belief, uint8_t value[AB
 
 /* Of a valid belief. False, leaving `ret_promise` alone, unless its mode is a trimmed one. */
 bool record_promise(const struct record_belief *belief, struct promise *ret_promise);
+/* Of a valid belief: whether it is an asked question that no member can close, reopen or make a canary. */
+bool record_is_ownerless(const struct record_belief *belief);
+/* Whether it is shared by its subject, while its title and its end are up to the member that asked first. */
+bool record_is_first_askers(const struct record_belief *belief);
 
 /* The members whose evidence went beyond a pool's cap; 0 if the record does not say. */
 uint32_t record_capped(const struct record_belief *belief);

@@ -3,6 +3,8 @@
 #include "base/check.h"
 #include "machine/opinions.h"
 
+enum { ENTRY_REPORT_PRICE_MIN = 96 };
+
 /* What a new question, or one tell beyond the doubling of its tables, can add at most: sums and reports of n members
  * with k values, bounds for n / 2 coalitions and for n numbers of members left out, a chunk of the table of what
  * was told; each may be rounded up by a half. */
@@ -24,16 +26,27 @@ uint64_t entry_tell_price(const struct setting *setting, const struct question *
     return entry_price_of_growth(members, entry_growth_bytes(members, question_parameters(question)));
 }
 
+/* A question's reserve is kept for the members in equal parts. What one has paid bounds the number of its reports. */
+static bool entry_keeps_reserve(const struct setting *setting, const struct question_entry *entry, uint32_t member,
+                                const struct hash *observation) {
+    if (setting->rules < RULES_OWN_ROOM || entry->paid == NULL) return true;
+    uint64_t reserve = question_reserve(entry->question, observation);
+    return reserve == 0 || entry->paid[member] / ENTRY_REPORT_PRICE_MIN < reserve / setting->context.heads;
+}
+
 /* Tables double when they are full, so a tell may double the charge, rarely as that happens. Under RULES_SHARES that only
- * has to fit the memory, and a report that replaces another needs no room at all. */
-enum status entry_check_room(const struct setting *setting, const struct question *question, uint32_t member,
+ * has to fit the memory, and a report that replaces another needs no room at all. Before RULES_OWN_ROOM, every tell
+ * had to leave room for twice the question, so one member could fill it for all. */
+enum status entry_check_room(const struct setting *setting, const struct question_entry *entry, uint32_t member,
                              const struct hash *observation) {
+    const struct question *question = entry->question;
     uint32_t members = setting->context.members;
     uint64_t growth = entry_growth_bytes(members, question_parameters(question));
-    uint64_t most = question_charge(question) + growth;
+    uint64_t most = growth + (setting->rules >= RULES_OWN_ROOM ? question_doubling_bytes : question_charge)(question);
     if (setting->rules < RULES_SHARES) return accounts_check(setting, member, most);
     bool fits = setting->charged + most <= accounts_ceiling(setting->accounts->budget_most) &&
-                accounts_check(setting, member, entry_price_of_growth(members, growth)) == STATUS_OK;
+                accounts_check(setting, member, entry_price_of_growth(members, growth)) == STATUS_OK &&
+                entry_keeps_reserve(setting, entry, member, observation);
     return fits || question_would_replace(question, member, observation) ? STATUS_OK : STATUS_STATE_FULL;
 }
 
@@ -52,7 +65,8 @@ void entry_set_paid(struct setting *setting, struct question_entry *entry, uint3
  * not the doubling of what others have filled. Nobody pays more than the whole question takes. */
 void entry_pay(struct setting *setting, struct question_entry *entry, uint32_t member, uint64_t grown_bytes) {
     const struct question_parameters *parameters = question_parameters(entry->question);
-    uint64_t k = parameters->hypotheses, average = question_is_pool(parameters) ? 96 + 12 * k : 352 + 48 * k;
+    uint64_t k = parameters->hypotheses,
+             average = question_is_pool(parameters) ? ENTRY_REPORT_PRICE_MIN + 12 * k : 352 + 48 * k;
     uint64_t paid_bytes = pool_rounded(entry_paid_bytes(setting->context.members)), price = average;
     if (entry->paid == NULL) {
         entry_take_paid(setting, entry);

@@ -13,7 +13,7 @@ uint64_t entry_charge(const struct question_entry *entry);
 uint64_t entry_bill(const struct question_entry *entry);
 
 /* Before a tell: STATUS_STATE_FULL. */
-enum status entry_check_room(const struct setting *setting, const struct question *question, uint32_t member,
+enum status entry_check_room(const struct setting *setting, const struct question_entry *entry, uint32_t member,
                              const struct hash *observation) MUST_USE;
 /* After one that replaced nothing, and made the question's charge grow by that much. */
 void entry_pay(struct setting *setting, struct question_entry *entry, uint32_t member, uint64_t grown_bytes);

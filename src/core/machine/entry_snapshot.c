@@ -33,6 +33,7 @@ static void entry_ask_of(const struct record_belief *belief, struct item_ask *re
         .title = belief->title,
         .hypotheses_count = belief->hypotheses_count,
         .mode = belief->mode,
+        .is_ownerless = record_is_ownerless(belief),
         .commitment = belief->commitment,
         .family = belief->family,
         .about = belief->about,
@@ -53,7 +54,8 @@ static enum status entry_load_record(struct setting *setting, struct reader *rea
     if (ret_belief->has_terms && !entry_has_terms(setting)) return STATUS_BAD_VALUE;
     bool has_promise = record_promise(ret_belief, &promise);
     bool has_capped = setting->rules >= RULES_CAPPED && record_capped(ret_belief) > 0;
-    if (ret_belief->topic.bytes > 0 || ret_belief->later.count != (has_promise || has_capped))
+    bool has_mark = setting->rules >= RULES_OWNERLESS && record_is_ownerless(ret_belief);
+    if (ret_belief->topic.bytes > 0 || ret_belief->later.count != (uint32_t)(has_promise || has_capped) + has_mark)
         return STATUS_BAD_VALUE;
     if (has_promise && (setting->rules < RULES_TRIMMED || promise.places > setting->context.members))
         return STATUS_BAD_VALUE;
@@ -88,7 +90,7 @@ static bool promise_fits(const struct setting *setting, const struct question_pa
     for (uint32_t m = member_set_next(&parameters->asked, 0); m < MEMBERS_MAX;
          m = member_set_next(&parameters->asked, m + 1))
         if (m >= promise.places || !member_set_has(&setting->present, m)) return false;
-    return promise.members == parameters->heads;
+    return promise.members == parameters->heads && parameters->is_ownerless == record_is_ownerless(belief);
 }
 
 /* Whether the parameters match the record. */
@@ -156,6 +158,7 @@ enum status entry_load(struct setting *setting, uint64_t leaves, struct reader *
     TRY(reader_u32_to(reader, setting->context.members - 1, &entry.asker));
     TRY(entry_load_record(setting, reader, &entry, &belief, ret_ask));
     entry.id = belief.question;
+    entry.is_ownerless = ret_ask->is_ownerless;
     entry.is_standing = belief.about.lifetime_us > 0;
     entry.commitment = belief.commitment;
     entry.opening = belief.opening;

@@ -121,7 +121,7 @@ void forgetting_depart(struct machine *machine, uint32_t member) {
 void forgetting_release(struct machine *machine, uint32_t index) {
     struct question_entry *entry = &machine->registry.entries[index];
     forgetting_leave(machine, index);
-    if (!entry->is_orphan) {
+    if (entry_has_owner(entry)) {
         machine->asked[entry->asker].closed -= entry->question == NULL;
         machine->asked[entry->asker].opened -= entry->opening != OPENING_NONE;
     }
@@ -173,6 +173,7 @@ static void forgetting_forget(struct machine *machine, const struct question_id 
     CHECK(is_there);
     struct question_entry *entry = &registry->entries[index];
     entry->is_forgotten = true;
+    if (entry->is_ownerless && entry->question == NULL) tombstones_add(machine->tombstones, id);
     entry_belief(entry, &belief);
     machine_tell_change(machine, index, &belief, ports);
     if (entry->family != ENTRY_NO_FAMILY) forgetting_dissolve(machine, entry->family);

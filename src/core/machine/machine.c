@@ -12,6 +12,7 @@
 #include "machine/entry_room.h"
 #include "machine/opinions.h"
 #include "machine/order.h"
+#include "machine/ownerless.h"
 #include "machine/state.h"
 #include "standing/straying.h"
 #include "wire/proof.h"
@@ -109,6 +110,7 @@ static enum status execute_ask(struct machine *machine, uint32_t member, const s
     item_question_id(member, hashed->bytes, &id);
     if (machine_find_question(machine, &id, &index) == STATUS_OK) return STATUS_QUESTION_EXISTS;
     if (machine_ask_is_subject(machine, ask)) return subjects_execute(machine, &id, member, hashed);
+    TRY(ownerless_check_ask(machine, &machine->membership.roster, &id, ask));
     TRY(machine_check_ask(machine, &machine->setting, member, ask));
     uint64_t charge = families_charge(&machine->families, ask);
     TRY(entry_ask(&machine->setting, member, &id, ask, &entry));
@@ -205,6 +207,7 @@ static enum status machine_check_asking(const struct machine *machine, uint32_t 
     if (machine_find_question(machine, &id, &index) == STATUS_OK) return STATUS_QUESTION_EXISTS;
     if (machine_ask_is_subject(machine, &hashed->item->ask))
         return subjects_check(machine, NULL, &id, member, hashed);
+    TRY(ownerless_check_ask(machine, membership_coming(&machine->membership), &id, &hashed->item->ask));
     /* Between two epochs, the next block has the new rules. */
     struct setting coming = machine->setting;
     coming.rules = membership_coming(&machine->membership)->rules;
@@ -362,7 +365,7 @@ void machine_tell_change(struct machine *machine, uint32_t index, const struct r
 static void append_verdict(struct machine *machine, struct question_entry *entry, const struct record_belief *belief,
                            const struct machine_ports *ports) {
     entry->verdict = machine_append_verdict(machine, belief, ports);
-    if (!entry->is_orphan && entry->question == NULL) machine->asked[entry->asker].closed++;
+    if (entry_has_owner(entry) && entry->question == NULL) machine->asked[entry->asker].closed++;
 }
 
 /* Each change of a standing question's verdict is a leaf, and so is its end. */

@@ -3,6 +3,7 @@
  *
  * Invariant: a preview writes only to its own pool and copies, never to the agreed state. */
 #include "base/check.h"
+#include "machine/ownerless.h"
 #include "machine/state.h"
 
 /* Most previews find nothing to apply, and need no copy. */
@@ -59,6 +60,7 @@ static void apply_ask(struct machine *machine, uint32_t member, const struct ite
         preview_apply_to_subject(machine, member, item, bytes);
         return;
     }
+    if (ownerless_check_ask(machine, &machine->membership.roster, &id, ask) != STATUS_OK) return;
     if (machine_check_ask(machine, &preview->setting, member, ask) != STATUS_OK) return;
     if (entry_ask(&preview->setting, member, &id, ask, &preview->entry) != STATUS_OK) return;
     preview->is_known = true;

@@ -9,6 +9,9 @@
 
 /* Records. */
 
+/* A promise, and the mark of a question without an owner. */
+enum { ENTRY_LATER_BYTES = PROMISE_BYTES_MAX + 1 };
+
 /* What terms and support add to a record. */
 static uint32_t record_terms_bytes(uint32_t hypotheses) { return 64 + 9 * hypotheses; }
 
@@ -17,7 +20,7 @@ static uint32_t entry_trimmed_capacity(const struct item_ask *ask, uint32_t plac
     enum { FIXED_BYTES = 200, BYTES_PER_HYPOTHESIS = 20 };
     size_t bytes = FIXED_BYTES + ask->title.bytes + ask->about.subject.bytes;
     for (uint32_t i = 0; i < ask->hypotheses_count; i++) bytes += BYTES_PER_HYPOTHESIS + ask->hypotheses[i].bytes;
-    return (uint32_t)bytes + PROMISE_BYTES(ask->hypotheses_count, places);
+    return (uint32_t)bytes + PROMISE_BYTES(ask->hypotheses_count, places) + ask->is_ownerless;
 }
 
 /* Up to the last that has a member. */
@@ -63,6 +66,7 @@ static struct question_parameters parameters_of(const struct setting *setting, c
         .min_support = ask->min_support,
         .tracks_support = entry_has_terms(setting),
         .waits_for_all = ask->waits_for_all,
+        .is_ownerless = ask->is_ownerless,
     };
     memcpy(parameters.prior, ask->prior, ask->hypotheses_count * sizeof ask->prior[0]);
     if (!mode_is_trimmed(ask->mode)) return parameters;
@@ -109,24 +113,25 @@ static void write_record(struct question_entry *entry, const struct record_belie
 }
 
 /* The belief then borrows from `room`. */
-static void entry_put_promise(const struct promise *promise, uint8_t room[PROMISE_BYTES_MAX],
+static void entry_put_promise(const struct promise *promise, bool is_ownerless, uint8_t room[ENTRY_LATER_BYTES],
                               struct record_belief *belief) {
-    struct writer writer = writer_of(room, PROMISE_BYTES_MAX);
+    struct writer writer = writer_of(room, ENTRY_LATER_BYTES);
     promise_put(&writer, promise, belief->hypotheses_count);
-    belief->later = (struct later_fields){1, writer_slice(&writer)};
+    if (is_ownerless) cbor_put_uint(&writer, PROMISE_OWNERLESS);
+    belief->later = (struct later_fields){1u + is_ownerless, writer_slice(&writer)};
 }
 
-static void entry_put_first_promise(const struct setting *setting, uint8_t room[PROMISE_BYTES_MAX],
+static void entry_put_first_promise(const struct setting *setting, bool is_ownerless, uint8_t room[ENTRY_LATER_BYTES],
                                     struct record_belief *belief) {
     struct promise promise = {.members = setting->context.heads, .rival = 1, .places = entry_places(setting)};
     for (uint32_t m = 0; m < promise.places; m++) promise.totals[m] = PROMISE_SILENT;
-    entry_put_promise(&promise, room, belief);
+    entry_put_promise(&promise, is_ownerless, room, belief);
 }
 
 /* The record before the first evaluation: texts and placeholder numbers. */
 static void write_first_record(const struct setting *setting, struct question_entry *entry,
                                const struct item_ask *ask) {
-    uint8_t room[PROMISE_BYTES_MAX];
+    uint8_t room[ENTRY_LATER_BYTES];
     struct record_belief belief = {
         .question = entry->id,
         .title = ask->title,
@@ -144,7 +149,7 @@ static void write_first_record(const struct setting *setting, struct question_en
     };
     if (belief.has_terms) question_terms(question_parameters(entry->question), &belief.terms);
     memcpy(belief.hypotheses, ask->hypotheses, ask->hypotheses_count * sizeof ask->hypotheses[0]);
-    if (mode_is_trimmed(ask->mode)) entry_put_first_promise(setting, room, &belief);
+    if (mode_is_trimmed(ask->mode)) entry_put_first_promise(setting, ask->is_ownerless, room, &belief);
     write_record(entry, &belief);
 }
 
@@ -156,6 +161,7 @@ enum status entry_ask(struct setting *setting, uint32_t member, const struct que
         .id = *id,
         .first_round = ask->round > 0 ? entry_first_round(id, ask) : *id,
         .asker = member,
+        .is_ownerless = ask->is_ownerless,
         .is_standing = ask->about.lifetime_us > 0,
         .record_capacity = entry_record_capacity(ask, entry_has_terms(setting), entry_places(setting)),
         .commitment = ask->commitment,
@@ -197,18 +203,19 @@ static bool is_ratio(const struct question *question, const struct item_tell *te
     return tell->loglik_count == 1 && !tell->is_value && question_parameters(question)->hypotheses == 2;
 }
 
-static enum status entry_check_tell(const struct setting *setting, const struct question *question, uint32_t member,
-                                    const struct hashed_item *hashed) {
+static enum status entry_check_tell(const struct setting *setting, const struct question_entry *entry,
+                                    uint32_t member, const struct hashed_item *hashed) {
+    const struct question *question = entry->question;
     const struct item_tell *tell = &hashed->item->tell;
     bool wants_number = question_is_number(question_parameters(question));
     if (wants_number != tell->is_value) return wants_number ? STATUS_WANTS_NUMBER : STATUS_WANTS_HYPOTHESES;
     bool matches = tell->loglik_count == question_parameters(question)->hypotheses;
     if (!wants_number && !matches && !is_ratio(question, tell)) return STATUS_WRONG_HYPOTHESES;
-    return entry_check_room(setting, question, member, &hashed->observation);
+    return entry_check_room(setting, entry, member, &hashed->observation);
 }
 
 static enum status check_close(const struct question_entry *entry, uint32_t member) {
-    if (member != entry->asker) return STATUS_NOT_ALLOWED;
+    if (member != entry->asker || entry->is_ownerless) return STATUS_NOT_ALLOWED;
     return entry->is_closing ? STATUS_QUESTION_CLOSED : STATUS_OK;
 }
 
@@ -216,7 +223,7 @@ static enum status check_close(const struct question_entry *entry, uint32_t memb
 static enum status check_reveal(const struct setting *setting, const struct question_entry *entry, uint32_t member,
                                 const struct item *item) {
     struct hash commitment;
-    if (member != entry->asker || entry->is_orphan) return STATUS_NOT_ALLOWED;
+    if (member != entry->asker || !entry_has_owner(entry)) return STATUS_NOT_ALLOWED;
     if (entry->opening != OPENING_NONE || entry->is_spoilt) return STATUS_OPENED;
     commitment_of(item->reveal.salt, item->reveal.hypothesis, &commitment);
     if (!hash_equal(&commitment, &entry->commitment)) return STATUS_WRONG_OPENING;
@@ -232,7 +239,7 @@ static enum status check_outside(const struct setting *setting, const struct que
     if (item->kind == ITEM_REVEAL) return check_reveal(setting, entry, member, item);
     if (question == NULL || question_deadline_us(question) <= setting->now_us) return STATUS_QUESTION_CLOSED;
     switch (item->kind) {
-    case ITEM_TELL: return entry_check_tell(setting, question, member, hashed);
+    case ITEM_TELL: return entry_check_tell(setting, entry, member, hashed);
     case ITEM_RETRACT: return STATUS_OK;
     case ITEM_CLOSE: return check_close(entry, member);
     default: return STATUS_BAD_VALUE;
@@ -430,6 +437,7 @@ static void keep_opinions(struct setting *setting, struct question_entry *entry)
     struct question_counts counts = question_counts(entry->question);
     if (!num_add_u64(setting->now_us, OPENING_WINDOW_US, &entry->opening_until_us))
         entry->opening_until_us = UINT64_MAX;
+    if (entry->is_ownerless) return; /* it is no canary */
     if (counts.told == counts.retracted || question_is_number(question_parameters(entry->question))) return;
     uint32_t bytes = (uint32_t)opinions_bytes(members, question_parameters(entry->question)->hypotheses);
     entry->opinions = pool_take(setting->pool, bytes);
@@ -481,15 +489,15 @@ static void entry_make_room_for_terms(struct setting *setting, struct question_e
 }
 
 /* The evidence is gone once the question ends, so only the record can tell that it was stronger than the posterior. */
-static void entry_put_capped(uint32_t members, uint8_t room[PROMISE_BYTES_MAX], struct record_belief *belief) {
-    struct writer writer = writer_of(room, PROMISE_BYTES_MAX);
+static void entry_put_capped(uint32_t members, uint8_t room[ENTRY_LATER_BYTES], struct record_belief *belief) {
+    struct writer writer = writer_of(room, ENTRY_LATER_BYTES);
     if (members > 0) cbor_put_uint(&writer, members);
     belief->later = (struct later_fields){members > 0, writer_slice(&writer)};
 }
 
 /* Everything but the height. The belief may then borrow from `room`. */
 static void entry_evaluate(const struct setting *setting, const struct question_entry *entry,
-                           uint8_t room[PROMISE_BYTES_MAX], struct record_belief *belief) {
+                           uint8_t room[ENTRY_LATER_BYTES], struct record_belief *belief) {
     struct question_context context = entry_judging_context(setting);
     struct question_result result;
     struct promise promise;
@@ -499,14 +507,14 @@ static void entry_evaluate(const struct setting *setting, const struct question_
     belief->threshold = setting->threshold;
     if (record_promise(belief, &promise)) {
         question_promise(entry->question, &context, &result, &promise);
-        entry_put_promise(&promise, room, belief);
+        entry_put_promise(&promise, entry->is_ownerless, room, belief);
     } else if (setting->rules >= RULES_CAPPED) {
         entry_put_capped(question_capped(entry->question, &context), room, belief);
     }
 }
 
 bool entry_is_outdated(const struct setting *setting, const struct question_entry *entry) {
-    uint8_t bytes[RECORD_BELIEF_BYTES_MAX], room[PROMISE_BYTES_MAX];
+    uint8_t bytes[RECORD_BELIEF_BYTES_MAX], room[ENTRY_LATER_BYTES];
     struct writer writer = writer_of(bytes, sizeof bytes);
     struct record_belief belief;
     entry_belief(entry, &belief);
@@ -518,7 +526,7 @@ bool entry_is_outdated(const struct setting *setting, const struct question_entr
 }
 
 void entry_settle(struct setting *setting, struct question_entry *entry, struct record_belief *ret_belief) {
-    uint8_t room[PROMISE_BYTES_MAX];
+    uint8_t room[ENTRY_LATER_BYTES];
     size_t before = question_charge(entry->question);
     (void)question_advance(entry->question, setting->pool, &setting->context, setting->now_us);
     /* Ending a question ends its windows: observations with a quorum count. */

@@ -23,7 +23,8 @@ struct question_entry {
     struct question_id id;
     struct question_id first_round; /* its id, unless it is an open later round about a subject */
     uint32_t asker;
-    bool is_orphan; /* the asker is no longer the member at that place */
+    bool is_orphan;    /* the asker is no longer the member at that place */
+    bool is_ownerless; /* then its asker only pays for it */
     bool is_standing;
     bool is_closing;           /* its asker closed it in the block that is being executed */
     struct question *question; /* NULL once it has ended */
@@ -53,6 +54,11 @@ struct question_entry {
     bool is_spent;
     bool is_forgotten;
 };
+
+/* Whether a member is there who may reveal it. */
+static inline bool entry_has_owner(const struct question_entry *entry) {
+    return !entry->is_orphan && !entry->is_ownerless;
+}
 
 #define ENTRY_NO_FAMILY UINT32_MAX
 /* The time allowed for a reveal after the verdict: a week of block time. Every question's opinions are kept that

@@ -259,7 +259,7 @@ static enum status load_entry(struct machine *machine, struct reader *reader, st
     machine->setting.charged += families_charge(&machine->families, &ask);
     registry_add(registry, &entry);
     if (ask.family.bytes > 0) families_add(&machine->families, registry, registry->count - 1, entry.asker, &ask);
-    if (entry.is_orphan) return STATUS_OK;
+    if (!entry_has_owner(&entry)) return STATUS_OK;
     machine->asked[entry.asker].closed += entry.question == NULL;
     machine->asked[entry.asker].opened += entry.opening != OPENING_NONE;
     return STATUS_OK;

@@ -46,7 +46,7 @@ struct machine {
     struct state_sweep sweep;
     struct topic_table topics;
     struct subjects subjects;
-    struct tombstones *tombstones; /* of juries, and then of series, whose many rounds must not push out a verdict */
+    struct tombstones *tombstones; /* of verdicts, and then of series, whose many rounds must not push those out */
     struct families families;
     struct standing *standing;
     struct watch watch;

@@ -1,5 +1,6 @@
 /* A sealed round leaves the state when it is old, when its terms change, and when room is short, which one member can
- * bring about. From RULES_ONE_VERDICT on its id stays behind as a tombstone, so that it can't be opened again.
+ * bring about. From RULES_ONE_VERDICT on its id stays behind as a tombstone, so that it can't be opened again. So does
+ * that of an ended question without an owner.
  *
  * Tombstones have memory of their own, outside the budget, for the newest TOMBSTONES_MAX of them. Only a round with an honest
  * member's report is ever sealed (belief/backing.h), so liars can't push any out by themselves. */

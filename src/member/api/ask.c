@@ -5,8 +5,12 @@
 #include "base/decimal.h"
 #include "base/num.h"
 #include "base/rules.h"
+#include "base/upper_bound.h"
 #include "belief/question.h"
 #include "codec/utf8.h"
+
+/* Nobody can close a question without an owner, so by default it ends after a day. */
+#define ASK_OWNERLESS_DEADLINE_US (UINT64_C(86400) * 1000000)
 
 struct ask_form {
     struct item_ask *ask;
@@ -122,6 +126,15 @@ static enum status take_decide_at(struct json *json, void *form) {
     return number_take(json, 9, 1, PARAMETER_LIMIT_QUANTA, &ask_form_item(form)->decide_at);
 }
 
+static enum status ask_form_take_one_in(struct json *json, void *form) {
+    int64_t one_in;
+    enum status status = number_take(json, 0, ONE_IN_MIN, ONE_IN_MAX, &one_in);
+    if (status != STATUS_OK) return status == STATUS_TOO_FINE ? STATUS_BAD_VALUE : status;
+    ask_form_item(form)->decide_at = upper_bound_logarithm_of((uint32_t)one_in);
+    ask_form_item(form)->is_ownerless = true;
+    return STATUS_OK;
+}
+
 static enum status ask_form_take_members(struct json *json, uint32_t *ret_members) {
     int64_t members;
     enum status status = number_take(json, 0, 0, MEMBERS_MAX, &members);
@@ -200,6 +213,7 @@ enum {
     DECIMALS,
     TOLERANCE,
     COMPAT,
+    ONE_IN,
     ASK_FIELDS
 };
 
@@ -227,6 +241,7 @@ static const struct json_field ask_fields[ASK_FIELDS] = {
     [UNIT] = {"unit", ask_form_take_unit, false, "expected text of up to 32 bytes"},
     [DECIMALS] = {"decimals", take_decimals, false, "expected a whole number from 0 to 15"},
     [TOLERANCE] = {"tolerance", take_tolerance, false, NULL},
+    [ONE_IN] = {"one_in", ask_form_take_one_in, false, "expected a whole number from 2 to 1000000"},
     [COMPAT] = {"compat", ask_form_take_compat, false, "expected \"" COMPAT_FIRST "\""},
 };
 
@@ -384,6 +399,23 @@ static enum status ask_form_settle_trimmed(const struct draft *draft, const stru
         RULES_TRIMMED, RULES_TRIMMED);
 }
 
+static enum status ask_form_settle_ownerless(struct draft *draft, uint32_t present, struct refusal *ret_refusal) {
+    struct item_ask *ask = &draft->item.ask;
+    if (!mode_is_trimmed(ask->mode))
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE, "one_in: a %s has no bound on wrong verdicts",
+                           question_mode_name(ask->mode));
+    if (ask_form_has_field(present, DECIDE_AT))
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE, "give either one_in or decide_at, not both");
+    if (ask_form_has_field(present, CANARY))
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE,
+                           "canary: with one_in, a question has no owner who could reveal it");
+    if (!ask_form_has_field(present, DEADLINE)) ask->deadline_us = ASK_OWNERLESS_DEADLINE_US;
+    if (draft->rules >= RULES_OWNERLESS) return STATUS_OK;
+    return refusal_say(ret_refusal, STATUS_OLDER_RULES,
+                       "one_in: the group has to move to rules %d first (credimus member propose DIR rules %d)",
+                       RULES_OWNERLESS, RULES_OWNERLESS);
+}
+
 /* Call once all else is settled. */
 static enum status ask_form_settle_pool(struct draft *draft, uint32_t present, struct refusal *ret_refusal) {
     struct item_ask *ask = &draft->item.ask;
@@ -411,6 +443,7 @@ enum status form_take_ask(struct json *json, struct draft *draft, struct refusal
     *ask = (struct item_ask){.decide_at = QUESTION_DECIDE_AT_DEFAULT, .window_us = QUESTION_WINDOW_DEFAULT_US};
     TRY(json_take_object(json, ask_fields, ASK_FIELDS, &form, &present, ret_refusal));
     TRY(ask_form_settle_mode(&form, present, ret_refusal));
+    if (ask->is_ownerless) TRY(ask_form_settle_ownerless(draft, present, ret_refusal));
     TRY(check_kind(ask->about.is_number, present, ret_refusal));
     if (ask->about.is_number)
         TRY(settle_number(&form, ret_refusal));

@@ -39,7 +39,7 @@ enum { ANSWER_HEADERS_MAX = 3, ANSWER_HEADER_BYTES = 48 };
 struct submission {
     uint64_t accepted;
     uint64_t duplicates; /* said before, word for word */
-    uint64_t late;       /* votes and readings that were skipped, because their rounds had closed */
+    uint64_t late;       /* reports that were skipped, because their rounds or questions had ended */
     bool is_placed;      /* there is at least one item, so the positions below are valid */
     uint64_t first_seq;
     uint64_t seq;
@@ -48,6 +48,7 @@ struct submission {
     struct replica_place first_new; /* the same for those that are no repetitions */
     struct replica_place last_new;
     bool is_ask;
+    bool skips_late;                /* it may be partial, and reports on asked questions */
     bool is_disk_low;               /* so objections are the only evidence that is taken */
     bool may_lack_room;             /* so the answer waits for execution, whatever was requested */
     bool is_adrift;                 /* the lane has restarted, and its items may still move */
@@ -63,7 +64,7 @@ struct submission {
         uint32_t index;
         enum status why;
     } refused[REFUSALS_NAMED];
-    struct question_id question; /* of an ask */
+    struct question_id question; /* of an ask; of reports, the last that was found to be no reopened one */
     bool existed;                /* the question was there before */
     struct text asked;           /* of a list of asks: the questions, as JSON */
     bool is_cut_short;           /* an item was refused; those before it were kept */

@@ -206,6 +206,12 @@ void waiting_end(struct http *http) {
 /* Writes. */
 
 void waiting_note_refusal(struct submission *s, const struct replica_event *event) {
+    if (s->skips_late && s->accepted > 0 &&
+        (event->status == STATUS_QUESTION_CLOSED || event->status == STATUS_SEALED)) {
+        s->accepted--;
+        s->late++;
+        return;
+    }
     if (s->refused_count < REFUSALS_NAMED) {
         s->refused[s->refused_count].seq = event->seq;
         s->refused[s->refused_count].index = event->item;

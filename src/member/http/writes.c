@@ -14,6 +14,7 @@
 #include "base/check.h"
 #include "crypto/secret.h"
 #include "http/arguments.h"
+#include "http/joining.h"
 #include "http/read_ahead.h"
 #include "http/state.h"
 #include "publish/terms.h"
@@ -37,12 +38,14 @@ static enum status refuse_item(const struct request *request, enum item_kind kin
          "the family belongs to the member that asked its first question: choose another name"},
         {ITEM_ASK, STATUS_CONFLICT,
          "canary: with the terms of an import this is a topic's subject, which can't be one"},
+        {ITEM_ASK, STATUS_QUESTION_CLOSED, "this question has ended, and this member no longer keeps its verdict"},
+        {ITEM_ASK, STATUS_UNAVAILABLE, "the member is rebuilding its index; try again in a moment"},
         {ITEM_ASK, STATUS_FAMILY_CLOSED, "the family is already closed: choose another name"},
         {ITEM_CLOSE, STATUS_NOT_ALLOWED,
-         "only the member that asked the question can close it, and nobody a topic's subject"},
+         "only the member that asked the question can close it, and nobody a topic's subject or a question without an owner"},
         {ITEM_CLOSE_FAMILY, STATUS_NOT_ALLOWED, "only the member that asked its first question can close a family"},
         {ITEM_REVEAL, STATUS_NOT_ALLOWED,
-         "only the member that asked the question can reveal whether it was a canary"},
+         "only the member that asked the question can reveal whether it was a canary, and one without an owner is none"},
         {ITEM_REVEAL, STATUS_TOO_EARLY, "the question is still open: reveal it once it is decided or closed"},
         {ITEM_REVEAL, STATUS_EXPIRED, "too late: a question can only be revealed within a week of its verdict"},
     };
@@ -200,7 +203,15 @@ static bool can_be_replaced(const struct request *request, const struct item *it
            belief.about.lifetime_us > 0 && belief.mode == MODE_POOL;
 }
 
-/* An exact repetition gives STATUS_OK. */
+static enum status writes_skip_late(struct submission *s) {
+    s->late++;
+    if (s->ignored.status == STATUS_OK)
+        (void)refusal_say(&s->ignored, STATUS_QUESTION_CLOSED,
+                          "too late: reports on closed questions or sealed observations were skipped");
+    return STATUS_OK;
+}
+
+/* An exact repetition gives STATUS_OK, and so does a late report that may be skipped. */
 static enum status judge_repeated(struct request *request, const struct draft *draft, enum status why,
                                   struct refusal *ret_refusal) {
     struct submission *s = &request->submission;
@@ -231,6 +242,7 @@ static enum status judge_repeated(struct request *request, const struct draft *d
                            "this observation was retracted and can't be reported again; give it a new name");
     case DEDUP_UNKNOWN: break;
     }
+    if (s->skips_late && why != STATUS_DUPLICATE_OBSERVATION) return writes_skip_late(s);
     if (recall_is_whole(request->http->index)) return refuse_draft(request, draft, why, ret_refusal);
     return refusal_say(ret_refusal, STATUS_BUSY,
                        "%s; the member has just started and is still loading its earlier reports", status_text(why));
@@ -238,69 +250,11 @@ static enum status judge_repeated(struct request *request, const struct draft *d
 
 /* Questions. */
 
-static bool writes_find_question(struct request *request) {
-    struct submission *s = &request->submission;
-    struct machine *machine = http_machine(request->http);
-    struct record_belief belief;
-    uint64_t index;
-    if (machine_find_question(machine, &s->question, &index) != STATUS_OK) return false;
-    if (machine_belief_at(machine, index, &belief) != STATUS_OK) return false;
-    s->is_executed = true;
-    s->height = belief.height;
-    return true;
-}
-
-/* Once a subject's question has ended, asking again creates the next one. */
-static bool find_open_question(struct request *request, struct item *item) {
-    struct submission *s = &request->submission;
-    const struct machine *machine = http_machine(request->http);
-    struct question_id first = {{0}};
-    uint8_t bytes[ITEM_BYTES_MAX];
-    for (;;) {
-        struct writer writer = writer_of(bytes, sizeof bytes);
-        struct record_belief belief;
-        item_put(&writer, item);
-        CHECK(writer_status(&writer) == STATUS_OK);
-        item_question_id(request->http->self, writer_slice(&writer), &s->question);
-        if (item->ask.round == 0) first = s->question;
-        /* A round that is missing may be one that was forgotten. */
-        if (!writes_find_question(request))
-            return !machine_ask_is_subject(machine, &item->ask) &&
-                   machine_find_round(machine, &first, &s->question) && writes_find_question(request);
-        if (item->ask.about.subject.bytes == 0 || !find_belief(request, &s->question, &belief) ||
-            record_belief_is_open(&belief))
-            return true;
-        s->is_executed = false;
-        item->ask.round++;
-    }
-}
-
-/* A pool that was asked under rules 1 had another default cap, and needed no mark for its arithmetic. Of one that has
- * ended the arithmetic is not known any more. */
-static bool writes_find_first_pool(struct request *request, const struct draft *draft) {
-    struct submission *s = &request->submission;
-    const struct machine *machine = http_machine(request->http);
-    const struct question_id asked = s->question;
-    struct item item = draft->item;
-    uint64_t index;
-    if (draft->first_cap == 0 || machine_genesis(machine)->rules != RULES_FIRST) return false;
-    item.ask.cap = draft->first_cap;
-    item.ask.is_first_pool = false;
-    if (find_open_question(request, &item) && machine_find_question(machine, &s->question, &index) == STATUS_OK) {
-        const struct question *open = machine_question(machine, index).evidence;
-        if (open == NULL || question_parameters(open)->mode == QUESTION_POOL_1) return true;
-    }
-    s->question = asked;
-    s->is_executed = false;
-    return false;
-}
-
 /* Submits the question, unless it already exists. */
 static enum status submit_ask(struct request *request, struct draft *draft) {
     struct submission *s = &request->submission;
     struct item_ask *ask = &draft->item.ask;
-    request->http->backend.commit(request->http->backend.context, ask, draft->opening, &ask->commitment);
-    s->existed = find_open_question(request, &draft->item) || writes_find_first_pool(request, draft);
+    TRY(joining_find(request, draft));
     if (machine_ask_is_subject(http_machine(request->http), ask)) {
         if (draft->opening != OPENING_ORDINARY) return STATUS_CONFLICT;
         (void)refusal_say(&s->ignored, STATUS_CONFLICT,
@@ -309,6 +263,7 @@ static enum status submit_ask(struct request *request, struct draft *draft) {
     }
     if (s->ignored.status == STATUS_OK)
         (void)terms_warning_of_ask(ask, draft->rules, machine_heads(http_machine(request->http)), &s->ignored);
+    if (s->ignored.status == STATUS_OK) joining_warn(request, ask);
     if (s->existed) return STATUS_OK;
     enum status status = submit_item(request, http_now(request->http), draft);
     s->existed = status == STATUS_QUESTION_EXISTS; /* on its way already */
@@ -325,6 +280,7 @@ static enum status submit_listed_ask(struct request *request, struct draft *draf
     s->duplicates += s->existed;
     text_put_text(&s->asked, s->asked.bytes > 0 ? ", {\"question\": " : "{\"question\": ");
     text_put_hex(&s->asked, s->question.bytes, QUESTION_ID_BYTES);
+    joining_put_verdict(&s->asked, request);
     text_format(&s->asked, ", \"exists\": %s}", s->existed ? "true" : "false");
     s->existed = s->is_executed = false;
     return STATUS_OK;
@@ -432,6 +388,16 @@ static enum status submit_in_round(struct request *request, struct replica_time 
 
 /* Lists of items. */
 
+/* A report that names its question by id. */
+static enum status submit_report(struct request *request, struct replica_time now, const struct draft *draft) {
+    const struct question_id *id = &draft->item.tell.question;
+    request->submission.skips_late = request->may_be_partial;
+    if (joining_is_reopened(request, id)) return STATUS_QUESTION_CLOSED;
+    enum status status = submit_item(request, now, draft);
+    bool is_late = status == STATUS_UNKNOWN_QUESTION && request->may_be_partial && joining_has_ended(request, id);
+    return is_late ? STATUS_QUESTION_CLOSED : status;
+}
+
 static enum status submit_draft(struct request *request, struct replica_time now, struct draft *draft,
                                 struct refusal *ret_refusal) {
     bool is_ask = draft->item.kind == ITEM_ASK;
@@ -447,7 +413,9 @@ static enum status submit_draft(struct request *request, struct replica_time now
     }
     if (draft->item.kind == ITEM_RETRACT) TRY(hosts_hear_retraction(request->http, &draft->item, ret_refusal));
     if (draft->item.kind == ITEM_TELL) TRY(settle_tell(request, now.wall_us, draft, ret_refusal));
-    enum status status = is_ask ? submit_listed_ask(request, draft) : submit_item(request, now, draft);
+    bool is_report = draft->item.kind == ITEM_TELL && item_subject_of(&draft->item) == NULL;
+    enum status status =
+        is_ask ? submit_listed_ask(request, draft) : (is_report ? submit_report : submit_item)(request, now, draft);
     if (!is_ask && may_be_repeated(status)) return judge_repeated(request, draft, status, ret_refusal);
     return status == STATUS_OK ? STATUS_OK : refuse_draft(request, draft, status, ret_refusal);
 }
@@ -488,6 +456,7 @@ static void answer_cut_short(struct request *request) {
     refusal_open(&text, &s->refusal, request->instance);
     text_format(&text, ", \"line\": %" PRIu64 ", \"index\": %" PRIu64 ", \"accepted\": %" PRIu64, s->line,
                 s->position, s->accepted);
+    if (s->late > 0) text_format(&text, ", \"late\": %" PRIu64, s->late);
     text_format(&text, ", \"duplicates\": %" PRIu64 "}\n", s->duplicates);
     answer_problem(request, &s->refusal, &text);
 }
@@ -511,8 +480,10 @@ static void writes_await(struct request *request) {
 static void answer_dry(struct request *request) {
     const struct submission *s = &request->submission;
     struct text text = {0};
-    text_format(&text, "{\"dry_run\": true, \"accepted\": %" PRIu64 ", \"duplicates\": %" PRIu64 "}\n", s->accepted,
+    text_format(&text, "{\"dry_run\": true, \"accepted\": %" PRIu64 ", \"duplicates\": %" PRIu64, s->accepted,
                 s->duplicates);
+    if (s->skips_late && s->late > 0) text_format(&text, ", \"late\": %" PRIu64, s->late);
+    text_put_text(&text, "}\n");
     answer_json(request, MHD_HTTP_OK, &text);
 }
 
@@ -831,6 +802,7 @@ static void answer_question(struct request *request, enum ack ack) {
     if (s->accepted > 0) text_format(&text, ", \"seq\": %" PRIu64 ", \"index\": %" PRIu32, s->seq, s->index);
     put_ack(&text, ack);
     put_warning(&text, s);
+    joining_put_verdict(&text, request);
     const char *existed = s->existed ? "true" : "false";
     text_format(&text, ", \"exists\": %s, \"duplicate\": %s}\n", existed, existed);
     answer_json(request, ack >= request->ack ? code : MHD_HTTP_ACCEPTED, &text);
@@ -872,7 +844,7 @@ void writes_resume(struct request *request) {
         return;
     }
     carry_settle(request);
-    if (s->existed && !s->is_executed) (void)writes_find_question(request);
+    if (s->existed && !s->is_executed) (void)joining_is_executed(request);
     if (s->is_void && !s->is_adrift) {
         answer_sentence(request, STATUS_UNAVAILABLE, "this member's lane has restarted, so send the request again");
         return;
@@ -884,7 +856,9 @@ void writes_resume(struct request *request) {
         (void)refusal_say(&s->ignored, STATUS_STATE_FULL,
                           "this is not executed yet, and may still be refused if the group's state is full by then");
     }
-    if (is_ask_refused(request)) {
+    if (is_ask_refused(request) && s->refused[0].why == STATUS_WRONG_EPOCH) {
+        answer_sentence(request, STATUS_UNAVAILABLE, "the members have just changed, so ask again");
+    } else if (is_ask_refused(request)) {
         answer_status(request, s->refused[0].why, NULL);
     } else {
         answer_write(request, ack);

@@ -9,6 +9,10 @@ bool ended_is_final(const struct record_belief *belief) {
     return (belief->topic.bytes == 0 || record_belief_is_round(belief)) && !record_belief_is_open(belief);
 }
 
+bool ended_is_once(const struct record_belief *belief) {
+    return record_belief_is_round(belief) || record_is_ownerless(belief);
+}
+
 static sqlite3_stmt *ended_select(struct index_store *store, const struct question_id *id) {
     sqlite3_stmt *result = store->file.statements[STORE_ENDED_GET];
     store_bind_bytes(result, 1, slice_of(id->bytes, QUESTION_ID_BYTES));
@@ -28,8 +32,7 @@ void ended_supersede(struct catalog *catalog, const struct question_id *id, int6
     uint8_t buffer[RECORD_BELIEF_BYTES_MAX];
     struct index_question ended;
     if (!ended_get(catalog->store, id, buffer, &ended) || ended.number >= number) return;
-    sqlite3_stmt *result =
-        is_listed || !record_belief_is_round(&ended.belief) ? ended_select(catalog->store, id) : NULL;
+    sqlite3_stmt *result = is_listed || !ended_is_once(&ended.belief) ? ended_select(catalog->store, id) : NULL;
     if (result != NULL) ended_drop(catalog, result);
 }
 
@@ -89,8 +92,8 @@ bool ended_get(struct index_store *store, const struct question_id *id, uint8_t 
 
 bool ended_get_first(struct index_store *store, const struct record_belief *belief, uint64_t verdict_leaf,
                      uint8_t buffer[RECORD_BELIEF_BYTES_MAX], struct index_question *ret_question) {
-    return record_belief_is_round(belief) && ended_get(store, &belief->question, buffer, ret_question) &&
-           (!belief->is_closed || ret_question->verdict_leaf < verdict_leaf);
+    return ended_is_once(belief) && ended_get(store, &belief->question, buffer, ret_question) &&
+           (record_belief_is_open(belief) || ret_question->verdict_leaf < verdict_leaf);
 }
 
 bool ended_get_family(struct index_store *store, struct slice name, uint64_t *ret_leaf) {

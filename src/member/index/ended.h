@@ -16,6 +16,8 @@ struct index_question {
 
 /* Whether this is the final belief of an asked question or a round. */
 bool ended_is_final(const struct record_belief *belief);
+/* Whether its id stands for one verdict, whatever is said under it later: a round, or a question without an owner. */
+bool ended_is_once(const struct record_belief *belief);
 /* Replaces an earlier one with the same id. The caller writes its row in the catalog. */
 void ended_put(struct catalog *catalog, const struct index_question *question);
 /* The belief's texts are in `buffer`. */

@@ -352,7 +352,7 @@ static bool follow_read_leaf(struct index *index, uint64_t leaf) {
     }
     if (!ended_is_final(&ended.belief)) return true;
     if (index_look(index, &ended.belief.question, &known) &&
-        (!record_belief_is_round(&known.belief) || (known.belief.is_closed && known.verdict_leaf <= leaf)))
+        (!ended_is_once(&known.belief) || (!record_belief_is_open(&known.belief) && known.verdict_leaf <= leaf)))
         return true;
     ended_put(&index->catalog, &ended);
     index->follower.knows_ended = false;

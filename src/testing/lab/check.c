@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "base/rules.h"
 #include "lab/common_sources.h"
+#include "lab/first_asker.h"
 #include "lab/lists.h"
 #include "lab/precision.h"
 #include "lab/sweep.h"
@@ -407,6 +408,19 @@ static double lab_check_common_kept(struct bench *bench, char ret_about[ABOUT_BY
     return (double)figures->listed / (double)figures->whole;
 }
 
+static double lab_check_ploys(struct bench *bench, char ret_about[ABOUT_BYTES]) {
+    const struct first_asker_plan plan = {true, MODE_MEDIAN, MEMBERS_MIN, bench->is_full, 1};
+    uint32_t won = 0, wrong = 0, coins = 0;
+    for (enum ploy ploy = 0; ploy < PLOYS; ploy++) {
+        const struct first_asker_outcome outcome = first_asker_play(&plan, ploy);
+        won += !first_asker_is_foiled(&outcome);
+        wrong += outcome.wrong;
+        coins += outcome.coins;
+    }
+    lab_check_describe(ret_about, "%u wrong verdicts on %u coins", wrong, coins);
+    return won;
+}
+
 static const struct lab_check_row {
     const char *what;
     double (*measure)(struct bench *bench, char ret_about[ABOUT_BYTES]);
@@ -417,6 +431,7 @@ static const struct lab_check_row {
     {"coin: share of wrong verdicts", lab_check_coin_wrong, AT_MOST, VERDICTS_WRONG_SHARE_MAX},
     {"coin: share of right verdicts", lab_check_coin_right, AT_LEAST, VERDICTS_RIGHT_SHARE_MIN},
     {"coin: rounds if independent, median", lab_check_coin_rounds, AT_MOST, VERDICTS_INDEPENDENT_FLIPS_MAX},
+    {"ploys of the first asker that beat --one-in 99", lab_check_ploys, AT_MOST, 0},
     {"wrong verdicts, margin or support above the liars", broken_margins, AT_MOST, 0},
     {"wrong verdicts decided at 32 % liars", wrong_at_a_third, AT_MOST, 0},
     {"the same by support", lab_check_wrong_by_support, AT_MOST, 0},

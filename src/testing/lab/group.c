@@ -86,7 +86,6 @@ static void fill_genesis(uint32_t members, uint32_t rules, struct genesis *ret_g
     ret_genesis->created_us = 1;
     ret_genesis->threshold = THRESHOLD_DEFAULT;
     ret_genesis->members = members;
-    ret_genesis->state_bytes_max = STATE_BYTES;
     ret_genesis->rules = rules;
     for (uint32_t m = 0; m < members; m++) {
         uint8_t seed[ED25519_SEED_BYTES] = {(uint8_t)m, 1};
@@ -107,11 +106,16 @@ struct group *group_new(uint32_t members) {
 }
 
 struct group *group_new_by(uint32_t members, uint32_t rules) {
+    return group_new_within(members, rules, STATE_BYTES);
+}
+
+struct group *group_new_within(uint32_t members, uint32_t rules, uint64_t budget) {
     struct group *group = calloc(1, sizeof *group);
     struct genesis *genesis = calloc(1, sizeof *genesis);
     uint8_t *bytes = malloc(GENESIS_BYTES_MAX);
     CHECK(group != NULL && genesis != NULL && bytes != NULL && members >= MEMBERS_MIN && members <= MEMBERS_MAX);
     fill_genesis(members, rules, genesis);
+    genesis->state_bytes_max = budget;
     group->members = members;
     group->memory_bytes = machine_bytes(genesis);
     group->memory = region_take(group->memory_bytes);

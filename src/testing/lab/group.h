@@ -21,6 +21,8 @@ struct group_ears {
 struct group *group_new(uint32_t members);
 /* The same, beginning by these rules instead of the newest. */
 struct group *group_new_by(uint32_t members, uint32_t rules);
+/* The same, with a budget for the state. */
+struct group *group_new_within(uint32_t members, uint32_t rules, uint64_t budget);
 void group_free(struct group *group);
 void group_listen(struct group *group, struct group_ears ears);
 const struct machine *group_machine(const struct group *group);

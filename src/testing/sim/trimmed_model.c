@@ -115,6 +115,7 @@ static const char *modelled_difference(const struct modelled_question *question,
     struct modelled_totals totals;
     struct promise promise;
     if (!record_promise(belief, &promise) || promise.members != question->heads) return "the members of its promise";
+    if (record_is_ownerless(belief) != question->ask.is_ownerless) return "its owner";
     modelled_add_up(question, machine, &totals);
     if (belief->items != totals.items || belief->contributors != totals.contributors) return "its reports";
     for (uint32_t j = 0; j < belief->hypotheses_count; j++)
@@ -181,7 +182,7 @@ static void modelled_ask(struct sim_member *body, uint32_t member, const struct 
     CHECK(question != NULL);
     *question = (struct modelled_question){
         .id = id, .ask = item->ask, .asker = member, .heads = machine_heads(machine), .is_owed = true};
-    if (item->ask.deadline_us == 0 ||
+    if (item->ask.deadline_us == 0 || item->ask.is_ownerless ||
         !num_add_u64(machine_time_us(machine), item->ask.deadline_us, &question->deadline_us))
         question->deadline_us = UINT64_MAX;
     for (uint32_t m = 0; m < machine_members(machine); m++)
@@ -198,9 +199,21 @@ static struct modelled_report *modelled_report_of(const struct modelled_question
     return NULL;
 }
 
+/* Without an owner, it runs from when a third or more have reports. */
+static void modelled_start_deadline(struct modelled_question *question, uint64_t now_us) {
+    struct member_set reporters = {{0}};
+    if (!question->ask.is_ownerless || question->ask.deadline_us == 0 || question->deadline_us != UINT64_MAX) return;
+    for (size_t i = 0; i < question->count; i++)
+        if (!question->reports[i].is_retracted && question->is_asked[question->reports[i].member])
+            member_set_add(&reporters, question->reports[i].member);
+    if (3 * member_set_count(&reporters) >= question->heads)
+        question->deadline_us = now_us + question->ask.deadline_us;
+}
+
 /* Each of these two returns whether the item counts. Values too far apart never get into a batch. */
 
-static bool modelled_tell(struct modelled_question *question, uint32_t member, const struct item_tell *tell) {
+static bool modelled_tell(struct modelled_question *question, uint32_t member, const struct item_tell *tell,
+                          uint64_t now_us) {
     const uint32_t k = question->ask.hypotheses_count;
     struct modelled_report report = {.member = member};
     bool is_ratio = k == 2 && tell->loglik_count == 1;
@@ -212,6 +225,7 @@ static bool modelled_tell(struct modelled_question *question, uint32_t member, c
     CHECK(more != NULL);
     question->reports = more;
     question->reports[question->count++] = report;
+    modelled_start_deadline(question, now_us);
     return true;
 }
 
@@ -233,11 +247,11 @@ static void modelled_execute(struct sim_member *body, uint32_t member, const str
     if (question == NULL || !question->is_asked[member] || machine_time_us(body->machine) >= question->deadline_us)
         return;
     if (item->kind == ITEM_CLOSE)
-        question->is_closed |= member == question->asker;
+        question->is_closed |= member == question->asker && !question->ask.is_ownerless;
     else if (item->kind == ITEM_RETRACT)
         question->is_owed |= modelled_retract(question, member, item->retract.observation);
     else if (!machine_room(body->machine, member).is_tight)
-        question->is_owed |= modelled_tell(question, member, &item->tell);
+        question->is_owed |= modelled_tell(question, member, &item->tell, machine_time_us(body->machine));
     else
         modelled_drop(at); /* the model can't tell what finds no room */
 }

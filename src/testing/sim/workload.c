@@ -6,6 +6,7 @@
 #include "base/rules.h"
 #include "belief/question.h"
 #include "crypto/sha256.h"
+#include "machine/ownerless.h"
 #include "sim/world.h"
 #include "wire/round.h"
 
@@ -173,6 +174,11 @@ static enum status workload_ask_trimmed(struct sim *sim, uint32_t member, const 
     item.ask.prior[0] = prng_between(&sim->workload, -QUANTA_PER_NAT, QUANTA_PER_NAT);
     item.ask.waits_for_all = prng_chance(&sim->workload, 1, 4);
     item.ask.deadline_us = draw_deadline_us(sim);
+    if (sim->members[member].replica == NULL) return STATUS_UNAVAILABLE;
+    const struct machine *machine = replica_machine(sim->members[member].replica);
+    /* By a number that is drawn already, so that older rules keep their runs. */
+    item.ask.is_ownerless = machine_roster(machine)->rules >= RULES_OWNERLESS && item.ask.decide_at % 2 == 0;
+    if (item.ask.is_ownerless) ownerless_commitment(machine, &item.ask.commitment);
     return sim_submit(sim, member, &item);
 }
 

@@ -388,6 +388,7 @@ static enum status library_inquire(struct judging *judging, const struct credimu
     if (inquiry->demand.kind == CREDIMUS_TABLE) judging->policy.wanted = WANTED_TABLE;
     if (inquiry->after != NULL) judging->policy.after = slice_of_text(inquiry->after);
     judging->policy.one_in = inquiry->one_in;
+    judging->policy.allows_independent = inquiry->allows_independent != 0;
     judging->policy.pinned = &trust->newest;
     return library_examine(judging, file, scratch, scratch_size);
 }

@@ -10,6 +10,7 @@
 #include "base/num.h"
 #include "codec/note.h"
 #include "verifier/accuracy.h"
+#include "verifier/bound.h"
 #include "verifier/probability.h"
 
 /* State shared by the steps. */
@@ -428,10 +429,10 @@ static enum status step_accuracy(struct inquiry *inquiry) {
 }
 
 static enum status step_one_in(struct inquiry *inquiry) {
-    const struct verify_result *result = &inquiry->result;
-    uint32_t one_in = result->belief.status == QUESTION_DECIDED ? result->belief.terms.one_in : 0;
-    if (result->claim == CLAIM_TABLE) one_in = result->table.one_in;
-    return one_in >= inquiry->policy->one_in ? STATUS_OK : STATUS_WRONG_OUTCOME;
+    const struct verify_policy *policy = inquiry->policy;
+    if (policy->one_in == 0) return STATUS_OK;
+    enum bound_flaw flaw = bound_judge(&inquiry->result, policy->one_in, policy->allows_independent);
+    return flaw == BOUND_HOLDS ? STATUS_OK : STATUS_WRONG_OUTCOME;
 }
 
 static enum status step_after(struct inquiry *inquiry) {

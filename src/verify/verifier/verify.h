@@ -108,12 +108,13 @@ struct verify_policy {
     /* Each is compared byte by byte, unless its data is NULL. */
     struct slice topic;
     struct slice subject;
-    struct slice question;  /* its id */
-    uint32_t min_support;   /* above 0, only a decided question passes */
-    uint32_t min_accuracy;  /* the least bound of its track record (verifier/accuracy.h); likewise */
-    uint64_t not_before_us; /* the least as_of_us */
-    uint32_t one_in;        /* above 0, only a verdict or a table with this bound or a better one passes */
-    struct slice after;     /* the position at which a table must begin, unless its data is NULL */
+    struct slice question;   /* its id */
+    uint32_t min_support;    /* above 0, only a decided question passes */
+    uint32_t min_accuracy;   /* the least bound of its track record (verifier/accuracy.h); likewise */
+    uint64_t not_before_us;  /* the least as_of_us */
+    uint32_t one_in;         /* above 0, only a verdict or a table with this bound or a better one passes */
+    bool allows_independent; /* that bound may rest on the claim that the evidence is independent */
+    struct slice after;      /* the position at which a table must begin, unless its data is NULL */
 };
 
 struct verify_result {

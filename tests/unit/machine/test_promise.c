@@ -5,9 +5,14 @@
 
 #include <cmocka.h>
 
+#include "belief/state.h"
 #include "belief/trimmed.h"
 #include "crypto/ed25519.h"
+#include "machine/entry_room.h"
+#include "machine/forgetting.h"
+#include "machine/ownerless.h"
 #include "machine/question_entry.h"
+#include "machine/state.h"
 #include "stage.h"
 
 #define NAT QUANTA_PER_NAT
@@ -238,6 +243,81 @@ static void a_damaged_snapshot_is_refused_or_runs_on(void **state) {
     stage_end(&stage);
 }
 
+#define PROMISE_TEST_HOUR_US UINT64_C(3600000000)
+
+static struct item promise_test_ownerless(const struct stage *stage, const char *title) {
+    struct item item = promise_test_ask(title, 2, MODE_MEDIAN);
+    item.ask.is_ownerless = true;
+    item.ask.about.subject = slice_of_text("pump 7");
+    item.ask.deadline_us = PROMISE_TEST_HOUR_US;
+    ownerless_commitment(machine_of(stage), &item.ask.commitment);
+    return item;
+}
+
+static void without_an_owner_liars_neither_end_it_nor_bring_it_back(void **state) {
+    struct stage stage = stage_new(7);
+    const struct item ask = promise_test_ownerless(&stage, "q");
+    const struct question_id id = promise_test_open(&stage, ask);
+    (void)state;
+    assert_int_equal(stage_say(&stage, 0, (struct item){.kind = ITEM_CLOSE, .close.question = id}, NULL),
+                     STATUS_NOT_ALLOWED);
+    promise_test_tell(&stage, id, 0, "a", 9);
+    promise_test_tell(&stage, id, 0, "b", 9);
+    promise_test_tell(&stage, id, 1, "a", 9);
+    stage_check_snapshot(&stage, 9 * PROMISE_TEST_HOUR_US);
+    promise_test_tell(&stage, id, 2, "a", 1);
+    assert_int_equal(stage_say(&stage, 1, make_retract(id, "a"), NULL), STATUS_OK);
+    stage_check_snapshot(&stage, PROMISE_TEST_HOUR_US / 2);
+    promise_test_tell(&stage, id, 1, "b", 9);
+    stage_check_snapshot(&stage, PROMISE_TEST_HOUR_US / 2);
+    const struct record_belief belief = promise_test_belief(&stage, id);
+    assert_true(belief.status == QUESTION_UNDECIDED && record_is_ownerless(&belief));
+    assert_int_equal(stage_say(&stage, 0, (struct item){.kind = ITEM_REVEAL, .reveal.question = id}, NULL),
+                     STATUS_NOT_ALLOWED);
+    stage_check_snapshot(&stage, SPENT_KEPT_US);
+    assert_int_equal(machine_questions_count(machine_of(&stage)), 0);
+    stage_check_snapshot(&stage, 1);
+    assert_int_equal(stage_say(&stage, 0, ask, NULL), STATUS_QUESTION_CLOSED);
+    stage_end(&stage);
+}
+
+static void without_an_owner_it_is_shared_only_by_the_same_words_and_members(void **state) {
+    struct stage stage = stage_under(RULES_OWNERLESS - 1, 5);
+    const struct item stale = promise_test_ownerless(&stage, "stale");
+    (void)state;
+    assert_int_equal(stage_say(&stage, 0, stale, NULL), STATUS_OLDER_RULES);
+    promise_test_change(&stage, (struct reconfigure){.change = CHANGE_RULES, .rules = RULES_OWNERLESS});
+    (void)promise_test_open(&stage, promise_test_ownerless(&stage, "q"));
+    (void)promise_test_open(&stage, promise_test_ownerless(&stage, "other words"));
+    promise_test_change(&stage, (struct reconfigure){.change = CHANGE_THRESHOLD, .threshold = {4, 5}});
+    assert_int_equal(stage_say(&stage, 1, promise_test_ownerless(&stage, "q"), NULL), STATUS_QUESTION_EXISTS);
+    promise_test_change(&stage, (struct reconfigure){.change = CHANGE_REMOVE, .member = 4});
+    promise_test_add(&stage, 4, machine_genesis(machine_of(&stage))->member_names[4]);
+    stage_check_snapshot(&stage, 1);
+    assert_int_equal(stage_say(&stage, 0, stale, NULL), STATUS_WRONG_EPOCH);
+    promise_test_tell(&stage, promise_test_open(&stage, promise_test_ownerless(&stage, "q")), 4, "a", 1);
+    stage_end(&stage);
+}
+
+/* Millions of reports would take too long, so the counts are set as they would leave them. */
+static void one_member_has_almost_filled_a_table_then_the_rest_is_kept_for_the_others(void **state) {
+    (void)state;
+    for (uint32_t rules = RULES_OWN_ROOM - 1; rules <= RULES_OWN_ROOM; rules++) {
+        struct stage stage = stage_under(rules, 4);
+        const struct hash next = {{1}};
+        promise_test_tell(&stage, promise_test_open(&stage, promise_test_ask("q", 2, MODE_MEDIAN)), 3, "a", 1);
+        const struct setting *setting = &machine_of(&stage)->setting;
+        struct question_entry *entry = machine_of(&stage)->registry.entries;
+        entry->paid[3] = TABLE_ENTRIES_MAX / 2 * entry->question->table.entry_bytes;
+        assert_int_equal(entry_check_room(setting, entry, 3, &next), STATUS_OK);
+        entry->question->table.count = TABLE_ENTRIES_MAX / 16 * 15;
+        assert_int_equal(entry_check_room(setting, entry, 3, &next),
+                         rules == RULES_OWN_ROOM ? STATUS_STATE_FULL : STATUS_OK);
+        assert_int_equal(entry_check_room(setting, entry, 0, &next), STATUS_OK);
+        stage_end(&stage);
+    }
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_verdict_keeps_the_totals_that_made_it),
@@ -246,6 +326,9 @@ int main(void) {
         cmocka_unit_test(at_the_deadline_a_quorum_is_enough_and_without_a_lead_it_ends_undecided),
         cmocka_unit_test(rules_7_refuse_it_and_say_nothing_of_a_cap),
         cmocka_unit_test(every_term_of_the_older_modes_is_invalid),
+        cmocka_unit_test(without_an_owner_liars_neither_end_it_nor_bring_it_back),
+        cmocka_unit_test(without_an_owner_it_is_shared_only_by_the_same_words_and_members),
+        cmocka_unit_test(one_member_has_almost_filled_a_table_then_the_rest_is_kept_for_the_others),
         cmocka_unit_test(the_longest_record_fits_its_room),
         cmocka_unit_test(a_damaged_snapshot_is_refused_or_runs_on),
     };

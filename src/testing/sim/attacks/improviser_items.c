@@ -8,6 +8,7 @@
 #include "base/rules.h"
 #include "belief/question.h"
 #include "codec/cbor.h"
+#include "machine/ownerless.h"
 #include "machine/topic_reads.h"
 #include "wire/round.h"
 
@@ -75,6 +76,11 @@ static void improvise_trimming(struct improviser *x, struct item_ask *ask) {
     ask->rho_thousandths = ask->min_margin = ask->min_support = 0;
     ask->window_us = ask->about.lifetime_us = 0;
     ask->family = slice_of(NULL, 0);
+    if (machine_roster(improvise_machine(x))->rules + x->sim->config.upgrades < RULES_OWNERLESS) return;
+    ask->is_ownerless = improvise_below(x, 2) == 0;
+    if (!ask->is_ownerless) return;
+    ask->round = 0;
+    if (!improvise_is_odd(x)) ownerless_commitment(improvise_machine(x), &ask->commitment);
 }
 
 static void improvise_ask(struct improviser *x, struct item_ask *ask) {

@@ -1,0 +1,28 @@
+#include "verifier/bound.h"
+
+#include "base/upper_bound.h"
+
+uint32_t bound_members(const struct verify_result *result) {
+    struct promise promise;
+    if (result->claim == CLAIM_TABLE) return result->table.heads;
+    if (record_belief_is_case(&result->belief)) return result->belief.heads;
+    return record_promise(&result->belief, &promise) ? promise.members : 0;
+}
+
+static bool bound_has_odds(const struct verify_result *result, uint32_t one_in) {
+    if (result->claim == CLAIM_TABLE) return result->table.one_in >= one_in;
+    if (record_belief_is_case(&result->belief)) return result->belief.terms.one_in >= one_in;
+    return upper_bound_reaches_odds(result->belief.terms.decide_at, one_in);
+}
+
+enum bound_flaw bound_judge(const struct verify_result *result, uint32_t one_in, bool allows_independent) {
+    const struct record_belief *belief = &result->belief;
+    const uint32_t members = bound_members(result);
+    if (result->claim != CLAIM_TABLE && verify_has_belief(result) && belief->status != QUESTION_DECIDED)
+        return BOUND_NO_VERDICT;
+    if (members == 0) return BOUND_NOT_PROMISED;
+    if (!bound_has_odds(result, one_in)) return BOUND_WEAKER;
+    if (quorum_minority(members) < quorum_minority(roster_heads(&result->roster))) return BOUND_FEWER_LIARS;
+    if (record_is_first_askers(belief)) return BOUND_OWNED;
+    return belief->mode == MODE_INDEPENDENT && !allows_independent ? BOUND_INDEPENDENT : BOUND_HOLDS;
+}

@@ -1,0 +1,116 @@
+"""Shared questions with and without an owner, in a group that moves from rules 8 while its members report."""
+
+import itertools
+import os
+import subprocess
+from concurrent.futures import ThreadPoolExecutor
+from typing import Any
+
+from cluster import Cluster, Member
+
+WORN = {"title": "Worn?", "hypotheses": ["yes", "no"]}
+
+
+def ask(cluster: Cluster, subject: str, *options: str, title: str = "Worn?", order: str = "yes,no") -> tuple[str, str]:
+    """The id, which is empty if the ask is refused, and the remarks."""
+    words = ["ask", cluster.members[0].directory, "--title", title, "--hypotheses", order, "--about", subject]
+    done = subprocess.run([cluster.binary, *words, *options], capture_output=True, text=True, check=False)
+    cluster.settle()
+    return done.stdout.strip(), done.stderr
+
+
+def rows(*questions: str) -> list[dict[str, Any]]:
+    return [{"question": question, "observation": "seen", "llr": 9} for question in questions]
+
+
+def decide(cluster: Cluster, *questions: str) -> None:
+    for member in cluster.members[:3]:
+        member.tell_lines(rows(*questions), "final")
+    cluster.settle()
+
+
+def verify(cluster: Cluster, question: str, *demands: str, expect: int = 0) -> str:
+    path = os.path.join(cluster.directory, "verdict.cert")
+    cluster.run("certificate", cluster.members[0].directory, question, "-o", path)
+    return cluster.run("verify", path, "--genesis", cluster.genesis, "--expect", "yes", *demands, expect=expect)
+
+
+def propose(cluster: Cluster, *change: str) -> None:
+    for member in cluster.members[:3]:
+        cluster.run("member", "propose", member.directory, *change)
+
+
+def the_move_keeps_every_answer(cluster: Cluster) -> None:
+    assert "move to rules 9" in ask(cluster, "early", "--one-in", "99")[1]
+    ended, running = ask(cluster, "ended")[0], ask(cluster, "running")[0]
+    decide(cluster, ended)
+    before = cluster.members[0].show(ended)["posterior"]
+    names, moved = itertools.count(), []
+
+    def report(member: Member) -> None:
+        while not moved:
+            load = [{"question": running, "observation": str(next(names)), "llr": 0} for _ in range(50)]
+            member.tell_lines(load, "committed")
+
+    with ThreadPoolExecutor(4) as pool:
+        reporting = pool.map(report, cluster.members)
+        try:
+            propose(cluster, "rules", "9")
+            cluster.wait_until(lambda: all(m.status()["epoch"] == 1 for m in cluster.members), "the rules change")
+        finally:
+            moved.append(True)
+        list(reporting)
+    assert ask(cluster, "running")[0] == running
+    assert cluster.members[0].show(running)["items"] == next(names) > 0
+    assert cluster.members[0].show(ended)["posterior"] == before
+    verify(cluster, ended)
+    decide(cluster, running)
+    assert "first asker" in verify(cluster, running, "--one-in", "99", expect=3)
+
+
+def ask_says_what_it_joins(cluster: Cluster) -> None:
+    assert "a new round" in ask(cluster, "ended")[1]
+    verify(cluster, "ended")
+    assert 'will show: "Worn?"' in ask(cluster, "ended", title="Safe?")[1]
+    assert "list them as yes,no" in ask(cluster, "ended", order="no,yes")[1]
+    assert "2.69 to 1" in ask(cluster, "odds", "--decide-at", "0.99")[1]
+    for options in (["1"], ["2.5"], ["9", "--canary", "no"], ["9", "--decide-at", "3"], ["9", "--mode", "pool"]):
+        question, said = ask(cluster, "bad", "--one-in", *options)
+        assert not question and ("one_in" in said or "one-in" in said), said
+
+
+def one_demand_covers_the_terms(cluster: Cluster) -> str:
+    first = cluster.members[0]
+    plain, apart = (ask(cluster, mode, "--one-in", "99", "--mode", mode)[0] for mode in ("median", "independent"))
+    own, pool = first.ask(**WORN), first.ask(**WORN, mode="pool")
+    assert ask(cluster, "median", "--one-in", "99", title="Safe?")[0] != plain
+    assert "without an owner" in cluster.run("close", first.directory, plain, expect=1)
+    decide(cluster, plain, apart, own, pool)
+    assert "no owner" in verify(cluster, plain, "--one-in", "99")
+    assert "1 question in 99" in verify(cluster, plain, "--one-in", "100", expect=3)
+    assert "--allow-independent" in verify(cluster, apart, "--one-in", "99", expect=3)
+    verify(cluster, apart, "--one-in", "99", "--allow-independent")
+    verify(cluster, own, "--one-in", "99")
+    assert "no bound" in verify(cluster, pool, "--one-in", "2", expect=3)
+    return plain
+
+
+def the_verdict_outlasts_the_state(cluster: Cluster, old: str) -> None:
+    first, last = cluster.members[0], cluster.members[3]
+    propose(cluster, "budget", "1MiB")
+    asked = first.post("/v1/questions?ack=final", [WORN | {"subject": f"c{i}", "one_in": 99} for i in range(200)])
+    many = [one["question"] for one in asked["questions"]]
+    cluster.settle()
+    decide(cluster, *many[1:])
+    cluster.wait_until(lambda: last.show(old)["asker"] is None, "it leaves the state")
+    question, said = ask(cluster, "median", "--one-in", "99")
+    assert question == old and "decided: yes" in said, said
+    verify(cluster, old, "--one-in", "99")
+    answer = last.post("/v1/evidence?atomic=false&ack=final", rows(old, many[-1], many[0]))
+    assert (answer["accepted"], answer["late"]) == (1, 2), answer
+
+
+with Cluster(4, rules=8) as group:
+    the_move_keeps_every_answer(group)
+    ask_says_what_it_joins(group)
+    the_verdict_outlasts_the_state(group, one_demand_covers_the_terms(group))
