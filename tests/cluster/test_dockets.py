@@ -1,4 +1,4 @@
-"""A calibrated jury over HTTP: its terms, exact subjects, late and repeated ballots, ranges of its docket, and warnings."""
+"""A calibrated jury over HTTP: terms, exact subjects, late and repeated ballots, ranges of cases, and warnings."""
 
 import hashlib
 import json

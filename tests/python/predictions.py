@@ -1,4 +1,4 @@
-"""Tables of several models' log-probabilities: a made-up one, and the real ones in $CREDIMUS_PREDICTIONS."""
+"""Tables of several models' log-probabilities: a made-up one, and the real ones in $PREDICTIONS."""
 
 import os
 from collections.abc import Iterator
@@ -20,8 +20,8 @@ def tables(chance: np.random.Generator, names: str = "*.csv") -> Iterator[Predic
     truth = chance.integers(3, size=1300)
     scores = chance.normal(3 * np.eye(3)[truth] - 9) + chance.normal(size=(7, len(truth), 3))
     yield Predictions(["cat", "dog", "fox"], scores.round(1), truth)
-    if not (folder := os.environ.get("CREDIMUS_PREDICTIONS")):
-        print("real predictions are left out, since CREDIMUS_PREDICTIONS is not set")
+    if not (folder := os.environ.get("PREDICTIONS")):
+        print("real predictions are left out, since PREDICTIONS is not set")
         return
     for file in sorted(Path(folder).glob(names)):
         frame = pd.read_csv(file, index_col="subject", dtype={"truth": str})

@@ -1,5 +1,5 @@
 /* The worst liars against a calibrated jury of seven: on a table that is made to reach the bound, and on the real ones in the folder
- * $CREDIMUS_PREDICTIONS. Those have the columns subject, truth and MEMBER:CLASS, with log-probabilities. */
+ * $PREDICTIONS. Those have the columns subject, truth and MEMBER:CLASS, with log-probabilities. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -73,12 +73,12 @@ static struct models_table models_read_table(const char *path) {
 }
 
 static void real_models_keep_the_bound_whichever_two_lie(void **state) {
-    const char *folder = getenv("CREDIMUS_PREDICTIONS");
+    const char *folder = getenv("PREDICTIONS");
     char pattern[LINE_BYTES];
     glob_t found;
     (void)state;
     if (folder == NULL || *folder == '\0') {
-        print_message("real predictions are left out, since CREDIMUS_PREDICTIONS is not set\n");
+        print_message("real predictions are left out, since PREDICTIONS is not set\n");
         return;
     }
     (void)snprintf(pattern, sizeof pattern, "%s/*.csv", folder);
