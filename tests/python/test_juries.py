@@ -1,5 +1,6 @@
 """A calibrated jury of seven real members, from arrays to the verified table."""
 
+import subprocess
 import unittest
 from datetime import datetime, timedelta, timezone
 from unittest.mock import patch
@@ -35,7 +36,6 @@ def adopt(topic: str, hypotheses: object, **terms: object) -> None:
 
 
 class Juries(unittest.TestCase):
-    @patch("credimus._casting.PORTION", 256)
     def test_arrays_members_and_the_command_give_one_table(self) -> None:
         for number, table in enumerate(predictions.tables(chance, "satellite.csv")):
             adopt(topic := f"models-{number}", table.classes[::-1])
@@ -50,6 +50,11 @@ class Juries(unittest.TestCase):
             rows = pd.DataFrame(combine(ballots, 20, subjects=subjects[KNOWN:]))
             pd.testing.assert_frame_equal(pd.DataFrame(certified).sort_values("subject", ignore_index=True), rows)
             self.assertTrue(0.2 < np.mean(rows.status == "decided") < 0.9)
+            answers, *files = (f"{cluster.directory}/{name}.csv" for name in ("truth", *"abcdefg"))
+            for frame, file in zip((truth, *frames), (answers, *files), strict=True):
+                frame.to_csv(file)
+            command = [cluster.binary, "combine", *files, "--answers", answers, "--one-in", "20", "--scores", "logits"]
+            self.assertEqual(subprocess.check_output(command, text=True), rows.to_csv(index=False))
 
     def test_cases_and_tables_meet_requirements_or_are_refused(self) -> None:
         adopt("mail", np.array([False, True]))
@@ -90,6 +95,23 @@ class Juries(unittest.TestCase):
         (row,) = (line for line in whole.splitlines(keepends=True) if line.startswith(b"case 107"))
         for forged in (b"", row * 2, row.replace(b"\t1\t", b"\t0\t")):
             self.assertRaises(InvalidCertificate, verify_table, whole.replace(row, forged), trust)
+
+    @patch("credimus._casting.PORTION", 1)
+    def test_a_busy_member_and_a_case_just_sealed_stop_no_table(self) -> None:
+        adopt("busy", [False, True])
+        sealed = {"error": "QUESTION_CLOSED", "accepted": 1, "duplicates": 0, "ack": "committed", "refused": 1}
+        fetch, troubles = first._connection.fetch, [{"error": "BUSY"}, sealed]
+
+        def troubled(path: str, *more: object) -> bytes:
+            if path == "/v1/evidence" and troubles:
+                raise Refused(troubles.pop(0))
+            return fetch(path, *more)
+
+        with patch.object(first._connection, "fetch", troubled):
+            sent = first.cast_votes("busy", range(3), RECORD.ballots([[1, 0]] * 3))
+            self.assertEqual((sent.accepted, sent.refused), (3, 1))
+            troubles.append(sealed | {"error": "STATE_FULL"})
+            self.assertRaises(Refused, first.cast_votes, "busy", [3], RECORD.ballots([[1, 0]]))
 
     @patch("credimus._casting.PORTION", 1)
     def test_nothing_is_sent_of_a_table_that_does_not_fit(self) -> None:
