@@ -360,7 +360,10 @@ def _judge(
     # A group file pins nothing, since it has always verified the certificates of earlier epochs.
     trusted = trust._first if trust._is_group_file and trust is not genesis else trust._newest
     history, found, fault = trust._file(), _library.Findings(), c_char_p()
-    inquiry, claim = _library.Inquiry(demand, history, len(history), position, one_in, bool(allow_independent)), found.claim
+    inquiry, claim = (
+        _library.Inquiry(demand, history, len(history), position, one_in, bool(allow_independent)),
+        found.claim,
+    )
     answer = library.credimus_trust_judge(trusted.checked, file, len(file), inquiry, *_scratch.buffer, found, fault)
     if answer == _library.TWO_HISTORIES:
         trust._keep(proof := trust._proof(file, history))
