@@ -71,7 +71,7 @@ void subjects_foresee(const struct machine *machine, const struct question_id *i
     trie_foresee(&machine->subjects.trie, keys, i);
 }
 
-/* Its path must be marked. */
+/* Its path must be marked, unless it is a case: most ballots leave its record alone. */
 static void subjects_enlist(struct subjects *subjects, struct row *row) {
     if (row->flags & ROW_TOUCHED) return;
     CHECK(subjects->touched_count < subjects->capacity);
@@ -286,7 +286,7 @@ enum status subjects_execute(struct machine *machine, const struct question_id *
         if (rounds_is_early(&target.record->terms, target.subject, machine->setting.now_us))
             return STATUS_CLOCK_AHEAD;
     }
-    if (row != NULL) trie_put_along(home.trie, home.pool, &route, &row->leaf);
+    if (row != NULL && !row->is_case) trie_put_along(home.trie, home.pool, &route, &row->leaf);
     home.route = &route;
     home.covers = NULL;
     machine->subjects.items++;

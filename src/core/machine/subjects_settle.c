@@ -298,6 +298,7 @@ static void subjects_settle_round(struct machine *machine, const struct topic_sl
     struct record_belief belief;
     struct row_extra extra;
     row_belief(row, &topic->shown.record, &belief, &extra);
+    if (row->is_case && row->belief_bytes > 0) trie_put(&machine->subjects.trie, &machine->pool, &row->leaf);
     uint64_t closed_height = extra.closed_height;
     row = subjects_expire(machine, topic, row, closed_height == 0);
     bool is_decided = rounds_evaluate(machine, row, &extra, &belief);
@@ -387,21 +388,22 @@ static void subjects_touch_evicted(struct machine *machine) {
     }
 }
 
-/* Fetches the nodes of a group of touched rows, and the ways to those that are likely to be deleted. */
-static void subjects_foresee_settling(const struct subjects *subjects, uint64_t from) {
+/* Fetches the nodes of a group of touched rows, and the ways to those that are likely to be deleted or sealed. */
+static void subjects_foresee_settling(const struct subjects *subjects, uint64_t from, uint32_t quorum) {
     struct hash keys[COVERS_GROUP];
     struct cover_walk walks[COVERS_GROUP];
-    size_t count = 0;
+    size_t count = 0, keys_count = 0;
     for (uint64_t i = from; i < num_min_u64(from + COVERS_GROUP, subjects->touched_count); i++) {
         const struct row *row = (const struct row *)subjects->touched[i].leaf;
+        if (row != NULL && row->is_case && row->reports >= quorum) keys[keys_count++] = row->leaf.key;
         if (row == NULL || row->node == NULL) continue;
         __builtin_prefetch(row->node->key);
         if (row->reports > 0) continue;
-        keys[count] = row->leaf.key;
+        keys[keys_count++] = row->leaf.key;
         walks[count++] =
             (struct cover_walk){.key = cover_node_bits(row->node), .nodes = {subjects->covers[row->topic].root}};
     }
-    trie_foresee(&subjects->trie, keys, count);
+    trie_foresee(&subjects->trie, keys, keys_count);
     cover_tree_foresee(walks, count);
 }
 
@@ -428,7 +430,7 @@ void subjects_settle(struct machine *machine, const struct machine_ports *ports)
     for (uint64_t i = 0; i < subjects->touched_count; i++) {
         if (i + COVERS_GROUP < subjects->touched_count && subjects->touched[i + COVERS_GROUP].leaf != NULL)
             row_prefetch((struct row *)subjects->touched[i + COVERS_GROUP].leaf);
-        if (i % COVERS_GROUP == 0) subjects_foresee_settling(subjects, i);
+        if (i % COVERS_GROUP == 0) subjects_foresee_settling(subjects, i, machine->setting.context.quorum);
         while (subjects->touched[i].leaf != NULL)
             subjects_settle_towards(machine, (struct row *)subjects->touched[i].leaf, ports);
     }

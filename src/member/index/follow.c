@@ -66,7 +66,7 @@ uint64_t follow_count_deferred(const struct index *index) {
 
 /* Writing rows. */
 
-static bool follow_has_ended(struct index *index) {
+bool follow_has_ended(struct index *index) {
     struct follower *follower = &index->follower;
     if (follower->knows_ended) return follower->has_ended;
     sqlite3_stmt *oldest = STORE_BIND(&index->store, STORE_ENDED_OLDEST, INT64_MAX);

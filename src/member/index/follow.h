@@ -71,5 +71,7 @@ bool follow_reach(struct index *index, uint64_t height, enum catalog_key key);
 bool follow_reach_lists(struct index *index, uint64_t height, enum catalog_key key);
 /* The subjects that have no rows for that reason. */
 uint64_t follow_count_deferred(const struct index *index);
+/* Whether the index has any ended question. Asking this is cheaper than looking one up. */
+bool follow_has_ended(struct index *index);
 
 #endif

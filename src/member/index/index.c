@@ -50,7 +50,8 @@ enum status index_read_batch(const struct index *index, uint32_t member, uint64_
 
 static void index_prefer_sealed(struct index *index, struct index_question *question) {
     struct index_question sealed;
-    if (ended_get_first(&index->store, &question->belief, question->verdict_leaf, index->record, &sealed))
+    if (record_belief_is_round(&question->belief) && follow_has_ended(index) &&
+        ended_get_first(&index->store, &question->belief, question->verdict_leaf, index->record, &sealed))
         *question = sealed;
 }
 
@@ -67,7 +68,7 @@ bool index_look(struct index *index, const struct question_id *id, struct index_
         index_prefer_sealed(index, ret_question);
         return true;
     }
-    return ended_get(&index->store, id, index->record, ret_question);
+    return follow_has_ended(index) && ended_get(&index->store, id, index->record, ret_question);
 }
 
 /* Before rules 5 nothing leaves the state. */
