@@ -84,9 +84,14 @@ def number(cell: Any) -> float:
         return math.nan
 
 
+def is_missing(thing: object) -> bool:
+    """None, or a frame's spelling of it."""
+    return thing is None or type(thing).__name__ == "NAType" or (not hasattr(thing, "__len__") and thing != thing)
+
+
 def doubles(row: object, names: Names, place: str) -> list[float]:
     """A row in the order of the names. A missing one can't be read."""
-    return [math.nan] * len(names.texts) if row is None else list(map(number, names.arrange(row, place)))
+    return [math.nan] * len(names.texts) if is_missing(row) else list(map(number, names.arrange(row, place)))
 
 
 def numeric(thing: Any) -> Any:

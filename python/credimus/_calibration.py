@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from typing import Any, NamedTuple
 
 from . import _library
-from ._arrays import Rows, address, call, places_of, zeros
-from ._guesses import SAMPLE_ROWS, SCALES, Guesses, Output, answers_of, is_missing
+from ._arrays import Rows, address, call, is_missing, places_of, zeros
+from ._guesses import SAMPLE_ROWS, SCALES, Guesses, Output, answers_of
 from ._labels import Labelled, Names, check_same_cases, hypotheses_of, index_of, listed, some, text_of
 from ._library import UNREADABLE, library
 
@@ -138,7 +138,7 @@ class Calibration:
         guesses, odds = self._guess(output, confidence), zeros("I", len(output.cases))
         cast = _library.Ballots(address(guesses.answers), address(odds))
         call(library.credimus_cast, address(self._record), guesses.for_library(), cast)
-        return Ballots(self.hypotheses, guesses.answers, odds, self, index_of(scores))
+        return Ballots(self.hypotheses, guesses.answers, odds, self, output.index)
 
     def shortfall(self, members: int, one_in: int) -> str | None:
         """Why no ballot could count in such a jury, with the remedy; None if there are enough known answers."""
@@ -182,7 +182,7 @@ def _layout(header: Labelled | None, truths: list[Any], hypotheses: object, colu
     if hypotheses is None and header:
         hypotheses = own or header.labels or header.entries
     names = hypotheses_of(sorted(set(map(text_of, truths))) if hypotheses is None else hypotheses)
-    if own is None and header and not header.are_numbered:
+    if own is None and header and not header.are_default and names.apply_to(header):
         own = header.labels
     places = range(len(names.texts)) if own is None else names.places(own, "scores")
     if header and len(header.entries) != len(places):

@@ -7,9 +7,8 @@ from numbers import Integral
 from typing import Literal, NamedTuple
 
 from . import _library
-from ._arrays import Rows, address, call, renumbered, zeros
+from ._arrays import Rows, address, call, is_missing, renumbered, zeros
 from ._calibration import Ballots
-from ._guesses import is_missing
 from ._labels import Names, check_same_cases, index_of, labelled, listed, some, text_of
 from ._library import MEMBERS_MAX, ONE_IN_MAX, library
 from ._promise import explain_case

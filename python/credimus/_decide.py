@@ -1,7 +1,7 @@
 """The group's rule without a group. libcredimus applies it; this file turns a table into quanta, or says why not."""
 
 import warnings
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from ctypes import c_int64, c_uint32
 from decimal import Context, Decimal
 from numbers import Real
@@ -11,7 +11,7 @@ from msgspec import Struct
 from . import _library
 from ._amounts import Amount
 from ._arrays import call
-from ._labels import Labelled, Names, hypotheses_of, labelled, listed
+from ._labels import Labelled, Names, hypotheses_of, index_of, labelled, listed
 from ._library import library
 from ._promise import Promise, Textbook, explain, promise_of, short_promise, softmax, textbook_of
 
@@ -85,9 +85,9 @@ def decide(
         TypeError: Something is not a list that should be one.
     """
     given = None if hypotheses is None else listed(hypotheses, "hypotheses")
-    rows, members, columns = layout_of(totals, given, "totals")
+    rows, columns = layout_of(totals, given, "totals")
     names = tuple(map(str, given or columns.texts))
-    table, found = terms_of(members, columns, independent, prior, weights, decide_at), _library.Decision()
+    table, found = terms_of(rows, columns, independent, prior, weights, decide_at), _library.Decision()
     cells = [
         _quanta(cell, f"totals[{i}][{j}]")
         for i, row in enumerate(rows.entries)
@@ -110,32 +110,40 @@ def decide(
     )
 
 
-def layout_of(totals: object, hypotheses: object, place: str) -> tuple[Labelled, Names, Names]:
-    """A table with each row in the order of the hypotheses; its members; and the hypotheses."""
+def layout_of(
+    totals: object, hypotheses: object, place: str, is_silent: Callable[[object], bool] = lambda row: row is None
+) -> tuple[Labelled, Names]:
+    """A table with each row in the order of the hypotheses, and the hypotheses."""
     if isinstance(totals, Mapping) and hypotheses is None:
         raise TypeError(f"{place} is a mapping, whose keys could be members or hypotheses; name the hypotheses")
     table = labelled(totals, place)
-    rows = [None if row is None else _row(row, f"{place}[{i}]") for i, row in enumerate(table.entries)]
+    rows = [None if is_silent(row) else _row(row, f"{place}[{i}]") for i, row in enumerate(table.entries)]
     if not 1 <= len(rows) <= _library.MEMBERS_MAX:
         raise ValueError(f"{place} has {len(rows)} rows; expected one for each of 1 to {_library.MEMBERS_MAX} members")
     labels = next((row.labels for row in rows if row and row.labels and not row.are_numbered), None)
     width = next((len(row.entries) for row in rows if row), 0)
     names = hypotheses_of((labels or range(width)) if hypotheses is None else hypotheses)
-    members = Names(table.labels or range(len(rows)), "members")
-    if table.labels and not (table.are_numbered or labels) and set(members.texts) == set(names.texts):
+    if table.labels and not (table.are_numbered or labels) and sorted(members_of(table).texts) == sorted(names.texts):
         raise ValueError(f"{place} has a row for each hypothesis; expected one for each member, so transpose it")
     ordered = [row and names.arrange(row, f"{place}[{i}]") for i, row in enumerate(rows)]
-    return table._replace(entries=ordered), members, names
+    return table._replace(entries=ordered), names
+
+
+def members_of(table: Labelled) -> Names:
+    """The labels of its rows, or else their places."""
+    return Names(table.labels or range(len(table.entries)), "members")
 
 
 def terms_of(
-    members: Names, names: Names, independent: bool, prior: object, weights: object, decide_at: object
+    table: Labelled, names: Names, independent: bool, prior: object, weights: object, decide_at: object
 ) -> _library.Table:
     """All of a table but its totals."""
     quanta = DECIDE_AT_QUANTA if decide_at is None else _quanta(decide_at, "decide_at")
     if 900_000_000 <= quanta < 10**9 and quanta % 1000 == 0:
         warnings.warn(f"decide_at={decide_at} is in nats, under 3 to 1; for 99 to 1, give math.log(99)", stacklevel=3)
-    rows, columns = len(members.texts), len(names.texts)
+    members, rows, columns = members_of(table), len(table.entries), len(names.texts)
+    if (index := index_of(weights)) is not None and table.labels in (None, list(index)):
+        weights = listed(weights, "weights")  # as in decide(frame[classes].to_numpy(), weights=frame["trust"])
     return _library.Table(
         prior=None if prior is None else (c_int64 * columns)(*_log_prior(names.arrange(prior, "prior"))),
         weights=None if weights is None else (c_uint32 * rows)(*_weights(members.arrange(weights, "weights"))),

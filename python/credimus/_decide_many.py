@@ -7,8 +7,8 @@ from typing import Any, NamedTuple
 
 from . import _library
 from ._amounts import Amount
-from ._arrays import Rows, address, call, doubles, numeric, pieces, places_of, zeros
-from ._decide import layout_of, terms_of
+from ._arrays import Rows, address, call, doubles, is_missing, numeric, pieces, places_of, zeros
+from ._decide import layout_of, members_of, terms_of
 from ._labels import labelled, listed
 from ._library import library
 from ._promise import QUANTA_PER_NAT, short_lead
@@ -69,13 +69,13 @@ def decide_many(
         cases = listed(tables, "tables")
         if not cases:
             raise ValueError("tables is an empty list, which does not show the members")
-        rows, members, names = layout_of(cases[0], hypotheses, "tables[0]")
+        rows, names = layout_of(cases[0], hypotheses, "tables[0]", is_missing)
         cases[0] = rows
     elif len(cases.shape) != 3 or cases.shape[1] > _library.MEMBERS_MAX:
         raise ValueError(f"tables has the shape {cases.shape}; expected (tables, 1 to 256 members, hypotheses)")
     else:
-        rows, members, names = layout_of([range(cases.shape[2])] * cases.shape[1], hypotheses, "tables[0]")
-    terms = terms_of(members, names, independent, prior, weights, decide_at)
+        rows, names = layout_of([range(cases.shape[2])] * cases.shape[1], hypotheses, "tables[0]")
+    members, terms = members_of(rows), terms_of(rows, names, independent, prior, weights, decide_at)
 
     def read(i: int) -> list[float]:
         table = labelled(cases[i], f"tables[{i}]")

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
 from . import _library
-from ._arrays import address, call, doubles, number, numeric, pieces, renumbered, zeros
+from ._arrays import address, call, doubles, is_missing, number, numeric, pieces, renumbered, zeros
 from ._labels import Labelled, Names, check_same_cases, columns_of, index_of, is_a, labelled, listed, some
 from ._library import NO_ANSWER, UNREADABLE, library
 
@@ -34,10 +34,11 @@ class Output:
     """What a model said about some cases. `header` has the places and labels of the columns; labels alone have none."""
 
     def __init__(self, scores: Any) -> None:
-        self.cases, self.header = numeric(scores), columns_of(scores)
+        self.cases, self.header, self.index = numeric(scores), columns_of(scores), index_of(scores)
         if isinstance(scores, Mapping):
             columns = {label: listed(column, f"scores[{label!r}]") for label, column in scores.items()}
             check_same_cases(*((f"scores[{it!r}]", len(columns[it]), index_of(scores[it])) for it in columns))
+            self.index = next((index for index in map(index_of, scores.values()) if index is not None), None)
             self.cases = [Labelled(list(row), list(columns)) for row in zip(*columns.values(), strict=True)]
         elif self.cases is None or len(self.cases.shape) < 2:
             self.cases = labelled(scores, "scores").entries
@@ -48,7 +49,7 @@ class Output:
         elif (first := next(filter(_is_row, self.cases), None)) is not None:
             row = labelled(first, "scores[0]")
             self.header = row._replace(entries=list(range(len(row.entries))))
-        self.extent = "scores", len(self.cases), index_of(scores)
+        self.extent = "scores", len(self.cases), self.index
 
     def look_logarithmic(self, columns: Names) -> bool | None:
         """What most rows of a sample say; None if they leave doubt."""
@@ -87,11 +88,6 @@ class Output:
             if answers[case] >= 0 and not gap >= 0:
                 answers[case] = UNREADABLE
         return Guesses(answers, gaps)
-
-
-def is_missing(label: object) -> bool:
-    """None, or a frame's spelling of it."""
-    return label is None or type(label).__name__ == "NAType" or label != label
 
 
 def answers_of(labels: Sequence[object], hypotheses: Names, place: str) -> "array[int]":

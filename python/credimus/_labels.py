@@ -7,18 +7,19 @@ import ctypes
 import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, ValuesView
 from contextlib import suppress
-from enum import Enum
+from enum import Enum, EnumMeta
 from typing import Any, NamedTuple
 
 from ._library import HYPOTHESES_MAX
 
 
 class Labelled(NamedTuple):
-    """Entries in order. `are_numbered`: the labels are those that pandas or polars give when nobody names any."""
+    """Entries in order. `are_numbered`: the labels are 0, 1 and so on. `are_default`: pandas may have made them up."""
 
     entries: list[Any]
     labels: list[Any] | None = None
     are_numbered: bool = False
+    are_default: bool = False
 
 
 def is_a(thing: object, module: str, name: str) -> bool:
@@ -31,12 +32,13 @@ def columns_of(thing: Any) -> Labelled | None:
     if not (is_a(thing, "pandas", "DataFrame") or is_a(thing, "polars", "DataFrame")):
         return None
     labels, places = list(thing.columns), list(range(len(thing.columns)))
-    return Labelled(places) if labels == [f"column_{j}" for j in places] else _indexed(places, labels)
+    return Labelled(places) if labels == [f"column_{j}" for j in places] else _indexed(places, thing.columns)
 
 
 def _indexed(entries: list[Any], index: Iterable[object]) -> Labelled:
     labels = list(index)
-    return Labelled(entries, labels, all(type(label) is int and label == i for i, label in enumerate(labels)))
+    are_numbered = all(type(label) is int and label == i for i, label in enumerate(labels))
+    return Labelled(entries, labels, are_numbered, are_numbered and is_a(index, "pandas", "RangeIndex"))
 
 
 def labelled(thing: Any, place: str) -> Labelled:
@@ -54,7 +56,7 @@ def labelled(thing: Any, place: str) -> Labelled:
     if is_a(thing, "polars", "Series"):
         return Labelled(thing.to_list())
     plain = thing.tolist() if hasattr(thing, "tolist") else thing
-    if isinstance(plain, Sequence | Iterator | ValuesView | ctypes.Array):
+    if isinstance(plain, Sequence | Iterator | ValuesView | EnumMeta | ctypes.Array):
         if not isinstance(plain, str | bytes | bytearray):
             return Labelled(list(plain))
     raise TypeError(f"{place} is of type {type(plain).__name__}; expected a list, an array, a mapping or a Series")
@@ -118,6 +120,11 @@ class Names:
         found = dict(zip(self.places(row.labels or (), place), row.entries, strict=True))
         if len(found) < count:
             raise ValueError(f"{place} lacks {some(text for i, text in enumerate(self.texts) if i not in found)}")
+        if row.are_default and list(found) != row.labels:
+            raise ValueError(
+                f"{place} is numbered from 0, but the {self.kind} are {some(self.texts)}. "
+                f"To go by position, use to_numpy(); otherwise label it with the {self.kind} as text"
+            )
         return [found[i] for i in range(count)]
 
 

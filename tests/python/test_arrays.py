@@ -1,5 +1,6 @@
 """Arrays and frames without a group: labels, `decide_many`, and the calibrated jury against a plain model."""
 
+import enum
 import math
 import pickle
 import subprocess
@@ -61,6 +62,29 @@ class Labels(unittest.TestCase):
             got = decide(rows, np.array(classes), prior=prior, weights=pd.Series({"b": 0.5, "a": 1, "c": 1}))
             self.assertEqual(got, decide(list(rows.values()), classes, prior=[0.25, 0.75], weights=[1, 0.5, 1]))
         self.assertEqual(decide([{2.0: 9, 1.0: 0}], [1, 2]).outcome, "2")
+
+    def test_weights_stay_with_the_rows_of_their_frame(self) -> None:
+        totals, trust = [[7, 0], [9, 0], [8, 0]], [1, 0.5, 0.25]
+        for index in ([2, 0, 1], ["c", "a", "b"], [0, 0, 1]):
+            for table in (totals, pd.DataFrame(totals, index)):
+                self.assertEqual(decide(table, weights=pd.Series(trust, index)), decide(totals, weights=trust))
+
+    def test_numbers_that_could_be_places_or_classes_are_refused(self) -> None:
+        scores = np.array([[0.9, 0.1], [0.2, 0.8]])
+        for classes in ([1, 0], ["True", "False"]):
+            self.assertRaisesRegex(ValueError, "numbered from 0", decide, [pd.Series([9, 0])], classes)
+            self.assertRaisesRegex(ValueError, "numbered from 0", Calibration, pd.DataFrame(scores), classes, classes)
+            named = pd.DataFrame(scores, columns=np.arange(2))
+            self.assertEqual(decide(named[:1] * 10, classes).outcome, str(classes[1]))
+            self.assertRaisesRegex(ValueError, "label these", Calibration(named, [0, 1], classes).ballots, scores)
+
+    def test_an_enumeration_serves_as_hypotheses(self) -> None:
+        self.assertEqual(decide([[0, 9, 0]], enum.Enum("Pet", PETS)).outcome, "Pet.dog")
+
+    def test_nan_in_the_place_of_a_row_is_silence(self) -> None:
+        rows = pd.Series([[0.9, 0.1], [0.2, 0.8]]).reindex(range(3))
+        self.assertEqual(decide_many([rows, rows]).unreadable, [(0, 2), (1, 2)])
+        self.assertEqual(Calibration(rows, [0, 1, 1]).ballots(rows).unreadable, [2])
 
     def test_labels_that_do_not_match_are_named(self) -> None:
         for totals, words in [
@@ -171,6 +195,8 @@ class Jury(unittest.TestCase):
             ("truth has 'owl'", Calibration, frame, ["owl", *truth[1:]]),
             (r"truth\[0\] is missing", Calibration, frame, [None, *truth[1:]]),
             ("different indexes", Calibration, frame, pd.Series(truth)[::-1]),
+            ("different indexes", Calibration, dict(frame[::-1]), pd.Series(truth)),
+            ("different indexes", combine, [cast, good.ballots(dict(frame[::-1]))], 5),
             ("2 columns; expected 3.*columns=", Calibration, scores[:, 1:], truth, PETS),
             ("logarithms=", Calibration, scores * 7, truth, PETS),
             ("a column for each hypothesis", Calibration, scores[:, 0], truth, PETS),
