@@ -11,13 +11,13 @@ import pickle
 import pty
 import re
 import shlex
+import socket
 import socketserver
 import ssl
 import subprocess
 import sys
 import threading
 import urllib.request
-from typing import Any
 
 import network
 from cluster import Cluster
@@ -87,7 +87,7 @@ class Fail2ban(socketserver.ThreadingUnixStreamServer):
             self.jails[jail]["banip"].remove(address)
         return self.jails[jail].get(what, 1)
 
-    def finish_request(self, request: Any, _: object) -> None:
+    def finish_request(self, request: socket.socket, _: object) -> None:
         self.awake.wait()
         with contextlib.suppress(OSError, pickle.UnpicklingError, EOFError):
             request.sendall(pickle.dumps((0, self.answer(*pickle.loads(request.recv(4096))))) + self.END)

@@ -220,6 +220,8 @@ static void the_record_of_0_3_0_opens_whole(void **state) {
         sightings_close(record);
     }
     assert_int_equal(unlink(path), 0);
+    (void)snprintf(path, sizeof path, "%s/bans-begun", directory);
+    assert_int_equal(unlink(path), 0);
     assert_int_equal(rmdir(directory), 0);
 }
 
