@@ -134,7 +134,7 @@ static void follow_keep_ended(struct index *index, const struct machine_question
 /* A round with the id of one that was sealed before. It gets no row, and is not kept. */
 static bool follow_is_hidden(struct index *index, const struct machine_change *change) {
     struct index_question sealed;
-    return record_belief_is_round(change->belief) && follow_has_ended(index) &&
+    return ended_is_once(change->belief) && follow_has_ended(index) &&
            ended_get_first(&index->store, change->belief, change->question.verdict_leaf, index->record, &sealed);
 }
 

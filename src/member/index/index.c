@@ -50,7 +50,7 @@ enum status index_read_batch(const struct index *index, uint32_t member, uint64_
 
 static void index_prefer_sealed(struct index *index, struct index_question *question) {
     struct index_question sealed;
-    if (record_belief_is_round(&question->belief) && follow_has_ended(index) &&
+    if (ended_is_once(&question->belief) && follow_has_ended(index) &&
         ended_get_first(&index->store, &question->belief, question->verdict_leaf, index->record, &sealed))
         *question = sealed;
 }
