@@ -10,7 +10,7 @@ import numpy as np
 import pandas as pd
 
 from cluster import Cluster, dice
-from credimus import Member, Refused, decide, verify
+from credimus import Evidence, Member, Refused, UnexpectedVerdict, decide, verify
 
 chance = dice()
 LIMIT = Decimal(2**57) / 10**9
@@ -173,6 +173,19 @@ class Members(unittest.TestCase):
         bad, good = members[0].topics()["threats"].hypotheses
         members[0].tell("evil.example", "a", topic="threats", loglik={good: 0, bad: 1}, ack="committed")
         self.assertGreater(members[0].lookup("evil.example")[0].probability, 0.5)
+
+    def test_the_promise_is_demanded_and_late_rows_are_counted(self) -> None:
+        for member in members[:6]:
+            question = member.ask("Worn?", ["yes", "no"], subject="pump 7", one_in=20, independent=True)
+            member.tell(question, "a", llr=9, ack="final")
+        rows = [Evidence(question, "b", llr=1), Evidence(member.ask("Loose?", ["yes", "no"]), "b", llr=1)]
+        self.assertRaisesRegex(Refused, "too late", member.tell_many, rows)
+        written = member.tell_many(rows, atomic=False)
+        self.assertEqual((written.accepted, written.late), (1, 1))
+        files = member.certificate(question), cluster.genesis
+        self.assertEqual(verify(*files, one_in=20, allow_independent=True).outcome, "yes")
+        self.assertRaises(UnexpectedVerdict, verify, *files, one_in=20)
+        self.assertRaises(UnexpectedVerdict, verify, *files, one_in=21, allow_independent=True)
 
     def test_an_older_mode_makes_no_promise_and_keeps_its_terms(self) -> None:
         question = members[0].ask("older", ["yes", "no"], evidence="own", cap=1, ack="final")

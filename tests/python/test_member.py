@@ -12,7 +12,7 @@ from pathlib import Path
 from unittest.mock import patch
 
 from cluster import Cluster
-from credimus import Evidence, Member, Refused, UnexpectedVerdict, Unreachable, verify
+from credimus import Evidence, Member, Refused, Unreachable, verify
 
 HANG_SECONDS = 120
 
@@ -94,19 +94,6 @@ class Client(unittest.TestCase):
             )
         cluster.settle()
         self.assertEqual([said.observation for said in first.evidence(question)], [item.observation for item in items])
-
-    def test_the_promise_is_demanded_and_late_rows_are_counted(self) -> None:
-        for member in members[:3]:
-            question = member.ask("Worn?", ["yes", "no"], subject="pump 7", one_in=20, independent=True)
-            member.tell(question, "a", llr=9, ack="final")
-        rows = [Evidence(question, "b", llr=1), Evidence(self.ask(), "b", llr=1)]
-        self.assertRaisesRegex(Refused, "too late", first.tell_many, rows)
-        written = first.tell_many(rows, atomic=False)
-        self.assertEqual((written.accepted, written.late), (1, 1))
-        files = first.certificate(question), cluster.genesis
-        self.assertEqual(verify(*files, one_in=20, allow_independent=True).outcome, "yes")
-        self.assertRaises(UnexpectedVerdict, verify, *files, one_in=20)
-        self.assertRaises(UnexpectedVerdict, verify, *files, one_in=21, allow_independent=True)
 
     def test_a_closed_question_is_found_and_takes_nothing(self) -> None:
         question = first.ask("R&D + 100% é?", ["a", "b"], evidence="same", window=timedelta(hours=2))
