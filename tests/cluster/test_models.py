@@ -166,6 +166,18 @@ def remedies_are_named() -> None:
         run("combine", *files, "--answers", write("t.csv", ["id", "truth"], [row]), *terms(5), expect=1, says=words)
 
 
+def nothing_flatters_a_model() -> None:
+    header, known = ["id", "vote", "confidence", "truth"], [[k, CLASSES[k % 2], 0.9, "legit"] for k in range(9)]
+    combine = ["combine", "one.csv", *terms(2)]
+    write("one.csv", header, [*known, ["new", "fraud", "", ""]])
+    run(*combine, expect=1, says="one.csv:11: this is a bare label")
+    write("one.csv", header, [*known, ["new", "fraud", 0.9, "none"]])
+    run(*combine, expect=1, says="--map truth:none=skip")
+    for answers in [], ["--answers", "one.csv"]:
+        run(*combine, "--map", "truth:none=skip", *answers, says="of 1 cases decided")
+    run(*combine, write("new.csv", header[:2], [["x", "fraud"]]), "--map", "none=skip", expect=1, says="into one file")
+
+
 def subjects_stay_text() -> None:
     plain, guarded = ["107", "0107", "A.png", "a.png", "-5", 'a,"b"', "a;=1"], ["=1+1", "+1", "-1+1", "@a", "'a"]
     rows = [[f"k{i}", CLASSES[i % 2], CLASSES[i % 2 if i else 1]] for i in range(9)]
@@ -276,10 +288,17 @@ def doubts_are_named(group: Cluster) -> None:
     run(*today, "brief", "--known", usual.file("bare.csv", 0, range(99)), expect=1, says='column "truth"')
     Path("named.csv").write_text(Path("m0.csv").read_text().replace("truth", "audited"))
     run(*today, "brief", "--known", "named.csv", "--column", "truth=audited")
+    ballots = sorted(run(*today, "brief", "--known", "m0.csv").splitlines())
+    write("today.csv", ["id", *CLASSES], ([f"q{case}", *usual.rows[0][case]] for case in range(300, 600)))
+    assert sorted(run(*today, "brief", "--known", "m0.csv", "--scores", "logits").splitlines()) == ballots
+    write("today.csv", ["id", "model", "vote"], [["x", "new", "fraud"]])
+    for vote, words in ("fraud", "another model's"), ("", "needs the model's scores"):
+        write("old.csv", ["id", "model", "vote", "truth"], ([k, "old", vote, CLASSES[k % 3]] for k in range(40)))
+        run(*today, "brief", "--known", "old.csv", expect=1, says=words)
     write("today.csv", ["id", "vote"], [["x", "fraud"]])
     run(*today, "brief", "--known", "m0.csv", expect=1, says="the same columns")
     run("vote", member, "x", "fraud", "--topic", "brief", expect=1, says="--known")
-    for typed in "fraud", "fraud=0.9", "fraud=0.5,fraud=0.5", "cat=1", "fraud=nan", "fraud=2,legit=-1":
+    for typed in "fraud", "fraud=0.9", "fraud=0.99", "fraud=0.5,fraud=0.5", "cat=1", "fraud=nan", "fraud=2,legit=-1":
         run("vote", member, "x", typed, "--topic", "brief", "--known", "m0.csv", expect=2, says="add up to 1")
 
 
@@ -304,6 +323,7 @@ def main() -> None:
         each_known_case_is_left_out(members, by_class)
     many_liars_are_picked_one_by_one()
     remedies_are_named()
+    nothing_flatters_a_model()
     subjects_stay_text()
     exported_ballots_are_checked()
     with Cluster(4) as group:

@@ -47,7 +47,12 @@ static uint64_t known_least(const struct known_terms *terms) {
 bool known_warn_of_count(const struct known_terms *terms, const struct conformal_calibration *calibration,
                          const char *name, json_t *warnings) {
     const uint32_t rarest = known_rarest(calibration);
-    if (calibration->known < known_least(terms))
+    if (calibration->known == 0)
+        known_warn(
+            warnings,
+            "too few known answers: %s has none. Put a model's known and new cases into one file, or name it in a column \"model\" of both",
+            name);
+    else if (calibration->known < known_least(terms))
         known_warn(warnings,
                    "too few known answers: %s has %u, and 1 in %u in a jury of %u takes at least %" PRIu64
                    "%s. Bring several times that to decide much, or lower the jury's --one-in",

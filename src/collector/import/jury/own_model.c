@@ -24,8 +24,9 @@ struct own_model {
     struct known_terms terms;
     uint64_t needed; /* the odds with which a ballot counts */
     struct lineup known;
-    bool has_form[PREDICTION_LOGARITHMS + 1]; /* among the known answers */
-    enum prediction_form form;                /* the fullest of those */
+    enum prediction_form form; /* of the known answers */
+    const char *form_name;
+    struct dictionary judges; /* that they name */
     struct conformal_calibration calibration;
     struct shift shift;
     bool is_shifted; /* and the user was told */
@@ -75,14 +76,15 @@ static enum status own_model_take_known(void *context, const struct prediction *
                                         struct blame *ret_blame) {
     struct own_model *model = context;
     struct lineup *known = &model->known;
-    (void)upload, (void)ret_blame;
+    (void)upload;
     if (row->is_pending || row->truth == PLAIN_NO_VOTE) return STATUS_OK;
     lineup_add_case(known);
     known->truths[known->count - 1] = (int8_t)row->truth;
     lineup_set(known->judges, known->count - 1, predictions_guess(row, known->classes));
-    model->has_form[row->form] |= row->vote != PLAIN_NO_VOTE;
+    struct dictionary_entry *entry;
+    if (row->judge.bytes > 0) dictionary_enter(&model->judges, &row->judge, 1, &entry);
     if (row->form > model->form) model->form = row->form;
-    return STATUS_OK;
+    return predictions_keep_form(&model->form_name, row, ret_blame);
 }
 
 static enum status own_model_measure(struct own_model *model, const json_t *topic, const char *known) {
@@ -100,7 +102,7 @@ static enum status own_model_measure(struct own_model *model, const json_t *topi
     enum status status = input_plain_rows(importer, &input, &reading);
     input_free(&input);
     TRY(status);
-    if (model->known.count == 0)
+    if (model->form_name == NULL)
         return importer_fail(
             importer, STATUS_MISSING,
             "%s has no known answers: each row needs the model's scores, and the right class in a column \"truth\" (or --column truth=NAME)",
@@ -137,6 +139,7 @@ enum status own_model_open(struct importer *importer, const json_t *topic, const
 void own_model_close(struct own_model *model) {
     if (model == NULL) return;
     lineup_free(&model->known);
+    dictionary_free(&model->judges);
     free(model->calibration.steps);
     json_decref(model->warnings);
     text_free(&model->line);
@@ -147,10 +150,6 @@ void own_model_close(struct own_model *model) {
 static unsigned own_model_percent(uint64_t part, uint64_t whole) {
     if (part == 0 || part == whole) return part == 0 ? 0 : 100;
     return (unsigned)fmax(1, fmin(99, round(100.0 * (double)part / (double)whole)));
-}
-
-static bool own_model_knows_form(const struct own_model *model, enum prediction_form form) {
-    return model->has_form[form] || predictions_form_name(form) == predictions_form_name(model->form);
 }
 
 /* New cases. */
@@ -198,10 +197,12 @@ static enum status own_model_take_case(void *context, const struct prediction *r
     if (row->is_pending) return STATUS_OK;
     TRY(own_model_check_columns(model, row->line, ret_blame));
     TRY(predictions_check_subject(row->subject, row->line, ret_blame));
-    if (row->vote != PLAIN_NO_VOTE && !own_model_knows_form(model, row->form))
-        return blame_line(ret_blame, row->line, STATUS_CONFLICT,
-                          "this is %s, but each known case has %s; give both files the same columns",
-                          predictions_form_name(row->form), predictions_form_name(model->form));
+    TRY(predictions_keep_form(&model->form_name, row, ret_blame));
+    if (row->judge.bytes > 0 && model->judges.count > 0 && dictionary_find(&model->judges, row->judge) == NULL)
+        return blame_line(
+            ret_blame, row->line, STATUS_CONFLICT,
+            "the known answers are another model's; bring those of \"%.*s\", or if it is the same, name it alike in both files",
+            (int)row->judge.bytes, (const char *)row->judge.data);
     const struct conformal_guess guess = predictions_guess(row, model->known.classes);
     const struct conformal_ballot ballot = conformal_cast(&model->calibration, guess);
     upload_add_line(upload, own_model_line(model, row->subject, ballot), row->line);
@@ -247,7 +248,7 @@ static bool own_model_read_typed(const struct own_model *model, struct slice res
     bool is_given[HYPOTHESES_MAX] = {false};
     uint32_t count = 0;
     row->vote = vote_find_name(model->terms.hypotheses, rest);
-    if (row->vote != PLAIN_NO_VOTE) return own_model_knows_form(model, PREDICTION_LABEL);
+    if (row->vote != PLAIN_NO_VOTE) return model->form == PREDICTION_LABEL;
     for (; rest.bytes > 0; count++) {
         const struct slice pair = scan_until(&rest, ",");
         size_t cut = pair.bytes;
@@ -264,7 +265,8 @@ static bool own_model_read_typed(const struct own_model *model, struct slice res
     if (row->form == PREDICTION_CONFIDENCE) return count == 1 && row->confidence >= 0 && row->confidence <= 1;
     if (row->form == PREDICTION_LOGARITHMS) return count == classes && !own_model_add_up(scores, classes, 1);
     if (count == 1 && classes == 2) scores[1 - row->vote] = 1 - row->confidence;
-    return row->form == PREDICTION_PROBABILITIES &&
+    /* A class that is left out would be impossible, and the gap infinite. */
+    return row->form == PREDICTION_PROBABILITIES && (count == classes || classes == 2) &&
            (own_model_add_up(scores, classes, 1) || own_model_add_up(scores, classes, 100));
 }
 
@@ -272,7 +274,8 @@ enum status own_model_vote(struct own_model *model, const char *typed, json_t **
     static const char *const forms[] = {
         [PREDICTION_LABEL] = "bare labels, so give just a CLASS",
         [PREDICTION_CONFIDENCE] = "labels with a confidence, so give CLASS=NUMBER, from 0 to 1",
-        [PREDICTION_PROBABILITIES] = "probabilities, so give CLASS=NUMBER,CLASS=NUMBER,... that add up to 1",
+        [PREDICTION_PROBABILITIES] =
+            "probabilities, so give CLASS=NUMBER,CLASS=NUMBER,... for all classes, which add up to 1",
         [PREDICTION_LOGARITHMS] =
             "logarithms or logits, so give CLASS=NUMBER,CLASS=NUMBER,... for all classes, and not as probabilities"};
     double scores[HYPOTHESES_MAX] = {0};

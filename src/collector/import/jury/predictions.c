@@ -23,9 +23,16 @@ struct conformal_guess predictions_guess(const struct prediction *row, uint32_t 
                                          : conformal_guess_confident((int32_t)row->vote, row->confidence);
 }
 
-const char *predictions_form_name(enum prediction_form form) {
+enum status predictions_keep_form(const char **form, const struct prediction *row, struct blame *ret_blame) {
     static const char *const names[] = {"a bare label", "a label with a confidence", "a score for each class"};
-    return names[form < PREDICTION_PROBABILITIES ? form : PREDICTION_PROBABILITIES];
+    const char *name = names[row->form < PREDICTION_PROBABILITIES ? row->form : PREDICTION_PROBABILITIES];
+    if (row->vote == PLAIN_NO_VOTE) return STATUS_OK;
+    if (*form == NULL) *form = name;
+    if (*form == name) return STATUS_OK;
+    return blame_line(
+        ret_blame, row->line, STATUS_CONFLICT,
+        "this is %s, but the model's earlier cases have %s; fill the same columns in all, or leave a row's answer empty to abstain",
+        name, *form);
 }
 
 enum status predictions_check_subject(struct slice subject, uint64_t line, struct blame *ret_blame) {
@@ -80,7 +87,6 @@ struct predictions_work {
         struct slice name;         /* as its rows have it */
         const struct input *input; /* the last that has it */
         const char *form;          /* of its first answer; NULL until then */
-        const struct input *form_input;
     } seats[MEMBERS_MAX];
     const char *named, *numbered; /* a file that names its subjects, and one that doesn't */
     uint64_t rules_met;
@@ -117,14 +123,7 @@ static enum status predictions_take_guess(struct predictions_work *work, const s
     if (lineup->judges[work->judge].answers[at] != LINEUP_MISSING)
         return blame_line(ret_blame, row->line, STATUS_CONFLICT,
                           "an earlier file has this case too, from a judge of the same name");
-    if (row->vote != PLAIN_NO_VOTE && seat->form_input != work->input) {
-        if (seat->form != NULL && seat->form != predictions_form_name(row->form))
-            return blame_line(ret_blame, row->line, STATUS_CONFLICT,
-                              "this is %s, but in an earlier file this judge gives %s",
-                              predictions_form_name(row->form), seat->form);
-        seat->form = predictions_form_name(row->form);
-        seat->form_input = work->input;
-    }
+    TRY(predictions_keep_form(&seat->form, row, ret_blame));
     lineup_set(&lineup->judges[work->judge], at, predictions_guess(row, lineup->classes));
     return STATUS_OK;
 }

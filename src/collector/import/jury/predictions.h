@@ -40,7 +40,8 @@ enum status predictions_add_judge(struct predictions *predictions, struct slice 
 enum status predictions_check_subject(struct slice subject, uint64_t line, struct blame *ret_blame) MUST_USE;
 
 struct conformal_guess predictions_guess(const struct prediction *row, uint32_t classes);
-/* Gaps can be ranked together only if this is the same for their rows: one of three static texts, such as "a bare label". */
-const char *predictions_form_name(enum prediction_form form);
+/* A judge's gaps can be ranked together only if all its answers have one form: a bare label would pass for the surest. `form` is
+ * NULL until the first. STATUS_CONFLICT. */
+enum status predictions_keep_form(const char **form, const struct prediction *row, struct blame *ret_blame) MUST_USE;
 
 #endif

@@ -1,5 +1,7 @@
 #include "reader/evidence/layout.h"
 
+#include <math.h>
+
 #include "reader/evidence/evidence_survey.h"
 #include "reader/evidence/vote.h"
 #include "text/scan.h"
@@ -91,6 +93,21 @@ static enum score_scale layout_scale_of(const struct evidence_row *row) {
     return 2 * large > rows && sum > 50 * (double)rows ? SCALE_PERCENTAGES : SCALE_UNKNOWN;
 }
 
+/* One --scores serves all files of a calibrated jury. Taken for logits, the probabilities in one would rank below the logits in
+ * another, and every new case would seem surer than every known mistake. */
+static bool layout_has_probabilities(const struct evidence_row *row) {
+    enum { LONE_ROWS_MIN = 20 };
+    double sum = 0, rows = 0;
+    for (uint32_t i = 0; i < row->record->count && row->layout.shape != LAYOUT_LABELS; i++) {
+        const struct survey_column *column = row->surveyed[i];
+        if (row->roles[i] != COLUMN_LOGLIK) continue;
+        if (column->negatives + column->large > 0) return false;
+        sum += column->sum;
+        rows += row->layout.leaders[i] == i ? column->filled : 0;
+    }
+    return row->layout.shape == LAYOUT_ONE_OF_TWO ? rows >= LONE_ROWS_MIN : fabs(sum - rows) < 0.005 * rows;
+}
+
 /* Probabilities show a class that was left out by their sum. Logarithms and a lone column don't. */
 static enum status layout_check_rest(const struct evidence_row *row, const struct guide *guide,
                                      struct blame *ret_blame) {
@@ -114,6 +131,26 @@ static enum status layout_check_rest(const struct evidence_row *row, const struc
     return STATUS_OK;
 }
 
+/* Whether a heading speaks against the class that 1 usually means: "not_spam" and "ham_flag" against spam, and "has_error" against
+ * pass. "is_correct" is about a prediction, and says nothing of spam. */
+static bool layout_speaks_against(const json_t *hypotheses, struct slice name, uint32_t usual) {
+    bool is_denied = false, is_for = false, is_against = false;
+    if (usual == PLAIN_NO_VOTE || vote_find_class(hypotheses, NULL, name) == usual) return false;
+    for (struct slice rest = name; rest.bytes > 0;) {
+        struct slice word = scan_until(&rest, " _-.");
+        uint32_t named =
+            word.bytes > 1 && meaning_truth(word) < 0 ? vote_find_class(hypotheses, NULL, word) : PLAIN_NO_VOTE;
+        is_denied |= scan_is(word, "not non no");
+        if (named != PLAIN_NO_VOTE) *((named == usual) != is_denied ? &is_for : &is_against) = true;
+    }
+    if (is_for || is_against) return !is_for;
+    if (is_denied || heading_kind_of(name) != HEADING_FLAG || meaning_truth(vote_hypothesis(hypotheses, usual)) >= 0)
+        return false;
+    return words_occur(name, "wrong|misclassified") ||
+           words_occur(name,
+                       vote_can_fail(hypotheses) ? "error*|bug*|invalid|unsafe|toxic|flagged" : "correct|incorrect");
+}
+
 /* What 1 means in a column that is named after no class. A lone "probability" is the first hypothesis's by the API, but that of 1
  * by custom. "p_legit" is for some class, and pandas heads any Series with "0". */
 static uint32_t layout_affirmed(const struct evidence_row *row, const struct guide *guide, uint32_t i,
@@ -121,10 +158,19 @@ static uint32_t layout_affirmed(const struct evidence_row *row, const struct gui
     struct slice name = row->record->names[i];
     struct heading heading = heading_of_class(name);
     uint32_t told = vote_mapped(row->terms.hypotheses, guide, row->record->columns[i]);
-    uint32_t usual = vote_affirmed(row->terms.hypotheses, row->record->columns[i].name, i == row->layout.nameless);
+    uint32_t named = row->surveyed[i]->kind == HEADING_MODEL && heading.word.bytes > 1 && heading.judge.bytes == 0
+                         ? vote_find_class(row->terms.hypotheses, NULL, heading.word)
+                         : PLAIN_NO_VOTE;
+    bool is_lone_model = row->surveyed[i]->kind == HEADING_MODEL && row->surveyed[i]->scores > 0 &&
+                         row->roles[i] == COLUMN_VOTE && !row->is_given[i] && !row->is_spread[i];
+    uint32_t usual = named != PLAIN_NO_VOTE ? named
+                                            : vote_affirmed(row->terms.hypotheses, row->record->columns[i].name,
+                                                            i == row->layout.nameless || is_lone_model);
     bool names_other = i == row->layout.nameless && row->surveyed[i]->fractions > 0 &&
                        ((heading.is_marked && heading.word.bytes > 0) || scan_is(name, "0"));
-    bool is_doubtful = names_other || (!has_votes && usual == 1 && words_are(name, "probability"));
+    bool is_doubtful = names_other || (!has_votes && usual == 1 && words_are(name, "probability")) ||
+                       (named == PLAIN_NO_VOTE && row->record->form == NULL &&
+                        layout_speaks_against(row->terms.hypotheses, name, usual));
     return told != PLAIN_NO_VOTE || is_doubtful ? told : usual;
 }
 
@@ -170,6 +216,8 @@ enum status layout_settle(struct evidence_row *row, const struct upload_reading 
         TRY(layout_find_all(row, reading, ret_blame));
     layout_index(row, reading->guide);
     row->has[COLUMN_VALUE] = has_value;
+    if (given >= SCALE_LOGARITHMS && reading->wants_scores && layout_has_probabilities(row))
+        given = SCALE_PROBABILITIES;
     layout->scale = given != SCALE_UNKNOWN ? given : layout_scale_of(row);
     layout->is_shifted = given >= SCALE_LOGARITHMS || layout->scale == SCALE_LOGITS;
     return layout_check_rest(row, reading->guide, ret_blame);

@@ -8,6 +8,7 @@
 #include "crypto/short_hash.h"
 #include "reader/evidence/evidence_survey.h"
 #include "reader/evidence/row_work.h"
+#include "reader/evidence/vote.h"
 #include "text/plain.h"
 #include "text/scan.h"
 
@@ -101,6 +102,20 @@ static enum status jury_check_repeat(struct row_work *work, const struct jury_na
     return STATUS_CONFLICT;
 }
 
+/* "none" or "error" may be a class. Its cases would be left out of the known ones, and a model's mistakes on them too. */
+static enum status jury_check_unanswered(const struct row_work *work, uint32_t column) {
+    const struct named_row *record = work->row->record;
+    if (column == LAYOUT_NONE || record->form != NULL) return STATUS_OK;
+    struct cell cell = {record->columns[column], COLUMN_TRUTH, record->line, scan_trim(record->values[column])};
+    if (cell.value.bytes == 0 || guide_map_rest(work->reading->guide, cell.column).bytes > 0 ||
+        scan_is(vote_map(work->reading->guide, cell.column, cell.value), "skip pending na n/a nan null ? -"))
+        return STATUS_OK;
+    (void)advice_refuse(work->blame, &cell, STATUS_BAD_VALUE,
+                        "may be a class that the hypotheses lack; if the answer is not known, add ");
+    advice_map(work->blame, cell.column, cell.value, "skip");
+    return STATUS_BAD_VALUE;
+}
+
 /* Beside a "vote", a column such as "expected" need not have an answer in every row. */
 static enum status jury_take_truth(const struct row_work *work, struct prediction *prediction) {
     const struct evidence_row *row = work->row;
@@ -110,8 +125,15 @@ static enum status jury_take_truth(const struct row_work *work, struct predictio
         if (!row->layout.is_outspoken || work->reading->wants_scores || row->surveyed[column]->role == COLUMN_TRUTH)
             TRY(status);
     }
-    if (work->reading->wants_answers && prediction->truth == PLAIN_NO_VOTE) prediction->truth = prediction->vote;
-    return STATUS_OK;
+    if (prediction->truth != PLAIN_NO_VOTE) return STATUS_OK;
+    /* Where a model's table lacks the truth, its own guess is no known answer. */
+    if (work->reading->wants_answers &&
+        (column == LAYOUT_NONE || row->record->form != NULL || !work->reading->wants_scores)) {
+        prediction->truth = prediction->vote;
+        column = row->layout.places[COLUMN_VOTE];
+    }
+    return work->reading->wants_scores && prediction->truth == PLAIN_NO_VOTE ? jury_check_unanswered(work, column)
+                                                                             : STATUS_OK;
 }
 
 /* A plain jury takes only the side, however sure the judge is. */
