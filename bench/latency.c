@@ -1,5 +1,5 @@
 /* The virtual time from a report to its certificate at the member that made it, among the simulator's five regions
- * (docs/trust/PERFORMANCE.md, "Real distances").
+ * (bench/README.md).
  *
  * The floor is five message delays: batch, proposal, notarize votes, finalize votes and attestations. It is computed for
  * each report from the mean delays, with the leader whose turn it was, and with no waiting anywhere. */
