@@ -77,7 +77,7 @@ pageTest('a quarter of the group cut off then a warning, a provisional verdict a
   process.kill(world.peers[7].pid, 'SIGSTOP');
   try {
     await see(page, '#notices', /partitioned.*9\/10/);
-    await see(page, '#health', /WARNING: .*not heard/s);
+    await see(page, '#health', /^(WARNING|CRITICAL): .*m0/);
     const { question } = await api('questions', { title: 'Is the uplink down?', hypotheses: ['down', 'up'], mode: 'pool' });
     await go(page, `#/questions/${question}`);
     await see(page, '.head .chip', 'Open');

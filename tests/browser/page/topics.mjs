@@ -138,14 +138,14 @@ pageTest('a topic gives its list, its overlap and a certificate that a changed e
 
 pageTest('the topics show a waiting proposal, and the banner names an objector', async (page) => {
   await api('topics/spam/proposals', { hypotheses: [MARKUP, 'ham'], marking: 'amber', min_support: 9 });
-  await edit(page, 'status', (status) => status.causes.push({ cause: 'objections', detail: 'x', members: [{ member: 5, name: 'm5' }] }));
+  await edit(page, 'health', ({ troubles }) => troubles.push({ level: 'ok', detail: 'x; objecting: m5', next: MARKUP }));
   await api('topics/scanners/proposals', { lifetime: 3600 }, world.peers[2]);
   await load(page, '#/members');
   await see(page, '#notices', '1 proposal waits for this member’s vote');
   await page.getByRole('link', { name: 'See what is proposed' }).click();
   await see(page, '#awaited', /scanners.*1 of the 6 votes needed: m2\.credimus topic vote MEMBER_DIR scanners/);
   await see(page, '.card', /terms for spam.*TLP:AMBER1 of the 6 votes needed: m1.*<img src=x> 50.*Nothing can ever be decided/);
-  await see(page, '#notices', 'objecting: m5.');
+  await see(page, '#notices', `objecting: m5. ${MARKUP}`);
   await shot(page, 'proposal');
   await load(page, '#/topics/spam');
   await see(page, 'h1', 'Topic not found');
