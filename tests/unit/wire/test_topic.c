@@ -121,7 +121,7 @@ static void the_largest_topic_fits_its_bound_and_more_later_bytes_are_refused(vo
     topic.terms.terms =
         (struct terms){{0},         most,        most,       1000,       MEMBERS_MAX,
                        MEMBERS_MAX, MEMBERS_MAX, UINT64_MAX, UINT64_MAX, {TRACK_RECORD_MAX, TRACK_RECORD_MAX},
-                       false};
+                       false,       0,           false};
     memset(texts, 'a', sizeof texts);
     for (uint32_t i = 0; i < HYPOTHESES_MAX; i++) {
         texts[i][i] = 'b';
