@@ -168,13 +168,14 @@ int find_question(const struct invocation *invocation, const char *text, char re
         return command_misuse(invocation, "give the question's id, the start of its id, its title or its subject");
     int code = client_open(invocation, invocation->arguments[0], false, &client);
     if (code != COMMAND_DONE) return code;
-    search = (struct question_search){
-        .text = text, .may_guess = invocation->command == &command_show || invocation->command == &command_why};
+    const char *command = invocation->command->name;
+    search = (struct question_search){.text = text,
+                                      .may_guess = strcmp(command, "show") == 0 || strcmp(command, "why") == 0};
     subject_of(slice_of_text(text), &search.subject);
     if (!question_search_look_up(client, &search)) code = question_search_collect(client, &search);
     client_close(client);
     if (code != COMMAND_DONE) return code;
-    if (invocation->command == &command_certificate) question_search_prefer_verdict(&search);
+    if (strcmp(command, "certificate") == 0) question_search_prefer_verdict(&search);
     bool has_subject = search.counts[FIT_SUBJECT] > search.counts[FIT_TITLE];
     for (enum question_match fit = has_subject ? FIT_SUBJECT : FIT_ID; fit > FIT_NONE; fit--) {
         if (search.counts[fit] == 0) continue;
