@@ -35,6 +35,13 @@ const backingOf = (belief, assurance) => (assurance
   ? { 'Reported by': assurance.witnesses > 0 && `${assurance.witnesses} of ${assurance.members} members; ${liarsClause(assurance)}` }
   : { Support: outcomeOf(belief) !== null && !belief.promise && belief.support > 0n && `${belief.support}` });
 
+/** @type {(belief: any) => Record<string, Child>} */
+const wordsOf = (belief) => ({
+  ...(belief.jury ? { Case: exact(belief.subject) } : { Question: theirs(belief.title) }),
+  Subject: belief.subject && belief.subject !== belief.title && theirs(belief.subject),
+  'Worded by': belief.subject && !belief.topic && !belief.isOwnerless && 'Its first asker. Others may have asked in other words.',
+});
+
 /** @param {any} result @returns {Record<string, Child>} */
 function claimOf({ claim, belief, subject, topic, isCalibration, checkpoint, entry, assurance }) {
   const about = topic && { Topic: topic.name, Marking: `TLP:${topic.marking.toUpperCase()}` };
@@ -45,9 +52,7 @@ function claimOf({ claim, belief, subject, topic, isCalibration, checkpoint, ent
   if (!belief) return { Proves: `The group’s state at height ${figure(Number(checkpoint.height))}` };
   const outcome = outcomeOf(belief);
   return {
-    Proves: outcome === null ? 'That there is no verdict' : 'A verdict', ...(belief.jury ? { Case: exact(belief.subject) } : { Question: theirs(belief.title) }),
-    Subject: belief.subject && belief.subject !== belief.title && theirs(belief.subject),
-    'Worded by': belief.subject && !belief.topic && !belief.isOwnerless && 'Its first asker. Others may have asked in other words.',
+    Proves: outcome === null ? 'That there is no verdict' : 'A verdict', ...wordsOf(belief),
     Answer: outcome === null ? belief.disputed === 1n && 'Disputed' : html('strong', {}, theirs(`${outcome} ${belief.number?.unit ?? ''}`.trim())),
     ...backingOf(belief, assurance), Topic: belief.topic, ...about,
   };

@@ -539,8 +539,7 @@ struct sightings *sightings_open(const char *directory, const struct hash *key) 
     struct sightings *record = calloc(1, sizeof *record);
     CHECK(record != NULL);
     sidecar_init(&record->file, &sightings_layout, directory);
-    if (directory != NULL)
-        (void)snprintf(record->mark, sizeof record->mark, "%s/bans-begun", directory);
+    if (directory != NULL) (void)snprintf(record->mark, sizeof record->mark, "%s/bans-begun", directory);
     record->is_marked = directory != NULL && access(record->mark, F_OK) == 0;
     if (key != NULL)
         record->key = *key;

@@ -617,6 +617,7 @@ static void fixed_script_then_the_pinned_root_of_each_rules(void **state) {
         [6] = "9142e46304dd5a1e87cbcbb64414ac642aeb10dac523ea37601e2903941136ea",
         [7] = "6f790bc7a4ed02b7351533779c78e6372410eb151b2c815cea1c82b415c60c30",
         [8] = "786c93d4082ee4179ffd4236e9368b73f3b5fe03c45f35210cce13b27abb625e",
+        [9] = "999490744555b109605fe12add91580934075e4956b3cea399eba33e8fc4a47e",
     };
     for (uint32_t rules = RULES_FIRST; rules <= RULES_NEWEST; rules++) {
         char root[2 * HASH_BYTES + 1];
