@@ -159,10 +159,10 @@ static void ask_print_caveat(const char *mode) {
                       flaw);
 }
 
-/* Below 1, it is probably meant as a probability. */
+/* From a half to 1, it is probably meant as a probability. */
 static void ask_print_odds(const struct invocation *invocation) {
     double nats = strtod(option_text(invocation, OPTION_DECIDE_AT, "1"), NULL);
-    if (nats >= 1) return;
+    if (nats < 0.5 || nats >= 1) return;
     (void)fprintf(
         stderr,
         "credimus ask: warning: --decide-at is in nats, so %g means odds of only %.2f to 1; for 99 to 1, use --one-in 99\n",

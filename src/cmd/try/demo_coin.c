@@ -44,8 +44,9 @@ static int coin_explain(struct demo *demo, const json_t *belief) {
         json_number_value(json_array_get(json_object_get(json_object_get(belief, "textbook"), "posterior"), 1));
     if (tails <= 0.9999) return demo_fail(demo, "the lies should have fooled a plain sum, but did not");
     for (size_t i = 0; i < json_array_size(totals); i++) coin_print_total(json_array_get(totals, i));
-    demo_say("Textbook Bayes adds up all reports, and is over 99.99 %% sure of tails.");
-    demo_say("Credimus certifies %s. %s", reply_text(belief, "outcome", "?"), reply_text(promise, "text", "?"));
+    demo_say("Textbook Bayes adds up all reports, and is over 99.99 %% sure of tails. Credimus certifies %s.",
+             reply_text(belief, "outcome", "?"));
+    demo_say("%s", reply_text(promise, "text", "?"));
     return COMMAND_DONE;
 }
 
