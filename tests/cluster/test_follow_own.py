@@ -211,7 +211,7 @@ def only_its_own_hosts_get_it_and_only_good_answers_count() -> None:
 
         with open(follower.state / "own", "ab") as file:
             file.write(bad[:-9])
-        assert "damaged" in follower.once(server.url, "--own", expect=1) and "192.0.2.2" in follower.listed()
+        assert "breaks off" in follower.once(server.url, "--own", expect=1) and "192.0.2.2" in follower.listed()
         follower.once(source(member))
         assert follower.listed() == ["192.0.2.1"]
 

@@ -227,9 +227,12 @@ def recipes(work: Path) -> None:
             assert "credimus token new" in said and "credimus tls new MEMBER_DIR HOST" in said, said
             run("token", "new", member.directory / "token")
             run("tls", "new", member.directory, "127.0.0.1")
-        run("config", "check", member.directory)
+            run("config", "check", member.directory)
+        else:
+            assert "sightings.db is missing" in run("config", "check", member.directory, expect=1)
         member.start()
         Cluster.wait_until(lambda member=member: not status(member)["causes"], "it has recovered", 60)
+        run("config", "check", member.directory)
     ban(mail, OFFICE, LOST, expect=1)
     is_well(members, EARLY, LOST)
 

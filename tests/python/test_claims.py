@@ -53,7 +53,11 @@ class Claims(unittest.TestCase):
                     for function in verify, verify_table:
                         self.assertRaises(FAILURES[case["answer"]], function, file, GENESIS)
                 elif case["table"]:
-                    got = verify_table(file, GENESIS, after=case["table"]["after"], one_in=case["table"]["one_in"])
+                    demand = {"one_in": case["table"]["one_in"]}
+                    if case["table"]["members"] < 4:  # they tolerated no liar, and the signers tolerate one
+                        self.assertRaises(UnexpectedVerdict, verify_table, file, GENESIS, **demand)
+                        demand = {}
+                    got = verify_table(file, GENESIS, after=case["table"]["after"], **demand)
                     self.assertEqual([[it.subject, *it[2:]] for it in got], case["table"]["rows"])
                 else:
                     self.assertEqual(verify(file, GENESIS).subject, "a.png")
