@@ -51,6 +51,10 @@ def alone_the_own_list_is_the_list() -> None:
     with Cluster(1, engine="native") as cluster:
         member = cluster.members[0]
         host, copy, seen = Host(member, "mail"), OwnList(member), set()
+        # The doubt above leaves the last listing too weak, but cuts no hole for it.
+        for subject, source_name, llr in (("example.org", "a", -1), ("x.example.org", "b", 3), ("y.x.example.org", "b", 1.4)):
+            report = {"topic": "threats", "subject": subject, "observation": source_name}
+            member.tell_lines([report | {"reach": "and-below", "llr": llr}], "final")
         for turn in range(60):
             subject = CHANCE.choice(NAMES + OTHERS)
             report = {"topic": "threats", "subject": subject, "observation": CHANCE.choice("ab")}
@@ -66,7 +70,7 @@ def alone_the_own_list_is_the_list() -> None:
                 lambda: copy.read() == set(entries(certificate(member))), f"they agree in turn {turn}", 30
             )
             seen |= copy.read()
-        assert len(seen) > 8
+        assert len(seen) > 10
         tell([member], [f"11.0.{i >> 8}.{i & 255}" for i in range(9000)])  # several portions
         restart(cluster, member)
         assert b"\nsince 0\n" in member.get(f"/{TOPIC}/own?since={copy.position}")

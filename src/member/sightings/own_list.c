@@ -256,6 +256,9 @@ static const struct placement *own_list_intern(struct own_list *list, const stru
 static const struct placement *own_list_judge(struct own_list *list, const struct subject_node *node) {
     static const uint32_t weights[MEMBERS_MAX] = {HUBER_WEIGHT_ONE}, held[MEMBERS_MAX];
     static const struct question_context alone = {.members = 1, .heads = 1, .quorum = 1, .weights = weights};
+    /* Alone it is never charged. But as in a group, only a doubt about the subject itself cuts a hole. */
+    static struct budgets unused;
+    static const struct charges unpaid;
     const struct subject_node *above = list->has_covers ? subject_node_above(node) : NULL;
     const struct own_court court = {
         list, node, own_list_twin(list, node), above,
@@ -270,7 +273,8 @@ static const struct placement *own_list_judge(struct own_list *list, const struc
         .inherited =
             above != NULL ? placement_inside(own_placement_of(own_subject_of(above)), court.has_host) : LIST_ABSENT,
         .held = held,
-        .holders = {WITNESSES_NOBODY, WITNESSES_NOBODY}};
+        .holders = {WITNESSES_NOBODY, WITNESSES_NOBODY},
+        .claim = {&unused, &list->rule.terms.list, 1, subject_node_text(node), &unpaid}};
     struct question_result belief;
     struct finding finding;
     struct placement placement;
