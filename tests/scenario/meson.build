@@ -174,11 +174,10 @@ if get_option('b_sanitize') == 'none' and not quick
     suite: ['scenario', 'planted-bugs', 'slow'])
 endif
 
-# A known limit (docs/trust/protocol.md 2): after a second lost ledger, a peer returns a batch whose report was retracted meanwhile.
-test('a ban that was taken back returns with an old batch', sweep, args: ['--members', '1', '--vacant', '3', '--faults', '20', '--seconds', '30',
+test('a ban that was taken back does not return with an old batch', sweep, args: ['--members', '1', '--vacant', '3', '--faults', '20', '--seconds', '30',
   '--every', '4000', '--hosts', '5', '--changes', '60', '--accidents', '6', '--seed', '1', '--rules', '9', '--shrink', '0'],
-  should_fail: true, suite: 'scenario')
+  suite: 'scenario')
 
-# A short form of `make sim`. It begins after the seed above.
-test('sweep', find_program(meson.project_source_root() / 'scripts' / 'sim'), args: [sweep, '--from', '2', '--seeds', '2'],
+# A short form of `make sim`.
+test('sweep', find_program(meson.project_source_root() / 'scripts' / 'sim'), args: [sweep, '--seeds', '2'],
   suite: ['scenario', 'slow'])

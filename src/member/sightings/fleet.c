@@ -205,11 +205,21 @@ void fleet_redate(struct fleet *fleet, const struct clock_move *move) {
 
 /* Work. */
 
+/* A peer can return a correction long after the record has changed its mind, and has forgotten the subject. */
+static void hosts_review_moved(struct fleet *fleet, const struct item *item) {
+    const struct item_subject *name = item_subject_of(item);
+    if (name == NULL) return;
+    const struct slice observation = item->kind == ITEM_TELL ? item->tell.observation : item->retract.observation;
+    if (slice_equal(observation, slice_of_text(HOSTS_OBSERVATION)) && fleet_load(fleet))
+        sightings_disown(fleet->record, NULL, name);
+}
+
 /* A renewed lane is past every old seq before the corrections that it has moved are executed. */
 void fleet_on_event(struct fleet *fleet, const struct replica_event *event) {
     bool has_moved =
         event->kind == EVENT_QUEUE_MOVED || (event->kind == EVENT_ITEM_MOVED && event->status == STATUS_OK);
     if (has_moved) fleet->awaited_seq = num_max_u64(fleet->awaited_seq, event->to_seq);
+    if (has_moved && event->kind == EVENT_ITEM_MOVED) hosts_review_moved(fleet, event->moved->item);
     own_objections_on_event(fleet, event);
     own_lists_on_event(fleet, event);
 }

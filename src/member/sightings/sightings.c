@@ -720,10 +720,12 @@ bool sightings_end(struct sightings *record, const struct item_subject *subject,
 }
 
 void sightings_disown(struct sightings *record, struct sighting_host *host, const struct item_subject *subject) {
-    struct sighted_by by = {.host = host};
+    struct sighted_by by = {.host = host != NULL ? host : record->table.hosts};
     uint32_t hash;
-    if (sightings_find(record, subject, &hash) != NULL) return;
-    struct sighted *sighted = sightings_create(&record->table, subject, hash);
+    struct sighted *sighted = sightings_find(record, subject, &hash);
+    if (sighted != NULL) sighted_touch(&record->table, sighted);
+    if (sighted != NULL || by.host == NULL) return;
+    sighted = sightings_create(&record->table, subject, hash);
     sightings_store(record, sighted, &by);
     sightings_attach(&record->table, sighted, by);
 }

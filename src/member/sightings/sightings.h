@@ -104,7 +104,8 @@ enum sighting_fate sightings_add(struct sightings *record, struct sighting_host 
 uint64_t sightings_slack_s(uint64_t for_s);
 /* Ends sightings of exactly this subject, and their steps. True if one of them was live. */
 bool sightings_end(struct sightings *record, const struct item_subject *subject, const struct sightings_unban *unban);
-/* Gives a subject that the record doesn't know an ended sighting, so that a report of it is retracted. */
+/* Makes the subject due. If the record doesn't know it, it gets an ended sighting, so that a report of it is retracted. That is charged to
+ * `host`, or with NULL to any. */
 void sightings_disown(struct sightings *record, struct sighting_host *host, const struct item_subject *subject);
 /* Ends all that the host has said, and returns how many sightings those were. */
 uint64_t sightings_take_back(struct sightings *record, const char *name);
