@@ -200,7 +200,7 @@ conformance: all ## test with third-party TAXII clients and servers, COSE and Op
 	    case $$? in 0) ;; 77) skipped="$$skipped $$test";; *) failed="$$failed $$test";; esac; \
 	    done; test -z "$$failed" || { echo "failed:$$failed"; exit 1; }; test -z "$$skipped" || echo "skipped:$$skipped"
 
-demo: ## run a demo on this machine: one block list, eight members, two liars, a thousand small lies, a firewall
+demo: ## run a demo on this machine: eight members, two liars, a thousand small lies, then a block list
 	$(ENSURE) build
 	$(call configure,$(QUICK),$(QUICK_OPTIONS) -Dtests=false)
 	@$(NINJA) $(QUICK) credimus
