@@ -1,4 +1,4 @@
-"""The demo tells of lists on two screens, and its whole story with --all. It leaves neither a process nor a directory: not when all
+"""The demo tells of a belief and of lists on two screens, and its whole story with --all. It leaves neither a process nor a directory: not when all
 is well, not when a member dies, not when it is interrupted."""
 import atexit
 import glob
@@ -109,11 +109,13 @@ def works(*command):
 def check_short_story():
     said = Demo().end(0)
     check_size(said)
-    check_said(said, "1. One owner", "$ credimus report alone/m0 192.0.2.91 1 reported", "$ credimus unban alone/m0 192.0.2.91",
+    check_said(said, "1. Eight members", "tails | heads", f"m0 {'#' * 30}| left out", "m2 |###### counts", "sure of tails", "certifies heads",
+               "1 question in 99 gets a wrong verdict, even if 2 of 8",
+               "2. Verdicts on addresses", "$ credimus report alone/m0 192.0.2.91 1 reported", "$ credimus unban alone/m0 192.0.2.91",
                "203.0.113.9 listed reported by m2 m5 m6", "ads.example not listed",
                "bank.example not listed reported by m0 m1", "198.51.100.77 listed reported by m2 m3 m4 m5 m6 m7; objections from m0 m1",
                "198.51.100.77 203.0.113.9 login-harbor.example", "REFUSED shortened.cert",
-               f"m0 {'#' * 30}| left out", "m2 |###### counts", "sure of tails", "certifies heads", "1 question in 99 gets a wrong verdict, even if 2 of 8", "6. Three", "credimus demo --all")
+               "6. Three", "credimus demo --all")
     plain = " ".join(said.split())
     has_host = works("unshare", "-rn", "sh", "-c", "PATH=$PATH:/usr/sbin; ip link add type veth && nft add table inet t")
     if not has_host:
@@ -122,8 +124,8 @@ def check_short_story():
 
 
 def check_interrupted():
-    """While the owner's member starts, and while the group runs. With --all, the demo can't end before the signal comes."""
-    for words, number in (("1. One owner", signal.SIGTERM), ("ads.example", signal.SIGINT)):
+    """While the group starts, and while it runs. With --all, the demo can't end before the signal comes."""
+    for words, number in (("1. Eight members", signal.SIGTERM), ("ads.example", signal.SIGINT)):
         demo = Demo("--all")
         demo.read_until(words)
         if "ads" in words:

@@ -186,7 +186,7 @@ static int demo_run_command(const struct invocation *invocation) {
 const struct command command_demo = {
     .name = "demo",
     .arguments = "",
-    .help = "Run a demo on this machine: one list, many lies, a firewall",
+    .help = "Run a demo on this machine: many lies, one list, a firewall",
     .more = "Each member is a separate process on 127.0.0.1, in a temporary directory. "
             "Everything is cleaned up when the demo ends or is interrupted.\n"
             "Exit status 0 means that every step went as described.",

@@ -1,4 +1,4 @@
-/* The demo's chapter on the attack that Credimus exists to stop: many lies, each too small to notice. */
+/* The demo's first chapter, on the attack that Credimus exists to stop: many lies, each too small to notice. */
 #include <math.h>
 #include <stdio.h>
 #include <string.h>
@@ -43,6 +43,7 @@ static int coin_explain(struct demo *demo, const json_t *belief) {
     double tails =
         json_number_value(json_array_get(json_object_get(json_object_get(belief, "textbook"), "posterior"), 1));
     if (tails <= 0.9999) return demo_fail(demo, "the lies should have fooled a plain sum, but did not");
+    (void)printf("       %*s| heads\n", COIN_COLUMNS, "tails ");
     for (size_t i = 0; i < json_array_size(totals); i++) coin_print_total(json_array_get(totals, i));
     demo_say("Textbook Bayes adds up all reports, and is over 99.99 %% sure of tails. Credimus certifies %s.",
              reply_text(belief, "outcome", "?"));
@@ -52,9 +53,11 @@ static int coin_explain(struct demo *demo, const json_t *belief) {
 
 int demo_tell_coin(struct demo *demo) {
     demo_say(
-        "Which side does a coin favour? Six members report 100 flips each. The two liars each make up 1,000 reports that lean 3 %% to tails. "
-        "Each member's total, with tails to the left:");
-    int code = demo_ask(demo, json_pack("{s:s, s:[s, s], s:b, s:b}", "title", "Which side does the coin favour?",
+        "Which side does a coin favour? Six members report 100 flips each. m0 and m1 each make up 1,000 reports that lean 3 %% to tails. "
+        "Credimus totals each member, and leaves out the extremes:");
+    int code = demo_start_group(demo);
+    if (code == COMMAND_DONE)
+        code = demo_ask(demo, json_pack("{s:s, s:[s, s], s:b, s:b}", "title", "Which side does the coin favour?",
                                         "hypotheses", "heads", "tails", "independent", true, "wait_for_all", true));
     for (uint32_t m = 0; m < DEMO_MEMBERS && code == COMMAND_DONE; m++)
         code = demo_report(demo, m, coin_reports_of(demo, m));

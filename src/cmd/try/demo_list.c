@@ -76,11 +76,8 @@ static int list_import_all(struct demo *demo) {
 }
 
 int demo_tell_lists(struct demo *demo) {
-    demo_say(
-        "Strangers may lie, so each runs its own member, m0 to m7. "
-        "Six import the lists that they have: text, JSON, CSV, ipset, hosts and Adblock files. An entry takes three members:");
-    int code = demo_start_group(demo);
-    if (code == COMMAND_DONE) code = list_import_all(demo);
+    demo_say("Six import their text, JSON, CSV, ipset, hosts and Adblock files. An entry takes three members:");
+    int code = list_import_all(demo);
     if (code == COMMAND_DONE) code = list_print_entry(demo, (struct demo_entry){DEMO_SCANNER, 3, 0, true});
     return code == COMMAND_DONE ? list_print_entry(demo, (struct demo_entry){LIST_DOUBTED, 1, 0, false}) : code;
 }

@@ -1,4 +1,4 @@
-/* A stranger gives the demo two screens. They go to a shared block list and to many small lies; the rest of the story waits for --all. */
+/* A stranger gives the demo two screens. They go to a belief under attack and to a shared block list; the rest of the story waits for --all. */
 #include <errno.h>
 #include <stdio.h>
 
@@ -10,11 +10,11 @@ static const struct {
     int (*tell)(struct demo *demo);
     bool is_further; /* told only with --all */
 } chapters[] = {
-    {"One owner shares bans among its servers", demo_tell_alone, false},
-    {"Eight organisations pool their block lists", demo_tell_lists, false},
-    {"Two of them lie", demo_tell_liars, false},
+    {"Eight members weigh evidence, and two tell a thousand small lies", demo_tell_coin, false},
+    {"Verdicts on addresses make a block list, even for one owner", demo_tell_alone, false},
+    {"The eight pool their block lists", demo_tell_lists, false},
+    {"The same two lie again", demo_tell_liars, false},
     {"Anybody can check the list, offline", demo_tell_forgery, false},
-    {"The liars try a thousand small lies", demo_tell_coin, false},
     {"Three see an attacker, and a firewall drops it", demo_tell_live, false},
     {"A question, and two loud lies", demo_tell_question, true},
     {"A member contradicts itself", demo_tell_fork, true},
@@ -58,7 +58,7 @@ static void story_end(const struct demo *demo) {
 
 int demo_tell(struct demo *demo) {
     (void)printf(
-        "Credimus turns signed reports into one belief that liars can't bend. All this really runs, here.\n\n");
+        "Credimus turns signed evidence into verdicts, though some members lie. All this really runs, here.\n\n");
     for (size_t i = 0; i < sizeof chapters / sizeof chapters[0]; i++) {
         if (chapters[i].is_further && !demo->is_whole) break;
         (void)printf("%s%zu. %s%s\n", demo->has_colour ? "\033[1m" : "", i + 1, chapters[i].title,
