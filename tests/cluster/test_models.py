@@ -166,6 +166,24 @@ def remedies_are_named() -> None:
         run("combine", *files, "--answers", write("t.csv", ["id", "truth"], [row]), *terms(5), expect=1, says=words)
 
 
+def each_owner_has_known_cases_of_its_own() -> None:
+    models, new = invent(4, 900, shares=(20, 20, 1)), range(800, 900)
+    own = [range(200 * i, 200 * (i + 1)) for i in range(4)]
+    casts = [models.ballots(cases, new) for cases in own]
+    wanted = models.table({case: [cast[case][i] for i, cast in enumerate(casts)] for case in new}, 10)
+    for form in "{0}-{1}.csv", "{1}_{0}.csv", "known.{0}.{1}":
+        names = list(enumerate(["m", "m1", "m11", "m_b"]))
+        known = [models.file(form.format(name, "known"), i, own[i], with_truth=True) for i, name in names]
+        today = [models.file(form.format(name, "today"), i, new) for i, name in names]
+        table = run("combine", *chance.sample(known + today, 8), *terms(10), says="4 models")
+        assert sorted(table.splitlines()) == wanted, form
+    warnings = " ".join(json.loads(run("fit", *known, *terms(10), "--json"))["warnings"])
+    assert warnings.count("is rare") == 1 and "never sure" not in warnings, warnings
+    assert "%" not in run("fit", *known, *terms(10), says="800 of 800 known cases").partition("would decide")[2]
+    run("combine", known[0], today[1], *terms(10), expect=1, says="like a-known.csv")
+    run("combine", known[0], models.file(today[0], 0, own[0]), *terms(10), expect=1, says="row numbers")
+
+
 def nothing_flatters_a_model() -> None:
     header, known = ["id", "vote", "confidence", "truth"], [[k, CLASSES[k % 2], 0.9, "legit"] for k in range(9)]
     combine = ["combine", "one.csv", *terms(2)]
@@ -280,6 +298,7 @@ def doubts_are_named(group: Cluster) -> None:
         (invent(1, 300, skill=12), 0, "not a single mistake"),
         (invent(1, 300, skill=5), 0, "is less sure"),
         (invent(1, 300, skill=1), 0, "is surer"),
+        (invent(1, 500), 0, "200 cases have the id of a known one"),
         (invent(1, 300), 0, ""),
     ]:
         run(*today, "brief", "--known", *known.files(with_truth=True), expect=expect, says=words)
@@ -323,6 +342,7 @@ def main() -> None:
         each_known_case_is_left_out(members, by_class)
     many_liars_are_picked_one_by_one()
     remedies_are_named()
+    each_owner_has_known_cases_of_its_own()
     nothing_flatters_a_model()
     subjects_stay_text()
     exported_ballots_are_checked()

@@ -84,10 +84,11 @@ static json_t *fit_odds_report(struct fit_odds *job) {
         goes_on = fit_odds_try(job, last, rows) || rung < FIT_RUNG_LAST;
     }
     if (last < own) (void)fit_odds_try(job, own, rows);
-    return json_pack("{s:s, s:o?, s:b, s:i, s:o, s:o, s:O}", "input",
+    const size_t shared = known_warn_of_unshared(&job->predictions.lineup, true, job->warnings);
+    return json_pack("{s:s, s:o?, s:b, s:i, s:I, s:o, s:o, s:O}", "input",
                      job->wish->is_ballots ? "ballots" : "predictions", "one_in", own > 0 ? json_integer(own) : NULL,
-                     "by_class", job->terms.is_by_class, "liars", (int)quorum_minority(job->terms.members), "judges",
-                     judges, "odds", rows, "warnings", job->warnings);
+                     "by_class", job->terms.is_by_class, "liars", (int)quorum_minority(job->terms.members), "shared",
+                     (json_int_t)shared, "judges", judges, "odds", rows, "warnings", job->warnings);
 }
 
 /* Too few known answers are no reason to refuse here: the report says what they are enough for. */

@@ -32,7 +32,8 @@ static void odds_view_score_head(const json_t *report, const char *first, const 
 
 static void odds_view_score(const json_t *report, const json_t *row, const char *ending) {
     static const char *const fields[] = {"decided", "wrong", "right_with_liars", "wrong_with_liars"};
-    for (size_t i = 0; i < (reply_whole(report, "liars") > 0 ? 4u : 2u); i++) odds_view_share(row, fields[i]);
+    const json_t *measured = reply_whole(report, "shared") > 0 ? row : NULL;
+    for (size_t i = 0; i < (reply_whole(report, "liars") > 0 ? 4u : 2u); i++) odds_view_share(measured, fields[i]);
     (void)puts(ending);
 }
 

@@ -37,7 +37,8 @@ static enum status combine_cases_cast(struct importer *importer, struct combined
             shift_add(&shift, lineup_guess(judge, at));
             cases->is_all_known = false;
         }
-        known_warn_of_shift(&cases->terms, &shift, name, cases->warnings);
+        known_warn_of_shift(&cases->terms, shift_find(&shift, lineup->classes, cases->terms.is_by_class), name,
+                            cases->warnings);
         free(judge->gaps);
         judge->gaps = NULL;
     }

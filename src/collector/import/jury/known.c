@@ -7,11 +7,18 @@
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "base/num.h"
 #include "codec/utf8.h"
 #include "fit/odds_trial.h"
 
 /* A class is rare if an even share would be over so many times its own. */
 enum { KNOWN_RARITY = 3 };
+
+static bool known_has_warned(const json_t *warnings, const char *start) {
+    for (size_t i = 0; i < json_array_size(warnings); i++)
+        if (strncmp(json_string_value(json_array_get(warnings, i)), start, strlen(start)) == 0) return true;
+    return false;
+}
 
 /* Models that share their known answers earn the same warning, which is kept once. A file's name may be any bytes. */
 static void known_warn(json_t *warnings, const char *format, ...) __attribute__((format(printf, 2, 3)));
@@ -24,9 +31,7 @@ static void known_warn(json_t *warnings, const char *format, ...) {
     if (!utf8_valid(slice_of_text(sentence)))
         for (char *at = sentence; *at != '\0'; at++)
             if ((uint8_t)*at > '~') *at = '?';
-    for (size_t i = 0; i < json_array_size(warnings); i++)
-        if (strcmp(json_string_value(json_array_get(warnings, i)), sentence) == 0) return;
-    MUST(json_array_append_new(warnings, json_string(sentence)));
+    if (!known_has_warned(warnings, sentence)) MUST(json_array_append_new(warnings, json_string(sentence)));
 }
 
 static const char *known_class(const struct known_terms *terms, uint32_t place) {
@@ -50,7 +55,7 @@ bool known_warn_of_count(const struct known_terms *terms, const struct conformal
     if (calibration->known == 0)
         known_warn(
             warnings,
-            "too few known answers: %s has none. Put a model's known and new cases into one file, or name it in a column \"model\" of both",
+            "too few known answers: %s has none. Name a model's files like a-known.csv and a-new.csv, or put its cases into one file",
             name);
     else if (calibration->known < known_least(terms))
         known_warn(warnings,
@@ -78,12 +83,15 @@ void known_warn_of_record(const struct known_terms *terms, const struct conforma
             "only %u known answers are \"%s\", so no ballot for another class can count. By class, 1 in %u takes at least %" PRIu64
             " of each",
             count, known_class(terms, rarest), terms->one_in, known_least(terms));
-    if (!terms->is_by_class && (uint64_t)count * calibration->classes * KNOWN_RARITY < calibration->known)
+    char rare[IMPORT_SENTENCE_BYTES];
+    (void)snprintf(rare, sizeof rare, "\"%s\" is rare", known_class(terms, rarest));
+    if (!terms->is_by_class && (uint64_t)count * calibration->classes * KNOWN_RARITY < calibration->known &&
+        !known_has_warned(warnings, rare))
         known_warn(
             warnings,
-            "\"%s\" is rare, at %u of %u known answers. The bound counts all cases, so up to %.0f %% of this class could get a wrong verdict. "
+            "%s, at %u of %u known answers. The bound counts all cases, so up to %.0f %% of this class could get a wrong verdict. "
             "A jury with --by-class bounds each class",
-            known_class(terms, rarest), count, calibration->known,
+            rare, count, calibration->known,
             count > 0 ? fmin(100, 100.0 * calibration->known / terms->one_in / count) : 100);
     if (calibration->mistakes == 0 && calibration->right > 0)
         known_warn(warnings,
@@ -97,10 +105,8 @@ void known_warn_of_record(const struct known_terms *terms, const struct conforma
             name);
 }
 
-void known_warn_of_shift(const struct known_terms *terms, const struct shift *shift, const char *name,
+void known_warn_of_shift(const struct known_terms *terms, struct shift_finding finding, const char *name,
                          json_t *warnings) {
-    const struct shift_finding finding =
-        shift_find(shift, (uint32_t)json_array_size(terms->hypotheses), terms->is_by_class);
     if (finding.kind == SHIFT_NONE) return;
     const char *answer = finding.answer >= 0 ? known_class(terms, (uint32_t)finding.answer) : "its answers";
     json_t *how = finding.kind == SHIFT_ANSWERS
@@ -114,8 +120,35 @@ void known_warn_of_shift(const struct known_terms *terms, const struct shift *sh
     json_decref(how);
 }
 
+void known_warn_of_ids(uint64_t repeated, uint64_t known, uint64_t cases, json_t *warnings) {
+    /* A few can be chance, where only the known cases go by their rows. */
+    if (repeated < 2 || 2 * repeated <= num_min_u64(known, cases)) return;
+    known_warn(
+        warnings,
+        "%" PRIu64
+        " cases have the id of a known one. Row numbers won't do: an id must mean the same case at every member, and be new each day",
+        repeated);
+}
+
+size_t known_warn_of_unshared(const struct lineup *lineup, bool is_known, json_t *warnings) {
+    size_t cases = 0, shared = 0;
+    for (size_t at = 0; at < lineup->count; at++) {
+        uint32_t ballots = 0;
+        if ((lineup->truths[at] >= 0) == is_known) (void)lineup_leader(lineup, at, &ballots);
+        cases += ballots > 0;
+        shared += ballots > lineup->judges_count / 2;
+    }
+    if (shared < cases)
+        known_warn(warnings, "%zu of %zu %s cases can't be decided, since no majority of the models has them. %s",
+                   cases - shared, cases, is_known ? "known" : "new",
+                   is_known ? "Each model may have its own, but only shared ones show what the jury would decide"
+                            : "Check that all files have the same ids");
+    return shared;
+}
+
 void known_warn_of_no_verdict(const struct known_terms *terms, const struct lineup *lineup, bool is_known,
                               json_t *warnings) {
+    if (known_warn_of_unshared(lineup, is_known, warnings) == 0) return;
     double share = 0;
     const uint32_t lower = odds_that_decide(lineup, is_known, terms->one_in, &share);
     if (lower > 0)

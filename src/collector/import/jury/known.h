@@ -20,8 +20,12 @@ bool known_warn_of_count(const struct known_terms *terms, const struct conformal
 /* Of a class that is rare or short of answers, and of a model without mistakes. */
 void known_warn_of_record(const struct known_terms *terms, const struct conformal_calibration *calibration,
                           const char *name, json_t *warnings);
-void known_warn_of_shift(const struct known_terms *terms, const struct shift *shift, const char *name,
+void known_warn_of_shift(const struct known_terms *terms, struct shift_finding finding, const char *name,
                          json_t *warnings);
+/* `repeated` of the new cases have the subject of a known one. */
+void known_warn_of_ids(uint64_t repeated, uint64_t known, uint64_t cases, json_t *warnings);
+/* Of known cases, or new ones, that no majority of the judges has. Returns how many others there are. */
+size_t known_warn_of_unshared(const struct lineup *lineup, bool is_known, json_t *warnings);
 /* For a lineup that decides none of its known cases, or of its new ones: what would help. */
 void known_warn_of_no_verdict(const struct known_terms *terms, const struct lineup *lineup, bool is_known,
                               json_t *warnings);

@@ -12,6 +12,7 @@
 #include "reader/field/score.h"
 #include "text/scan.h"
 #include "text/text.h"
+#include "wire/item.h"
 #include "wire/terms.h"
 
 /* A pipe may never end, so it is checked for a shift after so many cases at a time. */
@@ -26,11 +27,11 @@ struct own_model {
     struct lineup known;
     enum prediction_form form; /* of the known answers */
     const char *form_name;
-    struct dictionary judges; /* that they name */
+    struct dictionary judges, subjects; /* that they name */
     struct conformal_calibration calibration;
     struct shift shift;
     bool is_shifted; /* and the user was told */
-    uint64_t cases, sure;
+    uint64_t cases, sure, repeated;
     json_t *warnings;
     struct text line;
 };
@@ -45,7 +46,7 @@ enum status own_model_check_topic(struct importer *importer, const json_t *topic
     if (own_model_is_wanted(topic)) return STATUS_OK;
     return importer_fail(
         importer, STATUS_USAGE,
-        "--known needs a calibrated jury as --topic: one that was adopted with --one-in (see: credimus topic list)");
+        "--known needs a calibrated jury as --topic: one that a quorum has adopted with --one-in. `credimus topic list` shows topics and open proposals");
 }
 
 /* Known answers. */
@@ -83,6 +84,7 @@ static enum status own_model_take_known(void *context, const struct prediction *
     lineup_set(known->judges, known->count - 1, predictions_guess(row, known->classes));
     struct dictionary_entry *entry;
     if (row->judge.bytes > 0) dictionary_enter(&model->judges, &row->judge, 1, &entry);
+    if (row->subject.bytes <= SUBJECT_BYTES_MAX) dictionary_enter(&model->subjects, &row->subject, 1, &entry);
     if (row->form > model->form) model->form = row->form;
     return predictions_keep_form(&model->form_name, row, ret_blame);
 }
@@ -140,6 +142,7 @@ void own_model_close(struct own_model *model) {
     if (model == NULL) return;
     lineup_free(&model->known);
     dictionary_free(&model->judges);
+    dictionary_free(&model->subjects);
     free(model->calibration.steps);
     json_decref(model->warnings);
     text_free(&model->line);
@@ -156,9 +159,9 @@ static unsigned own_model_percent(uint64_t part, uint64_t whole) {
 
 static void own_model_check_shift(struct own_model *model) {
     const size_t before = json_array_size(model->warnings);
-    const bool was_shifted = model->is_shifted;
-    model->is_shifted = shift_find(&model->shift, model->known.classes, model->terms.is_by_class).kind != SHIFT_NONE;
-    if (!was_shifted) known_warn_of_shift(&model->terms, &model->shift, "this model", model->warnings);
+    const struct shift_finding finding = shift_find(&model->shift, model->known.classes, model->terms.is_by_class);
+    if (!model->is_shifted) known_warn_of_shift(&model->terms, finding, "this model", model->warnings);
+    model->is_shifted = finding.kind != SHIFT_NONE;
     known_print_warnings(model->importer, model->warnings, before);
     model->shift.fresh = (struct shift_sample){.all = {0}};
 }
@@ -208,6 +211,7 @@ static enum status own_model_take_case(void *context, const struct prediction *r
     upload_add_line(upload, own_model_line(model, row->subject, ballot), row->line);
     shift_add(&model->shift, guess);
     model->sure += ballot.odds >= model->needed;
+    model->repeated += dictionary_find(&model->subjects, row->subject) != NULL;
     if (++model->cases % OWN_MODEL_STRETCH == 0 && model->reading->memory != NULL) own_model_check_shift(model);
     return STATUS_OK;
 }
@@ -228,6 +232,9 @@ json_t *own_model_report(struct own_model *model) {
                       "%u known answers, %u %% right; this model is sure enough in %u %% of today's cases",
                       record->known, own_model_percent(record->right, record->known),
                       own_model_percent(model->sure, model->cases));
+    const size_t before = json_array_size(model->warnings);
+    known_warn_of_ids(model->repeated, model->subjects.count, model->cases, model->warnings);
+    known_print_warnings(model->importer, model->warnings, before);
     own_model_check_shift(model);
     return json_pack("{s:I, s:I, s:I, s:I, s:I, s:O}", "known", (json_int_t)record->known, "right",
                      (json_int_t)record->right, "cases", (json_int_t)model->cases, "sure", (json_int_t)model->sure,

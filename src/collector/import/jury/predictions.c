@@ -1,5 +1,6 @@
 #include "import/jury/predictions.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 
 #include "base/check.h"
@@ -92,7 +93,24 @@ struct predictions_work {
     uint64_t rules_met;
 };
 
-/* A named judge of an earlier file goes on in this one, unless it has had this case: then the two merely share a name. */
+/* Whether `other` is the path `known` with another word for "known". Any looser rule could measure one model by another's record. */
+static bool predictions_is_known_of(const char *known, const char *other) {
+    static const char word[] = "known";
+    for (const char *at = strstr(known, word); at != NULL; at = strstr(at + 1, word)) {
+        size_t end = (size_t)(at - known);
+        if (strncmp(known, other, end) != 0) return false;
+        while (isalpha((uint8_t)other[end])) end++;
+        if (strcmp(at + strlen(word), other + end) == 0) return true;
+    }
+    return false;
+}
+
+static bool predictions_are_pair(const char *a, const char *b) {
+    return strcmp(a, b) != 0 && (predictions_is_known_of(a, b) || predictions_is_known_of(b, a));
+}
+
+/* A named judge of an earlier file goes on in this one, unless it has had this case: then the two merely share a name. One without
+ * a name goes on if the files are a pair. */
 static enum status predictions_find_judge(struct predictions_work *work, const struct prediction *row, size_t at,
                                           struct blame *ret_blame) {
     struct predictions *predictions = work->predictions;
@@ -102,7 +120,9 @@ static enum status predictions_find_judge(struct predictions_work *work, const s
         if (!slice_equal(work->seats[j].name, row->judge)) continue;
         work->judge = j;
         if (work->seats[j].input == work->input) return STATUS_OK;
-        if (row->judge.bytes > 0 && predictions->lineup.judges[j].answers[at] == LINEUP_MISSING) found = j;
+        if (row->judge.bytes > 0 ? predictions->lineup.judges[j].answers[at] == LINEUP_MISSING
+                                 : predictions_are_pair(work->seats[j].input->name, work->input->name))
+            found = j;
     }
     if (found == count) {
         TRY(predictions_add_judge(predictions, row->judge.bytes > 0 ? row->judge : slice_of_text(work->input->name),
@@ -121,8 +141,9 @@ static enum status predictions_take_guess(struct predictions_work *work, const s
     TRY(predictions_find_judge(work, row, at, ret_blame));
     struct predictions_seat *seat = &work->seats[work->judge];
     if (lineup->judges[work->judge].answers[at] != LINEUP_MISSING)
-        return blame_line(ret_blame, row->line, STATUS_CONFLICT,
-                          "an earlier file has this case too, from a judge of the same name");
+        return blame_line(
+            ret_blame, row->line, STATUS_CONFLICT,
+            "an earlier file of the same model has this case too; each case needs an id of its own, so row numbers won't do");
     TRY(predictions_keep_form(&seat->form, row, ret_blame));
     lineup_set(&lineup->judges[work->judge], at, predictions_guess(row, lineup->classes));
     return STATUS_OK;
@@ -143,7 +164,8 @@ static enum status predictions_take(void *context, const struct prediction *row,
     int8_t *truth = &work->predictions->lineup.truths[at];
     if (row->truth != PLAIN_NO_VOTE && work->is_answers == work->has_answers) {
         if (*truth >= 0 && *truth != (int8_t)row->truth)
-            return blame_line(ret_blame, row->line, STATUS_CONFLICT, "\"%.*s\" has two different known answers",
+            return blame_line(ret_blame, row->line, STATUS_CONFLICT,
+                              "\"%.*s\" has two different known answers; an id must mean the same case in all files",
                               (int)row->subject.bytes, (const char *)row->subject.data);
         *truth = (int8_t)row->truth;
     }
