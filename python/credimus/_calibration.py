@@ -1,8 +1,9 @@
 """A model's confidence can't be believed, but its record can. This is one member's half of a calibrated jury."""
 
+import warnings
 from array import array
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from typing import Any, NamedTuple
 
@@ -11,6 +12,9 @@ from ._arrays import Rows, address, call, is_missing, places_of, zeros
 from ._guesses import SAMPLE_ROWS, SCALES, Guesses, Output, answers_of
 from ._labels import Labelled, Names, check_same_cases, hypotheses_of, index_of, listed, some, text_of
 from ._library import UNREADABLE, library
+
+_TELLING = 30  # fewer known answers say little about a record
+_RARITY = 3  # a class is rare if an even share would be over so many times its own
 
 
 class Ballot(NamedTuple):
@@ -75,6 +79,9 @@ class Calibration:
 
     Raises:
         ValueError: Lengths or labels don't match. The message names them.
+
+    Warns:
+        UserWarning: The model made no mistake, does no better than chance, or a class is rare. Drift is not noticed.
     """
 
     def __init__(
@@ -107,6 +114,8 @@ class Calibration:
         if not self.known:
             raise ValueError("none of the known cases can be read: each has NaN, or a negative probability")
         self._calibrate()
+        for doubt in self._doubts() if self.known >= _TELLING else ():
+            warnings.warn(doubt, stacklevel=2)
 
     def __repr__(self) -> str:
         return f"<Calibration: {self.known} known answers, {100 * self.right / self.known:.0f} % right>"
@@ -155,6 +164,17 @@ class Calibration:
             f"{known} known answers{where} are too few: 1 in {one_in} with {members} members takes at least {needed}. "
             "Add known answers, or lower one_in"
         )
+
+    def _doubts(self) -> Iterator[str]:
+        right, classes, counts = self.right, len(self.hypotheses), Counter(self._truths)
+        mistakes = sum(answer >= 0 for answer in self._known.answers) - right
+        if right and not mistakes:
+            yield "the model has not a single mistake; if it was trained on the known cases, the bound is void"
+        if right * (classes - 1) <= mistakes:
+            yield "the model does no better than chance; check that its columns name the right classes"
+        count, rarest = min((counts[j], name) for j, name in enumerate(self.hypotheses))
+        if not self.by_class and count * classes * _RARITY < len(self._truths):
+            yield f"{rarest!r} is rare, and only by_class=True bounds the wrong verdicts within each class"
 
     def _guess(self, output: Output, confidence: object) -> Guesses:
         if self._form == "scores":

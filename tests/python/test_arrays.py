@@ -7,6 +7,7 @@ import subprocess
 import sys
 import tracemalloc
 import unittest
+import warnings
 
 import numpy as np
 import pandas as pd
@@ -185,6 +186,16 @@ class Jury(unittest.TestCase):
         self.assertIn("reached 1 in 20, and needs 1 in 21", got.explain(0))
         self.assertIn("no majority", got.explain(1))
         self.assertEqual(combine([honest, honest, honest, None], 20)[-1], ("2", "decided", "dog", 20, 3))
+
+    def test_a_doubtful_record_gets_a_warning(self) -> None:
+        even, uneven = PETS * 20, PETS[:2] * 29 + ["fox"] * 2
+        self.assertWarnsRegex(UserWarning, "not a single mistake", Calibration, even, even, PETS)
+        self.assertWarnsRegex(UserWarning, "no better than chance", Calibration, even[::-1], even, PETS)
+        self.assertWarnsRegex(UserWarning, "'fox' is rare", Calibration, ["dog", *uneven[1:]], uneven, PETS)
+        with warnings.catch_warnings():
+            warnings.simplefilter("error")
+            Calibration(["dog", *even[1:]], even, PETS)
+            Calibration(["dog", *uneven[1:]], uneven, PETS, by_class=True)
 
     def test_what_does_not_match_is_named(self) -> None:
         scores, truth = some_probabilities(48)
