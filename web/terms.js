@@ -53,7 +53,7 @@ export function supportOf({ support, disputed }) {
 export function accuracyNote({ terms, status, number, contributors, support }) {
   const record = status === 'decided' && terms?.track_record;
   if (number || contributors === 0) return null;
-  if (!record) return hint('Not measured: the probability takes the members’ word and assumes independence.');
+  if (!record) return hint('Not measured: the probability takes the members’ word, and may miss errors that they share.');
   const bound = (Math.floor(Math.round(accuracyOf(record) * 1e6) / 1000) / 10).toFixed(1);
   return html('p', {}, html('strong', {}, 'Track record. '),
     `Of ${figure(record.verdicts)} such verdicts, ${figure(record.right)} were right: at least ${bound} %, with 95 % confidence.`,

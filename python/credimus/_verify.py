@@ -83,7 +83,7 @@ class Verdict(Checked, frozen=True):
         marking: The topic's TLP level, such as "green".
         disputed: The subject would be listed without the members who object.
         accuracy: The one-sided 95 % lower bound of this answer's track record. None without a record or a verdict: the
-            probabilities then take the members' word and assume independence.
+            probabilities then take the members' word, and may miss errors that they share.
         witnesses: How many members report a subject of a list. None elsewhere, and before rules 6.
         low: With `high`, the range of a number, also of an undecided one; None where it is unbounded. In a series it
             holds the value of the honest members alone.

@@ -55,7 +55,7 @@ enum status accuracy_parse(struct slice text, uint32_t *ret_accuracy) {
 
 const char *accuracy_sentence(struct track_record record, char buffer[ACCURACY_SENTENCE_BYTES]) {
     if (record.verdicts == 0)
-        return "Not measured: the probability takes the members' word and assumes independence.";
+        return "Not measured: the probability takes the members' word, and may miss errors that they share.";
     uint32_t thousandths = accuracy_bound(record) / (ACCURACY_ONE / 1000);
     struct writer writer = writer_of(buffer, ACCURACY_SENTENCE_BYTES);
     writer_put_text(&writer, "Track record: of ");

@@ -54,7 +54,8 @@ static void sentences_round_down_and_admit_what_is_not_measured(void **state) {
     assert_non_null(
         strstr(accuracy_sentence((struct track_record){TRACK_RECORD_MAX, TRACK_RECORD_MAX}, buffer), "99.9 %"));
     assert_non_null(strstr(accuracy_sentence((struct track_record){9, 0}, buffer), "at least 0.0 %"));
-    assert_non_null(strstr(accuracy_sentence((struct track_record){0, 0}, buffer), "takes the members' word"));
+    assert_non_null(strstr(accuracy_sentence((struct track_record){0, 0}, buffer),
+                           "takes the members' word, and may miss errors"));
 }
 
 static void only_decimals_from_0_to_1_are_accuracies(void **state) {
