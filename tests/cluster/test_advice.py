@@ -110,14 +110,18 @@ def the_page_is_reached_safely(alpha: Member, web: Host) -> None:
         assert alpha.run("status --check", None).startswith(verdict)
 
 
-def ports_stay_open(web: Host) -> None:
+def ports_stay_open(alpha: Member, web: Host) -> None:
     forwarding = "table ip nat { chain in { type nat hook prerouting priority 0; tcp dport 25 dnat to 10.0.0.9; }; }"
     network.call(*network.inside(0, "nft", "-f", "-"), text=forwarding + "\n")
     said = obey(web, web.run("setup host"), r"run this with (\S+ [\d,]+)", "credimus setup host ")
-    assert "on all ports except 80, 443, 25 (TCP)" in said and "serves web" not in said, said
+    assert "on all ports except 80, 443, 25" in said and "TCP" not in said and "serves web" not in said, said
+    assert "except 80, 443, 25 (TCP)" in at_a_terminal(web, "status")
     web.run("setup host --ports 22,3306")
     web.settings.write_text(web.settings.read_text().replace("ssh:22", "ssh:2222"))
-    obey(web, web.run("status --check", 1), "sshd listens on 2222\n *-> (.*)")
+    web.run("setup host --check-in")
+    for machine in (web, alpha):
+        machine.run("status --check")  # 0.5.0 wrote such settings, and an upgrade sends no message
+    obey(web, at_a_terminal(web, "status"), "sshd listens on 2222\n *-> (.*)")
     web.follow()
     assert [web.drops(LISTED, port) for port in (80, 2222, 3306)] == [False, True, True]
 
@@ -155,7 +159,7 @@ def typed() -> None:
         assert "this host blocks" in briefly(web, "status") and "hosts: web\n" in briefly(alpha, "status")
         assert "epoch" in at_a_terminal(alpha, "status --verbose")
         the_page_is_reached_safely(alpha, web)
-        ports_stay_open(web)
+        ports_stay_open(alpha, web)
         cures_work(alpha, web)
         obey(web, web.run("setup host --observe"), "to begin: (.*)")
         assert "--observe" not in web.settings.read_text() and "22,3306,2222" in web.settings.read_text()
@@ -199,6 +203,8 @@ def the_next_start_is_rehearsed(web: Host) -> None:
         ("/token", "/token alpha", '"alpha" belongs to no option'),
         ("/token", "/token https://mirror.example,/nowhere", "/nowhere"),
         ("--own", "--own --max-age soon", "--max-age"),
+        ("--own", "--own --roster /no/roster", "/no/roster"),
+        ("--own", "--own --min-support much", "--min-support"),
         ("genesis.json", "lost.json", "lost.json"),
         ("# Written", "\ufeff# Written", "byte order mark"),
     ):
@@ -209,6 +215,21 @@ def the_next_start_is_rehearsed(web: Host) -> None:
     assert web.run("status --check --bogus", 3).startswith("UNKNOWN: unknown option")
 
 
+def the_follower_is_not_root(web: Host) -> None:
+    home, token = web.root / "var/lib/credimus-follow/nftables", web.root / "etc/credimus/host/token"
+    try:
+        os.chown(home, 4321, 4321)
+    except OSError:
+        return  # a user namespace has no second user
+    for folder in (web.root, web.root.parent):
+        folder.chmod(0o755)
+    assert f"may not read {token}" in web.run("status --check", 1)
+    os.chown(token, 0, 4321)
+    token.chmod(0o640)
+    web.run("status --check")
+    os.chown(home, 0, 0)
+
+
 def the_notifier_is_examined(web: Host) -> None:
     notifier = web.write("etc/credimus/notify", "cat\n")
     obey(web, web.run("status --check", 1), "not executable\n *-> (.*)")
@@ -217,7 +238,15 @@ def the_notifier_is_examined(web: Host) -> None:
         assert "names no interpreter" in web.run("status --check", 1)
     notifier.write_text("#! /bin/sh -e\n")
     web.run("status --check")
+    web.write("run/systemd/system/any", "")
+    assert "enable --now credimus-check.timer" in web.run("status --check", 1)
+    web.write("etc/systemd/system/timers.target.wants/credimus-check.timer", "")
     web.run(f"status --notify {notifier}")
+    pulse = web.root / "run/credimus-check"
+    pulse.write_text(str(int(pulse.read_text()) - 3_600_000))
+    assert "systemctl start credimus-check.timer" in web.run("status --check", 1)
+    web.run(f"status --notify {notifier}")
+    web.run("status --check")
     notifier.unlink()
     web.run(f"status --notify {notifier}")
     obey(web, web.run("status --check", 1), "is gone\n.* any more: (.*)")
@@ -233,6 +262,7 @@ def health() -> None:
         web.join(alpha, "--skip-jails cart")
         jails_are_asked(web, server)
         the_next_start_is_rehearsed(web)
+        the_follower_is_not_root(web)
         the_notifier_is_examined(web)
 
 

@@ -66,7 +66,7 @@ const char *local_host_option(const struct local_host *host, const char *name) {
 
 void local_host_parse(struct local_host *host, const char *text) {
     (void)snprintf(host->settings, sizeof host->settings, "%s", text);
-    host->genesis = host->fault = NULL;
+    host->fault = host->genesis = NULL;
     host->members.count = host->options.count = 0;
     host->fault_line = 1;
     for (size_t at = 0; host->settings[at] != '\0';) {

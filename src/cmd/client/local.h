@@ -15,7 +15,7 @@ enum { LOCAL_SETTINGS_BYTES = 8192, LOCAL_WORDS_MAX = 64 };
 /* The follower of `setup host`. Its texts point into itself, and are NULL where the settings have none. */
 struct local_host {
     const char *url, *token, *ca; /* of its member */
-    const char *genesis;
+    char *genesis;
     char state[CONFIG_PATH_BYTES];
     struct local_words {
         char *at[LOCAL_WORDS_MAX];

@@ -226,7 +226,11 @@ static int follow_rehearse(struct follow_case *run, bool reads_files) {
         if (!options_is_url(invocation->arguments[i]))
             return command_misuse(invocation, "\"%.80s\" belongs to no option", invocation->arguments[i]);
     int code = follow_take_options(run, reads_files);
-    return code == COMMAND_DONE && reads_files ? follow_check_own(run) : code;
+    if (code != COMMAND_DONE || !reads_files) return code;
+    code = trusting_load(invocation, OPTION_GENESIS, OPTION_ROSTER, &run->trusting);
+    trust_free(&run->trusting.trust);
+    if (code == COMMAND_DONE) code = follow_check_own(run);
+    return code == COMMAND_DONE ? allow_watch_open(&run->allow, invocation, &run->follower) : code;
 }
 
 /* The checks print what they refuse, which is no error of the caller's. */

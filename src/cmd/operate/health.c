@@ -9,7 +9,7 @@
 #define HEALTH_LOG     "journalctl -u " HEALTH_FOLLOWER_UNIT
 #define HEALTH_RESTART "systemctl restart " HEALTH_FOLLOWER_UNIT
 
-enum { HEALTH_TRACKED_PERCENT = 75 };
+enum { HEALTH_TRACKED_PERCENT = 75, HEALTH_UNCHECKED_MINUTES = 15 };
 
 /* The way to the member. */
 
@@ -45,7 +45,8 @@ static void health_judge_settings(const struct host_facts *host, json_t *trouble
     static const struct health_kind broken = {
         "settings", HEALTH_WARNING, "THIS HOST'S SETTINGS ARE BROKEN",
         "Mend that file. A follower that runs goes on as it was, but the next may not start."};
-    static const struct health_kind missed = {"ports", HEALTH_WARNING, "SSH IS NOT GUARDED",
+    /* Only a notice, since the owner has chosen these ports. */
+    static const struct health_kind missed = {"ports", HEALTH_OK, "SSH IS NOT GUARDED",
                                               "credimus setup host --mend --ports LIST"};
     char ports[LOCAL_SETTINGS_BYTES];
     const char *guarded = local_host_option(&host->settings.words, "--ports");
@@ -167,13 +168,17 @@ static void health_judge_notifier(const struct notifier_facts *notifier, json_t 
     health_fill(trouble, "PROGRAM", notifier->program);
 }
 
-static void health_judge_units(const json_t *disabled, json_t *troubles) {
+static void health_judge_units(const json_t *disabled, uint64_t unchecked_minutes, json_t *troubles) {
+    static const struct health_kind idle = {HEALTH_NOTIFIER, HEALTH_WARNING, "YOU WOULD NOT BE TOLD",
+                                            "systemctl start credimus-check.timer credimus-check"};
     static const struct health_kind kind = {"units", HEALTH_WARNING, "A SERVICE IS NOT ENABLED",
                                             "systemctl enable --now UNIT"};
     for (size_t i = 0; i < json_array_size(disabled); i++) {
         const char *unit = json_string_value(json_array_get(disabled, i));
         health_fill(health_add(troubles, kind, "%s would not start at the next boot", unit), "UNIT", unit);
     }
+    if (unchecked_minutes >= HEALTH_UNCHECKED_MINUTES)
+        health_add(troubles, idle, "the timer has made no check for %" PRIu64 " minutes", unchecked_minutes);
 }
 
 /* That a host hears nothing is no trouble of its own while its member is away or halted. */
@@ -196,6 +201,6 @@ json_t *health_judge(const struct health_facts *facts) {
         !health_has(troubles, "no_quorum"))
         health_add(troubles, unheard, "%s", host->follower.trouble);
     health_judge_notifier(&facts->notifier, troubles);
-    health_judge_units(facts->disabled, troubles);
+    health_judge_units(facts->disabled, facts->unchecked_minutes, troubles);
     return troubles;
 }

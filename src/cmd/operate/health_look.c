@@ -8,7 +8,6 @@
 #include "cmd/lists/inquiry.h"
 #include "follow/journal.h"
 #include "home/directory.h"
-#include "home/group_file.h"
 #include "home/keys.h"
 #include "home/owner.h"
 #include "text/scan.h"
@@ -41,25 +40,29 @@ static bool health_follower_runs(const char *state) {
     return status == STATUS_LOCKED;
 }
 
-static void health_look_at_files(struct host_facts *host) {
+/* The follower's user owns `home`, and may read less than root, who rehearses. */
+static void health_look_at_file(const char *home, const char *path, struct host_facts *host) {
+    owner_name(path);
+    if (path != NULL && owner_is_denied(home, path))
+        (void)snprintf(host->fault, sizeof host->fault, "the user credimus-follow may not read %.200s", path);
+}
+
+static void health_look_at_files(const char *root, struct host_facts *host) {
     const struct host_settings *settings = &host->settings;
-    struct config_detail detail;
-    struct genesis *genesis = malloc(sizeof *genesis);
-    CHECK(genesis != NULL);
-    owner_name(settings->words.genesis);
-    owner_name(settings->words.ca);
+    char home[CONFIG_PATH_BYTES];
+    (void)snprintf(home, sizeof home, "%s" LOCAL_HOST_STATE "/..", root);
+    health_look_at_file(home, settings->words.genesis, host);
+    health_look_at_file(home, settings->words.ca, host);
+    health_look_at_file(home, local_host_option(&settings->words, "--roster"), host);
     for (uint32_t i = 0; i < settings->follow.arguments_count; i++) {
         const char *comma = strchr(settings->follow.arguments[i], ',');
-        if (comma != NULL) owner_name(comma + 1);
+        if (comma != NULL) health_look_at_file(home, comma + 1, host);
     }
-    if (follow_would_start(&settings->follow, true, host->fault) &&
-        genesis_load(settings->words.genesis, genesis, &detail) != STATUS_OK)
-        (void)snprintf(host->fault, sizeof host->fault, "%.*s", (int)sizeof host->fault - 1, detail.text);
-    free(genesis);
+    (void)follow_would_start(&settings->follow, true, host->fault);
 }
 
 /* They are read as they are, since systemd knows no other encoding. */
-static void health_look_at_settings(struct host_facts *host) {
+static void health_look_at_settings(const char *root, struct host_facts *host) {
     struct host_settings *settings = &host->settings;
     struct config_detail detail;
     size_t bytes = 0;
@@ -67,7 +70,7 @@ static void health_look_at_settings(struct host_facts *host) {
         strlen(settings->text) != bytes) {
         (void)snprintf(host->fault, sizeof host->fault, "it can't be read as UTF-8 text");
     } else if (host_settings_judge(settings, host->fault)) {
-        health_look_at_files(host);
+        health_look_at_files(root, host);
         if (host_settings_wall(settings) != NULL) host->wall = wall_read(host_settings_wall(settings), 0).state;
     }
 }
@@ -97,7 +100,7 @@ static struct host_facts *health_look_at_host(const char *root, bool asks_follow
     owner_name(host->path);
     owner_name(state);
     owner_enter(host->path);
-    health_look_at_settings(host);
+    health_look_at_settings(root, host);
     host->follower_runs = health_follower_runs(state);
     uint8_t *said = host->follower_runs && asks_follower ? journal_read(state, STORED_SETTINGS_FILE, &bytes) : NULL;
     if (said == NULL || stored_settings_read(slice_of(said, bytes), &host->follower) != STATUS_OK)
@@ -133,8 +136,13 @@ static void health_look_at_services(const char *root, struct health_facts *facts
     if (!health_finds(root, "/run/systemd/system", "")) return;
     facts->disabled = json_array();
     health_look_at_unit(root, HEALTH_FOLLOWER_UNIT ".service", false, facts->disabled);
-    if (health_finds(root, NOTIFIER_PROGRAM, ""))
+    if (health_finds(root, NOTIFIER_PROGRAM, "")) {
+        char pulse[CONFIG_PATH_BYTES];
+        (void)snprintf(pulse, sizeof pulse, "%s" NOTIFIER_PULSE, root);
+        uint64_t checked_ms = health_read_number(pulse);
+        if (checked_ms != 0) facts->unchecked_minutes = (client_now_ms() - checked_ms) / 60000;
         health_look_at_unit(root, "credimus-check.timer", true, facts->disabled);
+    }
     if (facts->directory == NULL) return;
     (void)snprintf(unit, sizeof unit, "credimus@%s.service", basename(facts->directory));
     health_look_at_unit(root, unit, false, facts->disabled);
@@ -204,6 +212,7 @@ int health_look(const struct invocation *invocation, struct health_facts *ret_fa
 void health_look_as_host(const char *root, struct health_facts *ret_facts) {
     *ret_facts = (struct health_facts){.host = health_look_at_host(root, false)};
     health_look_at_services(root, ret_facts);
+    ret_facts->unchecked_minutes = 0; /* this is the timer's turn */
 }
 
 void health_facts_free(struct health_facts *facts) {

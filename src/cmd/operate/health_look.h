@@ -45,7 +45,8 @@ struct health_facts {
     bool is_replaced;
     struct host_facts *host; /* NULL: this machine is none */
     struct notifier_facts notifier;
-    json_t *disabled; /* the units that are needed, and would not start at the next boot */
+    json_t *disabled;           /* the units that are needed, and would not start at the next boot */
+    uint64_t unchecked_minutes; /* since the last turn of a timer that is needed */
 };
 
 /* At the member of the first argument, and at this machine if that is its own. Returns as client_open does. */

@@ -1,6 +1,7 @@
 #include "cmd/operate/notifier.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <signal.h>
 #include <spawn.h>
 #include <stdlib.h>
@@ -179,7 +180,11 @@ static json_t *notifier_turn(const char *program, json_t *state, const json_t *t
 int notifier_run(const struct invocation *invocation, const char *program, json_t *troubles) {
     const char *root = local_root();
     struct config_detail detail;
+    char pulse[CONFIG_PATH_BYTES], now[32];
     owner_act_as_root();
+    (void)snprintf(pulse, sizeof pulse, "%s" NOTIFIER_PULSE, root);
+    (void)snprintf(now, sizeof now, "%" PRIu64, client_now_ms());
+    if (file_replace_unsynced(pulse, 0644, slice_of_text(now), &detail) != STATUS_OK) (void)unlink(pulse);
     json_t *state = notifier_load(root), *next = notifier_turn(program, state, troubles);
     enum status status = json_equal(state, next) ? STATUS_OK : notifier_save(root, next, &detail);
     if (status != STATUS_OK && reply_whole(next, "turns") % NOTIFIER_TURNS > 0)

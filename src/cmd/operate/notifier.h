@@ -8,6 +8,8 @@
 
 /* The one that the package's timer runs. */
 #define NOTIFIER_PROGRAM "/etc/credimus/notify"
+/* client_now_ms of the last turn. A reboot removes it. */
+#define NOTIFIER_PULSE "/run/credimus-check"
 
 enum { NOTIFIER_FAILURE_BYTES = 400 };
 

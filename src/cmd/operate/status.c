@@ -316,7 +316,8 @@ static bool status_print_head(const struct ban_inquiry *inquiry, json_t *status,
     bool is_brief =
         isatty(STDOUT_FILENO) == 1 && !option_given(invocation, OPTION_VERBOSE) && glance_suffices(inquiry, status);
     health_print(stdout, troubles,
-                 !is_brief || health_has(troubles, "newcomer_awaited") || health_has(troubles, "key_awaited"));
+                 !is_brief || health_has(troubles, "newcomer_awaited") || health_has(troubles, "key_awaited") ||
+                     health_has(troubles, "ports"));
     (void)putchar('\n');
     if (is_brief) glance_print(inquiry, status);
     return !is_brief;

@@ -244,8 +244,9 @@ int enrolling_check_in(const struct site *site, struct host_setup *host) {
     health_look_as_host(site->root, &facts);
     json_t *troubles = health_judge(&facts), *body = json_object();
     health_facts_free(&facts);
-    if (json_array_size(troubles) > 0)
-        MUST(json_object_set(body, "trouble", json_object_get(json_array_get(troubles, 0), "detail")));
+    for (size_t i = 0; i < json_array_size(troubles) && json_object_size(body) == 0; i++)
+        if (health_level_of(json_array_get(troubles, i)) > HEALTH_OK)
+            MUST(json_object_set(body, "trouble", json_object_get(json_array_get(troubles, i), "detail")));
     if (has_addresses) MUST(json_object_set(body, "addresses", host->own.lasting));
     json_decref(troubles);
     enum status status = client_at_url(site->invocation, words->url, words->token, words->ca, &host->client, &detail);

@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "cmd/client/settings_line.h"
 #include "cmd/follow/outlet_kinds.h"
@@ -12,14 +13,15 @@
 
 /* The command line that the unit makes of them. */
 static bool host_settings_parse(struct host_settings *settings, char ret_fault[OPTIONS_ERROR_BYTES]) {
-    static char genesis[] = "--genesis=given", state[] = "--state=given";
-    char *line[2 + 2 * LOCAL_WORDS_MAX];
+    static char genesis[] = "--genesis", state[] = "--state=given";
+    char *line[3 + 2 * LOCAL_WORDS_MAX];
     const struct local_words *members = &settings->words.members, *options = &settings->words.options;
     memcpy((void *)line, (const void *)members->at, members->count * sizeof *line);
     line[members->count] = genesis;
-    line[members->count + 1] = state;
-    memcpy((void *)(line + members->count + 2), (const void *)options->at, options->count * sizeof *line);
-    return options_parse(&command_follow, (int)(members->count + 2 + options->count), line, &settings->follow,
+    line[members->count + 1] = settings->words.genesis;
+    line[members->count + 2] = state;
+    memcpy((void *)(line + members->count + 3), (const void *)options->at, options->count * sizeof *line);
+    return options_parse(&command_follow, (int)(members->count + 3 + options->count), line, &settings->follow,
                          ret_fault) == STATUS_OK;
 }
 
@@ -68,7 +70,7 @@ void host_settings_print_ports(const struct spares *spares) {
     for (size_t i = 0; i < SPARES_PORTS_MAX; i++)
         if (spares->open_ports[i] != 0 && spares_guard(&unspared, spares->open_ports[i]))
             (void)printf("%s%u", count++ > 0 ? ", " : " except ", spares->open_ports[i]);
-    if (count > 0) (void)fputs(" (TCP)", stdout);
+    if (count > 0 && isatty(STDOUT_FILENO) == 1) (void)fputs(" (TCP)", stdout); /* scripts know the line without */
 }
 
 /* Changing. */

@@ -314,3 +314,13 @@ int owner_access(const char *path, int mode) {
     if (searches) owner_set_searching(true);
     return result;
 }
+
+bool owner_is_denied(const char *directory, const char *path) {
+    struct stat about;
+    if (!owner_applies() || !owner_look(directory, &about)) return false;
+    const struct owner_identity before = owner_present();
+    owner_switch((struct owner_identity){about.st_uid, about.st_gid, false});
+    bool is_denied = owner_access(path, R_OK) != 0 && errno == EACCES;
+    owner_switch(before);
+    return is_denied;
+}

@@ -43,5 +43,7 @@ static inline int owner_leave_with(int result) {
 int owner_open(const char *path, int flags);
 /* access(2) for the present user, with no right of root's. */
 int owner_access(const char *path, int mode);
+/* Whether root finds that the owner of that directory may not read the file. */
+bool owner_is_denied(const char *directory, const char *path);
 
 #endif
