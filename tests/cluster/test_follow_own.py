@@ -52,8 +52,8 @@ def alone_the_own_list_is_the_list() -> None:
         member = cluster.members[0]
         host, copy, seen = Host(member, "mail"), OwnList(member), set()
         # The doubt above leaves the last listing too weak, but cuts no hole for it.
-        for subject, source_name, llr in (("example.org", "a", -1), ("x.example.org", "b", 3), ("y.x.example.org", "b", 1.4)):
-            report = {"topic": "threats", "subject": subject, "observation": source_name}
+        for subject, seer, llr in (("example.org", "a", -1), ("x.example.org", "b", 3), ("y.x.example.org", "b", 1.4)):
+            report = {"topic": "threats", "subject": subject, "observation": seer}
             member.tell_lines([report | {"reach": "and-below", "llr": llr}], "final")
         for turn in range(60):
             subject = CHANCE.choice(NAMES + OTHERS)
