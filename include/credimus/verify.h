@@ -176,7 +176,7 @@ struct credimus_claim {
     uint32_t support;          /* the fewest members without whose reports the lead would not suffice */
     uint32_t is_disputed;      /* it would be listed without the members who object */
     /* In millionths, the track record's one-sided 95 % lower bound (Clopper-Pearson). 0 without a record or a verdict: the
-     * probabilities then take the members' word and assume independence. */
+     * probabilities then take the members' word. */
     uint32_t accuracy;
     char topic[CREDIMUS_TOPIC_SIZE];
 };
