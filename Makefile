@@ -36,7 +36,7 @@ NINJA        = ninja $(if $(JOBS),-j$(JOBS)) -C
 ENSURE       = @test "$(DEPS)" = no || scripts/install-deps
 BROWSING     = $(filter browser,$(WITH))
 STRICT       = --buildtype=release --werror
-IN_UNITS     = --buildtype=plain -Doptimization=1 -Dunity=on -Dunity_size=1000
+IN_UNITS     = -Doptimization=1 -Dunity=on -Dunity_size=1000
 QUICK_OPTIONS = $(if $(filter $(BUILD),$(QUICK)),--buildtype=release,$(IN_UNITS))
 # Programs of others that tests use if `make servers` has unpacked them.
 SERVERS      = $(BUILD)-servers
