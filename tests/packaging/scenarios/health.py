@@ -120,6 +120,7 @@ def advice_mends(alpha: Machine, web: Machine) -> None:
         said = machine.must(f"script -qec 'credimus {line}' /dev/null")
         print(said)
         assert said.count("\n") <= 15
+    alpha.must(backup)  # that set-up has revoked the lasting line
 
 
 def the_timer_tells_in_time(owner: Owner) -> None:
