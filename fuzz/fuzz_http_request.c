@@ -6,6 +6,7 @@
 #include "api/form.h"
 #include "fuzz_wire.h"
 #include "http/arguments.h"
+#include "http/resource.h"
 #include "http/state.h"
 
 static void check_cursor(const char *text) {
@@ -58,9 +59,10 @@ static void check_arguments(const char *value) {
     static struct request request;
     for (const struct route *route = routes; route->method != NULL; route++) {
         for (const struct route_argument *argument = route->arguments; argument->name != NULL; argument++) {
+            uint64_t most = argument->kind == &dockets_limit ? DOCKETS_TABLE_MAX : SEARCH_PAGE_MAX;
             request.limit = 1;
             if (argument->kind->read(&request, value) == STATUS_OK)
-                require(request.limit >= 1 && request.limit <= SEARCH_PAGE_MAX);
+                require(request.limit >= 1 && request.limit <= most);
         }
     }
 }

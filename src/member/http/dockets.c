@@ -13,7 +13,7 @@
 #include "wire/certificate.h"
 
 /* Cases in one portion, a millisecond or two, and in one table. */
-enum { DOCKETS_PORTION = 256, DOCKETS_TABLE_MAX = 1000000 };
+enum { DOCKETS_PORTION = 256 };
 /* For the next portion, which may queue behind other long reads. */
 enum { DOCKETS_WAIT_MS = 20000 };
 
