@@ -265,7 +265,7 @@ static int own_member_find_token(const struct site *site, const struct own_membe
     struct token_table table;
     STEP(site_check(site, token_file_load(own_member_file(member, TOKENS_FILE).text, &table, &detail), &detail));
     *ret_until_us = 0;
-    for (const struct api_token *at = table.at; at < table.at + table.count; at++)
+    for (const struct api_token *at = table.at; at != NULL && at < table.at + table.count; at++)
         if (strcmp(at->name, token) == 0 && token_state_at(at, command_wall_us()) == TOKEN_VALID)
             *ret_until_us = at->expires_us != 0 ? at->expires_us : UINT64_MAX;
     free(table.at);

@@ -249,7 +249,8 @@ static bool allowed_hear_line(struct rule_listener *listener, uint64_t number, s
 static void allowed_take_reports(struct allowed_rules *rules, const struct reports *reports) {
     allowlist_free(&rules->heard);
     *rules = (struct allowed_rules){0};
-    for (const struct report *report = reports->list; report < reports->list + reports->count; report++) {
+    for (const struct report *report = reports->list; report != NULL && report < reports->list + reports->count;
+         report++) {
         bool is_spared = report->omission == OMISSION_REMARK || report->omission == OMISSION_PRIVATE;
         if ((report->is_withdrawn && !is_spared) || report->is_unexplained) continue;
         bool is_exception = report->kind == REPORT_BENIGN || report->kind == REPORT_FALSE_POSITIVE;

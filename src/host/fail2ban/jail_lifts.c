@@ -68,7 +68,7 @@ bool jail_lifts_ends(const struct jail_lifts *lifted, const char *ban, uint64_t 
     struct prefix banned;
     uint64_t since_s;
     if (time == NULL || !jail_lifts_prefix(slice_of(ban, (size_t)(time - ban)), &banned)) return false;
-    for (const struct jail_lift *entry = lifted->at; entry < lifted->at + lifted->count; entry++) {
+    for (const struct jail_lift *entry = lifted->at; entry != NULL && entry < lifted->at + lifted->count; entry++) {
         if (!prefix_contains(&entry->prefix, &banned) || !jail_lifts_ban_time(time + 2, now_s, &since_s) ||
             since_s >= entry->time_s + entry->is_new)
             continue;

@@ -138,7 +138,7 @@ static size_t host_rows_gather(struct http *http, struct host_row ret_rows[TOKEN
     const struct own_allowlist *allowed = allowed_look(http);
     const struct token_table *table = caller_table(http);
     size_t count = 0;
-    for (const struct api_token *token = table->at; token < table->at + table->count; token++)
+    for (const struct api_token *token = table->at; token != NULL && token < table->at + table->count; token++)
         if (token->revoked_us == 0 && (token->role == ROLE_REPORT || token->role == ROLE_OWN))
             ret_rows[count++] = (struct host_row){.token = token};
     array_sort(ret_rows, count, sizeof *ret_rows, host_row_compare_names);

@@ -46,7 +46,7 @@ json_t *backup_note_gather(const char *directory) {
         token_file_load(path, &table, &detail) != STATUS_OK)
         return NULL;
     json_t *trusted = json_object(), *files = backup_tokens_hash(directory), *hex;
-    for (const struct api_token *token = table.at; token < table.at + table.count; token++)
+    for (const struct api_token *token = table.at; token != NULL && token < table.at + table.count; token++)
         if (token->revoked_us == 0) backup_note_trust(trusted, &token->hash, token->name, token->expires_us);
     json_object_foreach(files, name, hex) {
         MUST(bytes_from_hex(slice_of_text(json_string_value(hex)), hash.bytes, HASH_BYTES));

@@ -92,7 +92,7 @@ enum status backup_tokens_restore(const char *directory, const json_t *hashes, u
 static uint32_t backup_tokens_revoke(struct token_table *table, enum role role) {
     char hex[2 * HASH_BYTES + 1], name[TOKEN_NAME_BYTES_MAX + 1];
     uint32_t count = 0;
-    for (struct api_token *token = table->at; token < table->at + table->count; token++) {
+    for (struct api_token *token = table->at; token != NULL && token < table->at + table->count; token++) {
         bytes_to_hex(token->hash.bytes, HASH_BYTES, hex);
         (void)snprintf(name, sizeof name, BACKUP_TOKENS_NAME, role_name(role), hex);
         if (token->revoked_us != 0 || strcmp(token->name, name) != 0) continue;
