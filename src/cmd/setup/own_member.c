@@ -375,7 +375,7 @@ static int own_member_print_page(const struct site *site, const struct own_membe
         (void)snprintf(token, sizeof token, "browser-%u", number);
     if (strncmp(bound, "0.0.0.0:", 8) == 0 || strncmp(bound, "[::]:", 5) == 0) bound = "127.0.0.1:";
     site_note(site, "its page is at https://%s/; a browser can't check its certificate there\n", api.whole);
-    (void)printf("for its page, run `ssh -L %u:%.*s:%u %s`, open https://localhost:%u/ and pass the warning\n"
+    (void)printf("for its page, run `ssh -L %u:%.*s:%u %s`, open https://localhost:%u/ and let the browser go on\n"
                  "to sign in there, paste what this prints: credimus token add %s --role write\n",
                  api.port, (int)(strrchr(bound, ':') - bound), bound, api.port, api.host, api.port, token);
     site_print_notifying(site);
