@@ -1,10 +1,13 @@
 """From the last release's package to this one, with old and new machines side by side; then a removal."""
 
+from cluster import Cluster
 from machines import AGREED, BANNED, DOUBTED, HUB, JAIL, LATER, PACKAGE, RELEASED, Machine, on_each
 from publisher import publishing
 
 MACHINES = ["alpha", "phone", "mail", "old"]
 SETTINGS = "/etc/credimus/lists/nftables.env"
+MESSAGES = "/srv/messages"
+TURN = "systemctl reset-failed credimus-check || true; systemctl start credimus-check"
 
 
 def a_group_goes_on(old: Machine) -> None:
@@ -33,6 +36,9 @@ def hosts_keep_their_terms(alpha: Machine, phone: Machine, mail: Machine) -> Non
     phone.set_up_host(line)
     alpha.set_up_host(line)
     phone.must(f"sed -i '/^OPTIONS/s/$/ --spare-port 5060/' {SETTINGS}; systemctl restart credimus-follow@nftables")
+    for host in (alpha, phone):
+        host.write("/etc/credimus/notify", f"#!/bin/sh\ncat >>{MESSAGES}\n")
+        host.must(f"chmod +x /etc/credimus/notify; touch {MESSAGES}; {TURN}")
     settings = {host: host.must(f"cat {SETTINGS}") for host in (alpha, phone)}
     assert "a test ban went through fail2ban" in mail.set_up_host(line)
     mail.must("credimus setup host --check-in; credimus status --check")
@@ -58,6 +64,20 @@ def hosts_keep_their_terms(alpha: Machine, phone: Machine, mail: Machine) -> Non
     print("deploy: old and new hosts and members work together, and keep their settings")
 
 
+def routine_sends_no_message(alpha: Machine, phone: Machine) -> None:
+    """Nor has the upgrade. One check comes at the worst moment, and the others would follow a minute apart."""
+    for host in (phone, alpha):
+        for routine in (Machine.reboot, lambda machine: machine.must("systemctl restart fail2ban")):
+            routine(host)
+            host.must(TURN)
+            for each in (phone, alpha):
+                check = "credimus setup host --check-in; credimus status --check"
+                Cluster.wait_until(lambda m=each, c=check: m.run(c).returncode == 0, "all is well", 100)
+                assert each.must(f"for turn in 1 2 3 4; do {TURN}; done; cat {MESSAGES}") == ""
+    assert "fail2ban" in alpha.must(f"systemctl stop fail2ban; for turn in 1 2 3 4; do {TURN}; done; cat {MESSAGES}")
+    print("deploy: an upgrade, a reboot and a restart of fail2ban send no message")
+
+
 def a_removal_is_quiet(phone: Machine, mail: Machine) -> None:
     phone.must("dpkg -r credimus; : >/var/log/fail2ban.log")
     phone.ban(DOUBTED)
@@ -79,4 +99,5 @@ def run(machines: dict[str, Machine]) -> None:
         a_group_goes_on(old)
         old.halt()
         hosts_keep_their_terms(alpha, phone, mail)
+        routine_sends_no_message(alpha, phone)
         a_removal_is_quiet(phone, mail)
