@@ -210,8 +210,9 @@ static void hosts_review_moved(struct fleet *fleet, const struct item *item) {
     const struct item_subject *name = item_subject_of(item);
     if (name == NULL) return;
     const struct slice observation = item->kind == ITEM_TELL ? item->tell.observation : item->retract.observation;
-    if (slice_equal(observation, slice_of_text(HOSTS_OBSERVATION)) && fleet_load(fleet))
-        sightings_disown(fleet->record, NULL, name);
+    if (!slice_equal(observation, slice_of_text(HOSTS_OBSERVATION)) || !fleet_load(fleet)) return;
+    sightings_disown(fleet->record, NULL, name);
+    fleet->awaits_moved = true;
 }
 
 /* A renewed lane is past every old seq before the corrections that it has moved are executed. */

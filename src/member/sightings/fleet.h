@@ -58,6 +58,7 @@ struct fleet {
     struct filter filter;
     uint64_t swept_ms;      /* monotonic */
     uint64_t awaited_seq;   /* the last batch of this member's lane that may hold a correction */
+    bool awaits_moved;      /* one of them is from an old batch, so the state can settle nothing yet */
     uint64_t paid_until_ms; /* monotonic; for the limit on batches */
 };
 

@@ -174,6 +174,8 @@ uint64_t hosts_tell(struct fleet *fleet, const struct allowlist *allowed) {
     replica_status(fleet_replica(fleet), &status);
     if (!telling_is_possible(fleet, &status)) return UINT64_MAX;
     bool is_executed = telling_is_executed(fleet, &status);
+    if (fleet->awaits_moved && !is_executed) return UINT64_MAX;
+    fleet->awaits_moved = false;
     if (is_executed) sightings_review_awaited(fleet->record);
     size_t awaited = sightings_awaited_count(fleet->record), due = sightings_due_count(fleet->record);
     uint64_t free_ms = fleet_now(fleet).mono_us / 1000 + (uint64_t)TELLING_BATCHES_AT_ONCE * TELLING_PERIOD_MS;
