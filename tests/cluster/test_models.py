@@ -171,16 +171,17 @@ def each_owner_has_known_cases_of_its_own() -> None:
     own = [range(200 * i, 200 * (i + 1)) for i in range(4)]
     casts = [models.ballots(cases, new) for cases in own]
     wanted = models.table({case: [cast[case][i] for i, cast in enumerate(casts)] for case in new}, 10)
-    for form in "{0}-{1}.csv", "{1}_{0}.csv", "known.{0}.{1}":
+    for form, word in ("{0}-{1}.csv", "new"), ("{1}_{0}.csv", "today"), ("known.{0}.{1}", "today"):
         names = list(enumerate(["m", "m1", "m11", "m_b"]))
         known = [models.file(form.format(name, "known"), i, own[i], with_truth=True) for i, name in names]
-        today = [models.file(form.format(name, "today"), i, new) for i, name in names]
+        today = [models.file(form.format(name, word), i, new) for i, name in names]
         table = run("combine", *chance.sample(known + today, 8), *terms(10), says="4 models")
         assert sorted(table.splitlines()) == wanted, form
     warnings = " ".join(json.loads(run("fit", *known, *terms(10), "--json"))["warnings"])
     assert warnings.count("is rare") == 1 and "never sure" not in warnings, warnings
     assert "%" not in run("fit", *known, *terms(10), says="800 of 800 known cases").partition("would decide")[2]
-    run("combine", known[0], today[1], *terms(10), expect=1, says="like a-known.csv")
+    for stranger in today[1], models.file("known.m.tuned", 1, new):
+        run("combine", known[0], stranger, *terms(10), expect=1, says="like a-known.csv")
     run("combine", known[0], models.file(today[0], 0, own[0]), *terms(10), expect=1, says="row numbers")
 
 

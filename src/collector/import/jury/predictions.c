@@ -1,6 +1,5 @@
 #include "import/jury/predictions.h"
 
-#include <ctype.h>
 #include <stdlib.h>
 
 #include "base/check.h"
@@ -93,14 +92,17 @@ struct predictions_work {
     uint64_t rules_met;
 };
 
-/* Whether `other` is the path `known` with another word for "known". Any looser rule could measure one model by another's record. */
+/* Whether `other` is the path `known` with "new" or "today" for "known". Any looser rule could measure one model by another's record. */
 static bool predictions_is_known_of(const char *known, const char *other) {
-    static const char word[] = "known";
+    static const char word[] = "known", *const partners[] = {"new", "today"};
     for (const char *at = strstr(known, word); at != NULL; at = strstr(at + 1, word)) {
         size_t end = (size_t)(at - known);
         if (strncmp(known, other, end) != 0) return false;
-        while (isalpha((uint8_t)other[end])) end++;
-        if (strcmp(at + strlen(word), other + end) == 0) return true;
+        for (size_t i = 0; i < sizeof partners / sizeof *partners; i++) {
+            size_t bytes = strlen(partners[i]);
+            if (strncmp(other + end, partners[i], bytes) == 0 && strcmp(at + strlen(word), other + end + bytes) == 0)
+                return true;
+        }
     }
     return false;
 }
