@@ -48,9 +48,9 @@ def versions_are_shown(cluster: Cluster, member: Member) -> None:
     ], told
 
 
-def answers_show_their_age(cluster: Cluster, member: Member, question: str, cut_us: float) -> None:
+def answers_show_their_age(cluster: Cluster, member: Member, question: str, asked_us: float) -> None:
     since_us = member.show(question, "final")["stale_since_us"]
-    assert cut_us - 5e6 < since_us < time.time() * 1e6 - 4e6, (cut_us, since_us)
+    assert asked_us < since_us < time.time() * 1e6 - 4e6, (asked_us, since_us)
     assert member.status()["stale_since_us"] == since_us
     since = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(since_us // 1000000))
     for path in (f"/v1/questions/{question}", "/v1/questions", LIST, LIST):
@@ -68,6 +68,7 @@ def main() -> None:
         cluster.wait_until(lambda: all(readiness(m) == (200, []) for m in cluster.members), "all is well")
         versions_are_shown(cluster, first)
         # A member that is still asking the others after its start would pass for one that forgot.
+        asked_us = time.time() * 1e6
         for member in cluster.members:
             member.ask(title=f"Is m{member.number} signing?", hypotheses=["yes", "no"], mode="pool")
         cluster.settle()
@@ -78,11 +79,10 @@ def main() -> None:
             lambda: stale_since(first, f"/v1/questions/{question}") is None, "a current answer has no age"
         )
         assert stale_since(first, LIST) is None
-        cut_us = time.time() * 1e6
         for member in others[1:]:
             member.kill()
         cluster.wait_until(lambda: readiness(first) == (503, ["no_quorum"]), "too few members are heard")
-        answers_show_their_age(cluster, first, question, cut_us)
+        answers_show_their_age(cluster, first, question, asked_us)
         for arguments, expect in (([], 0), (["--cluster"], 1)):
             said = cluster.run("status", first.directory, *arguments, expect=expect)
             assert (
