@@ -8,6 +8,7 @@
 #include "codec/cbor.h"
 #include "machine/topic_reads.h"
 #include "replica/state.h"
+#include "wire/observation.h"
 
 static void abandoned_drop_oldest(struct abandoned *abandoned) {
     memmove(abandoned->tips, abandoned->tips + 1, --abandoned->count * sizeof *abandoned->tips);
@@ -69,11 +70,19 @@ static uint64_t resubmit_told_us(const struct replica *r, const struct hashed_it
     return 0;
 }
 
+/* An objection that is withdrawn by mistake can lock its owner out, so in doubt it stays. A withdrawal that was the last word after all
+ * is still pending, and is submitted again (sightings/own_objections.h). */
+static uint64_t resubmit_margin_us(const struct item *item) {
+    bool withdraws_objection =
+        item->kind == ITEM_RETRACT && slice_equal(item->retract.observation, slice_of_text(OBSERVATION_UNBLOCK));
+    return withdraws_objection ? 0 : CLEARLY_LATER_US;
+}
+
 /* The item is of the batch in r->header. */
 static bool resubmit_is_superseded(const struct replica *r, const struct hashed_item *hashed) {
     const struct abandoned *abandoned = &r->abandoned;
     if (abandoned->ended_from == 0 || r->header->seq < abandoned->ended_from)
-        return resubmit_told_us(r, hashed) > r->header->wall_us + CLEARLY_LATER_US;
+        return resubmit_told_us(r, hashed) > r->header->wall_us + resubmit_margin_us(hashed->item);
     if (!abandoned->is_overtaken) return false;
     bool is_only_new_in_flight = r->lanes.lanes[r->self].base.seq >= abandoned->said_seq;
     return is_only_new_in_flight &&

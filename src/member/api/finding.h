@@ -6,11 +6,7 @@
 
 #include "machine/topic_reads.h"
 #include "text/text.h"
-
-/* The observation under which `credimus unblock` objects. */
-#define OBSERVATION_UNBLOCK "unblock"
-/* The one observation under which a member reports for all its hosts. */
-#define HOSTS_OBSERVATION "sightings"
+#include "wire/observation.h"
 
 /* The deciding entry if it is another subject's; otherwise NULL. */
 const struct list_entry *finding_cover(const struct machine_finding *finding, struct slice subject);

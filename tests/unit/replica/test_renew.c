@@ -243,6 +243,36 @@ static void a_report_that_a_sleeper_returns_does_not_overrule_a_newer_one(void *
     }
 }
 
+static void renew_test_object(struct test_cluster *cluster, int64_t nats, uint64_t then_us) {
+    struct item item = renew_test_report(cluster, nats);
+    *(nats != 0 ? &item.tell.observation : &item.retract.observation) = slice_of_text("unblock");
+    assert_int_equal(cluster_submit(cluster, 1, &item, slice_of(NULL, 0)), STATUS_OK);
+    cluster_run(cluster, then_us);
+}
+
+static void a_withdrawal_that_is_returned_after_a_restart_ends_only_an_older_objection(void **state) {
+    (void)state;
+    for (int64_t newer = 0; newer >= -3; newer -= 3) {
+        struct test_cluster *cluster = cluster_new_with((struct threshold){67, 100}, 7, 0, NULL);
+        cluster_run(cluster, SECONDS);
+        renew_test_object(cluster, -2, SECONDS);
+        cluster->carries = only_6_hears_of_1;
+        renew_test_object(cluster, 0, 1500);
+        cluster_crash(cluster, 6);
+        cluster->carries = NULL;
+        cluster_lose_ledger(cluster, 1);
+        cluster_run(cluster, 6 * SECONDS);
+        assert_int_equal(renew_test_counted(cluster), -2);
+        if (newer != 0) renew_test_object(cluster, newer, SECONDS);
+        cluster_crash(cluster, 1);
+        cluster_start(cluster, 1, MEMORY_WHOLE);
+        cluster_start(cluster, 6, MEMORY_WHOLE);
+        cluster_run(cluster, 20 * SECONDS);
+        assert_int_equal(renew_test_counted(cluster), newer);
+        cluster_free(cluster);
+    }
+}
+
 /* The newest batch of member 1, as a peer would return it. */
 static struct parcel renew_test_copy_newest(struct test_cluster *cluster) {
     const struct replica_storage storage = cluster_ports(&cluster->nodes[1]).storage;
@@ -378,6 +408,7 @@ int main(void) {
         cmocka_unit_test(an_executed_report_that_is_returned_during_a_replay_is_not_said_again),
         cmocka_unit_test(reports_that_are_returned_in_reverse_are_said_again_in_order),
         cmocka_unit_test(a_report_that_a_sleeper_returns_does_not_overrule_a_newer_one),
+        cmocka_unit_test(a_withdrawal_that_is_returned_after_a_restart_ends_only_an_older_objection),
         cmocka_unit_test(requests_that_are_forged_stale_or_repeated_then_refused_and_nothing_changes),
         cmocka_unit_test(somebody_waits_for_a_view_again_and_again_then_the_group_turns_once),
     };
