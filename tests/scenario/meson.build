@@ -90,7 +90,8 @@ test('covers come and go over a crowd while members restart', sweep, args: ['--m
 
 foreach name, arguments : {'': ['--rules', '4', '--upgrade', '--accidents', '5'], ' under the external engine': ['--external']}
   test('a group outgrows its places twice' + name, sweep, args: ['--members', '4', '--vacant', '5', '--grow', '--changes', '60',
-    '--seconds', '15', '--topics', '--faults', '10', '--byzantine', '1', '--seeds', '2', '--shrink', '0'] + arguments, suite: 'scenario')
+    '--seconds', '15', '--topics', '--faults', '10', '--byzantine', '1', '--seeds', '2', '--shrink', '0'] + arguments,
+    suite: ['scenario', 'slow'])
 endforeach
 
 foreach name, arguments : {

@@ -1,7 +1,7 @@
 # Expected bytes of the formats: an encoder of its own makes them (tests/oracle/formats.py), src/wire is held against them.
 formats_vectors = meson.current_source_dir() / 'formats' / 'vectors.json'
 test('formats encoded apart', find_program('python3'),
-  args: [meson.project_source_root() / 'tests' / 'oracle' / 'formats.py', formats_vectors], suite: 'vectors')
+  args: [meson.project_source_root() / 'tests' / 'oracle' / 'formats.py', formats_vectors], suite: ['vectors', 'slow'])
 test('formats', executable('test_vectors_formats', 'formats/test_formats.c', dependencies: [verifier_dep, jansson, cmocka]),
   args: formats_vectors, suite: 'vectors')
 
@@ -11,12 +11,12 @@ test('pool reckoned apart', find_program('python3'),
   suite: ['vectors', 'slow'])
 
 # Certificates of topics on which all verifiers must agree; tests/python and tests/browser read them too.
-claims = custom_target('claims', input: '../oracle/claims.py', output: 'claims.json', build_by_default: true,
+claims = custom_target('claims', input: '../oracle/claims.py', output: 'claims.json', build_by_default: not quick,
   depend_files: files('../oracle/covers.py', '../oracle/dockets.py', '../oracle/readers.py', '../oracle/topics.py'),
   command: [find_program('python3'), '-B', '@INPUT@', '@OUTPUT@'])
 claims_environment = {'CLAIMS': claims.full_path(), 'CREDIMUS': credimus.full_path()}
 test('claims library', executable('test_vectors_claims', 'claims/test_library.c', dependencies: [library_dep, jansson, cmocka]),
-  args: claims, suite: 'vectors')
+  args: claims, suite: ['vectors', 'slow'])
 test('claims command', find_program('python3'), args: files('claims/test_command.py'), env: claims_environment,
   depends: [claims, credimus], suite: ['vectors', 'slow'])
 test('claims by the manual', find_program('python3'), args: files('claims/test_page.py'), env: claims_environment,

@@ -4,5 +4,5 @@ foreach name : ['aging', 'capped', 'huber', 'margin', 'places', 'question', 'rou
       include_directories: source_root,
       c_args: '-DVECTORS="@0@"'.format(meson.project_source_root() / 'tests' / 'vectors'),
       dependencies: [belief_dep, jansson, cmocka, maths]),
-    suite: 'belief')
+    suite: ['belief'] + (name == 'margin' ? ['slow'] : []))
 endforeach

@@ -14,4 +14,4 @@ endif
 calibrate = executable('calibrate', 'calibrate.c', include_directories: source_root, dependencies: [calibration_dep])
 test('calibration against its oracle', find_program('python3'),
   args: [files('compare.py'), meson.project_source_root() / 'tests' / 'oracle', calibrate.full_path()],
-  depends: calibrate, suite: 'calibration')
+  depends: calibrate, suite: ['calibration', 'slow'])

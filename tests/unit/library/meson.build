@@ -3,5 +3,5 @@ foreach name, more : {'decide': [], 'evidence': [], 'genesis': [home_dep], 'veri
   test('library ' + name, executable('test_library_' + name, 'test_' + name + '.c',
       include_directories: include_directories('../verifier'),
       dependencies: [sample_log_dep, wire_sample_dep, library_dep, cmocka] + more),
-    suite: 'library')
+    suite: ['library'] + (name == 'genesis' ? ['slow'] : []))
 endforeach

@@ -5,7 +5,7 @@ foreach name : ['challenge', 'collusion', 'copying', 'drift', 'omission', 'pairs
       executable('test_standing_' + name, 'test_' + name + '.c',
         include_directories: source_root,
         dependencies: [standing_dep, cmocka]),
-      suite: 'standing')
+      suite: ['standing'] + (name == 'collusion' ? ['slow'] : []))
   endif
 endforeach
 # The constants in the tree are those that the script computes.
