@@ -5,6 +5,7 @@ project('credimus', 'c',
   default_options: ['c_std=c17', 'warning_level=3', 'werror=false', 'buildtype=release', 'b_pie=true', 'b_ndebug=false'])
 
 compiler = meson.get_compiler('c')
+quick = get_option('unity') == 'on'
 
 add_project_arguments(compiler.get_supported_arguments([
     '-Wconversion', '-Wshadow', '-Wstrict-prototypes', '-Wmissing-prototypes', '-Wpointer-arith', '-Wcast-qual',
@@ -12,13 +13,14 @@ add_project_arguments(compiler.get_supported_arguments([
     '-fcf-protection', '-fno-strict-aliasing', '-fno-semantic-interposition', '-D_GNU_SOURCE']),
   language: 'c')
 if get_option('buildtype') == 'release' and get_option('b_sanitize') == 'none'
-  add_project_arguments('-U_FORTIFY_SOURCE', '-D_FORTIFY_SOURCE=2', language: 'c')
+  add_project_arguments('-U_FORTIFY_SOURCE', quick ? [] : '-D_FORTIFY_SOURCE=2', language: 'c')
   add_project_link_arguments('-Wl,-z,relro,-z,now,-z,noexecstack', language: 'c')
 endif
 
 # The quick build, of `make demo` and `make check`, compiles each target as one unit, unless the target asks for `file_by_file`.
-quick = get_option('unity') == 'on'
 file_by_file = ['unity=off']
+# For large rooms that take longer to optimise than the quick tests spend in them.
+seldom_run = quick ? ['optimization=0'] : []
 if quick
   # Two files' `static int count;` would silently become one variable.
   add_project_arguments('-Wno-shadow', '-Werror=redundant-decls', language: 'c')

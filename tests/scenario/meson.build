@@ -60,7 +60,7 @@ foreach name, arguments : seeds
 endforeach
 foreach members : ['2', '4', '7']
   test('twins convict nobody among ' + members, sweep, args: ['--members', members, '--twins', '30', '--seconds', '120', '--every', '4000',
-    '--shrink', '0'], suite: 'scenario')
+    '--shrink', '0'], suite: ['scenario', 'slow'])
 endforeach
 test('ledgers are lost, damaged and old, one after the other and together', simulate, args: ['--members', '8', '--accidents', '15', '--every', '2000',
   '--seeds', '4', '--shrink', '0'], suite: ['scenario', 'slow'])
@@ -70,21 +70,21 @@ foreach name, seed : {
   'a member is waited for again in a later epoch': '7725',
 }
   test(name, sweep, args: ['--members', '7', '--accidents', '15', '--faults', '10', '--changes', '10', '--every', '2000', '--seconds', '30',
-    '--rules', '3', '--seed', seed, '--shrink', '0'], suite: 'scenario')
+    '--rules', '3', '--seed', seed, '--shrink', '0'], suite: ['scenario', 'slow'])
 endforeach
 
 test('clocks step forward under the external engine', sweep, args: ['--members', '4', '--byzantine', '1', '--attack', 'improviser',
   '--topics', '--prune', '--external', '--seconds', '15', '--changes', '60', '--vacant', '1', '--faults', '10', '--seed', '274',
-  '--rules', '5', '--shrink', '0'], suite: 'scenario')
+  '--rules', '5', '--shrink', '0'], suite: ['scenario', 'slow'])
 test('a removed member is greeted without pause', sweep, args: ['--members', '4', '--byzantine', '1', '--attack', 'improviser',
   '--topics', '--prune', '--seconds', '15', '--changes', '60', '--vacant', '1', '--faults', '20', '--seed', '9100015',
-  '--rules', '5', '--shrink', '0'], suite: 'scenario')
+  '--rules', '5', '--shrink', '0'], suite: ['scenario', 'slow'])
 test('an exception inside an objection lists nothing', sweep, args: ['--members', '4', '--byzantine', '1', '--attack', 'improviser',
   '--topics', '--prune', '--seconds', '15', '--changes', '60', '--vacant', '1', '--faults', '10', '--seed', '12280661',
-  '--rules', '6', '--upgrade', '--shrink', '0'], suite: 'scenario')
+  '--rules', '6', '--upgrade', '--shrink', '0'], suite: ['scenario', 'slow'])
 test('a rival of a batch on hold is a proof at once', sweep, args: ['--members', '4', '--byzantine', '1', '--attack', 'improviser',
   '--topics', '--prune', '--seconds', '15', '--changes', '60', '--vacant', '1', '--faults', '20', '--seed', '42', '--rules', '7',
-  '--shrink', '0'], suite: 'scenario')
+  '--shrink', '0'], suite: ['scenario', 'slow'])
 test('covers come and go over a crowd while members restart', sweep, args: ['--members', '4', '--byzantine', '1', '--attack',
   'improviser', '--crowd', '--seconds', '8', '--faults', '20', '--seed', '1', '--shrink', '0'], suite: ['scenario', 'slow'])
 
@@ -104,61 +104,61 @@ foreach name, arguments : {
   'the members are restored or drop a partner': ['--members', '2', '--successors', '20'],
 }
   test('bans reach every host while ' + name, sweep, args: ['--hosts', '5', '--faults', '20', '--seconds', '20', '--every', '4000',
-    '--shrink', '0'] + arguments, suite: 'scenario')
+    '--shrink', '0'] + arguments, suite: ['scenario', 'slow'])
 endforeach
 
 test('a lifted ban does not return while its member catches up', sweep, args: ['--members', '2', '--hosts', '4', '--faults', '20',
-  '--accidents', '10', '--seconds', '30', '--every', '0', '--seed', '110', '--rules', '7', '--shrink', '0'], suite: 'scenario')
+  '--accidents', '10', '--seconds', '30', '--every', '0', '--seed', '110', '--rules', '7', '--shrink', '0'], suite: ['scenario', 'slow'])
 
 test('an objection that is made while its member catches up stands', sweep, args: ['--members', '4', '--hosts', '6', '--faults', '20',
   '--seconds', '30', '--every', '4000', '--accidents', '10', '--changes', '30', '--vacant', '1', '--seed', '1', '--rules', '7', '--shrink', '0'],
-  suite: 'scenario')
+  suite: ['scenario', 'slow'])
 
 test('an objection is undone while it moves to a renewed lane', sweep, args: ['--members', '4', '--hosts', '5', '--faults', '20',
-  '--seconds', '30', '--every', '4000', '--images', '20', '--seed', '114', '--rules', '8', '--shrink', '0'], suite: 'scenario')
+  '--seconds', '30', '--every', '4000', '--images', '20', '--seed', '114', '--rules', '8', '--shrink', '0'], suite: ['scenario', 'slow'])
 
 test('a clock that steps an hour ahead lets an idle member forget subjects', sweep, args: ['--members', '1', '--faults', '30',
-  '--accidents', '2', '--topics', '--seconds', '30', '--seed', '500003', '--rules', '8', '--shrink', '0'], suite: 'scenario')
+  '--accidents', '2', '--topics', '--seconds', '30', '--seed', '500003', '--rules', '8', '--shrink', '0'], suite: ['scenario', 'slow'])
 
 test('the one who remembers is in a view that it cannot prove', sweep, args: ['--members', '2', '--hosts', '4', '--faults', '20',
-  '--seconds', '30', '--every', '4000', '--accidents', '10', '--seed', '39', '--rules', '7', '--shrink', '0'], suite: 'scenario')
+  '--seconds', '30', '--every', '4000', '--accidents', '10', '--seed', '39', '--rules', '7', '--shrink', '0'], suite: ['scenario', 'slow'])
 
 foreach name, arguments : {
   'two members in a storm of accidents': ['--members', '2'],
   'three members who may all forget': ['--members', '3', '--reckless'],
 }
   test(name, sweep, args: ['--faults', '60', '--accidents', '40', '--seconds', '30', '--every', '4000', '--seeds', '20', '--shrink', '0']
-    + arguments, suite: 'scenario')
+    + arguments, suite: ['scenario', 'slow'])
 endforeach
 
 test('a founder loses the block that admits its partner', sweep, args: ['--members', '1', '--vacant', '4', '--changes', '120',
-  '--seconds', '30', '--faults', '10', '--accidents', '10', '--seed', '500046', '--rules', '8', '--shrink', '0'], suite: 'scenario')
+  '--seconds', '30', '--faults', '10', '--accidents', '10', '--seed', '500046', '--rules', '8', '--shrink', '0'], suite: ['scenario', 'slow'])
 
 test('a clock steps towards the block that shows the lists to be fresh', sweep, args: ['--members', '2', '--faults', '60',
-  '--accidents', '40', '--seconds', '30', '--every', '4000', '--seed', '61235159', '--rules', '7', '--shrink', '0'], suite: 'scenario')
+  '--accidents', '40', '--seconds', '30', '--every', '4000', '--seed', '61235159', '--rules', '7', '--shrink', '0'], suite: ['scenario', 'slow'])
 
 test('a ban is taken back while its report moves to a renewed lane', sweep, args: ['--members', '7', '--hosts', '8', '--faults', '20',
   '--seconds', '30', '--every', '4000', '--accidents', '10', '--changes', '20', '--vacant', '1', '--seed', '1016', '--rules', '7', '--shrink', '0'],
-  suite: 'scenario')
+  suite: ['scenario', 'slow'])
 
 test('a recovering member does not drown on a slow link', sweep, args: ['--members', '4', '--accidents', '2', '--network', 'wan',
-  '--bandwidth', '8', '--seconds', '90', '--every', '4000', '--seed', '9116002', '--rules', '8', '--shrink', '0'], suite: 'scenario')
+  '--bandwidth', '8', '--seconds', '90', '--every', '4000', '--seed', '9116002', '--rules', '8', '--shrink', '0'], suite: ['scenario', 'slow'])
 
 foreach name, seed : {
   'an accident waits while a newcomer has a damaged ledger': '9113030',
   'an admission is made and withdrawn after all had settled': '9113470',
 }
   test(name, sweep, args: ['--members', '3', '--vacant', '1', '--changes', '60', '--faults', '60', '--accidents', '40', '--seconds', '30',
-    '--every', '4000', '--seed', seed, '--rules', '8', '--shrink', '0'], suite: 'scenario')
+    '--every', '4000', '--seed', seed, '--rules', '8', '--shrink', '0'], suite: ['scenario', 'slow'])
 endforeach
 
 test('a clock steps back after its last batch ended in a crash', sweep, args: ['--members', '1', '--hosts', '3', '--faults', '60',
-  '--seconds', '30', '--every', '8000', '--seed', '9102300', '--rules', '8', '--shrink', '0'], suite: 'scenario')
+  '--seconds', '30', '--every', '8000', '--seed', '9102300', '--rules', '8', '--shrink', '0'], suite: ['scenario', 'slow'])
 
 # The sweep's stand-in signatures must not hide this attack.
 foreach version : ['3', '4']
   test('double signer under rules ' + version, sweep, args: ['--members', '4', '--byzantine', '1', '--attack', 'double-signer',
-    '--rules', version, '--seed', '1', '--seconds', '10', '--shrink', '0'], should_fail: version == '3', suite: 'scenario')
+    '--rules', version, '--seed', '1', '--seconds', '10', '--shrink', '0'], should_fail: version == '3', suite: ['scenario', 'slow'])
 endforeach
 
 # Every planted bug has to be found. Only the files that have one are compiled again, and the linker prefers them to the rooms' own.
@@ -177,7 +177,7 @@ endif
 
 test('a ban that was taken back does not return with an old batch', sweep, args: ['--members', '1', '--vacant', '3', '--faults', '20', '--seconds', '30',
   '--every', '4000', '--hosts', '5', '--changes', '60', '--accidents', '6', '--seed', '1', '--rules', '9', '--shrink', '0'],
-  suite: 'scenario')
+  suite: ['scenario', 'slow'])
 
 # A short form of `make sim`.
 test('sweep', find_program(meson.project_source_root() / 'scripts' / 'sim'), args: [sweep, '--seeds', '2'],

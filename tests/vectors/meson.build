@@ -11,12 +11,12 @@ test('pool reckoned apart', find_program('python3'),
   suite: ['vectors', 'slow'])
 
 # Certificates of topics on which all verifiers must agree; tests/python and tests/browser read them too.
-claims = custom_target('claims', input: '../oracle/claims.py', output: 'claims.json', build_by_default: not quick,
+claims = custom_target('claims', input: '../oracle/claims.py', output: 'claims.json', build_by_default: true,
   depend_files: files('../oracle/covers.py', '../oracle/dockets.py', '../oracle/readers.py', '../oracle/topics.py'),
   command: [find_program('python3'), '-B', '@INPUT@', '@OUTPUT@'])
 claims_environment = {'CLAIMS': claims.full_path(), 'CREDIMUS': credimus.full_path()}
 test('claims library', executable('test_vectors_claims', 'claims/test_library.c', dependencies: [library_dep, jansson, cmocka]),
-  args: claims, suite: ['vectors', 'slow'])
+  args: claims, suite: 'vectors')
 test('claims command', find_program('python3'), args: files('claims/test_command.py'), env: claims_environment,
   depends: [claims, credimus], suite: ['vectors', 'slow'])
 test('claims by the manual', find_program('python3'), args: files('claims/test_page.py'), env: claims_environment,

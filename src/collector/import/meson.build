@@ -9,5 +9,5 @@ import_lib = static_library('import',
   'submit/own_page.c', 'submit/source.c', 'submit/telling.c', 'submit/votes.c',
   'weigh/account.c', 'weigh/ballots.c', 'weigh/claims.c', 'weigh/merge.c', 'weigh/model.c', 'weigh/offline.c',
   'weigh/readings.c', 'weigh/tally.c',
-  include_directories: wing_includes, dependencies: import_deps, c_args: version_argument)
+  include_directories: wing_includes, dependencies: import_deps, c_args: version_argument, override_options: seldom_run)
 import_dep = declare_dependency(link_with: import_lib, include_directories: wing_includes, dependencies: import_deps)

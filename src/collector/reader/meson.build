@@ -14,5 +14,5 @@ reader_lib = static_library('reader',
   'list/intake_ids.c', 'list/intake_json.c', 'list/intake_lines.c', 'list/intake_proxy.c',
   'table/csv.c', 'table/records.c', 'table/sheet.c', 'table/table.c', 'table/table_json.c', 'table/table_layout.c',
   'table/detections.c', 'table/detectors.c', 'table/table_sample.c', 'table/table_subjects.c',
-  include_directories: wing_includes, dependencies: reader_deps, override_options: file_by_file)
+  include_directories: wing_includes, dependencies: reader_deps, override_options: file_by_file + seldom_run)
 reader_dep = declare_dependency(link_with: reader_lib, include_directories: wing_includes, dependencies: reader_deps)

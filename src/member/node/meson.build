@@ -18,6 +18,7 @@ node_lib = static_library('node', 'address_book.c', 'gossip.c', 'peer_info.c', '
   'cometbft/bridge.c', 'cometbft/consensus.c', 'cometbft/handshake.c', 'cometbft/muting.c',
   'cometbft/state_sync.c', 'cometbft/validators.c',
   c_args: version_argument,
-  include_directories: wing_includes, dependencies: [home_dep, node_commitment_dep, node_turn_dep, node_witness_dep, ledger_dep, transport_dep, http_dep, recovery_dep, replica_dep, verifier_dep, publish_dep, libuv])
+  include_directories: wing_includes, dependencies: [home_dep, node_commitment_dep, node_turn_dep, node_witness_dep, ledger_dep, transport_dep, http_dep, recovery_dep, replica_dep, verifier_dep, publish_dep, libuv],
+  override_options: seldom_run)
 node_dep = declare_dependency(link_with: node_lib, include_directories: wing_includes,
   dependencies: [abci_dep, home_dep, node_commitment_dep, node_turn_dep, node_witness_dep, ledger_dep, transport_dep, http_dep, recovery_dep, replica_dep, verifier_dep, publish_dep, libuv])

@@ -5,6 +5,6 @@ sightings_lib = static_library('sightings',
   'fleet.c', 'hosts_telling.c', 'lifts.c', 'unbans.c',
   'own_allowlist.c', 'own_answer.c', 'own_list.c', 'own_lists.c', 'sightings.c', 'source_book.c',
   'own_ends.c', 'own_memory.c', 'own_objections.c', 'own_overrides.c',
-  include_directories: wing_includes, dependencies: sightings_needs)
+  include_directories: wing_includes, dependencies: sightings_needs, override_options: seldom_run)
 sightings_dep = declare_dependency(link_with: sightings_lib, include_directories: wing_includes,
   dependencies: sightings_needs)
