@@ -240,10 +240,19 @@ static void own_objections_follow(struct fleet *fleet) {
     machine_subjects_each(fleet_machine(fleet), NULL, own_objections_hear_row, fleet);
 }
 
+/* An old word that a peer has returned is executed after the owner's last one, which then has to be said again. */
+static void own_objections_await_moved(struct own_objections *all, const struct item *item) {
+    const struct item_subject *name = item_subject_of(item);
+    size_t at;
+    if (name != NULL && own_objections_seek(all, name, &at)) all->at[at]->awaits_lane = true;
+}
+
 void own_objections_on_event(struct fleet *fleet, const struct replica_event *event) {
     struct own_objections *all = &fleet->objections;
     uint64_t index;
     if (!all->follows_state) return;
+    if (event->kind == EVENT_ITEM_MOVED && event->status == STATUS_OK)
+        own_objections_await_moved(all, event->moved->item);
     if (event->kind == EVENT_EXECUTED && event->height == all->height + 1) all->height++;
     if (event->kind != EVENT_BELIEF || event->change->belief->topic.bytes == 0) return;
     const struct record_belief *belief = event->change->belief;

@@ -1,0 +1,82 @@
+/* The owner's last word must reach the group, even if a peer returns an older one behind it. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "../replica/cluster.h"
+#include "machine/topic_reads.h"
+#include "sightings/fleet.h"
+#include "wire/observation.h"
+
+enum { TICK_US = 250, SECOND_US = 1000000 };
+
+static struct replica *port_replica(void *node) { return ((struct cluster_node *)node)->replica; }
+static struct replica_time port_now(void *node) { return cluster_time(node); }
+static bool port_may_submit(void *node) { return port_replica(node) != NULL; }
+
+static enum status port_submit(void *node, struct replica_time now, const struct hashed_item *item,
+                               uint64_t *ret_seq) {
+    (void)now;
+    *ret_seq = 0;
+    return cluster_submit(((struct cluster_node *)node)->cluster, 0, item->item, slice_of(NULL, 0));
+}
+
+static void port_submitted(void *node, uint64_t count) {
+    (void)node;
+    assert_int_equal(count, 1);
+}
+
+static void work(struct test_cluster *cluster, struct fleet *fleet, unsigned ticks, uint64_t tick_us) {
+    for (unsigned i = 0; i < ticks; i++) {
+        cluster_run(cluster, tick_us);
+        own_objections_work(fleet);
+    }
+}
+
+static void a_withdrawal_returns_behind_an_objection_then_the_objection_is_made_again(void **state) {
+    (void)state;
+    static struct fleet fleet;
+    const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
+    const struct slice observation = slice_of_text(OBSERVATION_UNBLOCK);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct refusal refusal;
+    struct question_id id;
+    fleet.ports =
+        (struct fleet_ports){cluster->nodes, 0, port_replica, port_now, port_may_submit, port_submit, port_submitted};
+    cluster_run(cluster, SECOND_US);
+    assert_int_equal(machine_subject_id(fleet_machine(&fleet), &name, &id), STATUS_OK);
+    const struct item objection = {.kind = ITEM_TELL,
+                                   .tell = {.question = id,
+                                            .subject = name,
+                                            .observation = observation,
+                                            .loglik_count = 1,
+                                            .loglik = {-ITEM_LIMIT_QUANTA}}};
+    const struct item withdrawal = {.kind = ITEM_RETRACT, .retract = {id, observation, name}};
+    const struct hashed_item moved = {.item = &withdrawal};
+    const uint64_t now_s = fleet_now(&fleet).wall_us / SECOND_US;
+
+    assert_int_equal(
+        own_objections_say(&fleet, &name, &(struct objection_terms){now_s, now_s + 3600, REACH_ITSELF}, &refusal),
+        STATUS_OK);
+    assert_int_equal(cluster_submit(cluster, 0, &objection, slice_of(NULL, 0)), STATUS_OK);
+    work(cluster, &fleet, 8, TICK_US);
+    fleet_on_event(&fleet, &(struct replica_event){.kind = EVENT_ITEM_MOVED, .moved = &moved});
+    assert_int_equal(cluster_submit(cluster, 0, &withdrawal, slice_of(NULL, 0)), STATUS_OK);
+    work(cluster, &fleet, 400, TICK_US);
+    work(cluster, &fleet, 15, SECOND_US);
+
+    const struct own_objection *found = own_objections_find(own_objections_all(&fleet), &name);
+    assert_true(found != NULL && !found->is_pending && found->stated.until_s > 0);
+    own_objections_free(&fleet.objections);
+    cluster_free(cluster);
+}
+
+int main(void) {
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_withdrawal_returns_behind_an_objection_then_the_objection_is_made_again),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
