@@ -91,6 +91,26 @@ def a_halted_group() -> None:
         assert "the group is halted" in cluster.run("unban", member.directory, OTHER, expect=1)
 
 
+def unblock_waits_for_the_hosts() -> None:
+    def unblock(subject: str) -> str:
+        command = [cluster.binary, "unblock", member.directory, subject]
+        return subprocess.run(command, capture_output=True, text=True, check=True).stderr
+
+    with Cluster(1, engine="native") as cluster, Follower(cluster, "host") as host:
+        member = cluster.members[0]
+        web = Host(member, "web", role="report,own")
+        follow(host, web)
+        for subject in OWNER, OTHER:
+            catch_up(host, web, subject)
+        cluster.wait_until(lambda: "STILL" not in unblock(OWNER), "the host confirms it")
+        assert OWNER not in host.listed()
+        assert host.process is not None
+        host.process.send_signal(signal.SIGSTOP)
+        said = unblock(OTHER)
+        host.process.send_signal(signal.SIGCONT)
+        assert "STILL DROPPED on web" in said, said
+
+
 def an_older_host_is_asked_again() -> None:
     """It applies a lift only with the group's next list, and says so only when its request ends."""
 
@@ -316,6 +336,7 @@ def a_host_is_told_why() -> None:
 STORIES = [
     a_halted_group,
     a_lift_does_not_undo_a_running_group,
+    unblock_waits_for_the_hosts,
     an_older_host_is_asked_again,
     an_old_image,
     a_clock_in_doubt,
