@@ -20,7 +20,7 @@ static int32_t conformal_candidate(const struct conformal_ballot *ballots, uint3
  * could predict it. */
 static uint32_t conformal_select(uint32_t *odds, uint32_t count, uint32_t rank) {
     for (uint32_t first = 0;; first++) {
-        uint32_t least = odds[first];
+        uint32_t least = odds[first]; // NOLINT(clang-analyzer-core.uninitialized.Assign): a majority is never 0.
         for (uint32_t i = first + 1; i < count; i++) {
             const uint32_t other = odds[i];
             odds[i] = other > least ? other : least;

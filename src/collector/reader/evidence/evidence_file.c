@@ -455,8 +455,9 @@ static uint64_t evidence_keep_rules(const struct survey *survey, bool is_left, s
         bool is_met = survey->count == 0 ||
                       (survey->columns[0].column.number == 0 && (survey->form != NULL || scan_has(name, "*")));
         for (uint32_t i = 0; i < survey->count; i++) is_met |= column_is(survey->columns[i].column, name);
-        if (is_met) rules->list[kept++] = rules->list[r];
-        met |= (uint64_t)is_met << r;
+        if (!is_met) continue;
+        rules->list[kept++] = rules->list[r];
+        met |= UINT64_C(1) << r;
     }
     rules->count = kept;
     return met;
