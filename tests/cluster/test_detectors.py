@@ -70,7 +70,7 @@ def fail2ban_reports_each_ban_once(cluster: Cluster) -> None:
     await_log("Jail 'sshd' started")
     for address, count in (("198.51.100.1", 5), ("198.51.100.2", 1), ("2001:db8:1::5", 5), ("10.9.9.9", 5)):
         fail_logins(folder / "auth.log", address, count)
-    await_log("refused 10.9.9.9: private")
+    await_log("Ban 10.9.9.9")
     cluster.wait_until(lambda: reported(member).keys() == {"198.51.100.1", "2001:db8:1::/64"}, "the bans are reported")
     assert "198.51.100.1" in network.call("nft", "list", "ruleset")
 
@@ -85,6 +85,7 @@ def fail2ban_reports_each_ban_once(cluster: Cluster) -> None:
     cluster.wait_until(lambda: cluster.answers(member), "the member answers")
     host.flush()
     assert "Unban 198.51.100.1" in (folder / "log").read_text()
+    assert "refused 10.9.9.9" not in (folder / "log").read_text(), "a private address is no error"
     assert reported(member).keys() == {"198.51.100.1", "2001:db8:1::/64", "198.51.100.3"}
 
     cluster.run("report", member.directory, "--take-back", host.name)
