@@ -20,6 +20,7 @@ PROSE_DETAILS = re.compile(
     r"|^cursor: .* with the same body$|^since: only a whole list|^wait: needs since|: only a list takes them"
     r"|^reach: (only a domain|.* is a public suffix)|^unit: the question has none|^observed_at: this is in the future"
     r"|: a report can't outlast|^witnesses: the group has only"
+    r"|^(odds|by_class): only a calibrated jury|: a calibrated jury has no |^give either after or since"
 )
 DECIMALS = {"rho": 3, "window": 6, "deadline": 6, "lifetime": 6, "for": 6, "relative_tolerance": 6}
 
