@@ -47,6 +47,11 @@ def is_unusual_value(case: Case, detail: str) -> bool:
         names = [support.get(field, "") for field in ("first", "second")]
         is_over = max(support.get("orphaned", 0), support.get("paired", 0)) > support["entries"]
         return is_over or any(not name.isascii() for name in names)
+    if detail.startswith("lists: "):  # names must differ, and limits count bytes
+        lists = case.body["lists"]
+        sizes = [(field, len(str(value).encode())) for one in lists for field, value in one.items()]
+        is_over = any(size > (64 if field == "name" else 300) for field, size in sizes)
+        return is_over or len({one["name"] for one in lists}) < len(lists)
     if detail.startswith("give one subject"):
         return case.body.isspace() or len(case.body.encode()) > 4096
     if detail.startswith("a content is named by"):
