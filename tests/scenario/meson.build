@@ -179,6 +179,9 @@ test('a ban that was taken back does not return with an old batch', sweep, args:
   '--every', '4000', '--hosts', '5', '--changes', '60', '--accidents', '6', '--seed', '1', '--rules', '9', '--shrink', '0'],
   suite: ['scenario', 'slow'])
 
+test('a height is certified between the failure of a disk and the next commit', sweep, args: ['--members', '4', '--faults', '30',
+  '--seed', '34', '--rules', '9', '--shrink', '0'], suite: ['scenario', 'slow'])
+
 # A short form of `make sim`.
 test('sweep', find_program(meson.project_source_root() / 'scripts' / 'sim'), args: [sweep, '--seeds', '2'],
   suite: ['scenario', 'slow'])
