@@ -90,6 +90,12 @@ def a_halted_group() -> None:
         assert set(re.findall(r"^add (\w+)", answer.decode(), re.M)) == {"lifted"}
         assert "the group is halted" in cluster.run("unban", member.directory, OTHER, expect=1)
 
+        # An objection needs no group either, so a host that lacks it is named.
+        host.process.send_signal(signal.SIGSTOP)
+        said = cluster.run("unblock", member.directory, OWNER, expect=1)
+        host.process.send_signal(signal.SIGCONT)
+        assert "STILL DROPPED on web, which" in said, said
+
 
 def unblock_waits_for_the_hosts() -> None:
     def unblock(subject: str) -> str:

@@ -290,7 +290,7 @@ void inquiry_print_account(const struct ban_inquiry *inquiry, const json_t *answ
         inquiry_print_reasons(hosts, "  ", "\n", SIZE_MAX);
         inquiry_print_field("  public lists that have it: ", json_array_get(json_object_get(hosts, "lists"), 0),
                             "public_lists", "\n");
-        unapplied_print(json_object_get(answer, "unapplied"),
+        unapplied_print(stdout, json_object_get(answer, "unapplied"),
                         inquiry_is_blocked(hosts) ? "It may be let through on " : "It may be STILL DROPPED on ");
     }
     if (here != NULL) {

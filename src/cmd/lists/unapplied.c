@@ -69,12 +69,13 @@ json_t *unapplied_await(struct client *client, const char *topic, struct slice l
     return json_is_array(hosts) ? hosts : NULL;
 }
 
-void unapplied_print(const json_t *hosts, const char *before) {
+void unapplied_print(FILE *stream, const json_t *hosts, const char *before) {
     for (size_t i = 0; i < json_array_size(hosts) && i < UNAPPLIED_SHOWN_MAX; i++)
-        (void)printf("%s%s, which %s.\n", before, screen_name(reply_text(json_array_get(hosts, i), "host", "?")),
-                     unapplied_state_of(json_array_get(hosts, i))->words);
+        (void)fprintf(stream, "%s%s, which %s.\n", before,
+                      screen_name(reply_text(json_array_get(hosts, i), "host", "?")),
+                      unapplied_state_of(json_array_get(hosts, i))->words);
     if (json_array_size(hosts) > UNAPPLIED_SHOWN_MAX)
-        (void)printf("%s%zu more hosts.\n", before, json_array_size(hosts) - UNAPPLIED_SHOWN_MAX);
+        (void)fprintf(stream, "%s%zu more hosts.\n", before, json_array_size(hosts) - UNAPPLIED_SHOWN_MAX);
 }
 
 /* -1 if the member can't tell. */

@@ -3,13 +3,15 @@
 #ifndef CMD_UNAPPLIED_H
 #define CMD_UNAPPLIED_H
 
+#include <stdio.h>
+
 #include "client/connection.h"
 
 /* Waits so long for the hosts to free these subjects, and returns the array of those that have not. NULL if the member's
  * release can't tell. */
 json_t *unapplied_await(struct client *client, const char *topic, struct slice lines, uint64_t wait_ms);
 /* A sentence for each host of such an array, which begins with `before` and its name. NULL is ignored. */
-void unapplied_print(const json_t *hosts, const char *before);
+void unapplied_print(FILE *stream, const json_t *hosts, const char *before);
 
 /* How many entries the hosts keep that the member has forgotten, added up; 0 if it can't tell. */
 long long unapplied_count_kept(struct client *client);

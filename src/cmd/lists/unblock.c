@@ -102,16 +102,17 @@ static void unblock_print_hosts(const struct unblocking *run) {
     (void)fputs(" To let an address of your own through for good, use `credimus allow --add`.\n", stderr);
 }
 
-/* A host that loses power before it has stored the objection would drop the subject again. An older one waits only for the list. */
+/* A host that loses power before it has stored the objection would drop the subject again. One in the state "older" has
+ * stored it, and lacks only the list. */
 static void unblock_await_hosts(const struct unblocking *run) {
     enum { UNBLOCK_WAIT_MS = 5000 };
     if (!unblock_own_is(run, "has_hosts") || option_given(run->invocation, OPTION_UNDO)) return;
     json_t *hosts =
         unapplied_await(run->client, run->name, slice_of_text(reply_text(run->own, "subject", "")), UNBLOCK_WAIT_MS);
-    for (size_t i = 0; i < json_array_size(hosts); i++)
-        if (strcmp(reply_text(json_array_get(hosts, i), "state", ""), "older") != 0)
-            (void)fprintf(stderr, "credimus unblock: it may be STILL DROPPED on %s. Run `credimus status` there.\n",
-                          screen_name(reply_text(json_array_get(hosts, i), "host", "?")));
+    for (size_t i = json_array_size(hosts); i-- > 0;)
+        if (strcmp(reply_text(json_array_get(hosts, i), "state", ""), "older") == 0)
+            (void)json_array_remove(hosts, i);
+    unapplied_print(stderr, hosts, "credimus unblock: it may be STILL DROPPED on ");
     json_decref(hosts);
 }
 
@@ -351,7 +352,7 @@ static int unblock_run(const struct invocation *invocation) {
         code = found_look_up_text(run.client, run.name, reply_text(run.before, "subject", ""), &run.after);
     if (code == COMMAND_DONE && unblock_stays_listed(&run)) code = unblock_read_rules(&run);
     if (code == COMMAND_DONE && !unblock_stays_listed(&run)) unblock_look_inside(&run);
-    if (code == COMMAND_DONE) unblock_await_hosts(&run);
+    unblock_await_hosts(&run); /* they are freed even if the group has not answered */
     if (code == COMMAND_DONE) code = unblock_report(&run);
     json_decref(run.inside);
     json_decref(run.before);

@@ -100,7 +100,7 @@ static bool unban_await_hosts(const struct courier *courier, json_t *answer) {
                                     : NULL;
     text_free(&freed);
     if (hosts != NULL) MUST(json_object_set_new(answer, "unapplied", hosts));
-    if (!courier->invocation->json) unapplied_print(hosts, "It may be STILL DROPPED on ");
+    if (!courier->invocation->json) unapplied_print(stdout, hosts, "It may be STILL DROPPED on ");
     return json_array_size(hosts) > 0;
 }
 

@@ -11,6 +11,7 @@
 #include "cluster.h"
 #include "ledger/restorer.h"
 #include "machine/topic_reads.h"
+#include "wire/observation.h"
 
 static const uint64_t SECONDS = 1000000;
 
@@ -245,7 +246,7 @@ static void a_report_that_a_sleeper_returns_does_not_overrule_a_newer_one(void *
 
 static void renew_test_object(struct test_cluster *cluster, int64_t nats, uint64_t then_us) {
     struct item item = renew_test_report(cluster, nats);
-    *(nats != 0 ? &item.tell.observation : &item.retract.observation) = slice_of_text("unblock");
+    *(nats != 0 ? &item.tell.observation : &item.retract.observation) = slice_of_text(OBSERVATION_UNBLOCK);
     assert_int_equal(cluster_submit(cluster, 1, &item, slice_of(NULL, 0)), STATUS_OK);
     cluster_run(cluster, then_us);
 }
