@@ -241,10 +241,13 @@ static void own_objections_follow(struct fleet *fleet) {
 }
 
 /* An old word that a peer has returned is executed after the owner's last one, which then has to be said again. */
-static void own_objections_await_moved(struct own_objections *all, const struct item *item) {
+static void own_objections_await_moved(struct fleet *fleet, const struct item *item) {
     const struct item_subject *name = item_subject_of(item);
     size_t at;
-    if (name != NULL && own_objections_seek(all, name, &at)) all->at[at]->awaits_lane = true;
+    if (name == NULL || !own_objections_seek(&fleet->objections, name, &at)) return;
+    struct own_objection *objection = fleet->objections.at[at];
+    objection->awaits_lane = true;
+    objection->submit_ms = num_min_u64(objection->submit_ms, fleet_now(fleet).mono_us / 1000 + OBJECTIONS_GRACE_MS);
 }
 
 void own_objections_on_event(struct fleet *fleet, const struct replica_event *event) {
@@ -252,7 +255,7 @@ void own_objections_on_event(struct fleet *fleet, const struct replica_event *ev
     uint64_t index;
     if (!all->follows_state) return;
     if (event->kind == EVENT_ITEM_MOVED && event->status == STATUS_OK)
-        own_objections_await_moved(all, event->moved->item);
+        own_objections_await_moved(fleet, event->moved->item);
     if (event->kind == EVENT_EXECUTED && event->height == all->height + 1) all->height++;
     if (event->kind != EVENT_BELIEF || event->change->belief->topic.bytes == 0) return;
     const struct record_belief *belief = event->change->belief;
@@ -408,6 +411,7 @@ enum status own_objections_say(struct fleet *fleet, const struct item_subject *s
         return status;
     }
     objection->awaits_lane = was_pending;
+    objection->repeats_s = objection->stated.since_s < objection->wanted.since_s ? objection->stated.since_s : 0;
     objection->submit_ms = fleet_now(fleet).mono_us / 1000 + OBJECTIONS_GRACE_MS;
     return STATUS_OK;
 }
@@ -506,11 +510,15 @@ void own_objections_work(struct fleet *fleet) {
     for (size_t i = 0; i < all->count; i++) {
         struct own_objection *objection = all->at[i];
         if (!objection->is_pending) continue;
-        if (own_objection_is_stated(objection) && (is_idle || !objection->awaits_lane)) {
+        bool is_due = is_idle && now_ms >= objection->submit_ms;
+        /* A returned withdrawal may end the earlier objection, so that one counts only if no new one comes. */
+        bool shows_earlier = objection->repeats_s > 0 && objection->stated.since_s == objection->repeats_s;
+        bool is_final = shows_earlier ? is_due : is_idle || !objection->awaits_lane;
+        if (is_final && own_objection_is_stated(objection)) {
             objection->is_pending = false;
             own_objections_note_change(fleet, objection);
             has_settled = true;
-        } else if (is_idle && now_ms >= objection->submit_ms && !PLANTED_BUG(OBJECTION_NOT_SUBMITTED)) {
+        } else if (is_due && !PLANTED_BUG(OBJECTION_NOT_SUBMITTED)) {
             objection->submit_ms = now_ms + OBJECTIONS_RETRY_MS;
             submitted += own_objections_submit(fleet, objection);
         }

@@ -36,9 +36,17 @@ static void work(struct test_cluster *cluster, struct fleet *fleet, unsigned tic
     }
 }
 
-static void a_withdrawal_returns_behind_an_objection_then_the_objection_is_made_again(void **state) {
-    (void)state;
+enum story { FIRST_OBJECTION, REPEATED_OBJECTION, SUBMITTED_BY_THE_MEMBER };
+
+static bool lane_is_idle(const struct fleet *fleet) {
+    struct replica_status status;
+    replica_status(fleet_replica(fleet), &status);
+    return status.outstanding + status.waiting == 0;
+}
+
+static void expect_the_objection_to_outlast_a_returned_withdrawal(enum story story) {
     static struct fleet fleet;
+    fleet = (struct fleet){0};
     const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
     const struct slice observation = slice_of_text(OBSERVATION_UNBLOCK);
     struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
@@ -56,13 +64,20 @@ static void a_withdrawal_returns_behind_an_objection_then_the_objection_is_made_
                                             .loglik = {-ITEM_LIMIT_QUANTA}}};
     const struct item withdrawal = {.kind = ITEM_RETRACT, .retract = {id, observation, name}};
     const struct hashed_item moved = {.item = &withdrawal};
+    if (story == REPEATED_OBJECTION) {
+        assert_int_equal(cluster_submit(cluster, 0, &objection, slice_of(NULL, 0)), STATUS_OK);
+        work(cluster, &fleet, 3, SECOND_US);
+    }
     const uint64_t now_s = fleet_now(&fleet).wall_us / SECOND_US;
 
     assert_int_equal(
         own_objections_say(&fleet, &name, &(struct objection_terms){now_s, now_s + 3600, REACH_ITSELF}, &refusal),
         STATUS_OK);
-    assert_int_equal(cluster_submit(cluster, 0, &objection, slice_of(NULL, 0)), STATUS_OK);
+    work(cluster, &fleet, 1, story == SUBMITTED_BY_THE_MEMBER ? 11 * SECOND_US : TICK_US);
+    if (story != SUBMITTED_BY_THE_MEMBER)
+        assert_int_equal(cluster_submit(cluster, 0, &objection, slice_of(NULL, 0)), STATUS_OK);
     work(cluster, &fleet, 8, TICK_US);
+    assert_false(lane_is_idle(&fleet));
     fleet_on_event(&fleet, &(struct replica_event){.kind = EVENT_ITEM_MOVED, .moved = &moved});
     assert_int_equal(cluster_submit(cluster, 0, &withdrawal, slice_of(NULL, 0)), STATUS_OK);
     work(cluster, &fleet, 400, TICK_US);
@@ -74,9 +89,26 @@ static void a_withdrawal_returns_behind_an_objection_then_the_objection_is_made_
     cluster_free(cluster);
 }
 
+static void a_withdrawal_returns_behind_an_objection_then_the_objection_is_made_again(void **state) {
+    (void)state;
+    expect_the_objection_to_outlast_a_returned_withdrawal(FIRST_OBJECTION);
+}
+
+static void it_returns_behind_a_repeated_objection_then_that_is_made_again(void **state) {
+    (void)state;
+    expect_the_objection_to_outlast_a_returned_withdrawal(REPEATED_OBJECTION);
+}
+
+static void it_returns_behind_the_members_own_try_then_the_next_comes_soon(void **state) {
+    (void)state;
+    expect_the_objection_to_outlast_a_returned_withdrawal(SUBMITTED_BY_THE_MEMBER);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_withdrawal_returns_behind_an_objection_then_the_objection_is_made_again),
+        cmocka_unit_test(it_returns_behind_a_repeated_objection_then_that_is_made_again),
+        cmocka_unit_test(it_returns_behind_the_members_own_try_then_the_next_comes_soon),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
