@@ -217,7 +217,8 @@ void sim_check_certificates(struct sim_member *body, uint64_t height) {
     struct checkpoint certified;
     struct checkpoint_signature signatures[MEMBERS_MAX];
     uint32_t count;
-    /* A failed disk lacks the newest leaves. Its member tells clients nothing more, and is checked after its restart. */
+    /* A failed disk lacks the newest leaves. Its member serves no certificate of a height that it has not committed, and is
+     * checked after its restart. */
     if (height == body->certified_seen || body->failing) return;
     body->certified_seen = height;
     if (replica_certified(body->replica, &certified, signatures, &count) != STATUS_OK) return;
