@@ -103,15 +103,20 @@ static void unblock_print_hosts(const struct unblocking *run) {
 }
 
 /* A host that loses power before it has stored the objection would drop the subject again. One in the state "older" has
- * stored it, and lacks only the list. */
+ * stored it, and lacks only the list, unless it runs 0.3.0. */
 static void unblock_await_hosts(const struct unblocking *run) {
     enum { UNBLOCK_WAIT_MS = 5000 };
     if (!unblock_own_is(run, "has_hosts") || option_given(run->invocation, OPTION_UNDO)) return;
+    client_set_timeout(run->client, UNBLOCK_WAIT_MS / 1000);
     json_t *hosts =
         unapplied_await(run->client, run->name, slice_of_text(reply_text(run->own, "subject", "")), UNBLOCK_WAIT_MS);
-    for (size_t i = json_array_size(hosts); i-- > 0;)
-        if (strcmp(reply_text(json_array_get(hosts, i), "state", ""), "older") == 0)
+    for (size_t i = json_array_size(hosts); i-- > 0;) {
+        if (strcmp(reply_text(json_array_get(hosts, i), "state", ""), "older") != 0) continue;
+        if (unblock_own_is(run, "has_old_hosts"))
+            evidence_set_text(json_array_get(hosts, i), "state", "behind");
+        else
             (void)json_array_remove(hosts, i);
+    }
     unapplied_print(stderr, hosts, "credimus unblock: it may be STILL DROPPED on ");
     json_decref(hosts);
 }
