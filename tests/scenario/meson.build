@@ -182,6 +182,14 @@ test('a ban that was taken back does not return with an old batch', sweep, args:
 test('a height is certified between the failure of a disk and the next commit', sweep, args: ['--members', '4', '--faults', '30',
   '--seed', '34', '--rules', '9', '--shrink', '0'], suite: ['scenario', 'slow'])
 
+test('a liar votes twice while a member is too far behind to read votes', sweep, args: ['--members', '16', '--byzantine', '3',
+  '--accidents', '15', '--faults', '10', '--every', '4000', '--seconds', '30', '--seed', '41', '--rules', '9', '--shrink', '0'],
+  suite: ['scenario', 'slow'])
+
+test('all lose their ledgers in turn as an epoch ends, and ask for a successor', sweep, args: ['--members', '2', '--vacant', '2',
+  '--changes', '120', '--seconds', '30', '--accidents', '20', '--topics', '--seed', '19', '--rules', '9', '--shrink', '0'],
+  suite: ['scenario', 'slow'])
+
 # A short form of `make sim`.
 test('sweep', find_program(meson.project_source_root() / 'scripts' / 'sim'), args: [sweep, '--seeds', '2'],
   suite: ['scenario', 'slow'])

@@ -103,6 +103,14 @@ static bool accidents_may_overrun(const struct sim *sim) {
     return sim->config.is_reckless;
 }
 
+/* A member of a small group has amnesia again if its epoch ends before its lane is renewed. So nobody may remember in the next. */
+static bool accidents_close_the_last_lane(const struct sim_member *body) {
+    const struct sim *sim = body->sim;
+    for (uint32_t i = 0; i < sim->config.members; i++)
+        if (sim_counts(sim, i) && i != body->body && sim->members[i].remembers == MEMORY_WHOLE) return false;
+    return sim_newest_epoch(sim)->heads > 1 && quorum_is_small(sim_newest_epoch(sim)->heads);
+}
+
 bool sim_accident_waits(const struct sim_member *body, enum sim_start how) {
     if (body->sim->config.accidents + body->sim->config.images == 0 || !sim_honest(body)) return false;
     if (how != START_CLONE && is_one_too_many(body) && accidents_may_overrun(body->sim)) {
@@ -110,7 +118,9 @@ bool sim_accident_waits(const struct sim_member *body, enum sim_start how) {
         return false;
     }
     if (is_one_too_many(body) || (sim_is_small(body->sim) && !accidents_leave_a_witness(body->sim))) return true;
-    return how == START_CLONE && body->replica != NULL && !is_known_to_enough(body);
+    if (how == START_CLONE && body->replica != NULL && !is_known_to_enough(body)) return true;
+    if (accidents_close_the_last_lane(body)) body->sim->overrun_epoch = body->sim->newest_epoch + 1;
+    return false;
 }
 
 /* --- who has seen which votes --- */

@@ -189,7 +189,8 @@ static bool epochs_have_all_forgotten(const struct sim *sim) {
 /* The block that ended its epoch alone may have reached nobody. */
 bool sim_is_stranded(const struct sim *sim) {
     uint64_t reached = 0, stranded_in = UINT64_MAX;
-    if (sim->is_overrun && epochs_have_all_forgotten(sim)) return true;
+    bool is_overrun = sim->is_overrun || (sim->overrun_epoch > 0 && sim->overrun_epoch == sim->newest_epoch);
+    if (is_overrun && epochs_have_all_forgotten(sim)) return true;
     for (uint32_t m = 0; m < sim->config.members; m++) {
         struct replica_status status;
         if (sim->liar[m] || sim->members[m].replica == NULL) continue;

@@ -248,9 +248,10 @@ struct sim {
     bool has_settled; /* sim_settle has seen every honest member finish */
     struct sim_epoch **epochs;
     uint64_t epochs_count;
-    uint64_t called_for;         /* the newest epoch for which an admitted newcomer was started */
-    uint64_t newest_epoch;       /* that an honest member is in */
-    uint32_t always_live;        /* absences tolerated in every epoch */
+    uint64_t called_for;    /* the newest epoch for which an admitted newcomer was started */
+    uint64_t newest_epoch;  /* that an honest member is in */
+    uint64_t overrun_epoch; /* follows the one in which an accident closed a small group's last open lane; or 0 */
+    uint32_t always_live;   /* absences tolerated in every epoch */
     struct final_height *finals; /* by height - 1 */
     size_t finals_count;
     size_t finals_capacity;
