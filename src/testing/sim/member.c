@@ -110,6 +110,8 @@ void sim_after_input(struct sim_member *body) {
     if (status.lost_view != 0 && sim->liars == 0 && !sim_is_stranded(sim))
         sim_violation(sim, "a certificate is lost to all members", "view %llu, says member %u",
                       (unsigned long long)status.lost_view, body->number);
+    bool is_renewed = body->remembers != MEMORY_WHOLE && memory == MEMORY_WHOLE;
+    if (is_renewed && sim_counts(sim, body->body)) sim->overrun_epoch = 0;
     body->remembers = memory;
     memcpy(body->durable_votes, body->votes, sizeof body->votes);
     body->unsaved_finalize = 0;
