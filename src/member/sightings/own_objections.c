@@ -510,15 +510,13 @@ void own_objections_work(struct fleet *fleet) {
     for (size_t i = 0; i < all->count; i++) {
         struct own_objection *objection = all->at[i];
         if (!objection->is_pending) continue;
-        bool is_due = is_idle && now_ms >= objection->submit_ms;
-        /* A returned withdrawal may end the earlier objection, so that one counts only if no new one comes. */
+        /* The earlier objection is no substitute: it ends sooner, and a returned withdrawal may end it at once. */
         bool shows_earlier = objection->repeats_s > 0 && objection->stated.since_s == objection->repeats_s;
-        bool is_final = shows_earlier ? is_due : is_idle || !objection->awaits_lane;
-        if (is_final && own_objection_is_stated(objection)) {
+        if (!shows_earlier && own_objection_is_stated(objection) && (is_idle || !objection->awaits_lane)) {
             objection->is_pending = false;
             own_objections_note_change(fleet, objection);
             has_settled = true;
-        } else if (is_due && !PLANTED_BUG(OBJECTION_NOT_SUBMITTED)) {
+        } else if (is_idle && now_ms >= objection->submit_ms && !PLANTED_BUG(OBJECTION_NOT_SUBMITTED)) {
             objection->submit_ms = now_ms + OBJECTIONS_RETRY_MS;
             submitted += own_objections_submit(fleet, objection);
         }

@@ -36,6 +36,23 @@ static void work(struct test_cluster *cluster, struct fleet *fleet, unsigned tic
     }
 }
 
+static struct test_cluster *start(struct fleet *fleet) {
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    *fleet = (struct fleet){
+        .ports = {cluster->nodes, 0, port_replica, port_now, port_may_submit, port_submit, port_submitted}};
+    cluster_run(cluster, SECOND_US);
+    return cluster;
+}
+
+/* Returns when. */
+static uint64_t object(struct fleet *fleet, const struct item_subject *name) {
+    const uint64_t now_s = fleet_now(fleet).wall_us / SECOND_US;
+    const struct objection_terms terms = {now_s, now_s + 3600, REACH_ITSELF};
+    struct refusal refusal;
+    assert_int_equal(own_objections_say(fleet, name, &terms, &refusal), STATUS_OK);
+    return now_s;
+}
+
 enum story { FIRST_OBJECTION, REPEATED_OBJECTION, SUBMITTED_BY_THE_MEMBER };
 
 static bool lane_is_idle(const struct fleet *fleet) {
@@ -46,15 +63,10 @@ static bool lane_is_idle(const struct fleet *fleet) {
 
 static void expect_the_objection_to_outlast_a_returned_withdrawal(enum story story) {
     static struct fleet fleet;
-    fleet = (struct fleet){0};
     const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
     const struct slice observation = slice_of_text(OBSERVATION_UNBLOCK);
-    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
-    struct refusal refusal;
+    struct test_cluster *cluster = start(&fleet);
     struct question_id id;
-    fleet.ports =
-        (struct fleet_ports){cluster->nodes, 0, port_replica, port_now, port_may_submit, port_submit, port_submitted};
-    cluster_run(cluster, SECOND_US);
     assert_int_equal(machine_subject_id(fleet_machine(&fleet), &name, &id), STATUS_OK);
     const struct item objection = {.kind = ITEM_TELL,
                                    .tell = {.question = id,
@@ -68,11 +80,8 @@ static void expect_the_objection_to_outlast_a_returned_withdrawal(enum story sto
         assert_int_equal(cluster_submit(cluster, 0, &objection, slice_of(NULL, 0)), STATUS_OK);
         work(cluster, &fleet, 3, SECOND_US);
     }
-    const uint64_t now_s = fleet_now(&fleet).wall_us / SECOND_US;
 
-    assert_int_equal(
-        own_objections_say(&fleet, &name, &(struct objection_terms){now_s, now_s + 3600, REACH_ITSELF}, &refusal),
-        STATUS_OK);
+    (void)object(&fleet, &name);
     work(cluster, &fleet, 1, story == SUBMITTED_BY_THE_MEMBER ? 11 * SECOND_US : TICK_US);
     if (story != SUBMITTED_BY_THE_MEMBER)
         assert_int_equal(cluster_submit(cluster, 0, &objection, slice_of(NULL, 0)), STATUS_OK);
@@ -104,11 +113,28 @@ static void it_returns_behind_the_members_own_try_then_the_next_comes_soon(void 
     expect_the_objection_to_outlast_a_returned_withdrawal(SUBMITTED_BY_THE_MEMBER);
 }
 
+/* An IPv6 address is withdrawn with its network only while their times are close, and `unblock` submits only the network. */
+static void an_objection_is_repeated_and_nobody_submits_it_then_the_member_renews_it(void **state) {
+    (void)state;
+    static struct fleet fleet;
+    const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
+    struct test_cluster *cluster = start(&fleet);
+    for (int round = 0; round < 2; round++) {
+        const uint64_t said_s = object(&fleet, &name);
+        work(cluster, &fleet, 15, SECOND_US);
+        const struct own_objection *found = own_objections_find(own_objections_all(&fleet), &name);
+        assert_true(found != NULL && !found->is_pending && found->stated.since_s >= said_s);
+    }
+    own_objections_free(&fleet.objections);
+    cluster_free(cluster);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_withdrawal_returns_behind_an_objection_then_the_objection_is_made_again),
         cmocka_unit_test(it_returns_behind_a_repeated_objection_then_that_is_made_again),
         cmocka_unit_test(it_returns_behind_the_members_own_try_then_the_next_comes_soon),
+        cmocka_unit_test(an_objection_is_repeated_and_nobody_submits_it_then_the_member_renews_it),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
