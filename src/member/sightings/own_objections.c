@@ -115,6 +115,7 @@ struct own_objection *own_objection_read(struct slice line) {
         return NULL;
     struct own_objection *objection = own_objection_new(&(struct item_subject){topic, line});
     objection->wanted = terms;
+    objection->earliest_us = terms.since_s * 1000000;
     objection->is_pending = objection->awaits_lane = true;
     return objection;
 }
@@ -185,8 +186,14 @@ static enum status own_objections_store(const struct fleet *fleet, struct refusa
 
 /* The state. */
 
-static struct objection_terms own_objections_stated(const struct fleet *fleet, uint64_t index,
-                                                    const struct hash *tag) {
+/* All zeros: the state has none. */
+struct stated_objection {
+    struct objection_terms terms;
+    uint64_t told_us;
+};
+
+static struct stated_objection own_objections_stated(const struct fleet *fleet, uint64_t index,
+                                                     const struct hash *tag) {
     const struct machine *machine = fleet_machine(fleet);
     const struct machine_subject subject = machine_subject(machine, index);
     struct machine_report report;
@@ -200,22 +207,24 @@ static struct objection_terms own_objections_stated(const struct fleet *fleet, u
             break;
         uint64_t end_us =
             machine_end_us(report.told_us, report.marks.until_us, own_objections_lifetime_us(&topic.record));
-        return (struct objection_terms){report.told_us / 1000000,
-                                        num_min_u64(end_us / 1000000, OBJECTIONS_TIME_S_MAX), report.marks.reach};
+        uint64_t until_s = num_min_u64(end_us / 1000000, OBJECTIONS_TIME_S_MAX);
+        return (struct stated_objection){{report.told_us / 1000000, until_s, report.marks.reach}, report.told_us};
     }
-    return (struct objection_terms){0};
+    return (struct stated_objection){0};
 }
 
 uint64_t own_objections_lifetime_us(const struct record_topic *topic) {
     return topic->terms.lifetime_us > 0 ? topic->terms.lifetime_us : QUESTION_DURATION_MAX_US;
 }
 
-static void own_objections_hear(struct fleet *fleet, const struct item_subject *name, struct objection_terms stated) {
+static void own_objections_hear(struct fleet *fleet, const struct item_subject *name, struct stated_objection heard) {
+    const struct objection_terms stated = heard.terms;
     size_t at;
     if (stated.until_s == 0 && !own_objections_seek(&fleet->objections, name, &at)) return;
     struct own_objection *objection = own_objections_place(&fleet->objections, name);
     const struct objection_terms was = objection->stated;
     objection->stated = stated;
+    objection->told_us = heard.told_us;
     if (was.until_s != stated.until_s || was.reach != stated.reach) own_objections_note_change(fleet, objection);
 }
 
@@ -226,11 +235,18 @@ static bool own_objections_hear_row(void *context, uint64_t index) {
     return true;
 }
 
+/* The report that the state has now is no substitute for the pending word: it ends sooner, and a returned withdrawal may end it
+ * at once. Nor is one from before `said_us`, which a member that is behind has yet to see. */
+static void own_objection_await_report(struct own_objection *objection, uint64_t said_us) {
+    objection->earliest_us = num_max_u64(said_us, objection->told_us + 1);
+}
+
 /* Also after a snapshot, which brings no events. */
 static void own_objections_follow(struct fleet *fleet) {
     struct own_objections *all = &fleet->objections;
     own_objections_load(fleet);
     if (all->follows_state && all->height == machine_height(fleet_machine(fleet))) return;
+    const bool is_first = !all->follows_state;
     all->follows_state = true;
     all->height = machine_height(fleet_machine(fleet));
     all->changes++;
@@ -238,6 +254,9 @@ static void own_objections_follow(struct fleet *fleet) {
     sha256_of(slice_of_text(OBSERVATION_UNBLOCK), &all->tag);
     for (size_t i = 0; i < all->count; i++) all->at[i]->stated = (struct objection_terms){0};
     machine_subjects_each(fleet_machine(fleet), NULL, own_objections_hear_row, fleet);
+    /* The file does not say which report came before a word, so in doubt the word is submitted again. */
+    for (size_t i = 0; is_first && i < all->count; i++)
+        own_objection_await_report(all->at[i], all->at[i]->earliest_us);
 }
 
 /* An old word that a peer has returned is executed after the owner's last one, which then has to be said again. */
@@ -262,7 +281,7 @@ void own_objections_on_event(struct fleet *fleet, const struct replica_event *ev
     bool is_there = machine_find_question(fleet_machine(fleet), &belief->question, &index) == STATUS_OK &&
                     machine_is_subject(index);
     own_objections_hear(fleet, &(struct item_subject){belief->topic, belief->about.subject},
-                        is_there ? own_objections_stated(fleet, index, &all->tag) : (struct objection_terms){0});
+                        is_there ? own_objections_stated(fleet, index, &all->tag) : (struct stated_objection){0});
 }
 
 /* Ends come by the member's clock, since a halted group ends nothing. */
@@ -411,7 +430,8 @@ enum status own_objections_say(struct fleet *fleet, const struct item_subject *s
         return status;
     }
     objection->awaits_lane = was_pending;
-    objection->repeats_s = objection->stated.since_s < objection->wanted.since_s ? objection->stated.since_s : 0;
+    bool may_be_on_its_way = was_pending && was.until_s > 0;
+    own_objection_await_report(objection, may_be_on_its_way ? objection->earliest_us : fleet_now(fleet).wall_us);
     objection->submit_ms = fleet_now(fleet).mono_us / 1000 + OBJECTIONS_GRACE_MS;
     return STATUS_OK;
 }
@@ -453,6 +473,7 @@ enum status own_objections_retract(struct fleet *fleet, const struct item_subjec
 static bool own_objection_is_stated(const struct own_objection *objection) {
     const struct objection_terms *wanted = &objection->wanted, *stated = &objection->stated;
     if (wanted->until_s == 0 || stated->until_s == 0) return wanted->until_s == stated->until_s;
+    if (objection->told_us < objection->earliest_us) return false;
     return wanted->reach == stated->reach || stated->since_s >= wanted->since_s;
 }
 
@@ -510,14 +531,14 @@ void own_objections_work(struct fleet *fleet) {
     for (size_t i = 0; i < all->count; i++) {
         struct own_objection *objection = all->at[i];
         if (!objection->is_pending) continue;
-        /* The earlier objection is no substitute: it ends sooner, and a returned withdrawal may end it at once. */
-        bool shows_earlier = objection->repeats_s > 0 && objection->stated.since_s == objection->repeats_s;
-        if (!shows_earlier && own_objection_is_stated(objection) && (is_idle || !objection->awaits_lane)) {
+        if (own_objection_is_stated(objection) && (is_idle || !objection->awaits_lane)) {
             objection->is_pending = false;
             own_objections_note_change(fleet, objection);
             has_settled = true;
         } else if (is_idle && now_ms >= objection->submit_ms && !PLANTED_BUG(OBJECTION_NOT_SUBMITTED)) {
             objection->submit_ms = now_ms + OBJECTIONS_RETRY_MS;
+            /* The clock may have been set back since it was said. */
+            own_objection_await_report(objection, num_min_u64(objection->earliest_us, fleet_now(fleet).wall_us));
             submitted += own_objections_submit(fleet, objection);
         }
     }

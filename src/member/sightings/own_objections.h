@@ -30,9 +30,10 @@ struct own_objection {
     struct objection_terms stated; /* in the group's state */
     struct objection_terms wanted; /* while it is pending */
     bool is_pending;
-    bool awaits_lane;   /* an earlier word on it may still be on its way to the state */
-    uint64_t repeats_s; /* the `since_s` of an earlier objection that the pending one repeats, or 0 */
-    uint64_t submit_ms; /* monotonic; when the member submits it itself */
+    bool awaits_lane;     /* an earlier word on it may still be on its way to the state */
+    uint64_t told_us;     /* the block time of `stated` */
+    uint64_t earliest_us; /* a report with an earlier block time is not `wanted` */
+    uint64_t submit_ms;   /* monotonic; when the member submits it itself */
     char topic[TOPIC_NAME_BYTES_MAX + 1];
     char subject[];
 };

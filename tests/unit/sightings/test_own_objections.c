@@ -3,6 +3,9 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
 
 #include <cmocka.h>
 
@@ -129,12 +132,76 @@ static void an_objection_is_repeated_and_nobody_submits_it_then_the_member_renew
     cluster_free(cluster);
 }
 
+static const struct own_objection *find(struct fleet *fleet, const struct item_subject *name) {
+    const struct own_objection *found = own_objections_find(own_objections_all(fleet), name);
+    assert_non_null(found);
+    return found;
+}
+
+enum accident { SAME_SECOND, STILL_PENDING, CLOCK_BEHIND, CLOCK_SET_BACK, RESTART };
+
+static void expect_a_repeat_to_wait_for_its_own_report(enum accident accident) {
+    static struct fleet fleet;
+    const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
+    char directory[] = "/tmp/credimus-objections-XXXXXX", path[sizeof directory + sizeof OWN_OBJECTIONS_FILE];
+    struct test_cluster *cluster = start(&fleet);
+    fleet.directory = mkdtemp(directory);
+    assert_non_null(fleet.directory);
+    (void)object(&fleet, &name);
+    work(cluster, &fleet, 1, 11 * SECOND_US);
+    cluster_run(cluster, SECOND_US / 2);
+    if (accident != STILL_PENDING) own_objections_work(&fleet);
+    assert_int_equal(find(&fleet, &name)->is_pending, accident == STILL_PENDING);
+    const uint64_t first_s = find(&fleet, &name)->stated.since_s;
+    assert_int_equal(first_s, fleet_now(&fleet).wall_us / SECOND_US);
+
+    if (accident == CLOCK_BEHIND) cluster->nodes[0].clock_us = INT64_C(-5) * SECOND_US;
+    if (accident == CLOCK_SET_BACK) cluster->nodes[0].clock_us = INT64_C(600) * SECOND_US;
+    (void)object(&fleet, &name);
+    cluster->nodes[0].clock_us = 0;
+    if (accident == RESTART) {
+        own_objections_free(&fleet.objections);
+        fleet.objections = (struct own_objections){0};
+    }
+    work(cluster, &fleet, 1, SECOND_US);
+    assert_true(find(&fleet, &name)->is_pending);
+    work(cluster, &fleet, 15, SECOND_US);
+    assert_false(find(&fleet, &name)->is_pending);
+    assert_true(find(&fleet, &name)->stated.since_s > first_s);
+
+    (void)snprintf(path, sizeof path, "%s/" OWN_OBJECTIONS_FILE, directory);
+    assert_int_equal(unlink(path), 0);
+    assert_int_equal(rmdir(directory), 0);
+    own_objections_free(&fleet.objections);
+    cluster_free(cluster);
+}
+
+static void it_is_repeated_in_the_same_second_then_it_waits_for_its_own_report(void **state) {
+    (void)state;
+    expect_a_repeat_to_wait_for_its_own_report(SAME_SECOND);
+    expect_a_repeat_to_wait_for_its_own_report(STILL_PENDING);
+}
+
+static void it_is_repeated_with_a_wrong_clock_then_it_waits_for_its_own_report(void **state) {
+    (void)state;
+    expect_a_repeat_to_wait_for_its_own_report(CLOCK_BEHIND);
+    expect_a_repeat_to_wait_for_its_own_report(CLOCK_SET_BACK);
+}
+
+static void it_is_repeated_before_a_restart_then_it_waits_for_its_own_report(void **state) {
+    (void)state;
+    expect_a_repeat_to_wait_for_its_own_report(RESTART);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_withdrawal_returns_behind_an_objection_then_the_objection_is_made_again),
         cmocka_unit_test(it_returns_behind_a_repeated_objection_then_that_is_made_again),
         cmocka_unit_test(it_returns_behind_the_members_own_try_then_the_next_comes_soon),
         cmocka_unit_test(an_objection_is_repeated_and_nobody_submits_it_then_the_member_renews_it),
+        cmocka_unit_test(it_is_repeated_in_the_same_second_then_it_waits_for_its_own_report),
+        cmocka_unit_test(it_is_repeated_with_a_wrong_clock_then_it_waits_for_its_own_report),
+        cmocka_unit_test(it_is_repeated_before_a_restart_then_it_waits_for_its_own_report),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
