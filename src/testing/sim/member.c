@@ -111,7 +111,7 @@ void sim_after_input(struct sim_member *body) {
         sim_violation(sim, "a certificate is lost to all members", "view %llu, says member %u",
                       (unsigned long long)status.lost_view, body->number);
     bool is_renewed = body->remembers != MEMORY_WHOLE && memory == MEMORY_WHOLE;
-    if (is_renewed && sim_counts(sim, body->body)) sim->overrun_epoch = 0;
+    if (is_renewed && sim_counts(sim, body->number)) sim->overrun_epoch = 0;
     body->remembers = memory;
     memcpy(body->durable_votes, body->votes, sizeof body->votes);
     body->unsaved_finalize = 0;
