@@ -20,6 +20,8 @@ BINARY = os.path.abspath(os.environ["CREDIMUS"])
 CHANCE = dice()
 JAIL = "<b>$(touch x)';`id`\u202e"
 BANNED, NEIGHBOUR, IN_FEED = "198.51.100.7", "2001:db8:7::beef", "203.0.113.77"
+# `setup` allows the machine's own address, which can't be banned then. Virtual machines may have one in 192.0.2.0/24.
+ELSEWHERE = "198.51.101"
 
 
 def run(root: Path, *words: object, expect: int = 0, text: str = "") -> str:
@@ -138,14 +140,14 @@ def the_owners_word_is_named(site: Site) -> None:
 
 def every_answer_is_what_the_follower_enforces(site: Site) -> None:
     def network(bits: int) -> str:
-        return str(ipaddress.ip_network((f"192.0.2.{CHANCE.randrange(256)}", bits), strict=False))
+        return str(ipaddress.ip_network((f"{ELSEWHERE}.{CHANCE.randrange(256)}", bits), strict=False))
 
     site.bring("nested", [network(CHANCE.randrange(26, 33)) for _ in range(8)])
     site.ban(*(network(32)[:-3] for _ in range(8)))
     for _ in range(2):
         run(site.member, "allow", "--add", network(CHANCE.randrange(28, 33)))
         run(site.member, "unblock", network(CHANCE.randrange(28, 33)))
-    addresses = [f"192.0.2.{i}" for i in range(256)]
+    addresses = [f"{ELSEWHERE}.{i}" for i in range(256)]
 
     def agrees() -> bool:
         lines = run(site.host, "lookup", "--json", "-", text="\n".join(addresses)).splitlines()
@@ -206,6 +208,9 @@ def a_halted_group_hides_nothing_and_bans_are_paged() -> None:
         assert len(set(seen)) == len(seen) == 700
         for text, matched in (("MAIL", 350), ("198.51.101.0/25", 256), ("x", 0)):
             assert member.get(f"{path}?text={text}")["matched"] == matched, text
+        # With long answers, even a sanitized member reaches its limit of size well before that of time.
+        for number in range(8):
+            Host(member, f"{number}".rjust(32, "h")).report("--jail", '"' * 64, BANNED)
         try:
             member.request("POST", f"{path}/lookup", f"{BANNED}\n".encode() * 80000, token=hosts[0].token)
             raise AssertionError("a host has got an answer of any length")
