@@ -192,6 +192,7 @@ def check_harmed_files(story: Story, member: Member) -> None:
     restart(story, member, signal.SIGKILL, lambda: None, None)
     restart(story, member, signal.SIGKILL, file.unlink, "is missing")
     restart(story, member, signal.SIGTERM, cut, "is incomplete, as after a power cut")
+    restart(story, member, signal.SIGTERM, lambda: file.write_bytes(b""), "is incomplete, as after a power cut")
     restart(story, member, signal.SIGTERM, flip_every_page, "is incomplete, as after a power cut")
     story.ids.append(member.ask(title="retried", hypotheses=["yes", "no"], mode="pool"))
     report = {"question": story.ids[-1], "observation": "old", "llr": 1}
