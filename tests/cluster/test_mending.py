@@ -54,12 +54,18 @@ def two_are_damaged_at_once(cluster: Cluster, question: str) -> None:
 
 def files_vanish_under_a_running_member(cluster: Cluster, member: Member, question: str) -> None:
     tell_much(cluster, question, "third")
-    before = mended(member)
+    expected = mended(member) + 3
     old, current = bodies(member)
     os.truncate(old, 4096)
-    os.remove(current)
-    cluster.wait_until(lambda: mended(member) >= before + 3, "it has fetched the three batches again")
-    tell_much(cluster, question, "fourth")
+    with open(current, "rb") as removed:
+        os.remove(current)
+        # Until it next checks its files, the member writes into the removed one, and must fetch those batches too.
+        for name in ("fourth", "fifth", "sixth", "seventh"):
+            size = removed.seek(0, os.SEEK_END)
+            tell_much(cluster, question, name)
+            expected += removed.seek(0, os.SEEK_END) > size
+            cluster.wait_until(lambda count=expected: mended(member) >= count, "it has fetched the lost batches again")
+    assert set(bodies(member)) - {old, current}, "it has begun no new file"
     cluster.run("backup", member.directory, os.path.join(cluster.directory, "backup"))
     key = os.path.join(member.directory, "key")
     os.rename(key, key + ".away")
