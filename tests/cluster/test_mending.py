@@ -54,19 +54,24 @@ def two_are_damaged_at_once(cluster: Cluster, question: str) -> None:
 
 def files_vanish_under_a_running_member(cluster: Cluster, member: Member, question: str) -> None:
     tell_much(cluster, question, "third")
-    expected = mended(member) + 3
+    expected = mended(member) + 2
     old, current = bodies(member)
     os.truncate(old, 4096)
-    with open(current, "rb") as removed:
-        os.remove(current)
-        # Until it next checks its files, the member writes into the removed one, and must fetch those batches too.
-        for name in ("fourth", "fifth", "sixth", "seventh"):
-            size = removed.seek(0, os.SEEK_END)
-            tell_much(cluster, question, name)
-            expected += removed.seek(0, os.SEEK_END) > size
-            cluster.wait_until(lambda count=expected: mended(member) >= count, "it has fetched the lost batches again")
-    assert set(bodies(member)) - {old, current}, "it has begun no new file"
+    cluster.wait_until(lambda: mended(member) >= expected, "while idle, it has fetched the two cut batches again")
+    os.remove(current)
+    # Until it next checks its files, the member writes into the removed one, and must fetch those batches too.
+    for number in range(20):
+        expected += 1
+        tell_much(cluster, question, f"later {number}")
+        if begun := set(bodies(member)) - {old, current}:
+            break
+        cluster.wait_until(lambda count=expected: mended(member) > count, "it has fetched that batch again too")
+    assert begun, "it has begun no new file"
+    cluster.wait_until(lambda: mended(member) >= expected, "it has fetched the lost batches again")
+    tell_much(cluster, question, "last")
     cluster.run("backup", member.directory, os.path.join(cluster.directory, "backup"))
+    os.remove(begun.pop())
+    cluster.wait_until(lambda: mended(member) >= expected + 2, "while idle, it has fetched the new file's batches")
     key = os.path.join(member.directory, "key")
     os.rename(key, key + ".away")
     cluster.wait_until(lambda: "file_lost" in causes(member), "it misses its key")
