@@ -164,7 +164,7 @@ static enum status predictions_take(void *context, const struct prediction *row,
             work->numbered, work->named);
     TRY(predictions_place_case(work->predictions, row->subject, row->line, &at, ret_blame));
     int8_t *truth = &work->predictions->lineup.truths[at];
-    if (row->truth != PLAIN_NO_VOTE && work->is_answers == work->has_answers) {
+    if (row->truth != PLAIN_NO_VOTE && work->is_answers == work->has_answers && !work->predictions->ignores_truth) {
         if (*truth >= 0 && *truth != (int8_t)row->truth)
             return blame_line(ret_blame, row->line, STATUS_CONFLICT,
                               "\"%.*s\" has two different known answers; an id must mean the same case in all files",
@@ -232,6 +232,10 @@ static enum status predictions_read_all(struct importer *importer, const char *c
         work->is_answers = i == count;
         if (i >= loaded && i < count) TRY(input_load(importer, places[i], &inputs[i]));
         TRY(predictions_read(importer, &inputs[i], work));
+        uint32_t models = 0;
+        for (uint32_t j = 0; j < MEMBERS_MAX; j++) models += work->seats[j].input == &inputs[i];
+        if (models > 1 && count > 1 && work->predictions->crowded == NULL)
+            work->predictions->crowded = strdup(inputs[i].name);
     }
     return input_check_rules(importer, work->rules_met);
 }
@@ -248,7 +252,8 @@ enum status predictions_load(struct importer *importer, const char *const *place
     if (status == STATUS_OK) status = predictions_read_all(importer, places, count, inputs, &work);
     for (size_t i = 0; i <= count; i++) input_free(&inputs[i]);
     free(inputs);
-    return status == STATUS_OK ? predictions_check_known(importer, predictions, answers) : status;
+    if (status != STATUS_OK || predictions->ignores_truth) return status;
+    return predictions_check_known(importer, predictions, answers);
 }
 
 enum status predictions_check_known(struct importer *importer, const struct predictions *predictions,
@@ -266,6 +271,7 @@ enum status predictions_check_known(struct importer *importer, const struct pred
 void predictions_free(struct predictions *predictions) {
     for (uint32_t j = 0; j < predictions->lineup.judges_count; j++) json_decref(predictions->names[j]);
     json_decref(predictions->hypotheses);
+    free(predictions->crowded);
     dictionary_free(&predictions->subjects);
     lineup_free(&predictions->lineup);
 }

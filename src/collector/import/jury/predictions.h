@@ -13,10 +13,12 @@
 /* All zeros is empty. */
 struct predictions {
     json_t *hypotheses; /* may be set; the files give them otherwise */
+    bool ignores_truth; /* may be set: no known answer is taken, and none is needed */
     struct lineup lineup;
     struct dictionary subjects;          /* in the order of the lineup's cases, each with its place from 1 */
     const struct dictionary_entry *last; /* that was asked for */
     json_t *names[MEMBERS_MAX];          /* of the judges */
+    char *crowded;                       /* the first of several files that holds more than one model, or NULL */
 };
 
 /* Reads files, URLs or "-", and says in notes how. `first` is the first of them, loaded already, and is used up. Known answers are
