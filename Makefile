@@ -13,8 +13,9 @@ JOBS   ?=
 SEEDS  ?= 100
 # A folder with labels.csv and truth.csv for `make lab`; empty: none.
 LABELS ?=
-# Minutes that the soak runs, and its seed; empty: a new one.
+# Minutes that the soak runs.
 M      ?= 10
+# The seed of all tests; empty: a fixed one, and in release-check a new one.
 SEED   ?=
 # Seconds that each fuzz target runs.
 T      ?= 60

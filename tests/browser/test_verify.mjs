@@ -10,7 +10,7 @@ import test from 'node:test';
 import * as verify from '../../web/verify.js';
 
 const world = JSON.parse(process.env.WORLD);
-const seed = Number(process.env.SEED ?? Date.now() % 2 ** 31);
+const seed = Number(process.env.SEED || 1);
 // 1 changes every byte of the verdict's file and every line of the others, and takes minutes.
 const STRIDE = Number(process.env.STRIDE ?? 20);
 console.log(`seed ${seed}`);

@@ -16,6 +16,7 @@ from cometbft import Node
 
 SANITIZED = "CREDIMUS_SANITIZED" in os.environ  # the program's memory is then the sanitizer's, and says nothing
 ENGINE = os.environ.get("CREDIMUS_ENGINE", "native")  # of every cluster that names none, from rules 3 on
+SEED = int(os.environ.get("SEED") or 1)
 
 
 # Abstract sockets, named after ports: they keep other tests off those ports until this process ends.
@@ -66,8 +67,8 @@ def listing(directory, but=()):
 
 
 def dice(place=1):
-    """Chance by the seed that stands at this place of the command line, or by a new one. It is printed, and replays the run."""
-    seed = int(sys.argv[place]) if len(sys.argv) > place else random.randrange(1 << 32)
+    """Chance by the seed that stands at this place of the command line, or by SEED. It is printed, and replays the run."""
+    seed = int(sys.argv[place]) if len(sys.argv) > place else SEED
     print(f"seed {seed}", flush=True)
     return random.Random(seed)
 

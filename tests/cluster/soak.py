@@ -18,7 +18,7 @@ import time
 import skips
 import network
 from clocks import Clocks, library, no_library
-from cluster import Refused
+from cluster import SEED, Refused
 from roster import in_epoch, key_of, next_key, nothing_waits, post_change
 from story import NO_ANSWER, Story
 
@@ -339,7 +339,7 @@ def arguments():
         minutes = float(sys.argv[1])
         if not 0 < minutes <= 10000:
             raise ValueError(f"{sys.argv[1]} minutes: above 0 and at most 10000")
-        return minutes, int(sys.argv[2]) if len(sys.argv) == 3 else random.randrange(1 << 32)
+        return minutes, int(sys.argv[2]) if len(sys.argv) == 3 else SEED
     except ValueError as wrong:
         print(f"soak: {wrong}\n\n{__doc__}", file=sys.stderr)
         sys.exit(2)

@@ -7,6 +7,7 @@ import sys
 import time
 
 import network
+from cluster import SEED
 from network import LONG, call
 from story import Story, tell_all
 
@@ -134,7 +135,6 @@ def disk_full():
 
 
 network.enter()
-SEED = int(os.environ.get("SEED", random.randrange(1 << 32)))
 tell_all([globals()[name] for name in sys.argv[1:]] or [
     slow_member, stopped_and_continued, kill_storm, no_descriptors_left, disk_full,
 ])

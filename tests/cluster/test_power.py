@@ -20,11 +20,10 @@ from pathlib import Path
 
 import network
 import skips
-from cluster import Cluster
+from cluster import SEED, Cluster
 
 BINARY, LIBRARY = os.path.abspath(os.environ["CREDIMUS"]), os.path.abspath(sys.argv[1])
 MKFS = "mkfs." + os.environ.get("FS", "ext4")
-SEED = int(os.environ.get("SEED") or random.randrange(1 << 30))
 DICE = random.Random(SEED)
 SHUT_DOWN, KEEP_NAMES, KEEP_NOTHING = 0x8004587D, 1, 2  # an ioctl, with and without writing the journal
 LEFT, HANGS = range(2)

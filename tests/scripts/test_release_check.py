@@ -107,6 +107,16 @@ class ReleaseCheck(Project):
         self.check("model", expect=1, DO="false")
         self.assertIn("model.log", self.check("model", ONLY="model", MAKEFLAGS=" -- ONLY=model"))
 
+    def test_each_run_has_a_new_seed_unless_one_is_given(self) -> None:
+        def seed(**variables: str) -> str:
+            self.check("model", expect=1, DO='echo "SEED=$SEED"; false', **variables)
+            logged, seen = self.read("build-checks/model.log").splitlines()[:2]
+            self.assertEqual(logged, seen)
+            return seen
+
+        self.assertNotEqual(seed(), seed())
+        self.assertEqual(seed(SEED="7"), "SEED=7")
+
     def test_a_check_whose_servers_cannot_be_had_fails(self) -> None:
         self.assertRegex(self.check("cometbft", expect=1, BROKEN="yes"), "cometbft +FAILED")
         self.assertFalse((self.folder / "build").exists())

@@ -1,11 +1,12 @@
 /* The trimmed rule against a plain model in floating point, and against brute force over coalitions.
- * SEED=N replays one group. */
+ * SEED=N begins with that group. */
 #include "oracle.h"
 
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "../seed.h"
 #include "base/prng.h"
 #include "belief/question.h"
 #include "belief/trimmed.h"
@@ -93,9 +94,8 @@ static long double trimmed_test_model(const struct trimmed_test_group *group, ui
 }
 
 static void trimmed_test_each_group(void (*check)(struct prng *prng, const struct trimmed_test_group *group)) {
-    const char *replay = getenv("SEED");
-    const uint64_t first = replay != NULL ? strtoull(replay, NULL, 10) : 1;
-    for (uint64_t seed = first; seed < first + (replay != NULL ? 1 : GROUPS); seed++) {
+    const uint64_t first = seed_of_run();
+    for (uint64_t seed = first; seed < first + GROUPS; seed++) {
         struct prng prng = prng_seeded(seed);
         const struct trimmed_test_group group = trimmed_test_draw(&prng, seed);
         check(&prng, &group);

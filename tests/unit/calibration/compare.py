@@ -7,7 +7,6 @@ SEED and COUNT in the environment replay a run; the seed is printed.
 import contextlib
 import io
 import os
-import random
 import subprocess
 import sys
 
@@ -23,7 +22,7 @@ def main():
     sys.path.insert(0, sys.argv[1])
     sys.dont_write_bytecode = True
     import calibration  # pylint: disable=import-outside-toplevel
-    seed = int(os.environ.get("SEED", random.SystemRandom().randrange(2**32)))
+    seed = int(os.environ.get("SEED") or 1)
     count = int(os.environ.get("COUNT", 12))
     print(f"seed {seed}, {count} families")
     kinds = [None, calibration.NEWER]

@@ -6,10 +6,10 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <time.h>
 
 #include <cmocka.h>
 
+#include "../seed.h"
 #include "base/prng.h"
 #include "machine/topic_reads.h"
 #include "wire/delta.h"
@@ -111,10 +111,9 @@ static void changes_test_apply(const struct list_span *span, uint64_t from) {
 }
 
 static void random_changes_beyond_its_room_then_each_delta_fits_or_none_is_given(void **state) {
-    const uint64_t seed = getenv("SEED") != NULL ? strtoull(getenv("SEED"), NULL, 10) : (uint64_t)time(NULL);
+    const uint64_t seed = seed_of_run();
     unsigned missed = 0;
     (void)state;
-    print_message("SEED=%" PRIu64 "\n", seed);
     struct prng prng = prng_seeded(seed);
     while (height < HEIGHTS) {
         struct list_span span;

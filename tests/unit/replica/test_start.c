@@ -8,6 +8,7 @@
 
 #include <cmocka.h>
 
+#include "../seed.h"
 #include "base/prng.h"
 #include "base/region.h"
 #include "cluster.h"
@@ -218,12 +219,8 @@ static void start_test_tell_story(uint64_t seed) {
 
 static void any_history_then_both_ways_to_start_come_to_the_same(void **state) {
     (void)state;
-    const char *given = getenv("SEED");
-    if (given != NULL) {
-        start_test_tell_story(strtoull(given, NULL, 10));
-        return;
-    }
-    for (uint64_t seed = 1; seed <= 12; seed++) {
+    const uint64_t first = seed_of_run();
+    for (uint64_t seed = first; seed < first + 12; seed++) {
         print_message("seed %llu\n", (unsigned long long)seed);
         start_test_tell_story(seed);
     }

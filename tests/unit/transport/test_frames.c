@@ -5,10 +5,10 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <time.h>
 
 #include <cmocka.h>
 
+#include "../seed.h"
 #include "base/limits.h"
 #include "base/num.h"
 #include "base/prng.h"
@@ -48,9 +48,7 @@ static size_t make_stream(struct prng *prng, uint8_t *stream, size_t capacity, s
 static void stream_cut_anywhere_then_same_frames(void **state) {
     (void)state;
     enum { STREAM_BYTES = 4000000, SIZES_MAX = 3000 };
-    uint64_t seed = (uint64_t)time(NULL);
-    print_message("seed %llu\n", (unsigned long long)seed);
-    struct prng prng = prng_seeded(seed);
+    struct prng prng = prng_seeded(seed_of_run());
     uint8_t *stream = malloc(STREAM_BYTES);
     static size_t sizes[SIZES_MAX];
     size_t count;

@@ -5,10 +5,10 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <time.h>
 
 #include <cmocka.h>
 
+#include "../seed.h"
 #include "base/limits.h"
 #include "base/prng.h"
 #include "transport/queue.h"
@@ -16,9 +16,7 @@
 static void frames_put_and_taken_at_random_then_same_stream(void **state) {
     (void)state;
     enum { EXPECTED_BYTES = 8000000 };
-    uint64_t seed = (uint64_t)time(NULL);
-    print_message("seed %llu\n", (unsigned long long)seed);
-    struct prng prng = prng_seeded(seed);
+    struct prng prng = prng_seeded(seed_of_run());
     uint8_t *expected = malloc(EXPECTED_BYTES);
     uint8_t *frame = malloc(100000);
     size_t put = 0;
