@@ -100,6 +100,7 @@ static int fit_odds_conclude(struct engine_run *run, struct fit_odds *job) {
     for (uint32_t j = 0; j < lineup->judges_count && !job->wish->is_ballots; j++)
         (void)known_cast(&job->terms, lineup, &lineup->judges[j], json_string_value(predictions->names[j]),
                          job->warnings);
+    if (!job->wish->is_ballots) known_warn_of_base_rates(&run->importer, &job->terms, lineup, job->warnings);
     json_t *report = fit_odds_report(job);
     if (run->invocation->json) {
         command_print_json(report, 0);

@@ -1,6 +1,8 @@
 /* The options of a guide (cmd/import/guide_options.h). */
 #include "cmd/import/guide_options.h"
 
+#include "reader/evidence/base_rates.h"
+
 static int guide_options_refuse(const struct invocation *invocation, uint32_t option, const char *text) {
     char roles[512] = "";
     struct writer writer = writer_of(roles, sizeof roles - 1);
@@ -14,15 +16,24 @@ static int guide_options_refuse(const struct invocation *invocation, uint32_t op
                           (int)(strlen(spec->value) - strlen("...")), spec->value, text, roles);
 }
 
-static int guide_options_read_scale(const struct invocation *invocation, enum score_scale *ret_scale) {
+static int guide_options_read_scores(const struct invocation *invocation, struct guide *guide) {
     const struct option_spec *specs = invocation->command->options;
     const char *name;
     uint32_t option = 0;
     while (specs[option].name != NULL && strcmp(specs[option].name, "scores") != 0) option++;
-    if (specs[option].name == NULL || !option_given(invocation, option)) return COMMAND_DONE;
+    if (specs[option].name == NULL) return COMMAND_DONE;
+    guide->base_rates = option_text(invocation, option + 1, NULL);
+    for (uint32_t i = 0; i < invocation->repeats_count; i++)
+        if (invocation->repeats[i].option == option + 1 && invocation->repeats[i].value != guide->base_rates)
+            return command_misuse(invocation, "--base-rates is given twice; put commas between the classes");
+    if (guide->base_rates != NULL && !base_rates_valid(guide->base_rates))
+        return command_misuse(invocation,
+                              "--base-rates takes shares above 0 and below 1, like ill=0.05,well=0.95, not \"%s\"",
+                              guide->base_rates);
+    if (!option_given(invocation, option)) return COMMAND_DONE;
     int code = option_word(invocation, option, score_scale_names, score_scale_names[0], &name);
     for (unsigned i = 0; code == COMMAND_DONE && score_scale_names[i] != NULL; i++)
-        if (strcmp(name, score_scale_names[i]) == 0) *ret_scale = SCALE_PROBABILITIES + i;
+        if (strcmp(name, score_scale_names[i]) == 0) guide->scale = SCALE_PROBABILITIES + i;
     return code;
 }
 
@@ -48,5 +59,5 @@ int guide_options_read(const struct invocation *invocation, uint32_t first, stru
         ret_guide->times.order = order[0] == 'd'   ? MOMENT_DAY_FIRST
                                  : order[0] == 'm' ? MOMENT_MONTH_FIRST
                                                    : MOMENT_YEAR_FIRST;
-    return code == COMMAND_DONE ? guide_options_read_scale(invocation, &ret_guide->scale) : code;
+    return code == COMMAND_DONE ? guide_options_read_scores(invocation, ret_guide) : code;
 }

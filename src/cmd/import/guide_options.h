@@ -14,9 +14,10 @@ enum { GUIDE_COLUMN, GUIDE_MAP, GUIDE_ONLY, GUIDE_TIMEZONE, GUIDE_DATES, GUIDE_O
     {"only", "COLUMN=VALUE...", "read only the rows with this value", 0}, \
     {"timezone", "ZONE", "zone of times that name none, like +02:00 or Europe/Berlin (default UTC)", 0}, \
     {"dates", "dmy|mdy|ymd", "whether the day, the month or the year comes first in 01/02/03", 0}
-/* Only for commands that read votes, anywhere in their table. */
+/* Two more, only for commands that read votes, anywhere in their table. */
 #define GUIDE_SCORES_SPEC \
-    {"scores", "SCALE", "what a model's numbers are: probabilities, percentages, logarithms or logits (default: detected)", 0}
+    {"scores", "SCALE", "what a model's numbers are: probabilities, percentages, logarithms or logits (default: detected)", 0}, \
+    {"base-rates", "CLASS=SHARE,...", "divide each probability by its class's share of all cases, so that a rare class can win", 0}
 /* clang-format on */
 
 /* `first` is their place in the table. Returns COMMAND_DONE, or prints the error and returns COMMAND_USAGE. */

@@ -26,7 +26,7 @@ static const struct option_spec options[] = {
     {"min-contributors", "N", "votes and readings: how many judges or sensors are needed (default: three quarters)",
      0},
     {"terms", "FILE", "votes and readings: decide by these, as `credimus fit` writes them", 0},
-    {"hypotheses", "A,B,...", "votes: what they are on (default: as in the first file)", 0},
+    {"hypotheses", "A,B,...", "votes: what they are on (default: as the files have them)", 0},
     GUIDE_SCORES_SPEC,
     {"one-in", "K", "votes: hold a calibrated jury, in which at most 1 case in K gets a wrong verdict", 0},
     {"by-class", NULL, "with --one-in: the bound holds within each true class", 0},
@@ -225,7 +225,7 @@ static int combine_check(const struct invocation *invocation, const struct combi
 
 static int combine_check_terms(const struct invocation *invocation) {
     for (uint32_t option = COMBINE_HYPOTHESES; option < OPTION_GUIDE; option++)
-        if (option_given(invocation, option))
+        if (option_given(invocation, option) && option != COMBINE_BASE_RATES)
             return command_misuse(invocation, "--%s can't be given with --terms", options[option].name);
     return COMMAND_DONE;
 }

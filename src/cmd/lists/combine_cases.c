@@ -83,6 +83,7 @@ static int combine_cases_write(const struct invocation *invocation, struct combi
 
 static void combine_cases_sum_up(const struct importer *importer, const struct combined_cases *cases) {
     const struct known_terms *terms = &cases->terms;
+    known_warn_of_base_rates(importer, terms, &cases->predictions.lineup, cases->warnings);
     if (cases->decided == 0)
         known_warn_of_no_verdict(terms, &cases->predictions.lineup, cases->is_all_known, cases->warnings);
     known_print_warnings(importer, cases->warnings, 0);

@@ -23,6 +23,7 @@ struct lineup_judge {
 struct lineup {
     uint32_t classes, judges_count;
     size_t count, capacity; /* of cases */
+    bool lacks_scores;      /* some answer came without a probability for each class */
     int8_t *truths;
     struct lineup_judge judges[MEMBERS_MAX];
 };

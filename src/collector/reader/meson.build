@@ -12,6 +12,7 @@ reader_lib = static_library('reader',
   'intel/stix_marking.c',
   'list/filters.c', 'list/intake.c', 'list/intake_access.c', 'list/intake_adblock.c', 'list/intake_dns.c', 'list/intake_firewall.c',
   'list/intake_ids.c', 'list/intake_json.c', 'list/intake_lines.c', 'list/intake_proxy.c',
+  'evidence/base_rates.c', 'evidence/short_path.c', 'table/plain_line.c',
   'table/csv.c', 'table/records.c', 'table/sheet.c', 'table/table.c', 'table/table_json.c', 'table/table_layout.c',
   'table/detections.c', 'table/detectors.c', 'table/table_sample.c', 'table/table_subjects.c',
   include_directories: wing_includes, dependencies: reader_deps, override_options: file_by_file + seldom_run)

@@ -122,10 +122,8 @@ static uint64_t dictionary_append(struct dictionary *dictionary, struct slice te
 }
 
 /* Each pass asks for the memory that the next one needs. */
-void dictionary_enter(struct dictionary *dictionary, const struct slice *texts, size_t count,
-                      struct dictionary_entry **ret_entries) {
-    uint64_t hashes[DICTIONARY_BATCH_MAX], *slots[DICTIONARY_BATCH_MAX];
-    dictionary_make_room(dictionary, texts, count);
+static inline void dictionary_approach(const struct dictionary *dictionary, const struct slice *texts, size_t count,
+                                       uint64_t *hashes, uint64_t **slots) {
     for (size_t i = 0; i < count; i++) {
         hashes[i] = dictionary_hash(dictionary, texts[i]);
         slots[i] = dictionary_home(dictionary, hashes[i]);
@@ -135,6 +133,13 @@ void dictionary_enter(struct dictionary *dictionary, const struct slice *texts, 
         slots[i] = dictionary_probe(dictionary, slots[i], hashes[i]);
         if (*slots[i] != 0) __builtin_prefetch(dictionary_entry_of(dictionary, *slots[i]));
     }
+}
+
+void dictionary_enter(struct dictionary *dictionary, const struct slice *texts, size_t count,
+                      struct dictionary_entry **ret_entries) {
+    uint64_t hashes[DICTIONARY_BATCH_MAX], *slots[DICTIONARY_BATCH_MAX];
+    dictionary_make_room(dictionary, texts, count);
+    dictionary_approach(dictionary, texts, count, hashes, slots);
     for (size_t i = 0; i < count; i++) {
         uint64_t *slot = dictionary_seek(dictionary, slots[i], hashes[i], texts[i]);
         if (*slot == 0) *slot = hashes[i] | dictionary_append(dictionary, texts[i]);
@@ -147,6 +152,18 @@ const struct dictionary_entry *dictionary_find(const struct dictionary *dictiona
     uint64_t hash = dictionary_hash(dictionary, text);
     uint64_t slot = *dictionary_seek(dictionary, dictionary_home(dictionary, hash), hash, text);
     return slot != 0 ? dictionary_entry_of(dictionary, slot) : NULL;
+}
+
+void dictionary_find_all(const struct dictionary *dictionary, const struct slice *texts, size_t count,
+                         const struct dictionary_entry **ret_entries) {
+    uint64_t hashes[DICTIONARY_BATCH_MAX], *slots[DICTIONARY_BATCH_MAX];
+    const bool is_empty = dictionary->slots == NULL;
+    CHECK(count <= DICTIONARY_BATCH_MAX);
+    if (!is_empty) dictionary_approach(dictionary, texts, count, hashes, slots);
+    for (size_t i = 0; i < count; i++) {
+        const uint64_t slot = is_empty ? 0 : *dictionary_seek(dictionary, slots[i], hashes[i], texts[i]);
+        ret_entries[i] = slot != 0 ? dictionary_entry_of(dictionary, slot) : NULL;
+    }
 }
 
 const struct dictionary_entry *dictionary_next(const struct dictionary *dictionary,

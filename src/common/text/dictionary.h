@@ -32,6 +32,9 @@ void dictionary_enter(struct dictionary *dictionary, const struct slice *texts, 
                       struct dictionary_entry **ret_entries);
 /* NULL if it is not there. */
 const struct dictionary_entry *dictionary_find(const struct dictionary *dictionary, struct slice text);
+/* The same for up to DICTIONARY_BATCH_MAX texts. */
+void dictionary_find_all(const struct dictionary *dictionary, const struct slice *texts, size_t count,
+                         const struct dictionary_entry **ret_entries);
 /* In the order in which they were added; from the start if `entry` is NULL, and NULL after the last. */
 const struct dictionary_entry *dictionary_next(const struct dictionary *dictionary,
                                                const struct dictionary_entry *entry);

@@ -1,6 +1,8 @@
 /* Words (text/words.h). */
 #include "text/words.h"
 
+#include <pthread.h>
+
 #include "base/check.h"
 #include "text/scan.h"
 
@@ -50,25 +52,14 @@ enum { WORDS_LISTS_MAX = 512, WORDS_PHRASES_MAX = 127, WORDS_INITIALS = 64 };
 
 /* Phrases are numbered from 1, and 0 is none. */
 struct words_index {
-    const char *phrases;
+    const char *_Atomic phrases; /* set last, so that other threads can read the rest without a lock */
     uint8_t first[WORDS_INITIALS];
     uint8_t next[WORDS_PHRASES_MAX + 1];
     uint16_t at[WORDS_PHRASES_MAX + 1];
 };
 
-static const struct words_index *words_index_of(const char *phrases) {
-    static struct words_index indexes[WORDS_LISTS_MAX];
-    CHECK(phrases != NULL);
-    size_t slot = (size_t)((uintptr_t)phrases * UINT64_C(0x9e3779b97f4a7c15) >> 32) % WORDS_LISTS_MAX, tries = 0;
-    while (indexes[slot].phrases != phrases && indexes[slot].phrases != NULL) {
-        slot = (slot + 1) % WORDS_LISTS_MAX;
-        tries++;
-        CHECK(tries < WORDS_LISTS_MAX);
-    }
-    struct words_index *index = &indexes[slot];
-    if (index->phrases != NULL) return index;
+static void words_sort(const char *phrases, struct words_index *index) {
     uint8_t count = 0;
-    index->phrases = phrases;
     for (size_t at = 0; phrases[at] != '\0'; at++) {
         if (at > 0 && phrases[at - 1] != '|') continue;
         CHECK(count < WORDS_PHRASES_MAX && at <= UINT16_MAX);
@@ -79,7 +70,23 @@ static const struct words_index *words_index_of(const char *phrases) {
         index->next[count] = *first;
         *first = count;
     }
-    return index;
+    index->phrases = phrases;
+}
+
+static const struct words_index *words_index_of(const char *phrases) {
+    static struct words_index indexes[WORDS_LISTS_MAX];
+    static pthread_mutex_t sorting = PTHREAD_MUTEX_INITIALIZER;
+    const size_t home = (size_t)((uintptr_t)phrases * UINT64_C(0x9e3779b97f4a7c15) >> 32);
+    for (size_t tries = 0;; tries++) {
+        struct words_index *index = &indexes[(home + tries) % WORDS_LISTS_MAX];
+        CHECK(phrases != NULL && tries < WORDS_LISTS_MAX);
+        if (index->phrases == NULL) {
+            MUST(pthread_mutex_lock(&sorting));
+            if (index->phrases == NULL) words_sort(phrases, index);
+            MUST(pthread_mutex_unlock(&sorting));
+        }
+        if (index->phrases == phrases) return index;
+    }
 }
 
 struct slice words_find(struct slice text, const char *phrases) {

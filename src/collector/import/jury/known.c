@@ -10,9 +10,13 @@
 #include "base/num.h"
 #include "codec/utf8.h"
 #include "fit/odds_trial.h"
+#include "text/scan.h"
+#include "text/text.h"
 
 /* A class is rare if an even share would be over so many times its own. */
 enum { KNOWN_RARITY = 3 };
+/* A model hardly ever answers a class that is true over so many times as often, in enough cases to tell. */
+enum { KNOWN_NEGLECT = 3, KNOWN_NEGLECTED_MIN = 10 };
 
 static bool known_has_warned(const json_t *warnings, const char *start) {
     for (size_t i = 0; i < json_array_size(warnings); i++)
@@ -103,6 +107,56 @@ void known_warn_of_record(const struct known_terms *terms, const struct conforma
             warnings,
             "%s does no better than chance on its known answers; check that its columns name the right classes",
             name);
+}
+
+/* As a shell takes it. A class without known cases counts as having one. */
+static void known_put_base_rates(const struct known_terms *terms, const struct lineup *lineup, struct text *out) {
+    double counts[HYPOTHESES_MAX] = {0}, all = 0;
+    bool is_plain = true;
+    for (size_t at = 0; at < lineup->count; at++)
+        if (lineup->truths[at] >= 0) counts[lineup->truths[at]]++;
+    for (uint32_t h = 0; h < lineup->classes; h++) {
+        all += counts[h] = fmax(counts[h], 1);
+        is_plain &= scan_only(slice_of_text(known_class(terms, h)),
+                              "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_-." SCAN_DIGITS);
+    }
+    text_put_text(out, is_plain ? "--base-rates " : "--base-rates '");
+    for (uint32_t h = 0; h < lineup->classes; h++) {
+        for (const char *at = known_class(terms, h); *at != '\0'; at++)
+            text_put_text(out, *at == '\'' ? "'\\''" : (char[]){*at, '\0'});
+        text_format(out, "=%.3g%s", fmin(counts[h] / all, 0.999),
+                    h + 1 < lineup->classes ? ","
+                    : is_plain              ? ""
+                                            : "'");
+    }
+    CHECK(!out->failed);
+}
+
+void known_warn_of_base_rates(const struct importer *importer, const struct known_terms *terms,
+                              const struct lineup *lineup, json_t *warnings) {
+    if (lineup->lacks_scores || guide_has_base_rates(&importer->guide)) return;
+    for (const struct lineup_judge *judge = lineup->judges; judge < lineup->judges + lineup->judges_count; judge++) {
+        size_t said[HYPOTHESES_MAX] = {0}, right[HYPOTHESES_MAX] = {0}, known = 0;
+        for (size_t at = 0; at < lineup->count; at++) {
+            if (lineup->truths[at] < 0 || judge->answers[at] < 0) continue;
+            said[judge->answers[at]]++;
+            right[lineup->truths[at]]++;
+            known++;
+        }
+        for (uint32_t h = 0; h < lineup->classes; h++) {
+            if (right[h] < KNOWN_NEGLECTED_MIN || said[h] * KNOWN_NEGLECT >= right[h] ||
+                3 * right[h] * lineup->classes > 2 * known)
+                continue;
+            struct text option = {0};
+            known_put_base_rates(terms, lineup, &option);
+            known_warn(
+                warnings,
+                "\"%s\" is hardly ever a model's answer: in %zu known cases, while it is true in %zu. To let a rare class win, add %.*s",
+                known_class(terms, h), said[h], right[h], (int)option.bytes, option.data);
+            text_free(&option);
+            return;
+        }
+    }
 }
 
 void known_warn_of_shift(const struct known_terms *terms, struct shift_finding finding, const char *name,

@@ -20,6 +20,9 @@ bool known_warn_of_count(const struct known_terms *terms, const struct conformal
 /* Of a class that is rare or short of answers, and of a model without mistakes. */
 void known_warn_of_record(const struct known_terms *terms, const struct conformal_calibration *calibration,
                           const char *name, json_t *warnings);
+/* Of a rare class that some judge hardly ever answers, if --base-rates would help. */
+void known_warn_of_base_rates(const struct importer *importer, const struct known_terms *terms,
+                              const struct lineup *lineup, json_t *warnings);
 void known_warn_of_shift(const struct known_terms *terms, struct shift_finding finding, const char *name,
                          json_t *warnings);
 /* `repeated` of the new cases have the subject of a known one. */

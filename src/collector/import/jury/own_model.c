@@ -8,6 +8,7 @@
 #include "import/jury/known.h"
 #include "import/jury/predictions.h"
 #include "import/weigh/offline.h"
+#include "reader/evidence/base_rates.h"
 #include "reader/evidence/vote.h"
 #include "reader/field/score.h"
 #include "text/scan.h"
@@ -85,6 +86,7 @@ static enum status own_model_take_known(void *context, const struct prediction *
     struct dictionary_entry *entry;
     if (row->judge.bytes > 0) dictionary_enter(&model->judges, &row->judge, 1, &entry);
     if (row->subject.bytes <= SUBJECT_BYTES_MAX) dictionary_enter(&model->subjects, &row->subject, 1, &entry);
+    known->lacks_scores |= predictions_lacks_scores(row, known->classes);
     if (row->form > model->form) model->form = row->form;
     return predictions_keep_form(&model->form_name, row, ret_blame);
 }
@@ -113,6 +115,7 @@ static enum status own_model_measure(struct own_model *model, const json_t *topi
     if (known_warn_of_count(&model->terms, &model->calibration, input.name, model->warnings))
         return known_refuse(importer, model->warnings);
     known_warn_of_record(&model->terms, &model->calibration, "this model", model->warnings);
+    known_warn_of_base_rates(importer, &model->terms, &model->known, model->warnings);
     known_print_warnings(importer, model->warnings, 0);
     shift_begin(&model->known, model->known.judges, &model->shift);
     return STATUS_OK;
@@ -295,6 +298,11 @@ enum status own_model_vote(struct own_model *model, const char *typed, json_t **
         return importer_fail(model->importer, STATUS_USAGE, "the known cases have %s; the classes are %s",
                              forms[model->form], classes.text);
     }
+    struct base_rates rates;
+    struct blame blame;
+    /* The known cases had this form, and were divided too. */
+    MUST(base_rates_of(&model->importer->guide, model->terms.hypotheses, &rates, &blame));
+    MUST(base_rates_divide(&rates, &row, scores, &blame));
     const struct conformal_ballot ballot = conformal_cast(record, predictions_guess(&row, record->classes));
     if (ballot.answer < 0) {
         importer_note(model->importer, "no class leads, so this ballot abstains");

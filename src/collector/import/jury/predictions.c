@@ -3,16 +3,14 @@
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "import/jury/predictions_work.h"
 #include "import/weigh/offline.h"
 #include "reader/evidence/vote.h"
 #include "wire/field.h"
 #include "wire/item.h"
 
-enum {
-    PREDICTIONS_CELLS_MAX = 1 << 28, /* cases times judges: 3.5 GB */
-    /* Files are searched for classes until they are this large together. By then the rest will hardly have others. */
-    PREDICTIONS_SURVEY_BYTES = 4 << 20,
-};
+/* Files are searched for classes until they are this large together. By then the rest will hardly have others. */
+enum { PREDICTIONS_SURVEY_BYTES = 4 << 20 };
 
 struct conformal_guess predictions_guess(const struct prediction *row, uint32_t classes) {
     if (row->form == PREDICTION_PROBABILITIES)
@@ -78,20 +76,6 @@ enum status predictions_add_judge(struct predictions *predictions, struct slice 
 
 /* Rows. */
 
-struct predictions_work {
-    struct predictions *predictions;
-    const struct input *input; /* that is being read */
-    bool is_answers, has_answers, is_alone;
-    uint32_t judge; /* of the last row */
-    struct predictions_seat {
-        struct slice name;         /* as its rows have it */
-        const struct input *input; /* the last that has it */
-        const char *form;          /* of its first answer; NULL until then */
-    } seats[MEMBERS_MAX];
-    const char *named, *numbered; /* a file that names its subjects, and one that doesn't */
-    uint64_t rules_met;
-};
-
 /* Whether `other` is the path `known` with "new" or "today" for "known". Any looser rule could measure one model by another's record. */
 static bool predictions_is_known_of(const char *known, const char *other) {
     static const char word[] = "known", *const partners[] = {"new", "today"};
@@ -132,6 +116,7 @@ static enum status predictions_find_judge(struct predictions_work *work, const s
         if (row->judge.bytes > 0)
             work->seats[found].name = slice_of_text(json_string_value(predictions->names[found]));
     }
+    memset(predictions_digests(work, found), 0, predictions->lineup.count * sizeof(uint32_t));
     work->seats[found].input = work->input;
     work->judge = found;
     return STATUS_OK;
@@ -148,6 +133,9 @@ static enum status predictions_take_guess(struct predictions_work *work, const s
             "an earlier file of the same model has this case too; each case needs an id of its own, so row numbers won't do");
     TRY(predictions_keep_form(&seat->form, row, ret_blame));
     lineup_set(&lineup->judges[work->judge], at, predictions_guess(row, lineup->classes));
+    lineup->lacks_scores |= predictions_lacks_scores(row, lineup->classes);
+    seat->forms |= (unsigned)(row->vote != PLAIN_NO_VOTE) << row->form;
+    predictions_digests(work, work->judge)[at] = row->digest;
     return STATUS_OK;
 }
 
@@ -164,7 +152,7 @@ static enum status predictions_take(void *context, const struct prediction *row,
             work->numbered, work->named);
     TRY(predictions_place_case(work->predictions, row->subject, row->line, &at, ret_blame));
     int8_t *truth = &work->predictions->lineup.truths[at];
-    if (row->truth != PLAIN_NO_VOTE && work->is_answers == work->has_answers && !work->predictions->ignores_truth) {
+    if (row->truth != PLAIN_NO_VOTE && predictions_takes_truth(work)) {
         if (*truth >= 0 && *truth != (int8_t)row->truth)
             return blame_line(ret_blame, row->line, STATUS_CONFLICT,
                               "\"%.*s\" has two different known answers; an id must mean the same case in all files",
@@ -198,6 +186,10 @@ static enum status predictions_read(struct importer *importer, struct input *inp
                                      .is_alone = work->is_alone};
     work->predictions->lineup.classes = (uint32_t)classes;
     work->input = input;
+    work->earlier_cases = work->predictions->lineup.count;
+    struct short_receiver receiver = predictions_receiver;
+    if (work->predictions->piece_bytes > 0) receiver.piece_bytes = work->predictions->piece_bytes;
+    if (!work->is_answers && receiver.piece_bytes < SIZE_MAX) reading.short_path = &receiver;
     enum status status = input_plain_rows(importer, input, &reading);
     work->rules_met |= work->is_alone ? UINT64_MAX : reading.rules_met;
     json_decref(topic);

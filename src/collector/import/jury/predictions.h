@@ -14,6 +14,8 @@
 struct predictions {
     json_t *hypotheses; /* may be set; the files give them otherwise */
     bool ignores_truth; /* may be set: no known answer is taken, and none is needed */
+    size_t piece_bytes; /* may be set: of the short path, or SIZE_MAX to do without it */
+    size_t short_rows;  /* that took it */
     struct lineup lineup;
     struct dictionary subjects;          /* in the order of the lineup's cases, each with its place from 1 */
     const struct dictionary_entry *last; /* that was asked for */
@@ -42,6 +44,9 @@ enum status predictions_add_judge(struct predictions *predictions, struct slice 
 enum status predictions_check_subject(struct slice subject, uint64_t line, struct blame *ret_blame) MUST_USE;
 
 struct conformal_guess predictions_guess(const struct prediction *row, uint32_t classes);
+static inline bool predictions_lacks_scores(const struct prediction *row, uint32_t classes) {
+    return row->vote != PLAIN_NO_VOTE && !prediction_rates_all(row->form, classes);
+}
 /* A judge's gaps can be ranked together only if all its answers have one form: a bare label would pass for the surest. `form` is
  * NULL until the first. STATUS_CONFLICT. */
 enum status predictions_keep_form(const char **form, const struct prediction *row, struct blame *ret_blame) MUST_USE;

@@ -33,8 +33,9 @@ struct evidence_file {
     struct evidence_row row;
     struct named_row record; /* of a table, or all fields of a jury's JSON */
     bool is_table;
-    struct blame lack; /* about the first row that has no amount */
-    uint32_t count;    /* of the fields seen so far */
+    struct short_path *short_path; /* may be NULL */
+    struct blame lack;             /* about the first row that has no amount */
+    uint32_t count;                /* of the fields seen so far */
     struct column columns[CSV_FIELDS_MAX];
 };
 
@@ -97,7 +98,9 @@ static struct evidence_terms evidence_terms_of_row(const struct evidence_file *f
     struct evidence_terms terms = file->terms;
     for (uint32_t i = 0; row->has[COLUMN_QUESTION] && i < row->record->count; i++) {
         size_t bytes;
-        if (row->roles[i] != COLUMN_QUESTION || !evidence_needs_terms(row)) continue;
+        if (row->roles[i] != COLUMN_QUESTION ||
+            !(evidence_needs_terms(row) || guide_has_base_rates(file->reading->guide)))
+            continue;
         char *question =
             plain_text(guide_map(file->reading->guide, row->record->columns[i], row->record->values[i]), &bytes);
         if (bytes > 0 && utf8_valid(slice_of(question, bytes))) terms = evidence_terms_of(file->reading, question);
@@ -120,6 +123,8 @@ static enum status evidence_settle(struct evidence_file *file, struct blame *ret
         if (reading->topic != NULL && reading->memory == NULL && !reading->is_fresh) survey_find_time(row);
         TRY(layout_settle(row, reading, ret_blame));
         if (row->has[COLUMN_QUESTION]) reading->hypotheses = NULL;
+        if (!reading->wants_answers)
+            TRY(base_rates_of(reading->guide, row->terms.hypotheses, &row->rates, ret_blame));
     }
     file->settled = row->record->count;
     return STATUS_OK;
@@ -325,12 +330,14 @@ static enum status evidence_take_rows(struct evidence_file *file, struct sheet *
         return evidence_refuse_lack(file, ret_blame);
     if (file->upload != NULL) TRY(evidence_take_zone(file, ret_blame));
     file->reading->first_line = sheet->csv.line;
+    if (file->upload != NULL) file->short_path = short_path_open(&file->row, file->reading, sheet);
     for (struct sheet_row row;;) {
         enum status status = sheet_next(sheet, &row, ret_blame);
         if (status != STATUS_OK) return status == STATUS_NOT_FOUND ? STATUS_OK : status;
         record->line = row.line;
         TRY(evidence_take_values(file, sheet, ret_blame));
         TRY(evidence_take_row(file, record, ret_blame));
+        if (file->short_path != NULL) short_path_run(file->short_path);
     }
 }
 
@@ -361,6 +368,8 @@ static enum status evidence_read_text(struct evidence_file *file, char *text, si
     logger_take_columns(slice_of(text, bytes), &sheet, &file->record);
     evidence_find_marking(file->reading, slice_of(text, (size_t)(sheet.csv.at - text)), sheet.csv.at);
     status = evidence_take_rows(file, &sheet, ret_blame);
+    short_path_close(file->short_path);
+    file->short_path = NULL;
     file->reading->notes.titles = file->record.form == NULL ? sheet.titles : 0;
     file->reading->notes.totals = sheet.totals;
     return status;

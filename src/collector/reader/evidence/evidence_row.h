@@ -2,6 +2,7 @@
 #ifndef READER_EVIDENCE_ROW_H
 #define READER_EVIDENCE_ROW_H
 
+#include "reader/evidence/base_rates.h"
 #include "reader/evidence/upload.h"
 #include "reader/table/records.h"
 #include "text/dictionary.h"
@@ -54,6 +55,7 @@ struct evidence_row {
     struct row_memory *memory;
     const struct survey_column *surveyed[CSV_FIELDS_MAX];
     struct vote_layout layout;
+    struct base_rates rates;
     const struct named_row *record;
     uint64_t number;            /* among the file's, from 1 */
     const struct guide *timing; /* how times are written */

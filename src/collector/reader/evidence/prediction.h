@@ -24,9 +24,27 @@ struct prediction {
     bool is_pending;      /* the judge has not voted yet, which is no abstention */
     uint32_t vote;        /* the label or the likeliest class; PLAIN_NO_VOTE for an abstention or a tie */
     uint32_t truth;       /* the known answer, or PLAIN_NO_VOTE */
+    uint32_t digest;      /* of the answers and numbers, unless it is pending; never 0 */
     enum prediction_form form;
     double confidence;    /* 0 .. 1 */
     const double *scores; /* one for each class: the nearest double to what is written, without a floor */
 };
+
+/* Whether it gives each class a probability. */
+static inline bool prediction_rates_all(enum prediction_form form, uint32_t classes) {
+    return form >= PREDICTION_PROBABILITIES || (form == PREDICTION_CONFIDENCE && classes == 2);
+}
+
+/* PLAIN_NO_VOTE for a tie. It does not branch on the scores, since no processor could predict that. */
+static inline uint32_t prediction_likeliest(const double *scores, uint32_t classes) {
+    double most = scores[0];
+    uint32_t best = 0, leaders = 0;
+    for (uint32_t h = 1; h < classes; h++) most = scores[h] > most ? scores[h] : most;
+    for (uint32_t h = 0; h < classes; h++) {
+        leaders += scores[h] >= most;
+        best += (scores[h] >= most) * h;
+    }
+    return leaders == 1 ? best : PLAIN_NO_VOTE;
+}
 
 #endif

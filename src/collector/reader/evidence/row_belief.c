@@ -174,11 +174,15 @@ enum status row_set_amounts(struct row_work *work) {
     if (!has_scores) TRY(row_set_loglik(work));
     if (row->has[COLUMN_VALUE]) TRY(row_set_value(work));
     bool has_ratio = json_object_get(work->tell, "llr") != NULL || json_object_get(work->tell, "loglik") != NULL;
+    if (guide_has_base_rates(work->reading->guide) && (has_ratio || row->rates.classes == 0))
+        return blame_line(
+            work->blame, row->record->line, STATUS_CONFLICT,
+            "--base-rates divides the probabilities of a question's hypotheses, and this row has none; leave the option out");
     if (has_ratio && label != LAYOUT_NONE)
         TRY(row_check_ratio(work, label));
     else if (has_scores || label != LAYOUT_NONE ||
              (!has_ratio && !row->has[COLUMN_VALUE] &&
-              (row->has[COLUMN_VOTE] || row->layout.scale > SCALE_PROBABILITIES)))
+              (row->has[COLUMN_VOTE] || row->rates.classes > 0 || row->layout.scale > SCALE_PROBABILITIES)))
         TRY(row_set_vote(work));
     else
         TRY(row_set_probability(work));

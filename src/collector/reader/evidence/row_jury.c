@@ -62,7 +62,7 @@ static enum status jury_take_names(struct row_work *work, struct jury_names *nam
                                                        : STATUS_OK;
 }
 
-/* The vote itself, below a hash of its numbers. Never 0. */
+/* The vote itself, below a hash of its numbers and its known answer. Never 0. */
 static uint32_t jury_digest(const struct prediction *prediction, uint32_t classes) {
     bool has_scores = prediction->form >= PREDICTION_PROBABILITIES;
     uint64_t hash = 0, bits;
@@ -71,21 +71,30 @@ static uint32_t jury_digest(const struct prediction *prediction, uint32_t classe
         memcpy(&bits, &score, sizeof bits);
         hash = short_hash_fold(hash ^ bits, h);
     }
-    return (uint32_t)(hash >> 39) << 7 | (prediction->vote == PLAIN_NO_VOTE ? 1 : prediction->vote + 2);
+    return ((uint32_t)(hash >> 39) ^ (prediction->truth & 0x7f)) << 7 |
+           (prediction->vote == PLAIN_NO_VOTE ? 1 : prediction->vote + 2);
+}
+
+/* The digest of the judge's earlier row on this subject, or 0. */
+static uint32_t jury_recall(const struct row_work *work, const struct jury_names *names,
+                            const struct prediction *prediction) {
+    if (work->reading->short_path != NULL)
+        return work->reading->short_path->recall(work->reading->context, prediction);
+    struct dictionary_entry *entry;
+    struct slice key = slice_of(names->text, names->bytes);
+    dictionary_enter(&work->row->memory->votes, &key, 1, &entry);
+    const uint32_t earlier = entry->value;
+    if (earlier == 0) entry->value = prediction->digest;
+    return earlier;
 }
 
 /* STATUS_DUPLICATE: it repeats the judge's row. */
 static enum status jury_check_repeat(struct row_work *work, const struct jury_names *names,
-                                     const struct prediction *prediction) {
-    struct dictionary_entry *entry;
-    struct slice key = slice_of(names->text, names->bytes);
-    uint32_t digest = jury_digest(prediction, work->row->layout.count) ^ (prediction->truth & 0x7f) << 7;
-    dictionary_enter(&work->row->memory->votes, &key, 1, &entry);
-    if (entry->value == digest) return STATUS_DUPLICATE;
-    if (entry->value == 0) {
-        entry->value = digest;
-        return STATUS_OK;
-    }
+                                     struct prediction *prediction) {
+    prediction->digest = jury_digest(prediction, work->row->layout.count);
+    const uint32_t earlier = jury_recall(work, names, prediction);
+    if (earlier == 0) return STATUS_OK;
+    if (earlier == prediction->digest) return STATUS_DUPLICATE;
     struct cell cell = row_cell(work, COLUMN_SUBJECT);
     cell.value = prediction->subject;
     (void)advice_refuse(
@@ -143,6 +152,15 @@ static void jury_add_line(const struct row_work *work, const struct prediction *
                              json_array_get(work->row->terms.hypotheses, prediction->vote));
     upload_add(upload, line, prediction->line);
     json_decref(line);
+}
+
+bool row_read_plain(struct row_work *work, struct row_vote *ret_vote) {
+    struct prediction *prediction = row_vote_begin(work, ret_vote);
+    if ((work->row->layout.has_meanings && row_take_meaning(work) != STATUS_OK) ||
+        row_read_vote(work, ret_vote) != STATUS_OK || jury_take_truth(work, prediction) != STATUS_OK)
+        return false;
+    prediction->digest = jury_digest(prediction, work->row->layout.count);
+    return work->meaning.omission == OMISSION_NONE && work->meaning.marking == MARKING_GREEN;
 }
 
 enum status row_put_prediction(struct row_work *work, struct upload *upload) {

@@ -143,14 +143,8 @@ static bool row_lacks_number(const struct row_work *work, uint32_t column) {
 }
 
 static void row_pick(struct row_vote *vote, uint32_t count, enum prediction_form form) {
-    uint32_t best = 0;
-    bool is_tie = false;
-    for (uint32_t h = 1; h < count; h++) {
-        if (vote->scores[h] >= vote->scores[best]) is_tie = vote->scores[h] <= vote->scores[best];
-        if (vote->scores[h] > vote->scores[best]) best = h;
-    }
     vote->prediction.form = form;
-    vote->prediction.vote = is_tie ? PLAIN_NO_VOTE : best;
+    vote->prediction.vote = prediction_likeliest(vote->scores, count);
 }
 
 static enum status row_read_one_of_two(const struct row_work *work, uint32_t column, uint32_t owner,
@@ -365,7 +359,7 @@ static enum status row_read_labelled(struct row_work *work, uint32_t column, str
     return row_lacks_number(work, number) ? STATUS_OK : row_read_confidence(work, number, vote);
 }
 
-enum status row_read_vote(struct row_work *work, struct row_vote *vote) {
+static enum status row_read_as_written(struct row_work *work, struct row_vote *vote) {
     const struct evidence_row *row = work->row;
     uint32_t label = row_label_column(work), number = row->layout.places[COLUMN_PROBABILITY];
     TRY(row_read_scores(work, vote));
@@ -384,4 +378,13 @@ enum status row_read_vote(struct row_work *work, struct row_vote *vote) {
     }
     TRY(row_read_one_of_two(work, number, row_affirmed(work, number), vote));
     return row_keep_senses(work, number, 1u << vote->owner);
+}
+
+enum status row_read_vote(struct row_work *work, struct row_vote *vote) {
+    TRY(row_read_as_written(work, vote));
+    if (work->row->rates.classes == 0 || work->meaning.omission != OMISSION_NONE) return STATUS_OK;
+    TRY(base_rates_divide(&work->row->rates, &vote->prediction, vote->scores, work->blame));
+    if (vote->prediction.form == PREDICTION_LOGARITHMS) vote->owner = PLAIN_NO_VOTE;
+    if (vote->owner != PLAIN_NO_VOTE) vote->share = vote->scores[vote->owner];
+    return STATUS_OK;
 }

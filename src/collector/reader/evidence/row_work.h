@@ -85,5 +85,7 @@ void row_abstain(struct row_work *work, struct slice cause);
 enum status row_set_amounts(struct row_work *work) MUST_USE;
 /* row_jury.c: that as a jury's. STATUS_DUPLICATE for a repeated row. */
 enum status row_put_prediction(struct row_work *work, struct upload *upload) MUST_USE;
+/* For the short path: the prediction without its names. False if there is anything to note or refuse. */
+bool row_read_plain(struct row_work *work, struct row_vote *ret_vote);
 
 #endif

@@ -9,7 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "reader/evidence/prediction.h"
+#include "reader/evidence/short_path.h"
 #include "reader/report.h"
 
 struct upload_line {
@@ -55,6 +55,8 @@ struct upload_reading {
      * a different one on the same subject is refused. May be NULL. */
     enum status (*predict)(void *context, const struct prediction *row, struct upload *upload,
                            struct blame *ret_blame);
+    /* With `wants_scores`, gets a table's plain rows instead. May be NULL. */
+    const struct short_receiver *short_path;
     bool is_one_judge;  /* `predict` is a member's: as without it, a second judge or a missing subject is refused */
     bool wants_scores;  /* for a calibrated jury: subjects are exact, and no label's score is passed over */
     bool wants_answers; /* a file of known answers: each row's is in `truth`, whatever its column is called */

@@ -75,6 +75,7 @@ struct guide {
     struct guide_rules choices; /* COLUMN=VALUE */
     struct moment_style times;
     enum score_scale scale;
+    const char *base_rates; /* CLASS=SHARE,...; may be NULL */
 };
 
 /* Each adds a rule as it is typed; false if it is malformed or one too many. */
@@ -113,6 +114,10 @@ enum status guide_check(const struct guide *guide, const struct column *columns,
 
 static inline bool guide_has_columns(const struct guide *guide) {
     return guide != NULL && guide->columns.count + guide->choices.count > 0;
+}
+
+static inline bool guide_has_base_rates(const struct guide *guide) {
+    return guide != NULL && guide->base_rates != NULL;
 }
 
 static inline struct moment_style guide_times(const struct guide *guide) {

@@ -246,7 +246,7 @@ bool sheet_open_plain(char *text, size_t bytes, struct sheet *ret_sheet) {
 
 /* Rows. */
 
-static bool is_total_word(struct slice text) {
+bool sheet_is_total(struct slice text) {
     text = sheet_trim(text);
     if (text.bytes > 0 && text.data[text.bytes - 1] == ':') text.bytes--;
     return words_are(text, "total|totals|grand total|sum|summe|gesamt|subtotal|average|mean|mittelwert|durchschnitt");
@@ -268,7 +268,7 @@ static bool only_totals_follow(const struct sheet *sheet) {
         while (at < end && (*at == sheet->csv.separator || strchr(" \t\r\"", *at) != NULL)) at++;
         const char *to = at;
         while (to < end && *to != sheet->csv.separator && *to != '"' && *to != '\r') to++;
-        if (at < to && !is_total_word(slice_of(at, (size_t)(to - at)))) return false;
+        if (at < to && !sheet_is_total(slice_of(at, (size_t)(to - at)))) return false;
         at = end + 1;
     }
     return true;
@@ -293,7 +293,7 @@ enum status sheet_next(struct sheet *sheet, struct sheet_row *ret_row, struct bl
         struct slice first = first_field(record);
         if (first.bytes == 0) continue;
         if (first.data[0] == '#' && record->count != sheet->width) continue; /* a comment */
-        if (!is_total_word(first) || !only_totals_follow(sheet)) break;
+        if (!sheet_is_total(first) || !only_totals_follow(sheet)) break;
         sheet->totals++;
     }
     if (!sheet->is_ragged) TRY(sheet_check_width(sheet, ret_blame));

@@ -58,6 +58,8 @@ enum status sheet_check_width(const struct sheet *sheet, struct blame *ret_blame
 struct slice sheet_name(struct slice field);
 /* Without blanks, no-break spaces included. */
 struct slice sheet_trim(struct slice text);
+/* Whether a row that begins with this field may add up the others. */
+bool sheet_is_total(struct slice text);
 /* STATUS_NOT_FOUND at the end. */
 enum status sheet_next(struct sheet *sheet, struct sheet_row *ret_row, struct blame *ret_blame) MUST_USE;
 

@@ -1,0 +1,121 @@
+/* Joining a million rows is mostly waiting for memory. This end of the short path (reader/evidence/short_path.h) finds cases on all
+ * cores and many at a time, and takes only the rows that bring no new judge, no repeat and no conflict. */
+#include "base/num.h"
+#include "import/jury/predictions_work.h"
+
+/* Rows whose cells are fetched ahead. */
+enum { PREDICTIONS_AHEAD = 12 };
+
+static void predictions_condense(const void *context, const struct prediction *row, struct short_vote *vote) {
+    const struct predictions_work *work = context;
+    lineup_set(&(struct lineup_judge){.answers = &vote->answer, .gaps = &vote->gap}, 0,
+               predictions_guess(row, work->predictions->lineup.classes));
+}
+
+/* Gives each row's first vote the place of its case, from 1, if there is one yet. Files in one order need no hashing. */
+static void predictions_find_cases(const void *context, struct short_vote *votes, size_t rows, uint32_t each) {
+    const struct predictions_work *work = context;
+    const struct dictionary *subjects = &work->predictions->subjects;
+    const struct dictionary_entry *entry = NULL, *entries[DICTIONARY_BATCH_MAX];
+    struct slice texts[DICTIONARY_BATCH_MAX];
+    for (size_t row = 0; row < rows && work->earlier_cases > 0;) {
+        entry = dictionary_next(subjects, entry);
+        if (entry != NULL && slice_equal(dictionary_text(entry), votes[row * each].subject)) {
+            votes[row++ * each].place = entry->value;
+            continue;
+        }
+        const size_t count = row == 0 ? 1 : num_min_size(rows - row, DICTIONARY_BATCH_MAX);
+        for (size_t i = 0; i < count; i++) texts[i] = votes[(row + i) * each].subject;
+        dictionary_find_all(subjects, texts, count, entries);
+        for (size_t i = 0; i < count; i++) {
+            entry = entries[i];
+            votes[row++ * each].place = entry != NULL ? entry->value : 0;
+        }
+    }
+}
+
+/* Places the first rows, by whichever path they will be taken. */
+static void predictions_add_cases(struct predictions *predictions, struct short_vote *votes, size_t rows,
+                                  uint32_t each) {
+    struct lineup *lineup = &predictions->lineup;
+    struct dictionary_entry *entries[DICTIONARY_BATCH_MAX];
+    struct slice texts[DICTIONARY_BATCH_MAX];
+    const size_t count = num_min_size(rows, DICTIONARY_BATCH_MAX);
+    for (size_t i = 0; i < count; i++) texts[i] = votes[i * each].subject;
+    dictionary_enter(&predictions->subjects, texts, count, entries);
+    predictions->last = NULL;
+    for (size_t i = 0; i < count; i++) {
+        if (entries[i]->value == 0) {
+            lineup_add_case(lineup);
+            entries[i]->value = (uint32_t)lineup->count;
+        }
+        votes[i * each].place = entries[i]->value;
+    }
+}
+
+/* Among the judges that this file has had. Sets `work->judge`. */
+static inline bool predictions_find_seat(struct predictions_work *work, struct slice name) {
+    const uint32_t count = work->predictions->lineup.judges_count;
+    for (uint32_t tried = 0, j = work->judge; tried < count; tried++, j = j + 1 < count ? j + 1 : 0) {
+        if (work->seats[j].input != work->input || !slice_equal(work->seats[j].name, name)) continue;
+        work->judge = j;
+        return true;
+    }
+    return false;
+}
+
+/* All of its votes, or none. */
+static bool predictions_take_row(struct predictions_work *work, const struct short_vote *votes, uint32_t each) {
+    struct lineup *lineup = &work->predictions->lineup;
+    const size_t at = votes->place - 1;
+    const bool has_truth = votes->truth >= 0 && predictions_takes_truth(work);
+    if (has_truth && lineup->truths[at] >= 0 && lineup->truths[at] != votes->truth) return false;
+    for (const struct short_vote *vote = votes; vote < votes + each; vote++) {
+        if (!predictions_find_seat(work, vote->judge) || (work->seats[work->judge].forms >> vote->form & 1) == 0 ||
+            lineup->judges[work->judge].answers[at] != LINEUP_MISSING) {
+            while (vote > votes && predictions_find_seat(work, (--vote)->judge))
+                lineup->judges[work->judge].answers[at] = LINEUP_MISSING;
+            return false;
+        }
+        lineup->judges[work->judge].answers[at] = vote->answer;
+        lineup->judges[work->judge].gaps[at] = vote->gap;
+        predictions_digests(work, work->judge)[at] = vote->digest;
+    }
+    if (has_truth) lineup->truths[at] = votes->truth;
+    return true;
+}
+
+/* Near the limit of ballots, the general path finds the row that passes it. */
+static size_t predictions_take_rows(void *context, struct short_vote *votes, size_t rows, uint32_t each) {
+    struct predictions_work *work = context;
+    const struct lineup *lineup = &work->predictions->lineup;
+    if ((lineup->count + rows) * lineup->judges_count > PREDICTIONS_CELLS_MAX) return 0;
+    size_t row = 0;
+    for (; row < rows; row++, votes += each) {
+        const size_t ahead = row + PREDICTIONS_AHEAD < rows ? votes[(size_t)PREDICTIONS_AHEAD * each].place : 0;
+        if (ahead > 0 && lineup->judges_count > 0) {
+            __builtin_prefetch(&lineup->judges[work->judge].answers[ahead - 1]);
+            __builtin_prefetch(&lineup->judges[work->judge].gaps[ahead - 1]);
+            __builtin_prefetch(&predictions_digests(work, work->judge)[ahead - 1]);
+        }
+        if (votes->place == 0) predictions_add_cases(work->predictions, votes, rows - row, each);
+        if (!predictions_take_row(work, votes, each)) break;
+    }
+    work->predictions->short_rows += row;
+    return row;
+}
+
+static uint32_t predictions_recall(void *context, const struct prediction *row) {
+    struct predictions_work *work = context;
+    struct predictions *predictions = work->predictions;
+    const struct dictionary_entry *entry = dictionary_find(&predictions->subjects, row->subject);
+    if (entry == NULL || !predictions_find_seat(work, row->judge)) return 0;
+    predictions->last = entry;
+    const size_t at = entry->value - 1;
+    return predictions->lineup.judges[work->judge].answers[at] != LINEUP_MISSING
+               ? predictions_digests(work, work->judge)[at]
+               : 0;
+}
+
+const struct short_receiver predictions_receiver = {predictions_condense, predictions_find_cases,
+                                                    predictions_take_rows, predictions_recall, SHORT_PIECE_BYTES};

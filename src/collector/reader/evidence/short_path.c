@@ -1,0 +1,213 @@
+/* A piece has the lines that begin in it. One of them may really lie inside a quoted field, but then the general path reads past it. */
+#include "reader/evidence/short_path.h"
+
+#include <stdlib.h>
+
+#include "base/check.h"
+#include "base/num.h"
+#include "reader/evidence/row_work.h"
+#include "reader/table/plain_line.h"
+#include "text/cores.h"
+#include "wire/field.h"
+
+enum { SHORT_PIECES = 64, SHORT_ROWS_MIN = 16 };
+
+struct short_line {
+    char *begin, *end;
+};
+
+struct short_piece {
+    struct short_line *lines; /* of its plain rows */
+    struct short_vote *votes;
+    size_t count, capacity;
+    size_t next, run_end; /* the rows between these are still to be taken, and have no other line among them */
+};
+
+struct short_path {
+    struct evidence_row *row;
+    struct upload_reading *reading;
+    struct sheet *sheet;
+    uint32_t each;
+    uint32_t spreads[CSV_FIELDS_MAX];
+    struct slice judges[CSV_FIELDS_MAX]; /* unless a column names them */
+    /* The stretch. */
+    char *begin;
+    unsigned ruled_out; /* as it was when that was read */
+    size_t count;
+    struct short_piece pieces[SHORT_PIECES];
+};
+
+/* Reading, on any thread. */
+
+/* A copy of all that reading a row may change. */
+struct short_desk {
+    struct evidence_row row;
+    struct named_row record;
+    struct row_memory memory;
+    struct upload_reading reading;
+    struct blame blame;
+    char joined[ROW_JOINED_BYTES];
+};
+
+static bool short_is_mapped(const struct short_desk *desk, uint32_t column) {
+    const struct named_row *record = &desk->record;
+    return column != LAYOUT_NONE &&
+           guide_map(desk->reading.guide, record->columns[column], record->values[column]).data !=
+               record->values[column].data;
+}
+
+static bool short_has_plain_names(struct short_desk *desk, bool is_ascii) {
+    const struct named_row *record = &desk->record;
+    const struct guide *guide = desk->reading.guide;
+    const uint32_t *places = desk->row.layout.places;
+    const struct slice subject = record->values[places[COLUMN_SUBJECT]];
+    if (guide != NULL && guide->maps.count + guide->choices.count > 0 &&
+        (short_is_mapped(desk, places[COLUMN_SUBJECT]) || short_is_mapped(desk, places[COLUMN_SOURCE]) ||
+         !guide_chooses(guide, record->columns, record->values, record->count)))
+        return false;
+    if (is_ascii) return subject.bytes > 0 && subject.bytes <= SUBJECT_BYTES_MAX;
+    return field_text_valid(subject, SUBJECT_BYTES_MAX) &&
+           row_check_text(&(struct row_work){.blame = &desk->blame}, &(struct cell){.value = subject}) == STATUS_OK;
+}
+
+static bool short_read_row(const struct short_path *path, struct short_desk *desk, struct short_vote *ret_votes) {
+    const uint32_t *places = desk->row.layout.places;
+    const struct slice *values = desk->record.values;
+    const struct row_work fresh = {
+        .row = &desk->row, .reading = &desk->reading, .blame = &desk->blame, .joined = desk->joined};
+    desk->memory.ruled_out = path->ruled_out;
+    for (uint32_t i = 0; i < path->each; i++) {
+        struct row_work work = fresh;
+        struct row_vote vote;
+        work.spread = path->spreads[i];
+        if (!row_read_plain(&work, &vote)) return false;
+        ret_votes[i] = (struct short_vote){
+            .subject = values[places[COLUMN_SUBJECT]],
+            .judge = places[COLUMN_SOURCE] != LAYOUT_NONE ? values[places[COLUMN_SOURCE]] : path->judges[i],
+            .digest = vote.prediction.digest,
+            .vote = (int8_t)vote.prediction.vote,
+            .truth = (int8_t)vote.prediction.truth,
+            .form = (uint8_t)vote.prediction.form};
+        path->reading->short_path->condense(path->reading->context, &vote.prediction, &ret_votes[i]);
+    }
+    return desk->memory.ruled_out == path->ruled_out;
+}
+
+static void short_grow(struct short_piece *piece, uint32_t each) {
+    piece->capacity = 2 * piece->capacity + SHORT_ROWS_MIN;
+    piece->lines = reallocarray(piece->lines, piece->capacity, sizeof *piece->lines);
+    piece->votes = reallocarray(piece->votes, piece->capacity, each * sizeof *piece->votes);
+    CHECK(piece->lines != NULL && piece->votes != NULL);
+}
+
+static char *short_next_line(char *at, char *end) {
+    char *newline = memchr(at, '\n', (size_t)(end - at));
+    return newline != NULL ? newline + 1 : end;
+}
+
+static void short_read_piece(void *context, size_t index) {
+    struct short_path *path = context;
+    const struct short_receiver *receiver = path->reading->short_path;
+    struct short_piece piece = path->pieces[index];
+    struct short_desk desk = {
+        .row = *path->row, .record = *path->row->record, .memory = *path->row->memory, .reading = *path->reading};
+    desk.row.record = &desk.record;
+    desk.row.memory = &desk.memory;
+    char *at = path->begin + index * receiver->piece_bytes;
+    char *end = at + num_min_size(receiver->piece_bytes, (size_t)(path->sheet->csv.end - at));
+    if (index > 0) at = short_next_line(at - 1, end);
+    piece.count = piece.next = piece.run_end = 0;
+    while (at < end) {
+        bool is_ascii;
+        const size_t bytes = plain_line_split(path->sheet, at, desk.record.values, &is_ascii);
+        if (piece.count == piece.capacity) short_grow(&piece, path->each);
+        if (bytes > 0 && short_has_plain_names(&desk, is_ascii) &&
+            short_read_row(path, &desk, piece.votes + piece.count * path->each))
+            piece.lines[piece.count++] = (struct short_line){at, at + bytes};
+        at = bytes > 0 ? at + bytes : short_next_line(at, end);
+    }
+    receiver->prepare(path->reading->context, piece.votes, piece.count, path->each);
+    path->pieces[index] = piece;
+}
+
+/* Handing over, in order. */
+
+static void short_count(struct short_path *path, const struct short_vote *votes, size_t rows) {
+    struct upload_reading *reading = path->reading;
+    const uint32_t count = (uint32_t)rows * path->each, before = reading->classes[0];
+    uint32_t ties = 0;
+    for (uint32_t i = 0; i < count; i++) ++*(votes[i].vote >= 0 ? &reading->classes[votes[i].vote] : &ties);
+    reading->sides[UPLOAD_FOR] += reading->classes[0] - before;
+    reading->sides[UPLOAD_AGAINST] += count - ties - (reading->classes[0] - before);
+    reading->sides[UPLOAD_NEITHER] += ties;
+    reading->notes.rows += count;
+    path->row->number += rows;
+    path->sheet->csv.line += rows;
+}
+
+/* Returns whether it has taken any row. */
+static bool short_take_run(struct short_path *path, struct short_piece *piece) {
+    struct csv *csv = &path->sheet->csv;
+    while (piece->next < piece->count && piece->lines[piece->next].begin < csv->at) piece->next++;
+    if (piece->next == piece->count || piece->lines[piece->next].begin != csv->at) return false;
+    size_t end = piece->run_end > piece->next ? piece->run_end : piece->next + 1;
+    while (end < piece->count && piece->lines[end].begin == piece->lines[end - 1].end) end++;
+    piece->run_end = end;
+    struct short_vote *votes = piece->votes + piece->next * path->each;
+    const size_t rows = path->reading->short_path->take(path->reading->context, votes, end - piece->next, path->each);
+    if (rows == 0) return false;
+    short_count(path, votes, rows);
+    piece->next += rows;
+    csv->at = piece->lines[piece->next - 1].end;
+    return true;
+}
+
+void short_path_run(struct short_path *path) {
+    const struct csv *csv = &path->sheet->csv;
+    const size_t piece_bytes = path->reading->short_path->piece_bytes;
+    while (csv->at < csv->end) {
+        size_t index = (size_t)(csv->at - path->begin) / piece_bytes;
+        if (index >= path->count || path->ruled_out != path->row->memory->ruled_out) {
+            path->begin = csv->at;
+            path->ruled_out = path->row->memory->ruled_out;
+            path->count = num_min_size((size_t)(csv->end - csv->at - 1) / piece_bytes + 1, SHORT_PIECES);
+            cores_run(path->count, short_read_piece, path);
+            index = 0;
+        }
+        if (!short_take_run(path, &path->pieces[index])) return;
+    }
+}
+
+/* Each name is one cell or heading, and no date is read, since zones are the whole process's. */
+static bool short_fits(const struct evidence_row *row, const struct upload_reading *reading) {
+    const uint32_t *places = row->layout.places;
+    return reading->short_path != NULL && reading->wants_scores && row_is_compared(reading) &&
+           reading->subject == NULL && reading->marking == MARKING_GREEN && row->record->form == NULL &&
+           !row->has[COLUMN_QUESTION] && !row->has[COLUMN_VALUE] && !row->has[COLUMN_EXPIRY] &&
+           places[COLUMN_SUBJECT] != LAYOUT_NONE &&
+           (!row->has[COLUMN_SOURCE] || (places[COLUMN_SOURCE] != LAYOUT_NONE && row->spreads <= 1));
+}
+
+struct short_path *short_path_open(struct evidence_row *row, struct upload_reading *reading, struct sheet *sheet) {
+    if (!short_fits(row, reading)) return NULL;
+    struct short_path *path = malloc(sizeof *path);
+    CHECK(path != NULL);
+    *path = (struct short_path){.row = row, .reading = reading, .sheet = sheet, .begin = sheet->csv.at};
+    for (uint32_t i = 0; i < row->record->count && row->spreads > 0; i++) {
+        if (!row->is_spread[i]) continue;
+        if (!row->has[COLUMN_SOURCE] && (row->name_bytes[i] > 0 || row->spreads > 1))
+            path->judges[path->each] =
+                row_name(&(struct row_work){.row = row, .reading = reading, .spread = i}, COLUMN_SOURCE).value;
+        path->spreads[path->each++] = i;
+    }
+    if (path->each == 0) path->spreads[path->each++] = LAYOUT_NONE;
+    return path;
+}
+
+void short_path_close(struct short_path *path) {
+    for (size_t i = 0; path != NULL && i < SHORT_PIECES; i++) {
+        free(path->pieces[i].lines);
+        free(path->pieces[i].votes);
+    }
+    free(path);
+}

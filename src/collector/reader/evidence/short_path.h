@@ -1,0 +1,52 @@
+/* Nearly all of a million rows of predictions are **plain**: one line, as wide as the header, with a subject and an answer of each
+ * judge. Once the layout is settled, the **short path** reads the next stretch of such a table in pieces, side by side, and hands
+ * over the plain rows in their order. Cells mean what they do on the general path, by the same code.
+ *
+ * Invariant: the short path refuses nothing, and leaves every other row to the general one. So no result or message depends on
+ * it, or on the number of cores. */
+#ifndef READER_SHORT_PATH_H
+#define READER_SHORT_PATH_H
+
+#include "reader/evidence/prediction.h"
+
+/* A piece and its votes fit a core's cache. */
+enum { SHORT_PIECE_BYTES = 1 << 16 };
+
+/* What is kept of a prediction. Texts point into the table. */
+struct short_vote {
+    struct slice subject; /* valid as a case's */
+    struct slice judge;
+    uint32_t digest;    /* tells a repeated row from a different one; never 0 */
+    int8_t vote, truth; /* negative: none */
+    uint8_t form;
+    /* The receiver's. */
+    int8_t answer;
+    uint32_t place;
+    double gap;
+};
+
+/* Each gets the reading's context. A row has `each` votes in turn. */
+struct short_receiver {
+    /* These two are called on any thread, and change nothing but the votes. */
+    void (*condense)(const void *context, const struct prediction *row, struct short_vote *vote);
+    void (*prepare)(const void *context, struct short_vote *votes, size_t rows, uint32_t each);
+    /* Returns how many of the first rows it has taken. The next goes the general path, as a repeated one must. */
+    size_t (*take)(void *context, struct short_vote *votes, size_t rows, uint32_t each);
+    /* For the general path: the digest of this file's earlier vote of that judge on that subject, or 0. */
+    uint32_t (*recall)(void *context, const struct prediction *row);
+    size_t piece_bytes;
+};
+
+/* The rest is private to this room. */
+
+struct evidence_row;
+struct sheet;
+struct upload_reading;
+
+/* NULL if the reading or the layout has no short path. Free it with short_path_close. */
+struct short_path *short_path_open(struct evidence_row *row, struct upload_reading *reading, struct sheet *sheet);
+/* Takes and counts rows, until the sheet stands at one for the general path, or at its end. */
+void short_path_run(struct short_path *path);
+void short_path_close(struct short_path *path);
+
+#endif

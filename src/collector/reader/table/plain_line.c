@@ -1,0 +1,59 @@
+#include "reader/table/plain_line.h"
+
+#ifdef __SSE2__
+#include <emmintrin.h>
+
+/* A bit for each stop among 16 bytes. One more than a printable byte is above the blank, and not negative. */
+static inline uint32_t plain_line_stops(const char *at, char separator) {
+    const __m128i bytes = _mm_loadu_si128((const __m128i *)(const void *)at);
+    const __m128i odd = _mm_cmplt_epi8(_mm_add_epi8(bytes, _mm_set1_epi8(1)), _mm_set1_epi8(' ' + 1));
+    const __m128i marks =
+        _mm_or_si128(_mm_cmpeq_epi8(bytes, _mm_set1_epi8(separator)), _mm_cmpeq_epi8(bytes, _mm_set1_epi8('"')));
+    return (uint32_t)_mm_movemask_epi8(_mm_or_si128(odd, marks));
+}
+#endif
+
+/* The next stop: a separator, a quote, a byte that is not printable ASCII, or the end. One step covers the longest double. */
+static inline const char *plain_line_seek(const char *at, const char *end, char separator) {
+#ifdef __SSE2__
+    for (; end - at >= 32; at += 32) {
+        const uint32_t stops = plain_line_stops(at, separator) | plain_line_stops(at + 16, separator) << 16;
+        if (stops != 0) return at + __builtin_ctz(stops);
+    }
+#endif
+    while (at < end && *at != separator && *at != '"' && *at >= ' ' && *at <= '~') at++;
+    return at;
+}
+
+/* A field that may be quoted or foreign, or stand before CR LF. Returns the byte that should end it, or `end`. */
+static const char *plain_line_take_other(const char *at, const char *end, char separator, struct slice *ret_field,
+                                         bool *is_ascii) {
+    const bool is_quoted = at < end && *at == '"';
+    const char *from = at + is_quoted;
+    for (at = from; (at = plain_line_seek(at, end, separator)) < end; at++) {
+        if ((int8_t)*at >= 0 && !(is_quoted && *at == separator)) break;
+        *is_ascii = false;
+    }
+    *ret_field = sheet_trim(slice_of(from, (size_t)(at - from)));
+    if (is_quoted && (at == end || *at++ != '"')) return end;
+    return at + (end - at >= 2 && at[0] == '\r' && at[1] == '\n');
+}
+
+size_t plain_line_split(const struct sheet *sheet, const char *line, struct slice *ret_fields, bool *ret_is_ascii) {
+    const char *at = line, *end = sheet->csv.end, separator = sheet->csv.separator;
+    const uint32_t width = sheet->width;
+    *ret_is_ascii = true;
+    for (uint32_t i = 0; i < width; i++) {
+        const char *stop = plain_line_seek(at, end, separator), wanted = i + 1 < width ? separator : '\n';
+        ret_fields[i] = slice_of(at, (size_t)(stop - at));
+        if (stop == end || *stop != wanted || (stop > at && (*at == ' ' || stop[-1] == ' '))) {
+            stop = plain_line_take_other(at, end, separator, &ret_fields[i], ret_is_ascii);
+            if (stop == end || *stop != wanted) return 0;
+        }
+        at = stop + 1;
+    }
+    for (const struct slice *first = ret_fields; first < ret_fields + width; first++)
+        if (first->bytes > 0)
+            return first->data[first->bytes - 1] > '9' && sheet_is_total(*first) ? 0 : (size_t)(at - line);
+    return 0;
+}
