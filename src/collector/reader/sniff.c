@@ -75,6 +75,12 @@ const char *sniff_refusal(enum sniffed format) {
         [SNIFFED_SPREADSHEET] =
             "this is a spreadsheet or a ZIP archive of several files; save the sheet as CSV, or unpack the archive; for a log of inspect_ai, use: inspect log dump FILE",
         [SNIFFED_COMPRESSED] = "this is compressed, and not just with gzip or ZIP; unpack it first",
+        [SNIFFED_PARQUET] =
+            "this is Parquet, which is not read; convert it in Python: pandas.read_parquet(FILE).to_csv('table.csv')",
+        [SNIFFED_ARROW] =
+            "this is Arrow or Feather, which is not read; convert it in Python: pandas.read_feather(FILE).to_csv('table.csv')",
+        [SNIFFED_NUMPY] =
+            "this is a NumPy array (.npy), which names neither cases nor classes; convert it in Python: pandas.DataFrame(numpy.load(FILE), index=IDS, columns=CLASSES).to_csv('table.csv', index_label='id')",
         [SNIFFED_BINARY] = "this is a file of an unknown kind, and not text"};
     return refusals[format];
 }
@@ -87,6 +93,9 @@ enum sniffed sniff_format(struct slice beginning) {
     if (scan_prefix(&rest, "\x1f\x8b") || scan_prefix(&rest, "\3757zXZ") || scan_prefix(&rest, "\x28\xb5\x2f\xfd") ||
         scan_prefix(&rest, "BZh91AY&"))
         return SNIFFED_COMPRESSED;
+    if (scan_prefix(&rest, "PAR1\x15")) return SNIFFED_PARQUET;
+    if (rest.bytes >= sizeof "ARROW1" && memcmp(rest.data, "ARROW1", sizeof "ARROW1") == 0) return SNIFFED_ARROW;
+    if (scan_prefix(&rest, "\x93NUMPY")) return SNIFFED_NUMPY;
     if (sniff_is_binary(rest)) return SNIFFED_BINARY;
     size_t at = 0;
     /* Marks, blanks, and the zeros of UTF-16. */

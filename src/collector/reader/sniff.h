@@ -14,6 +14,9 @@ enum sniffed {
     SNIFFED_HTML,
     SNIFFED_SPREADSHEET, /* XLSX, ODS: an archive */
     SNIFFED_COMPRESSED,
+    SNIFFED_PARQUET,
+    SNIFFED_ARROW,
+    SNIFFED_NUMPY,
     SNIFFED_BINARY, /* any other that is no text */
 };
 

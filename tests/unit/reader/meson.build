@@ -1,8 +1,9 @@
-foreach name : ['amount', 'csv', 'detections', 'filters', 'intake', 'logarithm', 'marking', 'meaning', 'misp', 'moment', 'predictions', 'report', 'sniff', 'stix', 'table', 'tokens', 'upload']
+foreach name : ['amount', 'csv', 'detections', 'filters', 'headings', 'intake', 'logarithm', 'marking', 'meaning', 'misp', 'moment', 'predictions', 'report', 'sniff', 'stix', 'table', 'tokens', 'upload']
   test('reader ' + name,
     executable('test_reader_' + name, 'test_' + name + '.c',
       c_args: ['-DVECTORS="@0@"'.format(meson.project_source_root() / 'tests' / 'vectors'),
+        '-DREADER="@0@"'.format(meson.project_source_root() / 'src' / 'collector' / 'reader'),
         '-DEXAMPLES="@0@"'.format(meson.project_source_root() / 'examples')],
       dependencies: [import_dep, cmocka]),
-    suite: 'reader')
+    suite: ['reader'] + (name == 'headings' ? ['slow'] : []))
 endforeach

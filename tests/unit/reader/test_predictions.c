@@ -16,7 +16,8 @@
 struct predictions_case {
     const char *classes; /* empty: the file's own */
     const char *text;
-    /* NULL, or a part of "LINE: refusal". If it is a run of options, the file is read again with them. */
+    /* NULL, or a part of "LINE: refusal". If it is a run of options, the file is read again with them. "?cat" is the
+     * user's choice for the word CLASS. */
     const char *refusal;
     const char *rows; /* "JUDGE:SUBJECT=VOTE(NUMBERS)!TRUTH " */
 };
@@ -46,6 +47,16 @@ static enum status predictions_print(void *context, const struct prediction *row
     return STATUS_OK;
 }
 
+static void predictions_spell(const char *options, bool is_typed, char *ret_text) {
+    for (const char *at = options; *at != '\0'; at++) {
+        if (*at != '?') *ret_text++ = *at;
+        if (*at != '?' || is_typed) continue;
+        ret_text = stpcpy(ret_text, "CLASS");
+        at += strcspn(at, " ") - 1;
+    }
+    *ret_text = '\0';
+}
+
 /* Whether it is read as `rows`, or with `is_refused`, refused as expected. */
 static bool predictions_hold(const struct predictions_case *test, const struct guide *guide, bool is_refused) {
     char got[1024] = "", *copy = strdup(test->text);
@@ -66,8 +77,9 @@ static bool predictions_hold(const struct predictions_case *test, const struct g
     if (status != STATUS_OK) (void)snprintf(got, sizeof got, "%u: %s", (unsigned)blame.line, blame.text);
     json_decref(topic);
     free(copy);
-    bool holds =
-        is_refused ? status != STATUS_OK && strstr(got, test->refusal) != NULL : strcmp(got, test->rows) == 0;
+    char printed[128];
+    if (is_refused) predictions_spell(test->refusal, false, printed);
+    bool holds = is_refused ? status != STATUS_OK && strstr(got, printed) != NULL : strcmp(got, test->rows) == 0;
     if (!holds)
         print_error("on \"%s\":\n%s\n  gives %s\n  not %s\n", test->classes, test->text, got,
                     is_refused ? test->refusal : test->rows);
@@ -81,7 +93,7 @@ static void predictions_check(const struct predictions_case *cases) {
         char options[128], *rest = options;
         all_hold &= predictions_hold(test, &guide, test->refusal != NULL);
         if (test->refusal == NULL || test->rows == NULL) continue;
-        (void)snprintf(options, sizeof options, "%s", test->refusal);
+        predictions_spell(test->refusal, true, options);
         while (rest != NULL) {
             const char *option = strsep(&rest, " ="), *value = strsep(&rest, " ");
             if (strcmp(option, "--scores") == 0)
@@ -170,21 +182,21 @@ static void two_meanings_are_refused_with_options_that_work(void **state) {
     static const struct predictions_case cases[] = {
         {"ham,spam", "id,probability\n1,0.9\n2,1", "--map probability:1=spam", "1=spam(0.1,0.9) 2=spam(0,1) "},
         {"0,1", "id,probability\na,0.9", "--map probability:1=1", "a=1(0.1,0.9) "},
-        {"0,1", ",0\na,0.9", "--map 2:1=1", "a=1(0.1,0.9) "},
+        {"0,1", ",0\na,0.9", "--map 2:1=?1", "a=1(0.1,0.9) "},
         {"spam,ham", "id,not_spam\na,true", "either hypothesis", NULL},
         {"spam,ham", "id,ham_flag\na,true", "either hypothesis", NULL},
         {"spam,ham", "id,is_correct\na,true", "either hypothesis", NULL},
-        {"pass,fail", "id,has_error\na,True", "--map has_error:1=pass", "a=pass "},
+        {"pass,fail", "id,has_error\na,True", "--map has_error:1=?fail", "a=fail "},
         {"fraud,other", "id,pred_legit\na,0.9", "either hypothesis", NULL},
         {"yes,no", "id,p_0\na,0.9", "either hypothesis", NULL},
         {"", "id,actual,a_prob,b_prob\nx,1,0.9,0.8", "--column vote=a_prob --column vote=b_prob",
          "a_prob:x=pass(0.9,0.1)!pass b_prob:x=pass(0.8,0.2)!pass "},
         {"", "file,idx,pred\nx,0,cat\nx,1,dog\nz,0,dog", "--column subject=file --column subject=idx",
          "x/0=cat x/1=dog z/0=dog "},
-        {"pass,fail", "id,risk\na,0.9", "--map risk:1=pass", "a=pass(0.9,0.1) "},
-        {"cat,dog", "id,a,b\n1,1,0", "--map 1=dog", "a:1=dog b:1=cat "},
-        {"cat,dog", ",0,1\n0,0.9,0.1\n1,0,1", "--map 0=cat --map 1=dog", "0=cat(0.9,0.1) 1=dog(0,1) "},
-        {"cat,dog", "{\"id\":1,\"probs\":[0.9,0.1]}", "--map 0=cat --map 1=dog", "1=cat(0.9,0.1) "},
+        {"pass,fail", "id,risk\na,0.9", "--map risk:1=?fail", "a=fail(0.1,0.9) "},
+        {"cat,dog", "id,a,b\n1,1,0", "--map 1=?dog", "a:1=dog b:1=cat "},
+        {"cat,dog", ",0,1\n0,0.9,0.1\n1,0,1", "--map 0=?cat --map 1=?dog", "0=cat(0.9,0.1) 1=dog(0,1) "},
+        {"cat,dog", "{\"id\":1,\"probs\":[0.9,0.1]}", "--map 0=?cat --map 1=?dog", "1=cat(0.9,0.1) "},
         {"cat,dog", "id,cat,dog\na,-1.5,2", "--scores logits", "a=dog(log -1.5,2) "},
         {"", "id,cat,dog\na,-1.5,2", "--scores logits", "a=dog(log -1.5,2) "},
         {"cat,dog", "id,dog\na,98\nb,1", "--scores percentages", "a=dog(0.02,0.98) b=cat(0.99,0.01) "},

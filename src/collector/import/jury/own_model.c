@@ -26,6 +26,8 @@ struct own_model {
     struct known_terms terms;
     uint64_t needed; /* the odds with which a ballot counts */
     struct lineup known;
+    struct precedent precedent;
+    uint64_t rules_met;        /* by the known cases */
     enum prediction_form form; /* of the known answers */
     const char *form_name;
     struct dictionary judges, subjects; /* that they name */
@@ -91,6 +93,17 @@ static enum status own_model_take_known(void *context, const struct prediction *
     return predictions_keep_form(&model->form_name, row, ret_blame);
 }
 
+/* Whether a column that the user gives this role may be in only one of the two files. */
+static bool own_model_may_lack(enum column_role role) {
+    return role == COLUMN_TRUTH || role == COLUMN_IGNORE || role == COLUMN_STATUS || role == COLUMN_ERROR;
+}
+
+static bool own_model_shares_guide(const struct guide *guide) {
+    for (uint32_t r = 0; r < guide->columns.count; r++)
+        if (own_model_may_lack(guide->columns.list[r].role)) return true;
+    return false;
+}
+
 static enum status own_model_measure(struct own_model *model, const json_t *topic, const char *known) {
     struct importer *importer = model->importer;
     struct input input;
@@ -100,12 +113,21 @@ static enum status own_model_measure(struct own_model *model, const json_t *topi
                                      .context = model,
                                      .wants_scores = true,
                                      .is_one_judge = true,
+                                     .shares_guide = own_model_shares_guide(&importer->guide),
+                                     .ret_precedent = &model->precedent,
                                      .widest = MARKING_RED};
     TRY(own_model_take_terms(model, topic));
     TRY(input_load(importer, known, &input));
     enum status status = input_plain_rows(importer, &input, &reading);
     input_free(&input);
     TRY(status);
+    model->rules_met = reading.rules_met;
+    for (uint32_t r = 0; r < importer->guide.columns.count && reading.shares_guide; r++) {
+        const struct guide_pair *rule = &importer->guide.columns.list[r];
+        if ((reading.rules_met >> r & 1) == 0 && (rule->role == COLUMN_TRUTH || !own_model_may_lack(rule->role)))
+            return importer_fail(importer, STATUS_MISSING, "%s: there is no column \"%.*s\"", input.name,
+                                 (int)rule->right.bytes, (const char *)rule->right.data);
+    }
     if (model->form_name == NULL)
         return importer_fail(
             importer, STATUS_MISSING,
@@ -187,11 +209,11 @@ static struct slice own_model_line(struct own_model *model, struct slice subject
     return slice_of(line->data, line->bytes);
 }
 
-/* Of the columns that the user names, new cases may lack only the truth. */
 static enum status own_model_check_columns(const struct own_model *model, uint64_t line, struct blame *ret_blame) {
     const struct guide_rules *rules = &model->importer->guide.columns;
     for (uint32_t r = 0; r < rules->count && model->reading->shares_guide; r++)
-        if (rules->list[r].role != COLUMN_TRUTH && (model->reading->rules_met >> r & 1) == 0)
+        if (((model->reading->rules_met | (own_model_may_lack(rules->list[r].role) ? model->rules_met : 0)) >> r &
+             1) == 0)
             return blame_line(ret_blame, line, STATUS_MISSING, "there is no column \"%.*s\"",
                               (int)rules->list[r].right.bytes, (const char *)rules->list[r].right.data);
     return STATUS_OK;
@@ -225,7 +247,8 @@ void own_model_attach(struct own_model *model, struct upload_reading *reading) {
     reading->belief = NULL;
     reading->context = model;
     reading->wants_scores = reading->is_one_judge = true;
-    reading->shares_guide = guide_assigns(reading->guide, COLUMN_TRUTH);
+    reading->shares_guide = own_model_shares_guide(reading->guide);
+    reading->precedent = &model->precedent;
 }
 
 json_t *own_model_report(struct own_model *model) {

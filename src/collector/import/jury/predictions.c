@@ -164,13 +164,14 @@ static enum status predictions_take(void *context, const struct prediction *row,
 
 /* Files. */
 
-static enum status predictions_read(struct importer *importer, struct input *input, struct predictions_work *work) {
+static enum status predictions_read(struct importer *importer, struct input *input, struct predictions_work *work,
+                                    const struct precedent *precedent, struct precedent *ret_precedent) {
     const json_t *hypotheses = work->predictions->hypotheses;
     const size_t classes = json_array_size(hypotheses);
     if (classes < HYPOTHESES_MIN || classes > HYPOTHESES_MAX)
-        return importer_fail(importer, STATUS_BAD_VALUE,
-                             "a calibrated jury has %d to %d classes, not %zu (--hypotheses)", HYPOTHESES_MIN,
-                             HYPOTHESES_MAX, classes);
+        return importer_fail(
+            importer, STATUS_BAD_VALUE, "a calibrated jury has %d to %d classes, and there are %s (--hypotheses)",
+            HYPOTHESES_MIN, HYPOTHESES_MAX, classes > HYPOTHESES_MAX ? "more; merge the rare ones" : "fewer");
     for (uint32_t h = 0; h < classes; h++)
         for (uint32_t other = 0; other < classes; other++)
             if (vote_hypothesis(hypotheses, h).bytes == 0 ||
@@ -181,6 +182,8 @@ static enum status predictions_read(struct importer *importer, struct input *inp
                                      .predict = predictions_take,
                                      .context = work,
                                      .wants_scores = true,
+                                     .precedent = precedent,
+                                     .ret_precedent = ret_precedent,
                                      .wants_answers = work->is_answers,
                                      .shares_guide = !work->is_alone,
                                      .is_alone = work->is_alone};
@@ -206,12 +209,37 @@ enum status predictions_read_answers(struct importer *importer, struct input *in
                                     .has_answers = true,
                                     .is_alone = true,
                                     .named = "the ballots"};
-    return predictions_read(importer, input, &work);
+    return predictions_read(importer, input, &work, NULL, NULL);
+}
+
+/* Reads a file like that of its known cases: its pair, wherever that stands, or the first of two tables of several models. */
+static enum status predictions_read_alike(struct importer *importer, const char *const *places, size_t count,
+                                          size_t i, struct input *inputs, struct precedent *precedents,
+                                          struct predictions_work *work) {
+    size_t known = count == 2 && i == 1 && work->predictions->lineup.judges_count > 1 &&
+                           !predictions_is_known_of(places[1], places[0])
+                       ? 0
+                       : i;
+    for (size_t k = 0; k < count && i < count; k++)
+        if (predictions_is_known_of(places[k], places[i])) known = k;
+    if (known > i) {
+        if (inputs[known].name[0] == '\0') TRY(input_load(importer, places[known], &inputs[known]));
+        json_t *topic = json_pack("{s:O}", "hypotheses", work->predictions->hypotheses);
+        upload_find_precedent(slice_of(inputs[known].text, inputs[known].bytes),
+                              (struct upload_reading){.topic = topic,
+                                                      .guide = &importer->guide,
+                                                      .wants_scores = true,
+                                                      .shares_guide = true,
+                                                      .ret_precedent = &precedents[known]});
+        json_decref(topic);
+    }
+    return predictions_read(importer, &inputs[i], work, known != i ? &precedents[known] : NULL, &precedents[i]);
 }
 
 /* `inputs` has the first file, and the answers after the last. */
 static enum status predictions_read_all(struct importer *importer, const char *const *places, size_t count,
-                                        struct input *inputs, struct predictions_work *work) {
+                                        struct input *inputs, struct precedent *precedents,
+                                        struct predictions_work *work) {
     struct slice texts[MEMBERS_MAX + 1];
     size_t loaded = 1;
     for (size_t bytes = inputs[0].bytes; loaded < count && bytes < PREDICTIONS_SURVEY_BYTES;
@@ -222,8 +250,8 @@ static enum status predictions_read_all(struct importer *importer, const char *c
         work->predictions->hypotheses = upload_find_classes(texts, count + 1, &importer->guide);
     for (size_t i = 0; i < count + work->has_answers; i++) {
         work->is_answers = i == count;
-        if (i >= loaded && i < count) TRY(input_load(importer, places[i], &inputs[i]));
-        TRY(predictions_read(importer, &inputs[i], work));
+        if (inputs[i].name[0] == '\0') TRY(input_load(importer, places[i], &inputs[i]));
+        TRY(predictions_read_alike(importer, places, count, i, inputs, precedents, work));
         uint32_t models = 0;
         for (uint32_t j = 0; j < MEMBERS_MAX; j++) models += work->seats[j].input == &inputs[i];
         if (models > 1 && count > 1 && work->predictions->crowded == NULL)
@@ -237,12 +265,14 @@ enum status predictions_load(struct importer *importer, const char *const *place
     struct predictions_work work = {
         .predictions = predictions, .has_answers = answers != NULL, .is_alone = count == 1 && answers == NULL};
     struct input *inputs = calloc(count + 1, sizeof *inputs);
-    CHECK(inputs != NULL && count >= 1 && count <= MEMBERS_MAX);
+    struct precedent *precedents = calloc(count + 1, sizeof *precedents);
+    CHECK(inputs != NULL && precedents != NULL && count >= 1 && count <= MEMBERS_MAX);
     inputs[0] = *first;
     first->text = NULL;
     enum status status = answers != NULL ? input_load(importer, answers, &inputs[count]) : STATUS_OK;
-    if (status == STATUS_OK) status = predictions_read_all(importer, places, count, inputs, &work);
+    if (status == STATUS_OK) status = predictions_read_all(importer, places, count, inputs, precedents, &work);
     for (size_t i = 0; i <= count; i++) input_free(&inputs[i]);
+    free(precedents);
     free(inputs);
     if (status != STATUS_OK || predictions->ignores_truth) return status;
     return predictions_check_known(importer, predictions, answers);

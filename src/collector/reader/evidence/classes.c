@@ -167,6 +167,15 @@ static bool classes_judge_others(const struct survey *survey, const struct surve
     return shared->kind == HEADING_OTHER && shared->scores == 0 && (are_grades || !has_votes);
 }
 
+/* Beside a lone number that is never below one half, the labels may be under any heading. */
+static void classes_gather_outcomes(const struct survey *survey, json_t *words) {
+    for (const struct survey_column *column = survey->columns; column < survey->columns + survey->count; column++)
+        if (column->partner != NULL && survey_may_be_confidence(column->partner) && survey_may_be_outcome(column) &&
+            (column->role == COLUMN_REMARK || column->role == COLUMN_STATUS) && column->scores == 0 &&
+            column->words.count > 1 && column->words.count <= CLASSES_FEW && json_array_size(words) == 0)
+            classes_gather(column, words);
+}
+
 /* Begins with the columns whose names say most. */
 static void classes_gather_named(struct classes *classes, const struct survey *survey, bool is_sure, json_t *words) {
     const struct survey_column *end = survey->columns + survey->count;
@@ -194,6 +203,7 @@ static void classes_gather_named(struct classes *classes, const struct survey *s
         }
     }
     if (shared != NULL && !has_named) classes_gather(shared, words);
+    if (is_sure) classes_gather_outcomes(survey, words);
     for (const struct survey_column *column = survey->columns; column < end && (is_sure || survey_has_ids(survey));
          column++)
         classes->has_shares |= column->kind == HEADING_SCORE && survey_has_shares(column);

@@ -87,8 +87,13 @@ static void evidence_note_columns(struct evidence_file *file) {
 
 /* Whether it has any column that only hypotheses or a unit give a meaning. */
 static bool evidence_needs_terms(const struct evidence_row *row) {
+    bool has_others =
+             row->has[COLUMN_REMARK] || row->has[COLUMN_STATUS] || row->has[COLUMN_ERROR] || row->has[COLUMN_SOURCE],
+         is_renamed = false;
+    for (uint32_t i = 0; i < row->record->count; i++)
+        is_renamed |= row->is_given[i] && (row->roles[i] == COLUMN_LLR || row->roles[i] == COLUMN_PROBABILITY);
     return row->has[COLUMN_VOTE] || row->has[COLUMN_VALUE] || row->has[COLUMN_CONFIDENCE] ||
-           (row->has[COLUMN_REMARK] && !row->has[COLUMN_LLR] && !row->has[COLUMN_LOGLIK]) ||
+           (has_others && !row->has[COLUMN_LLR] && !row->has[COLUMN_LOGLIK]) || is_renamed ||
            row->layout.shape != LAYOUT_LABELS;
 }
 
@@ -272,6 +277,7 @@ static enum status evidence_open_table(struct evidence_file *file, char *text, s
                                        struct blame *ret_blame) {
     enum status status = sheet_open_judged(text, bytes, evidence_judge_header, file->reading, ret_sheet, ret_blame);
     if (status != STATUS_MISSING) return status;
+    TRY(sheet_check_first_line(slice_of(text, bytes), ret_blame));
     bool is_guided = evidence_anchor(file->reading->guide).bytes > 0;
     if ((!is_guided && file->reading->topic == NULL) || !sheet_open_plain(text, bytes, ret_sheet))
         return blame_line(
@@ -326,8 +332,11 @@ static enum status evidence_take_rows(struct evidence_file *file, struct sheet *
     file->row.record = record;
     if (!evidence_keeps_layout(file)) TRY(evidence_settle(file, ret_blame));
     if (file->upload != NULL && !row_has_amount(&file->row) &&
-        !(file->row.has[COLUMN_QUESTION] && file->survey.rows > 0 && file->row.has[COLUMN_REMARK]))
-        return evidence_refuse_lack(file, ret_blame);
+        !(file->row.has[COLUMN_QUESTION] && file->survey.rows > 0 && file->row.has[COLUMN_REMARK])) {
+        /* A broken first row has left nothing to survey. */
+        enum status status = sheet_next(sheet, &(struct sheet_row){0}, ret_blame);
+        return status == STATUS_OK || status == STATUS_NOT_FOUND ? evidence_refuse_lack(file, ret_blame) : status;
+    }
     if (file->upload != NULL) TRY(evidence_take_zone(file, ret_blame));
     file->reading->first_line = sheet->csv.line;
     if (file->upload != NULL) file->short_path = short_path_open(&file->row, file->reading, sheet);
@@ -353,12 +362,21 @@ static void evidence_find_marking(struct upload_reading *reading, struct slice t
     }
 }
 
+static bool evidence_is_of_fasttext(struct slice text) {
+    struct slice line = scan_line(&text);
+    return scan_prefix(&line, "__label__") && scan_before(line, ",;\t").bytes == line.bytes;
+}
+
 static enum status evidence_read_text(struct evidence_file *file, char *text, size_t bytes, struct blame *ret_blame) {
     struct sheet sheet;
     struct logs_reader reader = {evidence_take_row, file, file->reading->now_us, ret_blame};
     bool is_numbered = scan_only(evidence_anchor(file->reading->guide), SCAN_DIGITS);
     evidence_find_marking(file->reading, slice_of(text, bytes), text);
     file->is_table = false;
+    if (!is_numbered && evidence_is_of_fasttext(slice_of(text, bytes)))
+        return blame_line(
+            ret_blame, 1, STATUS_BAD_FORMAT,
+            "this is fastText's output, which names no cases; with their ids in a file IDS, make a table: (echo id,prediction,confidence; awk '{print substr($1,10) \",\" $2}' FILE | paste -d, IDS -)");
     enum status status = is_numbered ? STATUS_NOT_FOUND : logs_read_lines(slice_of(text, bytes), reader);
     if (status != STATUS_NOT_FOUND) return status;
     if (file->reading->lacks_header)
@@ -511,6 +529,7 @@ static enum status evidence_read(char *table, struct slice text, struct upload_r
     evidence_narrow_guide(reading, text, table == NULL, &own);
     evidence_survey(file, text, table == NULL);
     if (evidence_needs_rest(file)) evidence_survey_rest(file, text, table == NULL);
+    precedent_inform(reading->precedent, &file->survey);
     file->upload = ret_upload;
     file->lack.text[0] = '\0';
     /* A pipe may bring votes for ever. The member still refuses a second one. */
@@ -547,6 +566,24 @@ enum status upload_from_csv(char *text, size_t bytes, struct upload_reading *rea
                             struct blame *ret_blame) {
     char empty[1] = "";
     return evidence_read(text != NULL ? text : empty, slice_of(text, bytes), reading, ret_upload, ret_blame);
+}
+
+static enum status evidence_stop(void *context, const struct prediction *row, struct upload *upload,
+                                 struct blame *ret_blame) {
+    (void)context, (void)row, (void)upload, (void)ret_blame;
+    return STATUS_TOO_MANY;
+}
+
+void upload_find_precedent(struct slice text, struct upload_reading reading) {
+    struct upload upload;
+    struct blame unused = {0};
+    if (text.bytes == 0) return;
+    char *copy = malloc(text.bytes);
+    CHECK(copy != NULL);
+    text.data = memcpy(copy, text.data, text.bytes);
+    reading.predict = evidence_stop;
+    (void)evidence_read(sniff_format(text) == SNIFFED_TABLE ? copy : NULL, text, &reading, &upload, &unused);
+    free(copy);
 }
 
 /* Guessing. */
@@ -594,6 +631,8 @@ json_t *upload_guess_topic(struct slice text, const struct guide *guide) {
     enum sniffed format = sniff_format(text);
     if (text.bytes == 0 || (format != SNIFFED_EVIDENCE && format != SNIFFED_JSON && format != SNIFFED_TABLE))
         return NULL;
+    /* Reading these says what is wrong with them. */
+    if (evidence_is_of_fasttext(text)) return json_pack("{s:[ss]}", "hypotheses", "pass", "fail");
     if (evidence_guess_as(text, guide, EVIDENCE_UNKNOWN, false, NULL)) return json_pack("{s:{}}", "number");
     json_t *hypotheses = evidence_guess_classes(&text, 1, guide, false);
     if (hypotheses != NULL) return json_pack("{s:o}", "hypotheses", hypotheses);

@@ -68,7 +68,6 @@ static void row_set_name(struct row_work *work, enum column_role role) {
     free(plain);
 }
 
-/* "status: failed" beside the vote "fail" is that vote once more, and not a judge that broke down. */
 enum status row_take_meaning(struct row_work *work) {
     const struct named_row *record = work->row->record;
     for (uint32_t i = 0; i < record->count && work->row->layout.has_meanings; i++) {
@@ -76,9 +75,9 @@ enum status row_take_meaning(struct row_work *work) {
         if (cell.role == COLUMN_REMARK || cell.role == COLUMN_CONTENT) {
             work->meaning.marking = marking_stricter(
                 work->meaning.marking, marking_of_protocols(meaning_markings(row_meanings(work)), cell.value));
-        } else if (cell.role != COLUMN_STATUS || !words_are(cell.value, "failed|failure") ||
-                   !words_are(row_cell(work, COLUMN_VOTE).value, "fail*|reject*") ||
-                   !vote_can_fail(work->row->terms.hypotheses)) {
+        } else if (cell.role == COLUMN_STATUS || cell.role == COLUMN_ERROR) {
+            TRY(row_take_failure(work, i));
+        } else {
             TRY(meaning_add(&work->meaning, row_meanings(work), &cell, work->blame));
         }
     }

@@ -41,6 +41,13 @@ struct vote_layout {
     uint32_t places[COLUMN_ROLES_COUNT]; /* the only column of each role */
     uint32_t classes[CSV_FIELDS_MAX];    /* the hypothesis that a column's numbers are for, or PLAIN_NO_VOTE */
     uint32_t leaders[CSV_FIELDS_MAX];    /* for a class's column, the first of the same judge */
+    uint32_t numbers[CSV_FIELDS_MAX];    /* for a column of labels, that of its confidence */
+    uint32_t
+        owners[CSV_FIELDS_MAX]; /* for that one, the class that it is always the probability of, or PLAIN_NO_VOTE */
+    bool is_aside[CSV_FIELDS_MAX];   /* known to hold no vote */
+    bool is_watched[CSV_FIELDS_MAX]; /* passed over, but it must agree with the vote */
+    bool has_watched, has_precedent;
+    bool lacks_label; /* a lone number may be the confidence of a label that was not found */
 };
 
 /* What a row must agree on with those before it. */

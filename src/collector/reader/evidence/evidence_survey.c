@@ -130,11 +130,47 @@ static void survey_add_time(struct survey *survey, struct slice time) {
     }
 }
 
+/* A label's score is the one that names the same model, or else the only one. */
+static void survey_find_partners(struct survey *survey) {
+    struct slice models[CSV_FIELDS_MAX];
+    uint32_t scores[CSV_FIELDS_MAX], count = 0, named = LAYOUT_NONE;
+    for (uint32_t i = 0; i < survey->count; i++) {
+        const struct survey_column *column = &survey->columns[i];
+        models[i] = heading_model_of(column->name);
+        if (column->role == COLUMN_PROBABILITY || column->role == COLUMN_CONFIDENCE) named = i;
+        if (column->kind == HEADING_SCORE && column->role == COLUMN_REMARK) scores[count++] = i;
+    }
+    if (named == LAYOUT_NONE && count == 1) named = scores[0];
+    for (uint32_t i = 0; i < survey->count; i++) {
+        uint32_t found = named;
+        for (uint32_t s = 0; s < count && models[i].bytes > 0; s++)
+            if (slice_equal(models[i], models[scores[s]])) found = scores[s];
+        if (found != LAYOUT_NONE && survey->columns[i].kind != HEADING_SCORE)
+            survey->columns[i].partner = &survey->columns[found];
+    }
+}
+
+static void survey_add_pair(struct survey_column *column, struct slice label, struct slice number) {
+    const struct dictionary_entry *entry = NULL;
+    double score;
+    for (struct survey_range *range = column->beside; range < column->beside + column->words.count; range++) {
+        entry = dictionary_next(&column->words, entry);
+        if (!slice_equal(dictionary_text(entry), label) || number.bytes == 0 || !score_read(number, true, &score))
+            continue;
+        if (range->count == 0 || score < range->least) range->least = score;
+        if (range->count++ == 0 || score > range->most) range->most = score;
+        range->sum += score;
+    }
+}
+
 void survey_add(struct survey *survey, const struct evidence_row *row, const struct guide *guide) {
     const struct named_row *record = row->record;
     char joined[2 * WORDS_BYTES_MAX];
     struct slice time = slice_of_text("");
 
+    struct slice cells[CSV_FIELDS_MAX], words[CSV_FIELDS_MAX]; /* by the survey's columns */
+    const uint32_t before = survey->count;
+    for (uint32_t i = 0; i < before; i++) cells[i] = words[i] = time;
     survey->rows++;
     survey->form = record->form;
     for (uint32_t i = 0; i < record->count; i++) {
@@ -142,10 +178,18 @@ void survey_add(struct survey *survey, const struct evidence_row *row, const str
         struct slice written = scan_trim(record->values[i]), value = vote_map(guide, record->columns[i], written);
         if (column != NULL && survey->rows <= SURVEY_FIRSTS)
             (void)score_read(written, true, &column->firsts[survey->rows - 1]);
-        if (row->roles[i] == COLUMN_TIME)
-            time = cell_join(COLUMN_TIME, time, value, joined, sizeof joined);
-        else if (column != NULL)
+        if (row->roles[i] == COLUMN_TIME) time = cell_join(COLUMN_TIME, time, value, joined, sizeof joined);
+        if (column == NULL) continue;
+        if (row->roles[i] != COLUMN_TIME || value.bytes == 1 || scan_before(value, SCAN_DIGITS).bytes == value.bytes)
             survey_add_cell(column, written, value);
+        cells[column - survey->columns] = written;
+        words[column - survey->columns] = value;
+    }
+    if (survey->count > before) survey_find_partners(survey);
+    for (uint32_t i = 0; i < survey->count; i++) {
+        struct survey_column *column = &survey->columns[i];
+        if (column->partner != NULL && column->words.count <= 2)
+            survey_add_pair(column, words[i], cells[column->partner - survey->columns]);
     }
     if (time.bytes > 0 && (row->terms.kind != EVIDENCE_VOTES || survey->rows <= SURVEY_ROWS))
         survey_add_time(survey, time);
@@ -180,8 +224,7 @@ void survey_settle_order(const struct survey *survey, struct moment_style *style
 /* Counters and places are numbers too, and how a sample was scored is no vote. */
 static bool survey_is_free(const struct survey_column *column) {
     struct slice name = column->column.name;
-    return column->role == COLUMN_REMARK && column->filled > 0 && name.bytes > 0 &&
-           !words_occur(name, "id|idx|index") &&
+    return column->filled > 0 && name.bytes > 0 && !words_occur(name, "id|idx|index") &&
            !words_are(
                name,
                "record|recno|no|nr|row|seq|sequence|unnamed 0|year|month|day|hour|minute|latitude|longitude|lat|lon|filter|metrics");
@@ -215,6 +258,52 @@ enum survey_spelling survey_spelling_of(const struct survey_column *column, cons
     return survey_is_full(column, votes) ? plainest : SPELLED_OTHERWISE;
 }
 
+bool survey_may_be_outcome(const struct survey_column *column) {
+    return (column->filled >= SURVEY_TELLING_ROWS && column->words.count > 1) || column->kind == HEADING_PREDICTION ||
+           column->kind == HEADING_LABEL ||
+           words_occur(column->name, "status|state|result|outcome|grade|quality|health");
+}
+
+bool survey_has_flags(const struct survey_column *column) {
+    for (const struct dictionary_entry *entry = NULL; (entry = dictionary_next(&column->words, entry)) != NULL;)
+        if (meaning_truth(dictionary_text(entry)) < 0) return false;
+    return column->counted > 0;
+}
+
+bool survey_has_hypotheses(const struct survey_column *column, const json_t *hypotheses) {
+    uint32_t votes = 0;
+    bool is_plain = false;
+    if (column->lists > 0 || !survey_is_full(column, column->counted)) return false;
+    for (const struct dictionary_entry *entry = NULL; (entry = dictionary_next(&column->words, entry)) != NULL;) {
+        struct slice word = dictionary_text(entry);
+        if (vote_find(hypotheses, word, PLAIN_NO_VOTE) == PLAIN_NO_VOTE) continue;
+        votes += entry->value;
+        is_plain |= !vote_may_be_of_a_run(hypotheses, word) && meaning_truth(word) < 0;
+    }
+    return is_plain && column->scores < column->filled && survey_is_full(column, votes);
+}
+
+uint32_t survey_owner_beside(const struct survey_column *labels, const json_t *hypotheses, uint32_t affirmed,
+                             bool may_overlap) {
+    const struct survey_range *ranges = labels->beside;
+    if (json_array_size(hypotheses) != 2 || labels->words.count > 2 || ranges[0].count == 0 ||
+        ranges[0].count + ranges[1].count < SURVEY_TELLING_ROWS || labels->partner->negatives > 0)
+        return PLAIN_NO_VOTE;
+    const struct dictionary_entry *word = dictionary_next(&labels->words, NULL),
+                                  *second = dictionary_next(&labels->words, word);
+    const uint32_t first = vote_find(hypotheses, dictionary_text(word), affirmed);
+    if (first == PLAIN_NO_VOTE ||
+        (second != NULL && vote_find(hypotheses, dictionary_text(second), affirmed) != 1 - first))
+        return PLAIN_NO_VOTE;
+    const bool is_first_high = ranges[0].sum * ranges[1].count > ranges[1].sum * ranges[0].count;
+    const struct survey_range low = ranges[is_first_high], high = ranges[!is_first_high];
+    const double half = labels->partner->large > 0 ? 50 : 0.5;
+    const bool is_cut = high.count > 0 && low.most <= high.least && low.least < half;
+    if (!is_cut && !(may_overlap && low.sum < half * low.count && high.sum >= half * high.count))
+        return PLAIN_NO_VOTE;
+    return is_first_high ? first : 1 - first;
+}
+
 bool survey_shares_words(const struct survey_column *column, const json_t *words) {
     uint32_t shared = 0;
     for (const struct dictionary_entry *entry = NULL; (entry = dictionary_next(&column->words, entry)) != NULL;)
@@ -226,7 +315,8 @@ void survey_find_quantities(struct evidence_row *row) {
     if (row_has_amount(row)) return;
     for (uint32_t i = 0; i < row->record->count; i++) {
         const struct survey_column *column = row->surveyed[i];
-        if (row->roles[i] == COLUMN_REMARK && survey_is_free(column) && 2 * column->numbers > column->filled)
+        if (row->roles[i] == COLUMN_REMARK && column->role == COLUMN_REMARK && survey_is_free(column) &&
+            2 * column->numbers > column->filled)
             row_spread(row, i, COLUMN_VALUE);
     }
 }

@@ -5,7 +5,7 @@
 #include "reader/evidence/evidence_row.h"
 #include "reader/evidence/heading.h"
 
-enum { SURVEY_ROWS = 2000, SURVEY_FIRSTS = 32, SURVEY_ORDERS = MOMENT_YEAR_FIRST + 1 };
+enum { SURVEY_ROWS = 2000, SURVEY_FIRSTS = 32, SURVEY_TELLING_ROWS = 20, SURVEY_ORDERS = MOMENT_YEAR_FIRST + 1 };
 
 /* Numbers count cells that are no abstentions. */
 struct survey_column {
@@ -25,6 +25,13 @@ struct survey_column {
     uint32_t fractions, negatives, positives, large;
     double firsts[SURVEY_FIRSTS];                     /* by row */
     double sum, above_zero, below_one, below_hundred; /* the nearest to each; 0 if there is none */
+    bool was_low;                                     /* in the model's known cases, too low for a confidence */
+    /* If these are labels: the column with their score, and what that holds beside each of the first two. */
+    const struct survey_column *partner;
+    struct survey_range {
+        uint32_t count;
+        double least, most, sum;
+    } beside[2];
 };
 
 /* All zeros is empty. */
@@ -61,6 +68,22 @@ static inline bool survey_is_numeric(const struct survey_column *column) {
 static inline bool survey_has_shares(const struct survey_column *column) {
     return column->fractions > 0 && 2 * (column->large + column->negatives) < column->scores;
 }
+
+/* Whether it is never below one half, or 50 %. */
+static inline bool survey_may_be_confidence(const struct survey_column *column) {
+    return !column->was_low && column->positives == column->scores &&
+           column->above_zero >= (column->large > 0 ? 50 : 0.5);
+}
+/* Whether, beside such a number, its name or the number of rows suggests that it is the label. */
+bool survey_may_be_outcome(const struct survey_column *column);
+/* Whether it has only 0 and 1, or words for them. */
+bool survey_has_flags(const struct survey_column *column);
+/* Whether it is full of hypotheses in words, whatever it is called. */
+bool survey_has_hypotheses(const struct survey_column *column, const json_t *hypotheses);
+/* The one of two classes that the partner of these labels is the probability of, wherever they were cut; else PLAIN_NO_VOTE. Unless
+ * `may_overlap`, one cut must explain every label. */
+uint32_t survey_owner_beside(const struct survey_column *labels, const json_t *hypotheses, uint32_t affirmed,
+                             bool may_overlap);
 
 /* How a column's votes are written, the plainest last. Otherwise, it is not full of votes. */
 enum survey_spelling { SPELLED_OTHERWISE, SPELLED_AS_TRUTHS, SPELLED_IN_DIGITS, SPELLED_IN_WORDS };

@@ -33,5 +33,9 @@ struct heading {
 };
 
 struct heading heading_of_class(struct slice name);
+/* "svm" of "Prob_svm", "svm_pred" and "svm"; empty for "y_pred". */
+static inline struct slice heading_model_of(struct slice name) {
+    return heading_of_class(heading_of_class(name).word).word;
+}
 
 #endif

@@ -96,7 +96,6 @@ static enum score_scale layout_scale_of(const struct evidence_row *row) {
 /* One --scores serves all files of a calibrated jury. Taken for logits, the probabilities in one would rank below the logits in
  * another, and every new case would seem surer than every known mistake. */
 static bool layout_has_probabilities(const struct evidence_row *row) {
-    enum { LONE_ROWS_MIN = 20 };
     double sum = 0, rows = 0;
     for (uint32_t i = 0; i < row->record->count && row->layout.shape != LAYOUT_LABELS; i++) {
         const struct survey_column *column = row->surveyed[i];
@@ -105,7 +104,7 @@ static bool layout_has_probabilities(const struct evidence_row *row) {
         sum += column->sum;
         rows += row->layout.leaders[i] == i ? column->filled : 0;
     }
-    return row->layout.shape == LAYOUT_ONE_OF_TWO ? rows >= LONE_ROWS_MIN : fabs(sum - rows) < 0.005 * rows;
+    return row->layout.shape == LAYOUT_ONE_OF_TWO ? rows >= SURVEY_TELLING_ROWS : fabs(sum - rows) < 0.005 * rows;
 }
 
 /* Probabilities show a class that was left out by their sum. Logarithms and a lone column don't. */
@@ -118,7 +117,7 @@ static enum status layout_check_rest(const struct evidence_row *row, const struc
         const struct survey_column *column = row->surveyed[i];
         struct heading heading = heading_of_class(column->name);
         if (!layout_is_open(row, i) || !survey_is_numeric(column) || column->kind >= HEADING_FLAG ||
-            heading.word.bytes == 0)
+            (layout->is_aside[i] && column->fractions == 0) || heading.word.bytes == 0)
             continue;
         bool is_alike = layout->scale >= SCALE_LOGARITHMS
                             ? column->negatives > 0 || (layout->is_shifted && column->fractions > 0)
@@ -134,17 +133,11 @@ static enum status layout_check_rest(const struct evidence_row *row, const struc
 /* Whether a heading speaks against the class that 1 usually means: "not_spam" and "ham_flag" against spam, and "has_error" against
  * pass. "is_correct" is about a prediction, and says nothing of spam. */
 static bool layout_speaks_against(const json_t *hypotheses, struct slice name, uint32_t usual) {
-    bool is_denied = false, is_for = false, is_against = false;
     if (usual == PLAIN_NO_VOTE || vote_find_class(hypotheses, NULL, name) == usual) return false;
-    for (struct slice rest = name; rest.bytes > 0;) {
-        struct slice word = scan_until(&rest, " _-.");
-        uint32_t named =
-            word.bytes > 1 && meaning_truth(word) < 0 ? vote_find_class(hypotheses, NULL, word) : PLAIN_NO_VOTE;
-        is_denied |= scan_is(word, "not non no");
-        if (named != PLAIN_NO_VOTE) *((named == usual) != is_denied ? &is_for : &is_against) = true;
-    }
-    if (is_for || is_against) return !is_for;
-    if (is_denied || heading_kind_of(name) != HEADING_FLAG || meaning_truth(vote_hypothesis(hypotheses, usual)) >= 0)
+    uint32_t named = vote_named_in(hypotheses, name);
+    if (named != PLAIN_NO_VOTE) return named != usual;
+    if (words_occur(name, "not|non|no") || heading_kind_of(name) != HEADING_FLAG ||
+        meaning_truth(vote_hypothesis(hypotheses, usual)) >= 0)
         return false;
     return words_occur(name, "wrong|misclassified") ||
            words_occur(name,
@@ -191,6 +184,32 @@ static void layout_index(struct evidence_row *row, const struct guide *guide) {
     }
 }
 
+/* The number beside a label may be one class's throughout: by its heading, or, where scores go before labels, by its values. */
+static void layout_find_owners(struct evidence_row *row, const struct upload_reading *reading) {
+    struct vote_layout *layout = &row->layout;
+    for (uint32_t i = 0; i < row->record->count; i++) {
+        layout->owners[i] = PLAIN_NO_VOTE;
+        layout->numbers[i] =
+            row->spreads > 1 && reading->wants_scores && !guide_assigns(reading->guide, COLUMN_CONFIDENCE)
+                ? LAYOUT_NONE
+                : layout->places[COLUMN_CONFIDENCE];
+    }
+    for (uint32_t n = 0; n < row->record->count; n++) {
+        if (row->roles[n] != COLUMN_CONFIDENCE && row->roles[n] != COLUMN_PROBABILITY) continue;
+        bool is_confidence = words_occur(row->record->names[n], "conf*|certainty");
+        if (!is_confidence) layout->owners[n] = vote_named_in(row->terms.hypotheses, row->record->names[n]);
+        for (uint32_t i = 0; i < row->record->count && reading->wants_scores; i++) {
+            const struct survey_column *labels = row->surveyed[i];
+            if (row->roles[i] != COLUMN_VOTE || labels->partner != row->surveyed[n]) continue;
+            bool is_predicted = labels->kind == HEADING_PREDICTION || labels->kind == HEADING_MODEL;
+            if (row->roles[n] == COLUMN_CONFIDENCE) layout->numbers[i] = n;
+            if (layout->owners[n] == PLAIN_NO_VOTE)
+                layout->owners[n] = survey_owner_beside(labels, row->terms.hypotheses, layout->classes[i],
+                                                        is_predicted && !is_confidence);
+        }
+    }
+}
+
 static enum status layout_find_all(struct evidence_row *row, const struct upload_reading *reading,
                                    struct blame *ret_blame) {
     /* A column that is called the vote has the last word, whatever scores the judge had. */
@@ -199,6 +218,7 @@ static enum status layout_find_all(struct evidence_row *row, const struct upload
         if (layout_is_open(row, i) && row->surveyed[i]->kind == HEADING_JUDGE) layout_assign(row, i, COLUMN_SOURCE);
     if (!row->has[COLUMN_LLR] && !row->has[COLUMN_LOGLIK] && (reading->wants_scores || !row->layout.is_outspoken))
         TRY(layout_find_scores(row, reading->guide, ret_blame));
+    precedent_give_roles(reading->precedent, row);
     TRY(layout_find_labels(row, reading, ret_blame));
     return row_has_belief(row) ? layout_find_subject(row, reading, ret_blame) : STATUS_OK;
 }
@@ -209,16 +229,24 @@ enum status layout_settle(struct evidence_row *row, const struct upload_reading 
     *layout =
         (struct vote_layout){.count = (uint32_t)json_array_size(row->terms.hypotheses), .nameless = LAYOUT_NONE};
     if (layout->count > HYPOTHESES_MAX)
-        return blame_line(ret_blame, 0, STATUS_TOO_MANY, "there are more than %d classes", HYPOTHESES_MAX);
+        return blame_line(ret_blame, 0, STATUS_TOO_MANY, "there are more than %d classes; merge the rare ones",
+                          HYPOTHESES_MAX);
     for (uint32_t h = 0; h < layout->count; h++) layout->names[h] = vote_hypothesis(row->terms.hypotheses, h);
+    bool is_guessed = row->terms.kind == EVIDENCE_VOTES && row->record->form == NULL &&
+                      !guide_assigns(reading->guide, COLUMN_VALUE);
+    if (is_guessed) TRY(layout_review_roles(row, reading, ret_blame));
     bool has_value = row->has[COLUMN_VALUE];
-    if (row->terms.kind == EVIDENCE_VOTES && !has_value && row->record->form == NULL)
-        TRY(layout_find_all(row, reading, ret_blame));
+    if (is_guessed && !has_value) TRY(layout_find_all(row, reading, ret_blame));
     layout_index(row, reading->guide);
+    layout_find_owners(row, reading);
     row->has[COLUMN_VALUE] = has_value;
     if (given >= SCALE_LOGARITHMS && reading->wants_scores && layout_has_probabilities(row))
         given = SCALE_PROBABILITIES;
     layout->scale = given != SCALE_UNKNOWN ? given : layout_scale_of(row);
     layout->is_shifted = given >= SCALE_LOGARITHMS || layout->scale == SCALE_LOGITS;
-    return layout_check_rest(row, reading->guide, ret_blame);
+    TRY(precedent_give_numbers(reading->precedent, row, ret_blame));
+    TRY(layout_check_rest(row, reading->guide, ret_blame));
+    if (is_guessed) TRY(layout_check(row, reading, ret_blame));
+    if (reading->ret_precedent != NULL) precedent_set(row, reading->ret_precedent);
+    return STATUS_OK;
 }

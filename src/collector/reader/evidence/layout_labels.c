@@ -1,5 +1,7 @@
 /* A column full of hypotheses may be a judge's, the known answer, or a flag that happens to be 0 or 1. This gives each of them
  * its role or refuses the file, so that none is ignored and none votes by mistake (reader/evidence/layout.h). */
+#include <math.h>
+
 #include "reader/evidence/evidence_survey.h"
 #include "reader/evidence/layout.h"
 #include "reader/evidence/vote.h"
@@ -51,6 +53,13 @@ static bool labels_could_be_scores(const struct survey_column *column) {
     return column->filled == 0 || survey_is_numeric(column);
 }
 
+static bool labels_have_levels(const struct survey_column *column) {
+    uint32_t levels = column->numbers;
+    for (const struct dictionary_entry *entry = NULL; (entry = dictionary_next(&column->words, entry)) != NULL;)
+        levels += vote_level(dictionary_text(entry)) > 0 ? entry->value : 0;
+    return levels == column->filled && words_occur(column->name, "conf*|certainty");
+}
+
 static bool labels_have_scores(const struct evidence_row *row) {
     return row->has[COLUMN_LOGLIK] || row->has[COLUMN_LLR];
 }
@@ -68,7 +77,10 @@ static void labels_look(struct labels_work *labels) {
             !scan_only(column->name, SCAN_DIGITS) &&
             vote_find_class(row->terms.hypotheses, NULL, column->name) != PLAIN_NO_VOTE)
             kind = HEADING_LABEL;
-        labels->kinds[i] = kind;
+        /* What has lost another role votes only in words. */
+        bool is_aside = row->layout.is_aside[i] || (layout_is_open(row, i) && column->role != COLUMN_REMARK &&
+                                                    spelling != SPELLED_IN_WORDS && kind == HEADING_OTHER);
+        labels->kinds[i] = is_aside ? HEADING_ASIDE : kind;
         labels->spellings[i] = spelling;
     }
     /* Several scores that are all 0 or 1 are graders' votes, if there are no others. */
@@ -106,6 +118,88 @@ static void labels_drop_flags(struct labels_work *labels) {
         if (labels->kinds[i] == HEADING_OTHER && labels->spellings[i] != SPELLED_IN_WORDS &&
             (are_worded || has_one_vote))
             labels->spellings[i] = SPELLED_OTHERWISE;
+}
+
+/* Whether it has a score that names the same model, as "Pred_svm" has in "Prob_svm". */
+static bool labels_have_own_score(const struct survey_column *column) {
+    const struct survey_column *score = column->partner;
+    struct slice model = heading_model_of(column->name);
+    return score != NULL && model.bytes > 0 && slice_equal(model, heading_model_of(score->name));
+}
+
+static bool labels_average_to(const struct evidence_row *row, const uint32_t *columns, uint32_t count,
+                              const struct survey_column *score) {
+    for (uint32_t r = 0; r < SURVEY_FIRSTS; r++) {
+        double sum = 0;
+        for (uint32_t i = 0; i < count; i++) sum += row->surveyed[columns[i]]->firsts[r];
+        if (fabs(sum / count - score->firsts[r]) > 0.051) return false;
+    }
+    return true;
+}
+
+/* Beside a model's score, columns of 0 and 1 that no heading calls predictions are its features. They may be judges if the score is
+ * their mean, and a single one may be the label. */
+static enum status labels_drop_features(struct labels_work *labels) {
+    struct evidence_row *row = labels->row;
+    const bool wants_scores = labels->reading->wants_scores;
+    struct labels_found scores =
+        labels_find_others(labels, LABELS_OF(HEADING_SCORE) | LABELS_PREDICTED, survey_has_shares);
+    uint32_t features[CSV_FIELDS_MAX], count = 0;
+    if (row_has_belief(row) ? !wants_scores || !row->has[COLUMN_TRUTH] ||
+                                  (scores.count == 0 && !labels_have_scores(row) && !row->has[COLUMN_PROBABILITY])
+                            : scores.count == 0)
+        return STATUS_OK;
+    for (uint32_t i = 0; i < row->record->count; i++) {
+        const struct survey_column *column = row->surveyed[i];
+        if (!labels_are_in(labels, i, LABELS_OF(HEADING_OTHER)) || !survey_has_flags(column) ||
+            labels_have_own_score(column))
+            continue;
+        features[count++] = i;
+    }
+    if (count == 0) return STATUS_OK;
+    if (!row->has[COLUMN_VOTE] && !labels_have_scores(row) && labels_find(labels, LABELS_PREDICTED).count == 0) {
+        const struct survey_column *first = row->surveyed[features[0]],
+                                   *score = first->partner != NULL ? first->partner : row->surveyed[scores.first];
+        if (count == 1
+                ? !row->has[COLUMN_TRUTH] || survey_may_be_confidence(score) || first->filled < SURVEY_TELLING_ROWS ||
+                      survey_owner_beside(first, row->terms.hypotheses, 0, false) != PLAIN_NO_VOTE
+                : words_occur(score->name, "conf*|certainty") || labels_average_to(row, features, count, score))
+            return STATUS_OK;
+        if (!wants_scores)
+            return layout_refuse(row, scores.first, "may be a model's score beside its features; if it is, add",
+                                 COLUMN_VOTE, labels->blame);
+    } else if (!wants_scores) {
+        return STATUS_OK;
+    }
+    while (count-- > 0) labels->kinds[features[count]] = HEADING_ASIDE;
+    return STATUS_OK;
+}
+
+/* A calibrated jury ranks a model's cases by its scores, so bare labels would decide next to nothing. */
+static void labels_take_own_scores(struct evidence_row *row) {
+    for (uint32_t i = 0; i < row->record->count; i++) {
+        const struct survey_column *column = row->surveyed[i], *score = column->partner;
+        if (row->roles[i] != COLUMN_VOTE || column->fractions > 0 || !labels_have_own_score(column) ||
+            score->scores < column->filled ||
+            (score->large + score->negatives > 0 && !words_occur(score->name, "conf*|prob*|logprob")))
+            continue;
+        for (uint32_t n = 0; n < row->record->count; n++)
+            if (row->surveyed[n] == score && layout_is_open(row, n) && !row->layout.is_aside[n])
+                layout_assign(row, n, COLUMN_CONFIDENCE);
+    }
+}
+
+/* Nor does it need "svm_pred" beside that model's score for each class. */
+static void labels_drop_scored(struct labels_work *labels) {
+    struct evidence_row *row = labels->row;
+    for (uint32_t i = 0; i < row->record->count && row->spreads > 1; i++)
+        for (uint32_t n = 0; n < row->record->count && labels_are_in(labels, i, LABELS_OF(HEADING_MODEL)); n++)
+            if (row->is_spread[n] && row->roles[n] == COLUMN_LOGLIK &&
+                slice_equal(heading_model_of(row->record->names[i]),
+                            slice_of(row->record->names[n].data, row->name_bytes[n]))) {
+                labels->kinds[i] = HEADING_ASIDE;
+                row->layout.is_aside[i] = true;
+            }
 }
 
 /* Judges of one table are headed and spelled alike. */
@@ -190,6 +284,8 @@ static enum status labels_take_confidence(struct labels_work *labels, uint32_t v
         (!is_wanted && (row->layout.is_outspoken || row->is_given[vote])))
         return STATUS_OK;
     struct labels_found scores = labels_find_others(labels, LABELS_OF(HEADING_SCORE), labels_could_be_scores);
+    if (scores.count == 0 && labels->reading->topic != NULL)
+        scores = labels_find_others(labels, LABELS_OF(HEADING_SCORE), labels_have_levels);
     if (scores.count == 1) {
         const struct survey_column *column = row->surveyed[scores.first];
         if (is_wanted || 2 * (column->large + column->negatives) <= column->scores ||
@@ -221,7 +317,10 @@ static void labels_take_last(struct labels_work *labels) {
     struct evidence_row *row = labels->row;
     unsigned kinds = LABELS_VOTING | LABELS_OF(HEADING_SCORE) | LABELS_OF(HEADING_FLAG);
     struct labels_found found = labels_find_others(labels, kinds, survey_has_shares);
-    if (found.count == 0 && !row->has[COLUMN_TRUTH]) found = labels_find(labels, kinds);
+    if (found.count > 1 && labels->reading->wants_scores)
+        found = labels_find_others(labels, LABELS_OF(HEADING_SCORE) | LABELS_PREDICTED, survey_has_shares);
+    else if (found.count == 0 && !row->has[COLUMN_TRUTH])
+        found = labels_find(labels, kinds);
     if (found.count != 1 || row->layout.count != 2 || words_occur(row->record->names[found.first], "conf*|certainty"))
         return;
     layout_assign(row, found.first, COLUMN_VOTE);
@@ -258,11 +357,15 @@ enum status layout_find_labels(struct evidence_row *row, const struct upload_rea
     }
     if (!is_told && !row->has[COLUMN_VOTE] && row->spreads <= 1) labels_take_named(&labels);
     labels_drop_flags(&labels);
+    if (!is_told) TRY(labels_drop_features(&labels));
+    if (reading->wants_scores) labels_drop_scored(&labels);
     if (!row_has_belief(row)) TRY(labels_check_alike(&labels));
     if (!is_told || reading->wants_scores) labels_take_truth(&labels);
     if (!is_told) TRY(labels_take_judges(&labels));
     if (!is_told && !row_has_belief(row)) labels_take_last(&labels);
     uint32_t vote = labels_name_judges(&labels);
+    if (reading->wants_scores && !labels_have_scores(row) && !row->has[COLUMN_CONFIDENCE])
+        labels_take_own_scores(row);
     return vote == LAYOUT_NONE || labels_have_scores(row) || reading->wants_answers
                ? STATUS_OK
                : labels_take_confidence(&labels, vote);

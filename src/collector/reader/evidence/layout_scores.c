@@ -132,18 +132,23 @@ enum status layout_find_scores(struct evidence_row *row, const struct guide *gui
     for (uint32_t i = 0; i < row->record->count && layout->shape != LAYOUT_LABELS; i++)
         if (row->roles[i] == COLUMN_PROBABILITY || row->roles[i] == COLUMN_CONFIDENCE)
             layout_assign(row, i, COLUMN_IGNORE);
-    memset(row->has, 0, sizeof row->has);
-    for (uint32_t i = 0; i < row->record->count; i++) row->has[row->roles[i]] = true;
+    layout_recount(row);
     return STATUS_OK;
 }
 
 enum status layout_check_unnamed(const struct evidence_row *row, struct blame *ret_blame) {
     struct slice names[CSV_FIELDS_MAX];
     struct names classes = {""};
-    uint32_t count = 0;
+    uint32_t count = 0, scores = 0;
     double sum = 0;
+    bool are_shares = true;
+    /* Beside columns that are called scores, other numbers are features. */
+    for (uint32_t i = 0; i < row->record->count; i++)
+        scores += layout_is_open(row, i) && row->surveyed[i]->kind == HEADING_SCORE;
     for (uint32_t i = 0; i < row->record->count; i++) {
-        if (!layout_is_open(row, i) || row->surveyed[i]->fractions == 0) continue;
+        if (!layout_is_open(row, i) || row->surveyed[i]->fractions == 0 || row->surveyed[i]->filled == 0) continue;
+        if (scores >= 2 && row->surveyed[i]->kind != HEADING_SCORE) continue;
+        are_shares &= survey_has_shares(row->surveyed[i]);
         names[count++] = row->record->names[i];
         sum += row->surveyed[i]->sum / row->surveyed[i]->filled;
     }
@@ -155,6 +160,8 @@ enum status layout_check_unnamed(const struct evidence_row *row, struct blame *r
         classes.text);
     if (count == row->layout.count && (count > 2 || fabs(sum - 1) < 0.01 || sum < 0 || sum > count)) {
         vote_advise_order(row->terms.hypotheses, names, ret_blame);
+    } else if (!are_shares) {
+        advice_add(ret_blame, "; or name each judge with --column vote=NAME");
     } else if (row->layout.count == 2) {
         advice_add(ret_blame, "; or if each is a judge's probability, add");
         for (uint32_t i = 0; i < count; i++) {

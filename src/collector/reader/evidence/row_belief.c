@@ -94,6 +94,21 @@ static void row_set_share(struct row_work *work, uint32_t count, uint32_t owner,
     vote_weigh(count, share == 0 ? 1 - owner : owner, is_certain ? row_certainty(work, column) : share, work->tell);
 }
 
+/* The hypothesis that a tell is for; UINT32_MAX if there is no single one. */
+static uint32_t row_favoured(const json_t *tell) {
+    const json_t *list = json_object_get(tell, "loglik");
+    const char *llr = json_string_value(json_object_get(tell, "llr"));
+    const char *single = llr != NULL ? llr : json_string_value(json_object_get(tell, "probability"));
+    double most = single == NULL ? 0 : strtod(single, NULL) - (llr != NULL ? 0 : 0.5);
+    uint32_t favoured = most > 0 ? 0 : most < 0 ? 1 : UINT32_MAX;
+    for (uint32_t h = 0; h < json_array_size(list); h++) {
+        double value = strtod(json_string_value(json_array_get(list, h)), NULL);
+        if (h == 0 || value >= most) favoured = h == 0 || value > most ? h : UINT32_MAX;
+        if (h == 0 || value > most) most = value;
+    }
+    return favoured;
+}
+
 /* As in the API, it is the first hypothesis's. */
 static enum status row_set_probability(struct row_work *work) {
     char number[AMOUNT_BYTES_MAX + 1];
@@ -103,7 +118,7 @@ static enum status row_set_probability(struct row_work *work) {
         row_set_share(work, 2, 0, value, work->row->layout.places[COLUMN_PROBABILITY]);
     else if (number[0] != '\0')
         evidence_set_text(work->tell, "probability", number);
-    return STATUS_OK;
+    return row_check_watched(work, row_favoured(work->tell));
 }
 
 static void row_set_scores(struct row_work *work, const struct row_vote *vote) {
@@ -121,21 +136,6 @@ static void row_set_scores(struct row_work *work, const struct row_vote *vote) {
         MUST(json_array_append_new(list,
                                    evidence_decimal(llround(fmax(nats[h] - most, -NATS_MAX) * 1e9), NATS_SCALE)));
     MUST(json_object_set_new(work->tell, "loglik", list));
-}
-
-/* The hypothesis that a tell is for; UINT32_MAX if there is no single one. */
-static uint32_t row_favoured(const json_t *tell) {
-    const json_t *list = json_object_get(tell, "loglik");
-    const char *llr = json_string_value(json_object_get(tell, "llr"));
-    const char *single = llr != NULL ? llr : json_string_value(json_object_get(tell, "probability"));
-    double most = single == NULL ? 0 : strtod(single, NULL) - (llr != NULL ? 0 : 0.5);
-    uint32_t favoured = most > 0 ? 0 : most < 0 ? 1 : UINT32_MAX;
-    for (uint32_t h = 0; h < json_array_size(list); h++) {
-        double value = strtod(json_string_value(json_array_get(list, h)), NULL);
-        if (h == 0 || value >= most) favoured = h == 0 || value > most ? h : UINT32_MAX;
-        if (h == 0 || value > most) most = value;
-    }
-    return favoured;
 }
 
 static enum status row_check_ratio(struct row_work *work, uint32_t column) {

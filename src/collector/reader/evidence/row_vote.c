@@ -54,12 +54,21 @@ static enum status row_refuse_side(const struct row_work *work, uint32_t column)
     if (row->layout.count != 2)
         return row_refuse_at(work, column, STATUS_BAD_VALUE,
                              "is one number for more than two hypotheses; give a label, or a column for each");
-    uint32_t usual = vote_is_affirmative(row->terms.hypotheses, 0) ? 0 : 1;
+    /* Only a heading that says nothing leaves it to the hypotheses: a "risk" is not that of passing. */
+    const struct survey_column *surveyed = row->surveyed[column];
+    uint32_t meant = vote_named_in(row->terms.hypotheses, surveyed->name);
+    bool is_for_all = meant == PLAIN_NO_VOTE && (row->spreads > 1 || row->has[COLUMN_TRUTH]);
+    bool is_neutral = row->spreads > 1 || heading_model_of(surveyed->name).bytes == 0 ||
+                      row_knows(NULL, surveyed->name) ||
+                      (surveyed->kind >= HEADING_LABEL && surveyed->kind <= HEADING_TRUTH);
+    for (uint32_t h = 0; h < 2 && meant == PLAIN_NO_VOTE && is_neutral; h++)
+        if (vote_is_affirmative(row->terms.hypotheses, h)) meant = h;
     (void)advice_refuse(work->blame, &cell, STATUS_CONFLICT,
                         "could be for either hypothesis; say which one 1 and true stand for, with ");
-    advice_map(work->blame, row->spreads > 1 || row->has[COLUMN_TRUTH] ? (struct column){0} : cell.column,
-               slice_of_text("1"), (const char *)row->layout.names[usual].data);
-    advice_add(work->blame, " (or %.60s)", (const char *)row->layout.names[1 - usual].data);
+    advice_map(work->blame, is_for_all && is_neutral ? (struct column){0} : cell.column, slice_of_text("1"),
+               meant != PLAIN_NO_VOTE ? (const char *)row->layout.names[meant].data : "CLASS");
+    advice_add(work->blame, " (%.60s or %.60s)", (const char *)row->layout.names[0].data,
+               (const char *)row->layout.names[1].data);
     return STATUS_CONFLICT;
 }
 
@@ -118,10 +127,13 @@ static enum status row_read_share(const struct row_work *work, uint32_t column, 
     bool is_mapped = meant.data != cell.value.data &&
                      vote_find_name(work->row->terms.hypotheses, meant) == PLAIN_NO_VOTE &&
                      score_read(meant, false, ret_share);
-    if (!is_mapped && !row_parse_score(work, column, cell.value, ret_share))
+    if (!is_mapped && !row_parse_score(work, column, cell.value, ret_share)) {
+        *ret_share = cell.role == COLUMN_CONFIDENCE ? vote_level(meant) : 0;
+        if (*ret_share > 0) return STATUS_OK;
         return advice_remedy(work->blame, &cell,
                              advice_refuse(work->blame, &cell, STATUS_BAD_VALUE, "is not a probability"),
                              "skip|a probability");
+    }
     if (scale >= SCALE_LOGARITHMS) *ret_share = scale == SCALE_LOGITS ? 1 / (1 + exp(-*ret_share)) : exp(*ret_share);
     if (*ret_share >= 0 && *ret_share <= 1) return STATUS_OK;
     (void)advice_refuse(work->blame, &cell, STATUS_BAD_VALUE, "is not a probability; say what it is with --scores ");
@@ -274,25 +286,66 @@ static enum status row_keep_senses(const struct row_work *work, uint32_t column,
         return STATUS_OK;
     }
     uint32_t label = row->layout.places[COLUMN_VOTE];
-    (void)row_contradict(work, column,
-                         senses == 0 ? "contradicts the vote beside it"
-                                     : "contradicts the vote beside it, if it is meant as in the rows above");
-    if (label == LAYOUT_NONE || row->layout.is_outspoken || row->has[COLUMN_TRUTH] || row->layout.count != 2)
-        return STATUS_CONFLICT;
-    advice_add(work->blame, "; or if the labels are the known answers: ");
-    advice_column(work->blame, COLUMN_TRUTH, row->record->columns[label]);
-    return STATUS_CONFLICT;
+    struct cell cell = row_cell_at(work, column);
+    (void)advice_refuse(work->blame, &cell, STATUS_CONFLICT,
+                        senses == 0 ? "contradicts the vote beside it"
+                                    : "contradicts the vote beside it, if it is meant as in the rows above");
+    if (label != LAYOUT_NONE && !row->layout.is_outspoken && !row->is_given[label] && row->layout.count == 2) {
+        enum heading_kind kind = row->surveyed[label]->kind;
+        bool may_be_truth = !row->has[COLUMN_TRUTH] && kind != HEADING_PREDICTION && kind != HEADING_MODEL;
+        if (may_be_truth || work->reading->wants_scores) {
+            advice_add(work->blame, may_be_truth ? "; if the labels are the known answers, add "
+                                                 : "; if it is always the probability of one class, add ");
+            advice_column(work->blame, may_be_truth ? COLUMN_TRUTH : COLUMN_IGNORE, row->record->columns[label]);
+        }
+    }
+    return advice_remedy(work->blame, &cell, STATUS_CONFLICT, NULL);
+}
+
+/* A label that was cut elsewhere than at one half gives way to its score, if scores are wanted. */
+static enum status row_read_owned(const struct row_work *work, uint32_t column, struct row_vote *vote) {
+    const uint32_t owner = work->row->layout.owners[column], label = vote->prediction.vote;
+    const uint32_t side = vote->share > 0.5 ? owner : vote->share < 0.5 ? 1 - owner : label;
+    /* The file's 0.97 is no percentage, although its known cases have those. */
+    bool is_off_scale = work->row->layout.scale == SCALE_PERCENTAGES && work->row->surveyed[column]->large == 0 &&
+                        vote->share <= 0.01;
+    if (side != label && is_off_scale)
+        return row_refuse_at(
+            work, column, STATUS_CONFLICT,
+            "contradicts the vote beside it, if it is a percentage as in the known cases; write both files on one scale");
+    if (side != label && !work->reading->wants_scores) return row_keep_senses(work, column, 0);
+    vote->owner = owner;
+    vote->prediction.vote = side;
+    vote->prediction.confidence = side == owner ? vote->share : 1 - vote->share;
+    return STATUS_OK;
+}
+
+/* A judge who calls the number its confidence may well have little, unless the label is perhaps the truth. */
+static bool row_may_doubt(const struct row_work *work, uint32_t column) {
+    const struct evidence_row *row = work->row;
+    uint32_t label = row_label_column(work);
+    return words_occur(row->record->names[column], "conf*|certainty") &&
+           (row->surveyed[label]->scores == 0 || row->surveyed[label]->kind != HEADING_LABEL ||
+            row->is_given[label] || row->has[COLUMN_TRUTH] || row->layout.has_precedent);
 }
 
 static enum status row_read_confidence(const struct row_work *work, uint32_t column, struct row_vote *vote) {
     const struct evidence_row *row = work->row;
     uint32_t label = vote->prediction.vote, count = row->layout.count > 2 ? row->layout.count : 2;
     TRY(row_read_share(work, column, &vote->share));
+    vote->column = column;
+    vote->prediction.form = PREDICTION_CONFIDENCE;
+    if (row->layout.owners[column] != PLAIN_NO_VOTE) return row_read_owned(work, column, vote);
     /* No label is chosen with less than 1 %. */
     if (row->layout.scale == SCALE_PERCENTAGES && vote->share < 0.01 &&
         words_occur(row->record->names[column], "conf*"))
         (void)score_read(row_cell_at(work, column).value, row->has_decimal_comma, &vote->share);
     bool is_low = vote->share < (count == 2 ? 0.5 : 1.0 / count - 0.005);
+    if (is_low && row_may_doubt(work, column)) {
+        vote->prediction.confidence = vote->share;
+        vote->share = 1.0 / count; /* as evidence it weighs nothing, and never counts against its label */
+        return STATUS_OK;
+    }
     unsigned senses = is_low ? 0 : SENSE_CONFIDENCE | (count == 2 ? 1u << label : 0);
     /* Objects without a name may be the scores of one subject's classes, one after another. */
     bool may_be_other = count == 2 && vote->share <= 0.5 && !words_occur(row->record->names[column], "conf*") &&
@@ -301,9 +354,7 @@ static enum status row_read_confidence(const struct row_work *work, uint32_t col
     if (may_be_other && (row->layout.classes[column] == 1 - label || vote_is_objection(row->terms.hypotheses, label)))
         senses |= 1u << (1 - label);
     TRY(row_keep_senses(work, column, senses));
-    vote->column = column;
     vote->owner = is_low ? 1 - label : label;
-    vote->prediction.form = PREDICTION_CONFIDENCE;
     vote->prediction.confidence = is_low ? 1 - vote->share : vote->share;
     return STATUS_OK;
 }
@@ -342,6 +393,10 @@ static enum status row_read_labelled(struct row_work *work, uint32_t column, str
     struct prediction *prediction = &vote->prediction;
     uint32_t label, number = layout->places[COLUMN_PROBABILITY];
     TRY(row_read_label(work, column, &label));
+    /* With two classes, the label may have been cut elsewhere than at one half. */
+    if (work->reading->wants_scores && layout->count == 2 && label != PLAIN_NO_VOTE &&
+        prediction->vote != PLAIN_NO_VOTE)
+        return STATUS_OK;
     prediction->vote = label;
     if (label == PLAIN_NO_VOTE) {
         struct cell cell = row_cell_at(work, column);
@@ -355,7 +410,7 @@ static enum status row_read_labelled(struct row_work *work, uint32_t column, str
     if (prediction->form != PREDICTION_LABEL) return STATUS_OK;
     vote->owner = label;
     vote->column = LAYOUT_NONE;
-    if (row_lacks_number(work, number)) number = layout->places[COLUMN_CONFIDENCE];
+    if (row_lacks_number(work, number)) number = layout->numbers[column];
     return row_lacks_number(work, number) ? STATUS_OK : row_read_confidence(work, number, vote);
 }
 
@@ -382,6 +437,7 @@ static enum status row_read_as_written(struct row_work *work, struct row_vote *v
 
 enum status row_read_vote(struct row_work *work, struct row_vote *vote) {
     TRY(row_read_as_written(work, vote));
+    if (work->row->layout.has_watched) TRY(row_check_watched(work, vote->prediction.vote));
     if (work->row->rates.classes == 0 || work->meaning.omission != OMISSION_NONE) return STATUS_OK;
     TRY(base_rates_divide(&work->row->rates, &vote->prediction, vote->scores, work->blame));
     if (vote->prediction.form == PREDICTION_LOGARITHMS) vote->owner = PLAIN_NO_VOTE;

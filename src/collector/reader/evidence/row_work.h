@@ -81,6 +81,10 @@ bool row_has_share(const struct row_work *work, uint32_t column);
 enum status row_read_label(const struct row_work *work, uint32_t column, uint32_t *ret_class) MUST_USE;
 void row_abstain(struct row_work *work, struct slice cause);
 
+/* row_doubts.c: a status or an error, before the vote is read; and the watched columns, against the vote as it is written. */
+enum status row_take_failure(struct row_work *work, uint32_t column) MUST_USE;
+enum status row_check_watched(const struct row_work *work, uint32_t vote) MUST_USE;
+
 /* row_belief.c: that as a question's evidence. */
 enum status row_set_amounts(struct row_work *work) MUST_USE;
 /* row_jury.c: that as a jury's. STATUS_DUPLICATE for a repeated row. */

@@ -9,6 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "reader/evidence/precedent.h"
 #include "reader/evidence/short_path.h"
 #include "reader/report.h"
 
@@ -68,7 +69,9 @@ struct upload_reading {
     bool may_round;          /* the member is asked to round log-likelihoods that are too fine */
     const char *certain;     /* the probability that an all-or-nothing vote is right */
     const struct guide *guide;
-    enum marking widest; /* the strictest marking that is shared */
+    const struct precedent *precedent; /* of the model's known cases; may be NULL */
+    struct precedent *ret_precedent;   /* gets this file's; may be NULL */
+    enum marking widest;               /* the strictest marking that is shared */
     uint64_t now_us;
     /* Returns a question as the API has it, borrowed, or NULL if it is unavailable. */
     const json_t *(*belief)(void *context, const char *question);
@@ -102,6 +105,8 @@ enum status upload_from_json(const char *text, size_t bytes, struct upload_readi
 /* Any other text: lines of readings, or a table with the same names. The parts of a loglik are separated by ';' or '|'. */
 enum status upload_from_csv(char *text, size_t bytes, struct upload_reading *reading, struct upload *ret_upload,
                             struct blame *ret_blame) MUST_USE;
+/* Fills only `ret_precedent`, as reading the text would. */
+void upload_find_precedent(struct slice text, struct upload_reading reading);
 /* Whether the text has a header row that upload_from_csv knows without a guide. It may be modified. */
 bool upload_has_header(char *text, size_t bytes);
 /* Between these two, the texts that are read are pieces of one file, which must agree with each other. */

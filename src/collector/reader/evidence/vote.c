@@ -7,6 +7,7 @@
 
 #include "base/check.h"
 #include "base/limits.h"
+#include "reader/evidence/heading.h"
 #include "reader/field/logarithm.h"
 #include "reader/field/meaning.h"
 #include "reader/field/score.h"
@@ -108,6 +109,26 @@ uint32_t vote_find_class(const json_t *hypotheses, const struct guide *guide, st
     return h != PLAIN_NO_VOTE ? h : vote_find_side(hypotheses, vote_side_of(word));
 }
 
+uint32_t vote_named_in(const json_t *hypotheses, struct slice name) {
+    unsigned named = 0;
+    bool is_denied = false;
+    if (json_array_size(hypotheses) != 2) return PLAIN_NO_VOTE;
+    struct slice whole = heading_of_class(name).word;
+    uint32_t h = whole.bytes > 1 ? vote_find_class(hypotheses, NULL, whole) : PLAIN_NO_VOTE;
+    if (h != PLAIN_NO_VOTE) return h;
+    while (name.bytes > 0) {
+        struct slice word = scan_until(&name, " _-.");
+        h = word.bytes > 1 && meaning_truth(word) < 0 ? vote_find_class(hypotheses, NULL, word) : PLAIN_NO_VOTE;
+        is_denied |= scan_is(word, "not non no");
+        if (h != PLAIN_NO_VOTE) named |= 1u << (h ^ is_denied);
+    }
+    return named == 1 || named == 2 ? named - 1 : PLAIN_NO_VOTE;
+}
+
+bool vote_may_be_of_a_run(const json_t *hypotheses, struct slice word) {
+    return words_are(word, "ok|okay|success|failed|failure") && vote_find_name(hypotheses, word) == PLAIN_NO_VOTE;
+}
+
 /* 1 for a name that affirms, -1 for one that denies, else 0. */
 static int vote_leaning(const json_t *hypotheses, uint32_t h) {
     struct slice name = vote_hypothesis(hypotheses, h);
@@ -157,6 +178,16 @@ static bool vote_is_numbered(const json_t *hypotheses) {
     return false;
 }
 
+/* What to advise for a class's number. Only yes and no have theirs: any other order would be a guess. */
+static const char *vote_advised(const json_t *hypotheses, struct slice name) {
+    char word[WORDS_BYTES_MAX + 1];
+    vote_spell(heading_of_class(name).word, word);
+    uint32_t yes = vote_affirmed(hypotheses, slice_of_text(""), true);
+    uint32_t h =
+        scan_is(slice_of_text(word), "0 1") ? vote_find(hypotheses, slice_of_text(word), yes) : PLAIN_NO_VOTE;
+    return h != PLAIN_NO_VOTE ? (const char *)vote_hypothesis(hypotheses, h).data : "CLASS";
+}
+
 enum status vote_refuse(const json_t *hypotheses, const struct cell *cell, struct blame *ret_blame) {
     if (json_array_size(hypotheses) == 0)
         return advice_refuse(ret_blame, cell, STATUS_MISSING,
@@ -165,26 +196,25 @@ enum status vote_refuse(const json_t *hypotheses, const struct cell *cell, struc
         return advice_refuse(
             ret_blame, cell, STATUS_BAD_VALUE,
             "may be an abstention or a class; if it abstains, add --map=-1=skip; if it is a class, it must be among the --hypotheses, as in 1,-1");
-    char words[BLAME_TEXT_BYTES / 4];
-    struct writer writer = writer_of(words, sizeof words - 1);
-    for (uint32_t h = 0; h < json_array_size(hypotheses); h++) {
-        writer_put(&writer, vote_hypothesis(hypotheses, h).data, vote_hypothesis(hypotheses, h).bytes);
-        writer_put_text(&writer, h == 0 ? "|" : ", ");
-    }
-    writer_put_text(&writer, "skip");
-    words[writer_status(&writer) == STATUS_OK ? writer.bytes : 0] = '\0';
+    struct names classes = {""};
+    for (uint32_t h = 0; h < json_array_size(hypotheses); h++)
+        (void)names_add(&classes, vote_hypothesis(hypotheses, h));
     (void)advice_refuse(ret_blame, cell, STATUS_BAD_VALUE, "is neither a probability nor one of the hypotheses");
-    return advice_remedy(ret_blame, cell, STATUS_BAD_VALUE, words[0] != '\0' ? words : "HYPOTHESIS");
+    advice_add(ret_blame, " (%.160s); say what it means with ", classes.text);
+    advice_map(ret_blame, cell->column, cell->value, vote_advised(hypotheses, cell->value));
+    advice_add(ret_blame, " (or skip)");
+    /* Without its label, a confidence would pass for the probability of one class. */
+    return cell->role == COLUMN_VOTE ? STATUS_BAD_VALUE : advice_remedy(ret_blame, cell, STATUS_BAD_VALUE, NULL);
 }
 
 void vote_advise_order(const json_t *hypotheses, const struct slice *names, struct blame *blame) {
-    advice_add(blame, "; if this is their order, add");
+    advice_add(blame, "; say which class each is for, with");
     for (uint32_t h = 0; h < json_array_size(hypotheses); h++) {
         char place[16];
         (void)snprintf(place, sizeof place, "%u", h);
         advice_add(blame, " ");
-        advice_map(blame, (struct column){0}, names != NULL ? names[h] : slice_of_text(place),
-                   (const char *)vote_hypothesis(hypotheses, h).data);
+        struct slice name = names != NULL ? names[h] : slice_of_text(place);
+        advice_map(blame, (struct column){0}, name, vote_advised(hypotheses, name));
     }
 }
 
@@ -207,6 +237,11 @@ uint32_t vote_find(const json_t *hypotheses, struct slice word, uint32_t affirme
 
 bool vote_is_objection(const json_t *hypotheses, uint32_t hypothesis) {
     return vote_is_affirmative(hypotheses, 1 - hypothesis) || (hypothesis == 1 && vote_is_even(hypotheses));
+}
+
+double vote_level(struct slice word) {
+    static const double levels[] = {0, 0.55, 0.6, 0.75, 0.75, 0.9, 0.95};
+    return levels[1 + words_rank(word, "very low|low|medium|moderate|high|very high")];
 }
 
 bool vote_can_fail(const json_t *hypotheses) {

@@ -26,6 +26,10 @@ uint32_t vote_find_name(const json_t *hypotheses, struct slice word);
 uint32_t vote_find(const json_t *hypotheses, struct slice word, uint32_t affirmed);
 /* The one that a word in a heading names. */
 uint32_t vote_find_class(const json_t *hypotheses, const struct guide *guide, struct slice word);
+/* The one of two that a heading speaks for in words: "fail_risk" and "not_pass" for fail. */
+uint32_t vote_named_in(const json_t *hypotheses, struct slice name);
+/* Whether a word such as "ok" may say how the judge's run went. */
+bool vote_may_be_of_a_run(const json_t *hypotheses, struct slice word);
 /* The one of two that 1, true and a fraction in this column are for, if the guide says so. */
 uint32_t vote_mapped(const json_t *hypotheses, const struct guide *guide, struct column column);
 /* The same by the column's name, or by its own name "1" or "yes". Unless `is_strict`, also the first, if it is affirmative. */
@@ -36,11 +40,13 @@ bool vote_is_affirmative(const json_t *hypotheses, uint32_t hypothesis);
 bool vote_is_even(const json_t *hypotheses);
 /* Refuses a label with the options that would work: STATUS_BAD_VALUE, STATUS_MISSING. */
 enum status vote_refuse(const json_t *hypotheses, const struct cell *cell, struct blame *ret_blame);
-/* Appends the options that give the hypotheses to so many names, or for NULL to 0, 1 and so on. */
+/* Appends the options that give the hypotheses to so many names, or for NULL to 0, 1 and so on. The order is left to the user. */
 void vote_advise_order(const json_t *hypotheses, const struct slice *names, struct blame *blame);
 /* Whether a number below one half, beside a vote for this hypothesis of two, is the probability of the other. It is
  * beside "fail" or a plain second hypothesis; beside "pass" it contradicts the vote. */
 bool vote_is_objection(const json_t *hypotheses, uint32_t hypothesis);
+/* The confidence that a word such as "high" stands for; 0 for any other. */
+double vote_level(struct slice word);
 /* Whether "failed" is a vote here, and not a judge's failure. */
 bool vote_can_fail(const json_t *hypotheses);
 /* Whether a word that is no hypothesis is an abstention. Between 1 and -1, so is 0. */

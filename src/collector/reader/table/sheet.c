@@ -137,7 +137,7 @@ static enum status take_header(struct sheet *sheet, const struct csv_record *rec
 static enum status refuse_record(const struct sheet *sheet, enum status status, struct blame *ret_blame) {
     const char *why = status == STATUS_TRUNCATED ? "the quote that begins here is never closed"
                       : status == STATUS_TOO_MANY
-                          ? "more than 256 fields"
+                          ? "more than 256 fields; keep only the columns that are needed"
                           : "misplaced quote; enclose the whole field in quotes and double any quotes inside it";
     return blame_line(ret_blame, sheet->csv.line, status, "%s", why);
 }
@@ -226,6 +226,22 @@ static struct sheet_header sheet_find_shape(const char *text, size_t bytes, char
     }
     *ret_width = 2 * firsts[best].found > firsts[1].found ? best : 1;
     return firsts[*ret_width];
+}
+
+enum status sheet_check_first_line(struct slice text, struct blame *ret_blame) {
+    const struct sheet sheet = {.csv.line = 1};
+    const struct slice line = scan_line(&text);
+    bool is_open = false;
+    for (size_t i = 0; i < sizeof sheet_separators; i++)
+        if (sheet_count_fields(line, sheet_separators[i]) > CSV_FIELDS_MAX)
+            return refuse_record(&sheet, STATUS_TOO_MANY, ret_blame);
+    for (size_t i = 0; i < line.bytes; i++)
+        is_open ^=
+            line.data[i] == '"' && (is_open || i == 0 || line.data[i - 1] == '"' ||
+                                    memchr(sheet_separators, line.data[i - 1], sizeof sheet_separators) != NULL);
+    return is_open && !scan_begins(line, "#") && !scan_has(text, "\"")
+               ? refuse_record(&sheet, STATUS_TRUNCATED, ret_blame)
+               : STATUS_OK;
 }
 
 bool sheet_open_plain(char *text, size_t bytes, struct sheet *ret_sheet) {

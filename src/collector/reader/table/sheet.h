@@ -52,6 +52,8 @@ enum status sheet_open_judged(char *text, size_t bytes, sheet_judge *judge, void
  * caller, who then calls sheet_take_header. False if there is no row. */
 bool sheet_open_plain(char *text, size_t bytes, struct sheet *ret_sheet);
 enum status sheet_take_header(struct sheet *sheet, struct blame *ret_blame) MUST_USE;
+/* Where no header was found: refuses a first line that is too wide to be one, or leaves a quote open. */
+enum status sheet_check_first_line(struct slice text, struct blame *ret_blame) MUST_USE;
 /* Refuses the row that was read last unless it is as wide as the header. */
 enum status sheet_check_width(const struct sheet *sheet, struct blame *ret_blame) MUST_USE;
 /* A column's name, without blanks or the mark of a comment. */
