@@ -16,6 +16,7 @@
 #include "confine/child.h"
 #include "home/interrupt.h"
 #include "home/owner.h"
+#include "import/input.h"
 
 /* Many times what the largest file takes. */
 enum { CONFINED_PATIENCE_S = 600, CONFINED_PATIENCE_S_MAX = 1000000 };
@@ -58,6 +59,7 @@ struct confined_parent {
     bool has_entered;
     bool is_catching;
     bool has_written;
+    bool lacks_memory; /* for a frame */
 };
 
 static void confined_pass_interrupt(struct child *child) {
@@ -154,7 +156,9 @@ static bool confined_serve_frame(struct confined_parent *parent, struct channel_
 static bool confined_serve(struct confined_parent *parent) {
     for (;;) {
         struct channel_frame frame;
+        errno = 0;
         enum status status = channel_receive(&parent->child.channel, CONFINED_FRAME_BYTES_MAX, &frame);
+        parent->lacks_memory = status == STATUS_TOO_LARGE && errno == ENOMEM;
         if (status != STATUS_OK) return status == STATUS_UNAVAILABLE;
         parent->child.silent_ms = 0;
         bool is_sound = confined_serve_frame(parent, &frame);
@@ -166,11 +170,15 @@ static bool confined_serve(struct confined_parent *parent) {
 static int confined_conclude(const struct confined_parent *parent, bool is_sound, int status) {
     char what[160];
     if (parent->job->is_refused) return COMMAND_REFUSED;
-    if (!is_sound)
+    if (parent->lacks_memory || (WIFEXITED(status) && WEXITSTATUS(status) == INSIDE_NO_MEMORY))
+        (void)snprintf(what, sizeof what, "ran out of memory: " INPUT_MEMORY_ADVICE);
+    else if (!is_sound)
         (void)snprintf(what, sizeof what, "asked for something that it must not, and was stopped");
     else if (child_hangs(&parent->child))
         (void)snprintf(what, sizeof what, "hung for %llu s, and was stopped (" CONFINED_PATIENCE_VARIABLE ")",
                        (unsigned long long)parent->child.patience_ms / 1000);
+    else if (WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL)
+        (void)snprintf(what, sizeof what, "was killed, as happens when memory runs out: " INPUT_MEMORY_ADVICE);
     else if (WIFSIGNALED(status))
         (void)snprintf(what, sizeof what, "crashed (%s)", strsignal(WTERMSIG(status)));
     else if (WEXITSTATUS(status) > COMMAND_USAGE)

@@ -1,6 +1,7 @@
 /* The child's side of cmd/confined/confined.h. */
 #include "cmd/confined/inside.h"
 
+#include <errno.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -68,7 +69,23 @@ static void inside_exit(int status, void *context) {
     _exit(status);
 }
 
+/* Any other abort takes its course. */
+static void inside_on_abort(int number) {
+    if (errno == ENOMEM) _exit(INSIDE_NO_MEMORY);
+    (void)signal(number, SIG_DFL);
+    (void)raise(number);
+}
+
+/* Jansson would return NULL, which readers take for a missing or bad value. */
+static void *inside_allocate(size_t bytes) {
+    void *memory = malloc(bytes);
+    CHECK(memory != NULL);
+    return memory;
+}
+
 void inside_enter(const struct sandbox *sandbox) {
+    (void)signal(SIGABRT, inside_on_abort);
+    json_set_alloc_funcs(inside_allocate, free);
     MUST(on_exit(inside_exit, NULL));
     /* Its input is what root has named. */
     owner_stay_root();

@@ -19,6 +19,7 @@
 #include "import/weigh/readings.h"
 #include "text/array.h"
 #include "text/scan.h"
+#include "text/stream.h"
 
 /* What both kinds share. */
 
@@ -62,8 +63,7 @@ static int combined_begin(struct combined_rounds *rounds, size_t members, const 
                                                 .heads = count,
                                                 .quorum = quorum_size(count, THRESHOLD_DEFAULT),
                                                 .weights = rounds->weights};
-    rounds->out = open_memstream(&rounds->text, &rounds->bytes);
-    CHECK(rounds->out != NULL);
+    rounds->out = stream_open(&rounds->text, &rounds->bytes);
     return COMMAND_DONE;
 }
 

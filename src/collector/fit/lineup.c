@@ -2,7 +2,9 @@
 
 #include <string.h>
 
+#include "base/num.h"
 #include "text/array.h"
+#include "text/cores.h"
 
 _Static_assert(HYPOTHESES_MAX <= INT8_MAX, "a class fits a byte");
 
@@ -104,10 +106,22 @@ static void lineup_cast_known(const struct lineup *lineup, const struct conforma
     free(ranks);
 }
 
+struct lineup_casting {
+    const struct lineup *lineup;
+    const struct conformal_calibration *calibration;
+    struct lineup_judge *judge;
+};
+
+static void lineup_cast_block(void *context, size_t block) {
+    const struct lineup_casting job = *(const struct lineup_casting *)context;
+    for (size_t at = block * LINEUP_BLOCK, end = num_min_size(at + LINEUP_BLOCK, job.lineup->count); at < end; at++)
+        if (job.lineup->truths[at] < 0)
+            job.judge->odds[at] = conformal_cast(job.calibration, lineup_guess(job.judge, at)).odds;
+}
+
 void lineup_cast(const struct lineup *lineup, const struct conformal_calibration *calibration, bool is_by_class,
                  struct lineup_judge *judge) {
-    for (size_t at = 0; at < lineup->count; at++)
-        if (lineup->truths[at] < 0) judge->odds[at] = conformal_cast(calibration, lineup_guess(judge, at)).odds;
+    cores_run(lineup_blocks(lineup), lineup_cast_block, &(struct lineup_casting){lineup, calibration, judge});
     lineup_cast_known(lineup, calibration, is_by_class, judge);
 }
 

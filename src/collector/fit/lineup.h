@@ -28,6 +28,10 @@ struct lineup {
     struct lineup_judge judges[MEMBERS_MAX];
 };
 
+/* So many cases are one task for a core. */
+enum { LINEUP_BLOCK = 16384 };
+static inline size_t lineup_blocks(const struct lineup *lineup) { return lineup->count / LINEUP_BLOCK + 1; }
+
 /* All about a new one is LINEUP_MISSING. */
 void lineup_add_case(struct lineup *lineup);
 void lineup_add_judge(struct lineup *lineup);

@@ -14,8 +14,30 @@
 #include "import/feed/feed_server.h"
 #include "import/secrets.h"
 #include "reader/unpack.h"
+#include "text/cores.h"
 
-enum { INPUT_FIRST_BYTES = 65536, INPUT_TIMEOUT_S = 300 };
+enum { INPUT_FIRST_BYTES = 65536, INPUT_PIECE_BYTES = 2 << 20, INPUT_TIMEOUT_S = 300 };
+
+struct input_pieces {
+    int descriptor;
+    char *text;
+    _Atomic bool has_failed;
+};
+
+static void input_read_piece(void *context, size_t index) {
+    struct input_pieces *pieces = context;
+    const size_t at = index * INPUT_PIECE_BYTES;
+    if (pread(pieces->descriptor, pieces->text + at, INPUT_PIECE_BYTES, (off_t)at) != INPUT_PIECE_BYTES)
+        pieces->has_failed = true;
+}
+
+/* Reads the beginning of a large file on all cores, and returns how much. Errors are left to a plain read. */
+static size_t input_read_pieces(struct input_pieces *pieces, size_t count) {
+    if (count < 2 || lseek(pieces->descriptor, 0, SEEK_CUR) != 0) return 0;
+    cores_run(count, input_read_piece, pieces);
+    const size_t bytes = count * INPUT_PIECE_BYTES;
+    return !pieces->has_failed && lseek(pieces->descriptor, (off_t)bytes, SEEK_SET) >= 0 ? bytes : 0;
+}
 
 /* Returns 0 or an errno. */
 static int input_drain(int descriptor, struct input *input) {
@@ -28,6 +50,9 @@ static int input_drain(int descriptor, struct input *input) {
             char *grown = realloc(input->text, capacity);
             if (grown == NULL) return ENOMEM;
             input->text = grown;
+            if (input->bytes == 0)
+                input->bytes = input_read_pieces(&(struct input_pieces){descriptor, grown, false},
+                                                 (size_t)about.st_size / INPUT_PIECE_BYTES);
         }
         ssize_t bytes = read(descriptor, input->text + input->bytes, capacity - input->bytes);
         if (bytes == 0) return 0;
@@ -46,6 +71,9 @@ static enum status input_read(struct importer *importer, const char *path, struc
     if (descriptor >= 0 && !is_standard) (void)close(descriptor);
     if (error == EFBIG)
         return importer_fail(importer, STATUS_TOO_LARGE, "%s is larger than 256 MiB; split it", input->name);
+    if (error == ENOMEM)
+        return importer_fail(importer, STATUS_IO, "%s: there is too little memory to read it; " INPUT_MEMORY_ADVICE,
+                             input->name);
     if (error != 0)
         return importer_fail(importer, error == ENOENT ? STATUS_NOT_FOUND : STATUS_IO, "%s: %s", input->name,
                              strerror(error));
@@ -78,7 +106,14 @@ static enum status input_download(struct importer *importer, const char *url, st
 }
 
 enum status input_load(struct importer *importer, const char *place, struct input *ret_input) {
-    *ret_input = (struct input){.text = NULL};
+    return input_load_over(importer, place, &(struct input){.text = NULL}, ret_input);
+}
+
+enum status input_load_over(struct importer *importer, const char *place, struct input *spent,
+                            struct input *ret_input) {
+    if (client_is_url(place)) input_free(spent);
+    *ret_input = (struct input){.text = spent->text};
+    spent->text = NULL;
     enum status code = (client_is_url(place) ? input_download : input_read)(importer, place, ret_input);
     if (code != STATUS_OK) input_free(ret_input);
     return code;

@@ -7,7 +7,8 @@
 #include "import/importer.h"
 #include "reader/report.h"
 
-#define INPUT_STANDARD "standard input"
+#define INPUT_STANDARD      "standard input"
+#define INPUT_MEMORY_ADVICE "allow it more memory, or split the input and take one part at a time"
 
 struct input {
     char name[PATH_MAX]; /* for messages: a URL loses what may be a key */
@@ -17,6 +18,9 @@ struct input {
 
 /* On failure there is no text. */
 enum status input_load(struct importer *importer, const char *place, struct input *ret_input);
+/* The same in the memory of `spent`, which loses its text. Fresh memory costs more than reading into it. */
+enum status input_load_over(struct importer *importer, const char *place, struct input *spent,
+                            struct input *ret_input);
 /* The same for standard input, of which `input` has the name and the beginning. */
 enum status input_load_rest(struct importer *importer, struct input *input);
 void input_free(struct input *input);

@@ -1,5 +1,6 @@
 #include "base/check.h"
 
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -18,12 +19,15 @@ void check_failed(const char *expression, const char *file, int line) {
         digits[--at] = (char)('0' + line % 10);
         line /= 10;
     } while (line > 0 && at > 0);
-    check_write_stderr("CHECK failed: ");
-    check_write_stderr(expression);
+    /* Allocations are checked like invariants, but their failure is no bug. */
+    const int error = errno;
+    check_write_stderr(error == ENOMEM ? "out of memory" : "CHECK failed: ");
+    if (error != ENOMEM) check_write_stderr(expression);
     check_write_stderr(" at ");
     check_write_stderr(file);
     check_write_stderr(":");
     check_write_stderr(&digits[at]);
     check_write_stderr("\n");
+    errno = error;
     abort();
 }

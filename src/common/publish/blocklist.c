@@ -5,6 +5,7 @@
 #include "publish/blocklist_syntax.h"
 #include "publish/nesting.h"
 #include "text/array.h"
+#include "text/stream.h"
 
 /* Choices. */
 
@@ -217,8 +218,8 @@ const char *blocklist_marking(enum marking marking) {
 char *blocklist_text(struct blocklist *list, const struct blocklist_label *label, size_t *ret_bytes) {
     const struct blocklist_syntax *syntax = &blocklist_syntaxes[list->choice.format];
     char *text = NULL;
-    FILE *out = open_memstream(&text, ret_bytes);
-    CHECK(out != NULL && topic_name_valid(label->topic));
+    FILE *out = stream_open(&text, ret_bytes);
+    CHECK(topic_name_valid(label->topic));
     blocklist_settle(list);
     if (syntax->comment != 0) {
         (void)fprintf(out, "%c Credimus list: %.*s", syntax->comment, (int)label->topic.bytes,

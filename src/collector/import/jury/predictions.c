@@ -193,10 +193,9 @@ static enum status predictions_read(struct importer *importer, struct input *inp
     struct short_receiver receiver = predictions_receiver;
     if (work->predictions->piece_bytes > 0) receiver.piece_bytes = work->predictions->piece_bytes;
     if (!work->is_answers && receiver.piece_bytes < SIZE_MAX) reading.short_path = &receiver;
-    enum status status = input_plain_rows(importer, input, &reading);
+    enum status status = input_grouped_rows(importer, input, &reading, &work->accounts);
     work->rules_met |= work->is_alone ? UINT64_MAX : reading.rules_met;
     json_decref(topic);
-    input_free(input);
     if (status != STATUS_OK || work->is_answers || work->seats[work->judge].input == input) return status;
     return importer_fail(importer, STATUS_MISSING,
                          "%s holds no predictions; a file of known answers goes after --answers", input->name);
@@ -209,7 +208,10 @@ enum status predictions_read_answers(struct importer *importer, struct input *in
                                     .has_answers = true,
                                     .is_alone = true,
                                     .named = "the ballots"};
-    return predictions_read(importer, input, &work, NULL, NULL);
+    enum status status = predictions_read(importer, input, &work, NULL, NULL);
+    account_groups_print(&work.accounts, importer);
+    input_free(input);
+    return status;
 }
 
 /* Reads a file like that of its known cases: its pair, wherever that stands, or the first of two tables of several models. */
@@ -250,7 +252,8 @@ static enum status predictions_read_all(struct importer *importer, const char *c
         work->predictions->hypotheses = upload_find_classes(texts, count + 1, &importer->guide);
     for (size_t i = 0; i < count + work->has_answers; i++) {
         work->is_answers = i == count;
-        if (inputs[i].name[0] == '\0') TRY(input_load(importer, places[i], &inputs[i]));
+        if (i > 0 && inputs[i].name[0] == '\0') TRY(input_load_over(importer, places[i], &inputs[i - 1], &inputs[i]));
+        if (i > 0) input_free(&inputs[i - 1]);
         TRY(predictions_read_alike(importer, places, count, i, inputs, precedents, work));
         uint32_t models = 0;
         for (uint32_t j = 0; j < MEMBERS_MAX; j++) models += work->seats[j].input == &inputs[i];
@@ -271,6 +274,7 @@ enum status predictions_load(struct importer *importer, const char *const *place
     first->text = NULL;
     enum status status = answers != NULL ? input_load(importer, answers, &inputs[count]) : STATUS_OK;
     if (status == STATUS_OK) status = predictions_read_all(importer, places, count, inputs, precedents, &work);
+    account_groups_print(&work.accounts, importer);
     for (size_t i = 0; i <= count; i++) input_free(&inputs[i]);
     free(precedents);
     free(inputs);

@@ -3,6 +3,7 @@
 #define IMPORT_PREDICTIONS_WORK_H
 
 #include "import/jury/predictions.h"
+#include "import/weigh/account.h"
 
 enum { PREDICTIONS_CELLS_MAX = 1 << 28 }; /* cases times judges: 3.5 GB */
 
@@ -20,6 +21,7 @@ struct predictions_work {
     } seats[MEMBERS_MAX];
     const char *named, *numbered; /* a file that names its subjects, and one that doesn't */
     uint64_t rules_met;
+    struct account_groups accounts;
 };
 
 /* Its context is the work. */

@@ -6,6 +6,8 @@
 #include <stdio.h>
 
 #include "base/check.h"
+#include "text/array.h"
+#include "text/stream.h"
 
 static const char *const account_fates[ROW_FATES] = {"for",      "against", "neither", "withdrawn",
                                                      "withheld", "merged",  "skipped"};
@@ -142,6 +144,60 @@ void account_print(const struct import_account *account, const struct importer *
     if (file != NULL) (void)snprintf(before, sizeof before, "%s: ", file);
     account_print_columns(account, importer, before);
     account_print_fates(account, importer, before);
+}
+
+struct account_group {
+    struct import_account sum;
+    uint32_t files;
+    char first[PATH_MAX];
+};
+
+static bool account_is_alike(const struct table_notes *a, const struct table_notes *b) {
+    return a->form == b->form && strcmp(a->columns, b->columns) == 0 && strcmp(a->further.text, b->further.text) == 0;
+}
+
+void account_groups_add(struct account_groups *groups, const struct import_account *account,
+                        const struct importer *importer, const char *file) {
+    char before[PATH_MAX + 3];
+    struct import_account peculiar = *account;
+    if (importer->is_json) return;
+    peculiar.notes.form = NULL;
+    peculiar.notes.columns[0] = peculiar.notes.further.text[0] = '\0';
+    (void)snprintf(before, sizeof before, "%s: ", file);
+    account_print_columns(&peculiar, importer, before);
+    for (size_t i = 0; i < groups->count; i++) {
+        struct import_account *sum = &groups->list[i].sum;
+        if (!account_is_alike(&sum->notes, &account->notes)) continue;
+        groups->list[i].files++;
+        sum->rows += account->rows;
+        for (unsigned fate = 0; fate < ROW_FATES; fate++) sum->fates[fate] += account->fates[fate];
+        for (unsigned h = 0; h < HYPOTHESES_MAX; h++) sum->classes[h] += account->classes[h];
+        return;
+    }
+    groups->list = array_extended(groups->list, groups->count, sizeof *groups->list);
+    groups->list[groups->count] = (struct account_group){.sum = *account, .files = 1};
+    (void)snprintf(groups->list[groups->count++].first, PATH_MAX, "%s", file);
+}
+
+void account_groups_print(struct account_groups *groups, const struct importer *importer) {
+    for (size_t i = 0; i < groups->count; i++) {
+        const struct account_group *group = &groups->list[i];
+        const struct table_notes *notes = &group->sum.notes;
+        char *before;
+        size_t bytes;
+        FILE *out = stream_open(&before, &bytes);
+        (void)fputs(group->first, out);
+        if (group->files > 1) (void)fprintf(out, " and %u more", group->files - 1);
+        (void)fputs(": ", out);
+        if (notes->form != NULL) (void)fprintf(out, "format: %s; ", notes->form);
+        if (notes->columns[0] != '\0') (void)fprintf(out, "columns: %s; ", notes->columns);
+        if (notes->further.text[0] != '\0') (void)fprintf(out, "ignored columns: %s; ", notes->further.text);
+        MUST(fclose(out));
+        account_print_fates(&group->sum, importer, before);
+        free(before);
+    }
+    free(groups->list);
+    *groups = (struct account_groups){0};
 }
 
 void account_print_samples(const struct upload_reading *reading, const struct importer *importer) {

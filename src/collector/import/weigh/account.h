@@ -31,6 +31,16 @@ void account_merge_entries(struct import_account *account, uint64_t distinct);
 void account_print(const struct import_account *account, const struct importer *importer, const char *file);
 /* Those of them that say how it is read, each after `before`. */
 void account_print_columns(const struct import_account *account, const struct importer *importer, const char *before);
+/* Files of one layout get one note together. All zeros has none. */
+struct account_groups {
+    struct account_group *list;
+    size_t count;
+};
+/* Prints only what is peculiar to this file. */
+void account_groups_add(struct account_groups *groups, const struct import_account *account,
+                        const struct importer *importer, const char *file);
+/* Prints the rest, and frees it. */
+void account_groups_print(struct account_groups *groups, const struct importer *importer);
 /* For a dry run: how the first votes were understood. */
 void account_print_samples(const struct upload_reading *reading, const struct importer *importer);
 /* A new reference; the account must have a noun. */

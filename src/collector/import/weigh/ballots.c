@@ -105,6 +105,7 @@ enum status ballots_read(struct importer *importer, struct input *inputs, size_t
     struct ballots_work work = {.ballots = ballots};
     enum status status = STATUS_OK;
     uint64_t rules_met = 0;
+    struct account_groups groups = {0};
     CHECK(count > 0);
     ballots->judges = json_array();
     ballots->subjects = json_array();
@@ -121,9 +122,10 @@ enum status ballots_read(struct importer *importer, struct input *inputs, size_t
                                          .wants_answers = work.is_answers,
                                          .shares_guide = count > 1,
                                          .is_alone = count == 1};
-        status = input_plain_rows(importer, &inputs[i], &reading);
+        status = input_grouped_rows(importer, &inputs[i], &reading, &groups);
         rules_met |= reading.rules_met;
     }
+    account_groups_print(&groups, importer);
     if (status == STATUS_OK && count > 1) status = input_check_rules(importer, rules_met);
     json_decref(topic);
     dictionary_free(&work.judges);

@@ -36,6 +36,11 @@ enum status input_merge(struct importer *importer, struct input *input, struct m
 }
 
 enum status input_plain_rows(struct importer *importer, struct input *input, struct upload_reading *reading) {
+    return input_grouped_rows(importer, input, reading, NULL);
+}
+
+enum status input_grouped_rows(struct importer *importer, struct input *input, struct upload_reading *reading,
+                               struct account_groups *groups) {
     struct upload upload;
     struct blame blame = {0};
     struct tally tally = {0};
@@ -51,7 +56,13 @@ enum status input_plain_rows(struct importer *importer, struct input *input, str
     upload_free(&upload);
     if (status != STATUS_OK) return input_refuse(importer, input->name, status, &blame, "");
     tally_add_evidence(&tally, reading);
-    account_print(&tally.account, importer, input->name);
+    if (groups != NULL) {
+        account_groups_add(groups, &tally.account, importer, input->name);
+        tally.file = input->name;
+        tally.counts[TALLY_ABSTENTIONS] *= tally.causes[OMISSION_SILENT].text[0] != '\0'; /* the group counts ties */
+    } else {
+        account_print(&tally.account, importer, input->name);
+    }
     if (!importer->is_json) tally_print_notes(&tally, importer);
     return STATUS_OK;
 }

@@ -4,6 +4,7 @@
 #define IMPORT_OFFLINE_H
 
 #include "import/input.h"
+#include "import/weigh/account.h"
 #include "import/weigh/merge.h"
 #include "reader/evidence/upload.h"
 
@@ -13,6 +14,9 @@ enum status input_merge(struct importer *importer, struct input *input, struct m
 /* Hands the votes or readings of a loaded file to `reading->predict` or `take`, and says on standard error what it left out. The caller
  * sets only the topic, the subject and the receiver. */
 enum status input_plain_rows(struct importer *importer, struct input *input, struct upload_reading *reading);
+/* The same for one of several files of votes, whose columns and counts go to `groups`. */
+enum status input_grouped_rows(struct importer *importer, struct input *input, struct upload_reading *reading,
+                               struct account_groups *groups);
 /* After files that share a guide: refuses a column that none of them had. */
 enum status input_check_rules(struct importer *importer, uint64_t rules_met);
 

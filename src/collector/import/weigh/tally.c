@@ -135,7 +135,8 @@ void tally_print_notes(const struct tally *tally, struct importer *importer) {
             i >= TALLY_SILENT && i <= TALLY_UNCHOSEN ? tally->causes[OMISSION_SILENT + i - TALLY_SILENT].text : "";
         if (i == TALLY_ABSTENTIONS) causes = tally->causes[OMISSION_SILENT].text;
         if (causes[0] != '\0') (void)snprintf(example, sizeof example, " (%s)", causes);
-        importer_note(importer, "%" PRIu64 " %s%s %s%s", tally->counts[i], tally_kinds[i].noun,
+        importer_note(importer, "%s%s%" PRIu64 " %s%s %s%s", tally->file != NULL ? tally->file : "",
+                      tally->file != NULL ? ": " : "", tally->counts[i], tally_kinds[i].noun,
                       tally_plural(tally->counts[i]), tally_kinds[i].note, example);
     }
     if (tally->restrictions.text[0] != '\0')

@@ -58,6 +58,7 @@ struct tally {
     struct names causes[OMISSIONS];
     struct names restrictions;
     struct import_account account; /* of one file; it is not added up */
+    const char *file;              /* that the notes name; may be NULL */
     uint64_t claims_digest;        /* of all that a feed's file claims */
 };
 

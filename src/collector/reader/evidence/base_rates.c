@@ -77,8 +77,8 @@ enum status base_rates_divide(const struct base_rates *rates, struct prediction 
             ret_blame, prediction->line, STATUS_CONFLICT,
             "this is a label without a probability for each class, so --base-rates has nothing to divide; bring the model's scores, or leave the option out");
     if (form == PREDICTION_CONFIDENCE) {
-        scores[prediction->vote] = prediction->confidence;
-        scores[1 - prediction->vote] = 1 - prediction->confidence;
+        scores[prediction->vote] = fmax(prediction->confidence, 0.5); /* doubt is no vote for the other */
+        scores[1 - prediction->vote] = 1 - scores[prediction->vote];
     }
     double sum = 0;
     for (uint32_t h = 0; h < rates->classes; h++)

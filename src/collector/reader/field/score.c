@@ -29,7 +29,7 @@ static const struct {
 
 /* The nearest double to digits / 10^places. The quotient has 62 or 63 bits, so its rounding turns at multiples of 256. By the
  * inverse it is less than 2 short, and only near such a multiple does it take a division, whose remainder goes into the lowest bit. */
-static double score_divide(uint64_t digits, unsigned places) {
+static inline double score_divide(uint64_t digits, unsigned places) {
     if (digits == 0) return 0;
     uint64_t divisor = score_fives[places].power;
     int shift = 62 + __builtin_clzll(digits) - __builtin_clzll(divisor);
@@ -45,16 +45,30 @@ static double score_divide(uint64_t digits, unsigned places) {
     return (double)(int64_t)quotient * scale;
 }
 
-/* If all eight bytes are digits, appends them at once: in pairs, then in fours. */
-static inline bool score_take_eight(const uint8_t *bytes, uint64_t *sum) {
-    const uint64_t ones = UINT64_MAX / UINT8_MAX;
+#define SCORE_ONES (UINT64_MAX / UINT8_MAX)
+
+/* Eight bytes, the first lowest, with each digit as its value. */
+static inline uint64_t score_word(const uint8_t *bytes) {
     uint64_t word;
     memcpy(&word, bytes, sizeof word);
-    word = le64toh(word) ^ ones * '0';
-    if (((word | (word + ones * 6)) & ones * 0xf0) != 0 || *sum >= INT64_MAX / 100000000) return false;
-    word = (word * 10 + (word >> 8)) & UINT64_C(0x00ff00ff00ff00ff);
-    word = (word * 100 + (word >> 16)) & UINT64_C(0x0000ffff0000ffff);
-    *sum = *sum * 100000000 + (uint32_t)(word * 10000 + (word >> 32));
+    return le64toh(word) ^ SCORE_ONES * '0';
+}
+
+/* 0 if all are digits. */
+static inline uint64_t score_faults(uint64_t word) { return (word | (word + SCORE_ONES * 6)) & SCORE_ONES * 0xf0; }
+
+/* In pairs, then in fours. */
+static inline uint64_t score_eight(uint64_t word) {
+    word = (word * (10 << 8 | 1) >> 8) & UINT64_C(0x00ff00ff00ff00ff);
+    word = (word * (100 << 16 | 1) >> 16) & UINT64_C(0x0000ffff0000ffff);
+    return word * (UINT64_C(10000) << 32 | 1) >> 32;
+}
+
+/* If all eight bytes are digits, appends them at once. */
+static inline bool score_take_eight(const uint8_t *bytes, uint64_t *sum) {
+    const uint64_t word = score_word(bytes);
+    if (score_faults(word) != 0 || *sum >= INT64_MAX / 100000000) return false;
+    *sum = *sum * 100000000 + score_eight(word);
     return true;
 }
 
@@ -107,7 +121,7 @@ static bool score_read_plain(struct slice text, double *ret_score) {
     return score < HUGE_VAL;
 }
 
-bool score_read(struct slice text, bool has_decimal_comma, double *ret_score) {
+__attribute__((noinline)) static bool score_read_any(struct slice text, bool has_decimal_comma, double *ret_score) {
     char number[AMOUNT_BYTES_MAX + 1];
     if (text.bytes == 0 || text.bytes > AMOUNT_BYTES_MAX || (text.data[0] > '9' && text.data[0] < 0x80)) return false;
     if (score_read_plain(text, ret_score)) return true;
@@ -120,6 +134,29 @@ bool score_read(struct slice text, bool has_decimal_comma, double *ret_score) {
         !score_read_plain(slice_of_text(number), ret_score))
         return false;
     if (is_percent) *ret_score /= 100;
+    return true;
+}
+
+/* Most scores are one digit, a point, and 6 to 21 digits. How many can't be predicted, so this takes no loop over them. */
+bool score_read(struct slice text, bool has_decimal_comma, double *ret_score) {
+    const bool is_negative = text.bytes > 0 && text.data[0] == '-';
+    const uint8_t *at = text.data;
+    const size_t bytes = text.bytes - is_negative, odd = bytes % 8;
+    if (bytes < 8 || bytes >= 24 || at[is_negative + 1] != '.')
+        return score_read_any(text, has_decimal_comma, ret_score);
+    at += is_negative;
+    /* The first digit takes the point's place, and the last word loses what it shares with the one before. */
+    const uint64_t head = (score_word(at) & ~UINT64_C(0xffff)) | (score_word(at) & 0xff) << 8;
+    const uint64_t tail = score_word(at + bytes - 8) & ~(UINT64_MAX >> 8 * odd);
+    uint64_t faults = score_faults(head) | score_faults(tail), digits = score_eight(head);
+    if (bytes >= 16) {
+        faults |= score_faults(score_word(at + 8));
+        digits = digits * 100000000 + score_eight(score_word(at + 8));
+    }
+    if (faults != 0 || __builtin_mul_overflow(digits, score_fives[odd].power << odd, &digits) ||
+        digits > INT64_MAX / 2)
+        return score_read_any(text, has_decimal_comma, ret_score);
+    *ret_score = score_divide(digits + score_eight(tail), (unsigned)bytes - 2) * (1 - 2 * is_negative);
     return true;
 }
 

@@ -9,6 +9,7 @@
 #include "reader/table/table_layout.h"
 #include "text/array.h"
 #include "text/scan.h"
+#include "text/stream.h"
 
 struct json_table {
     const struct guide *guide;
@@ -117,8 +118,7 @@ enum status exchange_read_json_table(struct slice text, struct reports *reports,
     char *csv = NULL;
     size_t bytes = 0;
     enum status status = json_table_visit(&table, text, json_table_gather, ret_blame);
-    table.out = open_memstream(&csv, &bytes);
-    CHECK(table.out != NULL);
+    table.out = stream_open(&csv, &bytes);
     (void)fputs(",", table.out);
     for (uint32_t i = 0; i < table.width; i++) json_table_put(table.out, slice_of_text(table.names[i]));
     (void)fputc('\n', table.out);
