@@ -110,18 +110,28 @@ struct lineup_casting {
     const struct lineup *lineup;
     const struct conformal_calibration *calibration;
     struct lineup_judge *judge;
+    uint32_t surer[LINEUP_BINS + 1]; /* the mistakes in each bin and above it */
 };
 
+/* Only the mistakes in a gap's own bin are searched, and mostly there are none. */
 static void lineup_cast_block(void *context, size_t block) {
-    const struct lineup_casting job = *(const struct lineup_casting *)context;
-    for (size_t at = block * LINEUP_BLOCK, end = num_min_size(at + LINEUP_BLOCK, job.lineup->count); at < end; at++)
-        if (job.lineup->truths[at] < 0)
-            job.judge->odds[at] = conformal_cast(job.calibration, lineup_guess(job.judge, at)).odds;
+    const struct lineup_casting *job = context;
+    const struct lineup_judge judge = *job->judge;
+    const struct conformal_step *steps = job->calibration->steps;
+    for (size_t at = block * LINEUP_BLOCK, end = num_min_size(at + LINEUP_BLOCK, job->lineup->count); at < end;
+         at++) {
+        const struct conformal_guess guess = lineup_guess(&judge, at);
+        const uint32_t *surer = &job->surer[lineup_bin(guess.gap)];
+        judge.odds[at] = guess.answer >= 0 ? conformal_search(steps + surer[1], surer[0] - surer[1], guess) : 0;
+    }
 }
 
 void lineup_cast(const struct lineup *lineup, const struct conformal_calibration *calibration, bool is_by_class,
                  struct lineup_judge *judge) {
-    cores_run(lineup_blocks(lineup), lineup_cast_block, &(struct lineup_casting){lineup, calibration, judge});
+    struct lineup_casting job = {lineup, calibration, judge, {0}};
+    for (uint32_t i = 0; i < calibration->mistakes; i++) job.surer[lineup_bin(calibration->steps[i].gap)]++;
+    for (size_t bin = LINEUP_BINS; bin-- > 0;) job.surer[bin] += job.surer[bin + 1];
+    cores_run(lineup_blocks(lineup), lineup_cast_block, &job);
     lineup_cast_known(lineup, calibration, is_by_class, judge);
 }
 

@@ -32,6 +32,13 @@ struct lineup {
 enum { LINEUP_BLOCK = 16384 };
 static inline size_t lineup_blocks(const struct lineup *lineup) { return lineup->count / LINEUP_BLOCK + 1; }
 
+/* A table by bins saves most of a search among gaps. A larger gap is never in a lower bin. */
+enum { LINEUP_BINS = 8192, LINEUP_BINS_PER_NAT = 512 };
+static inline uint32_t lineup_bin(double gap) {
+    const double bin = gap * LINEUP_BINS_PER_NAT;
+    return (uint32_t)(bin < LINEUP_BINS - 1 ? bin : LINEUP_BINS - 1);
+}
+
 /* All about a new one is LINEUP_MISSING. */
 void lineup_add_case(struct lineup *lineup);
 void lineup_add_judge(struct lineup *lineup);

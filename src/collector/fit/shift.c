@@ -14,10 +14,10 @@ static int shift_ascending(const void *a, const void *b) {
     return (*left > *right) - (*left < *right);
 }
 
-static void shift_count(const double edges[SHIFT_EDGES], struct conformal_guess guess, struct shift_sample *sample) {
-    uint32_t below = 0;
-    for (uint32_t step = (SHIFT_EDGES + 1) / 2; step > 0; step /= 2)
-        below += (edges[below + step - 1] < guess.gap) * step;
+static inline void shift_count(const struct shift *shift, struct conformal_guess guess, struct shift_sample *sample) {
+    const double *edges = shift->edges;
+    uint32_t below = shift->below[lineup_bin(guess.gap)];
+    while (below < SHIFT_EDGES && edges[below] < guess.gap) below++;
     const uint32_t band = 2 * below + (below < SHIFT_EDGES && edges[below] == guess.gap);
     sample->all[band]++;
     if (!conformal_guess_abstains(guess)) sample->of[guess.answer][band]++;
@@ -36,12 +36,13 @@ void shift_begin(const struct lineup *lineup, const struct lineup_judge *judge, 
     for (size_t i = 0; i < SHIFT_EDGES && count > 0; i++)
         ret_shift->edges[i] = gaps[count * (i + 1) / (SHIFT_EDGES + 1)];
     free(gaps);
+    for (size_t i = 0; i < SHIFT_EDGES; i++)
+        for (uint32_t bin = lineup_bin(ret_shift->edges[i]) + 1; bin < LINEUP_BINS; bin++) ret_shift->below[bin]++;
     for (size_t at = 0; at < lineup->count; at++)
-        if (lineup_is_known(lineup, judge, at))
-            shift_count(ret_shift->edges, lineup_guess(judge, at), &ret_shift->known);
+        if (lineup_is_known(lineup, judge, at)) shift_count(ret_shift, lineup_guess(judge, at), &ret_shift->known);
 }
 
-void shift_add(struct shift *shift, struct conformal_guess guess) { shift_count(shift->edges, guess, &shift->fresh); }
+void shift_add(struct shift *shift, struct conformal_guess guess) { shift_count(shift, guess, &shift->fresh); }
 
 static double shift_sum(const uint32_t *bands, uint32_t count) {
     double sum = 0;

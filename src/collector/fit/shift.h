@@ -15,6 +15,7 @@ struct shift_sample {
 
 struct shift {
     double edges[SHIFT_EDGES];
+    uint8_t below[LINEUP_BINS]; /* the edges in lower bins */
     struct shift_sample known, fresh;
 };
 

@@ -60,9 +60,6 @@ void conformal_finish(struct conformal_calibration *calibration, bool is_by_clas
 struct conformal_ballot conformal_cast(const struct conformal_calibration *calibration,
                                        struct conformal_guess guess) {
     if (conformal_guess_abstains(guess)) return CONFORMAL_NO_BALLOT;
-    /* The first step below the gap; the last one always is. */
-    const struct conformal_step *step = calibration->steps;
-    for (uint32_t left = calibration->mistakes + 1; left > 1; left -= left / 2)
-        step += (step[left / 2 - 1].gap >= guess.gap) * (left / 2);
-    return (struct conformal_ballot){guess.answer, guess.answer == step->weakest ? step->weakest_odds : step->odds};
+    return (struct conformal_ballot){guess.answer,
+                                     conformal_search(calibration->steps, calibration->mistakes, guess)};
 }

@@ -39,4 +39,12 @@ void conformal_finish(struct conformal_calibration *calibration, bool is_by_clas
 /* CONFORMAL_NO_BALLOT if the guess abstains; else the odds are at least 1. */
 struct conformal_ballot conformal_cast(const struct conformal_calibration *calibration, struct conformal_guess guess);
 
+/* The odds at the first step below the guess's gap. That is one of these `count`, or the one after them. */
+static inline uint32_t conformal_search(const struct conformal_step *step, uint32_t count,
+                                        struct conformal_guess guess) {
+    for (uint32_t left = count + 1; left > 1; left -= left / 2)
+        step += (step[left / 2 - 1].gap >= guess.gap) * (left / 2);
+    return guess.answer == step->weakest ? step->weakest_odds : step->odds;
+}
+
 #endif

@@ -18,6 +18,9 @@ enum conformal_scale { CONFORMAL_PROBABILITIES, CONFORMAL_LOGARITHMS };
  * calls every class impossible. */
 struct conformal_guess conformal_guess_scores(const double *scores, uint32_t classes, enum conformal_scale scale);
 
+/* That gap, from the two highest scores of a row that can be read. */
+double conformal_gap(double best, double second, enum conformal_scale scale);
+
 /* The confidence is the gap. It can't be read if it is NaN or negative. */
 struct conformal_guess conformal_guess_confident(int32_t label, double confidence);
 

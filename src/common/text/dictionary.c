@@ -3,6 +3,7 @@
 #include "text/dictionary.h"
 
 #include <stdlib.h>
+#include <sys/mman.h>
 #include <sys/random.h>
 
 #include "base/check.h"
@@ -19,7 +20,7 @@ static uint64_t dictionary_word(const uint8_t *bytes) {
 }
 
 /* As in wyhash, the last two words may overlap each other and those before. */
-static uint64_t dictionary_hash(const struct dictionary *dictionary, struct slice text) {
+static inline uint64_t dictionary_hash(const struct dictionary *dictionary, struct slice text) {
     const uint64_t *key = dictionary->key;
     uint64_t state = short_hash_fold(key[1], text.bytes), first = 0, last = 0;
     size_t at = 0;
@@ -64,13 +65,27 @@ static uint64_t *dictionary_probe(const struct dictionary *dictionary, uint64_t 
     return slot;
 }
 
+/* memcmp would load beyond a short text, and wait for a cache line that was not asked for. */
+static inline bool dictionary_holds(const struct dictionary_entry *entry, struct slice text) {
+    if (entry->bytes != text.bytes || text.bytes < 8 || text.bytes > 16)
+        return slice_equal(dictionary_text(entry), text);
+    return dictionary_word(entry->text) == dictionary_word(text.data) &&
+           dictionary_word(entry->text + text.bytes - 8) == dictionary_word(text.data + text.bytes - 8);
+}
+
 /* The text's slot, or the free one that it would get. */
-static uint64_t *dictionary_seek(const struct dictionary *dictionary, uint64_t *from, uint64_t hash,
-                                 struct slice text) {
+static inline uint64_t *dictionary_seek(const struct dictionary *dictionary, uint64_t *from, uint64_t hash,
+                                        struct slice text) {
     uint64_t *slot = dictionary_probe(dictionary, from, hash);
-    while (*slot != 0 && !slice_equal(dictionary_text(dictionary_entry_of(dictionary, *slot)), text))
+    while (*slot != 0 && !dictionary_holds(dictionary_entry_of(dictionary, *slot), text))
         slot = dictionary_probe(dictionary, dictionary_step(dictionary, slot), hash);
     return slot;
+}
+
+/* All slots are used, and at random. With small pages, finding the page takes longer than reading the slot. */
+static void dictionary_ask_for_huge_pages(void *memory, size_t bytes) {
+    const size_t page = 2 << 20, before = -(uintptr_t)memory % page;
+    if (bytes >= before + page) (void)madvise((char *)memory + before, (bytes - before) / page * page, MADV_HUGEPAGE);
 }
 
 static void dictionary_grow_slots(struct dictionary *dictionary) {
@@ -80,6 +95,7 @@ static void dictionary_grow_slots(struct dictionary *dictionary) {
     dictionary->slot_bits = old != NULL ? dictionary->slot_bits + 1 : DICTIONARY_SLOT_BITS_MIN;
     dictionary->slots = calloc((size_t)1 << dictionary->slot_bits, sizeof *old);
     CHECK(dictionary->slots != NULL);
+    dictionary_ask_for_huge_pages(dictionary->slots, sizeof *old << dictionary->slot_bits);
     for (size_t i = 0; i < old_count; i++) {
         if (old[i] == 0) continue;
         uint64_t *slot = dictionary_home(dictionary, old[i]);

@@ -1,4 +1,4 @@
-foreach name : ['allowed', 'ballots', 'model', 'own_page', 'past', 'readings']
+foreach name : ['allowed', 'ballots', 'model', 'own_page', 'past', 'readings', 'short_path']
   test('import ' + name,
     executable('test_import_' + name, 'test_' + name + '.c',
       c_args: ['-DVECTORS="@0@"'.format(meson.project_source_root() / 'tests' / 'vectors'),

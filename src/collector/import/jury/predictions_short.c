@@ -6,15 +6,9 @@
 /* Rows whose cells are fetched ahead. */
 enum { PREDICTIONS_AHEAD = 12 };
 
-static void predictions_condense(const void *context, const struct prediction *row, struct short_vote *vote) {
-    const struct predictions_work *work = context;
-    lineup_set(&(struct lineup_judge){.answers = &vote->answer, .gaps = &vote->gap}, 0,
-               predictions_guess(row, work->predictions->lineup.classes));
-}
-
 /* Gives each row's first vote the place of its case, from 1, if there is one yet. Files in one order need no hashing. */
-static void predictions_find_cases(const void *context, struct short_vote *votes, size_t rows, uint32_t each) {
-    const struct predictions_work *work = context;
+static void predictions_find_cases(const struct predictions_work *work, struct short_vote *votes, size_t rows,
+                                   uint32_t each) {
     const struct dictionary *subjects = &work->predictions->subjects;
     const struct dictionary_entry *entry = NULL, *entries[DICTIONARY_BATCH_MAX];
     struct slice texts[DICTIONARY_BATCH_MAX];
@@ -32,6 +26,25 @@ static void predictions_find_cases(const void *context, struct short_vote *votes
             votes[row++ * each].place = entry != NULL ? entry->value : 0;
         }
     }
+}
+
+/* The gaps are those of predictions_guess. */
+static void predictions_prepare(const void *context, struct short_vote *votes, size_t rows, uint32_t each) {
+    for (size_t i = 0; i < rows * each; i++) {
+        struct short_vote *vote = &votes[i];
+        vote->place = 0;
+        if (vote->form >= PREDICTION_PROBABILITIES)
+            vote->gap =
+                conformal_gap(vote->best, vote->second,
+                              vote->form == PREDICTION_LOGARITHMS ? CONFORMAL_LOGARITHMS : CONFORMAL_PROBABILITIES);
+        else
+            vote->gap = predictions_guess(&(struct prediction){.form = vote->form,
+                                                               .vote = (uint32_t)(int32_t)vote->vote,
+                                                               .confidence = vote->best},
+                                          0)
+                            .gap;
+    }
+    predictions_find_cases(context, votes, rows, each);
 }
 
 /* Places the first rows, by whichever path they will be taken. */
@@ -77,12 +90,34 @@ static bool predictions_take_row(struct predictions_work *work, const struct sho
                 lineup->judges[work->judge].answers[at] = LINEUP_MISSING;
             return false;
         }
-        lineup->judges[work->judge].answers[at] = vote->answer;
-        lineup->judges[work->judge].gaps[at] = vote->gap;
+        lineup_set(&lineup->judges[work->judge], at, (struct conformal_guess){vote->gap, vote->vote});
         predictions_digests(work, work->judge)[at] = vote->digest;
     }
     if (has_truth) lineup->truths[at] = votes->truth;
     return true;
+}
+
+/* The same for further rows of the last judge alone, as long as they are new cases that have their places. Returns how many. */
+static size_t predictions_take_more(struct predictions_work *work, const struct short_vote *votes, size_t rows) {
+    const struct predictions_seat seat = work->seats[work->judge];
+    struct lineup_judge judge = work->predictions->lineup.judges[work->judge];
+    uint32_t *digests = predictions_digests(work, work->judge);
+    for (size_t row = 0; row < rows; row++) {
+        const struct short_vote *vote = &votes[row];
+        const size_t at = vote->place - 1,
+                     ahead = row + PREDICTIONS_AHEAD < rows
+                                 ? vote[PREDICTIONS_AHEAD].place - (vote[PREDICTIONS_AHEAD].place > 0)
+                                 : 0;
+        __builtin_prefetch(&judge.answers[ahead]);
+        __builtin_prefetch(&judge.gaps[ahead]);
+        __builtin_prefetch(&digests[ahead]);
+        if (vote->place == 0 || vote->truth >= 0 || (seat.forms >> vote->form & 1) == 0 ||
+            !slice_equal(seat.name, vote->judge) || judge.answers[at] != LINEUP_MISSING)
+            return row;
+        lineup_set(&judge, at, (struct conformal_guess){vote->gap, vote->vote});
+        digests[at] = vote->digest;
+    }
+    return rows;
 }
 
 /* Near the limit of ballots, the general path finds the row that passes it. */
@@ -91,15 +126,12 @@ static size_t predictions_take_rows(void *context, struct short_vote *votes, siz
     const struct lineup *lineup = &work->predictions->lineup;
     if ((lineup->count + rows) * lineup->judges_count > PREDICTIONS_CELLS_MAX) return 0;
     size_t row = 0;
-    for (; row < rows; row++, votes += each) {
-        const size_t ahead = row + PREDICTIONS_AHEAD < rows ? votes[(size_t)PREDICTIONS_AHEAD * each].place : 0;
-        if (ahead > 0 && lineup->judges_count > 0) {
-            __builtin_prefetch(&lineup->judges[work->judge].answers[ahead - 1]);
-            __builtin_prefetch(&lineup->judges[work->judge].gaps[ahead - 1]);
-            __builtin_prefetch(&predictions_digests(work, work->judge)[ahead - 1]);
-        }
-        if (votes->place == 0) predictions_add_cases(work->predictions, votes, rows - row, each);
-        if (!predictions_take_row(work, votes, each)) break;
+    while (row < rows) {
+        if (votes[row * each].place == 0)
+            predictions_add_cases(work->predictions, &votes[row * each], rows - row, each);
+        if (!predictions_take_row(work, &votes[row * each], each)) break;
+        row++;
+        if (each == 1) row += predictions_take_more(work, &votes[row], rows - row);
     }
     work->predictions->short_rows += row;
     return row;
@@ -117,5 +149,5 @@ static uint32_t predictions_recall(void *context, const struct prediction *row) 
                : 0;
 }
 
-const struct short_receiver predictions_receiver = {predictions_condense, predictions_find_cases,
-                                                    predictions_take_rows, predictions_recall, SHORT_PIECE_BYTES};
+const struct short_receiver predictions_receiver = {predictions_prepare, predictions_take_rows, predictions_recall,
+                                                    SHORT_PIECE_BYTES};

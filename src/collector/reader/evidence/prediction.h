@@ -5,6 +5,7 @@
 #define READER_PREDICTION_H
 
 #include "base/bytes.h"
+#include "crypto/short_hash.h"
 
 #define PLAIN_NO_VOTE UINT32_MAX
 
@@ -45,6 +46,18 @@ static inline uint32_t prediction_likeliest(const double *scores, uint32_t class
         best += (scores[h] >= most) * h;
     }
     return leaders == 1 ? best : PLAIN_NO_VOTE;
+}
+
+/* The vote itself, below a hash of its numbers and its known answer. */
+static inline uint32_t prediction_digest(const struct prediction *prediction, uint32_t classes) {
+    bool has_scores = prediction->form >= PREDICTION_PROBABILITIES;
+    uint64_t hash = 0, bits;
+    for (uint32_t h = 0; h < (has_scores ? classes : 1); h++) {
+        double score = (has_scores ? prediction->scores[h] : prediction->confidence) + 0.0;
+        memcpy(&bits, &score, sizeof bits);
+        hash = short_hash_fold(hash ^ bits, 0);
+    }
+    return ((uint32_t)(hash >> 39) ^ (prediction->truth & 0x7f)) << 7 | (prediction->vote + 2);
 }
 
 #endif

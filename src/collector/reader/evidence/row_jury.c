@@ -5,7 +5,6 @@
 
 #include "base/check.h"
 #include "codec/utf8.h"
-#include "crypto/short_hash.h"
 #include "reader/evidence/evidence_survey.h"
 #include "reader/evidence/row_work.h"
 #include "reader/evidence/vote.h"
@@ -62,19 +61,6 @@ static enum status jury_take_names(struct row_work *work, struct jury_names *nam
                                                        : STATUS_OK;
 }
 
-/* The vote itself, below a hash of its numbers and its known answer. Never 0. */
-static uint32_t jury_digest(const struct prediction *prediction, uint32_t classes) {
-    bool has_scores = prediction->form >= PREDICTION_PROBABILITIES;
-    uint64_t hash = 0, bits;
-    for (uint32_t h = 0; h < (has_scores ? classes : 1); h++) {
-        double score = (has_scores ? prediction->scores[h] : prediction->confidence) + 0.0;
-        memcpy(&bits, &score, sizeof bits);
-        hash = short_hash_fold(hash ^ bits, h);
-    }
-    return ((uint32_t)(hash >> 39) ^ (prediction->truth & 0x7f)) << 7 |
-           (prediction->vote == PLAIN_NO_VOTE ? 1 : prediction->vote + 2);
-}
-
 /* The digest of the judge's earlier row on this subject, or 0. */
 static uint32_t jury_recall(const struct row_work *work, const struct jury_names *names,
                             const struct prediction *prediction) {
@@ -91,7 +77,7 @@ static uint32_t jury_recall(const struct row_work *work, const struct jury_names
 /* STATUS_DUPLICATE: it repeats the judge's row. */
 static enum status jury_check_repeat(struct row_work *work, const struct jury_names *names,
                                      struct prediction *prediction) {
-    prediction->digest = jury_digest(prediction, work->row->layout.count);
+    prediction->digest = prediction_digest(prediction, work->row->layout.count);
     const uint32_t earlier = jury_recall(work, names, prediction);
     if (earlier == 0) return STATUS_OK;
     if (earlier == prediction->digest) return STATUS_DUPLICATE;
@@ -159,7 +145,6 @@ bool row_read_plain(struct row_work *work, struct row_vote *ret_vote) {
     if ((work->row->layout.has_meanings && row_take_meaning(work) != STATUS_OK) ||
         row_read_vote(work, ret_vote) != STATUS_OK || jury_take_truth(work, prediction) != STATUS_OK)
         return false;
-    prediction->digest = jury_digest(prediction, work->row->layout.count);
     return work->meaning.omission == OMISSION_NONE && work->meaning.marking == MARKING_GREEN;
 }
 

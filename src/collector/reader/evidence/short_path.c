@@ -1,11 +1,13 @@
 /* A piece has the lines that begin in it. One of them may really lie inside a quoted field, but then the general path reads past it. */
 #include "reader/evidence/short_path.h"
 
+#include <math.h>
 #include <stdlib.h>
 
 #include "base/check.h"
 #include "base/num.h"
 #include "reader/evidence/row_work.h"
+#include "reader/field/score.h"
 #include "reader/table/plain_line.h"
 #include "text/cores.h"
 #include "wire/field.h"
@@ -30,6 +32,8 @@ struct short_path {
     uint32_t each;
     uint32_t spreads[CSV_FIELDS_MAX];
     struct slice judges[CSV_FIELDS_MAX]; /* unless a column names them */
+    bool has_bare_scores;
+    uint8_t columns[CSV_FIELDS_MAX]; /* of those, by judge and class */
     /* The stretch. */
     char *begin;
     unsigned ruled_out; /* as it was when that was read */
@@ -70,27 +74,87 @@ static bool short_has_plain_names(struct short_desk *desk, bool is_ascii) {
            row_check_text(&(struct row_work){.blame = &desk->blame}, &(struct cell){.value = subject}) == STATUS_OK;
 }
 
-static bool short_read_row(const struct short_path *path, struct short_desk *desk, struct short_vote *ret_votes) {
-    const uint32_t *places = desk->row.layout.places;
-    const struct slice *values = desk->record.values;
-    const struct row_work fresh = {
-        .row = &desk->row, .reading = &desk->reading, .blame = &desk->blame, .joined = desk->joined};
-    desk->memory.ruled_out = path->ruled_out;
-    for (uint32_t i = 0; i < path->each; i++) {
-        struct row_work work = fresh;
-        struct row_vote vote;
-        work.spread = path->spreads[i];
-        if (!row_read_plain(&work, &vote)) return false;
-        ret_votes[i] = (struct short_vote){
-            .subject = values[places[COLUMN_SUBJECT]],
-            .judge = places[COLUMN_SOURCE] != LAYOUT_NONE ? values[places[COLUMN_SOURCE]] : path->judges[i],
-            .digest = vote.prediction.digest,
-            .vote = (int8_t)vote.prediction.vote,
-            .truth = (int8_t)vote.prediction.truth,
-            .form = (uint8_t)vote.prediction.form};
-        path->reading->short_path->condense(path->reading->context, &vote.prediction, &ret_votes[i]);
+struct short_scores {
+    double best, second, least, sum;
+    uint32_t likeliest;
+};
+
+static inline struct short_scores short_scores_of(const double *scores, uint32_t classes) {
+    struct short_scores all = {scores[0], -HUGE_VAL, scores[0], scores[0], 0};
+    for (uint32_t h = 1; h < classes; h++) {
+        const double lesser = scores[h] < all.best ? scores[h] : all.best;
+        all.likeliest += (scores[h] > all.best) * (h - all.likeliest);
+        all.second = lesser > all.second ? lesser : all.second;
+        all.best = all.best > scores[h] ? all.best : scores[h];
+        all.least = all.least < scores[h] ? all.least : scores[h];
+        all.sum += scores[h];
     }
+    return all;
+}
+
+static inline void short_keep(const struct prediction *prediction, uint32_t classes, struct short_scores scores,
+                              struct short_vote *ret_vote) {
+    ret_vote->digest = prediction_digest(prediction, classes);
+    ret_vote->vote = (int8_t)prediction->vote;
+    ret_vote->truth = (int8_t)prediction->truth;
+    ret_vote->form = (uint8_t)prediction->form;
+    ret_vote->best = scores.best;
+    ret_vote->second = scores.second;
+}
+
+/* The commonest vote is a number for each class and nothing else. Those that are well within the rules need no further look. */
+__attribute__((always_inline)) static inline bool short_read_scores(const struct short_desk *desk,
+                                                                    const uint8_t *columns, uint32_t classes,
+                                                                    struct short_vote *ret_vote) {
+    const struct vote_layout *layout = &desk->row.layout;
+    const bool are_logarithms = layout->scale >= SCALE_LOGARITHMS;
+    double scores[HYPOTHESES_MAX];
+    if (!score_read_all(desk->record.values, columns, classes, desk->row.has_decimal_comma, scores)) return false;
+    const struct short_scores all = short_scores_of(scores, classes);
+    short_keep(&(struct prediction){.vote = all.likeliest,
+                                    .truth = PLAIN_NO_VOTE,
+                                    .scores = scores,
+                                    .form = are_logarithms ? PREDICTION_LOGARITHMS : PREDICTION_PROBABILITIES},
+               classes, all, ret_vote);
+    return all.best > all.second && (are_logarithms ? all.best <= 0 || layout->is_shifted
+                                                    : all.least >= 0 && all.best <= 1 && fabs(all.sum - 1) < 0.015);
+}
+
+__attribute__((noinline)) static bool short_read_vote(const struct short_path *path, struct short_desk *desk,
+                                                      uint32_t spread, struct short_vote *ret_vote) {
+    const uint32_t classes = desk->row.layout.count;
+    struct row_work work = {.row = &desk->row,
+                            .reading = &desk->reading,
+                            .blame = &desk->blame,
+                            .joined = desk->joined,
+                            .spread = spread};
+    struct row_vote vote;
+    desk->memory.ruled_out = path->ruled_out;
+    if (!row_read_plain(&work, &vote)) return false;
+    short_keep(&vote.prediction, classes,
+               vote.prediction.form >= PREDICTION_PROBABILITIES
+                   ? short_scores_of(vote.scores, classes)
+                   : (struct short_scores){.best = vote.prediction.confidence},
+               ret_vote);
     return desk->memory.ruled_out == path->ruled_out;
+}
+
+static bool short_read_row(const struct short_path *path, struct short_desk *desk, struct short_vote *ret_votes) {
+    const uint32_t *places = desk->row.layout.places, classes = desk->row.layout.count;
+    const struct slice *values = desk->record.values;
+    const bool is_bare =
+        path->has_bare_scores && (places[COLUMN_TRUTH] == LAYOUT_NONE || values[places[COLUMN_TRUTH]].bytes == 0);
+    for (size_t i = 0; i < path->each; i++) {
+        const uint8_t *columns = &path->columns[is_bare ? i * classes : 0];
+        /* With few classes, loops over them would cost more than their bodies. */
+        const bool is_read = is_bare && (classes == 2   ? short_read_scores(desk, columns, 2, &ret_votes[i])
+                                         : classes == 3 ? short_read_scores(desk, columns, 3, &ret_votes[i])
+                                                        : short_read_scores(desk, columns, classes, &ret_votes[i]));
+        if (!is_read && !short_read_vote(path, desk, path->spreads[i], &ret_votes[i])) return false;
+        ret_votes[i].subject = values[places[COLUMN_SUBJECT]];
+        ret_votes[i].judge = places[COLUMN_SOURCE] != LAYOUT_NONE ? values[places[COLUMN_SOURCE]] : path->judges[i];
+    }
+    return true;
 }
 
 static void short_grow(struct short_piece *piece, uint32_t each) {
@@ -136,7 +200,12 @@ static void short_count(struct short_path *path, const struct short_vote *votes,
     struct upload_reading *reading = path->reading;
     const uint32_t count = (uint32_t)rows * path->each, before = reading->classes[0];
     uint32_t ties = 0;
-    for (uint32_t i = 0; i < count; i++) ++*(votes[i].vote >= 0 ? &reading->classes[votes[i].vote] : &ties);
+    for (uint32_t i = 0; i < count; i++) {
+        if (votes[i].vote >= 0)
+            reading->classes[votes[i].vote]++;
+        else
+            ties++;
+    }
     reading->sides[UPLOAD_FOR] += reading->classes[0] - before;
     reading->sides[UPLOAD_AGAINST] += count - ties - (reading->classes[0] - before);
     reading->sides[UPLOAD_NEITHER] += ties;
@@ -193,11 +262,17 @@ struct short_path *short_path_open(struct evidence_row *row, struct upload_readi
     struct short_path *path = malloc(sizeof *path);
     CHECK(path != NULL);
     *path = (struct short_path){.row = row, .reading = reading, .sheet = sheet, .begin = sheet->csv.at};
+    const struct vote_layout *layout = &row->layout;
+    path->has_bare_scores = layout->shape == LAYOUT_COLUMNS && layout->scale != SCALE_PERCENTAGES &&
+                            row->spreads > 0 && !layout->has_meanings && !row->has[COLUMN_VOTE] &&
+                            row->rates.classes == 0 /*W*/;
     for (uint32_t i = 0; i < row->record->count && row->spreads > 0; i++) {
         if (!row->is_spread[i]) continue;
         if (!row->has[COLUMN_SOURCE] && (row->name_bytes[i] > 0 || row->spreads > 1))
             path->judges[path->each] =
                 row_name(&(struct row_work){.row = row, .reading = reading, .spread = i}, COLUMN_SOURCE).value;
+        for (uint32_t k = i; k < row->record->count && path->has_bare_scores; k++)
+            if (layout->leaders[k] == i) path->columns[path->each * layout->count + layout->classes[k]] = (uint8_t)k;
         path->spreads[path->each++] = i;
     }
     if (path->each == 0) path->spreads[path->each++] = LAYOUT_NONE;

@@ -1,6 +1,6 @@
 /* Nearly all of a million rows of predictions are **plain**: one line, as wide as the header, with a subject and an answer of each
  * judge. Once the layout is settled, the **short path** reads the next stretch of such a table in pieces, side by side, and hands
- * over the plain rows in their order. Cells mean what they do on the general path, by the same code.
+ * over the plain rows in their order.
  *
  * Invariant: the short path refuses nothing, and leaves every other row to the general one. So no result or message depends on
  * it, or on the number of cores. */
@@ -19,16 +19,15 @@ struct short_vote {
     uint32_t digest;    /* tells a repeated row from a different one; never 0 */
     int8_t vote, truth; /* negative: none */
     uint8_t form;
+    double best, second; /* the two highest scores, or the confidence */
     /* The receiver's. */
-    int8_t answer;
-    uint32_t place;
     double gap;
+    uint32_t place;
 };
 
 /* Each gets the reading's context. A row has `each` votes in turn. */
 struct short_receiver {
-    /* These two are called on any thread, and change nothing but the votes. */
-    void (*condense)(const void *context, const struct prediction *row, struct short_vote *vote);
+    /* This one is called on any thread, and changes nothing but the votes. */
     void (*prepare)(const void *context, struct short_vote *votes, size_t rows, uint32_t each);
     /* Returns how many of the first rows it has taken. The next goes the general path, as a repeated one must. */
     size_t (*take)(void *context, struct short_vote *votes, size_t rows, uint32_t each);

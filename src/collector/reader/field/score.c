@@ -3,6 +3,9 @@
 #include <endian.h>
 #include <math.h>
 #include <stdlib.h>
+#ifdef __x86_64__
+#include <emmintrin.h>
+#endif
 
 #include "base/num.h"
 #include "reader/field/amount.h"
@@ -13,12 +16,13 @@ enum { SCORE_PLACES_MAX = 27 };
 
 /* Powers of five, each with the first 64 bits of its inverse. */
 #define SCORE_POWER(power)                                                                                           \
-    { power, (uint64_t)((((uint128)1 << (127 - __builtin_clzll(power))) - 1) / (power)) }
+    { power, (uint64_t)((((uint128)1 << (127 - __builtin_clzll(power))) - 1) / (power)), 62 - __builtin_clzll(power) }
 #define SCORE_POWERS(first)                                                                                          \
     SCORE_POWER(UINT64_C(1) * first), SCORE_POWER(UINT64_C(5) * first), SCORE_POWER(UINT64_C(25) * first),           \
         SCORE_POWER(UINT64_C(125) * first)
 static const struct {
     uint64_t power, inverse;
+    int shift;
 } score_fives[SCORE_PLACES_MAX + 1] = {SCORE_POWERS(1),
                                        SCORE_POWERS(625),
                                        SCORE_POWERS(390625),
@@ -32,9 +36,9 @@ static const struct {
 static inline double score_divide(uint64_t digits, unsigned places) {
     if (digits == 0) return 0;
     uint64_t divisor = score_fives[places].power;
-    int shift = 62 + __builtin_clzll(digits) - __builtin_clzll(divisor);
+    int shift = __builtin_clzll(digits) + score_fives[places].shift;
     uint64_t quotient = (uint64_t)((uint128)(digits << __builtin_clzll(digits)) * score_fives[places].inverse >> 65);
-    if ((quotient + 2) % 256 <= 2) {
+    if (__builtin_expect((quotient + 2) % 256 <= 2, 0)) {
         uint128 dividend = (uint128)digits << shift;
         quotient = (uint64_t)(dividend / divisor);
         quotient |= (uint128)quotient * divisor != dividend;
@@ -138,7 +142,7 @@ __attribute__((noinline)) static bool score_read_any(struct slice text, bool has
 }
 
 /* Most scores are one digit, a point, and 6 to 21 digits. How many can't be predicted, so this takes no loop over them. */
-bool score_read(struct slice text, bool has_decimal_comma, double *ret_score) {
+__attribute__((noinline)) bool score_read(struct slice text, bool has_decimal_comma, double *ret_score) {
     const bool is_negative = text.bytes > 0 && text.data[0] == '-';
     const uint8_t *at = text.data;
     const size_t bytes = text.bytes - is_negative, odd = bytes % 8;
@@ -157,6 +161,40 @@ bool score_read(struct slice text, bool has_decimal_comma, double *ret_score) {
         digits > INT64_MAX / 2)
         return score_read_any(text, has_decimal_comma, ret_score);
     *ret_score = score_divide(digits + score_eight(tail), (unsigned)bytes - 2) * (1 - 2 * is_negative);
+    return true;
+}
+
+/* A probability with all the digits of a double. The last 16 bytes are summed at once. */
+static inline bool score_read_long(struct slice text, double *ret_score) {
+#ifdef __x86_64__
+    static const uint8_t zero[] = "0.0000000000000000000000";
+    if (text.bytes <= 16 || text.bytes > 24 || memcmp(text.data, zero, 2) != 0) return false;
+    const uint64_t head = (score_word(text.data) ^ score_word(zero)) << 8 * (24 - text.bytes),
+                   high = score_eight(head);
+    __m128i tail = _mm_xor_si128(_mm_loadu_si128((const void *)(text.data + text.bytes - 16)),
+                                 _mm_loadu_si128((const void *)(zero + text.bytes - 16)));
+    if (score_faults(head) != 0 || high >= 900 ||
+        _mm_movemask_epi8(_mm_adds_epu8(tail, _mm_set1_epi8(128 - 10))) != 0)
+        return false;
+    tail = _mm_srli_epi16(_mm_mullo_epi16(tail, _mm_set1_epi16(10 << 8 | 1)), 8);
+    tail = _mm_madd_epi16(tail, _mm_set1_epi32(1 << 16 | 100));
+    tail = _mm_madd_epi16(_mm_packs_epi32(tail, tail), _mm_set1_epi32(1 << 16 | 10000));
+    const uint64_t eights = (uint64_t)_mm_cvtsi128_si64(tail);
+    *ret_score =
+        score_divide((high * 100000000 + (uint32_t)eights) * 100000000 + (eights >> 32), (unsigned)text.bytes - 2);
+    return true;
+#else
+    (void)text, (void)ret_score;
+    return false;
+#endif
+}
+
+bool score_read_all(const struct slice *fields, const uint8_t *places, uint32_t count, bool has_decimal_comma,
+                    double *ret_scores) {
+    for (uint32_t i = 0; i < count; i++)
+        if (__builtin_expect(!score_read_long(fields[places[i]], &ret_scores[i]), 0) &&
+            !score_read(fields[places[i]], has_decimal_comma, &ret_scores[i]))
+            return false;
     return true;
 }
 

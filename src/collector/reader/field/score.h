@@ -7,6 +7,9 @@
 
 /* False unless it is a finite number or minus infinity. "90 %" is 0.9. */
 bool score_read(struct slice text, bool has_decimal_comma, double *ret_score);
+/* The same for the fields at `count` places. */
+bool score_read_all(const struct slice *fields, const uint8_t *places, uint32_t count, bool has_decimal_comma,
+                    double *ret_scores);
 /* Splits "a;b" or "a|b", or a list as Python or NumPy prints it. Returns the number of parts, of which `most` are kept. */
 uint32_t score_split(struct slice list, uint32_t most, struct slice *ret_parts);
 

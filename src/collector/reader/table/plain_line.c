@@ -1,36 +1,37 @@
 #include "reader/table/plain_line.h"
 
+enum { PLAIN_LINE_AHEAD_BYTES = 1024 };
+
 #ifdef __SSE2__
 #include <emmintrin.h>
 
-/* A bit for each stop among 16 bytes. One more than a printable byte is above the blank, and not negative. */
+/* A bit for each stop among 16 bytes. The sum moves '#' to the lowest signed value. */
 static inline uint32_t plain_line_stops(const char *at, char separator) {
     const __m128i bytes = _mm_loadu_si128((const __m128i *)(const void *)at);
-    const __m128i odd = _mm_cmplt_epi8(_mm_add_epi8(bytes, _mm_set1_epi8(1)), _mm_set1_epi8(' ' + 1));
-    const __m128i marks =
-        _mm_or_si128(_mm_cmpeq_epi8(bytes, _mm_set1_epi8(separator)), _mm_cmpeq_epi8(bytes, _mm_set1_epi8('"')));
-    return (uint32_t)_mm_movemask_epi8(_mm_or_si128(odd, marks));
+    const __m128i odd = _mm_cmpgt_epi8(_mm_add_epi8(bytes, _mm_set1_epi8(128 - '#')), _mm_set1_epi8('~' - '#' - 128));
+    return (uint32_t)_mm_movemask_epi8(_mm_or_si128(odd, _mm_cmpeq_epi8(bytes, _mm_set1_epi8(separator))));
 }
 #endif
 
-/* The next stop: a separator, a quote, a byte that is not printable ASCII, or the end. One step covers the longest double. */
+/* The next stop: a separator, the end, or a byte outside '#' to '~'. One step covers the longest double. */
 static inline const char *plain_line_seek(const char *at, const char *end, char separator) {
 #ifdef __SSE2__
-    for (; end - at >= 32; at += 32) {
+    for (; __builtin_expect(end - at >= 32, 1); at += 32) {
         const uint32_t stops = plain_line_stops(at, separator) | plain_line_stops(at + 16, separator) << 16;
-        if (stops != 0) return at + __builtin_ctz(stops);
+        if (__builtin_expect(stops != 0, 1)) return at + __builtin_ctz(stops);
     }
 #endif
-    while (at < end && *at != separator && *at != '"' && *at >= ' ' && *at <= '~') at++;
+    while (at < end && *at != separator && *at >= '#' && *at <= '~') at++;
     return at;
 }
 
-/* A field that may be quoted or foreign, or stand before CR LF. Returns the byte that should end it, or `end`. */
-static const char *plain_line_take_other(const char *at, const char *end, char separator, struct slice *ret_field,
-                                         bool *is_ascii) {
+/* A field that may have quotes, blanks or foreign letters, or stand before CR LF. Returns the byte that should end it, or `end`. */
+__attribute__((noinline)) static const char *plain_line_take_other(const char *at, const char *end, char separator,
+                                                                   struct slice *ret_field, bool *is_ascii) {
     const bool is_quoted = at < end && *at == '"';
     const char *from = at + is_quoted;
     for (at = from; (at = plain_line_seek(at, end, separator)) < end; at++) {
+        if (*at == ' ' || *at == '!') continue;
         if ((int8_t)*at >= 0 && !(is_quoted && *at == separator)) break;
         *is_ascii = false;
     }
@@ -43,10 +44,11 @@ size_t plain_line_split(const struct sheet *sheet, const char *line, struct slic
     const char *at = line, *end = sheet->csv.end, separator = sheet->csv.separator;
     const uint32_t width = sheet->width;
     *ret_is_ascii = true;
+    if (end - at > PLAIN_LINE_AHEAD_BYTES) __builtin_prefetch(at + PLAIN_LINE_AHEAD_BYTES);
     for (uint32_t i = 0; i < width; i++) {
         const char *stop = plain_line_seek(at, end, separator), wanted = i + 1 < width ? separator : '\n';
         ret_fields[i] = slice_of(at, (size_t)(stop - at));
-        if (stop == end || *stop != wanted || (stop > at && (*at == ' ' || stop[-1] == ' '))) {
+        if (__builtin_expect(stop == end || *stop != wanted, 0)) {
             stop = plain_line_take_other(at, end, separator, &ret_fields[i], ret_is_ascii);
             if (stop == end || *stop != wanted) return 0;
         }
