@@ -99,9 +99,9 @@ def race(programs: dict[str, list[str]], files: list[str], folder: pathlib.Path,
     for name, taken in costs.items():
         cells = (f"{statistics.median(v):.0f} ({min(v):.0f}..{max(v):.0f})" for v in zip(*taken, strict=True))
         print(f"  {name:20}" + "".join(f"{cell:24}" for cell in cells).rstrip())
-    if "iprange" in programs:
-        ratios = (ours / theirs for ours, theirs in zip(medians["combine"], medians["iprange"], strict=True))
-        print(f"  {'combine / iprange':20}" + "".join(f"{ratio:<24.2f}" for ratio in ratios).rstrip())
+    for peer in programs.keys() & {"iprange", "polars"}:
+        ratios = (ours / theirs for ours, theirs in zip(medians["combine"], medians[peer], strict=True))
+        print(f"  {'combine / ' + peer:20}" + "".join(f"{ratio:<24.2f}" for ratio in ratios).rstrip())
 
 
 def main() -> None:

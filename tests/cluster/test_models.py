@@ -9,6 +9,7 @@ import json
 import math
 import os
 import random
+import shlex
 import subprocess
 import sys
 import tempfile
@@ -82,6 +83,11 @@ def run(*arguments: object, expect: int = 0, says: str = "") -> str:
     warnings = [line for line in done.stderr.splitlines() if "warning" in line and "sandbox" not in line]
     assert done.returncode == expect and (says in done.stderr if says else not warnings), (arguments, done.stderr)
     return done.stdout
+
+
+def notes(*arguments: object) -> list[str]:
+    done = subprocess.run([PROGRAM, *map(str, arguments)], capture_output=True, text=True, check=True)
+    return [line.partition(": ")[2] for line in done.stderr.splitlines() if "confine" not in line]
 
 
 def terms(one_in: int, by_class: bool = False) -> list[str]:
@@ -207,6 +213,86 @@ def subjects_stay_text() -> None:
     assert '"a;=1"' in table
 
 
+def combine_says_what_matters() -> None:
+    for members, liars in (3, "only if no model lies"), (4, "1 of the 4 models lies"), (7, "2 of the 7 models lie"):
+        files = invent(members, 200, skill=2).files(with_truth=True)
+        *before, result, bound, tolerance = notes("combine", *files, *terms(5))
+        assert "cases decided" in result and "like the known ones, at most 1 in 5" in bound and liars in tolerance
+        assert "more than one model" not in str(before)
+    rows = [[f"q{k}", *(CLASSES[k % n % 2] for n in (2, 12, 13))] for k in range(200)]
+    files = [write(name, ["id", "truth", "vote"], (row[:3] for row in rows)) for name in ("a.csv", "b.csv")]
+    write("two.csv", ["id", "truth", "ann", "bob"], rows)
+    for options in [], terms(5):
+        said = notes("combine", files[0], "two.csv", files[1], *options)
+        assert [line.partition(":")[0] for line in said if "columns" in line] == ["a.csv and 1 more", "two.csv"], said
+        assert "400 votes" in said[0], said
+    assert "two.csv holds more than one model" in str(said)
+    assert "more than one model" not in str(notes("combine", "two.csv", *terms(5)))
+
+
+def divided(models: Models, shares: Sequence[float]) -> Models:
+    rows = [[[x - math.log(p) for x, p in zip(row, shares, strict=True)] for row in rows] for rows in models.rows]
+    return models._replace(rows=rows)
+
+
+def a_rare_class_can_win() -> None:
+    models = divided(invent(4, 1500, shares=(19, 1)), (1e-4, 1))._replace(classes=["well", "it's ill"])
+    arguments = [*models.files(), "--answers", models.answers(range(1000)), *terms(5, by_class=True)]
+    for command in "fit", "combine":
+        (advice,) = (shlex.split(line.partition(", add ")[2]) for line in notes(command, *arguments) if "ever" in line)
+    shares = [models.truths[:1000].count(h) / 1000 for h in range(2)]
+    assert advice == ["--base-rates", f"it's ill={shares[1]},well={shares[0]}"], advice
+    wanted = models.table(divided(models, shares).ballots(range(1000), range(1000, 1500), by_class=True), 5)
+    assert sorted(run("combine", *arguments, *advice, says="decided").splitlines()) == wanted
+    for header, cells, options in (
+        (["ill", "well"], [[0.2, 0.8], [0.05, 0.95]], []),
+        (["p_ill"], [[20], [5]], ["--scores", "percentages"]),
+        (["p_ill"], [[-2.1], [-2.3]], ["--scores", "logits"]),
+        (["ill", "well"], [[-1.6, -0.22], [-3, -0.05]], []),
+        (["vote", "confidence"], [["well", 0.8], ["well", 0.95]], []),
+    ):
+        rows = [["x", *cells[0]], ["y", *cells[1]]]
+        plain = ["combine", *(write(f"m{i}.csv", ["id", *header], rows) for i in range(4)), "--hypotheses", "ill,well"]
+        for more, outcomes in ([], ["well", "well"]), (["--base-rates", "ill=10%"], ["ill", "well"]):
+            assert [row["outcome"] for row in csv.DictReader(run(*plain, *options, *more).splitlines())] == outcomes
+    for rates in "", "ill", "ill=0", "ill=1", "ill=nan", "ill=0.1,0.9":
+        run(*plain, "--base-rates", rates, expect=2, says="--base-rates")
+    for rates, words in ("sick=0.1", '"sick"'), ("ill=0.1,ill=0.9", "repeats"), ("ill=0.1,well=0.5", "add up to 0.6"):
+        run(*plain, "--base-rates", rates, expect=1, says=words)
+    run(*plain, "--base-rates", "ill=0.1", "--base-rates", "well=0.8", expect=2, says="twice")
+    write("m3.csv", ["id", "vote"], [["x", "ill"]])
+    run(*plain, "--base-rates", "ill=0.1", expect=1, says="m3.csv:2: this is a label without a probability")
+
+
+def cores_and_memory_change_no_verdict() -> None:
+    """The file has several stretches of the short path, and the table several blocks."""
+    models, count = invent(1, 400), 100_000
+    header, *lines = Path(models.file("one.csv", 0, range(400))).read_text().splitlines()
+    rows = [f"{k}-{lines[k % 400]}" for k in range(count)]
+    Path("one.csv").write_text("\n".join([header, *lines, *rows, ""]))
+    command = [PROGRAM, "combine", "one.csv", "--answers", models.answers(range(400)), *terms(5), "-o", "out.csv"]
+    verdicts = dict(line.split(",", 1) for line in models.table(models.ballots(range(400), range(400)), 5))
+    subjects = ["subject", *(row.partition(",")[0] for row in rows)]
+    wanted = [f"{subject},{verdicts[subject.rpartition('-')[2]]}" for subject in subjects]
+
+    def succeeds(*limit: str) -> bool:
+        Path("out.csv").unlink(missing_ok=True)
+        done = subprocess.run([*limit, *command], capture_output=True, text=True, check=False)
+        if done.returncode == 0:
+            assert Path("out.csv").read_text().splitlines() == wanted, limit
+        else:
+            assert done.returncode == 1 and "more memory, or split" in done.stderr, (limit, done.stderr)
+            assert "CHECK" not in done.stderr and not Path("out.csv").exists(), (limit, done.stderr)
+        return done.returncode == 0
+
+    assert succeeds() and succeeds("taskset", "-c", str(min(os.sched_getaffinity(0))))
+    limits = [["prlimit", f"--data={megabytes << 20}"] for megabytes in range(4, 100, 2)]
+    while limits and subprocess.run([*limits[0], PROGRAM, "--version"], capture_output=True, check=False).returncode:
+        del limits[0]
+    if limits:  # A sanitizer's program starts under none.
+        assert not succeeds(*limits[1]) and any(succeeds(*limit) for limit in limits[2:])
+
+
 def exported_ballots_are_checked() -> None:
     models = invent(4, 1500)
     ballots = models.ballots(range(500), range(500, 1500))
@@ -268,6 +354,45 @@ def members_cast_the_models_ballots(group: Cluster) -> None:
         assert cast == ballots[int(case["subject"][1:])], case
     calibration = json.loads(run("import", member.directory, today, *options, "--json"))["calibration"]
     assert calibration["sure"] == sum((ballots[case][-1] or (0, 0))[1] >= 15 for case in new), calibration
+
+
+def members_divide_by_base_rates(group: Cluster) -> None:
+    models, member = divided(invent(1, 320, shares=(5, 4, 1)), (1e-3, 1e-3, 1)), group.members[0].directory
+    adopt(group, "rare", one_in=5)
+    options = ["--topic", "rare", "--known", models.file("known.csv", 0, range(300), with_truth=True)]
+    command = ["import", member, models.file("today.csv", 0, range(300, 320)), "--dry-run", *options]
+    run(*command, says="add --base-rates legit=0.")
+    rates = ["--base-rates", "legit=0.5,fraud=0.499"]
+    wanted = divided(models, (0.5, 0.499, 0.001)).ballots(range(300), range(300, 320))
+    lines = map(json.loads, run(*command, *rates, says="known answers").splitlines())
+    assert {int(one["subject"][1:]): [(CLASSES.index(one["vote"]), one["odds"])] for one in lines} == wanted
+    run("vote", member, "x", "legit=0.9,fraud=0.05,mule=0.05", *options, *rates, says='they back "mule"')
+    question = run("ask", member, "--title", "Ill?", "--hypotheses", "ill,well").strip()
+    command = ["import", member, "one.csv", "--question", question, "--dry-run", "--base-rates", "ill=0.2"]
+    for heading in "probability", "p_ill":
+        write("one.csv", ["observation", heading], [["x", 0.5]])
+        assert float(json.loads(run(*command))["probability"]) == 0.8
+    write("one.csv", ["observation", "llr"], [["x", 1]])
+    run(*command, expect=1, says="leave the option out")
+
+
+def owners_of_columns_certify_what_combine_says(file: Path) -> None:
+    header, *lines = csv.reader(file.read_text().splitlines())
+    owners, classes = (list(dict.fromkeys(column.split(":")[part] for column in header[2:])) for part in (0, 1))
+    known = write("known.csv", header, lines[:1000])
+    today = write("today.csv", [header[0], *header[2:]], ([line[0], *line[2:]] for line in lines[1000:]))
+    with Cluster(len(owners)) as group:
+        for member in group.members[:-1]:
+            member.post("/v1/topics/real/proposals", {"kind": "jury", "hypotheses": classes, "one_in": 20})
+        group.settle()
+        for member, owner in zip(group.members, owners, strict=True):
+            options = ["--topic", "real", "--known", known, "--column", f"vote={owner}:*", "--ack", "final"]
+            run("import", member.directory, today, *options, says="1000 known answers")
+        group.settle()
+        run("certificate", group.members[0].directory, "--topic", "real", "--after", "1d", "-o", "day.cert")
+        table = run("verify", "day.cert", "--genesis", group.genesis, "--topic", "real", *terms(20), "--format", "csv")
+    assert table.count("\n") == len(lines) - 999 and ",decided," in table
+    assert table == run("combine", known, today, *terms(20), says=f"{len(owners)} models")
 
 
 def late_and_repeated_rows_fail_nothing(group: Cluster) -> None:
@@ -346,11 +471,15 @@ def main() -> None:
     each_owner_has_known_cases_of_its_own()
     nothing_flatters_a_model()
     subjects_stay_text()
+    combine_says_what_matters()
+    a_rare_class_can_win()
+    cores_and_memory_change_no_verdict()
     exported_ballots_are_checked()
     with Cluster(4) as group:
         members_cast_the_models_ballots(group)
         late_and_repeated_rows_fail_nothing(group)
         doubts_are_named(group)
+        members_divide_by_base_rates(group)
         a_long_file_goes_in_pieces(group)
 
 
@@ -360,6 +489,7 @@ with tempfile.TemporaryDirectory() as folder:
     os.chdir(folder)
     if sys.argv[1:] == ["real"]:
         skips.require(skips.unset("PREDICTIONS"))
+        owners_of_columns_certify_what_combine_says(real / "bank-in-time.csv")
         real_tables_equal_the_model(sorted(real.glob("*.csv")))
     else:
         main()

@@ -3,7 +3,6 @@
 #include "text/dictionary.h"
 
 #include <stdlib.h>
-#include <sys/mman.h>
 #include <sys/random.h>
 
 #include "base/check.h"
@@ -82,12 +81,6 @@ static inline uint64_t *dictionary_seek(const struct dictionary *dictionary, uin
     return slot;
 }
 
-/* All slots are used, and at random. With small pages, finding the page takes longer than reading the slot. */
-static void dictionary_ask_for_huge_pages(void *memory, size_t bytes) {
-    const size_t page = 2 << 20, before = -(uintptr_t)memory % page;
-    if (bytes >= before + page) (void)madvise((char *)memory + before, (bytes - before) / page * page, MADV_HUGEPAGE);
-}
-
 static void dictionary_grow_slots(struct dictionary *dictionary) {
     uint64_t *old = dictionary->slots;
     size_t old_count = old != NULL ? (size_t)1 << dictionary->slot_bits : 0;
@@ -95,7 +88,6 @@ static void dictionary_grow_slots(struct dictionary *dictionary) {
     dictionary->slot_bits = old != NULL ? dictionary->slot_bits + 1 : DICTIONARY_SLOT_BITS_MIN;
     dictionary->slots = calloc((size_t)1 << dictionary->slot_bits, sizeof *old);
     CHECK(dictionary->slots != NULL);
-    dictionary_ask_for_huge_pages(dictionary->slots, sizeof *old << dictionary->slot_bits);
     for (size_t i = 0; i < old_count; i++) {
         if (old[i] == 0) continue;
         uint64_t *slot = dictionary_home(dictionary, old[i]);

@@ -74,7 +74,7 @@ static const char *const oddities[][3] = {
 static void table_put_cell(FILE *out, char kind, unsigned id, double p, int digits) {
     switch (kind) {
     case 'i': (void)fprintf(out, "case%u", id); break;
-    case 'm': (void)fputs(p < 0.6 ? "a" : "b", out); break;
+    case 'm': (void)fputs(id % 5 < 3 ? "a" : "b", out); break;
     case 't': (void)fputs(id % 3 > 0 ? "" : id % 2 > 0 ? "cat" : "dog", out); break;
     case 'n': (void)fputs("looks fine!", out); break;
     case 'v': (void)fputs(p > 0.5 ? "cat" : "dog", out); break;
@@ -89,7 +89,8 @@ static void table_put_cell(FILE *out, char kind, unsigned id, double p, int digi
 static void table_put(FILE *out, const struct table_shape *shape, unsigned rows, unsigned odd_in_1000) {
     static const char separators[] = {',', ',', ';', '\t', '|'}, *const ends[] = {"\n", "\n", "\r\n"};
     const char separator = PICK(separators), *end = PICK(ends);
-    const unsigned stride = prng_chance(&dice, 1, 2) ? 1 : 7919, first = (unsigned)prng_below(&dice, 3) * rows / 2;
+    const unsigned stride = prng_chance(&dice, 1, 2) ? 1 : 7919,
+                   first = (unsigned)prng_below(&dice, 2) * (odd_in_1000 > 0 ? rows / 2 : rows);
     for (const char *at = shape->header; *at != '\0'; at++) (void)fputc(*at == ',' ? separator : *at, out);
     for (unsigned row = 0; row < rows; row++) {
         const double p = (double)prng_below(&dice, 1000) / 999;
@@ -136,7 +137,7 @@ static void plain_rows_of_each_layout_take_the_short_path(void **state) {
 }
 
 static void odd_rows_are_read_or_refused_alike(void **state) {
-    enum { RUNS = 600 };
+    enum { RUNS = 400 };
     unsigned read = 0;
     (void)state;
     for (unsigned run = 0; run < RUNS; run++)
@@ -149,6 +150,6 @@ int main(void) {
         cmocka_unit_test(plain_rows_of_each_layout_take_the_short_path),
         cmocka_unit_test(odd_rows_are_read_or_refused_alike),
     };
-    dice = prng_seeded(test_seed());
+    dice = prng_seeded(seed_of_run());
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -264,6 +264,12 @@ static void scores_are_the_doubles_of_strtod(void **state) {
         (void)snprintf(text, sizeof text, i % 2 == 0 ? "%.*g" : "%.*f", 1 + i % 23,
                        ldexp(erand48(seed) - 0.5, 66 - i % 151));
         if (!score_read(slice_of_text(text), false, &score) || score != strtod(text, NULL)) fail_msg("%s", text);
+        (void)snprintf(text, sizeof text, "%.*f", 5 + i % 19, ldexp(erand48(seed), 3 - i % 20));
+        const struct slice field = slice_of_text(text);
+        if (!score_read_all(&field, (uint8_t[]){0}, 1, false, &score) || score != strtod(text, NULL))
+            fail_msg("%s", text);
+        text[(size_t)nrand48(seed) % field.bytes] = i % 2 == 0 ? '/' : ':';
+        assert_false(score_read_all(&field, (uint8_t[]){0}, 1, false, &score));
     }
     for (struct slice rest = slice_of_text("nan inf 1e999 . - 1e 0x1 1.2.3 %"); rest.bytes > 0;)
         assert_false(score_read(scan_word(&rest), false, &score));

@@ -265,7 +265,7 @@ struct short_path *short_path_open(struct evidence_row *row, struct upload_readi
     const struct vote_layout *layout = &row->layout;
     path->has_bare_scores = layout->shape == LAYOUT_COLUMNS && layout->scale != SCALE_PERCENTAGES &&
                             row->spreads > 0 && !layout->has_meanings && !row->has[COLUMN_VOTE] &&
-                            row->rates.classes == 0 /*W*/;
+                            row->rates.classes == 0 && !layout->has_watched;
     for (uint32_t i = 0; i < row->record->count && row->spreads > 0; i++) {
         if (!row->is_spread[i]) continue;
         if (!row->has[COLUMN_SOURCE] && (row->name_bytes[i] > 0 || row->spreads > 1))

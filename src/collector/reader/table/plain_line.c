@@ -5,11 +5,11 @@ enum { PLAIN_LINE_AHEAD_BYTES = 1024 };
 #ifdef __SSE2__
 #include <emmintrin.h>
 
-/* A bit for each stop among 16 bytes. The sum moves '#' to the lowest signed value. */
-static inline uint32_t plain_line_stops(const char *at, char separator) {
+/* A bit for each of 16 bytes that is no stop. Adding 1 makes those above '~' negative or 0. */
+static inline uint32_t plain_line_passed(const char *at, char separator) {
     const __m128i bytes = _mm_loadu_si128((const __m128i *)(const void *)at);
-    const __m128i odd = _mm_cmpgt_epi8(_mm_add_epi8(bytes, _mm_set1_epi8(128 - '#')), _mm_set1_epi8('~' - '#' - 128));
-    return (uint32_t)_mm_movemask_epi8(_mm_or_si128(odd, _mm_cmpeq_epi8(bytes, _mm_set1_epi8(separator))));
+    const __m128i plain = _mm_cmpgt_epi8(_mm_add_epi8(bytes, _mm_set1_epi8(1)), _mm_set1_epi8('#'));
+    return (uint32_t)_mm_movemask_epi8(_mm_andnot_si128(_mm_cmpeq_epi8(bytes, _mm_set1_epi8(separator)), plain));
 }
 #endif
 
@@ -17,8 +17,8 @@ static inline uint32_t plain_line_stops(const char *at, char separator) {
 static inline const char *plain_line_seek(const char *at, const char *end, char separator) {
 #ifdef __SSE2__
     for (; __builtin_expect(end - at >= 32, 1); at += 32) {
-        const uint32_t stops = plain_line_stops(at, separator) | plain_line_stops(at + 16, separator) << 16;
-        if (__builtin_expect(stops != 0, 1)) return at + __builtin_ctz(stops);
+        const uint32_t stops = ~(plain_line_passed(at, separator) | plain_line_passed(at + 16, separator) << 16);
+        if (__builtin_expect(stops != 0, 1)) return at + (unsigned)__builtin_ctz(stops);
     }
 #endif
     while (at < end && *at != separator && *at >= '#' && *at <= '~') at++;
