@@ -109,6 +109,13 @@ static uint32_t row_favoured(const json_t *tell) {
     return favoured;
 }
 
+static void row_set_divided(struct row_work *work, double share) {
+    double scores[2] = {share, 1 - share};
+    MUST(base_rates_divide(&work->row->rates, &(struct prediction){.form = PREDICTION_PROBABILITIES}, scores,
+                           work->blame));
+    row_set_share(work, 2, 0, row_exact(scores[0]), work->row->layout.places[COLUMN_PROBABILITY]);
+}
+
 /* As in the API, it is the first hypothesis's. */
 static enum status row_set_probability(struct row_work *work) {
     char number[AMOUNT_BYTES_MAX + 1];
@@ -118,7 +125,9 @@ static enum status row_set_probability(struct row_work *work) {
         row_set_share(work, 2, 0, value, work->row->layout.places[COLUMN_PROBABILITY]);
     else if (number[0] != '\0')
         evidence_set_text(work->tell, "probability", number);
-    return row_check_watched(work, row_favoured(work->tell));
+    TRY(row_check_watched(work, row_favoured(work->tell)));
+    if (work->row->rates.classes == 2 && value > 0 && value < VOTE_ONE) row_set_divided(work, strtod(number, NULL));
+    return STATUS_OK;
 }
 
 static void row_set_scores(struct row_work *work, const struct row_vote *vote) {
@@ -182,7 +191,7 @@ enum status row_set_amounts(struct row_work *work) {
         TRY(row_check_ratio(work, label));
     else if (has_scores || label != LAYOUT_NONE ||
              (!has_ratio && !row->has[COLUMN_VALUE] &&
-              (row->has[COLUMN_VOTE] || row->rates.classes > 0 || row->layout.scale > SCALE_PROBABILITIES)))
+              (row->has[COLUMN_VOTE] || row->layout.scale > SCALE_PROBABILITIES)))
         TRY(row_set_vote(work));
     else
         TRY(row_set_probability(work));
