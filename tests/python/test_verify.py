@@ -85,7 +85,7 @@ class Verify(unittest.TestCase):
         with tempfile.NamedTemporaryFile("w", suffix=".c") as file:
             print(*(f'_Static_assert({claim}, "");' for claim in claims), sep="\n", file=file, flush=True)
             subprocess.run(
-                ["cc", "-fsyntax-only", "-include", SOURCE / "include/credimus/arrays.h", file.name], check=True
+                ["cc", "-fsyntax-only", "-include", SOURCE / "include/credimus/spot_check.h", file.name], check=True
             )
 
     def test_the_module_has_the_version_of_the_program(self) -> None:

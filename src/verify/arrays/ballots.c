@@ -14,12 +14,6 @@ static int arrays_refuse(const char *sentence, const char **ret_fault) {
     return (int)library_refuse(STATUS_BAD_VALUE, sentence, ret_fault);
 }
 
-static bool arrays_are_within(const int8_t *answers, size_t cases, int least, uint32_t classes) {
-    bool are_within = true;
-    for (size_t i = 0; i < cases; i++) are_within &= answers[i] >= least && answers[i] < (int)classes;
-    return are_within;
-}
-
 int credimus_guess(const double *scores, size_t cases, uint32_t classes, int are_logarithms, int8_t *answers,
                    double *gaps, const char **fault) {
     if (classes < HYPOTHESES_MIN || classes > HYPOTHESES_MAX)
@@ -50,9 +44,9 @@ int credimus_calibrate(const struct credimus_guesses *known, const int8_t *truth
         return arrays_refuse("classes: expected 2 to 64", fault);
     if (known->cases > CONFORMAL_KNOWN_MAX || size < credimus_calibration_size(known->cases))
         return (int)library_refuse(STATUS_NO_SPACE, "size: it is less than credimus_calibration_size", fault);
-    if (!arrays_are_within(known->answers, known->cases, CREDIMUS_UNREADABLE, classes))
+    if (!library_answers_are_within(known->answers, known->cases, CREDIMUS_UNREADABLE, classes))
         return arrays_refuse("answers: one is not among the classes", fault);
-    if (!arrays_are_within(truths, known->cases, 0, classes))
+    if (!library_answers_are_within(truths, known->cases, 0, classes))
         return arrays_refuse("truths: one is not among the classes", fault);
     conformal_begin(calibration->steps, classes, &calibration->record);
     for (size_t i = 0; i < known->cases; i++) {
@@ -65,7 +59,8 @@ int credimus_calibrate(const struct credimus_guesses *known, const int8_t *truth
 
 int credimus_cast(const struct credimus_calibration *calibration, const struct credimus_guesses *guesses,
                   const struct credimus_ballots *ballots, const char **fault) {
-    if (!arrays_are_within(guesses->answers, guesses->cases, CREDIMUS_UNREADABLE, calibration->record.classes))
+    if (!library_answers_are_within(guesses->answers, guesses->cases, CREDIMUS_UNREADABLE,
+                                    calibration->record.classes))
         return arrays_refuse("answers: one is not among the classes", fault);
     for (size_t i = 0; i < guesses->cases; i++) {
         const struct conformal_guess guess = arrays_guess_at(guesses, i);

@@ -1,0 +1,58 @@
+/* A majority counts a good member no more than a useless one. An **opinion pool** gives each a weight: a class's log-odds are its
+ * log-prior plus the weighted votes for it. The weights and priors are the likeliest for some cases with known answers.
+ *
+ * Invariant: all sums are of integers, so neither the machine nor the order of members, classes or cases changes a bit. The steps are
+ * those of docs/clients/formats.md, and stored samples depend on them. */
+#ifndef CONFORMAL_OPINION_POOL_H
+#define CONFORMAL_OPINION_POOL_H
+
+#include "base/limits.h"
+#include "conformal/guess.h"
+#include "credimus/spot_check.h"
+
+/* The unit of weights and log-odds. */
+#define OPINION_ONE (INT64_C(1) << 32)
+
+/* One of a member's known gaps, and what a vote counts that is just less sure, or as sure. */
+struct opinion_rung {
+    double gap;
+    uint16_t strengths[2];
+};
+
+struct opinion_pool {
+    uint32_t members, classes;
+    int64_t weights[MEMBERS_MAX + HYPOTHESES_MAX]; /* the members', and then the log-priors */
+    struct opinion_ladder {
+        const struct opinion_rung *rungs; /* ascending; the last is infinite */
+        uint32_t count;
+    } ladders[MEMBERS_MAX];
+};
+
+struct opinion_known {
+    uint32_t row;
+    int8_t truth; /* negative: the case only helps to rank gaps */
+};
+
+/* An abstention has the answer CREDIMUS_NO_ANSWER, and silence CREDIMUS_UNREADABLE. Both have a gap of 0. */
+static inline struct conformal_guess opinion_vote(const struct credimus_guesses *member, size_t row) {
+    if (member->answers[row] < 0) return (struct conformal_guess){0, member->answers[row]};
+    const double gap = member->gaps != NULL ? member->gaps[row] : 1;
+    return gap > 0 ? (struct conformal_guess){gap, member->answers[row]}
+                   : (struct conformal_guess){0, CREDIMUS_NO_ANSWER};
+}
+
+/* A multiple of 8. There are at most CREDIMUS_SAMPLE_MAX known cases. */
+size_t opinion_bytes(uint32_t members, uint32_t known);
+/* Reads no names of the votes. The pool borrows `memory`. */
+void opinion_learn(const struct credimus_votes *votes, const struct opinion_known *known, uint32_t count,
+                   void *memory, struct opinion_pool *ret_pool);
+
+/* Divides each prior by how often its class is known, or a rare class would never be the likeliest. */
+void opinion_balance(struct opinion_pool *pool, const struct opinion_known *known, uint32_t count);
+
+/* The pool as one model. Its gap is a whole number: the lead, and below that the high bits of `tie`. It abstains unless one class
+ * leads, and so many `witnesses` have voted for it. */
+struct conformal_guess opinion_guess(const struct opinion_pool *pool, const struct credimus_guesses *members,
+                                     size_t row, uint32_t witnesses, uint32_t tie);
+
+#endif
